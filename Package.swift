@@ -442,7 +442,8 @@ let modules: [Target] = [
   library(
     "NodeSupervisor", in: .node,
     [
-      "BootstrapTokens", "CLinux", "CRI", "HTTP2", "Host", "KubeClient", "KubeObject", "KubeSchema",
+      "BootstrapTokens", "CLinux", "CRI", "HTTP2", "Host", "HostNetworking", "KubeClient", "KubeObject",
+      "KubeSchema",
       "KubeTypes", "MachineIdentity", "NodeCredentials", "PKI", "Programs", "Timing", logging, nio, nioPosix,
     ]),
   library(
@@ -498,7 +499,8 @@ let modules: [Target] = [
     "Doctor", in: .tools,
     [
       "AddressAnnouncement", "ClusterControl", "Configuration", "EtcdAPI", "EtcdClient", "HTTP", "Host",
-      "KubeClient", "KubeObject", "MachineBackup", "MachineCertificates", "MachineService", "MachineState",
+      "HostNetworking", "KubeClient", "KubeObject", "MachineBackup", "MachineCertificates", "MachineService",
+      "MachineState",
       "MachineUpgrade", "Netlink", "NodeSupervisor", "Programs", "Reporting", "TLS", "Timing", nio, nioPosix,
     ]),
   library(
@@ -519,7 +521,8 @@ let modules: [Target] = [
   library(
     "JoinTokens", in: .tools,
     [
-      "BootstrapTokens", "Host", "KubeAccess", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes",
+      "BootstrapTokens", "Host", "HostNetworking", "KubeAccess", "KubeClient", "KubeObject", "KubeSchema",
+      "KubeTypes",
       "MasterJoin", "NodeSupervisor", "PKI",
     ]),
   library(
@@ -563,7 +566,8 @@ let modules: [Target] = [
   library(
     "MachineService", in: .tools,
     [
-      "BootstrapTokens", "EtcdClient", "Host", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes",
+      "BootstrapTokens", "EtcdClient", "Host", "HostNetworking", "KubeClient", "KubeObject", "KubeSchema",
+      "KubeTypes",
       "MachineCertificates", "MachineState", "MachineUpgrade", "NodeSupervisor", "PKI", "Programs", "Timing",
       logging, nioPosix,
     ]),
@@ -572,7 +576,8 @@ let modules: [Target] = [
     [
       "APICredentials", "BootstrapTokens", "Bytes", "CCiphers", "ClusterCertificates", "EtcdAPI",
       "EtcdClient",
-      "Host", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes", "MachineState", "NodeCredentials",
+      "Host", "HostNetworking", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes", "MachineState",
+      "NodeCredentials",
       "NodeSupervisor", "PKI", "Reporting", "Timing", logging, nioPosix, protobuf,
     ]),
   library(
@@ -580,14 +585,15 @@ let modules: [Target] = [
     [
       "BootstrapTokens", "Bytes", "CloudController", "Configuration", "Doctor", "EtcdAPI", "EtcdClient",
       "Host",
-      "JoinTokens", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes", "MachineBackup",
+      "HostNetworking", "JoinTokens", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes", "MachineBackup",
       "MachineCertificates", "MachineIdentity", "MachineService", "MachineState", "MachineUpgrade",
       "MemberTable", "Monitoring", "NodeSupervisor", "PKI", "Programs", logging, nio, protobuf,
     ]),
   library(
     "MachineState", in: .tools,
     [
-      "Bytes", "CFileUser", "ComponentConfig", "EtcdAPI", "EtcdClient", "Host", "KubeClient", "KubeObject",
+      "Bytes", "CFileUser", "ComponentConfig", "EtcdAPI", "EtcdClient", "Host", "HostNetworking",
+      "KubeClient", "KubeObject",
       "MasterJoin", "TLS",
       logging, nioPosix, protobuf,
     ]),
@@ -623,14 +629,15 @@ let modules: [Target] = [
   library(
     "ComponentSupport", in: .commands,
     [
-      "CommandSupport", "ComponentHost", "ControllerRuntime", "Host", "KubeClient", "KubeMonitor",
+      "CommandSupport", "ComponentHost", "ControllerRuntime", "Host", "HostNetworking", "KubeClient",
+      "KubeMonitor",
       "KubeObject", "MachineIdentity", "PKI", "TLS", arguments, logging,
     ]),
   library(
     "KubeCommands", in: .commands,
     [
       "APICredentials", "APILoadGenerator", "APIServer", "Admission", "Audit", "BatchControllers",
-      "ClusterCertificates", "MachineCertificates",
+      "ClusterCertificates", "HostNetworking", "MachineCertificates",
       "BootstrapTokens", "CloudController", "ClusterControl", "CommandSupport", "ComponentHost",
       "ComponentSupport", "Configuration", "ControllerRuntime", "ControllerSet", "CoreControllers",
       "Dashboard", "EtcdClient", "ExternalAccess", "FailureDetection", "Host", "Images", "JoinTokens",
@@ -646,7 +653,7 @@ let modules: [Target] = [
   library(
     "MachineCommands", in: .commands,
     [
-      "MachineAdoption", "MachineUpgrade",
+      "HostNetworking", "MachineAdoption", "MachineUpgrade",
       "BootstrapTokens", "MachineSetup", "NodeSupervisor",
       "Configuration", "MachineBackup", "MachineReset",
       "CommandSupport", "ComponentSupport", "Host", "KubeClient", "KubeObject", "MachineService",
@@ -659,7 +666,8 @@ let modules: [Target] = [
     "NodeCommands", in: .commands,
     [
       "BootstrapTokens", "ClusterDNS", "CommandSupport", "ComponentConfig", "ComponentHost",
-      "ComponentSupport", "Configuration", "Host", "Images", "KubeClient", "KubeObject", "KubeProxy",
+      "ComponentSupport", "Configuration", "Host", "HostNetworking", "Images", "KubeClient", "KubeObject",
+      "KubeProxy",
       "KubeSchema", "KubeTypes", "KubeletHost", "MachineIdentity", "NodeCredentials", "NodeNetwork",
       "NodeSupervisor", "SimulatedNodes", "ValidationCore", "WorkloadStrategies", arguments, logging,
     ]),
@@ -887,7 +895,7 @@ let moduleTests: [Target] = [
     ]),
   tests(
     "NodeNetwork", in: .node,
-    ["AddressAnnouncement", "ControllerRuntime", "KubeObject", "KubeTypes", "RawPackets"]),
+    ["AddressAnnouncement", "ControllerRuntime", "HostNetworking", "KubeObject", "KubeTypes", "RawPackets"]),
   tests("NodeSupervisor", in: .node, ["BootstrapTokens", "KubeClient", "KubeObject", "PKI"]),
   tests(
     "PodEnvironment", in: .node,

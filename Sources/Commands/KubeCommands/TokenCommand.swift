@@ -4,6 +4,7 @@ import CommandSupport
 import ComponentSupport
 import Glibc
 import Host
+import HostNetworking
 import JoinTokens
 import KubeClient
 import KubeObject
@@ -148,18 +149,21 @@ struct TokenCommand: AsyncParsableCommand {
         } else {
           try await inviteNodes(
             servers, until: ttl.duration > .zero ? expiration : nil,
-            pods: clusterCidr ?? settings?.podNetwork.text)
+            pods: clusterCidr ?? settings?.podNetworks.commaSeparated, mode: settings?.chosenNetworkMode)
         }
       try options.output.print(
         invitation, text: options.isOnMachine ? invitation.joinCommand : invitation.command)
     }
 
-    private func inviteNodes(_ servers: [ServerAddress]?, until expiration: Timestamp?, pods: String?)
+    private func inviteNodes(
+      _ servers: [ServerAddress]?, until expiration: Timestamp?, pods: String?, mode: NetworkMode?
+    )
       async throws -> JoinTokens.Invitation
     {
       try await options.withTokens { tokens in
         let invitation = try await tokens.create(
-          expiration: expiration, description: description, servers: servers, clusterCIDR: pods)
+          expiration: expiration, description: description, servers: servers, clusterCIDR: pods,
+          networkMode: mode)
         if (try? await tokens.isAccepted(invitation.token)) == false {
           StandardError.print(
             "warning: the API server does not accept the token. Start it with --enable-bootstrap-token-auth.")

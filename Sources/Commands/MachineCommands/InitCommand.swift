@@ -1,6 +1,7 @@
 import ArgumentParser
 import CommandSupport
 import ComponentSupport
+import HostNetworking
 import KubeClient
 import KubeObject
 import MachineSetup
@@ -33,14 +34,19 @@ struct InitCommand: AsyncParsableCommand {
   var endpoint: String?
 
   @Option(
-    help: ArgumentHelp("Range of pod IPs. Defaults to 10.244.0.0/16.", valueName: "cidr"),
-    transform: Self.range)
-  var podNetwork: CIDR?
+    help: ArgumentHelp(
+      "Range of pod IPs. Defaults to 10.244.0.0/16, or for IPv6 to fd00:10:244::/56. For dual stack, add a comma and "
+        + "a range of the other family.", valueName: "cidrs"), transform: Self.ranges)
+  var podNetwork: [CIDR]?
 
   @Option(
-    help: ArgumentHelp("Range of Service IPs. Defaults to 10.96.0.0/12.", valueName: "cidr"),
-    transform: Self.range)
-  var serviceNetwork: CIDR?
+    help: ArgumentHelp(
+      "Range of Service IPs, or one of each family. Defaults to 10.96.0.0/12 and fd00:10:96::/112.",
+      valueName: "cidrs"), transform: Self.ranges)
+  var serviceNetwork: [CIDR]?
+
+  @Option(help: ArgumentHelp(NetworkMode.help + " Defaults to auto.", valueName: "mode"))
+  var networkMode: NetworkMode?
 
   @Option(
     help: ArgumentHelp(
@@ -72,9 +78,13 @@ struct InitCommand: AsyncParsableCommand {
 
   @OptionGroup var options: SetupOptions
 
-  private static func range(_ text: String) throws -> CIDR {
-    guard let range = CIDR(text) else { throw ValidationError("expected a range such as 10.244.0.0/16") }
-    return range
+  private static func ranges(_ text: String) throws -> [CIDR] {
+    try text.split(separator: ",", maxSplits: 1, omittingEmptySubsequences: false).map {
+      guard let range = CIDR(String($0)) else {
+        throw ValidationError("expected a range such as 10.244.0.0/16, or one of each family")
+      }
+      return range
+    }
   }
 
   func validate() throws {
@@ -91,7 +101,10 @@ struct InitCommand: AsyncParsableCommand {
       choice.externalEndpoint = servers[0]
     }
     (choice.floatingAddress, choice.loadBalancerPool) = (address, loadBalancerPool)
-    (choice.podNetwork, choice.serviceNetwork) = (podNetwork, serviceNetwork)
+    (choice.podNetwork, choice.serviceNetwork) = (podNetwork?.first, serviceNetwork?.first)
+    choice.secondaryPodNetwork = podNetwork?.dropFirst().first
+    choice.secondaryServiceNetwork = serviceNetwork?.dropFirst().first
+    choice.networkMode = networkMode
     (choice.podsOnMasters, choice.certificateLifetime) = (podsOnMasters, certificateLifetime?.duration)
     try await options.run(
       restore.map { .restore(choice, file: $0, passphraseFile: passphraseFile) } ?? .create(choice))

@@ -12,7 +12,7 @@ struct SettingsCommand: AsyncParsableCommand {
     abstract: "Show or change the settings that all masters share.",
     discussion: """
       Run it as root on a master. It prints the settings as JSON. Each master applies a change at once, or when \
-      it returns. The address ranges and the API's address cannot be changed.
+      it returns. The address ranges, the network mode and the API's address cannot be changed.
       """)
 
   @Option(

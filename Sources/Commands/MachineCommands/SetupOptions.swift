@@ -16,8 +16,9 @@ struct SetupOptions: ParsableArguments {
   @Option(
     help: ArgumentHelp(
       "Address at which the other machines reach this one. Defaults to the one that leads to the API's address, "
-        + "or else to that of the default route.", valueName: "address"), transform: Self.address)
-  var nodeIP: IPAddress?
+        + "or else to that of the default route. For dual stack, a comma and the address of the other family may follow, "
+        + "which defaults to one of the same link.", valueName: "address"), transform: Self.addresses)
+  var nodeIP: [IPAddress]?
 
   @Option(
     help: ArgumentHelp(
@@ -37,10 +38,20 @@ struct SetupOptions: ParsableArguments {
     return address
   }
 
+  private static func addresses(_ text: String) throws -> [IPAddress] {
+    let addresses = try text.split(separator: ",", maxSplits: 1, omittingEmptySubsequences: false).map {
+      try address(String($0))
+    }
+    guard Set(addresses.map(\.family)).count == addresses.count else {
+      throw ValidationError("expected at most one address of each family")
+    }
+    return addresses
+  }
+
   func run(_ goal: MachineSetup.Goal) async throws {
     var setup = MachineSetup(
       logger: Logger(label: "tern.setup", name: "setup", LogConfiguration(level: .warning, format: .text)))
-    (setup.name, setup.address) = (name, nodeIP)
+    (setup.name, setup.address, setup.secondaryAddress) = (name, nodeIP?.first, nodeIP?.dropFirst().first)
     (setup.runtimeEndpoint, setup.isDryRun) = (containerRuntimeEndpoint, dryRun)
     try await setup.run(goal) { try output.print($0, text: $0.text) }
   }

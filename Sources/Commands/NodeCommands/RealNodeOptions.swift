@@ -3,6 +3,7 @@ import BootstrapTokens
 import CommandSupport
 import ComponentSupport
 import Host
+import HostNetworking
 import Images
 import KubeClient
 import KubeObject
@@ -56,7 +57,7 @@ struct RealNodeOptions: ParsableArguments {
 
   @Option(
     help: ArgumentHelp(
-      "Address of the node. After --join, defaults to the one that leads to the API servers.",
+      "Address of the node, or one of each family. After --join, defaults to the one that leads to the API servers.",
       valueName: "address"))
   var nodeIP: String?
 
@@ -68,6 +69,9 @@ struct RealNodeOptions: ParsableArguments {
 
   @Option(help: ArgumentHelp("Ranges of all pod IPs.", valueName: "cidrs"))
   var clusterCidr: String?
+
+  @Option(help: ArgumentHelp(NetworkMode.help + " --join finds the cluster's.", valueName: "mode"))
+  var networkMode: NetworkMode?
 
   @Option(
     help: ArgumentHelp(
@@ -118,7 +122,7 @@ struct RealNodeOptions: ParsableArguments {
       join, token, caHash, bootstrapKubeconfig, certDir, hostnameOverride, nodeIP, clusterDNS, clusterDomain,
       clusterCidr, clientCAFile, cloudProvider, containerRuntimeEndpoint,
     ]
-    return joinOnly || values.contains { $0 != nil }
+    return joinOnly || networkMode != nil || values.contains { $0 != nil }
       || [without, kubeletArg, proxyArg, dnsArg, nodeNetworkArg, registryMirror, httpRegistry].contains {
         !$0.isEmpty
       }
@@ -145,6 +149,7 @@ struct RealNodeOptions: ParsableArguments {
     plan.clusterDNS = clusterDNS
     plan.clusterDomain = clusterDomain
     plan.clusterCIDR = clusterCidr
+    plan.networkMode = networkMode
     plan.bootstrapKubeconfig = bootstrapKubeconfig
     plan.certificateDirectory = certDir
     plan.clientCAFile = clientCAFile

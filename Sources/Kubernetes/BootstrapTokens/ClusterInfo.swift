@@ -9,6 +9,8 @@ package enum ClusterInfo {
   package static let kubeconfigKey = "kubeconfig"
   /// Holds the range of pod addresses, if `tern token create` was told it.
   package static let clusterCIDRKey = "tern.dev.cluster-cidr"
+  /// Holds the value of `tern init --network-mode`, unless that is the default.
+  package static let networkModeKey = "tern.dev.network-mode"
 
   private static let signaturePrefix = "jws-kubeconfig-"
 

@@ -3,8 +3,11 @@ package import KubeTypes
 
 /// The annotations and labels of a Node by which the control plane and the node's own processes agree on its network.
 package enum NodeNetworkKey {
-  /// Written by `tern node-network`: the pod ranges that it has set up. Only nodes that run it have the annotation.
+  /// Written by `tern node-network`: the pod ranges that it has set up. Only nodes whose pods use them have it.
   package static let configuredRanges = "tern.dev/configured-pod-cidrs"
+  /// Written by `tern node-network`: the two parts of its `NetworkReport`.
+  package static let mode = "tern.dev/network-mode"
+  package static let linkNetworks = "tern.dev/link-networks"
   /// Written by the cloud controller manager: the node's addresses to which its pod ranges are routed.
   package static let nextHops = "tern.dev/route-via"
   /// A label with the port on which the node runs `tern dns`.

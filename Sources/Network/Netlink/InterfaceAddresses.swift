@@ -66,11 +66,13 @@ package struct InterfaceAddresses {
 
   package init() throws(NetlinkError) { socket = try NetlinkSocket(.route) }
 
-  package func list() throws(NetlinkError) -> [Address] {
+  /// `onlyPrimary` leaves out the secondary addresses of IPv4 and the temporary ones of IPv6, which share a flag.
+  package func list(onlyPrimary: Bool = false) throws(NetlinkError) -> [Address] {
     var addresses: [Address] = []
     let header = [UInt8](repeating: 0, count: Self.headerSize)
     try socket.dump(NetlinkMessage(type: Request.list.rawValue, header: header)) { message in
-      if let address = Address(message) { addresses.append(address) }
+      guard let address = Address(message), !onlyPrimary || message.payload[2] & 1 == 0 else { return }
+      addresses.append(address)
     }
     return addresses
   }

@@ -43,6 +43,21 @@ package enum MachineIdentity {
     return source(toward: IPAddress(found.family, found.number ^ 1).text)
   }
 
+  /// An address of the other family on the same link. One with a network comes before one without, which may be a
+  /// load balancer's.
+  package static func counterpart(of address: IPAddress) -> IPAddress? {
+    guard let own = try? InterfaceAddresses().list().first(where: { $0.bytes == address.bytes }) else {
+      return nil
+    }
+    let others = ((try? InterfaceAddresses().list(onlyPrimary: true)) ?? []).filter {
+      $0.interface == own.interface && $0.bytes.count != own.bytes.count && !$0.isTransient
+    }
+    return (others.filter { $0.prefix < $0.bytes.count * 8 } + others).compactMap {
+      IPAddress(bytes: $0.bytes)
+    }
+    .first(where: \.isGlobalUnicast)
+  }
+
   /// Connecting a UDP socket finds the route, and sends nothing.
   private static func source(toward host: String) -> IPAddress? {
     guard let remote = try? SocketAddress.makeAddressResolvingHost(host, port: 9) else { return nil }

@@ -17,14 +17,19 @@ package enum Examination {
     async let service = observer.service()
     async let store = examineStore(observer)
     async let system = SystemObserver.observe(configuration, layout: machine.layout)
-    async let network = Preflight.examineNetwork(
-      configuration, layout: machine.layout, cluster: observer.outline())
+    async let known = observer.outline()
     let nodes = await observer.nodes()
+    var outline = await known
+    outline.machines = nodes.nodes.flatMap(\.addresses)
+    let cluster = outline
+    async let network = Preflight.examineNetwork(configuration, layout: machine.layout, cluster: cluster)
+    async let overlay = OverlayObserver.observe(nodes.nodes)
     let servers = settings?.apiServers ?? (try? machine.kubeconfig().servers) ?? []
     let peers = Peer.all(
       of: configuration, cluster: ClusterOutline(settings), servers: servers, nodes: nodes.nodes)
     let paths = PeerFacts(ownAddress: configuration.address, peers: await PeerObserver.observe(peers))
     findings += await system.findings + network + paths.findings
+    findings += await overlay.findings
     findings += await service.findings + store
     return findings + nodes.findings
   }

@@ -20,6 +20,9 @@ package enum Preflight {
       peers.removeAll { peer in cluster.masters.contains { $0.name == peer.name } }
       peers += await PeerObserver.observe(Peer.all(of: configuration, cluster: cluster, servers: []))
     }
+    cluster.machines = servers.filter { $0.port == MachineLayout.apiServerPort }.compactMap {
+      IPAddress($0.host)
+    }
     let network = await examineNetwork(configuration, layout: layout, cluster: cluster)
     let needsServer = !servers.isEmpty && !servers.contains { $0.host == configuration.address.text }
     let paths = PeerFacts(
@@ -34,6 +37,9 @@ package enum Preflight {
     let network = await NetworkObserver.observe(configuration, layout: layout, cluster: cluster)
     guard let link = network.ownNetwork else { return network.findings }
     var firewall = FirewallFacts(configuration: configuration, cluster: cluster, link: link)
+    firewall.secondaryLink = network.links?.flatMap(\.networks).first {
+      $0.address == configuration.secondaryAddress
+    }
     await FirewallObserver.complete(&firewall)
     return network.findings + firewall.findings
   }

@@ -1,4 +1,5 @@
 internal import BootstrapTokens
+package import HostNetworking
 internal import KubeAccess
 package import KubeClient
 package import KubeObject
@@ -64,9 +65,10 @@ package struct JoinTokens: Sendable {
 
   /// Also creates the roles, the bindings and cluster-info. Without `servers`, it finds them.
   package func create(
-    expiration: Timestamp?, description: String, servers: [ServerAddress]?, clusterCIDR: String?
+    expiration: Timestamp?, description: String, servers: [ServerAddress]?, clusterCIDR: String?,
+    networkMode: NetworkMode? = nil
   ) async throws -> Invitation {
-    let command = try await prepare(servers: servers, clusterCIDR: clusterCIDR)
+    let command = try await prepare(servers: servers, clusterCIDR: clusterCIDR, networkMode: networkMode)
     var secret = BootstrapTokenSecret(token: .random())
     secret.expiration = expiration
     secret.description = description
@@ -79,7 +81,9 @@ package struct JoinTokens: Sendable {
   }
 
   /// Creates what a joining machine of either kind needs besides its token.
-  func prepare(servers: [ServerAddress]?, clusterCIDR: String?) async throws -> JoinCommand {
+  func prepare(servers: [ServerAddress]?, clusterCIDR: String?, networkMode: NetworkMode? = nil) async throws
+    -> JoinCommand
+  {
     guard case .caBundle(let material) = config.trust else {
       throw KubeConfigError(
         "the kubeconfig names no certificate authority, which the nodes would have to trust")
@@ -90,7 +94,10 @@ package struct JoinTokens: Sendable {
       try await create(
         object, GroupVersionResource(group: resource.group, version: "v1", resource: resource.resource))
     }
-    try await publish(authorities, servers: found, clusterCIDR: clusterCIDR)
+    let network = [
+      ClusterInfo.clusterCIDRKey: clusterCIDR, ClusterInfo.networkModeKey: networkMode?.rawValue,
+    ]
+    try await publish(authorities, servers: found, network: network.compactMapValues(\.self))
     return JoinCommand(servers: found, pins: authorities.map(ClusterInfo.pin))
   }
 
@@ -164,7 +171,7 @@ package struct JoinTokens: Sendable {
     return servers.isEmpty ? config.servers : servers
   }
 
-  private func publish(_ authorities: [Certificate], servers: [ServerAddress], clusterCIDR: String?)
+  private func publish(_ authorities: [Certificate], servers: [ServerAddress], network: [String: String])
     async throws
   {
     let bundle = Array(authorities.map(\.pem).joined().utf8)
@@ -174,7 +181,7 @@ package struct JoinTokens: Sendable {
     info["metadata"] = ["namespace": .string(ClusterInfo.namespace), "name": .string(ClusterInfo.name)]
     let kubeconfig = String(decoding: try cluster.fileContents(user: nil), as: UTF8.self)
     info.set("data", ClusterInfo.kubeconfigKey, to: .string(kubeconfig))
-    if let clusterCIDR { info.set("data", ClusterInfo.clusterCIDRKey, to: .string(clusterCIDR)) }
+    for (key, value) in network { info.set("data", key, to: .string(value)) }
     guard try await !create(info, .configMaps) else { return }
     _ = try await client.raw(
       "PATCH", RequestText.path(.configMaps, namespace: info.namespace, name: info.name),

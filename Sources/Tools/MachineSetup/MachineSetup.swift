@@ -32,9 +32,10 @@ package struct MachineSetup: Sendable {
     case joinNode(Invitation)
   }
 
-  /// These three default to what the machine's configuration has, if it has one.
+  /// These four default to what the machine's configuration has, if it has one.
   package var name: String?
   package var address: IPAddress?
+  package var secondaryAddress: IPAddress?
   package var runtimeEndpoint: String?
   package var isDryRun = false
   private let layout: MachineLayout
@@ -97,8 +98,8 @@ package struct MachineSetup: Sendable {
     case .restore(let choice, let file, let passphraseFile):
       let backup = try ClusterBackup(file: file, passphrase: passphraseFile.map(Passphrase.read))
       var plan = try founding(.restore, choice, on: backup.settings, found)
-      guard plan.settings?.podNetwork == backup.settings.podNetwork,
-        plan.settings?.serviceNetwork == backup.settings.serviceNetwork
+      guard plan.settings?.podNetworks == backup.settings.podNetworks,
+        plan.settings?.serviceNetworks == backup.settings.serviceNetworks
       else {
         throw CommandFailure(
           "a restored cluster keeps its networks. Leave --pod-network and --service-network out.",
@@ -137,6 +138,8 @@ package struct MachineSetup: Sendable {
     }
     var configuration = stored ?? MachineConfiguration(kind: kind, name: name, address: address)
     (configuration.name, configuration.address) = (name, address)
+    configuration.secondaryAddress =
+      secondaryAddress ?? (stored?.address == address ? stored?.secondaryAddress : nil)
     configuration.runtimeEndpoint = runtimeEndpoint ?? stored?.runtimeEndpoint
     return configuration
   }

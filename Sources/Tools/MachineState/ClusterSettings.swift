@@ -1,5 +1,6 @@
 internal import ComponentConfig
 package import Host
+package import HostNetworking
 package import KubeClient
 package import KubeObject
 
@@ -36,6 +37,10 @@ package struct ClusterSettings: Sendable, Equatable {
   package var externalEndpoint: ServerAddress?
   package var podNetwork = CIDR("10.244.0.0/16")!
   package var serviceNetwork = CIDR("10.96.0.0/12")!
+  /// In a dual-stack cluster, the ranges of the other family. The API servers use the family of the first two.
+  package var secondaryPodNetwork: CIDR?
+  package var secondaryServiceNetwork: CIDR?
+  package var networkMode = NetworkMode.auto
   /// The value of `--load-balancer-pool`.
   package var loadBalancerPool: String?
   package var podsOnMasters = PodsOnMasters.auto
@@ -48,6 +53,11 @@ package struct ClusterSettings: Sendable, Equatable {
     self.name = name
     self.masters = masters
   }
+
+  package var podNetworks: [CIDR] { [podNetwork, secondaryPodNetwork].compactMap(\.self) }
+  package var serviceNetworks: [CIDR] { [serviceNetwork, secondaryServiceNetwork].compactMap(\.self) }
+  /// Nil for the default, which no flag or file names, so that earlier releases can read them all.
+  package var chosenNetworkMode: NetworkMode? { networkMode == .auto ? nil : networkMode }
 
   /// The one address of the API, if the cluster has one.
   package var endpoint: ServerAddress? {
@@ -91,6 +101,10 @@ package struct ClusterSettings: Sendable, Equatable {
     settings.externalEndpoint = try root["externalEndpoint"].parsed("a URL") { ServerAddress(url: $0) }
     settings.podNetwork = try root["podNetwork"].required(root["podNetwork"].cidr())
     settings.serviceNetwork = try root["serviceNetwork"].required(root["serviceNetwork"].cidr())
+    settings.secondaryPodNetwork = try root["secondaryPodNetwork"].cidr()
+    settings.secondaryServiceNetwork = try root["secondaryServiceNetwork"].cidr()
+    settings.networkMode =
+      try root["networkMode"].parsed("auto, vxlan or external", NetworkMode.init) ?? .auto
     settings.loadBalancerPool = try root["loadBalancerPool"].string()
     settings.podsOnMasters =
       try root["podsOnMasters"].parsed("auto, always or never", PodsOnMasters.init) ?? .auto
@@ -117,6 +131,9 @@ package struct ClusterSettings: Sendable, Equatable {
       ("floatingAddress", floatingAddress.map { .string($0.text) }),
       ("externalEndpoint", externalEndpoint.map { .string($0.description) }),
       ("podNetwork", .string(podNetwork.text)), ("serviceNetwork", .string(serviceNetwork.text)),
+      ("secondaryPodNetwork", secondaryPodNetwork.map { .string($0.text) }),
+      ("secondaryServiceNetwork", secondaryServiceNetwork.map { .string($0.text) }),
+      ("networkMode", chosenNetworkMode.map { .string($0.rawValue) }),
       ("loadBalancerPool", loadBalancerPool.map(JSONValue.string)),
       ("podsOnMasters", .string(podsOnMasters.rawValue)),
       ("certificateLifetime", .string("\(certificateLifetime.components.seconds)s")),

@@ -21,6 +21,8 @@ package struct MachineConfiguration: Sendable, Equatable {
   package var name: String
   /// The address at which the other machines reach it.
   package var address: IPAddress
+  /// In a dual-stack cluster, its address of the other family.
+  package var secondaryAddress: IPAddress?
   /// The socket of the container runtime. Nil means containerd's.
   package var runtimeEndpoint: String?
   /// They follow the generated arguments of each role, and so override them.
@@ -31,6 +33,8 @@ package struct MachineConfiguration: Sendable, Equatable {
     self.name = name
     self.address = address
   }
+
+  package var addresses: [IPAddress] { [address, secondaryAddress].compactMap(\.self) }
 
   /// Returns nil if the machine has no such file.
   package static func load(_ layout: MachineLayout) throws(CommandFailure) -> MachineConfiguration? {
@@ -45,11 +49,15 @@ package struct MachineConfiguration: Sendable, Equatable {
 
   package static func parse(_ bytes: [UInt8]) throws -> MachineConfiguration {
     let file = try ConfigurationField(file: bytes)
-    try file.allow(["kind", "name", "address", "runtimeEndpoint", "arguments"])
+    try file.allow(["kind", "name", "address", "secondaryAddress", "runtimeEndpoint", "arguments"])
     let kind = try file["kind"].choice(Kind.allCases.map(\.rawValue)).flatMap(Kind.init)
     var machine = MachineConfiguration(
       kind: try file["kind"].required(kind), name: try file["name"].machineName(),
       address: try file["address"].required(file["address"].ipAddress()))
+    machine.secondaryAddress = try file["secondaryAddress"].ipAddress()
+    guard machine.secondaryAddress?.family != machine.address.family else {
+      throw file["secondaryAddress"].failure("must be of the other family than address")
+    }
     machine.runtimeEndpoint = try file["runtimeEndpoint"].string()
     let roles = machine.kind == .master ? Role.allCases : [.node]
     try file["arguments"].allow(roles.map(\.rawValue))
@@ -63,6 +71,7 @@ package struct MachineConfiguration: Sendable, Equatable {
     var file: JSONValue = [
       "kind": .string(kind.rawValue), "name": .string(name), "address": .string(address.text),
     ]
+    file["secondaryAddress"] = secondaryAddress.map { .string($0.text) }
     file["runtimeEndpoint"] = runtimeEndpoint.map(JSONValue.string)
     for role in Role.allCases {
       guard let words = arguments[role], !words.isEmpty else { continue }

@@ -33,6 +33,12 @@ enum HolderChoice {
     Drawback.allCases.filter { $0.applies(to: node) }.map(\.rawValue)
   }
 
+  /// By each network of their link, the nodes that have reported it. Older releases only ran on one link.
+  static let nodesByNetwork = CacheIndex<Node>("load-balancer-network") { networks(of: $0) }
+  private static let unreported = "unreported"
+
+  static func networks(of node: Node) -> [String] { node.networkReport?.networks.map(\.text) ?? [unreported] }
+
   static let slicesByService = CacheIndex<EndpointSlice>("load-balancer-service") {
     service(of: $0).map { [$0.description] } ?? []
   }
@@ -42,20 +48,22 @@ enum HolderChoice {
   }
 
   static func families(of node: Node) -> [String] {
-    guard node.isReady, !node.isDeleting, node.annotations[NodeNetworkKey.configuredRanges] != nil,
-      node.labels[excludedLabel] == nil
+    guard node.isReady, !node.isDeleting, node.labels[excludedLabel] == nil,
+      node.annotations[NodeNetworkKey.configuredRanges] != nil || node.annotations[NodeNetworkKey.mode] != nil
     else { return [] }
     return [IPAddress.Family.v4, .v6].filter { node.nextHop(for: $0) != nil }.map(\.rawValue)
   }
 
   /// The present holder stays for as long as it can, because a move breaks connections.
-  static func holder(of service: Service, families: [IPAddress.Family], in cache: Cache) -> String? {
+  static func holder(of service: Service, addresses: [IPAddress], in cache: Cache) -> String? {
+    let families = addresses.map(\.family)
     guard let family = families.first else { return nil }
     var candidates = cache.keys(eligibleNodes, family.rawValue).map(\.name)
     for other in families.dropFirst() {
       let names = Set(cache.keys(eligibleNodes, other.rawValue).map(\.name))
       candidates = candidates.filter(names.contains)
     }
+    for address in addresses { candidates = onLink(candidates, of: address, in: cache) }
     if service.spec.externalTrafficPolicy == "Local" {
       candidates = withEndpoints(candidates, of: service, in: cache)
     }
@@ -66,6 +74,14 @@ enum HolderChoice {
     if let present = service.addressHolder, candidates.contains(present) { return present }
     // Rendezvous hashing spreads Services over the nodes, and gives every leader the same answer.
     return candidates.map { (score: hash("\(service.key) \($0)"), name: $0) }.max { $0 < $1 }?.name
+  }
+
+  /// Announcements do not cross a router. An address that is on no node's link is routed, and any node can have it.
+  private static func onLink(_ nodes: [String], of address: IPAddress, in cache: Cache) -> [String] {
+    let networks = (0...address.family.bits).compactMap { CIDR(address: address, prefix: $0)?.text }
+    let attached = Set(networks.flatMap { cache.keys(nodesByNetwork, $0) }.map(\.name))
+    guard !attached.isEmpty else { return nodes }
+    return nodes.filter(attached.union(cache.keys(nodesByNetwork, unreported).map(\.name)).contains)
   }
 
   /// Like the proxy, it falls back on endpoints that still serve while they terminate.

@@ -42,6 +42,7 @@ struct PoolLoadBalancers: LoadBalancerProvider {
     watches.index(AddressClaim.byService)
     watches.index(HolderChoice.eligibleNodes)
     watches.index(HolderChoice.nodesByDrawback)
+    watches.index(HolderChoice.nodesByNetwork)
     watches.index(nodesByListedAddress)
     watches.index(nodesByReservedAddress)
     watches.index(HolderChoice.slicesByService)
@@ -49,6 +50,7 @@ struct PoolLoadBalancers: LoadBalancerProvider {
       let isSame =
         old.map(HolderChoice.families) == new.map(HolderChoice.families)
         && old.map(HolderChoice.drawbacks) == new.map(HolderChoice.drawbacks)
+        && old.map(HolderChoice.networks) == new.map(HolderChoice.networks)
       guard isSame else { return cache.keys(Self.services, "all") }
       let listsAny = old.map { !pool.addresses(listedBy: $0).isEmpty } ?? false
       let mayRelease = listsAny && old?.status.addresses != new?.status.addresses
@@ -85,13 +87,13 @@ struct PoolLoadBalancers: LoadBalancerProvider {
       return nil
     }
     var condition = Condition.with { $0.type = AddressHolder.conditionType }
-    if let node = HolderChoice.holder(of: service, families: addresses.map(\.family), in: context.cache) {
+    if let node = HolderChoice.holder(of: service, addresses: addresses, in: context.cache) {
       (condition.status, condition.reason, condition.message) = (
         .true, "NodeChosen", AddressHolder.message(for: node)
       )
     } else {
       let needs = service.spec.externalTrafficPolicy == "Local" ? " and has an endpoint of the Service" : ""
-      failure = failure ?? ("NoNode", "no ready node runs tern node-network\(needs)")
+      failure = failure ?? ("NoNode", "no ready node on the address's link runs tern node-network\(needs)")
       (condition.status, condition.reason, condition.message) = (
         .false, failure?.reason ?? "", failure?.message ?? ""
       )

@@ -13,6 +13,7 @@ struct ClusterView: Equatable, Sendable {
     var podRanges: [CIDR]
     var nextHops: [IPAddress]
     var configuredRanges: String?
+    var report: NetworkReport?
 
     init(_ node: Node) {
       uid = node.uid
@@ -21,6 +22,7 @@ struct ClusterView: Equatable, Sendable {
       podRanges = node.podRanges.map(\.canonical)
       nextHops = [node.nextHop(for: .v4), node.nextHop(for: .v6)].compactMap { $0 }
       configuredRanges = node.annotations[NodeNetworkKey.configuredRanges]
+      report = node.networkReport
     }
   }
 
@@ -48,9 +50,19 @@ struct ClusterView: Equatable, Sendable {
   }
 
   /// Also returns why ranges of other nodes have no route. `own` outlives the Node, whose pods may still run.
-  func desiredNetwork(of name: String, own: Member?, clusterRanges: [CIDR]) -> (DesiredNetwork, [String]) {
+  func desiredNetwork(of name: String, own: Member?, clusterRanges: [CIDR], mode: NetworkMode = .auto)
+    -> (DesiredNetwork, [String])
+  {
     var network = DesiredNetwork(
-      nodeAddresses: own?.addresses ?? [], podRanges: own?.podRanges ?? [], clusterRanges: clusterRanges)
+      nodeAddresses: own?.addresses ?? [], clusterRanges: clusterRanges, mode: mode,
+      nextHops: own?.nextHops ?? [])
+    if nodes[name] != nil {
+      var seen = Set(network.nodeAddresses)
+      network.heldAddresses = services.sorted { $0.key < $1.key }.flatMap(\.value)
+        .filter { seen.insert($0.address).inserted }
+    }
+    guard mode != .external else { return (network, []) }
+    network.podRanges = own?.podRanges ?? []
     var problems: [String] = []
     var taken = DisjointRanges()
     for range in network.podRanges { _ = taken.insert(range) }
@@ -69,13 +81,10 @@ struct ClusterView: Equatable, Sendable {
           problems.append(prefix + "it overlaps the range of another node")
         } else if let hop, !network.nodeAddresses.contains(hop) {
           network.routes.append(PodRoute(destination: range, nextHop: hop))
+          network.reports[range] = node.report
+          if node.report == nil, node.configuredRanges != nil { network.directOnly.insert(range) }
         }
       }
-    }
-    if nodes[name] != nil {
-      var seen = Set(network.nodeAddresses)
-      network.heldAddresses = services.sorted { $0.key < $1.key }.flatMap(\.value)
-        .filter { seen.insert($0.address).inserted }
     }
     var frontends: Set<PortMapping.Frontend> = []
     network.portMappings = pods.sorted { $0.key < $1.key }.flatMap(\.value)

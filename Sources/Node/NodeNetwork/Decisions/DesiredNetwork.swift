@@ -1,3 +1,4 @@
+internal import HostNetworking
 package import KubeObject
 
 /// What the API says that this node's network should be.
@@ -6,16 +7,25 @@ package struct DesiredNetwork: Equatable, Sendable {
   package var podRanges: [CIDR] = []
   /// Pod traffic to these ranges keeps its source address. If there are none, those with a route count.
   package var clusterRanges: [CIDR] = []
+  /// Those of older nodes come first. Each next hop is the address of a node.
   package var routes: [PodRoute] = []
   package var heldAddresses: [HeldAddress] = []
   /// No two have the same host address and port.
   var portMappings: [PortMapping] = []
+  var mode = NetworkMode.auto
+  /// The addresses to which other nodes send the packets for this node's pods.
+  var nextHops: [IPAddress] = []
+  /// By the destination of a route, what its node has reported.
+  var reports: [CIDR: NetworkReport] = [:]
+  /// The destinations whose nodes run a release without the overlay.
+  var directOnly: Set<CIDR> = []
 }
 
 /// The route to a pod range of another node.
 package struct PodRoute: Hashable, Sendable {
   package var destination: CIDR
   package var nextHop: IPAddress
+  var isTunneled = false
 }
 
 /// A LoadBalancer address for which this node answers.

@@ -1,3 +1,4 @@
+internal import HostNetworking
 internal import KubeObject
 
 /// The links, addresses and pod routes that the kernel has.
@@ -10,9 +11,19 @@ struct HostNetwork: Equatable, Sendable {
     var hardwareAddress: [UInt8]?
     /// The addresses that are not ours, with the lengths of their networks.
     var networks: [CIDR] = []
+    /// The destinations of its routes without a gateway. With DHCPv6, only they tell the link's network.
+    var routedNetworks: [CIDR] = []
     var heldAddresses: [IPAddress] = []
     /// The held addresses whose lifetime should start again.
     var dueAddresses: Set<IPAddress> = []
+
+    /// What it reaches without a router, the largest network first.
+    var attachedNetworks: [CIDR] {
+      let all = networks.filter { $0.hostMask != 0 } + routedNetworks
+      // A VPN replaces the default route by its two halves.
+      return Set(all.filter { $0.prefix >= 8 && $0.network.isRoutable }.map(\.canonical))
+        .sorted { ($1.hostMask, $0.network) < ($0.hostMask, $1.network) }
+    }
   }
 
   /// Marks our routes. No routing daemon has this number in rtnetlink.h.
@@ -25,6 +36,9 @@ struct HostNetwork: Equatable, Sendable {
 
   var links: [Link] = []
   var routes: [PodRoute] = []
+  var tunnels: [IPAddress.Family: TunnelDevice] = [:]
+  /// The content of our CNI file, if there is one.
+  var cniConfiguration: JSONValue?
 
   /// The link on whose network the address is, or else the link of the node's own address.
   func link(for address: IPAddress, nodeAddresses: [IPAddress]) -> Link? {
@@ -43,7 +57,7 @@ struct HostNetwork: Equatable, Sendable {
 extension HostNetwork {
   /// Reads the output of `ip -json address show` and of `ip -json route show table all protocol 116`.
   init(addresses: JSONValue, routes: JSONValue) {
-    links = (addresses.array ?? []).compactMap(Link.init)
+    links = (addresses.array ?? []).compactMap(Link.init).filter { !$0.name.hasPrefix(Overlay.devicePrefix) }
     self.routes = (routes.array ?? []).compactMap { route in
       guard route["table"] == nil, route["metric"]?.int == Self.metric,
         let nextHop = IPAddress(route.string(at: "gateway"))
@@ -51,7 +65,8 @@ extension HostNetwork {
       // A route to one address is shown without a length.
       let text = route.string(at: "dst")
       let destination = CIDR(text) ?? IPAddress(text).flatMap { CIDR(address: $0, prefix: $0.family.bits) }
-      return destination.map { PodRoute(destination: $0, nextHop: nextHop) }
+      let isTunneled = route.string(at: "dev").hasPrefix(Overlay.devicePrefix)
+      return destination.map { PodRoute(destination: $0, nextHop: nextHop, isTunneled: isTunneled) }
     }
   }
 }

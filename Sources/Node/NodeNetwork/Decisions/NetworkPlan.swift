@@ -1,14 +1,21 @@
 internal import AddressAnnouncement
+internal import HostNetworking
 internal import KubeObject
 
 /// The changes that make a host's network the desired one. It touches only routes and addresses with our marks.
 struct NetworkPlan: Equatable, Sendable {
-  /// Lines for `ip -batch`.
+  /// Lines for `ip -batch` and for `bridge -batch` that set up the tunnels. They need `ruleset`, which guards them.
+  private(set) var tunnelCommands: [String] = []
+  private(set) var endpointCommands: [String] = []
+  /// Lines for `ip -batch`, which come last.
   private(set) var commands: [String] = []
   /// Nil leaves the table as it is.
   private(set) var ruleset: Ruleset?
   /// Nil leaves the file as it is.
   private(set) var cniConfiguration: [UInt8]?
+  private(set) var removesCNIConfiguration = false
+  /// Nil while it is unknown what is desired.
+  private(set) var report: NetworkReport?
   private(set) var forwardedFamilies: [IPAddress.Family] = []
   private(set) var announcements: [Announcement] = []
   /// How this host would announce each address that it holds afterwards.
@@ -18,19 +25,29 @@ struct NetworkPlan: Equatable, Sendable {
   init(_ desired: DesiredNetwork, on host: HostNetwork, announcing announced: [IPAddress] = []) {
     let held = planAddresses(desired, on: host, announcing: Set(announced))
     let routes = harmlessRoutes(of: desired, on: host)
-    planRoutes(routes, on: host)
+    let paths = PathChoice(for: routes, of: desired, on: host)
+    (report, problems) = (paths.report, problems + paths.problems)
+    planPaths(paths, on: host)
     // While the Node is missing, its pods may still run and need their masquerading.
-    if !desired.podRanges.isEmpty || !held.isEmpty {
+    if !desired.podRanges.isEmpty || !held.isEmpty || desired.mode == .external {
       let others = desired.clusterRanges.isEmpty ? routes.map(\.destination) : desired.clusterRanges
       ruleset = Ruleset(
         podRanges: desired.podRanges, clusterRanges: others + desired.podRanges, held: held,
-        portMappings: desired.portMappings)
+        portMappings: desired.portMappings, overlay: Self.rules(for: paths, among: desired.routes, on: host))
     }
     if !desired.podRanges.isEmpty {
-      let mtu = host.link(withOneOf: desired.nodeAddresses)?.mtu
-      cniConfiguration = CNIConfiguration.json(podRanges: desired.podRanges, mtu: mtu).pretty()
+      let (ranges, present) = (desired.podRanges, host.cniConfiguration)
+      let hasTunnel = desired.mode == .vxlan || !paths.tunnels.isEmpty
+      let mtu = host.link(withOneOf: desired.nodeAddresses).map {
+        CNIConfiguration.mtu(onLink: $0.mtu, podRanges: ranges, hasTunnel: hasTunnel, present: present)
+      }
+      let json = CNIConfiguration.json(podRanges: ranges, mtu: mtu, present: present)
+      // An add-on that watches the file would respond to a change of its layout.
+      if json != present { cniConfiguration = json.pretty() }
     }
-    forwardedFamilies = desired.podRanges.map(\.address.family)
+    removesCNIConfiguration = desired.mode == .external
+    let forwarded = desired.mode == .external ? desired.clusterRanges : desired.podRanges
+    forwardedFamilies = forwarded.map(\.address.family)
   }
 
   /// Keeps the addresses that a former process has left, while it is unknown what is desired.
@@ -61,14 +78,50 @@ struct NetworkPlan: Equatable, Sendable {
     }
   }
 
-  private mutating func planRoutes(_ routes: [PodRoute], on host: HostNetwork) {
+  private static func rules(for paths: PathChoice, among routes: [PodRoute], on host: HostNetwork)
+    -> [OverlayRules]
+  {
+    [IPAddress.Family.v4, .v6].compactMap { family in
+      guard let tunnel = paths.tunnels[family] else {
+        return host.tunnels[family] == nil ? nil : OverlayRules(family: family)
+      }
+      return OverlayRules(
+        family: family, local: tunnel.identity.local, peers: Set(tunnel.endpoints.values).sorted(),
+        nodes: Set(routes.map(\.nextHop).filter { $0.family == family }).sorted())
+    }
+  }
+
+  private mutating func planPaths(_ paths: PathChoice, on host: HostNetwork) {
+    var (present, removals) = (host.routes, [String]())
+    for family in [IPAddress.Family.v4, .v6] {
+      var device = host.tunnels[family]
+      let removal = "link delete \(Overlay.device(family))"
+      guard let wanted = paths.tunnels[family] else {
+        if device != nil { removals.append(removal) }
+        continue
+      }
+      if device != nil, device?.identity != wanted.identity {
+        tunnelCommands.append(removal)
+        present.removeAll { $0.isTunneled && $0.nextHop.family == family }
+        device = nil
+      }
+      let (ip, bridge) = wanted.commands(from: device, family: family)
+      tunnelCommands += ip
+      endpointCommands += bridge
+    }
+    planRoutes(paths.routes, from: present)
+    commands += removals
+  }
+
+  private mutating func planRoutes(_ routes: [PodRoute], from old: [PodRoute]) {
     let marks = "protocol \(HostNetwork.routeProtocol) metric \(HostNetwork.metric)"
-    let (present, wanted) = (Set(host.routes), Set(routes.map(\.destination)))
-    for route in host.routes where !wanted.contains(route.destination) {
+    let (present, wanted) = (Set(old), Set(routes.map(\.destination)))
+    for route in old where !wanted.contains(route.destination) {
       commands.append("route delete \(route.destination.text) \(marks)")
     }
     for route in routes where !present.contains(route) {
-      commands.append("route replace \(route.destination.text) via \(route.nextHop.text) \(marks)")
+      let device = route.isTunneled ? " dev \(Overlay.device(route.nextHop.family)) onlink" : ""
+      commands.append("route replace \(route.destination.text) via \(route.nextHop.text)\(device) \(marks)")
     }
   }
 

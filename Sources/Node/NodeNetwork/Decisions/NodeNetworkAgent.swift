@@ -1,5 +1,5 @@
 package import ControllerRuntime
-internal import HostNetworking
+package import HostNetworking
 internal import KubeClient
 package import KubeObject
 internal import KubeSchema
@@ -25,6 +25,7 @@ package struct NodeNetworkAgent: HostedComponent {
     /// Pods can start. A missing route to one other node does not change that.
     package var isPodNetworkReady: Bool
     package var problems: [String]
+    var report: NetworkReport?
 
     package init(isPodNetworkReady: Bool, problems: [String] = []) {
       self.isPodNetworkReady = isPodNetworkReady
@@ -47,6 +48,7 @@ package struct NodeNetworkAgent: HostedComponent {
 
   private let nodeName: String
   private let clusterRanges: [CIDR]
+  private let mode: NetworkMode
   private var view = ClusterView()
   private var own: ClusterView.Member?
   private var unsynced: Set = [nodes, services, pods]
@@ -63,12 +65,15 @@ package struct NodeNetworkAgent: HostedComponent {
   private var hostProblems: [String] = []
   /// The pod ranges of the last pass after which pods could start.
   private var configuredRanges: [CIDR]?
+  /// The report of that pass.
+  private var networkReport: NetworkReport?
   private var isReporting = false
   private var reportAt: Duration?
 
   /// Without `clusterRanges`, the pod network is the ranges of all nodes.
-  package init(nodeName: String, clusterRanges: [CIDR] = []) {
+  package init(nodeName: String, clusterRanges: [CIDR] = [], mode: NetworkMode = .auto) {
     self.nodeName = nodeName
+    self.mode = mode
     self.clusterRanges = clusterRanges.map(\.canonical)
   }
 
@@ -82,7 +87,8 @@ package struct NodeNetworkAgent: HostedComponent {
   }
 
   package var unreadyReasons: [String] {
-    configuredRanges?.isEmpty == false ? [] : ["the pod network of node \(nodeName) is not set up"]
+    let isReady = mode == .external ? configuredRanges != nil : configuredRanges?.isEmpty == false
+    return isReady ? [] : ["the pod network of node \(nodeName) is not set up"]
   }
 
   package mutating func takeEffects() -> [Pass] { exchange(&effects, with: []) }
@@ -150,13 +156,14 @@ package struct NodeNetworkAgent: HostedComponent {
     }
     if announcementsLeft.values.contains(where: { $0 > 0 }) { schedule(at: time.uptime + .seconds(1)) }
     var outputs = Self.log(outcome.problems, replacing: &hostProblems)
+    if pass.network != nil, outcome.isPodNetworkReady { networkReport = outcome.report }
     if let network = pass.network, outcome.isPodNetworkReady, configuredRanges != network.podRanges {
       configuredRanges = network.podRanges
       let message =
         network.podRanges.isEmpty
         ? "waiting for node \(nodeName) to get a pod CIDR; the controller manager needs --allocate-node-cidrs"
         : "the pod network \(network.podRanges.commaSeparated) is set up"
-      outputs.append(.log(.info, message))
+      outputs.append(.log(.info, mode == .external ? "the pod network is left to another plugin" : message))
     }
     return outputs + report()
   }
@@ -180,7 +187,8 @@ package struct NodeNetworkAgent: HostedComponent {
   }
 
   private mutating func plan(_ pass: inout Pass, isResync: Bool) -> [ComponentOutput] {
-    var (network, problems) = view.desiredNetwork(of: nodeName, own: own, clusterRanges: clusterRanges)
+    var (network, problems) = view.desiredNetwork(
+      of: nodeName, own: own, clusterRanges: clusterRanges, mode: mode)
     network.heldAddresses.removeAll { pass.yielded.contains($0.address) }
     pass.network = network
     var outputs = Self.log(problems, replacing: &rangeProblems)
@@ -200,13 +208,20 @@ package struct NodeNetworkAgent: HostedComponent {
 
   private mutating func report() -> [ComponentOutput] {
     reportAt = nil
-    guard !isReporting, let node = view.nodes[nodeName], let ranges = configuredRanges?.commaSeparated,
-      node.configuredRanges != ranges
-    else { return [] }
+    guard !isReporting, let node = view.nodes[nodeName], let configuredRanges else { return [] }
+    // Another plugin may ignore the Node's ranges, so nobody is to rely on them.
+    let ranges = mode == .external ? nil : configuredRanges.commaSeparated
+    guard node.configuredRanges != ranges || node.report != networkReport else { return [] }
     isReporting = true
     // Looks again later, in case the ranges change while the request is in flight.
     reportAt = notBefore + .seconds(1)
-    let patch: JSONValue = ["metadata": ["annotations": [NodeNetworkKey.configuredRanges: .string(ranges)]]]
+    let annotations: JSONValue = [
+      NodeNetworkKey.configuredRanges: ranges.map(JSONValue.string) ?? .null,
+      NodeNetworkKey.mode: networkReport.map { JSONValue.string($0.mode.rawValue) } ?? .null,
+      NodeNetworkKey.linkNetworks: networkReport.map { JSONValue.string($0.networks.commaSeparated) }
+        ?? .null,
+    ]
+    let patch: JSONValue = ["metadata": ["annotations": annotations]]
     return [
       .send(RequestID(0), .patch(Node.resource, ObjectKey(name: nodeName), uid: node.uid, .merge, patch))
     ]

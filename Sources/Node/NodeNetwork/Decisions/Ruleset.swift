@@ -16,7 +16,10 @@ struct Ruleset: Equatable, Sendable {
   /// The input for nft that replaces the table in one transaction.
   var script: String { "\(Self.removal)table inet \(Self.tableName) {\n\(chains)}\n" }
 
-  init(podRanges: [CIDR], clusterRanges: [CIDR], held: [HeldAddress], portMappings: [PortMapping]) {
+  init(
+    podRanges: [CIDR], clusterRanges: [CIDR], held: [HeldAddress], portMappings: [PortMapping],
+    overlay: [OverlayRules] = []
+  ) {
     var (masquerading, guards, hostPorts): ([String], [String], [String]) = ([], [], [])
     for range in podRanges {
       let mappings = portMappings.filter { range.contains($0.podAddress) }
@@ -26,8 +29,16 @@ struct Ruleset: Equatable, Sendable {
     for family in [IPAddress.Family.v4, .v6] {
       guards += Self.guardRules(for: held.filter { $0.address.family == family })
     }
+    masquerading += overlay.flatMap { $0.masquerading(clusterRanges: clusterRanges) }
     add(LoopbackGuard.name, hook: LoopbackGuard.hook, LoopbackGuard.rules)
-    add("input", hook: "filter hook input priority 0", guards)
+    add("input", hook: "filter hook input priority 0", overlay.flatMap(\.input) + guards)
+    if case let rules = overlay.flatMap(\.forward), !rules.isEmpty {
+      add(OverlayRules.guardChain, hook: nil, OverlayRules.guardRules)
+      add("forward", hook: "filter hook forward priority 0", rules)
+      add(
+        "overlay-in", hook: "filter hook prerouting priority -300", overlay.flatMap { $0.untracked("daddr") })
+      add("overlay-out", hook: "filter hook output priority -300", overlay.flatMap { $0.untracked("saddr") })
+    }
     // These come after the chains of the proxy and the portmap plugin, and see only what those have not translated.
     add("postrouting", hook: "nat hook postrouting priority 110", masquerading)
     guard !hostPorts.isEmpty else { return }
@@ -92,7 +103,7 @@ struct Ruleset: Equatable, Sendable {
     return open.isEmpty ? [reject] : [accept, reject]
   }
 
-  private static func literal(_ elements: [String]) -> String { "{ \(elements.joined(separator: ", ")) }" }
+  static func literal(_ elements: [String]) -> String { "{ \(elements.joined(separator: ", ")) }" }
 
   private static func keyword(_ address: IPAddress) -> String { address.isIPv6 ? "ip6" : "ip" }
 }

@@ -2,6 +2,7 @@ package import ComponentHost
 internal import ControllerRuntime
 internal import Glibc
 internal import Host
+internal import HostNetworking
 internal import KubeObject
 internal import NIOCore
 internal import Netlink
@@ -23,8 +24,13 @@ package actor NetworkConfigurator {
   private var forwarding: ForwardingRules?
   private var loadedRuleset: Ruleset?
   private var announcer = Announcer()
+  private var plugins: PluginLinks?
 
-  package init(cniDirectory: String) { self.cniDirectory = cniDirectory }
+  /// `pluginDirectory` gets links to the CNI plugins of add-ons.
+  package init(cniDirectory: String, pluginDirectory: String? = nil) {
+    self.cniDirectory = cniDirectory
+    plugins = pluginDirectory.map { PluginLinks(in: $0) }
+  }
 
   private var cniPath: String { "\(cniDirectory)/\(CNIConfiguration.fileName)" }
 
@@ -44,6 +50,9 @@ package actor NetworkConfigurator {
         loadedRuleset = nil
         let message = "another program has changed the table \(Ruleset.tableName), so it is replaced"
         link.send { $0.hostChanged(at: $1) + [.log(.warning, message)] }
+      }
+      for (isFailure, message) in plugins?.update() ?? [] {
+        link.send { _, _ in [.log(isFailure ? .warning : .info, message)] }
       }
       let contested = announcer.takeContested()
       if !contested.isEmpty { link.send { $0.heardAnnouncements(of: contested, at: $1) } }
@@ -82,10 +91,10 @@ package actor NetworkConfigurator {
     }
   }
 
-  /// Removes the routes, the addresses, the table, the CNI configuration and the rules in firewalls. The bridge
+  /// Removes the routes, the tunnels, the addresses, the table, the CNI configuration and the rules in firewalls. The bridge
   /// belongs to the pods.
   package func removeAll() async throws {
-    try await Self.run(NetworkPlan(DesiredNetwork(), on: try await Self.readHost()).commands)
+    try await Self.run(NetworkPlan(DesiredNetwork(), on: try await readHost()).commands)
     if Self.nft.path != nil { try await Self.nft.run(["-f", "-"], input: Array(Ruleset.removal.utf8)) }
     guard unlink(cniPath) == 0 || errno == ENOENT else { throw SystemFailure("remove \(cniPath)") }
     try await ForwardingFirewall.remove()
@@ -93,26 +102,31 @@ package actor NetworkConfigurator {
 
   /// A step that fails does not hold up the others.
   private func carryOut(_ pass: NodeNetworkAgent.Pass) async -> NodeNetworkAgent.Outcome {
-    let plan: NetworkPlan
-    do {
-      let host = try await Self.readHost()
-      plan =
-        pass.network.map { NetworkPlan($0, on: host, announcing: pass.announced) }
-        ?? NetworkPlan(renewing: host, except: pass.yielded)
-    } catch {
+    let host: HostNetwork
+    do { host = try await readHost() } catch {
       return .init(isPodNetworkReady: false, problems: ["cannot read the host's network: \(error)"])
     }
+    let plan =
+      pass.network.map { NetworkPlan($0, on: host, announcing: pass.announced) }
+      ?? NetworkPlan(renewing: host, except: pass.yielded)
     if let ranges = pass.network?.podRanges, !ranges.isEmpty {
       forwarding = ForwardingRules(podRanges: ranges)
     }
     var outcome = NodeNetworkAgent.Outcome(isPodNetworkReady: true, problems: plan.problems)
-    do { try await load(plan.ruleset) } catch {
+    outcome.report = plan.report
+    do {
+      try await load(plan.ruleset)
+      outcome.problems += await Self.setUpTunnels(plan)
+    } catch {
       outcome.problems.append("pods cannot reach addresses outside the cluster: \(error)")
     }
     do { try await Self.run(plan.commands) } catch { outcome.problems.append("\(error)") }
     outcome.problems += announcer.carryOut(plan)
     for family in plan.forwardedFamilies {
-      do { try Self.enableForwarding(family) } catch { outcome.problems.append("\(error)") }
+      do { try Self.enableForwarding(family, on: host) } catch { outcome.problems.append("\(error)") }
+    }
+    if plan.removesCNIConfiguration, unlink(cniPath) != 0, errno != ENOENT {
+      outcome.problems.append("\(SystemFailure("remove \(cniPath)"))")
     }
     // Last, because the node becomes ready as soon as the runtime finds the file.
     if let bytes = plan.cniConfiguration {
@@ -125,28 +139,36 @@ package actor NetworkConfigurator {
     return outcome
   }
 
-  private static func readHost() async throws -> HostNetwork {
-    let addresses = try await ip.run(["-json", "address", "show", "scope", "global"])
-    let routes = try await ip.run(
-      ["-json", "route", "show", "table", "all", "protocol", "\(HostNetwork.routeProtocol)"])
-    return HostNetwork(
-      addresses: try JSONValue.parse(Array(addresses.utf8)), routes: try JSONValue.parse(Array(routes.utf8)))
+  private func readHost() async throws -> HostNetwork {
+    var host = try await HostNetwork.read()
+    host.cniConfiguration = try? JSONValue.parse(SmallFile.read(cniPath, limit: 1 << 20))
+    return host
   }
 
-  private static func run(_ commands: [String]) async throws {
+  /// Returns the problems.
+  private static func setUpTunnels(_ plan: NetworkPlan) async -> [String] {
+    var problems: [String] = []
+    for (program, commands) in [(ip, plan.tunnelCommands), (Program("bridge"), plan.endpointCommands)] {
+      do { try await run(commands, with: program) } catch {
+        problems.append(
+          "cannot set up the overlay, which needs the kernel module vxlan and UDP port \(Overlay.port): \(error)"
+        )
+      }
+    }
+    return problems
+  }
+
+  private static func run(_ commands: [String], with program: Program = ip) async throws {
     guard !commands.isEmpty else { return }
     do {
-      try await ip.run(
+      try await program.run(
         ["-force", "-batch", "-"], input: Array((commands.joined(separator: "\n") + "\n").utf8))
     } catch {
       // `ip` names a command only by its line.
       let failed = error.description.split(separator: "Command failed -:").dropFirst().prefix(3)
         .compactMap { Int($0.prefix(while: \.isNumber)) }.filter { (1...commands.count).contains($0) }
       let lines = failed.map { "; line \($0) is `\(commands[$0 - 1])`" }.joined()
-      let isOffLink = ["Nexthop", "No route to host", "unreachable"].contains {
-        error.description.contains($0)
-      }
-      throw CommandFailure("\(error)\(lines)" + (isOffLink ? ". All nodes must be on one link" : ""))
+      throw CommandFailure("\(error)\(lines)")
     }
   }
 
@@ -160,8 +182,16 @@ package actor NetworkConfigurator {
 
   /// The bridge plugin does this too, but a node forwards Service traffic before it has a pod. The setting belongs
   /// to the network namespace.
-  private static func enableForwarding(_ family: IPAddress.Family) throws {
-    try NetworkSysctl(family == .v4 ? "ipv4/ip_forward" : "ipv6/conf/all/forwarding").set(to: 1)
+  private static func enableForwarding(_ family: IPAddress.Family, on host: HostNetwork) throws {
+    let forwarding = NetworkSysctl(family == .v4 ? "ipv4/ip_forward" : "ipv6/conf/all/forwarding")
+    if family == .v6, forwarding.value == 0 {
+      // A router ignores advertisements unless this is 2, so the machine would lose its default route.
+      for link in host.links where link.name != CNIConfiguration.bridgeName {
+        let advertisements = NetworkSysctl("ipv6/conf/\(link.name)/accept_ra")
+        if advertisements.value == 1 { try advertisements.set(to: 2) }
+      }
+    }
+    try forwarding.set(to: 1)
   }
 
   private static func write(_ bytes: [UInt8], to path: String, in directory: String) throws {

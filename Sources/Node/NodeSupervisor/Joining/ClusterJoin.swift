@@ -1,5 +1,6 @@
 package import BootstrapTokens
 package import Host
+internal import HostNetworking
 package import KubeClient
 internal import KubeObject
 internal import KubeSchema
@@ -80,6 +81,7 @@ package struct ClusterJoin: Sendable {
     plan.nodeName = name
     plan.clusterDNS = plan.clusterDNS ?? dns
     plan.clusterCIDR = plan.clusterCIDR ?? info?.data[ClusterInfo.clusterCIDRKey]
+    plan.networkMode = plan.networkMode ?? info?.data[ClusterInfo.networkModeKey].flatMap(NetworkMode.init)
     try Directories.create(state.directory)
     try SmallFile.replace(state.caFile, with: ca)
     try pair.store(at: state.certificateFile)

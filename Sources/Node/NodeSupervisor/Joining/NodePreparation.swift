@@ -1,5 +1,6 @@
 internal import Glibc
 internal import Host
+internal import HostNetworking
 internal import KubeObject
 package import Logging
 internal import Programs
@@ -43,13 +44,16 @@ package enum NodePreparation {
     }
     guard plan.components.contains(.nodeNetwork) else { return }
     plan.networkDirectory = runtime.networkDirectory
-    if let directory = runtime.networkDirectory,
+    if !runtime.pluginDirectories.contains(where: { $0.split(separator: "/") == ["opt", "cni", "bin"] }) {
+      plan.pluginDirectory = runtime.pluginDirectories.first
+    }
+    if plan.networkMode != .external, let directory = runtime.networkDirectory,
       let file = CNIPlugins.precedingNetwork(among: RegistryHosts.entries(of: directory))
     {
       logger.warning(
         """
         \(runtime.name) attaches pods to the network of \(directory)/\(file), and not to Tern's. Remove that file, \
-        or give --without node-network if another program provides the pod network
+        or give --network-mode external if another program provides the pod network
         """)
     }
     for link in CNIPlugins.links(searched: runtime.pluginDirectories) {

@@ -1,6 +1,7 @@
 internal import BootstrapTokens
 internal import Glibc
 package import Host
+internal import HostNetworking
 package import KubeClient
 internal import KubeObject
 internal import MachineIdentity
@@ -58,6 +59,7 @@ package struct NodeState: Sendable {
     plan.clusterDNS = plan.clusterDNS ?? settings["clusterDNS"]?.string
     plan.clusterDomain = plan.clusterDomain ?? settings["clusterDomain"]?.string
     plan.clusterCIDR = plan.clusterCIDR ?? settings["clusterCIDR"]?.string
+    plan.networkMode = plan.networkMode ?? settings["networkMode"]?.string.flatMap(NetworkMode.init)
     plan.nodeIP = plan.nodeIP ?? settings["nodeIP"]?.string
   }
 
@@ -81,6 +83,7 @@ package struct NodeState: Sendable {
     let entries = [
       ("nodeName", plan.nodeName), ("nodeIP", plan.nodeIP), ("clusterDNS", plan.clusterDNS),
       ("clusterDomain", plan.clusterDomain), ("clusterCIDR", plan.clusterCIDR),
+      ("networkMode", plan.networkMode?.rawValue),
     ]
     for (key, value) in entries { settings[key] = value.map(JSONValue.string) }
     try Self.update(settingsFile, to: settings.pretty(), mode: 0o644)

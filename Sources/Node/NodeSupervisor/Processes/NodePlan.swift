@@ -1,3 +1,5 @@
+package import HostNetworking
+
 /// One of the processes that make a node. The raw value is its subcommand.
 package enum NodeComponent: String, CaseIterable, Sendable {
   case kubelet, proxy, dns
@@ -17,6 +19,8 @@ package struct NodePlan: Sendable {
   package var clusterDNS: String?
   package var clusterDomain: String?
   package var clusterCIDR: String?
+  /// Nil means that of the cluster which the node has joined, and otherwise `auto`.
+  package var networkMode: NetworkMode?
   package var bootstrapKubeconfig: String?
   package var certificateDirectory: String?
   package var clientCAFile: String?
@@ -27,6 +31,8 @@ package struct NodePlan: Sendable {
   var podResolvConf: String?
   /// Where the runtime looks for CNI networks.
   var networkDirectory: String?
+  /// Where it looks for CNI plugins, unless it looks where add-ons install theirs.
+  var pluginDirectory: String?
   package var logLevel = "info"
   package var logFormat = "text"
   /// They come last, so they override the others.
@@ -43,7 +49,11 @@ package struct NodePlan: Sendable {
     switch component {
     case .kubelet: flags += kubeletFlags
     case .proxy: flags += [("cluster-cidr", clusterCIDR)]
-    case .nodeNetwork: flags += [("cluster-cidr", clusterCIDR), ("cni-conf-dir", networkDirectory)]
+    case .nodeNetwork:
+      flags += [
+        ("cluster-cidr", clusterCIDR), ("cni-conf-dir", networkDirectory), ("cni-bin-dir", pluginDirectory),
+        ("network-mode", networkMode?.rawValue),
+      ]
     case .dns: flags += [("cluster-cidr", clusterCIDR), ("cluster-domain", clusterDomain)]
     }
     return [component.rawValue] + flags.compactMap { name, value in value.map { "--\(name)=\($0)" } }

@@ -1,3 +1,4 @@
+internal import HostNetworking
 internal import KubeClient
 internal import KubeObject
 internal import MachineState
@@ -9,10 +10,14 @@ struct ClusterOutline: Sendable {
   var serviceNetwork: CIDR?
   var floatingAddress: IPAddress?
   var externalEndpoint: ServerAddress?
+  var networkMode = NetworkMode.auto
+  /// The addresses of the other machines that are known, of both families.
+  var machines: [IPAddress] = []
 
   init(_ settings: ClusterSettings? = nil) {
     guard let settings else { return }
     (masters, podNetwork, serviceNetwork) = (settings.masters, settings.podNetwork, settings.serviceNetwork)
     (floatingAddress, externalEndpoint) = (settings.floatingAddress, settings.externalEndpoint)
+    networkMode = settings.networkMode
   }
 }

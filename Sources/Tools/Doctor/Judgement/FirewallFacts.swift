@@ -15,6 +15,7 @@ struct FirewallFacts: Sendable {
   var cluster: ClusterOutline
   /// The network of the machine's address.
   var link: CIDR
+  var secondaryLink: CIDR?
   /// Those that are on, each with the text of its saved rules.
   var active: [HostFirewall: String] = [:]
   var droppingChains: [DroppingChain] = []
@@ -24,7 +25,9 @@ struct FirewallFacts: Sendable {
       .orPassed("firewall", active.isEmpty ? "none is on" : "it has rules for Tern's ports")
   }
 
-  private var openings: [PortOpening] { PortOpening.all(for: configuration, on: link, cluster: cluster) }
+  private var openings: [PortOpening] {
+    PortOpening.all(for: configuration, on: link, secondaryLink: secondaryLink, cluster: cluster)
+  }
 
   /// Only another machine can tell whether a port is open, so a rule that has its number and source is believed.
   private func closedPorts(of firewall: HostFirewall) -> Finding? {

@@ -1,3 +1,4 @@
+internal import HostNetworking
 internal import KubeObject
 internal import MachineState
 
@@ -8,8 +9,14 @@ struct PortOpening: Sendable, Equatable {
   var transport: String
   var ports: [Int]
 
-  /// The store's ports are opened for each other master, and never for a network.
-  static func all(for machine: MachineConfiguration, on link: CIDR, cluster: ClusterOutline)
+  /// More would fill the screen. Whoever has that many opens the ports for their subnets.
+  static let maxDistantMachines = 16
+
+  /// The store's ports are opened for each other master, and never for a network. `secondaryLink` is the network of the
+  /// machine's secondary address.
+  static func all(
+    for machine: MachineConfiguration, on link: CIDR, secondaryLink: CIDR? = nil, cluster: ClusterOutline
+  )
     -> [PortOpening]
   {
     func opening(_ source: String?, _ transport: String, _ ports: Int...) -> PortOpening {
@@ -19,10 +26,23 @@ struct PortOpening: Sendable, Equatable {
     var openings = [link.text, pods].flatMap {
       [opening($0, "tcp", NodePort.dns, NodePort.kubelet), opening($0, "udp", NodePort.dns)]
     }
+    let links = [link, secondaryLink].compactMap(\.self)
+    let distant = Set(cluster.machines + cluster.masters.map(\.address)).filter { address in
+      links.contains { $0.address.family == address.family && !$0.contains(address) }
+    }.sorted().prefix(maxDistantMachines)
+    let callers = distant.filter { $0.family == link.address.family }.map(\.text)
+    openings += callers.flatMap {
+      [opening($0, "tcp", NodePort.dns, NodePort.kubelet), opening($0, "udp", NodePort.dns)]
+    }
+    if cluster.networkMode != .external {
+      let peers = (cluster.networkMode == .vxlan ? links.map(\.text) : []) + distant.map(\.text)
+      openings += peers.map { opening($0, "udp", Overlay.port) }
+    }
     guard machine.kind == .master else { return openings }
     let (api, client) = (MachineLayout.apiServerPort, MachineLayout.storeClientPort)
     let floating = MachineLayout.floatingPort
     openings += [opening(nil, "tcp", api, floating), opening(link.text, "udp", api, floating)]
+    openings += callers.map { opening($0, "udp", api, floating) }
     for master in cluster.masters where master.name != machine.name {
       let address = master.address.text
       openings += [

@@ -1,3 +1,4 @@
+internal import HostNetworking
 internal import KubeObject
 internal import MachineState
 
@@ -99,6 +100,8 @@ struct NetworkFacts: Sendable {
           Finding(.error, "ranges", text, remedy: "Give the machine another address. " + choice))
         continue
       }
+      // Another plugin has routes of its own to the pods.
+      if range == pods, cluster.networkMode == .external { continue }
       // A VPN replaces the default route by its two halves, which hide nothing.
       for route in routes where route.destination.prefix > 1 && range.overlaps(route.destination) {
         findings.append(

@@ -12,6 +12,9 @@ struct NodeFacts: Sendable {
     var unreadiness: String?
     var running: String?
     var installed: String?
+    /// All its internal addresses.
+    var addresses: [IPAddress] = []
+    var podRanges: [CIDR] = []
   }
 
   var ownName: String
@@ -88,8 +91,10 @@ extension NodeFacts.Node {
     guard node["metadata"]?["labels"]?["tern.dev/simulated"]?.string != "true" else { return nil }
     let report = MachineReport(node: node)
     self.init(name: node.string(at: "metadata", "name"), running: report.running, installed: report.installed)
-    let entry = node.array(at: "status", "addresses").first { $0.string(at: "type") == "InternalIP" }
-    address = entry.flatMap { IPAddress($0.string(at: "address")) }
+    let entries = node.array(at: "status", "addresses").filter { $0.string(at: "type") == "InternalIP" }
+    addresses = entries.prefix(2).compactMap { IPAddress($0.string(at: "address")) }
+    address = addresses.first
+    podRanges = node.strings(at: "spec", "podCIDRs").compactMap { CIDR($0) }
     let port = node["status"]?["daemonEndpoints"]?["kubeletEndpoint"]?["Port"]?.int
     if let port, (1...65535).contains(port) { kubeletPort = port }
     let ready = node.array(at: "status", "conditions").first { $0.string(at: "type") == "Ready" }

@@ -4,6 +4,7 @@ internal import EtcdAPI
 internal import EtcdClient
 internal import Glibc
 internal import Host
+internal import HostNetworking
 internal import KubeClient
 internal import KubeObject
 internal import MachineBackup
@@ -54,7 +55,8 @@ struct ClusterObserver {
     guard !machine.isMaster else { return outline }
     var plan = NodePlan()
     try? NodeState(directory: machine.layout.nodeDirectory).complete(&plan)
-    outline.podNetwork = plan.clusterCIDR.flatMap { CIDR($0) }
+    outline.podNetwork = plan.clusterCIDR?.split(separator: ",").first.flatMap { CIDR(String($0)) }
+    outline.networkMode = plan.networkMode ?? .auto
     let object = try? await get("/apis/networking.k8s.io/v1/servicecidrs/kubernetes")
     outline.serviceNetwork = object?.array(at: "spec", "cidrs").first?.string.flatMap { CIDR($0) }
     return outline

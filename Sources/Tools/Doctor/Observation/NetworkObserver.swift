@@ -8,7 +8,7 @@ internal import Programs
 
 enum NetworkObserver {
   /// The mark of the node network's routes, as `ip` prints it.
-  private static let podRouteProtocol = "116"
+  static let podRouteProtocol = "116"
   /// The subcommands that listen.
   private static let servers =
     MachineConfiguration.Role.allCases.map(\.rawValue) + ["kubelet", "proxy", "dns"]
@@ -53,7 +53,7 @@ enum NetworkObserver {
     return facts
   }
 
-  private static func ip(_ arguments: [String]) async -> [JSONValue]? {
+  static func ip(_ arguments: [String]) async -> [JSONValue]? {
     guard let output = try? await Program("ip").run(["-json"] + arguments, timeout: .seconds(10)) else {
       return nil
     }

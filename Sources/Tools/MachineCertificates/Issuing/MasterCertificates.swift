@@ -2,6 +2,7 @@ internal import APICredentials
 internal import ClusterCertificates
 internal import Glibc
 internal import Host
+internal import HostNetworking
 internal import KubeClient
 internal import KubeObject
 internal import MachineState
@@ -134,7 +135,7 @@ struct MasterCertificates {
     plan.nodeName = own.name
     plan.nodeIP = own.address.text
     plan.clusterDNS = settings.clusterDNS.text
-    plan.clusterCIDR = settings.podNetwork.text
+    plan.clusterCIDR = settings.podNetworks.commaSeparated
     let others = settings.masters.filter { $0.name != own.name }
     try state.store(plan, servers: ([own] + others).map(\.apiServer))
   }

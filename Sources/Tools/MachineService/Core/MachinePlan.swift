@@ -1,3 +1,4 @@
+internal import HostNetworking
 internal import KubeClient
 internal import KubeObject
 internal import MachineState
@@ -36,7 +37,8 @@ struct MachinePlan: Sendable {
   }
 
   private var node: [String] {
-    ["--state-dir=\(layout.nodeDirectory)", "--node-ip=\(configuration.address.text)"]
+    let addresses = configuration.addresses.map(\.text).joined(separator: ",")
+    return ["--state-dir=\(layout.nodeDirectory)", "--node-ip=\(addresses)"]
       + flag("container-runtime-endpoint", configuration.runtimeEndpoint)
   }
 
@@ -60,7 +62,10 @@ struct MachinePlan: Sendable {
     case .node:
       // The Node is created with the taint, so that no pod is bound before the service has decided about it.
       let taint = "--kubelet-arg=--register-with-taints=\(Self.controlPlaneKey):NoSchedule"
-      return ["--cluster-dns=\(settings.clusterDNS.text)", "--cluster-cidr=\(settings.podNetwork.text)"]
+      return [
+        "--cluster-dns=\(settings.clusterDNS.text)", "--cluster-cidr=\(settings.podNetworks.commaSeparated)",
+      ]
+        + flag("network-mode", settings.chosenNetworkMode?.rawValue)
         + (settings.podsOnMasters == .always ? [] : [taint])
     }
   }
@@ -81,7 +86,7 @@ struct MachinePlan: Sendable {
     return flag("control-plane-endpoint", endpoint) + bindAddress + [
       "--advertise-address=\(configuration.address.text)", "--cert-dir=\(layout.credentials)",
       "--kubelet-certificate-authority=\(layout.credentials)/ca.crt",
-      "--service-cluster-ip-range=\(settings.serviceNetwork.text)",
+      "--service-cluster-ip-range=\(settings.serviceNetworks.commaSeparated)",
       "--encryption-provider-config=\(layout.encryptionFile)",
       "--encryption-provider-config-automatic-reload=true", "--enable-bootstrap-token-auth=true",
       "--authorize-node-components", "--enable-resource-metrics",
@@ -97,8 +102,8 @@ struct MachinePlan: Sendable {
       "--instance-lease", "--use-service-account-credentials=true",
       "--service-account-private-key-file=\(directory)/sa.key", "--root-ca-file=\(directory)/ca.crt",
       "--cluster-signing-cert-file=\(directory)/ca.crt", "--cluster-signing-key-file=\(directory)/ca.key",
-      "--allocate-node-cidrs=true", "--cluster-cidr=\(settings.podNetwork.text)",
-      "--service-cluster-ip-range=\(settings.serviceNetwork.text)",
+      "--allocate-node-cidrs=true", "--cluster-cidr=\(settings.podNetworks.commaSeparated)",
+      "--service-cluster-ip-range=\(settings.serviceNetworks.commaSeparated)",
       "--cluster-dns=\(settings.clusterDNS.text)", "--approve-kubelet-serving-certificates",
       "--enable-local-path-provisioner",
     ]

@@ -1,5 +1,6 @@
 internal import CloudController
 internal import Host
+package import HostNetworking
 package import KubeClient
 package import KubeObject
 package import MachineState
@@ -10,6 +11,10 @@ package struct SettingsChoice: Sendable {
   package var externalEndpoint: ServerAddress?
   package var podNetwork: CIDR?
   package var serviceNetwork: CIDR?
+  /// Either makes the cluster dual-stack.
+  package var secondaryPodNetwork: CIDR?
+  package var secondaryServiceNetwork: CIDR?
+  package var networkMode: NetworkMode?
   package var loadBalancerPool: String?
   package var podsOnMasters: ClusterSettings.PodsOnMasters?
   package var certificateLifetime: Duration?
@@ -25,8 +30,8 @@ package struct SettingsChoice: Sendable {
     if floatingAddress != nil || externalEndpoint != nil {
       (settings.floatingAddress, settings.externalEndpoint) = (floatingAddress, externalEndpoint)
     }
-    settings.podNetwork = podNetwork.flatMap { CIDR($0.text) } ?? base.podNetwork
-    settings.serviceNetwork = serviceNetwork.flatMap { CIDR($0.text) } ?? base.serviceNetwork
+    chooseRanges(for: &settings, isNew: base.masters.isEmpty)
+    settings.networkMode = networkMode ?? base.networkMode
     settings.loadBalancerPool = loadBalancerPool ?? base.loadBalancerPool
     settings.podsOnMasters = podsOnMasters ?? base.podsOnMasters
     settings.certificateLifetime =
@@ -35,9 +40,24 @@ package struct SettingsChoice: Sendable {
     return settings
   }
 
+  private func chooseRanges(for settings: inout ClusterSettings, isNew: Bool) {
+    func canonical(_ range: CIDR?) -> CIDR? { range.flatMap { CIDR($0.text) } }
+    let standard = ClusterSettings(name: "", masters: [])
+    let ipv4 = (pods: standard.podNetwork, services: standard.serviceNetwork)
+    let ipv6 = (pods: CIDR("fd00:10:244::/56")!, services: CIDR("fd00:10:96::/112")!)
+    let (first, second) = settings.masters[0].address.isIPv6 ? (ipv6, ipv4) : (ipv4, ipv6)
+    settings.podNetwork = canonical(podNetwork) ?? (isNew ? first.pods : settings.podNetwork)
+    settings.serviceNetwork = canonical(serviceNetwork) ?? (isNew ? first.services : settings.serviceNetwork)
+    guard secondaryPodNetwork != nil || secondaryServiceNetwork != nil else { return }
+    settings.secondaryPodNetwork =
+      canonical(secondaryPodNetwork) ?? settings.secondaryPodNetwork ?? second.pods
+    settings.secondaryServiceNetwork =
+      canonical(secondaryServiceNetwork) ?? settings.secondaryServiceNetwork ?? second.services
+  }
+
   /// An adopted cluster may have settings that `tern init` would not choose, and its backup must still be restored.
   private func problem(of settings: ClusterSettings) -> String? {
-    let (pods, services, own) = (settings.podNetwork, settings.serviceNetwork, settings.masters[0].address)
+    let own = settings.masters[0].address
     if floatingAddress != nil, externalEndpoint != nil {
       return "give either --address or --endpoint"
     }
@@ -46,26 +66,41 @@ package struct SettingsChoice: Sendable {
     {
       return "--address must be an unused address on the link of \(own.text), not \(floating.text)"
     }
-    if pods.contains(services.network) || services.contains(pods.network) {
-      return "--pod-network \(pods.text) overlaps --service-network \(services.text)"
-    }
-    // Each node gets a /24 or a /64, and the DNS Service the tenth address.
-    let ranges = [
-      ("--pod-network", pods, own.isIPv6 ? 48...64 : 8...24),
-      ("--service-network", services, own.isIPv6 ? 108...124 : 12...28),
-    ]
-    for (flag, range, prefixes) in ranges {
-      let isChosen = [podNetwork?.text, serviceNetwork?.text].contains(range.text)
-      guard range.address.family == own.family, !isChosen || prefixes.contains(range.prefix) else {
-        return "\(flag) must be a range of the family of \(own.text), from /\(prefixes.lowerBound) to "
-          + "/\(prefixes.upperBound), not \(range.text)"
-      }
-      if let taken = [own, settings.floatingAddress].compactMap(\.self).first(where: range.contains) {
-        return "\(flag) \(range.text) contains \(taken.text). Choose a range that nothing else uses."
+    for (index, (pods, services)) in zip(settings.podNetworks, settings.serviceNetworks).enumerated() {
+      if let problem = problem(pods: pods, services: services, isFirst: index == 0, in: settings) {
+        return problem
       }
     }
     do { _ = try AddressPool(settings.loadBalancerPool ?? "") } catch {
       return "--load-balancer-pool: \(error)"
+    }
+    return nil
+  }
+
+  private func problem(pods: CIDR, services: CIDR, isFirst: Bool, in settings: ClusterSettings) -> String? {
+    if pods.contains(services.network) || services.contains(pods.network) {
+      return "--pod-network \(pods.text) overlaps --service-network \(services.text)"
+    }
+    let own = settings.masters[0].address
+    let isIPv6 = own.isIPv6 == isFirst
+    // Each node gets a /24 or a /64, and the DNS Service the tenth address.
+    let ranges = [
+      ("--pod-network", pods, isIPv6 ? 48...64 : 8...24),
+      ("--service-network", services, isIPv6 ? 108...124 : 12...28),
+    ]
+    let chosen = [podNetwork, serviceNetwork, secondaryPodNetwork, secondaryServiceNetwork].map { $0?.text }
+    for (flag, range, prefixes) in ranges {
+      guard range.address.isIPv6 == isIPv6, !chosen.contains(range.text) || prefixes.contains(range.prefix)
+      else {
+        let wanted =
+          isFirst
+          ? "be a range of the family of \(own.text)" : "have a range of the other family as its second"
+        return
+          "\(flag) must \(wanted), from /\(prefixes.lowerBound) to /\(prefixes.upperBound), not \(range.text)"
+      }
+      if let taken = [own, settings.floatingAddress].compactMap(\.self).first(where: range.contains) {
+        return "\(flag) \(range.text) contains \(taken.text). Choose a range that nothing else uses."
+      }
     }
     return nil
   }

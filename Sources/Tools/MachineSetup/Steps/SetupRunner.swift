@@ -2,6 +2,7 @@ internal import BootstrapTokens
 internal import Doctor
 internal import Glibc
 internal import Host
+internal import HostNetworking
 internal import JoinTokens
 internal import KubeClient
 internal import KubeObject
@@ -9,6 +10,7 @@ internal import KubeSchema
 internal import KubeTypes
 internal import MachineBackup
 internal import MachineCertificates
+internal import MachineIdentity
 internal import MachineService
 internal import MachineState
 internal import NodeSupervisor
@@ -134,7 +136,24 @@ struct SetupRunner {
     }
   }
 
+  /// A machine that joins learns only with its credentials that the cluster has two families.
+  private func completedConfiguration() throws -> MachineConfiguration {
+    var configuration = machine.configuration
+    var node = NodePlan()
+    if !machine.isMaster { try NodeState(directory: layout.nodeDirectory).complete(&node) }
+    let pods = machine.isMaster ? try knownSettings().podNetworks.commaSeparated : node.clusterCIDR ?? ""
+    guard pods.contains(","), configuration.secondaryAddress == nil else { return configuration }
+    configuration.secondaryAddress = MachineIdentity.counterpart(of: configuration.address)
+    guard configuration.secondaryAddress != nil else {
+      throw CommandFailure(
+        "the cluster is dual-stack, but the link of \(configuration.address.text) has no address of the other family. "
+          + "Give it one, or name both with --node-ip, and run the command again.")
+    }
+    return configuration
+  }
+
   private func writeConfiguration() throws {
+    let configuration = try completedConfiguration()
     if machine.isMaster {
       let settings = try knownSettings()
       // The tarball does not create it, and a disk that was mounted there belongs to root.
@@ -154,7 +173,7 @@ struct SetupRunner {
     }
     // The user tern reads files that `arguments` name, and this is their usual place.
     mkdir(layout.root + "/etc/tern", 0o755)
-    try SmallFile.replace(layout.configurationFile, with: machine.configuration.encoded())
+    try SmallFile.replace(layout.configurationFile, with: configuration.encoded())
   }
 
   private func restoreStore() async throws {
@@ -200,7 +219,7 @@ struct SetupRunner {
       return try await machine.withAPI { client in
         let node = try await JoinTokens(client: client, config: config).create(
           expiration: nodeExpiry, description: "tern init", servers: settings.apiServers,
-          clusterCIDR: settings.podNetwork.text)
+          clusterCIDR: settings.podNetworks.commaSeparated, networkMode: settings.chosenNetworkMode)
         let master = try await MasterTokens(client: client, config: config).invite(
           count: 2, expiration: masterExpiry, description: "tern init", servers: settings.apiServers)
         return (node.joinCommand, master.joinCommand)
@@ -211,12 +230,18 @@ struct SetupRunner {
     report.joinMaster = .init(command: master, expires: masterExpiry.text)
   }
 
-  private func awaitNode() async throws {
+  private mutating func awaitNode() async throws {
     let path = RequestText.path(.nodes, namespace: "", name: machine.configuration.name)
-    try await Retry.run("the node") { [machine] in
+    let isReady = try await Retry.run("the node") { [machine] in
       let node = Node(try await machine.withAPI { try await $0.raw("GET", path).json() })
       let ready = node.status.conditions.first { $0.type == "Ready" }
-      guard ready?.status == .true else { throw CommandFailure(ready?.message ?? "it has no status yet") }
+      // Another plugin can only be installed once the cluster exists.
+      guard ready?.status == .true || (ready?.status == .false && node.networkReport?.mode == .external)
+      else {
+        throw CommandFailure(ready?.message ?? "it has no status yet")
+      }
+      return ready?.status == .true
     }
+    if !isReady { report.notes.append("Its node becomes ready once your network plugin runs on it.") }
   }
 }
