@@ -34,7 +34,7 @@ package struct LocalNode: Sendable {
     guard let plan = try host.savedPlan() else {
       throw CommandFailure("\(host.directory) has no network for nodes. Start them with `tern up`.")
     }
-    return NodeLink(name: linkName, bridge: host.name, address: plan.node(number), plan: plan)
+    return NodeLink(name: linkName, bridge: host.name, number: number, plan: plan)
   }
 
   /// Leaves only the node's disk. The link goes first, so that peers see silence, as after a power loss.

@@ -71,10 +71,16 @@ package struct NodeHost: Sendable {
     let lock = try NetworkLock()
     defer { withExtendedLifetime(lock) {} }
     let previous = try savedPlan()
-    let plan = try AddressPlan.choose(
+    var plan = try AddressPlan.choose(
       nodes.ranges, previous: hasServices || isActive ? previous : nil,
       fixedServices: hasServices || isActive ? previous?.services ?? AddressPlan.defaultServices : nil,
       routes: HostRoute.current.filter { !$0.link.hasPrefix(name) })
+    plan.family = nodes.ipFamily
+    if hasServices, case let fixed = previous?.family ?? .ipv4, fixed != plan.family {
+      throw CommandFailure(
+        "nodes.ip-family is \"\(plan.family)\", but the cluster in this data directory has \"\(fixed)\", which cannot "
+          + "be changed. Write that, or choose another directory with --data-dir.", status: .configuration)
+    }
     if isActive, plan != previous {
       throw CommandFailure(
         "the nodes' address ranges cannot change while the cluster runs. Stop it with `tern down` first.",

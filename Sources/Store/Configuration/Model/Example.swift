@@ -107,6 +107,10 @@ extension ClusterConfiguration {
     #load-balancer-pool = "172.30.0.192/27"
     #pod-network = "10.128.0.0/16"
     #service-network = "10.96.0.0/16"
+    # "ipv4", "ipv6" or "dual". The ranges of IPv6 follow from those above. This cannot be changed later.
+    #ip-family = "ipv4"
+    # "external" leaves the pod network of real nodes to a CNI plugin that you install, and "vxlan" tunnels it.
+    #network-mode = "auto"
     # Whether real nodes and their pods reach the outside, for example to pull images. This turns on IP forwarding
     # until `tern down`.
     #masquerade = true

@@ -9,6 +9,17 @@ package struct NodeConfiguration: Hashable, Sendable {
     case auto
   }
 
+  /// The values of `tern node --network-mode`.
+  package enum NetworkMode: String, Hashable, Sendable, CaseIterable {
+    case auto, vxlan, external
+  }
+
+  package enum IPFamily: String, Hashable, Sendable, CaseIterable {
+    case ipv4, ipv6
+    /// IPv4 comes first.
+    case dual
+  }
+
   /// The address ranges of real nodes, each an IPv4 CIDR. `tern up` chooses those that are nil.
   package struct Ranges: Hashable, Sendable {
     package var nodes: String?
@@ -30,6 +41,9 @@ package struct NodeConfiguration: Hashable, Sendable {
   /// For how long pods stay on a node that is not ready, unless they say otherwise. A whole number of seconds.
   package var evictionDelay = Duration.seconds(10)
   package var ranges = Ranges()
+  /// Of real nodes, their pods and Services.
+  package var ipFamily = IPFamily.ipv4
+  package var networkMode = NetworkMode.auto
   /// Whether real nodes and their pods reach the outside through this machine's address.
   package var masquerades = true
   /// The values of `tern node --registry-mirror` and `--http-registry` for real nodes. `tern up` parses them.

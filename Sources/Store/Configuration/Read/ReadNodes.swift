@@ -18,6 +18,8 @@ enum NodesReader {
     nodes.ranges.pods = range("pod-network", prefixes: 8...17, &table, &findings)
     nodes.ranges.services = range("service-network", prefixes: 12...24, &table, &findings)
     nodes.ranges.loadBalancers = range("load-balancer-pool", prefixes: 16...30, &table, &findings)
+    nodes.ipFamily = table.choice("ip-family", &findings) ?? nodes.ipFamily
+    nodes.networkMode = table.choice("network-mode", &findings) ?? nodes.networkMode
     nodes.masquerades = table.boolean("masquerade", &findings) ?? nodes.masquerades
     nodes.registryMirrors = table.strings("registry-mirrors", &findings)
     nodes.httpRegistries = table.strings("http-registries", &findings)

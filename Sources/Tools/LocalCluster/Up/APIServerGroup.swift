@@ -18,10 +18,10 @@ final class APIServerGroup: Sendable {
   private let outcomes: Mutex<[APIServerProbe.Outcome]>
 
   /// Makes keys, certificates and the kubeconfig where they are missing.
-  /// - Parameter services: The range of Services, if it is not the API servers' default.
+  /// - Parameter services: The ranges of Services, or none for the API servers' default.
   init(
     _ configuration: KubernetesConfiguration, store: ClusterConfiguration, evictionDelay: Duration?,
-    runtime: NodeRuntime, services: CIDR?, directory: String
+    runtime: NodeRuntime, services: [CIDR], directory: String
   ) throws {
     self.configuration = configuration
     let layout = APIServerLayout(configuration, plan: runtime.plan)
@@ -30,7 +30,7 @@ final class APIServerGroup: Sendable {
     self.credentials = credentials
     try Directories.create(credentials.directory)
     let endpoints = store.members.map { "\($0.clientURL)" }.joined(separator: ",")
-    let network = (services ?? CIDR(ClusterCredentials.defaultServiceRange))?.network
+    let network = (services.first ?? CIDR(ClusterCredentials.defaultServiceRange))?.network
     let serviceIPs = network.map { [IPAddress($0.family, $0.number &+ 1)] } ?? []
     let hosts = [configuration.address.host] + layout.advertised.map(\.host)
     do {
@@ -47,7 +47,9 @@ final class APIServerGroup: Sendable {
       evictionDelay.map { ["--default-\(taint)-toleration-seconds", "\($0.components.seconds)"] } ?? []
     }
     shared += store.tlsArguments(ca: "--etcd-cafile", certificate: "--etcd-certfile", key: "--etcd-keyfile")
-    if let services { shared += ["--service-cluster-ip-range", services.text] }
+    if !services.isEmpty {
+      shared += ["--service-cluster-ip-range", services.map(\.text).joined(separator: ",")]
+    }
     if runtime.plan != nil {
       shared += ["--authorize-node-components", "--enable-resource-metrics"]
       // The connections of a killed node never close, and `tern down` does not wait for 30 s.

@@ -14,7 +14,7 @@ struct APIServerLayout: Sendable {
     guard let plan else { return }
     let port = api.replicas.first(where: \.isLoopback)?.port
     for (index, replica) in api.replicas.enumerated().prefix(AddressPlan.maxAPIServers) {
-      let host = plan.apiServer(index).text
+      let host = plan.primary.apiServer(index).text
       if let port, replica.isLoopback {
         listening[index] = Address(host: host, port: port)
         advertised[index] = listening[index]

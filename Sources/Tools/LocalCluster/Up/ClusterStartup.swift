@@ -70,7 +70,8 @@ package enum ClusterStartup {
     let apiServers = try configuration.kubernetes.map { kubernetes in
       try APIServerGroup(
         kubernetes, store: configuration, evictionDelay: configuration.nodes?.evictionDelay,
-        runtime: runtime, services: try host.savedPlan()?.services, directory: host.directory)
+        runtime: runtime, services: try host.savedPlan()?.stacks.map(\.services) ?? [],
+        directory: host.directory)
     }
     servers += apiServers?.servers ?? []
     var workloads: WorkloadGroup?

@@ -15,6 +15,8 @@ struct RealNodeSetup {
 
   private static let certificateLifetime: Int64 = 365 * 86400
 
+  private var addresses: [IPAddress] { plan.stacks.map { $0.node(node.number) } }
+
   /// Copies the node's kubeconfig and the CA into its directory, and issues its serving certificate.
   func writeCredentials(kubeconfig: String) throws {
     let directory = node.kubernetesDirectory
@@ -35,7 +37,7 @@ struct RealNodeSetup {
     let now = Timestamp.now().seconds
     let template = CertificateTemplate(
       subject: DistinguishedName(commonName: "system:node:" + node.name, organizations: ["system:nodes"]),
-      alternativeNames: AlternativeNames(dns: [node.name], addresses: [plan.node(node.number).bytes]),
+      alternativeNames: AlternativeNames(dns: [node.name], addresses: addresses.map(\.bytes)),
       notBefore: now - 300, notAfter: now + Self.certificateLifetime, forServer: true, forClient: false)
     let certificate = try CertificateAuthority(certificate: issuer, key: caKey).issue(
       template, for: key.publicKey)
@@ -52,13 +54,16 @@ struct RealNodeSetup {
     if credentials.canSign {
       kubelet += ["--tls-cert-file=\(files)/kubelet.crt", "--tls-private-key-file=\(files)/kubelet.key"]
     }
+    let mode = nodes.networkMode == .auto ? [] : ["--network-mode=\(nodes.networkMode.rawValue)"]
     return [
       "node", "--kubeconfig", files + "/kubelet.conf", "--client-ca-file", files + "/ca.crt",
       "--hostname-override",
-      node.name, "--node-ip", plan.node(node.number).text, "--cluster-dns", plan.clusterDNS.text,
+      node.name, "--node-ip", addresses.map(\.text).joined(separator: ","), "--cluster-dns",
+      plan.primary.clusterDNS.text,
       "--cluster-cidr",
-      plan.pods.text,
-    ] + kubelet.map { "--kubelet-arg=" + $0 } + Self.registryArguments(for: nodes, machine: plan.gateway)
+      plan.list(\.pods),
+    ] + mode + kubelet.map { "--kubelet-arg=" + $0 }
+      + Self.registryArguments(for: nodes, machine: plan.gateway)
   }
 
   /// A node has a loopback interface of its own, so the machine's registry is a mirror at the machine's address.

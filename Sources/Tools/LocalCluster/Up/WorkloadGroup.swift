@@ -56,7 +56,9 @@ final class WorkloadGroup: Sendable {
     func isReady(_ node: String) -> Bool {
       // A real node takes a while to boot, and until then its status is that of the last run.
       let isHeard = runtime.plan == nil || sample?.heartbeats[node].map { $0 > startTime } == true
-      return isHeard && sample?.nodes[node]?.ready == true
+      // Another network plugin can only be installed once the cluster is up.
+      return isHeard
+        && (sample?.nodes[node]?.ready == true || (runtime.plan != nil && nodes.networkMode == .external))
     }
     return layout.roles.filter { sample?.leaders[$0] == nil }.map(\.rawValue)
       + layout.nodeProcesses.filter { !$0.nodeNames.allSatisfy(isReady) }.map(\.name)
@@ -72,8 +74,10 @@ final class WorkloadGroup: Sendable {
         + ["try: kubectl create deployment web --image=nginx --replicas=3; kubectl get pods -o wide"]
     case .containerd(_, let plan):
       let subject = nodes.count == 1 ? "1 node is" : "\(nodes.count) nodes are"
+      let state = nodes.networkMode == .external ? "left to your network plugin" : "ready"
       return [
-        "\(subject) ready in \(plan.nodes.text); pods are in \(plan.pods.text), Services in \(plan.services.text)",
+        "\(subject) \(state) in \(plan.list(\.nodes)); pods are in \(plan.list(\.pods)), "
+          + "Services in \(plan.list(\.services))",
         "try: kubectl create deployment web --image=localhost/tern-demo --replicas=3",
       ]
     }
@@ -134,7 +138,7 @@ final class WorkloadGroup: Sendable {
         let ready = nodes.count(where: \.ready)
         let pods = nodes.reduce(0) { $0 + $1.pods }
         let count = process.numbers.count
-        let single = runtime.plan?.node(process.numbers.lowerBound).text ?? "simulated"
+        let single = runtime.plan?.primary.node(process.numbers.lowerBound).text ?? "simulated"
         let what = count == 1 ? single : "\(ready) of \(count) simulated nodes ready"
         return ServerRow(
           name: server.name, address: sample == nil ? "" : "\(what), \(pods) \(pods == 1 ? "pod" : "pods")",

@@ -23,7 +23,7 @@ struct WorkloadServers {
     case .scheduler: break
     case .controllerManager: arguments += controllerArguments(plan)
     case .cloudControllerManager:
-      arguments += plan.map { ["--load-balancer-pool", $0.loadBalancers.text] } ?? []
+      arguments += plan.map { ["--load-balancer-pool", $0.list(\.loadBalancers)] } ?? []
     }
     return role.instances.map {
       server($0, kind: role.kind, arguments + ["--instance-name", $0, "--claim", "\(directory)/\($0)"])
@@ -72,11 +72,13 @@ struct WorkloadServers {
     var arguments = [
       "--use-service-account-credentials=true", "--root-ca-file", credentials.caFile,
       "--service-account-private-key-file", credentials.accountKeyFile, "--allocate-node-cidrs=true",
-      "--cluster-cidr", plan?.pods.text ?? WorkloadLayout.podRange,
+      "--cluster-cidr", plan?.list(\.pods) ?? WorkloadLayout.podRange,
       // At upstream's rate, the pods of a second dead node would wait up to 10 s longer than `eviction-delay`.
       "--node-eviction-rate", "1",
     ]
-    if let plan { arguments += ["--cluster-dns", plan.clusterDNS.text, "--enable-local-path-provisioner"] }
+    if let plan {
+      arguments += ["--cluster-dns", plan.primary.clusterDNS.text, "--enable-local-path-provisioner"]
+    }
     if credentials.canSign {
       arguments += [
         "--cluster-signing-cert-file", credentials.caFile, "--cluster-signing-key-file",

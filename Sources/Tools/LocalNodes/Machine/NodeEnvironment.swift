@@ -28,7 +28,9 @@ package enum NodeEnvironment {
   static func noProxy(_ plan: AddressPlan, caller: (String) -> String?) -> String? {
     guard proxies.contains(where: { caller($0) != nil }) else { return nil }
     let present = (caller("NO_PROXY") ?? caller("no_proxy") ?? "").split(separator: ",").map(String.init)
-    let ranges = [plan.nodes, plan.pods, plan.services, plan.loadBalancers].map(\.text)
+    let ranges = [plan, plan.ipv6].compactMap(\.self).flatMap {
+      [$0.nodes, $0.pods, $0.services, $0.loadBalancers]
+    }.map(\.text)
     return (present + (ranges + [".svc", ".cluster.local"]).filter { !present.contains($0) }).joined(
       separator: ",")
   }

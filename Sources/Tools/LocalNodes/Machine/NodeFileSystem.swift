@@ -4,11 +4,14 @@ import Host
 import KubeObject
 import PKI
 
-/// The mounts of a node. It sees the machine's files, but has its own /etc, /proc, /run, /sys, /var/lib and
-/// /var/log, so that every program's default paths work.
+/// The mounts of a node. It sees the machine's files, but has its own /etc, /proc, /run, /sys, /opt/cni,
+/// /var/lib and /var/log, so that every program's default paths work.
 struct NodeFileSystem {
   /// Where the node's directory is in the node. The mounts may hide its path on the machine.
   static let nodeDirectory = "/run/tern/machine"
+
+  private static let plugins = "/opt/cni/bin"
+  private static let standardPlugins = "/run/tern/cni/standard"
 
   let node: LocalNode
   let address: IPAddress
@@ -18,6 +21,9 @@ struct NodeFileSystem {
     let hierarchies = CgroupHierarchy.mounted
     let resolver = ResolverConfiguration.ofThisMachine
     let cniDirectory = Directories.absolute(NodePrograms.cniDirectory ?? "/opt/cni/bin")
+    // It may be in a directory that the mounts hide.
+    let plugins = open(cniDirectory, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
+    defer { close(plugins) }
     let hasAppArmor = access("/sys/kernel/security/apparmor", F_OK) == 0
     // Nothing that is mounted from here on may reach the machine.
     try mount("none", at: "/", flags: MS_REC | MS_SLAVE)
@@ -36,14 +42,16 @@ struct NodeFileSystem {
     try mountCgroups(hierarchies)
     try mount("tmpfs", at: "/run", flags: MS_NOSUID | MS_NODEV, options: "mode=755")
     try bind(".", at: Self.nodeDirectory)
+    try bind("/proc/self/fd/\(plugins)", at: Self.standardPlugins)
     try mountOverlay(of: "/etc", at: "/etc", workingIn: "/run/tern/etc")
     try bind("lib", at: "/var/lib")
     try bind("log", at: "/var/log")
     try bind("cni", at: "/etc/cni/net.d")
     try bind("kubernetes", at: LocalNode.kubernetesMountPoint)
     try check(chdir("/"), "enter /")
+    try mountPlugins()
     let containerd = ContainerdConfiguration(
-      cniDirectory: cniDirectory, snapshotter: snapshotter(), canLowerOOMScores: canLowerOOMScores)
+      cniDirectory: Self.plugins, snapshotter: snapshotter(), canLowerOOMScores: canLowerOOMScores)
     // `ctr` unpacks imported images for the snapshotter that this names.
     setenv("CONTAINERD_SNAPSHOTTER", containerd.snapshotter, 1)
     try createDirectory("/etc/containerd")
@@ -60,6 +68,28 @@ struct NodeFileSystem {
     }
     // Mount propagation of volumes needs this. The peer groups are new, and the node's alone.
     try mount("none", at: "/", flags: MS_REC | MS_SHARED)
+  }
+
+  /// Add-ons install their CNI plugins in /opt/cni/bin, which gets a layer of the node's over the standard ones. The
+  /// machine may lack that directory, so /opt is rebuilt from its other entries.
+  private func mountPlugins() throws(CommandFailure) {
+    let original = "/run/tern/cni/opt"
+    try bind("/opt", at: original, flags: MS_REC)
+    try mount("tmpfs", at: "/opt", options: "mode=755")
+    for name in SystemFile.names(in: original) where name != "cni" {
+      var status = stat()
+      if stat("\(original)/\(name)", &status) == 0, status.st_mode & S_IFMT == S_IFDIR {
+        try bind("\(original)/\(name)", at: "/opt/" + name, flags: MS_REC)
+      } else {
+        symlink("\(original)/\(name)", "/opt/" + name)
+      }
+    }
+    do {
+      try mountOverlay(of: Self.standardPlugins, at: Self.plugins, workingIn: "/var/lib/cni-plugins")
+    } catch {
+      // The node's disk cannot hold an overlay. Add-ons install their plugins again at each boot.
+      try mountOverlay(of: Self.standardPlugins, at: Self.plugins, workingIn: "/run/tern/cni")
+    }
   }
 
   /// In a new cgroup namespace, a hierarchy is mounted with the node's cgroup as its root.
@@ -103,11 +133,12 @@ struct NodeFileSystem {
       "overlay", at: path, options: "lowerdir=\(lower),upperdir=\(directory)/upper,workdir=\(directory)/work")
   }
 
-  private func bind(_ source: String, at path: String) throws(CommandFailure) {
+  private func bind(_ source: String, at path: String, flags: Int = 0) throws(CommandFailure) {
     try createDirectory(source)
     try createDirectory(path)
     try check(
-      CLinux.mount(source, path, nil, UInt(MS_BIND), nil), "mount \(source) of \(node.name) at \(path)")
+      CLinux.mount(source, path, nil, UInt(MS_BIND | flags), nil),
+      "mount \(source) of \(node.name) at \(path)")
   }
 
   private func mount(_ type: String, at path: String, flags: Int = 0, options: String = "")

@@ -10,6 +10,7 @@ package struct NodeMachine {
   private let node: LocalNode
   private let link: NodeLink
   private var routedPods: Set<CIDR> = []
+  private var routesServices = false
 
   /// Returns when the node has been shut down by a signal. `initArguments` make `tern` run `NodeInit`.
   package static func run(_ node: LocalNode, initArguments: [String]) throws(CommandFailure) {
@@ -76,22 +77,27 @@ package struct NodeMachine {
       environment: NodeEnvironment.entries(path: ProgramDirectories.all), cgroups: cgroups, isolated: true)
   }
 
-  /// The node's CNI configuration says which pod range it has been given.
+  /// The node's CNI configuration says which pod ranges it has been given, unless it is another plugin's.
   private mutating func addRoutes() {
-    let ranges = SystemFile.names(in: node.cniDirectory).filter { $0.hasSuffix(".conflist") }.flatMap {
+    let files = SystemFile.names(in: node.cniDirectory).filter {
+      $0.hasSuffix(".conflist") || $0.hasSuffix(".conf")
+    }
+    let ranges = files.flatMap {
       NodeLink.podRanges(
         inCNIConfiguration: (try? SmallFile.read("\(node.cniDirectory)/\($0)", limit: 1 << 20)) ?? [])
+    }.filter { range in
+      link.plan.stacks.contains { $0.pods.contains(range.network) && range.prefix > $0.pods.prefix }
     }
-    let pods = link.plan.pods
-    for range in ranges
-    where pods.contains(range.network) && range.prefix > pods.prefix && !routedPods.contains(range) {
-      do {
+    do {
+      for range in ranges where !routedPods.contains(range) {
         try link.route(pods: range)
-        if routedPods.isEmpty { try link.routeServices() }
         routedPods.insert(range)
-      } catch {
-        StandardError.print("warning: this machine has no route to the pods of \(node.name): \(error)")
       }
+      guard !files.isEmpty, !routesServices else { return }
+      routesServices = true
+      try link.routeServices(includingPods: ranges.isEmpty)
+    } catch {
+      StandardError.print("warning: this machine has no route to the pods of \(node.name): \(error)")
     }
   }
 }

@@ -1,15 +1,19 @@
-import Configuration
+package import Configuration
 import Host
 package import KubeObject
 
 /// The address ranges of a cluster with real nodes.
 ///
-/// Invariant: all are IPv4 and disjoint, except that the pool may lie in the nodes' network, above their addresses.
+/// The plan that is chosen and saved has IPv4 ranges, from which those of IPv6 follow. Nodes always have an IPv4 address,
+/// by which they reach the outside, but the cluster uses only those of `stacks`.
+///
+/// Invariant: all are of one family and disjoint, except that the pool may lie in the nodes' network, above their addresses.
 package struct AddressPlan: Equatable, Sendable {
   package var nodes: CIDR
   package var loadBalancers: CIDR
   package var pods: CIDR
   package var services: CIDR
+  package var family = NodeConfiguration.IPFamily.ipv4
 
   package static let maxAPIServers = 9
   /// The API server's default, which a cluster has if it began without real nodes.
@@ -26,6 +30,28 @@ package struct AddressPlan: Equatable, Sendable {
   }
 
   package func node(_ number: Int) -> IPAddress { nodes.address(at: 10 + number) }
+
+  /// The plans of the families that the cluster uses.
+  package var stacks: [AddressPlan] { (family == .ipv6 ? [] : [self]) + [ipv6].compactMap(\.self) }
+  /// The plan of the family of the API servers and of DNS.
+  package var primary: AddressPlan { stacks[0] }
+
+  /// Each unique local prefix (RFC 4193) contains an IPv4 range, so clusters that differ in those do not collide.
+  /// 172.30.0.0/24 becomes fd71:ac1e::/64.
+  var ipv6: AddressPlan? {
+    guard family != .ipv4 else { return nil }
+    func range(_ kind: UInt128, _ source: CIDR, _ prefix: Int, offset: UInt128 = 0) -> CIDR {
+      Self.range(IPAddress(.v6, kind << 112 | source.network.number << 80 | offset).text + "/\(prefix)")
+    }
+    return AddressPlan(
+      nodes: range(0xfd71, nodes, 64), loadBalancers: range(0xfd71, nodes, 120, offset: 0x100),
+      pods: range(0xfd72, pods, 56), services: range(0xfd73, services, 112))
+  }
+
+  /// One of the ranges for each family of the cluster, as flags take them.
+  package func list(_ range: KeyPath<AddressPlan, CIDR>) -> String {
+    stacks.map { $0[keyPath: range].text }.joined(separator: ",")
+  }
 
   static func range(_ text: String) -> CIDR {
     guard let range = CIDR(text) else { preconditionFailure("\(text) is a range") }
@@ -110,15 +136,19 @@ extension AddressPlan {
 
   var text: String {
     zip(Self.keys, [nodes, loadBalancers, pods, services]).map { "\($0) \($1.text)\n" }.joined()
+      + (family == .ipv4 ? "" : "ip-family \(family.rawValue)\n")
   }
 
   init?(_ text: String) {
     let lines = text.split(separator: "\n").map { $0.split(separator: " ").map(String.init) }
     let ranges = Self.keys.compactMap { key in lines.first { $0.first == key }?.last.flatMap { CIDR($0) } }
-    guard ranges.count == 4, !ranges.contains(where: \.address.isIPv6),
+    let name = lines.first { $0.first == "ip-family" }?.last ?? "ipv4"
+    guard let family = NodeConfiguration.IPFamily(rawValue: name), ranges.count == 4,
+      !ranges.contains(where: \.address.isIPv6),
       [ranges[0], ranges[3]].allSatisfy({ $0.prefix <= 24 })
     else { return nil }
-    self.init(nodes: ranges[0], loadBalancers: ranges[1], pods: ranges[2], services: ranges[3])
+    self.init(
+      nodes: ranges[0], loadBalancers: ranges[1], pods: ranges[2], services: ranges[3], family: family)
   }
 }
 

@@ -29,13 +29,15 @@ struct NodeBridge {
   func create(_ plan: AddressPlan, apiServers: Int, masquerades: Bool) throws(CommandFailure) {
     var commands =
       exists ? [] : ["link add \(name) address \(Self.hardwareAddress(for: plan.gateway)) type bridge"]
-    commands += ([plan.gateway] + (0..<apiServers).map(plan.apiServer)).map {
-      "address replace \($0.text)/\(plan.nodes.prefix) dev \(name)"
-    }
     commands.append("link set \(name) up")
-    // The nodes add better routes. These reserve the ranges, and keep their packets off the default route.
-    commands += [plan.loadBalancers, plan.pods, plan.services].map {
-      "route replace \($0.text) dev \(name) metric \(UInt32.max)"
+    for stack in [plan, plan.ipv6].compactMap(\.self) {
+      commands += ([stack.gateway] + (0..<apiServers).map(stack.apiServer)).map {
+        "address replace \($0.text)/\(stack.nodes.prefix) dev \(name)" + ($0.isIPv6 ? " nodad" : "")
+      }
+      // The nodes add better routes. These reserve the ranges, and keep their packets off the default route.
+      commands += [stack.loadBalancers, stack.pods, stack.services].map {
+        "route replace \($0.text) dev \(name) metric \(UInt32.max)"
+      }
     }
     try Executable.ip(commands)
     // Packets for Services leave by a node's link, and their responses arrive by the bridge.
