@@ -49,7 +49,7 @@ struct EventWriter: Sendable {
       object.set("metadata", "annotations", "k8s.io/initial-events-end", to: "true")
     }
     switch writer.format.shape {
-    case .object: break
+    case .object, .addresses: break
     case .metadata(let version):
       object["kind"] = "PartialObjectMetadata"
       object["apiVersion"] = .string("meta.k8s.io/\(version)")

@@ -54,7 +54,8 @@ struct ListWriter: Sendable {
 
   private var kind: GroupVersionKind {
     switch format.shape {
-    case .object: GroupVersionKind(apiVersion: writer.served.kind.apiVersion, kind: writer.served.listKind)
+    case .object, .addresses:
+      GroupVersionKind(apiVersion: writer.served.kind.apiVersion, kind: writer.served.listKind)
     case .metadata(let version):
       GroupVersionKind(group: "meta.k8s.io", version: version, kind: "PartialObjectMetadataList")
     case .table(let version): GroupVersionKind(group: "meta.k8s.io", version: version, kind: "Table")
@@ -131,7 +132,7 @@ struct ListWriter: Sendable {
   private func shaped(_ object: JSONValue) -> JSONValue {
     var item = object
     switch format.shape {
-    case .object:
+    case .object, .addresses:
       if writer.isBuiltIn {
         item["kind"] = nil
         item["apiVersion"] = nil

@@ -65,7 +65,7 @@ struct ObjectWriter: Sendable {
   /// One object that is not in the store as it stands, in the served version.
   func body(_ object: JSONValue) throws(APIStatus) -> [UInt8] {
     switch format.shape {
-    case .object: try encode(object)
+    case .object, .addresses: try encode(object)
     case .metadata(let version): try encode(metadata(object, kind: "PartialObjectMetadata", version: version))
     case .table(let version): try encode(table([object], version: version, metadata: [:]))
     }
@@ -87,11 +87,12 @@ struct ObjectWriter: Sendable {
   /// - isItem: of a list, where objects have no kind and messages no envelope.
   func transcoded(_ stored: StoredObject, key: String, isItem: Bool) throws(APIStatus) -> [UInt8]? {
     guard format.encoding != .yaml, !format.isPretty, case .builtIn(var type) = served.shape,
-      var raw = storedMessage(stored)
+      var raw = try reencodedIfNeeded(stored, key)
     else { return nil }
     var kind = served.kind
     switch format.shape {
     case .object: break
+    case .addresses: raw = PodAddresses.message(of: ProtobufView(raw, type))[...]
     case .table: return nil
     case .metadata(let version):
       guard let partial = Self.metadataType, let metadata = ProtobufView(raw, type)["metadata"] else {
@@ -108,7 +109,7 @@ struct ObjectWriter: Sendable {
       }
       var text: [UInt8] = []
       try Protobuf.writeJSON(
-        raw, as: type, kind: isItem && format.shape == .object ? nil : kind, resourceVersion: version,
+        raw, as: type, kind: isItem && kind == served.kind ? nil : kind, resourceVersion: version,
         into: &text)
       return text
     } catch {
@@ -129,11 +130,20 @@ struct ObjectWriter: Sendable {
     return stored.value[envelope.raw]
   }
 
+  /// The stored message. `PodAddresses` works only on protobuf, so for it a pod that is stored as JSON is converted.
+  private func reencodedIfNeeded(_ stored: StoredObject, _ key: String) throws(APIStatus) -> ArraySlice<
+    UInt8
+  >? {
+    if let raw = storedMessage(stored) { return raw }
+    guard format.shape == .addresses else { return nil }
+    return try message(try object(stored, key))[...]
+  }
+
   /// The object or its metadata in protobuf, without an envelope.
   func message(_ object: JSONValue) throws(APIStatus) -> [UInt8] {
     let type: TypeID? =
       switch (format.shape, served.shape) {
-      case (.object, .builtIn(let type)): type
+      case (.object, .builtIn(let type)), (.addresses, .builtIn(let type)): type
       case (.metadata, _): Self.metadataType
       default: nil
       }

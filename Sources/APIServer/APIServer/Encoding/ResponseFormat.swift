@@ -28,6 +28,8 @@ struct ResponseFormat: Sendable, Hashable {
     case table(version: String)
     /// `as=PartialObjectMetadata` or `as=PartialObjectMetadataList`.
     case metadata(version: String)
+    /// What `PodAddresses` leaves of a pod. The encoding is never one for people.
+    case addresses
   }
 
   var encoding: Encoding

@@ -24,6 +24,8 @@ struct RequestInfo: Sendable, Equatable {
   var rest = ""
   /// By the older form of the path.
   var isWatchPath = false
+  /// A list or watch of pods that shows only `PodAddresses`, and is authorized as their subresource.
+  var onlyAddresses = false
 
   var resourceName: GroupVersionResource {
     GroupVersionResource(group: group, version: version, resource: resource)
@@ -79,6 +81,9 @@ struct RequestInfo: Sendable, Equatable {
     } else if verb == "delete" {
       verb = "deletecollection"
     }
+    if resource == "pods", group.isEmpty, verb == "list" || verb == "watch" {
+      onlyAddresses = query[PodAddresses.parameter] == "true"
+    }
     guard !isWatchPath, verb == "list" || verb == "watch" || verb == "deletecollection" else { return }
     labelSelector = query["labelSelector"] ?? ""
     guard let selector = query["fieldSelector"], selector.utf8.count < 1000 else { return }
@@ -99,7 +104,8 @@ struct RequestInfo: Sendable, Equatable {
   func attributes(of user: UserInfo) -> RequestAttributes {
     RequestAttributes(
       user: user, verb: verb, isResource: isResource, path: path, group: group, version: version,
-      resource: resource, subresource: subresource, namespace: namespace,
+      resource: resource, subresource: onlyAddresses ? PodAddresses.subresource : subresource,
+      namespace: namespace,
       name: name.isEmpty ? selectedName : name, fieldSelector: fieldSelector, labelSelector: labelSelector)
   }
 }

@@ -79,7 +79,7 @@ struct ResourceMetricsHandler: Sendable {
         "kind": .string(served.listKind), "apiVersion": .string(served.kind.apiVersion), "metadata": [:],
       ]
       body["items"] = .array(items.map { $0.removing("kind", "apiVersion") })
-    case .object: body = items[0]
+    case .object, .addresses: body = items[0]
     case .metadata(let version):
       let partial = items.map { writer.metadata($0, kind: "PartialObjectMetadata", version: version) }
       body = writer.metadata([:], kind: "PartialObjectMetadataList", version: version)

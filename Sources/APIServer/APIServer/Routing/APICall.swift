@@ -59,7 +59,9 @@ final class APICall: Sendable {
   var userAgent: String? { request.headers["user-agent"] }
 
   func format(_ offer: Offer) throws(APIStatus) -> ResponseFormat {
-    try offer.choose(accept: accept, pretty: query["pretty"], userAgent: userAgent)
+    let format = try offer.choose(accept: accept, pretty: query["pretty"], userAgent: userAgent)
+    guard info.onlyAddresses else { return format }
+    return ResponseFormat(encoding: format.encoding == .protobuf ? .protobuf : .json, shape: .addresses)
   }
 
   /// Whether the client takes a compressed answer.

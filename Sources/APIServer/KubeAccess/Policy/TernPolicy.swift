@@ -50,6 +50,10 @@ package enum TernPolicy {
     BootstrapPolicy.objects(
       in: """
         B\ttern:node-proxier\tsystem:node-proxier\tG:system:nodes
+        C\ttern:network-policy-enforcer
+        r\tlist,watch\tnetworking.k8s.io\tnetworkpolicies
+        r\tlist,watch\t\tnamespaces,pods/addresses
+        B\ttern:network-policy-enforcer\ttern:network-policy-enforcer\tG:system:nodes
         R\tkube-public\ttern:cluster-info-watcher
         r\tget,list,watch\t\tconfigmaps\tcluster-info
         b\tkube-public\ttern:cluster-info-watcher\ttern:cluster-info-watcher\tG:system:nodes
