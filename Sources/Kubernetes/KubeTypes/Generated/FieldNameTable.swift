@@ -62,6 +62,7 @@ let fieldNameTable = """
   certificateChainPath
   chapAuthDiscovery
   chapAuthSession
+  cidr
   cidrs
   cinder
   claimName
@@ -143,8 +144,10 @@ let fieldNameTable = """
   drop
   dryRun
   effect
+  egress
   emptyDir
   enableServiceLinks
+  endPort
   endpoints
   endpointsNamespace
   env
@@ -156,6 +159,7 @@ let fieldNameTable = """
   errorCode
   evaluationError
   eventTime
+  except
   exec
   exitCode
   exitCodes
@@ -186,6 +190,7 @@ let fieldNameTable = """
   flocker
   forNodes
   forZones
+  from
   fsGroup
   fsGroupChangePolicy
   fsGroupPolicy
@@ -242,6 +247,7 @@ let fieldNameTable = """
   internalTrafficPolicy
   involvedObject
   ip
+  ipBlock
   ipFamilies
   ipFamilyPolicy
   ipMode
@@ -391,8 +397,10 @@ let fieldNameTable = """
   podInfoOnMount
   podManagementPolicy
   podReplacementPolicy
+  podSelector
   pods
   policies
+  policyTypes
   pool
   port
   portals
@@ -593,6 +601,7 @@ let fieldNameTable = """
   timeAdded
   timeZone
   timeoutSeconds
+  to
   token
   tokenRequests
   tolerance

@@ -9,12 +9,12 @@ package struct Condition: View {
   package static var type: TypeID { TypeID(index: 1152) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var type: String { get { storage.value(602, "type") } set { storage.put("type", newValue) } }
-  package var status: ConditionStatus { get { storage.value(538, "status") } set { storage.put("status", newValue) } }
-  package var observedGeneration: Int { get { storage.value(348, "observedGeneration") } set { storage.putUnlessZero("observedGeneration", newValue) } }
-  package var lastTransitionTime: Timestamp? { get { storage.optional(270, "lastTransitionTime") } set { storage.set("lastTransitionTime", newValue?.fieldJSON) } }
-  package var reason: String { get { storage.value(428, "reason") } set { storage.put("reason", newValue) } }
-  package var message: String { get { storage.value(302, "message") } set { storage.put("message", newValue) } }
+  package var type: String { get { storage.value(611, "type") } set { storage.put("type", newValue) } }
+  package var status: ConditionStatus { get { storage.value(546, "status") } set { storage.put("status", newValue) } }
+  package var observedGeneration: Int { get { storage.value(354, "observedGeneration") } set { storage.putUnlessZero("observedGeneration", newValue) } }
+  package var lastTransitionTime: Timestamp? { get { storage.optional(276, "lastTransitionTime") } set { storage.set("lastTransitionTime", newValue?.fieldJSON) } }
+  package var reason: String { get { storage.value(436, "reason") } set { storage.put("reason", newValue) } }
+  package var message: String { get { storage.value(308, "message") } set { storage.put("message", newValue) } }
 }
 
 /// apimachinery.pkg.apis.meta.v1.DeleteOptions
@@ -22,14 +22,14 @@ package struct DeleteOptionsSpec: View {
   package static var type: TypeID { TypeID(index: 1154) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var kind: String { get { storage.value(253, "kind") } set { storage.putUnlessZero("kind", newValue) } }
+  package var kind: String { get { storage.value(259, "kind") } set { storage.putUnlessZero("kind", newValue) } }
   package var apiVersion: String { get { storage.value(24, "apiVersion") } set { storage.putUnlessZero("apiVersion", newValue) } }
-  package var gracePeriodSeconds: Int? { get { storage.optional(198, "gracePeriodSeconds") } set { storage.set("gracePeriodSeconds", newValue?.fieldJSON) } }
-  package var preconditions: Preconditions? { get { storage.optional(398, "preconditions") } set { storage.set("preconditions", newValue?.fieldJSON) } }
-  package var orphanDependents: Bool? { get { storage.optional(356, "orphanDependents") } set { storage.set("orphanDependents", newValue?.fieldJSON) } }
-  package var propagationPolicy: String? { get { storage.optional(411, "propagationPolicy") } set { storage.set("propagationPolicy", newValue?.fieldJSON) } }
-  package var dryRun: [String] { get { storage.value(139, "dryRun") } set { storage.putUnlessZero("dryRun", newValue) } }
-  package var ignoreStoreReadErrorWithClusterBreakingPotential: Bool? { get { storage.optional(223, "ignoreStoreReadErrorWithClusterBreakingPotential") } set { storage.set("ignoreStoreReadErrorWithClusterBreakingPotential", newValue?.fieldJSON) } }
+  package var gracePeriodSeconds: Int? { get { storage.optional(203, "gracePeriodSeconds") } set { storage.set("gracePeriodSeconds", newValue?.fieldJSON) } }
+  package var preconditions: Preconditions? { get { storage.optional(406, "preconditions") } set { storage.set("preconditions", newValue?.fieldJSON) } }
+  package var orphanDependents: Bool? { get { storage.optional(362, "orphanDependents") } set { storage.set("orphanDependents", newValue?.fieldJSON) } }
+  package var propagationPolicy: String? { get { storage.optional(419, "propagationPolicy") } set { storage.set("propagationPolicy", newValue?.fieldJSON) } }
+  package var dryRun: [String] { get { storage.value(140, "dryRun") } set { storage.putUnlessZero("dryRun", newValue) } }
+  package var ignoreStoreReadErrorWithClusterBreakingPotential: Bool? { get { storage.optional(228, "ignoreStoreReadErrorWithClusterBreakingPotential") } set { storage.set("ignoreStoreReadErrorWithClusterBreakingPotential", newValue?.fieldJSON) } }
 }
 
 /// apimachinery.pkg.apis.meta.v1.FieldSelectorRequirement
@@ -37,9 +37,9 @@ package struct FieldSelectorRequirement: View {
   package static var type: TypeID { TypeID(index: 1155) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var key: String { get { storage.value(249, "key") } set { storage.put("key", newValue) } }
-  package var `operator`: String { get { storage.value(352, "operator") } set { storage.put("operator", newValue) } }
-  package var values: [String] { get { storage.value(620, "values") } set { storage.putUnlessZero("values", newValue) } }
+  package var key: String { get { storage.value(255, "key") } set { storage.put("key", newValue) } }
+  package var `operator`: String { get { storage.value(358, "operator") } set { storage.put("operator", newValue) } }
+  package var values: [String] { get { storage.value(629, "values") } set { storage.putUnlessZero("values", newValue) } }
 }
 
 /// apimachinery.pkg.apis.meta.v1.LabelSelector
@@ -47,8 +47,8 @@ package struct LabelSelectorSpec: View {
   package static var type: TypeID { TypeID(index: 1163) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var matchLabels: FieldMap<String> { get { storage.value(293, "matchLabels") } set { storage.putUnlessZero("matchLabels", newValue) } }
-  package var matchExpressions: [LabelSelectorRequirement] { get { storage.value(289, "matchExpressions") } set { storage.putUnlessZero("matchExpressions", newValue) } }
+  package var matchLabels: FieldMap<String> { get { storage.value(299, "matchLabels") } set { storage.putUnlessZero("matchLabels", newValue) } }
+  package var matchExpressions: [LabelSelectorRequirement] { get { storage.value(295, "matchExpressions") } set { storage.putUnlessZero("matchExpressions", newValue) } }
 }
 
 /// apimachinery.pkg.apis.meta.v1.LabelSelectorRequirement
@@ -56,9 +56,9 @@ package struct LabelSelectorRequirement: View {
   package static var type: TypeID { TypeID(index: 1164) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var key: String { get { storage.value(249, "key") } set { storage.put("key", newValue) } }
-  package var `operator`: String { get { storage.value(352, "operator") } set { storage.put("operator", newValue) } }
-  package var values: [String] { get { storage.value(620, "values") } set { storage.putUnlessZero("values", newValue) } }
+  package var key: String { get { storage.value(255, "key") } set { storage.put("key", newValue) } }
+  package var `operator`: String { get { storage.value(358, "operator") } set { storage.put("operator", newValue) } }
+  package var values: [String] { get { storage.value(629, "values") } set { storage.putUnlessZero("values", newValue) } }
 }
 
 /// apimachinery.pkg.apis.meta.v1.ObjectMeta
@@ -66,20 +66,20 @@ package struct ObjectMeta: View {
   package static var type: TypeID { TypeID(index: 1169) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var name: String { get { storage.value(317, "name") } set { storage.putUnlessZero("name", newValue) } }
-  package var generateName: String { get { storage.value(191, "generateName") } set { storage.putUnlessZero("generateName", newValue) } }
-  package var namespace: String { get { storage.value(320, "namespace") } set { storage.putUnlessZero("namespace", newValue) } }
-  package var selfLink: String { get { storage.value(506, "selfLink") } set { storage.putUnlessZero("selfLink", newValue) } }
-  package var uid: String { get { storage.value(603, "uid") } set { storage.putUnlessZero("uid", newValue) } }
-  package var resourceVersion: String { get { storage.value(460, "resourceVersion") } set { storage.putUnlessZero("resourceVersion", newValue) } }
-  package var generation: Int { get { storage.value(192, "generation") } set { storage.putUnlessZero("generation", newValue) } }
-  package var creationTimestamp: Timestamp? { get { storage.optional(97, "creationTimestamp") } set { storage.set("creationTimestamp", newValue?.fieldJSON) } }
-  package var deletionTimestamp: Timestamp? { get { storage.optional(117, "deletionTimestamp") } set { storage.set("deletionTimestamp", newValue?.fieldJSON) } }
-  package var deletionGracePeriodSeconds: Int? { get { storage.optional(116, "deletionGracePeriodSeconds") } set { storage.set("deletionGracePeriodSeconds", newValue?.fieldJSON) } }
-  package var labels: FieldMap<String> { get { storage.value(259, "labels") } set { storage.putUnlessZero("labels", newValue) } }
+  package var name: String { get { storage.value(323, "name") } set { storage.putUnlessZero("name", newValue) } }
+  package var generateName: String { get { storage.value(196, "generateName") } set { storage.putUnlessZero("generateName", newValue) } }
+  package var namespace: String { get { storage.value(326, "namespace") } set { storage.putUnlessZero("namespace", newValue) } }
+  package var selfLink: String { get { storage.value(514, "selfLink") } set { storage.putUnlessZero("selfLink", newValue) } }
+  package var uid: String { get { storage.value(612, "uid") } set { storage.putUnlessZero("uid", newValue) } }
+  package var resourceVersion: String { get { storage.value(468, "resourceVersion") } set { storage.putUnlessZero("resourceVersion", newValue) } }
+  package var generation: Int { get { storage.value(197, "generation") } set { storage.putUnlessZero("generation", newValue) } }
+  package var creationTimestamp: Timestamp? { get { storage.optional(98, "creationTimestamp") } set { storage.set("creationTimestamp", newValue?.fieldJSON) } }
+  package var deletionTimestamp: Timestamp? { get { storage.optional(118, "deletionTimestamp") } set { storage.set("deletionTimestamp", newValue?.fieldJSON) } }
+  package var deletionGracePeriodSeconds: Int? { get { storage.optional(117, "deletionGracePeriodSeconds") } set { storage.set("deletionGracePeriodSeconds", newValue?.fieldJSON) } }
+  package var labels: FieldMap<String> { get { storage.value(265, "labels") } set { storage.putUnlessZero("labels", newValue) } }
   package var annotations: FieldMap<String> { get { storage.value(21, "annotations") } set { storage.putUnlessZero("annotations", newValue) } }
-  package var ownerReferences: [OwnerReference] { get { storage.value(360, "ownerReferences") } set { storage.putUnlessZero("ownerReferences", newValue) } }
-  package var finalizers: [String] { get { storage.value(177, "finalizers") } set { storage.putUnlessZero("finalizers", newValue) } }
+  package var ownerReferences: [OwnerReference] { get { storage.value(366, "ownerReferences") } set { storage.putUnlessZero("ownerReferences", newValue) } }
+  package var finalizers: [String] { get { storage.value(181, "finalizers") } set { storage.putUnlessZero("finalizers", newValue) } }
 }
 
 /// apimachinery.pkg.apis.meta.v1.OwnerReference
@@ -88,10 +88,10 @@ package struct OwnerReference: View {
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
   package var apiVersion: String { get { storage.value(24, "apiVersion") } set { storage.put("apiVersion", newValue) } }
-  package var kind: String { get { storage.value(253, "kind") } set { storage.put("kind", newValue) } }
-  package var name: String { get { storage.value(317, "name") } set { storage.put("name", newValue) } }
-  package var uid: String { get { storage.value(603, "uid") } set { storage.put("uid", newValue) } }
-  package var controller: Bool? { get { storage.optional(93, "controller") } set { storage.set("controller", newValue?.fieldJSON) } }
+  package var kind: String { get { storage.value(259, "kind") } set { storage.put("kind", newValue) } }
+  package var name: String { get { storage.value(323, "name") } set { storage.put("name", newValue) } }
+  package var uid: String { get { storage.value(612, "uid") } set { storage.put("uid", newValue) } }
+  package var controller: Bool? { get { storage.optional(94, "controller") } set { storage.set("controller", newValue?.fieldJSON) } }
   package var blockOwnerDeletion: Bool? { get { storage.optional(49, "blockOwnerDeletion") } set { storage.set("blockOwnerDeletion", newValue?.fieldJSON) } }
 }
 
@@ -100,6 +100,6 @@ package struct Preconditions: View {
   package static var type: TypeID { TypeID(index: 1175) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var uid: String? { get { storage.optional(603, "uid") } set { storage.set("uid", newValue?.fieldJSON) } }
-  package var resourceVersion: String? { get { storage.optional(460, "resourceVersion") } set { storage.set("resourceVersion", newValue?.fieldJSON) } }
+  package var uid: String? { get { storage.optional(612, "uid") } set { storage.set("uid", newValue?.fieldJSON) } }
+  package var resourceVersion: String? { get { storage.optional(468, "resourceVersion") } set { storage.set("resourceVersion", newValue?.fieldJSON) } }
 }
