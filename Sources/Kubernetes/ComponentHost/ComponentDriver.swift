@@ -90,6 +90,19 @@ final class ComponentDriver<Hosted: Component>: @unchecked Sendable {
     clients.close()
   }
 
+  /// A driver for another component, on this one's thread and connections. End it with `detach`.
+  func sibling<Other: Component>(_ component: Other) -> ComponentDriver<Other> {
+    ComponentDriver<Other>(
+      component, clients: clients, executor: executor, leadership: leadership, logger: logger)
+  }
+
+  /// Stops a sibling, and leaves the connections open.
+  func detach() async {
+    await stop(waitingUpTo: .zero)
+    for reflector in exchange(&reflectors, with: [:]).values { reflector.stop() }
+    events.dropPending()
+  }
+
   // MARK: Inputs
 
   private func deliver(_ inputs: some Sequence<ComponentInput>) {

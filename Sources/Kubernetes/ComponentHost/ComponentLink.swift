@@ -30,6 +30,19 @@ package struct ComponentLink<Hosted: HostedComponent>: Sendable {
     loop.execute { driver.deliver(input) }
   }
 
+  /// Runs another component on this one's thread and connections, for as long as `process` carries out its effects.
+  /// Its readiness and metrics are not served.
+  package func runSibling<Other: HostedComponent>(
+    _ component: Other, process: @Sendable (ComponentLink<Other>) async -> Void
+  ) async {
+    let sibling = driver.sibling(component)
+    let (effects, continuation) = AsyncStream.makeStream(of: Other.Effect.self)
+    sibling.afterInputs = { for effect in $0.takeEffects() { continuation.yield(effect) } }
+    await driver.executor.run { sibling.start() }
+    await process(ComponentLink<Other>(sibling, effects: effects, client: client, metrics: metrics))
+    await driver.executor.run { await sibling.detach() }
+  }
+
   package func read<Value: Sendable>(
     _ value: @escaping @Sendable (Hosted, ComponentTime) -> Value
   ) async -> Value {
