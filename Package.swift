@@ -149,7 +149,8 @@ let modules: [Target] = [
     "EtcdServer", in: .store,
     [
       "Auth", "Authentication", "Bytes", "Configuration", "EtcdAPI", "EtcdGateway", "Failpoints", "HTTP2",
-      "Keyspace", "LMDB", "Member", "MemberTable", "Metrics", "Monitoring", "PlantedBugs", "Raft", "SnapshotFile",
+      "Keyspace", "LMDB", "Member", "MemberTable", "Metrics", "Monitoring", "PlantedBugs", "Raft",
+      "SnapshotFile",
       "Sockets", "TLS", logging, nio, nioPosix, protobuf,
     ]),
   library("EtcdSnapshot", in: .store, ["Auth", "Bytes", "Keyspace"]),
@@ -408,7 +409,15 @@ let modules: [Target] = [
     [
       "Bytes", "ComponentHost", "ConnectionReset", "ControllerRuntime", "HTTP", "Host", "HostNetworking",
       "KubeObject", "KubeSchema", "KubeTypes",
-      "LoadBalancer", "Metrics", "Netlink", "Programs", "Sockets", "Timing", logging, nio, nioPosix,
+      "LoadBalancer", "Metrics", "NFTables", "Netlink", "Programs", "Sockets", "Timing", logging, nio,
+      nioPosix,
+    ]),
+  library("NFTables", in: .node, ["KubeObject", "Netlink"]),
+  library(
+    "NetworkPolicies", in: .node,
+    [
+      "CLinux", "ComponentHost", "ControllerRuntime", "Host", "HostNetworking", "KubeClient", "KubeObject",
+      "KubeSchema", "KubeTypes", "NFTables", "Netlink", "Programs", "Timing", nio, nioPosix,
     ]),
   library(
     "Kubelet", in: .node,
@@ -560,8 +569,8 @@ let modules: [Target] = [
     "MachineReset", in: .tools,
     [
       "CRI", "ContainerRuntime", "HTTP2", "Host", "KubeClient", "KubeObject", "KubeProxy", "MachineBackup",
-      "MachineCertificates", "MachineSetup", "MachineState", "Netlink", "NodeNetwork", "NodeSupervisor",
-      "PodEnvironment", "Programs", logging, nio, nioPosix,
+      "MachineCertificates", "MachineSetup", "MachineState", "Netlink", "NetworkPolicies", "NodeNetwork",
+      "NodeSupervisor", "PodEnvironment", "Programs", logging, nio, nioPosix,
     ]),
   library(
     "MachineService", in: .tools,
@@ -669,7 +678,8 @@ let modules: [Target] = [
       "ComponentSupport", "Configuration", "Host", "HostNetworking", "Images", "KubeClient", "KubeObject",
       "KubeProxy",
       "KubeSchema", "KubeTypes", "KubeletHost", "MachineIdentity", "NodeCredentials", "NodeNetwork",
-      "NodeSupervisor", "SimulatedNodes", "ValidationCore", "WorkloadStrategies", arguments, logging,
+      "NetworkPolicies", "NodeSupervisor", "SimulatedNodes", "ValidationCore", "WorkloadStrategies",
+      arguments, logging,
     ]),
   library(
     "SimulateCommands", in: .commands,
@@ -868,7 +878,7 @@ let moduleTests: [Target] = [
       "CRI", "HTTP", "HTTP2", "Images", "KubeObject", "KubeTypes", "Kubelet", "PKI", "PodEnvironment", "TLS",
       "TestSupport", logging, nio, nioPosix,
     ]),
-  tests("KubeProxy", in: .node, ["Bytes", "ControllerRuntime", "KubeObject", "KubeTypes"]),
+  tests("KubeProxy", in: .node, ["Bytes", "ControllerRuntime", "KubeObject", "KubeTypes", "NFTables"]),
   tests(
     "KubeletHost", in: .node,
     [
@@ -896,6 +906,9 @@ let moduleTests: [Target] = [
   tests(
     "NodeNetwork", in: .node,
     ["AddressAnnouncement", "ControllerRuntime", "HostNetworking", "KubeObject", "KubeTypes", "RawPackets"]),
+  tests(
+    "NetworkPolicies", in: .node,
+    ["Bytes", "ControllerRuntime", "KubeObject", "KubeSchema", "KubeTypes", "NFTables"]),
   tests("NodeSupervisor", in: .node, ["BootstrapTokens", "KubeClient", "KubeObject", "PKI"]),
   tests(
     "PodEnvironment", in: .node,

@@ -5,6 +5,7 @@ internal import Host
 internal import KubeObject
 package import Logging
 internal import Metrics
+internal import NFTables
 internal import NIOCore
 internal import Netlink
 
@@ -84,9 +85,11 @@ package struct ProxyProcess: Sendable {
           "nftables cannot be used: \(error). Install nft and run as root, or use --proxy-mode userspace")
       }
       // A table shows that nftables has worked here. Deleting it for a passing failure would break connections.
-      guard (try? KernelTable(socket: NetlinkSocket(.netfilter)).hasRules()) != true else {
+      guard
+        (try? KernelTable(socket: NetlinkSocket(.netfilter)).hasRules(in: TableSchema.dispatchChain)) != true
+      else {
         throw CommandFailure(
-          "the table \(TableSchema.table) stays in force, but cannot be updated: \(error). "
+          "the table \(TableSchema.table.name) stays in force, but cannot be updated: \(error). "
             + "Repair nft, or use --proxy-mode userspace")
       }
       logger.warning("nftables cannot be used, so connections are forwarded in user space: \(error)")
@@ -108,7 +111,8 @@ package struct ProxyProcess: Sendable {
       return try NFTablesForwarder(on: link.loop, metrics: metrics, logger: logger) { reason in
         link.send { proxy, time in
           let isNews = proxy.rulesWereLost(at: time)
-          return isNews ? [.log(.warning, "\(reason), so the table \(TableSchema.table) is replaced")] : []
+          return isNews
+            ? [.log(.warning, "\(reason), so the table \(TableSchema.table.name) is replaced")] : []
         }
       }
     }

@@ -1,6 +1,7 @@
 internal import ConnectionReset
 internal import KubeObject
 internal import Logging
+internal import NFTables
 internal import NIOCore
 internal import Netlink
 internal import Programs
@@ -124,7 +125,9 @@ final class NFTablesForwarder: ServiceForwarder {
     monitor = try await NetlinkMonitor.start(
       .netfilter, groups: [KernelTable.notificationGroup], ignoring: table.socket.portID, on: loop
     ) { [onLoss] event in
-      if case .notification(let message) = event, !KernelTable.isDeletion(message) { return }
+      if case .notification(let message) = event, !KernelTable.isDeletion(message, in: TableSchema.table) {
+        return
+      }
       // A flush is many notifications, and one replacement repairs them all.
       guard isIntact.withLock({ exchange(&$0, with: false) }) else { return }
       switch event {
@@ -145,7 +148,9 @@ final class NFTablesForwarder: ServiceForwarder {
     }
     try table.change(removing: transaction.removed, adding: transaction.added)
     // Before Linux 6.2 a chain stays in use for a moment after its last element is gone.
-    unusedChains = (unusedChains + [transaction.unusedChains]).filter { (try? table.deleteChains($0)) == nil }
+    unusedChains = (unusedChains + [transaction.unusedChains]).filter {
+      (try? table.delete(chains: $0)) == nil
+    }
     guard !transaction.unusedAffinityTags.isEmpty else { return }
     let clients = table.affinityEntries().filter { transaction.unusedAffinityTags.contains($0.tag) }
     // This fails if an entry has just expired. The others then expire too, and no rule looks at them meanwhile.

@@ -1,5 +1,6 @@
 internal import KubeObject
 internal import LoadBalancer
+internal import NFTables
 internal import NIOCore
 internal import NIOPosix
 internal import Sockets

@@ -1,6 +1,7 @@
 internal import Host
 internal import KubeObject
 internal import Logging
+internal import NFTables
 internal import NIOCore
 internal import Netlink
 internal import Sockets

@@ -1,6 +1,7 @@
 import ControllerRuntime
 import KubeObject
 import KubeTypes
+import NFTables
 import Testing
 
 @testable import KubeProxy

@@ -2,6 +2,7 @@ import Bytes
 import ControllerRuntime
 import KubeObject
 import KubeTypes
+import NFTables
 import Testing
 
 @testable import KubeProxy

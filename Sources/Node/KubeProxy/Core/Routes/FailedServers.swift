@@ -1,5 +1,6 @@
 internal import KubeObject
 internal import KubeTypes
+internal import NFTables
 
 /// The connections through these frontends to these endpoints, which their clients are to give up.
 struct LostConnections: Equatable, Sendable {

@@ -1,29 +1,5 @@
 internal import KubeObject
-
-/// The raw values are IANA's protocol numbers.
-enum TransportProtocol: UInt8, CaseIterable, Sendable {
-  case tcp = 6
-  case udp = 17
-  case sctp = 132
-
-  /// Parses the `protocol` of a port, whose default is TCP.
-  init?(field: String) {
-    switch field {
-    case "TCP", "": self = .tcp
-    case "UDP": self = .udp
-    case "SCTP": self = .sctp
-    default: return nil
-    }
-  }
-
-  var name: String {
-    switch self {
-    case .tcp: "tcp"
-    case .udp: "udp"
-    case .sctp: "sctp"
-    }
-  }
-}
+internal import NFTables
 
 /// The address and port of an endpoint.
 struct Destination: Hashable, Comparable, Sendable, CustomStringConvertible {

@@ -1,4 +1,5 @@
 internal import KubeObject
+internal import NFTables
 
 /// Tells which flows must be forgotten. UDP has no end of a connection, so a client that keeps its port would
 /// keep the endpoint that its first datagram got, or the lack of one, for as long as it sends.

@@ -1,14 +1,7 @@
 internal import Bytes
 internal import HostNetworking
 internal import KubeObject
-
-/// A chain of the table. It is never changed: a route that needs other rules is given another chain.
-struct Chain: Equatable, Sendable {
-  var name: String
-  /// The type, hook and priority of a base chain, in the syntax of nft.
-  var hook: String?
-  var rules: [String]
-}
+internal import NFTables
 
 /// Which connections a chain serves. That decides whether they are masqueraded.
 enum Traffic: String, Sendable {

@@ -1,4 +1,5 @@
 internal import KubeObject
+internal import NFTables
 
 /// Turns changes of routes into changes of the table. It keeps only what routes share, and the names of chains.
 struct Ruleset: Sendable {

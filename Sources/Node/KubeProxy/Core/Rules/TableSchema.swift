@@ -1,8 +1,9 @@
 internal import KubeObject
+internal import NFTables
 
 /// The names and keys of the table's sets and maps for one address family.
 struct TableSchema: Hashable, Sendable {
-  static let table = "tern-proxy"
+  static let table = TableName(.inet, "tern-proxy")
   static let dispatchChain = "services"
   static let refuseChain = "refuse"
   static let all = [TableSchema(.v4), TableSchema(.v6)]

@@ -1,5 +1,6 @@
 internal import Bytes
 internal import KubeObject
+internal import NFTables
 
 /// The endpoints of one port of a Service in one address family, as the traffic policies see them.
 struct EndpointSelection {

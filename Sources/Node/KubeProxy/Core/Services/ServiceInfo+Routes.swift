@@ -1,4 +1,5 @@
 internal import KubeObject
+internal import NFTables
 
 extension ServiceInfo {
   func routes(

@@ -1,5 +1,6 @@
 internal import KubeObject
 internal import KubeTypes
+internal import NFTables
 
 /// What the proxy keeps of a Service. Nothing that reaches a rule is text.
 struct ServiceInfo: Equatable, Sendable {

@@ -1,5 +1,6 @@
 internal import KubeObject
 internal import KubeTypes
+internal import NFTables
 
 /// What the proxy keeps of an EndpointSlice: the endpoints that serve.
 struct SliceInfo: Equatable, Sendable {

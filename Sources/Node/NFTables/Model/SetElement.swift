@@ -1,14 +1,16 @@
-internal import KubeObject
+package import KubeObject
 
-/// An element of one of the table's sets or maps.
-struct SetElement: Hashable, Sendable {
+/// An element of a set or map.
+package struct SetElement: Hashable, Sendable {
   /// A part of a concatenation.
-  enum Field: Hashable, Sendable {
+  package enum Field: Hashable, Sendable {
     case address(IPAddress)
     case transport(TransportProtocol)
     case port(UInt16)
     /// What `numgen` is compared with.
     case number(UInt32)
+    /// The name of a link: up to 15 letters and digits.
+    case interface(String)
 
     var text: String {
       switch self {
@@ -16,11 +18,12 @@ struct SetElement: Hashable, Sendable {
       case .transport(let transport): "\(transport.rawValue)"
       case .port(let port): "\(port)"
       case .number(let number): "\(number)"
+      case .interface(let name): "\"\(name)\""
       }
     }
   }
 
-  enum Value: Hashable, Sendable {
+  package enum Value: Hashable, Sendable {
     case none
     case data([Field])
     case drop
@@ -28,12 +31,18 @@ struct SetElement: Hashable, Sendable {
     case jump(String)
   }
 
-  var set: String
-  var key: [Field]
-  var value = Value.none
+  package var set: String
+  package var key: [Field]
+  package var value: Value
+
+  package init(set: String, key: [Field], value: Value = .none) {
+    self.set = set
+    self.key = key
+    self.value = value
+  }
 
   /// In the syntax of nft.
-  var text: String {
+  package var text: String {
     let key = key.map(\.text).joined(separator: " . ")
     return switch value {
     case .none: key
@@ -42,17 +51,5 @@ struct SetElement: Hashable, Sendable {
     case .goto(let chain): "\(key) : goto \(chain)"
     case .jump(let chain): "\(key) : jump \(chain)"
     }
-  }
-}
-
-/// A client that session affinity binds to an endpoint.
-struct AffinityEntry: Equatable, Sendable {
-  var client: IPAddress
-  /// Stands for one endpoint of one port of a Service.
-  var tag: UInt32
-  var millisecondsLeft: UInt64
-
-  var element: SetElement {
-    SetElement(set: TableSchema(client.family).affinity, key: [.address(client), .number(tag)])
   }
 }

@@ -1,32 +1,12 @@
 internal import KubeObject
+internal import NFTables
 internal import Netlink
 
-/// The kernel's table of flows. The numbers are those of `linux/netfilter/nfnetlink_conntrack.h`.
-struct Conntrack {
-  private enum Attribute {
-    static let original: UInt16 = 1
-    static let reply: UInt16 = 2
-    static let status: UInt16 = 3
-    static let id: UInt16 = 12
-    static let zone: UInt16 = 18
-    static let filter: UInt16 = 25
-    static let statusMask: UInt16 = 26
-  }
-
-  private enum Tuple {
-    static let addresses: UInt16 = 1
-    static let transport: UInt16 = 2
-    static let protocolNumber: UInt16 = 1
-    static let destinationPort: UInt16 = 3
-  }
-
-  private static let subsystem: UInt16 = 1
-  private static let (getRequest, deleteRequest): (UInt16, UInt16) = (1, 2)
+/// The flows that a change of Services has made stale.
+extension Conntrack {
   private static let filterByProtocol: UInt32 = 1 << 3
   private static let filterByDestinationPort: UInt32 = 1 << 5
   private static let hasSeenReply: UInt32 = 1 << 1
-
-  let socket: NetlinkSocket
 
   /// Returns how many flows were deleted.
   func delete(_ stale: StaleFlows) throws(NetlinkError) -> Int {
@@ -73,25 +53,11 @@ struct Conntrack {
     return connections
   }
 
-  private func perform(_ deletions: [NetlinkMessage]) throws(NetlinkError) {
-    for deletion in deletions {
-      do {
-        try socket.perform(deletion)
-      } catch {
-        if !error.isNotFound { throw error }
-      }
-    }
-  }
-
-  private static func request(_ type: UInt16, _ family: IPAddress.Family) -> NetlinkMessage {
-    NetlinkMessage(subsystem: subsystem, request: type, family: family == .v4 ? 2 : 10)
-  }
-
   /// Linux ignores the protocol before 5.8, and the status before 5.15.
   private static func listRequest(_ transport: TransportProtocol, _ family: IPAddress.Family)
     -> NetlinkMessage
   {
-    var message = request(getRequest, family)
+    var message = listRequest(family)
     message.nest(Attribute.original) {
       $0.nest(Tuple.transport) { $0.add(Tuple.protocolNumber, [transport.rawValue]) }
     }
@@ -104,7 +70,7 @@ struct Conntrack {
   }
 
   private static func listRequest(toPortOf server: Destination) -> NetlinkMessage {
-    var message = request(getRequest, server.address.family)
+    var message = listRequest(server.address.family)
     message.nest(Attribute.original) { tuple in
       tuple.nest(Tuple.transport) { transport in
         transport.add(Tuple.protocolNumber, [TransportProtocol.tcp.rawValue])
@@ -115,25 +81,12 @@ struct Conntrack {
     return message
   }
 
-  /// A request without a tuple would delete every flow. The ID spares a newer flow with the same tuple.
-  private static func deletion(of flow: NetlinkAttributes, _ family: IPAddress.Family) -> NetlinkMessage {
-    var message = request(deleteRequest, family)
-    message.nest(Attribute.original) { tuple in
-      for part in flow.nested(Attribute.original) { tuple.add(part.type, part.value) }
-    }
-    for type in [Attribute.id, Attribute.zone] {
-      if let value = flow[type] { message.add(type, value) }
-    }
-    return message
-  }
-
   private static func end(of tuple: NetlinkAttributes, _ wanted: TransportProtocol, source: Bool)
     -> Destination?
   {
-    let (addresses, transport) = (tuple.nested(Tuple.addresses), tuple.nested(Tuple.transport))
+    let transport = tuple.nested(Tuple.transport)
     guard transport[Tuple.protocolNumber]?.first == wanted.rawValue,
-      let bytes = addresses[source ? 1 : 2] ?? addresses[source ? 3 : 4],
-      let address = IPAddress(bytes: Array(bytes)), let port: UInt16 = transport.bigEndian(source ? 2 : 3)
+      let address = address(in: tuple, source: source), let port: UInt16 = transport.bigEndian(source ? 2 : 3)
     else { return nil }
     return Destination(address: address, port: port)
   }

@@ -1,5 +1,4 @@
-internal import KubeObject
-internal import Netlink
+package import Netlink
 
 extension NetlinkMessage {
   /// The size of `struct nfgenmsg`.
@@ -9,9 +8,5 @@ extension NetlinkMessage {
     self.init(type: subsystem << 8 | request, flags: flags, header: [family, 0, 0, 0])
   }
 
-  var netfilterAttributes: NetlinkAttributes { attributes(afterHeaderOf: Self.netfilterHeaderSize) }
-}
-
-extension InterfaceAddresses.Address {
-  var ip: IPAddress? { IPAddress(bytes: bytes) }
+  package var netfilterAttributes: NetlinkAttributes { attributes(afterHeaderOf: Self.netfilterHeaderSize) }
 }

@@ -1,9 +1,9 @@
 internal import KubeObject
-internal import Netlink
+package import Netlink
 
-/// The proxy's table in the kernel, as far as it is changed without the program nft: a change of elements then
+/// A table in the kernel, as far as it is changed without the program nft: a change of elements then
 /// starts no process. The numbers are those of `linux/netfilter/nf_tables.h`.
-struct KernelTable {
+package struct KernelTable {
   private enum Request: UInt16 {
     case deleteTable = 2
     case deleteChain = 5
@@ -23,6 +23,7 @@ struct KernelTable {
     static let elements: UInt16 = 3
     static let chainOfRule: UInt16 = 2
     static let chainName: UInt16 = 3
+    static let setName: UInt16 = 2
     static let listItem: UInt16 = 1
     static let key: UInt16 = 1
     static let data: UInt16 = 2
@@ -34,59 +35,66 @@ struct KernelTable {
     static let generation: UInt16 = 1
   }
 
-  static let notificationGroup = 7
+  package static let notificationGroup = 7
   private static let subsystem: UInt16 = 10
-  private static let inetFamily: UInt8 = 1
   /// A list of elements is one attribute, which has less than 64 KiB.
   private static let elementsPerMessage = 256
 
-  let socket: NetlinkSocket
+  package let name: TableName
+  package let socket: NetlinkSocket
+
+  package init(_ name: TableName, socket: NetlinkSocket) {
+    self.name = name
+    self.socket = socket
+  }
 
   /// Whether the notification says that something in the table was deleted.
-  static func isDeletion(_ message: NetlinkMessage) -> Bool {
+  package static func isDeletion(_ message: NetlinkMessage, in table: TableName) -> Bool {
     let deletions: [Request] = [.deleteTable, .deleteChain, .deleteRule, .deleteSet, .deleteElement]
     return deletions.contains { message.type == subsystem << 8 | $0.rawValue }
-      && message.payload.first == inetFamily
-      && message.netfilterAttributes.text(Attribute.table) == TableSchema.table
+      && message.payload.first == table.family.rawValue
+      && message.netfilterAttributes.text(Attribute.table) == table.name
   }
 
   /// Makes all changes or none.
-  func change(removing removed: [SetElement], adding added: [SetElement]) throws(NetlinkError) {
-    try commit(Self.messages(.deleteElement, removed) + Self.messages(.newElement, added))
+  package func change(removing removed: [SetElement], adding added: [SetElement]) throws(NetlinkError) {
+    try commit(messages(.deleteElement, removed) + messages(.newElement, added))
   }
 
-  /// Deletes all or none.
-  func deleteChains(_ names: [String]) throws(NetlinkError) {
-    let messages = names.map { name in
-      var message = Self.message(.deleteChain)
-      message.add(Attribute.chainName, text: name)
-      return message
+  /// Deletes all or none. Only these chains may refer to the sets.
+  package func delete(chains: [String], sets: [String] = []) throws(NetlinkError) {
+    func deletion(_ request: Request, _ attribute: UInt16, _ name: String) -> NetlinkMessage {
+      var deletion = message(request)
+      deletion.add(attribute, text: name)
+      return deletion
     }
-    try commit(messages)
+    try commit(
+      chains.map { deletion(.deleteChain, Attribute.chainName, $0) }
+        + sets.map { deletion(.deleteSet, Attribute.setName, $0) })
   }
 
   /// It is no error if there is no table.
-  func delete() throws(NetlinkError) {
+  package func delete() throws(NetlinkError) {
     do {
-      try commit([Self.message(.deleteTable)])
+      try commit([message(.deleteTable)])
     } catch {
       if !error.isNotFound { throw error }
     }
   }
 
   /// False if the table is missing or was flushed.
-  func hasRules() throws(NetlinkError) -> Bool {
-    var request = Self.message(.getRule)
-    request.add(Attribute.chainOfRule, text: TableSchema.dispatchChain)
+  package func hasRules(in chain: String) throws(NetlinkError) -> Bool {
+    var request = message(.getRule)
+    request.add(Attribute.chainOfRule, text: chain)
     var found = false
     try socket.dump(request) { _ in found = true }
     return found
   }
 
   /// The number of commits to all tables of this network namespace, or nil if the kernel does not tell.
-  func generation() -> UInt32? {
+  package func generation() -> UInt32? {
     let request = NetlinkMessage(
-      subsystem: Self.subsystem, request: Request.getGeneration.rawValue, family: Self.inetFamily)
+      subsystem: Self.subsystem, request: Request.getGeneration.rawValue, family: name.family.rawValue)
     var generation: UInt32?
     try? socket.dump(request) { generation = $0.netfilterAttributes.bigEndian(Attribute.generation) }
     return generation
@@ -94,9 +102,9 @@ struct KernelTable {
 
   /// False if one of these chains has lost a rule, or one of these elements is missing. It reads the whole table,
   /// but compares only counts of rules and keys of elements.
-  func contains(chains: [Chain], elements: [SetElement]) throws(NetlinkError) -> Bool {
+  package func contains(chains: [Chain], elements: [SetElement]) throws(NetlinkError) -> Bool {
     var ruleCounts: [String?: Int] = [:]
-    try socket.dump(Self.message(.getRule)) { rule in
+    try socket.dump(message(.getRule)) { rule in
       ruleCounts[rule.netfilterAttributes.text(Attribute.chainOfRule), default: 0] += 1
     }
     guard chains.allSatisfy({ ruleCounts[$0.name, default: 0] >= $0.rules.count }) else { return false }
@@ -108,34 +116,18 @@ struct KernelTable {
     return true
   }
 
-  /// Empty if there is no table.
-  func affinityEntries() -> [AffinityEntry] {
-    // A dump can repeat an element while packets change the set.
-    var entries: [SetElement: AffinityEntry] = [:]
-    for schema in TableSchema.all {
-      try? forEachElement(of: schema.affinity) { key, element in
-        guard let client = IPAddress(bytes: Array(key.dropLast(4))), client.family == schema.family,
-          let tag: UInt32 = key.hostInteger(at: key.count - 4),
-          let left: UInt64 = element.bigEndian(Attribute.expiration), left > 0
-        else { return }
-        let entry = AffinityEntry(client: client, tag: tag, millisecondsLeft: left)
-        entries[entry.element] = entry
-      }
-    }
-    return Array(entries.values)
-  }
-
   /// A set that does not exist has no elements.
-  private func forEachElement(
-    of set: String, _ body: (_ key: ArraySlice<UInt8>, _ element: NetlinkAttributes) -> Void
+  package func forEachElement(
+    of set: String, _ body: (_ key: ArraySlice<UInt8>, _ millisecondsLeft: UInt64?) -> Void
   ) throws(NetlinkError) {
-    var request = Self.message(.getElement)
+    var request = message(.getElement)
     request.add(Attribute.setOfElements, text: set)
     do {
       try socket.dump(request) { message in
         for item in message.netfilterAttributes.nested(Attribute.elements) {
           let element = NetlinkAttributes(item.value)
-          if let key = element.nested(Attribute.key)[Attribute.value] { body(key, element) }
+          guard let key = element.nested(Attribute.key)[Attribute.value] else { continue }
+          body(key, element.bigEndian(Attribute.expiration))
         }
       }
     } catch {
@@ -150,24 +142,24 @@ struct KernelTable {
     try socket.perform(batch: [begin] + messages + [end])
   }
 
-  private static func message(_ request: Request) -> NetlinkMessage {
+  private func message(_ request: Request) -> NetlinkMessage {
     var message = NetlinkMessage(
-      subsystem: subsystem, request: request.rawValue, family: inetFamily,
+      subsystem: Self.subsystem, request: request.rawValue, family: name.family.rawValue,
       flags: request == .newElement ? .create : [])
-    message.add(Attribute.table, text: TableSchema.table)
+    message.add(Attribute.table, text: name.name)
     return message
   }
 
-  private static func messages(_ request: Request, _ elements: [SetElement]) -> [NetlinkMessage] {
+  private func messages(_ request: Request, _ elements: [SetElement]) -> [NetlinkMessage] {
     Dictionary(grouping: elements, by: \.set).sorted { $0.key < $1.key }.flatMap { set, elements in
-      stride(from: 0, to: elements.count, by: elementsPerMessage).map { start in
+      stride(from: 0, to: elements.count, by: Self.elementsPerMessage).map { start in
         var message = message(request)
         message.add(Attribute.setOfElements, text: set)
         message.nest(Attribute.elements) { list in
-          for element in elements[start...].prefix(elementsPerMessage) {
+          for element in elements[start...].prefix(Self.elementsPerMessage) {
             list.nest(Attribute.listItem) { item in
-              item.nest(Attribute.key) { $0.add(Attribute.value, bytes(element.key)) }
-              if request == .newElement { add(element.value, to: &item) }
+              item.nest(Attribute.key) { $0.add(Attribute.value, Self.bytes(element.key)) }
+              if request == .newElement { Self.add(element.value, to: &item) }
             }
           }
         }
@@ -202,6 +194,7 @@ struct KernelTable {
       case .transport(let transport): [transport.rawValue, 0, 0, 0]
       case .port(let port): port.bigEndian.hostBytes + [0, 0]
       case .number(let number): number.hostBytes
+      case .interface(let name): Array((Array(name.utf8) + repeatElement(0, count: 16)).prefix(16))
       }
     }
   }

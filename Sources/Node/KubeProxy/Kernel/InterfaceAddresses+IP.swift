@@ -1,0 +1,6 @@
+internal import KubeObject
+internal import Netlink
+
+extension InterfaceAddresses.Address {
+  var ip: IPAddress? { IPAddress(bytes: bytes) }
+}

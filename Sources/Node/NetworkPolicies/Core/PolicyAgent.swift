@@ -1,0 +1,219 @@
+internal import ControllerRuntime
+internal import HostNetworking
+internal import KubeClient
+internal import KubeObject
+internal import KubeSchema
+internal import KubeTypes
+internal import Timing
+
+/// Decides when a node's tables for NetworkPolicies change, and says on the Node whether they are enforced.
+///
+/// At most one effect is in progress. The tables of an earlier process stay until all that they depend on is known
+/// again. In a cluster without policies there are no tables, and only the policies and the own Node are watched.
+struct PolicyAgent: HostedComponent {
+  enum Effect: Sendable {
+    /// From now on the process calls `attachmentsChanged`. It needs no `finished`.
+    case followAttachments
+    case update(PolicyUpdate)
+    case removeTables
+  }
+
+  enum Outcome: Sendable {
+    case done
+    /// The tables are loaded, but some traffic does not pass them.
+    case incomplete(String)
+    case failed(String)
+  }
+
+  private enum Tables: Sendable {
+    /// Whatever an earlier process has left, or nothing since a boot or an upgrade. A replacement waits for the
+    /// peers, so that it drops nothing that is allowed.
+    case inherited
+    case absent
+    case loaded(PolicyRuleset)
+    case damaged
+  }
+
+  static let annotation = "tern.dev/network-policies"
+  private static let backoff = Backoff(initial: .milliseconds(50), maximum: .seconds(10))
+
+  private let nodeName: String
+  private let limits: PeerIndex.Limits
+  private var counter = SubscriptionCounter()
+  private let policyWatch: SubscriptionID
+  private let nodeWatch: SubscriptionID
+  private var directory = PolicyDirectory()
+  private var hasListedPolicies = false
+  private var node: Node?
+  /// They outlast the Node, as its pods do.
+  private var podRanges: [CIDR] = []
+  private var attachments: [PodAttachment]?
+  private var followsAttachments = false
+  /// Nil while the cluster has no policies.
+  private var enforcement: Enforcement?
+  private var tables = Tables.inherited
+  private var effects: [Effect] = []
+  /// Whether the effect in progress, if there is one, replaces or removes the tables.
+  private var inProgressIsWhole: Bool?
+  private var isDue = false
+  private var notBefore = Duration.zero
+  private var failures = 0
+  /// Nil until an effect has shown it.
+  private var isEffective: Bool?
+  private var isForbidden = false
+  /// When the annotation may be written again. Nil while a request is in flight.
+  private var reportAt: Duration? = .zero
+
+  init(nodeName: String, limits: PeerIndex.Limits = PeerIndex.Limits()) {
+    self.nodeName = nodeName
+    self.limits = limits
+    var counter = SubscriptionCounter()
+    (policyWatch, nodeWatch) = (counter.next(), counter.next())
+    self.counter = counter
+  }
+
+  var deadline: Duration? {
+    [isDue && inProgressIsWhole == nil ? notBefore : nil, report == nil ? nil : reportAt].compactMap { $0 }
+      .min()
+  }
+
+  mutating func takeEffects() -> [Effect] { exchange(&effects, with: []) }
+
+  mutating func handle(_ input: ComponentInput, at time: ComponentTime) -> [ComponentOutput] {
+    switch input {
+    case .started:
+      return [
+        .subscribe(policyWatch, Subscription(NetworkPolicy.resource)),
+        .subscribe(nodeWatch, Subscription(Node.resource, fieldSelector: "metadata.name=\(nodeName)")),
+      ]
+    case .watch(_, .bookmark), .becameLeader, .lostLeadership:
+      return []
+    case .watch(let id, let update):
+      isDue = true
+      switch id {
+      case policyWatch: applyToPolicies(update)
+      case nodeWatch: applyToNode(update)
+      default: enforcement?.apply(update, of: id)
+      }
+      return []
+    case .response(_, let response):
+      // After a success too, because the watch takes a moment to show it.
+      reportAt = time.uptime + .seconds(2)
+      guard case .failure(let status) = response else { return [] }
+      return [
+        .log(status.code == 403 ? .warning : .debug, "cannot annotate node \(nodeName): \(status.message)")
+      ]
+    case .timer:
+      var outputs = isDue && inProgressIsWhole == nil && notBefore <= time.uptime ? step() : []
+      if let report, let reportAt, reportAt <= time.uptime {
+        self.reportAt = nil
+        outputs.append(.send(RequestID(0), report))
+      }
+      return outputs
+    }
+  }
+
+  /// They are in the order of their age, the oldest first.
+  mutating func attachmentsChanged(to all: [PodAttachment]) {
+    (attachments, isDue) = (all.withoutSuperseded, true)
+  }
+
+  /// Another program has flushed or deleted a table.
+  mutating func tablesWereLost() -> [ComponentOutput] {
+    guard case .loaded = tables else { return [] }
+    (tables, isDue) = (.damaged, true)
+    return [.log(.warning, "another program has changed the tables tern-policy, so they are replaced")]
+  }
+
+  /// Reports one of them for each pod and direction.
+  func dropped(_ connections: [DroppedConnection]) -> [ComponentOutput] {
+    var seen: [Direction: Set<IPAddress>] = [:]
+    return connections.filter { seen[$0.direction, default: []].insert($0.pod).inserted }
+      .compactMap { enforcement?.explain($0) }
+  }
+
+  mutating func finished(_ outcome: Outcome, at time: ComponentTime) -> [ComponentOutput] {
+    guard let isWhole = inProgressIsWhole.take() else { preconditionFailure("no effect is in progress") }
+    isDue = true
+    switch outcome {
+    case .done:
+      failures = 0
+      if isWhole { isEffective = true }
+      return []
+    case .incomplete(let problem):
+      (failures, isEffective) = (0, false)
+      return [.log(.error, problem)]
+    case .failed(let problem):
+      failures += 1
+      (tables, notBefore) = (.damaged, time.uptime + Self.backoff.delay(afterFailures: failures - 1))
+      if isWhole { isEffective = false }
+      return [
+        .log(.error, "cannot update the rules of NetworkPolicies, and will replace them all: \(problem)")
+      ]
+    }
+  }
+
+  private mutating func applyToPolicies(_ update: WatchUpdate) {
+    if case .replace = update { hasListedPolicies = true }
+    isForbidden = if case .disconnected(let status) = update { status.code == 403 } else { false }
+    let changed = directory.apply(update)
+    enforcement?.policiesChanged(in: changed)
+  }
+
+  private mutating func applyToNode(_ update: WatchUpdate) {
+    switch update {
+    case .replace(let objects, _): node = objects.first.map { Node($0) }
+    case .put(let object): node = Node(object)
+    case .remove: node = nil
+    case .bookmark, .synchronized, .disconnected, .connected: break
+    }
+    if let ranges = node?.podRanges, !ranges.isEmpty { podRanges = ranges }
+  }
+
+  /// The request that corrects the Node's annotation, if that is wrong.
+  private var report: APIRequest? {
+    guard let node, let isEnforced = isForbidden ? false : isEffective,
+      isEnforced != (node.annotations[Self.annotation] == "enforced")
+    else { return nil }
+    let patch: JSONValue = ["metadata": ["annotations": [Self.annotation: isEnforced ? "enforced" : .null]]]
+    return .patch(node, .merge, patch)
+  }
+
+  // MARK: Steps
+
+  private mutating func step() -> [ComponentOutput] {
+    isDue = false
+    guard hasListedPolicies else { return [] }
+    guard !directory.isEmpty else {
+      if case .absent = tables {} else { begin(.removeTables, isWhole: true) }
+      tables = .absent
+      return enforcement.take()?.subscriptions.map { .unsubscribe($0) } ?? []
+    }
+    guard var enforcement = enforcement.take() else {
+      if !exchange(&followsAttachments, with: true) { effects.append(.followAttachments) }
+      self.enforcement = Enforcement(nodeName: nodeName, limits: limits)
+      return self.enforcement?.start(&counter) ?? []
+    }
+    defer { self.enforcement = enforcement }
+    guard enforcement.knowsLocalPods, let attachments, !podRanges.isEmpty else { return [] }
+    let layout = PolicyTables(podRanges: podRanges)
+    let outputs = enforcement.prepare(
+      &directory, attachments: attachments, families: layout.families, &counter)
+    isDue = enforcement.hasWork
+    if case .inherited = tables, !enforcement.knowsPeers { return outputs }
+
+    var (ruleset, isReplacement) = (PolicyRuleset(layout), true)
+    if case .loaded(let loaded) = tables, loaded.tables == layout {
+      (ruleset, isReplacement) = (loaded, false)
+    }
+    let update = enforcement.takeUpdate(for: &ruleset, isReplacement: isReplacement)
+    (tables, isDue) = (.loaded(ruleset), isDue || enforcement.hasBacklog)
+    if !update.isEmpty { begin(.update(update), isWhole: isReplacement) }
+    return outputs + (isReplacement ? [.log(.info, "loading the rules of NetworkPolicies")] : [])
+  }
+
+  private mutating func begin(_ effect: Effect, isWhole: Bool) {
+    effects.append(effect)
+    inProgressIsWhole = isWhole
+  }
+}

@@ -1,0 +1,106 @@
+package import ComponentHost
+package import ControllerRuntime
+internal import Glibc
+internal import Host
+internal import KubeObject
+internal import NIOCore
+internal import Netlink
+
+/// Enforces NetworkPolicies on this node: it carries out the effects of a `PolicyAgent`.
+package struct PolicyEnforcer: Sendable {
+  package static let defaultStateDirectory = "/var/lib/cni"
+  private static let pollInterval = Duration.seconds(1)
+
+  private let stateDirectory: String
+  private let kernel = PolicyKernel()
+
+  /// The runtime keeps its CNI results in the folder `results` of `stateDirectory`.
+  package init(stateDirectory: String = defaultStateDirectory) { self.stateDirectory = stateDirectory }
+
+  /// An empty file that exists while the cluster has policies. Without it, the kubelet could start pods after a boot
+  /// before the tables are there.
+  private var markerPath: String { "\(stateDirectory)/tern-network-policies" }
+  private var hasMarker: Bool { access(markerPath, F_OK) == 0 }
+
+  /// Ends the enforcement that an earlier process has left.
+  package func removeAll() async throws {
+    if hasMarker { try DurableFile.remove(markerPath) }
+    try await kernel.removeTables()
+  }
+
+  /// Shares the connections of the process's component. It runs until it is cancelled, and leaves the tables in force.
+  package func run(beside host: ComponentLink<some HostedComponent>, nodeName: String) async {
+    await host.runSibling(PolicyAgent(nodeName: nodeName)) { link in
+      // The watches are on the component's thread, and must not wait for a large update.
+      await withTaskExecutorPreference(globalConcurrentExecutor) { await carryOutEffects(of: link) }
+    }
+  }
+
+  private func carryOutEffects(of link: ComponentLink<PolicyAgent>) async {
+    do {
+      if hasMarker { try await kernel.closeUnlessLoaded() }
+    } catch {
+      link.send { _, _ in [.log(.error, "pods are open until the NetworkPolicies are known: \(error)")] }
+    }
+    await withDiscardingTaskGroup { group in
+      for await effect in link.effects {
+        let outcome: PolicyAgent.Outcome
+        do {
+          switch effect {
+          case .followAttachments:
+            group.addTask { await followAttachments(for: link) }
+            group.addTask { await poll(for: link) }
+            continue
+          case .update(let update): outcome = try await apply(update)
+          case .removeTables:
+            try await removeAll()
+            outcome = .done
+          }
+        } catch {
+          if !Task.isCancelled { link.send { $0.finished(.failed("\(error)"), at: $1) } }
+          continue
+        }
+        link.send { $0.finished(outcome, at: $1) }
+      }
+    }
+  }
+
+  private func apply(_ update: PolicyUpdate) async throws -> PolicyAgent.Outcome {
+    try await kernel.apply(update)
+    guard let tables = update.tables else { return .done }
+    do {
+      for family in tables.families {
+        try NetworkSysctl("bridge/bridge-nf-call-\(family.header)tables").set(to: 1)
+      }
+    } catch {
+      return .incomplete(
+        "NetworkPolicies do not hold between this node's pods. Load the kernel module br_netfilter, and restart "
+          + "this process: \(error)")
+    }
+    do {
+      if !hasMarker { try DurableFile.write([], to: markerPath) }
+    } catch {
+      return .incomplete("after a boot, pods may start before NetworkPolicies are in force: \(error)")
+    }
+    return .done
+  }
+
+  private func followAttachments(for link: ComponentLink<PolicyAgent>) async {
+    await AttachmentDirectory.follow("\(stateDirectory)/results", on: link.loop) { attachments in
+      link.send { agent, _ in
+        agent.attachmentsChanged(to: attachments)
+        return []
+      }
+    }
+  }
+
+  /// The tables are polled, because the notifications of nftables would also bring each change of the proxy's table.
+  private func poll(for link: ComponentLink<PolicyAgent>) async {
+    while (try? await Task.sleep(for: Self.pollInterval)) != nil {
+      if await kernel.hasLostRules { link.send { agent, _ in agent.tablesWereLost() } }
+      let drops = await kernel.takeDrops()
+      if !drops.isEmpty { link.send { agent, _ in agent.dropped(drops) } }
+      await kernel.deleteReleasedFlows()
+    }
+  }
+}
