@@ -74,7 +74,7 @@ package struct AdmissionChain: AdmissionSteps {
     // Upstream makes these checks in its strategies, so they cannot be disabled.
     let fixed: [(any AdmissionPlugin)?] = [
       AdminAccess(reader: reader), ClaimStatusAuthorization(authorizer: authorizer),
-      extensions.parameterAccess,
+      extensions.parameterAccess, UnenforcedPolicyWarning(reader: reader, nodes: extensions.nodes),
     ]
     let all = enabled(named) + fixed.compactMap { $0 }
     general = all.filter { $0.resources == nil }

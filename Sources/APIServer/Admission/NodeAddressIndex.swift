@@ -19,9 +19,12 @@ struct NodeAddressIndex: Sendable {
   private var byRange: [Int: [IPAddress: Set<String>]] = [:]
   /// The number of entries for which `usesRanges` holds.
   private var rangeUsers = 0
+  /// It is kept here, apart from `entries`, so that admission needs only one informer of Nodes.
+  private(set) var policyCoverage = PolicyCoverage()
 
   /// Takes in a Node as it is now, or nil if it is deleted.
   mutating func update(_ name: String, _ node: JSONValue?) {
+    policyCoverage.update(name, node)
     let new = node.flatMap(Self.entry)
     guard new != entries[name] else { return }
     if let old = entries.removeValue(forKey: name) {
