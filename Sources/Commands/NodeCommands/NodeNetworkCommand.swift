@@ -2,6 +2,7 @@ import ArgumentParser
 import ComponentSupport
 import Host
 import HostNetworking
+import NetworkPolicies
 import NodeNetwork
 
 struct NodeNetworkCommand: AsyncParsableCommand {
@@ -11,7 +12,7 @@ struct NodeNetworkCommand: AsyncParsableCommand {
     discussion: """
       It writes the CNI configuration for the Node's pod CIDRs, keeps routes to the other nodes' pod CIDRs, and \
       masquerades pod traffic that leaves the cluster. Nodes on other links are reached through VXLAN, on UDP port \
-      8472. It needs root, ip, bridge and nft. \
+      8472. It enforces NetworkPolicies, unless the mode is external. It needs root, ip, bridge and nft. \
       What it has set up stays in place when it stops, but LoadBalancer addresses expire after a minute. \
       It has a health port only with --secure-port.
       """)
@@ -29,10 +30,16 @@ struct NodeNetworkCommand: AsyncParsableCommand {
       valueName: "dir"), completion: .directory)
   var cniBinDir: String?
 
+  @Option(
+    help: ArgumentHelp(
+      "Directory in whose folder `results` the runtime records each pod's addresses.", valueName: "dir"),
+    completion: .directory)
+  var cniCacheDir = PolicyEnforcer.defaultStateDirectory
+
   @Option(help: ArgumentHelp(NetworkMode.help, valueName: "mode"))
   var networkMode = NetworkMode.auto
 
-  @Flag(help: "Remove the routes, tunnels, addresses, nftables table and CNI configuration, and exit.")
+  @Flag(help: "Remove the routes, tunnels, addresses, nftables tables and CNI configuration, and exit.")
   var cleanup = false
 
   @OptionGroup(title: "Connection") var connection: ConnectionOptions
@@ -40,13 +47,23 @@ struct NodeNetworkCommand: AsyncParsableCommand {
 
   func run() async throws {
     let configurator = NetworkConfigurator(cniDirectory: cniConfDir, pluginDirectory: cniBinDir)
-    if cleanup {
-      do { return try await configurator.removeAll() } catch { throw CommandFailure("\(error)") }
+    let enforcer = PolicyEnforcer(stateDirectory: cniCacheDir)
+    do {
+      if cleanup || networkMode == .external { try await enforcer.removeAll() }
+      if cleanup { return try await configurator.removeAll() }
+    } catch {
+      throw CommandFailure("\(error)")
     }
+    let (nodeName, enforces) = (try node.nodeName(), networkMode != .external)
     let agent = NodeNetworkAgent(
-      nodeName: try node.nodeName(), clusterRanges: try node.clusterRanges(), mode: networkMode)
+      nodeName: nodeName, clusterRanges: try node.clusterRanges(), mode: networkMode)
     let process = try ComponentProcess(
       name: "node-network", connection: connection, election: nil, serving: serving, defaultPort: 0)
-    try await process.run(agent) { try await configurator.run($0) }
+    try await process.run(agent) { link in
+      try await withThrowingDiscardingTaskGroup { group in
+        if enforces { group.addTask { await enforcer.run(beside: link, nodeName: nodeName) } }
+        try await configurator.run(link)
+      }
+    }
   }
 }

@@ -9,6 +9,7 @@ internal import MachineCertificates
 internal import MachineSetup
 package import MachineState
 internal import Netlink
+internal import NetworkPolicies
 internal import NodeNetwork
 internal import NodeSupervisor
 internal import PodEnvironment
@@ -93,6 +94,7 @@ package struct MachineReset: Sendable {
       try await PodNetworkRemoval.run(stateDirectory: paths.networkState)
     case .removeRules(let keepsNetworkFile):
       try ProxyProcess.cleanUp()
+      try await PolicyEnforcer(stateDirectory: paths.networkState).removeAll()
       // The run directory never has a CNI configuration.
       let directory = keepsNetworkFile ? layout.runDirectory : paths.networkDirectory
       try await NetworkConfigurator(cniDirectory: directory).removeAll()

@@ -24,7 +24,11 @@ package struct PolicyEnforcer: Sendable {
 
   /// Ends the enforcement that an earlier process has left.
   package func removeAll() async throws {
-    if hasMarker { try DurableFile.remove(markerPath) }
+    if hasMarker {
+      try DurableFile.remove(markerPath)
+      // This succeeds only if the marker was the last thing in it.
+      rmdir(stateDirectory)
+    }
     try await kernel.removeTables()
   }
 
