@@ -1,4 +1,4 @@
-"""Machines for tests of deployment: sets of namespaces on one bridge, with no way out.
+"""Machines for tests of deployment: sets of namespaces on a bridge for each subnet, with no way out.
 
 Each has its own /etc, /run, /var/lib, /var/log, home directory and cgroups. `host_tools.py` stands in for the
 programs that need a real machine.
@@ -6,6 +6,7 @@ programs that need a real machine.
 
 import contextlib
 import ctypes
+import ipaddress
 import os
 import shutil
 import subprocess
@@ -95,10 +96,20 @@ def remove_cgroup(cgroup: Path) -> None:
     eventually(remove, 30, f"{cgroup} is removed", interval=0.1, ignoring=(OSError,))
 
 
-class Hosts:
-    """`addresses` has each host's address in 10.0.0.0/24. The bridge has the first address."""
+def ipv6_of(address: str) -> str:
+    """10.0.1.22 becomes fd00:0:0:1::22."""
+    return str(ipaddress.ip_address("fd00:0:0:{}::{}".format(*address.split(".")[2:])))
 
-    def __init__(self, addresses: Mapping[str, str]) -> None:
+
+class Hosts:
+    """`addresses` has each host's address in a subnet 10.0.N.0/24, whose bridge brN has the first address.
+
+    The switch routes between the subnets, and knows no other route. With 6 among `families` hosts have the
+    address of `ipv6_of`, and without 4 only that.
+    """
+
+    def __init__(self, addresses: Mapping[str, str], families: Sequence[int] = (4,)) -> None:
+        self.families, self.subnets = families, set[int]()
         self.directory, self.addresses = Path(tempfile.mkdtemp(prefix="tern-hosts-")), dict(addresses)
         # Process 1 of each host, by its ID on this machine.
         self.processes: dict[str, int] = {}
@@ -121,14 +132,8 @@ class Hosts:
             (self.directory / "tern").symlink_to(os.path.abspath(tern_binary()))
             (self.directory / "kubectl").symlink_to(KUBECTL)
             self.switch = self.hold(stack, ["unshare", "--net", "sh", "-c", "echo ready; exec cat"])
-            self.configure(
-                self.switch.pid,
-                "link set lo up",
-                # Otherwise the bridge has the lowest address of its ports, which changes when one is cut off.
-                "link add br0 address 02:00:00:00:00:01 type bridge",
-                "address add 10.0.0.1/24 dev br0",
-                "link set br0 up",
-            )
+            self.configure(self.switch.pid, "link set lo up")
+            self.bridge_of("10.0.0.1")
             for name in self.addresses:
                 self.create(name, stack)
             self.stack = stack.pop_all()
@@ -172,12 +177,13 @@ class Hosts:
     @contextlib.contextmanager
     def cut_off(self, host: str) -> Iterator[None]:
         """The switch drops the host's packets. Its link stays up, so nobody is told."""
+        bridge = self.bridge_of(self.addresses[host])
         # With ARP on, the switch's own kernel would still respond on the port.
         self.configure(self.switch.pid, f"link set {host} arp off nomaster")
         try:
             yield
         finally:
-            self.configure(self.switch.pid, f"link set {host} arp on master br0")
+            self.configure(self.switch.pid, f"link set {host} arp on master {bridge}")
 
     def hold(self, stack: contextlib.ExitStack, command: list[str]) -> subprocess.Popen[bytes]:
         """The process ends when its input does, so also if this one is killed."""
@@ -207,14 +213,41 @@ class Hosts:
         self.configure(
             self.switch.pid,
             f"link add {name} type veth peer eth0 netns {process}",
-            f"link set {name} master br0 up",
+            f"link set {name} master {self.bridge_of(self.addresses[name])} up",
         )
+        address = self.addresses[name]
+        gateway = address.rpartition(".")[0] + ".1"
+        self.assign(process, "eth0", address)
+        self.configure(process, *(f"route add default via {each}" for each in self.of_families(gateway)))
+
+    def of_families(self, address: str) -> list[str]:
+        return [address if family == 4 else ipv6_of(address) for family in self.families]
+
+    def assign(self, process: int, link: str, address: str) -> None:
+        if 6 in self.families:
+            # Until duplicate detection has ended for the link-local address, no neighbor can be found.
+            with network_of(process):
+                Path(f"/proc/sys/net/ipv6/conf/{link}/accept_dad").write_text("0")
+        networks = [f"{each}/64 nodad" if ":" in each else f"{each}/24" for each in self.of_families(address)]
         self.configure(
-            process,
-            f"address add {self.addresses[name]}/24 dev eth0",
-            "link set eth0 up",
-            "route add default via 10.0.0.1",
+            process, *(f"address add {each} dev {link}" for each in networks), f"link set {link} up"
         )
+
+    def bridge_of(self, address: str) -> str:
+        """Creates it for the first address of a subnet."""
+        subnet = int(address.split(".")[2])
+        if subnet in self.subnets:
+            return f"br{subnet}"
+        self.subnets.add(subnet)
+        # Otherwise the bridge has the lowest address of its ports, which changes when one is cut off.
+        self.configure(
+            self.switch.pid, f"link add br{subnet} address 02:00:00:00:{subnet:02x}:01 type bridge"
+        )
+        self.assign(self.switch.pid, f"br{subnet}", f"10.0.{subnet}.1")
+        with network_of(self.switch.pid):
+            for setting in ("ipv4/ip_forward", "ipv6/conf/all/forwarding") if subnet else ():
+                Path("/proc/sys/net", setting).write_text("1")
+        return f"br{subnet}"
 
     def create_cgroups(self, name: str, stack: contextlib.ExitStack) -> tuple[str, str]:
         """Returns the commands that enter the host's cgroups, and those that mount them as the roots."""
