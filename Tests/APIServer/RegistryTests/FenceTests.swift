@@ -111,6 +111,17 @@ private struct AdmitAll: AdmissionSteps {
     #expect(other.get(scope("y").key) != nil && storage.get(scope("y").key) == nil)
   }
 
+  @Test("given objects in another store, when the Lease is deleted, then its holder is refused")
+  func deletedLease() async throws {
+    let other = MemoryStorage(storeIndex: 1)
+    let old = try hold("a", term: 0)
+    #expect(await create("x", old, in: other) == nil)
+
+    _ = try storage.delete(Self.leaseKey, at: try #require(storage.get(Self.leaseKey)).modRevision)
+
+    #expect(await create("y", old, in: other) == 412)
+  }
+
   @Test("given objects in another store, when the cache shows a takeover, then the old leader is refused")
   func takeoverInCache() async throws {
     let other = MemoryStorage(storeIndex: 1)

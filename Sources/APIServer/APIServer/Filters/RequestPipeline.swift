@@ -37,8 +37,7 @@ final class RequestPipeline: Sendable {
   private let barrier: SyncBarrier
   private let masterJoin: MasterJoinHandler?
   private let metrics: RequestMetrics
-  /// The cause of the store's outage, if it has one.
-  private let storeOutage: @Sendable () -> String?
+  private let stores: [ConnectedStore]
 
   init(
     _ context: ServerContext, access: AccessComponents, flowControl: FlowControlComponents,
@@ -53,7 +52,7 @@ final class RequestPipeline: Sendable {
     barrier = SyncBarrier(context: context, authenticator: access.authenticator)
     masterJoin = MasterJoinHandler(context)
     metrics = context.metrics
-    storeOutage = { [store = context.store] in store.outage }
+    stores = context.stores
     Immortal.make(self)
   }
 
@@ -72,9 +71,10 @@ final class RequestPipeline: Sendable {
     do throws(APIStatus) {
       response = try await respond(request, info, query, &progress)
     } catch {
-      let failure = Responses.failure(
-        namingOutage(error.code == 403 ? insteadOfDenial ?? error : error), request)
       let handler = info.isResource && error.code != 401 ? router.handlers.current[info.resourceName] : nil
+      let store = stores[handler?.registry.storage.storeIndex ?? 0]
+      let failure = Responses.failure(
+        namingOutage(of: store, error.code == 403 ? insteadOfDenial ?? error : error), request)
       response = handler?.served.deprecationWarning.map { Responses.warned(failure, $0) } ?? failure
     }
     for warning in Responses.bounded(notes.warnings) { response = Responses.warned(response, warning) }
@@ -116,8 +116,8 @@ final class RequestPipeline: Sendable {
   }
 
   /// During an outage an error names its cause, and has no Retry-After: kubectl would silently retry ten times.
-  private func namingOutage(_ error: APIStatus) -> APIStatus {
-    guard error.code >= 500, let cause = storeOutage() else { return error }
+  private func namingOutage(of store: ConnectedStore, _ error: APIStatus) -> APIStatus {
+    guard error.code >= 500, let cause = store.client.outage else { return error }
     if error.isUnknownOutcome {
       return .internalError("the write may or may not have been applied: \(cause)")
     }

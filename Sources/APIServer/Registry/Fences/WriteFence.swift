@@ -44,8 +44,11 @@ package final class WriteFence: Sendable {
     _ write: StoreWrite, to storage: any Storage
   ) async throws(APIStatus) -> WriteOutcome {
     let record = FenceRecord(fence, leaseKey: key, prefix: leases.codec.served.storagePrefix)
-    // The record names the old term until the successor writes, so the cache of the Lease is consulted too.
-    var likely = try await likelyRevision() == nil ? nil : known.revision(of: fence, in: storage)
+    // The record names the old term until a successor writes, so the cache must also show the Lease in that term.
+    var likely: Int64?
+    if try await leases.storage.cached(key) != nil, try await likelyRevision() != nil {
+      likely = known.revision(of: fence, in: storage)
+    }
     for _ in 0..<Self.maxAttempts {
       if likely == nil {
         likely = try await record.establish(in: storage) { () throws(APIStatus) in
