@@ -37,7 +37,7 @@ package final class WorkerPools: Sendable {
   package convenience init() {
     // Under a limit on address space, the stacks of threads that start later may not fit.
     let majorFaults = AddressSpace.remaining() == nil ? Self.processMajorFaults : nil
-    self.init(prefetches: OnDemandPool(threads: 16), majorFaults: majorFaults) { threads in
+    self.init(prefetches: BackgroundPool(threads: 16), majorFaults: majorFaults) { threads in
       let pool = NIOThreadPool(numberOfThreads: threads)
       pool.start()
       return pool
@@ -65,7 +65,7 @@ package final class WorkerPools: Sendable {
     for case let pool as NIOThreadPool in [reads, history, hashes, snapshots, passwords] {
       try? await pool.shutdownGracefully()
     }
-    await (prefetches as? OnDemandPool)?.shutdown()
+    await (prefetches as? BackgroundPool)?.shutdown()
   }
 
   private static let processMajorFaults: @Sendable () -> Int = {
@@ -77,10 +77,15 @@ package final class WorkerPools: Sendable {
 }
 
 /// A pool that starts its threads for its first work, since a member whose data is cached has none.
-private final class OnDemandPool: BlockingPool {
+///
+/// The threads have a low priority. The kernel's read-ahead runs on the thread that faults, and 16 of them would
+/// take most of the processors from the event loops.
+private final class BackgroundPool: BlockingPool {
   private let pool: NIOThreadPool
   /// Whether it was started or shut down. The lock keeps a start from following the shutdown, which would trap.
   private let isUsed = Mutex(false)
+  /// PRIO_PROCESS, which on Linux is the calling thread.
+  private let niceness = getpriority(0, 0) + 10
 
   init(threads: Int) {
     pool = NIOThreadPool(numberOfThreads: threads)
@@ -88,7 +93,11 @@ private final class OnDemandPool: BlockingPool {
 
   func submit(_ work: @escaping @Sendable (NIOThreadPool.WorkItemState) -> Void) {
     isUsed.withLock { if !exchange(&$0, with: true) { pool.start() } }
-    pool.submit(work)
+    pool.submit { [niceness] state in
+      // Cancelled work may run on the caller's thread.
+      if case .active = state { setpriority(0, 0, niceness) }
+      work(state)
+    }
   }
 
   func shutdown() async {

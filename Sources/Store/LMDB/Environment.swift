@@ -50,7 +50,7 @@ package final class Environment: @unchecked Sendable {
   let gate = ReaderWriterLock()
   let copies = ReaderWriterLock()
   package let pageSize: Int
-  private let readsAhead: Bool
+  package let readsAhead: Bool
   private let remainingAddressSpace: @Sendable () -> Int?
   /// Set if LMDB has unmapped the file and failed to map it again. Its pointers dangle from then on, so no
   /// call but closing is safe. Guarded by `gate`.

@@ -40,7 +40,7 @@ struct UncachedReadsTests {
     faults.count.wrappingAdd(1, ordering: .relaxed)
 
     #expect(
-      [before, isActive(at: 1002), isActive(at: 1040), isActive(at: 1060)] == [false, true, true, false])
+      [before, isActive(at: 1002), isActive(at: 1240), isActive(at: 1260)] == [false, true, true, false])
   }
 
   @Test func `a prefetch is remembered for its own query, and not for long`() {

@@ -10,7 +10,7 @@ import Synchronization
 final class UncachedReads: Sendable {
   /// How often the count is read, and for how long a rise is remembered, in nanoseconds.
   private static let period: UInt64 = 1_000_000
-  private static let memory: UInt64 = 50_000_000
+  private static let memory: UInt64 = 250_000_000
   private static let slots = 1 << 16
 
   private let majorFaults: (@Sendable () -> Int)?

@@ -57,6 +57,16 @@ extension VersionStore {
     for query in queries { reader.prefetch(query) }
   }
 
+  /// Reads the piece of the file at `offset` into the page cache, and returns the offset of the next. Returns nil
+  /// after the last, and for a file that is too large to stay there.
+  package func preload(from offset: Int) -> Int? {
+    let count = 4 << 20
+    guard environmentNow().0.readsAhead,
+      StoreFiles.cache(StoreFiles.data(directory), from: offset, count: count)
+    else { return nil }
+    return offset + count
+  }
+
   /// Returns whether the newest version of `key` is in the Delta, so that reading it cannot wait for the disk.
   package func isInDelta(_ key: [UInt8]) -> Bool {
     lock.lockShared()

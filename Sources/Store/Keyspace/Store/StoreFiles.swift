@@ -50,6 +50,21 @@ enum StoreFiles {
     }
   }
 
+  /// Brings `count` bytes from `offset` into the page cache. Returns false at the end of the file, or on an error.
+  static func cache(_ path: String, from offset: Int, count: Int) -> Bool {
+    let descriptor = open(path, O_RDONLY | O_CLOEXEC)
+    guard descriptor >= 0 else { return false }
+    defer { close(descriptor) }
+    // The kernel cuts a request short at the device's limit, which is commonly at least this.
+    let piece = 128 << 10
+    for start in stride(from: offset, to: offset + count, by: piece) {
+      posix_fadvise(descriptor, off_t(start), off_t(piece), POSIX_FADV_WILLNEED)
+    }
+    // The advice does not wait for the disk, and this does.
+    var byte: UInt8 = 0
+    return pread(descriptor, &byte, 1, off_t(offset + count - 1)) == 1
+  }
+
   /// Whether its file system has less room left. What is kept for root doesn't count: not every root may use it.
   static func isFull(_ directory: String, below minimumFree: Int) -> Bool {
     var status = statvfs()

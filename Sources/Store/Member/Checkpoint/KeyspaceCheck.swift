@@ -3,7 +3,8 @@ internal import Logging
 internal import NIOCore
 
 /// Verifies all of the keyspace's data on disk, after each start and periodically. A small store is verified
-/// before it is served. The rest of a large one is verified slowly in the background.
+/// before it is served. The rest of a large one is verified slowly in the background, and meanwhile the file is
+/// read into the page cache at a higher rate, so that few requests wait for the disk.
 final class KeyspaceCheck: Sendable {
   /// How long a start may wait for it.
   private static let startupTimeout = TimeAmount.milliseconds(200)
@@ -42,12 +43,23 @@ final class KeyspaceCheck: Sendable {
     private let restMilliseconds: Int
     private let logger: Logger
     private var isResting: Bool
+    /// How far the file has been read into the page cache, or nil when that is over.
+    private var preloaded: Int?
 
     init(_ store: VersionStore, isDone: Bool, restMilliseconds: Int, logger: Logger) {
       self.store = store
       isResting = isDone
+      preloaded = isDone ? nil : 0
       self.restMilliseconds = restMilliseconds
       self.logger = logger
+    }
+
+    /// Returns the milliseconds that it took, for which a slow disk should then be left to the log.
+    private func preload() -> Int {
+      guard let offset = preloaded else { return 0 }
+      let started = NIODeadline.now()
+      preloaded = store.preload(from: offset)
+      return Int((.now() - started).nanoseconds / 1_000_000)
     }
 
     func step() -> WorkerPause? {
@@ -56,7 +68,10 @@ final class KeyspaceCheck: Sendable {
         return WorkerPause(milliseconds: restMilliseconds)
       }
       do throws(StoreError) {
-        guard try store.verifyStep() else { return WorkerPause(milliseconds: KeyspaceCheck.stepPause) }
+        guard try store.verifyStep() else {
+          return WorkerPause(milliseconds: max(KeyspaceCheck.stepPause, preload()))
+        }
+        preloaded = nil
         logger.info("keyspace integrity check passed")
         return WorkerPause(milliseconds: restMilliseconds)
       } catch {

@@ -52,6 +52,18 @@ import Testing
     #expect(found.changes.flatMap(\.events).map(\.keyValue) == [model.keyValue(model.versions[key]![0])])
   }
 
+  @Test(arguments: [true, false])
+  func `a file is preloaded to its end, unless it is too large to stay cached`(fits: Bool) throws {
+    let store = try VersionStore.open(directory: directory.path, options: StoreOptions(readAhead: fits))
+    var model = StoreModel()
+    try model.apply([.put([1], [UInt8](repeating: 1, count: 5 << 20), lease: 0)], to: [store])
+    _ = try store.checkpoint()
+
+    let offsets = Array(sequence(first: 0, next: store.preload))
+
+    #expect(offsets == (fits ? [0, 4 << 20] : [0]))
+  }
+
   @Test func `stored values are read and prefetched while the applier holds the store`() throws {
     let store = try VersionStore.open(directory: directory.path, options: options)
     var model = StoreModel()
