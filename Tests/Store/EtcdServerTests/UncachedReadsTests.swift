@@ -43,6 +43,15 @@ struct UncachedReadsTests {
       [before, isActive(at: 1002), isActive(at: 1240), isActive(at: 1260)] == [false, true, true, false])
   }
 
+  @Test func `a rare fault does not send all reads to other threads`() {
+    let faults = Faults()
+    let reads = UncachedReads { faults.count.load(ordering: .relaxed) }
+
+    faults.count.wrappingAdd(1, ordering: .relaxed)
+
+    #expect((0..<5000).count { _ in reads.isActive(at: .uptimeNanoseconds(1)) } == 1024)
+  }
+
   @Test func `a prefetch is remembered for its own query, and not for long`() {
     let reads = UncachedReads(majorFaults: nil)
     let now = NIODeadline.uptimeNanoseconds(0)

@@ -11,12 +11,16 @@ final class UncachedReads: Sendable {
   /// How often the count is read, and for how long a rise is remembered, in nanoseconds.
   private static let period: UInt64 = 1_000_000
   private static let memory: UInt64 = 250_000_000
+  /// A rise is also forgotten after this many reads. A prefetch doubles a read's CPU time, which is too much to pay
+  /// for a rare fault.
+  private static let memoryReads = 1024
   private static let slots = 1 << 16
 
   private let majorFaults: (@Sendable () -> Int)?
   private let lastCount = Atomic(0)
   private let nextLook = Atomic<UInt64>(0)
   private let activeUntil = Atomic<UInt64>(0)
+  private let readsLeft = Atomic(0)
   /// Hashes of the reads that were prefetched. It is empty until the first one.
   private let recent = Mutex<[UInt32]>([])
   /// The prefetches that have not finished.
@@ -30,16 +34,18 @@ final class UncachedReads: Sendable {
 
   var isActive: Bool { isActive(at: .now()) }
 
-  /// Returns whether the process has lately waited for the disk.
+  /// Returns whether the process has lately waited for the disk. Call it once for each read.
   func isActive(at time: NIODeadline) -> Bool {
     let now = time.uptimeNanoseconds
     if now >= nextLook.load(ordering: .relaxed), let count = majorFaults?() {
       nextLook.store(now + Self.period, ordering: .relaxed)
       if lastCount.exchange(count, ordering: .relaxed) != count {
+        readsLeft.store(Self.memoryReads, ordering: .relaxed)
         activeUntil.store(now + Self.memory, ordering: .relaxed)
       }
     }
     return now < activeUntil.load(ordering: .relaxed)
+      && readsLeft.wrappingSubtract(1, ordering: .relaxed).oldValue > 0
   }
 
   func wasPrefetched(_ query: RangeQuery, at now: NIODeadline) -> Bool {
