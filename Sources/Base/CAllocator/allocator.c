@@ -1,5 +1,6 @@
 #include "tern_allocator.h"
 
+#include <stdbool.h>
 #include <string.h>
 
 #if __has_include(<jemalloc/jemalloc.h>)
@@ -22,14 +23,24 @@ const char *malloc_conf = COMMON_OPTIONS;
 /* These roles run on every node or mostly wait, so their memory counts for more than the speed of `malloc`. */
 static const char *const light_roles[] = {
     "balance", "cloud-controller-manager", "dashboard", "dns", "kubelet", "machine", "node-machine",
-    "node-network", "proxy", "up",
+    "node-network", "proxy", "up", NULL,
 };
+
+/* These can be busy, but do nearly all their work on one thread. */
+static const char *const serial_roles[] = {"controller-manager", "node", "scheduler", NULL};
+
+static bool is_among(const char *role, const char *const *roles) {
+  while (*roles && strcmp(role, *roles) != 0) roles++;
+  return *roles != NULL;
+}
 
 static void choose_options(int count, char **arguments, char **environment) {
   (void)environment;
-  for (size_t index = 0; count > 1 && index < sizeof light_roles / sizeof *light_roles; index++) {
-    if (strcmp(arguments[1], light_roles[index]) != 0) continue;
+  if (count < 2) return;
+  if (is_among(arguments[1], light_roles)) {
     malloc_conf = COMMON_OPTIONS ",narenas:1,lg_tcache_max:8" FEW_CACHED_OBJECTS;
+  } else if (is_among(arguments[1], serial_roles)) {
+    malloc_conf = COMMON_OPTIONS ",narenas:1,lg_tcache_max:12";
   }
 }
 
