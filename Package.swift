@@ -50,14 +50,21 @@ func cLibrary(_ name: String, in group: Group, links: [LinkerSetting] = [], excl
   .target(name: name, path: "Sources/\(group.rawValue)/\(name)", exclude: exclude, linkerSettings: links)
 }
 
+/// With the Swift runtime in the executable, a process starts sooner, and calls it without the loader's tables.
+let staticRuntime = [
+  "-static-stdlib", "-use-ld=lld",
+  "-Xclang-linker", "--config=\(Context.packageDirectory)/packaging/linker.cfg",
+  // The archives of Foundation need these, and the modules that we compile against do not say so.
+  "-l_FoundationCShims", "-l_FoundationCollections", "-l_FoundationICU", "-lCoreFoundation",
+  "-lswiftSynchronization",
+  // `-static-stdlib` would export every symbol.
+  "-Xlinker", "--no-export-dynamic",
+]
+
 func executable(_ name: String, _ dependencies: [Target.Dependency]) -> Target {
   .executableTarget(
     name: name, dependencies: dependencies, path: "Sources/Commands/\(name)", swiftSettings: strict,
-    linkerSettings: [
-      .unsafeFlags(
-        ["-Xclang-linker", "--config=\(Context.packageDirectory)/packaging/linker.cfg"],
-        .when(configuration: .release))
-    ])
+    linkerSettings: [.unsafeFlags(staticRuntime, .when(configuration: .release))])
 }
 
 func tests(

@@ -71,7 +71,9 @@ def test_cluster_runs_through_a_symlink_on_the_path(prefix, tmp_path):
         assert json.loads(cluster.tern("bench", "put", *load))["operations"] == 20
         mapped = mapped_files(int((tmp_path / "data/b/tern.pid").read_text()))
 
-    assert {prefix / "bin/tern", prefix / "lib/tern/libswiftCore.so"} <= mapped
+    # Only a debug build has the Swift runtime as a library.
+    own = [*prefix.glob("lib/tern/libswiftCore.so"), *prefix.glob("lib/tern/libre2.so*")]
+    assert own and {prefix / "bin/tern", *own} <= mapped
     for library in mapped:
         if ".so" in library.suffixes and library.parent != prefix / "lib/tern":
             assert re.match(r"(/usr)?/lib(64)?(/[^/]+-linux-gnu)?$", str(library.parent)), library
