@@ -22,19 +22,31 @@ extension Raft {
 
   // MARK: Leading
 
+  /// A request of this term was sent after its reads began, so it proves what a response to a heartbeat would:
+  /// that the follower had voted in no later term by then. If the two members are a quorum, as in a cluster of
+  /// three, no other leader can have been elected before the reads, and they need no round. The thesis does not
+  /// have this shortcut.
   mutating func handleReadIndex(_ context: UInt64, from sender: MemberID) {
     guard case .leader = state else {
       return send(.readIndexResponse(context: context, index: nil), to: sender)
     }
     guard log.membership.contains(sender) else { return }
+    if knowsCommitIndex, log.membership.hasQuorum(where: { $0 == id || $0 == sender }) {
+      return send(.readIndexResponse(context: context, index: committed), to: sender)
+    }
     state.leader?.reads.waiting.append(.forwarded(from: sender, context: context))
   }
 
-  /// Starts a round of heartbeats for all waiting reads, unless one is in progress. A new leader first waits
-  /// to commit an entry of its own term, because until then it does not know which entries are committed.
+  /// A new leader does not know which entries are committed until it has committed one of its own term.
+  private var knowsCommitIndex: Bool {
+    guard case .leader(let leader) = state else { return false }
+    return committed >= leader.termStart || Planted.has(.readsBeforeOwnCommit)
+  }
+
+  /// Starts a round of heartbeats for all waiting reads, unless one is in progress.
   mutating func startReadRound() {
     guard case .leader(let leader) = state, leader.reads.current == nil, !leader.reads.waiting.isEmpty,
-      committed >= leader.termStart || Planted.has(.readsBeforeOwnCommit)
+      knowsCommitIndex
     else { return }
     lastRound += 1
     state.leader?.reads.current = ReadRounds.Round(
