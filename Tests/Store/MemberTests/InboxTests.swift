@@ -66,24 +66,34 @@ struct InboxTests {
     return inbox.endTurn(of: ObjectIdentifier(loop), at: start.advanced(by: microseconds * 1000))
   }
 
-  @Test("waits for three quarters of a crowd, with one timer")
+  @Test("waits for seven eighths of a crowd, with one timer")
   func crowd() {
     var inbox = inbox(afterReads: 16)
-    let actions = [1, 10, 1].map { turn(&inbox, reads: $0, at: 100) }
+    let actions = [1, 12, 1].map { turn(&inbox, reads: $0, at: 100) }
 
-    #expect(actions == [.setTimer(2_000_000), .nothing, .wake] && inbox.take(at: start).reads.count == 12)
+    #expect(actions == [.setTimer(4_000_000), .nothing, .wake] && inbox.take(at: start).reads.count == 14)
+  }
+
+  @Test("remembers a crowd beyond one release")
+  func memory() {
+    var inbox = inbox(afterReads: 32)
+    _ = turn(&inbox, reads: 28, at: 0)
+    _ = inbox.take(at: start)
+    inbox.complete(reads: 28)
+
+    #expect([27, 1].map { turn(&inbox, reads: $0, at: 0) } == [.setTimer(4_000_000), .wake])
   }
 
   @Test("waits only once for a crowd that has left")
   func departure() {
     var inbox = inbox(afterReads: 16)
     _ = turn(&inbox, reads: 1, at: 0)
-    let early = inbox.timerFired(at: start.advanced(by: 1_500_000))
-    let due = inbox.timerFired(at: start.advanced(by: 2_000_000))
-    _ = inbox.take(at: start.advanced(by: 2_000_000))
+    let early = inbox.timerFired(at: start.advanced(by: 3_500_000))
+    let due = inbox.timerFired(at: start.advanced(by: 4_000_000))
+    _ = inbox.take(at: start.advanced(by: 4_000_000))
     inbox.complete(reads: 1)
 
-    #expect([early, due, turn(&inbox, reads: 1, at: 2100)] == [.setTimer(500_000), .wake, .wake])
+    #expect([early, due, turn(&inbox, reads: 1, at: 4100)] == [.setTimer(500_000), .wake, .wake])
   }
 
   @Test("does not wait for a few clients, for a crowd of long ago, or for one of the other kind")

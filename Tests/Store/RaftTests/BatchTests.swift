@@ -34,8 +34,8 @@ import Testing
     #expect(writes == expected)
   }
 
-  @Test(arguments: [(1, 2), (2, 4), (3, 5), (4, 5)] as [(UInt64, UInt64)])
-  mutating func `wait twice as long as the disk took for a crowded one, up to the limit`(
+  @Test(arguments: [(1, 4), (2, 5), (4, 5)] as [(UInt64, UInt64)])
+  mutating func `wait four times as long as the disk took for a crowded one, up to the limit`(
     diskTime: UInt64, wait: UInt64
   ) {
     let due = MonotonicTime(nanoseconds: scenario.time + wait * 1_000_000)
@@ -47,15 +47,15 @@ import Testing
     play("\(wait - diskTime) ms pass", "then b committed 10")
   }
 
-  @Test mutating func `wait for three quarters of the clients that were busy at once`() {
+  @Test mutating func `wait for seven eighths of the clients that were busy at once`() {
     for count in [12, 4] { propose(count) }
     play("1 ms pass", "disk of a finishes", "settle")
-    propose(7)
+    propose(9)
     #expect(writes == [])
 
     propose(1)
 
-    #expect(writes == [12])
+    #expect(writes == [14])
   }
 
   @Test(arguments: [(8, 20, true), (7, 2, true), (8, 2, false)])
@@ -75,8 +75,8 @@ import Testing
   }
 
   @Test mutating func `do not wait when they are full`() {
-    for count in [8, 255, 1] { propose(count) }
-    #expect(writes == [8, 256])
+    for count in [8, 511, 1] { propose(count) }
+    #expect(writes == [8, 512])
   }
 
   @Test mutating func `leave before it hands over`() {

@@ -53,7 +53,7 @@ extension ConsensusLoop {
   func propose(_ batch: [PendingProposal]) {
     // This asks Raft itself, because `status` may lag within a turn and an attempt must record its entry's
     // term.
-    guard let now = core?.raft.status, let leader = now.leader else {
+    guard let now = core?.status, let leader = now.leader else {
       proposals.waiting.append(contentsOf: batch)
       return
     }
@@ -81,7 +81,7 @@ extension ConsensusLoop {
 
   /// Accepts a command that a follower forwarded. It is appended at most once, and only in `term`.
   func takeForwarded(_ payload: [UInt8], id: RequestID, term: Term, from peer: MemberID) {
-    guard let now = core?.raft.status, now.role == .leader, now.term == term else {
+    guard let now = core?.status, now.role == .leader, now.term == term else {
       // No refusal is needed: the sender retries once it applies an entry of the new term.
       return
     }

@@ -72,6 +72,9 @@ final class ConsensusLoop: @unchecked Sendable {
     var raft: Raft
 
     init(_ raft: Raft) { self.raft = raft }
+
+    /// Reads the status in place. A plain `raft.status` makes the compiler copy the whole value first.
+    var status: Status { { (raft: inout Raft) in raft.status }(&raft) }
   }
 
   let eventLoop: any EventLoop

@@ -38,8 +38,8 @@ struct Inbox {
   private var gathering: [ObjectIdentifier] = []
   private var gatheredBytes = 0
   private var areRequestsDue = false
-  /// When the first of the requests began to wait for its crowd.
-  private var waitingSince: MonotonicTime?
+  /// When the requests stop waiting for their crowd.
+  private var waitsUntil: MonotonicTime?
   private var isTimerSet = false
   /// Reads and proposals take different times, and one kind must not wait for a crowd of the other.
   private var crowds = (proposals: Crowd(), reads: Crowd())
@@ -118,10 +118,10 @@ struct Inbox {
     guard waiting > 0, !areRequestsDue else { return .nothing }
     crowds.proposals.observe(outstanding: outstanding.proposals, at: now)
     crowds.reads.observe(outstanding: outstanding.reads, at: now)
-    let since = waitingSince ?? now
-    waitingSince = since
     let limits = Crowd.limits
-    let deadline = since.advanced(by: UInt64(contents.reads.isEmpty ? limits.proposalWait : limits.readWait))
+    let wait = UInt64(contents.reads.isEmpty ? limits.proposalWait : limits.readWait)
+    let deadline = waitsUntil ?? now.advanced(by: wait)
+    waitsUntil = deadline
     areRequestsDue =
       now >= deadline
       || (!contents.proposals.isEmpty && crowds.proposals.hasGathered(waiting, share: limits.inboxShare))
@@ -155,10 +155,9 @@ struct Inbox {
       return Contents(events: exchange(&contents.events, with: []))
     }
     gatheredBytes = 0
-    waitingSince = nil
-    crowds = (
-      Crowd(outstanding: outstanding.proposals, at: now), Crowd(outstanding: outstanding.reads, at: now)
-    )
+    let hasTimedOut = waitsUntil.take().map { now >= $0 } ?? false
+    crowds.proposals.noteRelease(outstanding: outstanding.proposals, hasTimedOut: hasTimedOut, at: now)
+    crowds.reads.noteRelease(outstanding: outstanding.reads, hasTimedOut: hasTimedOut, at: now)
     return exchange(&contents, with: Contents())
   }
 

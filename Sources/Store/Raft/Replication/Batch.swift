@@ -52,8 +52,8 @@ extension Raft {
     let isDone = batch.diskTime != nil || committed >= batch.lastIndex
     let hasGathered = batch.crowd.hasGathered(count, share: Crowd.limits.leaderShare)
     if isFull || isLast || now >= deadline || (isDone && hasGathered) {
-      batch = Batch(
-        lastIndex: log.lastIndex, releasedAt: now, crowd: Crowd(outstanding: outstanding, at: now))
+      batch.crowd.noteRelease(outstanding: outstanding, hasTimedOut: now >= deadline, at: now)
+      batch = Batch(lastIndex: log.lastIndex, releasedAt: now, crowd: batch.crowd)
     }
     state.leader?.batch = batch
   }

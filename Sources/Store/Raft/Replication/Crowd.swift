@@ -14,8 +14,8 @@ package struct Crowd: Sendable {
 
   /// The limits that are still being measured.
   package nonisolated(unsafe) static var limits = (
-    smallest: 8, leaderShare: 12, inboxShare: 12, diskMultiple: 2, leaderWait: 5_000_000,
-    proposalWait: 2_000_000, readWait: 2_000_000, fullEntries: 256, fullBytes: 524_288
+    smallest: 8, leaderShare: 14, inboxShare: 14, diskMultiple: 4, leaderWait: 10_000_000,
+    proposalWait: 4_000_000, readWait: 4_000_000, fullEntries: 512, fullBytes: 1_048_576, keptShare: 31
   )
 
   private var size = 0
@@ -23,9 +23,10 @@ package struct Crowd: Sendable {
 
   package init() {}
 
-  /// Begins a new estimate at a release. `outstanding` includes the released requests.
-  package init(outstanding: Int, at now: MonotonicTime) {
-    size = outstanding
+  /// `outstanding` includes the released requests. The estimate fades slowly, because clients send in bursts,
+  /// but is dropped if a wait for it has timed out.
+  package mutating func noteRelease(outstanding: Int, hasTimedOut: Bool, at now: MonotonicTime) {
+    size = hasTimedOut ? outstanding : max(outstanding, size * Self.limits.keptShare / 32)
     releasedAt = now
   }
 
