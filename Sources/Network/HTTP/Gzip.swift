@@ -4,22 +4,26 @@ internal import CZlib
 package final class GzipStream: @unchecked Sendable {
   private let stream: OpaquePointer?
 
-  package init(level: Int = 1) {
-    stream = tern_gzip_new(Int32(clamping: level))
-  }
+  package init() { stream = tern_gzip_new() }
 
-  deinit {
-    tern_zlib_free(stream)
-  }
+  deinit { tern_gzip_free(stream) }
 
-  /// What has come out; all that went in when `flushing`, and the trailer too with `finishing`.
-  package func add(_ bytes: [UInt8], flushing: Bool = false, finishing: Bool = false) -> [UInt8]? {
+  /// Returns what has come out, which with `finishing` is all the rest; nil without memory.
+  package func add(_ bytes: [UInt8], finishing: Bool = false) -> [UInt8]? {
     guard let stream else { return nil }
-    let flush = finishing ? TERN_ZLIB_FINISH : flushing ? TERN_ZLIB_SYNC : TERN_ZLIB_NO_FLUSH
-    return bytes.withUnsafeBytes { input in
-      tern_zlib_input(stream, input.baseAddress, input.count)
-      return Gzip.drain { tern_gzip_next(stream, $0, $1, Int32(flush), $2) }
+    var out: [UInt8] = []
+    bytes.withUnsafeBufferPointer { input in
+      var rest = input
+      repeat {
+        let piece = rest.extracting(..<min(rest.count, TERN_GZIP_PIECE))
+        rest = rest.extracting(piece.count...)
+        var count = 0
+        let start = tern_gzip_add(
+          stream, piece.baseAddress, piece.count, finishing && rest.isEmpty ? 1 : 0, &count)
+        out += UnsafeBufferPointer(start: start, count: count)
+      } while !rest.isEmpty
     }
+    return out
   }
 }
 
@@ -28,9 +32,7 @@ package enum Gzip {
   /// Upstream's threshold: below it compression costs more than it saves.
   package static let threshold = 128 << 10
 
-  package static func compress(_ bytes: [UInt8], level: Int = 1) -> [UInt8]? {
-    GzipStream(level: level).add(bytes, finishing: true)
-  }
+  package static func compress(_ bytes: [UInt8]) -> [UInt8]? { GzipStream().add(bytes, finishing: true) }
 
   /// nil for what is no gzip or is more than `limit` bytes.
   package static func expand(_ bytes: [UInt8], upTo limit: Int) -> [UInt8]? {
@@ -38,12 +40,12 @@ package enum Gzip {
     defer { tern_zlib_free(stream) }
     return bytes.withUnsafeBytes { input in
       tern_zlib_input(stream, input.baseAddress, input.count)
-      return drain(upTo: limit, mustEnd: true) { tern_gunzip_next(stream, $0, $1, $2) }
+      return drain(upTo: limit) { tern_gunzip_next(stream, $0, $1, $2) }
     }
   }
 
-  fileprivate static func drain(
-    upTo limit: Int = .max, mustEnd: Bool = false,
+  private static func drain(
+    upTo limit: Int,
     _ step: (UnsafeMutableRawPointer?, Int, UnsafeMutablePointer<Int>) -> Int32
   ) -> [UInt8]? {
     var out: [UInt8] = []
@@ -57,18 +59,17 @@ package enum Gzip {
       }
       guard Int(code) != TERN_ZLIB_FAILED, out.count <= limit else { return nil }
       if Int(code) == TERN_ZLIB_END { return out }
-      if count < piece { return mustEnd ? nil : out }
+      if count < piece { return nil }
     }
   }
 }
 
 /// A writer whose bytes go on compressed; for long lists that are written in parts.
 package final class GzipWriter: WebWriter {
-  private let stream: GzipStream
+  private let stream = GzipStream()
   private let writer: any WebWriter
 
-  package init(_ writer: any WebWriter, level: Int = 1) {
-    stream = GzipStream(level: level)
+  package init(_ writer: any WebWriter) {
     self.writer = writer
   }
 

@@ -1,22 +1,28 @@
-/// gzip (RFC 1952) by zlib, as functions that Swift can call: zlib's own entry points are macros.
+/// gzip (RFC 1952). zlib reads it, through functions that Swift can call: its own entry points are macros.
 #ifndef TERN_CZLIB_H
 #define TERN_CZLIB_H
 
 #include <stddef.h>
 
+typedef struct tern_gzip tern_gzip;
+enum { TERN_GZIP_PIECE = 1 << 16 };
+
+/// NULL without memory.
+tern_gzip *tern_gzip_new(void);
+void tern_gzip_free(tern_gzip *gzip);
+/// Compresses at most TERN_GZIP_PIECE bytes. Returns `count` bytes of output, which are valid until the next call.
+/// Output lags behind the input until `is_last`, after which nothing more may be added.
+const unsigned char *tern_gzip_add(tern_gzip *gzip, const void *bytes, size_t length, int is_last, size_t *count);
+
 typedef struct tern_zlib tern_zlib;
 
-/// NULL without memory. `level`: 1 (fast) to 9.
-tern_zlib *tern_gzip_new(int level);
 /// Takes gzip or zlib streams.
 tern_zlib *tern_gunzip_new(void);
 void tern_zlib_free(tern_zlib *stream);
 /// What to do next works on; the bytes must live until it is all taken.
 void tern_zlib_input(tern_zlib *stream, const void *bytes, size_t length);
 enum { TERN_ZLIB_MORE = 0, TERN_ZLIB_END = 1, TERN_ZLIB_FAILED = -1 };
-enum { TERN_ZLIB_NO_FLUSH = 0, TERN_ZLIB_SYNC = 1, TERN_ZLIB_FINISH = 2 };
 /// Fills `out` as far as it can; `count` is what was written. MORE with a full `out`: call again.
-int tern_gzip_next(tern_zlib *stream, void *out, size_t capacity, int flush, size_t *count);
 int tern_gunzip_next(tern_zlib *stream, void *out, size_t capacity, size_t *count);
 /// After END: if input is left, prepares to read it as the next member (RFC 1952, 2.2) and returns 1.
 int tern_gunzip_next_member(tern_zlib *stream);

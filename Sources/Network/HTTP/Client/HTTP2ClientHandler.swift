@@ -92,11 +92,12 @@ final class HTTP2ClientHandler: ChannelInboundHandler, ClientConnection, @unchec
     guard isUsable else { return exchange.fail(WebError.refused, isUnprocessed: true) }
     reservations -= 1
     exchange.startTimer(in: deadlines)
-    exchange.onCancel = { [weak self, weak exchange] in
-      guard let self, let exchange else { return }
-      waiting.removeAll { $0 === exchange }
-      session.reset(exchange.stream, .cancel)
-      exchange.stream.user = nil
+    // An exchange lets go of its closures when it ends. Weak references would slow down every retain of the
+    // connection.
+    exchange.onCancel = { [self, stream = exchange.stream] in
+      waiting.removeAll { $0.stream === stream }
+      session.reset(stream, .cancel)
+      stream.user = nil
       openWaiting()
       scheduleFlush()
       closeIfDone()
@@ -109,10 +110,12 @@ final class HTTP2ClientHandler: ChannelInboundHandler, ClientConnection, @unchec
     while isUsable, session.hasRoom, let exchange = waiting.popFirst() {
       guard !exchange.isOver else { continue }
       let request = exchange.request
-      var fields: [(name: String, value: String)] = [
-        (":method", request.method), (":scheme", request.secure ? "https" : "http"),
-        (":authority", request.headers["host"] ?? request.authority), (":path", request.path),
-      ]
+      var fields: [(name: String, value: String)] = []
+      fields.reserveCapacity(request.headers.fields.count + 5)
+      fields.append((":method", request.method))
+      fields.append((":scheme", request.secure ? "https" : "http"))
+      fields.append((":authority", request.headers["host"] ?? request.authority))
+      fields.append((":path", request.path))
       for field in request.headers.fields {
         switch field.name {
         case "host", "connection", "keep-alive", "transfer-encoding", "upgrade", "content-length": continue
@@ -129,9 +132,8 @@ final class HTTP2ClientHandler: ChannelInboundHandler, ClientConnection, @unchec
       if !request.body.isEmpty {
         session.sendData(exchange.stream, ByteBuffer(bytes: request.body), endStream: true)
       }
-      exchange.body?.onDemand = { [weak self, weak exchange] wanted in
-        guard let self, let exchange else { return }
-        session.hold(exchange.stream, !wanted)
+      exchange.body?.onDemand = { [self, stream = exchange.stream] wanted in
+        session.hold(stream, !wanted)
         scheduleFlush()
       }
     }
