@@ -62,19 +62,6 @@ package final class ServedResource: Sendable {
       storagePrefix: prefix, storedAs: storedAs, shape: shape, converter: converter)
   }
 
-  /// A copy that is never freed, for a resource that is served as long as the process runs.
-  package var immortal: ServedResource {
-    let resource = ServedResource(
-      name: GroupVersionResource(
-        group: Immortal.text(name.group), version: name.version, resource: Immortal.text(name.resource)),
-      kind: kind.immortal, listKind: listKind, singular: singular, shortNames: shortNames,
-      categories: categories, isNamespaced: isNamespaced, verbs: Immortal.array(verbs),
-      subresources: Immortal.array(subresources), storagePrefix: Immortal.text(storagePrefix),
-      storedAs: storedAs.immortal, shape: shape, converter: converter)
-    Immortal.make(resource)
-    return resource
-  }
-
   package init(_ info: ResourceInfo) {
     name = GroupVersionResource(group: info.group, version: info.version, resource: info.resource)
     kind = GroupVersionKind(group: info.group, version: info.version, kind: info.kind)

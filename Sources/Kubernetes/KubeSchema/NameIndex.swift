@@ -17,9 +17,8 @@ final class NameIndex: Sendable {
       while slots[slot] >= 0 { slot = (slot + 1) & (size - 1) }
       slots[slot] = Int16(place)
     }
-    self.names = Immortal.array(names)
-    self.slots = Immortal.array(slots)
-    Immortal.make(self)
+    self.names = names
+    self.slots = slots
   }
 
   subscript(_ name: String) -> Int? {

@@ -18,14 +18,6 @@ package struct GroupVersionKind: Hashable, Sendable, CustomStringConvertible {
     hasher.combine(kind)
   }
 
-  /// The same with names that are never freed.
-  package var immortal: GroupVersionKind { GroupVersionKind(immortal: self) }
-
-  private init(immortal other: GroupVersionKind) {
-    (group, version) = (Immortal.text(other.group), other.version)
-    (kind, apiVersion) = (Immortal.text(other.kind), Immortal.text(other.apiVersion))
-  }
-
   package var groupKind: GroupKind { GroupKind(group: group, kind: kind) }
   package var description: String { "\(apiVersion), Kind=\(kind)" }
 }

@@ -63,7 +63,7 @@ package final class FieldInfo: Sendable {
     defaultValue: String?, list: ListSemantics?, isAtomicMap: Bool, patchMerges: Bool, patchRetainsKeys: Bool,
     patchReplaces: Bool, patchMergeKey: String?, number: Int
   ) {
-    self.name = Immortal.text(name)
+    self.name = name
     self.type = type
     self.isRequired = isRequired
     self.isPointer = isPointer
@@ -76,7 +76,6 @@ package final class FieldInfo: Sendable {
     self.patchReplaces = patchReplaces
     self.patchMergeKey = patchMergeKey
     self.number = number
-    Immortal.make(self)
   }
 }
 
@@ -107,6 +106,8 @@ package final class TypeInfo: Sendable {
   package let ranks: [Int]
   /// For each of `fields`, whether JSON always has it: most are absent, and are passed over unseen.
   package let alwaysWritten: [Bool]
+  /// For each place in `layout`, and for its end, the first from there on of a field that JSON always has.
+  package let nextAlwaysWritten: [Int16]
   private let byName: NameIndex
   /// The place in `wire` of each number; -1 for one that isn't there. Numbers are low.
   private let places: [Int16]
@@ -117,16 +118,23 @@ package final class TypeInfo: Sendable {
   ) {
     self.name = name
     self.kinds = kinds
-    self.fields = Immortal.array(fields)
-    self.wire = Immortal.array(wire)
-    self.layout = Immortal.array(layout)
-    self.ranks = Immortal.array(ranks)
-    alwaysWritten = Immortal.array(fields.map(\.isAlwaysWritten))
+    self.fields = fields
+    self.wire = wire
+    self.layout = layout
+    self.ranks = ranks
+    alwaysWritten = fields.map(\.isAlwaysWritten)
+    var next = [Int16](repeating: Int16(layout.count), count: layout.count + 1)
+    for rank in layout.indices.reversed() {
+      next[rank] = next[rank + 1]
+      if case .field(let index) = layout[rank].content, fields[index].isAlwaysWritten {
+        next[rank] = Int16(rank)
+      }
+    }
+    nextAlwaysWritten = next
     byName = NameIndex(fields.map(\.name))
     var places = [Int16](repeating: -1, count: (wire.last?.number ?? -1) + 1)
     for (place, field) in wire.enumerated() { places[field.number] = Int16(place) }
-    self.places = Immortal.array(places)
-    Immortal.make(self)
+    self.places = places
   }
 
   package func field(_ name: String) -> FieldInfo? { byName[name].map { fields[$0] } }

@@ -84,11 +84,17 @@ struct EventWriter: Sendable {
       line += "}\n".utf8
       return line
     }
-    let raw =
+    // A WatchEvent of the type and a RawExtension. The object is copied once.
+    let wrapped = Protobuf.fieldHead(1, length: object.count)
+    let head =
       Protobuf.field(1, ArraySlice(kind.rawValue.utf8))
-      + Protobuf.field(2, Protobuf.field(1, object[...])[...])
-    let length = UInt32(truncatingIfNeeded: raw.count)
-    return (0..<4).map { UInt8(truncatingIfNeeded: length >> UInt32(24 - 8 * $0)) } + raw
+      + Protobuf.fieldHead(2, length: wrapped.count + object.count) + wrapped
+    var frame: [UInt8] = []
+    frame.reserveCapacity(4 + head.count + object.count)
+    withUnsafeBytes(of: UInt32(truncatingIfNeeded: head.count + object.count).bigEndian) { frame += $0 }
+    frame += head
+    frame += object
+    return frame
   }
 }
 

@@ -106,6 +106,9 @@ struct ListWriter: Sendable {
           return shaped(try writer.object(stored, key)).encoded()
         }
         append(encoded: json, to: &bytes)
+      } else if let message = message(of: item) {
+        message.appendAsItem(to: &bytes)
+        count += 1
       } else if let encoded = try writer.transcoded(StoredObject(item), key: key, isItem: true) {
         append(encoded: encoded, to: &bytes)
       } else {
@@ -115,6 +118,22 @@ struct ListWriter: Sendable {
       unreadable.append(error.message)
       bytes += (try? add(writer.placeholder(key, revision: item.modRevision, why: error.message))) ?? []
     }
+  }
+
+  /// Returns how many bytes `append` appends to a list in protobuf.
+  func length(of item: CachedObject) -> Int {
+    if let message = message(of: item) { return message.itemCount }
+    var (list, bytes, unreadable) = (self, [UInt8](), [String]())
+    list.append(item, to: &bytes, unreadable: &unreadable)
+    return bytes.count
+  }
+
+  /// Returns nil unless the item is its stored message with nothing changed but the resource version.
+  private func message(of item: CachedObject) -> VersionedMessage? {
+    guard format == ResponseFormat(encoding: .protobuf), writer.isBuiltIn,
+      let raw = writer.storedMessage(StoredObject(item))
+    else { return nil }
+    return try? VersionedMessage(raw, resourceVersion: String(item.modRevision))
   }
 
   /// Returns what an item in the served version adds.

@@ -122,7 +122,7 @@ struct ObjectWriter: Sendable {
 
   /// The stored bytes, where they say all that is served. Those of a StatefulSet's claims don't tell their
   /// kind, and kube-apiserver stores a new claim without its phase.
-  private func storedMessage(_ stored: StoredObject) -> ArraySlice<UInt8>? {
+  func storedMessage(_ stored: StoredObject) -> ArraySlice<UInt8>? {
     guard served.kind == codec.storedAs, served.kind.kind != "StatefulSet",
       served.kind.kind != "PersistentVolumeClaim",
       let envelope = try? Protobuf.open(stored.value, likely: served.kind), envelope.kind == served.kind

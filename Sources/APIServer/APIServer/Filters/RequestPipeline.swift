@@ -53,7 +53,6 @@ final class RequestPipeline: Sendable {
     masterJoin = MasterJoinHandler(context)
     metrics = context.metrics
     stores = context.stores
-    Immortal.make(self)
   }
 
   func respond(_ request: WebRequest) async -> WebResponse {

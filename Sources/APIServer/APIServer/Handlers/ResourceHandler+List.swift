@@ -155,8 +155,8 @@ extension ResourceHandler {
       let out: any WebWriter = gzip ?? writerOfBytes
       var length = 0
       if writer.format.encoding == .protobuf {
-        // Its length comes first, so it is written twice rather than held (as in KEP-5116).
-        try await list.write(items, pieceBytes: ListWriter.stepBytes) { length += $0.count }
+        // Its length comes first, so it is read twice rather than held (as in KEP-5116).
+        length = await list.length(of: items)
       }
       let (head, end) = try list.frame(around: length)
       try await out.write(head)
@@ -200,6 +200,17 @@ extension ResourceHandler {
 extension ListWriter {
   /// After so many bytes other tasks have their turn.
   fileprivate static let stepBytes = 64 << 10
+
+  fileprivate func length(of items: [CachedObject]) async -> Int {
+    var (total, stepEnd) = (0, Self.stepBytes)
+    for item in items {
+      total += length(of: item)
+      guard total >= stepEnd else { continue }
+      stepEnd = total + Self.stepBytes
+      await Task.yield()
+    }
+    return total
+  }
 
   /// Writes the items in pieces of `pieceBytes` and a little more.
   fileprivate func write(

@@ -32,14 +32,12 @@ final class HandlerBuilder: Sendable {
 
   /// By storage prefix.
   private let caches = Mutex<[String: Known]>([:])
-  private let builtInHandlers = Mutex<[GroupVersionResource: ResourceHandler]>([:])
 
   init(
     stores: [ConnectedStore], storePrefix: String, environment: RegistryEnvironment,
     allocator: any ServiceAllocator, additional: [ServedResource] = [], makeCache: @escaping MakeCache
   ) {
-    let usual = ServedCatalog.usual(Schema.shared.resources).map { ServedResource($0) }
-    builtIn = (usual + additional).map { Self.relocated($0, under: storePrefix).immortal }
+    builtIn = ServedCatalog.usual(Schema.shared.resources).map { ServedResource($0) } + additional
     self.stores = stores
     self.storePrefix = storePrefix
     self.environment = environment
@@ -50,11 +48,11 @@ final class HandlerBuilder: Sendable {
   /// Outdated caches stop last, because `table` sends requests to them until its handlers are replaced.
   func serve(custom: [ServedResource], in table: HandlerTable) {
     let custom = custom.filter { !isBuiltIn($0) }
-    let catalog = ServedCatalog(builtIn: builtIn, custom: custom.map(relocated))
+    let catalog = ServedCatalog(builtIn: builtIn.map(relocated), custom: custom.map(relocated))
     let all = catalog.groups.flatMap { $0.versions.flatMap(\.resources) }
     let stored = Dictionary(grouping: all, by: \.storagePrefix).mapValues(Self.fields)
     let previous = caches.withLock { $0 }
-    let handlers = all.map { lastingHandler($0, stored[$0.storagePrefix] ?? []) }
+    let handlers = all.map { handler($0, stored[$0.storagePrefix] ?? []) }
     table.replace(HandlerTable.State(catalog: catalog, handlers: handlers))
     let current = caches.withLock { $0 }
     for (prefix, known) in previous where known.specHash != current[prefix]?.specHash {
@@ -84,12 +82,8 @@ final class HandlerBuilder: Sendable {
     return versions.flatMap { SelectableFields.of($0).fields }.filter { names.insert($0.name).inserted }
   }
 
-  private func relocated(_ served: ServedResource) -> ServedResource {
-    Self.relocated(served, under: storePrefix)
-  }
-
   /// The tables have upstream's usual prefix.
-  private static func relocated(_ served: ServedResource, under storePrefix: String) -> ServedResource {
+  private func relocated(_ served: ServedResource) -> ServedResource {
     guard served.storagePrefix.hasPrefix("/registry") else { return served }
     return served.stored(under: storePrefix + served.storagePrefix.dropFirst("/registry".utf8.count))
   }
@@ -105,17 +99,6 @@ final class HandlerBuilder: Sendable {
   }
 
   func stop() { drop(except: []) }
-
-  /// No CRD changes a built-in resource, so its handler is made once and never freed.
-  private func lastingHandler(_ served: ServedResource, _ fields: [SelectableFields.Field]) -> ResourceHandler
-  {
-    guard served.custom == nil else { return handler(served, fields) }
-    if let known = builtInHandlers.withLock({ $0[served.name] }) { return known }
-    let made = handler(served, fields)
-    for part in [made, made.registry, made.registry.codec] as [AnyObject] { Immortal.make(part) }
-    builtInHandlers.withLock { $0[served.name] = made }
-    return made
-  }
 
   private func handler(_ served: ServedResource, _ fields: [SelectableFields.Field]) -> ResourceHandler {
     let selectable = SelectableFields.of(served)

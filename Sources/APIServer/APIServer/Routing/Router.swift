@@ -38,7 +38,6 @@ final class Router: Sendable {
     gate = context.gate
     timers = context.group
     metrics = context.metrics
-    Immortal.make(self)
   }
 
   func respond(_ call: APICall, allows: @escaping Permission) async throws(APIStatus) -> WebResponse {

@@ -187,6 +187,15 @@ enum JSONWriting {
     bytes.append(UInt8(ascii: "\""))
   }
 
+  /// Whether the text is ASCII and needs no escapes. Most texts are a few bytes long, so it has no branch for each.
+  @inline(__always)
+  static func isVerbatim(_ text: UnsafeBufferPointer<UInt8>) -> Bool {
+    text.count < 64
+      && isSpecial.withUnsafeBufferPointer { table in text.reduce(0) { $0 | table[Int($1)] } == 0 }
+  }
+
+  private static let isSpecial: [UInt8] = (0...255).map { $0 < 0x80 ? escape($0) : 1 }
+
   /// Where a byte stands next that `escape` has something for; the end where none does. Eight bytes at a time.
   @inline(__always)
   private static func ordinaryEnd(_ text: UnsafeBufferPointer<UInt8>, _ from: Int) -> Int {

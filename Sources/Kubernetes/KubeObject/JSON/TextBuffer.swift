@@ -40,6 +40,14 @@ struct TextBuffer: ~Copyable {
     text.withBytes { append(contentsOf: $0) }
   }
 
+  /// The bytes must need no escapes.
+  @inline(__always)
+  mutating func append(quoting bytes: UnsafeBufferPointer<UInt8>) {
+    append(UInt8(ascii: "\""))
+    append(contentsOf: bytes)
+    append(UInt8(ascii: "\""))
+  }
+
   subscript(_ index: Int) -> UInt8 {
     precondition(index >= 0 && index < count)
     return start[index]

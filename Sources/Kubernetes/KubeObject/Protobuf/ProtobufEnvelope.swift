@@ -83,6 +83,14 @@ extension Protobuf {
     return bytes.array
   }
 
+  /// What stands before the content in such a message.
+  package static func fieldHead(_ number: Int, length: Int) -> [UInt8] {
+    var bytes = TextBuffer(capacity: 16)
+    bytes.append(tag: number, wire: 2)
+    bytes.append(varint: UInt64(length))
+    return bytes.array
+  }
+
   /// Of a message that is there already.
   package static func envelope(raw: [UInt8], kind: GroupVersionKind) -> [UInt8] {
     var bytes = TextBuffer(capacity: raw.count + 128)
@@ -106,43 +114,15 @@ extension Protobuf {
     bytes.appendText(4, "")
   }
 
-  /// The message with another resource version in its metadata, which is its first field as that of every object.
+  /// The message with another resource version in its metadata.
   package static func raw(
     _ raw: ArraySlice<UInt8>, resourceVersion: String
   ) throws(CodecError) -> [UInt8] {
-    try raw.withUnsafeBufferPointer { (buffer) throws(CodecError) in
-      var result = TextBuffer(capacity: buffer.count + 32)
-      try copy(buffer, buffer.indices, to: &result, replacing: 1) { (metadata, result) throws(CodecError) in
-        try copy(buffer, metadata, to: &result, replacing: 6) { $1.append(text: resourceVersion) }
-      }
-      return result.array
-    }
-  }
-
-  /// A message, with one of its blocks made anew; put in by its number where it isn't there.
-  private static func copy(
-    _ bytes: UnsafeBufferPointer<UInt8>, _ range: Range<Int>, to result: inout TextBuffer,
-    replacing wanted: Int, _ make: (_ old: Range<Int>, inout TextBuffer) throws(CodecError) -> Void
-  ) throws(CodecError) {
-    var reader = KubeWireReader(bytes, range)
-    var isDone = false
-    func put(_ old: Range<Int>) throws(CodecError) {
-      isDone = true
-      try result.appendBlock(wanted) { (bytes) throws(CodecError) in try make(old, &bytes) }
-    }
-    while !reader.isAtEnd {
-      let start = reader.offset
-      let (number, wire) = try reader.tag()
-      if number == wanted, wire == 2 {
-        let block = try reader.block()
-        if !isDone { try put(block) }
-        continue
-      }
-      if number > wanted, !isDone { try put(start..<start) }
-      try reader.skipValue(ofType: wire)
-      result.append(contentsOf: UnsafeBufferPointer(rebasing: bytes[start..<reader.offset]))
-    }
-    if !isDone { try put(range.upperBound..<range.upperBound) }
+    let message = try VersionedMessage(raw, resourceVersion: resourceVersion)
+    var bytes: [UInt8] = []
+    bytes.reserveCapacity(message.count)
+    message.append(to: &bytes)
+    return bytes
   }
 }
 

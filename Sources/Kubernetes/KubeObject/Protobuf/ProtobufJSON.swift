@@ -65,9 +65,8 @@ private struct ProtobufJSONWriter: ~Copyable {
     if !isFirst { text.append(UInt8(ascii: ",")) }
     isFirst = false
     // Names of the tables need no escapes.
-    text.append(UInt8(ascii: "\""))
-    text.append(text: name)
-    text.append(utf8: "\":")
+    name.withBytes { text.append(quoting: $0) }
+    text.append(UInt8(ascii: ":"))
   }
 
   /// Notes what the message holds, by the order in which JSON has it. Protobuf's own order is mostly the same.
@@ -101,18 +100,23 @@ private struct ProtobufJSONWriter: ~Copyable {
     guard depth < Protobuf.maxDepth else { throw .nestedTooDeep }
     let all = try scan(range, info)
     var at = all.lowerBound
-    let (layout, alwaysWritten) = (info.layout, info.alwaysWritten)
-    for (rank, wire) in layout.enumerated() {
+    var rank = -1
+    while true {
+      rank += 1
+      if !isMetadata {
+        // Most of a type's fields are absent.
+        rank = min(Int(info.nextAlwaysWritten[rank]), at < all.upperBound ? found[at].rank : .max)
+      }
+      guard rank < info.layout.count else { break }
       let first = at
       while at < all.upperBound, found[at].rank == rank { at += 1 }
-      switch wire.content {
+      switch info.layout[rank].content {
       case .inlined(let inner, _):
         for index in first..<at {
           let block = try self.block(found[index])
           try members(block, schema[inner], &isFirst, depth: depth + 1)
         }
       case .field(let index):
-        guard first < at || alwaysWritten[index] || isMetadata else { continue }
         let field = info.fields[index]
         if isMetadata, let resourceVersion, exactly(field.name, "resourceVersion") {
           key(field.name, &isFirst)
@@ -223,7 +227,9 @@ private struct ProtobufJSONWriter: ~Copyable {
   /// Text of the message, which may not be UTF-8.
   private mutating func string(_ range: Range<Int>) {
     let raw = UnsafeBufferPointer(rebasing: bytes[range])
-    if raw.isASCII {
+    if JSONWriting.isVerbatim(raw) {
+      text.append(quoting: raw)
+    } else if raw.isASCII {
       JSONWriting.string(raw, into: &text)
     } else {
       JSONWriting.string(String(decoding: raw, as: UTF8.self), into: &text)

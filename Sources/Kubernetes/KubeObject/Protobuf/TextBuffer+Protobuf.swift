@@ -3,6 +3,7 @@ internal import Bytes
 /// Protobuf fields for a buffer that grows, where the size of a message is not known in advance.
 extension TextBuffer {
   mutating func append(varint value: UInt64) {
+    if value < 0x80 { return append(UInt8(truncatingIfNeeded: value)) }
     Varint.encode(value) { append($0) }
   }
 
