@@ -101,6 +101,7 @@ struct ObjectWriter: Sendable {
       kind = GroupVersionKind(group: "meta.k8s.io", version: version, kind: "PartialObjectMetadata")
       (type, raw) = (partial, Protobuf.field(1, metadata.bytes)[...])
     }
+    if format.omitsManagedFields { raw = Self.withoutManagedFields(raw, type) }
     let version = String(stored.modRevision)
     do {
       if format.encoding == .protobuf {
@@ -115,6 +116,16 @@ struct ObjectWriter: Sendable {
     } catch {
       throw .internalError("unable to decode the object stored at \"\(key)\": \(error)")
     }
+  }
+
+  /// The metadata is the first field of every message, and the managed fields, number 17, are its last.
+  private static func withoutManagedFields(_ raw: ArraySlice<UInt8>, _ type: TypeID) -> ArraySlice<UInt8> {
+    guard let metadata = ProtobufView(raw, type)["metadata"],
+      let managed = metadata.encoded(fields: [17]).first
+    else { return raw }
+    var message = Protobuf.field(1, metadata.bytes[..<managed.startIndex])
+    message += raw[metadata.bytes.endIndex...]
+    return message[...]
   }
 
   private static let metadataType = Schema.shared.type(

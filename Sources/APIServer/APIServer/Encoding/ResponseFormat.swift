@@ -35,6 +35,8 @@ struct ResponseFormat: Sendable, Hashable {
   var encoding: Encoding
   var shape: Shape
   var isPretty: Bool
+  /// Managed fields may be left out, where that is cheap.
+  var omitsManagedFields = false
 
   init(encoding: Encoding, shape: Shape = .object, isPretty: Bool = false) {
     self.encoding = encoding

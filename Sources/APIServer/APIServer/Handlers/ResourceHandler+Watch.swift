@@ -21,7 +21,9 @@ extension ResourceHandler {
   ) async throws(APIStatus) -> WebResponse {
     if let reason = open.refusal { throw .serviceUnavailable(reason, retryAfter: 1) }
     let options = try ListOptions(call.query, isWatch: true)
-    let format = try call.format(offer(.many, isWatch: true))
+    var format = try call.format(offer(.many, isWatch: true))
+    // They are often half of an object, and Tern's components do not read them.
+    format.omitsManagedFields = call.query["tern.dev/noManagedFields"] == "true"
     var scope = scope(call.info)
     scope.name = ""
     var cacheScope = try cacheScope(scope, options)

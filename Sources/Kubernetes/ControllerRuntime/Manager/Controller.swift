@@ -76,8 +76,9 @@ struct Controller: Sendable {
     if case .starting = phase { true } else { !held.isEmpty || !synchronizing.isEmpty }
   }
 
-  /// When it has something to do. `hasNews` says that the cache has changed.
-  func deadline(hasNews: Bool, now: Duration) -> Duration? {
+  /// When it has something to do. `hasNews` says that the cache has changed. It is `mutating` only because
+  /// the compiler would otherwise copy the controller for each call.
+  mutating func deadline(hasNews: Bool, now: Duration) -> Duration? {
     if canStartTask || (hasNews && waitsForCache) { return now }
     guard let timer = queue.nextTimer else { return heldDeadline }
     return min(timer, heldDeadline ?? timer)

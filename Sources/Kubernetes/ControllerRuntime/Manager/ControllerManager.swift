@@ -20,6 +20,7 @@ package struct ControllerManager: Component {
   var random: SplitMix64
   var time = ComponentTime(now: Timestamp(seconds: 0), uptime: .zero)
   var outputs: [ComponentOutput] = []
+  package private(set) var deadline: Duration?
   private let warmsStandby: Bool
   /// The cache has changed since the expectations were checked.
   private var hasNews = false
@@ -53,20 +54,19 @@ package struct ControllerManager: Component {
     case .becameLeader: lead()
     case .lostLeadership: standBy()
     }
+    updateDeadline()
     defer { outputs = [] }
     return shared.takeOutputs() + outputs
   }
 
-  package var deadline: Duration? {
+  private mutating func updateDeadline() {
     var earliest: Duration?
-    // The host asks after each input, and an array's subscript would copy each controller.
-    controllers.withUnsafeBufferPointer { [hasNews, now = time.uptime] controllers in
-      for index in controllers.indices {
-        guard let next = controllers[index].deadline(hasNews: hasNews, now: now) else { continue }
-        earliest = min(next, earliest ?? next)
-      }
+    for index in controllers.indices {
+      guard let next = controllers[index].deadline(hasNews: hasNews, now: time.uptime) else { continue }
+      earliest = min(next, earliest ?? next)
+      if next <= time.uptime { break }
     }
-    return earliest
+    deadline = earliest
   }
 
   /// A resource that the server does not have holds up its controllers, but not the process.
