@@ -198,6 +198,19 @@ struct Enforcement: Sendable {
 
   // MARK: Events
 
+  /// A warning if running pods have no attachment, as when the runtime keeps its records elsewhere.
+  var unattachedPods: [ComponentOutput] {
+    let attached = Set(attachments.map(\.pod))
+    let missing = keys(of: .localPods).filter {
+      pods[$0.namespace]?[$0.name]?.hasAddress == true && !attached.contains($0)
+    }
+    guard let example = missing.min() else { return [] }
+    let message =
+      "the runtime has no CNI result for \(missing.count) pods, such as \(example), so they have no network "
+      + "until they get a new sandbox. If new pods have none either, check --cni-cache-dir"
+    return [.log(.warning, message)]
+  }
+
   /// An event on the pod whose policies have dropped the connection. It names no pod of another namespace.
   func explain(_ drop: DroppedConnection) -> ComponentOutput? {
     guard let attachment = attachments.first(where: { $0.addresses.contains(drop.pod) }),

@@ -209,7 +209,8 @@ struct PolicyAgent: HostedComponent {
     let update = enforcement.takeUpdate(for: &ruleset, isReplacement: isReplacement)
     (tables, isDue) = (.loaded(ruleset), isDue || enforcement.hasBacklog)
     if !update.isEmpty { begin(.update(update), isWhole: isReplacement) }
-    return outputs + (isReplacement ? [.log(.info, "loading the rules of NetworkPolicies")] : [])
+    guard isReplacement else { return outputs }
+    return outputs + [.log(.info, "loading the rules of NetworkPolicies")] + enforcement.unattachedPods
   }
 
   private mutating func begin(_ effect: Effect, isWhole: Bool) {

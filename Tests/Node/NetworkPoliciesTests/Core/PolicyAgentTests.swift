@@ -111,6 +111,17 @@ private func guardedServer(limits: PeerIndex.Limits = PeerIndex.Limits()) throws
     #expect(harness.updates.count == 2 && harness.allows("10.0.2.3", "10.0.1.2"))
   }
 
+  @Test func `a running pod that the runtime has no record of is named in the log`() throws {
+    var harness = try guardedServer()
+    let fields = "spec: {nodeName: node}, status: {podIPs: [{ip: 10.0.1.9}]}"
+    harness.put("pods", try yaml("{metadata: {namespace: a, name: lost}, \(fields)}"))
+
+    harness.restart()
+    harness.settle()
+
+    #expect(harness.warnings.count == 1 && harness.warnings[0].contains("1 pods, such as a/lost"))
+  }
+
   @Test func `failed updates are repaired, and show on the Node meanwhile`() throws {
     var harness = try guardedServer()
 

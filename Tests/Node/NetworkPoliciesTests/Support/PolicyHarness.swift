@@ -23,6 +23,7 @@ struct PolicyHarness {
   private(set) var objects: [String: [ObjectKey: JSONValue]] = [:]
   private(set) var subscriptions: [SubscriptionID: Subscription] = [:]
   private(set) var updates: [PolicyUpdate] = []
+  private(set) var warnings: [String] = []
   private(set) var events: [RecordedEvent] = []
   /// The values that the Node's annotation was given.
   private(set) var reports: [JSONValue?] = []
@@ -134,6 +135,7 @@ struct PolicyHarness {
         node.set("metadata", "annotations", to: isEnforced ? [PolicyAgent.annotation: "enforced"] : [:])
         put("nodes", node)
         send(.response(id, .success(node)))
+      case .log(.warning, let message): warnings.append(message)
       case .log, .synchronize: break
       }
     }

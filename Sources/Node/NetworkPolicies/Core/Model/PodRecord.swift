@@ -42,10 +42,12 @@ struct LocalPod: Equatable, Sendable {
   var uid: String
   /// The UID that the runtime knows. That of a static pod differs from its mirror pod's.
   var sandboxUID: String
+  /// Whether its status says that it has a sandbox.
+  var hasAddress: Bool
 
   init?(_ pod: Pod) {
     guard var record = PodRecord(pod) else { return nil }
-    record.addresses = []
+    hasAddress = !exchange(&record.addresses, with: []).isEmpty
     self.record = record
     uid = pod.uid
     sandboxUID = pod.annotations["kubernetes.io/config.mirror"] ?? pod.uid

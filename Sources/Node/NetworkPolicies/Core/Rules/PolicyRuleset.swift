@@ -85,8 +85,8 @@ struct PolicyRuleset: Sendable {
     let records = tables.families.map { family in
       let ip = family.header
       let key = "\(ip) \(direction.podField) . \(ip) \(direction.peerField) . meta l4proto . th dport"
-      return "meta nfproto \(family.suffix) meta l4proto { tcp, udp, sctp } limit rate 2/second "
-        + "add @\(family.drops(direction)) { \(key) }"
+      return "meta nfproto \(family.suffix) ct state new meta l4proto { tcp, udp, sctp } "
+        + "limit rate 2/second add @\(family.drops(direction)) { \(key) }"
     }
     let rules = profile.allowances.map { Self.rule($0, direction, ids) } + records + ["drop"]
     let name = "\(direction.rawValue)-\(chainsMade)"
