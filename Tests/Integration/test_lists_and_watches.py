@@ -146,8 +146,12 @@ def test_repeated_lists_are_the_same_in_each_form_and_show_each_write(one, secre
             assert (first[1]["metadata"]["labels"], "data" in first[4]) == ({"label": label}, accept != metadata)
 
 
-@pytest.mark.parametrize("load", ["watch --watchers=50", "list --objects=300"])
-def test_the_load_generator_finds_all_watchers_events_alike_and_lists_whole(kube, load):
+@pytest.mark.parametrize("load", [
+    "watch --watchers=50", "list --objects=300", "list --objects=300 --encoding=protobuf", "list --objects=300 --gzip",
+    "watch-list --objects=300", "watch-list --objects=300 --encoding=protobuf", "lease --encoding=protobuf", "status",
+    "apply", "start --encoding=protobuf",
+])
+def test_the_load_generator_has_no_failed_request_and_finds_events_alike_and_lists_whole(kube, load):
     options = f"{load} --clients=2 --connections=2 --duration=0.3 --output=json".split()
     output = subprocess.check_output([tern_binary(), "bench-api", *options, "--kubeconfig", kube.kubeconfig])
     assert json.loads(output)["errors"] == 0

@@ -61,7 +61,9 @@ static inline void put(bit_writer *writer, uint64_t bits, unsigned count) {
   writer->count &= 7;
 }
 
-static unsigned reversed(unsigned bits, unsigned count) { return __builtin_bitreverse16((uint16_t)bits) >> (16 - count); }
+static unsigned reversed(unsigned bits, unsigned count) {
+  return __builtin_bitreverse16((uint16_t)bits) >> (16 - count);
+}
 
 /* Each doubling of the value has 2^`precision` symbols. */
 static inline ranged in_range(unsigned value, unsigned precision, unsigned first) {
