@@ -49,6 +49,20 @@ struct ReplicaControllerTests {
     #expect(ReplicaSet(try #require(plan.requests.first?.body)).status.replicas == 1)
   }
 
+  @Test func everyReplicaSetOfABurstGetsItsTurn() throws {
+    // given more ReplicaSets than can have a turn at once, which a new leader finds together
+    let cluster = try InMemoryCluster.running(manifest("ReplicaSet", "replicas: 0"))
+    for number in 0..<20 {
+      try cluster.apply(manifest("ReplicaSet", "replicas: 2").replacing("web", with: "web\(number)"))
+    }
+    cluster.process("controller-manager")?.restart()
+
+    try cluster.settle()
+
+    #expect(cluster.pods.count == 40)
+    #expect(cluster.list(ReplicaSet.self).count { $0.status.readyReplicas == 2 } == 20)
+  }
+
   @Test func replacesDeletedAndFailedPodsAndThenRests() throws {
     let cluster = try InMemoryCluster.running(manifest("ReplicaSet", "replicas: 3"))
     let first = cluster.pods
