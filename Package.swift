@@ -842,7 +842,8 @@ let moduleTests: [Target] = [
     ["Bytes", "CustomResources", "KubeObject", "KubePatch", "KubeSchema", "PKI", "ValidationCore"]),
   tests("ValidationCore", in: .apiServer, ["KubeObject", "KubeSchema"]),
   tests("ValidationRules", in: .apiServer, ["CEL", "KubeObject"]),
-  tests("WatchCache", in: .apiServer, ["EtcdClient", "KubeStorage", "TestSupport", deque, nio, nioPosix]),
+  tests(
+    "WatchCache", in: .apiServer, ["Bytes", "EtcdClient", "KubeStorage", "TestSupport", deque, nio, nioPosix]),
   tests("WebhookClient", in: .apiServer, ["HTTP", "KubeClient", "KubeObject", nio, nioPosix]),
   tests("WorkloadStrategies", in: .apiServer, ["KubeObject", "KubeSchema", "ValidationCore"]),
   tests(
