@@ -120,4 +120,5 @@ def test_tern_init_works_with_only_ipv6_and_can_tunnel_on_one_link():
         )
         assert "tern-vxlan6" in cluster.networks["node-1"].run("ip", "route", "get", *server.addresses)
         assert "mtu 1430" in client.network.run("ip", "link", "show", "eth0")
+        assert cluster.hosts.run(["node-1"], "cat /proc/sys/net/ipv6/conf/eth0/accept_ra") == "2\n"
         cluster.hosts.run(list(addresses), "tern doctor")

@@ -105,8 +105,11 @@ package struct KubeletProcess: Sendable {
     let backend = NodeBackend(link: link, runtime: runtime, document: configuration.document)
     var server: KubeletServer?
     if configuration.servesAPI {
+      var api = configuration.server
+      // Upstream's 0.0.0.0 stands for both families, as it does in Go.
+      if api.address == "0.0.0.0", node.addresses.contains(where: \.isIPv6) { api.address = "::" }
       server = try await KubeletServer.start(
-        configuration.server, tls: credentials.servingContext(), reviewer: link.client, backend: backend,
+        api, tls: credentials.servingContext(), reviewer: link.client, backend: backend,
         on: serving, logger: logger)
     }
     let health = try await serveHealth(of: backend, on: serving)

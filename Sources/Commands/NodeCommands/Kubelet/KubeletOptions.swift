@@ -195,7 +195,10 @@ struct KubeletPodOptions: ParsableArguments {
 }
 
 struct KubeletServingOptions: ParsableArguments {
-  @Option(help: ArgumentHelp("IP address of the HTTPS API. Defaults to 0.0.0.0.", valueName: "address"))
+  @Option(
+    help: ArgumentHelp(
+      "IP address of the HTTPS API. Defaults to 0.0.0.0, which includes IPv6 on a node with such an address.",
+      valueName: "address"))
   var address: String?
 
   @Option(help: ArgumentHelp("Port of the HTTPS API. Defaults to 10250.", valueName: "port"))

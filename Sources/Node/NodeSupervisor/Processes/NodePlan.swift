@@ -48,7 +48,9 @@ package struct NodePlan: Sendable {
     ]
     switch component {
     case .kubelet: flags += kubeletFlags
-    case .proxy: flags += [("cluster-cidr", clusterCIDR)]
+    case .proxy:
+      let health = nodeIP?.contains(":") == true ? "::" : nil
+      flags += [("cluster-cidr", clusterCIDR), ("healthz-bind-address", health)]
     case .nodeNetwork:
       flags += [
         ("cluster-cidr", clusterCIDR), ("cni-conf-dir", networkDirectory), ("cni-bin-dir", pluginDirectory),
