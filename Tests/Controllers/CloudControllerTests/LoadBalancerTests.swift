@@ -89,6 +89,22 @@ import Testing
     #expect(!holders.contains(nil) && holders[0] != holders[1] && holders[1] == holders[2])
   }
 
+  @Test(arguments: ["node-1", "node-2"])
+  func `an address is held on its own link`(node: String) throws {
+    try cluster.addService("a")
+    try cluster.settle()
+
+    for name in ["node-1", "node-2"] {
+      let network = name == node ? "192.0.2.0/24" : "198.51.100.0/24"
+      try cluster.patch(
+        Node.self, name,
+        "metadata: {annotations: {tern.dev/network-mode: auto, tern.dev/link-networks: \(network)}}")
+    }
+    try cluster.settle()
+
+    #expect(service("a").addressHolder == node)
+  }
+
   private func setAddresses(_ entries: [String]) throws {
     try cluster.patch(
       Node.self, "node-1", subresource: "status", type: .merge,

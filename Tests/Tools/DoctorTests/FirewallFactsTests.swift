@@ -30,6 +30,18 @@ import Testing
     #expect(commands.count == 2 && commands.allSatisfy { $0.contains("from 10.0.0.13 ") })
   }
 
+  @Test mutating func `the tunnel is opened only to machines on other links`() throws {
+    facts.active[.ufw] = ""
+    facts.cluster.machines = ["10.0.0.21", "10.0.1.22"].compactMap { IPAddress($0) }
+
+    let commands = try #require(facts.findings.firstFault).remedy.split(separator: "\n")
+
+    #expect(
+      commands.filter { $0.contains("8472") } == [
+        "ufw allow proto udp from 10.0.1.22 to any port 8472 comment tern"
+      ])
+  }
+
   @Test(arguments: [
     ("ip filter", "FORWARD", false), ("inet filter", "forward", true), ("ip filter", "INPUT", true),
   ])

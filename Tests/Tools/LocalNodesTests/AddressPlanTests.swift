@@ -29,6 +29,19 @@ struct AddressPlanTests {
     #expect(AddressPlan(String(plan.text.dropLast(20))) == nil)
   }
 
+  @Test("given two families, then the ranges of IPv6 follow from those of IPv4, and the choice is saved")
+  func dualStack() throws {
+    var plan = try choose()
+
+    plan.family = .dual
+
+    #expect(
+      plan.stacks.map(ranges) == [
+        ranges(plan), ["fd71:ac1e::/64", "fd71:ac1e::100/120", "fd72:a80::/56", "fd73:a60::/112"],
+      ])
+    #expect(AddressPlan(plan.text) == plan)
+  }
+
   @Test("given the routes of another cluster or of a large network, then the defaults avoid them")
   func avoidance() throws {
     let second = try choose(routes: ranges(try choose()))

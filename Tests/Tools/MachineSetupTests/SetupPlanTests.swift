@@ -112,6 +112,25 @@ private func failure(_ body: () throws -> Any) -> String {
     #expect(try SettingsChoice().applied(to: adopted, master: own) == adopted)
   }
 
+  @Test(arguments: [
+    ("10.0.0.11", "fd00:1::/48", ["10.96.0.0/12", "fd00:10:96::/112"]),
+    ("fd00::11", "10.1.0.0/16", ["fd00:10:96::/112", "10.96.0.0/12"]), ("fd00::11", "", ["fd00:10:96::/112"]),
+  ])
+  func `the default ranges begin with the master's family, and can be stored`(
+    address: String, secondPods: String, services: [String]
+  ) throws {
+    var choice = SettingsChoice()
+    choice.secondaryPodNetwork = CIDR(secondPods)
+
+    let chosen = try choice.applied(
+      to: ClusterSettings(name: "new", masters: []),
+      master: .init(name: "a", address: #require(IPAddress(address))))
+
+    #expect(chosen.serviceNetworks.map(\.text) == services)
+    #expect(chosen.podNetworks.map(\.address.family) == chosen.serviceNetworks.map(\.address.family))
+    #expect(try ClusterSettings.parse(chosen.encoded()) == chosen)
+  }
+
   @Test func `settings that cannot work are refused with their flag`() {
     let cases: [(String, (inout SettingsChoice) -> Void)] = [
       ("--address must", { $0.floatingAddress = own.address }),
@@ -120,6 +139,7 @@ private func failure(_ body: () throws -> Any) -> String {
       ("overlaps", { $0.podNetwork = CIDR("10.100.0.0/16") }),
       ("contains 10.0.0.11", { $0.podNetwork = CIDR("10.0.0.0/16") }),
       ("--service-network must", { $0.serviceNetwork = CIDR("10.96.0.0/30") }),
+      ("of the other family", { $0.secondaryPodNetwork = CIDR("10.1.0.0/16") }),
       ("--load-balancer-pool", { $0.loadBalancerPool = "10.0.0.9-10.0.0.1" }),
     ]
     for (message, change) in cases {
