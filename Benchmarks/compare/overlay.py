@@ -25,6 +25,8 @@ import routed_cluster  # type: ignore[import-not-found]
 
 ADDRESSES = {"master-1": "10.0.0.11", "node-1": "10.0.1.21", "plain-0": "10.0.0.31", "plain-1": "10.0.1.32"}
 CHUNK = 1 << 20
+# Sender and receiver get one each. Whether they happen to share a core would decide more than the path does.
+CORES = sorted(os.sched_getaffinity(0))
 
 
 def pod_by_hand(host: Any, number: int) -> Any:
@@ -55,6 +57,7 @@ def gigabits(client: Any, server: Any, address: str, seconds: float) -> float:
     """Of one connection, as its receiver counts them."""
 
     def send() -> None:
+        os.sched_setaffinity(0, CORES[:1])
         with sender:
             chunk = bytes(CHUNK)
             while time.monotonic() < started + seconds:
@@ -89,6 +92,7 @@ def main() -> None:
             (pods["master-1"].network, pods["node-1"].network, pods["node-1"].addresses[0]),
             (by_hand[0], by_hand[1], "10.9.1.2"),
         ]
+        os.sched_setaffinity(0, CORES[-1:])
         rounds = [[gigabits(*path, 0.5) for path in paths] for _ in range(3 if given.quick else given.rounds)]
     tern, plain = (statistics.median(column) for column in zip(*rounds, strict=True))
     report.add(Row("TCP through VXLAN, median Gbit/s", tern, plain, "≥ 0.9"))

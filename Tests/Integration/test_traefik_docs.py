@@ -7,6 +7,7 @@ import gzip
 import json
 import os
 import re
+from pathlib import Path
 
 import pytest
 
@@ -23,6 +24,13 @@ GATEWAY_API = (
 pytestmark = [pytest.mark.real_nodes, pytest.mark.slow, pytest.mark.timeout(600)]
 
 
+def traefik_image():
+    """The program needs no library, but names the dynamic loader."""
+    program = TRAEFIK.read_bytes()
+    loader = re.search(rb"/lib[^\0]*/ld-[^\0]+", program[:4096])[0].decode()
+    return Image([], {"traefik": program, loader: Path(loader).read_bytes()}, Entrypoint=["/traefik"])
+
+
 @pytest.mark.skipif(
     not TRAEFIK.exists() or not GATEWAY_API.exists(), reason=f"needs {TRAEFIK} and {GATEWAY_API}"
 )
@@ -34,7 +42,7 @@ def test_traefik_serves_an_ingress_and_a_gateway():
     items = json.loads(gzip.decompress(GATEWAY_API.read_bytes()))["items"]
     crds = [item for item in items if item["kind"] == "CustomResourceDefinition"]
     with RealCluster(nodes=1, settings='lease-duration = "40s"') as cluster:
-        cluster.import_image(name, Image([], {"traefik": TRAEFIK.read_bytes()}, Entrypoint=["/traefik"]))
+        cluster.import_image(name, traefik_image())
         cluster.kubectl(
             "create", "-f", "-", input=json.dumps({"apiVersion": "v1", "kind": "List", "items": crds})
         )
