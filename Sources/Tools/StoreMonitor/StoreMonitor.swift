@@ -59,7 +59,9 @@ package final class StoreMonitor: Sendable {
         endRound()
         try? await Task.sleep(for: interval / 2)
         round += 1
-        for _ in 0..<Self.roundsSkippedUnwatched where !isWatched() { try? await Task.sleep(for: interval) }
+        for _ in 0..<Self.roundsSkippedUnwatched where !isWatched() && view.time != 0 {
+          try? await Task.sleep(for: interval)
+        }
       }
     }
     for probe in probes.values { await probe.close() }
