@@ -87,6 +87,14 @@ def test_programs_are_stripped_and_search_only_their_own_tree(prefix):
             assert path in ("$ORIGIN", "$ORIGIN/../lib/tern"), file
 
 
+def test_icu_is_neither_linked_nor_loaded_by_a_release_build(deb_prefix):
+    if (deb_prefix / "lib/tern/libswiftCore.so").exists():
+        pytest.skip("a debug build loads all of Foundation")
+    # The name of ICU's data.
+    assert b"icudt" not in (deb_prefix / "bin/tern").read_bytes()
+    assert "Foundation" not in output("ldd", deb_prefix / "bin/tern")
+
+
 def test_completions_units_example_and_licenses_are_included(prefix):
     for pattern in ("bash-completion/completions/tern", "zsh/*/_tern", "fish/*/tern.fish"):
         (completion,) = (prefix / "share").glob(pattern)
