@@ -60,7 +60,8 @@ struct PolicyAgent: HostedComponent {
   private var failures = 0
   /// Nil until an effect has shown it.
   private var isEffective: Bool?
-  private var isForbidden = false
+  /// The watches that the API server refuses.
+  private var forbidden: Set<SubscriptionID> = []
   /// When the annotation may be written again. Nil while a request is in flight.
   private var reportAt: Duration? = .zero
 
@@ -90,6 +91,11 @@ struct PolicyAgent: HostedComponent {
       return []
     case .watch(let id, let update):
       isDue = true
+      if case .disconnected(let status) = update, status.code == 403 {
+        forbidden.insert(id)
+      } else {
+        forbidden.remove(id)
+      }
       switch id {
       case policyWatch: applyToPolicies(update)
       case nodeWatch: applyToNode(update)
@@ -115,7 +121,7 @@ struct PolicyAgent: HostedComponent {
 
   /// They are in the order of their age, the oldest first.
   mutating func attachmentsChanged(to all: [PodAttachment]) {
-    (attachments, isDue) = (all.withoutSuperseded, true)
+    (attachments, isDue) = (all, true)
   }
 
   /// Another program has flushed or deleted a table.
@@ -138,7 +144,8 @@ struct PolicyAgent: HostedComponent {
     switch outcome {
     case .done:
       failures = 0
-      if isWhole { isEffective = true }
+      // A removal does not show that what has failed before would work now.
+      if case .absent = tables { isEffective = isEffective ?? true } else if isWhole { isEffective = true }
       return []
     case .incomplete(let problem):
       (failures, isEffective) = (0, false)
@@ -155,7 +162,6 @@ struct PolicyAgent: HostedComponent {
 
   private mutating func applyToPolicies(_ update: WatchUpdate) {
     if case .replace = update { hasListedPolicies = true }
-    isForbidden = if case .disconnected(let status) = update { status.code == 403 } else { false }
     let changed = directory.apply(update)
     enforcement?.policiesChanged(in: changed)
   }
@@ -172,7 +178,7 @@ struct PolicyAgent: HostedComponent {
 
   /// The request that corrects the Node's annotation, if that is wrong.
   private var report: APIRequest? {
-    guard let node, let isEnforced = isForbidden ? false : isEffective,
+    guard let node, let isEnforced = forbidden.isEmpty ? isEffective : false,
       isEnforced != (node.annotations[Self.annotation] == "enforced")
     else { return nil }
     let patch: JSONValue = ["metadata": ["annotations": [Self.annotation: isEnforced ? "enforced" : .null]]]
@@ -183,6 +189,9 @@ struct PolicyAgent: HostedComponent {
 
   private mutating func step() -> [ComponentOutput] {
     isDue = false
+    if !forbidden.isEmpty {
+      forbidden.formIntersection([policyWatch, nodeWatch] + (enforcement?.subscriptions ?? []))
+    }
     guard hasListedPolicies else { return [] }
     guard !directory.isEmpty else {
       if case .absent = tables {} else { begin(.removeTables, isWhole: true) }
@@ -198,7 +207,7 @@ struct PolicyAgent: HostedComponent {
     guard enforcement.knowsLocalPods, let attachments, !podRanges.isEmpty else { return [] }
     let layout = PolicyTables(podRanges: podRanges)
     let outputs = enforcement.prepare(
-      &directory, attachments: attachments, families: layout.families, &counter)
+      &directory, attachments: attachments.current(in: podRanges), families: layout.families, &counter)
     isDue = enforcement.hasWork
     if case .inherited = tables, !enforcement.knowsPeers { return outputs }
 

@@ -13,8 +13,6 @@ struct AttachmentDirectory {
     var attachment: PodAttachment?
   }
 
-  /// The files' names begin with that of the network.
-  private static let prefix = "tern-"
   private static let maxBytes = 4 << 20
 
   private let path: String
@@ -69,7 +67,7 @@ struct AttachmentDirectory {
         String(decoding: $0.prefix { $0 != 0 }, as: UTF8.self)
       }
       var status = stat()
-      guard name.hasPrefix(Self.prefix), stat("\(path)/\(name)", &status) == 0 else { continue }
+      guard !name.hasPrefix("."), stat("\(path)/\(name)", &status) == 0 else { continue }
       let stamp = (status.st_mtim.tv_sec &* 1_000_000_000 &+ status.st_mtim.tv_nsec, status.st_size)
       if let entry = old[name], entry.stamp == stamp {
         entries[name] = entry

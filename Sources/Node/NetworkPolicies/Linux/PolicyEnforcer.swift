@@ -58,7 +58,7 @@ package struct PolicyEnforcer: Sendable {
           case .update(let update): outcome = try await apply(update)
           case .removeTables:
             try await removeAll()
-            outcome = .done
+            outcome = NetworkSysctl(Self.bridgeSetting(.v4)).value == nil ? Self.unfilteredBridge : .done
           }
         } catch {
           if !Task.isCancelled { link.send { $0.finished(.failed("\(error)"), at: $1) } }
@@ -69,17 +69,21 @@ package struct PolicyEnforcer: Sendable {
     }
   }
 
+  private static let unfilteredBridge = PolicyAgent.Outcome.incomplete(
+    "NetworkPolicies cannot hold between this node's pods without net.bridge.bridge-nf-call-iptables and "
+      + "-ip6tables. Load the kernel module br_netfilter, and restart this process")
+
+  private static func bridgeSetting(_ family: IPAddress.Family) -> String {
+    "bridge/bridge-nf-call-\(family.header)tables"
+  }
+
   private func apply(_ update: PolicyUpdate) async throws -> PolicyAgent.Outcome {
     try await kernel.apply(update)
     guard let tables = update.tables else { return .done }
     do {
-      for family in tables.families {
-        try NetworkSysctl("bridge/bridge-nf-call-\(family.header)tables").set(to: 1)
-      }
+      for family in tables.families { try NetworkSysctl(Self.bridgeSetting(family)).set(to: 1) }
     } catch {
-      return .incomplete(
-        "NetworkPolicies do not hold between this node's pods. Load the kernel module br_netfilter, and restart "
-          + "this process: \(error)")
+      return Self.unfilteredBridge
     }
     do {
       if !hasMarker { try DurableFile.write([], to: markerPath) }

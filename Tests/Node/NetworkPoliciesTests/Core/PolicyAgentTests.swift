@@ -122,6 +122,29 @@ private func guardedServer(limits: PeerIndex.Limits = PeerIndex.Limits()) throws
     #expect(harness.warnings.count == 1 && harness.warnings[0].contains("1 pods, such as a/lost"))
   }
 
+  @Test func `a refused watch of peers shows on the Node`() throws {
+    var harness = try guardedServer()
+    harness.silent = ["pods"]
+    try harness.addPolicy("all", "podSelector: {}, ingress: [{from: [{namespaceSelector: {}}]}]")
+    harness.settle()
+
+    harness.forbid()
+    harness.settle()
+
+    #expect(harness.reports == ["enforced", .null])
+  }
+
+  @Test func `an attachment to another network is left alone`() throws {
+    var harness = try guardedServer()
+
+    let key = ObjectKey(namespace: "a", name: "web")
+    harness.attachments.append(
+      PodAttachment(pod: key, uid: "uweb", port: "veth9", addresses: [ip("192.0.2.9")]))
+    harness.settle()
+
+    #expect(harness.updates.count == 1)
+  }
+
   @Test func `failed updates are repaired, and show on the Node meanwhile`() throws {
     var harness = try guardedServer()
 
@@ -236,6 +259,29 @@ private func guardedServer(limits: PeerIndex.Limits = PeerIndex.Limits()) throws
 
     #expect((10..<13).map { harness.allows("10.0.2.\($0)", "10.0.1.4") } == [true, false, false])
     #expect(harness.allows("10.0.2.20", "10.0.1.2"))
+  }
+
+  @Test func `a peer is revoked while another namespace makes the watches change`() throws {
+    var harness = try guardedServer()
+    try harness.addPod("big", 4, in: "b")
+    let selector = "namespaceSelector: {matchLabels: {n: n#}}"
+    for number in 0..<PeerFeed.maxCount {
+      harness.put("namespaces", try yaml("metadata: {name: n\(number), labels: {n: n\(number)}}"))
+    }
+    let peers = (0..<PeerFeed.maxCount).map { "{\(selector.replacing("#", with: "\($0)"))}" }
+    harness.settle()
+    harness.silent = ["pods"]
+    try harness.addPolicy(
+      "many", in: "b", "podSelector: {}, ingress: [{from: [\(peers.joined(separator: ", "))]}]")
+    harness.settle()
+
+    try harness.addPod("client", 3, isLocal: false)
+    harness.settle()
+    #expect(!harness.allows("10.0.2.3", "10.0.1.2"))
+    harness.silent = []
+    harness.settle()
+
+    #expect(harness.watched.filter { $0.hasPrefix("pods") } == ["pods/?", "pods/?"])
   }
 
   @Test func `many selectors share a wider watch`() throws {

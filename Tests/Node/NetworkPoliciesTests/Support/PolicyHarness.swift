@@ -81,6 +81,12 @@ struct PolicyHarness {
     #expect(steps < 1000, "the agent does not come to rest")
   }
 
+  /// Responds with 403 to the lists that `silent` has held up.
+  mutating func forbid() {
+    let status = APIStatus.forbidden(GroupResource(group: "", resource: "pods"), "", "no right")
+    for id in unlisted.sorted() { send(.watch(id, .disconnected(status))) }
+  }
+
   mutating func report(_ drop: DroppedConnection) { carryOut(agent.dropped([drop])) }
 
   private mutating func list(_ id: SubscriptionID) {

@@ -31,11 +31,14 @@ extension PodAttachment {
 
 extension [PodAttachment] {
   /// Leaves each address and port to the last that has it. The record of an earlier sandbox may outlast it.
-  var withoutSuperseded: [PodAttachment] {
+  /// The network's name does not count, because a plugin such as Multus has its own, but only these ranges do.
+  func current(in ranges: [CIDR]) -> [PodAttachment] {
     var (addresses, ports) = (Set<IPAddress>(), Set<String>())
     return reversed().compactMap { attachment in
       var attachment = attachment
-      attachment.addresses.removeAll { !addresses.insert($0).inserted }
+      attachment.addresses.removeAll { address in
+        !ranges.contains { $0.contains(address) } || !addresses.insert(address).inserted
+      }
       return !attachment.addresses.isEmpty && ports.insert(attachment.port).inserted ? attachment : nil
     }
   }

@@ -28,15 +28,15 @@ struct PeerFeed: Hashable, Comparable, Sendable {
 
   /// Returns for each of these the feed that serves it. The namespaces with the most selectors are watched whole first.
   static func covering(_ wanted: Set<PeerFeed>) -> (PeerFeed) -> PeerFeed {
-    var whole = Set(wanted.filter(\.labelSelector.isEmpty).map(\.namespace))
-    let counts = Dictionary(grouping: wanted.filter { !whole.contains($0.namespace) }, by: \.namespace)
-      .map { (count: $0.value.count, namespace: $0.key) }
-    var total = counts.reduce(whole.count) { $0 + $1.count }
+    let counts = Dictionary(grouping: wanted, by: \.namespace).map {
+      (count: $0.value.count, namespace: $0.key)
+    }
+    var (whole, total) = (Set<String>(), wanted.count)
     for (count, namespace) in counts.sorted(by: >) where total > maxCount {
       whole.insert(namespace)
       total -= count - 1
     }
-    if total > maxCount || whole.contains("") { return { _ in PeerFeed() } }
+    if total > maxCount { return { _ in PeerFeed() } }
     return { [whole] in whole.contains($0.namespace) ? PeerFeed(namespace: $0.namespace) : $0 }
   }
 }

@@ -15,9 +15,11 @@ struct PeerGroup: Sendable {
   var owners: Set<String> = []
   /// The namespaces that it matches, or nil for all.
   var namespaces: Set<String>?
-  /// No two of them have the same pod.
+  /// All are listed, and no two of them have the same pod.
   var feeds: Set<PeerFeed> = []
-  /// The members stay as they are until they are computed anew, once all feeds have been listed.
+  /// It stays on `feeds` until those that are to replace them are listed, so that it never misses a removal.
+  var awaitsFeeds = true
+  /// The members are to be computed anew.
   var isStale = true
   /// A member was left out for lack of room.
   var isTruncated = false

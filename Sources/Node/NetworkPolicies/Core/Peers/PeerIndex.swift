@@ -51,8 +51,8 @@ struct PeerIndex: Sendable {
   }
 
   var subscriptions: [SubscriptionID] { feedsByID.keys.sorted() }
-  var isComplete: Bool { !groups.values.contains(where: \.isStale) }
-  var canRebuild: Bool { groups.values.contains(where: isRebuildable) }
+  var isComplete: Bool { !groups.values.contains { $0.isStale || $0.awaitsFeeds } }
+  var canRebuild: Bool { groups.values.contains(where: \.isStale) }
   var hasChanges: Bool { groups.values.contains { !$0.pending.isEmpty } }
 
   func isTruncated(for owner: String) -> Bool {
@@ -117,6 +117,7 @@ struct PeerIndex: Sendable {
       var pods = Pods()
       for pod in objects.map({ Pod($0) }) { pods[pod.namespace, default: [:]][pod.name] = remoteRecord(pod) }
       feeds[feed]?.pods = pods
+      needsFeeds = true
       for id in served { groups[id]?.isStale = true }
     case .put(let object), .remove(let object):
       let key = Pod(object).key
@@ -169,10 +170,14 @@ struct PeerIndex: Sendable {
     var served: [PeerFeed: [GroupID]] = [:]
     for (id, wanted) in wanted {
       let covering = Set(wanted.map(cover))
-      for feed in covering { served[feed, default: []].append(id) }
-      guard groups[id]?.feeds != covering else { continue }
-      groups[id]?.feeds = covering
-      groups[id]?.isStale = true
+      let isListed = covering.allSatisfy { feeds[$0]?.pods != nil }
+      groups[id]?.awaitsFeeds = !isListed
+      if isListed, groups[id]?.feeds != covering {
+        groups[id]?.feeds = covering
+        groups[id]?.isStale = true
+      }
+      for feed in covering where served[feed] == nil { served[feed] = [] }
+      for feed in groups[id]?.feeds ?? [] { served[feed, default: []].append(id) }
     }
     var outputs: [ComponentOutput] = []
     for feed in feeds.keys.filter({ served[$0] == nil }).sorted() {
@@ -193,7 +198,7 @@ struct PeerIndex: Sendable {
 
   /// Computes some of the stale groups anew. `planFeeds` comes first.
   mutating func rebuild() {
-    let stale = groups.filter { isRebuildable($0.value) }.map { id, group in
+    let stale = groups.filter(\.value.isStale).map { id, group in
       (
         work: candidates(of: group).reduce(0) { $0 + $1.value.count } * (1 + group.selector.pods.termCount),
         id: id
@@ -209,10 +214,6 @@ struct PeerIndex: Sendable {
       }
       resize(id) { $0.replace(with: members ?? [], capacity: $1) }
     }
-  }
-
-  private func isRebuildable(_ group: PeerGroup) -> Bool {
-    group.isStale && group.feeds.allSatisfy { feeds[$0]?.pods != nil }
   }
 
   private func candidates(of group: PeerGroup) -> [(key: String, value: [String: PodRecord])] {
