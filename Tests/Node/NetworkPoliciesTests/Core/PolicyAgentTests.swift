@@ -190,7 +190,7 @@ private func guardedServer(limits: PeerIndex.Limits = PeerIndex.Limits()) throws
     harness.settle()
 
     let rule =
-      "meta nfproto ipv4 meta l4proto udp ct original proto-dst 53 ct original ip daddr 10.96.0.10 accept"
+      "meta nfproto ipv4 meta l4proto udp ct original proto-dst 53 ct original ip daddr 10.96.0.10 return"
     #expect(harness.updates.flatMap(\.newChains).contains { $0.rules.contains(rule) } == isAllowed)
   }
 

@@ -25,7 +25,7 @@ struct ModelKernel {
       #expect(sets.insert(String(declaration.split(separator: " ")[1])).inserted)
     }
     for chain in update.newChains {
-      let rules = chain.rules.filter { $0.hasSuffix(" accept") }.map(Self.words)
+      let rules = chain.rules.filter { $0.hasSuffix(" return") }.map(Self.words)
       #expect(chains.updateValue(rules, forKey: chain.name) == nil && chain.rules.last == "drop")
     }
     for element in update.guardian.removed + update.filter.removed {
@@ -39,7 +39,7 @@ struct ModelKernel {
     for name in update.unusedChains { #expect(chains.removeValue(forKey: name) != nil) }
     for name in update.unusedSets { #expect(sets.remove(name) != nil) }
     elements = elements.filter { !update.unusedSets.contains($0.key.set) }
-    for case .goto(let chain) in elements.values { #expect(chains[chain] != nil) }
+    for case .jump(let chain) in elements.values { #expect(chains[chain] != nil) }
     let used = chains.values.joined().joined().filter { $0.hasPrefix("@") }
     #expect(used.allSatisfy { sets.contains(String($0.dropFirst())) })
   }
@@ -51,7 +51,7 @@ struct ModelKernel {
   func allows(_ connection: Connection) -> Bool {
     [(Direction.egress, connection.source), (.ingress, connection.destination)].allSatisfy { direction, pod in
       let key = SetElement(set: pod.family.profiles(direction), key: [.address(pod)])
-      guard case .goto(let chain)? = elements[key] else { return true }
+      guard case .jump(let chain)? = elements[key] else { return true }
       return chains[chain, default: []].contains { matches($0[...], connection) }
     }
   }

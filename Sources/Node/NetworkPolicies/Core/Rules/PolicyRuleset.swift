@@ -50,7 +50,7 @@ struct PolicyRuleset: Sendable {
         guardian.insert(SetElement(set: family.bindings, key: [port, field]))
         filter.insert(SetElement(set: family.hairpins, key: [field, field]))
         for (direction, index) in profiles {
-          filter.insert(SetElement(set: family.profiles(direction), key: [field], value: .goto(names[index])))
+          filter.insert(SetElement(set: family.profiles(direction), key: [field], value: .jump(names[index])))
         }
       }
     }
@@ -115,6 +115,6 @@ struct PolicyRuleset: Sendable {
       let port = selector.port.map { " . \($0.transport.name) dport" } ?? ""
       matches.append("\(peer)\(port) @\(family.peers(id))")
     }
-    return matches.joined(separator: " ") + " accept"
+    return matches.joined(separator: " ") + " return"
   }
 }

@@ -8,7 +8,7 @@ struct PolicyTables: Equatable, Sendable {
   static let filter = TableName(.inet, "tern-policy")
   static let guardian = TableName(.bridge, "tern-policy")
   /// Each table has rules in a chain of this name for as long as it is in force.
-  static let entryChain = "ingress"
+  static let entryChain = "entry"
   /// How the bridge plugin names the node's end of a veth pair.
   static let portPrefix = "veth"
   static let ports = "ports"
@@ -53,7 +53,7 @@ struct PolicyTables: Equatable, Sendable {
     }
   }
 
-  /// A connection must pass both base chains of the hook `forward`. The node's own traffic passes none.
+  /// A profile's chain returns what it allows, and drops the rest. The node's own traffic passes no chain.
   var filterChains: [Chain] {
     // A router lowers the hop limit, so this lets nothing leave the bridge.
     let neighbors = "ip6 hoplimit 255 \(Self.neighborDiscovery) accept"
@@ -62,25 +62,21 @@ struct PolicyTables: Equatable, Sendable {
       let outside = ranges(family).map { "\(family.header) saddr != \($0.text) " }.joined()
       return "meta nfproto \(family.suffix) iifname \(Self.bridge) \(outside)drop"
     }
-    func dispatch(_ direction: Direction) -> [String] {
-      ["ct state established,related accept"]
-        + families.flatMap { family in
-          let ip = family.header
-          return [
-            "\(ip) saddr . \(ip) daddr @\(family.hairpins) accept",
-            "\(ip) \(direction.podField) vmap @\(family.profiles(direction))",
-          ]
-        }
-    }
     // The other table has not checked the source of such a packet.
     let strays = "iifname \(Self.bridge) \(Self.neighborDiscovery) drop"
-    let egress = [neighbors, strays] + foreignSources + dispatch(.egress)
+    let known = "ct state established,related accept"
+    // Most packets of pods leave at the first rule.
+    var common = podRanges.map { "\($0.address.family.header) saddr \($0.text) \(known)" }
+    common += [neighbors, strays] + foreignSources + [known]
+    common += families.map { "\($0.header) saddr . \($0.header) daddr @\($0.hairpins) accept" }
+    func dispatch(_ direction: Direction) -> [String] {
+      families.map { "\($0.header) \(direction.podField) vmap @\($0.profiles(direction))" }
+    }
+    let egress = common + dispatch(.egress)
     return [
-      Chain(name: "egress", hook: "filter hook forward priority -1", rules: egress),
-      Chain(name: "input", hook: "filter hook input priority -1", rules: egress),
       Chain(
-        name: Self.entryChain, hook: "filter hook forward priority 0", rules: [neighbors] + dispatch(.ingress)
-      ),
+        name: Self.entryChain, hook: "filter hook forward priority 0", rules: egress + dispatch(.ingress)),
+      Chain(name: "input", hook: "filter hook input priority -1", rules: egress),
     ]
   }
 
