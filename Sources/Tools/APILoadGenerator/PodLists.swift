@@ -10,7 +10,11 @@ enum PodLists {
   /// Keeps only the two ends of the list.
   static func list(_ path: String, _ client: KubeClient, _ encoding: LoadEncoding) async throws(APIStatus) {
     let response = try await client.stream(path, query: [("resourceVersion", "0")], accept: encoding.accept)
-    let (start, end) = ends(encoding, isCompressed: response.header("content-encoding") == "gzip")
+    let isCompressed = response.header("content-encoding") == "gzip"
+    guard isCompressed == (client.headers["accept-encoding"] != nil) else {
+      throw .internalError("the list was not compressed; servers compress only long ones, so raise --objects")
+    }
+    let (start, end) = ends(encoding, isCompressed: isCompressed)
     let ends = Mutex<(first: [UInt8], last: [UInt8])>(([], []))
     try await response.forEach { bytes in
       ends.withLock { ends in

@@ -25,15 +25,17 @@ struct ProtobufDecoder {
     defer { slots.deallocate() }
     do {
       try fill(slots, range, info, depth)
+      let (fields, alwaysWritten) = (info.fields, info.alwaysWritten)
       var count = 0
       for index in slots.indices { if case .some = slots[index] { count += 1 } }
       // With room for what the server adds: a kind and its version, or a resource version.
       var object = JSONObject(minimumCapacity: count + 2)
       for index in slots.indices {
-        if let value = slots[index].take() {
-          object.append(info.fields[index].name, value)
-        } else if info.alwaysWritten[index] {
-          object.append(info.fields[index].name, try empty(info.fields[index].type, depth))
+        // Most slots are empty, and looking at one costs less than taking it.
+        if case .some = slots[index], let value = slots[index].take() {
+          object.append(fields[index].name, value)
+        } else if alwaysWritten[index] {
+          object.append(fields[index].name, try empty(fields[index].type, depth))
         }
       }
       return object

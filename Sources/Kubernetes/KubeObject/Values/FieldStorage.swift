@@ -7,6 +7,8 @@ final class FieldStorage: ManagedBuffer<FieldStorage.Header, FieldStorage.Field>
     let capacity: Int
     var count = 0
     var gaps = 0
+    /// Has at least the `bit` of each field's tag. Most names that validation asks for are missing.
+    var tags: UInt64 = 0
     var index: [ExactText: Int]?
   }
 
@@ -27,6 +29,9 @@ final class FieldStorage: ManagedBuffer<FieldStorage.Header, FieldStorage.Field>
       return UInt32(truncatingIfNeeded: bytes.count) &<< 8 | UInt32(last ?? 0)
     }
   }
+
+  @inline(__always)
+  private static func bit(of tag: UInt32) -> UInt64 { 1 &<< UInt64((tag &* 0x9E37_79B1) &>> 26) }
 
   /// Few fields are found by looking at each.
   private static let indexedAbove = 32
@@ -61,6 +66,7 @@ final class FieldStorage: ManagedBuffer<FieldStorage.Header, FieldStorage.Field>
     let count = header.count
     if count > Self.indexedAbove { return indexedPosition(key) }
     let tag = Field.tag(of: key)
+    guard header.tags & Self.bit(of: tag) != 0 else { return nil }
     for position in 0..<count where self[position].tag == tag && isField(position, key) { return position }
     return nil
   }
@@ -86,7 +92,8 @@ final class FieldStorage: ManagedBuffer<FieldStorage.Header, FieldStorage.Field>
     } else {
       for position in 0..<count { (copy.start + position).initialize(to: self[position]) }
     }
-    copy.header = Header(capacity: capacity, count: count, gaps: header.gaps, index: header.index)
+    copy.header = Header(
+      capacity: capacity, count: count, gaps: header.gaps, tags: header.tags, index: header.index)
     return copy
   }
 
@@ -98,6 +105,7 @@ final class FieldStorage: ManagedBuffer<FieldStorage.Header, FieldStorage.Field>
     let tag = Field.tag(of: key)
     (start + position).initialize(to: Field(key: key, value: value, tag: tag))
     header.count = position + 1
+    header.tags |= Self.bit(of: tag)
     if position >= Self.indexedAbove { addToIndex(position) }
   }
 
@@ -136,7 +144,7 @@ final class FieldStorage: ManagedBuffer<FieldStorage.Header, FieldStorage.Field>
       (start + kept).initialize(to: field)
       kept += 1
     }
-    header = Header(capacity: header.capacity, count: kept)
+    header = Header(capacity: header.capacity, count: kept, tags: header.tags)
     if kept > Self.indexedAbove { buildIndex() }
   }
 
