@@ -74,6 +74,18 @@ struct InboxTests {
     #expect(actions == [.setTimer(4_000_000), .nothing, .wake] && inbox.take(at: start).reads.count == 14)
   }
 
+  @Test("does not rely on the timer of another loop, which may be stalled")
+  func timers() {
+    var inbox = inbox(afterReads: 16)
+    let other = EmbeddedEventLoop()
+    _ = turn(&inbox, reads: 1, at: 0)
+    _ = inbox.add(PendingRead(deadline: .distantFuture, eventLoop: other) { _ in })
+    let end = inbox.endTurn(of: ObjectIdentifier(other), at: start.advanced(by: 1_000_000))
+    let due = inbox.timerFired(on: ObjectIdentifier(other), at: start.advanced(by: 4_000_000))
+
+    #expect([end, due] == [.setTimer(3_000_000), .wake])
+  }
+
   @Test("remembers a crowd beyond one release")
   func memory() {
     var inbox = inbox(afterReads: 32)
@@ -88,8 +100,8 @@ struct InboxTests {
   func departure() {
     var inbox = inbox(afterReads: 16)
     _ = turn(&inbox, reads: 1, at: 0)
-    let early = inbox.timerFired(at: start.advanced(by: 3_500_000))
-    let due = inbox.timerFired(at: start.advanced(by: 4_000_000))
+    let early = inbox.timerFired(on: ObjectIdentifier(loop), at: start.advanced(by: 3_500_000))
+    let due = inbox.timerFired(on: ObjectIdentifier(loop), at: start.advanced(by: 4_000_000))
     _ = inbox.take(at: start.advanced(by: 4_000_000))
     inbox.complete(reads: 1)
 
@@ -98,7 +110,7 @@ struct InboxTests {
 
   @Test("does not wait for a few clients, for a crowd of long ago, or for one of the other kind")
   func noWait() {
-    var (few, past, other) = (inbox(afterReads: 7), inbox(afterReads: 16), inbox(afterReads: 16))
+    var (few, past, other) = (inbox(afterReads: 15), inbox(afterReads: 16), inbox(afterReads: 16))
     _ = other.add(proposal())
     let actions = [
       turn(&few, reads: 1, at: 0), turn(&past, reads: 1, at: 21_000), turn(&other, reads: 0, at: 0),

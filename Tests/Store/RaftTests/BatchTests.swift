@@ -39,12 +39,12 @@ import Testing
     diskTime: UInt64, wait: UInt64
   ) {
     let due = MonotonicTime(nanoseconds: scenario.time + wait * 1_000_000)
-    propose(8)
+    propose(16)
     propose(1)
 
     play("\(diskTime) ms pass", "disk of a finishes")
     #expect(writes == [] && scenario.nodes["a"]!.raft.nextDeadline == due)
-    play("\(wait - diskTime) ms pass", "then b committed 10")
+    play("\(wait - diskTime) ms pass", "then b committed 18")
   }
 
   @Test mutating func `wait for seven eighths of the clients that were busy at once`() {
@@ -58,7 +58,7 @@ import Testing
     #expect(writes == [14])
   }
 
-  @Test(arguments: [(8, 20, true), (7, 2, true), (8, 2, false)])
+  @Test(arguments: [(16, 20, true), (15, 2, true), (16, 2, false)])
   mutating func `leave at once after a pause or a few clients`(clients: Int, pause: Int, leaves: Bool) {
     propose(clients)
     play("1 ms pass", "disk of a finishes", "settle", "\(pause) ms pass")
@@ -69,22 +69,22 @@ import Testing
   }
 
   @Test mutating func `do not wait for a stalled disk beyond the limit`() {
-    propose(8)
+    propose(16)
     propose(1)
-    play("4 ms pass", "then b committed 9", "1 ms pass", "then b committed 10")
+    play("4 ms pass", "then b committed 17", "1 ms pass", "then b committed 18")
   }
 
   @Test mutating func `do not wait when they are full`() {
-    for count in [8, 511, 1] { propose(count) }
-    #expect(writes == [8, 512])
+    for count in [16, 511, 1] { propose(count) }
+    #expect(writes == [16, 512])
   }
 
   @Test mutating func `leave before it hands over`() {
     propose(1)
     play("1999 ms pass")
-    for count in [8, 1] { propose(count) }
+    for count in [16, 1] { propose(count) }
 
-    play("1 ms pass", "then b is leader of term 2", "then b committed 12")
+    play("1 ms pass", "then b is leader of term 2", "then b committed 20")
   }
 
   @Test mutating func `leave out replaced entries that a late read of the disk returns`() {

@@ -108,7 +108,7 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
       heartbeatInterval: configuration.timing.heartbeatInterval.nanoseconds,
       electionTimeout: configuration.timing.electionTimeout.nanoseconds,
       maxElectionTimeout: configuration.timing.longestElectionTimeout.nanoseconds,
-      maxBatchDelay: UInt64(Crowd.limits.leaderWait),
+      maxBatchDelay: 10_000_000,
       maxInflightMessages: limits.maxInflightMessages,
       maxInflightBytes: limits.maxInflightBytes,
       maxMessageBytes: limits.maxMessageBytes,

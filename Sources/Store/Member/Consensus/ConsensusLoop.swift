@@ -180,7 +180,7 @@ final class ConsensusLoop: @unchecked Sendable {
       // Most timers find nothing to do. A client's loop is awake anyway, and this one need not be.
       caller.scheduleTask(in: .nanoseconds(Int64(nanoseconds))) { [self] in
         let now = now
-        perform(inbox.withLock { $0.timerFired(at: now) }, for: caller)
+        perform(inbox.withLock { $0.timerFired(on: ObjectIdentifier(caller), at: now) }, for: caller)
       }
     }
   }

@@ -7,8 +7,8 @@ internal import Raft
 /// A wake-up costs more than a request does, so the requests of one turn of a client loop share one, and most
 /// reports of the applier wait for the loop's next turn. Under load, requests also wait for their `Crowd`.
 ///
-/// Invariant: while there are requests, `areRequestsDue` or `isTimerSet` is set, or a loop in `gathering` has
-/// yet to call `endTurn`.
+/// Invariant: while there are requests, `areRequestsDue` is set, or the loop of each is in `gathering` or
+/// `timers`. So no request depends on another client loop, which may be stalled.
 struct Inbox {
   /// What the caller must do after adding something.
   enum Action: Equatable {
@@ -17,7 +17,7 @@ struct Inbox {
     case wake
     /// Call `endTurn` at the end of the current turn of the request's event loop.
     case finishTurn
-    /// Call `timerFired` after so many nanoseconds.
+    /// Call `timerFired` on the request's event loop after so many nanoseconds.
     case setTimer(UInt64)
   }
 
@@ -32,6 +32,8 @@ struct Inbox {
   /// A long turn hands over what it has at these sizes, so that the later stages work meanwhile.
   static let batchCount = 256
   static let batchBytes = 256 << 10
+  /// The longest that a request waits for its crowd, in nanoseconds.
+  static let maxWait: UInt64 = 4_000_000
 
   private var contents = Contents()
   /// The client loops that have added requests in their current turn.
@@ -40,7 +42,8 @@ struct Inbox {
   private var areRequestsDue = false
   /// When the requests stop waiting for their crowd.
   private var waitsUntil: MonotonicTime?
-  private var isTimerSet = false
+  /// The client loops that have yet to call `timerFired`.
+  private var timers: [ObjectIdentifier] = []
   /// Reads and proposals take different times, and one kind must not wait for a crowd of the other.
   private var crowds = (proposals: Crowd(), reads: Crowd())
   /// The requests that were accepted and have no response yet.
@@ -89,12 +92,12 @@ struct Inbox {
 
   mutating func endTurn(of loop: ObjectIdentifier, at now: MonotonicTime) -> Action {
     gathering.removeAll { $0 == loop }
-    return releaseIfDue(at: now)
+    return releaseIfDue(on: loop, at: now)
   }
 
-  mutating func timerFired(at now: MonotonicTime) -> Action {
-    isTimerSet = false
-    return releaseIfDue(at: now)
+  mutating func timerFired(on loop: ObjectIdentifier, at now: MonotonicTime) -> Action {
+    timers.removeAll { $0 == loop }
+    return releaseIfDue(on: loop, at: now)
   }
 
   /// Makes room for other proposals, once these have their response.
@@ -113,21 +116,21 @@ struct Inbox {
   }
 
   /// Requests of both kinds count towards either crowd, because clients alternate between the kinds.
-  private mutating func releaseIfDue(at now: MonotonicTime) -> Action {
+  private mutating func releaseIfDue(on loop: ObjectIdentifier, at now: MonotonicTime) -> Action {
     let waiting = contents.proposals.count + contents.reads.count
     guard waiting > 0, !areRequestsDue else { return .nothing }
     crowds.proposals.observe(outstanding: outstanding.proposals, at: now)
     crowds.reads.observe(outstanding: outstanding.reads, at: now)
-    let limits = Crowd.limits
-    let wait = UInt64(contents.reads.isEmpty ? limits.proposalWait : limits.readWait)
-    let deadline = waitsUntil ?? now.advanced(by: wait)
+    let deadline = waitsUntil ?? now.advanced(by: Self.maxWait)
     waitsUntil = deadline
     areRequestsDue =
       now >= deadline
-      || (!contents.proposals.isEmpty && crowds.proposals.hasGathered(waiting, share: limits.inboxShare))
-      || (!contents.reads.isEmpty && crowds.reads.hasGathered(waiting, share: limits.inboxShare))
+      || (!contents.proposals.isEmpty && crowds.proposals.hasGathered(waiting))
+      || (!contents.reads.isEmpty && crowds.reads.hasGathered(waiting))
     if areRequestsDue { return wake() }
-    return exchange(&isTimerSet, with: true) ? .nothing : .setTimer(deadline.since(now))
+    guard !timers.contains(loop) else { return .nothing }
+    timers.append(loop)
+    return .setTimer(deadline.since(now))
   }
 
   private mutating func gather(on loop: ObjectIdentifier) -> Action {

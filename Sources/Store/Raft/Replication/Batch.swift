@@ -2,16 +2,16 @@
 ///
 /// A batch costs every member a sync and several wake-ups, however few entries it has. So newer entries wait
 /// and are released together, when this batch is committed or the leader's disk has written it. They would
-/// have had to wait for that write anyway. Under load they also wait for their `Crowd`, but at most twice as
-/// long as the disk took. For example, if a batch of 20 entries is released at 0 ms and written at 1 ms, an
-/// entry that arrives at 3 ms is released once 15 are waiting, or else at 5 ms.
+/// have had to wait for that write anyway. Under load they also wait for their `Crowd`, but at most four times
+/// as long as the disk took. For example, if a batch of 16 entries is released at 0 ms and written at 1 ms, an
+/// entry that arrives at 3 ms is released once 14 are waiting, or else at 7 ms.
 ///
 /// The leader's disk sets the pace, and not the commit alone, so that distant peers still have several
 /// batches in flight. To the protocol, the wait looks like a slow disk and a slow network, so it does not
 /// affect safety.
 struct Batch: Sendable {
   /// A batch with this many entries, or bytes of payload, gains little by growing and is released at once.
-  static var full: (entries: Int, bytes: Int) { (Crowd.limits.fullEntries, Crowd.limits.fullBytes) }
+  static let full = (entries: 512, bytes: 1 << 20)
 
   var lastIndex: LogIndex = 0
   var releasedAt = MonotonicTime(nanoseconds: 0)
@@ -30,7 +30,7 @@ extension Raft {
     guard let batch = state.leader?.batch, batch.lastIndex < log.lastIndex else { return nil }
     let limit = configuration.maxBatchDelay
     guard let diskTime = batch.diskTime else { return batch.releasedAt.advanced(by: limit) }
-    return (batch.waitingSince ?? now).advanced(by: min(limit, UInt64(Crowd.limits.diskMultiple) * diskTime))
+    return (batch.waitingSince ?? now).advanced(by: min(limit, 4 * diskTime))
   }
 
   /// Called after each completed write.
@@ -50,7 +50,7 @@ extension Raft {
     batch.crowd.observe(outstanding: outstanding, at: now)
     let isFull = count >= Batch.full.entries || batch.waitingBytes >= Batch.full.bytes
     let isDone = batch.diskTime != nil || committed >= batch.lastIndex
-    let hasGathered = batch.crowd.hasGathered(count, share: Crowd.limits.leaderShare)
+    let hasGathered = batch.crowd.hasGathered(count)
     if isFull || isLast || now >= deadline || (isDone && hasGathered) {
       batch.crowd.noteRelease(outstanding: outstanding, hasTimedOut: now >= deadline, at: now)
       batch = Batch(lastIndex: log.lastIndex, releasedAt: now, crowd: batch.crowd)

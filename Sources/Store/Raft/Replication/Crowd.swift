@@ -1,22 +1,17 @@
 /// Estimates how many clients are busy, to decide whether waiting requests should wait for more.
 ///
-/// Releasing requests costs wake-ups and messages, however few they are. The most requests that were
-/// outstanding at once since the last release prove that there are so many clients, and the next release waits
-/// for most of them. For example, if 48 were released and 16 more arrived before their responses, it waits for
-/// 48 of those 64.
+/// Releasing requests costs wake-ups and messages, however few they are. The most requests that were recently
+/// outstanding at once prove that there are so many clients, and the next release waits for seven eighths of
+/// them. For example, if 48 were released and 16 more arrived before their responses, it waits for 56.
 ///
-/// Clients that wait for their responses can always supply that many, so they never wait for a timer. Requests
-/// that arrive independently gather for three times as long as a response takes. Either way the wait scales
-/// with the machine, and a few clients never wait. The owner bounds the wait, for when the clients have left.
+/// Clients that send again after each response supply that many within one response time, so their wait scales
+/// with the machine. A few clients never wait. The owner bounds the wait, because clients leave, and because
+/// requests that arrive independently, or whose responses take long, may never be so many.
 package struct Crowd: Sendable {
+  /// A moderate load reaches smaller numbers by chance, and waiting would double its latency.
+  static let smallest = 16
   /// The clients are taken to have left if no request comes for so many nanoseconds after a release.
   static let memory: UInt64 = 20_000_000
-
-  /// The limits that are still being measured.
-  package nonisolated(unsafe) static var limits = (
-    smallest: 8, leaderShare: 14, inboxShare: 14, diskMultiple: 4, leaderWait: 10_000_000,
-    proposalWait: 4_000_000, readWait: 4_000_000, fullEntries: 512, fullBytes: 1_048_576, keptShare: 31
-  )
 
   private var size = 0
   private var releasedAt = MonotonicTime(nanoseconds: 0)
@@ -26,7 +21,7 @@ package struct Crowd: Sendable {
   /// `outstanding` includes the released requests. The estimate fades slowly, because clients send in bursts,
   /// but is dropped if a wait for it has timed out.
   package mutating func noteRelease(outstanding: Int, hasTimedOut: Bool, at now: MonotonicTime) {
-    size = hasTimedOut ? outstanding : max(outstanding, size * Self.limits.keptShare / 32)
+    size = hasTimedOut ? outstanding : max(outstanding, size * 31 / 32)
     releasedAt = now
   }
 
@@ -35,7 +30,7 @@ package struct Crowd: Sendable {
     size = now.since(releasedAt) > Self.memory ? 0 : max(size, outstanding)
   }
 
-  package func hasGathered(_ waiting: Int, share: Int) -> Bool {
-    size < Self.limits.smallest || waiting * 16 >= size * share
+  package func hasGathered(_ waiting: Int) -> Bool {
+    size < Self.smallest || waiting * 8 >= size * 7
   }
 }
