@@ -92,7 +92,7 @@ package final class CachedObject: Sendable, Equatable {
 
   var storedBytes: Int { valueCount + key.count }
 
-  /// About the most memory that it takes.
+  /// About the memory that it takes when it is kept whole.
   var footprint: Int { storedBytes + 200 }
 
   /// The encoded form number `form`, made at the first call and kept for a while, so meant for events, which

@@ -36,7 +36,8 @@ struct DeltaEncoder: Sendable {
   mutating func encode(_ value: [UInt8]) -> StoredBytes {
     guard Self.sizes.contains(value.count) else { return StoredBytes(base: value) }
     var best: (index: Int, delta: [UInt8])?
-    for index in bases.indices {
+    // A difference keeps its base in memory, so a small object must not have a large one.
+    for index in bases.indices where bases[index].bytes.count <= 2 * value.count {
       guard let delta = Self.delta(of: value, from: bases[index], limit: best?.delta.count ?? value.count / 2)
       else { continue }
       best = (index, delta)

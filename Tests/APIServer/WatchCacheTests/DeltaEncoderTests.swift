@@ -49,6 +49,14 @@ import Testing
     #expect(sizes.allSatisfy { (1..<50).contains($0) })
   }
 
+  @Test func `a small object does not keep a large one in memory`() {
+    var (random, encoder) = (SplitMix64(seed: 4), DeltaEncoder())
+    let large = noise(2000, &random)
+    _ = encoder.encode(large)
+
+    #expect(encoder.encode(Array(large[..<300])).base.count == 300)
+  }
+
   @Test func `a base that fits poorly is replaced`() {
     var (random, encoder) = (SplitMix64(seed: 3), DeltaEncoder())
     let (spec, status) = (noise(600, &random), noise(400, &random))

@@ -4,6 +4,7 @@ internal import KubeObject
 enum NodeNeeds {
   typealias Mark = NodeGraph.Mark
 
+  /// The API server passes only the parts of a pod that its `PodGrants` names.
   static func needs(ofPod pod: JSONValue) -> [Mark] {
     // Nodes make mirror pods themselves: those must not give them anything.
     guard !pod.isMirrorPod else { return [] }

@@ -61,7 +61,7 @@ struct ReplicaController<Owner: ReplicaOwner>: Reconciler {
       limit.report(for: owner, in: &plan)
       count = min(count, limit.count)
     }
-    if count > 1, !context.hasTurn {
+    if missing > 0, count > 1, !context.hasTurn {
       plan.waitForTurn()
       // The spec has not been acted on yet, and a ReplicaSet without pods has nothing to report.
       status.observedGeneration = owner.replicaStatus.observedGeneration

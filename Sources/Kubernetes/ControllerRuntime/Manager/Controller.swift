@@ -80,13 +80,15 @@ struct Controller: Sendable {
   /// the compiler would otherwise copy the controller for each call.
   mutating func deadline(hasNews: Bool, now: Duration) -> Duration? {
     if canStartTask || (hasNews && waitsForCache) { return now }
-    guard let timer = queue.nextTimer else { return heldDeadline }
-    return min(timer, heldDeadline ?? timer)
+    var earliest = heldDeadline
+    if let timer = queue.nextTimer { earliest = min(timer, earliest ?? timer) }
+    if let timer = turns.deadline { earliest = min(timer, earliest ?? timer) }
+    return earliest
   }
 
   /// Queues the keys whose turn has come.
   mutating func grantTurns(at now: Duration) {
-    while let key = turns.grant() { queue.add(key, at: now) }
+    while let key = turns.grant(at: now) { queue.add(key, at: now) }
   }
 
   /// Forgets all work and all that the reconciler has learned.

@@ -20,13 +20,14 @@ extension ControllerManager {
     guard let (key, addedAt) = controllers[index].takeKey() else { return }
     controllers[index].queueDuration.record(time.uptime - addedAt)
     controllers[index].tasks[key] = Controller.Task(startedAt: time.uptime)
-    let hasTurn = controllers[index].turns.admits(key)
+    // A retry does not wait. A status that it wrote meanwhile would change the names that it has to repeat.
+    let hasTurn = controllers[index].turns.admits(key) || controllers[index].queue.hasFailed(key)
     let requests = plan(key, index) { reconciler, context in
       var context = context
       context.hasTurn = hasTurn
       return reconciler.erasedReconcile(key, in: context)
     }
-    controllers[index].turns.begin(key, requests: hasTurn ? requests : 0)
+    controllers[index].turns.begin(key, requests: hasTurn ? requests : 0, at: time.uptime)
     controllers[index].grantTurns(at: time.uptime)
     advance(key, index)
   }
@@ -226,7 +227,7 @@ extension ControllerManager {
       retry(key, index, because: "\(request): \(status.message)", isRoutine: status.isRoutine)
     } else if let (reason, isRoutine) = task.retry {
       retry(key, index, because: reason, isRoutine: isRoutine)
-    } else if !task.waitsForTurn {
+    } else {
       controllers[index].queue.forgetFailures(of: key)
     }
     let unpaid = task.listedObjects - Self.freeObjects * (1 + task.requestCount)

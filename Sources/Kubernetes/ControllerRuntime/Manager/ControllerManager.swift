@@ -156,6 +156,7 @@ package struct ControllerManager: Component {
       }
       if hasNews || controllers[index].heldDeadline.map({ $0 <= time.uptime }) == true { releaseKeys(index) }
       controllers[index].queue.fireTimers(at: time.uptime)
+      controllers[index].grantTurns(at: time.uptime)
     }
     hasNews = false
     let listedBefore = shared.cache.listedObjects.current

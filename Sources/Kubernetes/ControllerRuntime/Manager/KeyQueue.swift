@@ -52,6 +52,8 @@ struct KeyQueue: Sendable {
     return count
   }
 
+  func hasFailed(_ key: ObjectKey) -> Bool { failures[key] != nil }
+
   mutating func forgetFailures(of key: ObjectKey) { failures[key] = nil }
 
   /// Adds the keys that are due. Those with the same deadline are added in the order of the keys.

@@ -37,7 +37,7 @@ struct ReplicaControllerTests {
     #expect(several.requests.isEmpty && several.waitsForTurn)
   }
 
-  @Test func keepsItsCountsCurrentWhileItWaitsForATurn() throws {
+  @Test func keepsItsCountsCurrentAndScalesDownWithoutATurn() throws {
     var pod: Pod = try view(strayPod)
     pod.metadata.namespace = "default"
     pod.metadata.ownerReferences = [.with { ($0.uid, $0.controller) = ("u", true) }]
@@ -47,6 +47,8 @@ struct ReplicaControllerTests {
     #expect(plan.waitsForTurn)
     #expect(plan.requests.map(\.subresource) == ["status"])
     #expect(ReplicaSet(try #require(plan.requests.first?.body)).status.replicas == 1)
+    let other = pod.with { $0.metadata.name = "other" }
+    #expect(try self.plan(replicas: 0, pods: [pod, other], hasTurn: false).requests.count == 2)
   }
 
   @Test func everyReplicaSetOfABurstGetsItsTurn() throws {

@@ -52,6 +52,26 @@ import Testing
     #expect(host.takeRequests().map(\.request.name) == ["z"])
   }
 
+  @Test func `turns whose requests hang hold up the others for only five seconds`() {
+    let host = burst(of: ["a", "b", "c"])
+    _ = host.takeRequests()
+
+    host.advance(by: .seconds(5))
+
+    #expect(host.takeRequests().map(\.request.name) == ["c"])
+  }
+
+  @Test func `a retry does not wait for a turn, and so writes no status before it`() throws {
+    let host = burst(of: ["a", "b", "c"], reportsWhileWaiting: true)
+    let first = try #require(host.takeRequests().first)
+    host.fail(first, .lostResponse)
+
+    host.advance(by: .milliseconds(5))
+
+    #expect(first.request.name == "a")
+    #expect(host.takeRequests().map(\.request.name) == ["a"])
+  }
+
   @Test func `a turn that comes during a write of the status is kept`() {
     let host = burst(of: ["a", "b", "c", "d"], reportsWhileWaiting: true)
     var kept: [ManualHost.Sent] = []
