@@ -158,6 +158,51 @@ def test_upgrade_from_0_2_and_return_under_load():
         assert root("get", "leased", "--print-value-only") == ["by the previous release"]
 
 
+def test_0_2_reads_and_compacts_long_values_and_a_defragmentation_removes_what_it_leaves():
+    """The end of each value is a record of its own, unless 0.2.0 wrote it."""
+    everything = {"key": b"k", "range_end": b"l"}
+
+    def put(client, end):
+        values = [bytes(size) + end for size in (4100, 8192, 37_000)]
+        for index, value in enumerate(values):
+            client.call("Put", {"key": b"k%d" % index, "value": value})
+        return values
+
+    def read(client):
+        return [kv["value"] for kv in client.call("Range", everything)["kvs"]]
+
+    def compact_and_defragment(client):
+        revision = client.call("Put", {"key": b"other"})["header"]["revision"]
+        assert not isinstance(client.call("Compact", {"revision": revision, "physical": True}), Failure)
+        assert not isinstance(client.call("Defragment"), Failure)
+        return (member.data / "keyspace/data.mdb").read_bytes()
+
+    def restart(binary):
+        assert member.stop() == 0, member.log_tail()
+        cluster.binary = binary
+        member.start()
+        cluster.wait_healthy()
+        return Client(member.channel([("grpc.use_local_subchannel_pool", 1)]))
+
+    with Cluster(size=1) as cluster:
+        member, current = cluster.members[0], cluster.binary
+        values = put(Client(member.channel()), b"first secret")
+
+        client = restart(released("0.2.0"))
+        assert read(client) == values
+        values = put(client, b"second secret")
+        assert compact_and_defragment(client).count(b"first secret") == 3
+
+        client = restart(current)
+        assert read(client) == values
+        values = put(client, b"third secret")
+        file = compact_and_defragment(client)
+        assert (b"first secret" in file, b"second secret" in file) == (False, False)
+        # A checkpoint stores the sums, and the next start verifies them.
+        client.call("Put", {"key": b"other"})
+        assert read(restart(current)) == values
+
+
 def executable(cluster, process, **where):
     return cluster.run("readlink", f"/proc/{process}/exe", **where).stdout.strip()
 

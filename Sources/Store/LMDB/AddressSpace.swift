@@ -27,7 +27,7 @@ package enum AddressSpace {
   }
 
   /// Returns 0 if /proc is not mounted.
-  private static func mappedBytes() -> Int {
+  static func mappedBytes() -> Int {
     let file = open("/proc/self/statm", O_RDONLY | O_CLOEXEC)
     guard file >= 0 else { return 0 }
     defer { close(file) }

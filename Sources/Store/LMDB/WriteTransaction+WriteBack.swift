@@ -39,6 +39,7 @@ extension WriteTransaction {
       var value = MDB_val(mv_size: 3 << 30, mv_data: nil)
       return mdb_put(handle.raw, main, &key, &value, UInt32(MDB_RESERVE))
     }
+    tern_free_spill_list(handle.raw)
     guard code == MDB_INCOMPATIBLE else {
       throw LMDBError(code: code == MDB_SUCCESS ? ENOTSUP : code, operation: "writing changed pages")
     }

@@ -1,5 +1,6 @@
-import LMDB
 import Testing
+
+@testable import LMDB
 
 #if canImport(Glibc)
   import Glibc
@@ -31,6 +32,25 @@ import Testing
       var lengths: [Int] = []
       while try cursor.next() { lengths.append(cursor.value.count) }
       return lengths
+    }
+  }
+
+  /// LMDB 0.9.24 leaked 1 MiB for each. A child process has no other tests that allocate meanwhile.
+  @Test func `transactions that write early leave no memory behind`() async {
+    await #expect(processExitsWith: .success) {
+      let directory = TemporaryDirectory()
+      var options = EnvironmentOptions()
+      options.syncsCommits = false
+      let environment = try Environment(path: directory.path, options: options)
+      _ = try environment.databases(["things"])
+      let before = AddressSpace.mappedBytes()
+
+      for _ in 0..<200 {
+        try environment.write { (transaction) throws(LMDBError) in try transaction.writeBack() }
+      }
+
+      #expect(AddressSpace.mappedBytes() - before < 100 << 20)
+      withExtendedLifetime(directory) {}
     }
   }
 

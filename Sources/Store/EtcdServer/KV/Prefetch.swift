@@ -9,7 +9,7 @@ extension ServiceContext {
   /// Brings the data of `queries` into the page cache on another thread, and then calls `body` on `loop`. Returns
   /// false, and does not call it, if the caller should read at once.
   func prefetch(
-    _ queries: [RangeQuery], for caller: Caller, on loop: any EventLoop,
+    _ queries: [RangeQuery], for caller: Caller, on loop: any EventLoop, deadline: NIODeadline? = nil,
     then body: @escaping @Sendable () -> Void
   ) -> Bool {
     let (store, reads, permissions) = (keyspace.store, uncachedReads, permissions(of: caller))
@@ -26,8 +26,11 @@ extension ServiceContext {
     }
     reads.waiting.wrappingAdd(1, ordering: .relaxed)
     pools.prefetches.submit { state in
-      if case .active = state { store.prefetch(missing) }
-      for query in missing { reads.recordPrefetch(query, at: now) }
+      // Clients that retry after their deadline would otherwise keep lengthening the queue.
+      if case .active = state, .now() < deadline ?? .distantFuture {
+        store.prefetch(missing)
+        for query in missing { reads.recordPrefetch(query, at: now) }
+      }
       reads.waiting.wrappingSubtract(1, ordering: .relaxed)
       loop.execute(body)
     }
@@ -41,7 +44,7 @@ extension UnaryCall {
     _ queries: [RangeQuery], then read: @escaping @Sendable (UnaryCall) throws(GRPCStatus) -> Void
   ) throws(GRPCStatus) {
     let bound = NIOLoopBound(self, eventLoop: eventLoop)
-    let waits = context.prefetch(queries, for: caller, on: eventLoop) {
+    let waits = context.prefetch(queries, for: caller, on: eventLoop, deadline: deadline) {
       let call = bound.value
       guard call.isOpen else { return }
       do throws(GRPCStatus) { try read(call) } catch { call.fail(error) }

@@ -13,7 +13,7 @@ internal import LMDB
 /// original does not grow meanwhile. The store's `maintenance` lock keeps steps and write transactions apart.
 ///
 /// Invariant: apart from `changedKeys`, the copy has exactly the original's records up to `lastKey` of
-/// `part`.
+/// `part`, except for the chunks in `orphans`.
 final class Defragmentation {
   private static let stepRecords = 16_384
   private static let stepBytes = 4 << 20
@@ -22,6 +22,9 @@ final class Defragmentation {
   private let databases: Databases
   private let pacer: WritePacer
   private var checksums = ContentChecksums()
+  /// The chunks that were left out because their version is gone. Releases before 0.3.0 leave the short end of a
+  /// version behind when they compact it, and that may be part of a secret.
+  private var orphans = ContentChecksums()
   /// The part that is being copied, or nil after the last one.
   private var part: ContentPart? = .index
   private var lastKey: [UInt8]?
@@ -68,7 +71,7 @@ final class Defragmentation {
   /// Copies the records that have changed, and the next few that have not been copied yet.
   func step(from original: TransactionHandle, _ source: Databases) throws(LMDBError) {
     // The body runs again if the map has to grow, so it changes no property.
-    (checksums, part, lastKey) = try copy.write { (transaction) throws(LMDBError) in
+    (checksums, orphans, part, lastKey) = try copy.write { (transaction) throws(LMDBError) in
       let tally = ContentTally(checksums, scan: nil)
       for (part, key) in changedKeys {
         let record = try withBytes(key) { (key) throws(LMDBError) in
@@ -80,10 +83,17 @@ final class Defragmentation {
           try tally.remove(key, from: part, transaction, databases)
         }
       }
-      guard let part else { return (tally.checksums, nil, nil) }
+      guard let part else { return (tally.checksums, orphans, nil, nil) }
       var cursor = try Cursor(original, source[part])
-      let last = try append(part, from: &cursor, transaction, tally)
-      return (tally.checksums, last == nil ? ContentPart(rawValue: part.rawValue + 1) : part, last)
+      var orphans = self.orphans
+      let last = try append(part, from: &cursor, transaction, tally) { (key, record) throws(LMDBError) in
+        // The position shares its database with the blobs, and is written last.
+        if part == .blobs { return BlobRecord.isBlob(key) }
+        guard part == .revisions, try RevisionRecord.isOrphan(key, original, source) else { return true }
+        orphans.add(ContentChecksums.hash(of: record), to: part)
+        return false
+      }
+      return (tally.checksums, orphans, last == nil ? ContentPart(rawValue: part.rawValue + 1) : part, last)
     }
     changedKeys = []
   }
@@ -91,7 +101,7 @@ final class Defragmentation {
   /// Returns the last key that was appended, or nil at the end of the part.
   private func append(
     _ part: ContentPart, from source: inout Cursor, _ transaction: borrowing WriteTransaction,
-    _ tally: ContentTally
+    _ tally: ContentTally, keeps: (UnsafeRawBufferPointer, UnsafeRawBufferPointer) throws(LMDBError) -> Bool
   ) throws(LMDBError) -> [UInt8]? {
     var found: Bool
     if let lastKey {
@@ -104,8 +114,7 @@ final class Defragmentation {
     var (records, bytes) = (0, 0)
     while found {
       let (key, record) = (source.key, source.value)
-      // The position shares its database with the blobs, and is written last.
-      if part != .blobs || BlobRecord.isBlob(key) {
+      if try keeps(key, record) {
         try target.put(key, record, appending: true)
         tally.appended(record, under: key, to: part)
         try pacer.pace(tally, transaction)
@@ -124,6 +133,9 @@ final class Defragmentation {
 
   /// Makes the copy a durable keyspace at `meta`. It must directly follow a step that left nothing to copy.
   func finish(_ meta: MetaRecord) throws(LMDBError) {
+    var meta = meta
+    meta.content[.revisions].count &-= orphans[.revisions].count
+    meta.content[.revisions].checksum &-= orphans[.revisions].checksum
     guard checksums == meta.content else {
       throw .corrupt("the copied records do not match the keyspace's checksums")
     }

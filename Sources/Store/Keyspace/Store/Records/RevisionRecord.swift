@@ -161,6 +161,15 @@ struct RevisionRecord {
     return try result.get()
   }
 
+  /// Returns whether `key` is that of a later piece of a version whose first piece is gone.
+  static func isOrphan(
+    _ key: UnsafeRawBufferPointer, _ handle: TransactionHandle, _ databases: Databases
+  ) throws(LMDBError) -> Bool {
+    let (revision, chunk) = try place(key)
+    if chunk == 0 { return false }
+    return try record(revision, chunk: 0, handle, databases) == nil
+  }
+
   /// Brings the pieces of a version into the page cache.
   static func prefetch(_ version: VersionInfo, _ session: ReadSession) throws(LMDBError) {
     var (chunk, rest) = (0, version.key.count + version.valueLength)
