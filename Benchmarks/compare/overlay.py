@@ -23,15 +23,20 @@ from workloads import ROOT, Report, Row
 import proxy_node  # type: ignore[import-not-found]
 import routed_cluster  # type: ignore[import-not-found]
 
-ADDRESSES = {"master-1": "10.0.0.11", "node-1": "10.0.1.21", "plain-0": "10.0.0.31", "plain-1": "10.0.1.32"}
+ADDRESSES = {"master-1": "10.0.0.11", "node-1": "10.0.1.21"}
+ADDRESSES |= {f"plain-{number}": f"10.0.{number % 2}.3{number}" for number in range(4)}
+# Every pod network has such a rule, which turns connection tracking on.
+MASQUERADE = """table ip nat { chain postrouting {
+  type nat hook postrouting priority 100; ip saddr 10.9.0.0/16 ip daddr != 10.9.0.0/16 masquerade
+}; }"""
 CHUNK = 1 << 20
 # Sender and receiver get one each. Whether they happen to share a core would decide more than the path does.
 CORES = sorted(os.sched_getaffinity(0))
 
 
 def pod_by_hand(host: Any, number: int) -> Any:
-    """A namespace at 10.9.NUMBER.2 behind a bridge and a tunnel, on a host without any packet filter."""
-    other, pod = 1 - number, proxy_node.Namespace()
+    """A namespace at 10.9.NUMBER.2 behind a bridge and a tunnel, on a host without Tern."""
+    other, pod = number ^ 1, proxy_node.Namespace()
     local, remote = ADDRESSES[f"plain-{number}"], ADDRESSES[f"plain-{other}"]
     host.set("ipv4/ip_forward", 1)
     host.ip(
@@ -78,7 +83,7 @@ def gigabits(client: Any, server: Any, address: str, seconds: float) -> float:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--rounds", type=int, default=15, help="of half a second on each path; default: 15")
+    parser.add_argument("--rounds", type=int, default=11, help="of half a second on each path; default: 11")
     parser.add_argument("--quick", action="store_true", help="three rounds, to see that it works")
     given = parser.parse_args()
     if os.geteuid() != 0:
@@ -87,15 +92,19 @@ def main() -> None:
     started, report = datetime.datetime.now(), Report()
     with routed_cluster.RoutedCluster(ADDRESSES) as cluster:
         pods = cluster.start_pods()
-        by_hand = [pod_by_hand(cluster.networks[f"plain-{number}"], number) for number in (0, 1)]
+        by_hand = [pod_by_hand(cluster.networks[f"plain-{number}"], number) for number in range(4)]
+        for host in ("plain-2", "plain-3"):
+            cluster.networks[host].run("nft", MASQUERADE)
         paths = [
             (pods["master-1"].network, pods["node-1"].network, pods["node-1"].addresses[0]),
             (by_hand[0], by_hand[1], "10.9.1.2"),
+            (by_hand[2], by_hand[3], "10.9.3.2"),
         ]
         os.sched_setaffinity(0, CORES[-1:])
         rounds = [[gigabits(*path, 0.5) for path in paths] for _ in range(3 if given.quick else given.rounds)]
-    tern, plain = (statistics.median(column) for column in zip(*rounds, strict=True))
+    tern, plain, tracked = (statistics.median(column) for column in zip(*rounds, strict=True))
     report.add(Row("TCP through VXLAN, median Gbit/s", tern, plain, "≥ 0.9"))
+    report.add(Row("the same, with masquerading on both sides", tern, tracked))
     print(f"two subnets on {os.cpu_count()} cores\n\n{report.table().replace('upstream', ' by hand')}")
     file = ROOT / f"Benchmarks/results/overlay-{started:%Y%m%d-%H%M%S}.json"
     file.parent.mkdir(exist_ok=True)

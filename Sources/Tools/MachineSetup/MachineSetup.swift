@@ -1,5 +1,6 @@
 internal import Glibc
 internal import Host
+internal import HostNetworking
 package import KubeClient
 package import KubeObject
 package import Logging
@@ -99,10 +100,11 @@ package struct MachineSetup: Sendable {
       let backup = try ClusterBackup(file: file, passphrase: passphraseFile.map(Passphrase.read))
       var plan = try founding(.restore, choice, on: backup.settings, found)
       guard plan.settings?.podNetworks == backup.settings.podNetworks,
-        plan.settings?.serviceNetworks == backup.settings.serviceNetworks
+        plan.settings?.serviceNetworks == backup.settings.serviceNetworks,
+        plan.settings?.networkMode == backup.settings.networkMode
       else {
         throw CommandFailure(
-          "a restored cluster keeps its networks. Leave --pod-network and --service-network out.",
+          "a restored cluster keeps its networks. Leave --pod-network, --service-network and --network-mode out.",
           status: .usage)
       }
       if found.configuration == nil { plan.configuration.arguments = backup.arguments }

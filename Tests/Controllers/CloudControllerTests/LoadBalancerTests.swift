@@ -95,7 +95,7 @@ import Testing
     try cluster.settle()
 
     for name in ["node-1", "node-2"] {
-      let network = name == node ? "192.0.2.0/24" : "198.51.100.0/24"
+      let network = name == node ? "192.0.2.0/24" : "0.0.0.0/0"
       try cluster.patch(
         Node.self, name,
         "metadata: {annotations: {tern.dev/network-mode: auto, tern.dev/link-networks: \(network)}}")

@@ -37,7 +37,12 @@ enum HolderChoice {
   static let nodesByNetwork = CacheIndex<Node>("load-balancer-network") { networks(of: $0) }
   private static let unreported = "unreported"
 
-  static func networks(of node: Node) -> [String] { node.networkReport?.networks.map(\.text) ?? [unreported] }
+  /// A node reports what it likes, so only a network around one of its own addresses counts.
+  static func networks(of node: Node) -> [String] {
+    guard let report = node.networkReport else { return [unreported] }
+    let addresses = node.ipAddresses
+    return report.networks.filter { $0.prefix >= 8 && addresses.contains(where: $0.contains) }.map(\.text)
+  }
 
   static let slicesByService = CacheIndex<EndpointSlice>("load-balancer-service") {
     service(of: $0).map { [$0.description] } ?? []

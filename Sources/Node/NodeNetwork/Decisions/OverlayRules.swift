@@ -46,8 +46,9 @@ struct OverlayRules: Equatable, Sendable {
   ]
 
   /// Without connection tracking no Service or host port can capture the outer packets, and they cost no entries.
+  /// Other packets are tracked, because one may be the reply to a client that was masqueraded to this port.
   func untracked(_ side: String) -> [String] {
-    local.map { ["\(port) \(ip) \(side) \($0.text) notrack"] } ?? []
+    local.map { ["\(port) \(ip) \(side) \($0.text) @th,96,24 == \(Overlay.identifier) notrack"] } ?? []
   }
 
   /// The reply to any other source would not return through the tunnel.

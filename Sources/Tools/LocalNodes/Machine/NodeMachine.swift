@@ -94,8 +94,8 @@ package struct NodeMachine {
         routedPods.insert(range)
       }
       guard !files.isEmpty, !routesServices else { return }
-      routesServices = true
       try link.routeServices(includingPods: ranges.isEmpty)
+      routesServices = true
     } catch {
       StandardError.print("warning: this machine has no route to the pods of \(node.name): \(error)")
     }
