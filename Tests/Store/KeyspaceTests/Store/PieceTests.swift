@@ -1,3 +1,4 @@
+import LMDB
 import Testing
 
 @testable import Keyspace
@@ -37,6 +38,34 @@ import Testing
     #expect(try VersionStore.check(directory: directory.path)?.records == 3)
     let query = RangeQuery(range: KeyRange(start: [1], end: .single))
     #expect(try Keyspace(store: store).range(query).result.keyValues.map(\.value) == [value])
+  }
+
+  @Test func `a defragmentation drops the ends that an earlier release's compaction has left`() throws {
+    let store = try VersionStore.open(directory: directory.path, options: options)
+    var model = StoreModel()
+    let value = [UInt8](repeating: 1, count: 8192)
+    for _ in 0..<2 { try model.apply([.put([1], value, lease: 0)], to: [store]) }
+    _ = try store.checkpoint()
+    var (meta, key, chunk) = (store.meta, [UInt8](), [UInt8]())
+    KeyEncoding.encode([1], into: &key)
+    RevisionRecord.key(Revision(main: 2), chunk: 0, into: &chunk)
+    try store.writing { (transaction, databases) throws(LMDBError) in
+      let tally = ContentTally(meta.content, scan: nil)
+      var index = try IndexWriter(transaction, databases, tally)
+      try index.remove(key, Revision(main: 2), transaction)
+      try tally.remove(chunk, from: .revisions, transaction, databases)
+      meta.content = tally.checksums
+      try meta.write(transaction, databases.meta)
+    }
+    store.meta = meta
+    #expect(try VersionStore.check(directory: directory.path)?.records == 4)
+
+    try store.defragment()
+    try model.apply([.put([2], [2], lease: 0)], to: [store])
+    _ = try store.checkpoint()
+
+    // The second version with its two pieces, and the new key with one.
+    #expect(try VersionStore.check(directory: directory.path)?.records == 5)
   }
 
   @Test func `a key that spans pieces is read from history`() throws {
