@@ -795,8 +795,8 @@ let moduleTests: [Target] = [
   tests(
     "APIServer", in: .apiServer,
     [
-      "Bytes", "HTTP", "Host", "KubeAccess", "KubeObject", "KubeSchema", "PKI", "Strategies", "TLS",
-      "ValidationCore",
+      "Bytes", "HTTP", "Host", "KubeAccess", "KubeObject", "KubeSchema", "KubeStorage", "PKI", "Strategies",
+      "TLS", "ValidationCore", "WatchCache",
     ]),
   tests("AdmissionExpressions", in: .apiServer, ["CEL", "KubeAccess", "KubeObject"]),
   tests(
