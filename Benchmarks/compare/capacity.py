@@ -5,6 +5,7 @@ on the disk at a time. For 10 GiB on a small disk: --gibibytes 10 --members 1 --
 # clusters.py, compare.py and large.py have no annotations.
 # mypy: allow-untyped-calls
 
+import concurrent.futures
 import os
 import signal
 import time
@@ -19,6 +20,7 @@ from large import directory_bytes
 
 VALUE_BYTES = 8192
 START_TIMEOUT_SECONDS = 1800
+LATER_SECONDS = 10
 
 
 def evict(cluster: Cluster) -> None:
@@ -45,6 +47,23 @@ def restart(cluster: Cluster, how: signal.Signals, is_cold: bool) -> float:
     return time.monotonic() - began
 
 
+def cold_start(side: Side, cluster: Cluster, name: str, options: dict[str, int]) -> Rows:
+    """Reads begin as soon as the members are healthy, beside a client that reads one key again and again."""
+    seconds = restart(cluster, signal.SIGKILL, is_cold=True)
+    later = time.monotonic() - seconds + LATER_SECONDS
+    yield f"{name}: cold start after SIGKILL, s", seconds
+    with concurrent.futures.ThreadPoolExecutor(1) as pool:
+        one_key = pool.submit(
+            side.load_at_once, cluster, "range", clients=100, keys=1, rate=200, preload=False
+        )
+        report = side.load_at_once(cluster, "range", "", preload=False, **options)
+    yield f"{name}: then reads/s", report["operationsPerSecond"]
+    yield f"{name}: beside them one key, p99 ms", milliseconds(one_key.result(), "p99")
+    time.sleep(0 if side.given.quick else max(later - time.monotonic(), 0))
+    report = side.load_at_once(cluster, "range", "", preload=False, **options)
+    yield f"{name}: reads/s, {LATER_SECONDS} s or more after the start", report["operationsPerSecond"]
+
+
 def measure_size(side: Side, gibibytes: float) -> Rows:
     name, keys = f"{gibibytes:g} GiB", max(int(gibibytes * GIBIBYTE / VALUE_BYTES), 1)
     with side.cluster(count=side.given.members) as cluster:
@@ -63,7 +82,7 @@ def measure_size(side: Side, gibibytes: float) -> Rows:
         memory = cluster.memory()
         yield f"{name}: a member's resident MiB", memory["VmRSS"]
         yield f"{name}: of them anonymous", memory["RssAnon"]
-        yield f"{name}: cold start after SIGKILL, s", restart(cluster, signal.SIGKILL, is_cold=True)
+        yield from cold_start(side, cluster, name, options)
 
 
 def measure(side: Side) -> Rows:

@@ -9,6 +9,7 @@ floor is measured anew in each round, because a shared disk's speed drifts."""
 # mypy: allow-untyped-calls
 
 import functools
+import os
 import pathlib
 import re
 
@@ -24,9 +25,17 @@ COPIES = 3 * 2
 
 
 def written_bytes(cluster: Cluster) -> int:
-    """What the members have written to the disk, or to the page cache for it."""
+    """What the members have written to the disk, or to the page cache for it. The kernel counts a whole
+    folio, which can be hundreds of pages, when one of them changes."""
     pages = "".join(pathlib.Path(f"/proc/{member.process.pid}/io").read_text() for member in cluster.members)
     return sum(map(int, re.findall(r"^write_bytes: (\d+)", pages, re.MULTILINE)))
+
+
+def device_bytes() -> int:
+    """What all programs have written to the members' disk, or 0 if their file system has no block device."""
+    device = experiment.DATA.stat().st_dev
+    counters = pathlib.Path(f"/sys/dev/block/{os.major(device)}:{os.minor(device)}/stat")
+    return int(counters.read_text().split()[6]) * 512 if counters.exists() else 0
 
 
 @functools.cache
@@ -47,9 +56,12 @@ def measure(side: Side) -> Rows:
 
     with side.cluster() as cluster:
         lone = milliseconds(side.load(cluster, "put", cluster.leader().endpoint), "p50")
-        before = written_bytes(cluster)
-        large = side.load(cluster, "put", clients=200, connections=100, value_size=VALUE_BYTES, warmup=0)
-        written = written_bytes(cluster) - before
+        options = {"clients": 200, "connections": 100, "value_size": VALUE_BYTES, "warmup": 0}
+        # So that about as much waits for a checkpoint at the start of the measured load as at its end.
+        side.load(cluster, "put", "", duration=1, **options)
+        before, device_before = written_bytes(cluster), device_bytes()
+        large = side.load_at_once(cluster, "put", "", **options)
+        written, on_device = written_bytes(cluster) - before, device_bytes() - device_before
     least = sync + 2 * round_trip
     yield "lone put: floor, ms", least
     yield "lone put: p50, ms", lone
@@ -59,6 +71,8 @@ def measure(side: Side) -> Rows:
     yield "puts of 8 KiB: /s", large["operationsPerSecond"]
     yield "puts of 8 KiB: % of the limit", 100 * large["operationsPerSecond"] / most
     yield "puts of 8 KiB: a member writes, KiB each", written / 3 / large["operations"] / 1024
+    if on_device:
+        yield "puts of 8 KiB: by the disk's count, KiB each", on_device / 3 / large["operations"] / 1024
 
 
 def main() -> None:

@@ -5,6 +5,7 @@ that has stopped reading."""
 # clusters.py has no annotations.
 # mypy: allow-untyped-calls
 
+import concurrent.futures
 import contextlib
 import time
 
@@ -34,6 +35,17 @@ def puts(side: Side, cluster: Cluster) -> Report:
     return side.load(cluster, "put", clients=64, connections=64, value_size=1024)
 
 
+def puts_with_peak(side: Side, cluster: Cluster) -> tuple[Report, float]:
+    """Also returns the peak of the leader's anonymous MiB, which rise and fall with its checkpoints."""
+    leader, peak = cluster.leader(), 0.0
+    with concurrent.futures.ThreadPoolExecutor(1) as pool:
+        report = pool.submit(puts, side, cluster)
+        while concurrent.futures.wait([report], 0.05).not_done:
+            leader.check()
+            peak = max(peak, leader.memory()["RssAnon"])
+    return report.result(), peak
+
+
 def put_rows(name: str, report: Report, plain: Report) -> Rows:
     yield f"{name}: puts/s", report["operationsPerSecond"]
     if report is not plain:
@@ -47,9 +59,9 @@ def put_rows(name: str, report: Report, plain: Report) -> Rows:
 def bystanders(side: Side) -> Rows:
     """Each load has a new cluster, so that none pays for the history of another."""
     with side.cluster() as cluster:
-        plain = puts(side, cluster)
+        plain, peak = puts_with_peak(side, cluster)
         yield from put_rows("no watcher", plain, plain)
-        yield "no watcher: the leader's anonymous MiB", cluster.leader().memory()["RssAnon"]
+        yield "no watcher: the leader's anonymous MiB", peak
 
     with side.cluster() as cluster, contextlib.ExitStack() as stack:
         count = side.given.watchers
@@ -62,10 +74,11 @@ def bystanders(side: Side) -> Rows:
         # A stream that is not referenced is cancelled.
         del streams
 
-    with side.cluster() as cluster, rpc.Client(leader := cluster.leader(), fixed_window=True) as client:
+    with side.cluster() as cluster, rpc.Client(cluster.leader(), fixed_window=True) as client:
         responses = client.watch([(rpc.PREFIX, rpc.PREFIX_END)])
-        yield from put_rows("a stuck watcher", puts(side, cluster), plain)
-        yield "a stuck watcher: the leader's anonymous MiB", leader.memory()["RssAnon"]
+        stuck, peak = puts_with_peak(side, cluster)
+        yield from put_rows("a stuck watcher", stuck, plain)
+        yield "a stuck watcher: the leader's anonymous MiB", peak
         last, began, events = client.revision(), time.monotonic(), 0
         for response in responses:
             events += len(response.events)
