@@ -64,7 +64,9 @@ let staticRuntime = [
 func executable(_ name: String, _ dependencies: [Target.Dependency]) -> Target {
   .executableTarget(
     name: name, dependencies: dependencies, path: "Sources/Commands/\(name)", swiftSettings: strict,
-    linkerSettings: [.unsafeFlags(staticRuntime, .when(configuration: .release))])
+    // A fault build keeps the shared runtime, which finds the toolchain's backtracer.
+    linkerSettings: Context.environment["TERN_FAULTS"] == nil
+      ? [.unsafeFlags(staticRuntime, .when(configuration: .release))] : [])
 }
 
 func tests(
