@@ -3,7 +3,6 @@ internal import Fencing
 internal import KubeClient
 internal import KubeObject
 internal import KubeSchema
-internal import KubeTypes
 internal import Logging
 internal import NIOCore
 
@@ -188,10 +187,6 @@ final class ComponentDriver<Hosted: Component>: @unchecked Sendable {
       }
       // The component may unsubscribe in the middle of a batch.
       deliver(updates.lazy.prefix { _ in self.reflectors[id] != nil }.map { .watch(id, $0) })
-    }
-    // A standby passes a barrier on pods before it acts. Other objects rarely change twice in a row.
-    if leadership != nil, subscription.resource == Pod.resource {
-      reflector.mayLag = { [weak self] in self?.term == nil }
     }
     reflectors.updateValue(reflector, forKey: id)?.stop()
     reflector.start()

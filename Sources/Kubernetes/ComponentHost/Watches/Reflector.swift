@@ -3,17 +3,12 @@ internal import KubeClient
 internal import KubeObject
 internal import KubeSchema
 internal import KubeTypes
-internal import NIOCore
 
 /// Lists and watches one subscription, and reports its updates.
 ///
 /// `@unchecked Sendable`: the state belongs to the loop of `executor`.
 final class Reflector: @unchecked Sendable {
   private static let pageSize = 1000
-  private static let holdTime = TimeAmount.seconds(2)
-
-  /// Whether changes may be reported up to `holdTime` late. A barrier does not wait for that.
-  var mayLag: () -> Bool = { false }
 
   private let subscription: Subscription
   private let client: KubeClient
@@ -25,9 +20,6 @@ final class Reflector: @unchecked Sendable {
   private var decoder: ObjectDecoder
   private var task: Task<Void, Never>?
   private var isWatching = false
-  /// `state.version` is from before them, so a new watch sends them again.
-  private var held = HeldFrames()
-  private var release: Scheduled<Void>?
 
   init(
     _ subscription: Subscription, client: KubeClient, executor: ComponentExecutor, metrics: ClientMetrics,
@@ -51,12 +43,6 @@ final class Reflector: @unchecked Sendable {
   func stop() {
     task.take()?.cancel()
     isWatching = false
-    dropHeld()
-  }
-
-  private func dropHeld() {
-    release.take()?.cancel()
-    _ = held.take()
   }
 
   func synchronize() {
@@ -68,7 +54,6 @@ final class Reflector: @unchecked Sendable {
   private func run() async {
     var failure: APIStatus?
     while !Task.isCancelled {
-      dropHeld()
       let pause = state.pause(after: failure.take(), at: executor.uptime)
       if pause > .zero { try? await Task.sleep(for: pause) }
       guard !Task.isCancelled else { return }
@@ -138,42 +123,14 @@ final class Reflector: @unchecked Sendable {
   private func deliver(_ frames: inout WatchFrames, isProtobuf: Bool) throws(APIStatus) {
     var updates: [WatchUpdate] = []
     defer { report(updates) }
-    let holds = isProtobuf && mayLag()
     while let frame = try frames.next() {
-      if holds, held.hold(frame) { continue }
-      try decodeHeld(into: &updates)
-      try decode(frame, isProtobuf: isProtobuf, into: &updates)
-    }
-    guard !held.isEmpty, release == nil else { return }
-    release = executor.loop.scheduleTask(in: Self.holdTime) { self.releaseHeld() }
-  }
-
-  private func releaseHeld() {
-    var updates: [WatchUpdate] = []
-    defer { report(updates) }
-    do throws(APIStatus) {
-      try decodeHeld(into: &updates)
-    } catch {
-      // The new watch meets the same frame without holding it, and fails in the usual way.
-      mayLag = { false }
-      start()
-    }
-  }
-
-  private func decodeHeld(into updates: inout [WatchUpdate]) throws(APIStatus) {
-    release.take()?.cancel()
-    for frame in held.take() { try decode(frame, isProtobuf: true, into: &updates) }
-  }
-
-  private func decode(
-    _ frame: ArraySlice<UInt8>, isProtobuf: Bool, into updates: inout [WatchUpdate]
-  ) throws(APIStatus) {
-    let (kind, object) = try decoder.event(frame, isProtobuf: isProtobuf)
-    let version = Unstructured(object).resourceVersion
-    if kind == .bookmark {
-      updates += state.bookmark(at: version)
-    } else if state.advance(to: version) {
-      updates.append(kind == .deleted ? .remove(object) : .put(object))
+      let (kind, object) = try decoder.event(frame, isProtobuf: isProtobuf)
+      let version = Unstructured(object).resourceVersion
+      if kind == .bookmark {
+        updates += state.bookmark(at: version)
+      } else if state.advance(to: version) {
+        updates.append(kind == .deleted ? .remove(object) : .put(object))
+      }
     }
   }
 
