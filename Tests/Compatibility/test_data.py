@@ -1,7 +1,9 @@
 """The data that a release wrote opens unchanged, and can be written to."""
 
+import base64
 import json
 import lzma
+from pathlib import Path
 
 import pytest
 
@@ -121,6 +123,20 @@ def test_released_snapshot_restores_keys_history_leases_and_users(release):
         assert contents == expected["store"] | new_identity
         assert users(member) == expected["users"]
         assert_enforces_users(cluster)
+
+
+def test_values_whose_end_is_a_record_of_its_own_are_read():
+    """The fixture is a snapshot of commit cf35f88b. Each key is the length of its value."""
+    fixture = Path(__file__).parent / "formats/keyspace-pieces/snapshot.db.xz"
+
+    with stopped_cluster("a") as cluster:
+        (cluster.directory / "snapshot.db").write_bytes(lzma.decompress(fixture.read_bytes()))
+        LocalCluster(cluster.binary, cluster.directory).tern("snapshot", "restore", "snapshot.db")
+        (member,) = cluster.start().members
+
+        for length in (4100, 8192, 37_000):
+            (found,) = Etcdctl(member.endpoint).json("get", str(length))["kvs"]
+            assert base64.b64decode(found["value"]) == bytes(index % 251 for index in range(length))
 
 
 @every_release

@@ -162,14 +162,25 @@ def test_0_2_reads_and_compacts_long_values_and_a_defragmentation_removes_what_i
     """The end of each value is a record of its own, unless 0.2.0 wrote it."""
     everything = {"key": b"k", "range_end": b"l"}
 
+    def ends(text):
+        return [b"%s %d" % (text, index) for index in range(3)]
+
     def put(client, end):
-        values = [bytes(size) + end for size in (4100, 8192, 37_000)]
+        values = [bytes(size) + ends(end)[index] for index, size in enumerate((4100, 8192, 37_000))]
         for index, value in enumerate(values):
             client.call("Put", {"key": b"k%d" % index, "value": value})
         return values
 
     def read(client):
         return [kv["value"] for kv in client.call("Range", everything)["kvs"]]
+
+    def history(client):
+        values = []
+        with client.stream("Watch") as watch:
+            watch.send({"create_request": {**everything, "start_revision": 1}})
+            while len(values) < 3:
+                values += [event["kv"]["value"] for event in watch.receive().get("events", [])]
+        return values
 
     def compact_and_defragment(client):
         revision = client.call("Put", {"key": b"other"})["header"]["revision"]
@@ -189,9 +200,10 @@ def test_0_2_reads_and_compacts_long_values_and_a_defragmentation_removes_what_i
         values = put(Client(member.channel()), b"first secret")
 
         client = restart(released("0.2.0"))
-        assert read(client) == values
+        assert read(client) == history(client) == values
         values = put(client, b"second secret")
-        assert b"first secret" in compact_and_defragment(client)
+        file = compact_and_defragment(client)
+        assert [end in file for end in ends(b"first secret")] == [True] * 3
 
         client = restart(current)
         assert read(client) == values
