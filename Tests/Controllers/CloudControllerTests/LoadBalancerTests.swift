@@ -105,6 +105,20 @@ import Testing
     #expect(service("a").addressHolder == node)
   }
 
+  @Test func `a node that can hold nothing takes no address from the others`() throws {
+    try cluster.addService("a")
+    for (name, network) in [("node-1", "192.0.2.0/24"), ("node-2", "198.51.100.0/24")] {
+      try cluster.patch(
+        Node.self, name,
+        "metadata: {annotations: {tern.dev/network-mode: auto, tern.dev/link-networks: \(network)}}")
+    }
+
+    try cluster.setReady("node-1", "False")
+    try cluster.settle()
+
+    #expect(service("a").addressHolder == "node-2")
+  }
+
   private func setAddresses(_ entries: [String]) throws {
     try cluster.patch(
       Node.self, "node-1", subresource: "status", type: .merge,

@@ -37,11 +37,10 @@ enum HolderChoice {
   static let nodesByNetwork = CacheIndex<Node>("load-balancer-network") { networks(of: $0) }
   private static let unreported = "unreported"
 
-  /// A node reports what it likes, so only a network around one of its own addresses counts.
+  /// A node reports what it likes, and no link is larger than a /8.
   static func networks(of node: Node) -> [String] {
     guard let report = node.networkReport else { return [unreported] }
-    let addresses = node.ipAddresses
-    return report.networks.filter { $0.prefix >= 8 && addresses.contains(where: $0.contains) }.map(\.text)
+    return report.networks.filter { $0.prefix >= 8 }.map(\.text)
   }
 
   static let slicesByService = CacheIndex<EndpointSlice>("load-balancer-service") {
@@ -81,11 +80,12 @@ enum HolderChoice {
     return candidates.map { (score: hash("\(service.key) \($0)"), name: $0) }.max { $0 < $1 }?.name
   }
 
-  /// Announcements do not cross a router. An address that is on no node's link is routed, and any node can have it.
+  /// Announcements do not cross a router. An address that is on the link of none of these nodes may be
+  /// routed, and any of them can have it.
   private static func onLink(_ nodes: [String], of address: IPAddress, in cache: Cache) -> [String] {
     let networks = (0...address.family.bits).compactMap { CIDR(address: address, prefix: $0)?.text }
     let attached = Set(networks.flatMap { cache.keys(nodesByNetwork, $0) }.map(\.name))
-    guard !attached.isEmpty else { return nodes }
+    guard nodes.contains(where: attached.contains) else { return nodes }
     return nodes.filter(attached.union(cache.keys(nodesByNetwork, unreported).map(\.name)).contains)
   }
 

@@ -10,7 +10,7 @@ package struct NodeMachine {
   private let node: LocalNode
   private let link: NodeLink
   private var routedPods: Set<CIDR> = []
-  private var routesServices = false
+  private var routedServices: Set<CIDR> = []
 
   /// Returns when the node has been shut down by a signal. `initArguments` make `tern` run `NodeInit`.
   package static func run(_ node: LocalNode, initArguments: [String]) throws(CommandFailure) {
@@ -93,9 +93,10 @@ package struct NodeMachine {
         try link.route(pods: range)
         routedPods.insert(range)
       }
-      guard !files.isEmpty, !routesServices else { return }
-      try link.routeServices(includingPods: ranges.isEmpty)
-      routesServices = true
+      for stack in link.plan.stacks where !files.isEmpty && !routedServices.contains(stack.services) {
+        try link.routeServices(of: stack, includingPods: ranges.isEmpty)
+        routedServices.insert(stack.services)
+      }
     } catch {
       StandardError.print("warning: this machine has no route to the pods of \(node.name): \(error)")
     }

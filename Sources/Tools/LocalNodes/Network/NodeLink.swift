@@ -50,18 +50,16 @@ struct NodeLink {
   /// Offers this node as the way to Services. The route is on the veth and not on the bridge, so it goes
   /// away with the node, and the kernel takes the next. The node that has run longest has the lowest metric.
   /// With `includingPods` it is also the way to all pods, whose places only another network plugin knows.
-  func routeServices(includingPods: Bool) throws(CommandFailure) {
+  func routeServices(of stack: AddressPlan, includingPods: Bool) throws(CommandFailure) {
     let metric = Clocks.monotonicNanoseconds() / 1_000_000_000
-    for stack in plan.stacks {
-      // IPv6 refuses a gateway that is in the bridge's network. Any other does, because its entry is permanent.
-      let gateway = stack.gateway.isIPv6 ? "fe80::\(number)" : address.text
-      // The bridge takes the responses to ARP requests for itself.
-      let neighbor = "neighbour replace \(gateway) lladdr \(hardwareAddress) dev \(name) nud permanent"
-      let routes = ([stack.services] + (includingPods ? [stack.pods] : [])).map {
-        "route append \($0.text) via \(gateway) dev \(name) onlink src \(stack.gateway.text) metric \(metric)"
-      }
-      try Executable.ip([neighbor] + routes)
+    // IPv6 refuses a gateway that is in the bridge's network. Any other does, because its entry is permanent.
+    let gateway = stack.gateway.isIPv6 ? "fe80::\(number)" : address.text
+    // The bridge takes the responses to ARP requests for itself.
+    let neighbor = "neighbour replace \(gateway) lladdr \(hardwareAddress) dev \(name) nud permanent"
+    let routes = ([stack.services] + (includingPods ? [stack.pods] : [])).map {
+      "route append \($0.text) via \(gateway) dev \(name) onlink src \(stack.gateway.text) metric \(metric)"
     }
+    try Executable.ip([neighbor] + routes)
   }
 
   static func remove(_ name: String) throws(CommandFailure) {
