@@ -25,6 +25,9 @@ struct Enforcement: Sendable {
   private var outdated: Set<String> = []
   private var needsPlacing = true
   private var peers: PeerIndex
+  /// Of the groups that existed once all else was listed, those that have not been complete yet. Later ones do not
+  /// count, or a namespace that keeps changing its selectors would hold up the node's first update for ever.
+  private var awaitedGroups: Set<PeerIndex.GroupID>?
 
   init(nodeName: String, limits: PeerIndex.Limits) {
     self.nodeName = nodeName
@@ -33,7 +36,7 @@ struct Enforcement: Sendable {
 
   var subscriptions: [SubscriptionID] { watches.keys.sorted() + peers.subscriptions }
   var knowsLocalPods: Bool { !unlisted.contains(.localPods) }
-  var knowsPeers: Bool { unlisted.isEmpty && peers.isComplete }
+  var knowsPeers: Bool { awaitedGroups?.isEmpty == true }
   /// Whether `prepare` has more to do without a further input.
   var hasWork: Bool { peers.canRebuild }
   /// Whether the last update has left members for the next.
@@ -126,6 +129,10 @@ struct Enforcement: Sendable {
     if needsPlacing { updatePeers() }
     outputs += peers.planFeeds(&counter)
     peers.rebuild()
+    if unlisted.isEmpty, !knowsPeers {
+      let incomplete = peers.incompleteGroups
+      awaitedGroups = awaitedGroups?.intersection(incomplete) ?? incomplete
+    }
     return outputs
   }
 

@@ -284,6 +284,22 @@ private func guardedServer(limits: PeerIndex.Limits = PeerIndex.Limits()) throws
     #expect(harness.watched.filter { $0.hasPrefix("pods") } == ["pods/?", "pods/?"])
   }
 
+  @Test func `a namespace that keeps changing its selectors does not hold up a new process`() throws {
+    var harness = try guardedServer()
+    try harness.addPod("big", 4, in: "b")
+    harness.silent = ["k in (a)", "k in (b)"]
+    harness.restart()
+    try harness.addPod("client", 3, isLocal: false)
+
+    for value in ["a", "b"] {
+      let peer = "{namespaceSelector: {}, podSelector: {matchLabels: {k: \(value)}}}"
+      try harness.addPolicy("restless", in: "b", "podSelector: {}, ingress: [{from: [\(peer)]}]")
+      harness.settle()
+    }
+
+    #expect(!harness.allows("10.0.2.3", "10.0.1.2"))
+  }
+
   @Test func `many selectors share a wider watch`() throws {
     var harness = try guardedServer()
     try harness.addPod("big", 4, in: "b")

@@ -17,7 +17,7 @@ struct PolicyHarness {
   var attachments: [PodAttachment] = [] {
     didSet { if followsAttachments { agent.attachmentsChanged(to: attachments) } }
   }
-  /// The resources whose lists get no response.
+  /// The resources whose lists get no response. A label selector stands for the lists that have it.
   var silent: Set<String> = []
   var failsUpdates = false
   private(set) var objects: [String: [ObjectKey: JSONValue]] = [:]
@@ -71,7 +71,9 @@ struct PolicyHarness {
   /// Runs until the agent has nothing more to do, or for so many steps.
   mutating func settle(steps: Int = 1000) {
     for _ in 0..<steps {
-      let answered = unlisted.filter { !silent.contains(subscriptions[$0]?.resource.resource ?? "") }.sorted()
+      let answered = unlisted.filter {
+        silent.isDisjoint(with: subscriptions[$0].map { [$0.resource.resource, $0.labelSelector] } ?? [])
+      }.sorted()
       for id in answered { list(id) }
       guard let deadline = agent.deadline else { return }
       uptime = max(deadline, uptime)

@@ -51,7 +51,7 @@ struct PeerIndex: Sendable {
   }
 
   var subscriptions: [SubscriptionID] { feedsByID.keys.sorted() }
-  var isComplete: Bool { !groups.values.contains { $0.isStale || $0.awaitsFeeds } }
+  var incompleteGroups: Set<GroupID> { Set(groups.filter { $0.value.isStale || $0.value.awaitsFeeds }.keys) }
   var canRebuild: Bool { groups.values.contains(where: \.isStale) }
   var hasChanges: Bool { groups.values.contains { !$0.pending.isEmpty } }
 
