@@ -88,11 +88,52 @@ def test_programs_are_stripped_and_search_only_their_own_tree(prefix):
 
 
 def test_icu_is_neither_linked_nor_loaded_by_a_release_build(deb_prefix):
-    if (deb_prefix / "lib/tern/libswiftCore.so").exists():
-        pytest.skip("a debug build loads all of Foundation")
+    libraries = output("ldd", deb_prefix / "bin/tern")
+    if "libjemalloc" not in libraries:
+        pytest.skip("a debug build, which has the system's allocator, loads all of Foundation")
     # The name of ICU's data.
     assert b"icudt" not in (deb_prefix / "bin/tern").read_bytes()
-    assert "Foundation" not in output("ldd", deb_prefix / "bin/tern")
+    assert "Foundation" not in libraries and "libswiftCore" not in libraries
+
+
+def test_an_installation_keeps_the_runtime_of_an_earlier_one(tmp_path):
+    libraries = tmp_path / "lib/tern"
+    libraries.mkdir(parents=True)
+    runtime = {"libswiftCore.so", "libFoundation.so", "lib_FoundationICU.so", "libdispatch.so"}
+    for name in [*runtime, "liblmdb.so.0"]:
+        (libraries / name).touch()
+
+    output(ROOT / "scripts/install", env={**os.environ, "TERN": tern_binary(), "PREFIX": str(tmp_path)})
+
+    left = set(os.listdir(libraries))
+    assert runtime <= left and "liblmdb.so.0" not in left
+
+
+def test_an_upgrade_of_the_deb_keeps_the_earlier_libraries_until_its_removal(deb, tmp_path):
+    libraries, stubs = tmp_path / "usr/lib/tern", tmp_path / "stubs"
+    libraries.mkdir(parents=True)
+    stubs.mkdir()
+    # With these, the scripts change nothing outside DPKG_ROOT.
+    for program in ("getent", "adduser", "install", "systemctl", "nft"):
+        (stubs / program).symlink_to("/bin/true")
+    environment = {"DPKG_ROOT": str(tmp_path), "PATH": f"{stubs}:/usr/bin:/bin"}
+
+    def run(script, action):
+        output("sh", "-c", output("dpkg-deb", "--info", deb, script), script, action, env=environment)
+
+    for name in ("libswiftCore.so", "libre2.so.9"):
+        (libraries / name).write_text("earlier")
+
+    run("preinst", "upgrade")
+    for name in ("libswiftCore.so", "libre2.so.9"):
+        (libraries / name).unlink()
+    (libraries / "libre2.so.9").write_text("new")
+    run("postinst", "configure")
+
+    contents = {file.name: file.read_text() for file in libraries.iterdir()}
+    assert contents == {"libswiftCore.so": "earlier", "libre2.so.9": "new"}
+    run("postrm", "remove")
+    assert not libraries.exists()
 
 
 def test_completions_units_example_and_licenses_are_included(prefix):
