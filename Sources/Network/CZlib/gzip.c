@@ -252,5 +252,7 @@ const unsigned char *tern_gzip_add(tern_gzip *gzip, const void *bytes, size_t le
     put(writer, gzip->size, 32);
   }
   *count = (size_t)(writer->next - gzip->output);
+  /* `put` stores eight bytes at a time. The arrays share one allocation, so no sanitizer would see an overrun. */
+  if (*count + 8 > MAX_OUTPUT) abort();
   return gzip->output;
 }
