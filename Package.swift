@@ -108,7 +108,7 @@ let cModules: [Target] = [
   cLibrary("CRE2", in: .kubernetes, links: [.linkedLibrary("re2")]),
   cLibrary("CCiphers", in: .apiServer, links: [.linkedLibrary("crypto"), .linkedLibrary("sodium")]),
   cLibrary("CDashboardPage", in: .tools, exclude: ["page"]),
-  cLibrary("CZlib", in: .network, links: [.linkedLibrary("z")]),
+  cLibrary("CZlib", in: .network, links: [.linkedLibrary("z"), .linkedLibrary("isal")]),
   .systemLibrary(name: "CSodium", path: "Sources/Tools/CSodium", providers: [.apt(["libsodium-dev"])]),
   .systemLibrary(name: "CLibYAML", path: "Sources/Base/CLibYAML", providers: [.apt(["libyaml-dev"])]),
   .systemLibrary(

@@ -58,7 +58,9 @@ let package = Package(
       linkerSettings: [.linkedLibrary("ssl"), .linkedLibrary("crypto")]),
     library("Network/PKI", ["Bytes", "COpenSSL"]),
     library("Network/TLS", ["COpenSSL", "Host", "PKI", logging, nio, nioPosix]),
-    .target(name: "CZlib", path: "Sources/Network/CZlib", linkerSettings: [.linkedLibrary("z")]),
+    .target(
+      name: "CZlib", path: "Sources/Network/CZlib",
+      linkerSettings: [.linkedLibrary("z"), .linkedLibrary("isal")]),
     library("Network/Sockets", [nio, nioPosix]),
     library(
       "Network/HTTP2", ["Bytes", "CZlib", "Sockets", "TLS", nio, nioHTTP1, nioPosix, collections],

@@ -163,7 +163,7 @@ def test_deb_declares_its_version_dependencies_and_configuration_files(deb, deb_
     version = output(tern_binary(), "--version").split()[0]
     assert output("dpkg-deb", "--field", deb, "Version").strip() == version.replace("-", "~")
     depends = output("dpkg-deb", "--field", deb, "Depends")
-    for package in ("libc6", "liblmdb0", "libsodium", "libssl", "libyaml", "zlib1g"):
+    for package in ("libc6", "libisal", "liblmdb0", "libsodium", "libssl", "libyaml", "zlib1g"):
         assert package in depends
     assert "libre2" not in depends and "libabsl" not in depends
     # Debug builds use the system's allocator.

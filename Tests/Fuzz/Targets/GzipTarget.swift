@@ -1,7 +1,7 @@
 import HTTP
 
 extension FuzzTarget {
-  /// zlib reads back whatever our writer was given, in whatever pieces. Each step of the input adds one piece: some
+  /// zlib reads back whatever `GzipStream` was given, in whatever pieces. Each step of the input adds one piece: some
   /// bytes of its own, and then a length and a distance of earlier text to repeat, so that a short input can fill
   /// the window.
   static let gzipWriter = FuzzTarget(name: "gzip-writer", maxBytes: 2048) { bytes in

@@ -1,7 +1,7 @@
 import HTTP
 import Testing
 
-/// zlib reads what our writer wrote.
+/// zlib reads what ISA-L wrote.
 struct GzipTests {
   /// Bytes without a pattern, each of which is below `limit`.
   private static func noise(_ count: Int, below limit: UInt64 = 256) -> [UInt8] {

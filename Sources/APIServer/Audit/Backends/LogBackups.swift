@@ -73,15 +73,12 @@ struct LogBackups: Sendable {
     let target = try FileDescriptor.open(
       path + ".gz", .writeOnly, options: [.create, .truncate, .closeOnExec], permissions: .ownerReadWrite)
     defer { try? target.close() }
+    let gzip = GzipStream()
     var buffer = [UInt8](repeating: 0, count: 1 << 20)
     var count = 0
     repeat {
       count = try buffer.withUnsafeMutableBytes { try source.read(into: $0) }
-      // The original is deleted, so zlib reads each piece back first. Each is a member of the file (RFC 1952, 2.2).
-      let piece = Array(buffer[..<count])
-      guard let bytes = Gzip.compress(piece), Gzip.expand(bytes, upTo: count) == piece else {
-        throw Errno.ioError
-      }
+      guard let bytes = gzip.add(Array(buffer[..<count]), finishing: count == 0) else { throw Errno.ioError }
       try target.writeAll(bytes)
     } while count > 0
     guard fsync(target.rawValue) == 0, unlink(path) == 0 else { throw Errno(rawValue: errno) }
