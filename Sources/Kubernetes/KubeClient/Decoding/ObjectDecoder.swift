@@ -91,26 +91,6 @@ package struct ObjectDecoder: Sendable {
     return (kind, object)
   }
 
-  /// The UID of the object that a protobuf event changes, without decoding it. Nil for all other events.
-  package static func uid(changedBy frame: ArraySlice<UInt8>) -> [UInt8]? {
-    frame.withUnsafeBufferPointer { bytes in
-      func block(_ wanted: Int, in range: Range<Int>?) -> Range<Int>? {
-        var reader = Reader(bytes, range ?? 0..<0)
-        while let (number, wire) = try? reader.field(), wire == 2, let block = try? reader.block() {
-          if number == wanted { return block }
-        }
-        return nil
-      }
-      guard let type = block(1, in: bytes.indices),
-        let kind = EventKind(rawValue: String(decoding: bytes[type], as: UTF8.self)), kind != .bookmark
-      else { return nil }
-      let envelope = block(1, in: block(2, in: bytes.indices))?.dropFirst(Protobuf.magic.count)
-      return block(5, in: block(1, in: block(2, in: envelope))).flatMap {
-        $0.isEmpty ? nil : Array(bytes[$0])
-      }
-    }
-  }
-
   // MARK: JSON
 
   private static func tape(_ bytes: [UInt8]) throws(APIStatus) -> JSONNode {
