@@ -27,6 +27,12 @@ def test_a_change_selects_its_module_and_the_importers():
     assert "Tests/Integration/test_kubectl.py" not in selection.integration_files
 
 
+def test_a_change_of_the_node_network_selects_the_tests_of_whole_networks():
+    selection = changes.select_tests(ROOT, ["Sources/Node/NodeNetwork/Deleted.swift"])
+    files = {f"Tests/Integration/test_{name}.py" for name in ("subnets", "network_modes", "traefik_docs")}
+    assert files <= set(selection.integration_files)
+
+
 def test_test_data_selects_the_tests_that_import_its_reader():
     selection = changes.select_tests(ROOT, ["Tests/Integration/upstream.yaml"])
     assert "Tests/Integration/test_upstream.py" in selection.integration_files

@@ -10,6 +10,10 @@ STORE = "Store/* Network/HTTP2 Base/*"
 COMMANDS = "Commands/* Tools/LocalCluster Tools/ClusterControl Store/MasterProcess Store/Configuration"
 RUNTIME = "Kubernetes/ControllerRuntime Kubernetes/ComponentHost Kubernetes/KubeClient"
 SERVER = "APIServer/APIServer APIServer/Registry"
+POD_NETWORK = (
+    "Node/NodeNetwork Node/KubeProxy Node/ClusterDNS Node/NodeSupervisor Kubernetes/HostNetworking "
+    "Controllers/CloudController Tools/MachineSetup Tools/MachineService"
+)
 # The modules, as Group/Module or Group/*, whose changes each file of Tests/Integration should see.
 # Importers are not followed here, because everything leads to `tern`. A file that is not listed runs for
 # every change in Sources.
@@ -72,7 +76,7 @@ SUBJECTS = {
     "test_monitoring.py": STORE,
     "test_network_policies.py": "Node/NetworkPolicies Node/NFTables Network/Netlink",
     "test_node_network.py": "Node/NodeNetwork Node/ClusterDNS Controllers/CloudController Network/Netlink",
-    "test_network_modes.py": "",
+    "test_network_modes.py": f"{POD_NETWORK} Tools/LocalNodes Tools/LocalCluster Node/KubeletHost",
     "test_operations.py": "",
     "test_polling.py": "",
     "test_proxy.py": "Node/KubeProxy Node/NFTables Network/Netlink Network/LoadBalancer Base/Programs",
@@ -93,12 +97,12 @@ SUBJECTS = {
     "test_scheduler_decisions.py": "Controllers/Scheduler Kubernetes/KubeHelpers",
     "test_simulate.py": "Tools/Simulator Tools/SimulationRunner Tools/Checkers",
     "test_simulate_cluster.py": "Controllers/* Node/* Kubernetes/* Tools/* Commands/SimulateCommands",
-    "test_subnets.py": "",
+    "test_subnets.py": f"{POD_NETWORK} Tools/Doctor Tools/MachineReset",
     "test_takeover.py": "Controllers/WorkloadControllers Kubernetes/KubeHelpers Kubernetes/KubeTypes",
     "test_test_scripts.py": "",
     "test_tls.py": f"{STORE} Network/*",
     "test_top.py": f"{STORE} Commands/* Tools/Top Tools/Console Tools/StoreMonitor",
-    "test_traefik_docs.py": "",
+    "test_traefik_docs.py": "Node/NodeNetwork Node/KubeProxy Controllers/CloudController",
     "test_unreadable.py": f"{SERVER} APIServer/KubeStorage",
     "test_up_nodes.py": f"{COMMANDS} Node/*",
     "test_up_tls.py": f"{COMMANDS} Store/EtcdClient Network/TLS APIServer/KubeStorage Store/Backup",
