@@ -1,3 +1,4 @@
+internal import HostNetworking
 internal import KubeObject
 
 /// What all routes share. When it changes, all of them are programmed anew.
@@ -12,6 +13,12 @@ struct NetworkLayout: Equatable, Sendable {
   /// Nil for all local addresses.
   var nodePortRanges: [CIDR]?
   var serviceRanges: [CIDR] = []
+
+  /// Whether a UDP datagram to this place may enter another node's tunnel. That takes whatever comes from a node's
+  /// address, so a proxy in user space must send none.
+  func mayBeTunnel(_ destination: Destination) -> Bool {
+    destination.port == Overlay.port && !podRanges.contains { $0.contains(destination.address) }
+  }
 }
 
 extension NetworkLayout {

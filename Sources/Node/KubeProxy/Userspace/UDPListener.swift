@@ -64,7 +64,9 @@ final class UDPListener: ChannelInboundHandler, @unchecked Sendable {
   }
 
   private func begin(_ client: SocketAddress, listener: any Channel) -> Flow? {
+    // The replies to a client are the node's own packets too.
     guard let address = client.ip,
+      !forwarder.mayBeTunnel(Destination(address: address, port: UInt16(clamping: client.port ?? 0))),
       case .endpoints(let endpoints) = forwarder.choose(frontend, client: address),
       let endpoint = endpoints.first, let namespace = forwarder.acquireShare(of: frontend)
     else { return nil }

@@ -83,6 +83,8 @@ final class UserspaceForwarder: ServiceForwarder, @unchecked Sendable {
 
   func route(of frontend: Frontend) -> Route? { routes[frontend] }
 
+  func mayBeTunnel(_ destination: Destination) -> Bool { layout.mayBeTunnel(destination) }
+
   func register(_ channel: any Channel, from frontend: Frontend, to endpoint: Destination) {
     let key = ObjectIdentifier(channel)
     upstreams[key] = (channel, frontend, endpoint)
@@ -123,6 +125,7 @@ final class UserspaceForwarder: ServiceForwarder, @unchecked Sendable {
     guard case .endpoints(let endpoints) = choice else { return choice }
     // An endpoint that is one of the proxy's own sockets would make a loop.
     let others = endpoints.filter { endpoint in
+      if frontend.transport == .udp, layout.mayBeTunnel(endpoint) { return false }
       let target = Frontend(address: endpoint.address, transport: frontend.transport, port: endpoint.port)
       return listeners[target]?[endpoint.address] == nil
         && listeners[target.asNodePort]?[endpoint.address] == nil

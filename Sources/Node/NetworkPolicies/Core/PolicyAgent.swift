@@ -60,8 +60,8 @@ struct PolicyAgent: HostedComponent {
   private var failures = 0
   /// Nil until an effect has shown it.
   private var isEffective: Bool?
-  /// The watches that the API server refuses.
-  private var forbidden: Set<SubscriptionID> = []
+  private var watches: WatchHealth
+  private var hasUserspaceProxy = false
   /// When the annotation may be written again. Nil while a request is in flight.
   private var reportAt: Duration? = .zero
 
@@ -71,11 +71,12 @@ struct PolicyAgent: HostedComponent {
     var counter = SubscriptionCounter()
     (policyWatch, nodeWatch) = (counter.next(), counter.next())
     self.counter = counter
+    watches = WatchHealth(reference: nodeWatch)
   }
 
   var deadline: Duration? {
-    [isDue && inProgressIsWhole == nil ? notBefore : nil, report == nil ? nil : reportAt].compactMap { $0 }
-      .min()
+    [isDue && inProgressIsWhole == nil ? notBefore : nil, report == nil ? nil : reportAt, watches.deadline]
+      .compactMap { $0 }.min()
   }
 
   mutating func takeEffects() -> [Effect] { exchange(&effects, with: []) }
@@ -91,11 +92,7 @@ struct PolicyAgent: HostedComponent {
       return []
     case .watch(let id, let update):
       isDue = true
-      if case .disconnected(let status) = update, status.code == 403 {
-        forbidden.insert(id)
-      } else {
-        forbidden.remove(id)
-      }
+      watches.note(update, of: id, at: time.uptime)
       switch id {
       case policyWatch: applyToPolicies(update)
       case nodeWatch: applyToNode(update)
@@ -110,6 +107,7 @@ struct PolicyAgent: HostedComponent {
         .log(status.code == 403 ? .warning : .debug, "cannot annotate node \(nodeName): \(status.message)")
       ]
     case .timer:
+      watches.expire(at: time.uptime)
       var outputs = isDue && inProgressIsWhole == nil && notBefore <= time.uptime ? step() : []
       if let report, let reportAt, reportAt <= time.uptime {
         self.reportAt = nil
@@ -122,6 +120,15 @@ struct PolicyAgent: HostedComponent {
   /// They are in the order of their age, the oldest first.
   mutating func attachmentsChanged(to all: [PodAttachment]) {
     (attachments, isDue) = (all, true)
+  }
+
+  /// The connections of a proxy in user space are the node's own, which no rule can tell from probes.
+  mutating func foundUserspaceProxy(_ isPresent: Bool) -> [ComponentOutput] {
+    guard exchange(&hasUserspaceProxy, with: isPresent) != isPresent, isPresent else { return [] }
+    let message =
+      "NetworkPolicies do not hold for connections through Services, because the proxy of node \(nodeName) "
+      + "forwards in user space. Run it with --proxy-mode nftables"
+    return [.log(.warning, message)]
   }
 
   /// Another program has flushed or deleted a table.
@@ -178,7 +185,7 @@ struct PolicyAgent: HostedComponent {
 
   /// The request that corrects the Node's annotation, if that is wrong.
   private var report: APIRequest? {
-    guard let node, let isEnforced = forbidden.isEmpty ? isEffective : false,
+    guard let node, let isEnforced = watches.hasRefusals || hasUserspaceProxy ? false : isEffective,
       isEnforced != (node.annotations[Self.annotation] == "enforced")
     else { return nil }
     let patch: JSONValue = ["metadata": ["annotations": [Self.annotation: isEnforced ? "enforced" : .null]]]
@@ -189,8 +196,10 @@ struct PolicyAgent: HostedComponent {
 
   private mutating func step() -> [ComponentOutput] {
     isDue = false
-    if !forbidden.isEmpty {
-      forbidden.formIntersection([policyWatch, nodeWatch] + (enforcement?.subscriptions ?? []))
+    defer {
+      if watches.hasFailures {
+        watches.keep(only: Set([policyWatch, nodeWatch] + (self.enforcement?.subscriptions ?? [])))
+      }
     }
     guard hasListedPolicies else { return [] }
     guard !directory.isEmpty else {

@@ -3,6 +3,7 @@ package import ControllerRuntime
 internal import Glibc
 internal import Host
 internal import KubeObject
+internal import NFTables
 internal import NIOCore
 internal import Netlink
 
@@ -10,6 +11,7 @@ internal import Netlink
 package struct PolicyEnforcer: Sendable {
   package static let defaultStateDirectory = "/var/lib/cni"
   private static let pollInterval = Duration.seconds(1)
+  private static let proxyInterval = Duration.seconds(5)
 
   private let stateDirectory: String
   private let kernel = PolicyKernel()
@@ -47,6 +49,7 @@ package struct PolicyEnforcer: Sendable {
       link.send { _, _ in [.log(.error, "pods are open until the NetworkPolicies are known: \(error)")] }
     }
     await withDiscardingTaskGroup { group in
+      group.addTask { await followProxy(for: link) }
       for await effect in link.effects {
         let outcome: PolicyAgent.Outcome
         do {
@@ -100,6 +103,16 @@ package struct PolicyEnforcer: Sendable {
         return []
       }
     }
+  }
+
+  /// Also while the cluster has no policy, so that the first one gets its warning.
+  private func followProxy(for link: ComponentLink<PolicyAgent>) async {
+    var known = false
+    repeat {
+      if let isPresent = UserspaceProxy.isPresent, exchange(&known, with: isPresent) != isPresent {
+        link.send { agent, _ in agent.foundUserspaceProxy(isPresent) }
+      }
+    } while (try? await Task.sleep(for: Self.proxyInterval)) != nil
   }
 
   /// The tables are polled, because the notifications of nftables would also bring each change of the proxy's table.

@@ -129,6 +129,15 @@ private let draining = "conditions: {ready: false, serving: true, terminating: t
     #expect(harness.routes["10.96.0.2:80/tcp"]?.endpoints.numbers == [1])
   }
 
+  @Test(arguments: [("192.0.2.7", 8472, true), ("192.0.2.7", 53, false), ("10.244.2.7", 8472, false)])
+  func `user space knows the tunnel by its port outside the pod network`(
+    address: String, port: Int, isTunnel: Bool
+  ) throws {
+    let layout = NetworkLayout(podRanges: [try #require(CIDR("10.244.0.0/16"))])
+
+    #expect(layout.mayBeTunnel(Destination(address: try ip(address), port: UInt16(port))) == isTunnel)
+  }
+
   @Test func `user space keeps a client's endpoint until the affinity expires`() throws {
     let spec = "sessionAffinity: ClientIP, sessionAffinityConfig: {clientIP: {timeoutSeconds: 10}}"
     let route = try #require(

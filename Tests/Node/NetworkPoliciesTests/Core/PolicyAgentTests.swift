@@ -134,6 +134,46 @@ private func guardedServer(limits: PeerIndex.Limits = PeerIndex.Limits()) throws
     #expect(harness.reports == ["enforced", .null])
   }
 
+  @Test func `a watch that does not return after an outage shows on the Node`() throws {
+    var harness = try guardedServer()
+    harness.send(.disconnected(.serviceUnavailable("down")), to: "nodes", "networkpolicies")
+    harness.settle()
+    #expect(harness.reports == ["enforced"])
+
+    harness.send(.connected, to: "nodes")
+    harness.settle()
+    #expect(harness.reports == ["enforced", .null])
+    harness.send(.connected, to: "networkpolicies")
+    harness.settle()
+
+    #expect(harness.reports == ["enforced", .null, "enforced"])
+  }
+
+  @Test func `a long outage does not show on the Node`() throws {
+    var harness = try guardedServer()
+    harness.send(.disconnected(.serviceUnavailable("down")), to: "nodes", "networkpolicies", "pods")
+    harness.wait(.seconds(600))
+
+    harness.send(.connected, to: "nodes")
+    harness.settle(steps: 1)
+    harness.send(.connected, to: "networkpolicies", "pods")
+    harness.settle()
+
+    #expect(harness.reports == ["enforced"])
+  }
+
+  @Test func `a proxy in user space shows on the Node and in the log, and the rules stay`() throws {
+    var harness = try guardedServer()
+
+    let outputs = harness.agent.foundUserspaceProxy(true)
+    harness.settle()
+    #expect(outputs.count == 1 && !harness.allows("10.0.2.9", "10.0.1.2"))
+    _ = harness.agent.foundUserspaceProxy(false)
+    harness.settle()
+
+    #expect(harness.reports == ["enforced", .null, "enforced"])
+  }
+
   @Test func `an attachment to another network is left alone`() throws {
     var harness = try guardedServer()
 

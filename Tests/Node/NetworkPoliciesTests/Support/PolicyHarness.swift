@@ -89,6 +89,15 @@ struct PolicyHarness {
     for id in unlisted.sorted() { send(.watch(id, .disconnected(status))) }
   }
 
+  /// Tells all watches of these resources.
+  mutating func send(_ update: WatchUpdate, to resources: String...) {
+    for (id, subscription) in subscriptions where resources.contains(subscription.resource.resource) {
+      send(.watch(id, update))
+    }
+  }
+
+  mutating func wait(_ duration: Duration) { uptime += duration }
+
   mutating func report(_ drop: DroppedConnection) { carryOut(agent.dropped([drop])) }
 
   private mutating func list(_ id: SubscriptionID) {
