@@ -119,6 +119,40 @@ import Testing
     #expect(service("a").addressHolder == "node-2")
   }
 
+  private func move(_ name: String, to address: String, reporting network: String) throws {
+    try cluster.patch(
+      Node.self, name,
+      "metadata: {annotations: {tern.dev/network-mode: auto, tern.dev/link-networks: \(network)}}")
+    try cluster.patch(
+      Node.self, name, subresource: "status", type: .merge,
+      "status: {addresses: [{type: InternalIP, address: \(address)}]}")
+  }
+
+  /// The pool is routed, on the other node's link, or on the link of both.
+  @Test(arguments: [
+    (other: "192.0.3", wide: "192.0.3", holders: ["node-1", "node-2"]),
+    (other: "192.0.2", wide: "192.0.3", holders: ["node-2", "node-2"]),
+    (other: "192.0.2", wide: "192.0.2", holders: ["node-1", "node-2"]),
+  ])
+  func `a node gains no address by reporting a wide network`(other: String, wide: String, holders: [String])
+    throws
+  {
+    try move("node-1", to: "\(wide).11", reporting: "192.0.0.0/8")
+    try move("node-2", to: "\(other).12", reporting: "\(other).0/24")
+    try cluster.addService("a")
+
+    var found: [String?] = []
+    for cordoned in [2, 1] {
+      for number in 1...2 {
+        try cluster.patch(Node.self, "node-\(number)", "spec: {unschedulable: \(number == cordoned)}")
+      }
+      try cluster.settle()
+      found.append(service("a").addressHolder)
+    }
+
+    #expect(found == holders)
+  }
+
   private func setAddresses(_ entries: [String]) throws {
     try cluster.patch(
       Node.self, "node-1", subresource: "status", type: .merge,

@@ -43,6 +43,10 @@ enum HolderChoice {
     return report.networks.filter { $0.prefix >= 8 }.map(\.text)
   }
 
+  static func nextHops(of node: Node) -> [IPAddress] {
+    [IPAddress.Family.v4, .v6].compactMap { node.nextHop(for: $0) }
+  }
+
   static let slicesByService = CacheIndex<EndpointSlice>("load-balancer-service") {
     service(of: $0).map { [$0.description] } ?? []
   }
@@ -55,7 +59,7 @@ enum HolderChoice {
     guard node.isReady, !node.isDeleting, node.labels[excludedLabel] == nil,
       node.annotations[NodeNetworkKey.configuredRanges] != nil || node.annotations[NodeNetworkKey.mode] != nil
     else { return [] }
-    return [IPAddress.Family.v4, .v6].filter { node.nextHop(for: $0) != nil }.map(\.rawValue)
+    return nextHops(of: node).map(\.family.rawValue)
   }
 
   /// The present holder stays for as long as it can, because a move breaks connections.
@@ -83,10 +87,36 @@ enum HolderChoice {
   /// Announcements do not cross a router. An address that is on the link of none of these nodes may be
   /// routed, and any of them can have it.
   private static func onLink(_ nodes: [String], of address: IPAddress, in cache: Cache) -> [String] {
-    let networks = (0...address.family.bits).compactMap { CIDR(address: address, prefix: $0)?.text }
-    let attached = Set(networks.flatMap { cache.keys(nodesByNetwork, $0) }.map(\.name))
-    guard nodes.contains(where: attached.contains) else { return nodes }
+    var (links, attached, doubted) = ([CIDR](), Set<String>(), Set<String>())
+    for network in (0...address.family.bits).compactMap({ CIDR(address: address, prefix: $0) }) {
+      let reporters = Set(cache.keys(nodesByNetwork, network.text).map(\.name)).intersection(nodes)
+      guard !reporters.isEmpty else { continue }
+      // A network is no link unless more nodes say so than find it divided. Otherwise one node with a wrong netmask,
+      // or a false report, would get all the addresses in it.
+      let objections = nodes.count { name in
+        !reporters.contains(name) && cache.get(Node.self, name: name).map { divides(network, $0) } == true
+      }
+      if reporters.count > objections {
+        links.append(network)
+        attached.formUnion(reporters)
+      } else {
+        doubted.formUnion(reporters)
+      }
+    }
+    guard !attached.isEmpty else { return nodes }
+    for name in doubted {
+      guard let own = cache.get(Node.self, name: name)?.nextHop(for: address.family) else { continue }
+      if links.contains(where: { $0.contains(own) }) { attached.insert(name) }
+    }
     return nodes.filter(attached.union(cache.keys(nodesByNetwork, unreported).map(\.name)).contains)
+  }
+
+  /// Whether the node is in the network, and reports that its own link is only a part of it.
+  private static func divides(_ network: CIDR, _ node: Node) -> Bool {
+    guard let own = node.nextHop(for: network.address.family), network.contains(own),
+      let widest = node.networkReport?.networks.filter({ $0.contains(own) }).map(\.prefix).min()
+    else { return false }
+    return widest > network.prefix
   }
 
   /// Like the proxy, it falls back on endpoints that still serve while they terminate.

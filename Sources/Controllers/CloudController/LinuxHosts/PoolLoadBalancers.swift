@@ -51,6 +51,7 @@ struct PoolLoadBalancers: LoadBalancerProvider {
         old.map(HolderChoice.families) == new.map(HolderChoice.families)
         && old.map(HolderChoice.drawbacks) == new.map(HolderChoice.drawbacks)
         && old.map(HolderChoice.networks) == new.map(HolderChoice.networks)
+        && old.map(HolderChoice.nextHops) == new.map(HolderChoice.nextHops)
       guard isSame else { return cache.keys(Self.services, "all") }
       let listsAny = old.map { !pool.addresses(listedBy: $0).isEmpty } ?? false
       let mayRelease = listsAny && old?.status.addresses != new?.status.addresses
