@@ -20,7 +20,9 @@ import time
 from collections.abc import Callable, Iterator
 from typing import Any
 
-from workloads import ROOT
+import process_usage
+import workloads  # noqa: F401
+from result_files import save_json
 
 # isort: split
 # Importing `workloads` has put Tests/Integration on the path.
@@ -83,17 +85,14 @@ def dashboard_process(cluster: Any) -> int:
     return int((cluster.data / "dashboard/tern.pid").read_text())
 
 
-def dashboard_cpu_seconds(cluster: Any) -> float:
-    """By the process's CPU clock, which is finer than the ticks in /proc (clock_getcpuclockid(3))."""
-    return time.clock_gettime((~dashboard_process(cluster) << 3) | 2)
-
-
 @contextlib.contextmanager
 def cpu_use(figures: Figures, cluster: Any, viewer: Viewer | None) -> Iterator[None]:
     """Adds the CPU time that the dashboard and the browser take during the block."""
     clocks: dict[str, Callable[[], float]] = {}
     if cluster.dashboard:
-        clocks["the dashboard's CPU, millicores"] = lambda: dashboard_cpu_seconds(cluster)
+        clocks["the dashboard's CPU, millicores"] = lambda: process_usage.cpu_seconds(
+            dashboard_process(cluster)
+        )
     if viewer:
         clocks["Chromium's CPU, millicores"] = viewer.cpu_seconds
     started, before = time.monotonic(), {row: clock() for row, clock in clocks.items()}
@@ -303,10 +302,8 @@ def main() -> None:
     for part in given.parts or PARTS:
         results[part] = {"puts": measure_puts, "pauses": measure_pauses, "nodes": measure_nodes}[part](given)
         print(f"\n{table(results[part])}", flush=True)
-    file = ROOT / f"Benchmarks/results/dashboard-{started:%Y%m%d-%H%M%S}.json"
-    file.parent.mkdir(exist_ok=True)
-    file.write_text(json.dumps({"options": vars(given), **results}, indent=1))
-    print(f"\nwritten: {os.path.relpath(file)}")
+    print()
+    save_json("dashboard", started, {"options": vars(given), **results})
 
 
 if __name__ == "__main__":

@@ -8,7 +8,6 @@ import argparse
 import contextlib
 import dataclasses
 import datetime
-import json
 import os
 import pathlib
 import statistics
@@ -20,8 +19,9 @@ import clusters
 import executables
 import load
 from clusters import Cluster, Failure
-from compare import BUSY_CORES, RESULTS, busy_cores, say, settle, summary
+from compare import BUSY_CORES, busy_cores, say, settle, summary
 from report import number, of_rounds
+from result_files import save_json
 
 SIDES = ("tern", "etcd")
 DATA = executables.BENCHMARKS / ".build"
@@ -166,7 +166,7 @@ def alternate(
         "median": medians,
     }
     document["errors"] = {side.name: side.errors for side in sides}
-    save(f"{name}-{started:%Y%m%d-%H%M%S}.json", json.dumps(document, indent=1))
+    save_json(name, started, document)
     return medians
 
 
@@ -179,12 +179,6 @@ def table(medians: dict[str, Figures]) -> str:
         ratio = f"{ours / theirs:.2f}×" if ours is not None and theirs else "–"
         lines.append(f"{name:{width}}{number(ours):>11}{number(theirs):>11}{ratio:>11}")
     return "\n".join(lines)
-
-
-def save(name: str, text: str) -> None:
-    RESULTS.mkdir(exist_ok=True)
-    (RESULTS / name).write_text(text)
-    print(f"written: {os.path.relpath(RESULTS / name)}")
 
 
 def run(main: Callable[[], None]) -> None:

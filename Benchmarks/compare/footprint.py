@@ -8,17 +8,16 @@ namespaces of its own. TERN in the environment names the program's file.
 import argparse
 import contextlib
 import dataclasses
-import datetime
 import json
 import os
 import pathlib
-import re
 import statistics
 import time
 from http.client import HTTPSConnection
 from typing import Any
 
-from workloads import ROOT, Report, Row
+from process_usage import cpu_seconds, mebibytes
+from workloads import Report, Row
 
 # isort: split
 # Importing `workloads` has put Tests/Integration on the path.
@@ -89,25 +88,26 @@ def roles(cluster: Any) -> dict[int, str]:
     return result
 
 
-def cpu_seconds(process: int) -> float:
-    """By the process's CPU clock, which is finer than the ticks in /proc (clock_getcpuclockid(3))."""
-    return time.clock_gettime((~process << 3) | 2)
-
-
 def at_rest(cluster: Any, seconds: float) -> dict[str, Usage]:
     processes = roles(cluster)
-    before = {process: cpu_seconds(process) for process in processes}
+
+    def sample() -> dict[int, tuple[float, dict[str, float]]]:
+        samples = {}
+        for process, role in processes.items():
+            # A node runs short programs at rest too, such as iptables. Only Tern's own have to last.
+            with contextlib.suppress(*([OSError] if role == RUNTIME else [])):
+                samples[process] = cpu_seconds(process), mebibytes(process, "smaps_rollup")
+        return samples
+
+    before = sample()
     time.sleep(seconds)
-    used = {process: cpu_seconds(process) - before[process] for process in processes}
     result: dict[str, Usage] = {}
-    for process, role in sorted(processes.items()):
-        rollup = pathlib.Path(f"/proc/{process}/smaps_rollup").read_text()
-        kibibytes = dict(re.findall(r"^(\w+):\s+(\d+) kB", rollup, re.MULTILINE))
-        usage = result.setdefault(role, Usage())
+    for process, (cpu, memory) in sorted(sample().items()):
+        usage = result.setdefault(processes[process], Usage())
         usage.processes += 1
-        usage.proportional_mebibytes += int(kibibytes["Pss"]) / 1024
-        usage.anonymous_mebibytes += int(kibibytes["Anonymous"]) / 1024
-        usage.millicores += used[process] / seconds * 1000
+        usage.proportional_mebibytes += memory["Pss"]
+        usage.anonymous_mebibytes += memory["Anonymous"]
+        usage.millicores += (cpu - before[process][0]) / seconds * 1000
     return result
 
 
@@ -119,7 +119,7 @@ def table(usages: dict[str, Usage]) -> str:
 
 
 def measure(starts: int, settle: float, rest: float) -> tuple[Report, dict[str, Usage]]:
-    times = []
+    report, times = Report(), []
     for index in range(starts):
         with ExampleCluster() as cluster:
             times.append(start(cluster))
@@ -127,7 +127,6 @@ def measure(starts: int, settle: float, rest: float) -> tuple[Report, dict[str, 
                 time.sleep(settle)
                 usages = at_rest(cluster, rest)
     own = [usage for role, usage in usages.items() if role != RUNTIME]
-    report = Report()
     report.add(Row("tern up --detach returns, s", statistics.median(up for up, _ in times)))
     report.add(Row("a first pod is ready, s", statistics.median(pod for _, pod in times), target="≤ 3"))
     report.add(Row("Tern's processes", sum(usage.processes for usage in own)))
@@ -143,15 +142,9 @@ def main() -> None:
     if obstacle := real_nodes.obstacle():
         print(f"footprint: skipped: {obstacle}")
         return
-    started = datetime.datetime.now()
     report, usages = measure(1, 1, 3) if given.quick else measure(3, 15, 20)
     print(f"the example cluster on {os.cpu_count()} cores\n\n{table(usages)}\n\n{report.table()}")
-    file = ROOT / f"Benchmarks/results/footprint-{started:%Y%m%d-%H%M%S}.json"
-    file.parent.mkdir(exist_ok=True)
-    rows = [dataclasses.asdict(row) for row in report.rows]
-    by_role = {role: dataclasses.asdict(usage) for role, usage in usages.items()}
-    file.write_text(json.dumps({"rows": rows, "roles": by_role}, indent=1))
-    print(f"\nwritten: {os.path.relpath(file)}")
+    report.save("footprint", roles={role: dataclasses.asdict(usage) for role, usage in usages.items()})
 
 
 if __name__ == "__main__":

@@ -11,9 +11,9 @@ import os
 import socket
 import struct
 import time
-from pathlib import Path
 
 import workloads  # noqa: F401
+from process_usage import cpu_seconds
 
 # isort: split
 # Importing `workloads` has put Tests/Integration on the path.
@@ -52,11 +52,6 @@ def ping(
     return sent, pace
 
 
-def cpu_seconds(process: str) -> float:
-    fields = Path(f"/proc/{process}/stat").read_text().rpartition(")")[2].split()
-    return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
-
-
 def measure(nodes: int, seconds: int, has_pings: bool) -> tuple[float, float, int]:
     """Returns the server's CPU seconds with pings and without, and the number of pings."""
     clients, period = nodes * CLIENTS_PER_NODE, seconds / PERIODS
@@ -65,9 +60,10 @@ def measure(nodes: int, seconds: int, has_pings: bool) -> tuple[float, float, in
         cluster.add_nodes(4, nodes, lease="40s")
         configuration = tomllib.loads((cluster.masters.directory / "cluster.conf").read_text())
         port = int(configuration["kubernetes"]["replicas"][0].rpartition(":")[2])
-        server = (cluster.data / "apiserver-1/tern.pid").read_text().strip()
+        server = int((cluster.data / "apiserver-1/tern.pid").read_text())
         # The server needs a few ever longer windows to find its pace, and the pauses below would mislead it.
-        _, pace = ping(port, clients, 150)
+        # A server without pings only has to finish with the new nodes.
+        _, pace = ping(port, clients, 150 if has_pings else 30)
         for _ in range(PERIODS):
             start = cpu_seconds(server)
             if has_pings:

@@ -8,19 +8,17 @@ kubelet and kube-proxy.
 
 import argparse
 import contextlib
-import dataclasses
-import datetime
 import json
 import os
 import pathlib
-import re
 import statistics
 import sys
 import time
 from http.client import HTTPSConnection
 from typing import Any
 
-from workloads import ROOT, Report, Row
+import process_usage
+from workloads import Report, Row
 
 # isort: split
 # Importing `workloads` has put Tests/Integration on the path.
@@ -50,20 +48,17 @@ def start_pod(cluster: Any, name: str, node: str) -> float:
         return (time.monotonic() - started) * 1000
 
 
-def process_file(cluster: Any, node: str, service: str, name: str) -> str:
+def process_directory(cluster: Any, node: str, service: str) -> pathlib.Path:
     root = pathlib.Path(f"/proc/{cluster.host.pid}/root/proc/{cluster.init_process(node)}/root")
-    process = (root / f"run/tern/{service}.pid").read_text().strip()
-    return (root / "proc" / process / name).read_text()
+    return root / "proc" / (root / f"run/tern/{service}.pid").read_text().strip()
 
 
 def mebibytes(cluster: Any, node: str, service: str, kind: str) -> float:
-    rollup = process_file(cluster, node, service, "smaps_rollup")
-    return int(re.findall(rf"^{kind}:\s+(\d+)", rollup, re.MULTILINE)[0]) / 1024
+    return process_usage.mebibytes(process_directory(cluster, node, service), "smaps_rollup")[kind]
 
 
 def cpu_seconds(cluster: Any, node: str) -> float:
-    times = [process_file(cluster, node, each, "stat").rpartition(")")[2].split()[11:13] for each in SERVICES]
-    return sum(int(ticks) for pair in times for ticks in pair) / os.sysconf("SC_CLK_TCK")
+    return sum(process_usage.ticked_cpu_seconds(process_directory(cluster, node, each)) for each in SERVICES)
 
 
 def compare(report: Report, pods: int, rest: float) -> None:
@@ -105,13 +100,10 @@ def main() -> None:
         return
     if not (real_nodes.KUBERNETES_BIN / "kubelet").exists():
         sys.exit("nodes: no kubelet in KUBERNETES_BIN. Run `scripts/setup test`.")
-    started, report = datetime.datetime.now(), Report()
+    report = Report()
     compare(report, 3 if given.quick else 20, 3 if given.quick else 30)
     print(f"one master, one API server and two nodes on {os.cpu_count()} cores\n\n{report.table()}")
-    file = ROOT / f"Benchmarks/results/nodes-{started:%Y%m%d-%H%M%S}.json"
-    file.parent.mkdir(exist_ok=True)
-    file.write_text(json.dumps([dataclasses.asdict(row) for row in report.rows], indent=1))
-    print(f"\nwritten: {os.path.relpath(file)}")
+    report.save("nodes")
 
 
 if __name__ == "__main__":

@@ -6,9 +6,6 @@ namespaces of its own. TERN in the environment names the program's file.
 """
 
 import argparse
-import dataclasses
-import datetime
-import json
 import os
 import socket
 import statistics
@@ -16,7 +13,7 @@ import threading
 import time
 from typing import Any
 
-from workloads import ROOT, Report, Row
+from workloads import Report, Row
 
 # isort: split
 # Importing `workloads` has put Tests/Integration on the path.
@@ -89,7 +86,7 @@ def main() -> None:
     if os.geteuid() != 0:
         print("overlay: skipped: network namespaces need root")
         return
-    started, report = datetime.datetime.now(), Report()
+    report = Report()
     with routed_cluster.RoutedCluster(ADDRESSES) as cluster:
         pods = cluster.start_pods()
         by_hand = [pod_by_hand(cluster.networks[f"plain-{number}"], number) for number in range(4)]
@@ -106,10 +103,7 @@ def main() -> None:
     report.add(Row("TCP through VXLAN, median Gbit/s", tern, plain, "≥ 0.9"))
     report.add(Row("the same, with masquerading on both sides", tern, tracked))
     print(f"two subnets on {os.cpu_count()} cores\n\n{report.table().replace('upstream', ' by hand')}")
-    file = ROOT / f"Benchmarks/results/overlay-{started:%Y%m%d-%H%M%S}.json"
-    file.parent.mkdir(exist_ok=True)
-    file.write_text(json.dumps([dataclasses.asdict(row) for row in report.rows], indent=1))
-    print(f"\nwritten: {os.path.relpath(file)}")
+    report.save("overlay")
 
 
 if __name__ == "__main__":

@@ -7,9 +7,6 @@ namespaces of its own. TERN in the environment names the program's file.
 
 import argparse
 import concurrent.futures
-import dataclasses
-import datetime
-import json
 import os
 import socket
 import statistics
@@ -18,7 +15,7 @@ import time
 from collections.abc import Callable
 from typing import Any
 
-from workloads import ROOT, Report, Row, resident_mebibytes
+from workloads import Report, Row, resident_mebibytes
 
 # isort: split
 # Importing `workloads` has put Tests/Integration on the path.
@@ -163,13 +160,10 @@ def main() -> None:
     if os.geteuid() != 0:
         print("policies: skipped: network namespaces and nftables need root")
         return
-    started, report = datetime.datetime.now(), Report()
+    report = Report()
     measure(report, *((5, 3) if given.quick else (100, 15)))
     print(f"one master, one API server and one node on {os.cpu_count()} cores\n\n{report.table()}")
-    file = ROOT / f"Benchmarks/results/policies-{started:%Y%m%d-%H%M%S}.json"
-    file.parent.mkdir(exist_ok=True)
-    file.write_text(json.dumps([dataclasses.asdict(row) for row in report.rows], indent=1))
-    print(f"\nwritten: {os.path.relpath(file)}")
+    report.save("policies")
 
 
 if __name__ == "__main__":

@@ -5,6 +5,7 @@ plot for each load to Benchmarks/results."""
 import experiment
 import plot
 from experiment import Figures, Rows, Side, milliseconds
+from result_files import save_text
 
 MAX_CONNECTIONS = 100
 # By the name of the plot: the title, the workload and the size of a value.
@@ -76,7 +77,7 @@ def main() -> None:
     given.clients = sorted(set(given.clients))
     medians = experiment.alternate("scaling", given, measure)
     for name in given.loads:
-        experiment.save(f"scaling-{name}.svg", chart(name, given.clients, medians))
+        save_text(f"scaling-{name}.svg", chart(name, given.clients, medians))
 
 
 if __name__ == "__main__":

@@ -9,15 +9,14 @@ kube-proxy.
 import argparse
 import concurrent.futures
 import dataclasses
-import datetime
-import json
 import os
 import statistics
 import sys
 import time
 from typing import Any
 
-from workloads import ROOT, Report, Row, resident_mebibytes, wait_until_quiet
+from process_usage import ticked_cpu_seconds
+from workloads import Report, Row, resident_mebibytes, wait_until_quiet
 
 # isort: split
 # Importing `workloads` has put Tests/Integration on the path.
@@ -55,9 +54,7 @@ def create_services(net: Any, count: int) -> None:
 
 def cpu_seconds(process: Any) -> float:
     """Of the process and of the programs that it has waited for, such as nft."""
-    with open(f"/proc/{process.process.pid}/stat") as file:
-        ticks = file.read().rpartition(")")[2].split()[11:15]
-    return sum(map(int, ticks)) / os.sysconf("SC_CLK_TCK")
+    return ticked_cpu_seconds(process.process.pid, with_children=True)
 
 
 def change(net: Any, address: str, names: list[str]) -> float:
@@ -118,14 +115,11 @@ def main() -> None:
         return
     if not given.only_tern and not proxy_node.binary("kube-proxy"):
         sys.exit("services: no kube-proxy in KUBERNETES_BIN or on the PATH. Run `scripts/setup test`.")
-    started, report = datetime.datetime.now(), Report()
+    report = Report()
     for count in [100] if given.quick else given.services:
         compare(report, count, 10 if given.quick else 50, SYSTEMS[:1] if given.only_tern else SYSTEMS)
     print(f"one master, one API server and one node on {os.cpu_count()} cores\n\n{report.table()}")
-    file = ROOT / f"Benchmarks/results/services-{started:%Y%m%d-%H%M%S}.json"
-    file.parent.mkdir(exist_ok=True)
-    file.write_text(json.dumps([dataclasses.asdict(row) for row in report.rows], indent=1))
-    print(f"\nwritten: {os.path.relpath(file)}")
+    report.save("services")
 
 
 if __name__ == "__main__":

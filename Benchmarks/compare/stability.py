@@ -21,6 +21,7 @@ import executables
 import machine_clusters
 from api_clients import Server, Writer, call
 from machine_clusters import Cluster
+from process_usage import cpu_seconds
 
 # isort: split
 # Importing `machine_clusters` has put Tests/Integration on the path.
@@ -34,8 +35,7 @@ def cpu_time(cluster: Cluster) -> collections.Counter[str]:
         for process in machine_clusters.processes_of(cluster.hosts, master):
             words = Path(f"/proc/{process}/cmdline").read_text().split("\0")
             if words[0] == "tern":
-                threads = Path(f"/proc/{process}/task").glob("*/schedstat")
-                used[words[1]] += sum(int(thread.read_text().split()[0]) for thread in threads)
+                used[words[1]] += round(cpu_seconds(process) * 1e9)
     return used
 
 

@@ -21,6 +21,9 @@ import time
 from collections.abc import Callable
 from typing import Any
 
+import process_usage
+from result_files import save_json
+
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 os.environ.setdefault("TERN", str(ROOT / ".build/release/tern"))
 sys.path.append(str(ROOT / "Tests/Integration"))
@@ -55,6 +58,7 @@ class Row:
 class Report:
     def __init__(self) -> None:
         self.rows: list[Row] = []
+        self.started = datetime.datetime.now()
 
     def add(self, row: Row) -> None:
         self.rows.append(row)
@@ -68,15 +72,19 @@ class Report:
             for name, *rest in cells
         )
 
+    def save(self, script: str, **others: object) -> None:
+        """The file has the list of rows, or with `others` an object that has it as `rows`."""
+        rows = [dataclasses.asdict(row) for row in self.rows]
+        print()
+        save_json(script, self.started, {"rows": rows, **others} if others else rows)
+
 
 def cpu_seconds(process: Any) -> float:
-    """By the process's CPU clock, which is finer than the ticks in /proc (clock_getcpuclockid(3))."""
-    return time.clock_gettime((~process.process.pid << 3) | 2)
+    return process_usage.cpu_seconds(process.process.pid)
 
 
 def resident_mebibytes(process: Any) -> float:
-    status = pathlib.Path(f"/proc/{process.process.pid}/status").read_text()
-    return int(re.findall(r"VmRSS:\s+(\d+)", status)[0]) / 1024
+    return process_usage.mebibytes(process.process.pid)["VmRSS"]
 
 
 def create_all(plane: Any, path: str, objects: list[dict[str, Any]]) -> None:
@@ -282,7 +290,7 @@ def main() -> None:
     parts = given.parts or PARTS
     if {"binding", "scale"} & set(parts) and not control_plane.binary("kube-scheduler"):
         sys.exit("workloads: no kube-scheduler in KUBERNETES_BIN or on the PATH. Run `scripts/setup test`.")
-    started, report = datetime.datetime.now(), Report()
+    report = Report()
     sizes = [200] if given.quick else given.nodes
     if "algorithm" in parts:
         measure_algorithm(report, max(sizes), 150 if given.quick else 30_000)
@@ -294,10 +302,7 @@ def main() -> None:
         measure_failover(report, 1 if given.quick else 3)
         measure_node_failure(report)
     print(f"three masters, one API server and simulated nodes on {os.cpu_count()} cores\n\n{report.table()}")
-    file = ROOT / f"Benchmarks/results/workloads-{started:%Y%m%d-%H%M%S}.json"
-    file.parent.mkdir(exist_ok=True)
-    file.write_text(json.dumps([dataclasses.asdict(row) for row in report.rows], indent=1))
-    print(f"\nwritten: {os.path.relpath(file)}")
+    report.save("workloads")
 
 
 if __name__ == "__main__":
