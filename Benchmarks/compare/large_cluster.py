@@ -7,7 +7,6 @@ docs/benchmarks.md has the method. TERN in the environment names the program's f
 import argparse
 import dataclasses
 import datetime
-import json
 import os
 import re
 import sys
@@ -16,13 +15,15 @@ import time
 from collections.abc import Callable
 from typing import Any
 
-from api_clients import Server
-from observed_cluster import API, ObservedCluster, Probe, Usage, Writer, percentile, until
-from workloads import REQUESTS, ROOT
+from api_clients import FAILURES, Server
+from observed_cluster import API, ObservedCluster, Probe, Usage, Writer, percentile
+from result_files import save_json
+from workloads import REQUESTS
 
 # isort: split
 # Importing `workloads` has put Tests/Integration on the path.
 import scenarios  # type: ignore[import-not-found]
+from polling import WaitTimeoutError, eventually  # type: ignore[import-not-found]
 
 PARTS = ("burst", "nodes")
 DEPLOYMENTS = "/apis/apps/v1/namespaces/burst/deployments"
@@ -44,6 +45,7 @@ class Progress(threading.Thread):
         # For each Deployment, when each number of available replicas was first seen.
         self.steps: list[list[tuple[float, int]]] = [[] for _ in range(count)]
         self.finished: dict[int, float] = {}
+        self.started = time.time()
 
     def run(self) -> None:
         while len(self.finished) < len(self.steps):
@@ -55,8 +57,10 @@ class Progress(threading.Thread):
         steps = self.steps[number]
         if not steps or steps[-1][1] < available:
             steps.append((time.time(), available))
-        if available == self.replicas:
-            self.finished.setdefault(number, time.time())
+        if available == self.replicas and number not in self.finished:
+            self.finished[number] = time.time()
+            if (count := len(self.finished)) % 100 == 0 or count == len(self.steps):
+                print(f"{count:,} Deployments after {time.time() - self.started:.0f} s", file=sys.stderr)
 
     def longest_overtaking(self) -> float:
         """The longest that a Deployment still took after a later one had finished."""
@@ -70,23 +74,31 @@ def status_lags(api: API, progress: Progress) -> list[float]:
     """For each sampled pod, the time from its start until its Deployment counted as many as had started."""
     starts: dict[int, list[float]] = {}
     for pod in api.send("GET", "/api/v1/namespaces/burst/pods?labelSelector=sampled")["items"]:
+        # A pod that was evicted, or the spare of one, may still be there.
+        if pod["status"]["phase"] != "Running" or "deletionTimestamp" in pod["metadata"]:
+            continue
         started = pod["status"]["containerStatuses"][0]["state"]["running"]["startedAt"]
         number = int(pod["metadata"]["labels"]["app"].removeprefix("web"))
         starts.setdefault(number, []).append(datetime.datetime.fromisoformat(started).timestamp())
     return [
         next(at for at, available in progress.steps[number] if available > index) - started
         for number, times in starts.items()
-        for index, started in enumerate(sorted(times))
+        for index, started in enumerate(sorted(times)[: progress.replicas])
     ]
 
 
-def create_deployments(api: API, count: int, replicas: int) -> None:
-    for number in range(count):
-        labels = {"sampled": "true"} if number % max(count // SAMPLES, 1) == 0 else {}
-        pod = scenarios.template(f"web{number}", labels=labels, container=REQUESTS)
-        api.send(
-            "POST", DEPLOYMENTS, scenarios.workload("Deployment", f"web{number}", pod, replicas=replicas)
-        )
+def create_deployment(api: API, number: int, replicas: int, is_sampled: bool) -> None:
+    """A server under this load may refuse a request, or lose its response."""
+    pod = scenarios.template(
+        f"web{number}", labels={"sampled": "true"} if is_sampled else {}, container=REQUESTS
+    )
+    body = scenarios.workload("Deployment", f"web{number}", pod, replicas=replicas)
+    eventually(
+        lambda: api.request("POST", DEPLOYMENTS, body)[0] in (201, 409),
+        120,
+        f"web{number} is created",
+        ignoring=FAILURES,
+    )
 
 
 def measure_burst(binary: str, given: argparse.Namespace) -> dict[str, float]:
@@ -94,16 +106,19 @@ def measure_burst(binary: str, given: argparse.Namespace) -> dict[str, float]:
     with ObservedCluster(binary, given.nodes) as cluster:
         api = API(cluster.server)
         api.add_namespace("burst")
-        progress = Progress(cluster.server, count, given.replicas)
         writer, probe = Writer(cluster.server), Probe(cluster.server)
-        before, elections, started = cluster.usage(), cluster.elections(), time.time()
+        before, elections = cluster.usage(), cluster.elections()
+        progress = Progress(cluster.server, count, given.replicas)
         print(f"{binary}: starting {pods:,} pods on {given.nodes:,} nodes", file=sys.stderr, flush=True)
         for thread in progress, writer, probe:
             thread.start()
-        create_deployments(api, count, given.replicas)
-        until(lambda: len(progress.finished) == count, "all Deployments are available", timeout=3600)
+        for number in range(count):
+            create_deployment(api, number, given.replicas, number % max(count // SAMPLES, 1) == 0)
+        eventually(
+            lambda: len(progress.finished) == count, 3600, "all Deployments are available", interval=0.1
+        )
         after, writes, starts = cluster.usage(), writer.finish(), probe.finish()
-        finished = sorted(at - started for at in progress.finished.values())
+        finished = sorted(at - progress.started for at in progress.finished.values())
         lags = status_lags(api, progress)
         rows = {
             "all Deployments are available, s": finished[-1],
@@ -115,6 +130,7 @@ def measure_burst(binary: str, given: argparse.Namespace) -> dict[str, float]:
             "probe available, median s": percentile(starts, 0.5),
             "probe available, longest s": max(starts),
             "write p99, s": percentile(writes, 0.99),
+            "failed writes and probes": writer.failures + probe.failures,
             "elections": cluster.elections() - elections,
             "requests a pod": sum(u.requests for u in after.values()) / pods,
         }
@@ -125,8 +141,10 @@ def measure_burst(binary: str, given: argparse.Namespace) -> dict[str, float]:
 def usage_rows(before: dict[str, Usage], after: dict[str, Usage], pods: int) -> dict[str, float]:
     costs: dict[str, Callable[[Usage, Usage], float]] = {
         "CPU a pod, µs": lambda old, new: (new.cpu_seconds - old.cpu_seconds) / pods * 1e6,
-        "resident MiB": lambda _, new: new.resident_bytes / 2**20,
-        "anonymous bytes a pod": lambda old, new: (new.anonymous_bytes - old.anonymous_bytes) / pods,
+        "resident MiB": lambda _, new: new.resident_mebibytes,
+        "anonymous bytes a pod": lambda old, new: (
+            (new.anonymous_mebibytes - old.anonymous_mebibytes) * 2**20 / pods
+        ),
     }
     rows: dict[str, float] = {}
     for title, cost in costs.items():
@@ -142,6 +160,7 @@ class Step:
     nodes: int
     write_p99: float
     longest_start: float
+    failures: int
     lost_nodes: int
     elections: int
     millicores: dict[str, float]
@@ -150,13 +169,14 @@ class Step:
     @property
     def holds(self) -> bool:
         is_quick = self.write_p99 <= WRITE_OBJECTIVE and self.longest_start <= START_OBJECTIVE
-        return is_quick and not self.lost_nodes and not self.elections
+        return is_quick and not self.failures and not self.lost_nodes and not self.elections
 
     def rows(self) -> dict[str, float]:
         rows = {
             "within the objectives": float(self.holds),
             "write p99, s": self.write_p99,
             "probe available, longest s": self.longest_start,
+            "failed writes and probes": self.failures,
             "nodes that became unready": self.lost_nodes,
             "elections": self.elections,
         }
@@ -179,10 +199,11 @@ def measure_step(cluster: ObservedCluster, nodes: int, seconds: float) -> Step:
         nodes,
         percentile(writes, 0.99),
         max(starts),
+        writer.failures + probe.failures,
         sum(event["involvedObject"]["kind"] == "Node" for event in lost),
         cluster.elections() - elections,
         {name: (u.cpu_seconds - before[name].cpu_seconds) / elapsed * 1000 for name, u in after.items()},
-        {name: usage.resident_bytes / 2**20 for name, usage in after.items()},
+        {name: usage.resident_mebibytes for name, usage in after.items()},
     )
 
 
@@ -193,7 +214,7 @@ def measure_nodes(binary: str, given: argparse.Namespace) -> dict[str, dict[str,
         for nodes in given.steps:
             try:
                 cluster.grow(nodes)
-            except TimeoutError as error:
+            except (WaitTimeoutError, TimeoutError) as error:
                 print(error, file=sys.stderr)
                 break
             step = measure_step(cluster, nodes, given.seconds)
@@ -260,6 +281,8 @@ def main() -> None:
     if "burst" in (given.parts or PARTS):
         columns = {"Tern": measure_burst(binary, given)}
         if given.baseline:
+            # So that a baseline that fails does not take these figures with it.
+            print(table(columns), file=sys.stderr, flush=True)
             columns["baseline"] = old = measure_burst(given.baseline, given)
             columns["ratio"] = {
                 name: new / old[name] for name, new in columns["Tern"].items() if old.get(name)
@@ -270,10 +293,7 @@ def main() -> None:
     if "nodes" in (given.parts or PARTS):
         results["nodes"] = measure_nodes(binary, given)
         print(table(results["nodes"]), end="\n\n")
-    file = ROOT / f"Benchmarks/results/large-cluster-{started:%Y%m%d-%H%M%S}.json"
-    file.parent.mkdir(exist_ok=True)
-    file.write_text(json.dumps(results, indent=1))
-    print(f"written: {os.path.relpath(file)}")
+    save_json("large-cluster", started, results)
 
 
 if __name__ == "__main__":

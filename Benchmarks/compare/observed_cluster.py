@@ -4,14 +4,15 @@ import dataclasses
 import http.client
 import json
 import os
-import pathlib
 import re
 import subprocess
+import sys
 import threading
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from typing import Any, Self
 
+import process_usage
 import workloads  # noqa: F401
 from api_clients import FAILURES, Server, call
 
@@ -20,15 +21,8 @@ from api_clients import FAILURES, Server, call
 import scenarios  # type: ignore[import-not-found]
 from cluster import Cluster, free_ports  # type: ignore[import-not-found]
 from kube import administrator  # type: ignore[import-not-found]
+from polling import eventually  # type: ignore[import-not-found]
 from up_cluster import UpCluster  # type: ignore[import-not-found]
-
-
-def until(condition: Callable[[], object], what: str, timeout: float, period: float = 0.1) -> None:
-    end = time.monotonic() + timeout
-    while not condition():
-        if time.monotonic() > end:
-            raise TimeoutError(f"waited {timeout:.0f} s in vain until {what}")
-        time.sleep(period)
 
 
 def percentile(values: list[float], fraction: float) -> float:
@@ -70,7 +64,9 @@ class API:
     def add_namespace(self, name: str) -> None:
         self.send("POST", "/api/v1/namespaces", {"metadata": {"name": name}})
         account = f"/api/v1/namespaces/{name}/serviceaccounts/default"
-        until(lambda: self.request("GET", account)[0] == http.HTTPStatus.OK, f"{name} has its account", 60)
+        eventually(
+            lambda: self.request("GET", account)[0] == http.HTTPStatus.OK, 60, f"{name} has its account"
+        )
 
 
 class TimedClient(threading.Thread):
@@ -82,12 +78,17 @@ class TimedClient(threading.Thread):
         super().__init__(daemon=True)
         self.api = API(server)
         self.seconds: list[float] = []
+        self.failures = 0
         self.stopping = threading.Event()
         self.has_stopped = False
 
     def run(self) -> None:
-        while not self.seconds or not self.stopping.wait(self.pause):
-            self.seconds.append(self.step())
+        while not (self.seconds or self.failures) or not self.stopping.wait(self.pause):
+            try:
+                self.seconds.append(self.step())
+            except (RuntimeError, *FAILURES) as error:
+                self.failures += 1
+                print(f"! a step of the {type(self).__name__.lower()} failed: {error!r}", file=sys.stderr)
         self.has_stopped = True
 
     def step(self) -> float:
@@ -96,7 +97,7 @@ class TimedClient(threading.Thread):
     def finish(self) -> list[float]:
         self.stopping.set()
         self.join()
-        if not self.has_stopped:
+        if not self.has_stopped or not self.seconds:
             raise RuntimeError(f"the {type(self).__name__.lower()} has failed; see above")
         return self.seconds
 
@@ -131,16 +132,16 @@ class Probe(TimedClient):
 @dataclasses.dataclass
 class Usage:
     cpu_seconds: float = 0
-    resident_bytes: int = 0
-    anonymous_bytes: int = 0
+    resident_mebibytes: float = 0
+    anonymous_mebibytes: float = 0
     # Those that it has served, if it is an API server.
     requests: float = 0
 
     def add(self, process: int) -> None:
-        status = pathlib.Path(f"/proc/{process}/status").read_text()
-        self.cpu_seconds += time.clock_gettime((~process << 3) | 2)
-        self.resident_bytes += int(re.findall(r"VmRSS:\s+(\d+)", status)[0]) * 1024
-        self.anonymous_bytes += int(re.findall(r"RssAnon:\s+(\d+)", status)[0]) * 1024
+        memory = process_usage.mebibytes(process)
+        self.cpu_seconds += process_usage.cpu_seconds(process)
+        self.resident_mebibytes += memory["VmRSS"]
+        self.anonymous_mebibytes += memory["RssAnon"]
 
 
 def total(metrics: bytes, name: str) -> float:
@@ -165,7 +166,7 @@ class ObservedCluster:
 
     def __enter__(self) -> Self:
         try:
-            self.up.tern("up", "--detach", "--dashboard=off")
+            self.start()
             self.server = Server("127.0.0.1", self.balancer, administrator(self.up.kubeconfig.parent))
             api = API(self.server)
             api.add_namespace("probe")
@@ -183,6 +184,18 @@ class ObservedCluster:
         self.up.run(self.up.masters.binary, "down")
         self.up.masters.close()
 
+    def start(self) -> None:
+        """`tern up` gives up after a minute, which thousands of nodes can take. The next start has them."""
+        for _ in range(3):
+            done = self.up.run(self.up.masters.binary, "up", "--detach", "--dashboard=off")
+            if done.returncode == 0:
+                return
+            print(output := done.stdout + done.stderr, file=sys.stderr, flush=True)
+            if "did not become ready" not in output:
+                break
+            self.up.run(self.up.masters.binary, "down")
+        raise RuntimeError("`tern up` has failed; see above")
+
     def grow(self, nodes: int) -> None:
         """Adds nodes that renew their Leases every 10 s, as upstream's kubelet does."""
         api = API(self.server)
@@ -194,11 +207,11 @@ class ObservedCluster:
             with open(self.up.data / "added-nodes.log", "ab") as log:
                 self.up.processes.append(subprocess.Popen(command, stdout=log, stderr=log))
             path = f"/api/v1/nodes/node-{self.nodes}"
-            until(
+            eventually(
                 lambda: b"podCIDR" in api.request("GET", path)[1],  # noqa: B023
+                300,
                 f"{self.nodes:,} nodes have registered",
-                timeout=300,
-                period=0.25,
+                interval=0.25,
             )
         self.settle()
 
@@ -210,7 +223,7 @@ class ObservedCluster:
             counts.append(self.requests('resource="nodes"'))
             return counts[-1] == counts[-2]
 
-        until(is_settled, "the nodes come to rest", timeout=300, period=1)
+        eventually(is_settled, 300, "the nodes come to rest", interval=1)
 
     def metrics(self, port: int) -> bytes:
         return API(dataclasses.replace(self.server, port=port)).request("GET", "/metrics")[1]
