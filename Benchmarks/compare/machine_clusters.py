@@ -1,7 +1,9 @@
-"""The clusters of machine_loss.py and stability.py, and how each loses a master."""
+"""The clusters of machine_loss.py and stability.py, and how each loses a machine."""
 
 import contextlib
 import dataclasses
+import functools
+import http
 import json
 import os
 import re
@@ -9,7 +11,7 @@ import signal
 import ssl
 import subprocess
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -23,10 +25,23 @@ import kube  # type: ignore[import-not-found]
 import kubeadm_masters
 import machine_cluster  # type: ignore[import-not-found]
 import namespace_hosts  # type: ignore[import-not-found]
+import polling  # type: ignore[import-not-found]
+import routed_cluster  # type: ignore[import-not-found]
 import up_cluster  # type: ignore[import-not-found]
-from api_clients import Server
+from api_clients import FAILURES, Server, call
 
 SERVICE_IP = "10.96.0.1"
+POOL_FLAG = "--load-balancer-pool 10.0.0.192/27"
+# Each master has a subnet of its own. node-1 holds the Service's address, because the pool is on its link.
+SUBNETS = {
+    "master-1": "10.0.0.11",
+    "master-2": "10.0.1.12",
+    "master-3": "10.0.2.13",
+    "node-1": "10.0.0.21",
+    "node-2": "10.0.1.22",
+    "balancer": "10.0.3.5",
+}
+ENDPOINT = (SUBNETS["balancer"], 6443)
 
 
 @dataclasses.dataclass
@@ -35,8 +50,8 @@ class Cluster:
     api: Server
     servers: list[Server]
     kubeconfig: Path
-    # Takes away the master of a round, given the round's number, and yields an API server that survives.
-    lose_master: Callable[[int], contextlib.AbstractContextManager[Server]]
+    # Takes away the machine of a round, given the round's number, and yields an API server that survives.
+    lose_machine: Callable[[int], contextlib.AbstractContextManager[Server]]
     # Only where machines are namespaces.
     hosts: Any = None
     # Only with real nodes: a Service's load balancer, and a process in one of its pods.
@@ -116,20 +131,24 @@ def local() -> Iterator[Cluster]:
         up.masters.close()
 
 
-def on_hosts(hosts: Any, context: ssl.SSLContext, kubeconfig: str) -> Cluster:
-    """A round cuts off one master, each in turn."""
-    masters = list(guide.MASTERS)
+def on_hosts(
+    hosts: Any,
+    context: ssl.SSLContext,
+    kubeconfig: str,
+    api: tuple[str, int] = guide.API_ADDRESS,
+    victims: Sequence[str] = tuple(guide.MASTERS),
+) -> Cluster:
+    """A round cuts off one of the victims, each in turn."""
     copy = hosts.directory / "admin.conf"
     copy.write_text(hosts.run(["master-1"], f"cat {kubeconfig}"))
-    servers = [Server(address, 6443, context) for address in guide.MASTERS.values()]
-    api = Server(guide.API_ADDRESS[0], guide.API_ADDRESS[1], context)
+    servers = [Server(hosts.addresses[master], 6443, context) for master in guide.MASTERS]
 
     @contextlib.contextmanager
     def cut_off(number: int) -> Iterator[Server]:
-        with hosts.cut_off(masters[number % len(masters)]):
-            yield servers[(number + 1) % len(masters)]
+        with hosts.cut_off(victims[number % len(victims)]):
+            yield servers[(number + 1) % len(servers)]
 
-    return Cluster(api, servers, copy, cut_off, hosts)
+    return Cluster(Server(*api, context), servers, copy, cut_off, hosts)
 
 
 def processes_of(hosts: Any, host: str) -> list[int]:
@@ -153,10 +172,10 @@ def process_in_pod(hosts: Any, address: str) -> int:
 
 
 @contextlib.contextmanager
-def serving(hosts: Any, kubeconfig: str) -> Iterator[Cluster]:
-    """Tern on hosts that serve the Service `web`. The caller runs on their link."""
+def serving(hosts: Any, kubeconfig: str, **layout: Any) -> Iterator[Cluster]:
+    """Tern on hosts that serve the Service `web`. The caller runs on their switch."""
     context = kube.administrator(hosts.directory / "master-1/lib/tern/kubernetes")
-    tern = on_hosts(hosts, context, kubeconfig)
+    tern = on_hosts(hosts, context, kubeconfig, **layout)
     with namespace_hosts.network_of(hosts.switch.pid):
         address = tern.kubectl("get", "service/web", "-o=jsonpath={.status.loadBalancer.ingress[0].ip}")
         tern.service = Server(address, 80)
@@ -165,20 +184,59 @@ def serving(hosts: Any, kubeconfig: str) -> Iterator[Cluster]:
         yield tern
 
 
+def start_service(machines: Any) -> None:
+    # The masters take pods until they have noticed the first node.
+    tainted = "jsonpath={.spec.taints[0].key}=node-role.kubernetes.io/control-plane"
+    machines.kubectl(f"wait node {' '.join(machines.masters)} --for='{tainted}' --timeout=2m")
+    machines.kubectl("create deployment web --image=localhost/tern-demo --replicas=2")
+    machines.kubectl("expose deployment web --port=80 --target-port=8080 --type=LoadBalancer")
+    machines.kubectl("rollout status deployment/web --timeout=2m")
+    machines.kubectl("wait service/web --for=condition=tern.dev/AddressHeld --timeout=2m")
+
+
 @contextlib.contextmanager
 def initialized() -> Iterator[Cluster]:
     """The cluster of `tern init` and `tern join`."""
-    flags = "--load-balancer-pool 10.0.0.192/27"
-    with machine_cluster.MachineCluster(len(guide.MASTERS), len(guide.NODES), flags) as machines:
-        # The masters take pods until they have noticed the first node.
-        tainted = "jsonpath={.spec.taints[0].key}=node-role.kubernetes.io/control-plane"
-        machines.kubectl(f"wait node {' '.join(machines.masters)} --for='{tainted}' --timeout=2m")
-        machines.kubectl("create deployment web --image=localhost/tern-demo --replicas=2")
-        machines.kubectl("expose deployment web --port=80 --target-port=8080 --type=LoadBalancer")
-        machines.kubectl("rollout status deployment/web --timeout=2m")
-        machines.kubectl("wait service/web --for=condition=tern.dev/AddressHeld --timeout=2m")
+    with machine_cluster.MachineCluster(len(guide.MASTERS), len(guide.NODES), POOL_FLAG) as machines:
+        start_service(machines)
         with serving(machines.hosts, machine_cluster.ADMIN_KUBECONFIG) as tern:
             yield tern
+
+
+class BalancedCluster(routed_cluster.RoutedCluster):  # type: ignore[misc]
+    def build(self) -> None:
+        servers = ",".join(f"{SUBNETS[master]}:6443" for master in self.masters)
+        command = f"tern balance --listen 0.0.0.0:{ENDPOINT[1]} --servers {servers}"
+        self.hosts.run(["balancer"], f"{command} >/var/log/balancer.log 2>&1 &")
+        super().build()
+
+
+@contextlib.contextmanager
+def routed(loses_node: bool = False) -> Iterator[Cluster]:
+    """`tern init --endpoint`, with masters in three subnets and a load balancer in a fourth.
+
+    With `loses_node` each round cuts off a third node. It is cordoned, so the Service has no pod there.
+    """
+    spare = {"node-3": "10.0.2.23"} if loses_node else {}
+    with BalancedCluster(SUBNETS | spare, f"--endpoint {ENDPOINT[0]}:{ENDPOINT[1]} {POOL_FLAG}") as machines:
+        for node in spare:
+            machines.kubectl(f"cordon {node}")
+        start_service(machines)
+        victims = list(spare) or machines.masters
+        with serving(machines.hosts, machine_cluster.ADMIN_KUBECONFIG, api=ENDPOINT, victims=victims) as tern:
+            assert tern.service
+            # The tunnels can come after the pods. A few requests in a row reach each of them.
+            for _ in range(20):
+                polling.eventually(
+                    functools.partial(is_served, tern.service), 60, "the Service responds", ignoring=FAILURES
+                )
+            yield tern
+
+
+def is_served(service: Server) -> bool:
+    with contextlib.closing(service.connection()) as connection:
+        connection.timeout = 1
+        return call(connection, "GET", "/")[0] == http.HTTPStatus.OK
 
 
 @contextlib.contextmanager

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""How long the Kubernetes API is away when a master falls silent, beside kubeadm's control plane.
+"""How long the Kubernetes API is away when a machine falls silent, beside kubeadm's control plane.
 
 docs/benchmarks.md has the method. It fails if Tern loses a write, a node or a request to a Service,
 restarts a container, or breaks the API's guarantees. All but `up` need root. TERN and ETCD in the environment
@@ -8,12 +8,13 @@ name the programs' files.
 
 import argparse
 import contextlib
+import functools
 import json
 import os
 import statistics
 import sys
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from typing import Any
 
 import machine_clusters
@@ -26,10 +27,15 @@ import api_history  # type: ignore[import-not-found]
 import namespace_hosts  # type: ignore[import-not-found]
 import polling  # type: ignore[import-not-found]
 
-SYSTEMS = {
+SYSTEMS: dict[str, tuple[str, Callable[[], contextlib.AbstractContextManager[Cluster]]]] = {
     "up": ("Tern, `tern up`", machine_clusters.local),
     "init": ("Tern, `tern init`", machine_clusters.initialized),
     "tern": ("Tern, separate units", machine_clusters.deployed),
+    "subnets": ("Tern, three subnets", machine_clusters.routed),
+    "subnets-node": (
+        "Tern, three subnets, a node",
+        functools.partial(machine_clusters.routed, loses_node=True),
+    ),
     "kubeadm": ("kubeadm, haproxy, keepalived", machine_clusters.upstream),
 }
 DEPLOYMENTS = "/apis/apps/v1/namespaces/default/deployments"
@@ -120,7 +126,7 @@ def play_rounds(cluster: Cluster, clients: Clients, rounds: int) -> Gaps:
         # haproxy needs two checks, 2 s apart, to use a server again.
         time.sleep(5)
         clients.reconnect()
-        with cluster.lose_master(number) as survivor:
+        with cluster.lose_machine(number) as survivor:
             fault = time.monotonic()
             bound = schedule(survivor, f"round-{number}") - fault
             found = {row: slowest(each, fault) for row, each in clients.rows.items()} | {SCHEDULING: bound}
@@ -148,8 +154,9 @@ def measure(cluster: Cluster, rounds: int) -> Gaps:
 
 def workload_state(api: Server) -> list[Any]:
     """What changes if a node becomes unready, or a container of the Service is restarted or replaced."""
-    # A master that is cut off takes its own Node with it.
+    # A machine that is cut off takes its own Node with it. That is a master, or a cordoned node.
     nodes = request(api, "GET", "/api/v1/nodes?labelSelector=!node-role.kubernetes.io/control-plane")["items"]
+    nodes = [node for node in nodes if not node["spec"].get("unschedulable")]
     pods = request(api, "GET", f"{PODS}?labelSelector=app%3Dweb")["items"]
     conditions = [each for node in nodes for each in node["status"]["conditions"] if each["type"] == "Ready"]
     return [
