@@ -55,7 +55,7 @@ extension VersionStore {
     withExtendedLifetime(checkpoint) {}
   }
 
-  private func freeze(_ blobs: (() -> [String: [UInt8]])?) {
+  func freeze(_ blobs: (() -> [String: [UInt8]])?) {
     lock.lockAlone()
     defer { lock.unlock() }
     precondition(core.frozen == nil, "a checkpoint started before the previous one finished")

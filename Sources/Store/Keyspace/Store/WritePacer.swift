@@ -29,6 +29,9 @@ struct WritePacer {
 }
 
 extension VersionStore {
-  /// For checkpoints and compaction, which the next checkpoint waits for.
-  var pacer: WritePacer { WritePacer(pieceBytes: options.pieceBytes) { self.wantsCheckpoint } }
+  /// For checkpoints and compaction. The next checkpoint waits for them, and so do all writes once the Delta is full.
+  /// A large frozen generation can fill it before the active one is due.
+  var pacer: WritePacer {
+    WritePacer(pieceBytes: options.pieceBytes) { self.wantsCheckpoint || self.isDeltaFull }
+  }
 }

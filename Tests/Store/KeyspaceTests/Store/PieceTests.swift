@@ -21,6 +21,20 @@ import Testing
     #expect(pieces == expected)
   }
 
+  @Test(arguments: [(puts: 40, isUrgent: false), (puts: 140, isUrgent: true)])
+  func `a checkpoint does not pause while its generation fills the Delta`(puts: Int, isUrgent: Bool) throws {
+    let options = StoreOptions(deltaLimit: 1 << 20, initialMapSize: 16 << 20)
+    let store = try VersionStore.open(directory: directory.path, options: options)
+    var model = StoreModel()
+    let value = [UInt8](repeating: 1, count: 8192)
+    for _ in 0..<puts { try model.apply([.put([1], value, lease: 0)], to: [store]) }
+
+    store.freeze(nil)
+
+    #expect(!store.wantsCheckpoint)
+    #expect(store.pacer.isUrgent() == isUrgent)
+  }
+
   @Test func `values of 8 KiB take little more than that, and a compaction frees all of it`() throws {
     let store = try VersionStore.open(directory: directory.path, options: options)
     var model = StoreModel()
