@@ -68,9 +68,13 @@ extension MemberAdmission.Step {
     MemberAdmission(own: master(9), replaced: "master-3"),
   ])
   func `a predecessor is removed only when it has stayed down`(successor: MemberAdmission) {
-    let steps = [nil, 14, 15].map { successor.nextStep(in: view(member(1), member(2), member(3, down: $0))) }
+    let steps = [(down: nil, known: 4), (nil, 5), (14, 15), (15, 15)].map { down, known in
+      var predecessor = member(3, down: down)
+      predecessor.knownFor = .seconds(known)
+      return successor.nextStep(in: view(member(1), member(2), predecessor))
+    }
 
-    #expect(steps.map(\.summary) == ["refuse", "wait", "remove master-3"])
+    #expect(steps.map(\.summary) == ["wait", "refuse", "wait", "remove master-3"])
   }
 
   @Test func `a dead master of another name is removed only if it is in the way, and no guess`() {

@@ -22,6 +22,8 @@ struct MemberAdmission: Sendable {
     case done
   }
 
+  /// A machine that has just died counts as up until the others have closed their silent connections to it.
+  static let timeUntilAlive = Duration.seconds(5)
   /// Long enough for a restart of the service.
   static let timeUntilDead = Duration.seconds(15)
   /// A learner is down from its addition until its machine has started it.
@@ -47,6 +49,9 @@ struct MemberAdmission: Sendable {
       $0.name == own.name || $0.name == replaced || $0.address == own.address
     }
     if let live = predecessors.first(where: \.isUp) {
+      guard live.knownFor >= Self.timeUntilAlive else {
+        return .wait("\(live.label), which is in this machine's place and may have only just stopped")
+      }
       return .refuse(
         "the master \(live.label) is running, so this machine cannot take its place. Stop it for good, or join "
           + "with a --name and --node-ip of this machine's own, and without --replace.")
