@@ -176,9 +176,10 @@ ACCEPTED = {
         "PATCH * /metadata/ownerReferences/- *",
         ".warnings[0]: real *duplicate entries after mutating admission*, tern *duplicate entries; *",
     ),
-    "a NetworkPolicy that the nodes will ignore gets a warning": on(
-        "POST */networkpolicies*", ".warnings: real [*, tern [*Tern does not enforce NetworkPolicies*"
-    ),
+    "a new NetworkPolicy that the nodes will ignore gets a warning": [
+        Pattern(request, ".warnings: real [*, tern [*Tern does not enforce NetworkPolicies*")
+        for request in ("POST */networkpolicies*", "PATCH */networkpolicies/new?*")
+    ],
     "the details of a refusal differ": [
         *refusal("PUT *?dryRun=All *", ".body.details.kind: real '*s', tern '*'"),
         *refusal('DELETE * {"preconditions"*', ".body.details.kind: real '*', tern '*s'"),
