@@ -79,3 +79,8 @@ def test_an_unknown_fault_is_refused():
 def test_a_corrupt_member_does_not_wait_for_a_voter_that_never_started():
     run = simulate("--seed", "70654074200206")
     assert run.returncode == 0, run.stdout + run.stderr
+
+
+def test_a_corrupt_member_finds_a_voter_that_moved_while_it_was_down():
+    run = simulate("--seed", "11556710282")
+    assert run.returncode == 0, run.stdout + run.stderr

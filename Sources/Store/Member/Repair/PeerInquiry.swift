@@ -13,13 +13,16 @@ internal import Reconfiguration
 /// corrupt at once, each waits for the other. A member does not respond to its peers during the inquiry, so
 /// they do not count it as having data.
 ///
+/// A peer may have moved while this member was down. So after a round without success, a peer with data is
+/// asked for its member table. That adds only addresses: who counts is decided by this member's own list.
+///
 /// `@unchecked Sendable`: all state is confined to the platform's event loop.
 package final class PeerInquiry: @unchecked Sendable {
   private enum Response: CustomStringConvertible {
     case silent
     case refused(String)
     case hasNone
-    case holdsData
+    case holdsData(at: MemberURL)
 
     var description: String {
       switch self {
@@ -44,6 +47,7 @@ package final class PeerInquiry: @unchecked Sendable {
   private let clusterID: UInt64
   private var responses: [MemberSlot: Response] = [:]
   private var connections: [any PeerConnection] = []
+  private var peersTable = MemberTable()
   /// Responses from an earlier round are ignored, because their senders may have stopped since.
   private var round = 0
   private var timer: Scheduled<Void>?
@@ -99,36 +103,57 @@ package final class PeerInquiry: @unchecked Sendable {
 
   private func ask(_ peer: MemberRecord) {
     let (round, slot) = (round, MemberSlot(initialID: MemberID(peer.id)))
-    let targets = directory.targets(of: slot.initialID, announced: [])
+    let announced = peersTable.member(holding: peer.id)?.peerURLs ?? []
+    let targets = directory.targets(of: slot.initialID, announced: announced)
     guard !targets.isEmpty else { return record(.silent, from: slot, in: round) }
     // `round` grows by two for each attempt, so this tries the peer's URLs in turn.
     let target = targets[round / 2 % targets.count]
-    let network = platform.network.transport(usingTLS: target.usesTLS)
-    let receiver = FrameReceiver()
-    receiver.onFrame = { [weak self] in self?.received($0, from: slot, in: round) }
-    receiver.onClose = { [weak self] _ in self?.record(.silent, from: slot, in: round) }
-    network.dial(target.address, on: platform.eventLoop, receiver: receiver) { [self] result in
-      guard case .success(let connection) = result else { return record(.silent, from: slot, in: round) }
-      receiver.connection = connection
-      guard round == self.round, completion != nil else { return connection.close() }
-      connections.append(connection)
-      connection.write(ByteBuffer(bytes: PeerFrame.hello(hello(to: slot)).encoded), taken: nil)
+    send(hello(to: slot.initialID, .inquiry), to: target) { [weak self] frame in
+      guard let self else { return }
+      guard let frame else { return record(.silent, from: slot, in: round) }
+      received(frame, from: slot, at: target, in: round)
     }
   }
 
-  /// The hello omits the incarnation, because the identity file may be what is corrupt.
-  private func hello(to slot: MemberSlot) -> Hello {
-    let configuration = options.configuration
-    return Hello(
-      clusterID: clusterID, from: configuration.slot(of: options.member).initialID,
-      to: slot.initialID, membershipState: .joining, incarnation: 0, process: options.seed, purpose: .inquiry)
+  /// A member shows its table to a dialer that expected another member. No peer holds this member's own slot.
+  private func askForTable(at target: MemberURL) {
+    var hello = hello(to: ownID, .consensus)
+    hello.offerVersion4()
+    send(hello, to: target) { [weak self] frame in
+      if case .welcomeVersion4(.redirected(_, let copy)) = frame { self?.peersTable = copy.table }
+    }
   }
 
-  private func received(_ frame: PeerFrame, from slot: MemberSlot, in round: Int) {
+  /// `receive` gets each frame, and nil if the connection fails or ends.
+  private func send(_ hello: Hello, to target: MemberURL, receive: @escaping (PeerFrame?) -> Void) {
+    let network = platform.network.transport(usingTLS: target.usesTLS)
+    let receiver = FrameReceiver()
+    receiver.onFrame = receive
+    receiver.onClose = { _ in receive(nil) }
+    network.dial(target.address, on: platform.eventLoop, receiver: receiver) { [self, round] result in
+      guard case .success(let connection) = result else { return receive(nil) }
+      receiver.connection = connection
+      guard round == self.round, completion != nil else { return connection.close() }
+      connections.append(connection)
+      connection.write(ByteBuffer(bytes: PeerFrame.hello(hello).encoded), taken: nil)
+    }
+  }
+
+  private var ownID: MemberID { options.configuration.slot(of: options.member).initialID }
+
+  /// The hello omits the incarnation, because the identity file may be what is corrupt.
+  private func hello(to peer: MemberID, _ purpose: Hello.Purpose) -> Hello {
+    Hello(
+      clusterID: clusterID, from: ownID, to: peer, membershipState: .joining, incarnation: 0,
+      process: options.seed, purpose: purpose)
+  }
+
+  private func received(_ frame: PeerFrame, from slot: MemberSlot, at target: MemberURL, in round: Int) {
     guard case .welcome(let welcome) = frame else { return }
     switch welcome {
     case .accepted(let peer, let membershipState, _):
-      record(slot.holds(peer) && membershipState.isMember ? .holdsData : .hasNone, from: slot, in: round)
+      let holdsData = slot.holds(peer) && membershipState.isMember
+      record(holdsData ? .holdsData(at: target) : .hasNone, from: slot, in: round)
     case .refused(let reason), .redirected(let reason, _): record(.refused(reason), from: slot, in: round)
     case .refusedIncarnation, .refusedReplaced:
       record(.refused("data directory mismatch"), from: slot, in: round)
@@ -138,15 +163,22 @@ package final class PeerInquiry: @unchecked Sendable {
   private func record(_ response: Response, from slot: MemberSlot, in round: Int) {
     guard round == self.round, completion != nil, responses[slot] == nil else { return }
     responses[slot] = response
-    if holders >= needed {
+    if holders.count >= needed {
       finish(true)
     } else if responses.count == peers.count {
       endRound()
     }
   }
 
-  private var holders: Int {
-    responses.values.count { if case .holdsData = $0 { true } else { false } }
+  /// Where the peers with data have responded, in the order of `peers`.
+  private var holders: [MemberURL] {
+    peers.compactMap {
+      if case .holdsData(let target) = response(of: $0) { target } else { nil }
+    }
+  }
+
+  private func response(of peer: MemberRecord) -> Response {
+    responses[MemberSlot(initialID: MemberID(peer.id))] ?? .silent
   }
 
   private func endRound() {
@@ -156,6 +188,7 @@ package final class PeerInquiry: @unchecked Sendable {
     // Late responses to this round are ignored from here on.
     round += 1
     closeAll()
+    if let holder = holders.first { askForTable(at: holder) }
     timer = platform.eventLoop.scheduleTask(in: Self.pause) { self.ask() }
   }
 
@@ -163,9 +196,7 @@ package final class PeerInquiry: @unchecked Sendable {
     let now = platform.eventLoop.now
     guard nextReminder.map({ now >= $0 }) ?? true else { return }
     nextReminder = now + Self.reminder
-    let heard = peers.map { peer in
-      "\(peer.name) \(responses[MemberSlot(initialID: MemberID(peer.id))] ?? .silent)"
-    }
+    let heard = peers.map { "\(directory.name(of: MemberID($0.id))) \(response(of: $0))" }
     options.logger.error(
       """
       this member's data is corrupt; waiting for \(needed) peers to confirm that they have the cluster's \
