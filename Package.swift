@@ -136,6 +136,7 @@ let modules: [Target] = [
   library("ConnectionReset", in: .network, ["RawPackets", nio]),
   library("Netlink", in: .network, [nio, nioPosix]),
   library("PKI", in: .network, ["Bytes", "COpenSSL"]),
+  library("ProtobufRPC", in: .network, ["HTTP2", nio, protobuf]),
   library("RawPackets", in: .network),
   library("SPDY", in: .network),
   library("Sockets", in: .network, [nio, nioPosix]),
@@ -400,7 +401,7 @@ let modules: [Target] = [
       "PlantedBugs", "Timing",
     ]),
 
-  library("CRI", in: .node, ["HTTP2", nio, protobuf]),
+  library("CRI", in: .node, ["HTTP2", "ProtobufRPC", nio, protobuf]),
   library(
     "ClusterDNS", in: .node,
     [
@@ -410,8 +411,8 @@ let modules: [Target] = [
   library(
     "ContainerRuntime", in: .node,
     [
-      "CLinux", "CRI", "HTTP", "HTTP2", "Host", "KubeHelpers", "KubeObject", "KubeTypes", "Kubelet",
-      "PKI", "PodEnvironment", "Programs", "TLS", "Timing", deque, logging, nio, nioPosix, protobuf,
+      "CLinux", "CRI", "HTTP", "HTTP2", "Host", "KubeHelpers", "KubeObject", "KubeTypes", "Kubelet", "PKI",
+      "PodEnvironment", "Programs", "ProtobufRPC", "TLS", "Timing", deque, logging, nio, nioPosix, protobuf,
     ]),
   library(
     "KubeProxy", in: .node,
@@ -461,8 +462,8 @@ let modules: [Target] = [
     "NodeSupervisor", in: .node,
     [
       "BootstrapTokens", "CLinux", "CRI", "HTTP2", "Host", "HostNetworking", "KubeClient", "KubeObject",
-      "KubeSchema",
-      "KubeTypes", "MachineIdentity", "NodeCredentials", "PKI", "Programs", "Timing", logging, nio, nioPosix,
+      "KubeSchema", "KubeTypes", "MachineIdentity", "NodeCredentials", "PKI", "Programs", "ProtobufRPC",
+      "Timing", logging, nio, nioPosix,
     ]),
   library(
     "PodEnvironment", in: .node,
@@ -579,7 +580,7 @@ let modules: [Target] = [
     [
       "CRI", "ContainerRuntime", "HTTP2", "Host", "KubeClient", "KubeObject", "KubeProxy", "MachineBackup",
       "MachineCertificates", "MachineSetup", "MachineState", "Netlink", "NetworkPolicies", "NodeNetwork",
-      "NodeSupervisor", "PodEnvironment", "Programs", logging, nio, nioPosix,
+      "NodeSupervisor", "PodEnvironment", "Programs", "ProtobufRPC", logging, nio, nioPosix,
     ]),
   library(
     "MachineService", in: .tools,
@@ -729,7 +730,7 @@ let moduleTests: [Target] = [
   tests("Netlink", in: .network),
   tests("PKI", in: .network),
   tests("SPDY", in: .network),
-  tests("Sockets", in: .network, [nio, nioEmbedded]),
+  tests("Sockets", in: .network, [nio, nioEmbedded, nioPosix]),
   tests("TLS", in: .network, ["Host", "PKI", logging, nio, nioEmbedded]),
   tests("Auth", in: .store, ["Bytes"]),
   tests("Authentication", in: .store, ["Auth", "PKI"]),
@@ -753,10 +754,10 @@ let moduleTests: [Target] = [
   tests(
     "Member", in: .store,
     [
-      "Auth", "Bytes", "Configuration", "Keyspace", "MemberTable", "Metrics", "Monitoring", "Raft", "Sockets",
-      "TestSupport", "WriteAheadLog", logging, nio, nioEmbedded, nioPosix,
+      "Auth", "Bytes", "Configuration", "Host", "Keyspace", "MemberTable", "Metrics", "Monitoring", "Raft",
+      "Sockets", "TestSupport", "WriteAheadLog", logging, nio, nioEmbedded, nioPosix,
     ]),
-  tests("Monitoring", in: .store),
+  tests("Monitoring", in: .store, ["Bytes"]),
   tests("Raft", in: .store, ["TestSupport"], exclude: ["Scenarios"]),
   tests("Reconfiguration", in: .store, ["Configuration", "MemberTable", "Raft"]),
   tests("SnapshotFile", in: .store),
@@ -773,16 +774,15 @@ let moduleTests: [Target] = [
     ]),
   tests(
     "ControllerRuntime", in: .kubernetes,
-    ["Bytes", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes", "Metrics"]),
-  tests("Cron", in: .kubernetes, ["KubeObject"]),
+    ["Bytes", "KubeClient", "KubeHelpers", "KubeObject", "KubeSchema", "KubeTypes", "Metrics"]),
+  tests("Cron", in: .kubernetes, ["KubeObject", "TimeZones"]),
   tests("Fencing", in: .kubernetes, ["KubeObject"]),
   tests("KubeCEL", in: .kubernetes, ["Bytes", "CEL", "KubeObject", "TestSupport"]),
   tests(
     "KubeClient", in: .kubernetes,
     [
-      "FailureDetection", "HTTP", "KubeObject", "KubePatch", "KubeSchema", "KubeTypes", "PKI", "TLS",
-      "TestSupport", logging, nio,
-      nioPosix,
+      "FailureDetection", "HTTP", "Host", "KubeObject", "KubePatch", "KubeSchema", "KubeTypes", "PKI", "TLS",
+      "TestSupport", logging, nio, nioPosix,
     ]),
   tests("KubeHelpers", in: .kubernetes, ["ControllerRuntime", "KubeObject", "KubeTypes"]),
   tests("KubeObject", in: .kubernetes, ["KubeSchema", "TestSupport"]),
@@ -797,8 +797,8 @@ let moduleTests: [Target] = [
   tests(
     "APIServer", in: .apiServer,
     [
-      "Bytes", "HTTP", "Host", "KubeAccess", "KubeObject", "KubeSchema", "KubeStorage", "PKI", "Strategies",
-      "TLS", "ValidationCore", "WatchCache",
+      "Bytes", "EtcdClient", "HTTP", "Host", "KubeAccess", "KubeObject", "KubeSchema", "KubeStorage", "PKI",
+      "Strategies", "TLS", "ValidationCore", "WatchCache",
     ]),
   tests("AdmissionExpressions", in: .apiServer, ["CEL", "KubeAccess", "KubeObject"]),
   tests(
@@ -850,7 +850,7 @@ let moduleTests: [Target] = [
   tests("WorkloadStrategies", in: .apiServer, ["KubeObject", "KubeSchema", "ValidationCore"]),
   tests(
     "BatchControllers", in: .controllers,
-    ["ControllerRuntime", "Cron", "InMemoryCluster", "KubeHelpers", "KubeObject", "KubeTypes"]),
+    ["ControllerRuntime", "Cron", "InMemoryCluster", "KubeHelpers", "KubeObject", "KubeTypes", "TimeZones"]),
   tests(
     "CloudController", in: .controllers,
     ["ControllerRuntime", "HostNetworking", "InMemoryCluster", "KubeClient", "KubeObject", "KubeTypes"]),
@@ -885,8 +885,8 @@ let moduleTests: [Target] = [
   tests(
     "ContainerRuntime", in: .node,
     [
-      "CRI", "HTTP", "HTTP2", "Images", "KubeObject", "KubeTypes", "Kubelet", "PKI", "PodEnvironment", "TLS",
-      "TestSupport", logging, nio, nioPosix,
+      "CRI", "HTTP", "HTTP2", "Images", "KubeHelpers", "KubeObject", "KubeTypes", "Kubelet", "PKI",
+      "PodEnvironment", "ProtobufRPC", "TLS", "TestSupport", logging, nio, nioPosix,
     ]),
   tests("KubeProxy", in: .node, ["Bytes", "ControllerRuntime", "KubeObject", "KubeTypes", "NFTables"]),
   tests(
@@ -966,7 +966,7 @@ let moduleTests: [Target] = [
   tests("MachineSetup", in: .tools, ["Host", "KubeClient", "KubeObject", "MachineState"]),
   tests("MachineAdoption", in: .tools, ["Host", "KubeClient", "KubeObject", "MachineState"]),
   tests("MachineUpgrade", in: .tools, ["KubeObject"]),
-  tests("SimulationRunner", in: .tools),
+  tests("SimulationRunner", in: .tools, ["Host"]),
   tests("Simulator", in: .tools),
   tests("StoreMonitor", in: .tools, ["Monitoring"]),
   tests("Top", in: .tools, ["StoreMonitor"]),

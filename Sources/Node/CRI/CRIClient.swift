@@ -1,5 +1,6 @@
 package import HTTP2
 package import NIOCore
+package import ProtobufRPC
 internal import SwiftProtobuf
 
 /// A client of the Container Runtime Interface v1.

@@ -1,5 +1,6 @@
 package import HTTP2
 package import NIOCore
+internal import ProtobufRPC
 internal import SwiftProtobuf
 
 /// The client of gRPC's health checking protocol, which probes use (KEP-2727).

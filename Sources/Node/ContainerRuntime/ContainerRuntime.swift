@@ -5,6 +5,7 @@ package import Kubelet
 package import Logging
 package import NIOCore
 package import PodEnvironment
+internal import ProtobufRPC
 
 /// Carries out the kubelet's `RuntimeCall`s on a runtime that speaks CRI, and tells the kubelet what happens there.
 ///

@@ -47,6 +47,8 @@ package struct Kubelet: Sendable {
     /// Evictions are decided on each of these.
     case usage(ResourceUsage)
     case images([RuntimeImage])
+    /// The unique names of the attached volumes that are mounted on the node, or may be.
+    case heldVolumes([String])
     case runtimeResult(RuntimeResult)
     /// The runtime's state of a pod has changed without a call, as when a container has exited.
     case runtimeChanged(podUID: String, PodRuntimeState)
@@ -96,6 +98,7 @@ package struct Kubelet: Sendable {
   var admission = PodAdmission()
   var pressure = NodePressure()
   var eviction = EvictionProgress()
+  var heldVolumes: [String]?
   var shutdown: NodeShutdown?
   var entries: [String: Entry] = [:]
   /// Nil until the manifests have been read.
@@ -143,6 +146,7 @@ package struct Kubelet: Sendable {
     case .runtimeStatus(let status): observe(status, at: time, &effects)
     case .usage(let usage): observe(usage, at: time, &effects)
     case .images(let images): observe(images, at: time, &effects)
+    case .heldVolumes(let names): observe(heldVolumes: names, &effects)
     case .runtimeResult(let result):
       step(result.call.podUID, at: time, &effects) { $0.worker.receive(result, &$1) }
     case .runtimeChanged(let uid, let state):
@@ -250,15 +254,5 @@ package struct Kubelet: Sendable {
       )
     }
     .sorted { $0.rank < $1.rank }.map(\.pod)
-  }
-
-  /// Until all claims have been looked up again after a restart, no volume is given up.
-  private var volumesInUse: [String] {
-    var names: Set<String> = []
-    for entry in entries.values where !entry.worker.hasEnded {
-      names.formUnion(entry.references.attachable)
-      if !entry.references.hasVolumes { names.formUnion(registration.node?.status.volumesInUse ?? []) }
-    }
-    return names.sorted()
   }
 }

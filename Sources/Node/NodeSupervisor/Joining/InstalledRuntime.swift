@@ -6,6 +6,7 @@ internal import KubeObject
 internal import NIOCore
 internal import NIOPosix
 internal import Programs
+internal import ProtobufRPC
 
 /// What the machine's container runtime expects of a node. The node adapts to it, and never edits its configuration.
 package struct InstalledRuntime: Sendable, Equatable {

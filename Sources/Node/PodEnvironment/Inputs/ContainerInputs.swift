@@ -6,6 +6,7 @@ package struct ContainerInputs: Sendable, Equatable {
   package var args: [String] = []
   /// Includes /etc/hosts and the termination log.
   package var mounts: [ContainerMount] = []
+  package var devices: [ContainerDevice] = []
 
   package init() {}
 }
@@ -20,6 +21,20 @@ package struct EnvironmentVariable: Sendable, Equatable {
   }
 }
 
+/// A device file of the node that appears in the container, such as a raw block volume.
+package struct ContainerDevice: Sendable, Equatable {
+  package var hostPath: String
+  package var containerPath: String
+  /// Any of `r`, `w` and `m`, as in the devices cgroup.
+  package var permissions: String
+
+  package init(hostPath: String, containerPath: String, permissions: String) {
+    self.hostPath = hostPath
+    self.containerPath = containerPath
+    self.permissions = permissions
+  }
+}
+
 package struct ContainerMount: Sendable, Equatable {
   package enum Propagation: Sendable {
     case none, hostToContainer, bidirectional
@@ -30,7 +45,21 @@ package struct ContainerMount: Sendable, Equatable {
     case disabled, ifPossible, enabled
   }
 
+  /// A part of an image volume (KEP-4639), which the runtime mounts itself.
+  package struct Image: Sendable, Equatable {
+    /// The name of the pod's volume.
+    package var volume: String
+    package var subPath: String
+
+    package init(volume: String, subPath: String) {
+      self.volume = volume
+      self.subPath = subPath
+    }
+  }
+
+  /// Empty if the source is an `image`.
   package var hostPath: String
+  package var image: Image?
   package var containerPath: String
   package var isReadOnly = false
   package var recursiveReadOnly = RecursiveReadOnly.disabled

@@ -2,6 +2,7 @@ internal import CRI
 internal import HTTP2
 internal import NIOCore
 internal import NIOPosix
+internal import ProtobufRPC
 
 /// The sandboxes and containers that a kubelet has made. Those of Docker are not visible through CRI, and those of
 /// other CRI clients lack its label.

@@ -7,6 +7,7 @@ import Kubelet
 import NIOCore
 import NIOPosix
 import PKI
+import ProtobufRPC
 import TLS
 import Testing
 

@@ -2,6 +2,7 @@ import CRI
 import HTTP2
 import NIOCore
 import NIOPosix
+import ProtobufRPC
 
 /// A CRI server on loopback, for the failures that containerd does not produce on demand.
 struct FakeRuntime: CallRouter {
