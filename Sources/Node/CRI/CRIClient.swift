@@ -5,12 +5,19 @@ internal import SwiftProtobuf
 
 /// A client of the Container Runtime Interface v1.
 package final class CRIClient: Sendable {
+  /// Is told of each call that has ended, by the name of its method.
+  package typealias Observer = @Sendable (_ method: String, _ duration: Duration, _ hasFailed: Bool) -> Void
+
+  private let observe: Observer
   private let channel: GRPCChannel
   private let timeout: Duration
 
   /// `timeout` bounds each call, beyond the time that the call itself allows, such as a grace period.
-  package init(_ address: GRPCChannel.Address, on eventLoop: any EventLoop, timeout: Duration = .seconds(120))
-  {
+  package init(
+    _ address: GRPCChannel.Address, on eventLoop: any EventLoop, timeout: Duration = .seconds(120),
+    observe: @escaping Observer = { _, _, _ in }
+  ) {
+    self.observe = observe
     var limits = ClientLimits()
     // containerd cuts each of the two outputs of ExecSync at 16 MiB.
     limits.maxMessageBytes = 33 << 20
@@ -64,6 +71,12 @@ package final class CRIClient: Sendable {
   package func sandboxStatus(_ id: String) async throws(GRPCStatus) -> CRISandboxStatusResponse.Status {
     let response: CRISandboxStatusResponse = try await runtime("PodSandboxStatus", identifier(id))
     return response.status
+  }
+
+  /// What the runtime tells beyond CRI. Under `info`, containerd and CRI-O have JSON with the sandbox's `pid`.
+  package func sandboxInfo(_ id: String) async throws(GRPCStatus) -> [String: String] {
+    let request = CRISandboxStatusRequest.with { ($0.id, $0.verbose) = (id, true) }
+    return (try await runtime("PodSandboxStatus", request) as CRISandboxStatusResponse).info
   }
 
   package func listSandboxes(labels: [String: String] = [:]) async throws(GRPCStatus) -> [CRISandbox] {
@@ -175,7 +188,7 @@ package final class CRIClient: Sendable {
   /// Has no deadline, and not every runtime gives up a stalled pull, so the caller must.
   /// Returns the image's ID or digest.
   package func pullImage(_ request: CRIPullImageRequest) async throws(GRPCStatus) -> String {
-    (try await channel.call("/runtime.v1.ImageService/PullImage", request, timeout: nil) as CRIIdentifier).id
+    (try await call("ImageService", "PullImage", request, timeout: nil) as CRIIdentifier).id
   }
 
   package func removeImage(_ id: String) async throws(GRPCStatus) {
@@ -205,13 +218,24 @@ package final class CRIClient: Sendable {
   private func runtime<Response: Message>(
     _ method: String, _ request: some Message, extraTime: Duration? = .zero
   ) async throws(GRPCStatus) -> Response {
-    try await channel.call(
-      "/runtime.v1.RuntimeService/" + method, request, timeout: extraTime.map { $0 + timeout })
+    try await call("RuntimeService", method, request, timeout: extraTime.map { $0 + timeout })
   }
 
   private func images<Response: Message>(
     _ method: String, _ request: some Message
   ) async throws(GRPCStatus) -> Response {
-    try await channel.call("/runtime.v1.ImageService/" + method, request, timeout: timeout)
+    try await call("ImageService", method, request, timeout: timeout)
+  }
+
+  private func call<Response: Message>(
+    _ service: String, _ method: String, _ request: some Message, timeout: Duration?
+  ) async throws(GRPCStatus) -> Response {
+    let start = ContinuousClock.now
+    var hasFailed = true
+    defer { observe(method, .now - start, hasFailed) }
+    let response: Response = try await channel.call(
+      "/runtime.v1.\(service)/\(method)", request, timeout: timeout)
+    hasFailed = false
+    return response
   }
 }

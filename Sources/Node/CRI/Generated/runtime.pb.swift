@@ -238,6 +238,8 @@ package nonisolated struct CRIStatusResponse: Sendable {
 
     package var recursiveReadOnlyMounts: Bool = false
 
+    package var userNamespaces: Bool = false
+
     package var unknownFields = SwiftProtobuf.UnknownStorage()
 
     package init() {}
@@ -363,6 +365,22 @@ package nonisolated struct CRIRuntimeConfigResponse: Sendable {
   fileprivate var _linux: CRIRuntimeConfigResponse.Linux? = nil
 }
 
+package nonisolated struct CRIIDMapping: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var hostID: UInt32 = 0
+
+  package var containerID: UInt32 = 0
+
+  package var length: UInt32 = 0
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+}
+
 package nonisolated struct CRINamespaceOption: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
@@ -375,6 +393,15 @@ package nonisolated struct CRINamespaceOption: Sendable {
   package var ipc: CRINamespaceOption.Mode = .pod
 
   package var targetID: String = String()
+
+  package var users: CRINamespaceOption.Users {
+    get {_users ?? CRINamespaceOption.Users()}
+    set {_users = newValue}
+  }
+  /// Returns true if `users` has been explicitly set.
+  package var hasUsers: Bool {self._users != nil}
+  /// Clears the value of `users`. Subsequent reads from it will return its default value.
+  package mutating func clearUsers() {self._users = nil}
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -420,7 +447,25 @@ package nonisolated struct CRINamespaceOption: Sendable {
 
   }
 
+  package nonisolated struct Users: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    package var mode: CRINamespaceOption.Mode = .pod
+
+    package var uids: [CRIIDMapping] = []
+
+    package var gids: [CRIIDMapping] = []
+
+    package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    package init() {}
+  }
+
   package init() {}
+
+  fileprivate var _users: CRINamespaceOption.Users? = nil
 }
 
 package nonisolated struct CRISELinuxOption: Sendable {
@@ -667,71 +712,76 @@ package nonisolated struct CRISandboxConfig: Sendable {
     package init() {}
   }
 
-  package nonisolated struct SecurityContext: Sendable {
+  package nonisolated struct SecurityContext: @unchecked Sendable {
     // SwiftProtobuf.Message conformance is added in an extension below. See the
     // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
     // methods supported on all messages.
 
     package var namespaceOptions: CRINamespaceOption {
-      get {_namespaceOptions ?? CRINamespaceOption()}
-      set {_namespaceOptions = newValue}
+      get {_storage._namespaceOptions ?? CRINamespaceOption()}
+      set {_uniqueStorage()._namespaceOptions = newValue}
     }
     /// Returns true if `namespaceOptions` has been explicitly set.
-    package var hasNamespaceOptions: Bool {self._namespaceOptions != nil}
+    package var hasNamespaceOptions: Bool {_storage._namespaceOptions != nil}
     /// Clears the value of `namespaceOptions`. Subsequent reads from it will return its default value.
-    package mutating func clearNamespaceOptions() {self._namespaceOptions = nil}
+    package mutating func clearNamespaceOptions() {_uniqueStorage()._namespaceOptions = nil}
 
     package var selinuxOptions: CRISELinuxOption {
-      get {_selinuxOptions ?? CRISELinuxOption()}
-      set {_selinuxOptions = newValue}
+      get {_storage._selinuxOptions ?? CRISELinuxOption()}
+      set {_uniqueStorage()._selinuxOptions = newValue}
     }
     /// Returns true if `selinuxOptions` has been explicitly set.
-    package var hasSelinuxOptions: Bool {self._selinuxOptions != nil}
+    package var hasSelinuxOptions: Bool {_storage._selinuxOptions != nil}
     /// Clears the value of `selinuxOptions`. Subsequent reads from it will return its default value.
-    package mutating func clearSelinuxOptions() {self._selinuxOptions = nil}
+    package mutating func clearSelinuxOptions() {_uniqueStorage()._selinuxOptions = nil}
 
     package var runAsUser: CRIInt64Value {
-      get {_runAsUser ?? CRIInt64Value()}
-      set {_runAsUser = newValue}
+      get {_storage._runAsUser ?? CRIInt64Value()}
+      set {_uniqueStorage()._runAsUser = newValue}
     }
     /// Returns true if `runAsUser` has been explicitly set.
-    package var hasRunAsUser: Bool {self._runAsUser != nil}
+    package var hasRunAsUser: Bool {_storage._runAsUser != nil}
     /// Clears the value of `runAsUser`. Subsequent reads from it will return its default value.
-    package mutating func clearRunAsUser() {self._runAsUser = nil}
+    package mutating func clearRunAsUser() {_uniqueStorage()._runAsUser = nil}
 
-    package var supplementalGroups: [Int64] = []
+    package var supplementalGroups: [Int64] {
+      get {_storage._supplementalGroups}
+      set {_uniqueStorage()._supplementalGroups = newValue}
+    }
 
-    package var privileged: Bool = false
+    package var privileged: Bool {
+      get {_storage._privileged}
+      set {_uniqueStorage()._privileged = newValue}
+    }
 
     package var runAsGroup: CRIInt64Value {
-      get {_runAsGroup ?? CRIInt64Value()}
-      set {_runAsGroup = newValue}
+      get {_storage._runAsGroup ?? CRIInt64Value()}
+      set {_uniqueStorage()._runAsGroup = newValue}
     }
     /// Returns true if `runAsGroup` has been explicitly set.
-    package var hasRunAsGroup: Bool {self._runAsGroup != nil}
+    package var hasRunAsGroup: Bool {_storage._runAsGroup != nil}
     /// Clears the value of `runAsGroup`. Subsequent reads from it will return its default value.
-    package mutating func clearRunAsGroup() {self._runAsGroup = nil}
+    package mutating func clearRunAsGroup() {_uniqueStorage()._runAsGroup = nil}
 
     package var seccomp: CRISecurityProfile {
-      get {_seccomp ?? CRISecurityProfile()}
-      set {_seccomp = newValue}
+      get {_storage._seccomp ?? CRISecurityProfile()}
+      set {_uniqueStorage()._seccomp = newValue}
     }
     /// Returns true if `seccomp` has been explicitly set.
-    package var hasSeccomp: Bool {self._seccomp != nil}
+    package var hasSeccomp: Bool {_storage._seccomp != nil}
     /// Clears the value of `seccomp`. Subsequent reads from it will return its default value.
-    package mutating func clearSeccomp() {self._seccomp = nil}
+    package mutating func clearSeccomp() {_uniqueStorage()._seccomp = nil}
 
-    package var supplementalGroupsPolicy: CRISupplementalGroupsPolicy = .merge
+    package var supplementalGroupsPolicy: CRISupplementalGroupsPolicy {
+      get {_storage._supplementalGroupsPolicy}
+      set {_uniqueStorage()._supplementalGroupsPolicy = newValue}
+    }
 
     package var unknownFields = SwiftProtobuf.UnknownStorage()
 
     package init() {}
 
-    fileprivate var _namespaceOptions: CRINamespaceOption? = nil
-    fileprivate var _selinuxOptions: CRISELinuxOption? = nil
-    fileprivate var _runAsUser: CRIInt64Value? = nil
-    fileprivate var _runAsGroup: CRIInt64Value? = nil
-    fileprivate var _seccomp: CRISecurityProfile? = nil
+    fileprivate var _storage = _StorageClass.defaultInstance
   }
 
   package nonisolated struct Linux: @unchecked Sendable {
@@ -876,6 +926,20 @@ package nonisolated struct CRISandbox: Sendable {
   fileprivate var _metadata: CRISandboxMetadata? = nil
 }
 
+package nonisolated struct CRISandboxStatusRequest: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var id: String = String()
+
+  package var verbose: Bool = false
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+}
+
 package nonisolated struct CRISandboxStatusResponse: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
@@ -889,6 +953,8 @@ package nonisolated struct CRISandboxStatusResponse: Sendable {
   package var hasStatus: Bool {self._status != nil}
   /// Clears the value of `status`. Subsequent reads from it will return its default value.
   package mutating func clearStatus() {self._status = nil}
+
+  package var info: Dictionary<String,String> = [:]
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -1036,7 +1102,22 @@ package nonisolated struct CRIMount: Sendable {
 
   package var propagation: CRIMount.Propagation = .private
 
+  package var uidMappings: [CRIIDMapping] = []
+
+  package var gidMappings: [CRIIDMapping] = []
+
   package var recursiveReadOnly: Bool = false
+
+  package var image: CRIImageSpec {
+    get {_image ?? CRIImageSpec()}
+    set {_image = newValue}
+  }
+  /// Returns true if `image` has been explicitly set.
+  package var hasImage: Bool {self._image != nil}
+  /// Clears the value of `image`. Subsequent reads from it will return its default value.
+  package mutating func clearImage() {self._image = nil}
+
+  package var imageSubPath: String = String()
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -1079,6 +1160,8 @@ package nonisolated struct CRIMount: Sendable {
   }
 
   package init() {}
+
+  fileprivate var _image: CRIImageSpec? = nil
 }
 
 package nonisolated struct CRIContainerConfig: @unchecked Sendable {
@@ -1129,6 +1212,11 @@ package nonisolated struct CRIContainerConfig: @unchecked Sendable {
     set {_uniqueStorage()._mounts = newValue}
   }
 
+  package var devices: [CRIContainerConfig.Device] {
+    get {_storage._devices}
+    set {_uniqueStorage()._devices = newValue}
+  }
+
   package var labels: Dictionary<String,String> {
     get {_storage._labels}
     set {_uniqueStorage()._labels = newValue}
@@ -1168,6 +1256,11 @@ package nonisolated struct CRIContainerConfig: @unchecked Sendable {
   /// Clears the value of `linux`. Subsequent reads from it will return its default value.
   package mutating func clearLinux() {_uniqueStorage()._linux = nil}
 
+  package var cdiDevices: [CRIContainerConfig.CDIDevice] {
+    get {_storage._cdiDevices}
+    set {_uniqueStorage()._cdiDevices = newValue}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated struct Variable: Sendable {
@@ -1178,6 +1271,34 @@ package nonisolated struct CRIContainerConfig: @unchecked Sendable {
     package var key: String = String()
 
     package var value: String = String()
+
+    package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    package init() {}
+  }
+
+  package nonisolated struct Device: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    package var containerPath: String = String()
+
+    package var hostPath: String = String()
+
+    package var permissions: String = String()
+
+    package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    package init() {}
+  }
+
+  package nonisolated struct CDIDevice: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    package var name: String = String()
 
     package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -1486,6 +1607,8 @@ package nonisolated struct CRIContainer: Sendable {
   package var createdAt: Int64 = 0
 
   package var labels: Dictionary<String,String> = [:]
+
+  package var annotations: Dictionary<String,String> = [:]
 
   package var imageID: String = String()
 
@@ -2567,7 +2690,7 @@ nonisolated extension CRIStatusResponse.Status: SwiftProtobuf.Message, SwiftProt
 
 nonisolated extension CRIStatusResponse.HandlerFeatures: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = CRIStatusResponse.protoMessageName + ".HandlerFeatures"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}recursive_read_only_mounts\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}recursive_read_only_mounts\0\u{3}user_namespaces\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -2576,6 +2699,7 @@ nonisolated extension CRIStatusResponse.HandlerFeatures: SwiftProtobuf.Message, 
       // enabled. https://github.com/apple/swift-protobuf/issues/1034
       switch fieldNumber {
       case 1: try { try decoder.decodeSingularBoolField(value: &self.recursiveReadOnlyMounts) }()
+      case 2: try { try decoder.decodeSingularBoolField(value: &self.userNamespaces) }()
       default: break
       }
     }
@@ -2585,11 +2709,15 @@ nonisolated extension CRIStatusResponse.HandlerFeatures: SwiftProtobuf.Message, 
     if self.recursiveReadOnlyMounts != false {
       try visitor.visitSingularBoolField(value: self.recursiveReadOnlyMounts, fieldNumber: 1)
     }
+    if self.userNamespaces != false {
+      try visitor.visitSingularBoolField(value: self.userNamespaces, fieldNumber: 2)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: CRIStatusResponse.HandlerFeatures, rhs: CRIStatusResponse.HandlerFeatures) -> Bool {
     if lhs.recursiveReadOnlyMounts != rhs.recursiveReadOnlyMounts {return false}
+    if lhs.userNamespaces != rhs.userNamespaces {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -2762,9 +2890,49 @@ nonisolated extension CRIRuntimeConfigResponse.Linux: SwiftProtobuf.Message, Swi
   }
 }
 
+nonisolated extension CRIIDMapping: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".IDMapping"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}host_id\0\u{3}container_id\0\u{1}length\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt32Field(value: &self.hostID) }()
+      case 2: try { try decoder.decodeSingularUInt32Field(value: &self.containerID) }()
+      case 3: try { try decoder.decodeSingularUInt32Field(value: &self.length) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if self.hostID != 0 {
+      try visitor.visitSingularUInt32Field(value: self.hostID, fieldNumber: 1)
+    }
+    if self.containerID != 0 {
+      try visitor.visitSingularUInt32Field(value: self.containerID, fieldNumber: 2)
+    }
+    if self.length != 0 {
+      try visitor.visitSingularUInt32Field(value: self.length, fieldNumber: 3)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: CRIIDMapping, rhs: CRIIDMapping) -> Bool {
+    if lhs.hostID != rhs.hostID {return false}
+    if lhs.containerID != rhs.containerID {return false}
+    if lhs.length != rhs.length {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
 nonisolated extension CRINamespaceOption: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".NamespaceOption"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}network\0\u{1}pid\0\u{1}ipc\0\u{3}target_id\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}network\0\u{1}pid\0\u{1}ipc\0\u{3}target_id\0\u{1}users\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -2776,12 +2944,17 @@ nonisolated extension CRINamespaceOption: SwiftProtobuf.Message, SwiftProtobuf._
       case 2: try { try decoder.decodeSingularEnumField(value: &self.pid) }()
       case 3: try { try decoder.decodeSingularEnumField(value: &self.ipc) }()
       case 4: try { try decoder.decodeSingularStringField(value: &self.targetID) }()
+      case 5: try { try decoder.decodeSingularMessageField(value: &self._users) }()
       default: break
       }
     }
   }
 
   package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
     if self.network != .pod {
       try visitor.visitSingularEnumField(value: self.network, fieldNumber: 1)
     }
@@ -2794,6 +2967,9 @@ nonisolated extension CRINamespaceOption: SwiftProtobuf.Message, SwiftProtobuf._
     if !self.targetID.isEmpty {
       try visitor.visitSingularStringField(value: self.targetID, fieldNumber: 4)
     }
+    try { if let v = self._users {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 5)
+    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -2802,6 +2978,7 @@ nonisolated extension CRINamespaceOption: SwiftProtobuf.Message, SwiftProtobuf._
     if lhs.pid != rhs.pid {return false}
     if lhs.ipc != rhs.ipc {return false}
     if lhs.targetID != rhs.targetID {return false}
+    if lhs._users != rhs._users {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -2809,6 +2986,46 @@ nonisolated extension CRINamespaceOption: SwiftProtobuf.Message, SwiftProtobuf._
 
 nonisolated extension CRINamespaceOption.Mode: SwiftProtobuf._ProtoNameProviding {
   package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{2}\0POD\0\u{1}CONTAINER\0\u{1}NODE\0\u{1}TARGET\0")
+}
+
+nonisolated extension CRINamespaceOption.Users: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = CRINamespaceOption.protoMessageName + ".Users"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}mode\0\u{1}uids\0\u{1}gids\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularEnumField(value: &self.mode) }()
+      case 2: try { try decoder.decodeRepeatedMessageField(value: &self.uids) }()
+      case 3: try { try decoder.decodeRepeatedMessageField(value: &self.gids) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if self.mode != .pod {
+      try visitor.visitSingularEnumField(value: self.mode, fieldNumber: 1)
+    }
+    if !self.uids.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.uids, fieldNumber: 2)
+    }
+    if !self.gids.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.gids, fieldNumber: 3)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: CRINamespaceOption.Users, rhs: CRINamespaceOption.Users) -> Bool {
+    if lhs.mode != rhs.mode {return false}
+    if lhs.uids != rhs.uids {return false}
+    if lhs.gids != rhs.gids {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
 }
 
 nonisolated extension CRISELinuxOption: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
@@ -3202,66 +3419,116 @@ nonisolated extension CRISandboxConfig.SecurityContext: SwiftProtobuf.Message, S
   package static let protoMessageName: String = CRISandboxConfig.protoMessageName + ".SecurityContext"
   package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}namespace_options\0\u{3}selinux_options\0\u{3}run_as_user\0\u{4}\u{2}supplemental_groups\0\u{1}privileged\0\u{4}\u{2}run_as_group\0\u{1}seccomp\0\u{4}\u{2}supplemental_groups_policy\0")
 
+  fileprivate class _StorageClass {
+    var _namespaceOptions: CRINamespaceOption? = nil
+    var _selinuxOptions: CRISELinuxOption? = nil
+    var _runAsUser: CRIInt64Value? = nil
+    var _supplementalGroups: [Int64] = []
+    var _privileged: Bool = false
+    var _runAsGroup: CRIInt64Value? = nil
+    var _seccomp: CRISecurityProfile? = nil
+    var _supplementalGroupsPolicy: CRISupplementalGroupsPolicy = .merge
+
+      // This property is used as the initial default value for new instances of the type.
+      // The type itself is protecting the reference to its storage via CoW semantics.
+      // This will force a copy to be made of this reference when the first mutation occurs;
+      // hence, it is safe to mark this as `nonisolated(unsafe)`.
+      static nonisolated(unsafe) let defaultInstance = _StorageClass()
+
+    private init() {}
+
+    init(copying source: _StorageClass) {
+      _namespaceOptions = source._namespaceOptions
+      _selinuxOptions = source._selinuxOptions
+      _runAsUser = source._runAsUser
+      _supplementalGroups = source._supplementalGroups
+      _privileged = source._privileged
+      _runAsGroup = source._runAsGroup
+      _seccomp = source._seccomp
+      _supplementalGroupsPolicy = source._supplementalGroupsPolicy
+    }
+  }
+
+  fileprivate mutating func _uniqueStorage() -> _StorageClass {
+    if !isKnownUniquelyReferenced(&_storage) {
+      _storage = _StorageClass(copying: _storage)
+    }
+    return _storage
+  }
+
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
-    while let fieldNumber = try decoder.nextFieldNumber() {
-      // The use of inline closures is to circumvent an issue where the compiler
-      // allocates stack space for every case branch when no optimizations are
-      // enabled. https://github.com/apple/swift-protobuf/issues/1034
-      switch fieldNumber {
-      case 1: try { try decoder.decodeSingularMessageField(value: &self._namespaceOptions) }()
-      case 2: try { try decoder.decodeSingularMessageField(value: &self._selinuxOptions) }()
-      case 3: try { try decoder.decodeSingularMessageField(value: &self._runAsUser) }()
-      case 5: try { try decoder.decodeRepeatedInt64Field(value: &self.supplementalGroups) }()
-      case 6: try { try decoder.decodeSingularBoolField(value: &self.privileged) }()
-      case 8: try { try decoder.decodeSingularMessageField(value: &self._runAsGroup) }()
-      case 9: try { try decoder.decodeSingularMessageField(value: &self._seccomp) }()
-      case 11: try { try decoder.decodeSingularEnumField(value: &self.supplementalGroupsPolicy) }()
-      default: break
+    _ = _uniqueStorage()
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      while let fieldNumber = try decoder.nextFieldNumber() {
+        // The use of inline closures is to circumvent an issue where the compiler
+        // allocates stack space for every case branch when no optimizations are
+        // enabled. https://github.com/apple/swift-protobuf/issues/1034
+        switch fieldNumber {
+        case 1: try { try decoder.decodeSingularMessageField(value: &_storage._namespaceOptions) }()
+        case 2: try { try decoder.decodeSingularMessageField(value: &_storage._selinuxOptions) }()
+        case 3: try { try decoder.decodeSingularMessageField(value: &_storage._runAsUser) }()
+        case 5: try { try decoder.decodeRepeatedInt64Field(value: &_storage._supplementalGroups) }()
+        case 6: try { try decoder.decodeSingularBoolField(value: &_storage._privileged) }()
+        case 8: try { try decoder.decodeSingularMessageField(value: &_storage._runAsGroup) }()
+        case 9: try { try decoder.decodeSingularMessageField(value: &_storage._seccomp) }()
+        case 11: try { try decoder.decodeSingularEnumField(value: &_storage._supplementalGroupsPolicy) }()
+        default: break
+        }
       }
     }
   }
 
   package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
-    // The use of inline closures is to circumvent an issue where the compiler
-    // allocates stack space for every if/case branch local when no optimizations
-    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
-    // https://github.com/apple/swift-protobuf/issues/1182
-    try { if let v = self._namespaceOptions {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
-    } }()
-    try { if let v = self._selinuxOptions {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
-    } }()
-    try { if let v = self._runAsUser {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 3)
-    } }()
-    if !self.supplementalGroups.isEmpty {
-      try visitor.visitPackedInt64Field(value: self.supplementalGroups, fieldNumber: 5)
-    }
-    if self.privileged != false {
-      try visitor.visitSingularBoolField(value: self.privileged, fieldNumber: 6)
-    }
-    try { if let v = self._runAsGroup {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 8)
-    } }()
-    try { if let v = self._seccomp {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 9)
-    } }()
-    if self.supplementalGroupsPolicy != .merge {
-      try visitor.visitSingularEnumField(value: self.supplementalGroupsPolicy, fieldNumber: 11)
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every if/case branch local when no optimizations
+      // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+      // https://github.com/apple/swift-protobuf/issues/1182
+      try { if let v = _storage._namespaceOptions {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+      } }()
+      try { if let v = _storage._selinuxOptions {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
+      } }()
+      try { if let v = _storage._runAsUser {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 3)
+      } }()
+      if !_storage._supplementalGroups.isEmpty {
+        try visitor.visitPackedInt64Field(value: _storage._supplementalGroups, fieldNumber: 5)
+      }
+      if _storage._privileged != false {
+        try visitor.visitSingularBoolField(value: _storage._privileged, fieldNumber: 6)
+      }
+      try { if let v = _storage._runAsGroup {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 8)
+      } }()
+      try { if let v = _storage._seccomp {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 9)
+      } }()
+      if _storage._supplementalGroupsPolicy != .merge {
+        try visitor.visitSingularEnumField(value: _storage._supplementalGroupsPolicy, fieldNumber: 11)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: CRISandboxConfig.SecurityContext, rhs: CRISandboxConfig.SecurityContext) -> Bool {
-    if lhs._namespaceOptions != rhs._namespaceOptions {return false}
-    if lhs._selinuxOptions != rhs._selinuxOptions {return false}
-    if lhs._runAsUser != rhs._runAsUser {return false}
-    if lhs.supplementalGroups != rhs.supplementalGroups {return false}
-    if lhs.privileged != rhs.privileged {return false}
-    if lhs._runAsGroup != rhs._runAsGroup {return false}
-    if lhs._seccomp != rhs._seccomp {return false}
-    if lhs.supplementalGroupsPolicy != rhs.supplementalGroupsPolicy {return false}
+    if lhs._storage !== rhs._storage {
+      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
+        let _storage = _args.0
+        let rhs_storage = _args.1
+        if _storage._namespaceOptions != rhs_storage._namespaceOptions {return false}
+        if _storage._selinuxOptions != rhs_storage._selinuxOptions {return false}
+        if _storage._runAsUser != rhs_storage._runAsUser {return false}
+        if _storage._supplementalGroups != rhs_storage._supplementalGroups {return false}
+        if _storage._privileged != rhs_storage._privileged {return false}
+        if _storage._runAsGroup != rhs_storage._runAsGroup {return false}
+        if _storage._seccomp != rhs_storage._seccomp {return false}
+        if _storage._supplementalGroupsPolicy != rhs_storage._supplementalGroupsPolicy {return false}
+        return true
+      }
+      if !storagesAreEqual {return false}
+    }
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -3462,9 +3729,44 @@ nonisolated extension CRISandbox.State: SwiftProtobuf._ProtoNameProviding {
   package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{2}\0READY\0\u{1}NOT_READY\0")
 }
 
+nonisolated extension CRISandboxStatusRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".SandboxStatusRequest"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}id\0\u{1}verbose\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularStringField(value: &self.id) }()
+      case 2: try { try decoder.decodeSingularBoolField(value: &self.verbose) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.id.isEmpty {
+      try visitor.visitSingularStringField(value: self.id, fieldNumber: 1)
+    }
+    if self.verbose != false {
+      try visitor.visitSingularBoolField(value: self.verbose, fieldNumber: 2)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: CRISandboxStatusRequest, rhs: CRISandboxStatusRequest) -> Bool {
+    if lhs.id != rhs.id {return false}
+    if lhs.verbose != rhs.verbose {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
 nonisolated extension CRISandboxStatusResponse: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".SandboxStatusResponse"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}status\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}status\0\u{1}info\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -3473,6 +3775,7 @@ nonisolated extension CRISandboxStatusResponse: SwiftProtobuf.Message, SwiftProt
       // enabled. https://github.com/apple/swift-protobuf/issues/1034
       switch fieldNumber {
       case 1: try { try decoder.decodeSingularMessageField(value: &self._status) }()
+      case 2: try { try decoder.decodeMapField(fieldType: SwiftProtobuf._ProtobufMap<SwiftProtobuf.ProtobufString,SwiftProtobuf.ProtobufString>.self, value: &self.info) }()
       default: break
       }
     }
@@ -3486,11 +3789,15 @@ nonisolated extension CRISandboxStatusResponse: SwiftProtobuf.Message, SwiftProt
     try { if let v = self._status {
       try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
     } }()
+    if !self.info.isEmpty {
+      try visitor.visitMapField(fieldType: SwiftProtobuf._ProtobufMap<SwiftProtobuf.ProtobufString,SwiftProtobuf.ProtobufString>.self, value: self.info, fieldNumber: 2)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: CRISandboxStatusResponse, rhs: CRISandboxStatusResponse) -> Bool {
     if lhs._status != rhs._status {return false}
+    if lhs.info != rhs.info {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -3771,7 +4078,7 @@ nonisolated extension CRIImageSpec: SwiftProtobuf.Message, SwiftProtobuf._Messag
 
 nonisolated extension CRIMount: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Mount"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}container_path\0\u{3}host_path\0\u{1}readonly\0\u{3}selinux_relabel\0\u{1}propagation\0\u{4}\u{3}recursive_read_only\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}container_path\0\u{3}host_path\0\u{1}readonly\0\u{3}selinux_relabel\0\u{1}propagation\0\u{3}uid_mappings\0\u{3}gid_mappings\0\u{3}recursive_read_only\0\u{1}image\0\u{3}image_sub_path\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -3784,13 +4091,21 @@ nonisolated extension CRIMount: SwiftProtobuf.Message, SwiftProtobuf._MessageImp
       case 3: try { try decoder.decodeSingularBoolField(value: &self.readonly) }()
       case 4: try { try decoder.decodeSingularBoolField(value: &self.selinuxRelabel) }()
       case 5: try { try decoder.decodeSingularEnumField(value: &self.propagation) }()
+      case 6: try { try decoder.decodeRepeatedMessageField(value: &self.uidMappings) }()
+      case 7: try { try decoder.decodeRepeatedMessageField(value: &self.gidMappings) }()
       case 8: try { try decoder.decodeSingularBoolField(value: &self.recursiveReadOnly) }()
+      case 9: try { try decoder.decodeSingularMessageField(value: &self._image) }()
+      case 10: try { try decoder.decodeSingularStringField(value: &self.imageSubPath) }()
       default: break
       }
     }
   }
 
   package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
     if !self.containerPath.isEmpty {
       try visitor.visitSingularStringField(value: self.containerPath, fieldNumber: 1)
     }
@@ -3806,8 +4121,20 @@ nonisolated extension CRIMount: SwiftProtobuf.Message, SwiftProtobuf._MessageImp
     if self.propagation != .private {
       try visitor.visitSingularEnumField(value: self.propagation, fieldNumber: 5)
     }
+    if !self.uidMappings.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.uidMappings, fieldNumber: 6)
+    }
+    if !self.gidMappings.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.gidMappings, fieldNumber: 7)
+    }
     if self.recursiveReadOnly != false {
       try visitor.visitSingularBoolField(value: self.recursiveReadOnly, fieldNumber: 8)
+    }
+    try { if let v = self._image {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 9)
+    } }()
+    if !self.imageSubPath.isEmpty {
+      try visitor.visitSingularStringField(value: self.imageSubPath, fieldNumber: 10)
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -3818,7 +4145,11 @@ nonisolated extension CRIMount: SwiftProtobuf.Message, SwiftProtobuf._MessageImp
     if lhs.readonly != rhs.readonly {return false}
     if lhs.selinuxRelabel != rhs.selinuxRelabel {return false}
     if lhs.propagation != rhs.propagation {return false}
+    if lhs.uidMappings != rhs.uidMappings {return false}
+    if lhs.gidMappings != rhs.gidMappings {return false}
     if lhs.recursiveReadOnly != rhs.recursiveReadOnly {return false}
+    if lhs._image != rhs._image {return false}
+    if lhs.imageSubPath != rhs.imageSubPath {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -3830,7 +4161,7 @@ nonisolated extension CRIMount.Propagation: SwiftProtobuf._ProtoNameProviding {
 
 nonisolated extension CRIContainerConfig: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ContainerConfig"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}metadata\0\u{1}image\0\u{1}command\0\u{1}args\0\u{3}working_dir\0\u{1}envs\0\u{1}mounts\0\u{2}\u{2}labels\0\u{1}annotations\0\u{3}log_path\0\u{1}stdin\0\u{3}stdin_once\0\u{1}tty\0\u{1}linux\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}metadata\0\u{1}image\0\u{1}command\0\u{1}args\0\u{3}working_dir\0\u{1}envs\0\u{1}mounts\0\u{1}devices\0\u{1}labels\0\u{1}annotations\0\u{3}log_path\0\u{1}stdin\0\u{3}stdin_once\0\u{1}tty\0\u{1}linux\0\u{4}\u{2}cdi_devices\0")
 
   fileprivate class _StorageClass {
     var _metadata: CRIContainerMetadata? = nil
@@ -3840,6 +4171,7 @@ nonisolated extension CRIContainerConfig: SwiftProtobuf.Message, SwiftProtobuf._
     var _workingDir: String = String()
     var _envs: [CRIContainerConfig.Variable] = []
     var _mounts: [CRIMount] = []
+    var _devices: [CRIContainerConfig.Device] = []
     var _labels: Dictionary<String,String> = [:]
     var _annotations: Dictionary<String,String> = [:]
     var _logPath: String = String()
@@ -3847,6 +4179,7 @@ nonisolated extension CRIContainerConfig: SwiftProtobuf.Message, SwiftProtobuf._
     var _stdinOnce: Bool = false
     var _tty: Bool = false
     var _linux: CRIContainerConfig.Linux? = nil
+    var _cdiDevices: [CRIContainerConfig.CDIDevice] = []
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -3864,6 +4197,7 @@ nonisolated extension CRIContainerConfig: SwiftProtobuf.Message, SwiftProtobuf._
       _workingDir = source._workingDir
       _envs = source._envs
       _mounts = source._mounts
+      _devices = source._devices
       _labels = source._labels
       _annotations = source._annotations
       _logPath = source._logPath
@@ -3871,6 +4205,7 @@ nonisolated extension CRIContainerConfig: SwiftProtobuf.Message, SwiftProtobuf._
       _stdinOnce = source._stdinOnce
       _tty = source._tty
       _linux = source._linux
+      _cdiDevices = source._cdiDevices
     }
   }
 
@@ -3896,6 +4231,7 @@ nonisolated extension CRIContainerConfig: SwiftProtobuf.Message, SwiftProtobuf._
         case 5: try { try decoder.decodeSingularStringField(value: &_storage._workingDir) }()
         case 6: try { try decoder.decodeRepeatedMessageField(value: &_storage._envs) }()
         case 7: try { try decoder.decodeRepeatedMessageField(value: &_storage._mounts) }()
+        case 8: try { try decoder.decodeRepeatedMessageField(value: &_storage._devices) }()
         case 9: try { try decoder.decodeMapField(fieldType: SwiftProtobuf._ProtobufMap<SwiftProtobuf.ProtobufString,SwiftProtobuf.ProtobufString>.self, value: &_storage._labels) }()
         case 10: try { try decoder.decodeMapField(fieldType: SwiftProtobuf._ProtobufMap<SwiftProtobuf.ProtobufString,SwiftProtobuf.ProtobufString>.self, value: &_storage._annotations) }()
         case 11: try { try decoder.decodeSingularStringField(value: &_storage._logPath) }()
@@ -3903,6 +4239,7 @@ nonisolated extension CRIContainerConfig: SwiftProtobuf.Message, SwiftProtobuf._
         case 13: try { try decoder.decodeSingularBoolField(value: &_storage._stdinOnce) }()
         case 14: try { try decoder.decodeSingularBoolField(value: &_storage._tty) }()
         case 15: try { try decoder.decodeSingularMessageField(value: &_storage._linux) }()
+        case 17: try { try decoder.decodeRepeatedMessageField(value: &_storage._cdiDevices) }()
         default: break
         }
       }
@@ -3936,6 +4273,9 @@ nonisolated extension CRIContainerConfig: SwiftProtobuf.Message, SwiftProtobuf._
       if !_storage._mounts.isEmpty {
         try visitor.visitRepeatedMessageField(value: _storage._mounts, fieldNumber: 7)
       }
+      if !_storage._devices.isEmpty {
+        try visitor.visitRepeatedMessageField(value: _storage._devices, fieldNumber: 8)
+      }
       if !_storage._labels.isEmpty {
         try visitor.visitMapField(fieldType: SwiftProtobuf._ProtobufMap<SwiftProtobuf.ProtobufString,SwiftProtobuf.ProtobufString>.self, value: _storage._labels, fieldNumber: 9)
       }
@@ -3957,6 +4297,9 @@ nonisolated extension CRIContainerConfig: SwiftProtobuf.Message, SwiftProtobuf._
       try { if let v = _storage._linux {
         try visitor.visitSingularMessageField(value: v, fieldNumber: 15)
       } }()
+      if !_storage._cdiDevices.isEmpty {
+        try visitor.visitRepeatedMessageField(value: _storage._cdiDevices, fieldNumber: 17)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -3973,6 +4316,7 @@ nonisolated extension CRIContainerConfig: SwiftProtobuf.Message, SwiftProtobuf._
         if _storage._workingDir != rhs_storage._workingDir {return false}
         if _storage._envs != rhs_storage._envs {return false}
         if _storage._mounts != rhs_storage._mounts {return false}
+        if _storage._devices != rhs_storage._devices {return false}
         if _storage._labels != rhs_storage._labels {return false}
         if _storage._annotations != rhs_storage._annotations {return false}
         if _storage._logPath != rhs_storage._logPath {return false}
@@ -3980,6 +4324,7 @@ nonisolated extension CRIContainerConfig: SwiftProtobuf.Message, SwiftProtobuf._
         if _storage._stdinOnce != rhs_storage._stdinOnce {return false}
         if _storage._tty != rhs_storage._tty {return false}
         if _storage._linux != rhs_storage._linux {return false}
+        if _storage._cdiDevices != rhs_storage._cdiDevices {return false}
         return true
       }
       if !storagesAreEqual {return false}
@@ -4019,6 +4364,76 @@ nonisolated extension CRIContainerConfig.Variable: SwiftProtobuf.Message, SwiftP
   package static func ==(lhs: CRIContainerConfig.Variable, rhs: CRIContainerConfig.Variable) -> Bool {
     if lhs.key != rhs.key {return false}
     if lhs.value != rhs.value {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension CRIContainerConfig.Device: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = CRIContainerConfig.protoMessageName + ".Device"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}container_path\0\u{3}host_path\0\u{1}permissions\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularStringField(value: &self.containerPath) }()
+      case 2: try { try decoder.decodeSingularStringField(value: &self.hostPath) }()
+      case 3: try { try decoder.decodeSingularStringField(value: &self.permissions) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.containerPath.isEmpty {
+      try visitor.visitSingularStringField(value: self.containerPath, fieldNumber: 1)
+    }
+    if !self.hostPath.isEmpty {
+      try visitor.visitSingularStringField(value: self.hostPath, fieldNumber: 2)
+    }
+    if !self.permissions.isEmpty {
+      try visitor.visitSingularStringField(value: self.permissions, fieldNumber: 3)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: CRIContainerConfig.Device, rhs: CRIContainerConfig.Device) -> Bool {
+    if lhs.containerPath != rhs.containerPath {return false}
+    if lhs.hostPath != rhs.hostPath {return false}
+    if lhs.permissions != rhs.permissions {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension CRIContainerConfig.CDIDevice: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = CRIContainerConfig.protoMessageName + ".CDIDevice"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularStringField(value: &self.name) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.name.isEmpty {
+      try visitor.visitSingularStringField(value: self.name, fieldNumber: 1)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: CRIContainerConfig.CDIDevice, rhs: CRIContainerConfig.CDIDevice) -> Bool {
+    if lhs.name != rhs.name {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -4450,7 +4865,7 @@ nonisolated extension CRIListContainersRequest.Filter: SwiftProtobuf.Message, Sw
 
 nonisolated extension CRIContainer: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Container"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}id\0\u{3}sandbox_id\0\u{1}metadata\0\u{1}image\0\u{3}image_ref\0\u{1}state\0\u{3}created_at\0\u{1}labels\0\u{4}\u{2}image_id\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}id\0\u{3}sandbox_id\0\u{1}metadata\0\u{1}image\0\u{3}image_ref\0\u{1}state\0\u{3}created_at\0\u{1}labels\0\u{1}annotations\0\u{3}image_id\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -4466,6 +4881,7 @@ nonisolated extension CRIContainer: SwiftProtobuf.Message, SwiftProtobuf._Messag
       case 6: try { try decoder.decodeSingularEnumField(value: &self.state) }()
       case 7: try { try decoder.decodeSingularInt64Field(value: &self.createdAt) }()
       case 8: try { try decoder.decodeMapField(fieldType: SwiftProtobuf._ProtobufMap<SwiftProtobuf.ProtobufString,SwiftProtobuf.ProtobufString>.self, value: &self.labels) }()
+      case 9: try { try decoder.decodeMapField(fieldType: SwiftProtobuf._ProtobufMap<SwiftProtobuf.ProtobufString,SwiftProtobuf.ProtobufString>.self, value: &self.annotations) }()
       case 10: try { try decoder.decodeSingularStringField(value: &self.imageID) }()
       default: break
       }
@@ -4501,6 +4917,9 @@ nonisolated extension CRIContainer: SwiftProtobuf.Message, SwiftProtobuf._Messag
     if !self.labels.isEmpty {
       try visitor.visitMapField(fieldType: SwiftProtobuf._ProtobufMap<SwiftProtobuf.ProtobufString,SwiftProtobuf.ProtobufString>.self, value: self.labels, fieldNumber: 8)
     }
+    if !self.annotations.isEmpty {
+      try visitor.visitMapField(fieldType: SwiftProtobuf._ProtobufMap<SwiftProtobuf.ProtobufString,SwiftProtobuf.ProtobufString>.self, value: self.annotations, fieldNumber: 9)
+    }
     if !self.imageID.isEmpty {
       try visitor.visitSingularStringField(value: self.imageID, fieldNumber: 10)
     }
@@ -4516,6 +4935,7 @@ nonisolated extension CRIContainer: SwiftProtobuf.Message, SwiftProtobuf._Messag
     if lhs.state != rhs.state {return false}
     if lhs.createdAt != rhs.createdAt {return false}
     if lhs.labels != rhs.labels {return false}
+    if lhs.annotations != rhs.annotations {return false}
     if lhs.imageID != rhs.imageID {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true

@@ -66,6 +66,12 @@ struct PodTranslation: Sendable {
       }
     }
     for mount in context.inputs.mounts { config.mounts.append(try self.mount(mount, context)) }
+    config.devices = context.inputs.devices.map { device in
+      .with {
+        ($0.hostPath, $0.containerPath) = (device.hostPath, device.containerPath)
+        $0.permissions = device.permissions
+      }
+    }
     config.labels = identity
     config.labels[RuntimeLabels.containerName] = container.name
     config.annotations = annotations(of: container, attempt: context.attempt)
