@@ -22,8 +22,11 @@ package struct KubeletServer: Sendable {
     /// For how long the results of those reviews are kept. The defaults are upstream's.
     package var tokenLifetime = Duration.seconds(120)
     package var decisionLifetime = (allowed: Duration.seconds(300), denied: Duration.seconds(30))
-    /// Whether logs, exec, attach, port forwarding and `/configz` are served.
+    /// Whether logs, exec, attach, port forwarding, `/runningpods` and `/configz` are served.
     package var servesDebugging = true
+    /// Whether `/logs` serves the files below `systemLogDirectory`. It also needs `servesDebugging`.
+    package var servesSystemLogs = true
+    package var systemLogDirectory = "/var/log"
 
     package init(nodeName: String) { self.nodeName = nodeName }
   }
