@@ -43,6 +43,18 @@ enum HolderChoice {
     return report.networks.filter { $0.prefix >= 8 }.map(\.text)
   }
 
+  /// By the family and prefix length of the widest network that they report around their own address.
+  static let nodesByLinkSize = CacheIndex<Node>("load-balancer-link-size") { node in
+    nextHops(of: node).compactMap { own in
+      let widest = node.networkReport?.networks.filter { $0.contains(own) }.map(\.prefix).min()
+      return widest.map { linkSize(own.family, prefix: $0) }
+    }
+  }
+
+  private static func linkSize(_ family: IPAddress.Family, prefix: Int) -> String {
+    "\(family.rawValue)/\(prefix)"
+  }
+
   static func nextHops(of node: Node) -> [IPAddress] {
     [IPAddress.Family.v4, .v6].compactMap { node.nextHop(for: $0) }
   }
@@ -93,9 +105,7 @@ enum HolderChoice {
       guard !reporters.isEmpty else { continue }
       // A network is no link unless more nodes say so than find it divided. Otherwise one node with a wrong netmask,
       // or a false report, would get all the addresses in it.
-      let objections = nodes.count { name in
-        !reporters.contains(name) && cache.get(Node.self, name: name).map { divides(network, $0) } == true
-      }
+      let objections = Set(dividers(of: network, in: cache)).subtracting(reporters).intersection(nodes).count
       if reporters.count > objections {
         links.append(network)
         attached.formUnion(reporters)
@@ -111,12 +121,12 @@ enum HolderChoice {
     return nodes.filter(attached.union(cache.keys(nodesByNetwork, unreported).map(\.name)).contains)
   }
 
-  /// Whether the node is in the network, and reports that its own link is only a part of it.
-  private static func divides(_ network: CIDR, _ node: Node) -> Bool {
-    guard let own = node.nextHop(for: network.address.family), network.contains(own),
-      let widest = node.networkReport?.networks.filter({ $0.contains(own) }).map(\.prefix).min()
-    else { return false }
-    return widest > network.prefix
+  /// The nodes that are in the network, and report that their own link is only a part of it.
+  private static func dividers(of network: CIDR, in cache: Cache) -> [String] {
+    let family = network.address.family
+    return (network.prefix...family.bits).dropFirst()
+      .flatMap { cache.keys(nodesByLinkSize, linkSize(family, prefix: $0)).map(\.name) }
+      .filter { cache.get(Node.self, name: $0)?.nextHop(for: family).map(network.contains) == true }
   }
 
   /// Like the proxy, it falls back on endpoints that still serve while they terminate.

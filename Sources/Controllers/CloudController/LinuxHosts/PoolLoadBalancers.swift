@@ -43,6 +43,7 @@ struct PoolLoadBalancers: LoadBalancerProvider {
     watches.index(HolderChoice.eligibleNodes)
     watches.index(HolderChoice.nodesByDrawback)
     watches.index(HolderChoice.nodesByNetwork)
+    watches.index(HolderChoice.nodesByLinkSize)
     watches.index(nodesByListedAddress)
     watches.index(nodesByReservedAddress)
     watches.index(HolderChoice.slicesByService)
