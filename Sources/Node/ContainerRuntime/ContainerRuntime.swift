@@ -51,7 +51,7 @@ package actor ContainerRuntime {
   let probes = ConcurrencyLimit(perOwner: 16, pauseAfterWaiting: .milliseconds(100))
   /// By pod. A translation goes through all of its containers, so it runs outside this actor, on one thread.
   let translations = ConcurrencyLimit(perOwner: 1)
-  private let meter: UsageMeter
+  let meter: UsageMeter
 
   var runtime = RuntimeDescription()
   /// That of new sandboxes.

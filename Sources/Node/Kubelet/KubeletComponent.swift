@@ -57,7 +57,9 @@ package struct KubeletComponent: HostedComponent {
   }
 
   package mutating func deliver(_ input: Kubelet.Input, at time: ComponentTime) -> [ComponentOutput] {
-    if case .runtimeResult(let result) = input, result.error != nil { runtimeErrors += 1 }
+    if case .runtimeResult(let result) = input, result.error != nil, result.errorReason != .volumesPending {
+      runtimeErrors += 1
+    }
     var decided = KubeletEffects()
     kubelet.handle(input, at: time, &decided)
     effects += decided.calls.map { .call($0) } + (decided.reclaimImages ? [.reclaimImages] : [])

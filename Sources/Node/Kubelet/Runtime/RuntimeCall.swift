@@ -82,6 +82,10 @@ package struct RuntimeResult: Sendable {
     case probeError = "ProbeError"
     /// The pod needs something that this node lacks for good. It fails.
     case unsupported = "Unsupported"
+    /// The volumes are on their way, and the call is to be repeated at once.
+    case volumesPending
+    /// The node cannot attach one more volume (KEP-4876).
+    case attachmentLimit
   }
 
   package var call: RuntimeCall

@@ -146,6 +146,7 @@ package struct KubeletConfiguration: Sendable {
       server.decisionLifetime.denied = try field.required(field.duration())
     case "enableServer": servesAPI = try field.required(field.bool())
     case "enableDebuggingHandlers": server.servesDebugging = try field.required(field.bool())
+    case "enableSystemLogHandler": server.servesSystemLogs = try field.required(field.bool())
     case "tlsMinVersion":
       // Versions before 1.2 are never served.
       let version = field.value == "" ? nil : try field.choice((10...13).map { "VersionTLS\($0)" })

@@ -36,7 +36,7 @@ enum UnsupportedSettings {
     }
     switch key {
     case "enableContentionProfiling", "enableDebugFlagsHandler", "enableProfilingHandler",
-      "enableSystemLogHandler", "enableSystemLogQuery":
+      "enableSystemLogQuery":
       return try field.bool() == false ? .satisfied : .ignored
     case "cgroupsPerQOS", "localStorageCapacityIsolation":
       return try field.bool() == true ? .satisfied : .ignored
