@@ -12,6 +12,8 @@ import struct
 
 import pytest
 
+from cluster import tern_binary
+from control_plane import Process
 from policy_node import GATEWAYS, REMOTE, PolicyNode, create_pod, pods_path, policies_path
 from real_nodes import DEMO, wait_for
 
@@ -89,6 +91,11 @@ class Shop:
 
     def reaches(self, source, target, family=0, **options):
         return passes(source.network, target.network, target.addresses[family], **options)
+
+    def warnings(self):
+        """What the creator of a policy is told."""
+        policy = {"metadata": {"name": "tried"}, "spec": {}}
+        return " ".join(self.net.api.send("POST", policies_path("shop") + "?dryRun=All", policy)["warnings"])
 
     def is_in_force(self):
         return all(
@@ -249,16 +256,30 @@ def test_a_node_reads_only_the_addresses_of_other_pods(shop):
 
 
 def test_creating_a_policy_warns_of_nodes_that_ignore_it(shop):
-    def warnings():
-        policy = {"metadata": {"name": "tried"}, "spec": {}}
-        return " ".join(shop.net.api.send("POST", policies_path("shop") + "?dryRun=All", policy)["warnings"])
-
-    shop.net.until(lambda: not warnings(), "the node says that it enforces policies")
+    shop.net.until(lambda: not shop.warnings(), "the node says that it enforces policies")
 
     shop.net.api.create("/api/v1/nodes", "plain")
 
-    shop.net.until(lambda: "on 1 of 2 nodes, such as plain" in warnings(), "the other node is named")
+    shop.net.until(lambda: "on 1 of 2 nodes, such as plain" in shop.warnings(), "the other node is named")
     shop.net.api.done("DELETE", "/api/v1/nodes/plain")
+
+
+def test_creating_a_policy_warns_while_a_proxy_forwards_in_user_space(shop):
+    net = shop.net
+    net.until(lambda: not shop.warnings(), "the node says that it enforces policies")
+    # Without that capability it leaves no trace on the node's interfaces.
+    command = ["setpriv", "--bounding-set=-net_admin", tern_binary(), "proxy", "--proxy-mode=userspace"]
+    command += [f"--kubeconfig={net.kube.kubeconfig}", "--hostname-override=node"]
+    proxy = Process(net.kube.directory, "proxy", command)
+
+    net.start(proxy)
+    try:
+        net.until(shop.warnings, "the node has found the proxy")
+    finally:
+        proxy.kill()
+
+    assert "forwards in user space" in net.agent.log.read_text()
+    net.until(lambda: not shop.warnings(), "the proxy is gone")
 
 
 def test_policies_outlast_the_process_the_api_a_flush_and_a_boot(shop):

@@ -1,10 +1,10 @@
 internal import KubeObject
-internal import NFTables
 internal import Netlink
 
 /// The cluster IPs that the proxy puts on the loopback interface, so that connections to them end at its sockets.
 enum LoopbackAddresses {
-  static let owner = UserspaceProxy.addressOwner
+  /// Tells them from the addresses of other programs.
+  static let owner: UInt8 = 116
 
   static func add(_ ip: IPAddress) throws(NetlinkError) { try InterfaceAddresses().add(address(ip)) }
 

@@ -32,6 +32,7 @@ final class UserspaceForwarder: ServiceForwarder, @unchecked Sendable {
   private var picker = EndpointPicker()
   private var turns: [Frontend: Int] = [:]
   private var refresh: RepeatedTask?
+  private var announcement: UserspaceProxy.Announcement?
   private var nextShareWarning = Duration.zero
   private var hasWarnedOfAddresses = false
 
@@ -76,6 +77,7 @@ final class UserspaceForwarder: ServiceForwarder, @unchecked Sendable {
     try? await loop.submit {
       self.refresh.take()?.cancel()
       for frontend in self.routes.keys { self.set(nil, for: frontend) }
+      self.announcement = nil
     }.get()
   }
 
@@ -157,6 +159,8 @@ final class UserspaceForwarder: ServiceForwarder, @unchecked Sendable {
   }
 
   private func refreshListeners() {
+    // A proxy that is still stopping may have had the name until now.
+    announcement = announcement ?? UserspaceProxy.Announcement()
     let all = (try? InterfaceAddresses().list()) ?? []
     let addresses = Set(all.compactMap(\.ip).filter { !$0.isLinkLocal && clusterIPs[$0] == nil })
     let hasChanged = addresses != nodeAddresses
