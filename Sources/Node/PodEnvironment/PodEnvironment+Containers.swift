@@ -49,6 +49,13 @@ extension PodEnvironment {
       inputs.mounts = try directory.prepare(plans, container: container.name, adding: inputs.mounts)
       return inputs
     }
+    inputs.devices = try container.volumeDevices.map { device throws(PodEnvironmentError) in
+      guard let volume = volumes[device.name], !volume.isImage else {
+        throw PodEnvironmentError("cannot find volume \(goQuoted(device.name)) to pass into the container")
+      }
+      return ContainerDevice(
+        hostPath: volume.path, containerPath: device.devicePath, permissions: volume.isReadOnly ? "r" : "mrw")
+    }
     inputs.environment = variables.all
     inputs.command = try variables.expand(container.command)
     inputs.args = try variables.expand(container.args)

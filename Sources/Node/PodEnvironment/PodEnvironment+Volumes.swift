@@ -1,6 +1,7 @@
 internal import KubeObject
 package import KubeTypes
 internal import Logging
+internal import VolumeManager
 
 extension PodEnvironment {
   /// Creates the volumes that are missing, and updates the others. A volume that exists, even from an earlier run of
@@ -18,6 +19,7 @@ extension PodEnvironment {
     await takeTurn(podUID)
     defer { endTurn(podUID) }
     forget(podUID)
+    try await releaseMountedVolumes(in: directory)
     try await performFileWork(directory.removeVolumes)
   }
 
@@ -39,10 +41,22 @@ extension PodEnvironment {
     guard !plans.isEmpty else { return }
     defer { restartTokenRenewal(uid) }
     let existing = try await performFileWork { plans.map(directory.existingVolume) }
-    for case (let plan, let volume?) in zip(plans, existing) { record(volume, plan, uid) }
-    for case (let plan, nil) in zip(plans, existing) {
+    for case (let plan, let volume?) in zip(plans, existing) {
+      record(volume, plan, uid)
+      adopt(plan, of: pod)
+    }
+    let missing = zip(plans, existing).filter { $0.1 == nil }.map(\.0)
+    let paths = try await awaitMountedVolumes(missing, of: pod)
+    for plan in missing {
+      let start = ContinuousClock.now
+      defer {
+        if let plugin = plan.plugin {
+          volumeService?.recordSetUp(
+            plugin: plugin, hasFailed: pods[uid]?.volumes[plan.name] == nil, .now - start)
+        }
+      }
       do throws(PodEnvironmentError) {
-        let content = try await content(of: plan, pod)
+        let content = try await content(of: plan, pod, path: paths[plan.name])
         let volume = try await performFileWork { () throws(PodEnvironmentError) in
           try directory.createVolume(plan.name, content)
         }
@@ -57,13 +71,19 @@ extension PodEnvironment {
   private func record(_ volume: ReadyVolume, _ plan: VolumePlan, _ uid: String) {
     pods[uid]?.volumes[plan.name] = volume
     pods[uid]?.projections[plan.name] = plan.projection
+    pods[uid]?.plugins[plan.name] = plan.plugin
   }
 
-  private func content(of plan: VolumePlan, _ pod: Pod) async throws(PodEnvironmentError) -> VolumeContent {
+  private func content(of plan: VolumePlan, _ pod: Pod, path: NodePath?) async throws(PodEnvironmentError)
+    -> VolumeContent
+  {
     switch plan.source {
     case .emptyDir(let medium): return .emptyDir(medium, pod.fsGroup.map { GroupOwnership(group: $0) })
     case .hostPath(let path): return .nodePath(path)
-    case .claim(let claimed): return .nodePath(try await path(of: claimed, pod))
+    case .image: return .image
+    case .claim, .mounted:
+      guard let path else { preconditionFailure("a mounted volume is created before it is ready") }
+      return .nodePath(path)
     case .projected(let projection, let medium):
       try await issueTokens(projection.tokenKeys, pod)
       let payload = try await waitingForWatches { () throws(PodEnvironmentError) in
@@ -71,15 +91,6 @@ extension PodEnvironment {
       }
       return .projected(projection.kind, medium, payload)
     }
-  }
-
-  private func path(of claimed: ClaimedVolume, _ pod: Pod) async throws(PodEnvironmentError) -> NodePath {
-    let claim = try await get(PersistentVolumeClaim.self, claimed.key)
-    let volume = try await get(
-      PersistentVolume.self, ObjectKey(name: try claimed.volumeName(in: claim, for: pod)))
-    var node: Node?
-    if volume.spec.nodeAffinity != nil { node = try await get(Node.self, ObjectKey(name: settings.nodeName)) }
-    return try claimed.path(of: volume, claim: claim, node: node, for: pod)
   }
 
   private func inputs(of pod: Pod) -> Projection.Inputs {

@@ -4,6 +4,7 @@ internal import KubeObject
 internal import KubeTypes
 package import Logging
 package import NIOCore
+package import VolumeManager
 
 /// Gives pods what they get from the node and the API: volumes, variables, host names, DNS settings and pull secrets.
 ///
@@ -21,12 +22,21 @@ package actor PodEnvironment {
     var tokens: [TokenKey: IssuedToken] = [:]
     var tokenRenewal: Task<Void, Never>?
     var isRefreshQueued = false
+    /// Upstream's name for the kind of each volume that needs no manager.
+    var plugins: [String: String] = [:]
+    /// The volumes that are on their way, so that waiting for them takes no requests.
+    var sources: [String: VolumeSource] = [:]
+    /// Tells the volume manager of the volumes that an earlier kubelet has set up.
+    var adoptions: [Task<Void, Never>] = []
+    var measurements: [String: Measurement] = [:]
   }
 
   private typealias Report = (id: SubscriptionID, updates: [WatchUpdate])
 
   let settings: Settings
   let source: any ObjectSource
+  /// Nil if nothing can be mounted that needs it.
+  let volumeService: (any VolumeService)?
   let logger: Logger
   /// How long a call waits for a watch, or for the node authorizer to learn of a new pod.
   let timeout: Duration
@@ -41,17 +51,23 @@ package actor PodEnvironment {
   /// The pods whose files are being worked on, each with the calls that wait for their turn.
   private var turns: [String: [CheckedContinuation<Void, Never>]] = [:]
 
-  package init(settings: Settings, client: KubeClient?, on loop: any EventLoop, logger: Logger) {
+  package init(
+    settings: Settings, client: KubeClient?, volumes: (any VolumeService)? = nil, on loop: any EventLoop,
+    logger: Logger
+  ) {
     self.init(
       settings: settings, source: APIObjectSource(client: client, loop: loop), mounter: LinuxMounter(),
-      timeout: .seconds(2), logger: logger)
+      volumes: volumes, timeout: .seconds(2), logger: logger)
   }
 
-  init(settings: Settings, source: any ObjectSource, mounter: any Mounter, timeout: Duration, logger: Logger)
-  {
+  init(
+    settings: Settings, source: any ObjectSource, mounter: any Mounter, volumes: (any VolumeService)? = nil,
+    timeout: Duration, logger: Logger
+  ) {
     self.settings = settings
     self.source = source
     self.mounter = mounter
+    volumeService = volumes
     self.timeout = timeout
     self.logger = logger
   }
@@ -77,6 +93,7 @@ package actor PodEnvironment {
     await takeTurn(podUID)
     defer { endTurn(podUID) }
     forget(podUID)
+    try await releaseMountedVolumes(in: directory)
     try await performFileWork(directory.remove)
   }
 
@@ -92,7 +109,9 @@ package actor PodEnvironment {
   }
 
   func forget(_ uid: String) {
-    pods.removeValue(forKey: uid)?.tokenRenewal?.cancel()
+    let tracked = pods.removeValue(forKey: uid)
+    tracked?.tokenRenewal?.cancel()
+    for task in tracked?.adoptions ?? [] { task.cancel() }
     perform(cache.remove(podUID: uid))
   }
 

@@ -1,6 +1,15 @@
 /// Why a volume or a container's configuration can't be made. The description is fit for an event or a status.
 package struct PodEnvironmentError: Error, Equatable, CustomStringConvertible {
+  package enum Kind: Sendable {
+    case failure
+    /// A volume is still on its way, and the call should be repeated.
+    case pending
+    /// The node cannot attach one more volume.
+    case attachmentLimit
+  }
+
   package var description: String
+  package internal(set) var kind = Kind.failure
   /// The next update of a watch may end the error.
   var awaitsWatch = false
   /// The value of `errno`, or 0 if no system call failed.

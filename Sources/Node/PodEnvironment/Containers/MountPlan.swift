@@ -5,7 +5,7 @@ internal import KubeTypes
 struct MountPlan: Equatable, Sendable {
   let volumeName: String
   let volume: ReadyVolume
-  /// Nil for the whole volume.
+  /// Nil for the whole volume, and for an image, in which the runtime resolves it.
   let subPath: RelativePath?
   /// Its host path is that of the whole volume.
   let mount: ContainerMount
@@ -13,10 +13,7 @@ struct MountPlan: Equatable, Sendable {
   static func all(of container: Container, volumes: [String: ReadyVolume], variables: ContainerVariables)
     throws(PodEnvironmentError) -> [MountPlan]
   {
-    guard container.volumeDevices.isEmpty else {
-      throw PodEnvironmentError("volumeDevices are not supported on this node. Use volumeMounts")
-    }
-    return try container.volumeMounts.map { spec throws(PodEnvironmentError) in
+    try container.volumeMounts.map { spec throws(PodEnvironmentError) in
       guard let volume = volumes[spec.name] else {
         throw PodEnvironmentError(
           "cannot find volume \(goQuoted(spec.name)) to mount into container \(goQuoted(container.name))")
@@ -45,9 +42,12 @@ struct MountPlan: Equatable, Sendable {
     case "IfPossible": mount.recursiveReadOnly = .ifPossible
     default: break
     }
+    if volume.isImage {
+      mount.image = .init(volume: spec.name, subPath: subPath.components.joined(separator: "/"))
+    }
     volumeName = spec.name
     self.volume = volume
-    self.subPath = subPath.components.isEmpty ? nil : subPath
+    self.subPath = subPath.components.isEmpty || volume.isImage ? nil : subPath
     self.mount = mount
   }
 }

@@ -6,6 +6,8 @@ struct ReadyVolume: Equatable, Sendable {
   var isReadOnly = false
   /// Its files are written by `AtomicWriter`.
   var isProjected = false
+  /// It has no path.
+  var isImage = false
 }
 
 extension PodDirectory {
@@ -25,8 +27,8 @@ extension PodDirectory {
     var volume = ReadyVolume(path: String(fields[2]), isReadOnly: fields[1] == "ro")
     guard stat(path: volume.path) != nil else { return nil }
     switch plan.source {
-    case .hostPath: return nil
-    case .claim: return volume
+    case .hostPath, .image: return nil
+    case .claim, .mounted: return volume
     case .emptyDir(let medium):
       return medium == .disk || mounter.isMemoryMounted(at: volume.path) ? volume : nil
     case .projected:
@@ -52,6 +54,7 @@ extension PodDirectory {
       }
       try AtomicWriter(volume: directory, mounter: mounter).write(payload)
       volume = ReadyVolume(path: directory.path, isReadOnly: true, isProjected: true)
+    case .image: return ReadyVolume(path: "", isReadOnly: true, isImage: true)
     case .nodePath(let source):
       try Self.prepare(source)
       volume = ReadyVolume(path: source.path, isReadOnly: source.isReadOnly)
@@ -110,9 +113,7 @@ extension PodDirectory {
     switch (source.type, stat(path: path)?.type) {
     case (_, expected.type): try source.ownership?.apply(to: try OpenFile(path: path))
     case (.local, nil): throw PodEnvironmentError("path \"\(path)\" does not exist")
-    case (.local, _):
-      throw PodEnvironmentError(
-        "\(path) is not a directory. Mount a block device on the node, and give the mount point as the path")
+    case (.local, _): throw PodEnvironmentError("\(path) is neither a directory nor a block device")
     default: throw PodEnvironmentError("hostPath type check failed: \(path) is not a \(expected.name)")
     }
   }

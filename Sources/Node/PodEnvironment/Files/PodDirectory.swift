@@ -3,7 +3,7 @@ internal import Host
 
 /// One pod's files on the node. All methods block.
 ///
-///     volumes/kubernetes.io~KIND/VOLUME        the volumes that the kubelet makes
+///     volumes/kubernetes.io~KIND/VOLUME        the volumes that the kubelet makes or has mounted
 ///     ready/VOLUME                             "BOOT_ID ro|rw PATH", once the volume is complete
 ///     volume-subpaths/VOLUME/CONTAINER/INDEX   the bind mount of a subPath
 ///     subpath-copies/disk|memory/VOLUME/...    in its place, for a projected volume: a copy
@@ -38,13 +38,21 @@ struct PodDirectory: Sendable {
 
   // MARK: Removal
 
+  /// Removes all that leads to the volumes, so that they can be unmounted.
+  func removeSubPaths() throws(PodEnvironmentError) {
+    try remove(["ready", "volume-subpaths", "subpath-copies"])
+  }
+
   /// Termination logs stay, because the pod's status is still read from them.
   func removeVolumes() throws(PodEnvironmentError) {
+    try removeSubPaths()
+    try remove(["volumes", "volumeDevices"])
+  }
+
+  private func remove(_ names: [String]) throws(PodEnvironmentError) {
     guard stat(path: path) != nil else { return }
     let directory = try OpenFile(path: path)
-    for name in ["ready", "volume-subpaths", "subpath-copies", "volumes"] {
-      try directory.removeTree(name, mounter: mounter)
-    }
+    for name in names { try directory.removeTree(name, mounter: mounter) }
   }
 
   func remove() throws(PodEnvironmentError) {

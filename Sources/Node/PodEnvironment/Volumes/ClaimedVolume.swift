@@ -1,12 +1,15 @@
 internal import KubeHelpers
 internal import KubeObject
 internal import KubeTypes
+internal import VolumeManager
 
-/// The way from a pod's volume through its claim to a path on the node.
+/// The way from a pod's volume through its claim to its source.
 struct ClaimedVolume: Equatable, Sendable {
   var key: ObjectKey
   var isReadOnly: Bool
   var isEphemeral: Bool
+  /// One of the pod's volumes with this claim is not read-only.
+  var hasWriter = false
 
   /// Returns the name of the claim's persistent volume, if the pod may use it.
   func volumeName(in claim: PersistentVolumeClaim, for pod: Pod) throws(PodEnvironmentError) -> String {
@@ -18,36 +21,33 @@ struct ClaimedVolume: Equatable, Sendable {
   }
 
   /// The node is needed only if the volume has a node affinity.
-  func path(of volume: PersistentVolume, claim: PersistentVolumeClaim, node: Node?, for pod: Pod)
-    throws(PodEnvironmentError) -> NodePath
+  func source(of volume: PersistentVolume, claim: PersistentVolumeClaim, node: Node?, for pod: Pod)
+    throws(PodEnvironmentError) -> VolumeSource
   {
     let spec = volume.spec
     func refusal(_ reason: String) -> PodEnvironmentError {
       PodEnvironmentError("PersistentVolume \(goQuoted(volume.name)) \(reason)")
     }
     guard spec.claimRef?.uid == claim.uid else { throw refusal("is not bound to PVC \(key)") }
-    guard spec.volumeMode != "Block" else {
-      throw refusal("is a block volume, which this node does not support")
-    }
-    guard spec.mountOptions.isEmpty else {
-      throw refusal("has mount options, which this node does not support")
-    }
     guard volume.isReachable(from: node ?? Node()) else {
       throw refusal("belongs to another node: NodeAffinity check failed")
     }
-    var path: NodePath
+    _ = try volume.name.checkedAsFileName()
+    var source = VolumeSource(isReadOnly: isReadOnly, isBlock: spec.volumeMode == "Block")
+    source.use = VolumeUse(volume, claim: key, isReadOnly: isReadOnly && !hasWriter, for: pod)
     if let local = spec.local {
-      path = try NodePath(local.path, type: .local)
-      if !isReadOnly, let group = pod.fsGroup {
-        let policy = pod.spec.securityContext?.fsGroupChangePolicy
-        path.ownership = GroupOwnership(group: group, trustsRoot: policy == "OnRootMismatch")
+      var path = try NodePath(local.path, type: .local)
+      if !isReadOnly { path.ownership = pod.groupOwnership }
+      if !source.isBlock, spec.mountOptions.isEmpty { source.path = path }
+    } else if let hostPath = spec.hostPath, !source.isBlock {
+      guard spec.mountOptions.isEmpty else {
+        throw refusal("has mount options, which a hostPath cannot have")
       }
-    } else if let hostPath = spec.hostPath {
-      path = try NodePath(hostPath)
-    } else {
-      throw refusal("is of a type that this node does not support. Use a local or hostPath volume")
+      source.path = try NodePath(hostPath)
+    } else if source.use == nil {
+      throw refusal("is of a type that this node does not support. Use a csi, local, nfs or hostPath volume")
     }
-    path.isReadOnly = isReadOnly
-    return path
+    source.path?.isReadOnly = isReadOnly
+    return source
   }
 }

@@ -19,6 +19,11 @@ extension Pod {
 
   var fsGroup: UInt32? { spec.securityContext?.fsGroup.flatMap { UInt32(exactly: $0) } }
 
+  var groupOwnership: GroupOwnership? {
+    let trustsRoot = spec.securityContext?.fsGroupChangePolicy == "OnRootMismatch"
+    return fsGroup.map { GroupOwnership(group: $0, trustsRoot: trustsRoot) }
+  }
+
   /// The user that all containers run as, if the spec names one. Ephemeral containers don't count, because adding
   /// one must not take a token away from the others.
   var commonUser: UInt32? {

@@ -10,6 +10,10 @@ struct VolumePlan: Equatable, Sendable {
     /// Also configMap, secret and downwardAPI volumes, which are projections with one source.
     case projected(Projection, Medium)
     case claim(ClaimedVolume)
+    /// An inline `csi` or `nfs` volume.
+    case mounted(Volume)
+    /// The runtime mounts it.
+    case image
   }
 
   enum Medium: Equatable, Sendable {
@@ -22,6 +26,16 @@ struct VolumePlan: Equatable, Sendable {
   let source: Source
 
   var projection: Projection? { if case .projected(let projection, _) = source { projection } else { nil } }
+
+  /// The name of upstream's plugin, for metrics. Nil if the volume manager counts the volume.
+  var plugin: String? {
+    switch source {
+    case .emptyDir: "kubernetes.io/empty-dir"
+    case .hostPath: "kubernetes.io/host-path"
+    case .projected(let projection, _): "kubernetes.io/" + projection.kind.rawValue
+    case .claim, .mounted, .image: nil
+    }
+  }
 
   /// Plans the volumes that a container uses. As in upstream, the others are not set up.
   static func all(of pod: Pod, allocatable: FieldMap<Quantity>) throws(PodEnvironmentError) -> [VolumePlan] {
@@ -45,15 +59,22 @@ struct VolumePlan: Equatable, Sendable {
     } else if let hostPath = volume.hostPath {
       source = .hostPath(try NodePath(hostPath))
     } else if let claim = pod.claimName(of: volume) {
+      // Two volumes with one claim share a mount, which must suit both.
+      let others = pod.spec.volumes.filter { pod.claimName(of: $0) == claim }
       source = .claim(
         ClaimedVolume(
           key: ObjectKey(namespace: pod.namespace, name: claim),
-          isReadOnly: volume.persistentVolumeClaim?.readOnly ?? false, isEphemeral: volume.ephemeral != nil))
+          isReadOnly: volume.persistentVolumeClaim?.readOnly ?? false, isEphemeral: volume.ephemeral != nil,
+          hasWriter: others.contains { $0.persistentVolumeClaim?.readOnly != true }))
+    } else if volume.csi != nil || volume.nfs != nil {
+      source = .mounted(volume)
+    } else if volume.image != nil {
+      source = .image
     } else if let type = volume.json.object?.keys.sorted().first(where: { $0 != "name" && $0 != "emptyDir" })
     {
       throw PodEnvironmentError(
         "volumes of type \(type) are not supported on this node. Use emptyDir, hostPath, configMap, secret, "
-          + "downwardAPI, projected, or a claim of a local or hostPath volume")
+          + "downwardAPI, projected, image, csi, nfs or a claim")
     } else {
       switch volume.emptyDir?.medium ?? "" {
       case "": source = .emptyDir(.disk)
@@ -70,4 +91,5 @@ enum VolumeContent: Sendable {
   case emptyDir(VolumePlan.Medium, GroupOwnership?)
   case projected(Projection.Kind, VolumePlan.Medium, Payload)
   case nodePath(NodePath)
+  case image
 }

@@ -30,9 +30,9 @@ struct VolumePlanTests {
   }
 
   @Test func anUnsupportedVolumeIsNamedUnlessNoContainerUsesIt() throws {
-    let message = failure { try source(of: makePod(volume: "nfs: {server: s, path: /}")) as Any }
-    #expect(message?.contains("volume \"v\" : volumes of type nfs are not supported") == true)
-    #expect(try source(of: makePod("volumes: [{name: v, nfs: {}}]")) == nil)
+    let message = failure { try source(of: makePod(volume: "rbd: {image: i}")) as Any }
+    #expect(message?.contains("volume \"v\" : volumes of type rbd are not supported") == true)
+    #expect(try source(of: makePod("volumes: [{name: v, rbd: {}}]")) == nil)
   }
 
   @Test func itemsSelectKeysAndModes() throws {
@@ -88,29 +88,31 @@ struct VolumePlanTests {
     )
   }
 
-  private func claimedPath(_ spec: String, claimUID: String = "c") throws -> NodePath {
-    try ClaimedVolume(key: ObjectKey(name: "data"), isReadOnly: false, isEphemeral: false).path(
+  private func claimedPath(_ spec: String, claimUID: String = "c") throws -> NodePath? {
+    try ClaimedVolume(key: ObjectKey(name: "data"), isReadOnly: false, isEphemeral: false).source(
       of: PersistentVolume(yaml: "{metadata: {name: pv}, spec: {claimRef: {uid: \(claimUID)}, \(spec)}}"),
       claim: PersistentVolumeClaim(yaml: "metadata: {uid: c}"),
       node: Node(yaml: "metadata: {labels: {zone: a}}"),
-      for: makePod("securityContext: {fsGroup: 5, fsGroupChangePolicy: OnRootMismatch}"))
+      for: makePod("securityContext: {fsGroup: 5, fsGroupChangePolicy: OnRootMismatch}")
+    ).path
   }
 
   @Test func onlyALocalVolumeIsGivenToTheGroup() throws {
-    #expect(try claimedPath("local: {path: /d}").ownership == GroupOwnership(group: 5, trustsRoot: true))
-    #expect(try claimedPath("hostPath: {path: /d}").ownership == nil)
+    #expect(try claimedPath("local: {path: /d}")?.ownership == GroupOwnership(group: 5, trustsRoot: true))
+    #expect(try claimedPath("hostPath: {path: /d}")?.ownership == nil)
   }
 
   @Test func unusablePersistentVolumesAreRefused() {
     let elsewhere = "{nodeSelectorTerms: [{matchExpressions: [{key: zone, operator: In, values: [b]}]}]}"
     for (spec, reason) in [
-      ("csi: {driver: d}", "is of a type"), ("local: {path: /d}, volumeMode: Block", "block volume"),
-      ("local: {path: /d}, mountOptions: [ro]", "mount options"), ("local: {path: /d/../e}", "'..'"),
+      ("rbd: {image: i}", "is of a type"), ("hostPath: {path: /d}, volumeMode: Block", "is of a type"),
+      ("hostPath: {path: /d}, mountOptions: [ro]", "mount options"), ("local: {path: /d/../e}", "'..'"),
       ("local: {path: /d}, nodeAffinity: {required: \(elsewhere)}", "another node"),
     ] {
-      #expect(failure { try claimedPath(spec) }?.contains(reason) == true)
+      #expect(failure { try claimedPath(spec) as Any }?.contains(reason) == true)
     }
     #expect(
-      failure { try claimedPath("local: {path: /d}", claimUID: "other") }?.contains("not bound") == true)
+      failure { try claimedPath("local: {path: /d}", claimUID: "other") as Any }?.contains("not bound")
+        == true)
   }
 }

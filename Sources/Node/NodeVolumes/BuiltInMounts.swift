@@ -1,0 +1,183 @@
+internal import CLinux
+internal import Glibc
+internal import Host
+internal import KubeTypes
+internal import Programs
+internal import VolumeManager
+
+/// Mounts `local` and `nfs` volumes, with the node's own programs: those know every option and file system.
+struct BuiltInMounts: Sendable {
+  private typealias Failure = VolumeCall.Failure
+
+  let layout: VolumeLayout
+  /// Returns a program's output.
+  var run: @Sendable (_ program: String, _ arguments: [String]) async throws -> String = { name, arguments in
+    try await Program(name).run(arguments, timeout: .seconds(name == "mount" ? 120 : 1800))
+  }
+
+  /// Only the file system of a device is staged.
+  func stage(_ use: VolumeUse) async throws {
+    let (device, path) = (Self.source(of: use), layout.stagingPath(use.record))
+    guard try await Self.isDevice(device) else { return }
+    try await BlockingThread.run { try layout.recordStage(use.record) }
+    guard try await !Self.isMounted(path) else { return }
+    let type = try await prepareFileSystem(on: device, for: use)
+    _ = try await run("mount", ["-t", type] + Self.flag(use.mountOptions) + ["--", device, path])
+  }
+
+  func publish(_ use: VolumeUse) async throws {
+    let (record, uid, source) = (use.record, use.pod.uid, Self.source(of: use))
+    let target = layout.targetPath(record, uid)
+    let readOnly = use.isReadOnly ? ["ro"] : []
+    if record.plugin == .nfs {
+      try await BlockingThread.run { try layout.recordPublication(record, uid) }
+      guard try await !Self.isMounted(target) else { return }
+      _ = try await run(
+        "mount", ["-t", "nfs"] + Self.flag(use.mountOptions + readOnly) + ["--", use.location, target])
+      return
+    }
+    let isDevice = try await Self.isDevice(source)
+    guard isDevice || !record.isBlock else { throw Failure("\(source) is not a block device", isFinal: true) }
+    // Containers get a plain directory by its own path.
+    guard isDevice || !use.mountOptions.isEmpty else { return }
+    try await BlockingThread.run { try layout.recordPublication(record, uid, device: source) }
+    guard !record.isBlock else { return }
+    if try await !Self.isMounted(target) {
+      _ = try await run("mount", ["--bind", "--", isDevice ? layout.stagingPath(record) : source, target])
+    }
+    let options = (isDevice ? [] : use.mountOptions) + readOnly
+    guard !options.isEmpty else { return }
+    _ = try await run("mount", Self.flag(["remount", "bind"] + options) + ["--", target])
+  }
+
+  /// Whoever has enlarged a raw device, or the file system around a directory, has left nothing to do.
+  func expand(_ use: VolumeUse) async throws {
+    let device = Self.source(of: use)
+    guard !use.record.isBlock, try await Self.isDevice(device) else { return }
+    let path = layout.stagingPath(use.record)
+    switch try await signatures(on: device)["TYPE"] ?? "" {
+    case "ext3", "ext4": _ = try await run("resize2fs", [device])
+    case "xfs": _ = try await run("xfs_growfs", ["-d", path])
+    case "btrfs": _ = try await run("btrfs", ["filesystem", "resize", "max", path])
+    case let type:
+      throw Failure("a file system of type \(type) cannot be expanded while mounted", isFinal: true)
+    }
+  }
+
+  /// It is never lazy, so that a volume that is still in use is not reported as free.
+  static func unmount(_ path: String) async throws {
+    try await BlockingThread.run {
+      while umount2(path, Int32(UMOUNT_NOFOLLOW)) == 0 {}
+      guard errno == EINVAL || errno == ENOENT else {
+        throw FileError(action: "unmount", path: path, errno: errno)
+      }
+    }
+  }
+
+  static func usage(at path: String) async -> VolumeUsage? {
+    try? await BlockingThread.run { () -> VolumeUsage? in
+      var (usage, status, system) = (VolumeUsage(), stat(), statvfs())
+      if stat(path, &status) == 0, status.st_mode & S_IFMT == S_IFBLK {
+        let descriptor = open(path, O_RDONLY | O_CLOEXEC)
+        guard descriptor >= 0 else { return nil }
+        defer { close(descriptor) }
+        usage.capacityBytes = Int64(max(lseek(descriptor, 0, SEEK_END), 0))
+        return usage
+      }
+      guard statvfs(path, &system) == 0 else { return nil }
+      func bytes(_ blocks: UInt) -> Int64 { Int64(clamping: blocks &* system.f_frsize) }
+      (usage.capacityBytes, usage.availableBytes) = (bytes(system.f_blocks), bytes(system.f_bavail))
+      usage.usedBytes = bytes(system.f_blocks - min(system.f_bfree, system.f_blocks))
+      (usage.inodes, usage.inodesFree) = (Int64(clamping: system.f_files), Int64(clamping: system.f_ffree))
+      usage.inodesUsed = Int64(clamping: system.f_files - min(system.f_ffree, system.f_files))
+      return usage
+    }
+  }
+
+  // MARK: Formatting
+
+  /// Returns the type of the device's file system, after making one if the device is blank.
+  func prepareFileSystem(on device: String, for use: VolumeUse) async throws -> String {
+    func refusal(_ text: String) -> Failure { Failure("\(device) \(text)", isFinal: true) }
+    let found = try await signatures(on: device)
+    if let type = found["TYPE"] {
+      guard use.fsType.isEmpty || use.fsType == type else {
+        throw refusal("holds \(type), not \(use.fsType). Correct the volume's fsType")
+      }
+      return type
+    }
+    // A database on a raw device, or a file system with a damaged superblock, has no signature.
+    guard found.isEmpty, try await Self.beginsWithZeros(device) else {
+      throw refusal(
+        "has data but no file system, and is not formatted. If the data is not needed, format it yourself")
+    }
+    guard !use.isReadOnly else {
+      throw refusal("has no file system, and is not formatted for a read-only use")
+    }
+    let type = use.fsType.isEmpty ? "ext4" : use.fsType
+    guard !type.contains("/") else { throw refusal("cannot be formatted as \(type)") }
+    _ = try await run("mkfs." + type, (type.hasPrefix("ext") ? ["-q", "-m0"] : []) + [device])
+    return type
+  }
+
+  private func signatures(on device: String) async throws -> [String: String] {
+    var output = ""
+    do {
+      output = try await run("blkid", ["-p", "-s", "TYPE", "-s", "PTTYPE", "-o", "export", device])
+    } catch let failure as Program.Failure where failure.exitCode == 2 {
+      // It has found nothing, or could not read the device. `beginsWithZeros` tells those apart.
+    }
+    var found: [String: String] = [:]
+    for fields in output.split(separator: "\n").map({ $0.split(separator: "=", maxSplits: 1) })
+    where fields.count == 2 && fields[0].hasSuffix("TYPE") {
+      found[String(fields[0])] = String(fields[1])
+    }
+    return found
+  }
+
+  private static func beginsWithZeros(_ device: String) async throws -> Bool {
+    try await BlockingThread.run {
+      let descriptor = open(device, O_RDONLY | O_CLOEXEC)
+      guard descriptor >= 0 else { throw FileError(action: "open", path: device, errno: errno) }
+      defer { close(descriptor) }
+      let zeros = [UInt8](repeating: 0, count: 1 << 20)
+      var bytes = zeros
+      let count = read(descriptor, &bytes, zeros.count)
+      guard count >= 0 else { throw FileError(action: "read", path: device, errno: errno) }
+      return count == zeros.count && memcmp(bytes, zeros, count) == 0
+    }
+  }
+
+  // MARK: Looking
+
+  private static func source(of use: VolumeUse) -> String {
+    use.location.hasPrefix("/") ? use.location : "/" + use.location
+  }
+
+  private static func flag(_ options: [String]) -> [String] {
+    options.isEmpty ? [] : ["-o", options.joined(separator: ",")]
+  }
+
+  private static func isDevice(_ path: String) async throws -> Bool {
+    try await BlockingThread.run {
+      var status = stat()
+      guard stat(path, &status) == 0 else { throw Failure("path \"\(path)\" does not exist", isFinal: true) }
+      return status.st_mode & S_IFMT == S_IFBLK
+    }
+  }
+
+  /// Asks the mount table, which also knows bind mounts and does not wait for a server.
+  private static func isMounted(_ path: String) async throws -> Bool {
+    try await BlockingThread.run {
+      let slash = path.lastIndex(of: "/") ?? path.startIndex
+      guard let parent = realpath(String(path[..<slash]), nil) else { return false }
+      defer { free(parent) }
+      let escaped = (String(cString: parent) + path[slash...]).replacing("\\", with: "\\134")
+        .replacing(" ", with: "\\040")
+      let (table, field) = (try SmallFile.read("/proc/self/mountinfo", limit: 64 << 20), " \(escaped) ")
+      return (table + [0]).withUnsafeBytes {
+        strstr($0.baseAddress!.assumingMemoryBound(to: CChar.self), field) != nil
+      }
+    }
+  }
+}

@@ -1,0 +1,221 @@
+internal import CSI
+internal import ComponentHost
+package import ControllerRuntime
+internal import HTTP2
+internal import Host
+package import KubeClient
+internal import KubeObject
+internal import KubeTypes
+package import Logging
+package import NIOCore
+package import VolumeManager
+
+/// Runs a node's `VolumeManager`: carries out its calls, each in a task of its own, and gives it what it observes.
+///
+/// A node without a CSI driver has no watch here.
+package actor NodeVolumes: VolumeService {
+  package enum Report: Sendable {
+    case heldVolumes([String])
+    case event(RecordedEvent)
+  }
+
+  /// For one consumer. A volume is reported as held before its first call is made.
+  package nonisolated let reports: AsyncStream<Report>
+  /// What the disk had recorded at the start. The Node must not be written without these.
+  package nonisolated let inheritedVolumes: [String]
+
+  let layout: VolumeLayout
+  let mounts: BuiltInMounts
+  let client: KubeClient
+  let api: StorageAPI
+  let loop: any EventLoop
+  let logger: Logger
+  let meter = VolumeMetrics()
+  var manager: VolumeManager
+  var registry = DriverRegistry()
+  /// By the volumes' unique names.
+  var expansions: [String: ClaimExpansion] = [:]
+  /// By the UID of the pod.
+  var tokens: [String: [CSITokenRequest.Key: (status: TokenRequestStatus, renewal: Int64)]] = [:]
+
+  private let reporter: AsyncStream<Report>.Continuation
+  private var held: [String]
+  private var timer: (time: Duration, task: Task<Void, Never>)?
+  private var waiters: [Int: AsyncStream<Void>.Continuation] = [:]
+  private var lastWaiter = 0
+  private var isStopped = false
+
+  /// Reads the records, and makes the directories that the pods of plugins mount.
+  package init(root: String, nodeName: String, client: KubeClient, on loop: any EventLoop, logger: Logger)
+    throws
+  {
+    let layout = VolumeLayout(root: Directories.absolute(root), nodeName: nodeName)
+    for name in ["plugins", "plugins_registry", "pods"] {
+      try VolumeLayout.makeDirectories("\(layout.root)/\(name)")
+    }
+    let manager = VolumeManager(found: layout.found())
+    (self.layout, self.manager, self.client, self.loop, self.logger) = (layout, manager, client, loop, logger)
+    (mounts, api) = (BuiltInMounts(layout: layout), StorageAPI(client))
+    (inheritedVolumes, held) = (manager.heldVolumes, manager.heldVolumes)
+    (reports, reporter) = AsyncStream.makeStream()
+  }
+
+  package nonisolated var registryDirectory: String { layout.root + "/plugins_registry" }
+
+  /// Runs until it is cancelled. Volumes then stay as they are.
+  package func run() async {
+    advance()
+    await followDrivers()
+    isStopped = true
+    timer?.task.cancel()
+  }
+
+  // MARK: VolumeService
+
+  package func request(_ use: VolumeUse) {
+    manager.request(use)
+    advance()
+  }
+
+  package func progress(of use: VolumeUse, timeout: Duration) async -> VolumeProgress {
+    let progress = await wait(timeout) { $0.progress(of: use) }
+    guard progress == .awaitsAttachment, await hasExceededAttachmentLimit(use) else { return progress }
+    return .exceedsAttachmentLimit
+  }
+
+  package func target(of use: VolumeUse) -> (path: String, needsOwnership: Bool) {
+    (layout.containerSource(use.record, use.pod.uid), manager.needsOwnership(use))
+  }
+
+  package func release(podUID: String, timeout: Duration) async -> VolumeProgress {
+    defer { tokens[podUID] = nil }
+    guard !manager.records(ofPod: podUID).isEmpty else { return .done }
+    manager.release(podUID: podUID)
+    advance()
+    return await wait(timeout) { $0.progress(ofReleasing: podUID) }
+  }
+
+  package func usage(at path: String, podUID: String) async -> VolumeUsage? {
+    let record = manager.records(ofPod: podUID).first { layout.containerSource($0, podUID) == path }
+    guard let record, record.plugin == .csi else { return await BuiltInMounts.usage(at: path) }
+    return await usage(of: record, podUID: podUID)
+  }
+
+  package nonisolated func recordSetUp(plugin: String, hasFailed: Bool, _ duration: Duration) {
+    meter.record(plugin: plugin, hasFailed: hasFailed, duration)
+  }
+
+  package func metrics(others: [String: Int]) -> [UInt8] { meter.text(manager, others: others) }
+
+  // MARK: Calls
+
+  private var uptime: Duration { .nanoseconds(Clocks.monotonicNanoseconds()) }
+
+  /// Follows each change of the manager.
+  func advance() {
+    guard !isStopped else { return }
+    let plan = manager.plan(at: uptime)
+    if exchange(&held, with: manager.heldVolumes) != held { reporter.yield(.heldVolumes(held)) }
+    for call in plan.calls { Task { await carryOut(call) } }
+    if plan.wakeTime != timer?.time {
+      timer?.task.cancel()
+      timer = plan.wakeTime.map { time in (time, Task { await wake(at: time) }) }
+    }
+    for waiter in waiters.values { waiter.yield() }
+  }
+
+  private func wake(at time: Duration) async {
+    guard (try? await Task.sleep(for: time - uptime)) != nil else { return }
+    if timer?.time == time { timer = nil }
+    advance()
+  }
+
+  private func carryOut(_ call: VolumeCall) async {
+    let start = uptime
+    var (failure, hasActed): (VolumeCall.Failure?, Bool) = (nil, true)
+    do { hasActed = try await perform(call) } catch { failure = VolumeCall.Failure(error) }
+    if let error = failure, call.leavesNothing(after: error), (try? await removeRecord(of: call)) == nil {
+      failure?.isFinal = false
+    }
+    if hasActed { meter.record(call, hasFailed: failure != nil, uptime - start) }
+    if let failure { report(failure, of: call) }
+    manager.finish(call, failure, at: uptime)
+    if !manager.holds(call.record) { expansions[call.record.uniqueName] = nil }
+    advance()
+  }
+
+  /// Returns false if it has only looked.
+  private func perform(_ call: VolumeCall) async throws -> Bool {
+    let (record, isCSI) = (call.record, call.record.plugin == .csi)
+    switch call.action {
+    case .stage(let use): isCSI ? try await stage(use, as: record) : try await mounts.stage(use)
+    case .publish(let use):
+      isCSI ? try await publish(use, staged: call.staged) : try await mounts.publish(use)
+    case .expand(let use): return try await expand(use, staged: call.staged)
+    case .unpublish(let uid):
+      let path = layout.targetPath(record, uid)
+      if isCSI {
+        try await driver(of: record).client.unpublish(record.handle, at: path)
+      } else {
+        try await BuiltInMounts.unmount(path)
+      }
+      try await removeRecord(of: call)
+    case .unstage:
+      if !isCSI {
+        try await BuiltInMounts.unmount(layout.stagingPath(record))
+      } else if try driver(of: record).traits.capabilities.contains(.staging) {
+        try await driver(of: record).client.unstage(record.handle, at: layout.stagingPath(record))
+      }
+      try await removeRecord(of: call)
+    }
+    return true
+  }
+
+  private func removeRecord(of call: VolumeCall) async throws {
+    try await BlockingThread.run { [layout] in
+      switch call.action {
+      case .stage, .unstage: try layout.removeStage(call.record)
+      case .publish(let use): try layout.removePublication(call.record, use.pod.uid)
+      case .unpublish(let uid): try layout.removePublication(call.record, uid)
+      case .expand: break
+      }
+    }
+  }
+
+  /// The failures for which no pod waits. The kubelet reports the others.
+  private func report(_ failure: VolumeCall.Failure, of call: VolumeCall) {
+    switch call.action {
+    case .publish(let use) where call.prior == .present:
+      record(event: use.pod, .warning, "FailedMount", call.describe(failure))
+    case .expand(let use): record(event: use.pod, .warning, "VolumeResizeFailed", call.describe(failure))
+    case .unstage:
+      logger.warning("cannot unstage a volume; will retry", metadata: ["error": "\(call.describe(failure))"])
+    default: break
+    }
+  }
+
+  func record(event object: some ResourceView, _ type: EventType, _ reason: String, _ message: String) {
+    var event = RecordedEvent(object, type, reason: reason, message: message, source: "kubelet")
+    event.host = layout.nodeName
+    reporter.yield(.event(event))
+  }
+
+  private func wait(_ timeout: Duration, for progress: (VolumeManager) -> VolumeProgress) async
+    -> VolumeProgress
+  {
+    func isOpen() -> Bool { [.pending, .awaitsAttachment].contains(progress(manager)) }
+    guard isOpen(), timeout > .zero else { return progress(manager) }
+    let (changes, waiter) = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
+    lastWaiter += 1
+    let id = lastWaiter
+    waiters[id] = waiter
+    let timer = Task {
+      try? await Task.sleep(for: timeout)
+      waiter.finish()
+    }
+    for await _ in changes where !isOpen() { break }
+    timer.cancel()
+    waiters[id] = nil
+    return progress(manager)
+  }
+}

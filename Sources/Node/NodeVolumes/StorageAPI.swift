@@ -1,0 +1,78 @@
+internal import KubeClient
+internal import KubeObject
+internal import KubeSchema
+internal import KubeTypes
+internal import VolumeManager
+
+/// The requests that volumes need. A node may read most of these objects only one at a time.
+struct StorageAPI: Sendable {
+  private var client: KubeClient
+
+  init(_ client: KubeClient) {
+    self.client = client
+    self.client.timeout = .seconds(10)
+  }
+
+  func get<Object: ResourceView>(_ type: Object.Type, _ key: ObjectKey) async throws(APIStatus) -> Object {
+    Object(try await client.raw("GET", Self.path(type, key)).json())
+  }
+
+  func save<Object: ResourceView>(_ object: Object) async throws(APIStatus) {
+    let isNew = object.resourceVersion.isEmpty
+    let path = Self.path(Object.self, ObjectKey(namespace: object.namespace, name: isNew ? "" : object.name))
+    _ = try await client.raw(isNew ? "POST" : "PUT", path, body: Array(object.json.text.utf8))
+  }
+
+  func patch<Object: ResourceView>(_ object: Object, subresource: String = "", _ patch: JSONValue)
+    async throws(APIStatus) -> Object
+  {
+    let response = try await client.raw(
+      "PATCH", Self.path(Object.self, object.key, subresource), body: Array(patch.text.utf8),
+      contentType: "application/merge-patch+json")
+    return Object(try response.json())
+  }
+
+  /// Writes the fields that a node may change, unless the claim has changed meanwhile.
+  func updateStatus(of old: PersistentVolumeClaim, to new: PersistentVolumeClaim) async throws(APIStatus)
+    -> PersistentVolumeClaim
+  {
+    guard new != old else { return old }
+    var change: JSONValue = ["metadata": ["resourceVersion": .string(old.resourceVersion)], "status": [:]]
+    for field in ["capacity", "conditions", "allocatedResourceStatuses"] {
+      let value = new.json.at("status", field) ?? .null
+      change.set("status", field, to: value.object?.isEmpty == true ? .null : value)
+    }
+    return try await patch(old, subresource: "status", change)
+  }
+
+  func secret(_ key: ObjectKey?) async throws -> [String: String] {
+    guard let key else { return [:] }
+    do {
+      return try await get(Secret.self, key).data.dictionary.mapValues {
+        String(decoding: $0.bytes, as: UTF8.self)
+      }
+    } catch {
+      throw VolumeCall.Failure("failed to find the secret \(key): \(error.message)", isFinal: true)
+    }
+  }
+
+  /// The token is bound to the pod, and ends with it.
+  func token(for pod: Pod, _ wanted: CSITokenRequest) async throws(APIStatus) -> TokenRequestStatus {
+    var request = TokenRequest()
+    if !wanted.audience.isEmpty { request.spec.audiences = [wanted.audience] }
+    request.spec.expirationSeconds = wanted.expirationSeconds
+    request.spec.boundObjectRef = .with {
+      ($0.apiVersion, $0.kind, $0.name, $0.uid) = ("v1", "Pod", pod.name, pod.uid)
+    }
+    let name = pod.spec.serviceAccountName
+    let account = ObjectKey(namespace: pod.namespace, name: name.isEmpty ? "default" : name)
+    let path = Self.path(ServiceAccount.self, account, "token")
+    return TokenRequest(try await client.raw("POST", path, body: Array(request.json.text.utf8)).json()).status
+  }
+
+  private static func path<Object: ResourceView>(_: Object.Type, _ key: ObjectKey, _ subresource: String = "")
+    -> String
+  {
+    RequestText.path(Object.resource, namespace: key.namespace, name: key.name, subresource: subresource)
+  }
+}

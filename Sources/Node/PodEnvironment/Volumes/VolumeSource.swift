@@ -1,0 +1,26 @@
+internal import KubeObject
+internal import KubeTypes
+internal import VolumeManager
+
+/// Where a claim or an inline `csi` or `nfs` volume comes from. At least one of `path` and `use` is set.
+struct VolumeSource: Sendable {
+  var isReadOnly: Bool
+  var isBlock = false
+  /// Containers get this path as it is. They need not wait for `use`, which then only follows expansions.
+  var path: NodePath?
+  /// What the volume manager is asked for.
+  var use: VolumeUse?
+
+  /// Checks that the containers take the volume as what it is.
+  func checkMode(ofVolume name: String, in pod: Pod) throws(PodEnvironmentError) {
+    let containers = pod.containersOfAllKinds
+    let misuses =
+      isBlock
+      ? containers.flatMap(\.volumeMounts).map(\.name) : containers.flatMap(\.volumeDevices).map(\.name)
+    guard misuses.contains(name) else { return }
+    throw PodEnvironmentError(
+      "Unable to attach or mount volumes: volume \(name) has volumeMode "
+        + (isBlock
+          ? "Block, but is specified in volumeMounts" : "Filesystem, but is specified in volumeDevices"))
+  }
+}
