@@ -1,0 +1,40 @@
+internal import KubeObject
+package import KubeTypes
+
+/// What one container wants of one extended resource.
+package struct DeviceRequest: Equatable, Sendable {
+  package var container: String
+  package var resource: String
+  package var count: Int
+  /// The container exits before the next one starts, so that one may have the same devices. A sidecar does not.
+  package var isInitializer: Bool
+
+  package init(container: String, resource: String, count: Int, isInitializer: Bool = false) {
+    self.container = container
+    self.resource = resource
+    self.count = count
+    self.isInitializer = isInitializer
+  }
+
+  /// In the order in which the containers start. The API makes requests of extended resources equal their limits.
+  package static func all(of pod: Pod) -> [DeviceRequest] {
+    let containers =
+      pod.spec.initContainers.map { ($0, $0.restartPolicy != .always) }
+      + pod.spec.containers.map { ($0, false) }
+    return containers.flatMap { container, isInitializer in
+      container.resources.limits.filter { $0.value.sign > 0 && isExtended($0.key) }
+        .sorted { $0.key < $1.key }
+        .map { resource, amount in
+          DeviceRequest(
+            container: container.name, resource: resource, count: Int(amount.value),
+            isInitializer: isInitializer)
+        }
+    }
+  }
+
+  /// Whether a plugin may offer a resource of this name.
+  package static func isExtended(_ name: String) -> Bool {
+    name.contains("/") && !name.contains("kubernetes.io/") && !name.hasPrefix("requests.")
+      && NameRules.qualifiedName("requests." + name).isEmpty
+  }
+}

@@ -1,0 +1,39 @@
+/// What device plugins add to a container. Where two want the same name or path, the first resource in the order
+/// of their names has its way.
+package struct ContainerEdits: Equatable, Sendable {
+  package struct Mount: Equatable, Sendable {
+    package var hostPath: String
+    package var containerPath: String
+    package var isReadOnly: Bool
+  }
+
+  package struct Device: Equatable, Sendable {
+    package var hostPath: String
+    package var containerPath: String
+    package var permissions: String
+  }
+
+  package var environment: [String: String] = [:]
+  package var mounts: [Mount] = []
+  package var devices: [Device] = []
+  package var annotations: [String: String] = [:]
+  /// Fully qualified names, which the runtime looks up (KEP-4009).
+  package var cdiDevices: [String] = []
+
+  package init() {}
+
+  init(_ responses: [PluginContainerResponse]) {
+    var (mountPaths, devicePaths, cdiNames) = (Set<String>(), Set<String>(), Set<String>())
+    for response in responses {
+      environment.merge(response.envs) { first, _ in first }
+      annotations.merge(response.annotations) { first, _ in first }
+      mounts += response.mounts.filter { mountPaths.insert($0.containerPath).inserted }.map {
+        Mount(hostPath: $0.hostPath, containerPath: $0.containerPath, isReadOnly: $0.readOnly)
+      }
+      devices += response.devices.filter { devicePaths.insert($0.containerPath).inserted }.map {
+        Device(hostPath: $0.hostPath, containerPath: $0.containerPath, permissions: $0.permissions)
+      }
+      cdiDevices += response.cdiDevices.map(\.name).filter { cdiNames.insert($0).inserted }
+    }
+  }
+}

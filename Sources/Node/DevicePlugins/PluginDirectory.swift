@@ -1,0 +1,41 @@
+internal import DeviceAllocation
+internal import Glibc
+internal import Host
+internal import KubeObject
+
+/// `device-plugins` in the kubelet's root: the sockets of the plugins and of the kubelet, and the checkpoint.
+struct PluginDirectory: Sendable {
+  private static let maxCheckpointBytes = 256 << 20
+
+  let path: String
+
+  var kubeletSocket: String { path + "/kubelet.sock" }
+  var checkpointFile: String { path + "/kubelet_internal_checkpoint" }
+
+  /// Plugins take the loss of their socket as the sign to register again.
+  func removeSockets() {
+    guard let stream = opendir(path) else { return }
+    defer { closedir(stream) }
+    while let entry = readdir(stream), let name = entry.pointer(to: \.d_name) {
+      let file = path + "/" + String(cString: UnsafeRawPointer(name).assumingMemoryBound(to: CChar.self))
+      var status = stat()
+      if stat(file, &status) == 0, status.st_mode & S_IFMT == S_IFSOCK { unlink(file) }
+    }
+  }
+
+  func readCheckpoint() throws -> DeviceCheckpoint {
+    guard let bytes = try SmallFile.readIfPresent(checkpointFile, limit: Self.maxCheckpointBytes) else {
+      return DeviceCheckpoint()
+    }
+    var limits = JSONLimits.request
+    limits.maxBytes = Self.maxCheckpointBytes
+    guard let checkpoint = DeviceCheckpoint(try JSONValue.parse(bytes, limits: limits)) else {
+      throw DeviceFailure("it has an unknown format")
+    }
+    return checkpoint
+  }
+
+  func write(_ checkpoint: DeviceCheckpoint) throws {
+    try SmallFile.replace(checkpointFile, with: checkpoint.json.encodedSorted(), mode: 0o600)
+  }
+}

@@ -1,0 +1,56 @@
+package import DeviceAllocation
+internal import KubeObject
+package import KubeTypes
+internal import SwiftProtobuf
+
+/// The node's pods and devices at one moment, as the pod resources API shows them.
+package struct PodResources: Sendable {
+  private let pods: [Pod]
+  private let devices: DeviceManager
+
+  /// The pods are those that have been admitted and have not ended.
+  package init(pods: [Pod], devices: DeviceManager) {
+    self.pods = pods
+    self.devices = devices
+  }
+
+  var list: ListedPods { .with { $0.pods = pods.map(listed) } }
+
+  var allocatable: ListedAllocatableResources {
+    let all = devices.servedLists.sorted { $0.key < $1.key }.flatMap { resource, list in
+      Self.listed(list.devices.filter(\.value.isHealthy).mapValues(\.numaNodes), of: resource)
+    }
+    return .with { $0.devices = all }
+  }
+
+  func pod(named name: String, in namespace: String) -> ListedPod? {
+    pods.first { $0.name == name && $0.namespace == namespace }.map(listed)
+  }
+
+  /// Init containers are left out, unless they are sidecars: others may have their devices.
+  private func listed(_ pod: Pod) -> ListedPod {
+    let assignments = Dictionary(grouping: devices.assignments(ofPod: pod.uid), by: \.container)
+    var listed = ListedPod()
+    (listed.name, listed.namespace) = (pod.name, pod.namespace)
+    for spec in pod.spec.initContainers.filter({ $0.restartPolicy == .always }) + pod.spec.containers {
+      var container = ListedContainer()
+      container.name = spec.name
+      container.devices = (assignments[spec.name] ?? []).flatMap { Self.listed($0.devices, of: $0.resource) }
+      listed.containers.append(container)
+    }
+    return listed
+  }
+
+  /// As upstream, there is an entry for each device and each of its NUMA nodes.
+  private static func listed(_ devices: [String: [Int64]], of resource: String) -> [ListedDevices] {
+    devices.sorted { $0.key < $1.key }.flatMap { id, nodes -> [ListedDevices] in
+      let device = ListedDevices.with { ($0.resourceName, $0.ids) = (resource, [id]) }
+      guard !nodes.isEmpty else { return [device] }
+      return nodes.map { node in
+        var located = device
+        located.topology.nodes = [.with { $0.id = node }]
+        return located
+      }
+    }
+  }
+}
