@@ -1,0 +1,128 @@
+internal import KubeObject
+package import KubeTypes
+package import Logging
+internal import PodEnvironment
+internal import Subprocess
+internal import SystemPackage
+internal import Timing
+
+/// A login that a provider has given.
+package struct ProvidedCredential: Equatable, Sendable {
+  package var username: String
+  package var password: String
+  /// The service account for which it was given. Nil if every pod of the node would get it.
+  package var accountUID: String?
+}
+
+/// Runs the node's image credential providers, and caches their responses.
+package actor ProvidedCredentials {
+  /// What a provider is told of a pod's service account.
+  private struct Account {
+    var uid: String
+    var token: String
+    var annotations: JSONValue
+  }
+
+  private static let maxOutputBytes = 256 << 10
+
+  private let settings: CredentialProviderSettings
+  private let accounts: any ServiceAccountSource
+  private let logger: Logger
+  private let start = ContinuousClock.now
+  /// By the provider's name.
+  private var caches: [String: ResponseCache] = [:]
+
+  package init(_ settings: CredentialProviderSettings, accounts: any ServiceAccountSource, logger: Logger) {
+    self.settings = settings
+    self.accounts = accounts
+    self.logger = logger
+  }
+
+  package nonisolated func covers(_ image: String) -> Bool {
+    settings.providers.contains { $0.covers(image) }
+  }
+
+  /// In the order of the providers. One that fails is logged and left out, since another login may do.
+  package func credentials(for image: String, of pod: Pod) async -> [ProvidedCredential] {
+    var found: [ProvidedCredential] = []
+    for provider in settings.providers where provider.covers(image) {
+      do {
+        found += try await credentials(from: provider, for: RegistryKeyring.repository(of: image), of: pod)
+      } catch {
+        guard !Task.isCancelled else { break }
+        logger.warning(
+          "the image credential provider \(provider.name) has failed",
+          metadata: ["image": "\(image)", "pod": "\(pod.key)", "error": "\(error)"])
+      }
+    }
+    return found
+  }
+
+  private func credentials(from provider: CredentialProvider, for repository: String, of pod: Pod)
+    async throws
+    -> [ProvidedCredential]
+  {
+    var request: JSONValue = [
+      "apiVersion": .string(provider.apiVersion), "kind": "CredentialProviderRequest",
+      "image": .string(repository),
+    ]
+    var account: Account?
+    var identity: [String] = []
+    if let attributes = provider.token, attributes.requiresAccount || !pod.spec.serviceAccountName.isEmpty {
+      guard let found = try await self.account(of: pod, attributes) else { return [] }
+      account = found
+      identity = [found.uid, found.annotations.text, attributes.cachesByToken ? found.token : ""]
+      request["serviceAccountToken"] = .string(found.token)
+      if found.annotations != [:] { request["serviceAccountAnnotations"] = found.annotations }
+    }
+    let response: ProviderResponse
+    if let cached = caches[provider.name]?.response(for: repository, identity: identity, at: .now - start) {
+      response = cached
+    } else {
+      response = try ProviderResponse(await run(provider, request), of: provider, token: account?.token)
+      caches[provider.name, default: ResponseCache()].add(
+        response, for: repository, identity: identity, at: .now - start)
+    }
+    return RegistryKeyring(logins: response.logins).credentials(for: repository).map {
+      ProvidedCredential(username: $0.username, password: $0.password, accountUID: account?.uid)
+    }
+  }
+
+  /// Nil if the provider is not for this pod.
+  private func account(of pod: Pod, _ attributes: CredentialProvider.TokenAttributes) async throws -> Account?
+  {
+    guard !pod.spec.serviceAccountName.isEmpty else { return nil }
+    let account = try await accounts.serviceAccount(of: pod)
+    guard attributes.requiredAnnotations.allSatisfy({ account.annotations[$0] != nil }) else { return nil }
+    var annotations: JSONValue = [:]
+    for key in attributes.requiredAnnotations + attributes.optionalAnnotations {
+      annotations[key] = account.annotations[key].map { .string($0) }
+    }
+    return Account(
+      uid: account.uid, token: try await accounts.token(of: pod, audience: attributes.audience),
+      annotations: annotations)
+  }
+
+  /// `Program` would not do: the variables may be secrets, and the output is limited to far less.
+  private func run(_ provider: CredentialProvider, _ request: JSONValue) async throws -> [UInt8] {
+    let (path, input) = (settings.path(of: provider), request.encodedSorted() + [10])
+    let late = ProviderFailure("it did not finish within \(settings.timeout)")
+    return try await withTimeout(settings.timeout, throwing: late) {
+      var variables: [Environment.Key: String?] = [:]
+      for (name, value) in provider.environment { variables[Environment.Key(stringLiteral: name)] = value }
+      let result = try await Subprocess.run(
+        .path(FilePath(path)), arguments: Arguments(provider.arguments),
+        environment: .inherit.updating(variables), input: .inputWriter,
+        output: .bytes(limit: Self.maxOutputBytes), error: .bytes(limit: Self.maxOutputBytes)
+      ) { execution in
+        // A program may exit without reading, and its status says why.
+        _ = try? await execution.standardInputWriter.write(input)
+      }
+      guard result.terminationStatus.isSuccess else {
+        let message = String(decoding: result.standardError.prefix(1024), as: UTF8.self)
+        throw ProviderFailure("\(result.terminationStatus): \(message)")
+      }
+      return result.standardOutput
+    }
+  }
+}
