@@ -2,6 +2,7 @@ internal import Host
 package import KubeClient
 package import KubeObject
 package import Logging
+package import Metrics
 package import NIOCore
 internal import PKI
 package import TLS
@@ -51,6 +52,7 @@ package struct NodeCredentials: Sendable {
   private let initialServingPair: KeyPair
   private let group: any EventLoopGroup
   private let logger: Logger
+  private let failedOrders = (client: Counter(), server: Counter())
 
   package init(_ settings: Settings, group: any EventLoopGroup, logger: Logger) throws {
     self.settings = settings
@@ -69,6 +71,26 @@ package struct NodeCredentials: Sendable {
   package func clientConfig() -> KubeConfig { source.config }
 
   package func servingContext() -> TLSServerContext { tls }
+
+  /// The series of upstream's certificate managers, for the certificates that the cluster issues to this kubelet.
+  package func writeMetrics(into text: inout MetricText) {
+    func write(_ role: String, file: String, errors name: String, _ errors: Counter) {
+      text.family(name, .counter, "Requests for a \(role) certificate that have failed.")
+      text.sample(name, "", Double(errors.current))
+      guard let leaf = KeyPair.stored(at: file)?.leaf else { return }
+      let ttl = "kubelet_certificate_manager_\(role)_ttl_seconds"
+      text.family(ttl, .gauge, "Time until the \(role) certificate expires. Negative once it has.")
+      text.sample(ttl, "", Double(leaf.notAfter - Timestamp.now().seconds))
+    }
+    if let file = source.file {
+      let name = "kubelet_certificate_manager_client_expiration_renew_errors"
+      write("client", file: file, errors: name, failedOrders.client)
+    }
+    if settings.serving == .requested {
+      let name = "kubelet_server_expiration_renew_errors"
+      write("server", file: settings.requestedFile, errors: name, failedOrders.server)
+    }
+  }
 
   /// Keeps both certificates valid until the task is cancelled.
   package func run() async {
@@ -112,7 +134,7 @@ package struct NodeCredentials: Sendable {
           "\(file) holds no valid certificate for \(order.subject.commonName). Join the node again with a new "
             + "token, or give --bootstrap-kubeconfig")
       }
-      try await place(order, as: config, storingAt: file)
+      try await place(order, as: config, storingAt: file, failures: failedOrders.client)
       return Self.checkPeriod
     }
   }
@@ -134,21 +156,29 @@ package struct NodeCredentials: Sendable {
       }
       // The client certificate comes first, and its absence is reported there.
       if let file = source.file, KeyPair.stored(at: file) == nil { return 1 }
-      try serve(await place(settings.servingOrder, as: source.config, storingAt: settings.requestedFile))
+      try serve(
+        await place(
+          settings.servingOrder, as: source.config, storingAt: settings.requestedFile,
+          failures: failedOrders.server))
       return Self.checkPeriod
     }
   }
 
   @discardableResult
-  private func place(_ order: CertificateOrder, as config: KubeConfig, storingAt file: String) async throws
+  private func place(
+    _ order: CertificateOrder, as config: KubeConfig, storingAt file: String, failures: Counter
+  ) async throws
     -> KeyPair
   {
+    var isStored = false
+    defer { if !isStored { failures.add() } }
     var client = try KubeClient(config, group: group)
     defer { client.close() }
     client.userAgent = "kubelet"
     client.timeout = .seconds(10)
     let pair = try await order.place(with: client, logger: logger)
     try pair.store(at: file)
+    isStored = true
     logger.info(
       "stored a new certificate in \(file), valid until \(Timestamp(seconds: pair.leaf.notAfter).text)")
     return pair
