@@ -159,6 +159,7 @@ extension ContainerRuntime {
 
   private func relist(every interval: Duration) async throws {
     while true {
+      let start = ContinuousClock.now
       var stillUnread: Set<String> = []
       for uid in try await changedPods() where try await !succeeds(uid, report) { stillUnread.insert(uid) }
       if !unreadPods.isSubset(of: stillUnread) {
@@ -166,6 +167,7 @@ extension ContainerRuntime {
         unreadPods.formIntersection(stillUnread)
         try await deliverPods()
       }
+      metrics.recordRelist(since: start)
       try await Task.sleep(for: interval)
     }
   }

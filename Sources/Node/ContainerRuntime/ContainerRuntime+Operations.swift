@@ -1,9 +1,11 @@
 internal import CRI
+internal import CredentialProviders
 internal import KubeObject
 internal import KubeTypes
 internal import Kubelet
 internal import Logging
 internal import PodEnvironment
+internal import Synchronization
 
 extension ContainerRuntime {
   /// The result lacks the pod's state.
@@ -45,20 +47,23 @@ extension ContainerRuntime {
     case .stopSandbox(let id): try await stopSandboxes(upTo: id, podUID: pod.uid)
     case .tearDownVolumes:
       interruptCalls(of: pod.uid)
+      probeMetrics.withLock { $0.remove(podUID: pod.uid) }
+      try await Files.work { [userNamespaces] in userNamespaces.release(podUID: pod.uid) }
       try await environment.tearDownVolumes(podUID: pod.uid)
       // A pod that has ended no longer adds to the weight of its class. `removeSandboxes` reports a failure.
       try? await cgroups.remove(podUID: pod.uid)
     case .removeSandboxes: try await removeEverything(podUID: pod.uid)
     case .findImage(let container):
-      result.image = try await images.find(container.image) { [environment] in
-        await environment.pullCredentials(of: pod, image: container.image)
+      result.image = try await images.find(container.image) {
+        await self.credentials(of: pod, image: container.image)
       }
     case .pullImage(let container):
-      let sandbox = try await translations.run(for: pod.uid) { [translation = translation(of: pod)] in
+      let translation = try await translation(ofRunning: pod)
+      let sandbox = try await translations.run(for: pod.uid) {
         try translation.sandbox(attempt: 0, inputs: SandboxInputs())
       }
       result.image = try await images.pull(
-        container.image, credentials: await environment.pullCredentials(of: pod, image: container.image),
+        container.image, credentials: await credentials(of: pod, image: container.image),
         sandbox: sandbox)
     case .createContainer(let container, let sandboxID, let attempt, let imageID):
       try await create(container, of: pod, sandboxID: sandboxID, attempt: attempt, imageID: imageID)
@@ -67,16 +72,60 @@ extension ContainerRuntime {
       try await client.stopContainer(ContainerRecord.bareID(id), graceSeconds: timeout.secondsRoundedUp)
     case .removeContainer(let id): try await removeContainer(ContainerRecord.bareID(id), podUID: pod.uid)
     case .resize(let containers): try await resize(pod, containers)
-    case .probe(let id, _, let probe):
+    case .probe(let id, let kind, let probe):
       let prober = prober(for: call, id: id)
       do {
-        result.output = try await probes.run(for: pod.uid) { try await prober.probe(probe) }
+        result.output = try await probes.run(for: pod.uid) {
+          try await self.run(probe, kind, with: prober, call)
+        }
       } catch {
         throw RuntimeFailure(error, reason: Task.isCancelled ? .probeError : nil)
       }
     case .runHook(let id, _, let hook, let timeout):
       try await prober(for: call, id: id).run(hook: hook, timeout: timeout)
     }
+  }
+
+  /// Those of the pod's Secrets come first.
+  private func credentials(of pod: Pod, image: String) async -> [PullCredential] {
+    let own = await environment.pullCredentials(of: pod, image: image).map { PullCredential($0) }
+    guard providers.covers(image) else { return own }
+    let provided = try? await providerRuns.run(for: pod.namespace) { [providers] in
+      await providers.credentials(for: image, of: pod)
+    }
+    return own + (provided ?? []).map { PullCredential($0) }
+  }
+
+  private func run(_ probe: Probe, _ kind: ProbeKind, with prober: Prober, _ call: RuntimeCall) async throws
+    -> String?
+  {
+    let start = ContinuousClock.now
+    var outcome = ProbeMetrics.Outcome.successful
+    defer {
+      // A probe that outlasts its pod must not bring the pod's series back.
+      if !Task.isCancelled, records[call.podUID]?.sandboxes.last?.state == .ready {
+        probeMetrics.withLock { [outcome] in
+          $0.record(outcome, of: kind, in: call.container, of: call.pod, .now - start)
+        }
+      }
+    }
+    do {
+      return try await prober.probe(probe)
+    } catch {
+      outcome = RuntimeFailure(error).reason == .probeError ? .unknown : .failed
+      throw error
+    }
+  }
+
+  /// A runtime without user namespaces would ignore the request, and give the pod the host's users.
+  private func checkUserNamespaces(for pod: Pod, handler: String) throws(RuntimeFailure) {
+    guard pod.spec.hostUsers == false,
+      status?.handlers.first(where: { $0.name == handler })?.supportsUserNamespaces != true
+    else { return }
+    let subject = handler.isEmpty ? "runtime" : "RuntimeClass handler \"\(handler)\""
+    throw RuntimeFailure(
+      "can't set `spec.hostUsers: false`, \(subject) does not support user namespaces. They need containerd 2.0 or "
+        + "CRI-O, with runc 1.2 or crun 1.9")
   }
 
   private func translation(of pod: Pod) -> PodTranslation {
@@ -88,6 +137,11 @@ extension ContainerRuntime {
     var translation = translation(of: pod)
     let driver = try await Files.work { [cgroups] in cgroups.driver(ofPod: pod.uid) }
     translation.cgroupDriver = driver ?? cgroupDriver
+    if pod.spec.hostUsers == false {
+      translation.hostIDs = try await Files.work { [userNamespaces] in
+        try userNamespaces.range(podUID: pod.uid)
+      }
+    }
     return translation
   }
 
@@ -109,7 +163,13 @@ extension ContainerRuntime {
   // MARK: Sandboxes
 
   private func runSandbox(of pod: Pod, attempt: Int, handler: String) async throws {
-    let translation = translation(of: pod)
+    try checkUserNamespaces(for: pod, handler: handler)
+    var translation = translation(of: pod)
+    if pod.spec.hostUsers == false {
+      translation.hostIDs = try await Files.work { [userNamespaces] in
+        try userNamespaces.allocate(podUID: pod.uid)
+      }
+    }
     let inputs = try await environment.sandboxInputs(of: pod)
     for warning in inputs.warnings {
       logger.warning(
@@ -175,9 +235,11 @@ extension ContainerRuntime {
       attempt: attempt, image: try await images.image(id: imageID))
     context.supportsRecursiveReadOnlyMounts =
       status?.handlers.first { $0.name == sandbox.runtimeHandler }?.supportsRecursiveReadOnlyMounts ?? false
+    (context.imageVolumes, context.runtime) = (container.imageVolumes, runtime)
     let config: CRIContainerConfig
     let sandboxConfig: CRISandboxConfig
     do {
+      try checkUserNamespaces(for: pod, handler: sandbox.runtimeHandler)
       context.targetID = try target(of: container, in: pod)
       context.inputs = try await environment.containerInputs(
         of: pod, container: container.spec, attempt: attempt, podIPs: addresses(of: pod))

@@ -1,3 +1,4 @@
+package import CredentialProviders
 package import KubeObject
 
 extension ContainerRuntime {
@@ -24,6 +25,9 @@ extension ContainerRuntime {
     package var reservedPIDs = 0
     /// Containers without a seccomp profile get the runtime's default one (KEP-2413).
     package var seccompDefault = false
+    /// How many user and group IDs a pod with its own user namespace has.
+    package var idsPerPod = 65536
+    package var credentialProviders = CredentialProviderSettings()
     package var maxParallelImagePulls = 5
     package var imageVerification = ImageVerification()
     /// 100 turns the periodic collection of images off.

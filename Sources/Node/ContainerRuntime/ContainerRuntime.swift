@@ -1,11 +1,14 @@
 internal import CRI
+internal import CredentialProviders
 internal import KubeObject
 internal import KubeTypes
 package import Kubelet
 package import Logging
+package import Metrics
 package import NIOCore
 package import PodEnvironment
 internal import ProtobufRPC
+internal import Synchronization
 
 /// Carries out the kubelet's `RuntimeCall`s on a runtime that speaks CRI, and tells the kubelet what happens there.
 ///
@@ -51,6 +54,12 @@ package actor ContainerRuntime {
   let probes = ConcurrencyLimit(perOwner: 16, pauseAfterWaiting: .milliseconds(100))
   /// By pod. A translation goes through all of its containers, so it runs outside this actor, on one thread.
   let translations = ConcurrencyLimit(perOwner: 1)
+  let userNamespaces: UserNamespaceFiles
+  let providers: ProvidedCredentials
+  /// By namespace, since pods decide for how many images a provider is run.
+  let providerRuns = ConcurrencyLimit(total: 8, perOwner: 2, slowAfter: .seconds(5))
+  nonisolated let metrics: RuntimeMetrics
+  nonisolated let probeMetrics = Mutex(ProbeMetrics())
   let meter: UsageMeter
 
   var runtime = RuntimeDescription()
@@ -78,14 +87,19 @@ package actor ContainerRuntime {
     _ settings: Settings, environment: PodEnvironment, on eventLoop: any EventLoop, logger: Logger,
     deliver: @escaping @Sendable (Kubelet.Input) -> Void
   ) {
+    let metrics = RuntimeMetrics()
     let client = CRIClient(.unixSocket(settings.socketPath), on: eventLoop, timeout: settings.requestTimeout)
+    {
+      metrics.recordCall($0, $1, hasFailed: $2)
+    }
     self.init(
-      settings, client: client, environment: environment, on: eventLoop, logger: logger, deliver: deliver)
+      settings, client: client, environment: environment, on: eventLoop, logger: logger, metrics: metrics,
+      deliver: deliver)
   }
 
   init(
     _ settings: Settings, client: CRIClient, environment: PodEnvironment, on eventLoop: any EventLoop,
-    logger: Logger,
+    logger: Logger, metrics: RuntimeMetrics = RuntimeMetrics(),
     deliver: @escaping @Sendable (Kubelet.Input) -> Void
   ) {
     self.settings = settings
@@ -94,7 +108,11 @@ package actor ContainerRuntime {
     self.logger = logger
     self.deliver = deliver
     self.client = client
-    cgroups = PodCgroups(tree: CgroupTree(mountPoint: settings.cgroupMountPoint), root: settings.cgroupRoot)
+    self.metrics = metrics
+    userNamespaces = UserNamespaceFiles(rootDirectory: settings.rootDirectory, idsPerPod: settings.idsPerPod)
+    providers = ProvidedCredentials(settings.credentialProviders, accounts: environment, logger: logger)
+    cgroups = PodCgroups(
+      tree: CgroupTree(mountPoint: settings.cgroupMountPoint), root: settings.cgroupRoot, metrics: metrics)
     node = MachineFeatures.read(cgroups: cgroups.tree)
     logs = LogFiles(settings)
     images = ImageManager(client: client, settings: settings, logger: logger) { deliver(.images($0)) }
@@ -130,6 +148,14 @@ package actor ContainerRuntime {
     var usage = await meter.measure(records, includingDisks: !onlyCPUAndMemory)
     usage.isCollectingImages = isCollectingImages
     return usage
+  }
+
+  /// Its part of `/metrics`.
+  package nonisolated func writeMetrics(into text: inout MetricText) { metrics.write(into: &text) }
+
+  /// The page `/metrics/probes`.
+  package nonisolated func writeProbeMetrics(into text: inout MetricText) {
+    probeMetrics.withLock { $0 }.write(into: &text)
   }
 
   // MARK: Calls

@@ -20,7 +20,9 @@ extension Kubelet {
       entry.worker.step(startConditions(of: entry), &actions)
       entry.budget.nextStepTime = time.uptime + stepPause(of: entry)
     }
+    entry.timings.note(entry.worker, &actions)
     effects.calls += actions.calls
+    effects.observations += actions.observations
     let events = actions.events.filter { entry.budget.takeEvent($0.type, at: time.uptime) }
     if !entry.isOrphan { record(events, about: entry.worker.pod, &effects) }
     let hasEnded = entry.worker.hasEnded

@@ -72,6 +72,7 @@ package struct Kubelet: Sendable {
     var references: PodReferences
     var gate: RequestGate
     var budget = PodBudget()
+    var timings: PodTimings
     var request: Request?
     var isStatic = false
     var isOrphan = false
@@ -84,6 +85,7 @@ package struct Kubelet: Sendable {
 
     init(_ pod: Pod) {
       worker = PodWorker(pod)
+      timings = PodTimings(pod)
       references = PodReferences(pod)
       gate = RequestGate(.pod(uid: pod.uid))
     }
@@ -148,7 +150,10 @@ package struct Kubelet: Sendable {
     case .images(let images): observe(images, at: time, &effects)
     case .heldVolumes(let names): observe(heldVolumes: names, &effects)
     case .runtimeResult(let result):
-      step(result.call.podUID, at: time, &effects) { $0.worker.receive(result, &$1) }
+      step(result.call.podUID, at: time, &effects) { entry, actions in
+        entry.timings.finish(result.call)
+        entry.worker.receive(result, &actions)
+      }
     case .runtimeChanged(let uid, let state):
       step(uid, at: time, &effects) { $0.worker.observe(state, &$1) }
     case .response(.lease, let response): lease.receive(response, at: time.uptime, &effects)

@@ -24,6 +24,7 @@ package struct KubeletComponent: HostedComponent {
   private var sequence = 0
   private var effects: [Effect] = []
   private var runtimeErrors = 0
+  private var series = KubeletSeries()
 
   package init(_ kubelet: Kubelet) { self.kubelet = kubelet }
 
@@ -63,6 +64,7 @@ package struct KubeletComponent: HostedComponent {
     var decided = KubeletEffects()
     kubelet.handle(input, at: time, &decided)
     effects += decided.calls.map { .call($0) } + (decided.reclaimImages ? [.reclaimImages] : [])
+    for observation in decided.observations { series.record(observation) }
     for (task, uptime) in decided.timers { timers.insert(task, at: uptime) }
     var outputs: [ComponentOutput] = decided.events.map { .event($0) }
     outputs += decided.logs.map { .log($0.level, $0.message) }
@@ -90,6 +92,7 @@ package struct KubeletComponent: HostedComponent {
     let failures = "tern_kubelet_runtime_call_failures_total"
     text.family(failures, .counter, "Operations on pods and containers that failed, probes included.")
     text.sample(failures, "", Double(runtimeErrors))
+    series.write(into: &text)
   }
 
   private mutating func send(_ task: KubeletTask, at time: ComponentTime) -> [ComponentOutput] {

@@ -25,6 +25,7 @@ package struct KubeletEffects: Sendable {
   /// The disk is short of space, so all images that no container uses are to be removed.
   package var reclaimImages = false
   package var logs: [(level: LogLevel, message: String)] = []
+  var observations: [KubeletObservation] = []
 
   package init() {}
 }

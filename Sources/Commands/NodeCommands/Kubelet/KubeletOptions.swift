@@ -176,11 +176,22 @@ struct KubeletPodOptions: ParsableArguments {
     help: ArgumentHelp("Give containers without a seccomp profile the runtime's default.", valueName: "bool"))
   var seccompDefault: BooleanArgument?
 
+  @Option(
+    help: ArgumentHelp(
+      "A CredentialProviderConfig, or a directory of them: programs that give logins for registries.",
+      valueName: "path"), completion: .file())
+  var imageCredentialProviderConfig: String?
+
+  @Option(help: ArgumentHelp("Where those programs are.", valueName: "directory"), completion: .directory)
+  var imageCredentialProviderBinDir: String?
+
   func flags() throws -> [KubeletFlag] {
     [
       KubeletFlag("--pod-max-pids", "podPidsLimit", podMaxPids),
       try KubeletFlag("--seccomp-default", "seccompDefault", seccompDefault),
       KubeletFlag("--container-runtime-endpoint", "containerRuntimeEndpoint", containerRuntimeEndpoint),
+      KubeletFlag("--image-credential-provider-config", nil, imageCredentialProviderConfig),
+      KubeletFlag("--image-credential-provider-bin-dir", nil, imageCredentialProviderBinDir),
       KubeletFlag("--root-dir", nil, rootDir),
       KubeletFlag("--pod-manifest-path", "staticPodPath", podManifestPath),
       KubeletFlag("--cluster-dns", "clusterDNS", list: clusterDNS),

@@ -16,10 +16,12 @@ struct PodCgroups: Sendable {
     ]
     try await Program("busctl").run(["call", "--"] + manager + call)
   }
+  private let metrics: RuntimeMetrics?
   /// A sum of weights must be written before the next one is taken.
   private let weighing = ConcurrencyLimit(perOwner: 1)
 
-  init(tree: CgroupTree, root: String) {
+  init(tree: CgroupTree, root: String, metrics: RuntimeMetrics? = nil) {
+    self.metrics = metrics
     self.tree = tree
     self.root = root
   }
@@ -60,19 +62,23 @@ struct PodCgroups: Sendable {
   }
 
   func remove(podUID: String) async throws {
+    let start = ContinuousClock.now
     let found = try await Files.work { candidates(podUID).filter(tree.exists) }
     for slice in found.compactMap(Slice.init) { try await callSystemd(slice.stop) }
     // With v1, an earlier attempt may have left a cgroup in only some of the hierarchies.
     try await Files.work { for cgroup in candidates(podUID) { try tree.remove(cgroup) } }
+    if !found.isEmpty { metrics?.recordCgroupChange("destroy", since: start) }
     for cgroup in found { try await weighClass(of: cgroup) }
   }
 
   /// The files are written for a slice too: systemd applies properties only later, and knows no huge pages.
   private func set(_ cgroup: String, to wanted: CgroupLimits) async throws {
+    let start = ContinuousClock.now
+    let exists = try await Files.work { tree.exists(cgroup) }
+    defer { metrics?.recordCgroupChange(exists ? "update" : "create", since: start) }
     let slice = Slice(cgroup: cgroup)
     let limits = slice == nil ? wanted : Slice.rounded(wanted)
     if let slice {
-      let exists = try await Files.work { tree.exists(cgroup) }
       let isStarted = exists ? false : await (try? callSystemd(slice.start(limits, isV2: tree.isV2))) != nil
       if !isStarted { try await callSystemd(slice.update(limits, isV2: tree.isV2)) }
     }

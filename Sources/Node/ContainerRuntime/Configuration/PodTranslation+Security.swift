@@ -15,13 +15,9 @@ extension PodTranslation {
   ]
 
   func sandboxSecurityContext() throws(RuntimeFailure) -> CRISandboxConfig.SecurityContext {
-    // containerd 1.6 would ignore the request, and give the pod the host's users.
-    guard pod.spec.hostUsers != false else {
-      throw RuntimeFailure("hostUsers: false is not supported by this kubelet")
-    }
     let own = podContext
     var context = CRISandboxConfig.SecurityContext()
-    context.namespaceOptions = namespaces
+    context.namespaceOptions = try namespaces()
     context.privileged = PodContainer.all(of: pod).contains { $0.spec.securityContext?.privileged == true }
     // The pod's own profile need not allow what the sandbox's process does.
     context.seccomp.profileType = .runtimeDefault
@@ -42,7 +38,7 @@ extension PodTranslation {
     let own = container.securityContext ?? SecurityContext()
     let shared = podContext
     var context = CRIContainerConfig.SecurityContext()
-    context.namespaceOptions = namespaces
+    context.namespaceOptions = try namespaces()
     if let target = given.targetID {
       context.namespaceOptions.pid = .target
       context.namespaceOptions.targetID = target
@@ -82,12 +78,23 @@ extension PodTranslation {
 
   private var podContext: PodSecurityContext { pod.spec.securityContext ?? PodSecurityContext() }
 
-  private var namespaces: CRINamespaceOption {
+  /// The same for users and groups. Empty for a pod with the host's users.
+  var idMappings: [CRIIDMapping] {
+    guard let hostIDs else { return [] }
+    return [.with { ($0.hostID, $0.length) = (UInt32(hostIDs.lowerBound), UInt32(hostIDs.count)) }]
+  }
+
+  private func namespaces() throws(RuntimeFailure) -> CRINamespaceOption {
     let spec = pod.spec
     var options = CRINamespaceOption()
     options.network = spec.hostNetwork ? .node : .pod
     options.ipc = spec.hostIPC ? .node : .pod
     options.pid = spec.hostPID ? .node : spec.shareProcessNamespace == true ? .pod : .container
+    guard spec.hostUsers == false else { return options }
+    guard hostIDs != nil else {
+      throw RuntimeFailure("the record of the pod's user namespace is gone; delete the pod")
+    }
+    options.users = .with { ($0.mode, $0.uids, $0.gids) = (.pod, idMappings, idMappings) }
     return options
   }
 

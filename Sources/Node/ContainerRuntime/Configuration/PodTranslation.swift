@@ -15,12 +15,16 @@ struct PodTranslation: Sendable {
     /// The running container whose processes an ephemeral container is to see.
     var targetID: String?
     var supportsRecursiveReadOnlyMounts = false
+    var imageVolumes: [PodContainer.ImageVolume] = []
+    var runtime = RuntimeDescription()
   }
 
   let pod: Pod
   let settings: ContainerRuntime.Settings
   let node: MachineFeatures
   var cgroupDriver = CgroupDriver.cgroupfs
+  /// The node's IDs that the pod's user namespace maps its own to, from 0 on.
+  var hostIDs: Range<Int>?
 
   var logDirectory: String { LogFiles(settings).directory(of: pod) }
 
@@ -75,6 +79,10 @@ struct PodTranslation: Sendable {
     config.labels = identity
     config.labels[RuntimeLabels.containerName] = container.name
     config.annotations = annotations(of: container, attempt: context.attempt)
+    if !context.imageVolumes.isEmpty {
+      config.annotations[RuntimeLabels.volumeImages] = context.imageVolumes.map(\.imageID).joined(
+        separator: ",")
+    }
     config.logPath = "\(container.name)/\(context.attempt).log"
     config.stdin = container.stdin
     config.stdinOnce = container.stdinOnce
@@ -127,6 +135,18 @@ struct PodTranslation: Sendable {
     mount.hostPath = source.hostPath
     mount.containerPath = source.containerPath
     mount.readonly = source.isReadOnly
+    // With idmapped mounts, files keep the owners that the pod sees, whichever range it gets.
+    (mount.uidMappings, mount.gidMappings) = (idMappings, idMappings)
+    if let image = source.image {
+      if let problem = context.runtime.imageVolumeProblem(withSubPath: !image.subPath.isEmpty) {
+        throw RuntimeFailure("cannot mount volume \(image.volume): \(problem)")
+      }
+      guard let volume = context.imageVolumes.first(where: { $0.name == image.volume }) else {
+        throw RuntimeFailure("volume \(image.volume) is no image volume")
+      }
+      (mount.image.image, mount.image.userSpecifiedImage) = (volume.imageID, volume.source.reference)
+      (mount.imageSubPath, mount.readonly) = (image.subPath, true)
+    }
     // Only what the kubelet has made for this pod. A hostPath may lead to the files of another.
     mount.selinuxRelabel =
       node.hasSELinux && source.hostPath.hasPrefix("\(settings.rootDirectory)/pods/\(pod.uid)/")

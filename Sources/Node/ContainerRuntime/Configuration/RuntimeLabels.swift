@@ -13,4 +13,6 @@ enum RuntimeLabels {
   static let terminationGracePeriod = "io.kubernetes.pod.terminationGracePeriod"
   /// The image as the pod named it. The runtime reports any one of an image's names.
   static let image = "tern.dev/image"
+  /// The IDs of the images that a container mounts, with commas between them. They are in use like its own.
+  static let volumeImages = "tern.dev/volume-images"
 }

@@ -48,7 +48,10 @@ struct ImageCollector: Sendable {
   mutating func candidates(
     _ images: [CRIImage], containers: [CRIContainer], sandboxImageID: String?, at now: Duration
   ) -> [CRIImage] {
-    let references = Set(containers.flatMap { [$0.imageID, $0.imageRef, $0.image.image] })
+    var references = Set(containers.flatMap { [$0.imageID, $0.imageRef, $0.image.image] })
+    for list in containers.compactMap({ $0.annotations[RuntimeLabels.volumeImages] }) {
+      references.formUnion(list.split(separator: ",").map(String.init))
+    }
     var inUse: Set<String> = []
     for image in images where !references.isDisjoint(with: [image.id] + image.repoDigests + image.repoTags) {
       histories[image.id]?.lastUsed = now

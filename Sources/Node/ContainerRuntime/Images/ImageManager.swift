@@ -50,7 +50,7 @@ actor ImageManager {
   /// An image that the pod may not use counts as missing, so that its registry decides (KEP-2535).
   ///
   /// - Parameter credentials: Returns those of the pod. It is called only if they are needed.
-  func find(_ name: String, credentials: @Sendable () async -> [RegistryCredential] = { [] }) async throws
+  func find(_ name: String, credentials: @Sendable () async -> [PullCredential] = { [] }) async throws
     -> RuntimeImage?
   {
     guard let image = try await inspect(Self.reference(name)).map(RuntimeImage.init) else { return nil }
@@ -75,7 +75,7 @@ actor ImageManager {
   }
 
   /// Tries the credentials in their order. Without any, the pull is anonymous.
-  func pull(_ name: String, credentials: [RegistryCredential], sandbox: CRISandboxConfig) async throws
+  func pull(_ name: String, credentials: [PullCredential], sandbox: CRISandboxConfig) async throws
     -> RuntimeImage
   {
     // Such an image was imported, and no registry has it. Without a tag, its pull policy is Always by default.
@@ -86,7 +86,7 @@ actor ImageManager {
     request.image.image = try Self.reference(name)
     request.image.userSpecifiedImage = name
     request.sandboxConfig = sandbox
-    let attempts: [RegistryCredential?] = credentials.isEmpty ? [nil] : credentials
+    let attempts: [PullCredential?] = credentials.isEmpty ? [nil] : credentials
     var problems: [String] = []
     for credential in attempts {
       do {
@@ -106,7 +106,7 @@ actor ImageManager {
       message, reason: message.hasPrefix("RegistryUnavailable") ? .registryUnavailable : .errImagePull)
   }
 
-  private func pull(_ anonymous: CRIPullImageRequest, with credential: RegistryCredential?) async throws
+  private func pull(_ anonymous: CRIPullImageRequest, with credential: PullCredential?) async throws
     -> RuntimeImage
   {
     var request = anonymous

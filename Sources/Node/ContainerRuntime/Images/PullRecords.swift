@@ -1,6 +1,5 @@
 internal import KubeObject
 internal import Kubelet
-internal import PKI
 internal import PodEnvironment
 
 /// Which images the kubelet has pulled from which repositories, and with which credentials (KEP-2535).
@@ -20,12 +19,10 @@ struct PullRecords: Equatable, Sendable {
     }
   }
 
-  /// The grant of a pull without credentials.
-  private static let anyone = "anyone"
   /// Beyond this the oldest are forgotten, which costs their pods another pull.
   private static let maxGrants = 200
 
-  /// By image ID, then by repository: `anyone`, or `login:HASH` and `secret:UID` of each credential that worked.
+  /// By image ID, then by repository: `anyone`, or the grants of each credential that worked.
   private var grants: [String: [String: [String]]] = [:]
   private(set) var intents: [Intent] = []
 
@@ -45,9 +42,9 @@ struct PullRecords: Equatable, Sendable {
   }
 
   /// Whether this login or its Secret has pulled the image from that repository. Nil asks for an anonymous pull.
-  func allows(_ credential: RegistryCredential?, _ image: RuntimeImage, as name: String) -> Bool {
+  func allows(_ credential: PullCredential?, _ image: RuntimeImage, as name: String) -> Bool {
     let known = grants[image.id]?[RegistryKeyring.repository(of: name)] ?? []
-    return known.contains(Self.anyone) || Self.grants(of: credential).contains { known.contains($0) }
+    return known.contains(PullCredential.anyone) || (credential?.grants ?? []).contains { known.contains($0) }
   }
 
   // MARK: - Changes
@@ -65,9 +62,9 @@ struct PullRecords: Equatable, Sendable {
     }
   }
 
-  mutating func grant(_ credential: RegistryCredential?, _ image: RuntimeImage, as name: String) {
+  mutating func grant(_ credential: PullCredential?, _ image: RuntimeImage, as name: String) {
     let repository = RegistryKeyring.repository(of: name)
-    add(Self.grants(of: credential), to: image.id, in: repository)
+    add(credential?.grants ?? [PullCredential.anyone], to: image.id, in: repository)
     // A runtime may expand a short name in its own way, and the result must not pass for preloaded.
     guard credential != nil, !image.repositories.contains(repository) else { return }
     for other in image.repositories { add([], to: image.id, in: other) }
@@ -79,15 +76,7 @@ struct PullRecords: Equatable, Sendable {
     let known = grants[id]?[repository] ?? []
     let all = known + new.filter { !known.contains($0) }
     grants[id, default: [:]][repository] =
-      all.contains(Self.anyone) ? [Self.anyone] : Array(all.suffix(Self.maxGrants))
-  }
-
-  /// A Secret stays good when its password is rotated, and a login when it is copied to another Secret.
-  private static func grants(of credential: RegistryCredential?) -> [String] {
-    guard let credential else { return [anyone] }
-    let login = "\(credential.username.utf8.count):\(credential.username)\(credential.password)"
-    let hash = "login:" + Hex.encode(SHA256.hash(Array(login.utf8)))
-    return credential.secretUID.isEmpty ? [hash] : [hash, "secret:" + credential.secretUID]
+      all.contains(PullCredential.anyone) ? [PullCredential.anyone] : Array(all.suffix(Self.maxGrants))
   }
 }
 

@@ -26,6 +26,18 @@ struct RuntimeDescription: Sendable {
     }
   }
 
+  /// CRI has no feature for image volumes, and a runtime that lacks them ignores the fields. So its version decides.
+  func imageVolumeProblem(withSubPath: Bool) -> String? {
+    let releases = [
+      "containerd": withSubPath ? [2, 2] : [2, 1], "cri-o": withSubPath ? [1, 33] : [1, 31],
+    ]
+    let own = version.split { !$0.isNumber }.prefix(2).compactMap { Int($0) }
+    guard let first = releases[name], own.lexicographicallyPrecedes(first) else { return nil }
+    return
+      "image volumes\(withSubPath ? " with a subPath" : "") need \(name) \(first[0]).\(first[1]) or later, "
+      + "and this node has \(version)"
+  }
+
   func status(_ response: CRIStatusResponse) -> RuntimeStatus {
     func problem(_ type: String) -> String? {
       guard let condition = response.status.conditions.first(where: { $0.type == type }) else {
@@ -38,7 +50,8 @@ struct RuntimeDescription: Sendable {
       networkProblem: problem("NetworkReady"))
     status.handlers = response.runtimeHandlers.sorted { $0.name < $1.name }.map {
       RuntimeStatus.Handler(
-        name: $0.name, supportsRecursiveReadOnlyMounts: $0.features.recursiveReadOnlyMounts)
+        name: $0.name, supportsRecursiveReadOnlyMounts: $0.features.recursiveReadOnlyMounts,
+        supportsUserNamespaces: $0.features.userNamespaces)
     }
     status.supportsSupplementalGroupsPolicy = response.features.supplementalGroupsPolicy
     return status

@@ -1,5 +1,6 @@
 internal import HTTP2
 internal import Kubelet
+internal import PodEnvironment
 
 /// Why an operation failed. The description is fit for an event or a container's status.
 struct RuntimeFailure: Error, Equatable, CustomStringConvertible {
@@ -13,7 +14,12 @@ struct RuntimeFailure: Error, Equatable, CustomStringConvertible {
 
   /// Keeps the reason of an error that has one.
   init(_ error: any Error, reason: RuntimeResult.ErrorReason? = nil) {
-    let known = error as? RuntimeFailure
-    self.init((error as? GRPCStatus)?.message ?? "\(error)", reason: known?.reason ?? reason)
+    let known: RuntimeResult.ErrorReason? =
+      switch (error as? PodEnvironmentError)?.kind {
+      case .pending: .volumesPending
+      case .attachmentLimit: .attachmentLimit
+      case .failure, nil: (error as? RuntimeFailure)?.reason
+      }
+    self.init((error as? GRPCStatus)?.message ?? "\(error)", reason: known ?? reason)
   }
 }

@@ -62,6 +62,8 @@ struct ContainerWorker: Sendable {
     var isReset = false
     /// The resources that are in force.
     var resources: ResourceRequirements?
+    /// The pod's limits when `resources` were put in force.
+    var podLimits: FieldMap<Quantity>?
 
     var awaitsPostStart: Bool { postStart == .due || postStart == .running }
   }
@@ -83,9 +85,9 @@ struct ContainerWorker: Sendable {
   private var retryTime = Duration.zero
   private var failedCreations = 0
   /// The pull policy applies to each instance, so this ends with a creation.
-  private var fetch: ImageFetch?
+  private var fetch: ContainerImages?
   /// The resources of the instance that was created last.
-  private var createdResources: ResourceRequirements?
+  private var createdResources: (own: ResourceRequirements, podLimits: FieldMap<Quantity>)?
   private var recentRestarts = 0
 
   init(_ container: PodContainer) { self.container = container }
@@ -99,7 +101,7 @@ struct ContainerWorker: Sendable {
 
   /// Its exit calls for a restart of all containers (KEP-5532), which has yet to begin.
   var demandsRestartOfAll: Bool {
-    guard !run.isReset, let exit = current?.exit else { return false }
+    guard !run.isReset, container.role != .ephemeral, let exit = current?.exit else { return false }
     return container.restartsAll(afterExitCode: exit.code)
   }
 
@@ -110,6 +112,12 @@ struct ContainerWorker: Sendable {
 
   /// The runtime is working towards its next instance.
   var isStarting: Bool { !isRunning && (callsInFlight > 0 || fetch?.hasCallInFlight == true) }
+
+  /// Only calls that are quick lie between now and a running instance.
+  var hasBegunStart: Bool {
+    guard !isRunning, waiting == nil, !demandsRestartOfAll else { return false }
+    return fetch?.needsPull == false || (current != nil && current?.exit == nil && !run.isReset)
+  }
 
   private var mayHaveStarted: Bool { run.hasUnconfirmedStart && !isRunning && current?.exit == nil }
 
@@ -152,8 +160,12 @@ struct ContainerWorker: Sendable {
   var resizedResources: [String] {
     guard isRunning, let actual = run.resources else { return [] }
     let wanted = container.spec.resources
-    return ["cpu", "memory"].filter {
-      actual.requests[$0] != wanted.requests[$0] || actual.limits[$0] != wanted.limits[$0]
+    return ["cpu", "memory"].filter { name in
+      if actual.requests[name] != wanted.requests[name] || actual.limits[name] != wanted.limits[name] {
+        return true
+      }
+      let inherits = wanted.limits[name]?.isZero ?? true
+      return inherits && (run.podLimits ?? container.podLimits)[name] != container.podLimits[name]
     }
   }
 
@@ -174,29 +186,38 @@ struct ContainerWorker: Sendable {
 
   mutating func imagesChanged() { fetch?.lookAgain() }
 
-  mutating func noteResize(of id: String, to resources: ResourceRequirements) {
-    if id == current?.id { run.resources = resources }
+  mutating func noteResize(of id: String, to resources: ResourceRequirements, podLimits: FieldMap<Quantity>) {
+    if id == current?.id { (run.resources, run.podLimits) = (resources, podLimits) }
   }
 
   mutating func observe(_ instances: [ContainerInstance], _ actions: inout PodActions) {
-    let formerID = current?.id
+    let (formerID, hadExited) = (current?.id, current?.exit != nil)
     history.observe(instances, now: actions.time.now)
+    if let exit = current?.exit, current?.id != formerID || !hadExited {
+      actions.observations.append(.containerExited(container.role, code: exit.code, reason: exit.reason))
+    }
     guard current?.id != formerID else { return }
     endPreStop()
-    run = Run(resources: createdResources ?? container.spec.resources)
+    run = Run(
+      resources: createdResources?.own ?? container.spec.resources,
+      podLimits: createdResources?.podLimits ?? container.podLimits)
     waiting = nil
   }
 
   /// Goes on from what an earlier kubelet has reported: probes that start again must not make a pod unready,
   /// and the runtime may have lost instances.
+  ///
+  /// - Parameter podLimits: Those in force, if a resize is in progress.
   mutating func resume(
-    from status: ContainerStatus, _ instances: [ContainerInstance], _ actions: inout PodActions
+    from status: ContainerStatus, podLimits: FieldMap<Quantity>?, _ instances: [ContainerInstance],
+    _ actions: inout PodActions
   ) {
     if current == nil, callsInFlight == 0, !PlantedKubeletBug.forgetsLostContainers.isPlanted {
       history.restore(from: status, now: actions.time.now)
     }
     history.observe(instances, now: actions.time.now)
     run.resources = run.resources ?? container.spec.resources
+    run.podLimits = podLimits ?? run.podLimits ?? container.podLimits
     if let last = status.lastState.terminated, last.reason == Self.resetReason,
       last.containerID == current?.id
     {
@@ -216,7 +237,7 @@ struct ContainerWorker: Sendable {
       if id == current?.id { record(result, of: kind, probe, &actions) }
       return
     case .findImage(let spec), .pullImage(let spec):
-      if spec.image == fetch?.image { fetch?.receive(result, container, &actions) }
+      fetch?.receive(result, for: spec.image, container, &actions)
       return
     case .runHook(let id, .postStart, _, _):
       guard id == current?.id else { return }
@@ -328,7 +349,11 @@ struct ContainerWorker: Sendable {
 
   private mutating func create(in sandbox: Sandbox, imageID: String, _ actions: inout PodActions) {
     if current != nil, failedCreations == 0 { recentRestarts += 1 }
-    createdResources = container.spec.resources
+    createdResources = (container.spec.resources, container.podLimits)
+    var container = container
+    for (index, id) in (fetch?.volumeImageIDs ?? []).enumerated() {
+      container.imageVolumes[index].imageID = id
+    }
     let attempt = current.map { $0.attempt + 1 } ?? 0
     call(.createContainer(container, sandboxID: sandbox.id, attempt: attempt, imageID: imageID), &actions)
   }
@@ -356,7 +381,7 @@ struct ContainerWorker: Sendable {
 
   /// Nil until the image is there.
   private mutating func imageID(_ actions: inout PodActions) -> String? {
-    if fetch == nil { fetch = ImageFetch(image: container.spec.image) }
+    if fetch == nil { fetch = ContainerImages(of: container) }
     fetch?.step(container, &actions)
     if fetch?.imageID == nil, let reason = fetch?.waiting { wait(reason, &actions) }
     return fetch?.imageID

@@ -7,7 +7,8 @@ internal import Timing
 struct ImageFetch: Sendable {
   private static let lookupInterval = Duration.seconds(10)
 
-  let image: String
+  /// Only its image and pull policy count.
+  private let spec: Container
   /// Set once the image is there.
   private(set) var imageID: String?
   /// Why it is not.
@@ -19,8 +20,11 @@ struct ImageFetch: Sendable {
   private var failedPulls = 0
   private var failureTime = Duration.zero
 
-  init(image: String) { self.image = image }
+  init(_ spec: Container) { self.spec = spec }
 
+  var image: String { spec.image }
+  /// It has to be pulled, which may take any time.
+  var needsPull: Bool { imageID == nil && (isKnownMissing || spec.imagePullPolicy == "Always") }
   var hasCallInFlight: Bool { callTime != nil }
 
   /// The node's images have changed, so it may have this one by now.
@@ -28,14 +32,14 @@ struct ImageFetch: Sendable {
 
   mutating func step(_ container: PodContainer, _ actions: inout PodActions) {
     guard imageID == nil, callTime == nil else { return }
-    let policy = container.spec.imagePullPolicy
+    let policy = spec.imagePullPolicy
     if policy != "Always", !isKnownMissing || policy == "Never" {
-      if actions.hasReached(lookupTime) { call(.findImage(container.spec), container, &actions) }
+      if actions.hasReached(lookupTime) { call(.findImage(spec), container, &actions) }
     } else if failedPulls == 0
       || actions.hasReached(failureTime + Backoff.imagePull.delay(afterFailures: failedPulls))
     {
       actions.event(.normal, "Pulling", "Pulling image \"\(image)\"", about: container)
-      call(.pullImage(container.spec), container, &actions)
+      call(.pullImage(spec), container, &actions)
     } else if waiting?.reason != "ImagePullBackOff", waiting?.reason != "InvalidImageName",
       // The error stays visible for a moment before the back-off replaces it.
       actions.hasReached(failureTime + .seconds(2))
@@ -77,7 +81,7 @@ struct ImageFetch: Sendable {
       imageID = found.id
       actions.event(
         .normal, "Pulled", "Container image \"\(image)\" already present on machine", about: container)
-    } else if container.spec.imagePullPolicy == "Never" {
+    } else if spec.imagePullPolicy == "Never" {
       let message = "Container image \"\(image)\" is not present with pull policy of Never"
       fail("ErrImageNeverPull", event: "ErrImageNeverPull", message)
     } else {

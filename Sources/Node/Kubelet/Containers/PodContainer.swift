@@ -1,4 +1,4 @@
-internal import KubeObject
+package import KubeObject
 package import KubeTypes
 
 /// A container of a pod, with its part in the pod's life cycle.
@@ -11,18 +11,36 @@ package struct PodContainer: Sendable {
     case ephemeral
   }
 
+  /// An image that the container mounts (KEP-4639).
+  package struct ImageVolume: Sendable {
+    package let name: String
+    package let source: ImageVolumeSource
+    /// Set in a call of `createContainer`.
+    package var imageID = ""
+  }
+
   package let spec: Container
   package let name: String
   package let role: Role
   /// The container's own policy, or else what the pod's means for its role.
   package let restartPolicy: RestartPolicy
+  /// Those of the pod as a whole, which hold for a container that lacks its own (KEP-2837).
+  package let podLimits: FieldMap<Quantity>
+  package var imageVolumes: [ImageVolume]
 
   /// The init containers in their order, then the regular and the ephemeral ones.
   package static func all(of pod: Pod) -> [PodContainer] {
     let spec = pod.spec
     let policy = spec.restartPolicy.isEmpty ? .always : spec.restartPolicy
+    let podLimits = spec.resources?.limits ?? [:]
+    var images: [String: ImageVolumeSource] = [:]
+    for volume in spec.volumes { images[volume.name] = volume.image }
     func container(_ spec: Container, _ role: Role, _ policy: RestartPolicy) -> PodContainer {
-      PodContainer(spec: spec, name: spec.name, role: role, restartPolicy: spec.restartPolicy ?? policy)
+      let mounted = images.isEmpty ? [] : Set(spec.volumeMounts.map(\.name)).sorted()
+      return PodContainer(
+        spec: spec, name: spec.name, role: role, restartPolicy: spec.restartPolicy ?? policy,
+        podLimits: podLimits,
+        imageVolumes: mounted.compactMap { name in images[name].map { ImageVolume(name: name, source: $0) } })
     }
     let initializers = spec.initContainers.map {
       container(

@@ -32,17 +32,23 @@ struct EvictionCandidate {
       + "Pod \(pod.name) was using \(text(used(signal))), request is \(text(requested(signal))). "
   }
 
-  /// Which limit of local storage the pod has exceeded, as the message of its eviction.
-  var exceededLimit: String? {
+  /// Which limit of local storage the pod has exceeded, as upstream's signal and the message of its eviction.
+  var exceededLimit: (signal: String, message: String)? {
     for volume in pod.spec.volumes {
       guard let used = usage.volumes[volume.name], let limit = volume.emptyDir?.sizeLimit, limit.sign > 0,
         used.bytes > limit.value
       else { continue }
-      return "Usage of EmptyDir volume \"\(volume.name)\" exceeds the limit \"\(limit.canonical)\". "
+      return (
+        "emptydirfs.limit",
+        "Usage of EmptyDir volume \"\(volume.name)\" exceeds the limit \"\(limit.canonical)\". "
+      )
     }
     guard let podLimit = pod.limits()["ephemeral-storage"], podLimit.sign > 0 else { return nil }
     if let used = usage.ephemeralStorage, used.bytes > podLimit.value {
-      return "Pod ephemeral local storage usage exceeds the total limit of containers \(podLimit.canonical). "
+      return (
+        "ephemeralpodfs.limit",
+        "Pod ephemeral local storage usage exceeds the total limit of containers \(podLimit.canonical). "
+      )
     }
     // As upstream, an init container that has finished is not held to its own limit.
     let regular = Set(pod.spec.containers.map(\.name))
@@ -52,7 +58,10 @@ struct EvictionCandidate {
       guard let limit = container.resources.limits["ephemeral-storage"], limit.sign > 0,
         let used = instances[container.name]?.map(\.diskBytes).max(), used > limit.value
       else { continue }
-      return "Container \(container.name) exceeded its local ephemeral storage limit \"\(limit.canonical)\". "
+      return (
+        "ephemeralcontainerfs.limit",
+        "Container \(container.name) exceeded its local ephemeral storage limit \"\(limit.canonical)\". "
+      )
     }
     return nil
   }

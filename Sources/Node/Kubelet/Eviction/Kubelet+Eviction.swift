@@ -50,6 +50,7 @@ extension Kubelet {
     let period = shortage.isHard ? .zero : min(settings.maxEvictionGracePeriod, victim.pod.gracePeriod)
     eviction = EvictionProgress(
       victim: (victim.pod.uid, time.uptime + period + EvictionProgress.cleanupTimeout))
+    effects.observations.append(.evicted(signal: shortage.signal.rawValue))
     evict(victim.pod, victim.message(for: shortage), within: period, isDisruption: true, at: time, &effects)
   }
 
@@ -64,7 +65,8 @@ extension Kubelet {
       else { continue }
       let candidate = EvictionCandidate(
         pod: worker.pod, usage: used, hasDedicatedImageFileSystem: usage.hasDedicatedImageFileSystem)
-      if let message = candidate.exceededLimit {
+      if let (signal, message) = candidate.exceededLimit {
+        effects.observations.append(.evicted(signal: signal))
         evict(worker.pod, message, within: .zero, isDisruption: false, at: time, &effects)
       } else {
         candidates.append(candidate)

@@ -17,7 +17,8 @@ struct NodeHealth: Sendable {
   private static let maxImages = 50
   private static let maxNamesOfImage = 5
   private static let features = [
-    "ExtendWebSocketsToKubelet", "InPlacePodVerticalScalingInitContainers",
+    "ExtendWebSocketsToKubelet", "InPlacePodLevelResourcesVerticalScaling",
+    "InPlacePodVerticalScalingInitContainers",
     "RestartAllContainersOnContainerExits",
   ]
 
@@ -66,7 +67,8 @@ struct NodeHealth: Sendable {
     status.features = .with { $0.supplementalGroupsPolicy = runtime.supportsSupplementalGroupsPolicy }
     status.runtimeHandlers = runtime.handlers.sorted { $0.name < $1.name }.map { handler in
       let features = NodeRuntimeHandlerFeatures.with {
-        ($0.recursiveReadOnlyMounts, $0.userNamespaces) = (handler.supportsRecursiveReadOnlyMounts, false)
+        $0.recursiveReadOnlyMounts = handler.supportsRecursiveReadOnlyMounts
+        $0.userNamespaces = handler.supportsUserNamespaces
       }
       return NodeRuntimeHandler.with { ($0.name, $0.features) = (handler.name, features) }
     }

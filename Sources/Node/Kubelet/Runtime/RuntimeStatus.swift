@@ -4,10 +4,14 @@ package struct RuntimeStatus: Equatable, Sendable {
   package struct Handler: Equatable, Sendable {
     package var name: String
     package var supportsRecursiveReadOnlyMounts: Bool
+    package var supportsUserNamespaces: Bool
 
-    package init(name: String, supportsRecursiveReadOnlyMounts: Bool = false) {
+    package init(
+      name: String, supportsRecursiveReadOnlyMounts: Bool = false, supportsUserNamespaces: Bool = false
+    ) {
       self.name = name
       self.supportsRecursiveReadOnlyMounts = supportsRecursiveReadOnlyMounts
+      self.supportsUserNamespaces = supportsUserNamespaces
     }
   }
 

@@ -1,5 +1,6 @@
 package import ComponentConfig
 internal import ContainerRuntime
+internal import CredentialProviders
 internal import KubeObject
 internal import KubeTypes
 internal import Kubelet
@@ -90,6 +91,7 @@ package struct KubeletConfiguration: Sendable {
   package func validate() throws(Failure) {
     try eviction.validate()
     try shutdown.validate()
+    try runtime.credentialProviders.validate()
     guard ["", runtime.socket, "unix://" + runtime.socket].contains(imageSocket) else {
       throw Failure(
         description: "imageServiceEndpoint: must be empty, or the same as containerRuntimeEndpoint")
@@ -208,6 +210,16 @@ package struct KubeletConfiguration: Sendable {
     case "podPidsLimit":
       runtime.podPIDsLimit = try field.integer(in: -1...1 << 22).flatMap { $0 > 0 ? $0 : nil }
     case "seccompDefault": runtime.seccompDefault = try field.required(field.bool())
+    case "userNamespaces":
+      try field.allow(["idsPerPod"])
+      runtime.idsPerPod = try field["idsPerPod"].integer(in: 65536...1 << 30) ?? 65536
+      guard runtime.idsPerPod.isMultiple(of: 65536) else {
+        throw field["idsPerPod"].failure("must be a multiple of 65536")
+      }
+    case "--image-credential-provider-config":
+      try runtime.credentialProviders.read(path: field.required(field.string()))
+    case "--image-credential-provider-bin-dir":
+      runtime.credentialProviders.binDirectory = try field.required(field.string())
     case "maxParallelImagePulls":
       runtime.maxParallelImagePulls = try field.required(field.integer(in: 1...100))
     case "imagePullCredentialsVerificationPolicy":
