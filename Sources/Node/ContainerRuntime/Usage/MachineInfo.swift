@@ -38,6 +38,8 @@ package struct MachineInfo: Sendable {
 
   static func memoryBytes() -> Int? { Files.table("/proc/meminfo")["MemTotal:"].map { $0 * 1024 } }
 
+  static func swapBytes() -> Int? { Files.table("/proc/meminfo")["SwapTotal:"].map { $0 * 1024 } }
+
   static func hugePages() -> [(size: Int, count: Int)] {
     Files.entries(of: "/sys/kernel/mm/hugepages").compactMap { entry in
       Int(entry.name.filter(\.isNumber)).map { ($0 * 1024, Files.number(entry.path + "/nr_hugepages") ?? 0) }

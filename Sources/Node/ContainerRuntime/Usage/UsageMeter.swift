@@ -1,17 +1,29 @@
 internal import CRI
+internal import ContainerStatistics
 internal import KubeObject
 internal import Kubelet
 internal import PodEnvironment
 
-/// Measures the node and its pods from their cgroups, and containers through the runtime. A runtime that is away or
-/// hangs leaves gaps, but does not keep the node's figures from eviction.
+/// Measures the node, its pods and their containers from their cgroups. The runtime is asked for writable layers, and
+/// for containers that have no cgroup on the machine. One that is away or hangs leaves gaps, but does not keep the
+/// node's figures from eviction.
 actor UsageMeter {
+  /// The cgroups of a pod at one time.
+  private struct Reading: Sendable {
+    let pod: CgroupDirectory.Pod
+    let time: Timestamp
+    let whole: CgroupSample?
+    let containers: [(record: ContainerRecord, sample: CgroupSample?)]
+  }
+
   private static let runtimeTimeout = Duration.seconds(5)
 
+  let snapshots: SnapshotTaker
   private let client: CRIClient
   private let environment: PodEnvironment
   private let storage = StorageMeter(timeout: .seconds(1))
   private let cgroups: PodCgroups
+  private let directory: CgroupDirectory
   private let logs: LogFiles
   private let rootDirectory: String
   private let memoryBytes: Int
@@ -28,6 +40,8 @@ actor UsageMeter {
     self.environment = environment
     self.cgroups = cgroups
     self.memoryBytes = memoryBytes
+    snapshots = SnapshotTaker(client: client)
+    directory = CgroupDirectory(cgroups)
     logs = LogFiles(settings)
     rootDirectory = settings.rootDirectory
   }
@@ -37,18 +51,30 @@ actor UsageMeter {
     var walks: [String: [StorageMeter.Walk]] = [:]
     for (uid, record) in pods where includingDisks { walks[uid] = self.walks(uid, record) }
     let disks = includingDisks ? await storage.usage(walks) : [:]
-    let statistics = pods.isEmpty ? [:] : await containerStatistics()
+    // The cgroups are read after a runtime that may be slow, so that eviction gets fresh figures.
+    var statistics = includingDisks && !pods.isEmpty ? await containerStatistics() : [:]
+    let readings = await read(records)
+    if !includingDisks, readings.contains(where: { $0.containers.contains { $0.sample == nil } }) {
+      statistics = await containerStatistics()
+    }
     var usage = await node(includingDisks: includingDisks)
     usage.cpu = rates.complete(usage.cpu, key: "", start: nil)
     var keys: Set = [""]
-    for (uid, record) in pods {
-      var pod = await pod(uid, record)
-      pod.cpu = rates.complete(pod.cpu, key: uid, start: pod.startTime)
+    for reading in readings {
+      let (uid, record) = (reading.pod.uid, reading.pod.record)
+      var pod = ResourceUsage.Pod(uid: uid, namespace: record.namespace, name: record.name)
+      pod.startTime = Timestamp(unixNanoseconds: reading.pod.sandbox.createdAt)
+      pod.cpu = rates.complete(reading.whole?.cpu(at: reading.time), key: uid, start: pod.startTime)
+      pod.memory = reading.whole?.memory(at: reading.time)
+      pod.processCount = reading.whole?.number(.threads)
       keys.insert(uid)
-      for container in record.containers where container.state == .running {
-        keys.insert(container.id)
-        pod.containers.append(
-          await self.container(container, statistics[container.id], includingDisks: includingDisks))
+      for (record, sample) in reading.containers {
+        var container = await container(record, includingDisks: includingDisks)
+        let cpu = sample?.cpu(at: reading.time) ?? statistics[record.id]?.cpuUsage
+        container.cpu = rates.complete(cpu, key: record.id, start: container.startTime)
+        container.memory = sample?.memory(at: reading.time) ?? statistics[record.id]?.memoryUsage
+        keys.insert(record.id)
+        pod.containers.append(container)
       }
       if includingDisks { pod.exitedContainers = await exitedContainers(of: record) }
       for (path, disk) in disks[uid] ?? [:] {
@@ -64,6 +90,25 @@ actor UsageMeter {
     }
     rates.keep(only: keys)
     return usage
+  }
+
+  func survey(_ records: [String: PodRecord]) -> NodeSurvey {
+    NodeSurvey(
+      directory: directory, records: records, rootDirectory: rootDirectory, imageDirectory: imageDirectory,
+      writableLayers: writableLayers)
+  }
+
+  private func read(_ records: [String: PodRecord]) async -> [Reading] {
+    let readings = try? await Files.work { [directory] in
+      let reader = directory.makeReader()
+      func sample(_ cgroup: String?) -> CgroupSample? { cgroup.flatMap { reader.sample(of: $0, .basic) } }
+      return directory.locate(records, reader).map { pod in
+        Reading(
+          pod: pod, time: .current, whole: sample(pod.cgroup),
+          containers: pod.runningContainers.map { ($0, sample(pod.members[$0.id])) })
+      }
+    }
+    return readings ?? []
   }
 
   private func walks(_ uid: String, _ record: PodRecord) -> [StorageMeter.Walk] {
@@ -124,13 +169,12 @@ actor UsageMeter {
       }
     }
     let measured = try? await Files.work {
-      [tree = cgroups.tree, memoryBytes, rootDirectory, imageDirectory] in
+      [directory, memoryBytes, rootDirectory, imageDirectory] in
       var usage = ResourceUsage(time: .current)
       usage.startTime = MachineInfo.bootTime()
-      usage.cpu = tree.cpuNanoseconds(of: "").map {
-        ResourceUsage.CPU(time: usage.time, usageNanoseconds: $0)
-      }
-      if var memory = tree.memory(of: "", at: usage.time) {
+      let root = directory.makeReader().sample(of: "", .basic)
+      usage.cpu = root?.cpu(at: usage.time)
+      if var memory = root?.memory(at: usage.time) {
         memory.availableBytes = min(
           max(0, memoryBytes - memory.workingSetBytes), memory.availableBytes ?? .max)
         usage.memory = memory
@@ -147,50 +191,33 @@ actor UsageMeter {
     return measured ?? ResourceUsage(time: .current)
   }
 
-  private func pod(_ uid: String, _ record: PodRecord) async -> ResourceUsage.Pod {
-    var named = ResourceUsage.Pod(uid: uid, namespace: record.namespace, name: record.name)
-    named.startTime = record.sandboxes.last.map { Timestamp(unixNanoseconds: $0.createdAt) }
-    let measured = try? await Files.work { [cgroups, named] in
-      guard let cgroup = cgroups.find(podUID: uid) else { return named }
-      var pod = named
-      let time = Timestamp.current
-      pod.cpu = cgroups.tree.cpuNanoseconds(of: cgroup).map {
-        ResourceUsage.CPU(time: time, usageNanoseconds: $0)
-      }
-      pod.memory = cgroups.tree.memory(of: cgroup, at: time)
-      pod.processCount = cgroups.tree.processCount(of: cgroup)
-      return pod
-    }
-    return measured ?? named
-  }
-
-  private func container(
-    _ record: ContainerRecord, _ statistics: CRIContainerStats?, includingDisks: Bool
-  ) async -> ResourceUsage.Container {
+  private func container(_ record: ContainerRecord, includingDisks: Bool) async -> ResourceUsage.Container {
     var container = ResourceUsage.Container(name: record.instance.name)
     container.startTime = record.instance.startedAt
     if includingDisks {
       container.logs = try? await Files.work { [logs] in logs.usage(besideLog: record.logPath) }
       container.writableLayer = writableLayers[record.id]
     }
-    guard let statistics else { return container }
-    func number(_ value: CRIUInt64Value) -> Int { Int(clamping: value.value) }
-    let time = statistics.hasCpu ? Timestamp(unixNanoseconds: statistics.cpu.timestamp) : .current
-    if statistics.hasCpu {
-      let sample = ResourceUsage.CPU(
-        time: time, usageNanoseconds: number(statistics.cpu.usageCoreNanoSeconds))
-      container.cpu = rates.complete(sample, key: record.id, start: container.startTime)
-    }
-    if statistics.hasMemory {
-      let given = statistics.memory
-      var memory = ResourceUsage.Memory(time: time, workingSetBytes: number(given.workingSetBytes))
-      if given.availableBytes.value > 0 { memory.availableBytes = number(given.availableBytes) }
-      memory.usageBytes = number(given.usageBytes)
-      memory.rssBytes = number(given.rssBytes)
-      memory.pageFaults = number(given.pageFaults)
-      memory.majorPageFaults = number(given.majorPageFaults)
-      container.memory = memory
-    }
     return container
   }
+}
+
+extension CRIContainerStats {
+  fileprivate var cpuUsage: ResourceUsage.CPU? {
+    hasCpu ? .init(time: time, usageNanoseconds: Int(clamping: cpu.usageCoreNanoSeconds.value)) : nil
+  }
+
+  fileprivate var memoryUsage: ResourceUsage.Memory? {
+    guard hasMemory else { return nil }
+    func number(_ value: CRIUInt64Value) -> Int { Int(clamping: value.value) }
+    var usage = ResourceUsage.Memory(time: time, workingSetBytes: number(memory.workingSetBytes))
+    if memory.availableBytes.value > 0 { usage.availableBytes = number(memory.availableBytes) }
+    usage.usageBytes = number(memory.usageBytes)
+    usage.rssBytes = number(memory.rssBytes)
+    usage.pageFaults = number(memory.pageFaults)
+    usage.majorPageFaults = number(memory.majorPageFaults)
+    return usage
+  }
+
+  private var time: Timestamp { hasCpu ? Timestamp(unixNanoseconds: cpu.timestamp) : .current }
 }

@@ -1,0 +1,22 @@
+internal import ContainerStatistics
+internal import KubeObject
+internal import Kubelet
+
+extension CgroupSample {
+  func number(_ field: Field) -> Int? { self[field].map { Int(clamping: $0) } }
+
+  func cpu(at time: Timestamp) -> ResourceUsage.CPU? {
+    number(.cpuTime).map { ResourceUsage.CPU(time: time, usageNanoseconds: $0) }
+  }
+
+  func memory(at time: Timestamp) -> ResourceUsage.Memory? {
+    guard let workingSet = number(.workingSet) else { return nil }
+    var memory = ResourceUsage.Memory(time: time, workingSetBytes: workingSet)
+    memory.usageBytes = number(.memoryUsage)
+    memory.rssBytes = number(.rss)
+    memory.pageFaults = number(.pageFaults)
+    memory.majorPageFaults = number(.majorPageFaults)
+    if let limit = number(.memoryLimit), limit > 0 { memory.availableBytes = max(0, limit - workingSet) }
+    return memory
+  }
+}
