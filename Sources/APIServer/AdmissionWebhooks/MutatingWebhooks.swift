@@ -1,4 +1,5 @@
 package import Admission
+internal import ComponentMetrics
 internal import KubeAccess
 package import KubeObject
 internal import KubePatch
@@ -27,7 +28,10 @@ package struct MutatingWebhooks: DynamicAdmission {
       let audit = MutationAudit(webhook, round: reinvocation.round, index: index, notes: request.notes)
       var isChanged = false
       defer { audit.recordCall(isChanged: isChanged) }
-      switch try await caller.call(invocation, .mutating, request) {
+      let outcome = try await WebhookTime.measure { () async throws(APIStatus) in
+        try await caller.call(invocation, .mutating, request)
+      }
+      switch outcome {
       case .failedOpen: audit.recordFailOpen()
       case .allowed(let patch) where !patch.isEmpty:
         let patched = try await Self.apply(patch, invocation, request)

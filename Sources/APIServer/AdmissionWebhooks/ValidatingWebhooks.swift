@@ -1,4 +1,5 @@
 package import Admission
+internal import ComponentMetrics
 internal import KubeAccess
 package import KubeObject
 
@@ -26,11 +27,13 @@ package struct ValidatingWebhooks: DynamicAdmission {
     }
     if invocations.isEmpty { return }
     var refusals = [APIStatus?](repeating: nil, count: invocations.count)
-    await withTaskGroup(of: (Int, APIStatus?).self) { group in
-      for (index, invocation) in invocations.enumerated() {
-        group.addTask { (index, await refusal(invocation, index: index, request)) }
+    await WebhookTime.measure {
+      await withTaskGroup(of: (Int, APIStatus?).self) { group in
+        for (index, invocation) in invocations.enumerated() {
+          group.addTask { (index, await refusal(invocation, index: index, request)) }
+        }
+        for await (index, refusal) in group { refusals[index] = refusal }
       }
-      for await (index, refusal) in group { refusals[index] = refusal }
     }
     for case let refusal? in refusals { throw refusal }
   }

@@ -13,8 +13,9 @@ final class CRDController: Sendable {
   private let components: ServerComponents
   private let logger: Logger
   private let hasSynced: ReadyFlag
-  /// Invariant: `objects` and `crds` are of one state, and a group that changed is in `dirtyGroups`.
+  /// Invariant: `objects` and `crds` are of one state, and a group that changed is in `queue`.
   private let known = Mutex(Known())
+  private var queue: MeteredQueue { components.context.crdQueue }
 
   init(components: ServerComponents, logger: Logger) {
     self.components = components
@@ -28,8 +29,6 @@ final class CRDController: Sendable {
     var objects: [String: JSONValue] = [:]
     /// Read once for each state.
     var crds: [String: CRD] = [:]
-    /// Whole groups: a name that one CRD gives up may be what another waits for.
-    var dirtyGroups: Set<String> = []
     /// UIDs of those whose end is under way.
     var finalizing: Set<String> = []
     var hasSynced = false
@@ -52,7 +51,7 @@ final class CRDController: Sendable {
     await informer.run { _, name, object in
       let crd = object.flatMap { try? CRD($0) }
       let isReady = self.known.withLock { known in
-        if let any = object ?? known.objects[name] { known.dirtyGroups.insert(Self.group(of: any)) }
+        if let any = object ?? known.objects[name] { self.queue.add(Self.group(of: any)) }
         known.objects[name] = object
         known.crds[name] = crd
         return known.hasSynced
@@ -92,7 +91,8 @@ final class CRDController: Sendable {
     await withDiscardingTaskGroup { finalizers in
       for await _ in changes {
         var failed: [String] = []
-        for group in known.withLock({ exchange(&$0.dirtyGroups, with: []) }) {
+        for group in queue.keys {
+          queue.begin(group)
           let objects = known.withLock { $0.objects.values }.filter { Self.group(of: $0) == group }
           for object in newlyTerminating(objects) {
             finalizers.addTask { await self.finalize(object, handler) }
@@ -100,7 +100,7 @@ final class CRDController: Sendable {
           if await !reconcile(objects, handler) { failed.append(group) }
         }
         guard !failed.isEmpty else { continue }
-        known.withLock { $0.dirtyGroups.formUnion(failed) }
+        for group in failed { queue.add(group) }
         do { try await Task.sleep(for: .seconds(1)) } catch { return }
         again.yield()
       }

@@ -74,6 +74,7 @@ final class AccessComponents: ServerExtension {
   var reviews: AccessReviews { AccessReviews(authorizer: authorizer) }
 
   func writeMetrics(into text: inout MetricText) {
+    identity.lifetimes.write(into: &text)
     authentication.writeMetrics(into: &text, serverID: serverID)
     authorization.writeMetrics(into: &text, serverID: serverID)
   }

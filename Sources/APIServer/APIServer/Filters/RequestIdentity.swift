@@ -9,16 +9,20 @@ struct RequestIdentity: Sendable {
   let authenticator: Authenticator
   let authorizer: any Authorizer
   let frontProxy: RequestHeaderOptions
+  let lifetimes = CertificateLifetimes()
 
   func authenticate(_ request: WebRequest, _ info: RequestInfo) async throws(APIStatus) -> UserInfo {
     guard request.headers[ForwardedHeaders.kubeletMark] == nil else {
       throw .badRequest("address not allowed")
     }
     let authorization = try Self.authorization(of: request)
-    return try await authenticator.user(
+    let now = SystemClock.now()
+    let user = try await authenticator.user(
       AuthenticationInput(
         certificates: request.clientCertificates, authorization: authorization,
-        headers: request.headers.fields, path: info.path, now: SystemClock.now()))
+        headers: request.headers.fields, path: info.path, now: now))
+    if let leaf = request.clientCertificates.first { lifetimes.record(leaf, of: user, now: now.seconds) }
+    return user
   }
 
   /// Returns nil if the request impersonates nobody.

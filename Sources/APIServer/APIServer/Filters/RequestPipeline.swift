@@ -1,5 +1,6 @@
 internal import Audit
 internal import Catalog
+internal import ComponentMetrics
 internal import FlowControl
 internal import HTTP
 internal import KubeAccess
@@ -22,6 +23,8 @@ final class RequestPipeline: Sendable {
     var trail: AuditTrail?
     var isAuthenticated = false
     var flow: Flow?
+    /// The time in queues and in webhooks.
+    var waited = TimeAmount.zero
   }
 
   /// In milliseconds.
@@ -90,7 +93,7 @@ final class RequestPipeline: Sendable {
         await trail.refuse(with: response)
       }
     }
-    return metrics.observed(response, isServed(info) ? info : Self.unknown(request), query, since: began)
+    return metrics.observed(response, counted(info, request), query, since: began, waited: progress.waited)
   }
 
   private static func addingHeaders(of progress: Progress, to response: consuming WebResponse) -> WebResponse
@@ -131,8 +134,12 @@ final class RequestPipeline: Sendable {
     return info.subresource.isEmpty || handler.served.subresource(info.subresource) != nil
   }
 
-  private static func unknown(_ request: WebRequest) -> RequestInfo {
-    RequestInfo(method: request.method, path: "/", query: QueryItems(nil))
+  private func counted(_ info: RequestInfo, _ request: WebRequest) -> RequestInfo {
+    isServed(info) ? info : RequestInfo(method: request.method, path: "/", query: QueryItems(nil))
+  }
+
+  private func countTermination(of call: APICall, code: Int) {
+    metrics.terminated(RequestMetrics.Labels(counted(call.info, call.request), call.query), code: code)
   }
 
   private func respond(
@@ -157,15 +164,42 @@ final class RequestPipeline: Sendable {
       timeout = try Self.timeout(query)
       request.expire(after: timeout) { [trail = progress.trail] in
         trail?.recordTimeout()
+        self.countTermination(of: call, code: 504)
         return Responses.failure(
           .timeout("request did not complete within the allotted timeout"), call.request)
       }
     }
     // As in kube-apiserver, a request waits for a quarter of its timeout.
     let queueTimeout = Duration.nanoseconds(timeout.nanoseconds / 4)
-    return try await flows.run(call, attributes, in: progress.flow, timeout: queueTimeout) {
-      () async throws(APIStatus) in try await route(call, attributes)
+    return try await routeWithSeats(call, attributes, timeout: queueTimeout, &progress)
+  }
+
+  private func routeWithSeats(
+    _ call: APICall, _ attributes: RequestAttributes, timeout: Duration, _ progress: inout Progress
+  ) async throws(APIStatus) -> WebResponse {
+    let arrived = NIODeadline.now()
+    var seated: NIODeadline?
+    let webhooks = call.info.isReadOnly ? nil : WebhookTime()
+    defer { progress.waited = (seated ?? .now()) - arrived + TimeAmount(webhooks?.duration ?? .zero) }
+    do throws(APIStatus) {
+      return try await flows.run(call, attributes, in: progress.flow, timeout: timeout) {
+        () async throws(APIStatus) in
+        seated = .now()
+        guard let webhooks else { return try await route(call, attributes) }
+        return try await WebhookTime.$current.withValue(webhooks) { await outcome(of: call, attributes) }
+          .get()
+      }
+    } catch {
+      if seated == nil, error.code == 429 { countTermination(of: call, code: 429) }
+      throw error
     }
+  }
+
+  /// `TaskLocal.withValue` loses the type of an error.
+  private func outcome(of call: APICall, _ attributes: RequestAttributes) async -> Result<
+    WebResponse, APIStatus
+  > {
+    do { return .success(try await route(call, attributes)) } catch { return .failure(error) }
   }
 
   /// Returns the user that the request acts as. Its audit trail begins here, also if authentication fails.

@@ -1,4 +1,5 @@
 internal import Catalog
+internal import ComponentMetrics
 internal import KubeSchema
 internal import KubeStorage
 internal import Metrics
@@ -7,6 +8,7 @@ internal import WatchCache
 /// The page of `/metrics`.
 struct MetricsPage: Sendable {
   let requests: RequestMetrics
+  let crdQueue: MeteredQueue
   let handlers: HandlerTable
   let extensions: [any ServerExtension]
 
@@ -39,6 +41,9 @@ struct MetricsPage: Sendable {
       text.sample("apiserver_resource_size_estimate_bytes", labels, Double(figures.storedBytes))
     }
     for part in extensions { part.writeMetrics(into: &text) }
+    crdQueue.write(into: &text)
+    ClientMetrics.process.write(into: &text)
+    KubernetesVersion.write(into: &text)
     ProcessMetrics.write(into: &text)
     return text.bytes
   }

@@ -1,11 +1,12 @@
+internal import ComponentMetrics
 package import KubeObject
 
 /// What `/version` answers: the version of Kubernetes whose interface is spoken, since clients choose by it
 /// what they ask for.
 package enum ServerVersion {
-  package static let major = "1"
-  package static let minor = "36"
-  package static let git = "v1.36.0+tern"
+  package static let major = KubernetesVersion.major
+  package static let minor = KubernetesVersion.minor
+  package static let git = KubernetesVersion.git
 
   package static let document: JSONValue = [
     "major": .string(major),
@@ -17,17 +18,9 @@ package enum ServerVersion {
     "gitVersion": .string(git),
     "gitCommit": "",
     "gitTreeState": "",
-    "buildDate": "1970-01-01T00:00:00Z",
+    "buildDate": .string(KubernetesVersion.buildDate),
     "goVersion": "",
-    "compiler": "swiftc",
-    "platform": platform,
+    "compiler": .string(KubernetesVersion.compiler),
+    "platform": .string(KubernetesVersion.platform),
   ]
-
-  private static var platform: JSONValue {
-    #if arch(arm64)
-      "linux/arm64"
-    #else
-      "linux/amd64"
-    #endif
-  }
 }

@@ -1,6 +1,6 @@
+internal import ComponentMetrics
 internal import HTTP
 internal import KubeObject
-internal import Metrics
 internal import Synchronization
 
 /// Whether a replica lives and whether it should be asked, check by check, as upstream's `/livez`, `/readyz`
@@ -50,23 +50,12 @@ final class HealthChecks: Sendable {
     var text: String
   }
 
-  private struct Series: Hashable {
-    var check: String
-    var endpoint: Endpoint
-  }
-
-  private struct Results {
-    var successes = 0
-    var errors = 0
-    var isHealthy = false
-  }
-
   private static let informerSync = "informer-sync"
 
   private let checks = Mutex([
     Check("ping", .life) { nil }, Check("log", .life) { nil }, Check("shutdown", .readiness) { nil },
   ])
-  private let results = Mutex<[Series: Results]>([:])
+  private let results = HealthResults()
 
   /// Replaces the check of the same name, if there is one.
   func add(_ check: Check) {
@@ -119,7 +108,7 @@ final class HealthChecks: Sendable {
         covered.contains { check.name == $0 || check.name.hasPrefix($0 + "/") }
         || (check.name == "etcd-readiness" && excluded.contains("etcd"))
         || (!isHealthy && check.sources.contains(where: covered.contains))
-      if !isExcluded { record(Series(check: check.name, endpoint: endpoint), isHealthy: isHealthy) }
+      if !isExcluded { results.record(check.name, of: endpoint.rawValue, isHealthy: isHealthy) }
       if isExcluded || (!isHealthy && endpoint == .livez && check.scope == .readiness) {
         lines += "[+]\(check.name) excluded: ok\n"
       } else if isHealthy {
@@ -140,32 +129,6 @@ final class HealthChecks: Sendable {
     return Response(code: 200, text: lines + "\(endpoint.rawValue) check passed\n")
   }
 
-  private func record(_ series: Series, isHealthy: Bool) {
-    results.withLock { results in
-      results[series, default: Results()].isHealthy = isHealthy
-      if isHealthy { results[series]?.successes += 1 } else { results[series]?.errors += 1 }
-    }
-  }
-
-  /// The page of `/metrics/slis`: the results of the checks that probes have run.
-  var metrics: [UInt8] {
-    let results = results.withLock { $0 }.map { series, results in
-      (
-        labels: "name=\"\(MetricText.escaped(series.check))\",", type: "type=\"\(series.endpoint.rawValue)\"",
-        results
-      )
-    }.sorted { ($0.labels, $0.type) < ($1.labels, $1.type) }
-    var text = MetricText()
-    text.family("kubernetes_healthcheck", .gauge, "Whether a health check passed when it last ran.")
-    for (name, type, results) in results {
-      text.sample("kubernetes_healthcheck", name + type, results.isHealthy ? 1 : 0)
-    }
-    text.family("kubernetes_healthchecks_total", .counter, "Results of health checks.")
-    for (name, type, results) in results {
-      for (status, count) in [("error", results.errors), ("success", results.successes)] where count > 0 {
-        text.sample("kubernetes_healthchecks_total", name + "status=\"\(status)\"," + type, Double(count))
-      }
-    }
-    return text.bytes
-  }
+  /// The page of `/metrics/slis`.
+  var metrics: [UInt8] { results.page }
 }

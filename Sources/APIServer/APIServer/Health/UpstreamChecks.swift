@@ -2,7 +2,8 @@
 /// the checks of Tern that cover the same work.
 enum UpstreamChecks {
   private static let hooks: KeyValuePairs<String, [String]> = [
-    "informer-sync": ["generic-apiserver-start-informers"],
+    // The watch caches of the informers are those that load at the start. The others load on first use.
+    "informer-sync": ["generic-apiserver-start-informers", "storage-readiness"],
     ".admissionregistration.k8s.io": ["start-apiserver-admission-initializer"],
     ".flowcontrol.apiserver.k8s.io": [
       "priority-and-fairness-config-consumer", "priority-and-fairness-filter",

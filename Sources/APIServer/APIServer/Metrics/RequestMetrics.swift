@@ -54,15 +54,19 @@ package final class RequestMetrics: Sendable {
     /// By response code.
     var counts: [Int: UInt64] = [:]
     let durations = Histogram(boundsInNanoseconds: RequestMetrics.durationBounds)
+    /// Upstream's buckets, which begin at 50 ms.
+    let sliDurations = Histogram(boundsInNanoseconds: Array(RequestMetrics.durationBounds.dropFirst(2)))
 
-    mutating func count(_ code: Int) -> Histogram {
+    mutating func count(_ code: Int) -> (all: Histogram, sli: Histogram) {
       counts[code, default: 0] += 1
-      return durations
+      return (durations, sliDurations)
     }
   }
 
   private struct State {
     var series: [Labels: Series] = [:]
+    /// By response code.
+    var terminations: [Labels: [Int: UInt64]] = [:]
     var inFlight = [0, 0]
     var longRunning: [Labels: Int] = [:]
     var watchEvents: [GroupVersionResource: Counter] = [:]
@@ -108,9 +112,18 @@ package final class RequestMetrics: Sendable {
     }
   }
 
-  package func finished(_ labels: Labels, code: Int, nanoseconds: UInt64) {
+  /// `waited` is the part of `nanoseconds` that was spent in webhooks and in the queues of priority and fairness.
+  package func finished(_ labels: Labels, code: Int, nanoseconds: UInt64, waited: UInt64 = 0) {
     let durations = state.withLock { $0.series[labels, default: Series()].count(code) }
-    durations.record(nanoseconds: nanoseconds)
+    durations.all.record(nanoseconds: nanoseconds)
+    durations.sli.record(nanoseconds: nanoseconds - min(waited, nanoseconds))
+  }
+
+  /// The server has refused the request, or cut it off, to protect itself.
+  func terminated(_ labels: Labels, code: Int) {
+    var labels = labels
+    labels.isDryRun = false
+    state.withLock { $0.terminations[labels, default: [:]][code, default: 0] += 1 }
   }
 
   package func write(into text: inout MetricText) {
@@ -125,6 +138,19 @@ package final class RequestMetrics: Sendable {
       "apiserver_request_duration_seconds", .histogram, "Response latency in seconds.")
     for (labels, series) in state.series {
       series.durations.write("apiserver_request_duration_seconds", labels: labels.textWithDryRun, into: &text)
+    }
+    let (sli, terminations) = (
+      "apiserver_request_sli_duration_seconds", "apiserver_request_terminations_total"
+    )
+    text.family(sli, .histogram, "Response latency in seconds, without webhooks and waiting in queues.")
+    for (labels, series) in state.series where !labels.isDryRun {
+      series.sliDurations.write(sli, labels: labels.text, into: &text)
+    }
+    text.family(terminations, .counter, "Requests that the server refused or cut off to protect itself.")
+    for (labels, counts) in state.terminations {
+      for (code, count) in counts {
+        text.sample(terminations, "\(labels.text),code=\"\(code)\"", Double(count))
+      }
     }
     text.family("apiserver_current_inflight_requests", .gauge, "Requests in flight.")
     for (kind, name) in [(Kind.readOnly, "readOnly"), (.mutating, "mutating")] {

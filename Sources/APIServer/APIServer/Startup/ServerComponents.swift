@@ -59,7 +59,9 @@ final class ServerComponents: Sendable {
     forwarding.kubeletIdentity = credentials.kubeletClient.value.identity
     forwarding.addressTypes = options.kubeletAddressTypes
     forwarder = try Forwarder(forwarding, group: context.group)
-    let metrics = MetricsPage(requests: context.metrics, handlers: context.handlers, extensions: extensions)
+    let metrics = MetricsPage(
+      requests: context.metrics, crdQueue: context.crdQueue, handlers: context.handlers,
+      extensions: extensions)
     let router = Router(
       context,
       documents: ServerDocuments(context, access: access, aggregation: aggregation, metrics: metrics),

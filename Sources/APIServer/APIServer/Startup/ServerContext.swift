@@ -21,6 +21,8 @@ final class ServerContext: Sendable {
   let health = HealthChecks()
   let gate = StartupGate(authorizationResources: ClusterAuthorizer.resources.count)
   let metrics = RequestMetrics()
+  /// The API groups whose CRDs have changed. Whole groups: a name that one CRD gives up may be what another waits for.
+  let crdQueue = MeteredQueue(name: "crd_naming_condition_controller")
   let group: any EventLoopGroup
   let logger: Logger
 
