@@ -15,14 +15,18 @@ extension Scheduler {
     pod.attempts += 1
     pod.lastAttempt = time.uptime
     pending[key] = pod
-    switch algorithm.decide(pod.request, nominatedNode: pod.nominatedNode, in: &cluster) {
+    let start = stopwatch()
+    let decision = algorithm.decide(pod.request, nominatedNode: pod.nominatedNode, in: &cluster)
+    let elapsed = stopwatch() - start
+    metrics.countDecision(taking: elapsed)
+    switch decision {
     case .place(let node, let volumes):
       setNomination(of: key, to: "")
       pending[key]?.status.desired = nil
       if !PlantedControllerBug.schedulerForgetsAssumedPod.isPlanted { place(pod.request.info, on: node) }
       if volumes.claims.isEmpty { bind(key, to: node) } else { bindVolumes(of: pod, volumes, on: node) }
     case .unschedulable(let failure):
-      metrics.countAttempt(.unschedulable, profile: pod.profile, taking: .zero)
+      metrics.countAttempt(.unschedulable, profile: pod.profile, taking: elapsed)
       if failure.triedPreemption { metrics.preemptionAttempts += 1 }
       setNomination(of: key, to: failure.nominatedNode)
       queue.park(

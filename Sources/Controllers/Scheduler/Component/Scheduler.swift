@@ -41,6 +41,7 @@ package struct Scheduler: Component {
   private static let attemptsPerTimer = 64
 
   let configuration: SchedulerConfiguration
+  let stopwatch: @Sendable () -> Duration
   var cluster = ClusterState()
   var reader = ObjectReader()
   var algorithm: SchedulingAlgorithm
@@ -64,7 +65,13 @@ package struct Scheduler: Component {
   private var outputs: [ComponentOutput] = []
 
   /// - Parameter seed: Decides between nodes with the same score.
-  package init(configuration: SchedulerConfiguration = SchedulerConfiguration(), seed: UInt64) {
+  /// - Parameter stopwatch: Times the algorithm for the metrics, since `time` stands still during an input. No
+  ///   decision may depend on it.
+  package init(
+    configuration: SchedulerConfiguration = SchedulerConfiguration(), seed: UInt64,
+    stopwatch: @escaping @Sendable () -> Duration = { .zero }
+  ) {
+    self.stopwatch = stopwatch
     self.configuration = configuration
     algorithm = SchedulingAlgorithm(profiles: configuration.profiles, seed: seed)
     metrics = SchedulerMetrics(profiles: configuration.profiles.map(\.name))

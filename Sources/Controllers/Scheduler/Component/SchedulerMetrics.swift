@@ -1,42 +1,10 @@
+import ComponentMetrics
 import Metrics
 
 /// The scheduler's metrics, with the names and buckets of kube-scheduler.
 struct SchedulerMetrics: Sendable {
   enum Outcome: Int, CaseIterable {
     case scheduled, unschedulable, error
-  }
-
-  /// A histogram that is a value, as the scheduler is, and whose unit need not be seconds.
-  private struct Distribution {
-    private let bounds: [Double]
-    private var buckets: [Int]
-    private var sum = 0.0
-    private(set) var count = 0
-
-    /// Each bound is twice the one before it.
-    init(from lowest: Double, buckets count: Int) {
-      bounds = (0..<count).map { lowest * Double(1 << $0) }
-      buckets = [Int](repeating: 0, count: count)
-    }
-
-    mutating func record(_ value: Double) {
-      if let index = bounds.firstIndex(where: { value <= $0 }) { buckets[index] += 1 }
-      sum += value
-      count += 1
-    }
-
-    func write(_ name: String, _ labels: String = "", into text: inout MetricText) {
-      let prefix = labels.isEmpty ? "" : labels + ","
-      var total = 0
-      for (bound, bucket) in zip(bounds, buckets) {
-        total += bucket
-        let limit = bound == bound.rounded() ? String(Int(bound)) : String(bound)
-        text.sample(name + "_bucket", "\(prefix)le=\"\(limit)\"", Double(total))
-      }
-      text.sample(name + "_bucket", "\(prefix)le=\"+Inf\"", Double(count))
-      text.sample(name + "_sum", labels, sum)
-      text.sample(name + "_count", labels, Double(count))
-    }
   }
 
   /// Pods that needed this many attempts or more share a label.
@@ -46,6 +14,7 @@ struct SchedulerMetrics: Sendable {
   private let profiles: [String]
   /// By profile and outcome.
   private var attempts: [[Distribution]]
+  private var decisions = Distribution(from: 0.001, buckets: 15)
   private var attemptsPerPod = Distribution(from: 1, buckets: 5)
   private var podDurations = [Distribution](
     repeating: Distribution(from: 0.01, buckets: 20), count: attemptLabels)
@@ -59,6 +28,8 @@ struct SchedulerMetrics: Sendable {
   mutating func countAttempt(_ outcome: Outcome, profile: Int, taking duration: Duration) {
     attempts[profile][outcome.rawValue].record(duration / .seconds(1))
   }
+
+  mutating func countDecision(taking duration: Duration) { decisions.record(duration / .seconds(1)) }
 
   mutating func countScheduledPod(attempts: Int, taking duration: Duration) {
     attemptsPerPod.record(Double(attempts))
@@ -87,6 +58,9 @@ struct SchedulerMetrics: Sendable {
     }
     writeAttempts(into: &text)
 
+    let algorithm = "scheduler_scheduling_algorithm_duration_seconds"
+    text.family(algorithm, .histogram, "Time to choose a node for a pod, or to find that none fits.")
+    decisions.write(algorithm, into: &text)
     text.family("scheduler_pod_scheduling_attempts", .histogram, "Attempts that a scheduled pod needed.")
     attemptsPerPod.write("scheduler_pod_scheduling_attempts", into: &text)
     let name = "scheduler_pod_scheduling_sli_duration_seconds"
