@@ -34,6 +34,73 @@ struct ResizeTests {
       .joined(separator: " ")
   }
 
+  private func addWithPodLimit(policy: String = "NotRequired") throws {
+    try node.add(
+      container: "resizePolicy: [{resourceName: cpu, restartPolicy: \(policy)}]",
+      spec: "resources: {requests: {cpu: 1}, limits: {cpu: 1}}")
+  }
+
+  /// Returns the instances that the runtime is told to resize.
+  private func resizePod(to millicores: Int64) throws -> [String] {
+    let amounts: FieldMap<Quantity> = ["cpu": Quantity(milli: millicores)]
+    let pod = try node.pod().with {
+      $0.spec.resources = .with { ($0.requests, $0.limits) = (amounts, amounts) }
+    }
+    _ = try node.cluster.send(.update(pod, subresource: "resize"))
+    try node.advance(0)
+    return takeResized()
+  }
+
+  private func takeResized() -> [String] {
+    defer { node.machine.calls = [] }
+    return node.machine.calls.flatMap { call -> [String] in
+      guard case .resize(let instances) = call.operation else { return [] }
+      return ["pod"] + instances.map(\.spec.name)
+    }
+  }
+
+  /// The pod's allocated millicores, and its limit in force.
+  private func podState() throws -> [Int64?] {
+    let status = try node.pod().status
+    return [status.allocatedResources["cpu"]?.milliValue, status.resources?.limits["cpu"]?.milliValue]
+  }
+
+  @Test(
+    "given the pod's own resources, then a container that inherits its limit follows its resize policy",
+    arguments: [("NotRequired", ["pod", "main"], 0), ("RestartContainer", ["pod"], 1)])
+  func podLevel(policy: String, resized: [String], restarts: Int) throws {
+    try addWithPodLimit(policy: policy)
+
+    #expect(try resizePod(to: 1500) == resized)
+
+    #expect(try podState() == [1500, 1500] && node.main().restartCount == restarts)
+    #expect(try state() == "0 0")
+  }
+
+  @Test("given no room for the pod's own resources, then it keeps what it has, also across a restart")
+  func podLevelDeferred() throws {
+    try addWithPodLimit()
+    try add("other")
+
+    #expect(try resizePod(to: 1500) == [])
+    try node.restart()
+
+    #expect(
+      try podState() == [1000, 1000] && state() == "0 0 PodResizePending:Deferred" && takeResized() == [])
+  }
+
+  @Test("given a restart amid a resize of the pod's own resources, then its containers are still resized")
+  func podLevelFailure() throws {
+    try addWithPodLimit()
+    node.machine.runtime.errors["resize"] = ("busy", nil)
+
+    _ = try resizePod(to: 500)
+    #expect(try podState() == [500, 1000])
+
+    try node.restart { node.machine.runtime.errors = [:] }
+    #expect(try podState() == [500, 500] && takeResized() == ["pod", "main"])
+  }
+
   @Test("given room, then the container is resized without a restart")
   func inPlace() throws {
     try add()

@@ -55,6 +55,27 @@ struct RestartRuleTests {
     #expect(pod.status.condition("AllContainersRestarting")?.status == .false)
   }
 
+  @Test("given an exit while another container is being created, then that runs too before all restart")
+  func earlyExit() throws {
+    var pod = try SteppedPod(
+      """
+      containers: [{name: main, image: app, restartPolicy: Never,
+        restartPolicyRules: [{action: RestartAllContainers, exitCodes: {operator: In, values: [42]}}]},
+        {name: other, image: app}]
+      """)
+    pod.run(until: "createContainer other")
+    let creation = pod.perform()
+    pod.run()
+
+    pod.exit("main", code: 42)
+    pod.deliver(RuntimeResult(creation.call, state: try #require(pod.worker.runtime)))
+    pod.run()
+
+    let statuses = pod.status.containerStatuses
+    #expect(statuses.map(\.restartCount) == [1, 1] && statuses.allSatisfy { $0.state.running != nil })
+    #expect(statuses.map(\.lastState.terminated?.exitCode) == [42, 143])
+  }
+
   @Test("given an earlier rule that matches, then only that container restarts")
   mutating func firstRule() {
     pod.exit("main", code: 7)

@@ -9,12 +9,15 @@ struct SteppedPod {
   private(set) var worker: PodWorker
   var runtime = ScriptedRuntime()
   private var time = ComponentTime(now: Timestamp(seconds: 100_000), uptime: .zero)
-  private var inFlight: [RuntimeCall] = []
+  private(set) var inFlight: [RuntimeCall] = []
+  private(set) var observations: [KubeletObservation] = []
+  private var timings: PodTimings
 
   /// Admits a pod. `spec` holds the fields of its spec in YAML's flow style.
   init(_ spec: String) throws {
     let yaml = "{metadata: {name: web, uid: u}, spec: {\(spec)}}"
     worker = PodWorker(Pod(try YAML.parse(Array(yaml.utf8))))
+    timings = PodTimings(worker.pod)
     worker.admit(at: time)
     step()
   }
@@ -45,7 +48,10 @@ struct SteppedPod {
     return runtime.perform(call, now: time.now)
   }
 
-  mutating func deliver(_ result: RuntimeResult) { step { $0.receive(result, &$1) } }
+  mutating func deliver(_ result: RuntimeResult) {
+    timings.finish(result.call)
+    step { $0.receive(result, &$1) }
+  }
 
   /// Completes the oldest call, if there is one.
   mutating func complete() {
@@ -124,6 +130,8 @@ struct SteppedPod {
     var actions = PodActions(worker.pod, at: time)
     change(&worker, &actions)
     worker.step(PodWorker.StartConditions(), &actions)
+    timings.note(worker, &actions)
     inFlight += actions.calls
+    observations += actions.observations
   }
 }
