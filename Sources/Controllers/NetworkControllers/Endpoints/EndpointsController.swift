@@ -33,7 +33,7 @@ struct EndpointsController: Reconciler {
   }
 
   mutating func reconcile(_ key: ObjectKey, in context: ReconcileContext) -> Plan {
-    if key == Self.leftoversKey { return findLeftovers(in: context.cache) }
+    if key == Self.leftoversKey { return findLeftovers(in: context) }
     var plan = Plan()
     let existing = context.cache.get(Endpoints.self, key)
     let cached = context.cache.get(Service.self, key)
@@ -107,14 +107,18 @@ struct EndpointsController: Reconciler {
   // MARK: Endpoints whose Service was deleted while no controller was active
 
   private static let leftoversKey = ObjectKey(name: "leftovers")
+  /// Younger Endpoints may still be waiting for their Service. The search runs at each change of leader, for
+  /// which a slow response can be enough.
+  private static let graceSeconds: Int64 = 60
 
-  private func findLeftovers(in cache: Cache) -> Plan {
+  private func findLeftovers(in context: ReconcileContext) -> Plan {
     var plan = Plan()
-    for endpoints in cache.list(Endpoints.self)
+    for endpoints in context.cache.list(Endpoints.self)
     where endpoints.annotations[NetworkAnnotation.leader] == nil
-      && cache.get(Service.self, endpoints.key) == nil
+      && context.cache.get(Service.self, endpoints.key) == nil
     {
-      plan.enqueue(endpoints.key)
+      let age = context.now.seconds - (endpoints.metadata.creationTimestamp ?? context.now).seconds
+      plan.enqueue(endpoints.key, after: .seconds(Self.graceSeconds - min(max(age, 0), Self.graceSeconds)))
     }
     return plan
   }

@@ -141,6 +141,7 @@ import Testing
       kind: Endpoints
       metadata: {name: lock, annotations: {control-plane.alpha.kubernetes.io/leader: someone}}
       """)
+    try cluster.advance(by: .seconds(60))
 
     cluster.start([EndpointsController()])
     try cluster.settle()
@@ -148,5 +149,21 @@ import Testing
     try cluster.settle()
 
     #expect(cluster.list(Endpoints.self).map(\.name) == ["before-its-service", "lock"])
+  }
+
+  @Test func `a new leader gives young Endpoints a minute to get their Service`() throws {
+    let cluster = try InMemoryCluster()
+    for name in ["early", "leftover"] {
+      try cluster.apply("{apiVersion: v1, kind: Endpoints, metadata: {name: \(name)}}")
+    }
+
+    cluster.start([EndpointsController()])
+    try cluster.advance(by: .seconds(55))
+    let spared = cluster.list(Endpoints.self).map(\.name)
+    try cluster.apply("{apiVersion: v1, kind: Service, metadata: {name: early}, spec: {ports: [{port: 80}]}}")
+    try cluster.advance(by: .seconds(10))
+
+    #expect(spared == ["early", "leftover"])
+    #expect(cluster.list(Endpoints.self).map(\.name) == ["early"])
   }
 }
