@@ -176,9 +176,7 @@ final class ComponentDriver<Hosted: Component>: @unchecked Sendable {
 
   private func subscribe(_ id: SubscriptionID, _ subscription: Subscription) {
     var lastFailure: APIStatus?
-    let reflector = Reflector(
-      subscription, client: clients.watches, executor: executor, metrics: clients.metrics
-    ) {
+    let reflector = Reflector(subscription, client: clients.watches, executor: executor) {
       [weak self] updates in
       guard let self, !updates.isEmpty else { return }
       if case .disconnected(let status) = updates[0] {

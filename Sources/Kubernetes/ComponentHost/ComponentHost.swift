@@ -1,3 +1,4 @@
+internal import ComponentMetrics
 package import ControllerRuntime
 internal import HTTP
 package import KubeClient
@@ -33,7 +34,7 @@ package struct ComponentHost: Sendable {
     }
   }
 
-  /// Where `/healthz`, `/livez`, `/readyz` and `/metrics` are served.
+  /// Where `/healthz`, `/livez`, `/readyz`, `/metrics` and `/metrics/slis` are served.
   package struct Serving: Sendable {
     package var address: String
     package var port: Int
@@ -78,7 +79,7 @@ package struct ComponentHost: Sendable {
       let (effects, continuation) = AsyncStream.makeStream(of: Hosted.Effect.self)
       driver.afterInputs = { for effect in $0.takeEffects() { continuation.yield(effect) } }
       let link = ComponentLink(driver, effects: effects, client: clients.requests) {
-        await metricsPage(driver, clients.metrics, nil)
+        await metricsPage(driver, nil)
       }
       return { try await driver.executor.prefer { try await process(link) } }
     }
@@ -109,15 +110,14 @@ package struct ComponentHost: Sendable {
   private func run<Hosted: Component>(
     _ component: Hosted, on work: ComponentExecutor, control: ComponentExecutor, lifetime: Lifetime<Hosted>
   ) async throws {
-    let metrics = ClientMetrics(server: options.config.servers[0])
     let leadership = options.election.map { _ in Leadership() }
-    let clients = try ComponentClients(options, on: work.loop, metrics: metrics)
+    let clients = try ComponentClients(options, on: work.loop)
     let driver = ComponentDriver(
       component, clients: clients, executor: work, leadership: leadership, logger: logger)
     let body = lifetime(driver, clients)
     let timeout = (options.election?.renewDeadline ?? .seconds(20)) / 2
     let controlClients = try ComponentClients(
-      election: options, timeout: timeout, on: control.loop, metrics: metrics)
+      election: options, timeout: timeout, on: control.loop)
     let election = options.election.map {
       ComponentDriver(
         LeaderElection($0), clients: controlClients, executor: control, leadership: nil, logger: logger)
@@ -125,7 +125,7 @@ package struct ComponentHost: Sendable {
     let endpoints = StatusEndpoints(
       reviewer: controlClients,
       unreadyReasons: { await work.run { driver.component.unreadyReasons } },
-      metrics: { await metricsPage(driver, metrics, leadership) })
+      metrics: { await metricsPage(driver, leadership) })
     let server = try await serve(endpoints, on: control.loop)
 
     await work.run {
@@ -180,7 +180,7 @@ package struct ComponentHost: Sendable {
   }
 
   private func metricsPage(
-    _ driver: ComponentDriver<some Component>, _ client: ClientMetrics, _ leadership: Leadership?
+    _ driver: ComponentDriver<some Component>, _ leadership: Leadership?
   ) async -> [UInt8] {
     var text = await driver.executor.run {
       var text = MetricText()
@@ -195,7 +195,8 @@ package struct ComponentHost: Sendable {
       let leads = leadership.term(at: driver.executor.uptime) != nil
       text.sample(name, "name=\"\(MetricText.escaped(lease.name))\"", leads ? 1 : 0)
     }
-    client.write(into: &text)
+    ClientMetrics.process.write(into: &text)
+    KubernetesVersion.write(into: &text)
     ProcessMetrics.write(into: &text)
     return text.bytes
   }

@@ -135,8 +135,7 @@ private struct Copier: Reconciler {
   @Test func `health is open, and metrics need a token except on loopback`() async throws {
     let address = ServerAddress(host: "127.0.0.1", port: 1, isSecure: false)
     let clients = try ComponentClients(
-      .init(name: "test", config: KubeConfig(server: address)), on: clientGroup.next(),
-      metrics: ClientMetrics(server: address))
+      .init(name: "test", config: KubeConfig(server: address)), on: clientGroup.next())
     let endpoints = StatusEndpoints(
       reviewer: clients, unreadyReasons: { ["pods are not synced"] }, metrics: { [] })
     func status(_ path: String, from remote: String) async -> Int? {
@@ -148,6 +147,8 @@ private struct Copier: Reconciler {
     #expect(await status("/readyz", from: "192.0.2.1:5") == 500)
     #expect(await status("/metrics", from: "192.0.2.1:5") == 401)
     #expect(await status("/metrics", from: "[::1]:5") == 200)
+    #expect(await status("/metrics/slis", from: "192.0.2.1:5") == 401)
+    #expect(await status("/metrics/slis", from: "[::1]:5") == 200)
   }
 
   @Test func `leadership expires without word from the election`() {

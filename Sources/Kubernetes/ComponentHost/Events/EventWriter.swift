@@ -56,9 +56,9 @@ final class EventWriter: @unchecked Sendable {
       addWorker()
       guard let write = correlator.write(event, at: time) else { continue }
       var response = await clients.requests.perform(
-        write.isRepeat ? write.patch : write.create, counting: clients.metrics)
+        write.isRepeat ? write.patch : write.create)
       if write.isRepeat, case .failure(let status) = response, status.isNotFound {
-        response = await clients.requests.perform(write.create, counting: clients.metrics)
+        response = await clients.requests.perform(write.create)
       }
       // Nobody misses the events of a namespace that is terminating or gone.
       if case .failure(let status) = response, !status.isNamespaceTerminating, !status.isNotFound,

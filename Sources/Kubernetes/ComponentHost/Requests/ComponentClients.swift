@@ -7,10 +7,9 @@ struct ComponentClients: Sendable {
   let requests: KubeClient
   /// For requests with the token of a service account. Nil if all requests use the identity of the process.
   let withoutCredentials: KubeClient?
-  let metrics: ClientMetrics
 
   /// The clients for a component's work.
-  init(_ options: ComponentHost.Options, on loop: any EventLoop, metrics: ClientMetrics)
+  init(_ options: ComponentHost.Options, on loop: any EventLoop)
     throws(KubeConfigError)
   {
     var anonymous = options.config
@@ -20,12 +19,11 @@ struct ComponentClients: Sendable {
     withoutCredentials =
       options.serviceAccounts.isEmpty
       ? nil : try Self.client(anonymous, options, loop, limit: options.rateLimit)
-    self.metrics = metrics
   }
 
   /// The one connection of an election, without a rate limit.
   init(
-    election options: ComponentHost.Options, timeout: Duration, on loop: any EventLoop, metrics: ClientMetrics
+    election options: ComponentHost.Options, timeout: Duration, on loop: any EventLoop
   ) throws(KubeConfigError) {
     var client = try Self.client(options.config, options, loop, limit: nil, pingAfter: timeout)
     watches = client
@@ -33,7 +31,6 @@ struct ComponentClients: Sendable {
     client.waitsToRetry = false
     requests = client
     withoutCredentials = nil
-    self.metrics = metrics
   }
 
   static func client(

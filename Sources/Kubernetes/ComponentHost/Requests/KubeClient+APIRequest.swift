@@ -5,15 +5,11 @@ internal import KubeSchema
 internal import KubeTypes
 
 extension KubeClient {
-  /// Sends a request for code that is not a component.
+  /// Sends a request, and counts it in the metrics of the process.
   package func perform(_ request: APIRequest) async -> APIResponse {
-    await perform(request, counting: ClientMetrics(server: servers[0]))
-  }
-
-  func perform(_ request: APIRequest, counting metrics: ClientMetrics) async -> APIResponse {
     do throws(APIStatus) {
       let call = HTTPForm(request)
-      let body = try await metrics.counting(call.method) { () async throws(APIStatus) -> (Int, JSONValue) in
+      let body = try await counting(call.method) { () async throws(APIStatus) -> (Int, JSONValue) in
         if case .discovery = request.verb { return (200, .array(try await discoveryDocuments())) }
         let response = try await raw(
           call.method, call.path, query: call.query, body: call.body?.encoded() ?? [],

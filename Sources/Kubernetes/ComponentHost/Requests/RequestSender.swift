@@ -37,7 +37,7 @@ final class RequestSender: @unchecked Sendable {
   init(_ clients: ComponentClients, executor: ComponentExecutor) {
     self.clients = clients
     self.executor = executor
-    tokens = ServiceAccountTokens(client: clients.requests, executor: executor, metrics: clients.metrics)
+    tokens = ServiceAccountTokens(client: clients.requests, executor: executor)
   }
 
   var inFlight: Int { others.inFlight + renewals.inFlight }
@@ -81,14 +81,14 @@ final class RequestSender: @unchecked Sendable {
       var own = clients.requests
       own.headers = pending.headers
       if queue(for: request) === renewals { own.traffic = .leases }
-      return await own.perform(request, counting: clients.metrics)
+      return await own.perform(request)
     }
     switch await tokens.token(of: serviceAccount) {
     case .failure(let status): return .failure(status)
     case .success(let token):
       client.token = token
       client.headers = pending.headers
-      let response = await client.perform(request, counting: clients.metrics)
+      let response = await client.perform(request)
       guard case .failure(let status) = response, status.code == 401, !isRetry else { return response }
       tokens.discard(token, of: serviceAccount)
       return await perform(pending, isRetry: true)

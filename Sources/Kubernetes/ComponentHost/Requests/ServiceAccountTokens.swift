@@ -17,13 +17,11 @@ final class ServiceAccountTokens: @unchecked Sendable {
 
   private let client: KubeClient
   private let executor: ComponentExecutor
-  private let metrics: ClientMetrics
   private var entries: [String: Entry] = [:]
 
-  init(client: KubeClient, executor: ComponentExecutor, metrics: ClientMetrics) {
+  init(client: KubeClient, executor: ComponentExecutor) {
     self.client = client
     self.executor = executor
-    self.metrics = metrics
   }
 
   func token(of account: String) async -> Result<String, APIStatus> {
@@ -63,8 +61,7 @@ final class ServiceAccountTokens: @unchecked Sendable {
       ]
       // If this fails, so does the next request.
       _ = await client.perform(
-        APIRequest(resource: .serviceAccounts, namespace: Self.namespace, verb: .create(body)),
-        counting: metrics)
+        APIRequest(resource: .serviceAccounts, namespace: Self.namespace, verb: .create(body)))
       response = await requestToken(account)
     }
     switch response {
@@ -89,6 +86,6 @@ final class ServiceAccountTokens: @unchecked Sendable {
     let request = APIRequest(
       resource: .serviceAccounts, namespace: Self.namespace, name: account, subresource: "token",
       verb: .create(body))
-    return await client.perform(request, counting: metrics)
+    return await client.perform(request)
   }
 }

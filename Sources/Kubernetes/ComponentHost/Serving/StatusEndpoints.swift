@@ -1,16 +1,18 @@
+internal import ComponentMetrics
 internal import ControllerRuntime
 internal import HTTP
 internal import KubeObject
 internal import KubeSchema
 
-/// `/healthz`, `/livez`, `/readyz` and `/metrics` of a component.
+/// `/healthz`, `/livez`, `/readyz`, `/metrics` and `/metrics/slis` of a component.
 ///
-/// The health endpoints are open. `/metrics` is open on loopback. Elsewhere it needs a bearer token whose user may
+/// The health endpoints are open. The metrics are open on loopback. Elsewhere they need a bearer token whose user may
 /// get that path, as the API server decides.
 struct StatusEndpoints: Sendable {
   let reviewer: ComponentClients
   let unreadyReasons: @Sendable () async -> [String]
   let metrics: @Sendable () async -> [UInt8]
+  let results = HealthResults()
 
   @Sendable func respond(to request: WebRequest) async -> WebResponse {
     guard request.method == "GET" || request.method == "HEAD" else {
@@ -18,15 +20,18 @@ struct StatusEndpoints: Sendable {
     }
     switch request.path {
     case "/healthz", "/livez":
+      results.record("ping", of: String(request.path.dropFirst()), isHealthy: true)
       return Self.text(200, "ok")
     case "/readyz":
       let reasons = await unreadyReasons()
+      results.record("informer-sync", of: "readyz", isHealthy: reasons.isEmpty)
       return reasons.isEmpty ? Self.text(200, "ok") : Self.text(500, reasons.map { "[-]\($0)\n" }.joined())
-    case "/metrics":
+    case "/metrics", "/metrics/slis":
       if !Self.isLoopback(request.remoteAddress), let refusal = await refusal(of: request) { return refusal }
-      return .full(status: 200, headers: ["content-type": "text/plain; version=0.0.4"], body: await metrics())
+      let page = request.path == "/metrics" ? await metrics() : results.page
+      return .full(status: 200, headers: ["content-type": "text/plain; version=0.0.4"], body: page)
     default:
-      return Self.text(404, "not found: try /healthz, /livez, /readyz or /metrics")
+      return Self.text(404, "not found: try /healthz, /livez, /readyz, /metrics or /metrics/slis")
     }
   }
 
@@ -39,18 +44,19 @@ struct StatusEndpoints: Sendable {
     let scheme = "Bearer "
     guard let header = request.headers["authorization"], header.hasPrefix(scheme),
       header.utf8.count <= 16 << 10
-    else { return Self.text(401, "Unauthorized: /metrics needs a bearer token, except on loopback") }
+    else { return Self.text(401, "Unauthorized: \(request.path) needs a bearer token, except on loopback") }
     do throws(APIStatus) {
       let token = JSONValue.string(String(header.dropFirst(scheme.count)))
       let identity = try await review("TokenReview", in: "authentication.k8s.io", ["token": token])
       guard identity.bool(at: "authenticated"), let user = identity["user"] else {
         return Self.text(401, "Unauthorized")
       }
-      var spec: JSONValue = ["nonResourceAttributes": ["verb": "get", "path": "/metrics"]]
+      var spec: JSONValue = ["nonResourceAttributes": ["verb": "get", "path": .string(request.path)]]
       spec["user"] = user["username"]
       for field in ["uid", "groups", "extra"] { spec[field] = user[field] }
       let access = try await review("SubjectAccessReview", in: "authorization.k8s.io", spec)
-      return access.bool(at: "allowed") ? nil : Self.text(403, "Forbidden: this user may not get /metrics")
+      return access.bool(at: "allowed")
+        ? nil : Self.text(403, "Forbidden: this user may not get \(request.path)")
     } catch {
       return Self.text(503, "the API server could not review the token")
     }
@@ -62,7 +68,7 @@ struct StatusEndpoints: Sendable {
     let resource = GroupVersionResource(group: group, version: "v1", resource: kind.lowercased() + "s")
     let body: JSONValue = ["apiVersion": .string(group + "/v1"), "kind": .string(kind), "spec": spec]
     let request = APIRequest(resource: resource, verb: .create(body))
-    return try await reviewer.requests.perform(request, counting: reviewer.metrics).get().value(at: "status")
+    return try await reviewer.requests.perform(request).get().value(at: "status")
   }
 
   private static func text(_ status: Int, _ body: String) -> WebResponse {

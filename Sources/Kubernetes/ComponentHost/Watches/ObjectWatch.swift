@@ -16,8 +16,7 @@ package struct ObjectWatch: Sendable {
     var client = client
     client.traffic = .watches
     let reflector = Reflector(
-      subscription, client: client, executor: ComponentExecutor(loop),
-      metrics: ClientMetrics(server: client.servers[0])
+      subscription, client: client, executor: ComponentExecutor(loop)
     ) { if !$0.isEmpty { report($0) } }
     self.reflector = reflector
     self.loop = loop

@@ -13,7 +13,6 @@ final class Reflector: @unchecked Sendable {
   private let subscription: Subscription
   private let client: KubeClient
   private let executor: ComponentExecutor
-  private let metrics: ClientMetrics
   private let report: ([WatchUpdate]) -> Void
   private let path: String
   private var state = ReflectorState(seed: .random(in: .min ... .max))
@@ -22,13 +21,12 @@ final class Reflector: @unchecked Sendable {
   private var isWatching = false
 
   init(
-    _ subscription: Subscription, client: KubeClient, executor: ComponentExecutor, metrics: ClientMetrics,
+    _ subscription: Subscription, client: KubeClient, executor: ComponentExecutor,
     report: @escaping ([WatchUpdate]) -> Void
   ) {
     self.subscription = subscription
     self.client = client
     self.executor = executor
-    self.metrics = metrics
     self.report = report
     path = RequestText.path(subscription.resource, namespace: subscription.namespace)
     decoder = ObjectDecoder(
@@ -77,7 +75,7 @@ final class Reflector: @unchecked Sendable {
     var objects: [PackedObject] = []
     while true {
       let (query, accept) = (options.query, accept(isList: true))
-      let response = try await metrics.counting("GET") { () async throws(APIStatus) in
+      let response = try await client.counting("GET") { () async throws(APIStatus) in
         (200, try await client.raw("GET", path, query: query, accept: accept))
       }
       guard !Task.isCancelled else { throw .cancelled }
@@ -99,7 +97,7 @@ final class Reflector: @unchecked Sendable {
       [("watch", "true"), ("tern.dev/noManagedFields", "true")] + options.query
       + (catchesUp ? [("tern.dev/catchUp", "true")] : [])
     isWatching = true
-    let stream = try await metrics.counting("GET") { () async throws(APIStatus) in
+    let stream = try await client.counting("GET", isWatch: true) { () async throws(APIStatus) in
       (200, try await client.stream(path, query: query, accept: accept(isList: false)))
     }
     guard !Task.isCancelled else { throw .cancelled }

@@ -32,6 +32,7 @@ struct ReflectorState: Sendable {
   private var coveredBarriers = 0
   private var serverCatchesUp = true
   private var failures = 0
+  private var lastFailureCode: Int?
   private var stepStartedAt = Duration.zero
   private var barrierListAt: Duration?
   private var random: SplitMix64
@@ -103,10 +104,12 @@ struct ReflectorState: Sendable {
     (advance(to: resourceVersion) ? [.bookmark(resourceVersion: resourceVersion)] : []) + passBarriers()
   }
 
-  /// Returns the update that reports the failure, if it is the first in a row or the resource is not served.
+  /// Returns the update that reports the failure, if it is the first in a row, its status code has changed, or the
+  /// resource is not served. So an outage cannot hide a refusal that follows it.
   mutating func failed(_ failure: APIStatus) -> [WatchUpdate] {
     wasConnected = exchange(&isConnected, with: false)
-    return wasConnected || failure.isNotFound ? [.disconnected(failure)] : []
+    let hasChanged = exchange(&lastFailureCode, with: failure.code) != failure.code
+    return wasConnected || hasChanged || failure.isNotFound ? [.disconnected(failure)] : []
   }
 
   /// A watch that the server ends at once must not be reopened in a tight loop.

@@ -20,7 +20,7 @@ import Testing
     var options = ComponentHost.Options(name: "test", config: KubeConfig(server: address))
     options.rateLimit = (rate: 0.0001, burst: 0)
     let executor = ComponentExecutor(clientGroup.next())
-    let clients = try ComponentClients(options, on: executor.loop, metrics: ClientMetrics(server: address))
+    let clients = try ComponentClients(options, on: executor.loop)
     let sender = RequestSender(clients, executor: executor)
     let lease = Lease.with { ($0.metadata.namespace, $0.metadata.name) = ("kube-node-lease", "a") }
     let isListed = Mutex(false)

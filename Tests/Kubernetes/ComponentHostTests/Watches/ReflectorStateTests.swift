@@ -43,6 +43,15 @@ import Testing
     #expect(pauses[19] >= .milliseconds(500))
   }
 
+  @Test func `a refusal that follows an outage is reported once`() {
+    var state = watching()
+    let refusal = APIStatus(code: 403, reason: "Forbidden", message: "no right")
+
+    let reports = [outage, outage, refusal, refusal, outage].map { state.failed($0).count }
+
+    #expect(reports == [1, 0, 1, 0, 1])
+  }
+
   @Test func `a watch that has worked since the last outage is reopened at once`() {
     var state = watching()
 
