@@ -1,3 +1,4 @@
+internal import Glibc
 package import NIOCore
 internal import NIOPosix
 internal import Sockets
@@ -52,21 +53,57 @@ package enum GRPCClientConnector {
       .flatMapErrorThrowing { throw refusal($0, by: address) }
   }
 
-  /// Connects to a Unix socket. The authority is `localhost`, as other gRPC clients have it.
+  /// Connects to a Unix socket. The authority is `localhost`, as other gRPC clients have it. A path that
+  /// begins with `@` is a name in the abstract namespace.
   package static func connect(
     unixSocket path: String, on eventLoop: any EventLoop, timeout: TimeAmount = .seconds(5),
     limits: ClientLimits = ClientLimits()
   ) -> EventLoopFuture<GRPCClientConnection> {
-    bootstrap(on: eventLoop, timeout: timeout)
+    let bootstrap = bootstrap(on: eventLoop, timeout: timeout)
       .channelInitializer { channel in
         channel.eventLoop.makeCompletedFuture {
           try channel.pipeline.syncOperations.addHandler(
             GRPCClientConnection(eventLoop: eventLoop, authority: "localhost", limits: limits))
         }
       }
-      .connect(unixDomainSocketPath: path)
-      .flatMapThrowing { try $0.pipeline.syncOperations.handler(type: GRPCClientConnection.self) }
-      .flatMapErrorThrowing { throw refusal($0, by: path) }
+    let connected: EventLoopFuture<any Channel>
+    do {
+      connected =
+        path.hasPrefix("@")
+        ? bootstrap.withConnectedSocket(try connectedSocket(abstractName: Array(path.utf8.dropFirst())))
+        : bootstrap.connect(unixDomainSocketPath: path)
+    } catch {
+      connected = eventLoop.makeFailedFuture(error)
+    }
+    return connected.flatMapThrowing {
+      try $0.pipeline.syncOperations.handler(type: GRPCClientConnection.self)
+    }
+    .flatMapErrorThrowing { throw refusal($0, by: path) }
+  }
+
+  /// The length of the address is part of an abstract name, and NIO always passes that of the whole structure.
+  /// This does not block: a Unix socket connects at once, or fails because the listener's queue is full.
+  private static func connectedSocket(abstractName name: [UInt8]) throws -> Int32 {
+    var address = sockaddr_un()
+    address.sun_family = sa_family_t(AF_UNIX)
+    guard name.count < MemoryLayout.size(ofValue: address.sun_path) else {
+      throw IOError(errnoCode: ENAMETOOLONG, reason: "connect")
+    }
+    withUnsafeMutableBytes(of: &address.sun_path) { $0.copyBytes(from: [0] + name) }
+    let length = socklen_t(MemoryLayout<sa_family_t>.size + 1 + name.count)
+    let descriptor = socket(
+      AF_UNIX, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue | SOCK_NONBLOCK.rawValue), 0)
+    guard descriptor >= 0 else { throw IOError(errnoCode: errno, reason: "socket") }
+    let code = withUnsafePointer(to: &address) { pointer in
+      pointer.withMemoryRebound(to: sockaddr.self, capacity: 1) {
+        Glibc.connect(descriptor, $0, length) == 0 ? 0 : errno
+      }
+    }
+    guard code == 0 else {
+      close(descriptor)
+      throw IOError(errnoCode: code, reason: "connect")
+    }
+    return descriptor
   }
 
   private static func bootstrap(on eventLoop: any EventLoop, timeout: TimeAmount) -> ClientBootstrap {
