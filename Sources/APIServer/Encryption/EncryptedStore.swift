@@ -5,11 +5,25 @@ internal import Synchronization
 ///
 /// A value that cannot be decrypted fails its page, and expires its watch. Were it listed as an empty object,
 /// a server that lacks a key would tell kubelets that their pods are gone. A read of its key alone returns an
-/// `UndecryptableValue`, so that the object can still be deleted.
+/// `UndecryptableValue`, so that the object can still be deleted. That is never so when a KMS plugin fails,
+/// because the value may be sound: then the read itself fails.
 package final class EncryptedStore: ObjectStore {
+  /// The providers of one resource, and the running ones of the same configuration.
+  private struct Providers {
+    var list = ProviderList.identity
+    var running: [KMSProvider] = []
+
+    subscript(settings: KMSSettings) -> KMSProvider {
+      guard let provider = running.first(where: { $0.settings.name == settings.name }) else {
+        preconditionFailure("a configuration comes with all of its KMS providers")
+      }
+      return provider
+    }
+  }
+
   private let base: any ObjectStore
   private let layout: KeyLayout
-  private let configuration = Mutex(EncryptionConfiguration())
+  private let configuration = Mutex((rules: EncryptionConfiguration(), kms: [KMSProvider]()))
   /// Keeps the lock off the path of a server that encrypts nothing.
   private let isConfigured = Atomic(false)
 
@@ -19,30 +33,31 @@ package final class EncryptedStore: ObjectStore {
     layout = KeyLayout(prefix: prefix)
   }
 
-  package func configure(_ new: EncryptionConfiguration) {
-    configuration.withLock { $0 = new }
+  func configure(_ new: EncryptionConfiguration, kms: [KMSProvider]) {
+    configuration.withLock { $0 = (new, kms) }
     isConfigured.store(!new.isEmpty, ordering: .releasing)
   }
 
-  private func providers(of key: [UInt8]) -> ProviderList {
+  private func providers(of key: [UInt8]) -> Providers {
     guard isConfigured.load(ordering: .acquiring), let resource = layout.resource(of: key) else {
-      return .identity
+      return Providers()
     }
-    return configuration.withLock { $0.providers(of: resource) }
+    return configuration.withLock { Providers(list: $0.rules.providers(of: resource), running: $0.kms) }
   }
 
   // MARK: Reading
 
   package func get(_ key: [UInt8]) async throws(StoreFailure) -> (object: StoredObject?, revision: Int64) {
     let (object, revision) = try await base.get(key)
-    return (object.map(decryptedOrMarked), revision)
+    guard let object else { return (nil, revision) }
+    return (try await decryptedOrMarked(object), revision)
   }
 
   package func page(
     prefix: [UInt8], from startKey: [UInt8]?, limit: Int, revision: Int64
   ) async throws(StoreFailure) -> StoredPage {
     var page = try await base.page(prefix: prefix, from: startKey, limit: limit, revision: revision)
-    for index in page.objects.indices { try decrypt(&page.objects[index]) }
+    for index in page.objects.indices { try await decrypt(&page.objects[index]) }
     return page
   }
 
@@ -53,66 +68,88 @@ package final class EncryptedStore: ObjectStore {
   package func currentRevision() async throws(StoreFailure) -> Int64 { try await base.currentRevision() }
 
   package func isStale(_ key: [UInt8]) async throws(StoreFailure) -> Bool {
-    let list = providers(of: key)
-    guard list.hasKeys, let object = try await base.get(key).object else { return false }
+    guard providers(of: key).list.hasKeys, let object = try await base.get(key).object else { return false }
     // What the cache could read, and the present keys cannot, is saved by a rewrite too.
-    guard case .value(_, let isStale) = list.decrypt(object.value, key: key) else { return true }
+    guard case .value(_, let isStale) = try await decryption(of: object) else { return true }
     return isStale
   }
 
-  fileprivate func decrypt(_ object: inout StoredObject) throws(StoreFailure) {
-    switch providers(of: object.key).decrypt(object.value, key: object.key) {
-    case .value(let plain, _): object.value = plain
-    case .failure(let reason):
-      throw .refused("unable to read \"\(String(decoding: object.key, as: UTF8.self))\": \(reason)")
+  private func decryption(of object: StoredObject) async throws(StoreFailure) -> ProviderList.Decryption {
+    let providers = providers(of: object.key)
+    guard let kms = providers.list.kmsReader(of: object.value) else {
+      return providers.list.decrypt(object.value, key: object.key)
+    }
+    do {
+      let result = try await providers[kms].decrypt(object.value, key: object.key)
+      guard case .value(let plain, _) = result, providers.list.kmsWriter != kms else { return result }
+      return .value(plain, isStale: true)
+    } catch {
+      throw Self.refusal(to: "read", object.key, error.description)
     }
   }
 
-  private func decryptedOrMarked(_ object: StoredObject) -> StoredObject {
+  fileprivate func decrypt(_ object: inout StoredObject) async throws(StoreFailure) {
+    switch try await decryption(of: object) {
+    case .value(let plain, _): object.value = plain
+    case .failure(let reason): throw Self.refusal(to: "read", object.key, reason)
+    }
+  }
+
+  private func decryptedOrMarked(_ object: StoredObject) async throws(StoreFailure) -> StoredObject {
     var object = object
-    switch providers(of: object.key).decrypt(object.value, key: object.key) {
+    switch try await decryption(of: object) {
     case .value(let plain, _): object.value = plain
     case .failure(let reason): object.value = UndecryptableValue.marker(reason)
     }
     return object
   }
 
+  private static func refusal(to verb: String, _ key: [UInt8], _ reason: String) -> StoreFailure {
+    .refused("unable to \(verb) \"\(String(decoding: key, as: UTF8.self))\": \(reason)")
+  }
+
   // MARK: Writing
 
   package func create(_ key: [UInt8], value: [UInt8], ttl: Int64?) async throws(StoreFailure) -> WriteOutcome
   {
-    decrypted(try await base.create(key, value: try encrypted(value, key), ttl: ttl))
+    try await decrypted(base.create(key, value: encrypted(value, key), ttl: ttl))
   }
 
   package func update(
     _ key: [UInt8], value: [UInt8], at modRevision: Int64, ttl: Int64?
   ) async throws(StoreFailure) -> WriteOutcome {
-    decrypted(try await base.update(key, value: try encrypted(value, key), at: modRevision, ttl: ttl))
+    try await decrypted(base.update(key, value: encrypted(value, key), at: modRevision, ttl: ttl))
   }
 
   package func delete(_ key: [UInt8], at modRevision: Int64) async throws(StoreFailure) -> WriteOutcome {
-    decrypted(try await base.delete(key, at: modRevision))
+    try await decrypted(base.delete(key, at: modRevision))
   }
 
   package func commit(
     _ write: StoreWrite, if condition: WriteCondition
   ) async throws(StoreFailure) -> WriteOutcome? {
     var stored = write
-    if let value = write.value { stored.value = try encrypted(value, write.key) }
+    if let value = write.value { stored.value = try await encrypted(value, write.key) }
     guard let outcome = try await base.commit(stored, if: condition) else { return nil }
-    return decrypted(outcome)
+    return try await decrypted(outcome)
   }
 
-  private func encrypted(_ value: [UInt8], _ key: [UInt8]) throws(StoreFailure) -> [UInt8] {
-    guard let encrypted = providers(of: key).encrypt(value, key: key) else {
-      throw .refused("unable to encrypt \"\(String(decoding: key, as: UTF8.self))\"")
+  private func encrypted(_ value: [UInt8], _ key: [UInt8]) async throws(StoreFailure) -> [UInt8] {
+    let providers = providers(of: key)
+    if let kms = providers.list.kmsWriter {
+      do { return try await providers[kms].encrypt(value, key: key) } catch {
+        throw Self.refusal(to: "encrypt", key, error.description)
+      }
+    }
+    guard let encrypted = providers.list.encrypt(value, key: key) else {
+      throw Self.refusal(to: "encrypt", key, "the cipher failed")
     }
     return encrypted
   }
 
-  private func decrypted(_ outcome: WriteOutcome) -> WriteOutcome {
+  private func decrypted(_ outcome: WriteOutcome) async throws(StoreFailure) -> WriteOutcome {
     guard case .conflict(let current?) = outcome else { return outcome }
-    return .conflict(current: decryptedOrMarked(current))
+    return .conflict(current: try await decryptedOrMarked(current))
   }
 }
 
@@ -122,18 +159,19 @@ private struct DecryptingWatch: StoreWatch {
 
   func next() async throws(StoreFailure) -> StoreWatchEvent {
     switch try await base.next() {
-    case .changes(let changes, let revision): .changes(try decrypted(changes), revision: revision)
+    case .changes(let changes, let revision): .changes(try await decrypted(changes), revision: revision)
     case .progress(let revision): .progress(revision: revision)
     }
   }
 
-  private func decrypted(_ changes: consuming [StoredChange]) throws(StoreFailure) -> [StoredChange] {
+  private func decrypted(_ changes: consuming [StoredChange]) async throws(StoreFailure) -> [StoredChange] {
     // A deletion usually has no value.
     for index in changes.indices where changes[index].kind == .put || !changes[index].object.value.isEmpty {
       do {
-        try store.decrypt(&changes[index].object)
+        try await store.decrypt(&changes[index].object)
       } catch {
         // The change stays unreadable after its object is deleted or rewritten, so the watcher has to list again.
+        // That list also tells the cache of a plugin's outage, so that it stops serving what it had.
         throw .compacted(oldest: changes[index].object.modRevision)
       }
     }

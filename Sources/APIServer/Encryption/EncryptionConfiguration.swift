@@ -13,6 +13,8 @@ package struct EncryptionConfiguration: Sendable {
 
   /// A resource of `*` stands for its whole group.
   private var rules: [GroupResource: ProviderList] = [:]
+  /// Their names are unique.
+  private(set) var kmsSettings: [KMSSettings] = []
 
   /// A configuration that encrypts nothing.
   package init() {}
@@ -35,7 +37,7 @@ package struct EncryptionConfiguration: Sendable {
     for entry in try Self.elements(root["resources"]) {
       try entry.allow(["resources", "providers"])
       var providers: [ProviderList.Provider] = []
-      for provider in try Self.elements(entry["providers"]) { providers += try Self.providers(provider) }
+      for provider in try Self.elements(entry["providers"]) { providers += try read(provider: provider) }
       var listed: [GroupResource] = []
       for field in try Self.elements(entry["resources"]) {
         let resource = try Self.resource(field)
@@ -96,23 +98,30 @@ package struct EncryptionConfiguration: Sendable {
       }
   }
 
-  private static func providers(_ field: ConfigurationField) throws(Failure) -> [ProviderList.Provider] {
-    let names = EncryptionKey.Cipher.allCases.map(\.rawValue) + ["identity"]
-    guard !field["kms"].isPresent else {
-      throw field["kms"].failure("is not supported; use secretbox, aesgcm or aescbc")
-    }
+  private mutating func read(provider field: ConfigurationField) throws(Failure) -> [ProviderList.Provider] {
+    let names = EncryptionKey.Cipher.allCases.map(\.rawValue) + ["kms", "identity"]
     try field.allow(names)
     let given = names.filter { field[$0].isPresent }
     guard given.count == 1 else {
-      throw field.failure("needs exactly one of aescbc, aesgcm, secretbox and 'identity: {}'")
+      throw field.failure("needs exactly one of aescbc, aesgcm, secretbox, kms and 'identity: {}'")
     }
     let provider = field[given[0]]
+    if given[0] == "kms" {
+      let settings = try KMSSettings(provider)
+      guard !kmsSettings.contains(where: { $0.name == settings.name }) else {
+        throw provider["name"].failure("is also the name of an earlier KMS provider; names must be unique")
+      }
+      kmsSettings.append(settings)
+      return [.kms(settings)]
+    }
     guard let cipher = EncryptionKey.Cipher(rawValue: given[0]) else {
       try provider.allow([])
       return [.identity]
     }
     try provider.allow(["keys"])
-    return try elements(provider["keys"]).map { key throws(Failure) in .key(try self.key(key, of: cipher)) }
+    return try Self.elements(provider["keys"]).map { key throws(Failure) in
+      .key(try Self.key(key, of: cipher))
+    }
   }
 
   private static func key(_ field: ConfigurationField, of cipher: EncryptionKey.Cipher) throws(Failure)

@@ -17,8 +17,13 @@ struct EncryptionKey: Sendable {
   private let secret: [UInt8]
 
   init(_ cipher: Cipher, name: String, secret: [UInt8]) {
-    precondition(cipher.keyLengths.contains(secret.count), "the configuration checks the length")
-    prefix = UndecryptableValue.encryptedPrefix + "\(cipher.rawValue):v1:\(name):".utf8
+    let prefix = UndecryptableValue.encryptedPrefix + "\(cipher.rawValue):v1:\(name):".utf8
+    self.init(cipher, prefix: prefix, secret: secret)
+  }
+
+  init(_ cipher: Cipher, prefix: [UInt8], secret: [UInt8]) {
+    precondition(cipher.keyLengths.contains(secret.count), "the caller checks the length")
+    self.prefix = prefix
     self.cipher = cipher
     self.secret = secret
   }

@@ -5,6 +5,7 @@ struct ProviderList: Sendable {
   enum Provider: Sendable {
     case identity
     case key(EncryptionKey)
+    case kms(KMSSettings)
   }
 
   enum Decryption: Equatable {
@@ -23,11 +24,23 @@ struct ProviderList: Sendable {
     self.providers = providers
   }
 
-  var hasKeys: Bool { providers.contains { if case .key = $0 { true } else { false } } }
+  var hasKeys: Bool { providers.contains { if case .identity = $0 { false } else { true } } }
+
+  /// The first provider, if it is a KMS. It then takes the place of `encrypt`.
+  var kmsWriter: KMSSettings? { if case .kms(let settings) = providers[0] { settings } else { nil } }
+
+  /// The KMS provider that wrote a value, if it is in the list. It then takes the place of `decrypt`.
+  func kmsReader(of value: [UInt8]) -> KMSSettings? {
+    for case .kms(let settings) in providers where value.starts(with: settings.prefix) { return settings }
+    return nil
+  }
 
   func encrypt(_ value: [UInt8], key: [UInt8]) -> [UInt8]? {
-    guard case .key(let first) = providers[0] else { return value }
-    return first.encrypt(value, key: key)
+    switch providers[0] {
+    case .identity: value
+    case .key(let first): first.encrypt(value, key: key)
+    case .kms: nil
+    }
   }
 
   func decrypt(_ value: [UInt8], key: [UInt8]) -> Decryption {
@@ -57,6 +70,12 @@ struct ProviderList: Sendable {
   private static func keyName(_ value: [UInt8]) -> String {
     let parts = value.prefix(128).prefix { (0x20..<0x7F).contains($0) }.split(separator: UInt8(ascii: ":"))
     guard parts.count >= 5 else { return "an unknown key" }
+    if parts[2].elementsEqual("kms".utf8) {
+      let (version, name) = (
+        String(decoding: parts[3], as: UTF8.self), String(decoding: parts[4], as: UTF8.self)
+      )
+      return "the KMS \(version) provider '\(name)'"
+    }
     return
       "the \(String(decoding: parts[2], as: UTF8.self)) key '\(String(decoding: parts[4], as: UTF8.self))'"
   }

@@ -19,6 +19,8 @@ private func provider(_ cipher: String, _ name: String = "one", _ key: String = 
   "{\(cipher): {keys: [{name: \(name), secret: '\(key)'}]}}"
 }
 
+private func kms(_ fields: String) -> String { "{kms: {apiVersion: v2, \(fields)}}" }
+
 private func providers(_ list: String...) throws -> ProviderList {
   try configuration("{resources: [secrets], providers: [\(list.joined(separator: ","))]}").providers(
     of: secrets)
@@ -45,6 +47,40 @@ private func providers(_ list: String...) throws -> ProviderList {
     let list = try providers(provider("aesgcm"))
     let stored = try #require(list.encrypt(object, key: storeKey))
     #expect(list.decrypt(stored, key: storeKey + [0x62]) != .value(object, isStale: false))
+  }
+
+  @Test func `a KMS provider reads only its own values`() throws {
+    let list = try providers(kms("name: a, endpoint: 'unix:///@b'"), provider("aesgcm"), "{identity: {}}")
+    let settings = KMSSettings(name: "a", socket: "@b", timeout: .seconds(3))
+    let ofVersion1 = Array("k8s:enc:kms:v1:a:data".utf8)
+
+    #expect(list.kmsWriter == settings && list.encrypt(object, key: storeKey) == nil)
+    #expect(list.kmsReader(of: Array("k8s:enc:kms:v2:a:data".utf8)) == settings)
+    #expect(list.kmsReader(of: Array("k8s:enc:kms:v2:ab:data".utf8)) == nil)
+    #expect(list.kmsReader(of: ofVersion1) == nil)
+    #expect(
+      list.decrypt(ofVersion1, key: storeKey)
+        == .failure("it is encrypted with the KMS v1 provider 'a', which --encryption-provider-config lacks"))
+  }
+
+  @Test func `a KMS provider is validated`() {
+    let valid = "name: a, endpoint: 'unix:///b'"
+    let cases: KeyValuePairs<String, String> = [
+      "{kms: {apiVersion: v1, \(valid)}}": "[0].kms.apiVersion: must be v2. KMS v1",
+      kms("\(valid), cachesize: 10"): "[0].kms.cachesize: is not supported",
+      kms("\(valid), timeout: 0s"): "[0].kms.timeout: must be a positive duration",
+      kms("endpoint: 'unix:///b'"): "[0].kms.name: is required",
+      kms("name: 'a:b', endpoint: 'unix:///b'"): "[0].kms.name: must not contain",
+      kms("name: a"): "[0].kms.endpoint: is required",
+      kms("name: a, endpoint: 'http:///b'"): "[0].kms.endpoint: must be unix:",
+      kms("name: a, endpoint: 'unix://b'"): "[0].kms.endpoint: must be unix:",
+      kms("name: a, endpoint: 'unix:///\(String(repeating: "b", count: 103))'"): "[0].kms.endpoint: names a",
+      "\(kms(valid)), \(kms(valid))": "[1].kms.name: is also the name",
+    ]
+    for (list, expected) in cases {
+      let message = #expect(throws: ConfigurationFieldError.self) { try providers(list) }?.description ?? ""
+      #expect(message.hasPrefix("resources[0].providers" + expected), "\(message)")
+    }
   }
 
   @Test func `keys of the store lead to their resources`() {
@@ -76,7 +112,7 @@ private func providers(_ list: String...) throws -> ProviderList {
         "resources[1].resources[0]: is masked",
       "{resources: [secrets], providers: [{identity: null}]}": "resources[0].providers[0]: needs exactly one",
       "{resources: [secrets], providers: [{kms: {name: a}}]}":
-        "resources[0].providers[0].kms: is not supported",
+        "resources[0].providers[0].kms.apiVersion: must be v2",
       "{resources: [secrets], providers: [\(provider("secretbox", "a", "MDEyMzQ1Njc4OWFiY2RlZg=="))]}":
         "resources[0].providers[0].secretbox.keys[0].secret: has 16 bytes",
       "{resources: [secrets], providers: [{aescbc: {keys: {name: a, secret: \(secret)}}}]}":

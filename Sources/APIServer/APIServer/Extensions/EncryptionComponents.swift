@@ -12,10 +12,12 @@ package struct EncryptionOptions: Sendable {
   package var reloadsAutomatically = false
 }
 
-/// Loads the encryption configuration into the store's wrapper, and reloads it when its file changes.
+/// Loads the encryption configuration into the store's wrapper, reloads it when its file changes, and follows
+/// the health of its KMS plugins.
 final class EncryptionComponents: ServerExtension {
   private let context: ServerContext
   private let file: WatchedFiles<EncryptionConfiguration>
+  private let kms: KMSProviders
   private let reloads = Mutex((successes: 0, failures: 0))
 
   init(_ context: ServerContext) throws {
@@ -24,30 +26,73 @@ final class EncryptionComponents: ServerExtension {
     file = try WatchedFiles([path]) { contents in
       try CredentialsError.parsing(path) { try contents[path].map(EncryptionConfiguration.init) ?? .init() }
     }
-    configure(file.value)
-  }
-
-  private func configure(_ configuration: EncryptionConfiguration) {
-    for store in context.stores { store.objects.configure(configuration) }
-  }
-
-  func run() async {
-    guard context.options.encryption.reloadsAutomatically else { return }
-    var file = file
-    while (try? await Task.sleep(for: .seconds(1))) != nil {
-      do {
-        guard try file.poll(apply: configure) else { continue }
-        reloads.withLock { $0.successes += 1 }
-        context.logger.notice("reloaded the encryption configuration")
-      } catch {
-        reloads.withLock { $0.failures += 1 }
-        context.logger.error(
-          "cannot reload the encryption configuration, so the previous one stays in use: \(error)")
-      }
+    let lease = IdentityLease(identity: context.serverAddress, host: "", run: "")
+    kms = KMSProviders(group: context.group, serverID: lease.name)
+    kms.apply(file.value, to: context.stores.map(\.objects))
+    if mayUseKMS {
+      context.health.add(HealthChecks.Check("kms-providers", .readiness) { [kms] in kms.failure })
     }
   }
 
+  private var mayUseKMS: Bool { context.options.encryption.reloadsAutomatically || !kms.isEmpty }
+
+  func run() async {
+    guard mayUseKMS else { return }
+    await withTaskGroup { group in
+      group.addTask { await self.followPlugins() }
+      if context.options.encryption.reloadsAutomatically { await followFile() }
+    }
+  }
+
+  func shutDown() async { await kms.close(all: true) }
+
+  private func followPlugins() async {
+    var logged: String?
+    repeat {
+      kms.poll()
+      let failure = kms.haveBeenChecked ? kms.failure : logged
+      if let failure, failure != logged { context.logger.error("\(failure)") }
+      if failure == nil, logged != nil { context.logger.notice("the KMS providers are healthy again") }
+      logged = failure
+    } while (try? await Task.sleep(for: .milliseconds(500))) != nil
+  }
+
+  /// A file that adds a KMS provider waits until that is healthy, since writes would fail until then.
+  private func followFile() async {
+    var file = file
+    var waiting: (configuration: EncryptionConfiguration, isLogged: Bool)?
+    while (try? await Task.sleep(for: .seconds(1))) != nil {
+      do {
+        _ = try file.poll { waiting = ($0, false) }
+      } catch {
+        waiting = nil
+        reportFailedReload("\(error)")
+      }
+      if let (configuration, isLogged) = waiting {
+        if let failure = await kms.prepare(configuration) {
+          if !isLogged {
+            reportFailedReload(failure + ". The file takes effect once the provider is healthy")
+          }
+          waiting?.isLogged = true
+          continue
+        }
+        waiting = nil
+        kms.apply(configuration, to: context.stores.map(\.objects))
+        reloads.withLock { $0.successes += 1 }
+        context.logger.notice("reloaded the encryption configuration")
+      }
+      await kms.close(all: false)
+    }
+  }
+
+  private func reportFailedReload(_ reason: String) {
+    reloads.withLock { $0.failures += 1 }
+    context.logger.error(
+      "cannot reload the encryption configuration, so the previous one stays in use: \(reason)")
+  }
+
   func writeMetrics(into text: inout MetricText) {
+    kms.writeMetrics(into: &text)
     guard context.options.encryption.reloadsAutomatically else { return }
     let name = "apiserver_encryption_config_controller_automatic_reloads_total"
     let (successes, failures) = reloads.withLock { $0 }

@@ -6,7 +6,7 @@ import ComponentSupport
 struct EncryptionFlags: ParsableArguments {
   @Option(
     help: ArgumentHelp(
-      "EncryptionConfiguration with the keys of aescbc, aesgcm and secretbox for each resource.",
+      "EncryptionConfiguration with the keys or KMS v2 plugins for each resource.",
       valueName: "file"),
     completion: .file())
   var encryptionProviderConfig: String?

@@ -1,0 +1,17 @@
+import Testing
+
+@testable import Encryption
+
+@Suite struct SecretCacheTests {
+  @Test func `a full cache drops failures before proven secrets, which last for a day`() {
+    var cache = SecretCache(capacity: 2)
+    cache.record(.success([7]), for: [0], at: .zero)
+    cache.markProven([7], for: [0])
+
+    for digest in UInt8(1)...9 { cache.record(.failure(KMSFailure("down")), for: [digest], at: .seconds(1)) }
+
+    #expect((UInt8(0)...9).filter { cache.answer(for: [$0], at: .seconds(1)) != nil } == [0, 9])
+    #expect(cache.answer(for: [0], at: SecretCache.lifetime - .seconds(1)) == .success([7]))
+    #expect(cache.answer(for: [0], at: SecretCache.lifetime) == nil)
+  }
+}
