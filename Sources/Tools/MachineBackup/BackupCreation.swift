@@ -91,6 +91,11 @@ package struct BackupCreation: Sendable {
     if access(machine.layout.storeAdditionsFile, F_OK) == 0 {
       StandardError.print("warning: \(machine.layout.storeAdditionsFile) is not in the backup. Keep a copy.")
     }
+    if usesKMS {
+      StandardError.print(
+        "warning: \(machine.layout.encryptionFile) names a KMS plugin, whose keys are not in the backup. "
+          + "A restore needs that plugin and those keys.")
+    }
     if passphrase == nil {
       StandardError.print("warning: the file is not encrypted. Whoever reads it controls the cluster.")
     }
@@ -98,6 +103,13 @@ package struct BackupCreation: Sendable {
       file: Directories.absolute(path), time: manifest.time.text, sizeBytes: file.size,
       encrypted: passphrase != nil, revision: snapshot.revision, keys: snapshot.keys,
       notIncluded: manifest.namedPaths)
+  }
+
+  /// Looks for the key `kms` in YAML or JSON. Only API servers can parse the file, and this serves a warning.
+  private var usesKMS: Bool {
+    let bytes = try? user.accessingFiles { try SmallFile.read(machine.layout.encryptionFile) }
+    let text = String(decoding: bytes ?? [], as: UTF8.self)
+    return text.contains("kms:") || text.contains("\"kms\"")
   }
 
   private func record(_ report: Report) async {

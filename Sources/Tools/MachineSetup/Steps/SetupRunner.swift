@@ -93,7 +93,8 @@ struct SetupRunner {
           _ = try await machine.withAPI(on: [machine.asMaster]) { try await $0.raw("GET", "/readyz") }
         } catch let status as APIStatus where status.code == 500 {
           // Its message is the start of a long list, which has only checks that have passed.
-          throw CommandFailure("the API server responds, but is not ready")
+          let cause = await Self.kmsFailure(on: machine).map { ": " + $0 } ?? ""
+          throw CommandFailure("the API server responds, but is not ready" + cause)
         }
       }
     case .deleteOldMasters:
@@ -111,6 +112,18 @@ struct SetupRunner {
       let (path, note) = UserKubeconfig.install(on: machine, owner: user)
       report.kubeconfig = path
       report.notes.append(note)
+    }
+  }
+
+  /// A master that joins or is restored gets the encryption configuration, but not the KMS plugin that it names.
+  private static func kmsFailure(on machine: Machine) async -> String? {
+    do {
+      _ = try await machine.withAPI(on: [machine.asMaster]) {
+        try await $0.raw("GET", "/readyz/kms-providers")
+      }
+      return nil
+    } catch {
+      return (error as? APIStatus).flatMap { $0.code == 500 ? $0.message : nil }
     }
   }
 
