@@ -38,12 +38,58 @@ import Testing
     #expect(config.linux.securityContext.privileged && !config.linux.securityContext.hasRunAsGroup)
   }
 
-  @Test func `a user namespace is refused`() throws {
+  @Test func `a pod with its own users is never translated without its IDs`() throws {
     let translation = try translate("hostUsers: false, containers: [{name: a}]")
-    let failure = #expect(throws: RuntimeFailure.self) {
-      try translation.sandbox(attempt: 0, inputs: SandboxInputs())
+
+    #expect(throws: RuntimeFailure.self) { try translation.sandbox(attempt: 0, inputs: SandboxInputs()) }
+    #expect(throws: RuntimeFailure.self) {
+      try translation.container(translation.pod.spec.containers[0], .init())
     }
-    #expect(failure == RuntimeFailure("hostUsers: false is not supported by this kubelet"))
+  }
+
+  @Test func `the sandbox, the containers and their mounts have the pod's IDs`() throws {
+    var translation = try translate("hostUsers: false, containers: [{name: a}]")
+    translation.hostIDs = 131072..<196608
+    var context = PodTranslation.ContainerContext()
+    context.inputs.mounts = [ContainerMount(hostPath: "/h", containerPath: "/c")]
+
+    let sandbox = try translation.sandbox(attempt: 0, inputs: SandboxInputs())
+    let config = try translation.container(translation.pod.spec.containers[0], context)
+
+    let users = sandbox.linux.securityContext.namespaceOptions.users
+    #expect(
+      users.mode == .pod
+        && users.uids.map { [$0.containerID, $0.hostID, $0.length] } == [[0, 131072, 65536]])
+    #expect(users.gids == users.uids && config.linux.securityContext.namespaceOptions.users == users)
+    #expect(config.mounts[0].uidMappings == users.uids && config.mounts[0].gidMappings == users.uids)
+  }
+
+  @Test(arguments: [
+    ("containerd", "1.6.20~ds1", "", false), ("containerd", "v2.0.5", "", false),
+    ("containerd", "2.1.9+ds1", "", true),
+    ("containerd", "2.1.9", "etc", false), ("containerd", "v2.10.0", "etc", true),
+    ("cri-o", "1.32.1", "etc", false),
+    ("other", "0.1", "etc", true),
+  ])
+  func `an image volume is refused where the runtime would ignore it`(
+    name: String, version: String, subPath: String, isMounted: Bool
+  ) throws {
+    let spec = """
+      volumes: [{name: v, image: {reference: data}}], containers: [{name: a, volumeMounts: [{name: v, mountPath: /v}]}]
+      """
+    var context = PodTranslation.ContainerContext()
+    (context.runtime.name, context.runtime.version) = (name, version)
+    context.imageVolumes = PodContainer.all(of: try makePod(spec))[0].imageVolumes
+    context.imageVolumes[0].imageID = "sha256:1"
+    context.inputs.mounts = [ContainerMount(hostPath: "", containerPath: "/v")]
+    context.inputs.mounts[0].image = .init(volume: "v", subPath: subPath)
+
+    let config = try? container(spec, context: context)
+
+    #expect((config != nil) == isMounted)
+    guard let config, let mount = config.mounts.first else { return }
+    #expect(mount.image.image == "sha256:1" && mount.imageSubPath == subPath && mount.readonly)
+    #expect(config.annotations[RuntimeLabels.volumeImages] == "sha256:1")
   }
 
   @Test func `a container's security context overrides the pod's`() throws {

@@ -154,8 +154,8 @@ struct ContainerdTests {
       try await node.startContainerd()
       let images = node.runtime.images
       let (wrong, right) = (
-        RegistryCredential(username: "me", password: "no"),
-        RegistryCredential(username: "me", password: "secret")
+        PullCredential(RegistryCredential(username: "me", password: "no")),
+        PullCredential(RegistryCredential(username: "me", password: "secret"))
       )
 
       let refusal = await #expect(throws: RuntimeFailure.self) {

@@ -49,6 +49,19 @@ import Testing
     #expect(afterRemoval.map(\.id) == ["never", "earlier", "running"])
   }
 
+  @Test func `an image that a container mounts is in use`() {
+    var collector = ImageCollector(minimumAge: .zero)
+    let images = ["a", "b", "c"].map { image($0) }
+    var container = CRIContainer()
+    container.annotations[RuntimeLabels.volumeImages] = "a,c"
+    collector.observe(images, at: .seconds(1))
+
+    let candidates = collector.candidates(
+      images, containers: [container], sandboxImageID: nil, at: .seconds(999))
+
+    #expect(candidates.map(\.id) == ["b"])
+  }
+
   @Test(arguments: [(160, 85, 0), (150, 85, 50), (0, 85, 200), (0, 100, 0)])
   func `the thresholds say how much to free`(available: Int, high: Int, expected: Int) {
     let disk = ResourceUsage.FileSystem(

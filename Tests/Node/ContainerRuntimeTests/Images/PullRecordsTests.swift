@@ -4,15 +4,32 @@ import PodEnvironment
 import Testing
 
 @testable import ContainerRuntime
+@testable import CredentialProviders
 
 @Suite struct PullRecordsTests {
   private let logger = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }
   private let image = RuntimeImage(id: "sha256:1", names: ["docker.io/team/app:1"])
 
-  private func login(_ password: String, secret: String) -> RegistryCredential {
+  private func login(_ password: String, secret: String) -> PullCredential {
     var credential = RegistryCredential(username: "me", password: password)
     credential.secretUID = secret
-    return credential
+    return PullCredential(credential)
+  }
+
+  @Test func `a provider's image is for its service account, or without one for all pods`() {
+    func provided(_ password: String, account: String?) -> PullCredential {
+      PullCredential(ProvidedCredential(username: "me", password: password, accountUID: account))
+    }
+    var records = PullRecords()
+
+    records.grant(provided("one", account: "a1"), image, as: "team/app:1")
+
+    let offered = [
+      nil, provided("one", account: nil), provided("one", account: "a2"), provided("two", account: "a1"),
+    ]
+    #expect(offered.map { records.allows($0, image, as: "team/app:1") } == [false, false, false, true])
+    records.grant(provided("one", account: nil), image, as: "team/app:1")
+    #expect(records.allows(nil, image, as: "team/app:1"))
   }
 
   @Test(arguments: ["team/app:1", "team/app:2", "index.docker.io/team/app@sha256:2"])
