@@ -60,7 +60,8 @@ struct PolicyAgent: HostedComponent {
   private var failures = 0
   /// Nil until an effect has shown it.
   private var isEffective: Bool?
-  private var watches: WatchHealth
+  /// The watches that the API server has refused, and that have not worked since.
+  private var refused: Set<SubscriptionID> = []
   private var hasUserspaceProxy = false
   /// When the annotation may be written again. Nil while a request is in flight.
   private var reportAt: Duration? = .zero
@@ -71,11 +72,10 @@ struct PolicyAgent: HostedComponent {
     var counter = SubscriptionCounter()
     (policyWatch, nodeWatch) = (counter.next(), counter.next())
     self.counter = counter
-    watches = WatchHealth(reference: nodeWatch)
   }
 
   var deadline: Duration? {
-    [isDue && inProgressIsWhole == nil ? notBefore : nil, report == nil ? nil : reportAt, watches.deadline]
+    [isDue && inProgressIsWhole == nil ? notBefore : nil, report == nil ? nil : reportAt]
       .compactMap { $0 }.min()
   }
 
@@ -92,7 +92,11 @@ struct PolicyAgent: HostedComponent {
       return []
     case .watch(let id, let update):
       isDue = true
-      watches.note(update, of: id, at: time.uptime)
+      if case .disconnected(let status) = update {
+        if status.code == 403 { refused.insert(id) }
+      } else {
+        refused.remove(id)
+      }
       switch id {
       case policyWatch: applyToPolicies(update)
       case nodeWatch: applyToNode(update)
@@ -107,7 +111,6 @@ struct PolicyAgent: HostedComponent {
         .log(status.code == 403 ? .warning : .debug, "cannot annotate node \(nodeName): \(status.message)")
       ]
     case .timer:
-      watches.expire(at: time.uptime)
       var outputs = isDue && inProgressIsWhole == nil && notBefore <= time.uptime ? step() : []
       if let report, let reportAt, reportAt <= time.uptime {
         self.reportAt = nil
@@ -185,7 +188,7 @@ struct PolicyAgent: HostedComponent {
 
   /// The request that corrects the Node's annotation, if that is wrong.
   private var report: APIRequest? {
-    guard let node, let isEnforced = watches.hasRefusals || hasUserspaceProxy ? false : isEffective,
+    guard let node, let isEnforced = !refused.isEmpty || hasUserspaceProxy ? false : isEffective,
       isEnforced != (node.annotations[Self.annotation] == "enforced")
     else { return nil }
     let patch: JSONValue = ["metadata": ["annotations": [Self.annotation: isEnforced ? "enforced" : .null]]]
@@ -197,8 +200,8 @@ struct PolicyAgent: HostedComponent {
   private mutating func step() -> [ComponentOutput] {
     isDue = false
     defer {
-      if watches.hasFailures {
-        watches.keep(only: Set([policyWatch, nodeWatch] + (self.enforcement?.subscriptions ?? [])))
+      if !refused.isEmpty {
+        refused.formIntersection([policyWatch, nodeWatch] + (self.enforcement?.subscriptions ?? []))
       }
     }
     guard hasListedPolicies else { return [] }

@@ -134,13 +134,16 @@ private func guardedServer(limits: PeerIndex.Limits = PeerIndex.Limits()) throws
     #expect(harness.reports == ["enforced", .null])
   }
 
-  @Test func `a watch that does not return after an outage shows on the Node`() throws {
+  @Test func `a refusal after an outage shows on the Node, and the outage does not`() throws {
     var harness = try guardedServer()
     harness.send(.disconnected(.serviceUnavailable("down")), to: "nodes", "networkpolicies")
     harness.settle()
     #expect(harness.reports == ["enforced"])
 
     harness.send(.connected, to: "nodes")
+    harness.settle()
+    #expect(harness.reports == ["enforced"])
+    harness.send(.disconnected(APIStatus(code: 403, reason: "Forbidden", message: "")), to: "networkpolicies")
     harness.settle()
     #expect(harness.reports == ["enforced", .null])
     harness.send(.connected, to: "networkpolicies")
