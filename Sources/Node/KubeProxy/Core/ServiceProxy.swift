@@ -67,6 +67,7 @@ struct ServiceProxy: HostedComponent {
   /// When an update last succeeded.
   private(set) var lastUpdated: Timestamp?
   private var changeCounts = (services: 0, slices: 0)
+  private var latency = ProgrammingLatency()
 
   init(_ settings: ServiceProxySettings) {
     self.settings = settings
@@ -93,6 +94,7 @@ struct ServiceProxy: HostedComponent {
     uptime = time.uptime
     switch input {
     case .started:
+      latency.startTime = time.now
       return Watch.allCases.map { .subscribe($0.id, subscription($0)) }
     case .watch(let id, let update):
       if let watch = Watch(rawValue: id.rawValue) { return handle(update, of: watch) }
@@ -109,6 +111,7 @@ struct ServiceProxy: HostedComponent {
   mutating func updateSucceeded(at time: ComponentTime, flowSearch: Duration = .zero) {
     uptime = time.uptime
     lastUpdated = time.now
+    latency.updateSucceeded(at: time.now)
     if isDeletingFlows { staleFlows = StaleFlows() }
     failedServers.updateEnded(hasSucceeded: true)
     if flowSearch > Self.slowFlowSearch { nextFlowSearch = uptime + flowSearch * 4 }
@@ -224,8 +227,9 @@ struct ServiceProxy: HostedComponent {
       directory.put(Service(object))
     case .slices:
       changeCounts.slices += 1
-      directory.put(EndpointSlice(object))
-      failedServers.note(EndpointSlice(object))
+      let slice = EndpointSlice(object)
+      if let service = directory.put(slice) { latency.note(slice, of: service) }
+      failedServers.note(slice)
     case .node:
       let new = NodeInfo(Node(object))
       if new.zone != node.zone || new.addresses != node.addresses { directory.markAllChanged() }
@@ -272,7 +276,10 @@ struct ServiceProxy: HostedComponent {
     let portsChanged = exchange(&hasFoundCulprits, with: false) ? false : reconcileChangedServices()
     var update = ProxyUpdate(changes: table.takeChanges())
     let lost = failedServers.isWaiting ? failedServers.take(routes: table.routes(of: FailedServers.key)) : nil
-    guard isDue || portsChanged || !update.changes.isEmpty || lost != nil else { return [] }
+    guard isDue || portsChanged || !update.changes.isEmpty || lost != nil else {
+      latency.discardReconciled()
+      return []
+    }
     for change in update.changes { staleFlows.note(change) }
     if replaces {
       (layout, needsReplacement) = (current, false)
@@ -330,6 +337,7 @@ struct ServiceProxy: HostedComponent {
 
   /// Returns the work, in entries.
   private mutating func reconcile(_ key: ObjectKey) -> Int {
+    latency.reconciled(key)
     let (size, slices, unread) = measure(key)
     var work = 1 + unread + (entries.removeValue(forKey: key) ?? 0)
     for slice in slices { work += 1 + slice.ports.count + slice.members.count }
@@ -367,5 +375,6 @@ struct ServiceProxy: HostedComponent {
     text.sample("tern_proxy_reduced_services", "", Double(limiter.reducedCount))
     text.family("tern_proxy_refused_services", .gauge, "Services that are left out because nft refuses them.")
     text.sample("tern_proxy_refused_services", "", Double(refused.count))
+    latency.write(into: &text)
   }
 }

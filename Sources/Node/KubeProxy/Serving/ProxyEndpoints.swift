@@ -1,4 +1,5 @@
 internal import ComponentHost
+internal import ComponentMetrics
 internal import ControllerRuntime
 internal import HTTP
 internal import KubeObject
@@ -10,6 +11,7 @@ struct ProxyEndpoints: Sendable {
   let link: ComponentLink<ServiceProxy>
   let metrics: ProxyMetrics
   let mode: ProxyMode
+  let results = HealthResults()
 
   func listen(
     on address: String, port: Int, _ handler: @escaping @Sendable (WebRequest) async -> WebResponse
@@ -27,6 +29,7 @@ struct ProxyEndpoints: Sendable {
     let includesNode = request.path == "/healthz"
     return await link.read { proxy, time in
       let isHealthy = proxy.isHealthy(at: time.uptime) && (proxy.lastUpdated != nil || !includesNode)
+      results.record("rules", of: includesNode ? "healthz" : "livez", isHealthy: isHealthy)
       var body: JSONValue = [
         "lastUpdated": .string((proxy.lastUpdated ?? Timestamp(seconds: 0)).microText),
         "currentTime": .string(time.now.microText), "healthy": .bool(isHealthy),
@@ -41,15 +44,11 @@ struct ProxyEndpoints: Sendable {
     case "/healthz": return Self.text(200, "ok")
     case "/proxyMode": return Self.text(200, mode.rawValue)
     case "/metrics":
-      var text = await link.read { proxy, time in
-        var text = MetricText()
-        proxy.writeMetrics(into: &text, at: time)
-        return text
-      }
+      var text = MetricText()
       metrics.write(into: &text)
-      ProcessMetrics.write(into: &text)
-      return .full(status: 200, headers: ["content-type": "text/plain; version=0.0.4"], body: text.bytes)
-    default: return Self.text(404, "not found: try /metrics, /proxyMode or /healthz")
+      return Self.page(await link.metrics() + text.bytes)
+    case "/metrics/slis": return Self.page(results.page)
+    default: return Self.text(404, "not found: try /metrics, /metrics/slis, /proxyMode or /healthz")
     }
   }
 
@@ -67,6 +66,10 @@ struct ProxyEndpoints: Sendable {
       ]
       return .full(status: count > 0 && isHealthy ? 200 : 503, headers: headers, body: Array(body.text.utf8))
     }
+  }
+
+  private static func page(_ body: [UInt8]) -> WebResponse {
+    .full(status: 200, headers: ["content-type": "text/plain; version=0.0.4"], body: body)
   }
 
   private static func json(_ isHealthy: Bool, _ body: JSONValue) -> WebResponse {

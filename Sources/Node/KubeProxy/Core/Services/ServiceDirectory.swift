@@ -43,16 +43,22 @@ struct ServiceDirectory: Sendable {
     for key in gone.sorted() { removeService(key) }
   }
 
-  mutating func put(_ slice: EndpointSlice) {
+  /// Returns the Service whose endpoints this has changed, if any.
+  @discardableResult
+  mutating func put(_ slice: EndpointSlice) -> ObjectKey? {
     let key = slice.key
-    guard let ownerName = slice.labels[Self.ownerLabel] else { return removeSlice(key) }
+    guard let ownerName = slice.labels[Self.ownerLabel] else {
+      removeSlice(key)
+      return nil
+    }
     let owner = ObjectKey(namespace: key.namespace, name: ownerName)
     let info = SliceInfo(slice, nodeName: nodeName)
-    guard slices[owner]?[key.name] != info else { return }
+    guard slices[owner]?[key.name] != info else { return nil }
     removeSlice(key)
     sliceOwners[key] = owner
     slices[owner, default: [:]][key.name] = info
     changed.insert(owner)
+    return owner
   }
 
   mutating func removeSlice(_ key: ObjectKey) {
