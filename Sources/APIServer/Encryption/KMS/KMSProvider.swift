@@ -14,6 +14,8 @@ final class KMSProvider: Sendable {
     var secret: [UInt8]
     /// When the last Status began that reported its key ID.
     var confirmedAt: Duration
+
+    func isCurrent(at now: Duration) -> Bool { now < confirmedAt + KMSProvider.writeLifetime }
   }
 
   private struct State {
@@ -102,7 +104,7 @@ final class KMSProvider: Sendable {
     state.withLock { state in
       state.lastCheck = (now(), failure)
       state.check = nil
-      state.secrets.removeExpired(at: now())
+      state.secrets.removeExpired(at: now(), except: Set(state.decryptions.keys))
     }
   }
 
@@ -162,7 +164,7 @@ final class KMSProvider: Sendable {
   func encrypt(_ value: [UInt8], key: [UInt8]) async throws(KMSFailure) -> [UInt8] {
     if !hasBeenChecked { await poll()?.value }
     let (seed, failure) = state.withLock { ($0.seed, $0.lastCheck?.failure) }
-    guard let seed, now() < seed.confirmedAt + Self.writeLifetime else {
+    guard let seed, seed.isCurrent(at: now()) else {
       throw named("has no current key: \(failure?.description ?? "Status has not responded in time")")
     }
     guard let stored = seed.source.encrypt(value, key: key, seed: seed.secret) else {
@@ -188,9 +190,11 @@ final class KMSProvider: Sendable {
       return .failure(
         named("does not decrypt it: the plugin's key is wrong, or the value is corrupt").description)
     }
+    // Without a current seed every value is stale. An update that changes nothing then fails, where a success
+    // would tell the operator that the object has moved to the new key.
     let currentKeyID = state.withLock { state in
       state.secrets.markProven(secret, for: source.digest)
-      return state.seed?.source.keyID
+      return state.seed.flatMap { $0.isCurrent(at: now()) ? $0.source.keyID : nil }
     }
     metrics.record(.read, ofKeyID: source.keyID, by: settings.name)
     return .value(plain, isStale: source.form != .seed || source.keyID != currentKeyID)

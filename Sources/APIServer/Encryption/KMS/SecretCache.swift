@@ -50,5 +50,8 @@ struct SecretCache: Sendable {
     if entries[digest]?.answer == .success(secret) { entries[digest]?.isProven = true }
   }
 
-  mutating func removeExpired(at now: Duration) { entries = entries.filter { now < $0.value.expiry } }
+  /// - retried: the digests that the plugin is being asked about, whose ``lastFailure(for:)`` is still needed.
+  mutating func removeExpired(at now: Duration, except retried: Set<[UInt8]>) {
+    entries = entries.filter { now < $0.value.expiry || retried.contains($0.key) }
+  }
 }

@@ -63,6 +63,22 @@ private let object = Array("k8s\0an object".utf8)
     #expect(plugin.current.encryptions == 2 && plugin.current.decryptions.isEmpty)
   }
 
+  @Test func `a rotation that the server cannot follow makes values stale, so that their rewrite fails`()
+    async throws
+  {
+    let provider = plugin.provider()
+    let old = try await provider.encrypt(object, key: key)
+    plugin.change { state in
+      state.status.keyID = "second"
+      state.changeEncryption = { $0.keyID = "first" }
+    }
+
+    await check(provider, after: KMSProvider.writeLifetime)
+
+    #expect(try await provider.decrypt(old, key: key) == .value(object, isStale: true))
+    await #expect(throws: KMSFailure.self) { try await provider.encrypt(object, key: key) }
+  }
+
   @Test func `in an outage, writes go on for three minutes and reads of the own seed for good`() async throws
   {
     let provider = plugin.provider()
@@ -77,7 +93,7 @@ private let object = Array("k8s\0an object".utf8)
       try await provider.encrypt(object, key: key)
     }
     await check(provider, after: SecretCache.lifetime * 2)
-    #expect(try await provider.decrypt(stored, key: key) == .value(object, isStale: false))
+    #expect(try await provider.decrypt(stored, key: key) == .value(object, isStale: true))
 
     plugin.change { $0.isDown = false }
     await check(provider, after: KMSProvider.unhealthyPeriod)

@@ -14,4 +14,14 @@ import Testing
     #expect(cache.answer(for: [0], at: SecretCache.lifetime - .seconds(1)) == .success([7]))
     #expect(cache.answer(for: [0], at: SecretCache.lifetime) == nil)
   }
+
+  @Test func `a failure is remembered while its call is repeated`() {
+    var cache = SecretCache()
+    for digest in UInt8(0)...1 { cache.record(.failure(KMSFailure("down")), for: [digest], at: .zero) }
+
+    cache.removeExpired(at: SecretCache.retryPause, except: [[0]])
+
+    #expect(cache.lastFailure(for: [0]) == KMSFailure("down"))
+    #expect(cache.lastFailure(for: [1]) == nil)
+  }
 }
