@@ -4,8 +4,6 @@ internal import PlantedBugs
 package enum PlantedVolumeBug: String, CaseIterable, ClusterBugSwitch {
   /// A call that has timed out counts as one that has done nothing.
   case trustsTimeout = "trusts-volume-timeout"
-  /// A volume is staged without waiting for its attachment.
-  case skipsAttachment = "skips-attachment"
   /// A volume leaves `volumesInUse` with its last pod, although it is still staged.
   case dropsStagedVolume = "drops-staged-volume"
   /// A volume is unstaged although its unpublishing has failed.

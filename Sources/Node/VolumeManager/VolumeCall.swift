@@ -20,6 +20,16 @@ package struct VolumeCall: Sendable {
     case expand(VolumeUse)
     case unpublish(podUID: String)
     case unstage
+
+    package var name: String {
+      switch self {
+      case .stage: "stage"
+      case .publish: "publish"
+      case .expand: "expand"
+      case .unpublish: "unpublish"
+      case .unstage: "unstage"
+      }
+    }
   }
 
   package struct Failure: Error, Sendable {

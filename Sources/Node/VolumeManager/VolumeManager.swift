@@ -187,7 +187,6 @@ package struct VolumeManager: Sendable {
 
   private func isAttached(_ record: VolumeRecord, _ driver: VolumeDriver) -> Bool {
     !driver.needsAttachment(of: record) || attached.contains(record.uniqueName)
-      || PlantedVolumeBug.skipsAttachment.isPlanted
   }
 
   /// An inline volume can have the name of one of the pod's PersistentVolumes, and so the same directory.
