@@ -1,3 +1,4 @@
+package import ContainerStatistics
 package import KubeObject
 package import KubeTypes
 package import Kubelet
@@ -7,7 +8,14 @@ package import RemoteCommand
 package protocol KubeletBackend: Sendable {
   /// Returns the node's pods with their local status, static pods included.
   func pods() async -> [Pod]
+  /// Returns the pods of which the runtime runs something, with only names and images.
+  func runningPods() async -> [Pod]
   func usage(onlyCPUAndMemory: Bool) async -> ResourceUsage
+  /// Returns the interfaces by pod UID, with the node's own under the empty string.
+  func networks() async -> [String: [InterfaceCounters]]
+  func volumes() async -> [VolumeUsage]
+  /// Measures all cgroups, for `/metrics/cadvisor`.
+  func snapshot() async throws -> NodeSnapshot
 
   func logPath(containerID: String) async throws -> String
   /// Returns false for a container that the runtime doesn't know, and throws if the runtime can't be reached.
@@ -20,6 +28,8 @@ package protocol KubeletBackend: Sendable {
 
   /// Returns the page for `/metrics`, in the Prometheus text format.
   func metrics() async -> [UInt8]
+  /// Returns the page for `/metrics/probes`.
+  func probeMetrics() async -> [UInt8]
   /// Returns one line for each failed health check.
   func healthProblems() async -> [String]
   /// Returns the KubeletConfiguration in force, for `/configz`.

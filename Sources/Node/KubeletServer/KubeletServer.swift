@@ -50,6 +50,8 @@ package struct KubeletServer: Sendable {
         ? KubeletAuthorizer(settings, reviews: reviews) : nil,
       logs: LogEndpoint(
         backend: backend, files: files, watcher: await LogWatcher.start(on: loop), loop: loop),
+      systemLogs: settings.servesSystemLogs
+        ? SystemLogEndpoint(root: settings.systemLogDirectory, files: files) : nil,
       streams: StreamEndpoints(backend: backend, client: WebClient(group: loop, options: .init())),
       backend: backend, nodeName: settings.nodeName, servesDebugging: settings.servesDebugging, logger: logger
     )

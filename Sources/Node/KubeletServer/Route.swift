@@ -15,7 +15,10 @@ enum Route: Equatable {
   case exec(Target)
   case attach(Target)
   case portForward(Target)
-  case pods, health, configuration, metrics, resourceMetrics, summary
+  /// A file or directory of the node's own logs. The path is decoded, and begins below `/logs`.
+  case systemLogs(path: String, endsInSlash: Bool)
+  case pods, runningPods, health, configuration, summary
+  case metrics, resourceMetrics, cadvisorMetrics, probeMetrics, healthMetrics
   /// `root` is the path's first segment.
   case unknown(root: String)
 
@@ -34,11 +37,16 @@ enum Route: Equatable {
       self = root == "exec" ? .exec(target) : .attach(target)
     case ("portForward", 2...3):
       self = .portForward(Target(namespace: rest[0], pod: rest[1], uid: rest.count == 3 ? rest[2] : ""))
+    case ("logs", _): self = .systemLogs(path: rest.joined(separator: "/"), endsInSlash: path.hasSuffix("/"))
     case ("pods", 0): self = .pods
+    case ("runningpods", 0): self = .runningPods
     case ("healthz", 0): self = .health
     case ("configz", 0): self = .configuration
     case ("metrics", 0): self = .metrics
     case ("metrics", _) where rest == ["resource"]: self = .resourceMetrics
+    case ("metrics", _) where rest == ["cadvisor"]: self = .cadvisorMetrics
+    case ("metrics", _) where rest == ["probes"]: self = .probeMetrics
+    case ("metrics", _) where rest == ["slis"]: self = .healthMetrics
     case ("stats", _) where rest == ["summary"]: self = .summary
     default: self = .unknown(root: root)
     }
@@ -55,20 +63,24 @@ enum Route: Equatable {
   /// The response under `enableDebuggingHandlers: false`, or nil if the route is served all the same.
   var refusalWithoutDebugging: RequestFailure? {
     switch self {
-    case .logs, .exec, .attach, .portForward: RequestFailure(405, "Debug endpoints are disabled.")
+    case .logs, .exec, .attach, .portForward, .systemLogs, .runningPods:
+      RequestFailure(405, "Debug endpoints are disabled.")
     case .configuration: RequestFailure(404, "404 page not found")
-    case .pods, .health, .metrics, .resourceMetrics, .summary, .unknown: nil
+    case .pods, .health, .summary, .unknown: nil
+    case .metrics, .resourceMetrics, .cadvisorMetrics, .probeMetrics, .healthMetrics: nil
     }
   }
 
   /// The subresources of the Node, any one of which grants access (KEP-2862).
   var subresources: [String] {
     switch self {
-    case .pods: ["pods", "proxy"]
+    case .pods, .runningPods: ["pods", "proxy"]
+    case .systemLogs: ["log"]
     case .health: ["healthz", "proxy"]
     case .configuration: ["configz", "proxy"]
+    case .metrics, .resourceMetrics, .cadvisorMetrics, .probeMetrics, .healthMetrics: ["metrics"]
     // A monitoring system that scrapes a page we lack should get 404, not 403.
-    case .metrics, .resourceMetrics, .unknown(root: "metrics"): ["metrics"]
+    case .unknown(root: "metrics"): ["metrics"]
     case .summary, .unknown(root: "stats"): ["stats"]
     case .logs, .exec, .attach, .portForward, .unknown: ["proxy"]
     }

@@ -24,6 +24,34 @@ import Testing
     }
   }
 
+  @Test("given a scraper that accepts gzip, when it asks for the containers' page, then that is compressed")
+  func compression() async throws {
+    try await TestNode.with { node in
+      let plain = try await node.get("/metrics/cadvisor")
+      let response = try await node.open("/metrics/cadvisor", headers: ["accept-encoding": "gzip"]).response
+      let body = try await response.body.collect(upTo: 1 << 20)
+      #expect(response.headers["content-encoding"] == "gzip" && plain.contains("container_scrape_error"))
+      #expect("200 " + text(Gzip.expand(body, upTo: 1 << 20)) == plain)
+    }
+  }
+
+  @Test("given a check that passed and now fails, when the SLIs are scraped, then they have both results")
+  func healthMetrics() async throws {
+    try await TestNode.with { node in
+      _ = try await node.get("/healthz")
+      node.backend.problems.withLock { $0 = ["stuck"] }
+      let lines = try await node.get("/metrics/slis").split(separator: "\n").filter {
+        $0.contains("syncloop")
+      }
+      #expect(
+        Set(lines) == [
+          #"kubernetes_healthcheck{name="syncloop",type="healthz"} 0"#,
+          #"kubernetes_healthchecks_total{name="syncloop",status="error",type="healthz"} 1"#,
+          #"kubernetes_healthchecks_total{name="syncloop",status="success",type="healthz"} 1"#,
+        ])
+    }
+  }
+
   @Test(
     "given a SPDY client, when it runs a command, then bytes are relayed and the runtime sees no credential")
   func relay() async throws {
@@ -82,10 +110,12 @@ import Testing
     try await TestNode.with {
       $0.servesDebugging = false
     } body: { node in
-      for path in ["exec", "attach", "portForward", "containerLogs"] {
+      for path in ["exec", "attach", "portForward", "containerLogs", "logs"] {
         let response = try await node.get("/\(path)/default/web/app?output=1", headers: .spdy)
         #expect(response == "405 Debug endpoints are disabled.")
       }
+      let running = try await node.get("/runningpods/")
+      #expect(running == "405 Debug endpoints are disabled.")
       let others = [try await node.get("/configz"), try await node.get("/healthz")]
       #expect(others == ["404 404 page not found", "200 ok"])
       #expect(node.backend.calls.withLock { $0.isEmpty })

@@ -1,3 +1,4 @@
+import ContainerStatistics
 import Foundation
 import HTTP
 import KubeClient
@@ -22,7 +23,7 @@ func text(_ bytes: [UInt8]?) -> String { String(decoding: bytes ?? [], as: UTF8.
 
 /// A log file in a directory of its own.
 final class TestLog: Sendable {
-  private let directory = NSTemporaryDirectory() + "tern-log-" + UUID().uuidString
+  let directory = NSTemporaryDirectory() + "tern-log-" + UUID().uuidString
   var path: String { directory + "/0.log" }
 
   init(_ content: String = "") throws {
@@ -71,6 +72,11 @@ final class TestBackend: KubeletBackend {
 
   func pods() -> [Pod] { [web] }
   func usage(onlyCPUAndMemory: Bool) -> ResourceUsage { ResourceUsage(time: Timestamp(seconds: 0)) }
+  func runningPods() -> [Pod] { [] }
+  func networks() -> [String: [InterfaceCounters]] { [:] }
+  func volumes() -> [VolumeUsage] { [] }
+  func snapshot() -> NodeSnapshot { NodeSnapshot(time: 0) }
+  func probeMetrics() -> [UInt8] { Array("probes 1\n".utf8) }
   func logPath(containerID: String) -> String { log.path }
   func isRunning(containerID: String) -> Bool { runs.withLock { $0 } }
   func metrics() -> [UInt8] { Array("up 1\n".utf8) }
@@ -145,6 +151,7 @@ struct TestNode {
     try backend.log.append(authority.certificate.pem, suffix: ".ca")
     var settings = KubeletServer.Settings(nodeName: "n1")
     (settings.address, settings.port, settings.clientCAFile) = ("127.0.0.1", 0, backend.log.path + ".ca")
+    settings.systemLogDirectory = backend.log.directory
     configure(&settings)
     let identity = try Self.identity("n1", by: authority, forServer: true)
     let config = KubeConfig(server: ServerAddress(host: "127.0.0.1", port: others.port, isSecure: false))

@@ -3,10 +3,14 @@ package import ContainerStatistics
 internal import KubeObject
 package import KubeTypes
 internal import Kubelet
+package import PodEnvironment
 
 /// What the kubelet's API reports beyond `usage`. It comes from the records and from the kernel, so it is also there
 /// while the runtime is down.
 extension ContainerRuntime {
+  /// It measures the volumes.
+  package nonisolated var podEnvironment: PodEnvironment { environment }
+
   package func snapshot() async throws -> NodeSnapshot {
     try await meter.snapshots.snapshot(meter.survey(records), sandboxImage: runtime.sandboxImage)
   }

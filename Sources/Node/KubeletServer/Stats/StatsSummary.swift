@@ -1,3 +1,4 @@
+internal import ContainerStatistics
 internal import KubeObject
 internal import Kubelet
 
@@ -5,10 +6,14 @@ internal import Kubelet
 struct StatsSummary {
   let usage: ResourceUsage
   let nodeName: String
+  /// Both are by pod UID. The node's network is under the empty string.
+  var networks: [String: [InterfaceCounters]] = [:]
+  var volumes: [String: [VolumeUsage]] = [:]
 
   var json: JSONValue {
     var node = Self.common(startTime: usage.startTime, usage.cpu, usage.memory)
     node["nodeName"] = .string(nodeName)
+    node["network"] = network(of: "")
     node["fs"] = usage.nodeFileSystem.map { json($0) }
     node["runtime"] = usage.imageFileSystem.map { ["imageFs": json($0), "containerFs": json($0)] }
     node["rlimit"] = usage.processes.map {
@@ -24,12 +29,14 @@ struct StatsSummary {
     ]
     stats["containers"] = .array(pod.containers.map { json($0) })
     stats["process_stats"] = pod.processCount.map { ["process_count": Self.number($0)] }
-    let volumes = pod.volumes.sorted { $0.key < $1.key }.map { name, disk in
+    stats["network"] = network(of: pod.uid)
+    let emptyDirs = pod.volumes.sorted { $0.key < $1.key }.map { name, disk in
       var volume = json(disk, on: usage.nodeFileSystem)
       volume["name"] = .string(name)
       return volume
     }
-    if !volumes.isEmpty { stats["volume"] = .array(volumes) }
+    let others = volumes[pod.uid, default: []].filter { pod.volumes[$0.name] == nil }.map { json($0) }
+    if !emptyDirs.isEmpty || !others.isEmpty { stats["volume"] = .array(emptyDirs + others) }
     stats["ephemeral-storage"] = pod.ephemeralStorage.map { json($0, on: usage.nodeFileSystem) }
     return stats
   }
@@ -39,6 +46,36 @@ struct StatsSummary {
     stats["name"] = .string(container.name)
     stats["rootfs"] = container.writableLayer.map { json($0, on: usage.imageFileSystem) }
     stats["logs"] = container.logs.map { json($0, on: usage.nodeFileSystem) }
+    return stats
+  }
+
+  private func json(_ volume: VolumeUsage) -> JSONValue {
+    var stats = Self.sample(
+      at: volume.time,
+      [
+        "availableBytes": volume.availableBytes, "capacityBytes": volume.capacityBytes,
+        "usedBytes": volume.usedBytes, "inodesFree": volume.inodesFree, "inodes": volume.inodes,
+        "inodesUsed": volume.inodesUsed,
+      ])
+    stats["name"] = .string(volume.name)
+    stats["pvcRef"] = volume.claim.map { ["name": .string($0), "namespace": .string(volume.namespace)] }
+    return stats
+  }
+
+  /// The counters of `eth0` also stand at the top, as upstream's default interface.
+  private func network(of uid: String) -> JSONValue? {
+    guard let interfaces = networks[uid], !interfaces.isEmpty else { return nil }
+    func json(_ interface: InterfaceCounters) -> JSONValue {
+      func number(_ value: UInt64) -> JSONValue { Self.number(Int(clamping: value)) }
+      return [
+        "name": .string(interface.name), "rxBytes": number(interface.received.bytes),
+        "rxErrors": number(interface.received.errors), "txBytes": number(interface.sent.bytes),
+        "txErrors": number(interface.sent.errors),
+      ]
+    }
+    var stats = interfaces.first { $0.name == "eth0" }.map(json) ?? ["name": ""]
+    stats["time"] = .string(usage.time.text)
+    stats["interfaces"] = .array(interfaces.map(json))
     return stats
   }
 

@@ -58,7 +58,11 @@ import Testing
       let cases = [
         ("/pods", "get:pods", 200), ("/pods", "get:proxy", 200), ("/pods", "get:stats", 403),
         ("/stats/summary", "get:stats", 200), ("/stats/summary", "get:proxy", 403),
-        ("/metrics/resource", "get:metrics", 200), ("/metrics/cadvisor", "get:metrics", 404),
+        ("/metrics/resource", "get:metrics", 200), ("/metrics/cadvisor", "get:metrics", 200),
+        ("/metrics/probes", "get:metrics", 200), ("/metrics/slis", "get:metrics", 200),
+        ("/metrics/cadvisor", "get:stats", 403), ("/metrics/other", "get:metrics", 404),
+        ("/logs/", "get:log", 200), ("/logs/0.log", "get:proxy", 403), ("/runningpods/", "get:pods", 200),
+        ("/runningpods", "get:proxy", 200), ("/runningpods", "get:log", 403),
         ("/metrics/../pods", "get:metrics", 404), ("/configz", "get:configz", 200),
         ("/containerLogs/default/web/app", "get:proxy", 200),
         ("/containerLogs/default/web/app", "get:pods", 403),

@@ -1,3 +1,4 @@
+import ContainerStatistics
 import KubeObject
 import Kubelet
 import Testing
@@ -41,6 +42,45 @@ struct StatsTests {
         ephemeral-storage: {time: *t, usedBytes: 15, inodesUsed: 3}
       """
     #expect(StatsSummary(usage: usage, nodeName: "n1").json == (try YAML.parse(Array(expected.utf8))))
+  }
+
+  private func volume(pod: String, claim: String?) -> VolumeUsage {
+    var volume = VolumeUsage(podUID: pod, namespace: "default", name: "data", time: Timestamp(seconds: 1))
+    (volume.claim, volume.capacityBytes, volume.usedBytes) = (claim, 100, 40)
+    return volume
+  }
+
+  @Test("given a claim and a network, when they are summarized, then the pod has them in upstream's fields")
+  func claimAndNetwork() throws {
+    let traffic = InterfaceCounters.Direction(bytes: 9, packets: 2, errors: 1, drops: 0)
+    var summary = StatsSummary(usage: usage, nodeName: "n1")
+    summary.volumes = ["u1": [volume(pod: "u1", claim: "db")]]
+    summary.networks = ["u1": [.init(name: "eth0", received: traffic, sent: traffic)]]
+    let counters = "name: eth0, rxBytes: 9, rxErrors: 1, txBytes: 9, txErrors: 1"
+    let expected = """
+      - {time: "1970-01-01T00:01:00Z", \(counters), interfaces: [{\(counters)}]}
+      - time: "1970-01-01T00:00:01Z"
+        name: data
+        capacityBytes: 100
+        usedBytes: 40
+        pvcRef: {name: db, namespace: default}
+      """
+    let pod = try #require(summary.json.array(at: "pods").first)
+    let found = JSONValue.array([pod["network"] ?? .null, pod.array(at: "volume").last ?? .null])
+    #expect(found == (try YAML.parse(Array(expected.utf8))))
+  }
+
+  @Test("given a claim of two pods and a volume without one, then the claim alone has series, once")
+  func volumeMetrics() {
+    let volumes = [
+      volume(pod: "u1", claim: "db"), volume(pod: "u2", claim: "db"), volume(pod: "u3", claim: nil),
+    ]
+    let samples = text(VolumeMetrics.page(of: volumes)).split(separator: "\n").filter { !$0.hasPrefix("#") }
+    #expect(
+      samples == [
+        #"kubelet_volume_stats_capacity_bytes{namespace="default",persistentvolumeclaim="db"} 100"#,
+        #"kubelet_volume_stats_used_bytes{namespace="default",persistentvolumeclaim="db"} 40"#,
+      ])
   }
 
   @Test("given a measurement, when metrics-server scrapes it, then each sample has its time")
