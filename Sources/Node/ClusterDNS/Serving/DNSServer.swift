@@ -4,6 +4,7 @@ internal import Glibc
 internal import Host
 internal import KubeObject
 package import Logging
+internal import Metrics
 internal import NIOCore
 internal import NIOPosix
 internal import Sockets
@@ -14,6 +15,8 @@ internal import Sockets
 package final class DNSServer: @unchecked Sendable {
   package struct Options: Sendable {
     package var port: Int
+    /// 0 for no metrics.
+    package var metricsPort = 0
     package var upstreams: [UpstreamServer]
     /// The file that `upstreams` are from, which is read again as it changes.
     package var resolvConf: String?
@@ -39,6 +42,7 @@ package final class DNSServer: @unchecked Sendable {
   private let queue: QueryQueue
   private let file: ZoneFile?
   private let logger: Logger
+  private let metrics = QueryMetrics()
   private var handover: Handover
   private var listeners: [IPAddress: (tcp: any Channel, udp: any Channel)] = [:]
   private var connections = ClientLimit(total: 256, perClient: 64, reserve: 1024)
@@ -58,13 +62,23 @@ package final class DNSServer: @unchecked Sendable {
   /// Runs until it is cancelled, or its supervisor has been gone for too long. Throws if it cannot listen.
   package func run() async throws {
     var failure: (any Error)?
-    do { try await serve() } catch { failure = error }
+    var scrapes = options.metricsPort == 0 ? nil : makeMetricsListeners()
+    do { try await serve(&scrapes) } catch { failure = error }
+    await scrapes?.close()
     await drain()
     await file?.close()
     if let failure { throw failure }
   }
 
-  private func serve() async throws {
+  private func makeMetricsListeners() -> MetricsListeners {
+    MetricsListeners(port: options.metricsPort, logger: logger) { [link, metrics] in
+      var text = MetricText()
+      metrics.write(into: &text)
+      return await link.metrics() + text.bytes
+    }
+  }
+
+  private func serve(_ scrapes: inout MetricsListeners?) async throws {
     var addresses: [IPAddress] = []
     var seconds = 0
     for await effect in link.effects {
@@ -84,6 +98,8 @@ package final class DNSServer: @unchecked Sendable {
         if case .listen = effect { logger.warning("\(error)") }
       }
       if !listeners.isEmpty { handover.takeOver() }
+      // The previous server has the port until it stops.
+      if handover.predecessor == nil { await scrapes?.listen(on: listeners.keys.map(\.text)) }
       if handover.ownsDirectory, let file { await link.read { server, _ in file.saveIfDue(server) } }
     }
   }
@@ -134,16 +150,21 @@ package final class DNSServer: @unchecked Sendable {
   ) {
     guard transport == .tcp || queue.admits(client) else { return }
     unanswered += 1
-    let finish: @Sendable ([UInt8]?) -> Void = { [self] in
+    let counted = QueryMetrics.Query(query, over: transport, isIPv6: client.isIPv6)
+    let arrival = ContinuousClock.now
+    let finish: @Sendable ([UInt8]?, _ isForwarded: Bool) -> Void = { [self] response, isForwarded in
       unanswered -= 1
-      respond($0)
+      if let response {
+        metrics.record(counted, response: response, isForwarded: isForwarded, taking: .now - arrival)
+      }
+      respond(response)
     }
     queue.add(for: client) { [link, forwarder] in
       link.send { server, _ in
         switch server.resolve(query, from: client, over: transport) {
-        case .ignore: finish(nil)
-        case .respond(let bytes): finish(bytes)
-        case .forward(let query): forwarder.forward(query, for: client, respond: finish)
+        case .ignore: finish(nil, false)
+        case .respond(let bytes): finish(bytes, false)
+        case .forward(let query): forwarder.forward(query, for: client) { finish($0, true) }
         }
         return []
       }
