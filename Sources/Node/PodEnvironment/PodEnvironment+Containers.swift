@@ -15,7 +15,10 @@ extension PodEnvironment {
   }
 
   /// Also prepares what the mounts need on the node: subPaths, the hosts file and the termination log.
-  package func containerInputs(of pod: Pod, container: Container, attempt: Int, podIPs: [IPAddress])
+  package func containerInputs(
+    of pod: Pod, container: Container, attempt: Int, podIPs: [IPAddress],
+    deviceVariables: [String: String] = [:]
+  )
     async throws(PodEnvironmentError) -> ContainerInputs
   {
     let directory = try directory(of: pod.uid)
@@ -31,7 +34,9 @@ extension PodEnvironment {
     let downwardAPI = DownwardAPI(
       pod: pod, nodeIPs: settings.nodeIPs, podIPs: podIPs, allocatable: settings.allocatable)
     let variables = try await waitingForWatches { () throws(PodEnvironmentError) in
-      try ContainerVariables(of: container, downwardAPI: downwardAPI, objects: cache, files: files)
+      try ContainerVariables(
+        of: container, downwardAPI: downwardAPI, objects: cache, files: files,
+        deviceVariables: deviceVariables)
     }
     let plans = try MountPlan.all(of: container, volumes: volumes, variables: variables)
     var inputs = try await performFileWork { () throws(PodEnvironmentError) -> ContainerInputs in

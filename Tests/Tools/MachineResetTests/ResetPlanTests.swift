@@ -130,6 +130,13 @@ import Testing
     #expect(plan.remains.contains { $0.contains("/var/lib/tern/a/log") })
   }
 
+  @Test mutating func `a staged volume is the kubelet's to detach`() {
+    facts.entries["/var/lib/kubelet"] = ["plugins"]
+    facts.mountPoints = ["/var/lib/kubelet/plugins/kubernetes.io/csi/d/1/globalmount"]
+
+    #expect(plan.steps.contains(.clear(directory: "/var/lib/kubelet", keeping: ["lost+found"])))
+  }
+
   @Test mutating func `a join that was refused does not make another kubelet's pods ours`() {
     facts.entries = ["/var/lib/tern-node": ["setup.json"], "/var/lib/kubelet": ["pods"]]
 

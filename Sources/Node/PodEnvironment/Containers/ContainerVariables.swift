@@ -17,10 +17,14 @@ struct ContainerVariables {
   private var values: [String: String] = [:]
   private var totalBytes = 0
 
-  /// `files` has the contents of the files that exist.
-  init(of container: Container, downwardAPI: DownwardAPI, objects: SourceCache, files: [FileName: [UInt8]])
+  /// `files` has the contents of the files that exist. All other variables override those of device plugins.
+  init(
+    of container: Container, downwardAPI: DownwardAPI, objects: SourceCache, files: [FileName: [UInt8]],
+    deviceVariables: [String: String] = [:]
+  )
     throws(PodEnvironmentError)
   {
+    values = deviceVariables
     let namespace = downwardAPI.pod.namespace
     for (name, value) in ServiceLinks.variables(for: try objects.linkedServices(of: downwardAPI.pod)) {
       values[name] = value

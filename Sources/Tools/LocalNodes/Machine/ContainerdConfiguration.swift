@@ -24,6 +24,8 @@ struct ContainerdConfiguration {
         sandbox_image = "\(BuiltInImages.pause)"
         # Without CAP_SYS_RESOURCE, a negative score would fail every sandbox.
         restrict_oom_score_adj = \(!canLowerOOMScores)
+        # containerd 1 ignores the CDI devices of device plugins without it.
+        enable_cdi = true
       [plugins."io.containerd.grpc.v1.cri".containerd]
         snapshotter = "\(snapshotter)"
       [plugins."io.containerd.grpc.v1.cri".cni]

@@ -149,8 +149,9 @@ struct ResetPlan: Equatable, Sendable {
     }
     guard let names = facts.entries[directory] else { return }
     var kept = keeping + ["lost+found"]
-    // Only the mounts in the pods' directories are the kubelet's.
-    for name in names where !kept.contains(name) && directory + "/" + name != facts.paths.kubelet + "/pods" {
+    // Only the mounts of pods and the staged volumes are the kubelet's. They are detached, and their data stays.
+    let own = ["/pods", "/plugins"].map { facts.paths.kubelet + $0 }
+    for name in names where !kept.contains(name) && !own.contains(directory + "/" + name) {
       let path = directory + "/" + name
       guard let mount = facts.mountPoints.first(where: { $0 == path || $0.hasPrefix(path + "/") }) else {
         continue
