@@ -33,7 +33,10 @@ struct SchedulerCommand: AsyncParsableCommand {
     let process = try ComponentProcess(
       name: "kube-scheduler", connection: connection.completed(by: configuration.clientConnection),
       election: election.completed(by: configuration.leaderElection), serving: serving, defaultPort: 10259)
-    try await process.run(Scheduler(configuration: configuration, seed: ComponentProcess.seed))
+    let scheduler = Scheduler(configuration: configuration, seed: ComponentProcess.seed) {
+      .nanoseconds(Clocks.monotonicNanoseconds())
+    }
+    try await process.run(scheduler)
   }
 }
 

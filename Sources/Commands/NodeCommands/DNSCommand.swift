@@ -25,6 +25,11 @@ struct DNSCommand: AsyncParsableCommand {
   @Option(help: ArgumentHelp("Port for UDP and TCP.", valueName: "port"))
   var port = 1053
 
+  @Option(
+    help: ArgumentHelp(
+      "Port for /metrics, in plain HTTP and open to anyone, or 0 for none.", valueName: "port"))
+  var metricsPort = 9153
+
   @Option(help: ArgumentHelp("Domain of the cluster's names.", valueName: "domain"))
   var clusterDomain = "cluster.local"
 
@@ -61,6 +66,9 @@ struct DNSCommand: AsyncParsableCommand {
     guard (1...65535).contains(port) else {
       throw ValidationError("--port must be between 1 and 65535, not \(port)")
     }
+    guard (0...65535).contains(metricsPort) else {
+      throw ValidationError("--metrics-port must be between 0 and 65535, not \(metricsPort)")
+    }
     guard supervisor ?? 1 > 0 else { throw ValidationError("--supervisor must be a process ID") }
     var settings = NameServer.Settings(nodeName: try node.nodeName(), domain: domain)
     settings.clusterRanges = try node.clusterRanges()
@@ -79,6 +87,7 @@ struct DNSCommand: AsyncParsableCommand {
       name: "dns", connection: connection, election: nil, serving: serving, defaultPort: 0)
     var options = DNSServer.Options(port: port, upstreams: upstreams)
     options.resolvConf = upstream.isEmpty && !resolvConf.isEmpty ? resolvConf : nil
+    options.metricsPort = metricsPort
     options.runDirectory = runDir
     options.supervisor = supervisor
     if let runDir { try Directories.create(runDir) }

@@ -15,6 +15,7 @@ struct ClusterDNSController: Reconciler {
   private static let manager = "cluster-dns.tern.dev"
   /// The names in CoreDNS's manifest, so that it can be applied over this Service.
   private static let ports = [(name: "dns", transport: "UDP"), (name: "dns-tcp", transport: "TCP")]
+  private static let metricsPort = 9153
   private static let endpointsPerSlice = 1000
 
   private struct Server: Equatable {
@@ -151,9 +152,12 @@ struct ClusterDNSController: Reconciler {
     ]
     slice.addressType = address.family.rawValue
     // Another server's manifest may rename the ports.
-    slice.ports = service.spec.ports.filter { $0.port == 53 }.map { served in
+    slice.ports = service.spec.ports.filter { $0.port == 53 && $0.name != "metrics" }.map { served in
       EndpointSlicePort.with { ($0.name, $0.protocol, $0.port) = (served.name, served.protocol, port) }
     }
+    // Prometheus finds its targets by the ports of slices, so the Service needs none for them.
+    slice.ports.append(
+      EndpointSlicePort.with { ($0.name, $0.protocol, $0.port) = ("metrics", "TCP", Self.metricsPort) })
     return slice
   }
 

@@ -18,6 +18,7 @@ final class WorkloadGroup: Sendable {
   private let runtime: NodeRuntime
   private let apiServers: [Address]
   private let credentials: ClusterCredentials
+  private let metrics: WorkloadMetrics
   private let startTime = Timestamp.now()
   private let newest = Mutex<WorkloadSample?>(nil)
 
@@ -31,7 +32,9 @@ final class WorkloadGroup: Sendable {
     layout = WorkloadLayout(nodes, withRealNodes: runtime.plan != nil)
     self.apiServers = apiServers.listening
     credentials = ClusterCredentials(directory: directory + "/kubernetes")
-    let factory = WorkloadServers(nodes: nodes, api: api, credentials: credentials, directory: directory)
+    metrics = WorkloadMetrics(runtime.plan)
+    let factory = WorkloadServers(
+      nodes: nodes, api: api, credentials: credentials, directory: directory, metrics: metrics)
     let components = try layout.roles.flatMap { try factory.instances(of: $0, plan: runtime.plan) }
     switch runtime {
     case .simulated:
@@ -88,6 +91,7 @@ final class WorkloadGroup: Sendable {
   func watch(forLiveView: Bool, _ pace: PollPace) -> Task<Void, Never> {
     Task.detached { [self] in
       var probe: APIServerProbe?
+      var hasPublished = false
       defer { probe?.close() }
       while !Task.isCancelled, forLiveView || !unready.isEmpty {
         if probe?.isOutdated ?? true {
@@ -100,6 +104,9 @@ final class WorkloadGroup: Sendable {
           let sample = await WorkloadProbe.sample(
             probe, from: apiServers, countsPods: forLiveView, readsHeartbeats: runtime.plan != nil,
             now: .now())
+          if sample != nil, !hasPublished {
+            hasPublished = (try? await metrics.publish(kubeconfig: credentials.kubeconfigFile)) != nil
+          }
           newest.withLock { $0 = sample }
         }
         let hasResponded = newest.withLock { $0 != nil }

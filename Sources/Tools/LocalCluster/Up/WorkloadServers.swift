@@ -14,10 +14,11 @@ struct WorkloadServers {
   let api: Address
   let credentials: ClusterCredentials
   let directory: String
+  let metrics: WorkloadMetrics
 
   func instances(of role: ComponentRole, plan: AddressPlan?) throws -> [LocalServer] {
     var arguments = [
-      role.rawValue, "--secure-port", "0", "--kubeconfig", try kubeconfig(role.rawValue, user: role.user),
+      role.rawValue, "--kubeconfig", try kubeconfig(role.rawValue, user: role.user),
     ]
     switch role {
     case .scheduler: break
@@ -25,8 +26,9 @@ struct WorkloadServers {
     case .cloudControllerManager:
       arguments += plan.map { ["--load-balancer-pool", $0.list(\.loadBalancers)] } ?? []
     }
-    return role.instances.map {
-      server($0, kind: role.kind, arguments + ["--instance-name", $0, "--claim", "\(directory)/\($0)"])
+    return role.instances.enumerated().map { index, name in
+      let own = ["--instance-name", name, "--claim", "\(directory)/\(name)"]
+      return server(name, kind: role.kind, arguments + metrics.arguments(of: role, instance: index) + own)
     }
   }
 

@@ -8,6 +8,7 @@ internal import KubeSchema
 internal import KubeTypes
 internal import Logging
 internal import MachineState
+internal import ScrapeTargets
 
 /// Makes a master's files, its roles, its Node and cluster-info follow the settings in the store. At rest it only
 /// holds watches.
@@ -62,14 +63,32 @@ struct MasterUpkeep: Sendable {
   }
 
   private func publish(_ settings: ClusterSettings) async {
+    var publishedNode: String?
     await RetryLoop.run("update this master's Node and cluster-info", logger: machine.logger) {
       try await machine.withAPI(on: [own]) { client in
         let selections = try await updateNode(settings, client) + [updateClusterInfo(settings, client)]
+        if let node = selections[0].items.first, node.uid != publishedNode {
+          try await publishScrapeTargets(on: node, client)
+          publishedNode = node.uid
+        }
         try await ObjectSelection.waitForChange(selections, client)
       }
     }
   }
 
+  /// A role that the machine's owner has moved to another address or port is theirs to publish.
+  private func publishScrapeTargets(on node: JSONValue, _ client: KubeClient) async throws {
+    let configuration = machine.configuration
+    for target in ScrapeTarget.allCases {
+      let arguments = configuration.arguments[target == .scheduler ? .scheduler : .controllerManager] ?? []
+      if arguments.contains(where: { $0.hasPrefix("--secure-port") || $0.hasPrefix("--bind-address") }) {
+        continue
+      }
+      try await target.publish([configuration.address], as: own.name, node: node, with: client)
+    }
+  }
+
+  /// The first selection is that of this master's Node.
   private func updateNode(_ settings: ClusterSettings, _ client: KubeClient) async throws -> [ObjectSelection]
   {
     let selection = try await ObjectSelection(.nodes, name: own.name, client)

@@ -42,6 +42,12 @@ import Testing
     #expect(endpoints == ["192.0.2.2:1053 node-2"])
   }
 
+  @Test func `the slices name the port of the metrics`() {
+    let ports = cluster.list(EndpointSlice.self, in: "kube-system").flatMap(\.ports)
+
+    #expect(ports.map { "\($0.name ?? ""):\($0.port ?? 0)" } == ["dns:1053", "dns-tcp:1053", "metrics:9153"])
+  }
+
   @Test func `a node is no endpoint while its server is unavailable`() throws {
     var counts: [Int] = []
 
