@@ -10,7 +10,7 @@ extension Kubelet {
     _ change: (inout Entry, inout PodActions) -> Void
   ) {
     guard var entry = entries.removeValue(forKey: uid) else { return }
-    let hadEnded = entry.worker.hasEnded
+    let (hadEnded, wasTornDown) = (entry.worker.hasEnded, entry.worker.isTornDown)
     var actions = PodActions(entry.worker.pod, at: time)
     change(&entry, &actions)
     entry.predecessors.removeAll { uid in
@@ -30,11 +30,12 @@ extension Kubelet {
     if hasEnded || entry.worker.isRemoved || entry.worker.pod.isTerminal, admission.release(uid) {
       needsReview = true
     }
-    if hasEnded, !hadEnded {
-      needsReview = true
-      if !entry.references.attachable.isEmpty || !entry.references.hasVolumes {
-        registration.markDirty(&effects)
-      }
+    if hasEnded, !hadEnded { needsReview = true }
+    // A set-up of its volumes may be in flight when a pod ends, so they are in use until it is torn down.
+    if entry.worker.isTornDown, !wasTornDown,
+      !entry.references.attachable.isEmpty || !entry.references.hasVolumes
+    {
+      registration.markDirty(&effects)
     }
     guard !entry.worker.isGone else {
       needsReview = true
