@@ -1,3 +1,4 @@
+import Glibc
 import Metrics
 import Testing
 
@@ -48,6 +49,20 @@ import Testing
   ])
   func `a label value cannot end its label or its line`(value: String, expected: String) {
     #expect(Array(MetricText.escaped(value).utf8) == Array(expected.utf8))
+  }
+
+  @Test func `the process started within the last day, and its virtual memory includes the resident`() throws
+  {
+    let registry = MetricsRegistry()
+    ProcessMetrics.register(in: registry)
+
+    let lines = registry.text().split(separator: "\n").map { $0.split(separator: " ") }
+    func value(_ name: Substring) throws -> Double {
+      try #require(lines.first { $0[0] == name }.flatMap { Double($0[1]) })
+    }
+
+    #expect(try (-1...86_400).contains(Double(time(nil)) - value("process_start_time_seconds")))
+    #expect(try value("process_virtual_memory_bytes") > value("process_resident_memory_bytes"))
   }
 
   @Test func `a gauge admits no more than its limit`() {
