@@ -11,9 +11,12 @@ internal import Kubelet
 internal import KubeletServer
 package import Logging
 internal import MachineIdentity
+internal import Metrics
 internal import NIOCore
 internal import NIOPosix
 internal import NodeCredentials
+internal import NodeVolumes
+internal import PluginRegistration
 internal import PodEnvironment
 
 /// A kubelet on a real machine: its core, connected to the API servers, the container runtime, the pods' files
@@ -83,18 +86,25 @@ package struct KubeletProcess: Sendable {
     defer { sourceClient.close() }
     var environmentSettings = configuration.environment
     (environmentSettings.nodeIPs, environmentSettings.allocatable) = (node.addresses, node.allocatable)
+    let volumes = try NodeVolumes(
+      root: environmentSettings.rootDirectory, nodeName: node.name, client: sourceClient, on: sourceLoop,
+      logger: logger)
     let environment = PodEnvironment(
-      settings: environmentSettings, client: sourceClient, on: sourceLoop, logger: logger)
+      settings: environmentSettings, client: sourceClient, volumes: volumes, on: sourceLoop, logger: logger)
+    let plugins = PluginWatcher(
+      directory: volumes.registryDirectory, handlers: ["CSIPlugin": volumes], on: sourceLoop, logger: logger)
     try await host.run(KubeletComponent(Kubelet(node, settings: configuration.kubelet))) { link in
-      try await run(link, credentials, environment, serving: serving.next())
+      try await run(link, credentials, environment, volumes, plugins, serving: serving.next())
     }
   }
 
   private func run(
     _ link: ComponentLink<KubeletComponent>, _ credentials: NodeCredentials, _ environment: PodEnvironment,
-    serving: any EventLoop
+    _ volumes: NodeVolumes, _ plugins: PluginWatcher, serving: any EventLoop
   ) async throws {
     let deliver: @Sendable (Kubelet.Input) -> Void = { input in link.send { $0.deliver(input, at: $1) } }
+    // The Node's status is not written before the runtime has reported, so it never lacks these.
+    deliver(.heldVolumes(volumes.inheritedVolumes))
     var runtimeSettings = configuration.runtime
     runtimeSettings.nodeIPs = node.addresses
     for (resource, amount) in podLimits { runtimeSettings.allocatable[resource] = amount }
@@ -102,7 +112,9 @@ package struct KubeletProcess: Sendable {
     let runtimeLoop = MultiThreadedEventLoopGroup(numberOfThreads: 1).next()
     let runtime = ContainerRuntime(
       runtimeSettings, environment: environment, on: runtimeLoop, logger: logger, deliver: deliver)
-    let backend = NodeBackend(link: link, runtime: runtime, document: configuration.document)
+    let backend = NodeBackend(link: link, runtime: runtime, document: configuration.document) { text in
+      credentials.writeMetrics(into: &text)
+    }
     var server: KubeletServer?
     if configuration.servesAPI {
       var api = configuration.server
@@ -118,6 +130,9 @@ package struct KubeletProcess: Sendable {
       // A child task would otherwise run on the thread of the Lease, even inside an actor.
       tasks.addTask(executorPreference: globalConcurrentExecutor) { await environment.run() }
       tasks.addTask(executorPreference: globalConcurrentExecutor) { await runtime.run() }
+      tasks.addTask(executorPreference: globalConcurrentExecutor) { await volumes.run() }
+      tasks.addTask(executorPreference: globalConcurrentExecutor) { await plugins.run() }
+      tasks.addTask(executorPreference: globalConcurrentExecutor) { await forwardReports(of: volumes, link) }
       tasks.addTask(executorPreference: globalConcurrentExecutor) {
         await watchManifests(environment, deliver)
       }
@@ -131,6 +146,15 @@ package struct KubeletProcess: Sendable {
     }
     await server?.stop()
     await health?.drain(deadline: .now())
+  }
+
+  private func forwardReports(of volumes: NodeVolumes, _ link: ComponentLink<KubeletComponent>) async {
+    for await report in volumes.reports {
+      switch report {
+      case .heldVolumes(let names): link.send { $0.deliver(.heldVolumes(names), at: $1) }
+      case .event(let event): link.send { _, _ in [.event(event)] }
+      }
+    }
   }
 
   private func delayShutdown(_ link: ComponentLink<KubeletComponent>, _ deliver: (Kubelet.Input) -> Void)
