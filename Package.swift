@@ -198,10 +198,10 @@ let modules: [Target] = [
   library(
     "ComponentHost", in: .kubernetes,
     [
-      "Bytes", "ControllerRuntime", "Fencing", "HTTP", "Host", "KubeClient", "KubeObject", "KubeSchema",
-      "KubeTypes",
-      "Metrics", "TLS", "Timing", deque, logging, nio, nioPosix,
+      "Bytes", "ComponentMetrics", "ControllerRuntime", "Fencing", "HTTP", "Host", "KubeClient", "KubeObject",
+      "KubeSchema", "KubeTypes", "Metrics", "TLS", "Timing", deque, logging, nio, nioPosix,
     ]),
+  library("ComponentMetrics", in: .kubernetes, ["Metrics"]),
   library(
     "ControllerRuntime", in: .kubernetes,
     [
@@ -235,13 +235,12 @@ let modules: [Target] = [
     "APIServer", in: .apiServer,
     [
       "APICredentials", "Admission", "AdmissionPolicies", "AdmissionWebhooks", "Aggregation", "Audit",
-      "BootstrapTokens", "Bytes", "Catalog", "ComponentConfig", "ConversionWebhooks", "Conversions",
-      "CustomResources", "Encryption", "EtcdClient", "ExternalAccess", "FailureDetection", "Fencing",
-      "FlowControl", "Forwarding", "HTTP",
-      "Host", "KubeAccess", "KubeDiscovery", "KubeObject", "KubePatch", "KubeSchema", "KubeStorage",
-      "MasterJoin", "Metrics", "PKI", "PodSecurity", "Printers", "Registry", "ResourceMetrics",
-      "ServiceAllocation",
-      "Strategies", "TLS", "Timing", "ValidationCore", "WatchCache", "WebhookClient", logging, nio, nioPosix,
+      "BootstrapTokens", "Bytes", "Catalog", "ComponentConfig", "ComponentMetrics", "ConversionWebhooks",
+      "Conversions", "CustomResources", "Encryption", "EtcdClient", "ExternalAccess", "FailureDetection",
+      "Fencing", "FlowControl", "Forwarding", "HTTP", "Host", "KubeAccess", "KubeDiscovery", "KubeObject",
+      "KubePatch", "KubeSchema", "KubeStorage", "MasterJoin", "Metrics", "PKI", "PodSecurity", "Printers",
+      "Registry", "ResourceMetrics", "ServiceAllocation", "Strategies", "TLS", "Timing", "ValidationCore",
+      "WatchCache", "WebhookClient", logging, nio, nioPosix,
     ]),
   library(
     "Admission", in: .apiServer,
@@ -260,8 +259,8 @@ let modules: [Target] = [
   library(
     "AdmissionWebhooks", in: .apiServer,
     [
-      "Admission", "AdmissionExpressions", "Bytes", "Catalog", "KubeAccess", "KubeClient", "KubeObject",
-      "KubePatch", "KubeSchema", "Metrics", "WebhookClient",
+      "Admission", "AdmissionExpressions", "Bytes", "Catalog", "ComponentMetrics", "KubeAccess", "KubeClient",
+      "KubeObject", "KubePatch", "KubeSchema", "Metrics", "WebhookClient",
     ]),
   library(
     "Aggregation", in: .apiServer,
@@ -291,7 +290,10 @@ let modules: [Target] = [
     ]),
   library(
     "Encryption", in: .apiServer,
-    ["Bytes", "CCiphers", "ComponentConfig", "KubeObject", "KubeSchema", "KubeStorage"]),
+    [
+      "Bytes", "CCiphers", "ComponentConfig", "HTTP2", "Host", "KubeObject", "KubeSchema", "KubeStorage",
+      "Metrics", "PKI", "ProtobufRPC", nio, protobuf,
+    ]),
   library(
     "ExternalAccess", in: .apiServer,
     [
@@ -388,8 +390,8 @@ let modules: [Target] = [
   library(
     "Scheduler", in: .controllers,
     [
-      "Bytes", "ComponentConfig", "ControllerRuntime", "KubeClient", "KubeHelpers", "KubeObject",
-      "KubeSchema", "KubeTypes", "Metrics", "PlantedBugs", "Timing", heap,
+      "Bytes", "ComponentConfig", "ComponentMetrics", "ControllerRuntime", "KubeClient", "KubeHelpers",
+      "KubeObject", "KubeSchema", "KubeTypes", "Metrics", "PlantedBugs", "Timing", heap,
     ]),
   library(
     "StorageControllers", in: .controllers,
@@ -402,25 +404,40 @@ let modules: [Target] = [
     ]),
 
   library("CRI", in: .node, ["HTTP2", "ProtobufRPC", nio, protobuf]),
+  library("CSI", in: .node, ["HTTP2", "ProtobufRPC", nio, protobuf]),
   library(
     "ClusterDNS", in: .node,
     [
-      "ComponentHost", "ControllerRuntime", "Host", "HostNetworking", "KubeObject", "KubeSchema", "KubeTypes",
-      "Sockets", logging, nio, nioPosix,
+      "ComponentHost", "ComponentMetrics", "ControllerRuntime", "HTTP", "Host", "HostNetworking",
+      "KubeObject", "KubeSchema", "KubeTypes", "Metrics", "Sockets", logging, nio, nioPosix,
     ]),
   library(
     "ContainerRuntime", in: .node,
     [
-      "CLinux", "CRI", "HTTP", "HTTP2", "Host", "KubeHelpers", "KubeObject", "KubeTypes", "Kubelet", "PKI",
-      "PodEnvironment", "Programs", "ProtobufRPC", "TLS", "Timing", deque, logging, nio, nioPosix, protobuf,
+      "CLinux", "CRI", "ContainerStatistics", "CredentialProviders", "HTTP", "HTTP2", "Host", "KubeHelpers",
+      "KubeObject", "KubeTypes", "Kubelet", "Metrics", "PKI", "PodEnvironment", "Programs", "ProtobufRPC",
+      "TLS", "Timing", deque, logging, nio, nioPosix, protobuf,
+    ]),
+  library("ContainerStatistics", in: .node, ["Metrics"]),
+  library(
+    "CredentialProviders", in: .node,
+    [
+      "ComponentConfig", "Host", "KubeObject", "KubeTypes", "PodEnvironment", "Timing", logging, subprocess,
+      system,
+    ]),
+  library("DeviceAllocation", in: .node, ["Bytes", "KubeObject", "KubeTypes"]),
+  library(
+    "DevicePlugins", in: .node,
+    [
+      "DeviceAllocation", "HTTP2", "Host", "KubeClient", "KubeObject", "KubeTypes", "Metrics",
+      "PluginRegistration", "ProtobufRPC", "Sockets", logging, nio, protobuf,
     ]),
   library(
     "KubeProxy", in: .node,
     [
-      "Bytes", "ComponentHost", "ConnectionReset", "ControllerRuntime", "HTTP", "Host", "HostNetworking",
-      "KubeObject", "KubeSchema", "KubeTypes",
-      "LoadBalancer", "Metrics", "NFTables", "Netlink", "Programs", "Sockets", "Timing", logging, nio,
-      nioPosix,
+      "Bytes", "ComponentHost", "ComponentMetrics", "ConnectionReset", "ControllerRuntime", "HTTP", "Host",
+      "HostNetworking", "KubeObject", "KubeSchema", "KubeTypes", "LoadBalancer", "Metrics", "NFTables",
+      "Netlink", "Programs", "Sockets", "Timing", logging, nio, nioPosix,
     ]),
   library("NFTables", in: .node, ["KubeObject", "Netlink"]),
   library(
@@ -432,26 +449,31 @@ let modules: [Target] = [
   library(
     "Kubelet", in: .node,
     [
-      "ControllerRuntime", "KubeClient", "KubeHelpers", "KubeObject", "KubeSchema", "KubeTypes", "Metrics",
-      "PlantedBugs", "Timing", deque,
+      "ComponentMetrics", "ControllerRuntime", "KubeClient", "KubeHelpers", "KubeObject", "KubeSchema",
+      "KubeTypes", "Metrics", "PlantedBugs", "Timing", deque,
     ]),
   library(
     "KubeletHost", in: .node,
     [
-      "ComponentConfig", "ComponentHost", "ContainerRuntime", "ControllerRuntime", "HTTP", "Host",
-      "KubeClient", "KubeObject", "KubeTypes", "Kubelet", "KubeletServer", "MachineIdentity", "Metrics",
-      "NodeCredentials", "PodEnvironment", "RemoteCommand", "TLS", logging, nio, nioPosix,
+      "ComponentConfig", "ComponentHost", "ContainerRuntime", "ContainerStatistics", "ControllerRuntime",
+      "CredentialProviders", "HTTP", "Host", "KubeClient", "KubeObject", "KubeTypes", "Kubelet",
+      "KubeletServer", "MachineIdentity", "Metrics", "NodeCredentials", "NodeVolumes", "PluginRegistration",
+      "PodEnvironment", "RemoteCommand", "TLS", logging, nio, nioPosix,
     ]),
   library(
     "KubeletServer", in: .node,
     [
-      "CLinux", "HTTP", "Host", "KubeClient", "KubeObject", "KubeTypes", "Kubelet", "Metrics", "PKI",
-      "RemoteCommand", "TLS", "Timing", logging, nio, nioPosix, system,
+      "CLinux", "ComponentMetrics", "ContainerStatistics", "HTTP", "Host", "KubeClient", "KubeObject",
+      "KubeTypes", "Kubelet", "Metrics", "PKI", "RemoteCommand", "TLS", "Timing", logging, nio, nioPosix,
+      system,
     ]),
   library("MachineIdentity", in: .node, ["Host", "KubeObject", "Netlink", nio]),
   library(
     "NodeCredentials", in: .node,
-    ["Host", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes", "PKI", "TLS", "Timing", logging, nio]),
+    [
+      "Host", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes", "Metrics", "PKI", "TLS", "Timing",
+      logging, nio,
+    ]),
   library(
     "NodeNetwork", in: .node,
     [
@@ -466,16 +488,25 @@ let modules: [Target] = [
       "Timing", logging, nio, nioPosix,
     ]),
   library(
+    "NodeVolumes", in: .node,
+    [
+      "CLinux", "CSI", "ComponentHost", "ControllerRuntime", "HTTP2", "Host", "KubeClient", "KubeObject",
+      "KubeSchema", "KubeTypes", "Metrics", "PKI", "PluginRegistration", "Programs", "VolumeManager", logging,
+      nio, protobuf,
+    ]),
+  library("PluginRegistration", in: .node, ["HTTP2", "ProtobufRPC", "Timing", logging, nio, protobuf]),
+  library(
     "PodEnvironment", in: .node,
     [
       "Bytes", "CLinux", "ComponentHost", "ControllerRuntime", "Host", "KubeClient", "KubeHelpers",
-      "KubeObject", "KubeSchema", "KubeTypes", "Timing", logging, nio,
+      "KubeObject", "KubeSchema", "KubeTypes", "Timing", "VolumeManager", logging, nio,
     ]),
+  library("VolumeManager", in: .node, ["KubeObject", "KubeTypes", "PKI", "PlantedBugs", "Timing"]),
   library(
     "SimulatedNodes", in: .node,
     [
       "Bytes", "ControllerRuntime", "KubeHelpers", "KubeObject", "KubeSchema", "KubeTypes", "Kubelet",
-      "Metrics", "Timing", deque,
+      "Metrics", "Timing", "VolumeManager", deque,
     ]),
 
   library(
@@ -496,9 +527,8 @@ let modules: [Target] = [
     "ClusterSimulator", in: .tools,
     [
       "APISimulator", "Bytes", "Checkers", "ControllerRuntime", "ControllerSet", "Fencing", "Host",
-      "InMemoryCluster", "KubeClient", "KubeObject",
-      "KubeSchema", "KubeTypes", "Kubelet", "NodeControllers", "PlantedBugs", "Reporting", "Scheduler",
-      "SimulatedNodes",
+      "InMemoryCluster", "KubeClient", "KubeHelpers", "KubeObject", "KubeSchema", "KubeTypes", "Kubelet",
+      "NodeControllers", "PlantedBugs", "Reporting", "Scheduler", "SimulatedNodes", "VolumeManager",
     ]),
   library("Console", in: .tools, ["Host"]),
   library(
@@ -558,7 +588,7 @@ let modules: [Target] = [
     [
       "APICredentials", "ClusterCertificates", "ClusterControl", "Configuration", "Console", "EtcdClient",
       "HTTP", "Host", "KubeClient", "KubeMonitor", "KubeObject", "LocalNodes", "MachineState",
-      "NodeSupervisor", "PKI", "TLS", "Timing", nio, nioPosix,
+      "NodeSupervisor", "PKI", "ScrapeTargets", "TLS", "Timing", nio, nioPosix,
     ]),
   library(
     "LocalNodes", in: .tools, ["CLinux", "Configuration", "Host", "Images", "KubeObject", "Netlink", "PKI"]),
@@ -586,9 +616,8 @@ let modules: [Target] = [
     "MachineService", in: .tools,
     [
       "BootstrapTokens", "EtcdClient", "Host", "HostNetworking", "KubeClient", "KubeObject", "KubeSchema",
-      "KubeTypes",
-      "MachineCertificates", "MachineState", "MachineUpgrade", "NodeSupervisor", "PKI", "Programs", "Timing",
-      logging, nioPosix,
+      "KubeTypes", "MachineCertificates", "MachineState", "MachineUpgrade", "NodeSupervisor", "PKI",
+      "Programs", "ScrapeTargets", "Timing", logging, nioPosix,
     ]),
   library(
     "MachineCertificates", in: .tools,
@@ -629,6 +658,7 @@ let modules: [Target] = [
       "Backup", "ClusterControl", "EtcdAPI", "EtcdClient", "Host", "KubeClient", "KubeObject", "KubeSchema",
       "KubeTypes", "MachineState", "Programs", "Reporting", "Timing", logging, nio, nioPosix, protobuf,
     ]),
+  library("ScrapeTargets", in: .tools, ["KubeClient", "KubeObject"]),
   library("SimulationRunner", in: .tools, ["Host", "PlantedBugs", "Reporting", "Simulator"]),
   library(
     "Simulator", in: .tools,
@@ -772,6 +802,7 @@ let moduleTests: [Target] = [
       "Bytes", "ControllerRuntime", "Fencing", "HTTP", "KubeClient", "KubeObject", "KubePatch", "KubeSchema",
       "KubeTypes", "TLS", "TestSupport", logging, nio, nioPosix,
     ]),
+  tests("ComponentMetrics", in: .kubernetes, ["Metrics"]),
   tests(
     "ControllerRuntime", in: .kubernetes,
     ["Bytes", "KubeClient", "KubeHelpers", "KubeObject", "KubeSchema", "KubeTypes", "Metrics"]),
@@ -810,7 +841,7 @@ let moduleTests: [Target] = [
     "Audit", in: .apiServer, ["ComponentConfig", "HTTP", "KubeAccess", "KubeObject", "Metrics", logging]),
   tests("Conversions", in: .apiServer, ["KubeObject", "KubeSchema"]),
   tests("CustomResources", in: .apiServer, ["KubeObject", "KubeSchema", "ValidationCore"]),
-  tests("Encryption", in: .apiServer, ["ComponentConfig", "KubeSchema"]),
+  tests("Encryption", in: .apiServer, ["Bytes", "ComponentConfig", "KubeSchema", protobuf]),
   tests("ExternalAccess", in: .apiServer, ["Bytes", "ComponentConfig", "KubeAccess", "KubeObject"]),
   tests(
     "FlowControl", in: .apiServer, ["Bytes", "HTTP", "KubeAccess", "KubeObject", "Strategies", nio, nioPosix]),
@@ -881,14 +912,25 @@ let moduleTests: [Target] = [
   tests(
     "WorkloadControllers", in: .controllers,
     ["ControllerRuntime", "InMemoryCluster", "KubeHelpers", "KubeObject", "KubeTypes"]),
-  tests("ClusterDNS", in: .node, ["Bytes", "ControllerRuntime", "KubeObject", "KubeTypes"]),
+  tests("ClusterDNS", in: .node, ["Bytes", "ControllerRuntime", "KubeObject", "KubeTypes", "Metrics"]),
   tests(
     "ContainerRuntime", in: .node,
     [
-      "CRI", "HTTP", "HTTP2", "Images", "KubeHelpers", "KubeObject", "KubeTypes", "Kubelet", "PKI",
-      "PodEnvironment", "ProtobufRPC", "TLS", "TestSupport", logging, nio, nioPosix,
+      "CRI", "ContainerStatistics", "CredentialProviders", "HTTP", "HTTP2", "Images", "KubeHelpers",
+      "KubeObject", "KubeTypes", "Kubelet", "Metrics", "PKI", "PodEnvironment", "ProtobufRPC", "TLS",
+      "TestSupport", logging, nio, nioPosix,
     ]),
-  tests("KubeProxy", in: .node, ["Bytes", "ControllerRuntime", "KubeObject", "KubeTypes", "NFTables"]),
+  tests("ContainerStatistics", in: .node),
+  tests("CredentialProviders", in: .node, ["ComponentConfig", "KubeObject", "KubeTypes", logging]),
+  tests("DeviceAllocation", in: .node, ["Bytes", "KubeObject", "KubeTypes"]),
+  tests(
+    "DevicePlugins", in: .node,
+    [
+      "DeviceAllocation", "HTTP2", "KubeObject", "KubeTypes", "PluginRegistration", "ProtobufRPC",
+      "TestSupport", logging, nio, nioPosix, protobuf,
+    ]),
+  tests(
+    "KubeProxy", in: .node, ["Bytes", "ControllerRuntime", "KubeObject", "KubeTypes", "Metrics", "NFTables"]),
   tests(
     "KubeletHost", in: .node,
     [
@@ -898,8 +940,8 @@ let moduleTests: [Target] = [
   tests(
     "KubeletServer", in: .node,
     [
-      "HTTP", "KubeClient", "KubeObject", "KubeTypes", "Kubelet", "PKI", "RemoteCommand", "TLS", logging, nio,
-      nioPosix,
+      "ContainerStatistics", "HTTP", "KubeClient", "KubeObject", "KubeTypes", "Kubelet", "PKI",
+      "RemoteCommand", "TLS", logging, nio, nioPosix,
     ]),
   tests(
     "Kubelet", in: .node,
@@ -920,9 +962,11 @@ let moduleTests: [Target] = [
     "NetworkPolicies", in: .node,
     ["Bytes", "ControllerRuntime", "KubeObject", "KubeSchema", "KubeTypes", "NFTables"]),
   tests("NodeSupervisor", in: .node, ["BootstrapTokens", "KubeClient", "KubeObject", "PKI"]),
+  tests("NodeVolumes", in: .node, ["Host", "KubeObject", "KubeTypes", "VolumeManager"]),
   tests(
     "PodEnvironment", in: .node,
     ["CLinux", "ControllerRuntime", "KubeObject", "KubeTypes", "TestSupport", logging]),
+  tests("VolumeManager", in: .node, ["KubeObject", "KubeTypes"]),
   tests(
     "SimulatedNodes", in: .node,
     ["ControllerRuntime", "InMemoryCluster", "KubeHelpers", "KubeObject", "KubeTypes"]),
