@@ -123,6 +123,52 @@ def test_services_work_across_subnets_in_both_families(cluster):
     assert all(address in names for address in cluster_ips)
 
 
+def test_policies_hold_across_the_tunnel_and_behind_services(cluster):
+    server, friend, stranger = (cluster.pods[name] for name in ("master-2", "node-1", "master-3"))
+
+    def create(version, kind, name, spec):
+        document = {"apiVersion": version, "kind": kind, "metadata": {"name": name}, "spec": spec}
+        cluster.kubectl("create --validate=false -f -", stdin=json.dumps(document))
+
+    def role(name):
+        return {"podSelector": {"matchLabels": {"role": name}}}
+
+    def reaches(client, address):
+        with client.network.entered(), contextlib.suppress(TimeoutError):
+            socket.create_connection((address, 8080), timeout=1).close()
+            return True
+        return False
+
+    def outcomes(client):
+        return {reaches(client, address) for address in server.addresses + cluster_ips}
+
+    cluster.kubectl(f"label pod {server.name} role=server")
+    cluster.kubectl(f"label pod {friend.name} role=friend")
+    service = {"ipFamilyPolicy": "RequireDualStack", "selector": {"role": "server"}}
+    create("v1", "Service", "guarded", {**service, "ports": [{"port": 8080}]})
+    cluster_ips = cluster.get("service guarded")["spec"]["clusterIPs"]
+    wait_for(lambda: outcomes(friend) == outcomes(stranger) == {True})
+    policies = {
+        "server": {"ingress": [{"from": [role("friend")]}]},
+        "friend": {"policyTypes": ["Egress"], "egress": [{"to": [role("server")]}]},
+    }
+
+    try:
+        for name, spec in policies.items():
+            create("networking.k8s.io/v1", "NetworkPolicy", name, {**role(name), **spec})
+
+        wait_for(lambda: outcomes(stranger) == {False})
+        wait_for(lambda: not any(reaches(friend, address) for address in stranger.addresses))
+        wait_for(lambda: outcomes(friend) == {True})
+        # Another node has no exemption, unlike the pod's own.
+        for address in server.addresses:
+            with pytest.raises(TimeoutError):
+                fetch(cluster.networks["node-1"], address, 8080)
+    finally:
+        cluster.kubectl("delete networkpolicies --all")
+    wait_for(lambda: all_pods_connect(cluster))
+
+
 def tunneled(device, source, destination, payload):
     """A VXLAN packet for the device, with a UDP datagram in IPv4 inside."""
     datagram = struct.pack("!4H", 9, destination[1], 8 + len(payload), 0) + payload
