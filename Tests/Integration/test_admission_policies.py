@@ -5,7 +5,7 @@ import pathlib
 import pytest
 import yaml
 
-from kube import Kube
+from kube import Kube, trusting
 from polling import eventually
 from upstream import Client, binary, differences, named, real_apiserver
 
@@ -355,3 +355,54 @@ def test_a_namespace_with_a_claim_goes_without_a_controller_manager(api):
     api.create(f"{NAMESPACES}/going/persistentvolumeclaims", "a", spec=spec)
     api.done("DELETE", f"{NAMESPACES}/going")
     eventually(lambda: api.send("GET", f"{NAMESPACES}/going")["code"] == 404)
+
+
+def test_a_policy_confines_a_pods_token_to_the_objects_of_its_node(api):
+    make_namespace(api, "by-node", {})
+    core, user = f"{NAMESPACES}/by-node", "system:serviceaccount:by-node:default"
+    maps = f"{core}/configmaps"
+    variables = {
+        "node": "request.userInfo.extra[?'authentication.kubernetes.io/node-name'][0].orValue('')",
+        "target": "(request.operation == 'DELETE' ? oldObject : object).?metadata.name.orValue('')",
+    }
+    rule = {"apiGroups": [""], "apiVersions": ["v1"], "resources": ["configmaps"], "operations": ["*"]}
+    policy = {
+        "matchConstraints": {"resourceRules": [rule]},
+        "matchConditions": [{"name": "user", "expression": f"request.userInfo.username == '{user}'"}],
+        "variables": [{"name": name, "expression": text} for name, text in variables.items()],
+        "validations": [
+            {"expression": "variables.node != ''", "message": "on no node"},
+            {
+                "expression": "variables.node == variables.target",
+                "messageExpression": "variables.target + ' is not ' + variables.node",
+            },
+        ],
+    }
+    api.create(api.path("validatingadmissionpolicies"), "by-node", spec=policy)
+    binding = {"policyName": "by-node", "validationActions": ["Deny"]}
+    api.create(api.path("validatingadmissionpolicybindings"), "by-node", spec=binding)
+    account = {"kind": "ServiceAccount", "namespace": "by-node", "name": "default"}
+    role = {"kind": "ClusterRole", "name": "cluster-admin"}
+    api.create(f"{RBAC}/namespaces/by-node/rolebindings", "all", subjects=[account], roleRef=role)
+    api.create("/api/v1/nodes", "n1")
+    api.create(f"{core}/pods", "p", spec={**POD, "nodeName": "n1"})
+    api.create(maps, "n2")
+    api.barrier()
+    client = Client(api.server, trusting(api.server.cluster.credentials))
+
+    def outcome(spec, method, path, body=None):
+        token = api.done("POST", f"{core}/serviceaccounts/default/token", {"spec": spec})["status"]["token"]
+        response = client.send(method, path, body, headers={"Authorization": f"Bearer {token}"})
+        return "allowed" if response["code"] < 300 else response["body"]["message"].rpartition(": ")[2]
+
+    bound = {"boundObjectRef": {"apiVersion": "v1", "kind": "Pod", "name": "p"}}
+    assert outcome(bound, "POST", maps, named("n1")) == "allowed"
+    assert outcome(bound, "POST", maps, named("n3")) == "n3 is not n1"
+    assert outcome(bound, "PUT", f"{maps}/n2", api.read(f"{maps}/n2")) == "n2 is not n1"
+    assert outcome(bound, "DELETE", f"{maps}/n1") == "allowed"
+    assert outcome(bound, "DELETE", f"{maps}/n2") == "n2 is not n1"
+    assert outcome(bound, "DELETE", maps).endswith(" is not n1")
+    assert outcome({}, "POST", maps, named("n1")) == "on no node"
+    # Admission comes before the complaint about a resource version.
+    assert outcome({}, "POST", maps, api.read(f"{maps}/n2")) == "on no node"
+    assert outcome({}, "DELETE", f"{maps}/n2") == "on no node"

@@ -612,3 +612,23 @@ def test_a_setting_that_would_have_no_effect_is_refused(flag, message, tmp_path)
     done = subprocess.run(command, capture_output=True, text=True, timeout=60)
 
     assert done.returncode != 0 and message in done.stderr
+
+
+@pytest.mark.parametrize("phase", ["mutating", "validating"])
+def test_the_time_in_a_webhook_is_not_in_the_sli(tern, phase):
+    def seconds(metric):
+        page = tern.read("/metrics").decode().splitlines()
+        prefix = (
+            f'apiserver_request_{metric}_seconds_sum{{verb="POST",group="",version="v1",resource="configmaps"'
+        )
+        return sum(float(line.split()[-1]) for line in page if line.startswith(prefix) and "All" not in line)
+
+    slow = tern.webhook("slow", script={"until": tern.name}, timeoutSeconds=1, failurePolicy="Ignore")
+    tern.install(phase, slow)
+    before = seconds("duration") - seconds("sli_duration")
+
+    tern.create(tern.maps, "a")
+    (tern.backend.directory / tern.name).touch()
+
+    assert seconds("duration") - seconds("sli_duration") - before > 0.9
+    tern.send("DELETE", tern.installed[0])

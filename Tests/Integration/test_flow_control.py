@@ -149,6 +149,10 @@ def test_a_full_level_rejects_only_its_own_requests(kube, client):
     eventually(lambda: metric(client, "current_executing_seats", "strict") == 0)
     assert get(kube, "strict").status == 200
     assert metric(client, "rejected_requests_total", "strict") == 1
+    terminations = (
+        r'apiserver_request_terminations_total{verb="LIST",.*resource="configmaps",.*code="429"} [1-9]'
+    )
+    assert re.search(terminations, client.read("/metrics").decode())
 
 
 def test_queued_requests_run_time_out_or_leave(kube, client):

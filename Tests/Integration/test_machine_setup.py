@@ -330,6 +330,12 @@ def test_init_alone_runs_a_pod_with_dns_a_claim_and_metrics():
         assert output("exec web -- sh -c 'wget -qO /data/page http://site && cat /data/page'") == "web\n"
         assert "Mi" in output("top pod web")
         assert "Mi" in output("top node master-1")
+        for name, port in [("kube-scheduler", 10259), ("kube-controller-manager", 10257)]:
+            fields = "jsonpath='{.endpoints[0].addresses[0]}:{.ports[0].port}'"
+            assert (
+                output(f"-n kube-system get endpointslice {name}-master-1 -o {fields}") == f"10.0.0.11:{port}"
+            )
+            output(f"exec web -- sh -c 'nc 10.0.0.11 {port} </dev/null'")
 
         # kubectl rewrites the whole file when it changes a context.
         output("config set-context --current --namespace=kube-system")
