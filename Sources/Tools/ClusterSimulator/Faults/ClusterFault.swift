@@ -39,10 +39,19 @@ package enum ClusterFault: String, CaseIterable, Sendable {
   case clockStep = "clock-step"
   /// The kernel kills a container or the process of a sandbox.
   case processKill = "process-kill"
+  /// Calls of a CSI driver fail, for good or with an unknown outcome.
+  case driverError = "driver-error"
+  /// Calls of a CSI driver take so long that many time out, and take effect later.
+  case driverHang = "driver-hang"
+  /// A CSI driver leaves the kubelet's registry for a while.
+  case driverRestart = "driver-restart"
+
+  /// Whether it matters only to the workload `csi`.
+  var needsDriver: Bool { [.driverError, .driverHang, .driverRestart].contains(self) }
 
   /// Whether it happens inside one machine.
   var isLocal: Bool {
     [.runtimeDelay, .runtimeError, .runtimeRestart, .kubeletRestart, .reboot, .clockStep, .processKill]
-      .contains(self)
+      .contains(self) || needsDriver
   }
 }

@@ -27,6 +27,8 @@ final class MachineNemesis {
       return degrade(machine, "is slow") { $0.maxDelay = $1 ? delay : RuntimeConditions().maxDelay }
     case .runtimeError:
       return degrade(machine, "fails calls") { $0.failureRate = $1 ? 0.2 : 0 }
+    case .driverError, .driverHang, .driverRestart:
+      return degradeDriver(of: machine, by: fault)
     case .clockStep:
       // A clock that is far ahead delays `minReadySeconds` by as much, here and upstream.
       machine.clockOffsetSeconds = random.pick([0, 0, -7200, -90, -3, 3, 60])
@@ -88,6 +90,20 @@ final class MachineNemesis {
     set(&machine.conditions, true)
     after(period, on: machine, nil) { set(&machine.conditions, false) }
     return "the runtime of \(machine.name) \(description) for \(period.text)"
+  }
+
+  private func degradeDriver(of machine: Machine, by fault: ClusterFault) -> String {
+    let period = random.duration(seconds: 3...15)
+    func set(_ isOn: Bool) {
+      switch fault {
+      case .driverError: machine.driverConditions.failureRate = isOn ? 0.7 : 0
+      case .driverHang: machine.driverConditions.hangs = isOn
+      default: machine.driverConditions.isRegistered = !isOn
+      }
+    }
+    set(true)
+    after(period, on: machine, nil) { set(false) }
+    return "\(fault.rawValue) on \(machine.name) for \(period.text)"
   }
 
   private func killProcess(on machine: Machine) -> String? {

@@ -82,7 +82,7 @@ final class Nemesis {
     case .crash, .handover, .pause:
       return election.isBusy || random.chance(0.3) ? nil : disrupt(election, by: fault)
     case .nodeDeath, .runtimeDelay, .runtimeError, .runtimeRestart, .kubeletRestart, .reboot, .clockStep,
-      .processKill:
+      .processKill, .driverError, .driverHang, .driverRestart:
       return machines.inject(fault)
     case .outage: return stopControlPlane()
     case .ambush: return layAmbush(for: election)

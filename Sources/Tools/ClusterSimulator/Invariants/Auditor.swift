@@ -32,7 +32,7 @@ final class Auditor {
   private let audit: Audit
   private var checks: [any WriteCheck] = [
     PodCountCheck(), RolloutCheck(), OrdinalCheck(), BudgetCheck(), PlacementCheck(), DeletionCheck(),
-    JobCountCheck(), VolumeCheck(), PodCIDRCheck(), PodStatusCheck(),
+    JobCountCheck(), VolumeCheck(), PodCIDRCheck(), PodStatusCheck(), MountCheck(),
   ]
   private var evictions = NodeEvictionCheck()
 
@@ -71,8 +71,12 @@ final class Auditor {
       StopCheck(call, on: machine, audit).check()
     case .performed(let call, let before):
       StartCheck(call, on: machine, audit).check(before: before)
+      MountCheck.check(call, on: machine, audit)
       if case .probe = call.operation {} else { runtimeChanges += 1 }
     case .changed, .lost:
+      runtimeChanges += 1
+    case .driverActed(let call, let problem):
+      MountCheck.check(call, problem: problem, on: machine, audit)
       runtimeChanges += 1
     case .finished:
       break

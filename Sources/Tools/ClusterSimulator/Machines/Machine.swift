@@ -5,6 +5,7 @@ internal import KubeObject
 internal import KubeTypes
 internal import Kubelet
 internal import SimulatedNodes
+internal import VolumeManager
 
 /// One node: a kubelet, and the runtime, the static pod manifests and the clock that outlive it.
 ///
@@ -16,6 +17,10 @@ final class Machine {
   /// Containers run on while the runtime's daemon is down.
   private(set) var isRuntimeUp = true
   var conditions = RuntimeConditions()
+  var driver = SimulatedDriver()
+  var driverConditions = DriverConditions() { didSet { connection?.volumes.observeDriver() } }
+  /// An administrator vouches that it stays off.
+  var isOutOfService = false
   /// How far the wall clock is ahead of the cluster's. The kubelet and the runtime both read it.
   var clockOffsetSeconds: Int64 = 0 { didSet { hasSteppedClock = true } }
   private(set) var hasSteppedClock = false
@@ -63,6 +68,7 @@ final class Machine {
   }
 
   func startKubelet() {
+    guard !isOutOfService else { return }
     stopKubelet()
     process.restart()
   }
@@ -80,8 +86,18 @@ final class Machine {
   func powerOff(losesState: Bool) {
     stopKubelet()
     boots += 1
+    driver.powerOff()
     runtime.powerOff(losesState: losesState, at: time)
     for pod in runtime.inventory { report(losesState ? .lost(podUID: pod.uid) : .changed(podUID: pod.uid)) }
+  }
+
+  // MARK: Volumes
+
+  func observe(_ node: Node?) { connection?.volumes.observe(node) }
+
+  func endVolumeCall(_ call: VolumeCall, takesEffect: Bool) {
+    let problem = driver.end(call, takesEffect: takesEffect)
+    if takesEffect { report(.driverActed(call, problem: problem)) }
   }
 
   // MARK: The runtime

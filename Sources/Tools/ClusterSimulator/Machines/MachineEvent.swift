@@ -1,4 +1,5 @@
 internal import Kubelet
+internal import VolumeManager
 
 /// What the invariants and the targeted faults learn of a machine.
 enum MachineEvent {
@@ -12,4 +13,6 @@ enum MachineEvent {
   case changed(podUID: String)
   /// The runtime has forgotten all sandboxes and containers of this pod.
   case lost(podUID: String)
+  /// A call has taken effect in the CSI driver. `problem` says how it breaks the rules of CSI.
+  case driverActed(VolumeCall, problem: String?)
 }

@@ -1,4 +1,5 @@
 internal import Bytes
+internal import ControllerRuntime
 internal import InMemoryCluster
 internal import KubeObject
 internal import KubeTypes
@@ -50,12 +51,27 @@ final class Machines {
   }
 
   /// Lets the annotations that steer a pod's programs take effect, whether or not its kubelet knows of them.
+  /// Also tells the volume managers of their Nodes, and attaches volumes as a CSI driver's attacher does.
   func observe(_ record: RequestRecord) {
+    for change in record.changes {
+      if let (old, new) = change.views(Node.self) { machine(named: (new ?? old)?.name ?? "")?.observe(new) }
+      if let (old, new) = change.views(VolumeAttachment.self), old == nil, let new { attach(new.key) }
+    }
     for change in record.changes where change.resource == Pod.resource {
       guard let old = change.old, let new = change.new,
         old.at("metadata", "annotations") != new.at("metadata", "annotations")
       else { continue }
       machine(named: new.string(at: "spec", "nodeName"))?.steer(Pod(new))
+    }
+  }
+
+  private func attach(_ key: ObjectKey) {
+    cluster.schedule(after: random.duration(seconds: 0.1...1)) { [unowned self] in
+      guard let attachment = cluster.get(VolumeAttachment.self, key), !attachment.status.attached else {
+        return
+      }
+      let request = APIRequest.updateStatus(attachment.with { $0.status.attached = true })
+      if !cluster.isControlPlaneUp || (try? cluster.send(request)) == nil { attach(key) }
     }
   }
 }

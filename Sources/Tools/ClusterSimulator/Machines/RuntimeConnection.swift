@@ -4,6 +4,7 @@ internal import InMemoryCluster
 internal import KubeTypes
 internal import Kubelet
 internal import SimulatedNodes
+internal import VolumeManager
 
 /// What lies between one kubelet process and its machine's runtime. It gives the guarantees of the actor
 /// `ContainerRuntime`, and no more.
@@ -17,6 +18,7 @@ final class RuntimeConnection {
   private static let unreachable = "connection refused"
 
   unowned let machine: Machine
+  let volumes: VolumeConnection
   private var isOpen = true
   private var inputs: [Kubelet.Input] = []
   /// The pods as they were last read.
@@ -24,14 +26,22 @@ final class RuntimeConnection {
   /// The states that the kubelet has.
   private var delivered: [String: PodRuntimeState] = [:]
 
-  init(_ machine: Machine) { self.machine = machine }
+  init(_ machine: Machine) {
+    self.machine = machine
+    volumes = VolumeConnection(machine)
+  }
 
   func open() {
+    if !volumes.held.isEmpty { inputs.append(.heldVolumes(volumes.held)) }
+    volumes.open { [unowned self] in deliver($0) }
     readManifests()
     connect()
   }
 
-  func close() { isOpen = false }
+  func close() {
+    isOpen = false
+    volumes.close()
+  }
 
   func takeInputs() -> [Kubelet.Input] { exchange(&inputs, with: []) }
 
@@ -50,8 +60,12 @@ final class RuntimeConnection {
   }
 
   private func deliverPods() {
-    let pods = machine.runtime.inventory.map { pod in
+    var pods = machine.runtime.inventory.map { pod in
       RuntimePod(uid: pod.uid, namespace: pod.namespace, name: pod.name, state: takeState(of: pod.uid))
+    }
+    // A pod's directory outlives what the runtime has of it.
+    for uid in Set(machine.driver.records.compactMap(\.podUID)).subtracting(pods.map(\.uid)).sorted() {
+      pods.append(RuntimePod(uid: uid, namespace: "default", name: "disk-user", state: PodRuntimeState()))
     }
     deliver(.runtimePods(pods))
   }
@@ -77,7 +91,14 @@ final class RuntimeConnection {
       }
       if call.needsRuntime, !machine.isRuntimeUp { return fail(call, Self.unreachable) }
       if isUnlucky() { return fail(call, "an injected error") }
-      machine.perform(call)
+      switch volumes.prepare(call) {
+      case .done: machine.perform(call)
+      case .failed(let message): fail(call, message)
+      default:
+        let result = RuntimeResult(
+          call, error: "pending", errorReason: .volumesPending, state: PodRuntimeState())
+        after(.seconds(1)) { $0.finish(result) }
+      }
     }
   }
 

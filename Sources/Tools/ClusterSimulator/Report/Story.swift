@@ -5,6 +5,7 @@ internal import KubeObject
 internal import KubeSchema
 internal import KubeTypes
 internal import Kubelet
+internal import VolumeManager
 
 /// What happened in a run, for a person to read: faults, users' actions, every write but those of Leases, and the
 /// runtime calls that change something or fail.
@@ -47,6 +48,8 @@ final class Story {
       if let error = result.error {
         add(.call(cluster.uptime, node: node, result.call, outcome: "failed, \(error)"))
       }
+    case .driverActed(let call, _):
+      note("\(node): the driver does \(call.action.name) of \(call.record.name)")
     default: break
     }
   }

@@ -1,4 +1,5 @@
 internal import PlantedBugs
+internal import VolumeManager
 
 /// Where the search for a planted bug begins. The search needs no hint, but a debug build would take minutes
 /// without one.
@@ -51,6 +52,16 @@ package struct PlantedBugHint: Sendable {
       switch bug {
       case .skipsRevisionWait, .dropsEvent: Self([.api], [.staleWatch])
       case .repeatsEvent, .pagesFromLaterState: Self([.api], [])
+      }
+  }
+
+  init(for bug: PlantedVolumeBug) {
+    self =
+      switch bug {
+      case .trustsTimeout: Self([.csi], [.driverError, .driverHang])
+      case .dropsStagedVolume: Self([.csi], [.driverHang])
+      case .unstagesPublishedVolume: Self([.csi], [.driverError])
+      case .trustsRecords: Self([.csi], [.reboot])
       }
   }
 

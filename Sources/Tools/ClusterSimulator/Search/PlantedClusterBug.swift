@@ -1,12 +1,14 @@
 internal import PlantedBugs
+internal import VolumeManager
 
-/// A planted bug of a controller, of fencing, of the kubelet or of the watch cache.
+/// A planted bug of a controller, of fencing, of the kubelet, of its volume manager or of the watch cache.
 package struct PlantedClusterBug: Sendable {
   package static let all: [PlantedClusterBug] = [
     PlantedControllerBug.allCases.map { PlantedClusterBug($0, hint: PlantedBugHint(for: $0)) },
     PlantedFencingBug.allCases.map { PlantedClusterBug($0, hint: PlantedBugHint(for: $0)) },
     PlantedKubeletBug.allCases.map { PlantedClusterBug($0, hint: PlantedBugHint(for: $0)) },
     PlantedCacheBug.allCases.map { PlantedClusterBug($0, hint: PlantedBugHint(for: $0)) },
+    PlantedVolumeBug.allCases.map { PlantedClusterBug($0, hint: PlantedBugHint(for: $0)) },
   ].flatMap { (bugs: [PlantedClusterBug]) in bugs }
 
   /// Whether this build has the switches.

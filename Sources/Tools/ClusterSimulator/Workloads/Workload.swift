@@ -27,6 +27,7 @@ package enum WorkloadKind: String, CaseIterable, Sendable {
   case node
   case pod
   case staticPod = "static-pod"
+  case csi
   /// Clients of several API servers, in a simulation of their own. See `APIHistoryCheck`.
   case api
 
@@ -46,6 +47,7 @@ package enum WorkloadKind: String, CaseIterable, Sendable {
     case .node: NodeWorkload(world)
     case .pod: PodWorkload(world)
     case .staticPod: StaticPodWorkload(world)
+    case .csi: CSIWorkload(world)
     case .api: nil
     }
   }

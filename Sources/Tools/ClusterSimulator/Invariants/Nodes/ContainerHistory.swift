@@ -72,7 +72,7 @@ final class ContainerHistory {
     case .changed(let uid):
       for instance in machine.runtime.state(of: uid).containers { add(instance, of: uid) }
     case .lost(let uid): forget(uid, audit)
-    case .performed: break
+    case .performed, .driverActed: break
     }
   }
 

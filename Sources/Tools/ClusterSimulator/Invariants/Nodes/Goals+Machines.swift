@@ -2,6 +2,7 @@ internal import KubeObject
 internal import KubeTypes
 internal import Kubelet
 internal import SimulatedNodes
+internal import VolumeManager
 
 /// Each machine runs what the API and its manifests ask for, and keeps nothing else.
 extension Goals {
@@ -18,6 +19,13 @@ extension Goals {
       report(
         Violation(
           .leftovers, "\(machine.name) keeps something of the former pod \(found.name)", about: found.name))
+    }
+    let live = Set(bound.filter { !$0.isTerminal }.map(\.uid))
+    let all = machine.driver.mounts.union(machine.driver.records)
+    let used = Set(all.filter { $0.podUID.map(live.contains) == true }.map(\.record))
+    let unused = all.filter { $0.podUID.map(live.contains) == false || !used.contains($0.record) }
+    if let name = unused.map(\.record.name).min() {
+      report(Violation(.leftovers, "\(machine.name) keeps the volume \(name) for no pod", about: name))
     }
     for pod in bound { check(pod, on: machine) }
   }
