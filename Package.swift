@@ -414,9 +414,9 @@ let modules: [Target] = [
   library(
     "ContainerRuntime", in: .node,
     [
-      "CLinux", "CRI", "ContainerStatistics", "CredentialProviders", "HTTP", "HTTP2", "Host", "KubeHelpers",
-      "KubeObject", "KubeTypes", "Kubelet", "Metrics", "PKI", "PodEnvironment", "Programs", "ProtobufRPC",
-      "TLS", "Timing", deque, logging, nio, nioPosix, protobuf,
+      "CLinux", "CRI", "ContainerStatistics", "CredentialProviders", "DeviceAllocation", "DevicePlugins",
+      "HTTP", "HTTP2", "Host", "KubeHelpers", "KubeObject", "KubeTypes", "Kubelet", "Metrics", "PKI",
+      "PodEnvironment", "Programs", "ProtobufRPC", "TLS", "Timing", deque, logging, nio, nioPosix, protobuf,
     ]),
   library("ContainerStatistics", in: .node, ["Metrics"]),
   library(
@@ -449,16 +449,16 @@ let modules: [Target] = [
   library(
     "Kubelet", in: .node,
     [
-      "ComponentMetrics", "ControllerRuntime", "KubeClient", "KubeHelpers", "KubeObject", "KubeSchema",
-      "KubeTypes", "Metrics", "PlantedBugs", "Timing", deque,
+      "ComponentMetrics", "ControllerRuntime", "DeviceAllocation", "KubeClient", "KubeHelpers", "KubeObject",
+      "KubeSchema", "KubeTypes", "Metrics", "PlantedBugs", "Timing", deque,
     ]),
   library(
     "KubeletHost", in: .node,
     [
       "ComponentConfig", "ComponentHost", "ContainerRuntime", "ContainerStatistics", "ControllerRuntime",
-      "CredentialProviders", "HTTP", "Host", "KubeClient", "KubeObject", "KubeTypes", "Kubelet",
-      "KubeletServer", "MachineIdentity", "Metrics", "NodeCredentials", "NodeVolumes", "PluginRegistration",
-      "PodEnvironment", "RemoteCommand", "TLS", logging, nio, nioPosix,
+      "CredentialProviders", "DeviceAllocation", "DevicePlugins", "HTTP", "Host", "KubeClient", "KubeObject",
+      "KubeTypes", "Kubelet", "KubeletServer", "MachineIdentity", "Metrics", "NodeCredentials", "NodeVolumes",
+      "PluginRegistration", "PodEnvironment", "RemoteCommand", "TLS", logging, nio, nioPosix,
     ]),
   library(
     "KubeletServer", in: .node,
@@ -946,8 +946,8 @@ let moduleTests: [Target] = [
   tests(
     "Kubelet", in: .node,
     [
-      "ControllerRuntime", "InMemoryCluster", "KubeClient", "KubeHelpers", "KubeObject", "KubeSchema",
-      "KubeTypes",
+      "ControllerRuntime", "DeviceAllocation", "InMemoryCluster", "KubeClient", "KubeHelpers", "KubeObject",
+      "KubeSchema", "KubeTypes",
     ]),
   tests(
     "NodeCredentials", in: .node,
