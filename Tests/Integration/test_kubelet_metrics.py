@@ -124,6 +124,8 @@ def test_running_pods_and_their_log_files_are_served(cluster):
     [pod] = [each for each in running if each["metadata"]["namespace"] == cluster.namespace]
     assert [each["name"] for each in pod["spec"]["containers"]] == ["main"]
 
+    for node in "node-1", "node-1:10250":
+        assert 'href="pods/"' in cluster.get(f"/api/v1/nodes/{node}/proxy/logs/")
     # These are links with absolute targets.
     listing = cluster.get(f"{NODE}/logs/containers/")
     [link] = re.findall(f'href="(measured_{cluster.namespace}_main-.*?)"', listing)
