@@ -65,9 +65,11 @@ struct BuiltInMounts: Sendable {
   }
 
   /// It is never lazy, so that a volume that is still in use is not reported as free.
-  static func unmount(_ path: String) async throws {
+  /// `abortsRequests` ends the calls that wait for a dead NFS server and so keep the mount busy.
+  static func unmount(_ path: String, abortsRequests: Bool = false) async throws {
     try await BlockingThread.run {
       while umount2(path, Int32(UMOUNT_NOFOLLOW)) == 0 {}
+      if errno == EBUSY, abortsRequests, umount2(path, Int32(UMOUNT_NOFOLLOW | MNT_FORCE)) == 0 { return }
       guard errno == EINVAL || errno == ENOENT else {
         throw FileError(action: "unmount", path: path, errno: errno)
       }
@@ -111,7 +113,7 @@ struct BuiltInMounts: Sendable {
       throw refusal(
         "has data but no file system, and is not formatted. If the data is not needed, format it yourself")
     }
-    guard !use.isReadOnly else {
+    guard !use.isReadOnly, !use.mountOptions.contains("ro") else {
       throw refusal("has no file system, and is not formatted for a read-only use")
     }
     let type = use.fsType.isEmpty ? "ext4" : use.fsType

@@ -15,7 +15,7 @@ extension VolumeCall.Failure {
     case let status as GRPCStatus:
       self.init(
         "rpc error: code = \(status.code.goName) desc = \(status.message.prefix(Self.maxLength))",
-        isFinal: status.code.isFinal)
+        isFinal: status.code.isFinal || status.isUnprocessed)
     case let status as APIStatus: self.init(status.message, isFinal: true)
     case let failure as Program.Failure: self.init(failure.description, isFinal: failure.exitCode != nil)
     default: self.init("\(error)", isFinal: true)

@@ -42,8 +42,11 @@ extension NodeVolumes: PluginHandler {
   package func register(_ plugin: Plugin) async throws {
     let name = plugin.name
     // It becomes part of paths.
-    guard (1...63).contains(name.utf8.count), !name.hasPrefix("."), name != "volumeDevices",
-      name.allSatisfy({ $0.isASCII && ($0.isLetter || $0.isNumber || "-._".contains($0)) })
+    guard (1...63).contains(name.utf8.count), name != "volumeDevices",
+      name.split(separator: ".", omittingEmptySubsequences: false).allSatisfy({ label in
+        !label.isEmpty && label.first != "-" && label.last != "-"
+          && label.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "-") }
+      })
     else { throw Refusal(description: "a CSI driver's name must be a domain name of at most 63 characters") }
     guard
       plugin.supportedVersions.contains(where: { $0.trimmingPrefix("v").split(separator: ".").first == "1" })
@@ -54,10 +57,14 @@ extension NodeVolumes: PluginHandler {
     let entry = try await Self.entry(of: client)
     let capabilities = Set(try await client.capabilities().compactMap(VolumeDriver.Capability.init))
     // Without an API server the driver is taken all the same, so that it can unpublish.
-    if !entry.topology.isEmpty, let node = try? await api.get(Node.self, ObjectKey(name: layout.nodeName)),
-      let collision = entry.collision(with: node)
-    {
-      throw Refusal(description: collision)
+    if !entry.topology.isEmpty, let node = try? await api.get(Node.self, ObjectKey(name: layout.nodeName)) {
+      if let collision = entry.collision(with: node) { throw Refusal(description: collision) }
+      // A label that the API refuses would otherwise keep all drivers out of the CSINode.
+      let labels = FieldMap<String>(entry.topology.map { (key: $0.key, value: $0.value) })
+      do throws(APIStatus) { _ = try await api.patch(node, ["metadata": ["labels": labels.fieldJSON]]) } catch
+      {
+        if error.code == 403 || error.code == 422 { throw Refusal(description: error.message) }
+      }
     }
     registry.instances[name, default: []].append(
       .init(socket: plugin.socket, client: client, capabilities: capabilities, entry: entry))

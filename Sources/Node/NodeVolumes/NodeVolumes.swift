@@ -133,7 +133,15 @@ package actor NodeVolumes: VolumeService {
   private func carryOut(_ call: VolumeCall) async {
     let start = uptime
     var (failure, hasActed): (VolumeCall.Failure?, Bool) = (nil, true)
-    do { hasActed = try await perform(call) } catch { failure = VolumeCall.Failure(error) }
+    do { hasActed = try await perform(call) } catch {
+      failure = VolumeCall.Failure(error)
+      // The driver no longer knows the volume. The record goes only if nothing is mounted any more.
+      if (error as? GRPCStatus)?.code == .notFound, Self.takesDown(call),
+        (try? await removeRecord(of: call)) != nil
+      {
+        failure = nil
+      }
+    }
     if let error = failure, call.leavesNothing(after: error), (try? await removeRecord(of: call)) == nil {
       failure?.isFinal = false
     }
@@ -142,6 +150,13 @@ package actor NodeVolumes: VolumeService {
     manager.finish(call, failure, at: uptime)
     if !manager.holds(call.record) { expansions[call.record.uniqueName] = nil }
     advance()
+  }
+
+  private static func takesDown(_ call: VolumeCall) -> Bool {
+    switch call.action {
+    case .unpublish, .unstage: true
+    case .stage, .publish, .expand: false
+    }
   }
 
   /// Returns false if it has only looked.
@@ -157,10 +172,14 @@ package actor NodeVolumes: VolumeService {
       if isCSI {
         try await driver(of: record).client.unpublish(record.handle, at: path)
       } else {
-        try await BuiltInMounts.unmount(path)
+        try await BuiltInMounts.unmount(path, abortsRequests: record.plugin == .nfs)
       }
       try await removeRecord(of: call)
     case .unstage:
+      guard try await !BlockingThread.run({ [layout] in layout.hasPodEntry(record) }) else {
+        throw VolumeCall.Failure(
+          "a pod still has the volume, with an unreadable vol_data.json", isFinal: true)
+      }
       if !isCSI {
         try await BuiltInMounts.unmount(layout.stagingPath(record))
       } else if try driver(of: record).traits.capabilities.contains(.staging) {

@@ -96,12 +96,20 @@ struct VolumeLayout: Sendable {
     if record.isBlock { try removeData(of: record) }
   }
 
+  /// Whether a pod has an entry for the volume, even one whose record cannot be read.
+  func hasPodEntry(_ record: VolumeRecord) -> Bool {
+    Self.names(in: root + "/pods").contains { uid in
+      Self.exists(podEntry(record, uid))
+        && (record.isBlock || Self.read(podEntry(record, uid))?.isInline != true)
+    }
+  }
+
   /// A raw block volume has one file for its stage and all its publications, which goes with the last of them.
   private func removeData(of record: VolumeRecord) throws {
     if record.isBlock {
       let isPublished = rmdir("\(devices)/publish/\(record.name)") != 0 && errno != ENOENT
-      let isLinked = Self.names(in: root + "/pods").contains { Self.exists(podEntry(record, $0)) }
-      guard !isPublished, !isLinked, !Self.exists(stagingPath(record)) else { return }
+
+      guard !isPublished, !hasPodEntry(record), !Self.exists(stagingPath(record)) else { return }
     }
     try Self.remove(dataDirectory(record) + Self.dataFile)
     rmdir(dataDirectory(record))

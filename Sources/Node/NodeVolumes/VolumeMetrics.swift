@@ -59,8 +59,10 @@ final class VolumeMetrics: Sendable {
     }
     var counts = others.mapValues { (desired: $0, actual: $0) }
     for (record, isDesired, isActual) in manager.inventory {
-      counts[Self.plugin(of: record), default: (0, 0)].desired += isDesired ? 1 : 0
-      counts[Self.plugin(of: record), default: (0, 0)].actual += isActual ? 1 : 0
+      // A pod can name any driver, and must not add series by that.
+      let plugin = manager.driver(of: record) == nil ? "kubernetes.io/csi" : Self.plugin(of: record)
+      counts[plugin, default: (0, 0)].desired += isDesired ? 1 : 0
+      counts[plugin, default: (0, 0)].actual += isActual ? 1 : 0
     }
     text.family("volume_manager_total_volumes", .gauge, "Volumes that pods want, and that are mounted.")
     for (plugin, count) in counts.sorted(by: { $0.key < $1.key }) {

@@ -41,7 +41,7 @@ extension AttachDetachController {
       case .failure(let status): isSafe = status.code == 404
       case .success(let json):
         let node = Node(json)
-        isSafe = !node.lists(volume) && mayDetach(volume, from: node, after: time)
+        isSafe = !node.lists(volume) && mayDetach(volume, from: node, after: time, in: context.cache)
         if isSafe && node.status.volumesInUse.contains(volume.uniqueName) {
           plan.log(
             .warning, "detaching \(volume.uniqueName) from node \(node.name), which has not unmounted it")
@@ -94,7 +94,7 @@ extension AttachDetachController {
     unneededSince[attachment.name] = context.uptime - time
     guard let node = context.cache.get(Node.self, nodeKey) else { return true }
     guard node.leavesAttachingToController else { return false }
-    guard mayDetach(volume, from: node, after: time) else {
+    guard mayDetach(volume, from: node, after: time, in: context.cache) else {
       if time < Self.unmountTimeout { plan.requeue(after: Self.unmountTimeout - time) }
       return false
     }

@@ -151,7 +151,7 @@ struct AttachDetachController: Reconciler {
         let volume = volume(of: attachment, in: cache)
       else { continue }
       let isLeaving = unneededSince[attachment.name].map {
-        !inUse.contains(volume.uniqueName) || mayForceDetach(from: node, after: context.uptime - $0)
+        mayDetach(volume, from: node, after: context.uptime - $0, in: cache, inUse: inUse)
       }
       if isLeaving != true { wanted.append(volume.uniqueName) }
     }
@@ -167,8 +167,13 @@ struct AttachDetachController: Reconciler {
   }
 
   /// Whether a volume that no pod has needed for this long can be taken from the node.
-  func mayDetach(_ volume: CSIVolume, from node: Node, after time: Duration) -> Bool {
-    !node.status.volumesInUse.contains(volume.uniqueName) || mayForceDetach(from: node, after: time)
+  /// An attachment from before its driver declared that it needs none protects nothing.
+  func mayDetach(
+    _ volume: CSIVolume, from node: Node, after time: Duration, in cache: Cache, inUse: Set<String>? = nil
+  ) -> Bool {
+    !(inUse?.contains(volume.uniqueName) ?? node.status.volumesInUse.contains(volume.uniqueName))
+      || mayForceDetach(from: node, after: time)
+      || cache.get(CSIDriver.self, name: volume.driver)?.spec.attachRequired == false
   }
 
   private func mayForceDetach(from node: Node, after time: Duration) -> Bool {
