@@ -37,6 +37,7 @@ extension PodEnvironment {
       var path = try NodePath(target.path, type: source.isBlock ? .unchecked : .directory)
       path.isReadOnly = source.isReadOnly || use.isReadOnly
       if target.needsOwnership { path.ownership = pod.groupOwnership }
+      path.ownership?.acceptsRefusal = true
       paths[name] = path
     }
     guard let pending else { return paths }

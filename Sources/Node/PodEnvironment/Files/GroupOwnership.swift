@@ -5,6 +5,8 @@ struct GroupOwnership: Equatable, Sendable {
   var group: gid_t
   /// The policy `OnRootMismatch`.
   var trustsRoot = false
+  /// Storage such as NFS with `root_squash` refuses the change, and is used as it is.
+  var acceptsRefusal = false
 
   /// The bits that the group needs. With setgid, new files in a directory get its group.
   static func bits(isDirectory: Bool, isReadOnly: Bool) -> mode_t {
@@ -27,6 +29,13 @@ struct GroupOwnership: Equatable, Sendable {
   }
 
   private func change(_ file: OpenFile) throws(PodEnvironmentError) {
+    do { try setGroupAndMode(of: file) } catch {
+      let refusals = [EPERM, EACCES, EROFS, ENOTSUP, ENOSYS, EDQUOT, ESTALE]
+      guard acceptsRefusal, refusals.contains(error.code) else { throw error }
+    }
+  }
+
+  private func setGroupAndMode(of file: OpenFile) throws(PodEnvironmentError) {
     defer { withExtendedLifetime(file) {} }
     let status = try file.status()
     let emptyPath: Int32 = 0x1000  // AT_EMPTY_PATH

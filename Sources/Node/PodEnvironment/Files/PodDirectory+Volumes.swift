@@ -25,6 +25,9 @@ extension PodDirectory {
     let fields = record.dropLast().split(separator: " ", maxSplits: 2, omittingEmptySubsequences: false)
     guard fields.count == 3, fields[0] == Self.bootID else { return nil }
     var volume = ReadyVolume(path: String(fields[2]), isReadOnly: fields[1] == "ro")
+    if plan.plugin == nil, volume.path.contains("/pods/\(uid)/volume") {
+      return isStillMounted(volume.path) ? volume : nil
+    }
     guard stat(path: volume.path) != nil else { return nil }
     switch plan.source {
     case .hostPath, .image: return nil
@@ -35,6 +38,16 @@ extension PodDirectory {
       volume.isProjected = true
       return stat(path: volume.path + "/..data") == nil ? nil : volume
     }
+  }
+
+  /// A node in a mount namespace of its own loses its mounts without a reboot, and the empty mount point must not pass
+  /// for the volume. The mount table is asked, since the mount itself may hang.
+  private func isStillMounted(_ target: String) -> Bool {
+    guard let start = target.firstRange(of: "/pods/\(uid)/volumes/")?.lowerBound else {
+      return stat(path: target)?.type == S_IFBLK
+    }
+    guard let table = try? Self.nodeFile("/proc/self/mountinfo") else { return false }
+    return table.withCString { strstr($0, String(target[start...]) + " ") != nil }
   }
 
   /// Creates the volume, or completes it.

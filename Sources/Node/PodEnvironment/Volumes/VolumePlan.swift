@@ -21,6 +21,9 @@ struct VolumePlan: Equatable, Sendable {
     case memory(bytes: Int64?)
   }
 
+  /// Bounds the work that one pod can give the volume manager.
+  private static let maxMountedVolumes = 256
+
   /// A valid file name.
   let name: String
   let source: Source
@@ -39,6 +42,10 @@ struct VolumePlan: Equatable, Sendable {
 
   /// Plans the volumes that a container uses. As in upstream, the others are not set up.
   static func all(of pod: Pod, allocatable: FieldMap<Quantity>) throws(PodEnvironmentError) -> [VolumePlan] {
+    let mounted = pod.spec.volumes.count { $0.csi != nil || $0.nfs != nil || pod.claimName(of: $0) != nil }
+    guard mounted <= maxMountedVolumes else {
+      throw PodEnvironmentError("a pod may have at most \(maxMountedVolumes) claims and csi or nfs volumes")
+    }
     var plans: [VolumePlan] = []
     for volume in pod.usedVolumes {
       do { plans.append(try VolumePlan(volume, of: pod, allocatable: allocatable)) } catch {
