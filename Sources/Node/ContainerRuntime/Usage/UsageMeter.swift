@@ -5,7 +5,7 @@ internal import Kubelet
 internal import PodEnvironment
 
 /// Measures the node, its pods and their containers from their cgroups. The runtime is asked for writable layers, and
-/// for containers that have no cgroup on the machine. One that is away or hangs leaves gaps, but does not keep the
+/// for containers whose cgroup is missing or unused. One that is away or hangs leaves gaps, but does not keep the
 /// node's figures from eviction.
 actor UsageMeter {
   /// The cgroups of a pod at one time.
@@ -105,7 +105,10 @@ actor UsageMeter {
       return directory.locate(records, reader).map { pod in
         Reading(
           pod: pod, time: .current, whole: sample(pod.cgroup),
-          containers: pod.runningContainers.map { ($0, sample(pod.members[$0.id])) })
+          containers: pod.runningContainers.map { record in
+            // gVisor gives each container an empty cgroup, and only the runtime knows what it uses.
+            (record, sample(pod.members[record.id]).flatMap { $0[.cpuTime] == 0 ? nil : $0 })
+          })
       }
     }
     return readings ?? []
