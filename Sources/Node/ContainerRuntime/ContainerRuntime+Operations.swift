@@ -1,5 +1,7 @@
 internal import CRI
 internal import CredentialProviders
+internal import DeviceAllocation
+internal import DevicePlugins
 internal import KubeObject
 internal import KubeTypes
 internal import Kubelet
@@ -66,7 +68,8 @@ extension ContainerRuntime {
         container.image, credentials: await credentials(of: pod, image: container.image),
         sandbox: sandbox)
     case .createContainer(let container, let sandboxID, let attempt, let imageID):
-      try await create(container, of: pod, sandboxID: sandboxID, attempt: attempt, imageID: imageID)
+      try await create(
+        container, of: pod, sandboxID: sandboxID, attempt: attempt, imageID: imageID, devices: call.devices)
     case .startContainer(let id): try await client.startContainer(ContainerRecord.bareID(id))
     case .stopContainer(let id, let timeout):
       try await client.stopContainer(ContainerRecord.bareID(id), graceSeconds: timeout.secondsRoundedUp)
@@ -225,7 +228,8 @@ extension ContainerRuntime {
   // MARK: Containers
 
   private func create(
-    _ container: PodContainer, of pod: Pod, sandboxID: String, attempt: Int, imageID: String
+    _ container: PodContainer, of pod: Pod, sandboxID: String, attempt: Int, imageID: String,
+    devices: ContainerDevices
   ) async throws {
     guard let sandbox = records[pod.uid]?.sandboxes.first(where: { $0.id == sandboxID }) else {
       throw RuntimeFailure("the pod's sandbox \(sandboxID) is gone")
@@ -241,8 +245,10 @@ extension ContainerRuntime {
     do {
       try checkUserNamespaces(for: pod, handler: sandbox.runtimeHandler)
       context.targetID = try target(of: container, in: pod)
+      context.pluginEdits = try await devicePlugins?.prepare(devices) ?? ContainerEdits()
       context.inputs = try await environment.containerInputs(
-        of: pod, container: container.spec, attempt: attempt, podIPs: addresses(of: pod))
+        of: pod, container: container.spec, attempt: attempt, podIPs: addresses(of: pod),
+        deviceVariables: context.pluginEdits.environment)
       let inputs = try await environment.sandboxInputs(of: pod)
       (config, sandboxConfig) = try await translations.run(for: pod.uid) { [context] in
         (

@@ -1,5 +1,6 @@
 internal import CRI
 internal import CredentialProviders
+package import DevicePlugins
 internal import KubeObject
 internal import KubeTypes
 package import Kubelet
@@ -42,6 +43,7 @@ package actor ContainerRuntime {
 
   let settings: Settings
   let environment: PodEnvironment
+  let devicePlugins: DevicePlugins?
   let eventLoop: any EventLoop
   nonisolated let logger: Logger
   let deliver: @Sendable (Kubelet.Input) -> Void
@@ -84,7 +86,8 @@ package actor ContainerRuntime {
 
   /// Reads a few files of the kernel, but does not connect yet.
   package init(
-    _ settings: Settings, environment: PodEnvironment, on eventLoop: any EventLoop, logger: Logger,
+    _ settings: Settings, environment: PodEnvironment, devicePlugins: DevicePlugins? = nil,
+    on eventLoop: any EventLoop, logger: Logger,
     deliver: @escaping @Sendable (Kubelet.Input) -> Void
   ) {
     let metrics = RuntimeMetrics()
@@ -93,17 +96,20 @@ package actor ContainerRuntime {
       metrics.recordCall($0, $1, hasFailed: $2)
     }
     self.init(
-      settings, client: client, environment: environment, on: eventLoop, logger: logger, metrics: metrics,
+      settings, client: client, environment: environment, devicePlugins: devicePlugins, on: eventLoop,
+      logger: logger, metrics: metrics,
       deliver: deliver)
   }
 
   init(
-    _ settings: Settings, client: CRIClient, environment: PodEnvironment, on eventLoop: any EventLoop,
+    _ settings: Settings, client: CRIClient, environment: PodEnvironment, devicePlugins: DevicePlugins? = nil,
+    on eventLoop: any EventLoop,
     logger: Logger, metrics: RuntimeMetrics = RuntimeMetrics(),
     deliver: @escaping @Sendable (Kubelet.Input) -> Void
   ) {
     self.settings = settings
     self.environment = environment
+    self.devicePlugins = devicePlugins
     self.eventLoop = eventLoop
     self.logger = logger
     self.deliver = deliver

@@ -1,4 +1,5 @@
 internal import ControllerRuntime
+internal import DeviceAllocation
 internal import KubeHelpers
 internal import KubeObject
 internal import KubeTypes
@@ -13,6 +14,7 @@ extension Kubelet {
     let (hadEnded, wasTornDown) = (entry.worker.hasEnded, entry.worker.isTornDown)
     var actions = PodActions(entry.worker.pod, at: time)
     change(&entry, &actions)
+    requestDevices(for: &entry)
     entry.predecessors.removeAll { uid in
       entries[uid].map { $0.worker.hasEnded && !$0.worker.isRemoved } ?? true
     }
@@ -21,11 +23,16 @@ extension Kubelet {
       entry.budget.nextStepTime = time.uptime + stepPause(of: entry)
     }
     entry.timings.note(entry.worker, &actions)
-    effects.calls += actions.calls
+    effects.calls += actions.calls.map(addingDevices)
     effects.observations += actions.observations
     let events = actions.events.filter { entry.budget.takeEvent($0.type, at: time.uptime) }
     if !entry.isOrphan { record(events, about: entry.worker.pod, &effects) }
     let hasEnded = entry.worker.hasEnded
+    if hasEnded {
+      devices.release(podUID: uid)
+    } else if entry.worker.ending != nil {
+      devices.stop(podUID: uid)
+    }
     // The scheduler gives away the room of a pod as soon as the API shows it as finished or gone.
     if hasEnded || entry.worker.isRemoved || entry.worker.pod.isTerminal, admission.release(uid) {
       needsReview = true
@@ -62,6 +69,7 @@ extension Kubelet {
     guard canAdmit else { return }
     removeOrphans(at: time, &effects)
     addStaticPods(at: time, &effects)
+    releaseDevicesOfLostPods()
     for pod in staticPods ?? [] where entries[pod.uid]?.awaitsAdmission == true {
       let node = registration.node ?? registration.newNode(at: time)
       decideAdmission(of: pod.uid, on: node, isCurrent: true, at: time, &effects)
@@ -87,7 +95,8 @@ extension Kubelet {
   private func startConditions(of entry: Entry) -> PodWorker.StartConditions {
     let runtime = registration.health.runtime
     return PodWorker.StartConditions(
-      mayStart: entry.references.isComplete && entry.predecessors.isEmpty && runtime?.runtimeProblem == nil,
+      mayStart: entry.references.isComplete && entry.predecessors.isEmpty && runtime?.runtimeProblem == nil
+        && devices.mayStart(podUID: entry.worker.pod.uid),
       networkProblem: runtime?.networkProblem, podCIDRs: podCIDRs,
       runtimeHandler: entry.references.runtimeHandler, assignsDevices: settings.capabilities.assignsDevices)
   }

@@ -1,4 +1,5 @@
 package import ControllerRuntime
+package import DeviceAllocation
 internal import KubeClient
 internal import KubeHelpers
 package import KubeObject
@@ -49,6 +50,8 @@ package struct Kubelet: Sendable {
     case images([RuntimeImage])
     /// The unique names of the attached volumes that are mounted on the node, or may be.
     case heldVolumes([String])
+    /// A checkpoint has to be restored before the runtime reports.
+    case devices(DeviceManager.Input)
     case runtimeResult(RuntimeResult)
     /// The runtime's state of a pod has changed without a call, as when a container has exited.
     case runtimeChanged(podUID: String, PodRuntimeState)
@@ -78,6 +81,7 @@ package struct Kubelet: Sendable {
     var isOrphan = false
     /// The pods that have to make way before this one starts.
     var predecessors: [String] = []
+    var hasRequestedDevices = false
     var isDeleted = false
     /// The API has ignored or refused the present status, so other requests no longer wait for that.
     var isStatusFutile = false
@@ -98,6 +102,7 @@ package struct Kubelet: Sendable {
   var registration: NodeRegistration
   private var lease: NodeLease
   var admission = PodAdmission()
+  var devices = DeviceManager()
   var pressure = NodePressure()
   var eviction = EvictionProgress()
   var heldVolumes: [String]?
@@ -149,6 +154,7 @@ package struct Kubelet: Sendable {
     case .usage(let usage): observe(usage, at: time, &effects)
     case .images(let images): observe(images, at: time, &effects)
     case .heldVolumes(let names): observe(heldVolumes: names, &effects)
+    case .devices(let input): devices.handle(input, at: time.uptime)
     case .runtimeResult(let result):
       step(result.call.podUID, at: time, &effects) { entry, actions in
         entry.timings.finish(result.call)
@@ -161,15 +167,19 @@ package struct Kubelet: Sendable {
     case .response(.pod(let uid), let response): receive(response, forPod: uid, at: time, &effects)
     case .response(.mirrorPod(let key), let response): receive(response, forMirror: key, at: time, &effects)
     case .timer(.lease): lease.wake(at: time.uptime, &effects)
-    case .timer(.node): registration.wake(at: time.uptime, &effects)
+    case .timer(.node):
+      registration.wake(at: time.uptime, &effects)
+      devices.handle(.timer, at: time.uptime)
     case .timer(.pod(let uid)):
       entries[uid]?.gate.wake(at: time.uptime, &effects)
       step(uid, at: time, &effects) { _, _ in }
     case .timer(.mirrorPod(let key)): mirrors[key]?.gate.wake(at: time.uptime, &effects)
     case .shutdown: beginShutdown(at: time, &effects)
     }
-    while exchange(&needsReview, with: false) { review(at: time, &effects) }
-    advanceShutdown(at: time, &effects)
+    repeat {
+      while exchange(&needsReview, with: false) { review(at: time, &effects) }
+      advanceShutdown(at: time, &effects)
+    } while applyDeviceOutputs(at: time, &effects)
   }
 
   /// The request of a task from `KubeletEffects.readyTasks`, if it has one. Its response must be delivered.

@@ -1,5 +1,6 @@
 package import ControllerRuntime
 internal import DequeModule
+package import DeviceAllocation
 internal import KubeObject
 internal import KubeTypes
 package import Metrics
@@ -10,6 +11,7 @@ package struct KubeletComponent: HostedComponent {
   package enum Effect: Sendable {
     case call(RuntimeCall)
     case reclaimImages
+    case devices(DeviceManager.Effect)
   }
 
   static let nodeWatch = SubscriptionID(0)
@@ -64,6 +66,7 @@ package struct KubeletComponent: HostedComponent {
     var decided = KubeletEffects()
     kubelet.handle(input, at: time, &decided)
     effects += decided.calls.map { .call($0) } + (decided.reclaimImages ? [.reclaimImages] : [])
+    effects += decided.devices.map { .devices($0) }
     for observation in decided.observations { series.record(observation) }
     for (task, uptime) in decided.timers { timers.insert(task, at: uptime) }
     var outputs: [ComponentOutput] = decided.events.map { .event($0) }

@@ -1,4 +1,5 @@
 package import ControllerRuntime
+package import DeviceAllocation
 package import KubeObject
 
 /// A part of the kubelet that has requests and timers of its own.
@@ -16,6 +17,7 @@ package struct KubeletEffects: Sendable {
   package static let timerHorizon = Duration.seconds(600)
 
   package var calls: [RuntimeCall] = []
+  package var devices: [DeviceManager.Effect] = []
   /// Tasks that may have a request. The host calls `Kubelet.takeRequest` once for each, when it has room: a
   /// request is built only then, so changes that pile up in the meantime become one write.
   package var readyTasks: [KubeletTask] = []

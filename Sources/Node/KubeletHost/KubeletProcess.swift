@@ -1,6 +1,8 @@
 internal import ComponentHost
 internal import ContainerRuntime
 internal import ControllerRuntime
+internal import DeviceAllocation
+internal import DevicePlugins
 internal import Glibc
 internal import HTTP
 internal import Host
@@ -91,29 +93,44 @@ package struct KubeletProcess: Sendable {
       logger: logger)
     let environment = PodEnvironment(
       settings: environmentSettings, client: sourceClient, volumes: volumes, on: sourceLoop, logger: logger)
-    let plugins = PluginWatcher(
-      directory: volumes.registryDirectory, handlers: ["CSIPlugin": volumes], on: sourceLoop, logger: logger)
     try await host.run(KubeletComponent(Kubelet(node, settings: configuration.kubelet))) { link in
-      try await run(link, credentials, environment, volumes, plugins, serving: serving.next())
+      try await run(link, credentials, environment, volumes, sources: sourceLoop, serving: serving.next())
     }
   }
 
   private func run(
     _ link: ComponentLink<KubeletComponent>, _ credentials: NodeCredentials, _ environment: PodEnvironment,
-    _ volumes: NodeVolumes, _ plugins: PluginWatcher, serving: any EventLoop
+    _ volumes: NodeVolumes, sources: any EventLoop, serving: any EventLoop
   ) async throws {
     let deliver: @Sendable (Kubelet.Input) -> Void = { input in link.send { $0.deliver(input, at: $1) } }
     // The Node's status is not written before the runtime has reported, so it never lacks these.
     deliver(.heldVolumes(volumes.inheritedVolumes))
+    // A device plugin decides how much it sends, so those have a thread of their own.
+    let (root, deviceLoop) = (
+      configuration.environment.rootDirectory, MultiThreadedEventLoopGroup(numberOfThreads: 1).next()
+    )
+    let devices = try DevicePlugins(rootDirectory: root, on: deviceLoop, logger: logger) {
+      deliver(.devices($0))
+    }
+    let podResources = PodResourcesServer(rootDirectory: root) {
+      let (pods, devices) = await link.read { component, _ in component.kubelet }.podResources
+      return PodResources(pods: pods, devices: devices)
+    }
+    let plugins = PluginWatcher(
+      directory: volumes.registryDirectory, handlers: ["CSIPlugin": volumes, "DevicePlugin": devices],
+      on: sources, logger: logger)
     var runtimeSettings = configuration.runtime
     runtimeSettings.nodeIPs = node.addresses
     for (resource, amount) in podLimits { runtimeSettings.allocatable[resource] = amount }
     // Pods decide how many probes there are and how much they return, so those stay off the thread of the Lease.
     let runtimeLoop = MultiThreadedEventLoopGroup(numberOfThreads: 1).next()
     let runtime = ContainerRuntime(
-      runtimeSettings, environment: environment, on: runtimeLoop, logger: logger, deliver: deliver)
+      runtimeSettings, environment: environment, devicePlugins: devices, on: runtimeLoop, logger: logger,
+      deliver: deliver)
     let backend = NodeBackend(link: link, runtime: runtime, document: configuration.document) { text in
       credentials.writeMetrics(into: &text)
+      await devices.writeMetrics(into: &text)
+      await podResources.writeMetrics(into: &text)
     }
     var server: KubeletServer?
     if configuration.servesAPI {
@@ -132,6 +149,10 @@ package struct KubeletProcess: Sendable {
       tasks.addTask(executorPreference: globalConcurrentExecutor) { await runtime.run() }
       tasks.addTask(executorPreference: globalConcurrentExecutor) { await volumes.run() }
       tasks.addTask(executorPreference: globalConcurrentExecutor) { await plugins.run() }
+      tasks.addTask(executorPreference: globalConcurrentExecutor) { await devices.run() }
+      tasks.addTask(executorPreference: globalConcurrentExecutor) {
+        await podResources.run(on: deviceLoop, logger: logger)
+      }
       tasks.addTask(executorPreference: globalConcurrentExecutor) { await forwardReports(of: volumes, link) }
       tasks.addTask(executorPreference: globalConcurrentExecutor) {
         await watchManifests(environment, deliver)
@@ -141,6 +162,7 @@ package struct KubeletProcess: Sendable {
         switch effect {
         case .call(let call): runtime.submit(call)
         case .reclaimImages: runtime.reclaimImages()
+        case .devices(let effect): devices.submit(effect)
         }
       }
     }

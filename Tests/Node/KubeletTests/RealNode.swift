@@ -1,4 +1,5 @@
 import ControllerRuntime
+import DeviceAllocation
 import InMemoryCluster
 import KubeObject
 import KubeSchema
@@ -13,6 +14,7 @@ final class RealNode {
     var runtime = ScriptedRuntime()
     var status = RuntimeStatus(name: "scripted", version: "1")
     var manifests: [Pod] = []
+    var deviceCheckpoint = DeviceCheckpoint()
     var reachesAPI = true
     /// Calls of these operations get no result.
     var hangs: Set<String> = []
@@ -54,6 +56,7 @@ final class RealNode {
         machine.reclaims += effects.reclaimImages ? 1 : 0
         timers += effects.timers
         ready += effects.readyTasks
+        inputs += effects.devices.map { .devices(perform($0)) }
         for call in effects.calls where !machine.hangs.contains(call.name) {
           inputs.append(.runtimeResult(machine.runtime.perform(call, now: time.now)))
         }
@@ -68,11 +71,23 @@ final class RealNode {
       return outputs
     }
 
+    private func perform(_ effect: DeviceManager.Effect) -> DeviceManager.Input {
+      switch effect {
+      case .call(let call): return .result(call, .allocated([]))
+      case .save(let checkpoint):
+        machine.deviceCheckpoint = checkpoint
+        return .saved(error: nil)
+      }
+    }
+
     private mutating func translate(_ input: ComponentInput, at time: ComponentTime) -> [Kubelet.Input] {
       switch input {
       case .started:
         let pods = machine.runtime.pods.sorted { $0.key < $1.key }.map(\.value)
-        return [.staticPods(machine.manifests), .runtimeStatus(machine.status), .runtimePods(pods)]
+        return [
+          .devices(.restored(machine.deviceCheckpoint)), .staticPods(machine.manifests),
+          .runtimeStatus(machine.status), .runtimePods(pods),
+        ]
       case .watch(SubscriptionID(0), .replace(let objects, _)): return [.node(objects.first.map { Node($0) })]
       case .watch(SubscriptionID(0), .put(let object)): return [.node(Node(object))]
       case .watch(SubscriptionID(1), .replace(let objects, _)): return [.pods(objects.map { Pod($0) })]

@@ -1,4 +1,5 @@
 internal import CRI
+internal import DevicePlugins
 internal import KubeObject
 internal import KubeTypes
 internal import Kubelet
@@ -12,6 +13,8 @@ struct PodTranslation: Sendable {
     var attempt = 0
     var image = CRIImage()
     var inputs = ContainerInputs()
+    /// Its variables are among the `inputs`.
+    var pluginEdits = ContainerEdits()
     /// The running container whose processes an ephemeral container is to see.
     var targetID: String?
     var supportsRecursiveReadOnlyMounts = false
@@ -89,7 +92,29 @@ struct PodTranslation: Sendable {
     config.tty = container.tty
     config.linux.resources = resources(of: container)
     config.linux.securityContext = try securityContext(of: container, context)
+    Self.apply(context.pluginEdits, to: &config)
     return config
+  }
+
+  /// The pod's own mounts and the kubelet's annotations override those of device plugins.
+  private static func apply(_ edits: ContainerEdits, to config: inout CRIContainerConfig) {
+    let taken = Set(config.mounts.map(\.containerPath))
+    for mount in edits.mounts where !taken.contains(mount.containerPath) {
+      config.mounts.append(
+        .with {
+          ($0.hostPath, $0.containerPath) = (mount.hostPath, mount.containerPath)
+          $0.readonly = mount.isReadOnly
+        })
+    }
+    for device in edits.devices {
+      config.devices.append(
+        .with {
+          ($0.hostPath, $0.containerPath) = (device.hostPath, device.containerPath)
+          $0.permissions = device.permissions
+        })
+    }
+    config.annotations.merge(edits.annotations) { own, _ in own }
+    config.cdiDevices = edits.cdiDevices.map { name in .with { $0.name = name } }
   }
 
   private var identity: [String: String] {

@@ -15,7 +15,7 @@ extension Kubelet {
     guard canAdmit, entries[uid]?.awaitsAdmission == true, let pod = entries[uid]?.worker.pod else { return }
     // The API does not show every pod as started: a static one, or one whose status was yet to be written.
     if inheritedUIDs.remove(uid) != nil { return admit(pod, after: [], at: time, &effects) }
-    let allocatable = registration.description.allocatable(of: node)
+    let allocatable = allocatableForAdmission(on: node)
     var obstacle =
       shutdown.map { _ in NodeShutdown.rejection }
       ?? PodSupport.obstacle(to: pod, runtime: registration.health.runtime, settings)

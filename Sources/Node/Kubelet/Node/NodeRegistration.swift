@@ -1,4 +1,5 @@
 internal import ControllerRuntime
+internal import DeviceAllocation
 internal import KubeClient
 internal import KubeObject
 internal import KubeSchema
@@ -14,6 +15,8 @@ struct NodeRegistration: Sendable {
   private(set) var podCIDRs: [CIDR] = []
   private(set) var hasCreatedNode = false
   var health = NodeHealth()
+  /// By the resources of device plugins.
+  var deviceAmounts: [String: DeviceManager.Amount] = [:]
   /// Nothing is written before the API has said whether it has the Node.
   private var hasObservedNode = false
   private var gate = RequestGate(.node)
@@ -84,6 +87,10 @@ struct NodeRegistration: Sendable {
 
   private func status(of node: Node, volumesInUse: [String], at time: ComponentTime) -> NodeStatus {
     var status = description.status(of: node)
+    for (resource, amount) in deviceAmounts.sorted(by: { $0.key < $1.key }) {
+      status.capacity[resource] = Quantity(Int64(amount.capacity))
+      status.allocatable[resource] = Quantity(Int64(amount.allocatable))
+    }
     status.volumesInUse = volumesInUse
     health.update(&status, hostFeatures: description.declaredFeatures, now: time.now, uptime: time.uptime)
     return status

@@ -1,3 +1,4 @@
+package import DeviceAllocation
 package import KubeObject
 package import KubeTypes
 
@@ -54,6 +55,8 @@ package struct RuntimeCall: Sendable {
   /// The name of the container. Empty for an operation on the whole pod.
   package var container: String
   package var operation: Operation
+  /// What device plugins have given to the container that is to be created.
+  package var devices = ContainerDevices()
   /// Saves each probe a search through the pod's containers.
   var knownSpec: Container?
 
