@@ -21,6 +21,7 @@ import Testing
     "APIServer/Conversions", "APIServer/Printers", "APIServer/CustomResources",
     "Kubernetes/KubeTypes", "Kubernetes/KubeHelpers", "Kubernetes/Quotas", "Kubernetes/ControllerRuntime",
     "Controllers", "Node/Kubelet", "Node/SimulatedNodes", "Node/KubeProxy/Core",
+    "Node/VolumeManager", "Node/DeviceAllocation", "Node/ContainerStatistics/Core",
     "Node/NFTables/Model", "Node/NetworkPolicies/Core",
     "Node/ClusterDNS/Wire", "Node/ClusterDNS/Zone", "Node/NodeNetwork/Decisions",
     "Node/ContainerRuntime/Configuration", "Node/PodEnvironment/Volumes", "Node/PodEnvironment/Containers",
