@@ -54,7 +54,10 @@ struct BuiltInMounts: Sendable {
   func expand(_ use: VolumeUse) async throws {
     let device = Self.source(of: use)
     guard !use.record.isBlock, try await Self.isDevice(device) else { return }
-    let path = layout.stagingPath(use.record)
+    try await growFileSystem(on: device, mountedAt: layout.stagingPath(use.record))
+  }
+
+  func growFileSystem(on device: String, mountedAt path: String) async throws {
     switch try await signatures(on: device)["TYPE"] ?? "" {
     case "ext3", "ext4": _ = try await run("resize2fs", [device])
     case "xfs": _ = try await run("xfs_growfs", ["-d", path])

@@ -149,14 +149,25 @@ extension NodeVolumes: PluginHandler {
   private func keepListingCurrent() async {
     // Drivers that have left while the kubelet was down are taken off when the others have had time to register.
     var isSwept = false
+    var stranded: Set<VolumeRecord> = []
     let start = ContinuousClock.now
     while (try? await Task.sleep(for: .seconds(registry.instances.isEmpty ? 10 : 2))) != nil {
       if .now - start > .seconds(30), !exchange(&isSwept, with: true) { updateListing() }
+      if isSwept { warnOfStrandedStages(besides: &stranded) }
       for (name, instances) in registry.instances {
         guard let period = updatePeriod(of: name), let last = instances.last?.lastAsked, .now - last >= period
         else { continue }
         Task { await askAgain(name) }
       }
+    }
+  }
+
+  private func warnOfStrandedStages(besides known: inout Set<VolumeRecord>) {
+    let former = exchange(&known, with: Set(manager.strandedStages))
+    for record in known.subtracting(former) {
+      logger.warning(
+        "a volume stays staged and attached until its CSI driver registers again",
+        metadata: ["driver": "\(record.driver)", "directory": "\(layout.stagingPath(record))"])
     }
   }
 

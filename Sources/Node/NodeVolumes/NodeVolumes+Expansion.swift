@@ -12,12 +12,13 @@ extension NodeVolumes {
     let name = use.record.uniqueName
     var expansion = expansions[name] ?? ClaimExpansion()
     defer { expansions[name] = expansion }
+    guard expansion.refusedPod != use.pod.uid else { return false }
     // An outage of the API is not a failure to expand. The next check makes up for it.
     guard let key = use.claim, var claim = try? await api.get(PersistentVolumeClaim.self, key),
       claim.spec.volumeName == use.record.name
     else { return false }
     var volume: PersistentVolume?
-    if expansion.needsVolume(for: claim) {
+    if expansion.needsVolume(for: claim, isLocal: use.record.plugin == .local) {
       volume = try? await api.get(PersistentVolume.self, ObjectKey(name: use.record.name))
     }
     guard let step = expansion.step(for: claim, volume) else { return false }
@@ -31,6 +32,7 @@ extension NodeVolumes {
       }
     } catch {
       let (failure, code) = (VolumeCall.Failure(error), (error as? GRPCStatus)?.code)
+      if code == .failedPrecondition { expansion.refusedPod = use.pod.uid }
       guard failure.isFinal, step.updatesClaim else { throw failure }
       let marked = expansion.failed(
         claim, step, message: failure.message,

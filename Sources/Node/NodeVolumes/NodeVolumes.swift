@@ -53,7 +53,10 @@ package actor NodeVolumes: VolumeService {
     for name in ["plugins", "plugins_registry", "pods"] {
       try VolumeLayout.makeDirectories("\(layout.root)/\(name)")
     }
-    let manager = VolumeManager(found: layout.found())
+    let manager = VolumeManager(
+      found: layout.found {
+        logger.warning("cannot read a volume's vol_data.json", metadata: ["directory": "\($0)"])
+      })
     (self.layout, self.manager, self.client, self.loop, self.logger) = (layout, manager, client, loop, logger)
     (mounts, api) = (BuiltInMounts(layout: layout), StorageAPI(client))
     (inheritedVolumes, held) = (manager.heldVolumes, manager.heldVolumes)
@@ -176,10 +179,6 @@ package actor NodeVolumes: VolumeService {
       }
       try await removeRecord(of: call)
     case .unstage:
-      guard try await !BlockingThread.run({ [layout] in layout.hasPodEntry(record) }) else {
-        throw VolumeCall.Failure(
-          "a pod still has the volume, with an unreadable vol_data.json", isFinal: true)
-      }
       if !isCSI {
         try await BuiltInMounts.unmount(layout.stagingPath(record))
       } else if try driver(of: record).traits.capabilities.contains(.staging) {
@@ -201,10 +200,10 @@ package actor NodeVolumes: VolumeService {
     }
   }
 
-  /// The failures for which no pod waits. The kubelet reports the others.
+  /// The failures for which no pod may wait, such as one that has outlived a kubelet. The kubelet reports the others.
   private func report(_ failure: VolumeCall.Failure, of call: VolumeCall) {
     switch call.action {
-    case .publish(let use) where call.prior == .present:
+    case .stage(let use) where call.prior != .absent, .publish(let use) where call.prior != .absent:
       record(event: use.pod, .warning, "FailedMount", call.describe(failure))
     case .expand(let use): record(event: use.pod, .warning, "VolumeResizeFailed", call.describe(failure))
     case .unstage:

@@ -83,7 +83,12 @@ struct VolumeLayout: Sendable {
   }
 
   func removeStage(_ record: VolumeRecord) throws {
-    try Self.remove(stagingPath(record))
+    let path = stagingPath(record)
+    // A driver may leave notes beside a raw block volume. A mount point would give EBUSY, so these are not on a volume.
+    if record.isBlock, rmdir(path) != 0, errno == ENOTEMPTY {
+      for name in Self.names(in: path) { unlink("\(path)/\(name)") }
+    }
+    try Self.remove(path)
     guard record.plugin == .csi else { return }
     try removeData(of: record)
   }
@@ -96,20 +101,12 @@ struct VolumeLayout: Sendable {
     if record.isBlock { try removeData(of: record) }
   }
 
-  /// Whether a pod has an entry for the volume, even one whose record cannot be read.
-  func hasPodEntry(_ record: VolumeRecord) -> Bool {
-    Self.names(in: root + "/pods").contains { uid in
-      Self.exists(podEntry(record, uid))
-        && (record.isBlock || Self.read(podEntry(record, uid))?.isInline != true)
-    }
-  }
-
   /// A raw block volume has one file for its stage and all its publications, which goes with the last of them.
   private func removeData(of record: VolumeRecord) throws {
     if record.isBlock {
       let isPublished = rmdir("\(devices)/publish/\(record.name)") != 0 && errno != ENOENT
-
-      guard !isPublished, !hasPodEntry(record), !Self.exists(stagingPath(record)) else { return }
+      let isLinked = Self.names(in: root + "/pods").contains { Self.exists(podEntry(record, $0)) }
+      guard !isPublished, !isLinked, !Self.exists(stagingPath(record)) else { return }
     }
     try Self.remove(dataDirectory(record) + Self.dataFile)
     rmdir(dataDirectory(record))
@@ -132,19 +129,30 @@ struct VolumeLayout: Sendable {
   // MARK: Finding
 
   /// All that is recorded. It looks at no mount point, so storage that hangs does not hold up the kubelet's start.
-  func found() -> [FoundVolume] {
+  /// `warn` gets each directory whose record cannot be read.
+  func found(warn: (String) -> Void = { _ in }) -> [FoundVolume] {
+    func read(_ directory: String, name: String? = nil, isBlock: Bool = false) -> VolumeRecord? {
+      let record = Self.read(directory, name: name, isBlock: isBlock)
+      if record == nil { warn(directory) }
+      return record
+    }
+    func blockRecord(_ name: String) -> VolumeRecord? {
+      read("\(devices)/\(name)/data", name: name, isBlock: true)
+    }
     var stages = Self.names(in: localMounts).map { VolumeRecord(local: $0, isBlock: false) }
     stages += Self.names(in: devices + "/staging").compactMap(blockRecord)
     for driver in Self.names(in: csi) where driver != "volumeDevices" {
-      stages += Self.names(in: "\(csi)/\(driver)").compactMap { Self.read("\(csi)/\(driver)/\($0)") }
+      stages += Self.names(in: "\(csi)/\(driver)").compactMap { read("\(csi)/\(driver)/\($0)") }
     }
     var found = stages.map { FoundVolume($0, podUID: nil) }
     for uid in Self.names(in: root + "/pods") {
       func names(_ plugin: VolumeRecord.Plugin, isBlock: Bool = false) -> [String] {
         Self.names(in: podFolder(plugin, isBlock: isBlock, uid))
       }
-      var records = names(.csi).compactMap {
-        Self.read(podFolder(.csi, isBlock: false, uid) + "/" + $0, name: $0)
+      // A stage that was found without its pod would be undone under that pod.
+      var records = names(.csi).compactMap { name in
+        read(podFolder(.csi, isBlock: false, uid) + "/" + name, name: name)
+          ?? stages.first { $0.plugin == .csi && !$0.isBlock && $0.name == name }
       }
       records += names(.csi, isBlock: true).compactMap(blockRecord)
       records += names(.local).map { VolumeRecord(local: $0, isBlock: false) }
@@ -153,10 +161,6 @@ struct VolumeLayout: Sendable {
       found += records.map { FoundVolume($0, podUID: uid) }
     }
     return found
-  }
-
-  private func blockRecord(_ name: String) -> VolumeRecord? {
-    Self.read("\(devices)/\(name)/data", name: name, isBlock: true)
   }
 
   private static func read(_ directory: String, name: String? = nil, isBlock: Bool = false) -> VolumeRecord? {

@@ -34,7 +34,7 @@ extension PodEnvironment {
         continue
       }
       let target = await volumeService.target(of: use)
-      var path = try NodePath(target.path, type: source.isBlock ? .unchecked : .directory)
+      var path = try NodePath(target.path, type: source.isBlock ? .unchecked : .local)
       path.isReadOnly = source.isReadOnly || use.isReadOnly
       if target.needsOwnership { path.ownership = pod.groupOwnership }
       path.ownership?.acceptsRefusal = true
@@ -82,7 +82,7 @@ extension PodEnvironment {
       source = VolumeSource(isReadOnly: false, use: VolumeUse(inline: volume, of: pod))
     default: return nil
     }
-    try source.checkMode(ofVolume: plan.name, in: pod)
+    try source.checkMode(of: plan)
     if let path = source.path, path.type == .local,
       try await performFileWork({ stat(path: path.path)?.type == S_IFBLK })
     {

@@ -12,18 +12,30 @@ extension PodEnvironment {
   }
 
   private static let maxMeasurementAge = Duration.seconds(10)
+  /// A measurement takes a thread or a connection, and a pod decides how many volumes it has.
+  private static let maxMeasurementsPerPod = 4
 
   /// Volumes are measured only when somebody asks, each at most once at a time. One that has not answered within half a
   /// second is reported as it was before.
   package func volumeStatistics() async -> [VolumeStatistics] {
     var started: [(uid: String, name: String)] = []
     for (uid, tracked) in pods {
-      for (name, volume) in tracked.volumes where tracked.plugins[name] == nil && !volume.isImage {
+      guard tracked.volumes.count > tracked.plugins.count else { continue }
+      for spec in tracked.pod.spec.volumes {
+        let name = spec.name
+        guard tracked.plugins[name] == nil, let volume = tracked.volumes[name], !volume.isImage else {
+          continue
+        }
         let former = tracked.measurements[name]
         if let former, former.time.map({ .now - $0 < Self.maxMeasurementAge }) ?? true { continue }
         pods[uid]?.measurements[name] = Measurement(statistics: former?.statistics)
+        pods[uid]?.unmeasured[volume.path, default: []].append((name, tracked.pod.claimName(of: spec)))
         started.append((uid, name))
-        Task { await measure(name, at: volume.path, of: tracked.pod) }
+      }
+      for _ in 0..<min(Self.maxMeasurementsPerPod - tracked.measuringTasks, pods[uid]?.unmeasured.count ?? 0)
+      {
+        pods[uid]?.measuringTasks += 1
+        Task { await measureVolumes(of: tracked.pod) }
       }
     }
     for _ in 0..<50 {
@@ -40,16 +52,21 @@ extension PodEnvironment {
     return await volumeService?.metrics(others: counts) ?? []
   }
 
-  private func measure(_ name: String, at path: String, of pod: Pod) async {
-    let statistics = await volumeService?.usage(at: path, podUID: pod.uid).map { usage in
-      let claim = pod.spec.volumes.first { $0.name == name }.flatMap { pod.claimName(of: $0) }
-      var result = VolumeStatistics(
-        podUID: pod.uid, namespace: pod.namespace, volume: name, claim: claim, time: .now())
-      (result.capacityBytes, result.availableBytes) = (usage.capacityBytes, usage.availableBytes)
-      (result.usedBytes, result.inodes) = (usage.usedBytes, usage.inodes)
-      (result.inodesFree, result.inodesUsed) = (usage.inodesFree, usage.inodesUsed)
-      return result
+  private func measureVolumes(of pod: Pod) async {
+    while let (path, volumes) = pods[pod.uid]?.unmeasured.popFirst() {
+      let usage = await volumeService?.usage(at: path, podUID: pod.uid)
+      for (name, claim) in volumes {
+        let statistics = usage.map { usage in
+          var result = VolumeStatistics(
+            podUID: pod.uid, namespace: pod.namespace, volume: name, claim: claim, time: .now())
+          (result.capacityBytes, result.availableBytes) = (usage.capacityBytes, usage.availableBytes)
+          (result.usedBytes, result.inodes) = (usage.usedBytes, usage.inodes)
+          (result.inodesFree, result.inodesUsed) = (usage.inodesFree, usage.inodesUsed)
+          return result
+        }
+        pods[pod.uid]?.measurements[name] = Measurement(statistics: statistics, time: .now)
+      }
     }
-    pods[pod.uid]?.measurements[name] = Measurement(statistics: statistics, time: .now)
+    pods[pod.uid]?.measuringTasks -= 1
   }
 }

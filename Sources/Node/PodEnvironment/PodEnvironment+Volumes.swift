@@ -40,7 +40,7 @@ extension PodEnvironment {
     let plans = all.filter { pods[uid]?.volumes[$0.name] == nil }
     guard !plans.isEmpty else { return }
     defer { restartTokenRenewal(uid) }
-    let existing = try await performFileWork { plans.map(directory.existingVolume) }
+    let existing = try await performFileWork { directory.existingVolumes(plans) }
     for case (let plan, let volume?) in zip(plans, existing) {
       record(volume, plan, uid)
       adopt(plan, of: pod)

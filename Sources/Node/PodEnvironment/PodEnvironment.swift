@@ -29,6 +29,9 @@ package actor PodEnvironment {
     /// Tells the volume manager of the volumes that an earlier kubelet has set up.
     var adoptions: [Task<Void, Never>] = []
     var measurements: [String: Measurement] = [:]
+    /// The volumes that wait to be measured, by their path, and the tasks that work on them.
+    var unmeasured: [String: [(name: String, claim: String?)]] = [:]
+    var measuringTasks = 0
   }
 
   private typealias Report = (id: SubscriptionID, updates: [WatchUpdate])

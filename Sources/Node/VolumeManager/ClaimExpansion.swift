@@ -16,14 +16,17 @@ package struct ClaimExpansion: Sendable {
   /// The claim's capacity when the volume was first seen or last expanded here.
   private var knownSize: Quantity?
   private var hasFailedForGood = false
+  /// The UID of the pod under which the driver has refused to expand a volume that is in use. The next pod tries again.
+  package var refusedPod: String?
 
   package init() {}
 
-  /// Whether `step` needs the PersistentVolume. That is so if no resizer reports what it has allocated.
-  package func needsVolume(for claim: PersistentVolumeClaim) -> Bool {
+  /// Whether `step` needs the PersistentVolume. That is so if no resizer reports what it has allocated. A local volume
+  /// grows without a new request.
+  package func needsVolume(for claim: PersistentVolumeClaim, isLocal: Bool) -> Bool {
     guard claim.status.allocatedResources["storage"] == nil else { return false }
     let (capacity, request) = (claim.status.capacity["storage"], claim.spec.resources.requests["storage"])
-    return knownSize == nil || (capacity ?? Quantity(0)) < (request ?? Quantity(0))
+    return isLocal || knownSize == nil || (capacity ?? Quantity(0)) < (request ?? Quantity(0))
   }
 
   package mutating func step(for claim: PersistentVolumeClaim, _ volume: PersistentVolume?) -> Step? {

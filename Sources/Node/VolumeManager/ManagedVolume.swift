@@ -40,8 +40,6 @@ struct ManagedVolume: Sendable {
   }
 
   static let backoff = Backoff(initial: .milliseconds(500), maximum: .seconds(30))
-  /// A node may not watch claims, so it has to ask.
-  static let expansionPeriod = Duration.seconds(15)
   static let republishPeriod = Duration.seconds(30)
 
   /// The record of the stage, while that is not absent.
@@ -52,6 +50,9 @@ struct ManagedVolume: Sendable {
   private(set) var inFlight: (step: Step, call: VolumeCall)?
 
   init(_ record: VolumeRecord) { self.record = record }
+
+  /// A node may not watch claims, so it has to ask. Local volumes are many, and only an administrator enlarges them.
+  private var expansionPeriod: Duration { .seconds(record.plugin == .csi ? 15 : 60) }
 
   var isGone: Bool { stage == .absent && publications.isEmpty && inFlight == nil }
 
@@ -78,7 +79,11 @@ struct ManagedVolume: Sendable {
       guard let use = publication.use, let spec = driver.spec, isAttached, obstacle(to: use, driver) == nil
       else { continue }
       if driver.stages(use.record), stage != .present {
-        steps.append((.stage, target))
+        // Only a writer formats a blank device, so a reader must not take its turn.
+        let reader = steps.firstIndex {
+          $0.step == .stage && $0.target.flatMap { publications[$0]?.use?.isReadOnly } == true
+        }
+        steps.insert((.stage, target), at: use.isReadOnly ? steps.endIndex : reader ?? steps.endIndex)
       } else if publication.presence != .present {
         steps.append((.publish(target), target))
       } else {
@@ -141,7 +146,8 @@ struct ManagedVolume: Sendable {
     case (.publish(let target), let failure?):
       if call.leavesNothing(after: failure) { publications[target]?.presence = .absent }
     case (.expand, _):
-      retries[step]?.time = max(retry.time, now + Self.expansionPeriod)
+      retry.time = max(retry.time, now + expansionPeriod)
+      retries[step] = retry
       for (target, publication) in publications where publication.presence == .present {
         publications[target]?.isSizeChecked = true
       }

@@ -34,7 +34,7 @@ package struct VolumeDriver: Sendable {
   func stages(_ record: VolumeRecord) -> Bool { capabilities.contains(.staging) && !record.isInline }
 
   func expands(_ use: VolumeUse) -> Bool {
-    capabilities.contains(.expansion) && use.claim != nil && !use.isReadOnly
+    capabilities.contains(.expansion) && use.canGrow && !use.isReadOnly
   }
 
   /// Why the driver does not take such a volume.

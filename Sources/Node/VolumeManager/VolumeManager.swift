@@ -124,6 +124,11 @@ package struct VolumeManager: Sendable {
     }.keys.sorted()
   }
 
+  /// The stages that no pod has, and that only a driver can undo that is not registered.
+  package var strandedStages: [VolumeRecord] {
+    volumes.values.filter { $0.publications.isEmpty && driver(of: $0.record) == nil }.map(\.record)
+  }
+
   package func progress(of use: VolumeUse) -> VolumeProgress {
     let (record, target) = (use.record, Self.target(of: use))
     func failed(_ cause: String) -> VolumeProgress {

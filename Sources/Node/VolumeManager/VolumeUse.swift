@@ -1,3 +1,4 @@
+internal import KubeHelpers
 package import KubeObject
 package import KubeTypes
 internal import PKI
@@ -18,6 +19,8 @@ package struct VolumeUse: Sendable {
   package private(set) var stageSecret: ObjectKey?
   package private(set) var publishSecret: ObjectKey?
   package private(set) var expandSecret: ObjectKey?
+  /// False for an inline volume, and for one of the class `local-path`, whose size means nothing.
+  private(set) var canGrow = false
 
   /// Nil unless the volume is of the type `csi`, `local` or `nfs`.
   package init?(_ volume: PersistentVolume, claim: ObjectKey, isReadOnly: Bool, for pod: Pod) {
@@ -43,6 +46,7 @@ package struct VolumeUse: Sendable {
     self.pod = pod
     self.isReadOnly = isReadOnly || spec.nfs?.readOnly == true
     (self.claim, mountOptions) = (claim, spec.mountOptions)
+    canGrow = volume.annotations[VolumeAnnotation.provisionedBy] != "tern.dev/local-path"
     if !spec.accessModes.isEmpty { accessModes = spec.accessModes }
   }
 

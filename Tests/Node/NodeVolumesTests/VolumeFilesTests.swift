@@ -1,5 +1,6 @@
 import FoundationEssentials
 import Glibc
+import HTTP2
 import Host
 import KubeObject
 import KubeTypes
@@ -82,5 +83,71 @@ final class VolumeFilesTests: Sendable {
     }
 
     #expect(lines == (isFormatted ? ["mkfs.ext4 -q -m0 \(device)"] : []))
+  }
+
+  @Test func aDeviceIsNotFormattedForAReadOnlyMount() async throws {
+    let (device, use) = (root + "/device", try use("local: {path: /d}, mountOptions: [ro]"))
+    try SmallFile.replace(device, with: [UInt8](repeating: 0, count: 1 << 20))
+
+    let lines = try await commands { mounts in
+      await #expect(throws: VolumeCall.Failure.self) {
+        try await mounts.prepareFileSystem(on: device, for: use)
+      }
+    }
+
+    #expect(lines == [])
+  }
+
+  @Test(arguments: [
+    ("ext4", "resize2fs /d"), ("xfs", "xfs_growfs -d /m"), ("btrfs", "btrfs filesystem resize max /m"),
+    ("vfat", "a file system of type vfat cannot be expanded while mounted"),
+  ])
+  func aFileSystemIsGrownByItsOwnProgram(type: String, outcome: String) async throws {
+    var refusals: [String] = []
+    let lines = try await commands(signatures: "DEVNAME=/d\nTYPE=\(type)\n") {
+      do { try await $0.growFileSystem(on: "/d", mountedAt: "/m") } catch {
+        refusals.append(VolumeCall.Failure(error).message)
+      }
+    }
+    #expect(lines + refusals == [outcome])
+  }
+
+  @Test func aPodWithADamagedRecordKeepsItsStage() throws {
+    let record = VolumeRecord(driver: "d", handle: "h", name: "pv")
+    let directory = root + "/pods/u/volumes/kubernetes.io~csi/pv"
+    try layout.recordStage(record)
+    try layout.recordPublication(record, "u")
+    try SmallFile.replace(directory + "/vol_data.json", with: Array("{".utf8))
+
+    var warnings: [String] = []
+    let found = layout.found { warnings.append($0) }
+
+    #expect(found == [FoundVolume(record, podUID: nil), FoundVolume(record, podUID: "u")])
+    #expect(warnings == [directory])
+  }
+
+  @Test(arguments: [true, false])
+  func onlyTheStageOfARawBlockVolumeIsRemovedWithItsFiles(isBlock: Bool) throws {
+    let record = VolumeRecord(driver: "d", handle: "h", name: "pv", isBlock: isBlock)
+    try layout.recordStage(record)
+    try SmallFile.replace(layout.stagingPath(record) + "/note", with: [1])
+
+    try? layout.removeStage(record)
+
+    #expect(layout.found().isEmpty == isBlock)
+    #expect(FileManager.default.fileExists(atPath: layout.stagingPath(record) + "/note") == !isBlock)
+  }
+
+  @Test(arguments: [true, false]) func aCallThatWasNeverSentHasChangedNothing(isUnsent: Bool) {
+    #expect(VolumeCall.Failure(GRPCStatus(.unavailable, isUnprocessed: isUnsent)).isFinal == isUnsent)
+  }
+
+  @Test func inventedDriversAddNoSeries() {
+    let found = ["a", "b"].map { FoundVolume(VolumeRecord(driver: $0, handle: "h", name: $0), podUID: "u") }
+
+    let text = String(decoding: VolumeMetrics().text(VolumeManager(found: found), others: [:]), as: UTF8.self)
+
+    #expect(text.contains(#"{plugin_name="kubernetes.io/csi",state="actual_state_of_world"} 2"#))
+    #expect(!text.contains("kubernetes.io/csi:"))
   }
 }

@@ -53,4 +53,18 @@ struct ClaimExpansionTests {
       ])
     #expect(results[1].conditions.map(\.type) == ["NodeResizeError"])
   }
+
+  @Test func aLocalVolumeGrowsUnderItsPodWithoutANewRequest() throws {
+    var expansion = ClaimExpansion()
+    let claim = try PersistentVolumeClaim(
+      yaml: "{spec: {resources: {requests: {storage: '1'}}}, status: {capacity: {storage: '1'}}}")
+    #expect(expansion.step(for: claim, try PersistentVolume(yaml: "spec: {capacity: {storage: '1'}}")) == nil)
+
+    let step = expansion.step(for: claim, try PersistentVolume(yaml: "spec: {capacity: {storage: '2'}}"))
+
+    #expect(expansion.needsVolume(for: claim, isLocal: true))
+    #expect(!expansion.needsVolume(for: claim, isLocal: false))
+    let grown = expansion.finished(claim, try #require(step))
+    #expect(grown.status.capacity["storage"] == Quantity(2))
+  }
 }

@@ -20,6 +20,14 @@ func makeUse(pod: String = "a", mode: String = "ReadWriteOnce", name: String = "
   return VolumeUse(volume, claim: ObjectKey(name: "c"), isReadOnly: false, for: try makePod(pod))!
 }
 
+func makeLocalUse(pod: String = "a", isReadOnly: Bool = false, provisioner: String = "other") throws
+  -> VolumeUse
+{
+  let metadata = "{name: pv, annotations: {pv.kubernetes.io/provisioned-by: \(provisioner)}}"
+  let volume = try PersistentVolume(yaml: "{metadata: \(metadata), spec: {local: {path: /d}}}")
+  return VolumeUse(volume, claim: ObjectKey(name: "c"), isReadOnly: isReadOnly, for: try makePod(pod))!
+}
+
 func makeInlineUse(name: String, driver: String = "d", attributes: String = "") throws -> VolumeUse {
   let volume = try Volume(
     yaml: "{name: \(name), csi: {driver: \(driver), volumeAttributes: {\(attributes)}}}")

@@ -148,4 +148,40 @@ struct VolumeManagerTests {
     let use = try makeInlineUse(name: "v", attributes: "csi.storage.k8s.io/pod.name: other")
     #expect(driver.publishAttributes(of: use)["csi.storage.k8s.io/pod.name"] == "a")
   }
+
+  @Test(arguments: [("tern.dev/local-path", 0), ("other", 10)])
+  func aLocalClaimIsReadOnceAMinuteIfItCanGrow(provisioner: String, checks: Int) throws {
+    var node = try Harness()
+    node.manager.request(try makeLocalUse(provisioner: provisioner))
+
+    var calls: [String] = []
+    for second in 0..<600 {
+      node.now = .seconds(second)
+      calls += node.run()
+    }
+
+    #expect(calls == ["stage", "publish"] + Array(repeating: "expand", count: checks))
+  }
+
+  @Test func aVolumeIsStagedForAWriterRatherThanAReader() throws {
+    var node = try Harness()
+    node.manager.request(try makeLocalUse(pod: "a", isReadOnly: true))
+    node.manager.request(try makeLocalUse(pod: "b"))
+
+    let action = node.manager.plan(at: .zero).calls.first?.action
+
+    let pod: String? = if case .stage(let use) = action { use.pod.uid } else { nil }
+    #expect(pod == "b")
+  }
+
+  @Test func aStageWithoutItsDriverIsHeldAndNamed() throws {
+    let record = try makeUse().record
+    var node = try Harness(found: [FoundVolume(record, podUID: nil)])
+    #expect(node.manager.strandedStages == [])
+
+    node.manager.observe(driver: "d", nil)
+
+    #expect(node.run() == [])
+    #expect(node.manager.strandedStages == [record] && node.manager.heldVolumes == [uniqueName])
+  }
 }

@@ -9,8 +9,12 @@ extension PodDirectory {
     throws(PodEnvironmentError) -> [ContainerMount]
   {
     var mounts: [ContainerMount] = []
+    let mounted = plans.contains(where: \.volume.isMounted) ? MountedVolumes(podUID: uid) : nil
     for (index, plan) in plans.enumerated() {
       var mount = plan.mount
+      if let mounted, plan.volume.isMounted {
+        mount.keepsLabels = plan.volume.isReadOnly || !mounted.canBeRelabelled(plan.volume.path)
+      }
       if let subPath = plan.subPath {
         let folder = "\(plan.volumeName)/\(try container.checkedAsFileName())"
         do throws(PodEnvironmentError) {

@@ -8,6 +8,11 @@ struct ReadyVolume: Equatable, Sendable {
   var isProjected = false
   /// It has no path.
   var isImage = false
+
+  /// Whether it is a file system that the volume manager has mounted.
+  var isMounted: Bool {
+    ["csi", "local-volume", "nfs"].contains { path.contains("/volumes/kubernetes.io~\($0)/") }
+  }
 }
 
 extension PodDirectory {
@@ -17,17 +22,27 @@ extension PodDirectory {
   private static let bootID =
     (try? PodDirectory.nodeFile("/proc/sys/kernel/random/boot_id"))?.filter(\.isHexDigit) ?? ""
 
-  /// Returns the volume if an earlier run of the kubelet has completed it, and it has survived.
-  func existingVolume(_ plan: VolumePlan) -> ReadyVolume? {
+  /// Returns each volume that an earlier run of the kubelet has completed, and that has survived.
+  func existingVolumes(_ plans: [VolumePlan]) -> [ReadyVolume?] {
+    var mounted: MountedVolumes?
+    return plans.map { existingVolume($0, &mounted) }
+  }
+
+  /// `mounted` is read when it is first needed.
+  private func existingVolume(_ plan: VolumePlan, _ mounted: inout MountedVolumes?) -> ReadyVolume? {
     guard let record = try? Self.nodeFile("\(path)/ready/\(plan.name)"), record.hasSuffix("\n") else {
       return nil
     }
     let fields = record.dropLast().split(separator: " ", maxSplits: 2, omittingEmptySubsequences: false)
     guard fields.count == 3, fields[0] == Self.bootID else { return nil }
     var volume = ReadyVolume(path: String(fields[2]), isReadOnly: fields[1] == "ro")
-    if plan.plugin == nil, volume.path.contains("/pods/\(uid)/volume") {
-      return isStillMounted(volume.path) ? volume : nil
+    // A node in a mount namespace of its own loses its mounts without a reboot, and the empty mount point must not pass
+    // for the volume.
+    if plan.plugin == nil, volume.isMounted {
+      mounted = mounted ?? MountedVolumes(podUID: uid)
+      return mounted?.contains(volume.path) == true ? volume : nil
     }
+    if plan.isDevice { return stat(path: volume.path)?.type == S_IFBLK ? volume : nil }
     guard stat(path: volume.path) != nil else { return nil }
     switch plan.source {
     case .hostPath, .image: return nil
@@ -38,16 +53,6 @@ extension PodDirectory {
       volume.isProjected = true
       return stat(path: volume.path + "/..data") == nil ? nil : volume
     }
-  }
-
-  /// A node in a mount namespace of its own loses its mounts without a reboot, and the empty mount point must not pass
-  /// for the volume. The mount table is asked, since the mount itself may hang.
-  private func isStillMounted(_ target: String) -> Bool {
-    guard let start = target.firstRange(of: "/pods/\(uid)/volumes/")?.lowerBound else {
-      return stat(path: target)?.type == S_IFBLK
-    }
-    guard let table = try? Self.nodeFile("/proc/self/mountinfo") else { return false }
-    return table.withCString { strstr($0, String(target[start...]) + " ") != nil }
   }
 
   /// Creates the volume, or completes it.

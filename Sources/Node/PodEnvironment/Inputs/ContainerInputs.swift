@@ -64,6 +64,8 @@ package struct ContainerMount: Sendable, Equatable {
   package var isReadOnly = false
   package var recursiveReadOnly = RecursiveReadOnly.disabled
   package var propagation = Propagation.none
+  /// The runtime must not give the files the pod's SELinux label, although they are in the pod's directory.
+  package var keepsLabels = false
 
   package init(hostPath: String, containerPath: String, isReadOnly: Bool = false) {
     self.hostPath = hostPath

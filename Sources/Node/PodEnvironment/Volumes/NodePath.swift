@@ -12,7 +12,7 @@ struct NodePath: Equatable, Sendable {
     case socket = "Socket"
     case characterDevice = "CharDevice"
     case blockDevice = "BlockDevice"
-    /// The directory of a local volume.
+    /// The directory of a local volume, or of one that has been mounted.
     case local
   }
 

@@ -21,12 +21,29 @@ struct VolumePlan: Equatable, Sendable {
     case memory(bytes: Int64?)
   }
 
+  /// What the plans need of the whole pod. It is found once, as a pod may have thousands of volumes.
+  private struct Uses {
+    var mounts: Set<String>
+    var devices: Set<String>
+    var writtenClaims: Set<String>
+
+    init(_ pod: Pod) {
+      let containers = pod.containersOfAllKinds
+      mounts = Set(containers.flatMap(\.volumeMounts).map(\.name))
+      devices = Set(containers.flatMap(\.volumeDevices).map(\.name))
+      let writable = pod.spec.volumes.filter { $0.persistentVolumeClaim?.readOnly != true }
+      writtenClaims = Set(writable.compactMap { pod.claimName(of: $0) })
+    }
+  }
+
   /// Bounds the work that one pod can give the volume manager.
   private static let maxMountedVolumes = 256
 
   /// A valid file name.
   let name: String
   let source: Source
+  /// Whether a container has it in `volumeMounts`, or in `volumeDevices`.
+  let isDirectory, isDevice: Bool
 
   var projection: Projection? { if case .projected(let projection, _) = source { projection } else { nil } }
 
@@ -47,16 +64,21 @@ struct VolumePlan: Equatable, Sendable {
       throw PodEnvironmentError("a pod may have at most \(maxMountedVolumes) claims and csi or nfs volumes")
     }
     var plans: [VolumePlan] = []
+    let uses = Uses(pod)
     for volume in pod.usedVolumes {
-      do { plans.append(try VolumePlan(volume, of: pod, allocatable: allocatable)) } catch {
+      do { plans.append(try VolumePlan(volume, of: pod, uses, allocatable: allocatable)) } catch {
         throw error.inVolume(volume.name)
       }
     }
     return plans
   }
 
-  private init(_ volume: Volume, of pod: Pod, allocatable: FieldMap<Quantity>) throws(PodEnvironmentError) {
+  private init(_ volume: Volume, of pod: Pod, _ uses: Uses, allocatable: FieldMap<Quantity>)
+    throws(PodEnvironmentError)
+  {
     name = try volume.name.checkedAsFileName()
+    isDirectory = uses.mounts.contains(volume.name)
+    isDevice = uses.devices.contains(volume.name)
     func memory(_ limit: Quantity?) -> Medium {
       let limits = [limit, pod.memoryLimit, allocatable["memory"]].compactMap { $0?.value }
       return .memory(bytes: limits.filter { $0 > 0 }.min())
@@ -67,12 +89,11 @@ struct VolumePlan: Equatable, Sendable {
       source = .hostPath(try NodePath(hostPath))
     } else if let claim = pod.claimName(of: volume) {
       // Two volumes with one claim share a mount, which must suit both.
-      let others = pod.spec.volumes.filter { pod.claimName(of: $0) == claim }
       source = .claim(
         ClaimedVolume(
           key: ObjectKey(namespace: pod.namespace, name: claim),
           isReadOnly: volume.persistentVolumeClaim?.readOnly ?? false, isEphemeral: volume.ephemeral != nil,
-          hasWriter: others.contains { $0.persistentVolumeClaim?.readOnly != true }))
+          hasWriter: uses.writtenClaims.contains(claim)))
     } else if volume.csi != nil || volume.nfs != nil {
       source = .mounted(volume)
     } else if volume.image != nil {

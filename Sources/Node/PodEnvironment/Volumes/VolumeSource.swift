@@ -1,5 +1,3 @@
-internal import KubeObject
-internal import KubeTypes
 internal import VolumeManager
 
 /// Where a claim or an inline `csi` or `nfs` volume comes from. At least one of `path` and `use` is set.
@@ -12,14 +10,10 @@ struct VolumeSource: Sendable {
   var use: VolumeUse?
 
   /// Checks that the containers take the volume as what it is.
-  func checkMode(ofVolume name: String, in pod: Pod) throws(PodEnvironmentError) {
-    let containers = pod.containersOfAllKinds
-    let misuses =
-      isBlock
-      ? containers.flatMap(\.volumeMounts).map(\.name) : containers.flatMap(\.volumeDevices).map(\.name)
-    guard misuses.contains(name) else { return }
+  func checkMode(of plan: VolumePlan) throws(PodEnvironmentError) {
+    guard isBlock ? plan.isDirectory : plan.isDevice else { return }
     throw PodEnvironmentError(
-      "Unable to attach or mount volumes: volume \(name) has volumeMode "
+      "Unable to attach or mount volumes: volume \(plan.name) has volumeMode "
         + (isBlock
           ? "Block, but is specified in volumeMounts" : "Filesystem, but is specified in volumeDevices"))
   }

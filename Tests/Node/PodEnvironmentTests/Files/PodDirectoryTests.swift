@@ -58,13 +58,13 @@ struct PodDirectoryTests {
   @Test func aVolumeIsTrustedOnlyUntilTheMachineRestarts() throws {
     let directory = try directory(FakeMounter())
     let plan = try VolumePlan.all(of: makePod(volume: "configMap: {name: config}"), allocatable: [:])[0]
-    #expect(directory.existingVolume(plan) == nil)
+    #expect(directory.existingVolumes([plan]) == [nil])
 
     let volume = try directory.createVolume("v", .projected(.configMap, .disk, makePayload(["a": "1"])))
-    #expect(directory.existingVolume(plan) == volume)
+    #expect(directory.existingVolumes([plan]) == [volume])
 
     try scratch.write("0123 ro \(volume.path)\n", to: "pods/u1/ready/v")
-    #expect(directory.existingVolume(plan) == nil)
+    #expect(directory.existingVolumes([plan]) == [nil])
   }
 
   @Test func aReadOnlyVolumeGetsMountPointsForWhatIsNestedInIt() throws {
@@ -184,5 +184,63 @@ struct PodDirectoryTests {
     }
     #expect(scratch.text("node/file") == "precious" && scratch.status("pods/u1") == nil)
     #expect(peerSurvives.withLock { $0 })
+  }
+
+  @Test(.needsMounts) func anEmptyMountPointDoesNotPassForItsVolume() async throws {
+    let target = try scratch.directory("pods/u1/volumes/kubernetes.io~csi/pv/mount").path
+    let plans = try VolumePlan.all(
+      of: makePod(volume: "persistentVolumeClaim: {claimName: c}"), allocatable: [:])
+    let directory = try directory(LinuxMounter())
+    let whileMounted = Mutex<[ReadyVolume?]>([])
+
+    _ = try await inPrivateMounts {
+      try LinuxMounter().mountMemory(at: target, bytes: nil)
+      _ = try directory.createVolume("v", .nodePath(NodePath(target, type: .local)))
+      whileMounted.withLock { $0 = directory.existingVolumes(plans) }
+    }
+
+    #expect(whileMounted.withLock { $0 } == [ReadyVolume(path: target)])
+    #expect(directory.existingVolumes(plans) == [nil])
+  }
+
+  @Test func aFileDoesNotPassForARawBlockVolume() throws {
+    try scratch.write("", to: "target")
+    let pod = try makePod(
+      "containers: [{name: c, volumeDevices: [{name: v}]}], volumes: [{name: v, persistentVolumeClaim: {claimName: c}}]"
+    )
+    let directory = try directory(FakeMounter())
+
+    _ = try directory.createVolume("v", .nodePath(NodePath(scratch.path + "/target", type: .unchecked)))
+
+    #expect(directory.existingVolumes(try VolumePlan.all(of: pod, allocatable: [:])) == [nil])
+  }
+
+  @Test(.needsMounts) func storageThatRefusesANewGroupIsUsedAsItIs() async throws {
+    let path = try scratch.directory("volume").path
+    let areRefused = Mutex<[Bool]>([])
+
+    _ = try await inPrivateMounts {
+      precondition(mount("tmpfs", path, "tmpfs", UInt(MS_RDONLY), nil) == 0)
+      for accepts in [true, false] {
+        let problem = failure {
+          try GroupOwnership(group: 1234, acceptsRefusal: accepts).apply(to: OpenFile(path: path))
+        }
+        areRefused.withLock { $0.append(problem != nil) }
+      }
+    }
+
+    #expect(areRefused.withLock { $0 } == [false, true])
+  }
+
+  @Test func aMountedVolumeWithoutLabelsIsNotRelabelled() throws {
+    let directory = try directory(FakeMounter())
+    let own = try directory.createVolume("o", .emptyDir(.disk, nil))
+    let export = ReadyVolume(path: directory.path + "/volumes/kubernetes.io~nfs/e")
+
+    let mounts = try directory.prepare(
+      plans("{name: o, mountPath: /o}, {name: e, mountPath: /e}", ["o": own, "e": export]), container: "c",
+      adding: [])
+
+    #expect(mounts.map(\.keepsLabels) == [false, true])
   }
 }

@@ -115,4 +115,29 @@ struct VolumePlanTests {
       failure { try claimedPath("local: {path: /d}", claimUID: "other") as Any }?.contains("not bound")
         == true)
   }
+
+  @Test(arguments: [256, 257]) func aPodHasABoundedNumberOfMountedVolumes(count: Int) throws {
+    let volumes = (0..<count).map { "{name: v\($0), csi: {driver: d}}" }.joined(separator: ", ")
+    let message = failure { try source(of: makePod("volumes: [\(volumes)]")) as Any }
+    #expect(message == (count > 256 ? "a pod may have at most 256 claims and csi or nfs volumes" : nil))
+  }
+
+  @Test func aClaimIsMountedForItsWriterAndOnlyAsWhatItIs() throws {
+    let pod = try makePod(
+      """
+      containers: [{name: c, volumeMounts: [{name: r}], volumeDevices: [{name: w}]}], volumes: [
+        {name: r, persistentVolumeClaim: {claimName: c, readOnly: true}}, {name: w, persistentVolumeClaim: {claimName: c}}]
+      """)
+
+    let plans = try VolumePlan.all(of: pod, allocatable: [:])
+
+    let key = ObjectKey(namespace: "shop", name: "c")
+    #expect(
+      plans[0].source
+        == .claim(ClaimedVolume(key: key, isReadOnly: true, isEphemeral: false, hasWriter: true)))
+    for isBlock in [true, false] {
+      let source = VolumeSource(isReadOnly: false, isBlock: isBlock)
+      #expect(plans.map { plan in failure { try source.checkMode(of: plan) } != nil } == [isBlock, !isBlock])
+    }
+  }
 }
