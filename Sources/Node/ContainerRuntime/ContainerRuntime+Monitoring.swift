@@ -49,6 +49,7 @@ extension ContainerRuntime {
     let version = try await client.version()
     let response = try await client.status(verbose: true)
     runtime = RuntimeDescription(version, response, try? await client.runtimeConfig())
+    runtime.disabledGates = settings.disabledGates
     do {
       try await cgroups.prepare(
         cgroupDriver, allocatable: settings.allocatable, reservedPIDs: settings.reservedPIDs)

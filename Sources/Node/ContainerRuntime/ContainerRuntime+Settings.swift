@@ -27,6 +27,7 @@ extension ContainerRuntime {
     package var seccompDefault = false
     /// How many user and group IDs a pod with its own user namespace has.
     package var idsPerPod = 65536
+    package var disabledGates: Set<FeatureGate> = []
     package var credentialProviders = CredentialProviderSettings()
     package var maxParallelImagePulls = 5
     package var imageVerification = ImageVerification()

@@ -119,7 +119,11 @@ package actor ProvidedCredentials {
         _ = try? await execution.standardInputWriter.write(input)
       }
       guard result.terminationStatus.isSuccess else {
-        let message = String(decoding: result.standardError.prefix(1024), as: UTF8.self)
+        // A program may quote its request, and the message goes to the log.
+        let token = Array((request["serviceAccountToken"]?.string ?? "").utf8)
+        let text =
+          token.isEmpty ? result.standardError : result.standardError.replacing(token, with: "[token]".utf8)
+        let message = String(decoding: text.prefix(1024), as: UTF8.self)
         throw ProviderFailure("\(result.terminationStatus): \(message)")
       }
       return result.standardOutput

@@ -54,6 +54,8 @@ final class RuntimeMetrics: Sendable {
   func recordRelist(since start: ContinuousClock.Instant) {
     state.withLock {
       $0.relists.record(.now - start)
+      // Without an event stream two loops list, and the one that began first may end last.
+      guard start >= $0.lastRelist ?? start else { return }
       if let last = $0.lastRelist { $0.intervals.record(start - last) }
       $0.lastRelist = start
     }

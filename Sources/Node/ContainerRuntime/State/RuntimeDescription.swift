@@ -9,6 +9,8 @@ struct RuntimeDescription: Sendable {
   var sandboxImage: String?
   /// Nil if it does not say.
   var cgroupDriver: CgroupDriver?
+  /// What the kubelet does not use, even if the runtime has it.
+  var disabledGates: Set<FeatureGate> = []
 
   init() {}
 
@@ -28,6 +30,7 @@ struct RuntimeDescription: Sendable {
 
   /// CRI has no feature for image volumes, and a runtime that lacks them ignores the fields. So its version decides.
   func imageVolumeProblem(withSubPath: Bool) -> String? {
+    if disabledGates.contains(.imageVolume) { return "the feature gate ImageVolume is off on this node" }
     let releases = [
       "containerd": withSubPath ? [2, 2] : [2, 1], "cri-o": withSubPath ? [1, 33] : [1, 31],
     ]
@@ -51,7 +54,7 @@ struct RuntimeDescription: Sendable {
     status.handlers = response.runtimeHandlers.sorted { $0.name < $1.name }.map {
       RuntimeStatus.Handler(
         name: $0.name, supportsRecursiveReadOnlyMounts: $0.features.recursiveReadOnlyMounts,
-        supportsUserNamespaces: $0.features.userNamespaces)
+        supportsUserNamespaces: $0.features.userNamespaces && !disabledGates.contains(.userNamespaces))
     }
     status.supportsSupplementalGroupsPolicy = response.features.supplementalGroupsPolicy
     return status

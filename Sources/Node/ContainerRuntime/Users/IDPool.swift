@@ -22,19 +22,20 @@ struct IDPool: Sendable {
     self.idsPerPod = idsPerPod
   }
 
-  /// The lowest range that overlaps none that is taken. Those may have another size, from earlier settings.
-  func firstFree(besides taken: [Range<Int>]) throws(RuntimeFailure) -> Range<Int> {
-    var start = range.lowerBound
-    for other in (taken + foreign).sorted(by: { $0.lowerBound < $1.lowerBound })
-    where other.overlaps(start..<start + idsPerPod) {
-      start += (other.upperBound - start + idsPerPod - 1) / idsPerPod * idsPerPod
+  /// The first range from the `slot`th on, and then from the start, that overlaps none that is taken. Those may have
+  /// another size, from earlier settings.
+  func firstFree(besides taken: [Range<Int>], from slot: Int) throws(RuntimeFailure) -> Range<Int> {
+    let others = (taken + foreign).sorted { $0.lowerBound < $1.lowerBound }
+    for offset in [slot % max(range.count / idsPerPod, 1) * idsPerPod, 0] {
+      var start = range.lowerBound + offset
+      for other in others where other.overlaps(start..<start + idsPerPod) {
+        start += (other.upperBound - start + idsPerPod - 1) / idsPerPod * idsPerPod
+      }
+      if start + idsPerPod <= range.upperBound { return start..<start + idsPerPod }
     }
-    guard start + idsPerPod <= range.upperBound else {
-      throw RuntimeFailure(
-        "no range of \(idsPerPod) IDs is free for a user namespace; enlarge the entry for kubelet in /etc/subuid "
-          + "and /etc/subgid, or lower userNamespaces.idsPerPod")
-    }
-    return start..<start + idsPerPod
+    throw RuntimeFailure(
+      "no range of \(idsPerPod) IDs is free for a user namespace; enlarge the entry for kubelet in /etc/subuid "
+        + "and /etc/subgid, or lower userNamespaces.idsPerPod")
   }
 
   private static func entries(_ text: String) throws(RuntimeFailure) -> [(isOwn: Bool, range: Range<Int>)] {

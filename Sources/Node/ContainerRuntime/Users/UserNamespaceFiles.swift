@@ -1,3 +1,4 @@
+internal import Bytes
 internal import Glibc
 internal import Host
 internal import KubeObject
@@ -10,6 +11,9 @@ struct UserNamespaceFiles: Sendable {
   let rootDirectory: String
   let idsPerPod: Int
   var configurationDirectory = "/etc"
+  /// Where the search for a pod's range begins. Nodes that share a kernel know nothing of each other's pods, and a
+  /// range that was just released may still own files, so it is not always the same place.
+  var slot: @Sendable (_ podUID: String) -> Int = { Int(FNV1a.hash32($0.utf8)) }
 
   /// Returns the range that the pod has already, or else a new one.
   func allocate(podUID: String) throws -> Range<Int> {
@@ -18,15 +22,18 @@ struct UserNamespaceFiles: Sendable {
       String(decoding: try SmallFile.readIfPresent("\(configurationDirectory)/\(name)") ?? [], as: UTF8.self)
     }
     let pool = try IDPool(subuid: text("subuid"), subgid: text("subgid"), idsPerPod: idsPerPod)
-    let pods = Files.entries(of: rootDirectory + "/pods").filter(\.isDirectory)
-    let new = try pool.firstFree(besides: pods.compactMap { try range(podUID: $0.name) })
+    try Files.createDirectories(rootDirectory + "/pods")
+    mkdir("\(rootDirectory)/pods/\(podUID)", 0o750)
+    // A listing that fails is empty, and would make all ranges look free.
+    let pods = Files.entries(of: rootDirectory + "/pods").filter(\.isDirectory).map(\.name)
+    guard pods.contains(podUID) else {
+      throw RuntimeFailure("cannot create or list the pod's directory in \(rootDirectory)/pods")
+    }
+    let new = try pool.firstFree(besides: pods.compactMap(range), from: slot(podUID))
     let mappings: JSONValue = [
       ["hostId": .integer(Int64(new.lowerBound)), "containerId": 0, "length": .integer(Int64(new.count))]
     ]
     let document: JSONValue = ["uidMappings": mappings, "gidMappings": mappings]
-    try Files.createDirectories(rootDirectory + "/pods")
-    // If this fails, so does the write.
-    mkdir("\(rootDirectory)/pods/\(podUID)", 0o750)
     try SmallFile.replace(path(podUID), with: document.encodedSorted(), mode: 0o600)
     return new
   }

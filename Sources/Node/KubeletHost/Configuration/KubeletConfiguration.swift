@@ -210,6 +210,17 @@ package struct KubeletConfiguration: Sendable {
     case "podPidsLimit":
       runtime.podPIDsLimit = try field.integer(in: -1...1 << 22).flatMap { $0 > 0 ? $0 : nil }
     case "seccompDefault": runtime.seccompDefault = try field.required(field.bool())
+    case "featureGates":
+      for (name, value) in try field.members() {
+        guard let gate = FeatureGate(rawValue: name) else { continue }
+        if try value.bool() == false {
+          runtime.disabledGates.insert(gate)
+        } else {
+          runtime.disabledGates.remove(gate)
+        }
+      }
+      // The other gates are still to be judged.
+      return false
     case "userNamespaces":
       try field.allow(["idsPerPod"])
       runtime.idsPerPod = try field["idsPerPod"].integer(in: 65536...1 << 30) ?? 65536

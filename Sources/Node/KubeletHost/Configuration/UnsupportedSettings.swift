@@ -1,4 +1,5 @@
 internal import ComponentConfig
+internal import ContainerRuntime
 internal import KubeObject
 
 /// Judges the keys of a file that no part of the kubelet reads. One that would protect something is refused, unless
@@ -15,7 +16,8 @@ enum UnsupportedSettings {
   /// A misspelling of one of these would fail open. Other unknown keys may be those of another version.
   private static let protectiveKeys = [
     "address", "authentication", "authorization", "containerLogMaxFiles", "containerLogMaxSize",
-    "enableDebuggingHandlers", "enableServer", "enforceNodeAllocatable", "evictionHard", "evictionSoft",
+    "enableDebuggingHandlers", "enableServer", "enableSystemLogHandler",
+    "enforceNodeAllocatable", "evictionHard", "evictionSoft",
     "failCgroupV1", "failSwapOn", "featureGates", "healthzPort", "imagePullCredentialsVerificationPolicy",
     "kubeReserved", "maxPods", "podPidsLimit", "protectKernelDefaults", "registerNode", "registerWithTaints",
     "rotateCertificates", "seccompDefault", "serverTLSBootstrap", "systemReserved", "tlsCertFile",
@@ -76,7 +78,7 @@ enum UnsupportedSettings {
       if fixedGates[name] == !isOn {
         throw gate.failure("cannot be turned \(isOn ? "on" : "off"); remove it")
       }
-      if fixedGates[name] == nil { verdict = .ignored }
+      if fixedGates[name] == nil, FeatureGate(rawValue: name) == nil { verdict = .ignored }
     }
     return verdict
   }

@@ -1,3 +1,6 @@
+import CRI
+import Kubelet
+import SwiftProtobuf
 import Testing
 
 @testable import ContainerRuntime
@@ -5,7 +8,39 @@ import Testing
 @Suite struct UserNamespaceTests {
   private func files(in scratch: Scratch, idsPerPod: Int = 65536) -> UserNamespaceFiles {
     UserNamespaceFiles(
-      rootDirectory: scratch.path, idsPerPod: idsPerPod, configurationDirectory: scratch.path)
+      rootDirectory: scratch.path, idsPerPod: idsPerPod, configurationDirectory: scratch.path,
+      slot: { _ in 0 })
+  }
+
+  @Test func `the first pods of two nodes get different ranges`() throws {
+    let nodes = [try Scratch(), try Scratch()]
+
+    let ranges = try zip(nodes, ["a", "b"]).map { node, uid in
+      try UserNamespaceFiles(rootDirectory: node.path, idsPerPod: 65536, configurationDirectory: node.path)
+        .allocate(podUID: uid)
+    }
+
+    #expect(!ranges[0].overlaps(ranges[1]))
+  }
+
+  @Test func `the search wraps around at the pool's end`() throws {
+    let entry = "kubelet:65536:131072\n"
+    let pool = try IDPool(subuid: entry, subgid: entry, idsPerPod: 65536)
+
+    #expect(try pool.firstFree(besides: [131072..<196608], from: 3) == 65536..<131072)
+  }
+
+  @Test func `features whose gates are off are missing, whatever the runtime has`() {
+    var runtime = RuntimeDescription()
+    let response = CRIStatusResponse.with {
+      $0.runtimeHandlers = [.with { $0.features.userNamespaces = true }]
+    }
+    #expect(runtime.status(response).handlers.map(\.supportsUserNamespaces) == [true])
+
+    runtime.disabledGates = [.userNamespaces, .imageVolume]
+
+    #expect(runtime.status(response).handlers.map(\.supportsUserNamespaces) == [false])
+    #expect(runtime.imageVolumeProblem(withSubPath: false)?.contains("ImageVolume") == true)
   }
 
   @Test func `a pod keeps its range under other settings, and a released one is used again`() throws {

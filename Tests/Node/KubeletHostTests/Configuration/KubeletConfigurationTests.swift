@@ -25,6 +25,12 @@ import Testing
     #expect(configuration.ignoredKeys == [])
   }
 
+  @Test mutating func `image volumes and user namespaces can be turned off`() throws {
+    try read("featureGates: {ImageVolume: false, UserNamespacesSupport: true}")
+
+    #expect(configuration.runtime.disabledGates == [.imageVolume] && configuration.ignoredKeys == [])
+  }
+
   @Test mutating func `an allowlist of images is taken only with its policy`() throws {
     try read("preloadedImagesVerificationAllowlist: ['localhost/*']")
     #expect(throws: ConfigurationFieldError.self) { try configuration.validate() }
