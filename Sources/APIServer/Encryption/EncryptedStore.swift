@@ -45,6 +45,16 @@ package final class EncryptedStore: ObjectStore {
     return configuration.withLock { Providers(list: $0.rules.providers(of: resource), running: $0.kms) }
   }
 
+  /// Whether a plugin of the resource under `prefix` is decrypting a seed, which may hold up that resource's pages
+  /// and watches. `prefix` ends in "/".
+  package func awaitsPlugin(prefix: [UInt8]) -> Bool {
+    // Only the key of an object names a resource.
+    let providers = providers(of: prefix + [UInt8(ascii: "_")])
+    return providers.list.providers.contains {
+      if case .kms(let settings) = $0 { providers[settings].isDecryptingSeed } else { false }
+    }
+  }
+
   // MARK: Reading
 
   package func get(_ key: [UInt8]) async throws(StoreFailure) -> (object: StoredObject?, revision: Int64) {

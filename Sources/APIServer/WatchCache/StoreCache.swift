@@ -10,7 +10,7 @@ internal import Synchronization
 package final class StoreCache: ResourceCache {
   let store: any ObjectStore
   /// Begins all keys of the resource; ends in "/".
-  let prefix: [UInt8]
+  package let prefix: [UInt8]
   let reader: AttributeReader
   let limits: CacheLimits
   let runtime: any CacheRuntime

@@ -70,7 +70,7 @@ final class EncryptionComponents: ServerExtension {
       }
       if let (configuration, isLogged) = waiting {
         if let failure = await kms.prepare(configuration) {
-          if !isLogged {
+          if !isLogged, !Task.isCancelled {
             reportFailedReload(failure + ". The file takes effect once the provider is healthy")
           }
           waiting?.isLogged = true

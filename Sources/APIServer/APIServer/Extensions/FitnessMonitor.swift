@@ -1,3 +1,4 @@
+internal import Encryption
 internal import FailureDetection
 internal import Host
 internal import KubeStorage
@@ -125,7 +126,7 @@ final class FitnessMonitor: ServerExtension {
     let latest = state.withLock { $0.probes.revision }
     // A store that was restored from a backup would never reach the old revision.
     if latest > 0 { check.revision = min(check.revision, latest) }
-    check.caches.removeAll { [revision = check.revision] in !$0.isBehind(revision) }
+    check.caches.removeAll { [revision = check.revision] in !lags($0, behind: revision) }
     if check.caches.isEmpty {
       let start = check.startedAt
       let (now, needsAll, revision) = state.withLock { state in
@@ -139,13 +140,19 @@ final class FitnessMonitor: ServerExtension {
     for cache in check.caches where cache.isBehind(check.revision) { await cache.requestProgress() }
   }
 
+  /// A cache that waits for a KMS plugin does not count. The other servers' caches wait for the same seed, and to step
+  /// aside would end the watches of all resources.
+  private func lags(_ cache: StoreCache, behind revision: Int64) -> Bool {
+    cache.isBehind(revision) && !context.objects.awaitsPlugin(prefix: cache.prefix)
+  }
+
   /// Only the caches of the main store can be compared with its revision.
   private var caches: [StoreCache] { context.handlers.current.caches(of: context.stores[0]) }
 
   private func nextCache(_ turns: inout [StoreCache], behind revision: Int64) -> [StoreCache] {
     if turns.isEmpty { turns = caches }
     while let cache = turns.popLast() {
-      if cache.isBehind(revision) { return [cache] }
+      if lags(cache, behind: revision) { return [cache] }
     }
     return []
   }

@@ -57,6 +57,7 @@ final class KMSProvider: Sendable {
   }
 
   var cacheSize: Int { state.withLock { $0.secrets.provenCount } }
+  var isDecryptingSeed: Bool { state.withLock { !$0.decryptions.isEmpty } }
 
   /// Returns once no call is left. Later reads and writes have only what is in memory.
   func close() async {

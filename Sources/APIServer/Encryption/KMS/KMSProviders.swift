@@ -36,11 +36,19 @@ package final class KMSProviders: Sendable {
   }
 
   /// Checks the providers that `configuration` adds, and returns why one is not healthy, or nil. Those in use
-  /// are left out, so that the configuration can be changed during an outage.
+  /// are left out, so that the configuration can be changed during an outage. Those of an earlier
+  /// configuration that was never applied are closed.
   package func prepare(_ configuration: EncryptionConfiguration) async -> String? {
     let inUse = state.withLock { $0.inUse.map(\.settings) }
+    await close(except: inUse + configuration.kmsSettings)
     let added = providers(of: configuration).filter { !inUse.contains($0.settings) }
-    for check in added.compactMap({ $0.poll() }) { await check.value }
+    let checks = added.compactMap { $0.poll() }
+    // No request shares these checks, and a server that stops must not wait for a plugin that hangs.
+    await withTaskCancellationHandler {
+      for check in checks { await check.value }
+    } onCancel: {
+      for check in checks { check.cancel() }
+    }
     return added.compactMap(\.failure).first?.description
   }
 
@@ -52,8 +60,11 @@ package final class KMSProviders: Sendable {
 
   /// Closes the providers that are not in use, or all of them.
   package func close(all: Bool) async {
+    await close(except: all ? [] : state.withLock { $0.inUse.map(\.settings) })
+  }
+
+  private func close(except kept: [KMSSettings]) async {
     let unused = state.withLock { state in
-      let kept = all ? [] : state.inUse.map(\.settings)
       defer { state.running = state.running.filter { kept.contains($0.key) } }
       return state.running.values.filter { !kept.contains($0.settings) }
     }
@@ -65,6 +76,7 @@ package final class KMSProviders: Sendable {
     for provider in state.withLock({ $0.inUse }) { provider.poll() }
   }
 
+  var runningNames: [String] { state.withLock { $0.running.keys.map(\.name) } }
   package var isEmpty: Bool { state.withLock { $0.inUse.isEmpty } }
   package var haveBeenChecked: Bool { state.withLock { $0.inUse }.allSatisfy(\.hasBeenChecked) }
 

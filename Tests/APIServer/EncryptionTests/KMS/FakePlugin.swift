@@ -10,6 +10,7 @@ final class FakePlugin: KMSPlugin {
     var isDown = false
     var status = KMSStatusResponse()
     var changeEncryption: @Sendable (inout KMSEncryptResponse) -> Void = { _ in }
+    var duringDecryption: @Sendable () -> Void = {}
     /// Replaces the result of Decrypt.
     var plaintext: [UInt8]?
     var encryptions = 0
@@ -51,6 +52,7 @@ final class FakePlugin: KMSPlugin {
   func decrypt(_ request: KMSDecryptRequest) async throws(KMSFailure) -> KMSDecryptResponse {
     change { $0.decryptions.append(request) }
     await Task.yield()
+    current.duringDecryption()
     try checkIsUp()
     var response = KMSDecryptResponse()
     response.plaintext = Data(current.plaintext ?? Array(request.ciphertext.reversed()))
