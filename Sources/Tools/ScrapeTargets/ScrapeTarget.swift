@@ -10,6 +10,11 @@ package enum ScrapeTarget: String, CaseIterable, Sendable {
   case controllerManager = "kube-controller-manager"
 
   private static let portName: JSONValue = "https-metrics"
+  private static let manager = (
+    label: "endpointslice.kubernetes.io/managed-by", name: "control-plane.tern.dev"
+  )
+  private static let services = "/api/v1/namespaces/kube-system/services"
+  private static let slices = "/apis/discovery.k8s.io/v1/namespaces/kube-system/endpointslices"
 
   package var port: Int { self == .scheduler ? 10259 : 10257 }
 
@@ -20,16 +25,38 @@ package enum ScrapeTarget: String, CaseIterable, Sendable {
   )
     async throws(APIStatus)
   {
+    try await createServiceIfMissing(client)
+    let slice = slice(addresses, as: suffix, node: node)
+    _ = try await client.raw(
+      "PATCH", "\(Self.slices)/\(slice.name)",
+      query: [("fieldManager", "tern"), ("force", "true")], body: slice.encoded(),
+      contentType: "application/apply-patch+yaml")
+  }
+
+  /// Deletes the slice that `publish` wrote, if any. Another author's slice of that name stays.
+  package func withdraw(_ suffix: String, with client: KubeClient) async throws(APIStatus) {
+    _ = try await client.raw(
+      "DELETE", Self.slices,
+      query: [
+        ("fieldSelector", "metadata.name=\(rawValue)-\(suffix)"),
+        ("labelSelector", "\(Self.manager.label)=\(Self.manager.name)"),
+      ])
+  }
+
+  /// It reads first, because admission precedes "already exists". A policy could refuse the request, and at a
+  /// cluster's start a webhook's pod does not run yet.
+  private func createServiceIfMissing(_ client: KubeClient) async throws(APIStatus) {
     do throws(APIStatus) {
-      _ = try await client.raw("POST", "/api/v1/namespaces/kube-system/services", body: service.encoded())
+      _ = try await client.raw("GET", "\(Self.services)/\(rawValue)")
+      return
+    } catch {
+      guard error.isNotFound else { throw error }
+    }
+    do throws(APIStatus) {
+      _ = try await client.raw("POST", Self.services, body: service.encoded())
     } catch {
       guard error.reason == "AlreadyExists" else { throw error }
     }
-    let slice = slice(addresses, as: suffix, node: node)
-    _ = try await client.raw(
-      "PATCH", "/apis/discovery.k8s.io/v1/namespaces/kube-system/endpointslices/" + slice.name,
-      query: [("fieldManager", "tern"), ("force", "true")], body: slice.encoded(),
-      contentType: "application/apply-patch+yaml")
   }
 
   private var ports: JSONValue {
@@ -47,7 +74,7 @@ package enum ScrapeTarget: String, CaseIterable, Sendable {
   private func slice(_ addresses: [IPAddress], as suffix: String, node: JSONValue?) -> JSONValue {
     let labels: JSONValue = [
       "kubernetes.io/service-name": .string(rawValue), "service.kubernetes.io/headless": "",
-      "endpointslice.kubernetes.io/managed-by": "control-plane.tern.dev",
+      Self.manager.label: .string(Self.manager.name),
     ]
     var metadata: JSONValue = ["name": .string("\(rawValue)-\(suffix)"), "labels": labels]
     if let node {

@@ -64,11 +64,13 @@ struct MasterUpkeep: Sendable {
 
   private func publish(_ settings: ClusterSettings) async {
     var publishedNode: String?
-    await RetryLoop.run("update this master's Node and cluster-info", logger: machine.logger) {
+    await RetryLoop.run(
+      "update this master's Node, its EndpointSlices and cluster-info", logger: machine.logger
+    ) {
       try await machine.withAPI(on: [own]) { client in
         let selections = try await updateNode(settings, client) + [updateClusterInfo(settings, client)]
         if let node = selections[0].items.first, node.uid != publishedNode {
-          try await publishScrapeTargets(on: node, client)
+          try await Self.publishScrapeTargets(of: machine.configuration, on: node, client)
           publishedNode = node.uid
         }
         try await ObjectSelection.waitForChange(selections, client)
@@ -77,14 +79,16 @@ struct MasterUpkeep: Sendable {
   }
 
   /// A role that the machine's owner has moved to another address or port is theirs to publish.
-  private func publishScrapeTargets(on node: JSONValue, _ client: KubeClient) async throws {
-    let configuration = machine.configuration
+  static func publishScrapeTargets(
+    of configuration: MachineConfiguration, on node: JSONValue, _ client: KubeClient
+  ) async throws {
     for target in ScrapeTarget.allCases {
       let arguments = configuration.arguments[target == .scheduler ? .scheduler : .controllerManager] ?? []
       if arguments.contains(where: { $0.hasPrefix("--secure-port") || $0.hasPrefix("--bind-address") }) {
-        continue
+        try await target.withdraw(node.name, with: client)
+      } else {
+        try await target.publish([configuration.address], as: node.name, node: node, with: client)
       }
-      try await target.publish([configuration.address], as: own.name, node: node, with: client)
     }
   }
 
