@@ -4,6 +4,7 @@ import os
 import signal
 import socket
 import struct
+import urllib.request
 from pathlib import Path
 
 import pytest
@@ -45,8 +46,9 @@ def resolves(port):
             return False
 
 
-def dns_flags(port):
-    return ["--bind-address=127.0.0.1", f"--port={port}", "--resolv-conf=/dev/null"]
+def dns_flags(port, metrics=0):
+    ports = [f"--port={port}", f"--metrics-port={metrics}"]
+    return ["--bind-address=127.0.0.1", *ports, "--resolv-conf=/dev/null"]
 
 
 def start(plane, command, directory, *flags):
@@ -110,6 +112,22 @@ def test_a_server_that_hangs_is_replaced(plane, tmp_path):
     eventually(lambda: server_of(tmp_path) not in ("", first), 90, plane.logs)
     assert resolves(port) and "dns hangs" in node.log.read_text()
     stop_node(node, tmp_path)
+
+
+def test_names_resolve_while_the_metrics_port_is_taken(plane, tmp_path):
+    port, metrics = free_ports(2)
+
+    def page():
+        with urllib.request.urlopen(f"http://127.0.0.1:{metrics}/metrics", timeout=30) as response:
+            return response.read().decode()
+
+    with socket.create_server(("127.0.0.1", metrics)):
+        server = start(plane, "dns", tmp_path, *dns_flags(port, metrics))
+        eventually(lambda: "cannot serve metrics" in server.log.read_text(), 90, plane.logs)
+        eventually(lambda: resolves(port), 90, plane.logs)
+
+    assert 'rcode="NOERROR"' in eventually(page, 90, plane.logs, ignoring=(OSError,))
+    server.kill()
 
 
 def test_names_resolve_after_a_start_without_an_api_server(plane, tmp_path):
