@@ -74,10 +74,13 @@ extension Kubelet {
       let node = registration.node ?? registration.newNode(at: time)
       decideAdmission(of: pod.uid, on: node, isCurrent: true, at: time, &effects)
     }
-    let resizes = entries.values.compactMap(\.worker.resize.wanted)
-    for pod in resizes.sorted(by: { ($1.spec.priority ?? 0, $0.uid) < ($0.spec.priority ?? 0, $1.uid) }) {
-      decideResize(of: pod.uid, at: time, &effects)
+    // As upstream: by priority, then Guaranteed pods first, then by the length of the wait.
+    let resizes = entries.values.compactMap { entry -> (Int, Int, Duration, String)? in
+      guard let pod = entry.worker.resize.wanted else { return nil }
+      let quality = pod.qualityOfService == .guaranteed ? 0 : 1
+      return (-(pod.spec.priority ?? 0), quality, entry.worker.resize.heldSince ?? time.uptime, pod.uid)
     }
+    for (_, _, _, uid) in resizes.sorted(by: <) { decideResize(of: uid, at: time, &effects) }
     admitWaitingPods(at: time, &effects)
     for uid in entries.filter({ !$0.value.predecessors.isEmpty }).keys.sorted() {
       step(uid, at: time, &effects) { _, _ in }

@@ -138,6 +138,38 @@ struct ResizeTests {
     #expect(try state() == "1500 1500")
   }
 
+  @Test(
+    "given room for one deferred resize, then the older one gets it", arguments: [["a", "b"], ["b", "a"]])
+  func deferredOrder(names: [String]) throws {
+    try add()
+    for name in names.sorted() { try node.add(name, container: "resources: {requests: {cpu: 100m}}") }
+    for name in names {
+      let pod = try node.pod(name).with {
+        $0.spec.containers[0].resources.requests["cpu"] = Quantity(milli: 1200)
+      }
+      _ = try node.cluster.send(.update(pod, subresource: "resize"))
+      try node.advance(1)
+    }
+
+    _ = try node.cluster.send(.delete(node.pod()))
+    try node.advance(0)
+
+    #expect(try names.map { try node.main($0).allocatedResources["cpu"]?.milliValue } == [1200, 100])
+  }
+
+  @Test("given a resize in progress under a kubelet that wrote no pod resources, then nothing restarts")
+  func upgrade() throws {
+    try addWithPodLimit(policy: "RestartContainer")
+    var pod = try node.pod()
+    pod.status.resources = nil
+    pod.status.conditions.append(
+      .with { ($0.type, $0.status, $0.observedGeneration) = ("PodResizeInProgress", .true, 1) })
+
+    try node.restart { _ = try node.cluster.send(.updateStatus(pod)) }
+
+    #expect(try node.main().restartCount == 0 && node.pod().isReady)
+  }
+
   @Test("given a runtime that refuses, then the condition says so, and it is retried after a restart")
   func failure() throws {
     try add()

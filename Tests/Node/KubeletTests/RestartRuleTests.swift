@@ -76,6 +76,37 @@ struct RestartRuleTests {
     #expect(statuses.map(\.lastState.terminated?.exitCode) == [42, 143])
   }
 
+  @Test("given an image that arrives while an init container runs again and fails, then its container waits")
+  func lateImage() throws {
+    let rule = """
+      restartPolicy: Never,
+      restartPolicyRules: [{action: RestartAllContainers, exitCodes: {operator: In, values: [42]}}]
+      """
+    var pod = try SteppedPod(
+      """
+      initContainers: [{name: setup, image: app, \(rule)}],
+      containers: [{name: main, image: app, \(rule)}, {name: other, image: big, imagePullPolicy: IfNotPresent}]
+      """)
+    pod.run()
+    pod.exit("setup", code: 0)
+    pod.run(until: "pullImage other")
+    var pull = pod.perform()
+    pod.run()
+    pod.exit("main", code: 42)
+    pod.run()
+    pull.state = try #require(pod.worker.runtime)
+    pod.deliver(pull)
+
+    pod.exit("setup", code: 42)
+    pod.run()
+    // The second restart has a back-off.
+    pod.advance(seconds: 10)
+    pod.run()
+
+    #expect(pod.status.initContainerStatuses.map(\.restartCount) == [2])
+    #expect(pod.worker.containers.last?.current == nil)
+  }
+
   @Test("given an earlier rule that matches, then only that container restarts")
   mutating func firstRule() {
     pod.exit("main", code: 7)
