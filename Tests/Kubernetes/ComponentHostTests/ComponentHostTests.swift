@@ -7,6 +7,7 @@ import KubeObject
 import KubeSchema
 import KubeTypes
 import Logging
+import Metrics
 import NIOCore
 import NIOPosix
 import TestSupport
@@ -149,6 +150,22 @@ private struct Copier: Reconciler {
     #expect(await status("/metrics", from: "[::1]:5") == 200)
     #expect(await status("/metrics/slis", from: "192.0.2.1:5") == 401)
     #expect(await status("/metrics/slis", from: "[::1]:5") == 200)
+  }
+
+  @Test func `a token is not reviewed while too many others are`() async throws {
+    let address = ServerAddress(host: "127.0.0.1", port: 1, isSecure: false)
+    let clients = try ComponentClients(
+      .init(name: "test", config: KubeConfig(server: address)), on: clientGroup.next())
+    let endpoints = StatusEndpoints(reviewer: clients, unreadyReasons: { [] }, metrics: { [] })
+    endpoints.runningReviews.add(Int64(StatusEndpoints.maxReviews))
+
+    let response = await endpoints.respond(
+      to: WebRequest(
+        method: "GET", path: "/metrics", headers: ["authorization": "Bearer x"], remoteAddress: "192.0.2.1:5")
+    )
+
+    guard case .full(let status, _, _) = response else { throw CancellationError() }
+    #expect(status == 429 && endpoints.runningReviews.current == StatusEndpoints.maxReviews)
   }
 
   @Test func `leadership expires without word from the election`() {

@@ -3,16 +3,21 @@ internal import ControllerRuntime
 internal import HTTP
 internal import KubeObject
 internal import KubeSchema
+internal import Metrics
 
 /// `/healthz`, `/livez`, `/readyz`, `/metrics` and `/metrics/slis` of a component.
 ///
 /// The health endpoints are open. The metrics are open on loopback. Elsewhere they need a bearer token whose user may
 /// get that path, as the API server decides.
 struct StatusEndpoints: Sendable {
+  /// Anyone can cause a review, and reviews share their connection with the election.
+  static let maxReviews = 4
+
   let reviewer: ComponentClients
   let unreadyReasons: @Sendable () async -> [String]
   let metrics: @Sendable () async -> [UInt8]
   let results = HealthResults()
+  let runningReviews = Gauge()
 
   @Sendable func respond(to request: WebRequest) async -> WebResponse {
     guard request.method == "GET" || request.method == "HEAD" else {
@@ -45,6 +50,10 @@ struct StatusEndpoints: Sendable {
     guard let header = request.headers["authorization"], header.hasPrefix(scheme),
       header.utf8.count <= 16 << 10
     else { return Self.text(401, "Unauthorized: \(request.path) needs a bearer token, except on loopback") }
+    guard runningReviews.enter(limit: Self.maxReviews) else {
+      return Self.text(429, "Too many requests: other tokens are being reviewed; try again")
+    }
+    defer { runningReviews.leave() }
     do throws(APIStatus) {
       let token = JSONValue.string(String(header.dropFirst(scheme.count)))
       let identity = try await review("TokenReview", in: "authentication.k8s.io", ["token": token])
