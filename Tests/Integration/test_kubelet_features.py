@@ -1,4 +1,4 @@
-"""User namespaces, image volumes, pod-level resizes and credential providers."""
+"""User namespaces, image volumes, pod-level resizes, credential providers and the kubelet's own series."""
 
 import json
 import re
@@ -7,7 +7,7 @@ import pytest
 
 from node_images import Image, Registry
 from real_nodes import RealCluster, wait_for
-from test_real_pods import container, create, main, status, waiting
+from test_real_pods import PROBE, container, create, main, status, waiting
 
 pytestmark = pytest.mark.real_nodes
 
@@ -18,6 +18,10 @@ def run(cluster, pod, script):
 
 def node_status(cluster):
     return cluster.api("GET", "/api/v1/nodes/node-1")[1]["status"]
+
+
+def page(cluster, path):
+    return cluster.kubectl("get", "--raw", f"/api/v1/nodes/node-1/proxy/{path}")
 
 
 def test_a_pod_with_its_own_users_has_them_or_does_not_run(real_namespace):
@@ -76,6 +80,30 @@ def test_a_container_follows_the_resized_limit_of_its_pod(real_namespace):
     script = "cd /sys/fs/cgroup; cat memory.max 2>/dev/null || cat memory/memory.limit_in_bytes"
     assert int(run(cluster, "web", script)) == 30 << 20
     assert status(cluster, "web")["allocatedResources"] == after and main(cluster, "web")["restartCount"] == 0
+
+
+def test_the_kubelet_counts_exits_and_probes(real_namespace):
+    cluster = real_namespace
+    create(cluster, "crash", container("exit 139"), restartPolicy="Never")
+    create(cluster, "probed", container(readinessProbe=PROBE))
+    cluster.wait_ready("probed")
+    wait_for(lambda: status(cluster, "crash")["phase"] == "Failed")
+
+    metrics = page(cluster, "metrics")
+    for series in [
+        'terminated_containers_total{container_type="container",exit_code="139",reason="Error"}',
+        'runtime_operations_total{operation_type="run_podsandbox"}',
+        'pod_worker_duration_seconds_count{operation_type="create"}',
+        'cgroup_manager_duration_seconds_count{operation_type="create"}',
+        "pod_start_duration_seconds_count",
+        "pleg_relist_duration_seconds_count",
+        "certificate_manager_client_ttl_seconds",
+    ]:
+        assert f"\nkubelet_{series} " in metrics
+    labels = f'namespace="{cluster.namespace}",pod="probed",probe_type="Readiness"'
+    assert labels in page(cluster, "metrics/probes")
+    cluster.kubectl("delete", "pod", "probed")
+    assert labels not in page(cluster, "metrics/probes")
 
 
 @pytest.mark.slow

@@ -29,6 +29,9 @@ extension ContainerRuntime {
       // The cause may be an exit that has not been seen yet.
       try? await refresh(call.podUID)
     }
+    if call.pod.spec.hostUsers == false {
+      metrics.recordUserNamespaced(call.operation, hasFailed: failure != nil)
+    }
     result.error = failure?.description
     result.errorReason = failure?.reason
     return result
@@ -125,6 +128,9 @@ extension ContainerRuntime {
     guard pod.spec.hostUsers == false,
       status?.handlers.first(where: { $0.name == handler })?.supportsUserNamespaces != true
     else { return }
+    guard !settings.disabledGates.contains(.userNamespaces) else {
+      throw RuntimeFailure("can't set `spec.hostUsers: false`, the feature gate UserNamespacesSupport is off")
+    }
     let subject = handler.isEmpty ? "runtime" : "RuntimeClass handler \"\(handler)\""
     throw RuntimeFailure(
       "can't set `spec.hostUsers: false`, \(subject) does not support user namespaces. They need containerd 2.0 or "

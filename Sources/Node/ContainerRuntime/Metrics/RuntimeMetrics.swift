@@ -17,6 +17,11 @@ final class RuntimeMetrics: Sendable {
       "Time to list the runtime's pods and read those that have changed.")
     var intervals = DurationFamily(
       "kubelet_pleg_relist_interval_seconds", "Time from one list of the runtime's pods to the next.")
+    var userNamespaces = CounterFamily(
+      "kubelet_started_user_namespaced_pods_total", "Attempts to start a sandbox with a user namespace.")
+    var userNamespaceErrors = CounterFamily(
+      "kubelet_started_user_namespaced_pods_errors_total",
+      "Failures to start a sandbox with a user namespace, or one of its containers.")
     var lastRelist: ContinuousClock.Instant?
   }
 
@@ -47,6 +52,18 @@ final class RuntimeMetrics: Sendable {
     }
   }
 
+  /// Counts a call for a pod that has a user namespace.
+  func recordUserNamespaced(_ operation: RuntimeCall.Operation, hasFailed: Bool) {
+    state.withLock {
+      switch operation {
+      case .runSandbox: $0.userNamespaces.add("")
+      case .createContainer, .startContainer: break
+      default: return
+      }
+      if hasFailed { $0.userNamespaceErrors.add("") }
+    }
+  }
+
   func recordCgroupChange(_ operation: String, since start: ContinuousClock.Instant) {
     state.withLock { $0.cgroups.record(.now - start, "operation_type=\"\(operation)\"") }
   }
@@ -63,7 +80,9 @@ final class RuntimeMetrics: Sendable {
 
   func write(into text: inout MetricText) {
     let state = state.withLock { $0 }
-    for family in [state.operations, state.errors] { family.write(into: &text) }
+    for family in [state.operations, state.errors, state.userNamespaces, state.userNamespaceErrors] {
+      family.write(into: &text)
+    }
     for family in [state.durations, state.cgroups, state.relists, state.intervals] {
       family.write(into: &text)
     }

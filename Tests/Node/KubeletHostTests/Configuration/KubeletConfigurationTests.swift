@@ -42,6 +42,14 @@ import Testing
     #expect(configuration.runtime.imageVerification.allowlist == ["localhost/*"])
   }
 
+  @Test mutating func `the IDs of a user namespace come in multiples of 65536`() throws {
+    #expect(throws: ConfigurationFieldError.self) { try read("userNamespaces: {idsPerPod: 70000}") }
+
+    try read("userNamespaces: {idsPerPod: 131072}")
+
+    #expect(configuration.runtime.idsPerPod == 131072)
+  }
+
   @Test mutating func `a file is read, and what has no effect is named`() throws {
     try read(
       """
