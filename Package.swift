@@ -414,9 +414,10 @@ let modules: [Target] = [
   library(
     "ContainerRuntime", in: .node,
     [
-      "CLinux", "CRI", "ContainerStatistics", "CredentialProviders", "DeviceAllocation", "DevicePlugins",
-      "HTTP", "HTTP2", "Host", "KubeHelpers", "KubeObject", "KubeTypes", "Kubelet", "Metrics", "PKI",
-      "PodEnvironment", "Programs", "ProtobufRPC", "TLS", "Timing", deque, logging, nio, nioPosix, protobuf,
+      "Bytes", "CLinux", "CRI", "ContainerStatistics", "CredentialProviders", "DeviceAllocation",
+      "DevicePlugins", "HTTP", "HTTP2", "Host", "KubeHelpers", "KubeObject", "KubeTypes", "Kubelet",
+      "Metrics", "PKI", "PodEnvironment", "Programs", "ProtobufRPC", "TLS", "Timing", deque, logging, nio,
+      nioPosix, protobuf,
     ]),
   library("ContainerStatistics", in: .node, ["Metrics"]),
   library(
@@ -501,7 +502,8 @@ let modules: [Target] = [
       "Bytes", "CLinux", "ComponentHost", "ControllerRuntime", "Host", "KubeClient", "KubeHelpers",
       "KubeObject", "KubeSchema", "KubeTypes", "Timing", "VolumeManager", logging, nio,
     ]),
-  library("VolumeManager", in: .node, ["KubeObject", "KubeTypes", "PKI", "PlantedBugs", "Timing"]),
+  library(
+    "VolumeManager", in: .node, ["KubeHelpers", "KubeObject", "KubeTypes", "PKI", "PlantedBugs", "Timing"]),
   library(
     "SimulatedNodes", in: .node,
     [
@@ -800,7 +802,7 @@ let moduleTests: [Target] = [
     "ComponentHost", in: .kubernetes,
     [
       "Bytes", "ControllerRuntime", "Fencing", "HTTP", "KubeClient", "KubeObject", "KubePatch", "KubeSchema",
-      "KubeTypes", "TLS", "TestSupport", logging, nio, nioPosix,
+      "KubeTypes", "Metrics", "TLS", "TestSupport", logging, nio, nioPosix,
     ]),
   tests("ComponentMetrics", in: .kubernetes, ["Metrics"]),
   tests(
@@ -841,7 +843,9 @@ let moduleTests: [Target] = [
     "Audit", in: .apiServer, ["ComponentConfig", "HTTP", "KubeAccess", "KubeObject", "Metrics", logging]),
   tests("Conversions", in: .apiServer, ["KubeObject", "KubeSchema"]),
   tests("CustomResources", in: .apiServer, ["KubeObject", "KubeSchema", "ValidationCore"]),
-  tests("Encryption", in: .apiServer, ["Bytes", "ComponentConfig", "KubeSchema", protobuf]),
+  tests(
+    "Encryption", in: .apiServer,
+    ["Bytes", "ComponentConfig", "KubeSchema", "KubeStorage", nio, nioPosix, protobuf]),
   tests("ExternalAccess", in: .apiServer, ["Bytes", "ComponentConfig", "KubeAccess", "KubeObject"]),
   tests(
     "FlowControl", in: .apiServer, ["Bytes", "HTTP", "KubeAccess", "KubeObject", "Strategies", nio, nioPosix]),
@@ -918,7 +922,7 @@ let moduleTests: [Target] = [
     [
       "CRI", "ContainerStatistics", "CredentialProviders", "HTTP", "HTTP2", "Images", "KubeHelpers",
       "KubeObject", "KubeTypes", "Kubelet", "Metrics", "PKI", "PodEnvironment", "ProtobufRPC", "TLS",
-      "TestSupport", logging, nio, nioPosix,
+      "TestSupport", logging, nio, nioPosix, protobuf,
     ]),
   tests("ContainerStatistics", in: .node),
   tests("CredentialProviders", in: .node, ["ComponentConfig", "KubeObject", "KubeTypes", logging]),
@@ -962,10 +966,10 @@ let moduleTests: [Target] = [
     "NetworkPolicies", in: .node,
     ["Bytes", "ControllerRuntime", "KubeObject", "KubeSchema", "KubeTypes", "NFTables"]),
   tests("NodeSupervisor", in: .node, ["BootstrapTokens", "KubeClient", "KubeObject", "PKI"]),
-  tests("NodeVolumes", in: .node, ["Host", "KubeObject", "KubeTypes", "VolumeManager"]),
+  tests("NodeVolumes", in: .node, ["HTTP2", "Host", "KubeObject", "KubeTypes", "VolumeManager"]),
   tests(
     "PodEnvironment", in: .node,
-    ["CLinux", "ControllerRuntime", "KubeObject", "KubeTypes", "TestSupport", logging]),
+    ["CLinux", "ControllerRuntime", "KubeObject", "KubeTypes", "TestSupport", "VolumeManager", logging]),
   tests("VolumeManager", in: .node, ["KubeObject", "KubeTypes"]),
   tests(
     "SimulatedNodes", in: .node,
@@ -1004,8 +1008,8 @@ let moduleTests: [Target] = [
   tests(
     "MachineService", in: .tools,
     [
-      "Configuration", "Host", "KubeClient", "KubeObject", "KubeTypes", "MachineState", "TestSupport",
-      logging,
+      "Configuration", "HTTP", "Host", "KubeClient", "KubeObject", "KubeTypes", "MachineState", "TestSupport",
+      logging, nio, nioPosix,
     ]),
   tests("MachineSetup", in: .tools, ["Host", "KubeClient", "KubeObject", "MachineState"]),
   tests("MachineAdoption", in: .tools, ["Host", "KubeClient", "KubeObject", "MachineState"]),
