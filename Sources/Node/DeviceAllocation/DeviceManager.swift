@@ -105,6 +105,8 @@ package struct DeviceManager: Sendable {
       change(name, to: .served(hasPreferences: hasPreferences))
       resources[name]?.list = list
     case .disconnected(let name):
+      // A plugin that keeps crashing before its first list must not renew the grace period.
+      guard resources[name]?.isServed == true else { break }
       change(name, to: .disconnected(until: uptime + Self.gracePeriod))
       outputs.append(.wake(uptime + Self.gracePeriod))
     case .result(let call, let result):

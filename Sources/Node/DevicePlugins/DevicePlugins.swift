@@ -88,7 +88,9 @@ package actor DevicePlugins: PluginHandler {
 
   private func register(_ request: PluginRegisterRequest) async throws {
     do {
-      guard !request.endpoint.isEmpty, !request.endpoint.split(separator: "/").contains("..") else {
+      // By bytes, as the kernel does: a slash and a combining mark after it are one character.
+      let parts = request.endpoint.utf8.split(separator: UInt8(ascii: "/"))
+      guard !parts.isEmpty, !parts.contains(where: { $0.elementsEqual("..".utf8) }) else {
         throw DeviceFailure("the endpoint must name a socket in \(directory.path)")
       }
       try await connect(

@@ -115,6 +115,20 @@ import Testing
     #expect(node.amounts == nil && node.disk.resources.isEmpty)
   }
 
+  @Test func `a plugin that goes before its first list neither prolongs a wait nor takes over a resource`() {
+    var node = DeviceNode("a")
+    node.handle(.disconnected(resource: gpu))
+    node.add("pod")
+    node.advance(by: DeviceManager.gracePeriod - .seconds(1))
+
+    node.handle(.disconnected(resource: gpu))
+    node.handle(.disconnected(resource: "example.com/licence"))
+    node.advance(by: .seconds(1))
+
+    #expect(node.failures["pod"] == "cannot allocate unregistered device \(gpu)" && node.amounts == [0, 0])
+    #expect(node.manager.amounts["example.com/licence"] == nil)
+  }
+
   @Test func `after a restart a running pod keeps its devices without its plugin, and its reported health`() {
     var node = DeviceNode("a", "b")
     node.add("old")

@@ -120,6 +120,7 @@ import Testing
   @Test(arguments: [
     ["v1alpha", "a.sock", "example.com/gpu", "version"], ["v1beta1", "a.sock", "gpu", "resource name"],
     ["v1beta1", "../a.sock", "example.com/gpu", "endpoint"],
+    ["v1beta1", "../\u{301}a.sock", "example.com/gpu", "endpoint"],
   ])
   func `a bad registration is refused with its reason`(fields: [String]) async throws {
     let plugins = try start()
