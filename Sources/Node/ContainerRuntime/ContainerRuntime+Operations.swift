@@ -265,6 +265,11 @@ extension ContainerRuntime {
     } catch {
       throw RuntimeFailure(error, reason: .createContainerConfigError)
     }
+    if runtime.ignoresCDI, !config.cdiDevices.isEmpty {
+      logger.warning(
+        "the runtime ignores a container's CDI devices; use containerd 2, or 1.7 with enable_cdi",
+        metadata: ["pod": "\(pod.namespace)/\(pod.name)", "container": "\(container.name)"])
+    }
     try await Files.work { try Files.createDirectories("\(sandboxConfig.logDirectory)/\(container.name)") }
     _ = try await client.createContainer(config, inSandbox: sandboxID, sandboxConfig)
   }

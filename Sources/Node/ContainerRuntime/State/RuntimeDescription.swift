@@ -9,6 +9,8 @@ struct RuntimeDescription: Sendable {
   var sandboxImage: String?
   /// Nil if it does not say.
   var cgroupDriver: CgroupDriver?
+  /// It drops a container's CDI devices without a word.
+  var ignoresCDI = false
   /// What the kubelet does not use, even if the runtime has it.
   var disabledGates: Set<FeatureGate> = []
 
@@ -20,6 +22,9 @@ struct RuntimeDescription: Sendable {
     self.version = version.runtimeVersion
     let shown = status.info["config"].flatMap { try? JSONTape(Array($0.utf8)).root.value }
     sandboxImage = shown?["sandboxImage"]?.string
+    // containerd 1.6 lacks the setting, and from 2.0 on it is on by default.
+    ignoresCDI =
+      name == "containerd" && !(shown?["enableCDI"]?.bool ?? (self.version.first(where: \.isNumber) != "1"))
     if let config, config.hasLinux {
       cgroupDriver = config.linux.cgroupDriver == .systemd ? .systemd : .cgroupfs
     } else if let containerd = shown?["containerd"], let runtime = containerd["defaultRuntimeName"]?.string {

@@ -30,4 +30,15 @@ import Testing
   @Test func `a runtime that does not say leaves the driver to the configuration`() {
     #expect(RuntimeDescription(CRIVersionResponse(), CRIStatusResponse(), nil).cgroupDriver == nil)
   }
+
+  @Test(arguments: [
+    ("1.6.20", "{}", true), ("v1.7.24", #"{"enableCDI": false}"#, true),
+    ("v1.7.24", #"{"enableCDI": true}"#, false), ("v2.2.7", "{}", false),
+  ])
+  func `containerd is known to ignore CDI devices`(release: String, config: String, ignores: Bool) {
+    var (version, status) = (CRIVersionResponse(), CRIStatusResponse())
+    (version.runtimeName, version.runtimeVersion, status.info) = ("containerd", release, ["config": config])
+
+    #expect(RuntimeDescription(version, status, nil).ignoresCDI == ignores)
+  }
 }
