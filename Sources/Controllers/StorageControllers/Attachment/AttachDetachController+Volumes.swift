@@ -24,7 +24,7 @@ extension AttachDetachController {
       plan.resume(at: Step(attachments: leaving))
       return plan
     }
-    attach(volume, for: uses, besides: attachments, in: cache, &plan)
+    attach(volume, for: uses, besides: attachments, in: context, &plan)
     return plan
   }
 
@@ -105,9 +105,10 @@ extension AttachDetachController {
   // MARK: Attaching
 
   private mutating func attach(
-    _ volume: CSIVolume, for uses: [String: [Use]], besides attachments: [VolumeAttachment], in cache: Cache,
-    _ plan: inout ReconcilePlan<Step>
+    _ volume: CSIVolume, for uses: [String: [Use]], besides attachments: [VolumeAttachment],
+    in context: ReconcileContext, _ plan: inout ReconcilePlan<Step>
   ) {
+    let cache = context.cache
     let byNode = Dictionary(attachments.map { ($0.spec.nodeName, $0) }) { first, _ in first }
     var occupied = attachments.map(\.spec.nodeName)
     var creations: [APIRequest] = []
@@ -136,6 +137,15 @@ extension AttachDetachController {
           for use in local { report(use, .normal, "AttachVolume.Attach succeeded", "") }
         } else if let error = attachment.status.attachError {
           for use in local { report(use, .warning, "AttachVolume.Attach failed", ": \(error.message)") }
+        } else if !attachment.isDeleting {
+          let time = context.now.elapsed(since: attachment.metadata.creationTimestamp ?? context.now)
+          guard time >= Self.attachTimeout else {
+            plan.requeue(after: Self.attachTimeout - time)
+            continue
+          }
+          let detail =
+            ": timed out waiting for external-attacher of \(volume.driver) CSI driver. Look at its log"
+          for use in local { report(use, .warning, "AttachVolume.Attach failed", detail) }
         }
       } else if occupied.isEmpty || first.volume.allowsSeveralNodes {
         occupied.append(node)

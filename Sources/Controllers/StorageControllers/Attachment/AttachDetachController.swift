@@ -14,6 +14,8 @@ internal import KubeTypes
 struct AttachDetachController: Reconciler {
   /// How long an unhealthy node gets to unmount a volume.
   static let unmountTimeout = Duration.seconds(6 * 60)
+  /// How long an attacher may be silent before the pods are told.
+  static let attachTimeout = Duration.seconds(2 * 60)
 
   /// The live reads of the nodes of these attachments, in the same order.
   struct Step: Sendable {

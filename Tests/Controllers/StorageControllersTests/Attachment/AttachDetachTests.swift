@@ -158,4 +158,27 @@ struct AttachDetachTests {
     try cluster.advance(by: .seconds(600))
     #expect(attachedNodes == ["n1"])
   }
+
+  @Test func anAttachmentEndsWhenItsDriverDeclaresThatItNeedsNone() throws {
+    try startPod()
+    try attachAndMount()
+
+    try cluster.apply(
+      "{apiVersion: storage.k8s.io/v1, kind: CSIDriver, metadata: {name: example.com}, spec: {attachRequired: false}}"
+    )
+    try cluster.settle()
+
+    #expect(attachedNodes == [] && listed(on: "n1") == [])
+  }
+
+  @Test func aSilentAttacherIsReportedOnceAfterTwoMinutes() throws {
+    try startPod()
+    try cluster.advance(by: .seconds(118))
+    #expect(cluster.events.isEmpty)
+
+    try cluster.advance(by: .seconds(4))
+    #expect(cluster.takeEvents().map(\.reason) == ["FailedAttachVolume"])
+    try cluster.advance(by: .seconds(600))
+    #expect(cluster.events.isEmpty)
+  }
 }
