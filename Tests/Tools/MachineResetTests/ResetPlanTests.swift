@@ -149,4 +149,15 @@ import Testing
     #expect(cleared == ["/var/lib/kubelet", "/var/lib/tern-node"])
     #expect(plan.remains.contains { $0.hasPrefix("/var/lib/tern, which is a symbolic link") })
   }
+
+  @Test mutating func `a master with CSI volumes has to be drained, and a node is warned`() {
+    facts.mountPoints = ["/var/lib/kubelet/plugins/kubernetes.io/csi/d/1/globalmount"]
+    #expect(plan.refusals.map { $0.contains("`kubectl drain a`") } == [true])
+
+    options.force = true
+    #expect(plan.refusals == [] && plan.warnings.count == 1)
+
+    (facts.membership, options.force) = (.node(name: "a", problem: nil), false)
+    #expect(plan.refusals == [] && plan.warnings.count == 1)
+  }
 }

@@ -92,6 +92,7 @@ struct ResetPlan: Equatable, Sendable {
 
   private mutating func removeNode(_ facts: ResetFacts, _ options: ResetOptions) {
     let paths = facts.paths
+    checkStagedVolumes(facts, options)
     var keepsNetworkFile = false
     switch facts.runtime {
     case .running(let pods): steps.append(.removePods(count: pods))
@@ -110,6 +111,19 @@ struct ResetPlan: Equatable, Sendable {
     // Otherwise the bridge is another network plugin's.
     if facts.has(paths.networkFile) { steps.append(.removePodNetwork) }
     steps.append(.removeRules(keepsNetworkFile: keepsNetworkFile))
+  }
+
+  /// A master's Node is deleted as it leaves, before its containers stop. If the reset ended in between, the volumes would
+  /// be attached to another node while those containers still write.
+  private mutating func checkStagedVolumes(_ facts: ResetFacts, _ options: ResetOptions) {
+    let prefix = facts.paths.kubelet + "/plugins/kubernetes.io/csi/"
+    guard facts.mountPoints.contains(where: { $0.hasPrefix(prefix) }) else { return }
+    if case .master(let name, _) = facts.membership {
+      needForce("CSI volumes are in use here, until `kubectl drain \(name)` has moved their pods", options)
+    }
+    warnings.append(
+      "CSI volumes are unmounted without their drivers, whose sessions and mapped devices stay until a reboot. "
+        + "Draining the node first avoids that.")
   }
 
   private mutating func removeState(_ facts: ResetFacts, _ options: ResetOptions) {
