@@ -175,7 +175,7 @@ struct PodTranslation: Sendable {
     // Only what the kubelet has made for this pod. A hostPath may lead to the files of another.
     mount.selinuxRelabel =
       node.hasSELinux && source.hostPath.hasPrefix("\(settings.rootDirectory)/pods/\(pod.uid)/")
-      && !source.hostPath.contains("/volume-subpaths/")
+      && !source.hostPath.contains("/volume-subpaths/") && !source.keepsLabels
     mount.propagation =
       switch source.propagation {
       case .none: .private

@@ -154,12 +154,13 @@ import Testing
 
   @Test func `only the pod's own files are relabelled`() throws {
     var context = PodTranslation.ContainerContext()
-    context.inputs.mounts = ["u1/etc-hosts", "u2/etc-hosts", ""].map {
+    context.inputs.mounts = ["u1/etc-hosts", "u2/etc-hosts", "", "u1/volumes/kubernetes.io~nfs/e"].map {
       ContainerMount(hostPath: "/var/lib/kubelet/pods/" + $0, containerPath: "/a")
     }
+    context.inputs.mounts[3].keepsLabels = true
     let config = try container(
       "containers: [{name: a}]", node: MachineFeatures(hasSELinux: true), context: context)
-    #expect(config.mounts.map(\.selinuxRelabel) == [true, false, false])
+    #expect(config.mounts.map(\.selinuxRelabel) == [true, false, false, false])
   }
 
   @Test func `a recursively read-only mount needs the runtime's support`() throws {
