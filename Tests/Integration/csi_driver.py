@@ -2,7 +2,8 @@
 
 A volume is the directory STORAGE/HANDLE, which all nodes share, or for raw block the device in its attribute
 `device`. Each call is appended to STORAGE/NODE.calls as JSON. While STORAGE/METHOD.hang exists, calls of that
-method hang.
+method hang, and while STORAGE/METHOD.fail exists, they fail with the status that it names.
+STORAGE/limit changes the node's volume limit.
 """
 
 import json
@@ -65,6 +66,20 @@ def bind(source: Path | str, target: str) -> None:
         subprocess.run(["mount", "--bind", source, target], check=True)
 
 
+class Refusal(Exception):
+    pass
+
+
+def handler(method: Callable[[Message], bytes | None]) -> Any:
+    def call(data: bytes, context: Any) -> bytes | None:
+        try:
+            return method(Message(data)) or b""
+        except Refusal as refusal:
+            return context.abort(grpc.StatusCode[str(refusal)], "as the test asked")
+
+    return grpc.unary_unary_rpc_method_handler(call)
+
+
 class Driver:
     def __init__(self, name: str, node: str, storage: Path) -> None:
         self.name, self.node, self.storage = name, node, storage
@@ -74,6 +89,14 @@ class Driver:
             calls.write(json.dumps({"method": method, "time": time.monotonic(), **details}) + "\n")
         while (self.storage / f"{method}.hang").exists():
             time.sleep(0.05)
+        if status := self.setting(f"{method}.fail"):
+            raise Refusal(status)
+
+    def setting(self, name: str) -> str:
+        try:
+            return (self.storage / name).read_text()
+        except FileNotFoundError:
+            return ""
 
     def directory(self, request: Message) -> Path:
         (self.storage / request.text(1)).mkdir(exist_ok=True)
@@ -112,7 +135,11 @@ class Driver:
         return {
             "GetInfo": lambda _: field(1, "CSIPlugin") + field(2, self.name) + field(4, "1.0.0"),
             "NotifyRegistrationStatus": lambda request: self.note("status", error=request.text(2)),
-            "NodeGetInfo": lambda _: field(1, f"id-{self.node}") + field(2, 7) + field(3, field(1, segment)),
+            "NodeGetInfo": lambda _: (
+                field(1, f"id-{self.node}")
+                + field(2, int(self.setting("limit") or 7))
+                + field(3, field(1, segment))
+            ),
             "NodeGetCapabilities": lambda _: b"".join(
                 field(1, field(1, field(1, kind))) for kind in (STAGE, STATISTICS, EXPAND)
             ),
@@ -127,10 +154,7 @@ class Driver:
         }
 
     def serve(self) -> None:
-        handlers = {
-            name: grpc.unary_unary_rpc_method_handler(lambda data, _, run=run: run(Message(data)) or b"")
-            for name, run in self.methods().items()
-        }
+        handlers = {name: handler(method) for name, method in self.methods().items()}
         server = grpc.server(ThreadPoolExecutor(16))
         for service in ("pluginregistration.Registration", "csi.v1.Node"):
             server.add_generic_rpc_handlers([grpc.method_handlers_generic_handler(service, handlers)])

@@ -25,18 +25,22 @@ MAIN = {
 class Storage:
     """A driver with a name of its own. The test stands in for its provisioner and its attacher."""
 
-    def __init__(self, cluster, stack, **spec):
+    def __init__(self, cluster, stack, domain="tern.test", **spec):
         self.cluster, self.stack = cluster, stack
-        self.name = f"d{uuid.uuid4().hex[:8]}.tern.test"
+        self.name = f"d{uuid.uuid4().hex[:8]}.{domain}"
         self.directory = cluster.directory / self.name
         self.directory.mkdir()
         create(cluster, f"{STORAGE}/csidrivers", self.name, spec=spec)
 
-    def start(self, node):
+    def launch(self, node):
         script = Path(__file__).with_name("csi_driver.py")
         arguments = [sys.executable, script, self.name, node, self.directory]
         process = self.stack.enter_context(self.cluster.running(*arguments, node=node, stdin=subprocess.PIPE))
         self.stack.callback(lambda: (process.stdin.close(), process.wait(30)))
+        return process
+
+    def start(self, node):
+        process = self.launch(node)
         wait_for(lambda: self.listing(node))
         return process
 
@@ -48,16 +52,21 @@ class Storage:
         calls = map(json.loads, (self.directory / f"{node}.calls").read_text().splitlines())
         return [call for call in calls if call["method"] in methods]
 
-    def attach(self):
-        for attachment in self.cluster.get(f"{STORAGE}/volumeattachments")["items"]:
-            if attachment["spec"]["attacher"] == self.name and not attachment["status"]["attached"]:
-                status = {"attached": True, "attachmentMetadata": {"to": attachment["spec"]["nodeName"]}}
-                path = f"{STORAGE}/volumeattachments/{attachment['metadata']['name']}/status"
-                self.cluster.api("PATCH", path, {"status": status})
+    def answer(self, status):
+        """Gives the status to each attachment that waits, and returns them."""
+        attachments = self.cluster.get(f"{STORAGE}/volumeattachments")["items"]
+        waiting = [
+            a for a in attachments if a["spec"]["attacher"] == self.name and not a["status"]["attached"]
+        ]
+        for attachment in waiting:
+            path = f"{STORAGE}/volumeattachments/{attachment['metadata']['name']}/status"
+            details = {"attachmentMetadata": {"to": attachment["spec"]["nodeName"]}}
+            self.cluster.api("PATCH", path, {"status": status | details})
+        return waiting
 
     def wait_ready(self, pod, node):
         def ready():
-            self.attach()
+            self.answer({"attached": True})
             found = self.cluster.get(f"pods/{pod}")
             return is_ready(found) and found["spec"]["nodeName"] == node and found
 
@@ -112,6 +121,18 @@ def node_status(cluster, node="node-1"):
 
 def has_event(cluster, text):
     return any(text in event["message"] for event in cluster.get("events")["items"])
+
+
+def ask_for_expansion(cluster, claim):
+    """Plays the resizer, and returns the claim's path."""
+    status = {
+        "allocatedResources": {"storage": "2Mi"},
+        "allocatedResourceStatuses": {"storage": "NodeResizePending"},
+        "conditions": [{"type": "FileSystemResizePending", "status": "True"}],
+    }
+    path = f"/api/v1/namespaces/{cluster.namespace}/persistentvolumeclaims/{claim}"
+    assert cluster.api("PATCH", f"{path}/status", {"status": status})[0] == 200
+    return path
 
 
 def loop_device(cluster, stack, head=b""):
@@ -197,13 +218,7 @@ def test_a_claim_is_expanded_and_measured(real_namespace, stack):
     add_pod(cluster, "user", add_claim(cluster, "data", csi={"driver": storage.name, "volumeHandle": "a"}))
     cluster.wait_ready("user")
 
-    status = {
-        "allocatedResources": {"storage": "2Mi"},
-        "allocatedResourceStatuses": {"storage": "NodeResizePending"},
-        "conditions": [{"type": "FileSystemResizePending", "status": "True"}],
-    }
-    path = f"/api/v1/namespaces/{cluster.namespace}/persistentvolumeclaims/data"
-    assert cluster.api("PATCH", f"{path}/status", {"status": status})[0] == 200
+    path = ask_for_expansion(cluster, "data")
 
     wait_for(lambda: cluster.get(path)["status"]["capacity"] == {"storage": "2Mi"})
     assert not {"conditions", "allocatedResourceStatuses"} & cluster.get(path)["status"].keys()
@@ -217,6 +232,101 @@ def test_a_claim_is_expanded_and_measured(real_namespace, stack):
     assert f'csi_operations_seconds_count{{driver_name="{storage.name}",grpc_status_code="OK"' in cluster.get(
         page
     )
+    delete_pod(cluster, "user")
+
+
+@pytest.mark.slow
+def test_a_volume_that_grows_only_offline_is_tried_once_for_each_pod(real_namespace, stack):
+    cluster = real_namespace
+    storage = Storage(cluster, stack, attachRequired=False)
+    (storage.directory / "expand.fail").write_text("FAILED_PRECONDITION")
+    storage.start("node-1")
+    volumes = [add_claim(cluster, name, csi={"driver": storage.name, "volumeHandle": name}) for name in "ab"]
+    path = ask_for_expansion(cluster, "a")
+    add_pod(cluster, "first", volumes[0])
+    cluster.wait_ready("first")
+    (storage.directory / "expand.fail").unlink()
+
+    # The other claim is looked at with the same period, and began later.
+    add_pod(cluster, "other", volumes[1])
+    cluster.wait_ready("other")
+    other = ask_for_expansion(cluster, "b")
+    wait_for(lambda: cluster.get(other)["status"]["capacity"] == {"storage": "2Mi"})
+    assert cluster.get(path)["status"]["capacity"] == {"storage": "1Mi"}
+
+    delete_pod(cluster, "first")
+    add_pod(cluster, "second", volumes[0])
+    wait_for(lambda: cluster.get(path)["status"]["capacity"] == {"storage": "2Mi"})
+    for pod in ("second", "other"):
+        delete_pod(cluster, pod)
+
+
+@pytest.mark.slow
+def test_a_full_node_fails_the_pod_and_corrects_its_limit(real_namespace, stack):
+    cluster = real_namespace
+    storage = Storage(cluster, stack, nodeAllocatableUpdatePeriodSeconds=3600)
+    storage.start("node-1")
+    (storage.directory / "limit").write_text("3")
+    add_pod(cluster, "user", add_claim(cluster, "data", csi={"driver": storage.name, "volumeHandle": "a"}))
+
+    wait_for(lambda: storage.answer({"attached": False, "attachError": {"message": "full", "errorCode": 8}}))
+
+    wait_for(lambda: cluster.get("pods/user")["status"]["phase"] == "Failed")
+    assert cluster.get("pods/user")["status"]["reason"] == "VolumeAttachmentLimitExceeded"
+    wait_for(lambda: storage.listing("node-1")["allocatable"] == {"count": 3})
+    assert not storage.calls("node-1", "stage")
+    delete_pod(cluster, "user")
+
+
+@pytest.mark.slow
+def test_a_driver_with_a_forbidden_label_is_refused_alone_and_a_limit_is_read_again(real_namespace, stack):
+    cluster = real_namespace
+    forbidden = Storage(cluster, stack, domain="kubernetes.io")
+    other = Storage(cluster, stack, nodeAllocatableUpdatePeriodSeconds=10)
+
+    forbidden.launch("node-1")
+    refusal = wait_for(lambda: forbidden.calls("node-1", "status"))[0]["error"]
+    other.start("node-1")
+    (other.directory / "limit").write_text("9")
+
+    assert f"{forbidden.name}/rack" in refusal
+    wait_for(lambda: other.listing("node-1")["allocatable"] == {"count": 9})
+    assert forbidden.listing("node-1") is None
+
+
+@pytest.mark.slow
+def test_a_volume_that_its_driver_has_forgotten_is_let_go_once_it_is_unmounted(real_namespace, stack):
+    cluster = real_namespace
+    storage = Storage(cluster, stack)
+    (storage.directory / "unstage.fail").write_text("NOT_FOUND")
+    storage.start("node-1")
+    add_pod(cluster, "user", add_claim(cluster, "data", csi={"driver": storage.name, "volumeHandle": "a"}))
+    storage.wait_ready("user", "node-1")
+
+    def is_held():
+        return any(storage.name in name for name in node_status(cluster).get("volumesInUse", []))
+
+    delete_pod(cluster, "user")
+    wait_for(lambda: len(storage.calls("node-1", "unstage")) >= 2)
+    assert is_held()
+
+    stage = f"/var/lib/kubelet/plugins/kubernetes.io/csi/{storage.name}/*/globalmount"
+    cluster.output("sh", "-c", f"umount {stage}", node="node-1")
+    wait_for(lambda: not is_held())
+
+
+@pytest.mark.slow
+def test_a_local_device_grows_under_its_pod(real_namespace, stack):
+    cluster = real_namespace
+    _, device = loop_device(cluster, stack)
+    add_pod(cluster, "user", add_claim(cluster, "data", "Block", **local(device)), is_block=True)
+    cluster.wait_ready("user")
+
+    size = {"storage": "8Mi"}
+    path = f"/api/v1/persistentvolumes/{cluster.namespace}-data"
+    assert cluster.api("PATCH", path, {"spec": {"capacity": size}})[0] == 200
+
+    wait_for(lambda: cluster.get("persistentvolumeclaims/data")["status"]["capacity"] == size, timeout=120)
     delete_pod(cluster, "user")
 
 
@@ -293,3 +403,36 @@ def test_a_volume_survives_its_kubelet_and_follows_its_pod_to_another_node():
         cordon("node-2", True, taints=[{"key": "node.kubernetes.io/out-of-service", "effect": "NoExecute"}])
         storage.wait_ready("db-0", "node-1")
         assert shell(cluster, "db-0", "cat /v/file") == ["kept"]
+
+
+@pytest.mark.slow
+def test_a_node_that_has_lost_its_mounts_starts_no_pod_on_an_empty_mount_point():
+    with RealCluster(nodes=1) as cluster, contextlib.ExitStack() as stack:
+        storage = Storage(cluster, stack, attachRequired=False)
+        storage.start("node-1")
+        _, device = loop_device(cluster, stack)
+        add_pod(
+            cluster, "driver", add_claim(cluster, "driver", csi={"driver": storage.name, "volumeHandle": "a"})
+        )
+        add_pod(cluster, "device", add_claim(cluster, "device", **local(device)))
+        for pod in ("driver", "device"):
+            cluster.wait_ready(pod)
+            shell(cluster, pod, "echo kept >/v/file")
+
+        def has_restarted(pod):
+            found = cluster.get(f"pods/{pod}")
+            return is_ready(found) and found["status"]["containerStatuses"][0]["restartCount"] > 0
+
+        # The node comes back with the same boot ID and a new mount namespace.
+        cluster.kill("node-1")
+        cluster.up()
+
+        wait_for(lambda: has_restarted("device"))
+        assert shell(cluster, "device", "cat /v/file") == ["kept"]
+        wait_for(lambda: has_event(cluster, f"driver name {storage.name} not found"))
+        assert not has_restarted("driver")
+        storage.start("node-1")
+        wait_for(lambda: has_restarted("driver"))
+        assert shell(cluster, "driver", "cat /v/file") == ["kept"]
+        for pod in ("driver", "device"):
+            delete_pod(cluster, pod)

@@ -150,4 +150,24 @@ final class VolumeFilesTests: Sendable {
     #expect(text.contains(#"{plugin_name="kubernetes.io/csi",state="actual_state_of_world"} 2"#))
     #expect(!text.contains("kubernetes.io/csi:"))
   }
+
+  /// Files and paths as 0.3.0 stores them, which every later release must find.
+  @Test func storedRecordsAreFound() throws {
+    let data = #"{"driverName":"d","specVolID":"pv","volumeHandle":"abc","volumeLifecycleMode":"Persistent"}"#
+    let csi = root + "/plugins/kubernetes.io/csi"
+    let stage = csi + "/d/ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad"
+    for directory in [stage, root + "/pods/u/volumes/kubernetes.io~csi/pv", csi + "/volumeDevices/raw/data"] {
+      try VolumeLayout.makeDirectories(directory)
+      try SmallFile.replace(directory + "/vol_data.json", with: Array(data.utf8))
+    }
+    try VolumeLayout.makeDirectories(csi + "/volumeDevices/staging/raw")
+    let record = VolumeRecord(driver: "d", handle: "abc", name: "pv")
+    let raw = VolumeRecord(driver: "d", handle: "abc", name: "raw", isBlock: true)
+
+    #expect(
+      layout.found() == [
+        FoundVolume(raw, podUID: nil), FoundVolume(record, podUID: nil), FoundVolume(record, podUID: "u"),
+      ])
+    #expect(layout.stagingPath(record) == stage + "/globalmount")
+  }
 }
