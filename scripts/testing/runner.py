@@ -34,7 +34,7 @@ class Stage:
     is_background: bool = False
     # A build has normal priority in either lane. It must come before the real-time stages of its lane.
     is_build: bool = False
-    # Whether its tests have real timers or servers.
+    # Whether its tests have real timers or servers. It then has normal priority in either lane too.
     is_real_time: bool = False
     # Stages that are selected with this one, and that must pass first.
     needs: Sequence[str] = ()
@@ -44,6 +44,10 @@ class Stage:
     count: Callable[[str], Counts] | None = None
     # For tests that the user has filtered.
     may_be_empty: bool = False
+
+    @property
+    def is_idle(self) -> bool:
+        return self.is_background and not (self.is_build or self.is_real_time)
 
     def waits_for(self, other: "Stage") -> bool:
         return other.name in (*self.needs, *self.after) or (self.is_real_time and other.is_build)
@@ -91,7 +95,7 @@ class Run:
                 stdout=log,
                 stderr=log,
                 start_new_session=True,
-                preexec_fn=become_idle if self.stage.is_background and not self.stage.is_build else None,
+                preexec_fn=become_idle if self.stage.is_idle else None,
             )
 
     def show_output(self) -> None:
@@ -225,7 +229,7 @@ class Runner:
         cpu_seconds = sum(result.cpu_seconds for result in self.results.values())
         print(f"{'total':<20}{clock(time.monotonic() - self.began):>7}{clock(cpu_seconds):>7}")
         if background:
-            print("* beside the other stages; at idle priority, except for builds")
+            print("* beside the other stages; at idle priority, except for builds and real servers")
         for name, result in self.results.items():
             for reason in dict.fromkeys(result.counts.skips):
                 print(f"skipped in {name} ({result.counts.skips.count(reason)}): {reason}")

@@ -105,7 +105,7 @@ def integration_tests(
 
 
 def compatibility_tests() -> Stage:
-    command = [*PYTEST, "Tests/Compatibility", "-m", "not package"]
+    command = [*PYTEST, "-n", "2", "Tests/Compatibility", "-m", "not package"]
     return pytest_stage("compatibility", command, DEBUG_BUILD, TERN=DEBUG_TERN)
 
 
@@ -122,7 +122,7 @@ def test(arguments: Sequence[str]) -> list[Stage]:
     faults = "build-faults"
     background = [
         Stage("simulate", [[FAULTS_TERN, "simulate", "--first", "1", "--seeds", "1200", "--complete"]]),
-        Stage("crash-images", [[crash_images, "--images", "20000"], [crash_images, "--faults"]]),
+        Stage("crash-images", [[crash_images, "--images", "20000"]]),
     ]
     stages = [
         RESOLVE,
@@ -135,7 +135,6 @@ def test(arguments: Sequence[str]) -> list[Stage]:
         compatibility_tests(),
         failover,
         pytest_stage("simulate-command", [*PYTEST, SIMULATE_TESTS], [faults], TERN=FAULTS_TERN),
-        pytest_stage("failpoints", ["scripts/failpoints", *arguments], [faults], TERN=FAULTS_TERN),
         pytest_stage(
             "nemesis", ["scripts/nemesis", "-m", "not slow", *arguments], [faults], TERN=FAULTS_TERN
         ),
@@ -152,9 +151,12 @@ def test(arguments: Sequence[str]) -> list[Stage]:
     ]
     # In CI nobody waits for the first results, so these use the CPU time that the last stages leave.
     late = [stage for stage in stages if IS_CI and stage.name in ("unit", "lint")]
+    # These tests and the nemesis mostly wait, and their binary is optimized, so the two run side by side.
+    failpoints = pytest_stage("failpoints", ["scripts/failpoints", *arguments], [faults], TERN=FAULTS_TERN)
     return [
         *(stage for stage in stages if stage not in late),
         *(dataclasses.replace(stage, is_background=True, after=["unit-serial"]) for stage in late),
+        dataclasses.replace(failpoints, is_background=True, after=[failover.name]),
     ]
 
 
@@ -165,6 +167,7 @@ def test_deep() -> list[Stage]:
     clusters = [RELEASE_TERN, "simulate", "--cluster", "--first", seed, "--time", "86400"]
     clusters += ["--seeds", setting("CLUSTER_SEEDS", 300)]
     crash_images = [".build/release/crash-images", "--seed", seed]
+    planted_faults = [".build/release/crash-images", "--faults"]
     release = [
         ["scripts/build"],
         ["scripts/build-apart", ".build", "-c", "release", "--product", "crash-images"],
@@ -195,7 +198,9 @@ def test_deep() -> list[Stage]:
         ),
         Stage("simulate", [announce, simulate], is_background=True, needs=["release"]),
         Stage("simulate-cluster", [announce, clusters], is_background=True, needs=["release"]),
-        Stage("crash-images", [announce, crash_images], is_background=True, needs=["release"]),
+        Stage(
+            "crash-images", [announce, crash_images, planted_faults], is_background=True, needs=["release"]
+        ),
         pytest_stage(
             "package", [*PYTEST, "Tests/Compatibility", "-m", "package"], ["release"], TERN=RELEASE_TERN
         ),
