@@ -95,7 +95,9 @@ extension AttachDetachController {
     guard let node = context.cache.get(Node.self, nodeKey) else { return true }
     guard node.leavesAttachingToController else { return false }
     guard mayDetach(volume, from: node, after: time, in: context.cache) else {
-      if time < Self.unmountTimeout { plan.requeue(after: Self.unmountTimeout - time) }
+      for timeout in [Self.attachTimeout, Self.unmountTimeout] where time < timeout {
+        plan.requeue(after: timeout - time)
+      }
       return false
     }
     if node.lists(volume) { plan.enqueue(nodeKey) }

@@ -14,7 +14,7 @@ internal import KubeTypes
 struct AttachDetachController: Reconciler {
   /// How long an unhealthy node gets to unmount a volume.
   static let unmountTimeout = Duration.seconds(6 * 60)
-  /// How long an attacher may be silent before the pods are told.
+  /// How long an attacher may take. After that, the pods are told.
   static let attachTimeout = Duration.seconds(2 * 60)
 
   /// The live reads of the nodes of these attachments, in the same order.
@@ -169,13 +169,17 @@ struct AttachDetachController: Reconciler {
   }
 
   /// Whether a volume that no pod has needed for this long can be taken from the node.
-  /// An attachment from before its driver declared that it needs none protects nothing.
+  ///
+  /// An attachment from before its driver declared that it needs none goes even while it is in use. It first gets the
+  /// time to complete, since the running driver may still refuse to stage a volume without it.
   func mayDetach(
     _ volume: CSIVolume, from node: Node, after time: Duration, in cache: Cache, inUse: Set<String>? = nil
   ) -> Bool {
-    !(inUse?.contains(volume.uniqueName) ?? node.status.volumesInUse.contains(volume.uniqueName))
-      || mayForceDetach(from: node, after: time)
-      || cache.get(CSIDriver.self, name: volume.driver)?.spec.attachRequired == false
+    if mayForceDetach(from: node, after: time) { return true }
+    if cache.get(CSIDriver.self, name: volume.driver)?.spec.attachRequired == false {
+      return time >= Self.attachTimeout
+    }
+    return !(inUse?.contains(volume.uniqueName) ?? node.status.volumesInUse.contains(volume.uniqueName))
   }
 
   private func mayForceDetach(from node: Node, after time: Duration) -> Bool {

@@ -159,15 +159,18 @@ struct AttachDetachTests {
     #expect(attachedNodes == ["n1"])
   }
 
-  @Test func anAttachmentEndsWhenItsDriverDeclaresThatItNeedsNone() throws {
+  @Test(arguments: [true, false])
+  func anAttachmentEndsTwoMinutesAfterItsDriverDeclaresThatItNeedsNone(isMounted: Bool) throws {
     try startPod()
-    try attachAndMount()
+    if isMounted { try attachAndMount() }
 
     try cluster.apply(
       "{apiVersion: storage.k8s.io/v1, kind: CSIDriver, metadata: {name: example.com}, spec: {attachRequired: false}}"
     )
-    try cluster.settle()
+    try cluster.advance(by: .seconds(119))
+    #expect(attachedNodes == ["n1"])
 
+    try cluster.advance(by: .seconds(2))
     #expect(attachedNodes == [] && listed(on: "n1") == [])
   }
 
