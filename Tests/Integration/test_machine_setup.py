@@ -330,6 +330,8 @@ def test_init_alone_runs_a_pod_with_dns_a_claim_and_metrics():
         assert output("exec web -- sh -c 'wget -qO /data/page http://site && cat /data/page'") == "web\n"
         assert "Mi" in output("top pod web")
         assert "Mi" in output("top node master-1")
+        page = output("get --raw /api/v1/nodes/master-1/proxy/metrics")
+        assert "\nkubelet_certificate_manager_client_ttl_seconds " in page
         for name, port in [("kube-scheduler", 10259), ("kube-controller-manager", 10257)]:
             fields = "jsonpath='{.endpoints[0].addresses[0]}:{.ports[0].port}'"
             assert (
