@@ -190,6 +190,7 @@ def test_a_volume_is_attached_staged_published_and_taken_down(real_namespace, st
     wait_for(lambda: storage.listing("node-1") is None)
 
 
+@pytest.mark.slow
 def test_a_driver_that_hangs_holds_up_only_its_own_volumes(real_namespace, stack):
     cluster = real_namespace
     stuck, healthy = (Storage(cluster, stack, volumeLifecycleModes=["Ephemeral"]) for _ in range(2))
