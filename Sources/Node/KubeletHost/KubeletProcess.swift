@@ -88,7 +88,7 @@ package struct KubeletProcess: Sendable {
     defer { sourceClient.close() }
     var environmentSettings = configuration.environment
     (environmentSettings.nodeIPs, environmentSettings.allocatable) = (node.addresses, node.allocatable)
-    let volumes = try NodeVolumes(
+    let volumes = NodeVolumes(
       root: environmentSettings.rootDirectory, nodeName: node.name, client: sourceClient, on: sourceLoop,
       logger: logger)
     let environment = PodEnvironment(

@@ -67,12 +67,12 @@ struct BuiltInMounts: Sendable {
     }
   }
 
-  /// It is never lazy, so that a volume that is still in use is not reported as free.
-  /// `abortsRequests` ends the calls that wait for a dead NFS server and so keep the mount busy.
-  static func unmount(_ path: String, abortsRequests: Bool = false) async throws {
+  /// A device that is still in use must not be reported as free, so only an NFS export `mayBeLazy`: calls that wait for a
+  /// dead server keep its mount busy. `MNT_FORCE` would also fail the writes of other pods to that export.
+  static func unmount(_ path: String, mayBeLazy: Bool = false) async throws {
     try await BlockingThread.run {
       while umount2(path, Int32(UMOUNT_NOFOLLOW)) == 0 {}
-      if errno == EBUSY, abortsRequests, umount2(path, Int32(UMOUNT_NOFOLLOW | MNT_FORCE)) == 0 { return }
+      if errno == EBUSY, mayBeLazy, umount2(path, Int32(UMOUNT_NOFOLLOW | MNT_DETACH)) == 0 { return }
       guard errno == EINVAL || errno == ENOENT else {
         throw FileError(action: "unmount", path: path, errno: errno)
       }

@@ -46,12 +46,12 @@ package actor NodeVolumes: VolumeService {
   private var isStopped = false
 
   /// Reads the records, and makes the directories that the pods of plugins mount.
-  package init(root: String, nodeName: String, client: KubeClient, on loop: any EventLoop, logger: Logger)
-    throws
-  {
-    let layout = VolumeLayout(root: Directories.absolute(root), nodeName: nodeName)
+  package init(root: String, nodeName: String, client: KubeClient, on loop: any EventLoop, logger: Logger) {
+    // Links stay unresolved: a driver's container has the directory only under this name.
+    let layout = VolumeLayout(root: root, nodeName: nodeName)
     for name in ["plugins", "plugins_registry", "pods"] {
-      try VolumeLayout.makeDirectories("\(layout.root)/\(name)")
+      // On a full disk the kubelet must still start, so that it can evict pods.
+      do { try VolumeLayout.makeDirectories("\(layout.root)/\(name)") } catch { logger.error("\(error)") }
     }
     let manager = VolumeManager(
       found: layout.found {
@@ -175,7 +175,7 @@ package actor NodeVolumes: VolumeService {
       if isCSI {
         try await driver(of: record).client.unpublish(record.handle, at: path)
       } else {
-        try await BuiltInMounts.unmount(path, abortsRequests: record.plugin == .nfs)
+        try await BuiltInMounts.unmount(path, mayBeLazy: record.plugin == .nfs)
       }
       try await removeRecord(of: call)
     case .unstage:

@@ -96,7 +96,7 @@ struct VolumeLayout: Sendable {
   func removePublication(_ record: VolumeRecord, _ podUID: String) throws {
     try Self.remove(targetPath(record, podUID))
     guard record.plugin == .csi else { return }
-    if !record.isBlock { try Self.remove(podEntry(record, podUID) + Self.dataFile) }
+    if !record.isBlock { try Self.removeRecord(in: podEntry(record, podUID)) }
     try Self.remove(podEntry(record, podUID))
     if record.isBlock { try removeData(of: record) }
   }
@@ -108,9 +108,15 @@ struct VolumeLayout: Sendable {
       let isLinked = Self.names(in: root + "/pods").contains { Self.exists(podEntry(record, $0)) }
       guard !isPublished, !isLinked, !Self.exists(stagingPath(record)) else { return }
     }
-    try Self.remove(dataDirectory(record) + Self.dataFile)
+    try Self.removeRecord(in: dataDirectory(record))
     rmdir(dataDirectory(record))
     if record.isBlock { rmdir("\(devices)/\(record.name)") }
+  }
+
+  private static func removeRecord(in directory: String) throws {
+    // A crash while the record was written leaves this file, which would keep the directory for good.
+    unlink(directory + dataFile + ".new")
+    try remove(directory + dataFile)
   }
 
   private func write(_ record: VolumeRecord, in directory: String) throws {

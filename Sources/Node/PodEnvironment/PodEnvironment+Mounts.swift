@@ -68,7 +68,7 @@ extension PodEnvironment {
   /// forgotten the pod.
   func releaseMountedVolumes(in directory: PodDirectory) async throws(PodEnvironmentError) {
     guard let volumeService else { return }
-    try await performFileWork(directory.removeSubPaths)
+    try await performFileWork(directory.removeOwnVolumes)
     let progress = await volumeService.release(podUID: directory.uid, timeout: timeout)
     if let error = Self.error(for: progress, waitingFor: "the pod's volumes to be unmounted") { throw error }
   }

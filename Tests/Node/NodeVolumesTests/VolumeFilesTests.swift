@@ -57,6 +57,17 @@ final class VolumeFilesTests: Sendable {
     #expect(layout.found() == [])
   }
 
+  @Test func aRecordThatWasHalfWrittenDoesNotKeepItsVolume() throws {
+    let record = VolumeRecord(driver: "d", handle: "h", name: "pv")
+    try layout.recordPublication(record, "u")
+    try SmallFile.replace(
+      root + "/pods/u/volumes/kubernetes.io~csi/pv/vol_data.json.new", with: [], mode: 0o600)
+
+    try layout.removePublication(record, "u")
+
+    #expect(layout.found() == [])
+  }
+
   @Test func dataThatADriverLeavesIsNotDeleted() throws {
     let record = VolumeRecord(driver: "d", handle: "h", name: "pv")
     try layout.recordPublication(record, "u")

@@ -1,3 +1,4 @@
+import Glibc
 import KubeObject
 import KubeTypes
 import Logging
@@ -8,7 +9,8 @@ import VolumeManager
 
 @testable import PodEnvironment
 
-/// Has each volume ready at once, in the directory that its export names. Measurements hang until `gate` ends.
+/// Has each volume ready at once, in the directory that its export names. Measurements hang until `gate` ends,
+/// and no volume is ever released.
 private final class HangingVolumes: VolumeService {
   let gate = AsyncStream<Void>.makeStream()
   let measured = Mutex<[String]>([])
@@ -28,12 +30,30 @@ private final class HangingVolumes: VolumeService {
 
   func request(_ use: VolumeUse) {}
   func progress(of use: VolumeUse, timeout: Duration) -> VolumeProgress { .done }
-  func release(podUID: String, timeout: Duration) -> VolumeProgress { .done }
+  func release(podUID: String, timeout: Duration) -> VolumeProgress { .failed("the driver is away") }
   func recordSetUp(plugin: String, hasFailed: Bool, _ duration: Duration) {}
   func metrics(others: [String: Int]) -> [UInt8] { [] }
 }
 
 struct VolumeStatisticsTests {
+  @Test func anEmptyDirIsRemovedWhileADriverHoldsUpOtherVolumes() async throws {
+    let scratch = Scratch()
+    var settings = PodEnvironment.Settings(nodeName: "n1")
+    settings.rootDirectory = scratch.path
+    let environment = PodEnvironment(
+      settings: settings, source: FakeAPI(), mounter: FakeMounter(), volumes: HangingVolumes(),
+      timeout: .seconds(30), logger: Logger(label: "test"))
+    try await environment.setUpVolumes(
+      of: makePod("containers: [{name: c, volumeMounts: [{name: v}]}], volumes: [{name: v, emptyDir: {}}]"))
+    let path = scratch.path + "/pods/u1/volumes/kubernetes.io~empty-dir/v"
+    #expect(stat(path: path) != nil)
+
+    await #expect(throws: PodEnvironmentError.self) { try await environment.tearDownVolumes(podUID: "u1") }
+
+    #expect(stat(path: path) == nil)
+    withExtendedLifetime(scratch) {}
+  }
+
   @Test func aPodHasFourMeasurementsAtATimeAndOneForEachPath() async throws {
     let (scratch, service) = (Scratch(), HangingVolumes())
     var settings = PodEnvironment.Settings(nodeName: "n1")

@@ -150,8 +150,9 @@ import Testing
     #expect(plan.remains.contains { $0.hasPrefix("/var/lib/tern, which is a symbolic link") })
   }
 
-  @Test mutating func `a master with CSI volumes has to be drained, and a node is warned`() {
-    facts.mountPoints = ["/var/lib/kubelet/plugins/kubernetes.io/csi/d/1/globalmount"]
+  @Test(arguments: ["plugins/kubernetes.io/csi/d/1/globalmount", "pods/u/volumes/kubernetes.io~csi/pv/mount"])
+  mutating func `a master with CSI volumes has to be drained, and a node is warned`(path: String) {
+    facts.mountPoints = ["/var/lib/kubelet/" + path]
     #expect(plan.refusals.map { $0.contains("`kubectl drain a`") } == [true])
 
     options.force = true

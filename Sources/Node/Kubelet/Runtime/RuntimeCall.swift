@@ -86,7 +86,7 @@ package struct RuntimeResult: Sendable {
     /// The pod needs something that this node lacks for good. It fails.
     case unsupported = "Unsupported"
     /// The volumes are on their way, and the call is to be repeated at once.
-    case volumesPending
+    case volumesPending = "ContainerCreating"
     /// The node cannot attach one more volume (KEP-4876).
     case attachmentLimit
   }

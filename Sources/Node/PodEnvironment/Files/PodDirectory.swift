@@ -43,6 +43,16 @@ struct PodDirectory: Sendable {
     try remove(["ready", "volume-subpaths", "subpath-copies"])
   }
 
+  /// What the kubelet has made itself must not wait for a driver, since an eviction needs the space.
+  func removeOwnVolumes() throws(PodEnvironmentError) {
+    try removeSubPaths()
+    guard stat(path: path + "/volumes") != nil else { return }
+    let volumes = try OpenFile(path: path + "/volumes")
+    for kind in ["empty-dir", "configmap", "secret", "downward-api", "projected"] {
+      try volumes.removeTree("kubernetes.io~" + kind, mounter: mounter)
+    }
+  }
+
   /// Termination logs stay, because the pod's status is still read from them.
   func removeVolumes() throws(PodEnvironmentError) {
     try removeSubPaths()

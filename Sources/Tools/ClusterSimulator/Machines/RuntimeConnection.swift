@@ -32,7 +32,7 @@ final class RuntimeConnection {
   }
 
   func open() {
-    if !volumes.held.isEmpty { inputs.append(.heldVolumes(volumes.held)) }
+    inputs.append(.heldVolumes(volumes.held))
     volumes.open { [unowned self] in deliver($0) }
     readManifests()
     connect()

@@ -116,8 +116,12 @@ struct ResetPlan: Equatable, Sendable {
   /// A master's Node is deleted as it leaves, before its containers stop. If the reset ended in between, the volumes would
   /// be attached to another node while those containers still write.
   private mutating func checkStagedVolumes(_ facts: ResetFacts, _ options: ResetOptions) {
-    let prefix = facts.paths.kubelet + "/plugins/kubernetes.io/csi/"
-    guard facts.mountPoints.contains(where: { $0.hasPrefix(prefix) }) else { return }
+    // The volumes of a driver that does not stage are mounted only in the pods' directories.
+    let hasVolumes = facts.mountPoints.contains {
+      $0.hasPrefix(facts.paths.kubelet + "/plugins/kubernetes.io/csi/")
+        || ($0.hasPrefix(facts.paths.kubelet + "/pods/") && $0.contains("/volumes/kubernetes.io~csi/"))
+    }
+    guard hasVolumes else { return }
     if case .master(let name, _) = facts.membership {
       needForce("CSI volumes are in use here, until `kubectl drain \(name)` has moved their pods", options)
     }
