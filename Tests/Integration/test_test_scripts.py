@@ -110,6 +110,17 @@ def test_all_builds_end_before_the_first_stage_in_real_time(run, tmp_path, make_
     assert re.fullmatch(r"(build\n)+(test\n)+", (tmp_path / "order").read_text())
 
 
+def test_a_free_foreground_takes_a_real_time_stage_that_waits_behind_an_idle_one(run):
+    assert run(
+        Stage(
+            "idle",
+            [["timeout", "30", "sh", "-c", "until test -e ran; do sleep 0.1; done"]],
+            is_background=True,
+        ),
+        Stage("servers", [["touch", "ran"]], is_background=True, is_real_time=True),
+    ) == (True, {})
+
+
 @pytest.mark.parametrize("is_ci", [False, True])
 def test_a_skip_fails_only_in_ci(run, is_ci):
     stage = Stage("tests", [["true"]], count=lambda _: Counts(passed=1, skips=("no helm",)))

@@ -184,6 +184,9 @@ class Runner:
         if False not in self.running:
             self.show_reports()
         stage = next((stage for stage in self.waiting if stage.is_background == is_background), None)
+        if stage is None and not is_background:
+            # With its own work done, the foreground need not wait for the idle stages before this one.
+            stage = next((stage for stage in self.waiting if stage.is_real_time), None)
         if stage is None:
             return
         if any(stage.waits_for(other) for other in self.stages if other.name not in self.results):
@@ -194,7 +197,7 @@ class Runner:
             return
         if not is_background:
             print(f"\n=== {stage.name} (at {clock(time.monotonic() - self.began)})", flush=True)
-        self.running[is_background] = Run(stage)
+        self.running[is_background] = Run(dataclasses.replace(stage, is_background=is_background))
 
     def finish(self, run: Run, result: Result) -> None:
         self.results[run.stage.name] = result
