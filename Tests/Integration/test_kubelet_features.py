@@ -97,6 +97,7 @@ def test_the_kubelet_counts_exits_and_probes(real_namespace):
         'cgroup_manager_duration_seconds_count{operation_type="create"}',
         "pod_start_duration_seconds_count",
         "pleg_relist_duration_seconds_count",
+        "certificate_manager_client_ttl_seconds",
     ]:
         assert f"\nkubelet_{series} " in metrics
     labels = f'namespace="{cluster.namespace}",pod="probed",probe_type="Readiness"'

@@ -72,23 +72,32 @@ package struct NodeCredentials: Sendable {
 
   package func servingContext() -> TLSServerContext { tls }
 
-  /// The series of upstream's certificate managers, for the certificates that the cluster issues to this kubelet.
+  /// The series of upstream's certificate managers. The files are read each time, since on a machine of `tern init`
+  /// another process renews them.
   package func writeMetrics(into text: inout MetricText) {
-    func write(_ role: String, file: String, errors name: String, _ errors: Counter) {
+    func writeLifetime(_ role: String, _ pair: KeyPair?) {
+      guard let pair else { return }
+      let name = "kubelet_certificate_manager_\(role)_ttl_seconds"
+      text.family(name, .gauge, "Time until the \(role) certificate expires. Negative once it has.")
+      text.sample(name, "", Double(pair.leaf.notAfter - Timestamp.now().seconds))
+    }
+    func writeErrors(_ role: String, _ name: String, _ errors: Counter) {
       text.family(name, .counter, "Requests for a \(role) certificate that have failed.")
       text.sample(name, "", Double(errors.current))
-      guard let leaf = KeyPair.stored(at: file)?.leaf else { return }
-      let ttl = "kubelet_certificate_manager_\(role)_ttl_seconds"
-      text.family(ttl, .gauge, "Time until the \(role) certificate expires. Negative once it has.")
-      text.sample(ttl, "", Double(leaf.notAfter - Timestamp.now().seconds))
     }
     if let file = source.file {
-      let name = "kubelet_certificate_manager_client_expiration_renew_errors"
-      write("client", file: file, errors: name, failedOrders.client)
+      writeErrors("client", "kubelet_certificate_manager_client_expiration_renew_errors", failedOrders.client)
+      writeLifetime("client", KeyPair.stored(at: file))
+    } else if let identity = (try? KubeConfig.load(path: settings.kubeconfig))?.identity {
+      writeLifetime("client", try? KeyPair(identity))
     }
-    if settings.serving == .requested {
-      let name = "kubelet_server_expiration_renew_errors"
-      write("server", file: settings.requestedFile, errors: name, failedOrders.server)
+    switch settings.serving {
+    case .requested:
+      writeErrors("server", "kubelet_server_expiration_renew_errors", failedOrders.server)
+      writeLifetime("server", KeyPair.stored(at: settings.requestedFile))
+    case .files(let certificate, let key):
+      writeLifetime("server", try? KeyPair(.init(certificate: .file(certificate), key: .file(key))))
+    case .selfSigned: break
     }
   }
 
