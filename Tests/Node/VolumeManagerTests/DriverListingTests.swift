@@ -4,7 +4,9 @@ import Testing
 import VolumeManager
 
 struct DriverListingTests {
-  private let node = try! Node(yaml: "metadata: {name: n, uid: u, labels: {zone: a}}")
+  private let node: Node
+
+  init() throws { node = try Node(yaml: "metadata: {name: n, uid: u, labels: {zone: a}}") }
 
   private func listing(id: String, limit: Int64 = 0) -> DriverListing {
     DriverListing(["d": .init(nodeID: id, topology: ["zone": "a"], maxVolumes: limit)])
