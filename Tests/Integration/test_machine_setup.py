@@ -337,7 +337,7 @@ def test_init_alone_runs_a_pod_with_dns_a_claim_and_metrics():
             assert (
                 output(f"-n kube-system get endpointslice {name}-master-1 -o {fields}") == f"10.0.0.11:{port}"
             )
-            output(f"exec web -- sh -c 'nc 10.0.0.11 {port} </dev/null'")
+            assert output(f"exec web -- sh -c 'nc 10.0.0.11 {port} </dev/null && echo open'") == "open\n"
 
         # kubectl rewrites the whole file when it changes a context.
         output("config set-context --current --namespace=kube-system")
