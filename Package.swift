@@ -199,7 +199,7 @@ let modules: [Target] = [
     "ComponentHost", in: .kubernetes,
     [
       "Bytes", "ComponentMetrics", "ControllerRuntime", "Fencing", "HTTP", "Host", "KubeClient", "KubeObject",
-      "KubeSchema", "KubeTypes", "Metrics", "TLS", "Timing", deque, logging, nio, nioPosix,
+      "KubeSchema", "KubeTypes", "Metrics", "PKI", "TLS", "Timing", deque, logging, nio, nioPosix,
     ]),
   library("ComponentMetrics", in: .kubernetes, ["Metrics"]),
   library(

@@ -157,7 +157,7 @@ private struct Copier: Reconciler {
     let clients = try ComponentClients(
       .init(name: "test", config: KubeConfig(server: address)), on: clientGroup.next())
     let endpoints = StatusEndpoints(reviewer: clients, unreadyReasons: { [] }, metrics: { [] })
-    endpoints.runningReviews.add(Int64(StatusEndpoints.maxReviews))
+    let taken = (0..<ReviewSlots.maxReviews).compactMap { endpoints.slots.enter(token: "other-\($0)") }
 
     let response = await endpoints.respond(
       to: WebRequest(
@@ -165,7 +165,7 @@ private struct Copier: Reconciler {
     )
 
     guard case .full(let status, _, _) = response else { throw CancellationError() }
-    #expect(status == 429 && endpoints.runningReviews.current == StatusEndpoints.maxReviews)
+    #expect(status == 429 && taken.last?.current == Int64(ReviewSlots.maxReviews))
   }
 
   @Test func `leadership expires without word from the election`() {

@@ -10,14 +10,11 @@ internal import Metrics
 /// The health endpoints are open. The metrics are open on loopback. Elsewhere they need a bearer token whose user may
 /// get that path, as the API server decides.
 struct StatusEndpoints: Sendable {
-  /// Anyone can cause a review, and reviews share their connection with the election.
-  static let maxReviews = 4
-
   let reviewer: ComponentClients
   let unreadyReasons: @Sendable () async -> [String]
   let metrics: @Sendable () async -> [UInt8]
   let results = HealthResults()
-  let runningReviews = Gauge()
+  let slots = ReviewSlots()
 
   @Sendable func respond(to request: WebRequest) async -> WebResponse {
     guard request.method == "GET" || request.method == "HEAD" else {
@@ -50,22 +47,24 @@ struct StatusEndpoints: Sendable {
     guard let header = request.headers["authorization"], header.hasPrefix(scheme),
       header.utf8.count <= 16 << 10
     else { return Self.text(401, "Unauthorized: \(request.path) needs a bearer token, except on loopback") }
-    guard runningReviews.enter(limit: Self.maxReviews) else {
+    let token = String(header.dropFirst(scheme.count))
+    guard let slot = slots.enter(token: token) else {
       return Self.text(429, "Too many requests: other tokens are being reviewed; try again")
     }
-    defer { runningReviews.leave() }
+    defer { slot.leave() }
     do throws(APIStatus) {
-      let token = JSONValue.string(String(header.dropFirst(scheme.count)))
-      let identity = try await review("TokenReview", in: "authentication.k8s.io", ["token": token])
+      let identity = try await review("TokenReview", in: "authentication.k8s.io", ["token": .string(token)])
       guard identity.bool(at: "authenticated"), let user = identity["user"] else {
+        slots.record(token: token, isAllowed: false)
         return Self.text(401, "Unauthorized")
       }
       var spec: JSONValue = ["nonResourceAttributes": ["verb": "get", "path": .string(request.path)]]
       spec["user"] = user["username"]
       for field in ["uid", "groups", "extra"] { spec[field] = user[field] }
       let access = try await review("SubjectAccessReview", in: "authorization.k8s.io", spec)
-      return access.bool(at: "allowed")
-        ? nil : Self.text(403, "Forbidden: this user may not get \(request.path)")
+      let isAllowed = access.bool(at: "allowed")
+      slots.record(token: token, isAllowed: isAllowed)
+      return isAllowed ? nil : Self.text(403, "Forbidden: this user may not get \(request.path)")
     } catch {
       return Self.text(503, "the API server could not review the token")
     }
