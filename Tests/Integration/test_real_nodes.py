@@ -174,6 +174,18 @@ def test_nodes_pull_from_a_mirror_and_from_a_registry_on_the_machine():
                 cluster.wait_ready(name)
 
 
+def test_a_node_pulls_from_localhost_without_a_setting(real_namespace):
+    cluster = real_namespace
+    with cluster.network():
+        registry = Registry({"built:1": Image(["sleep", "1003"])}, host=cluster.address())
+    with registry:
+        cluster.kubectl("run", "built", f"--image=localhost:{registry.server_port}/built:1")
+
+        cluster.wait_ready("built")
+
+    assert any("/v2/built/manifests/1" in request for request in registry.requests)
+
+
 def traces(cluster):
     """What a cluster could leave on its host: links, routes, rules, settings, mounts and processes."""
     script = "ip -brief link; ip -4 route show table all; nft list ruleset; cat /proc/sys/net/ipv4/ip_forward"

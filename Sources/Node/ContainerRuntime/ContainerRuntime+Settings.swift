@@ -30,6 +30,8 @@ extension ContainerRuntime {
     package var disabledGates: Set<FeatureGate> = []
     package var credentialProviders = CredentialProviderSettings()
     package var maxParallelImagePulls = 5
+    /// Gets an image's name just before its pull, on a thread that may block.
+    package var prepareImagePull: (@Sendable (String) throws -> Void)?
     package var imageVerification = ImageVerification()
     /// 100 turns the periodic collection of images off.
     package var imageGCHighThresholdPercent = 85

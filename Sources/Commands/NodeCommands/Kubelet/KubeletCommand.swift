@@ -6,6 +6,7 @@ import KubeObject
 import KubeletHost
 import Logging
 import MachineIdentity
+import NodeSupervisor
 
 struct KubeletCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
@@ -69,6 +70,13 @@ struct KubeletCommand: AsyncParsableCommand {
       try configuration.validate()
     } catch let error as ConfigurationFieldError {
       throw ValidationError(error.description)
+    }
+    if let text = pods.localhostRegistryAddress {
+      guard let machine = IPAddress(text) else {
+        throw ValidationError("--localhost-registry-address: expected an IP address, not '\(text)'")
+      }
+      let registries = LocalhostRegistries(machine: machine)
+      configuration.prepareImagePull = { try registries.prepare(toPull: $0) }
     }
     return configuration
   }

@@ -185,6 +185,12 @@ struct KubeletPodOptions: ParsableArguments {
   @Option(help: ArgumentHelp("Where those programs are.", valueName: "directory"), completion: .directory)
   var imageCredentialProviderBinDir: String?
 
+  @Option(
+    help: ArgumentHelp(
+      "Where containerd looks first for images named localhost:PORT/NAME, over HTTP. `tern up` sets it.",
+      valueName: "address"))
+  var localhostRegistryAddress: String?
+
   func flags() throws -> [KubeletFlag] {
     [
       KubeletFlag("--pod-max-pids", "podPidsLimit", podMaxPids),

@@ -109,6 +109,7 @@ actor ImageManager {
   private func pull(_ anonymous: CRIPullImageRequest, with credential: PullCredential?) async throws
     -> RuntimeImage
   {
+    if let prepare = settings.prepareImagePull { try await Files.work { try prepare(anonymous.image.image) } }
     var request = anonymous
     var intent: PullRecords.Intent?
     if let credential {

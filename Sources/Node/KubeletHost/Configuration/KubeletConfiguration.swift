@@ -50,6 +50,12 @@ package struct KubeletConfiguration: Sendable {
   private var imageSocket = ""
   private var servingFiles = (certificate: "", key: "")
 
+  /// Gets an image's name just before its pull, on a thread that may block.
+  package var prepareImagePull: (@Sendable (String) throws -> Void)? {
+    get { runtime.prepareImagePull }
+    set { runtime.prepareImagePull = newValue }
+  }
+
   package init(nodeName: String, kubeconfig: String) {
     self.nodeName = nodeName
     environment = PodEnvironment.Settings(nodeName: nodeName)

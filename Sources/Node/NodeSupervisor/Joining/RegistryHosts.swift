@@ -81,23 +81,40 @@ package struct RegistryHosts: Sendable, Equatable {
   /// Writes the files, and removes those that an earlier start has written for other registries.
   package func write(to directory: String = defaultDirectory) throws {
     let files = files
-    func path(_ registry: String) -> String { "\(directory)/\(registry)/hosts.toml" }
-    func isOurs(_ registry: String) -> Bool? {
-      (try? SmallFile.read(path(registry)))?.starts(with: Self.heading.utf8)
+    for registry in Self.entries(of: directory) where files[registry] == nil {
+      Self.remove(registry, from: directory)
     }
-    for registry in Self.entries(of: directory) where files[registry] == nil && isOurs(registry) == true {
-      unlink(path(registry))
-      rmdir("\(directory)/\(registry)")
-    }
-    for (registry, text) in files where isOurs(registry) != false {
+    try add(to: directory)
+  }
+
+  /// Writes the files, and leaves those of other registries.
+  func add(to directory: String) throws {
+    let files = files
+    for (registry, text) in files where Self.isOurs(registry, in: directory) != false {
       try Directories.create("\(directory)/\(registry)")
-      try SmallFile.replace(path(registry), with: Array(text.utf8))
+      try SmallFile.replace(Self.path(of: registry, in: directory), with: Array(text.utf8))
     }
-    if let registry = files.keys.sorted().first(where: { isOurs($0) == false }) {
+    if let registry = files.keys.sorted().first(where: { Self.isOurs($0, in: directory) == false }) {
       throw CommandFailure(
-        "\(path(registry)) is not Tern's, so the flags for \(registry) have no effect. Remove the file or the flags."
-      )
+        "\(Self.path(of: registry, in: directory)) is not Tern's, so the flags for \(registry) have no effect. "
+          + "Remove the file or the flags.")
     }
+  }
+
+  /// Removes a registry's file if it is ours.
+  static func remove(_ registry: String, from directory: String) {
+    guard isOurs(registry, in: directory) == true else { return }
+    unlink(path(of: registry, in: directory))
+    rmdir("\(directory)/\(registry)")
+  }
+
+  static func path(of registry: String, in directory: String) -> String {
+    "\(directory)/\(registry)/hosts.toml"
+  }
+
+  /// Returns nil if the registry has no file.
+  private static func isOurs(_ registry: String, in directory: String) -> Bool? {
+    (try? SmallFile.read(path(of: registry, in: directory)))?.starts(with: heading.utf8)
   }
 
   static func entries(of path: String) -> [String] {

@@ -50,6 +50,7 @@ struct RealNodeSetup {
     var kubelet = [
       "--pod-manifest-path=\(files)/manifests",
       "--node-lease-duration=\(nodes.leaseDuration.components.seconds)s",
+      "--localhost-registry-address=\(plan.gateway.text)",
     ]
     if credentials.canSign {
       kubelet += ["--tls-cert-file=\(files)/kubelet.crt", "--tls-private-key-file=\(files)/kubelet.key"]
