@@ -60,8 +60,7 @@ struct PolicyAgent: HostedComponent {
   private var failures = 0
   /// Nil until an effect has shown it.
   private var isEffective: Bool?
-  /// The watches that the API server has refused, and that have not worked since.
-  private var refused: Set<SubscriptionID> = []
+  private var watches: WatchHealth
   private var hasUserspaceProxy = false
   /// When the annotation may be written again. Nil while a request is in flight.
   private var reportAt: Duration? = .zero
@@ -72,10 +71,11 @@ struct PolicyAgent: HostedComponent {
     var counter = SubscriptionCounter()
     (policyWatch, nodeWatch) = (counter.next(), counter.next())
     self.counter = counter
+    watches = WatchHealth(reference: nodeWatch)
   }
 
   var deadline: Duration? {
-    [isDue && inProgressIsWhole == nil ? notBefore : nil, report == nil ? nil : reportAt]
+    [isDue && inProgressIsWhole == nil ? notBefore : nil, report == nil ? nil : reportAt, watches.deadline]
       .compactMap { $0 }.min()
   }
 
@@ -92,11 +92,7 @@ struct PolicyAgent: HostedComponent {
       return []
     case .watch(let id, let update):
       isDue = true
-      if case .disconnected(let status) = update {
-        if status.code == 403 { refused.insert(id) }
-      } else {
-        refused.remove(id)
-      }
+      watches.note(update, of: id, at: time.uptime)
       switch id {
       case policyWatch: applyToPolicies(update)
       case nodeWatch: applyToNode(update)
@@ -112,6 +108,12 @@ struct PolicyAgent: HostedComponent {
       ]
     case .timer:
       var outputs = isDue && inProgressIsWhole == nil && notBefore <= time.uptime ? step() : []
+      if watches.expire(at: time.uptime) {
+        let message =
+          "NetworkPolicies are no longer kept current on node \(nodeName): a watch has been broken for "
+          + "\(WatchHealth.patience.components.seconds) s while that of the Node works. See the API server's log"
+        outputs.append(.log(.warning, message))
+      }
       if let report, let reportAt, reportAt <= time.uptime {
         self.reportAt = nil
         outputs.append(.send(RequestID(0), report))
@@ -188,7 +190,7 @@ struct PolicyAgent: HostedComponent {
 
   /// The request that corrects the Node's annotation, if that is wrong.
   private var report: APIRequest? {
-    guard let node, let isEnforced = !refused.isEmpty || hasUserspaceProxy ? false : isEffective,
+    guard let node, let isEnforced = watches.hasFailures || hasUserspaceProxy ? false : isEffective,
       isEnforced != (node.annotations[Self.annotation] == "enforced")
     else { return nil }
     let patch: JSONValue = ["metadata": ["annotations": [Self.annotation: isEnforced ? "enforced" : .null]]]
@@ -200,9 +202,8 @@ struct PolicyAgent: HostedComponent {
   private mutating func step() -> [ComponentOutput] {
     isDue = false
     defer {
-      if !refused.isEmpty {
-        refused.formIntersection([policyWatch, nodeWatch] + (self.enforcement?.subscriptions ?? []))
-      }
+      let (own, current) = ([policyWatch, nodeWatch], self.enforcement)
+      watches.keep(only: own + (current?.subscriptions ?? []))
     }
     guard hasListedPolicies else { return [] }
     guard !directory.isEmpty else {

@@ -141,15 +141,45 @@ private func guardedServer(limits: PeerIndex.Limits = PeerIndex.Limits()) throws
     #expect(harness.reports == ["enforced"])
 
     harness.send(.connected, to: "nodes")
-    harness.settle()
+    harness.settle(steps: 1)
     #expect(harness.reports == ["enforced"])
     harness.send(.disconnected(APIStatus(code: 403, reason: "Forbidden", message: "")), to: "networkpolicies")
-    harness.settle()
+    harness.wait(.seconds(2))
+    harness.settle(steps: 1)
     #expect(harness.reports == ["enforced", .null])
     harness.send(.connected, to: "networkpolicies")
     harness.settle()
 
     #expect(harness.reports == ["enforced", .null, "enforced"])
+  }
+
+  @Test(arguments: ["networkpolicies", "pods", "namespaces"], [500, 503])
+  func `a watch that keeps failing while the Node's works shows on the Node`(resource: String, code: Int)
+    throws
+  {
+    var harness = try guardedServer()
+    harness.send(.disconnected(APIStatus(code: code, reason: "", message: "broken")), to: resource)
+
+    harness.wait(WatchHealth.patience - .seconds(1))
+    harness.settle(steps: 1)
+    #expect(harness.reports == ["enforced"])
+    harness.settle()
+    #expect(harness.reports == ["enforced", .null] && harness.warnings.count == 1)
+    #expect(harness.allows("10.0.2.3", "10.0.1.2") && !harness.allows("10.0.2.9", "10.0.1.2"))
+    harness.send(.connected, to: resource)
+    harness.settle()
+
+    #expect(harness.reports == ["enforced", .null, "enforced"])
+  }
+
+  @Test func `a broken watch that is no longer needed does not show on the Node`() throws {
+    var harness = try guardedServer()
+    harness.send(.disconnected(.serviceUnavailable("down")), to: "pods")
+
+    harness.set("networkpolicies", ObjectKey(namespace: "a", name: "web"), to: nil)
+    harness.settle()
+
+    #expect(harness.reports == ["enforced"] && harness.warnings.isEmpty)
   }
 
   @Test func `a long outage does not show on the Node`() throws {
