@@ -90,7 +90,13 @@ package struct KubeletConfiguration: Sendable {
     kubelet.evictionThresholds = eviction.thresholds
     kubelet.shutdownStages = shutdown.stages
     runtime.reservedPIDs = node.reservedPIDs
-    if !key.hasPrefix("--") { Self.store(field.value, at: key.split(separator: ".")[...], in: &document) }
+    guard !key.hasPrefix("--") else { return }
+    // Clients take what `/configz` shows to be in force.
+    var value = field.value
+    for ignored in ignoredKeys where ignored.hasPrefix(key + ".") {
+      value[String(ignored.dropFirst(key.count + 1))] = nil
+    }
+    Self.store(value, at: key.split(separator: ".")[...], in: &document)
   }
 
   /// Checks what no single setting shows.
@@ -217,16 +223,9 @@ package struct KubeletConfiguration: Sendable {
       runtime.podPIDsLimit = try field.integer(in: -1...1 << 22).flatMap { $0 > 0 ? $0 : nil }
     case "seccompDefault": runtime.seccompDefault = try field.required(field.bool())
     case "featureGates":
-      for (name, value) in try field.members() {
-        guard let gate = FeatureGate(rawValue: name) else { continue }
-        if try value.bool() == false {
-          runtime.disabledGates.insert(gate)
-        } else {
-          runtime.disabledGates.remove(gate)
-        }
-      }
-      // The other gates are still to be judged.
-      return false
+      let gates = try FeatureGateSettings(field)
+      runtime.disabledGates = gates.disabled
+      ignoredKeys += gates.ignored.map { "\(key).\($0)" }
     case "userNamespaces":
       try field.allow(["idsPerPod"])
       runtime.idsPerPod = try field["idsPerPod"].integer(in: 65536...1 << 30) ?? 65536

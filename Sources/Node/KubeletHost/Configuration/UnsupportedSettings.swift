@@ -1,5 +1,4 @@
 internal import ComponentConfig
-internal import ContainerRuntime
 internal import KubeObject
 
 /// Judges the keys of a file that no part of the kubelet reads. One that would protect something is refused, unless
@@ -22,13 +21,6 @@ enum UnsupportedSettings {
     "kubeReserved", "maxPods", "podPidsLimit", "protectKernelDefaults", "registerNode", "registerWithTaints",
     "rotateCertificates", "seccompDefault", "serverTLSBootstrap", "systemReserved", "tlsCertFile",
     "tlsCipherSuites", "tlsCurvePreferences", "tlsMinVersion", "tlsPrivateKeyFile",
-  ]
-
-  /// Gates with the state that they have here. The other state would take a right from pods or clients, or
-  /// isolate pods further.
-  private static let fixedGates = [
-    "AllAlpha": false, "AllBeta": true, "EnvFiles": true, "HostnameOverride": true,
-    "InPlacePodVerticalScaling": true, "KubeletFineGrainedAuthz": true, "MemoryQoS": false,
   ]
 
   static func verdict(on key: String, _ field: ConfigurationField) throws(Failure) -> Verdict {
@@ -56,7 +48,6 @@ enum UnsupportedSettings {
         scopes.isSubset(of: ["pods", "none"]),
         "only pods is supported; limit the system's services in their units")
       return scopes == ["pods"] ? .satisfied : .ignored
-    case "featureGates": return try verdict(onGates: field)
     // These are left over only with `0s`, which stands for the default.
     case "authentication.webhook.cacheTTL", "authorization.webhook.cacheAuthorizedTTL",
       "authorization.webhook.cacheUnauthorizedTTL":
@@ -69,18 +60,6 @@ enum UnsupportedSettings {
       throw field.failure(
         meant == key ? "is not supported; remove it" : "unknown field; did you mean \(meant)?")
     }
-  }
-
-  private static func verdict(onGates field: ConfigurationField) throws(Failure) -> Verdict {
-    var verdict = Verdict.satisfied
-    for (name, gate) in try field.members() {
-      let isOn = try gate.required(gate.bool())
-      if fixedGates[name] == !isOn {
-        throw gate.failure("cannot be turned \(isOn ? "on" : "off"); remove it")
-      }
-      if fixedGates[name] == nil, FeatureGate(rawValue: name) == nil { verdict = .ignored }
-    }
-    return verdict
   }
 
   private static func isSimilar(_ key: String, _ known: String) -> Bool {

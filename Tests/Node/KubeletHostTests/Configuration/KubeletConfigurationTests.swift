@@ -31,6 +31,14 @@ import Testing
     #expect(configuration.runtime.disabledGates == [.imageVolume] && configuration.ignoredKeys == [])
   }
 
+  @Test mutating func `a gate without effect is named alone, and the others are in force`() throws {
+    try read("featureGates: {ImageVolume: false, EnvFiles: true, NodeSwap: true}")
+
+    #expect(configuration.runtime.disabledGates == [.imageVolume])
+    #expect(configuration.ignoredKeys == ["featureGates.NodeSwap"])
+    #expect(configuration.document["featureGates"]?.object?.keys.sorted() == ["EnvFiles", "ImageVolume"])
+  }
+
   @Test mutating func `an allowlist of images is taken only with its policy`() throws {
     try read("preloadedImagesVerificationAllowlist: ['localhost/*']")
     #expect(throws: ConfigurationFieldError.self) { try configuration.validate() }
