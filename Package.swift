@@ -433,6 +433,7 @@ let modules: [Target] = [
       "DeviceAllocation", "HTTP2", "Host", "KubeClient", "KubeObject", "KubeTypes", "Metrics",
       "PluginRegistration", "ProtobufRPC", "Sockets", logging, nio, protobuf,
     ]),
+  library("Inotify", in: .node, ["CLinux", nio, nioPosix]),
   library(
     "KubeProxy", in: .node,
     [
@@ -464,7 +465,8 @@ let modules: [Target] = [
   library(
     "KubeletServer", in: .node,
     [
-      "CLinux", "ComponentMetrics", "ContainerStatistics", "HTTP", "Host", "KubeClient", "KubeObject",
+      "CLinux", "ComponentMetrics", "ContainerStatistics", "HTTP", "Host", "Inotify", "KubeClient",
+      "KubeObject",
       "KubeTypes", "Kubelet", "Metrics", "PKI", "RemoteCommand", "TLS", "Timing", logging, nio, nioPosix,
       system,
     ]),
@@ -495,7 +497,8 @@ let modules: [Target] = [
       "KubeSchema", "KubeTypes", "Metrics", "PKI", "PluginRegistration", "Programs", "VolumeManager", logging,
       nio, protobuf,
     ]),
-  library("PluginRegistration", in: .node, ["HTTP2", "ProtobufRPC", "Timing", logging, nio, protobuf]),
+  library(
+    "PluginRegistration", in: .node, ["HTTP2", "Inotify", "ProtobufRPC", "Timing", logging, nio, protobuf]),
   library(
     "PodEnvironment", in: .node,
     [
@@ -966,7 +969,13 @@ let moduleTests: [Target] = [
     "NetworkPolicies", in: .node,
     ["Bytes", "ControllerRuntime", "KubeObject", "KubeSchema", "KubeTypes", "NFTables"]),
   tests("NodeSupervisor", in: .node, ["BootstrapTokens", "KubeClient", "KubeObject", "PKI"]),
-  tests("NodeVolumes", in: .node, ["HTTP2", "Host", "KubeObject", "KubeTypes", "VolumeManager"]),
+  tests(
+    "NodeVolumes", in: .node,
+    [
+      "CLinux", "HTTP2", "Host", "KubeClient", "KubeObject", "KubeTypes", "VolumeManager", logging, nio,
+      nioPosix,
+    ]),
+  tests("PluginRegistration", in: .node, ["TestSupport", nio, nioPosix]),
   tests(
     "PodEnvironment", in: .node,
     ["CLinux", "ControllerRuntime", "KubeObject", "KubeTypes", "TestSupport", "VolumeManager", logging]),

@@ -1,4 +1,5 @@
 internal import HTTP
+internal import Inotify
 package import KubeClient
 package import Logging
 package import NIOCore
@@ -49,7 +50,8 @@ package struct KubeletServer: Sendable {
       authorizer: settings.reviewsAccess
         ? KubeletAuthorizer(settings, reviews: reviews) : nil,
       logs: LogEndpoint(
-        backend: backend, files: files, watcher: await LogWatcher.start(on: loop), loop: loop),
+        backend: backend, files: files, watcher: await DirectoryWatcher.start(for: .contents, on: loop),
+        loop: loop),
       systemLogs: settings.servesSystemLogs
         ? SystemLogEndpoint(root: settings.systemLogDirectory, files: files) : nil,
       streams: StreamEndpoints(backend: backend, client: WebClient(group: loop, options: .init())),

@@ -13,7 +13,7 @@ package struct PluginWatcher: Sendable {
     var description: String
   }
 
-  private static let scanPeriod = Duration.milliseconds(500)
+  private static let scanPeriod = TimeAmount.seconds(30)
   private static let timeout = Duration.seconds(10)
   private static let backoff = Backoff(initial: .milliseconds(250), maximum: .seconds(30))
 
@@ -36,8 +36,7 @@ package struct PluginWatcher: Sendable {
   package func run() async {
     var sessions: [PluginSocket: Task<(Plugin, any PluginHandler)?, Never>] = [:]
     var removals: [String: Task<Void, Never>] = [:]
-    repeat {
-      let present = PluginSocket.all(in: directory)
+    await PluginSocket.follow(directory, atLeastEvery: Self.scanPeriod, on: loop) { present in
       for (socket, session) in sessions where !present.contains(socket) {
         sessions[socket] = nil
         session.cancel()
@@ -56,7 +55,7 @@ package struct PluginWatcher: Sendable {
       }
       // Plugins with a new name at each start would otherwise fill it.
       if removals.count > 1024 { removals = [:] }
-    } while (try? await Task.sleep(for: Self.scanPeriod)) != nil
+    }
     for session in sessions.values { session.cancel() }
   }
 

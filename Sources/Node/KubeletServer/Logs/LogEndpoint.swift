@@ -1,5 +1,6 @@
 internal import HTTP
 internal import Host
+internal import Inotify
 internal import KubeObject
 internal import NIOCore
 internal import NIOPosix
@@ -17,7 +18,7 @@ struct LogEndpoint: Sendable {
 
   let backend: any KubeletBackend
   let files: NIOThreadPool
-  let watcher: LogWatcher?
+  let watcher: DirectoryWatcher?
   let loop: any EventLoop
 
   func respond(_ target: Route.Target, _ query: QueryItems) async throws(RequestFailure) -> WebResponse {

@@ -1,20 +1,36 @@
 internal import CLinux
 internal import Glibc
-internal import NIOCore
+package import NIOCore
 internal import NIOPosix
 internal import Synchronization
 
-/// Tells the followers of logs when a file in their directory changes.
+/// Tells its subscribers when something changes in their directory.
 ///
-/// All share one inotify instance, because root has only 128 of them by default, for the node and its pods.
-final class LogWatcher: Sendable {
-  struct Subscription: Hashable {
+/// They share one inotify instance, because root has only 128 of them by default, for the node and its pods.
+package final class DirectoryWatcher: Sendable {
+  package enum Changes: Sendable {
+    /// A file is written or closed.
+    case contents
+    /// An entry comes, goes or is touched, or the directory itself goes.
+    case entries
+
+    fileprivate var mask: UInt32 {
+      switch self {
+      case .contents: UInt32(IN_MODIFY | IN_CLOSE_WRITE)
+      case .entries:
+        [IN_CREATE, IN_DELETE, IN_MOVED_FROM, IN_MOVED_TO, IN_ATTRIB, IN_DELETE_SELF, IN_MOVE_SELF]
+          .reduce(0) { $0 | UInt32($1) }
+      }
+    }
+  }
+
+  package struct Subscription: Hashable, Sendable {
     fileprivate let watch: Int32
     fileprivate let id: Int
   }
 
   /// `wasClosed` says that a writer has closed a file, as the runtime does when a container ends.
-  typealias Observer = @Sendable (_ wasClosed: Bool) -> Void
+  package typealias Observer = @Sendable (_ wasClosed: Bool) -> Void
 
   private struct State {
     var observers: [Int32: [Int: Observer]] = [:]
@@ -23,17 +39,21 @@ final class LogWatcher: Sendable {
   }
 
   private let descriptor: Int32
+  private let changes: Changes
   private let state = Mutex(State())
 
-  private init(descriptor: Int32) { self.descriptor = descriptor }
+  private init(descriptor: Int32, changes: Changes) {
+    self.descriptor = descriptor
+    self.changes = changes
+  }
 
   deinit { close(descriptor) }
 
   /// Returns nil if the system has no inotify instance left.
-  static func start(on loop: any EventLoop) async -> LogWatcher? {
+  package static func start(for changes: Changes, on loop: any EventLoop) async -> DirectoryWatcher? {
     let descriptor = inotify_init1(O_CLOEXEC | O_NONBLOCK)
     guard descriptor >= 0 else { return nil }
-    let watcher = LogWatcher(descriptor: descriptor)
+    let watcher = DirectoryWatcher(descriptor: descriptor, changes: changes)
     let copy = fcntl(descriptor, F_DUPFD_CLOEXEC, 0)
     guard copy >= 0 else { return nil }
     let opening = NIOPipeBootstrap(group: loop)
@@ -50,15 +70,15 @@ final class LogWatcher: Sendable {
     return watcher
   }
 
-  func stop() async {
+  package func stop() async {
     try? await state.withLock { $0.channel.take() }?.close().get()
   }
 
   /// Returns nil if the directory cannot be watched.
-  func subscribe(to directory: String, _ observer: @escaping Observer) -> Subscription? {
+  package func subscribe(to directory: String, _ observer: @escaping Observer) -> Subscription? {
     state.withLock { state in
       // The kernel has one watch for a directory, however often it is added.
-      let watch = inotify_add_watch(descriptor, directory, UInt32(IN_MODIFY | IN_CLOSE_WRITE))
+      let watch = inotify_add_watch(descriptor, directory, changes.mask)
       guard watch >= 0 else { return nil }
       state.nextID += 1
       state.observers[watch, default: [:]][state.nextID] = observer
@@ -66,7 +86,7 @@ final class LogWatcher: Sendable {
     }
   }
 
-  func cancel(_ subscription: Subscription) {
+  package func cancel(_ subscription: Subscription) {
     state.withLock { state in
       state.observers[subscription.watch]?[subscription.id] = nil
       guard state.observers[subscription.watch]?.isEmpty == true else { return }
@@ -78,9 +98,9 @@ final class LogWatcher: Sendable {
   private final class EventHandler: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
 
-    private let watcher: LogWatcher
+    private let watcher: DirectoryWatcher
 
-    init(watcher: LogWatcher) { self.watcher = watcher }
+    init(watcher: DirectoryWatcher) { self.watcher = watcher }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
       var events = unwrapInboundIn(data)
