@@ -1,3 +1,5 @@
+internal import ComponentHost
+internal import ControllerRuntime
 internal import KubeClient
 internal import KubeObject
 internal import KubeSchema
@@ -14,22 +16,18 @@ struct StorageAPI: Sendable {
   }
 
   func get<Object: ResourceView>(_ type: Object.Type, _ key: ObjectKey) async throws(APIStatus) -> Object {
-    Object(try await client.raw("GET", Self.path(type, key)).json())
+    Object(try await send(.get(Object.resource, key)))
   }
 
   func save<Object: ResourceView>(_ object: Object) async throws(APIStatus) {
-    let isNew = object.resourceVersion.isEmpty
-    let path = Self.path(Object.self, ObjectKey(namespace: object.namespace, name: isNew ? "" : object.name))
-    _ = try await client.raw(isNew ? "POST" : "PUT", path, body: Array(object.json.text.utf8))
+    _ = try await send(object.resourceVersion.isEmpty ? .create(object) : .update(object))
   }
 
   func patch<Object: ResourceView>(_ object: Object, subresource: String = "", _ patch: JSONValue)
     async throws(APIStatus) -> Object
   {
-    let response = try await client.raw(
-      "PATCH", Self.path(Object.self, object.key, subresource), body: Array(patch.text.utf8),
-      contentType: "application/merge-patch+json")
-    return Object(try response.json())
+    Object(
+      try await send(.patch(Object.resource, object.key, uid: "", .merge, patch, subresource: subresource)))
   }
 
   /// Writes the fields that a node may change, unless the claim has changed meanwhile.
@@ -65,14 +63,13 @@ struct StorageAPI: Sendable {
       ($0.apiVersion, $0.kind, $0.name, $0.uid) = ("v1", "Pod", pod.name, pod.uid)
     }
     let name = pod.spec.serviceAccountName
-    let account = ObjectKey(namespace: pod.namespace, name: name.isEmpty ? "default" : name)
-    let path = Self.path(ServiceAccount.self, account, "token")
-    return TokenRequest(try await client.raw("POST", path, body: Array(request.json.text.utf8)).json()).status
+    let creation = APIRequest(
+      resource: ServiceAccount.resource, namespace: pod.namespace, name: name.isEmpty ? "default" : name,
+      subresource: "token", verb: .create(request.json))
+    return TokenRequest(try await send(creation)).status
   }
 
-  private static func path<Object: ResourceView>(_: Object.Type, _ key: ObjectKey, _ subresource: String = "")
-    -> String
-  {
-    RequestText.path(Object.resource, namespace: key.namespace, name: key.name, subresource: subresource)
+  private func send(_ request: APIRequest) async throws(APIStatus) -> JSONValue {
+    try await client.perform(request).get()
   }
 }
