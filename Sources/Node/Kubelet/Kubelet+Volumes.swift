@@ -1,20 +1,21 @@
-internal import KubeTypes
-
 extension Kubelet {
   mutating func observe(heldVolumes names: [String], _ effects: inout KubeletEffects) {
-    heldVolumes = names
+    heldVolumes = Set(names)
     registration.markDirty(&effects)
   }
 
-  /// After a restart, the host says which volumes it still holds. With a host that does not, no volume is given up
-  /// until all claims have been looked up again.
+  mutating func observe(volumeHolds holds: [String: Bool], _ effects: inout KubeletEffects) {
+    for (name, isHeld) in holds {
+      if isHeld { heldVolumes.insert(name) } else { heldVolumes.remove(name) }
+    }
+    registration.markDirty(&effects)
+  }
+
+  /// After a restart, the host says which volumes it still holds. That of a simulated node has mounted none.
   var volumesInUse: [String] {
-    var names = Set(heldVolumes ?? [])
+    var names = heldVolumes
     for entry in entries.values where !entry.worker.isTornDown {
       names.formUnion(entry.references.attachable)
-      if heldVolumes == nil, !entry.references.hasVolumes {
-        names.formUnion(registration.node?.status.volumesInUse ?? [])
-      }
     }
     return names.sorted()
   }

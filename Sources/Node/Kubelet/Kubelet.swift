@@ -50,6 +50,8 @@ package struct Kubelet: Sendable {
     case images([RuntimeImage])
     /// The unique names of the attached volumes that are mounted on the node, or may be.
     case heldVolumes([String])
+    /// The names that have joined (true) or left `heldVolumes`.
+    case volumeHolds([String: Bool])
     /// A checkpoint has to be restored before the runtime reports.
     case devices(DeviceManager.Input)
     case runtimeResult(RuntimeResult)
@@ -105,7 +107,7 @@ package struct Kubelet: Sendable {
   var devices = DeviceManager()
   var pressure = NodePressure()
   var eviction = EvictionProgress()
-  var heldVolumes: [String]?
+  var heldVolumes: Set<String> = []
   var shutdown: NodeShutdown?
   var entries: [String: Entry] = [:]
   /// Nil until the manifests have been read.
@@ -154,6 +156,7 @@ package struct Kubelet: Sendable {
     case .usage(let usage): observe(usage, at: time, &effects)
     case .images(let images): observe(images, at: time, &effects)
     case .heldVolumes(let names): observe(heldVolumes: names, &effects)
+    case .volumeHolds(let holds): observe(volumeHolds: holds, &effects)
     case .devices(let input): devices.handle(input, at: time.uptime)
     case .runtimeResult(let result):
       step(result.call.podUID, at: time, &effects) { entry, actions in

@@ -173,7 +173,7 @@ package struct KubeletProcess: Sendable {
   private func forwardReports(of volumes: NodeVolumes, _ link: ComponentLink<KubeletComponent>) async {
     for await report in volumes.reports {
       switch report {
-      case .heldVolumes(let names): link.send { $0.deliver(.heldVolumes(names), at: $1) }
+      case .holds(let holds): link.send { $0.deliver(.volumeHolds(holds), at: $1) }
       case .event(let event): link.send { _, _ in [.event(event)] }
       }
     }

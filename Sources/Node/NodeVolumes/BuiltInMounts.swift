@@ -67,15 +67,19 @@ struct BuiltInMounts: Sendable {
     }
   }
 
-  /// A device that is still in use must not be reported as free, so only an NFS export `mayBeLazy`: calls that wait for a
-  /// dead server keep its mount busy. `MNT_FORCE` would also fail the writes of other pods to that export.
-  static func unmount(_ path: String, mayBeLazy: Bool = false) async throws {
-    try await BlockingThread.run {
-      while umount2(path, Int32(UMOUNT_NOFOLLOW)) == 0 {}
-      if errno == EBUSY, mayBeLazy, umount2(path, Int32(UMOUNT_NOFOLLOW | MNT_DETACH)) == 0 { return }
-      guard errno == EINVAL || errno == ENOENT else {
-        throw FileError(action: "unmount", path: path, errno: errno)
-      }
+  static func unmount(_ path: String, of record: VolumeRecord) async throws {
+    try await BlockingThread.run { try unmountOnThisThread(path, of: record) }
+  }
+
+  /// A device that is still in use must not be reported as free, so only an NFS export is unmounted lazily: calls that
+  /// wait for a dead server keep its mount busy. `MNT_FORCE` would also fail the writes of other pods to that export.
+  static func unmountOnThisThread(_ path: String, of record: VolumeRecord) throws {
+    while umount2(path, Int32(UMOUNT_NOFOLLOW)) == 0 {}
+    if errno == EBUSY, record.plugin == .nfs, umount2(path, Int32(UMOUNT_NOFOLLOW | MNT_DETACH)) == 0 {
+      return
+    }
+    guard errno == EINVAL || errno == ENOENT else {
+      throw FileError(action: "unmount", path: path, errno: errno)
     }
   }
 
@@ -171,18 +175,20 @@ struct BuiltInMounts: Sendable {
     }
   }
 
-  /// Asks the mount table, which also knows bind mounts and does not wait for a server.
   private static func isMounted(_ path: String) async throws -> Bool {
-    try await BlockingThread.run {
-      let slash = path.lastIndex(of: "/") ?? path.startIndex
-      guard let parent = realpath(String(path[..<slash]), nil) else { return false }
-      defer { free(parent) }
-      let escaped = (String(cString: parent) + path[slash...]).replacing("\\", with: "\\134")
-        .replacing(" ", with: "\\040")
-      let (table, field) = (try SmallFile.read("/proc/self/mountinfo", limit: 64 << 20), " \(escaped) ")
-      return (table + [0]).withUnsafeBytes {
-        strstr($0.baseAddress!.assumingMemoryBound(to: CChar.self), field) != nil
-      }
+    try await BlockingThread.run { try isMountedOnThisThread(path) }
+  }
+
+  /// Asks the mount table, which also knows bind mounts and does not wait for a server. It has no links in its paths.
+  static func isMountedOnThisThread(_ path: String) throws -> Bool {
+    let slash = path.lastIndex(of: "/") ?? path.startIndex
+    guard let parent = realpath(String(path[..<slash]), nil) else { return false }
+    defer { free(parent) }
+    let escaped = (String(cString: parent) + path[slash...]).replacing("\\", with: "\\134")
+      .replacing(" ", with: "\\040")
+    let (table, field) = (try SmallFile.read("/proc/thread-self/mountinfo", limit: 64 << 20), " \(escaped) ")
+    return (table + [0]).withUnsafeBytes {
+      strstr($0.baseAddress!.assumingMemoryBound(to: CChar.self), field) != nil
     }
   }
 }

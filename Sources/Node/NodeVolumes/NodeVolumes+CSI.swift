@@ -85,7 +85,7 @@ extension NodeVolumes {
   }
 
   func attachment(of use: VolumeUse) async throws(APIStatus) -> VolumeAttachment {
-    try await api.get(VolumeAttachment.self, ObjectKey(name: use.attachmentName(on: layout.nodeName)))
+    try await api.get(VolumeAttachment.self, ObjectKey(name: use.record.attachmentName(on: layout.nodeName)))
   }
 
   /// The attachment is read afresh and last, since the watch of the Node may lag behind a forced detach.

@@ -15,8 +15,14 @@ package import VolumeManager
 /// A node without a CSI driver has no watch here.
 package actor NodeVolumes: VolumeService {
   package enum Report: Sendable {
-    case heldVolumes([String])
+    /// The unique names that are now held (true), or no longer.
+    case holds([String: Bool])
     case event(RecordedEvent)
+  }
+
+  private struct Waiter {
+    var isConcerned: @Sendable (VolumeManager.Plan) -> Bool
+    var changes: AsyncStream<Void>.Continuation
   }
 
   /// For one consumer. A volume is reported as held before its first call is made.
@@ -39,9 +45,8 @@ package actor NodeVolumes: VolumeService {
   var tokens: [String: [CSITokenRequest.Key: (status: TokenRequestStatus, renewal: Int64)]] = [:]
 
   private let reporter: AsyncStream<Report>.Continuation
-  private var held: [String]
   private var timer: (time: Duration, task: Task<Void, Never>)?
-  private var waiters: [Int: AsyncStream<Void>.Continuation] = [:]
+  private var waiters: [Int: Waiter] = [:]
   private var lastWaiter = 0
   private var isStopped = false
 
@@ -59,7 +64,7 @@ package actor NodeVolumes: VolumeService {
       })
     (self.layout, self.manager, self.client, self.loop, self.logger) = (layout, manager, client, loop, logger)
     (mounts, api) = (BuiltInMounts(layout: layout), StorageAPI(client))
-    (inheritedVolumes, held) = (manager.heldVolumes, manager.heldVolumes)
+    inheritedVolumes = manager.heldVolumes
     (reports, reporter) = AsyncStream.makeStream()
   }
 
@@ -81,7 +86,8 @@ package actor NodeVolumes: VolumeService {
   }
 
   package func progress(of use: VolumeUse, timeout: Duration) async -> VolumeProgress {
-    let progress = await wait(timeout) { $0.progress(of: use) }
+    let name = use.record.uniqueName
+    let progress = await wait(timeout, on: { $0.volumes.contains(name) }, for: { $0.progress(of: use) })
     guard progress == .awaitsAttachment, await hasExceededAttachmentLimit(use) else { return progress }
     return .exceedsAttachmentLimit
   }
@@ -95,7 +101,7 @@ package actor NodeVolumes: VolumeService {
     guard !manager.records(ofPod: podUID).isEmpty else { return .done }
     manager.release(podUID: podUID)
     advance()
-    return await wait(timeout) { $0.progress(ofReleasing: podUID) }
+    return await wait(timeout, on: { $0.pods.contains(podUID) }, for: { $0.progress(ofReleasing: podUID) })
   }
 
   package func usage(at path: String, podUID: String) async -> VolumeUsage? {
@@ -118,13 +124,13 @@ package actor NodeVolumes: VolumeService {
   func advance() {
     guard !isStopped else { return }
     let plan = manager.plan(at: uptime)
-    if exchange(&held, with: manager.heldVolumes) != held { reporter.yield(.heldVolumes(held)) }
+    if !plan.holds.isEmpty { reporter.yield(.holds(plan.holds)) }
     for call in plan.calls { Task { await carryOut(call) } }
     if plan.wakeTime != timer?.time {
       timer?.task.cancel()
       timer = plan.wakeTime.map { time in (time, Task { await wake(at: time) }) }
     }
-    for waiter in waiters.values { waiter.yield() }
+    for waiter in waiters.values where waiter.isConcerned(plan) { waiter.changes.yield() }
   }
 
   private func wake(at time: Duration) async {
@@ -175,12 +181,12 @@ package actor NodeVolumes: VolumeService {
       if isCSI {
         try await driver(of: record).client.unpublish(record.handle, at: path)
       } else {
-        try await BuiltInMounts.unmount(path, mayBeLazy: record.plugin == .nfs)
+        try await BuiltInMounts.unmount(path, of: record)
       }
       try await removeRecord(of: call)
     case .unstage:
       if !isCSI {
-        try await BuiltInMounts.unmount(layout.stagingPath(record))
+        try await BuiltInMounts.unmount(layout.stagingPath(record), of: record)
       } else if try driver(of: record).traits.capabilities.contains(.staging) {
         try await driver(of: record).client.unstage(record.handle, at: layout.stagingPath(record))
       }
@@ -218,15 +224,16 @@ package actor NodeVolumes: VolumeService {
     reporter.yield(.event(event))
   }
 
-  private func wait(_ timeout: Duration, for progress: (VolumeManager) -> VolumeProgress) async
-    -> VolumeProgress
-  {
+  private func wait(
+    _ timeout: Duration, on isConcerned: @escaping @Sendable (VolumeManager.Plan) -> Bool,
+    for progress: (VolumeManager) -> VolumeProgress
+  ) async -> VolumeProgress {
     func isOpen() -> Bool { [.pending, .awaitsAttachment].contains(progress(manager)) }
     guard isOpen(), timeout > .zero else { return progress(manager) }
     let (changes, waiter) = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
     lastWaiter += 1
     let id = lastWaiter
-    waiters[id] = waiter
+    waiters[id] = Waiter(isConcerned: isConcerned, changes: waiter)
     let timer = Task {
       try? await Task.sleep(for: timeout)
       waiter.finish()

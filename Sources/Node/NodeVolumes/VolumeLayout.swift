@@ -120,9 +120,8 @@ struct VolumeLayout: Sendable {
   }
 
   private func write(_ record: VolumeRecord, in directory: String) throws {
-    let attachment = SHA256.hash(Array("\(record.handle)\(record.driver)\(nodeName)".utf8))
     let data: JSONValue = [
-      "attachmentID": .string("csi-" + Hex.encode(attachment)), "driverName": .string(record.driver),
+      "attachmentID": .string(record.attachmentName(on: nodeName)), "driverName": .string(record.driver),
       "nodeName": .string(nodeName), "specVolID": .string(record.name),
       "volumeHandle": .string(record.handle),
       "volumeLifecycleMode": record.isInline ? "Ephemeral" : "Persistent",

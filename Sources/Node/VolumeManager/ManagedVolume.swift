@@ -56,15 +56,23 @@ struct ManagedVolume: Sendable {
 
   var isGone: Bool { stage == .absent && publications.isEmpty && inFlight == nil }
 
+  var isHeld: Bool {
+    record.isAttachable && !(PlantedVolumeBug.dropsStagedVolume.isPlanted && publications.isEmpty)
+  }
+
+  var podUIDs: Set<String> { Set(publications.keys.lazy.map(\.podUID)) }
+
+  func targets(of podUID: String) -> [Target] { publications.keys.filter { $0.podUID == podUID }.sorted() }
+
   /// Why the pod cannot have the volume, whatever calls are made.
   func obstacle(to use: VolumeUse, _ driver: VolumeDriver) -> String? {
     if let refusal = driver.refusal(of: use.record) { return refusal }
     if stage != .absent, record.isBlock != use.record.isBlock {
       return "the volume is in use on this node with another volumeMode"
     }
+    guard use.accessModes.contains("ReadWriteOncePod") else { return nil }
     let holders = publications.filter { $0.value.presence != .absent }.keys.map(\.podUID)
-    guard use.accessModes.contains("ReadWriteOncePod"), !holders.isEmpty, !holders.contains(use.pod.uid)
-    else { return nil }
+    guard !holders.isEmpty, !holders.contains(use.pod.uid) else { return nil }
     return "volume uses the ReadWriteOncePod access mode and is already in use by another pod"
   }
 

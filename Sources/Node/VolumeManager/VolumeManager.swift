@@ -8,35 +8,48 @@ internal import PlantedBugs
 /// A volume for one node is never mounted on two because of two rules. It is mounted only when the Node shows it both
 /// in `volumesInUse` and in `volumesAttached`. And it is among `heldVolumes`, which keep it in `volumesInUse` and so
 /// attached, from its first request until it is known to be unstaged.
+///
+/// Tenants decide how many volumes a node has. So a request, a release or a result costs only as much as its pod has
+/// volumes and its volume has pods. `agreesWithFullScan` is the invariant of the indexes that make it so.
 package struct VolumeManager: Sendable {
   package struct Plan: Sendable {
     package var calls: [VolumeCall] = []
     /// The uptime at which to plan again.
     package var wakeTime: Duration?
+    /// The unique names that have joined (true) or left `heldVolumes` since the last plan, or since the start.
+    package var holds: [String: Bool] = [:]
+    /// The unique names that the plan has looked at. `progress(of:)` has not changed for others.
+    package var volumes: Set<String> = []
+    /// The UIDs for which `progress(ofReleasing:)` may have changed.
+    package var pods: Set<String> = []
   }
-
-  /// A pod decides how many inline volumes it has.
-  static let maxCallsPerPod = 8
 
   private var volumes: [String: ManagedVolume] = [:]
   private var drivers: [String: VolumeDriver] = [:]
   private var attached: Set<String> = []
-  /// The pod of each call in flight, by the volume's unique name.
-  private var callers: [String: String] = [:]
+  private var agenda = VolumeAgenda()
+  /// The volumes with a publication for each pod.
+  private var namesByPod: [String: Set<String>] = [:]
+  /// `heldVolumes` as of the last plan.
+  private var held: Set<String> = []
+  /// The pods that were released, or whose call has ended or whose driver has changed, since the last plan.
+  private var changedPods: Set<String> = []
 
   /// Takes the records on the disk. Nobody knows how far their calls came, or whether the machine has restarted.
   package init(found: [FoundVolume]) {
     let presence: VolumePresence = PlantedVolumeBug.trustsRecords.isPlanted ? .present : .uncertain
     for item in found {
-      var volume = volumes[item.record.uniqueName] ?? ManagedVolume(item.record)
+      let name = item.record.uniqueName
+      var volume = volumes[name] ?? ManagedVolume(item.record)
       if let uid = item.podUID {
         volume.publications[.init(podUID: uid, name: item.record.name)] = .init(
           record: item.record, presence: presence)
       } else {
         (volume.record, volume.stage) = (item.record, presence)
       }
-      volumes[item.record.uniqueName] = volume
+      store(volume, as: name)
     }
+    held = Set(heldVolumes)
   }
 
   // MARK: Inputs
@@ -49,24 +62,26 @@ package struct VolumeManager: Sendable {
     if publication.isReleased { volume.retries[.publish(target)] = nil }
     (publication.use, publication.isReleased) = (use, false)
     volume.publications[target] = publication
-    volumes[name] = volume
+    store(volume, as: name)
   }
 
   package mutating func release(podUID: String) {
-    for (name, volume) in volumes {
-      for target in volume.publications.keys where target.podUID == podUID {
-        volumes[name]?.publications[target]?.isReleased = true
-        volumes[name]?.dropReleased()
-      }
-      if volumes[name]?.isGone == true { volumes[name] = nil }
+    for name in namesByPod[podUID] ?? [] {
+      guard var volume = volumes[name] else { continue }
+      for target in volume.targets(of: podUID) { volume.publications[target]?.isReleased = true }
+      volume.dropReleased()
+      store(volume, as: name)
     }
+    changedPods.insert(podUID)
   }
 
   /// Nil if it has left. One that arrives need not sit out the back-off of its predecessor's failures.
   package mutating func observe(driver name: String, _ driver: VolumeDriver?) {
-    if drivers[name] == nil {
-      for (key, volume) in volumes where volume.record.driver == name { volumes[key]?.retries = [:] }
+    for (key, volume) in volumes where volume.record.driver == name {
+      if drivers[name] == nil { volumes[key]?.retries = [:] }
+      agenda.noteChange(of: key)
     }
+    changedPods.formUnion(namesByPod.keys)
     drivers[name] = driver
   }
 
@@ -79,50 +94,81 @@ package struct VolumeManager: Sendable {
       else { continue }
       volumes[name]?.stage = .uncertain
     }
-    attached = listed.intersection(node?.status.volumesInUse ?? [])
+    let former = exchange(&attached, with: listed.intersection(node?.status.volumesInUse ?? []))
+    for name in former.symmetricDifference(attached) { agenda.noteChange(of: name) }
   }
 
   package mutating func finish(_ call: VolumeCall, _ failure: VolumeCall.Failure?, at now: Duration) {
     let name = call.record.uniqueName
-    callers[name] = nil
-    volumes[name]?.finish(failure, at: now)
-    if volumes[name]?.isGone == true { volumes[name] = nil }
+    if let uid = agenda.endCall(on: name) { changedPods.insert(uid) }
+    guard var volume = volumes[name] else { return }
+    volume.finish(failure, at: now)
+    store(volume, as: name)
+  }
+
+  /// Each change of a volume's publications goes through here.
+  private mutating func store(_ volume: ManagedVolume, as name: String) {
+    let (old, new) = (volumes[name]?.podUIDs ?? [], volume.podUIDs)
+    for uid in new.subtracting(old) { namesByPod[uid, default: []].insert(name) }
+    for uid in old.subtracting(new) {
+      namesByPod[uid]?.remove(name)
+      if namesByPod[uid]?.isEmpty == true { namesByPod[uid] = nil }
+    }
+    volumes[name] = volume.isGone ? nil : volume
+    agenda.noteChange(of: name)
   }
 
   // MARK: Outputs
 
   package mutating func plan(at now: Duration) -> Plan {
-    var plan = Plan()
-    var load = Dictionary(callers.values.map { ($0, 1) }, uniquingKeysWith: +)
-    for name in volumes.keys.sorted() {
-      guard var volume = volumes[name], volume.inFlight == nil, let driver = driver(of: volume.record) else {
-        continue
-      }
-      for (step, target) in volume.steps(driver, isAttached: isAttached(volume.record, driver)) {
-        if let time = volume.retries[step]?.time, time > now {
-          plan.wakeTime = min(plan.wakeTime ?? time, time)
-          continue
-        }
-        if let uid = target?.podUID {
-          guard load[uid, default: 0] < Self.maxCallsPerPod else { continue }
-          load[uid, default: 0] += 1
-          callers[name] = uid
-        }
-        plan.calls.append(volume.begin(step, for: target))
-        volumes[name] = volume
-        break
-      }
+    var plan = Plan(pods: exchange(&changedPods, with: []))
+    for name in agenda.takeDue(at: now) { examine(name, at: now, &plan) }
+    for uid in plan.pods.sorted() {
+      while let name = agenda.takeQueued(for: uid) { examine(name, at: now, &plan) }
     }
+    for name in plan.volumes {
+      let isHeld = volumes[name]?.isHeld ?? false
+      if isHeld ? held.insert(name).inserted : held.remove(name) != nil { plan.holds[name] = isHeld }
+    }
+    plan.wakeTime = agenda.nextWakeTime
     return plan
   }
 
-  /// The unique names of the volumes that must stay attached.
-  package var heldVolumes: [String] {
-    volumes.filter { _, volume in
-      volume.record.isAttachable
-        && !(PlantedVolumeBug.dropsStagedVolume.isPlanted && volume.publications.isEmpty)
-    }.keys.sorted()
+  /// Begins the volume's most urgent step that is due and whose pod has room, or notes what the volume waits for.
+  private mutating func examine(_ name: String, at now: Duration, _ plan: inout Plan) {
+    plan.volumes.insert(name)
+    guard var volume = volumes[name], volume.inFlight == nil, let driver = driver(of: volume.record) else {
+      return agenda.wake(name, at: nil)
+    }
+    var wakeTime: Duration?
+    for (step, target) in volume.steps(driver, isAttached: isAttached(volume.record, driver)) {
+      if let time = volume.retries[step]?.time, time > now {
+        wakeTime = min(wakeTime ?? time, time)
+        continue
+      }
+      if let uid = target?.podUID, !agenda.beginCall(on: name, for: uid) { continue }
+      plan.calls.append(volume.begin(step, for: target))
+      volumes[name] = volume
+      return agenda.wake(name, at: nil)
+    }
+    agenda.wake(name, at: wakeTime)
   }
+
+  /// The invariant after `plan(at: now)`: a look at every volume finds nothing that the indexes have missed. It is too
+  /// slow for a real node, so the simulator and the tests check it.
+  package func agreesWithFullScan(at now: Duration) -> Bool {
+    var scan = self
+    scan.agenda = agenda.restarted(with: volumes.keys)
+    var index: [String: Set<String>] = [:]
+    for (name, volume) in volumes {
+      for uid in volume.podUIDs { index[uid, default: []].insert(name) }
+    }
+    let calls = scan.plan(at: now).calls
+    return calls.isEmpty && agenda.covers(scan.agenda) && index == namesByPod && held == Set(heldVolumes)
+  }
+
+  /// The unique names of the volumes that must stay attached. `Plan.holds` has the changes.
+  package var heldVolumes: [String] { volumes.filter(\.value.isHeld).keys.sorted() }
 
   /// The stages that no pod has, and that only a driver can undo that is not registered.
   package var strandedStages: [VolumeRecord] {
@@ -151,8 +197,9 @@ package struct VolumeManager: Sendable {
   /// A pod does not wait for the unstaging, which other pods may make needless.
   package func progress(ofReleasing podUID: String) -> VolumeProgress {
     var progress = VolumeProgress.done
-    for (_, volume) in volumes.sorted(by: { $0.key < $1.key }) {
-      for target in volume.publications.keys.sorted() where target.podUID == podUID {
+    for name in (namesByPod[podUID] ?? []).sorted() {
+      guard let volume = volumes[name] else { continue }
+      for target in volume.targets(of: podUID) {
         guard driver(of: volume.record) != nil else {
           return .failed(
             "UnmountVolume.TearDown failed for volume \"\(target.name)\" : \(Self.absence(of: volume.record))"
@@ -170,7 +217,9 @@ package struct VolumeManager: Sendable {
   }
 
   package func records(ofPod uid: String) -> [VolumeRecord] {
-    volumes.values.flatMap { $0.publications.filter { $0.key.podUID == uid }.values.map(\.record) }
+    (namesByPod[uid] ?? []).compactMap { volumes[$0] }.flatMap { volume in
+      volume.targets(of: uid).compactMap { volume.publications[$0]?.record }
+    }
   }
 
   package func holds(_ record: VolumeRecord) -> Bool { volumes[record.uniqueName] != nil }
@@ -197,8 +246,8 @@ package struct VolumeManager: Sendable {
   /// An inline volume can have the name of one of the pod's PersistentVolumes, and so the same directory.
   private func isTakenByAnother(_ use: VolumeUse) -> Bool {
     let (name, target) = (use.record.uniqueName, Self.target(of: use))
-    return volumes.contains {
-      $0.value.publications[target]?.record.plugin == use.record.plugin && $0.key != name
+    return (namesByPod[target.podUID] ?? []).contains {
+      volumes[$0]?.publications[target]?.record.plugin == use.record.plugin && $0 != name
     }
   }
 

@@ -1,3 +1,5 @@
+internal import PKI
+
 /// What the disk keeps of a volume, which is enough to take it down without the API server.
 package struct VolumeRecord: Hashable, Sendable {
   /// The raw value is the name of upstream's plugin, which is part of paths and metrics.
@@ -37,6 +39,11 @@ package struct VolumeRecord: Hashable, Sendable {
 
   /// Whether it is of a kind that a controller may have to attach.
   package var isAttachable: Bool { plugin == .csi && !isInline }
+
+  /// The name of the VolumeAttachment that the attach and detach controller makes.
+  package func attachmentName(on node: String) -> String {
+    "csi-" + Hex.encode(SHA256.hash(Array("\(handle)\(driver)\(node)".utf8)))
+  }
 }
 
 /// A volume that may be published for a pod or, without a pod, staged.

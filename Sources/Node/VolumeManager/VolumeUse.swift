@@ -74,9 +74,4 @@ package struct VolumeUse: Sendable {
   }
 
   package var fsGroup: Int? { pod.spec.securityContext?.fsGroup.map { Int($0) } }
-
-  /// The name of the VolumeAttachment that the attach and detach controller makes.
-  package func attachmentName(on node: String) -> String {
-    "csi-" + Hex.encode(SHA256.hash(Array("\(record.handle)\(record.driver)\(node)".utf8)))
-  }
 }

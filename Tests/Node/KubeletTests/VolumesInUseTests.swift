@@ -13,4 +13,13 @@ import Testing
 
     #expect(try node.node().status.volumesInUse == [])
   }
+
+  @Test func `changes apply to the volumes that were held at the start`() throws {
+    let node = try RealNode()
+    try node.deliver(.heldVolumes(["a", "b"]))
+
+    try node.deliver(.volumeHolds(["a": false, "c": true]))
+
+    #expect(try node.node().status.volumesInUse == ["b", "c"])
+  }
 }

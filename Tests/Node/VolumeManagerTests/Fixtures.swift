@@ -1,5 +1,6 @@
 import KubeObject
 import KubeTypes
+import Testing
 import VolumeManager
 
 extension View {
@@ -28,10 +29,12 @@ func makeLocalUse(pod: String = "a", isReadOnly: Bool = false, provisioner: Stri
   return VolumeUse(volume, claim: ObjectKey(name: "c"), isReadOnly: isReadOnly, for: try makePod(pod))!
 }
 
-func makeInlineUse(name: String, driver: String = "d", attributes: String = "") throws -> VolumeUse {
+func makeInlineUse(name: String, pod: String = "a", driver: String = "d", attributes: String = "") throws
+  -> VolumeUse
+{
   let volume = try Volume(
     yaml: "{name: \(name), csi: {driver: \(driver), volumeAttributes: {\(attributes)}}}")
-  return VolumeUse(inline: volume, of: try makePod("a"))!
+  return VolumeUse(inline: volume, of: try makePod(pod))!
 }
 
 private func makePod(_ name: String) throws -> Pod {
@@ -51,10 +54,16 @@ struct Harness {
     manager.observe(driver: "d", VolumeDriver(capabilities, spec: try CSIDriverSpec(yaml: "{\(spec)}")))
   }
 
+  mutating func plan() -> VolumeManager.Plan {
+    let plan = manager.plan(at: now)
+    #expect(manager.agreesWithFullScan(at: now))
+    return plan
+  }
+
   /// Answers the calls that are due, and those that follow from them. Returns their names.
   @discardableResult
   mutating func run(failing name: String = "", isFinal: Bool = true) -> [String] {
-    let calls = manager.plan(at: now).calls
+    let calls = plan().calls
     for call in calls {
       manager.finish(call, call.action.name == name ? .init("no", isFinal: isFinal) : nil, at: now)
     }

@@ -21,7 +21,6 @@ final class VolumeConnection {
 
   private unowned let machine: Machine
   private var manager: VolumeManager
-  private(set) var held: [String]
   private var wakeTime: Duration?
   private var lastNodeDelivery = Duration.zero
   /// Nil before the kubelet has started, and after it has died.
@@ -30,8 +29,9 @@ final class VolumeConnection {
   init(_ machine: Machine) {
     self.machine = machine
     manager = VolumeManager(found: Array(machine.driver.records))
-    held = manager.heldVolumes
   }
+
+  var held: [String] { manager.heldVolumes }
 
   func open(deliver: @escaping (Kubelet.Input) -> Void) {
     self.deliver = deliver
@@ -80,7 +80,8 @@ final class VolumeConnection {
   private func advance() {
     let now = machine.cluster.uptime
     let plan = manager.plan(at: now)
-    if exchange(&held, with: manager.heldVolumes) != held { deliver?(.heldVolumes(held)) }
+    precondition(manager.agreesWithFullScan(at: now), "the volume manager has lost track of a volume")
+    if !plan.holds.isEmpty { deliver?(.volumeHolds(plan.holds)) }
     for call in plan.calls { carryOut(call) }
     if let time = plan.wakeTime, exchange(&wakeTime, with: time) != time { after(time - now) { _ in } }
   }
@@ -115,7 +116,7 @@ final class VolumeConnection {
   private func isAttached(for call: VolumeCall) -> Bool {
     switch call.action {
     case .stage(let use), .publish(let use):
-      let key = ObjectKey(name: use.attachmentName(on: machine.name))
+      let key = ObjectKey(name: use.record.attachmentName(on: machine.name))
       return machine.cluster.get(VolumeAttachment.self, key)?.status.attached == true
     default: return true
     }
