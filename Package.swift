@@ -431,7 +431,7 @@ let modules: [Target] = [
     "DevicePlugins", in: .node,
     [
       "DeviceAllocation", "HTTP2", "Host", "KubeClient", "KubeObject", "KubeTypes", "Metrics",
-      "PluginRegistration", "ProtobufRPC", "Sockets", logging, nio, protobuf,
+      "PluginRegistration", "PodEnvironment", "ProtobufRPC", "Sockets", logging, nio, protobuf,
     ]),
   library("Inotify", in: .node, ["CLinux", nio, nioPosix]),
   library(
@@ -933,8 +933,8 @@ let moduleTests: [Target] = [
   tests(
     "DevicePlugins", in: .node,
     [
-      "DeviceAllocation", "HTTP2", "KubeObject", "KubeTypes", "PluginRegistration", "ProtobufRPC",
-      "TestSupport", logging, nio, nioPosix, protobuf,
+      "DeviceAllocation", "HTTP2", "KubeObject", "KubeTypes", "PluginRegistration", "PodEnvironment",
+      "ProtobufRPC", "TestSupport", logging, nio, nioPosix, protobuf,
     ]),
   tests(
     "KubeProxy", in: .node, ["Bytes", "ControllerRuntime", "KubeObject", "KubeTypes", "Metrics", "NFTables"]),

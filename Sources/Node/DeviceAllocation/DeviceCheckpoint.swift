@@ -11,13 +11,24 @@ package struct DeviceCheckpoint: Equatable, Sendable {
   package var assignments: [String: [DeviceAssignment]] = [:]
   /// The healthy devices of each resource that has or had a plugin.
   package var resources: [String: [String]] = [:]
+  /// Running pods may have devices that it does not name. Upstream ignores this key.
+  package var isIncomplete = false
 
   package init() {}
 
-  /// Returns nil for another format. The checksum is not compared: it depends on how a Go library prints the data,
-  /// and both kubelets replace the file atomically.
+  /// Stands for a file that is missing or damaged.
+  package static var lost: Self {
+    var checkpoint = Self()
+    checkpoint.isIncomplete = true
+    return checkpoint
+  }
+
+  /// Returns nil for another format, and for a wrong checksum.
   package init?(_ json: JSONValue) {
-    guard let data = json["Data"], data.object != nil else { return nil }
+    guard let data = json["Data"], data.object != nil,
+      json["Checksum"]?.int64 == Int64(Self.checksum(of: data))
+    else { return nil }
+    isIncomplete = json["Incomplete"]?.bool == true
     for (resource, ids) in data["RegisteredDevices"]?.object?.sorted() ?? [] {
       resources[resource] = ids.array?.compactMap(\.string) ?? []
     }
@@ -51,10 +62,10 @@ package struct DeviceCheckpoint: Equatable, Sendable {
     }
     var registered = JSONObject()
     for (resource, ids) in resources { registered.append(resource, .strings(ids)) }
-    return [
-      "Data": ["PodDeviceEntries": .array(list), "RegisteredDevices": .object(registered)],
-      "Checksum": .integer(Int64(checksum)),
-    ]
+    let data: JSONValue = ["PodDeviceEntries": .array(list), "RegisteredDevices": .object(registered)]
+    var file: JSONValue = ["Data": data, "Checksum": .integer(Int64(Self.checksum(of: data)))]
+    if isIncomplete { file["Incomplete"] = .bool(true) }
+    return file
   }
 
   private var entries: [(uid: String, assignment: DeviceAssignment)] {
@@ -69,19 +80,30 @@ package struct DeviceCheckpoint: Equatable, Sendable {
     return byNode.sorted { $0.key < $1.key }
   }
 
-  /// Upstream's kubelet ignores a file without this hash of the data as go-spew prints it with `%#v`.
-  private var checksum: UInt32 {
-    func list(_ items: [String]) -> String { "[\(items.joined(separator: " "))]" }
-    let pods = entries.map { uid, assignment in
-      let ids = Self.idsByNode(of: assignment).map { "\($0.key):\(list($0.value))" }
-      return "{PodUID:(string)\(uid) ContainerName:(string)\(assignment.container) "
-        + "ResourceName:(string)\(assignment.resource) DeviceIDs:(checkpoint.DevicesPerNUMA)map\(list(ids)) "
-        + "AllocResp:([]uint8)\(list(assignment.response.map { String($0) }))}"
+  /// Upstream's hash of the data as go-spew prints it with `%#v`. Lists count in the order of the file, and the keys
+  /// of maps are sorted.
+  private static func checksum(of data: JSONValue) -> UInt32 {
+    func list(_ items: [String]?) -> String { items.map { "[\($0.joined(separator: " "))]" } ?? "<nil>" }
+    func dictionary(_ fields: [(key: String, value: JSONValue)]?) -> String {
+      guard let fields else { return "<nil>" }
+      return "map" + list(fields.map { $0.key + ":" + list($0.value.array?.compactMap(\.string)) })
     }
-    let registered = resources.sorted { $0.key < $1.key }.map { "\($0.key):\(list($0.value))" }
+    let pods = data["PodDeviceEntries"]?.array?.map { entry -> String in
+      let byNode = entry["DeviceIDs"]?.object?.sorted().sorted { (Int($0.key) ?? 0) < (Int($1.key) ?? 0) }
+      let response: [UInt8]? = (entry["AllocResp"]?.string).flatMap { Base64.decode($0.utf8) }
+      let fields: [String] = [
+        "PodUID:(string)" + entry.string(at: "PodUID"),
+        "ContainerName:(string)" + entry.string(at: "ContainerName"),
+        "ResourceName:(string)" + entry.string(at: "ResourceName"),
+        "DeviceIDs:(checkpoint.DevicesPerNUMA)" + dictionary(byNode),
+        "AllocResp:([]uint8)" + list(response?.map { String($0) }),
+      ]
+      return "{\(fields.joined(separator: " "))}"
+    }
+    let registered = dictionary(data["RegisteredDevices"]?.object?.sorted())
     let text =
       "(checkpoint.checkpointData){PodDeviceEntries:([]checkpoint.PodDevicesEntry)\(list(pods)) "
-      + "RegisteredDevices:(map[string][]string)map\(list(registered))}"
+      + "RegisteredDevices:(map[string][]string)\(registered)}"
     return FNV1a.hash32(text.utf8)
   }
 }

@@ -77,11 +77,12 @@ extension DeviceManager {
   }
 
   private func nextRequest(of uid: String) -> DeviceRequest? {
-    claims[uid]?.pending.first { resources[$0.resource] != nil }
+    claims[uid]?.pending.first { mayHavePlugin($0.resource) }
   }
 
   private func step(for request: DeviceRequest, of uid: String, preferred: [String]?) -> Step {
     let name = request.resource
+    if resources[name] == nil, mayHavePlugin(name) { return .wait(Self.waitForNode(about: name)) }
     guard let resource = resources[name], resource.state != .expired else {
       return .fail("cannot allocate unregistered device \(name)")
     }
@@ -99,9 +100,7 @@ extension DeviceManager {
       return .fail("no healthy devices present; cannot allocate unhealthy devices \(name)")
     }
     if resource.hasCallInFlight { return .wait(nil) }
-    if let holder = unrecordedHolder(of: name) {
-      return .wait("it is not known which devices of \(name) the pod \(holder) has; delete that pod")
-    }
+    if let reason = doubt(about: name) { return .wait(reason) }
     let reused = Array(reusableIDs(among: own, of: uid).prefix(request.count))
     let needed = request.count - reused.count
     let taken = heldIDs(of: name) { _ in true }
@@ -143,15 +142,6 @@ extension DeviceManager {
       }
     }
     return ids
-  }
-
-  /// A running pod that may have any device of the resource, since the checkpoint was lost.
-  private func unrecordedHolder(of resource: String) -> String? {
-    claims.values.filter { claim in
-      (claim.phase == .inherited || claim.phase == .leaving)
-        && claim.pending.contains { $0.resource == resource }
-    }
-    .map(\.name).min()
   }
 
   private mutating func call(_ operation: PluginCall.Operation, for request: DeviceRequest, of uid: String) {

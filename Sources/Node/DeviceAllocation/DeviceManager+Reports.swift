@@ -29,8 +29,10 @@ extension DeviceManager {
   package func devices(ofPod uid: String, container: String) -> ContainerDevices {
     guard let claim = claims[uid] else { return ContainerDevices() }
     var devices = ContainerDevices(claim.assignments.filter { $0.container == container })
-    if let missing = claim.pending.first(where: { $0.container == container && resources[$0.resource] != nil }
-    ) {
+    let missing = claim.pending.first { $0.container == container && mayHavePlugin($0.resource) }
+    if let missing, resources[missing.resource] == nil {
+      devices.problem = Self.waitForNode(about: missing.resource)
+    } else if let missing {
       devices.problem =
         claim.phase == .inherited
         ? "it is not known which devices of \(missing.resource) the container had; delete the pod"

@@ -37,7 +37,7 @@ package struct DeviceManager: Sendable {
 
   struct Resource: Sendable {
     enum State: Equatable, Sendable {
-      /// The checkpoint names it, and its plugin has until this uptime to register again.
+      /// The checkpoint or the Node names it, and its plugin has until this uptime to register again.
       case awaited(until: Duration)
       case served(hasPreferences: Bool)
       case disconnected(until: Duration)
@@ -91,8 +91,13 @@ package struct DeviceManager: Sendable {
   var savedVersion = 0
   private var versionInFlight: Int?
   var saveError: String?
+  var recovery = Recovery()
+  package internal(set) var hasSeenNode = false
 
   package init() {}
+
+  /// It has neither resources nor outputs, as on most nodes.
+  package var isIdle: Bool { resources.isEmpty && outputs.isEmpty }
 
   package mutating func takeOutputs() -> [Output] { exchange(&outputs, with: []) }
 
@@ -116,6 +121,7 @@ package struct DeviceManager: Sendable {
       saveError = error
       if error == nil { savedVersion = written }
     case .timer:
+      if let deadline = recovery.nodeDeadline, deadline <= uptime { recovery.nodeDeadline = nil }
       expireResources(at: uptime)
     }
     advance()
@@ -126,7 +132,11 @@ package struct DeviceManager: Sendable {
   /// Takes a pod that has been admitted. Unless it `isRunning`, it has to wait for `mayStart`.
   package mutating func add(podUID uid: String, name: String, requests: [DeviceRequest], isRunning: Bool) {
     var claim = claims[uid] ?? Claim(phase: .recorded)
-    guard claim.phase == .recorded, !requests.isEmpty else { return }
+    let wasUnknown = recovery.unknownPods.removeValue(forKey: uid) != nil
+    guard claim.phase == .recorded, !requests.isEmpty else {
+      if wasUnknown { advance() }
+      return
+    }
     (claim.phase, claim.name) = (isRunning ? .inherited : .starting, name)
     claim.initializers = Set(requests.filter(\.isInitializer).map(\.container))
     let recorded = Set(claim.assignments.map { [$0.container, $0.resource] })
@@ -148,9 +158,10 @@ package struct DeviceManager: Sendable {
 
   /// No container of the pod runs, and none will.
   package mutating func release(podUID uid: String) {
-    guard let claim = claims.removeValue(forKey: uid) else { return }
-    if !claim.assignments.isEmpty { version += 1 }
-    advance()
+    let claim = claims.removeValue(forKey: uid)
+    let wasUnknown = recovery.unknownPods.removeValue(forKey: uid) != nil
+    if claim?.assignments.isEmpty == false { version += 1 }
+    if claim != nil || wasUnknown { advance() }
   }
 
   /// The pods that the checkpoint names and that have not been added, in case they no longer exist.
@@ -162,7 +173,7 @@ package struct DeviceManager: Sendable {
   package mutating func forgetExpiredResources(unless isOffered: (String) -> Bool) {
     for (name, resource) in resources
     where resource.state == .expired && !resource.hasCallInFlight && !isOffered(name)
-      && holders(of: name).isEmpty
+      && holders(of: name).isEmpty && doubt(about: name) == nil
     {
       resources[name] = nil
       version += 1
@@ -174,6 +185,13 @@ package struct DeviceManager: Sendable {
   private mutating func restore(_ checkpoint: DeviceCheckpoint, until deadline: Duration) {
     claims = checkpoint.assignments.mapValues { Claim(phase: .recorded, assignments: $0) }
     let names = Set(checkpoint.resources.keys).union(checkpoint.assignments.values.joined().map(\.resource))
+    awaitPlugins(of: names, until: deadline)
+    guard checkpoint.isIncomplete else { return }
+    recovery = Recovery(nodeDeadline: deadline, awaitsRuntime: true)
+    if names.isEmpty { outputs.append(.wake(deadline)) }
+  }
+
+  mutating func awaitPlugins(of names: Set<String>, until deadline: Duration) {
     for name in names.sorted() { change(name, to: .awaited(until: deadline)) }
     if !names.isEmpty { outputs.append(.wake(deadline)) }
   }
@@ -206,6 +224,7 @@ package struct DeviceManager: Sendable {
     var checkpoint = DeviceCheckpoint()
     checkpoint.assignments = claims.mapValues(\.assignments).filter { !$0.value.isEmpty }
     checkpoint.resources = resources.mapValues(\.list.healthyIDs)
+    checkpoint.isIncomplete = hasDoubts
     outputs.append(.effect(.save(checkpoint)))
   }
 }

@@ -42,13 +42,20 @@ package actor DevicePlugins: PluginHandler {
   package init(
     rootDirectory: String, on loop: any EventLoop, logger: Logger,
     deliver: @escaping @Sendable (DeviceManager.Input) -> Void
-  ) throws {
+  ) {
     let directory = PluginDirectory(path: rootDirectory + "/device-plugins")
     self.directory = directory
     self.loop = loop
     self.logger = logger
     self.deliver = deliver
-    try DurableFile.createDirectory(directory.path)
+    do {
+      try DurableFile.createDirectory(directory.path)
+    } catch {
+      // On a full disk the kubelet must still start, so that it can evict pods.
+      logger.warning("running without device plugins: \(error); mend that, and restart the kubelet")
+      deliver(.restored(.lost))
+      return
+    }
     directory.removeSockets()
     do {
       deliver(.restored(try directory.readCheckpoint()))
@@ -56,6 +63,7 @@ package actor DevicePlugins: PluginHandler {
       logger.error(
         "cannot read \(directory.checkpointFile), so new pods get no devices until those that have some are deleted",
         metadata: ["error": "\(error)"])
+      deliver(.restored(.lost))
     }
   }
 

@@ -23,14 +23,15 @@ struct PluginDirectory: Sendable {
     }
   }
 
+  /// A node that never had a plugin has no file either, and cannot be told from one that has lost it.
   func readCheckpoint() throws -> DeviceCheckpoint {
     guard let bytes = try SmallFile.readIfPresent(checkpointFile, limit: Self.maxCheckpointBytes) else {
-      return DeviceCheckpoint()
+      return .lost
     }
     var limits = JSONLimits.request
     limits.maxBytes = Self.maxCheckpointBytes
     guard let checkpoint = DeviceCheckpoint(try JSONValue.parse(bytes, limits: limits)) else {
-      throw DeviceFailure("it has an unknown format")
+      throw DeviceFailure("it has an unknown format or a wrong checksum")
     }
     return checkpoint
   }

@@ -18,14 +18,29 @@ extension Kubelet {
     return allocatable
   }
 
+  /// Lets the device manager make up for a lost checkpoint with the first Node, or with its absence.
+  mutating func recoverDeviceResources(from node: Node?, at time: ComponentTime) {
+    guard !devices.hasSeenNode else { return }
+    let names = (node?.annotations[NodeRegistration.deviceAnnotation] ?? "").split(separator: ",")
+      .prefix(NodeRegistration.maxAnnotatedResources).map { String($0) }
+    devices.recover(resources: names.filter(DeviceRequest.isExtended), at: time.uptime)
+  }
+
+  /// Likewise with the runtime's first list. Each of these pods is later either admitted or ended, even as an orphan.
+  mutating func recoverDeviceHolders(among pods: [RuntimePod]) {
+    var names: [String: String] = [:]
+    for pod in pods where pod.state.mayUseDevices && entries[pod.uid]?.hasRequestedDevices != true {
+      names[pod.uid] = "\(pod.namespace)/\(pod.name)"
+    }
+    devices.recover(runningPods: names)
+  }
+
   /// Asks for the devices of an admitted pod, as soon as the runtime has said whether it runs already.
   mutating func requestDevices(for entry: inout Entry) {
     guard !entry.hasRequestedDevices, entry.worker.startTime != nil, let runtime = entry.worker.runtime
     else { return }
     entry.hasRequestedDevices = true
-    let (pod, isRunning) = (
-      entry.worker.pod, runtime.sandbox?.isReady == true || runtime.containers.contains(where: \.isRunning)
-    )
+    let (pod, isRunning) = (entry.worker.pod, runtime.mayUseDevices)
     guard isRunning || (entry.worker.ending == nil && !pod.isTerminal) else { return }
     devices.add(
       podUID: pod.uid, name: pod.key.description, requests: DeviceRequest.all(of: pod), isRunning: isRunning)
@@ -49,6 +64,7 @@ extension Kubelet {
 
   /// Returns whether the device manager had anything to say.
   mutating func applyDeviceOutputs(at time: ComponentTime, _ effects: inout KubeletEffects) -> Bool {
+    guard !devices.isIdle else { return false }
     if let node = registration.node {
       devices.forgetExpiredResources { (node.status.capacity[$0]?.sign ?? 0) != 0 }
     }
@@ -80,4 +96,8 @@ extension Kubelet {
     }
     return !outputs.isEmpty
   }
+}
+
+extension PodRuntimeState {
+  fileprivate var mayUseDevices: Bool { sandbox?.isReady == true || containers.contains(where: \.isRunning) }
 }

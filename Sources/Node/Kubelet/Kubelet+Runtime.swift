@@ -23,6 +23,7 @@ extension Kubelet {
 
   mutating func observe(_ pods: [RuntimePod], at time: ComponentTime, _ effects: inout KubeletEffects) {
     let states = Dictionary(pods.map { ($0.uid, $0.state) }) { first, _ in first }
+    if orphans == nil { recoverDeviceHolders(among: pods) }
     orphans = pods.filter { entries[$0.uid] == nil }
     inheritedUIDs = Set(
       pods.filter { $0.state.sandbox != nil && entries[$0.uid]?.awaitsAdmission != false }.map(\.uid))

@@ -209,6 +209,7 @@ package struct Kubelet: Sendable {
   private mutating func observe(_ node: Node?, at time: ComponentTime, _ effects: inout KubeletEffects) {
     let formerUID = registration.node?.uid
     registration.observe(node, &effects)
+    recoverDeviceResources(from: node, at: time)
     guard let node else { return lease.stop() }
     guard node.uid != formerUID else { return }
     lease.start(isNew: registration.hasCreatedNode, at: time.uptime, &effects)

@@ -109,7 +109,7 @@ package struct KubeletProcess: Sendable {
     let (root, deviceLoop) = (
       configuration.environment.rootDirectory, MultiThreadedEventLoopGroup(numberOfThreads: 1).next()
     )
-    let devices = try DevicePlugins(rootDirectory: root, on: deviceLoop, logger: logger) {
+    let devices = DevicePlugins(rootDirectory: root, on: deviceLoop, logger: logger) {
       deliver(.devices($0))
     }
     let podResources = PodResourcesServer(rootDirectory: root) {

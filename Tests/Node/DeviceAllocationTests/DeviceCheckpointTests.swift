@@ -1,4 +1,5 @@
 import DeviceAllocation
+import Foundation
 import KubeObject
 import Testing
 
@@ -20,9 +21,30 @@ import Testing
   }
 
   @Test func `a file without pods is read`() throws {
-    let file = #"{"Data":{"PodDeviceEntries":null,"RegisteredDevices":{}},"Checksum":1}"#
+    let file = #"{"Data":{"PodDeviceEntries":null,"RegisteredDevices":{}},"Checksum":3467439661}"#
 
     #expect(DeviceCheckpoint(try JSONValue.parse(Array(file.utf8))) == DeviceCheckpoint())
+  }
+
+  @Test func `the checksum is that of the lists in the order in which upstream wrote them`() throws {
+    let file = """
+      {"Data":{"PodDeviceEntries":[\
+      {"PodUID":"two","ContainerName":"c","ResourceName":"a.io/nic","DeviceIDs":{"-1":["n","m"]},"AllocResp":""},\
+      {"PodUID":"one","ContainerName":"c","ResourceName":"a.io/nic","DeviceIDs":{"-1":["k"]},"AllocResp":""}],\
+      "RegisteredDevices":{"a.io/nic":["n","k","m"]}},"Checksum":1876364660}
+      """
+
+    #expect(DeviceCheckpoint(try JSONValue.parse(Array(file.utf8)))?.assignments.count == 2)
+  }
+
+  @Test func `a file in which a device's ID has changed is refused`() throws {
+    let file = Self.file.replacingOccurrences(of: #"["n"]"#, with: #"["o"]"#)
+
+    #expect(DeviceCheckpoint(try JSONValue.parse(Array(file.utf8))) == nil)
+  }
+
+  @Test func `a file says that it is incomplete`() {
+    #expect(DeviceCheckpoint(DeviceCheckpoint.lost.json)?.isIncomplete == true)
   }
 
   @Test(arguments: [

@@ -61,6 +61,16 @@ struct DeviceNode {
     handle(.restored(disk))
   }
 
+  mutating func recover(resources: [String]) {
+    manager.recover(resources: resources, at: uptime)
+    settle()
+  }
+
+  mutating func recover(running uids: [String]) {
+    manager.recover(runningPods: Dictionary(uniqueKeysWithValues: uids.map { ($0, "default/" + $0) }))
+    settle()
+  }
+
   mutating func perform(_ effect: DeviceManager.Effect) {
     switch effect {
     case .save(let checkpoint):

@@ -7,6 +7,7 @@ import Logging
 import NIOCore
 import NIOPosix
 import PluginRegistration
+import PodEnvironment
 import ProtobufRPC
 import SwiftProtobuf
 import Synchronization
@@ -54,11 +55,12 @@ import Testing
 
   private var delivered: [String] { inputs.withLock { $0 } }
 
-  private func start() throws -> DevicePlugins {
-    try DevicePlugins(rootDirectory: root, on: loop, logger: logger) { [weak self] input in
+  private func start() -> DevicePlugins {
+    DevicePlugins(rootDirectory: root, on: loop, logger: logger) { [weak self] input in
       let text =
         switch input {
-        case .restored(let checkpoint): "restored \(checkpoint.resources.count)"
+        case .restored(let checkpoint):
+          checkpoint.isIncomplete ? "lost" : "restored \(checkpoint.resources.count)"
         case .listed(_, let list, _): list.healthyIDs.joined()
         case .disconnected: "gone"
         default: "\(input)"
@@ -75,7 +77,7 @@ import Testing
   }
 
   @Test func `of a flood of lists the newest counts, and the end of the plugin is noticed`() async throws {
-    let plugins = try start()
+    let plugins = start()
     let (plugin, server) = try await serve("flood.sock", (0...2000).map { ["\($0)"] })
 
     try await plugins.register(plugin)
@@ -87,7 +89,7 @@ import Testing
   }
 
   @Test func `an old instance that leaves does not take the new one's devices with it`() async throws {
-    let plugins = try start()
+    let plugins = start()
     let (old, oldServer) = try await serve("old.sock", [["a"]])
     let (new, newServer) = try await serve("new.sock", [["b"]])
     try await plugins.register(old)
@@ -98,23 +100,44 @@ import Testing
     await plugins.deregister(old)
 
     try await eventually { delivered.last == "b" }
-    #expect(delivered == ["restored 0", "a", "gone", "b"])
+    #expect(delivered == ["lost", "a", "gone", "b"])
     try await newServer.shutdown(within: .zero).get()
   }
 
   @Test func `a start removes the plugins' sockets, and restores the checkpoint`() async throws {
     var checkpoint = DeviceCheckpoint()
     checkpoint.resources[gpu] = ["a"]
-    try start().submit(.save(checkpoint))
+    start().submit(.save(checkpoint))
     try await eventually { delivered.count == 2 }
     let (_, server) = try await serve("gpu.sock", [])
 
-    _ = try start()
+    _ = start()
 
     #expect(delivered.last == "restored 1")
     let names = try FileManager.default.contentsOfDirectory(atPath: root + "/device-plugins")
     #expect(names == ["kubelet_internal_checkpoint"])
     try await server.shutdown(within: .zero).get()
+  }
+
+  @Test func `a damaged checkpoint counts as lost`() throws {
+    try FileManager.default.createDirectory(
+      atPath: root + "/device-plugins", withIntermediateDirectories: true)
+    try Data("{".utf8).write(to: URL(fileURLWithPath: root + "/device-plugins/kubelet_internal_checkpoint"))
+
+    _ = start()
+
+    #expect(delivered == ["lost"])
+  }
+
+  @Test func `a directory that cannot be made fails only the containers that have devices`() async throws {
+    try Data().write(to: URL(fileURLWithPath: root))
+    let assignment = DeviceAssignment(container: "main", resource: gpu, devices: ["a": []], response: [])
+
+    let plugins = start()
+
+    #expect(delivered == ["lost"])
+    #expect(try await plugins.prepare(ContainerDevices()) == ContainerEdits())
+    await #expect(throws: DeviceFailure.self) { try await plugins.prepare(ContainerDevices([assignment])) }
   }
 
   @Test(arguments: [
@@ -123,7 +146,7 @@ import Testing
     ["v1beta1", "../\u{301}a.sock", "example.com/gpu", "endpoint"],
   ])
   func `a bad registration is refused with its reason`(fields: [String]) async throws {
-    let plugins = try start()
+    let plugins = start()
     let serving = Task { await plugins.run() }
     let channel = GRPCChannel(.unixSocket(root + "/device-plugins/kubelet.sock"), on: loop)
     let request = PluginRegisterRequest.with {

@@ -89,6 +89,46 @@ struct DeviceTests {
     #expect(try node.pod().isReady && createdDevices(on: node) == ["b"])
   }
 
+  @Test func `after a reboot without the checkpoint a pod still waits for its plugin`() throws {
+    let node = try RealNode()
+    try offer(["a": true], on: node)
+    try node.add(container: wanting)
+    let licence = "example.com/licence"
+    _ = try node.cluster.send(.updateStatus(node.node().with { $0.status.capacity[licence] = Quantity(5) }))
+
+    try node.restart {
+      node.machine.runtime.pods = [:]
+      node.machine.deviceCheckpoint = .lost
+    }
+    #expect(try node.machine.runtime.pods.isEmpty && amounts(on: node) == [0, 0])
+    try node.add("licensed", container: "resources: {limits: {example.com/licence: 1}}")
+    #expect(try node.pod("licensed").isReady)
+    try offer(["a": true], on: node)
+
+    #expect(try node.pod().isReady && createdDevices(on: node) == ["a"])
+  }
+
+  @Test func `without the checkpoint no device is given while a pod runs that the API no longer has`() throws
+  {
+    let node = try RealNode()
+    try offer(["a": true], on: node)
+    try node.add(container: wanting)
+    let pod = try node.pod()
+    node.machine.hangs = ["stopContainer"]
+    try node.restart {
+      _ = try node.cluster.send(.delete(pod, gracePeriodSeconds: 0))
+      node.machine.deviceCheckpoint = .lost
+    }
+    try offer(["a": true], on: node)
+
+    try node.add("next", container: wanting)
+    #expect(createdDevices(on: node).isEmpty && node.reasons.contains("WaitingForDevices"))
+    let stop = try #require(node.machine.calls.first { $0.name == "stopContainer" })
+    try node.deliver(.runtimeResult(node.machine.runtime.perform(stop, now: node.cluster.now)))
+
+    #expect(try node.pod("next").isReady && createdDevices(on: node) == ["a"])
+  }
+
   @Test func `a resource loses its capacity some time after its plugin, and is then left to others`() throws {
     let node = try RealNode()
     try offer(["a": true], on: node)
@@ -101,5 +141,6 @@ struct DeviceTests {
     try node.advance(1)
 
     #expect(try amounts(on: node) == [5, 5])
+    #expect(try node.node().annotations["tern.dev/device-plugin-resources"] == nil)
   }
 }

@@ -9,6 +9,11 @@ internal import KubeTypes
 ///
 /// As with upstream's kubelet, a node that is deleted stays away until the kubelet is restarted.
 struct NodeRegistration: Sendable {
+  /// Tells the resources of device plugins from those that others have added, also if the checkpoint is lost.
+  static let deviceAnnotation = "tern.dev/device-plugin-resources"
+  /// An object's annotations may have 256 KiB, and a resource's name about 300 bytes.
+  static let maxAnnotatedResources = 256
+
   let description: NodeDescription
   /// Nil while the API has none.
   private(set) var node: Node?
@@ -82,7 +87,14 @@ struct NodeRegistration: Sendable {
     }
     guard health.runtime != nil else { return nil }
     let status = status(of: node, volumesInUse: volumesInUse, at: time)
-    return status == node.status ? nil : .updateStatus(node.with { $0.status = status })
+    // The annotation is written with the status, so the Node never offers a plugin's resource without it.
+    let names = deviceAmounts.keys.sorted().prefix(Self.maxAnnotatedResources)
+    let resources: String? = names.isEmpty ? nil : names.joined(separator: ",")
+    let isAnnotated = node.annotations[Self.deviceAnnotation] == resources
+    guard status != node.status || !isAnnotated else { return nil }
+    var updated = node.with { $0.status = status }
+    if !isAnnotated { updated.metadata.annotations[Self.deviceAnnotation] = resources }
+    return .updateStatus(updated)
   }
 
   private func status(of node: Node, volumesInUse: [String], at time: ComponentTime) -> NodeStatus {
