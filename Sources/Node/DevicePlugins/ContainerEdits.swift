@@ -1,3 +1,5 @@
+package import PodEnvironment
+
 /// What device plugins add to a container. Where two want the same name or path, the first resource in the order
 /// of their names has its way.
 package struct ContainerEdits: Equatable, Sendable {
@@ -7,15 +9,9 @@ package struct ContainerEdits: Equatable, Sendable {
     package var isReadOnly: Bool
   }
 
-  package struct Device: Equatable, Sendable {
-    package var hostPath: String
-    package var containerPath: String
-    package var permissions: String
-  }
-
   package var environment: [String: String] = [:]
   package var mounts: [Mount] = []
-  package var devices: [Device] = []
+  package var devices: [ContainerDevice] = []
   package var annotations: [String: String] = [:]
   /// Fully qualified names, which the runtime looks up (KEP-4009).
   package var cdiDevices: [String] = []
@@ -31,7 +27,7 @@ package struct ContainerEdits: Equatable, Sendable {
         Mount(hostPath: $0.hostPath, containerPath: $0.containerPath, isReadOnly: $0.readOnly)
       }
       devices += response.devices.filter { devicePaths.insert($0.containerPath).inserted }.map {
-        Device(hostPath: $0.hostPath, containerPath: $0.containerPath, permissions: $0.permissions)
+        ContainerDevice(hostPath: $0.hostPath, containerPath: $0.containerPath, permissions: $0.permissions)
       }
       cdiDevices += response.cdiDevices.map(\.name).filter { cdiNames.insert($0).inserted }
     }

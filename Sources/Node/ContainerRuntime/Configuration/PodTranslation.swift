@@ -73,7 +73,7 @@ struct PodTranslation: Sendable {
       }
     }
     for mount in context.inputs.mounts { config.mounts.append(try self.mount(mount, context)) }
-    config.devices = context.inputs.devices.map { device in
+    config.devices = (context.inputs.devices + context.pluginEdits.devices).map { device in
       .with {
         ($0.hostPath, $0.containerPath) = (device.hostPath, device.containerPath)
         $0.permissions = device.permissions
@@ -104,13 +104,6 @@ struct PodTranslation: Sendable {
         .with {
           ($0.hostPath, $0.containerPath) = (mount.hostPath, mount.containerPath)
           $0.readonly = mount.isReadOnly
-        })
-    }
-    for device in edits.devices {
-      config.devices.append(
-        .with {
-          ($0.hostPath, $0.containerPath) = (device.hostPath, device.containerPath)
-          $0.permissions = device.permissions
         })
     }
     config.annotations.merge(edits.annotations) { own, _ in own }

@@ -23,8 +23,7 @@ struct RuntimeDescription: Sendable {
     let shown = status.info["config"].flatMap { try? JSONTape(Array($0.utf8)).root.value }
     sandboxImage = shown?["sandboxImage"]?.string
     // containerd 1.6 lacks the setting, and from 2.0 on it is on by default.
-    ignoresCDI =
-      name == "containerd" && !(shown?["enableCDI"]?.bool ?? (self.version.first(where: \.isNumber) != "1"))
+    ignoresCDI = name == "containerd" && !(shown?["enableCDI"]?.bool ?? (release.first != 1))
     if let config, config.hasLinux {
       cgroupDriver = config.linux.cgroupDriver == .systemd ? .systemd : .cgroupfs
     } else if let containerd = shown?["containerd"], let runtime = containerd["defaultRuntimeName"]?.string {
@@ -33,14 +32,16 @@ struct RuntimeDescription: Sendable {
     }
   }
 
+  /// The major and the minor version.
+  private var release: [Int] { version.split { !$0.isNumber }.prefix(2).compactMap { Int($0) } }
+
   /// CRI has no feature for image volumes, and a runtime that lacks them ignores the fields. So its version decides.
   func imageVolumeProblem(withSubPath: Bool) -> String? {
     if disabledGates.contains(.imageVolume) { return "the feature gate ImageVolume is off on this node" }
     let releases = [
       "containerd": withSubPath ? [2, 2] : [2, 1], "cri-o": withSubPath ? [1, 33] : [1, 31],
     ]
-    let own = version.split { !$0.isNumber }.prefix(2).compactMap { Int($0) }
-    guard let first = releases[name], own.lexicographicallyPrecedes(first) else { return nil }
+    guard let first = releases[name], release.lexicographicallyPrecedes(first) else { return nil }
     return
       "image volumes\(withSubPath ? " with a subPath" : "") need \(name) \(first[0]).\(first[1]) or later, "
       + "and this node has \(version)"

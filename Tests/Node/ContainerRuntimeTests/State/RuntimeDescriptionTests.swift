@@ -33,7 +33,7 @@ import Testing
 
   @Test(arguments: [
     ("1.6.20", "{}", true), ("v1.7.24", #"{"enableCDI": false}"#, true),
-    ("v1.7.24", #"{"enableCDI": true}"#, false), ("v2.2.7", "{}", false),
+    ("v1.7.24", #"{"enableCDI": true}"#, false), ("v2.2.7", "{}", false), ("v10.0.0", "{}", false),
   ])
   func `containerd is known to ignore CDI devices`(release: String, config: String, ignores: Bool) {
     var (version, status) = (CRIVersionResponse(), CRIStatusResponse())
