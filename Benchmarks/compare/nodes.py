@@ -30,6 +30,16 @@ SERVICES = ("kubelet", "proxy")
 PODS = "/api/v1/namespaces/default/pods"
 
 
+def can_run(script: str) -> bool:
+    """Says why the script is skipped on this machine, and exits if it only lacks upstream's kubelet."""
+    if obstacle := real_nodes.obstacle():
+        print(f"{script}: skipped: {obstacle}")
+        return False
+    if not (real_nodes.KUBERNETES_BIN / "kubelet").exists():
+        sys.exit(f"{script}: no kubelet in KUBERNETES_BIN. Run `scripts/setup test`.")
+    return True
+
+
 def start_pod(cluster: Any, name: str, node: str) -> float:
     """The milliseconds from sending a bound pod until a watch shows it as ready."""
     container = {"name": "web", "image": real_nodes.DEMO, "imagePullPolicy": "IfNotPresent"}
@@ -95,11 +105,8 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--quick", action="store_true", help="3 pods, to see that it works")
     given = parser.parse_args()
-    if obstacle := real_nodes.obstacle():
-        print(f"nodes: skipped: {obstacle}")
+    if not can_run("nodes"):
         return
-    if not (real_nodes.KUBERNETES_BIN / "kubelet").exists():
-        sys.exit("nodes: no kubelet in KUBERNETES_BIN. Run `scripts/setup test`.")
     report = Report()
     compare(report, 3 if given.quick else 20, 3 if given.quick else 30)
     print(f"one master, one API server and two nodes on {os.cpu_count()} cores\n\n{report.table()}")

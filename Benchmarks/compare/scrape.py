@@ -12,17 +12,17 @@ program's file, and KUBERNETES_BIN a folder with kubelet and kube-proxy.
 
 import argparse
 import contextlib
+import functools
 import gzip
 import os
 import ssl
-import sys
 import time
 from collections.abc import Callable
 from http.client import HTTPSConnection
 from typing import Any
 
 import process_usage
-from nodes import NODES, PODS, process_directory
+from nodes import NODES, PODS, can_run, process_directory
 from workloads import Report, Row
 
 # isort: split
@@ -31,6 +31,8 @@ import real_nodes  # type: ignore[import-not-found]
 
 PAGES = ("/metrics", "/metrics/cadvisor", "/metrics/probes", "/metrics/resource", "/metrics/slis")
 SERVICES = ("kubelet", "containerd")
+# This many pods start at once on each node.
+BATCH = 10
 # CPU seconds by node and service.
 Usage = dict[tuple[str, str], float]
 
@@ -44,14 +46,20 @@ def start_pods(cluster: Any, count: int) -> None:
         "resources": {"requests": {"cpu": "1m", "memory": "4Mi"}, "limits": {"cpu": "1", "memory": "64Mi"}},
         "livenessProbe": {"httpGet": {"port": 8080}, "periodSeconds": 30, "failureThreshold": 100},
     }
+
+    def is_ready(name: str) -> bool:
+        return bool(real_nodes.is_ready(cluster.get(f"pods/{name}")))
+
     real_nodes.wait_for(lambda: cluster.get("serviceaccounts/default"))
-    for index in range(count):
-        for node in NODES:
+    for first in range(0, count, BATCH):
+        indices = range(first, min(first + BATCH, count))
+        pods = {f"{node}-{index}": node for index in indices for node in NODES}
+        for name, node in pods.items():
             spec = {"nodeName": node, "containers": [container]}
-            status, body = cluster.api("POST", PODS, {"metadata": {"name": f"{node}-{index}"}, "spec": spec})
+            status, body = cluster.api("POST", PODS, {"metadata": {"name": name}, "spec": spec})
             assert status == 201, body
-        for node in NODES:
-            cluster.wait_ready(f"{node}-{index}")
+        for name in pods:
+            real_nodes.wait_for(functools.partial(is_ready, name), timeout=300, what=name, interval=1)
 
 
 def monitoring_token(cluster: Any) -> str:
@@ -119,12 +127,16 @@ def compare(
                 scraper.series()
             time.sleep(max(0, due - time.monotonic()))
 
-    real_nodes.wait_for(lambda: all(each.containers() == pods for each in scrapers))
+    real_nodes.wait_for(lambda: all(each.containers() == pods for each in scrapers), timeout=300, interval=2)
     add("series in a scrape", [each.series() for each in scrapers])
     # cAdvisor measures a new container more often than one that it has found to rest.
     scrape(2, gap)
     periodic, periodic_seconds = measure(cluster, lambda: scrape(rounds, gap))
     rest, rest_seconds = measure(cluster, lambda: time.sleep(2 * gap))
+    # A server may have closed a connection that was idle for so long.
+    for scraper in scrapers:
+        scraper.close()
+    scrape(1, 0)
     # cAdvisor reads limits again only after 5 s, so these scrapes cost it less than Prometheus' do.
     burst, burst_seconds = measure(cluster, lambda: scrape(10 * rounds, 0))
     for service in SERVICES:
@@ -141,11 +153,8 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--quick", action="store_true", help="3 pods and short pauses, to see that it works")
     given = parser.parse_args()
-    if obstacle := real_nodes.obstacle():
-        print(f"scrape: skipped: {obstacle}")
+    if not can_run("scrape"):
         return
-    if not (real_nodes.KUBERNETES_BIN / "kubelet").exists():
-        sys.exit("scrape: no kubelet in KUBERNETES_BIN. Run `scripts/setup test`.")
     pods, rounds, gap = (3, 2, 2) if given.quick else (110, 4, 30)
     report = Report()
     with contextlib.ExitStack() as stack:
@@ -155,8 +164,8 @@ def main() -> None:
         token = monitoring_token(cluster)
         scrapers = [stack.enter_context(contextlib.closing(Scraper(cluster, node, token))) for node in NODES]
         compare(report, cluster, scrapers, pods, rounds, gap)
-    print(f"one master, one API server and two nodes on {os.cpu_count()} cores\n\n{report.table()}")
-    report.save("scrape")
+        print(f"one master, one API server and two nodes on {os.cpu_count()} cores\n\n{report.table()}")
+        report.save("scrape")
 
 
 if __name__ == "__main__":
