@@ -1,4 +1,5 @@
 internal import CRI
+internal import ContainerStatistics
 internal import CredentialProviders
 internal import DeviceAllocation
 internal import DevicePlugins
@@ -311,8 +312,10 @@ extension ContainerRuntime {
     let updates = containers.map {
       (id: ContainerRecord.bareID($0.id), name: $0.spec.name, resources: translation.resources(of: $0.spec))
     }
-    let podMemory = try await Files.work { [cgroups] in cgroups.tree.memory(of: cgroup, at: .current) }
-    try Self.check(memoryLimit: limits.memoryBytes ?? 0, usage: podMemory?.workingSetBytes, of: "pod")
+    let podMemory = try await Files.work { [cgroups] in
+      cgroups.tree.makeReader().sample(of: cgroup, .basic)?.number(.workingSet)
+    }
+    try Self.check(memoryLimit: limits.memoryBytes ?? 0, usage: podMemory, of: "pod")
     if updates.contains(where: { $0.resources.memoryLimitInBytes > 0 }) {
       let statistics = Dictionary(grouping: try await client.containerStats(), by: \.attributes.id)
       for update in updates {

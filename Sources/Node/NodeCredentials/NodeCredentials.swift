@@ -53,6 +53,7 @@ package struct NodeCredentials: Sendable {
   private let group: any EventLoopGroup
   private let logger: Logger
   private let failedOrders = (client: Counter(), server: Counter())
+  private let expiries = (client: CertificateExpiry(), server: CertificateExpiry())
 
   package init(_ settings: Settings, group: any EventLoopGroup, logger: Logger) throws {
     self.settings = settings
@@ -72,14 +73,13 @@ package struct NodeCredentials: Sendable {
 
   package func servingContext() -> TLSServerContext { tls }
 
-  /// The series of upstream's certificate managers. The files are read each time, since on a machine of `tern init`
-  /// another process renews them.
+  /// The series of upstream's certificate managers.
   package func writeMetrics(into text: inout MetricText) {
-    func writeLifetime(_ role: String, _ pair: KeyPair?) {
-      guard let pair else { return }
+    func writeLifetime(_ role: String, _ expiry: Int64?) {
+      guard let expiry else { return }
       let name = "kubelet_certificate_manager_\(role)_ttl_seconds"
       text.family(name, .gauge, "Time until the \(role) certificate expires. Negative once it has.")
-      text.sample(name, "", Double(pair.leaf.notAfter - Timestamp.now().seconds))
+      text.sample(name, "", Double(expiry - Timestamp.now().seconds))
     }
     func writeErrors(_ role: String, _ name: String, _ errors: Counter) {
       text.family(name, .counter, "Requests for a \(role) certificate that have failed.")
@@ -87,16 +87,17 @@ package struct NodeCredentials: Sendable {
     }
     if let file = source.file {
       writeErrors("client", "kubelet_certificate_manager_client_expiration_renew_errors", failedOrders.client)
-      writeLifetime("client", KeyPair.stored(at: file))
-    } else if let identity = (try? KubeConfig.load(path: settings.kubeconfig))?.identity {
-      writeLifetime("client", try? KeyPair(identity))
+      writeLifetime("client", expiries.client.time(certificate: file, key: file))
+    } else {
+      writeLifetime("client", expiries.client.time(kubeconfig: settings.kubeconfig))
     }
     switch settings.serving {
     case .requested:
       writeErrors("server", "kubelet_server_expiration_renew_errors", failedOrders.server)
-      writeLifetime("server", KeyPair.stored(at: settings.requestedFile))
+      let file = settings.requestedFile
+      writeLifetime("server", expiries.server.time(certificate: file, key: file))
     case .files(let certificate, let key):
-      writeLifetime("server", try? KeyPair(.init(certificate: .file(certificate), key: .file(key))))
+      writeLifetime("server", expiries.server.time(certificate: certificate, key: key))
     case .selfSigned: break
     }
   }

@@ -15,10 +15,10 @@ extension PodEnvironment {
   /// A measurement takes a thread or a connection, and a pod decides how many volumes it has.
   private static let maxMeasurementsPerPod = 4
 
-  /// Volumes are measured only when somebody asks, each at most once at a time. One that has not answered within half a
-  /// second is reported as it was before.
-  package func volumeStatistics() async -> [VolumeStatistics] {
-    var started: [(uid: String, name: String)] = []
+  /// Volumes are measured only when somebody asks, each at most once at a time. One that has not answered within
+  /// `timeout` is reported as it was before.
+  package func volumeStatistics(timeout: Duration = .milliseconds(500)) async -> [VolumeStatistics] {
+    var started: [Task<Void, Never>] = []
     for (uid, tracked) in pods {
       guard tracked.volumes.count > tracked.plugins.count else { continue }
       for spec in tracked.pod.spec.volumes {
@@ -30,17 +30,20 @@ extension PodEnvironment {
         if let former, former.time.map({ .now - $0 < Self.maxMeasurementAge }) ?? true { continue }
         pods[uid]?.measurements[name] = Measurement(statistics: former?.statistics)
         pods[uid]?.unmeasured[volume.path, default: []].append((name, tracked.pod.claimName(of: spec)))
-        started.append((uid, name))
       }
       for _ in 0..<min(Self.maxMeasurementsPerPod - tracked.measuringTasks, pods[uid]?.unmeasured.count ?? 0)
       {
         pods[uid]?.measuringTasks += 1
-        Task { await measureVolumes(of: tracked.pod) }
+        started.append(Task { await measureVolumes(of: tracked.pod) })
       }
     }
-    for _ in 0..<50 {
-      started.removeAll { pods[$0.uid]?.measurements[$0.name]?.time != nil }
-      guard !started.isEmpty, (try? await Task.sleep(for: .milliseconds(10))) != nil else { break }
+    if !started.isEmpty {
+      let wait = Task<Void, Never> { try? await Task.sleep(for: timeout) }
+      Task { [started] in
+        for task in started { await task.value }
+        wait.cancel()
+      }
+      await wait.value
     }
     return pods.values.flatMap { $0.measurements.values.compactMap(\.statistics) }
       .sorted { ($0.podUID, $0.volume) < ($1.podUID, $1.volume) }

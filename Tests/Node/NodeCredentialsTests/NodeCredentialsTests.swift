@@ -134,6 +134,34 @@ import Testing
     }
   }
 
+  @Test func `the expiry follows a kubeconfig and the files that it names`() throws {
+    var config = KubeConfig(server: ServerAddress(host: "127.0.0.1", port: 1))
+    let pairs = try [900, 500, 100].map { try signer.issue("system:node:a", age: $0) }
+    let expiry = CertificateExpiry()
+    #expect(expiry.time(kubeconfig: settings.kubeconfig) == nil)
+
+    for pair in [pairs[0], pairs[0], pairs[1]] {
+      config.identity = pair.identity
+      try write(config, to: settings.kubeconfig)
+      #expect(expiry.time(kubeconfig: settings.kubeconfig) == pair.leaf.notAfter)
+    }
+    try write(config.authenticating(with: clientFile), to: settings.kubeconfig)
+    for pair in [pairs[2], pairs[0]] {
+      try pair.store(at: clientFile)
+      #expect(expiry.time(kubeconfig: settings.kubeconfig) == pair.leaf.notAfter)
+    }
+  }
+
+  @Test func `a certificate has an expiry only beside its own key`() throws {
+    let (pair, keyFile, expiry) = (try signer.issue("a"), directory + "/key.pem", CertificateExpiry())
+    try pair.store(at: clientFile)
+
+    try signer.issue("b").store(at: keyFile)
+    #expect(expiry.time(certificate: clientFile, key: keyFile) == nil)
+    try pair.store(at: keyFile)
+    #expect(expiry.time(certificate: clientFile, key: keyFile) == pair.leaf.notAfter)
+  }
+
   @Test func `the rotation of an embedded certificate goes on from the newer one`() throws {
     var config = KubeConfig(server: ServerAddress(host: "127.0.0.1", port: 1))
     let (first, second) = (try signer.issue("system:node:a", age: 800), try signer.issue("system:node:a"))

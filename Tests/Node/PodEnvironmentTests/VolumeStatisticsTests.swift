@@ -54,6 +54,26 @@ struct VolumeStatisticsTests {
     withExtendedLifetime(scratch) {}
   }
 
+  @Test(.timeLimit(.minutes(1))) func theWaitEndsWithTheLastMeasurement() async throws {
+    let (scratch, service) = (Scratch(), HangingVolumes())
+    var settings = PodEnvironment.Settings(nodeName: "n1")
+    settings.rootDirectory = scratch.path
+    let environment = PodEnvironment(
+      settings: settings, source: FakeAPI(), mounter: FakeMounter(), volumes: service, timeout: .seconds(30),
+      logger: Logger(label: "test"))
+    let volume = "{name: v, nfs: {server: s, path: \(try scratch.directory("export").path)}}"
+    try await environment.setUpVolumes(
+      of: makePod("containers: [{name: c, volumeMounts: [{name: v}]}], volumes: [\(volume)]"))
+
+    async let statistics = environment.volumeStatistics(timeout: .seconds(120))
+    try await eventually { service.measured.withLock { $0.count } == 1 }
+    service.gate.continuation.finish()
+
+    let measured = await statistics
+    #expect(measured.map(\.volume) == ["v"])
+    withExtendedLifetime(scratch) {}
+  }
+
   @Test func aPodHasFourMeasurementsAtATimeAndOneForEachPath() async throws {
     let (scratch, service) = (Scratch(), HangingVolumes())
     var settings = PodEnvironment.Settings(nodeName: "n1")

@@ -1,6 +1,5 @@
+internal import ContainerStatistics
 internal import Glibc
-internal import KubeObject
-internal import Kubelet
 
 /// The cgroup file system, v1 or v2. A cgroup is named by its path from the root. All methods block.
 struct CgroupTree: Sendable {
@@ -128,33 +127,8 @@ struct CgroupTree: Sendable {
     }
   }
 
-  func cpuNanoseconds(of cgroup: String) -> Int? {
-    guard isV2 else { return Files.number(file("cpuacct.usage", of: cgroup)) }
-    return Files.table(file("cpu.stat", of: cgroup))["usage_usec"].map { $0 * 1000 }
-  }
-
-  func memory(of cgroup: String, at time: Timestamp) -> ResourceUsage.Memory? {
-    let statistics = Files.table(file("memory.stat", of: cgroup))
-    func value(_ name: String) -> Int? { statistics[isV2 ? name : "total_" + name] }
-    let rss = value(isV2 ? "anon" : "rss")
-    // The root of v2 has only the statistics.
-    let usage =
-      Files.number(file(isV2 ? "memory.current" : "memory.usage_in_bytes", of: cgroup))
-      ?? rss.map { $0 + (value("file") ?? 0) }
-    guard let usage else { return nil }
-    var memory = ResourceUsage.Memory(
-      time: time, workingSetBytes: max(0, usage - (value("inactive_file") ?? 0)))
-    memory.usageBytes = usage
-    memory.rssBytes = rss
-    memory.pageFaults = value("pgfault")
-    memory.majorPageFaults = value("pgmajfault")
-    if let limit = limit(memoryFile, of: cgroup) {
-      memory.availableBytes = max(0, limit - memory.workingSetBytes)
-    }
-    return memory
-  }
-
-  func processCount(of cgroup: String) -> Int? { Files.number(file("pids.current", of: cgroup)) }
+  /// For counters, such as those of CPU time and memory.
+  func makeReader() -> CgroupReader { CgroupReader(mountPoint: mountPoint, isV2: isV2) }
 
   /// Those in the cgroup and below it.
   func processes(of cgroup: String) -> [Int32] {

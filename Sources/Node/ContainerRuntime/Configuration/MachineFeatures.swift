@@ -13,7 +13,7 @@ struct MachineFeatures: Sendable {
 
   static func read(cgroups: CgroupTree) -> MachineFeatures {
     var features = MachineFeatures()
-    features.memoryBytes = MachineInfo.memoryBytes() ?? features.memoryBytes
+    features.memoryBytes = MachineInfo.memory()?.bytes ?? features.memoryBytes
     features.isCgroupV2 = cgroups.isV2
     features.hasSwapAccounting = cgroups.hasSwapAccounting
     features.hasAppArmor =

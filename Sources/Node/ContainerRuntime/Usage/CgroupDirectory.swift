@@ -33,9 +33,7 @@ final class CgroupDirectory: Sendable {
   init(_ cgroups: PodCgroups) { self.cgroups = cgroups }
 
   /// It blocks.
-  func makeReader() -> CgroupReader {
-    CgroupReader(mountPoint: cgroups.tree.mountPoint, isV2: cgroups.tree.isV2)
-  }
+  func makeReader() -> CgroupReader { cgroups.tree.makeReader() }
 
   /// The pods that have a ready sandbox, in the order of their UIDs. It blocks, and forgets all other pods.
   func locate(_ records: [String: PodRecord], _ reader: CgroupReader) -> [Pod] {

@@ -13,11 +13,11 @@ package struct MachineInfo: Sendable {
 
   /// Reads a few files of the kernel, and blocks meanwhile. Ephemeral storage is the file system of `rootDirectory`.
   package static func read(rootDirectory: String = "/var/lib/kubelet") throws -> MachineInfo {
-    guard let memory = memoryBytes() else {
+    guard let memory = memory()?.bytes else {
       throw RuntimeFailure("cannot read /proc/meminfo; is /proc mounted?")
     }
     var info = MachineInfo()
-    info.capacity["cpu"] = Quantity(Int64(max(1, sysconf(Int32(_SC_NPROCESSORS_ONLN)))))
+    info.capacity["cpu"] = Quantity(Int64(cores()))
     info.capacity["memory"] = Quantity(Int64(memory), format: .binarySI)
     if let disk = Files.fileSystem(rootDirectory) {
       info.capacity["ephemeral-storage"] = Quantity(Int64(disk.capacityBytes), format: .binarySI)
@@ -26,9 +26,7 @@ package struct MachineInfo: Sendable {
       let name = "hugepages-" + Quantity(Int64(size), format: .binarySI).canonical
       info.capacity[name] = Quantity(Int64(size * count), format: .binarySI)
     }
-    info.system.machineID = Files.text("/etc/machine-id") ?? Files.text("/var/lib/dbus/machine-id") ?? ""
-    info.system.systemUUID = Files.text("/sys/class/dmi/id/product_uuid") ?? info.system.machineID
-    info.system.bootID = Files.text("/proc/sys/kernel/random/boot_id") ?? ""
+    (info.system.machineID, info.system.systemUUID, info.system.bootID) = identifiers
     info.system.kernelVersion = Files.text("/proc/sys/kernel/osrelease") ?? ""
     info.system.osImage = osImage() ?? "Linux"
     info.system.operatingSystem = "linux"
@@ -36,9 +34,19 @@ package struct MachineInfo: Sendable {
     return info
   }
 
-  static func memoryBytes() -> Int? { Files.table("/proc/meminfo")["MemTotal:"].map { $0 * 1024 } }
+  /// They stay the same until the next boot, so they are read once.
+  static let identifiers: (machine: String, system: String, boot: String) = {
+    let machine = Files.text("/etc/machine-id") ?? Files.text("/var/lib/dbus/machine-id") ?? ""
+    let system = Files.text("/sys/class/dmi/id/product_uuid") ?? machine
+    return (machine, system, Files.text("/proc/sys/kernel/random/boot_id") ?? "")
+  }()
 
-  static func swapBytes() -> Int? { Files.table("/proc/meminfo")["SwapTotal:"].map { $0 * 1024 } }
+  static func cores() -> Int { max(1, sysconf(Int32(_SC_NPROCESSORS_ONLN))) }
+
+  static func memory() -> (bytes: Int, swapBytes: Int)? {
+    let table = Files.table("/proc/meminfo")
+    return table["MemTotal:"].map { ($0 * 1024, (table["SwapTotal:"] ?? 0) * 1024) }
+  }
 
   static func hugePages() -> [(size: Int, count: Int)] {
     Files.entries(of: "/sys/kernel/mm/hugepages").compactMap { entry in

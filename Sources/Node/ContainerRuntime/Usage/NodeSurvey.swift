@@ -23,7 +23,9 @@ struct NodeSurvey: Sendable {
   func networks() -> [String: [InterfaceCounters]] {
     let reader = directory.makeReader()
     var networks = ["": reader.interfaces(of: nil, limit: Self.maxInterfaces.node)]
-    for pod in directory.locate(records, reader) { networks[pod.uid] = interfaces(of: pod, reader) }
+    for pod in directory.locate(records, reader) {
+      networks[pod.uid] = interfaces(of: pod.process(reader), reader)
+    }
     return networks
   }
 
@@ -37,7 +39,7 @@ struct NodeSurvey: Sendable {
       return cgroup
     }
     var snapshot = NodeSnapshot(time: Timestamp.current.seconds)
-    (snapshot.machine, snapshot.deviceNames) = (machine(), reader.deviceNames())
+    (snapshot.machine, snapshot.deviceNames) = (Self.machine(), reader.deviceNames())
     let (nodeDisk, imageDisk) = (Self.fileSystem(rootDirectory), imageDirectory.flatMap(Self.fileSystem))
     if var root = read("", start: MachineInfo.bootTime()?.seconds, { CgroupLabels(cgroup: "") }) {
       root.interfaces = reader.interfaces(of: nil, limit: Self.maxInterfaces.node)
@@ -58,8 +60,8 @@ struct NodeSurvey: Sendable {
             attempt: Int(pod.sandbox.metadata.attempt), image: sandboxImage)
         }
       }
+      let interfaces = interfaces(of: sandbox?.sample[.firstProcess] ?? pod.process(reader), reader)
       // Queries sum the network's series by pod, so only one of its cgroups may have them.
-      let interfaces = interfaces(of: pod, reader)
       if sandbox == nil { whole.interfaces = interfaces } else { sandbox?.interfaces = interfaces }
       snapshot.cgroups += [whole, sandbox].compactMap { $0 }
       for record in pod.runningContainers {
@@ -90,18 +92,17 @@ struct NodeSurvey: Sendable {
     }
   }
 
-  private func interfaces(of pod: CgroupDirectory.Pod, _ reader: CgroupReader) -> [InterfaceCounters] {
-    pod.process(reader).map { reader.interfaces(of: $0, limit: Self.maxInterfaces.pod) } ?? []
+  private func interfaces(of process: UInt64?, _ reader: CgroupReader) -> [InterfaceCounters] {
+    process.map { reader.interfaces(of: $0, limit: Self.maxInterfaces.pod) } ?? []
   }
 
-  private func machine() -> NodeSnapshot.Machine? {
-    guard let info = try? MachineInfo.read(rootDirectory: rootDirectory) else { return nil }
+  /// CPUs, memory and swap space can be added while the machine runs.
+  private static func machine() -> NodeSnapshot.Machine? {
+    guard let memory = MachineInfo.memory() else { return nil }
     var machine = NodeSnapshot.Machine()
-    (machine.bootID, machine.machineID) = (info.system.bootID, info.system.machineID)
-    machine.systemUUID = info.system.systemUUID
-    machine.cores = Int(info.capacity["cpu"]?.value ?? 0)
-    machine.memoryBytes = Int(info.capacity["memory"]?.value ?? 0)
-    machine.swapBytes = MachineInfo.swapBytes() ?? 0
+    (machine.machineID, machine.systemUUID, machine.bootID) = MachineInfo.identifiers
+    machine.cores = MachineInfo.cores()
+    (machine.memoryBytes, machine.swapBytes) = memory
     return machine
   }
 

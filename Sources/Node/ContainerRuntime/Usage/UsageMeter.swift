@@ -47,12 +47,13 @@ actor UsageMeter {
   }
 
   func measure(_ records: [String: PodRecord], includingDisks: Bool) async -> ResourceUsage {
-    let pods = records.filter { $0.value.sandboxes.last?.state == .ready }.sorted { $0.key < $1.key }
     var walks: [String: [StorageMeter.Walk]] = [:]
-    for (uid, record) in pods where includingDisks { walks[uid] = self.walks(uid, record) }
+    for (uid, record) in records where includingDisks && record.sandboxes.last?.state == .ready {
+      walks[uid] = self.walks(uid, record)
+    }
     let disks = includingDisks ? await storage.usage(walks) : [:]
     // The cgroups are read after a runtime that may be slow, so that eviction gets fresh figures.
-    var statistics = includingDisks && !pods.isEmpty ? await containerStatistics() : [:]
+    var statistics = walks.isEmpty ? [:] : await containerStatistics()
     let readings = await read(records)
     if !includingDisks, readings.contains(where: { $0.containers.contains { $0.sample == nil } }) {
       statistics = await containerStatistics()

@@ -14,7 +14,6 @@ import Testing
   private func unified() throws -> Scratch {
     let scratch = try Scratch(files: [
       "cgroup.controllers": "cpuset cpu io memory pids\n", "cgroup.subtree_control": "cpu memory pids\n",
-      "memory.stat": "anon 700\nfile 300\ninactive_file 200\n", "cpu.stat": "usage_usec 5\nuser_usec 1\n",
       "kubepods/burstable/podu2/cpu.weight": "10\n",
     ])
     for cgroup in ["/kubepods", "/kubepods/burstable", pod] {
@@ -78,14 +77,6 @@ import Testing
       ])
     #expect(scratch.text(slice + "/memory.max") == "4096")
     #expect(["u1", "u3", "u4"].map(cgroups.driver(ofPod:)) == [.cgroupfs, .systemd, nil])
-  }
-
-  @Test func `the root's usage comes from its statistics`() throws {
-    let scratch = try unified()
-    let tree = CgroupTree(mountPoint: scratch.path)
-
-    #expect(tree.memory(of: "", at: Timestamp(seconds: 0))?.workingSetBytes == 800)
-    #expect(tree.cpuNanoseconds(of: "") == 5000 && scratch.names(in: "").contains("cpu.stat"))
   }
 
   @Test func `a pod's processes are those of all its containers`() throws {

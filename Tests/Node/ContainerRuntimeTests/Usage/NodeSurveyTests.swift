@@ -1,6 +1,8 @@
 import CRI
 import ContainerStatistics
 import KubeHelpers
+import KubeObject
+import KubeTypes
 import Testing
 
 @testable import ContainerRuntime
@@ -22,6 +24,21 @@ struct NodeSurveyTests {
     String(decoding: Array(CadvisorPage(snapshot).joined()), as: UTF8.self).split(separator: "\n").filter {
       $0.hasPrefix("container_memory_usage_bytes")
     }
+  }
+
+  @Test func `the machine is the one that the Node's status describes`() throws {
+    let scratch = try Scratch(files: ["cgroup.controllers": "cpu memory"])
+    let directory = CgroupDirectory(PodCgroups(tree: CgroupTree(mountPoint: scratch.path), root: "/"))
+    var labels: [String: CgroupLabels] = [:]
+
+    let machine = try #require(
+      NodeSurvey(directory: directory, records: [:]).snapshot(labels: &labels).machine)
+
+    let info = try MachineInfo.read()
+    #expect(Int64(machine.cores) == info.capacity["cpu"]?.value)
+    #expect(Int64(machine.memoryBytes) == info.capacity["memory"]?.value)
+    #expect(machine.bootID == Files.text("/proc/sys/kernel/random/boot_id"))
+    #expect(machine.machineID == info.system.machineID && machine.systemUUID == info.system.systemUUID)
   }
 
   @Test(arguments: [
