@@ -164,8 +164,11 @@ package struct DeviceManager: Sendable {
     if claim != nil || wasUnknown { advance() }
   }
 
-  /// The pods that the checkpoint names and that have not been added, in case they no longer exist.
-  package var recordedPodUIDs: [String] { claims.filter { $0.value.phase == .recorded }.keys.sorted() }
+  /// The pods that the checkpoint names, or that ran when it was found lost, and that have not been added, in case they
+  /// no longer exist.
+  package var recordedPodUIDs: [String] {
+    Set(claims.filter { $0.value.phase == .recorded }.keys).union(recovery.unknownPods.keys).sorted()
+  }
 
   // MARK: - Resources
 

@@ -27,6 +27,18 @@ import Testing
     #expect(node.ids("new") == ["a"] && !node.disk.isIncomplete)
   }
 
+  @Test func `a running pod that vanishes before it is known holds up no device`() {
+    var node = nodeAfterLoss()
+    node.recover(resources: [gpu])
+    node.list(["a", "b"])
+    node.add("plain", [], isRunning: true)
+    node.add("new")
+
+    for uid in node.manager.recordedPodUIDs { node.release(uid) }
+
+    #expect(node.ids("new") == ["a"])
+  }
+
   @Test func `the next kubelet takes the same care while a pod runs whose devices are not recorded`() {
     var node = nodeAfterLoss()
     node.recover(resources: [gpu])
