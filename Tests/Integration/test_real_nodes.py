@@ -174,6 +174,7 @@ def test_nodes_pull_from_a_mirror_and_from_a_registry_on_the_machine():
                 cluster.wait_ready(name)
 
 
+@pytest.mark.slow
 def test_a_node_pulls_from_localhost_without_a_setting(real_namespace):
     cluster = real_namespace
     with cluster.network():
