@@ -6,7 +6,7 @@
 #
 # make check         Lint, build and test what differs from a commit (BASE=commit). Takes minutes.
 # make test          Run what every change must pass, as CI does (STAGES="unit integration"; STAGES=list).
-# make test-deep     Run the rest: release build, fresh seeds, sanitizers, fuzzing, long runs (STAGES).
+# make test-deep     Run the rest: release build, fresh seeds, faults, sanitizers, fuzzing, long runs (STAGES).
 # make lint          Check formatting, and lint Python and shell files.
 # make format        Format Swift and Python files.
 #

@@ -75,6 +75,20 @@ def test_a_named_binary_is_tested_without_a_build(monkeypatch, binary, builds):
     assert [stage.name for stage in selected] == builds + names
 
 
+def test_the_fault_build_is_made_only_for_a_stage_that_is_named():
+    def selected(*names):
+        return [stage.name for stage in runner.select(stages.test([]), names)]
+
+    assert "integration" in selected() and "build-faults" not in selected()
+    assert selected("failpoints") == ["resolve", "build-faults", "failpoints"]
+
+
+def test_the_deep_tests_have_each_stage_that_ci_leaves_out():
+    left_out = {stage.name for stage in stages.test([]) if stage.is_on_request}
+
+    assert left_out and left_out <= {stage.name for stage in runner.select(stages.test_deep(), [])}
+
+
 @pytest.fixture
 def run(monkeypatch, tmp_path):
     monkeypatch.setattr(runner, "ROOT", tmp_path)

@@ -33,7 +33,7 @@ def main(target: str, setup_seconds: str, *arguments: str) -> int:
         return 0
     if arguments and not names:
         names = ["unit", "unit-serial", "integration", "nodes", "failover"]
-    runner = Runner(select(known, names) if names else known, float(setup_seconds))
+    runner = Runner(select(known, names), float(setup_seconds))
     # The stages have sessions of their own, so it is the runner that must stop them.
     for number in (signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, signal.default_int_handler)

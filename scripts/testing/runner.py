@@ -44,6 +44,8 @@ class Stage:
     count: Callable[[str], Counts] | None = None
     # For tests that the user has filtered.
     may_be_empty: bool = False
+    # It runs only if STAGES names it, or a stage that needs it.
+    is_on_request: bool = False
 
     @property
     def is_idle(self) -> bool:
@@ -139,8 +141,8 @@ class Run:
 
 
 def select(stages: Sequence[Stage], names: Sequence[str]) -> list[Stage]:
-    """The named stages and those that they need, in their order. A stage needs only earlier ones."""
-    wanted = set(names)
+    """The named or else the usual stages, with those that they need. A stage needs only earlier ones."""
+    wanted = set(names) or {stage.name for stage in stages if not stage.is_on_request}
     if unknown := wanted - {stage.name for stage in stages}:
         known = " ".join(stage.name for stage in stages)
         raise SystemExit(f"unknown stage in STAGES: {' '.join(sorted(unknown))}. The stages are: {known}")

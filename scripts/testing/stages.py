@@ -22,7 +22,7 @@ FAULTS_TERN = str(ROOT / ".build/faults/release/tern-store")
 # An empty value allows warnings, for a compiler that is newer than ours.
 STRICT = {"TERN_WARNINGS_AS_ERRORS": "1"} if os.environ.get("TERN_WARNINGS_AS_ERRORS", "1") else {}
 
-# Both lanes build, and the second build folder begins as a copy of the dependencies in the first.
+# A further build folder begins as a copy of the dependencies in .build.
 RESOLVE = Stage("resolve", [["swift", "package", "resolve"]])
 
 
@@ -110,7 +110,7 @@ def compatibility_tests() -> Stage:
 
 
 def test(arguments: Sequence[str]) -> list[Stage]:
-    """Two builds, and fixed seeds. `arguments` are the user's, for pytest."""
+    """The debug build, and fixed seeds. `arguments` are the user's, for pytest."""
     if arguments:
         # pytest takes only the last -m, so the user's is merged with ours.
         markers = arguments[arguments.index("-m") + 1] if "-m" in arguments[:-1] else "slow or not slow"
@@ -118,15 +118,19 @@ def test(arguments: Sequence[str]) -> list[Stage]:
     else:
         files = [INTEGRATION, f"--ignore={SIMULATE_TESTS}"]
         integration, nodes, failover = integration_tests(files, "not slow", is_filtered=False)
-    crash_images = ".build/faults/release/crash-images"
-    faults = "build-faults"
-    background = [
-        Stage("simulate", [[FAULTS_TERN, "simulate", "--first", "1", "--seeds", "1200", "--complete"]]),
-        Stage("crash-images", [[crash_images, "--images", "20000"]]),
-    ]
+    # `make test-deep` runs thousands of seeds on the release build.
+    simulate = [DEBUG_TERN, "simulate", "--first", "1", "--seeds", "30"]
+    build_faults = [["scripts/build-faults"]]
     stages = [
         RESOLVE,
-        Stage(faults, [["scripts/build-faults"]], is_background=True, is_build=True, needs=["resolve"]),
+        Stage(
+            "build-faults",
+            build_faults,
+            is_background=True,
+            is_build=True,
+            needs=["resolve"],
+            is_on_request=True,
+        ),
         Stage("lint", [["scripts/lint"]]),
         debug_build(),
         *unit_tests(),
@@ -134,12 +138,6 @@ def test(arguments: Sequence[str]) -> list[Stage]:
         nodes,
         compatibility_tests(),
         failover,
-        pytest_stage("simulate-command", [*PYTEST, SIMULATE_TESTS], [faults], TERN=FAULTS_TERN),
-        pytest_stage(
-            "nemesis", ["scripts/nemesis", "-m", "not slow", *arguments], [faults], TERN=FAULTS_TERN
-        ),
-        # These come first, to use the core that the end of the debug build leaves.
-        *(dataclasses.replace(stage, is_background=True, needs=[faults]) for stage in background),
         # The switches of these bugs are in the debug build.
         Stage(
             "planted-controllers",
@@ -148,15 +146,34 @@ def test(arguments: Sequence[str]) -> list[Stage]:
             is_background=True,
             needs=DEBUG_BUILD,
         ),
+        Stage("simulate-short", [simulate], is_background=True, needs=DEBUG_BUILD),
     ]
     # In CI nobody waits for the first results, so these use the CPU time that the last stages leave.
     late = [stage for stage in stages if IS_CI and stage.name in ("unit", "lint")]
-    # These tests and the nemesis mostly wait, and their binary is optimized, so the two run side by side.
-    failpoints = pytest_stage("failpoints", ["scripts/failpoints", *arguments], [faults], TERN=FAULTS_TERN)
     return [
         *(stage for stage in stages if stage not in late),
         *(dataclasses.replace(stage, is_background=True, after=["unit-serial"]) for stage in late),
-        dataclasses.replace(failpoints, is_background=True, after=[failover.name]),
+        *(dataclasses.replace(stage, is_on_request=True) for stage in store_faults(arguments)),
+    ]
+
+
+def fault_build_tests(arguments: Sequence[str]) -> list[Stage]:
+    return [
+        pytest_stage("simulate-command", [*PYTEST, SIMULATE_TESTS], ["build-faults"], TERN=FAULTS_TERN),
+        pytest_stage("failpoints", ["scripts/failpoints", *arguments], ["build-faults"], TERN=FAULTS_TERN),
+    ]
+
+
+def store_faults(arguments: Sequence[str]) -> list[Stage]:
+    """The short forms of the store's deep tests. Their optimized build does not fit into CI's time."""
+    faults = ["build-faults"]
+    simulate = [FAULTS_TERN, "simulate", "--first", "1", "--seeds", "1200", "--complete"]
+    crash_images = [".build/faults/release/crash-images", "--images", "20000"]
+    return [
+        Stage("simulate", [simulate], is_background=True, needs=faults),
+        Stage("crash-images", [crash_images], is_background=True, needs=faults),
+        *fault_build_tests(arguments),
+        pytest_stage("nemesis", ["scripts/nemesis", "-m", "not slow", *arguments], faults, TERN=FAULTS_TERN),
     ]
 
 
@@ -201,6 +218,7 @@ def test_deep() -> list[Stage]:
         Stage(
             "crash-images", [announce, crash_images, planted_faults], is_background=True, needs=["release"]
         ),
+        *fault_build_tests([]),
         pytest_stage(
             "package", [*PYTEST, "Tests/Compatibility", "-m", "package"], ["release"], TERN=RELEASE_TERN
         ),
@@ -251,7 +269,7 @@ def check() -> list[Stage]:
     print(f"check: {len(changed)} files differ from {base}")
     print("check: Swift tests:", *sorted(selection.swift_modules) or ["none"])
     print("check: integration tests:", *map(os.path.basename, selection.integration_files or ["none"]))
-    print("check: failpoints, nemesis, the simulators and crash images are left to `make test`")
+    print("check: the simulators are left to `make test`, and the store's faults to `make test-deep`")
 
     stages = []
     if {".swift-format", "ruff.toml", "mypy.ini", "scripts/lint", "scripts/lint-requirements.txt"} & {
