@@ -9,7 +9,8 @@ import Testing
   private let registries: LocalhostRegistries
 
   init() throws {
-    registries = LocalhostRegistries(machine: try #require(IPAddress("172.30.0.1")), directory: directory)
+    let machine = try #require(IPAddress("172.30.0.1"))
+    registries = LocalhostRegistries(machine: machine, directory: directory) { $0 == 18933 }
   }
 
   deinit { try? FileManager.default.removeItem(atPath: directory) }
@@ -32,6 +33,12 @@ import Testing
   ])
   func `other images leave no file`(image: String) throws {
     try registries.prepare(toPull: image)
+
+    #expect(RegistryHosts.entries(of: directory).isEmpty)
+  }
+
+  @Test func `a registry on the node's own loopback gets no mirror`() throws {
+    try registries.prepare(toPull: "127.0.0.1:18933/app:1")
 
     #expect(RegistryHosts.entries(of: directory).isEmpty)
   }
