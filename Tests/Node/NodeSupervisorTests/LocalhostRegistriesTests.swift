@@ -54,4 +54,29 @@ import Testing
     #expect(names.count == LocalhostRegistries.capacity + 1 && !names.contains("localhost:2"))
     #expect(try file(of: "localhost:1").contains("https://mirror.test"))
   }
+
+  @Test func `a restarted kubelet removes its mirrors, and keeps the configured ones`() throws {
+    try RegistryHosts(mirrors: ["localhost:1=http://172.30.0.1:1"]).write(to: directory)
+    for port in 1...3 { try registries.prepare(toPull: "localhost:\(port)/app") }
+
+    let moved = try #require(IPAddress("172.31.0.1"))
+    try LocalhostRegistries(machine: moved, directory: directory) { _ in false }
+      .prepare(toPull: "localhost:2/app")
+
+    #expect(RegistryHosts.entries(of: directory).sorted() == ["localhost:1", "localhost:2"])
+    #expect(try file(of: "localhost:2").contains("http://172.31.0.1:2"))
+  }
+
+  @Test func `a runtime that is known to read another directory, or none, is warned of`() {
+    func problem(_ name: String, _ version: String, configPath: String) -> String? {
+      let info = ["config": #"{"registry": {"configPath": "\#(configPath)"}}"#]
+      return LocalhostRegistries.problem(with: InstalledRuntime(name: name, version: version, info: info))
+    }
+
+    #expect(problem("containerd", "1.7.0", configPath: "/etc/containerd/certs.d:/etc/docker/certs.d") == nil)
+    #expect(problem("containerd", "v2.2.7", configPath: "") == nil)
+    #expect(problem("containerd", "v2.2.7", configPath: "/opt/hosts")?.contains("is /opt/hosts") == true)
+    #expect(problem("containerd", "1.6.20", configPath: "")?.contains("is not set") == true)
+    #expect(problem("cri-o", "1.33.0", configPath: "")?.contains("no effect on cri-o") == true)
+  }
 }

@@ -49,6 +49,13 @@ struct KubeletCommand: AsyncParsableCommand {
       logger.warning(
         "--config: these fields have no effect: \(configuration.ignoredKeys.joined(separator: ", "))")
     }
+    if pods.localhostRegistryAddress != nil {
+      // The kubelet does not wait for this, because it must also start while its runtime hangs.
+      Task { [endpoint = configuration.runtimeEndpoint] in
+        let runtime = try? await InstalledRuntime(endpoint: endpoint)
+        if let problem = runtime.flatMap(LocalhostRegistries.problem) { logger.warning("\(problem)") }
+      }
+    }
     let process = try KubeletProcess(configuration, logger: logger, readManifest: StaticPodManifest.read)
     try await daemon.run(logger: logger) { try await process.run() }
   }

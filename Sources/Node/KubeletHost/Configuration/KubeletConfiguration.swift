@@ -50,6 +50,8 @@ package struct KubeletConfiguration: Sendable {
   private var imageSocket = ""
   private var servingFiles = (certificate: "", key: "")
 
+  package var runtimeEndpoint: String { runtime.socket }
+
   /// Gets an image's name just before its pull, on a thread that may block.
   package var prepareImagePull: (@Sendable (String) throws -> Void)? {
     get { runtime.prepareImagePull }

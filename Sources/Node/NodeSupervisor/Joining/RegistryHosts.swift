@@ -88,11 +88,11 @@ package struct RegistryHosts: Sendable, Equatable {
   }
 
   /// Writes the files, and leaves those of other registries.
-  func add(to directory: String) throws {
+  func add(to directory: String, trailer: String = "") throws {
     let files = files
     for (registry, text) in files where Self.isOurs(registry, in: directory) != false {
       try Directories.create("\(directory)/\(registry)")
-      try SmallFile.replace(Self.path(of: registry, in: directory), with: Array(text.utf8))
+      try SmallFile.replace(Self.path(of: registry, in: directory), with: Array((text + trailer).utf8))
     }
     if let registry = files.keys.sorted().first(where: { Self.isOurs($0, in: directory) == false }) {
       throw CommandFailure(
