@@ -8,6 +8,7 @@ import json
 import re
 import socket
 import time
+from pathlib import Path
 
 import pytest
 import yaml
@@ -220,6 +221,33 @@ def test_a_list_that_is_built_whole_is_sent_in_pieces(kube, client):
         assert connection.getresponse().status == 200
 
     assert len(yaml.load(gzip.decompress(response.content), yaml.CSafeLoader)["items"]) == 1
+    eventually(lambda: metric(client, "current_executing_seats", "global-default") == 0)
+
+
+def cpu_time(server, threads):
+    """Returns the nanoseconds that the server's threads whose names begin with `threads` have run."""
+    total = 0
+    for task in Path(f"/proc/{server.process.pid}/task").iterdir():
+        with contextlib.suppress(FileNotFoundError, ProcessLookupError):
+            if (task / "comm").read_text().startswith(threads):
+                total += int((task / "schedstat").read_text().split()[0])
+    return total
+
+
+def test_openapi_documents_are_built_off_the_event_loops(kube, client):
+    """On a loop, the documents for one `kubectl create` would make a slow server report itself unfit."""
+    server = kube.replicas[0]
+    loops, workers = cpu_time(server, "NIO-ELT"), cpu_time(server, "TP-")
+
+    index = get(kube, "reader", "/openapi/v3")
+    document = get(kube, "reader", "/openapi/v2", {"Accept-Encoding": "gzip"})
+
+    assert cpu_time(server, "TP-") - workers > cpu_time(server, "NIO-ELT") - loops > 0
+    assert "api/v1" in json.loads(index.content)["paths"]
+    assert "io.k8s.api.core.v1.Pod" in json.loads(gzip.decompress(document.content))["definitions"]
+    # A stream would escape the limit on responses that wait for their clients.
+    assert document.headers["Content-Length"] == str(len(document.content))
+    assert get(kube, "reader", "/openapi/v2", {"If-None-Match": document.headers["ETag"]}).status == 304
     eventually(lambda: metric(client, "current_executing_seats", "global-default") == 0)
 
 

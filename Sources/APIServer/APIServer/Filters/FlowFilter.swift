@@ -42,12 +42,12 @@ struct FlowFilter: Sendable {
     defer { kind.map(metrics.ends) }
     let limit = kind == .readOnly ? options.maxReadOnlyInFlight : options.maxMutatingInFlight
     guard controller != nil || limit == 0 || inFlight <= limit else { throw .overloaded(retryAfter: 1) }
-    guard cost?.isBulk == true else {
+    guard cost?.isBulk == true || call.info.isOpenAPI else {
       defer { seats?.release() }
       return try await handler()
     }
     let bulk = BulkRequest(workers, user: call.user.name, seats: seats)
-    guard call.info.verb == "watch" else { return try await bulk.list(acceptsGzip: call.takesGzip, handler) }
+    if call.info.verb == "list" { return try await bulk.list(acceptsGzip: call.takesGzip, handler) }
     call.offer(bulk)
     defer { _ = call.takeBulkRequest() }
     return try await handler()

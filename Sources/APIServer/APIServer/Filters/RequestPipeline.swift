@@ -325,5 +325,7 @@ extension RequestInfo {
 
   var isJoin: Bool { !isResource && path == JoinRequest.path }
 
+  var isOpenAPI: Bool { !isResource && path.split(separator: "/", maxSplits: 1).first == "openapi" }
+
   var isReadOnly: Bool { verb == "get" || verb == "list" || verb == "watch" || verb == "head" }
 }

@@ -1,5 +1,6 @@
 internal import Aggregation
 internal import Catalog
+internal import FlowControl
 internal import HTTP
 internal import KubeAccess
 internal import KubeDiscovery
@@ -62,7 +63,11 @@ struct ServerDocuments: Sendable {
       return Responses.body(200, contentType: "application/json", Array(document.utf8))
     default:
       if let response = try await proxied(call, parts) { return response }
-      return try discovered(call)
+      guard let bulk = call.takeBulkRequest() else { return try discovered(call) }
+      // Building an OpenAPI document on the event loop can take so long that the server reports itself unfit.
+      return try await bulk.document(acceptsGzip: call.takesGzip) { () throws(APIStatus) in
+        try discovered(call)
+      }
     }
   }
 

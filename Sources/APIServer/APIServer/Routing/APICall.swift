@@ -34,6 +34,7 @@ final class APICall: Sendable {
   var isAudited: Bool { recordBody != nil }
 
   /// A watch with many initial events takes this to send them on the bulk workers, and so keeps its seats until then.
+  /// A request for an OpenAPI document takes it to build the document there.
   func takeBulkRequest() -> BulkRequest? { bulk.withLock { $0.take() } }
 
   func offer(_ request: BulkRequest) { bulk.withLock { $0 = request } }

@@ -50,7 +50,8 @@ package final class AuditTrail: Sendable {
   /// - isSent: False if the body will not be produced, as for HEAD.
   package func finish(_ response: WebResponse, isLongRunning: Bool, isSent: Bool) async -> WebResponse {
     switch response {
-    case .full(let status, _, let body): record(status, AuditBody(bytes: body))
+    case .full(let status, let headers, let body):
+      record(status, AuditBody(bytes: body, isGzip: headers["content-encoding"] == "gzip"))
     case .stream(let status, _, _), .tunnel(let status, _, _): record(status, nil)
     }
     if isLongRunning { await send(.responseStarted) }

@@ -46,6 +46,24 @@ package struct BulkRequest: Sendable {
     }
   }
 
+  /// Builds and compresses a document on the workers, and then releases the seats. The response is not streamed, so
+  /// the server's limit on the bytes that wait for their clients applies to it.
+  package func document(
+    acceptsGzip: Bool, _ build: () throws(APIStatus) -> WebResponse
+  ) async throws(APIStatus) -> WebResponse {
+    defer { seats?.release() }
+    return try await workers.run(for: user) { () async throws(APIStatus) in
+      guard !Task.isCancelled else { throw .timeout("the request was cancelled") }
+      let response = try build()
+      guard acceptsGzip, case .full(let status, var headers, let body) = response,
+        body.count > Gzip.threshold, let compressed = Gzip.compress(body)
+      else { return response }
+      headers["content-encoding"] = "gzip"
+      headers.add("vary", "Accept-Encoding")
+      return .full(status: status, headers: headers, body: compressed)
+    }
+  }
+
   /// Runs `produce` on the workers, and then releases the seats.
   package func write<Value: Sendable>(
     to out: any WebWriter, _ produce: @escaping @Sendable (any WebWriter) async throws -> Value
