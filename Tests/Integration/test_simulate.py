@@ -43,6 +43,12 @@ def test_some_seeds_keep_all_promises():
     assert report["failures"] == []
 
 
+def test_no_member_is_lost_for_good_while_the_outgoing_voters_need_it():
+    """In this seed the administrator would destroy one of two voters while a third is being promoted."""
+    run = simulate("--seed", "56969231302807")
+    assert run.returncode == 0, run.stdout + run.stderr
+
+
 def situations(*arguments):
     """Runs worlds in which all must go well, and tells what none of them came to."""
     run = simulate("--first", "1", "--members", "3", "--output", "json", *arguments)

@@ -54,6 +54,11 @@ final class Truth {
     membership?.voters.contains(where: host.holds) ?? (host.process.machine < world.options.members)
   }
 
+  /// Whether the membership is joint, and the member is not among its outgoing voters.
+  func isIncoming(_ host: SimulatedMember) -> Bool {
+    membership.map { $0.isJoint && !$0.outgoing.contains(where: host.holds) } ?? false
+  }
+
   /// Takes in what the entries that nobody has applied before do to members, users and alarms.
   private func follow(_ entries: [Entry], _ batch: AppliedBatch) {
     guard let last = entries.last, last.index > appliedIndex else { return }

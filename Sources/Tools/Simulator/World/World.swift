@@ -210,8 +210,11 @@ final class World {
   }
 
   /// Whether so many are a minority of the voters that are sure to stay.
+  ///
+  /// A voter that is being added does not count yet. While A and B become A, B and C, a decision also needs a
+  /// majority of the outgoing voters (§6 of the paper), so neither A nor B can be spared.
   func toleratesLoss(of count: Int) -> Bool {
-    count == 0 || 2 * count < hosts.count { !$0.mayBeRemoved && truth.isVoter($0) }
+    count == 0 || 2 * count < hosts.count { !$0.mayBeRemoved && truth.isVoter($0) && !truth.isIncoming($0) }
   }
 
   /// Who leads in the highest term.
