@@ -4,7 +4,7 @@ package import KubeObject
 internal import NIOPosix
 internal import Synchronization
 
-/// A request with a long response. It runs on the bulk workers, and holds its seats until the response is written.
+/// A request with a long response. It runs on the bulk workers, and holds its seats until its work there is done.
 package struct BulkRequest: Sendable {
   /// A write of at least this size goes to the event loop as it is. Smaller ones are joined.
   package static let pieceBytes = BufferedWriter.size / 2

@@ -212,7 +212,7 @@ final class World {
   /// Whether so many are a minority of the voters that are sure to stay.
   ///
   /// A voter that is being added does not count yet. While A and B become A, B and C, a decision also needs a
-  /// majority of the outgoing voters (§6 of the paper), so neither A nor B can be spared.
+  /// majority of the outgoing voters (§6 of the Raft paper), so neither A nor B may be lost.
   func toleratesLoss(of count: Int) -> Bool {
     count == 0 || 2 * count < hosts.count { !$0.mayBeRemoved && truth.isVoter($0) && !truth.isIncoming($0) }
   }
