@@ -21,7 +21,7 @@ package final class PeerMonitor: Sendable {
     var addresses: [SocketAddress?]
     var sockets: [NIOBSDSocket.ProtocolFamily: EventLoopFuture<DatagramSender>] = [:]
     var timer: Scheduled<Void>?
-    var observers: [Int: @Sendable (PeerLiveness.Change) -> Void] = [:]
+    var observers: [Int: @Sendable (PeerLiveness.Output) -> Void] = [:]
     var lastObserver = 0
   }
 
@@ -65,6 +65,12 @@ package final class PeerMonitor: Sendable {
   /// The servers that have failed and not recovered.
   package var failed: Set<Int> { state.withLock { Set(peers.indices.lazy.filter($0.liveness.hasFailed)) } }
 
+  /// In the order of `peers`.
+  package var verdicts: [PeerVerdict] { state.withLock { peers.indices.map($0.liveness.verdict) } }
+
+  /// Postpones the cut of a server from which data has arrived. It takes a lock.
+  package func recordProgress(of index: Int) { state.withLock { $0.liveness.recordProgress(of: index) } }
+
   package var suspectedCount: Int {
     state.withLock { state in peers.indices.count { state.liveness.detector($0).isSuspected } }
   }
@@ -78,6 +84,16 @@ package final class PeerMonitor: Sendable {
   /// `observer` runs on the thread of the pings, so it must not block. The result is for `removeObserver`.
   @discardableResult
   package func addObserver(_ observer: @escaping @Sendable (PeerLiveness.Change) -> Void) -> Int {
+    observe { if case .report(let change) = $0 { observer(change) } }
+  }
+
+  /// As `addObserver`, for each change of the verdict on a server.
+  @discardableResult
+  package func observeVerdicts(_ observer: @escaping @Sendable (_ index: Int, PeerVerdict) -> Void) -> Int {
+    observe { if case .verdict(let index, let verdict) = $0 { observer(index, verdict) } }
+  }
+
+  private func observe(_ observer: @escaping @Sendable (PeerLiveness.Output) -> Void) -> Int {
     state.withLock { state in
       state.lastObserver += 1
       state.observers[state.lastObserver] = observer
@@ -94,7 +110,7 @@ package final class PeerMonitor: Sendable {
     for output in outputs {
       switch output {
       case .ping(let index): ping(index)
-      case .report(let change): for observer in observers.values { observer(change) }
+      case .report, .verdict: for observer in observers.values { observer(output) }
       }
     }
     scheduleTick()

@@ -16,6 +16,7 @@ private struct Network {
   var servers = [Server](repeating: Server(), count: 3)
   var liveness: PeerLiveness
   var now = Duration.zero
+  var verdicts: [PeerVerdict] = []
   private var responses: [(due: Duration, server: Int)] = []
 
   init(isUrgent: Bool = true) {
@@ -35,6 +36,7 @@ private struct Network {
       for output in liveness.deadline <= now ? liveness.tick(at: now) : [] {
         switch output {
         case .report(let change): changes.append(change)
+        case .verdict(_, let verdict): verdicts.append(verdict)
         case .ping(let index): deliver(to: index)
         }
       }
@@ -75,6 +77,63 @@ struct PeerLivenessTests {
       #expect(network.run(for: 201) == [.recovered(1)])
       #expect(network.liveness.detector(1).timeout(at: network.now) == .milliseconds(200))
     }
+  }
+
+  @Test("Pauses make a server avoided, and never cut", arguments: [450, 1000, 1500, 1800], [true, false])
+  func pauses(length: Int, isUrgent: Bool) {
+    var network = Network(isUrgent: isUrgent)
+    network.run(for: 2000)
+
+    for _ in 0..<10 {
+      network.servers[1].isSilent = true
+      network.run(for: length)
+      network.servers[1].isSilent = false
+      network.run(for: 337)
+    }
+
+    #expect(network.verdicts.max() == .avoid)
+  }
+
+  @Test("A server is cut two seconds after its last sign of life")
+  func cut() {
+    var network = Network.settled
+    network.servers[1].isSilent = true
+    network.run(for: 1900)
+    network.liveness.recordProgress(of: 1)
+    network.run(for: 1950)
+    #expect(network.verdicts == [.avoid])
+
+    network.run(for: 100)
+    #expect(network.verdicts == [.avoid, .cut])
+
+    network.servers[1].isSilent = false
+    network.run(for: 800)
+    #expect(network.verdicts == [.avoid, .cut, .avoid, .use])
+  }
+
+  @Test("An avoided server is not cut once the others are silent too")
+  func cutNeedsWitness() {
+    var network = Network.settled
+    network.servers[1].isSilent = true
+    network.run(for: 1000)
+
+    for index in 0..<3 { network.servers[index].isSilent = true }
+    network.run(for: 5000)
+
+    #expect(network.verdicts == [.avoid])
+  }
+
+  @Test("An unfit server is drained, and cut only when it falls silent")
+  func drain() {
+    var network = Network.settled
+    network.servers[0].response.condition = .unfit
+    network.run(for: 10_000)
+    #expect(network.verdicts == [.drain])
+
+    network.servers[0].isSilent = true
+    network.run(for: 2200)
+
+    #expect(network.verdicts == [.drain, .cut])
   }
 
   @Test("A server that has never responded does not fail, and is pinged once a second")

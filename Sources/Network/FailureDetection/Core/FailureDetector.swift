@@ -7,17 +7,20 @@
 /// Silence is counted in steps, and a step that ends late counts no more than a punctual one. So time in which this
 /// process did not run is not held against the peer (Lifeguard; Dadgar et al., 2018).
 ///
-/// Invariant: a peer that has never responded is never suspected.
+/// Invariant: a peer that has never responded is never suspected, and only a suspected one is lost.
 package struct FailureDetector: Sendable {
   package struct Bounds: Sendable, Hashable {
     package let minimum: Duration
     package let maximum: Duration
+    /// The time without a sign of life after which a suspected peer is *lost*.
+    package let cut: Duration
 
     /// The timeout grows to five times `minimum`.
-    package init(minimum: Duration = .milliseconds(200)) {
+    package init(minimum: Duration = .milliseconds(200), cut: Duration = .seconds(2)) {
       precondition(minimum >= FailureDetector.step * 2, "a timeout needs at least two steps")
       self.minimum = minimum
       maximum = minimum * 5
+      self.cut = cut
     }
   }
 
@@ -38,6 +41,8 @@ package struct FailureDetector: Sendable {
   private let bounds: Bounds
   private var state = State.unknown
   private var longest = (delay: Duration.zero, seenAt: Duration.zero)
+  /// The silence since the last response or progress.
+  private var stall = Duration.zero
 
   package init(bounds: Bounds) { self.bounds = bounds }
 
@@ -50,7 +55,12 @@ package struct FailureDetector: Sendable {
     }
   }
 
-  package var isWaiting: Bool {
+  package var isLost: Bool { isSuspected && stall >= bounds.cut }
+
+  package var isWaiting: Bool { isMeasuringDelay || (state == .down && !isLost) }
+
+  /// Whether the time of the next response affects the timeout.
+  var isMeasuringDelay: Bool {
     switch state {
     case .awaiting, .suspected: true
     case .unknown, .responsive, .down: false
@@ -75,11 +85,16 @@ package struct FailureDetector: Sendable {
     case .unknown, .responsive, .down: break
     }
     state = .responsive
+    stall = .zero
   }
+
+  /// Records a sign of life other than a response, such as data on a connection. It does not end a suspicion.
+  package mutating func recordProgress() { stall = .zero }
 
   /// Records that `elapsed` has passed without a response.
   package mutating func wait(_ elapsed: Duration, at now: Duration) {
     let counted = min(elapsed, Self.step)
+    if isWaiting { stall += counted }
     switch state {
     case .awaiting(let before):
       let (silence, timeout) = (before + counted, timeout(at: now))

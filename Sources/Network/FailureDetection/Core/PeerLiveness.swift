@@ -1,10 +1,13 @@
-/// Decides when to ping a group of equivalent servers, and which of them a client should leave.
+/// Decides when to ping a group of equivalent servers, and gives a `PeerVerdict` on each.
 ///
 /// All are pinged in one round, and one that does not respond is pinged again at each step, so that lost packets
 /// are not taken for silence. A server *fails* if it is suspected, or has called itself unfit for a second, while
 /// another is healthy. That witness shows that the fault is not the client's own, and that it has somewhere to go.
 /// Suppose that the client's link is cut, or that all servers are paused. Then all are suspected, and none fails.
 /// When they come back one by one, the first is no witness until it has been healthy for half a second.
+///
+/// A server that has failed is at least avoided until it has been healthy for half a second. Every step to a harsher
+/// verdict needs a witness.
 ///
 /// Invariant: `.failed` and `.recovered` alternate for each server, beginning with `.failed`.
 package struct PeerLiveness: Sendable {
@@ -19,6 +22,7 @@ package struct PeerLiveness: Sendable {
     package init(isUrgent: Bool = false) { self.isUrgent = isUrgent }
   }
 
+  /// A change of the verdict from or to `.use`.
   package enum Change: Sendable, Hashable {
     case failed(Int)
     case recovered(Int)
@@ -27,6 +31,7 @@ package struct PeerLiveness: Sendable {
   enum Output: Hashable {
     case ping(Int)
     case report(Change)
+    case verdict(Int, PeerVerdict)
   }
 
   private struct Peer {
@@ -36,7 +41,7 @@ package struct PeerLiveness: Sendable {
     /// The first and the last of the responses in a row that called it unfit.
     var unfit: (first: Duration, last: Duration)?
     var pace = Duration.zero
-    var hasFailed = false
+    var verdict = PeerVerdict.use
   }
 
   private static let settlingTime = Duration.milliseconds(500)
@@ -63,7 +68,8 @@ package struct PeerLiveness: Sendable {
     peers.contains(where: \.detector.isWaiting) ? lastTickAt + FailureDetector.step : nextRoundAt
   }
 
-  func hasFailed(_ index: Int) -> Bool { peers[index].hasFailed }
+  func hasFailed(_ index: Int) -> Bool { peers[index].verdict != .use }
+  func verdict(_ index: Int) -> PeerVerdict { peers[index].verdict }
   func detector(_ index: Int) -> FailureDetector { peers[index].detector }
 
   mutating func tick(at now: Duration) -> [Output] {
@@ -77,16 +83,22 @@ package struct PeerLiveness: Sendable {
       let peer = peers[index]
       if peer.detector.isSuspected { peers[index].healthySince = nil }
       let isDue = peer.detector.isKnown || peer.lastPingAt.map { $0 + Self.discoveryInterval <= now } ?? true
-      guard peer.detector.isWaiting || (isRound && isDue) else { continue }
+      // Rounds may be a minute apart, and a paused server must be heard before it is cut.
+      let isRepeated = peer.detector.isWaiting && now - (peer.lastPingAt ?? now) >= PingPace.minimum / 2
+      guard peer.detector.isMeasuringDelay || isRepeated || (isRound && isDue) else { continue }
       peers[index].detector.recordRequest()
       peers[index].lastPingAt = now
       outputs.append(.ping(index))
     }
     lastTickAt = now
-    return outputs + changes(at: now).map(Output.report)
+    return outputs + judge(at: now)
   }
 
+  mutating func recordProgress(of index: Int) { peers[index].detector.recordProgress() }
+
   mutating func receive(_ response: Ping.Response, from index: Int, at now: Duration) {
+    // A pause does not count as time in which it was unfit.
+    if peers[index].detector.isSuspected, peers[index].verdict < .drain { peers[index].unfit = nil }
     peers[index].detector.recordResponse(at: now)
     peers[index].pace = min(response.pace, PingPace.maximum)
     peers[index].healthySince = response.condition == .fit ? peers[index].healthySince ?? now : nil
@@ -101,19 +113,27 @@ package struct PeerLiveness: Sendable {
     return peers.reduce(PingPace.minimum) { $1.detector.isSuspected ? $0 : max($0, $1.pace) }
   }
 
-  private mutating func changes(at now: Duration) -> [Change] {
+  private mutating func judge(at now: Duration) -> [Output] {
     let isHealthy = { (peer: Peer) in
       peer.detector.isPunctual && peer.healthySince.map { $0 + Self.settlingTime <= now } ?? false
     }
     let hasWitness = peers.contains(where: isHealthy)
-    var changes: [Change] = []
+    var outputs: [Output] = []
     for (index, peer) in peers.enumerated() {
-      let isSick =
-        peer.detector.isSuspected || peer.unfit.map { $0.last - $0.first >= Self.unfitTime } ?? false
-      guard peer.hasFailed ? isHealthy(peer) : isSick && hasWitness else { continue }
-      peers[index].hasFailed.toggle()
-      changes.append(peer.hasFailed ? .recovered(index) : .failed(index))
+      let verdict = isHealthy(peer) ? .use : Self.verdict(on: peer)
+      guard verdict < peer.verdict || (verdict > peer.verdict && hasWitness) else { continue }
+      peers[index].verdict = verdict
+      if peer.verdict == .use { outputs.append(.report(.failed(index))) }
+      if verdict == .use { outputs.append(.report(.recovered(index))) }
+      outputs.append(.verdict(index, verdict))
     }
-    return changes
+    return outputs
+  }
+
+  /// For a server that is not known to be healthy.
+  private static func verdict(on peer: Peer) -> PeerVerdict {
+    if peer.detector.isLost { return .cut }
+    if let unfit = peer.unfit, unfit.last - unfit.first >= unfitTime { return .drain }
+    return peer.detector.isSuspected ? .avoid : min(peer.verdict, .avoid)
   }
 }
