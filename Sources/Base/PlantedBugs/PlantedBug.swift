@@ -44,6 +44,13 @@ public enum PlantedBug: String, CaseIterable, Sendable {
   case readsLocally = "reads-locally"
   case trustsNewDirectory = "trusts-new-directory"
   case snapshotSkipsCheckpoint = "snapshot-skips-checkpoint"
+  // Slow links and disks.
+  case ignoresPartialFrames = "ignores-partial-frames"
+  case controlQueuesBehindData = "control-queues-behind-data"
+  case retryCancelsRead = "retry-cancels-read"
+  case retryCancelsRenewal = "retry-cancels-renewal"
+  case retryCancelsElection = "retry-cancels-election"
+  case stepsDownForEqualDisks = "steps-down-for-equal-disks"
   // Membership.
   case removalIgnoresQuorum = "removal-ignores-quorum"
   case rejoinsUnderVotedID = "rejoins-under-voted-id"
