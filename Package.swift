@@ -337,6 +337,7 @@ let modules: [Target] = [
       "Admission", "Catalog", "Conversions", "CustomResources", "Fencing", "KubeAccess", "KubeObject",
       "KubePatch",
       "KubeSchema", "KubeStorage", "PlantedBugs", "ServiceAllocation", "Strategies", "ValidationCore",
+      "WatchCache",
     ]),
   library("ResourceMetrics", in: .apiServer, ["Catalog", "KubeObject", "KubeSchema"]),
   library(

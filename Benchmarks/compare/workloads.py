@@ -184,7 +184,7 @@ def idle_writes(plane: Any) -> int:
     output = subprocess.run(["timeout", "15", *watch], capture_output=True).stdout
     keys = re.findall(rb"^(?:PUT|DELETE)\n(/registry/\S+)", output, re.MULTILINE)
     assert keys, "the watch saw not even a Lease"
-    return sum(not re.match(rb"/registry/(master)?leases/", key) for key in keys)
+    return sum(not re.match(rb"/registry/((master)?leases/|tern-write-receipt)", key) for key in keys)
 
 
 def measure_scale(report: Report, nodes: int, pods: int) -> None:

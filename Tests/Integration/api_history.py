@@ -225,15 +225,21 @@ class ApiHistory:
             elif number > WRITERS:
                 self.read_list(api, random.choice([0, 2, 3]), is_stale=random.random() < 0.2)
             elif random.random() < 0.15:
-                # One client deletes each object, because a server that has lost the store's response cannot
-                # tell its deletion from a concurrent one (docs/internals/api-server.md, "Lost responses").
-                self.write(api, "delete", random.choice(NAMES[number::WRITERS]))
+                self.write(api, "delete", self.contended_name())
+            elif random.random() < 0.3:
+                self.write(api, "update", self.contended_name())
             else:
                 self.write(api, random.choice(["create", "update", "patch"]), random.choice(NAMES))
 
+    def contended_name(self) -> str:
+        """All writers choose the same for a while, so that equal writes race."""
+        return NAMES[self.acknowledged_writes // 4 % len(NAMES)]
+
     def write(self, api: Connections, verb: str, name: str) -> Json:
         operation = self.begin(verb, name=name)
-        value, revision = f"v{operation['id']}", self.known.get(name, 1)
+        revision = self.known.get(name, 1)
+        # Like increments of a counter, all updates of one version have the same bytes.
+        value = f"after-{revision}" if verb == "update" else f"v{operation['id']}"
         item: Json = {"metadata": {"name": name}, "data": {"value": value}}
         if verb != "delete":
             operation["value"] = value

@@ -8,6 +8,7 @@ import signal
 import socket
 import subprocess
 import threading
+import time
 
 import pytest
 
@@ -15,12 +16,13 @@ from api_history import ApiHistory
 from cluster import Cluster, tern_binary
 from kube import Kube, administrator
 from polling import eventually
+from upstream import Client
 
 pytestmark = pytest.mark.tern
 
 
 class Relay:
-    """Passes TCP connections on to a member. It can hold all data back, or lose a response."""
+    """Passes TCP connections on to a member. It can hold all data back, or lose a request or a response."""
 
     def __init__(self, member):
         self.member = member
@@ -29,6 +31,8 @@ class Relay:
         self.is_open = threading.Event()
         self.is_open.set()
         self.loses_response = False
+        # A key, and what happens between the next write of it and the end of that write's connection.
+        self.lost_write = None
         threading.Thread(target=self.accept, daemon=True).start()
 
     def accept(self):
@@ -51,6 +55,10 @@ class Relay:
                 # Every object of the workload has this in its key.
                 if is_response and self.loses_response and b"/object-" in data:
                     self.loses_response = False
+                    break
+                if self.lost_write and b"write-receipt" in data and self.lost_write[0] in data:
+                    (_, meanwhile), self.lost_write = self.lost_write, None
+                    meanwhile()
                     break
                 target.sendall(data)
         for end in (source, target):
@@ -128,6 +136,46 @@ def test_the_api_is_linearizable_under_lost_responses_partitions_pauses_and_kill
         history.wait_for_progress()
 
         assert history.check().endswith(" 0 violations")
+
+
+def test_one_of_two_equal_writes_wins_when_the_other_is_lost():
+    space = "/api/v1/namespaces/default"
+
+    def pod(name):
+        return {"metadata": {"name": name}, "spec": {"containers": [{"name": "c", "image": "pause"}]}}
+
+    def race(key, *request, other_body=None):
+        """Returns the codes of the winner, and of the request that was lost on its way to the store."""
+        codes = []
+        rival = (*request[:2], other_body) if other_body else request
+        kube.barrier()
+        kube.relays[0].lost_write = (key.encode(), lambda: codes.append(direct.send(*rival)["code"]))
+        # Managed fields have the time in seconds, so the bytes are equal only within one.
+        time.sleep(1 - time.time() % 1)
+        loser = relayed.send(*request)["code"]
+        return [*codes, loser]
+
+    with Cluster(size=1) as masters, RelayedKube(2, masters) as kube:
+        relayed, direct = (Client(replica) for replica in kube.replicas)
+        direct.done("POST", f"{space}/serviceaccounts", {"metadata": {"name": "default"}}, codes=(201, 409))
+        path, key = f"{space}/configmaps/counter", "/configmaps/default/counter"
+        assert race(key, "POST", f"{space}/configmaps", {"metadata": {"name": "counter"}}) == [201, 409]
+        assert race(key, "PUT", path, direct.read(path) | {"data": {"count": "1"}}) == [200, 409]
+        assert race(key, "DELETE", path) == [200, 404]
+
+        for name in ("bound", "evicted"):
+            direct.done("POST", f"{space}/pods", pod(name))
+        binding = {"metadata": {"name": "bound"}, "target": {"name": "node"}}
+        assert race("/pods/default/bound", "POST", f"{space}/pods/bound/binding", binding) == [201, 409]
+        eviction = {"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": "evicted"}}
+        assert race("/pods/default/evicted", "POST", f"{space}/pods/evicted/eviction", eviction) == [201, 404]
+
+        quota = {"metadata": {"name": "two"}, "spec": {"hard": {"pods": "2"}}}
+        direct.done("POST", f"{space}/resourcequotas", quota)
+        quota["status"] = {"hard": {"pods": "2"}, "used": {"pods": "1"}}
+        direct.done("PUT", f"{space}/resourcequotas/two/status", quota)
+        key = "/resourcequotas/default/two"
+        assert race(key, "POST", f"{space}/pods", pod("a"), other_body=pod("b")) == [201, 403]
 
 
 @pytest.fixture(scope="module")

@@ -160,9 +160,7 @@ actor NodePortAllocator {
 
   private func object(_ bitmap: PortBitmap) -> JSONValue {
     [
-      // Two replicas that take the same port would write the same bytes, and the one whose answer is lost
-      // would take the other's for its own.
-      "metadata": ["annotations": ["last-write": .string(environment.makeUID())]],
+      "metadata": [:],
       "range": .string(bitmap.text), "data": .string(Base64.encode(bitmap.bytes)),
     ]
   }

@@ -11,8 +11,8 @@ public enum PlantedCacheBug: String, CaseIterable, ClusterBugSwitch {
   case pagesFromLaterState = "cache-pages-from-later-state"
 }
 
-/// Mistakes in the API server's client of the store. No simulator runs that code, so a real API server of a debug
-/// build takes one from `TERN_PLANTED_BUG`, and the checker must find it in the history of its clients.
+/// Mistakes in the API server's client of the store. A real API server of a debug build takes one from
+/// `TERN_PLANTED_BUG`, and the checker must find it in the history of its clients.
 public enum PlantedStoreClientBug: String, CaseIterable, ClusterBugSwitch {
   /// A watch of the store resumes one revision late on a new stream.
   case watchResumesLate = "watch-resumes-late"
@@ -20,4 +20,13 @@ public enum PlantedStoreClientBug: String, CaseIterable, ClusterBugSwitch {
   case watchResumesEarly = "watch-resumes-early"
   /// A write whose response was lost is sent again, and the second response is taken for its outcome.
   case repeatsLostWrite = "repeats-lost-write"
+}
+
+/// Mistakes in finding out what became of a lost write. The checker of API histories must find them in the cluster
+/// simulator.
+public enum PlantedWriteBug: String, CaseIterable, ClusterBugSwitch {
+  /// A lost update counts as applied if the store has its bytes, which another client may have written.
+  case claimsEqualWrite = "write-claims-equal-write"
+  /// A lost creation is not voided, so it can apply after its client was told that it had not.
+  case creationIgnoresEpoch = "creation-ignores-epoch"
 }

@@ -41,7 +41,7 @@ final class Replica: @unchecked Sendable {
       now: { Timestamp(seconds: 1_800_000_000) }, makeUID: { uids.next() }, random: { _ in 0 },
       admission: NoAdmission())
     registry = Registry(
-      Self.served, storage: ReplicaStorage(store: connection, cache: cache), environment: environment)
+      Self.served, storage: CachedStorage(connection, cache: cache), environment: environment)
     cache.start()
   }
 

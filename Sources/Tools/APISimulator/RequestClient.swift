@@ -20,23 +20,44 @@ struct RequestClient {
   mutating func run() async {
     let runtime = simulation.runtime
     while !simulation.isOver {
+      let second = Int(runtime.uptime / 1_000_000_000)
+      if second.isMultiple(of: 3) {
+        await race(for: Self.names[second % Self.names.count], deletes: second.isMultiple(of: 12))
+      }
       for _ in 0..<2 {
         await runtime.pause(random.duration(upToMilliseconds: 10))
-        let (id, invoked) = (simulation.nextID(), runtime.uptime)
-        let request = choose(value: "v\(id)")
-        let outcome = await send(request)
-        if case .object(let object) = outcome { known[object.name] = object.revision }
-        simulation.record(.init(id: id, invoked: invoked, returned: runtime.uptime, request, outcome))
+        let id = simulation.nextID()
+        await perform(choose(value: "v\(id)"), id: id)
       }
       await runtime.pause(.nanoseconds(1_000_000_000 - runtime.uptime % 1_000_000_000))
     }
+  }
+
+  /// All clients read one object, and then send the same write, of which only one may succeed.
+  private mutating func race(for name: String, deletes: Bool) async {
+    await perform(.get(name, isConsistent: true), id: simulation.nextID())
+    await perform(deletes ? .delete(name, ifRevision: known[name]) : update(name), id: simulation.nextID())
+  }
+
+  /// Like increments of a counter, all updates of one version have the same bytes.
+  private func update(_ name: String) -> APIHistory.Request {
+    let revision = known[name] ?? 1
+    return .update(name, value: "after-\(revision)", ifRevision: revision)
+  }
+
+  private mutating func perform(_ request: APIHistory.Request, id: Int64) async {
+    let invoked = simulation.runtime.uptime
+    let outcome = await send(request)
+    if case .object(let object) = outcome { known[object.name] = object.revision }
+    simulation.record(.init(id: id, invoked: invoked, returned: simulation.runtime.uptime, request, outcome))
   }
 
   private mutating func choose(value: String) -> APIHistory.Request {
     let name = random.pick(Self.names)
     return switch random.below(10) {
     case 0, 1: .create(name, value: value)
-    case 2, 3: .update(name, value: value, ifRevision: known[name] ?? 1)
+    case 2: update(name)
+    case 3: .update(name, value: value, ifRevision: known[name] ?? 1)
     case 4, 5: .patch(name, value: value)
     case 6: .delete(name, ifRevision: random.chance(0.5) ? known[name] : nil)
     case 7: .get(name, isConsistent: random.chance(0.8))

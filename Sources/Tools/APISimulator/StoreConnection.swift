@@ -1,9 +1,8 @@
 internal import Bytes
 internal import KubeStorage
 
-/// One API server's way to the store, in place of `EtcdStore`. It resolves no lost write, so the registry has to
-/// live with unknown outcomes.
-final class StoreConnection: ObjectStore, @unchecked Sendable {
+/// One API server's way to the store, in place of `EtcdStore`. Its writes go through the real `StoreWriter`.
+final class StoreConnection: ObjectStore, WriteTransport, @unchecked Sendable {
   let model: StoreModel
   let runtime: VirtualRuntime
   /// So many of the next writes lose their responses.
@@ -15,12 +14,15 @@ final class StoreConnection: ObjectStore, @unchecked Sendable {
   var stalledUntil: ContinuousClock.Instant
   /// A watch fails if this has changed since it began.
   private(set) var watchGeneration = 0
+  private let epoch: WriteEpoch
   private var random: SplitMix64
 
   init(_ model: StoreModel, _ runtime: VirtualRuntime, random: SplitMix64) {
     self.model = model
     self.runtime = runtime
     self.random = random
+    epoch = WriteEpoch(prefix: "/registry", writer: self.random.next())
+    epoch.record(revision: model.revision)
     slowUntil = runtime.now
     stalledUntil = runtime.now
   }
@@ -37,28 +39,45 @@ final class StoreConnection: ObjectStore, @unchecked Sendable {
 
   private func call<Value>(_ body: () throws(StoreFailure) -> Value) async throws(StoreFailure) -> Value {
     await travel()
-    let value = try body()
+    let (value, revision) = (try body(), model.revision)
     await travel()
+    epoch.record(revision: revision)
     return value
   }
 
-  private func send(_ write: StoreWrite) async throws(StoreFailure) -> WriteOutcome {
-    if lostRequests > 0 {
+  func send(_ transaction: WriteTransaction, _ delivery: TransactionDelivery) async -> TransactionResult {
+    // A repeatable transaction fails only if all members do.
+    let isExposed = delivery != .repeatable || random.chance(0.3)
+    await travel()
+    if isExposed, lostRequests > 0 {
       lostRequests -= 1
-      let delay = random.duration(upToMilliseconds: 3000)
+      if random.chance(0.15) { return .failed(.notWritten("the member has no leader")) }
+      let delay = random.duration(upToMilliseconds: random.pick([20, 3000]))
       if random.chance(0.7) {
         runtime.spawn { [self] in
           await runtime.pause(delay)
-          _ = model.apply(write)
+          _ = model.apply(transaction)
         }
       }
-      throw .unavailable("the request was lost")
+      return .lost(cause: "the request was lost")
     }
-    let outcome = try await call { () throws(StoreFailure) in model.apply(write) }
-    guard lostResponses > 0 else { return outcome }
-    lostResponses -= 1
-    throw .unavailable("the response was lost")
+    let (result, revision) = (model.apply(transaction), model.revision)
+    await travel()
+    if isExposed, lostResponses > 0 {
+      lostResponses -= 1
+      return .lost(cause: "the response was lost")
+    }
+    epoch.record(revision: revision)
+    return result
   }
+
+  func findReceipt(_ id: WriteID, since: Int64) async throws(StoreFailure) -> Int64? {
+    try await call { () throws(StoreFailure) in model.beginEpoch() }
+    if random.chance(0.1) { throw .unavailable("the watch timed out") }
+    return try await call { () throws(StoreFailure) in try model.receipt(id, since: since) }
+  }
+
+  private var writer: StoreWriter { StoreWriter(self, epoch: epoch) }
 
   func get(_ key: [UInt8]) async throws(StoreFailure) -> (object: StoredObject?, revision: Int64) {
     try await call { () throws(StoreFailure) in (object: model.object(key), revision: model.revision) }
@@ -77,17 +96,17 @@ final class StoreConnection: ObjectStore, @unchecked Sendable {
   }
 
   func create(_ key: [UInt8], value: [UInt8], ttl: Int64?) async throws(StoreFailure) -> WriteOutcome {
-    try await send(StoreWrite(key: key, value: value, modRevision: 0))
+    try await writer.commit(StoreWrite(key: key, value: value, modRevision: 0))
   }
 
   func update(
     _ key: [UInt8], value: [UInt8], at modRevision: Int64, ttl: Int64?
   ) async throws(StoreFailure) -> WriteOutcome {
-    try await send(StoreWrite(key: key, value: value, modRevision: modRevision))
+    try await writer.commit(StoreWrite(key: key, value: value, modRevision: modRevision))
   }
 
   func delete(_ key: [UInt8], at modRevision: Int64) async throws(StoreFailure) -> WriteOutcome {
-    try await send(StoreWrite(key: key, value: nil, modRevision: modRevision))
+    try await writer.commit(StoreWrite(key: key, value: nil, modRevision: modRevision))
   }
 
   func commit(_ write: StoreWrite, if condition: WriteCondition) throws(StoreFailure) -> WriteOutcome? {

@@ -8,6 +8,9 @@ final class StoreModel: @unchecked Sendable {
   /// Every change, whatever was compacted.
   private(set) var log: [StoredChange] = []
   private var versions: [[UInt8]: [StoredChange]] = [:]
+  /// The mod revision of the epoch key, and the history of the receipt key.
+  private var epoch: Int64 = 0
+  private var receipts: [WriteID: Int64] = [:]
   private var keys: [[UInt8]] = []
   private var waiters: [CheckedContinuation<Void, Never>] = []
 
@@ -30,10 +33,15 @@ final class StoreModel: @unchecked Sendable {
       nextKey: count < all.count ? all[count - 1].key + [0] : nil, remaining: Int64(all.count - count))
   }
 
-  func apply(_ write: StoreWrite) -> WriteOutcome {
+  func apply(_ transaction: WriteTransaction) -> TransactionResult {
+    precondition(transaction.condition == nil, "the clients of this simulation have no fences")
+    let write = transaction.write
     let old = object(write.key)
-    guard (old?.modRevision ?? 0) == write.modRevision else { return .conflict(current: old) }
+    guard write.appliesTo(old), (transaction.epoch?.modRevision ?? epoch) == epoch else {
+      return .rejected(current: old, epoch: epoch)
+    }
     revision += 1
+    if let id = transaction.id { receipts[id] = revision }
     let new = StoredObject(
       key: write.key, value: write.value ?? [], modRevision: revision,
       createRevision: write.value == nil ? 0 : old?.createRevision ?? revision)
@@ -42,7 +50,17 @@ final class StoreModel: @unchecked Sendable {
     versions[write.key, default: []].append(change)
     log.append(change)
     wakeWatches()
-    return .done(revision: revision)
+    return .applied(revision: revision)
+  }
+
+  func beginEpoch() {
+    revision += 1
+    epoch = revision
+  }
+
+  func receipt(_ id: WriteID, since: Int64) throws(StoreFailure) -> Int64? {
+    guard since >= compacted else { throw .compacted(oldest: compacted) }
+    return receipts[id].flatMap { $0 > since ? $0 : nil }
   }
 
   /// Stands for a write of another resource, of which the caches hear only when they ask.

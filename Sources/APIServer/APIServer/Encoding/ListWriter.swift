@@ -2,6 +2,7 @@ internal import Catalog
 internal import KubeObject
 internal import KubeSchema
 internal import KubeStorage
+internal import Registry
 internal import WatchCache
 
 /// What a list says of itself.

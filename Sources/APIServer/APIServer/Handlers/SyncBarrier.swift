@@ -2,6 +2,7 @@ internal import HTTP
 internal import KubeAccess
 internal import KubeObject
 internal import KubeStorage
+internal import Registry
 internal import WatchCache
 
 /// `/debug/synced`: responds when this server's caches and informers reflect every write before the request.

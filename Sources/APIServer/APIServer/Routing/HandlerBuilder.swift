@@ -67,7 +67,7 @@ final class HandlerBuilder: Sendable {
     let served = relocated(custom)
     return (
       served,
-      Registry(served, storage: CachedStorage(stores[0], cache: NoCache()), environment: environment)
+      Registry(served, storage: CachedStorage(stores[0].objects, cache: NoCache()), environment: environment)
     )
   }
 
@@ -113,7 +113,8 @@ final class HandlerBuilder: Sendable {
       return made
     }
     let registry = Registry(
-      served, storage: CachedStorage(store, cache: cache), environment: environment,
+      served, storage: CachedStorage(store.objects, index: store.index, cache: cache),
+      environment: environment,
       allocator: served.groupResource == GroupResource(group: "", resource: "services") ? allocator : nil)
     return ResourceHandler(served: served, registry: registry, cache: cache, selectable: selectable)
   }

@@ -15,7 +15,7 @@ extension EtcdStore {
       let granted = await lane.call(RPC.Lease.leaseGrant, request, kind: .read)
       lease = try ProtobufBytes.decode(Etcdserverpb_LeaseGrantResponse.self, granted.get())
       let write = StoreWrite(key: key, value: value, modRevision: revision)
-      let response = try await transact(StoreRequests.write(write, lease: lease.id), kind: .write, lane)
+      let response = try await transact(StoreRequests.write(write, lease: lease.id), .patient, lane)
       guard response.isDone else { return }
     } catch {
       throw StoreFailure(error)

@@ -2,7 +2,6 @@ internal import EtcdAPI
 package import EtcdClient
 internal import HTTP2
 package import NIOCore
-internal import PlantedBugs
 
 /// Keeps objects with Tern's masters, or with any etcd from 3.5 on.
 ///
@@ -22,9 +21,6 @@ package final class EtcdStore: ObjectStore {
 
     package init(prefix: String = "/registry") { self.prefix = prefix }
   }
-
-  /// Each API server begins a few epochs after a failure, and each of them may cost a creation one attempt.
-  private static let maxAttempts = 20
 
   private let group: any EventLoopGroup
   let lanes: [StoreLane]
@@ -52,7 +48,7 @@ package final class EtcdStore: ObjectStore {
     client.warn = warn
     self.group = group
     self.options = options
-    let epoch = WriteEpoch(prefix: options.prefix)
+    let epoch = WriteEpoch(prefix: options.prefix, writer: .random(in: 0 ... .max))
     self.epoch = epoch
     // The probes keep the history short that an idle server has to search for a lost write.
     monitor = AvailabilityMonitor(endpoints: endpoints, options: client, on: group.next()) {
@@ -92,8 +88,8 @@ package final class EtcdStore: ObjectStore {
   package var outage: String? { monitor.outage }
 
   /// Callers test `outage` first, which keeps a suspension off their usual path.
-  private func failIfUnavailable(as failure: (String) -> StoreFailure) async throws(StoreFailure) {
-    if let cause = await monitor.confirmedOutage() { throw failure(cause) }
+  private func failIfUnavailable() async throws(StoreFailure) {
+    if let cause = await monitor.confirmedOutage() { throw .unavailable(cause) }
   }
 
   // MARK: Reading
@@ -106,13 +102,13 @@ package final class EtcdStore: ObjectStore {
   }
 
   package func currentRevision() async throws(StoreFailure) -> Int64 {
-    if outage != nil { try await failIfUnavailable(as: StoreFailure.unavailable) }
+    if outage != nil { try await failIfUnavailable() }
     let lane = lane
     return try await withUnsafeContinuation { asker in lane.enter { $0.revisions.ask(asker) } }.get()
   }
 
   func range(_ request: ByteBuffer) async throws(StoreFailure) -> RangeResponse {
-    if outage != nil { try await failIfUnavailable(as: StoreFailure.unavailable) }
+    if outage != nil { try await failIfUnavailable() }
     let result = await lane.call(RPC.KV.range, request, kind: .read)
     do throws(CallFailure) {
       let response = try RangeResponse(result.get())
@@ -179,87 +175,24 @@ package final class EtcdStore: ObjectStore {
   package func commit(
     _ write: StoreWrite, if condition: WriteCondition
   ) async throws(StoreFailure) -> WriteOutcome? {
-    try await send(write, condition)
+    if needsPreparation { try await prepareWrite() }
+    return try await StoreWriter(self, epoch: epoch).commit(write, if: condition)
   }
 
   private func commit(_ write: StoreWrite) async throws(StoreFailure) -> WriteOutcome {
-    guard let outcome = try await send(write, nil) else {
-      throw .refused("the store rejected a transaction whose conditions hold")
-    }
-    return outcome
+    if needsPreparation { try await prepareWrite() }
+    return try await StoreWriter(self, epoch: epoch).commit(write)
   }
 
-  /// Returns nil if `condition` has failed. No attempt follows another that can still be applied.
-  private func send(
-    _ write: StoreWrite, _ condition: WriteCondition?
-  ) async throws(StoreFailure) -> WriteOutcome? {
-    if outage != nil { try await failIfUnavailable(as: StoreFailure.notWritten) }
-    if epoch.knownRevision == 0 { try await learnRevision() }
-    let lane = lane
-    var leaseID: Int64 = 0
-    if write.ttl != nil { leaseID = try await lease(write.ttl, lane) }
-    var hasReplacedLease = false
-    var wasLost = false
-    for _ in 0..<Self.maxAttempts {
-      let since = epoch.knownRevision
-      let assumed = write.isCreation ? epoch.condition : nil
-      let request = StoreRequests.write(write, lease: leaseID, epoch: assumed, condition: condition)
-      let failure: CallFailure
-      do throws(CallFailure) {
-        let response = try await transact(request, kind: .write, lane)
-        if wasLost, response.isDone, await !lostWrites.claim(write.key, at: response.revision) { continue }
-        if let outcome = response.outcome(of: write) { return outcome }
-        guard let assumed else { return nil }
-        let current = response.object(at: assumed.key)?.modRevision ?? 0
-        if current == assumed.modRevision { return nil }
-        epoch.record(epoch: current)
-        continue
-      } catch {
-        failure = error
-      }
-      if leaseID != 0, failure.status.code == .notFound, !hasReplacedLease {
-        // It was revoked, or lost with the store's data.
-        hasReplacedLease = true
-        lane.enter { [leaseID] in $0.leases.forget(leaseID) }
-        leaseID = try await lease(write.ttl, lane)
-        continue
-      }
-      // After a whole timeout without a response, there would be none to a question either.
-      guard failure.leavesOpen, failure.status.code != .deadlineExceeded else {
-        throw StoreFailure(ofWrite: failure)
-      }
-      if PlantedStoreClientBug.repeatsLostWrite.isPlanted { continue }
-      wasLost = true
-      let lost = LostWrite(write: write, since: since)
-      guard write.isCreation else { return try await resolveChange(lost, request, lane) }
-      if let revision = try await appliedRevision(of: lost) { return .done(revision: revision) }
-    }
-    throw .notWritten("failures of members voided \(Self.maxAttempts) attempts at the write")
-  }
+  private var needsPreparation: Bool { outage != nil || epoch.knownRevision == 0 }
 
-  private func learnRevision() async throws(StoreFailure) {
+  /// Fails during an outage, and otherwise learns a revision from which the search for a lost write can start.
+  private func prepareWrite() async throws(StoreFailure) {
     do throws(StoreFailure) {
       epoch.record(revision: try await currentRevision())
     } catch {
       if case .unavailable(let cause) = error { throw StoreFailure.notWritten(cause) }
       throw error
     }
-  }
-
-  /// 0, which is none, where no time to live is wanted.
-  private func lease(_ ttl: Int64?, _ lane: StoreLane) async throws(StoreFailure) -> Int64 {
-    guard let ttl, ttl > 0 else { return 0 }
-    let result = await withUnsafeContinuation { asker in lane.enter { $0.leases.ask(for: ttl, asker) } }
-    if case .failure(.unavailable(let cause)) = result { throw .notWritten(cause) }
-    return try result.get()
-  }
-
-  func transact(
-    _ request: ByteBuffer, kind: RetryPolicy.Kind, _ lane: StoreLane
-  ) async throws(CallFailure) -> WriteResponse {
-    let result = await lane.call(RPC.KV.txn, request, kind: kind)
-    let response = try WriteResponse(result.get())
-    epoch.record(revision: response.revision)
-    return response
   }
 }

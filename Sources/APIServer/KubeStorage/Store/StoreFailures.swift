@@ -32,11 +32,19 @@ extension StoreFailure {
   }
 }
 
-extension StoreFailure {
-  /// For the only attempt at a write, which the client may repeat if the store certainly did not apply it.
-  init(ofWrite failure: CallFailure) {
-    self.init(failure)
-    if case .unavailable(let cause) = self, failure.isSurelyUndone { self = .notWritten(cause) }
+extension TransactionResult {
+  init(_ failure: CallFailure) {
+    let status = failure.status
+    // After a whole timeout without a response, the search for the write would get none either.
+    if failure.leavesOpen, status.code != .deadlineExceeded {
+      self = .lost(cause: failure.description)
+    } else if status.code == .resourceExhausted, status.message.hasSuffix("database space exceeded") {
+      self = .noSpace(StoreFailure(failure))
+    } else if case .unavailable(let cause) = StoreFailure(failure), failure.isSurelyUndone {
+      self = .failed(.notWritten(cause))
+    } else {
+      self = .failed(StoreFailure(failure))
+    }
   }
 }
 

@@ -26,9 +26,10 @@ enum StoreRequests {
   }
 
   /// Applies the write if its key, the epoch key and the key of `condition` are at their revisions. Otherwise
-  /// it reads the first two.
+  /// it reads the first two. `receipt` is put together with the write.
   static func write(
-    _ write: StoreWrite, lease: Int64, epoch: WriteCondition? = nil, condition: WriteCondition? = nil
+    _ write: StoreWrite, lease: Int64, epoch: WriteCondition? = nil, condition: WriteCondition? = nil,
+    receipt: (key: [UInt8], value: [UInt8])? = nil
   ) -> ByteBuffer {
     let own = WriteCondition(key: write.key, modRevision: write.modRevision)
     var operation = WireSize.field(write.key)
@@ -37,6 +38,7 @@ enum StoreRequests {
     size += nestedSize(WireSize.field(own.key))
     if let epoch { size += WireSize.message(compareSize(epoch)) + nestedSize(WireSize.field(epoch.key)) }
     if let condition { size += WireSize.message(compareSize(condition)) }
+    if let receipt { size += nestedSize(WireSize.field(receipt.key) + WireSize.field(receipt.value)) }
     return WireWriter.buffer(size: size) { writer in
       compare(own, &writer)
       if let epoch { compare(epoch, &writer) }
@@ -48,19 +50,25 @@ enum StoreRequests {
         writer.field(0x12, value)
         writer.field(0x18, lease)
       }
+      if let receipt { put(receipt.key, receipt.value, &writer) }
       readOnFailure(own.key, &writer)
       if let epoch { readOnFailure(epoch.key, &writer) }
     }
   }
 
-  /// A transaction that puts an empty value, whatever the key has.
-  static func touch(_ key: [UInt8]) -> ByteBuffer {
-    let put = WireSize.field(key)
-    return WireWriter.buffer(size: nestedSize(put)) { writer in
-      writer.message(0x12, size: WireSize.message(put))
-      writer.message(0x12, size: put)
-      writer.field(0x0A, key)
+  /// A transaction that puts empty values, whatever the keys have.
+  static func touch(_ keys: [[UInt8]]) -> ByteBuffer {
+    WireWriter.buffer(size: keys.reduce(0) { $0 + nestedSize(WireSize.field($1)) }) { writer in
+      for key in keys { put(key, [], &writer) }
     }
+  }
+
+  private static func put(_ key: [UInt8], _ value: [UInt8], _ writer: inout WireWriter) {
+    let size = WireSize.field(key) + WireSize.field(value)
+    writer.message(0x12, size: WireSize.message(size))
+    writer.message(0x12, size: size)
+    writer.field(0x0A, key)
+    writer.field(0x12, value)
   }
 
   /// The size of a request within a `RequestOp` within a transaction.

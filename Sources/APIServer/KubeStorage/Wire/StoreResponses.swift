@@ -37,13 +37,6 @@ struct WriteResponse {
 
   func object(at key: [UInt8]) -> StoredObject? { found.first { $0.key == key } }
 
-  /// Returns nil if the write's key was at its revision, and so another comparison has failed.
-  func outcome(of write: StoreWrite) -> WriteOutcome? {
-    if isDone { return .done(revision: revision) }
-    let current = object(at: write.key)
-    return (current?.modRevision ?? 0) == write.modRevision ? nil : .conflict(current: current)
-  }
-
   init(decoding buffer: ByteBuffer) throws(WireError) {
     self = try WireReader.read(buffer) { (reader) throws(WireError) in try Self(&reader) }.get()
   }

@@ -16,6 +16,8 @@ package struct StoreWrite: Sendable {
   }
 
   var isCreation: Bool { value != nil && modRevision == 0 }
+
+  package func appliesTo(_ current: StoredObject?) -> Bool { (current?.modRevision ?? 0) == modRevision }
 }
 
 /// A comparison in a transaction: the key is at `modRevision`, or does not exist if that is 0.

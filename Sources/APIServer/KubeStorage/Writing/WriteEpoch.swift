@@ -7,19 +7,25 @@ internal import Synchronization
 /// therefore also compares the mod revision of the epoch key, and a put of that key voids all that are in
 /// flight. The key does not exist until the first response is lost.
 ///
-/// Invariant: both numbers come from responses of the store. They may be stale, which costs only time.
-final class WriteEpoch: Sendable {
-  /// What the keys of all objects and the epoch key begin with.
-  let prefix: [UInt8]
-  /// The keys of objects have at least two more segments, so no list or watch of a resource includes it.
+/// Invariant: both revisions come from responses of the store. They may be stale, which costs only time.
+package final class WriteEpoch: Sendable {
+  /// The keys of objects have at least one more segment, so no list or watch of a resource includes these two.
   let key: [UInt8]
+  /// Each write puts its ID here. Only the key's history is ever read.
+  let receiptKey: [UInt8]
+  private let writer: UInt64
+  private let sequence = Atomic<UInt64>(0)
   private let modRevision = Atomic<Int64>(0)
   private let storeRevision = Atomic<Int64>(0)
 
-  init(prefix: String) {
-    self.prefix = Array("\(prefix)/".utf8)
+  /// - writer: a random number, which tells this process's writes from all others.
+  package init(prefix: String, writer: UInt64) {
     key = Array("\(prefix)/tern-write-epoch".utf8)
+    receiptKey = Array("\(prefix)/tern-write-receipt".utf8)
+    self.writer = writer
   }
+
+  func nextID() -> WriteID { WriteID(writer: writer, sequence: sequence.add(1, ordering: .relaxed).newValue) }
 
   var condition: WriteCondition {
     WriteCondition(key: key, modRevision: modRevision.load(ordering: .relaxed))
@@ -31,5 +37,5 @@ final class WriteEpoch: Sendable {
   func record(epoch: Int64) { modRevision.store(epoch, ordering: .relaxed) }
 
   /// It keeps the last and not the highest, because a store that is restored from a snapshot goes back.
-  func record(revision: Int64) { storeRevision.store(revision, ordering: .relaxed) }
+  package func record(revision: Int64) { storeRevision.store(revision, ordering: .relaxed) }
 }

@@ -1,8 +1,8 @@
 /// What the clients of any number of API servers saw of one collection of Kubernetes objects.
 ///
 /// Times are nanoseconds of one clock that all clients share, and a revision is a resourceVersion. The collection is
-/// empty at `start`, and only `operations` write to it. Each write has a value of its own, by which it is found
-/// if its outcome is unknown.
+/// empty at `start`, and only `operations` write to it. A write of unknown outcome is found by its value. So two
+/// writes may have the same value only if at most one of them can apply, as with updates of one revision.
 package struct APIHistory: Sendable, Equatable {
   package var start: Int64
   /// In any order.

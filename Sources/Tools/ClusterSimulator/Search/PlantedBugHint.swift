@@ -55,6 +55,14 @@ package struct PlantedBugHint: Sendable {
       }
   }
 
+  init(for bug: PlantedWriteBug) {
+    self =
+      switch bug {
+      case .claimsEqualWrite: Self([.api], [.lostRequest, .lostResponse])
+      case .creationIgnoresEpoch: Self([.api], [.lostRequest])
+      }
+  }
+
   init(for bug: PlantedVolumeBug) {
     self =
       switch bug {

@@ -7,6 +7,7 @@ package struct PlantedClusterBug: Sendable {
     PlantedControllerBug.allCases.map { PlantedClusterBug($0, hint: PlantedBugHint(for: $0)) },
     PlantedFencingBug.allCases.map { PlantedClusterBug($0, hint: PlantedBugHint(for: $0)) },
     PlantedKubeletBug.allCases.map { PlantedClusterBug($0, hint: PlantedBugHint(for: $0)) },
+    PlantedWriteBug.allCases.map { PlantedClusterBug($0, hint: PlantedBugHint(for: $0)) },
     PlantedCacheBug.allCases.map { PlantedClusterBug($0, hint: PlantedBugHint(for: $0)) },
     PlantedVolumeBug.allCases.map { PlantedClusterBug($0, hint: PlantedBugHint(for: $0)) },
   ].flatMap { (bugs: [PlantedClusterBug]) in bugs }

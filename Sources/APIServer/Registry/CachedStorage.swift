@@ -1,22 +1,20 @@
-internal import Encryption
-internal import KubeObject
-internal import KubeStorage
-internal import Registry
-internal import WatchCache
+package import KubeObject
+package import KubeStorage
+package import WatchCache
 
 /// A resource's objects in the store, and what this server's cache has of them.
-struct CachedStorage: Storage {
-  let store: any ObjectStore
-  let storeIndex: Int
-  let cache: any ResourceCache
+package struct CachedStorage: Storage {
+  package let storeIndex: Int
+  private let store: any ObjectStore
+  private let cache: any ResourceCache
 
-  init(_ store: ConnectedStore, cache: any ResourceCache) {
-    self.store = store.objects
-    storeIndex = store.index
+  package init(_ store: any ObjectStore, index: Int = 0, cache: any ResourceCache) {
+    self.store = store
+    storeIndex = index
     self.cache = cache
   }
 
-  func get(_ key: String) async throws(APIStatus) -> StoredObject? {
+  package func get(_ key: String) async throws(APIStatus) -> StoredObject? {
     do throws(StoreFailure) {
       return try await store.get(Array(key.utf8)).object
     } catch {
@@ -24,7 +22,7 @@ struct CachedStorage: Storage {
     }
   }
 
-  func cached(_ key: String) async throws(APIStatus) -> StoredObject? {
+  package func cached(_ key: String) async throws(APIStatus) -> StoredObject? {
     do throws(CacheFailure) {
       return try await cache.get(Array(key.utf8), version: .any).object.map(StoredObject.init)
     } catch {
@@ -33,19 +31,19 @@ struct CachedStorage: Storage {
     }
   }
 
-  func isStale(_ key: String) async throws(APIStatus) -> Bool {
+  package func isStale(_ key: String) async throws(APIStatus) -> Bool {
     do throws(StoreFailure) { return try await store.isStale(Array(key.utf8)) } catch {
       throw error.readStatus
     }
   }
 
-  func create(_ key: String, _ bytes: [UInt8], ttl: Int64?) async throws(APIStatus) -> WriteOutcome {
+  package func create(_ key: String, _ bytes: [UInt8], ttl: Int64?) async throws(APIStatus) -> WriteOutcome {
     try await write { () throws(StoreFailure) in
       try await store.create(Array(key.utf8), value: bytes, ttl: ttl)
     }
   }
 
-  func update(
+  package func update(
     _ key: String, _ bytes: [UInt8], at revision: Int64, ttl: Int64?
   ) async throws(APIStatus) -> WriteOutcome {
     try await write { () throws(StoreFailure) in
@@ -53,11 +51,13 @@ struct CachedStorage: Storage {
     }
   }
 
-  func delete(_ key: String, at revision: Int64) async throws(APIStatus) -> WriteOutcome {
+  package func delete(_ key: String, at revision: Int64) async throws(APIStatus) -> WriteOutcome {
     try await write { () throws(StoreFailure) in try await store.delete(Array(key.utf8), at: revision) }
   }
 
-  func commit(_ write: StoreWrite, if condition: WriteCondition) async throws(APIStatus) -> WriteOutcome? {
+  package func commit(_ write: StoreWrite, if condition: WriteCondition) async throws(APIStatus)
+    -> WriteOutcome?
+  {
     do throws(StoreFailure) {
       return try await store.commit(write, if: condition)
     } catch {
@@ -77,7 +77,7 @@ struct CachedStorage: Storage {
 }
 
 extension StoredObject {
-  init(_ object: CachedObject) {
+  package init(_ object: CachedObject) {
     self.init(
       key: object.key, value: object.value, modRevision: object.modRevision,
       createRevision: object.createRevision)
@@ -86,12 +86,12 @@ extension StoredObject {
 
 extension StoreFailure {
   /// Of a read, or of a write that came no further: whatever was asked for, it can be asked for again.
-  var readStatus: APIStatus {
+  package var readStatus: APIStatus {
     guard case .unavailable(let why) = self else { return status }
     return StoreFailure.notWritten(why).status
   }
 
-  var status: APIStatus {
+  package var status: APIStatus {
     switch self {
     case .compacted:
       return .expired("The resourceVersion for the provided list is too old.")
