@@ -21,9 +21,13 @@ def save(fixture: Path, data: Path, expected: object, excluded: Sequence[str] = 
         is_excluded = any(fnmatch.fnmatch(entry.name, pattern) for pattern in [*TRANSIENT, *excluded])
         return None if is_excluded else entry
 
-    fixture.mkdir(parents=True, exist_ok=True)
+    save_expectation(fixture, expected)
     with tarfile.open(fixture / "data.tar.xz", "w:xz") as file:
         file.add(data, "data", filter=anonymous)
+
+
+def save_expectation(fixture: Path, expected: object) -> None:
+    fixture.mkdir(parents=True, exist_ok=True)
     (fixture / "expected.json").write_text(json.dumps(expected, indent=1, sort_keys=True) + "\n")
 
 

@@ -36,15 +36,17 @@ def renewed(certificate: str, credentials: Path) -> str:
     return ssl.DER_cert_to_PEM_cert(b"\x30\x82" + len(content).to_bytes(2) + content)
 
 
-def renew(data: Path) -> None:
-    """Renews all certificates under a data directory. Copies of a certificate stay equal."""
+def renew(data: Path, *others: Path) -> None:
+    """Renews all certificates in these directories, with the CAs in `data`. Copies of one stay equal."""
     renew_once = functools.cache(functools.partial(renewed, credentials=data / "kubernetes"))
 
     def in_base64(match: re.Match[str]) -> str:
         return base64.b64encode(renew_once(base64.b64decode(match[0]).decode()).encode()).decode()
 
-    for file in data.rglob("*"):
+    for file in (file for directory in (data, *others) for file in directory.rglob("*")):
+        if file.suffix == ".crt" and file.parent == data / "certs":
+            file.write_text(renewed(file.read_text(), credentials=file.parent))
         # A kubelet renews its self-signed certificate by itself.
-        if file.suffix in (".crt", ".pem", ".conf") and file.name != "kubelet-self-signed.pem":
+        elif file.suffix in (".crt", ".pem", ".conf") and file.name != "kubelet-self-signed.pem":
             text = PEM.sub(lambda match: renew_once(match[0]), file.read_text())
             file.write_text(EMBEDDED.sub(in_base64, text))

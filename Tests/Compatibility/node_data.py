@@ -6,6 +6,7 @@ To the kubelet, a start from the fixture is therefore a reboot after which the r
 """
 
 import json
+import re
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
@@ -34,6 +35,11 @@ PROJECTED_FILES = ["/settings/greeting", "/login/user"]
 # A pod's records of complete volumes begin with the ID of the machine's boot.
 BOOT_ID = Path("/proc/sys/kernel/random/boot_id").read_text().strip().replace("-", "")
 NO_BOOT_ID = "0" * 32
+# These families have series only after an event that a run may lack.
+OPTIONAL_SERIES = re.compile(
+    r"metric kubelet kubelet_(pleg_relist_interval|pod_start|runtime_operations_errors|terminated_containers)"
+    r"\w+ (label|buckets) "
+)
 
 
 def new_cluster() -> Any:
@@ -63,7 +69,9 @@ def describe(cluster: Any) -> Iterator[str]:
     kubelet = f"/api/v1/nodes/{NODE}/proxy"
     for route in ("/healthz", "/configz", "/pods", "/metrics", "/metrics/resource", "/stats/summary"):
         yield f"route kubelet {route} {cluster.api('GET', kubelet + route)[0]}"
-    yield from interface.metrics("kubelet", cluster.get(f"{kubelet}/metrics"))
+    # Volumes are measured in the background.
+    page = eventually(lambda: "volume_stats_used" in (text := cluster.get(f"{kubelet}/metrics")) and text, 90)
+    yield from (fact for fact in interface.metrics("kubelet", page) if not OPTIONAL_SERIES.match(fact))
     yield from interface.json_keys("kubelet/configz", cluster.get(f"{kubelet}/configz"))
     yield from interface.metrics("proxy", cluster.fetch("http://127.0.0.1:10249/metrics", NODE) + "\n")
 

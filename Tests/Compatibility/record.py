@@ -20,6 +20,7 @@ sys.path.append(str(HERE.parent / "Integration"))
 
 import interface  # noqa: E402
 import isolation  # noqa: E402
+import machine_data  # noqa: E402
 import node_data  # noqa: E402
 import simulated_data  # noqa: E402
 import workload  # noqa: E402
@@ -50,6 +51,7 @@ def main() -> None:
     workload.write_fixture(release)
     simulated_data.record(release / "simulated")
     node_data.record(release / "node")
+    machine_data.record(release / "machine")
 
 
 if __name__ == "__main__":

@@ -68,6 +68,9 @@ def write_checkpointed(store: Store) -> int:
     store.delete(b"deleted/early")
     for key in (b"binary/\0", b"binary/\0\0", b"binary/\0\1", b"binary/\xff\xfe", LONG_KEY, LONG_KEY + b"/a"):
         store.put(key, key[-8:])
+    # The end of each is a record of its own.
+    for length in (4100, 8192, 37_000):
+        store.put(b"pieces/%d" % length, large_value(b"pieces")[:length])
     compacted = store.put(b"empty", b"")
     store.put(b"versions", b"4")
     store.delete(b"recreated")

@@ -125,6 +125,23 @@ def test_an_upgrade_stops_at_a_broken_master_goes_on_later_and_fails_no_request(
         assert set(states(upgrade(hosts)).values()) == {"current"}
 
 
+def test_a_cluster_of_0_3_is_upgraded_and_fails_no_request(monkeypatch):
+    current = Path(tern_binary()).resolve()
+    monkeypatch.setenv("TERN", released("0.3.0"))
+    with MachineCluster(masters=3, nodes=1) as cluster:
+        hosts = cluster.hosts
+        service = deploy_service(hosts, "master-1")
+        before = containers(hosts)
+        eventually(lambda: all(reported(hosts, "start-id").values()), 60, interval=1)
+        install(hosts, cluster.masters + cluster.nodes, current)
+
+        with steady_requests(hosts, ["master-1"], node="node-1", service=service):
+            assert set(states(upgrade(hosts)).values()) == {"restarted"}
+
+        assert set(reported(hosts, "running-version").values()) == {version_of(current)}
+        assert containers(hosts) == before
+
+
 def deploy_by_released_guide(hosts):
     page = subprocess.check_output(
         ["git", "show", "544b6588:docs/operating/deploying.md"], cwd=ROOT, text=True

@@ -1,7 +1,7 @@
 """Clusters of the earlier releases are upgraded while they serve.
 
-scripts/build-released builds those releases. TERN_RELEASED names another binary of 0.1.0, and
-TERN_RELEASED_0_2 one of 0.2.0.
+scripts/build-released builds those releases. TERN_RELEASED names another binary of 0.1.0,
+TERN_RELEASED_0_2 one of 0.2.0, and TERN_RELEASED_0_3 one of 0.3.0.
 """
 
 import os
@@ -20,10 +20,12 @@ from up_cluster import UpCluster
 
 pytestmark = [pytest.mark.tern, pytest.mark.slow, pytest.mark.timeout(600)]
 
-VARIABLES = {"0.1.0": "TERN_RELEASED", "0.2.0": "TERN_RELEASED_0_2"}
+VARIABLES = {"0.1.0": "TERN_RELEASED", "0.2.0": "TERN_RELEASED_0_2", "0.3.0": "TERN_RELEASED_0_3"}
 CONTROL_PLANE = ["a", "b", "c", "apiserver-1", "scheduler-1", "scheduler-2", "controllers-1", "controllers-2"]
 # It outlasts a node's restart on a busy machine. A longer one is slow: `tern up` waits for its next renewal.
 NODE_LEASE = 'lease-duration = "30s"'
+
+since_0_2 = pytest.mark.parametrize("version", ["0.2.0", "0.3.0"])
 
 
 def released(version):
@@ -133,8 +135,9 @@ def test_upgrade_from_0_1_and_downgrade_under_load():
         assert "leased" in ctl("lease", "timetolive", lease, "--keys")[0]
 
 
-def test_upgrade_from_0_2_and_return_under_load():
-    with MixedCluster("0.2.0") as cluster:
+@since_0_2
+def test_upgrade_and_return_under_load(version):
+    with MixedCluster(version) as cluster:
         a, b, c = cluster.members
         ctl = cluster.etcdctl()
         wait_for_storage_version(cluster, "3.7.0")
@@ -232,15 +235,14 @@ def upgrade_servers(cluster, binary, names):
 
 
 @pytest.fixture
-def simulated_cluster():
-    """Of 0.2.0."""
+def simulated_cluster(version):
     balancer, server = free_ports(2)
     config = f"""
         kubernetes = {{ address = "127.0.0.1:{balancer}", replicas = ["127.0.0.1:{server}"] }}
         nodes = {{ count = 2, {NODE_LEASE} }}
         """
     cluster = UpCluster(Cluster(config=config))
-    cluster.masters.binary = released("0.2.0")
+    cluster.masters.binary = released(version)
     try:
         cluster.tern("up", "--detach")
         yield cluster
@@ -249,7 +251,8 @@ def simulated_cluster():
         cluster.masters.close()
 
 
-def test_upgrade_from_0_2_replaces_no_pod_of_simulated_nodes(simulated_cluster):
+@since_0_2
+def test_upgrade_replaces_no_pod_of_simulated_nodes(simulated_cluster):
     cluster, current = simulated_cluster, os.path.realpath(tern_binary())
     upgrade_workloads.create(cluster)
     before = upgrade_workloads.observe(cluster)
@@ -297,9 +300,10 @@ def container_processes(cluster):
 
 
 @pytest.mark.real_nodes
-def test_upgrade_from_0_2_restarts_no_container_of_real_nodes(monkeypatch):
+@since_0_2
+def test_upgrade_restarts_no_container_of_real_nodes(version, monkeypatch):
     current = os.path.realpath(tern_binary())
-    monkeypatch.setenv("TERN", released("0.2.0"))
+    monkeypatch.setenv("TERN", released(version))
     commands = dict.fromkeys(["node-1", "node-2"], '#!/bin/sh\nexec "$@"\n')
     cluster = RealCluster(masters=3, settings=NODE_LEASE, commands=commands)
     # 0.2.0 passes this on to its nodes' containerd, where it fails every exec.
