@@ -835,7 +835,7 @@ let moduleTests: [Target] = [
     "APIServer", in: .apiServer,
     [
       "Bytes", "EtcdClient", "HTTP", "Host", "KubeAccess", "KubeObject", "KubeSchema", "KubeStorage", "PKI",
-      "Strategies", "TLS", "ValidationCore", "WatchCache",
+      "Strategies", "TLS", "ValidationCore", "WatchCache", nio, nioPosix,
     ]),
   tests("AdmissionExpressions", in: .apiServer, ["CEL", "KubeAccess", "KubeObject"]),
   tests(

@@ -13,7 +13,7 @@ import Testing
     "Store/EtcdClient/Watching/WatchResumption.swift", "Store/EtcdClient/Leasing/LeaseKeeping.swift",
     "Network/HTTP2/HPACK", "Network/HTTP2/Frames", "Network/FailureDetection/Core", "Tools/Checkers",
     "Network/ConnectionReset/Core", "Kubernetes/AddressAnnouncement/Packets",
-    "APIServer/FloatingAddress/Core", "APIServer/MasterJoin/Core",
+    "APIServer/FloatingAddress/Core", "APIServer/MasterJoin/Core", "APIServer/KubeStorage/Health/Core",
     "Kubernetes/KubeSchema", "Kubernetes/KubeObject", "Kubernetes/KubePatch", "Kubernetes/Regex",
     "Kubernetes/CEL", "Kubernetes/KubeCEL", "Kubernetes/CELCost", "Kubernetes/StringFormats",
     "Kubernetes/Fencing", "APIServer/ValidationRules", "APIServer/APIServer/Health/Core",

@@ -4,41 +4,37 @@ internal import Host
 internal import KubeStorage
 internal import Logging
 internal import Metrics
-internal import NIOCore
 internal import Synchronization
 internal import WatchCache
 
-/// Runs the checks that `Fitness` and `MemberProbes` judge, and leaves the members that are stalled.
+/// Runs the checks that `Fitness` judges.
 final class FitnessMonitor: ServerExtension {
-  private struct State {
-    var fitness: Fitness
-    var probes: MemberProbes
-    /// The event loops that have yet to run the present check.
-    var pendingLoops = 0
-  }
-
   /// The caches that have yet to reach a revision.
   private struct CacheCheck {
-    var caches: [StoreCache]
-    var revision: Int64
-    var startedAt: Duration
+    var caches: [StoreCache] = []
+    var revision: Int64 = 0
+    /// The sum of their revisions in the last round.
+    var position: Int64 = 0
+    /// The clocks of the last round, in seconds.
+    var time = Clocks.monotonicSeconds()
+    var cpuTime = Clocks.cpuSeconds()
+
+    var currentPosition: Int64 { caches.reduce(0) { $0 &+ $1.figures.revision } }
   }
 
   private let context: ServerContext
   private let members: MemberMonitor
-  private let state: Mutex<State>
+  private let fitness = Mutex(Fitness(at: FitnessMonitor.now))
 
   init(_ context: ServerContext, members: MemberMonitor) {
     self.context = context
     self.members = members
-    let probes = MemberProbes(count: context.options.stores.count, at: Self.now)
-    state = Mutex(State(fitness: Fitness(at: Self.now), probes: probes))
   }
 
   private static var now: Duration { .nanoseconds(Clocks.monotonicNanoseconds()) }
 
   var verdict: Fitness.Verdict {
-    members.hasMajority ? state.withLock { $0.fitness.verdict(at: Self.now) } : .unfit(.store)
+    members.hasMajority ? fitness.withLock { $0.verdict(at: Self.now) } : .unfit(.store)
   }
 
   /// What the server says in response to a ping.
@@ -51,16 +47,26 @@ final class FitnessMonitor: ServerExtension {
   }
 
   func run() async {
-    var check = CacheCheck(caches: [], revision: 0, startedAt: Self.now)
+    let loops = EventLoopCheck(context.group)
+    var check = CacheCheck()
     var turns: [StoreCache] = []
     var wasFit = true
     while !Task.isCancelled {
-      await advance(&check, turns: &turns)
+      let store = context.store.health
+      let (loopProgress, cacheProgress) = (loops.advance(), advance(&check, latest: store.revision))
+      let needsAllCaches = fitness.withLock {
+        $0.record(loops: loopProgress, caches: cacheProgress, reachesStore: store.isReachable, at: Self.now)
+        return $0.needsAllCaches
+      }
       log(verdict, wasFit: &wasFit)
-      checkEventLoops()
-      probeMembers()
+      if cacheProgress == .passed {
+        // To ask every cache in every round would cost more than all else that an idle server does, so they take turns.
+        check.caches = needsAllCaches ? caches : nextCache(&turns, behind: store.revision)
+        (check.revision, check.position) = (store.revision, check.currentPosition)
+      }
+      for cache in check.caches where cache.isBehind(check.revision) { await cache.requestProgress() }
       let now = Self.now
-      try? await Task.sleep(for: now.nextMultiple(of: state.withLock { $0.fitness.period(at: now) }) - now)
+      try? await Task.sleep(for: now.nextMultiple(of: fitness.withLock { $0.period(at: now) }) - now)
     }
   }
 
@@ -79,65 +85,19 @@ final class FitnessMonitor: ServerExtension {
     }
   }
 
-  private func checkEventLoops() {
-    let (loops, start) = (Array(context.group.makeIterator()), Self.now)
-    let isDue = state.withLock { state in
-      guard state.pendingLoops == 0 else { return false }
-      state.pendingLoops = loops.count
-      return true
-    }
-    for loop in loops where isDue {
-      loop.execute {
-        self.state.withLock { state in
-          state.pendingLoops -= 1
-          guard state.pendingLoops == 0 else { return }
-          state.fitness.recordSuccess(of: .eventLoops, startedAt: start, at: Self.now)
-        }
-      }
-    }
-  }
-
-  private func probeMembers() {
-    for index in state.withLock({ $0.probes.beginRound(at: Self.now) }) {
-      context.store.probeMember(index) { self.record($0, from: index) }
-    }
-  }
-
-  private func record(_ revision: Int64?, from index: Int) {
-    let stalls = state.withLock { state -> [MemberProbes.Stall] in
-      let now = Self.now
-      guard case .passed(let start, let stalled) = state.probes.record(revision, from: index, at: now) else {
-        return []
-      }
-      state.fitness.recordSuccess(of: .store, startedAt: start, at: now)
-      return stalled
-    }
-    for stall in stalls {
-      context.store.abandonMember(stall.member)
-      guard stall.isNew else { continue }
-      context.logger.notice(
-        "a member does not respond to reads, has no leader or lags; using the others",
-        metadata: ["endpoint": "\(context.options.stores[stall.member])"])
-    }
-  }
-
-  /// To ask every cache in every round would cost more than all else that an idle server does, so they take turns.
-  private func advance(_ check: inout CacheCheck, turns: inout [StoreCache]) async {
-    let latest = state.withLock { $0.probes.revision }
+  /// - latest: the store's revision, or 0 if it is not known.
+  private func advance(_ check: inout CacheCheck, latest: Int64) -> Fitness.Progress {
+    let before = check
     // A store that was restored from a backup would never reach the old revision.
     if latest > 0 { check.revision = min(check.revision, latest) }
     check.caches.removeAll { [revision = check.revision] in !lags($0, behind: revision) }
-    if check.caches.isEmpty {
-      let start = check.startedAt
-      let (now, needsAll, revision) = state.withLock { state in
-        let now = Self.now
-        state.fitness.recordSuccess(of: .caches, startedAt: start, at: now)
-        return (now, state.fitness.needsAllCaches, state.probes.revision)
-      }
-      let chosen = needsAll ? caches : nextCache(&turns, behind: revision)
-      check = CacheCheck(caches: chosen, revision: revision, startedAt: now)
-    }
-    for cache in check.caches where cache.isBehind(check.revision) { await cache.requestProgress() }
+    (check.position, check.time, check.cpuTime) = (
+      check.currentPosition, Clocks.monotonicSeconds(), Clocks.cpuSeconds()
+    )
+    if check.caches.isEmpty { return .passed }
+    // A cache shows nothing of a large batch or of a reload until it is done, but the process then fills a core.
+    let isBusy = check.cpuTime - before.cpuTime > (check.time - before.time) / 2
+    return isBusy || check.position != before.position ? .advancing : .stuck
   }
 
   /// A cache that waits for a KMS plugin does not count. The other servers' caches wait for the same seed, and to step

@@ -4,7 +4,7 @@ internal import KubeStorage
 internal import Logging
 internal import Metrics
 
-/// Pings the members of each store, and leaves one that falls silent.
+/// Pings the members of each store, and tells its `StoreHealth` of those that fall silent.
 struct MemberMonitor: ServerExtension {
   /// That of the main store is the first.
   private let monitors: [(endpoints: [Endpoint], monitor: PeerMonitor)]
@@ -17,14 +17,15 @@ struct MemberMonitor: ServerExtension {
     let endpoints = store.endpoints
     let monitor = PeerMonitor(
       endpoints.map { .init(host: $0.host, port: $0.port) }, settings: .init(isUrgent: true))
-    monitor.addObserver { [store = store.client] change in
-      switch change {
-      case .failed(let index):
-        store.abandonMember(index)
-        logger.notice("a member is silent; using the others", metadata: ["endpoint": "\(endpoints[index])"])
-      case .recovered(let index):
-        logger.info("a member responds again", metadata: ["endpoint": "\(endpoints[index])"])
-      }
+    monitor.observeVerdicts { [store = store.client] index, verdict in
+      // The client decides itself when to cut, because it sees whether data still arrives.
+      let isSilent = verdict != .use
+      guard isSilent != store.health.missesPings(index) else { return }
+      store.recordPings(of: index, areMissed: isSilent)
+      logger.log(
+        level: isSilent ? .notice : .info,
+        isSilent ? "a member is silent; using the others" : "a member responds again",
+        metadata: ["endpoint": "\(endpoints[index])"])
     }
     return monitor
   }

@@ -2,7 +2,7 @@ internal import EtcdClient
 internal import KubeStorage
 internal import Logging
 
-/// The background work for one store: its check in `/readyz`, the detection of outages, and compaction.
+/// The background work for one store: its check in `/readyz`, the probes of its members, and compaction.
 struct StoreUpkeep: ServerExtension {
   private let store: ConnectedStore
   private let context: ServerContext
@@ -18,10 +18,16 @@ struct StoreUpkeep: ServerExtension {
     let interval = context.options.compactionInterval
     await withTaskGroup { group in
       if let isReachable { group.addTask { await probe(for: isReachable) } }
-      group.addTask { await store.client.monitorAvailability() }
+      group.addTask { await store.client.monitorAvailability { reportStall(of: $0) } }
       if interval > .zero { group.addTask { await store.client.compact(every: interval) } }
       for prefix in store.prefixes { await warnOfHiddenObjects(below: prefix + "/") }
     }
+  }
+
+  private func reportStall(of member: Int) {
+    context.logger.notice(
+      "a member does not respond to reads, has no leader or lags; using the others",
+      metadata: ["endpoint": "\(store.endpoints[member])"])
   }
 
   private func probe(for flag: ReadyFlag) async {

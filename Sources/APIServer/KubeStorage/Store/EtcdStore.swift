@@ -9,7 +9,7 @@ package import NIOCore
 /// calls and is answered there, without crossing a thread; all others are spread over them.
 package final class EtcdStore: ObjectStore {
   package struct Options: Sendable {
-    /// A call's time, over all its tries.
+    /// How long a call is retried. A try that is under way then gets five times as long again.
     package var timeout: TimeAmount = .seconds(10)
     /// Whether a deletion carries the last value. It makes the store send the former value with each put,
     /// too.
@@ -41,6 +41,7 @@ package final class EtcdStore: ObjectStore {
     var client = store.options
     client.strategy = .sticky
     client.timeout = options.timeout
+    client.gracePeriod = options.timeout * 5
     // The timeout bounds them.
     client.retries.maxTries = .max
     client.requiresLeader = true
@@ -48,22 +49,18 @@ package final class EtcdStore: ObjectStore {
     client.warn = warn
     self.group = group
     self.options = options
-    let epoch = WriteEpoch(prefix: options.prefix, writer: .random(in: 0 ... .max))
-    self.epoch = epoch
-    // The probes keep the history short that an idle server has to search for a lost write.
-    monitor = AvailabilityMonitor(endpoints: endpoints, options: client, on: group.next()) {
-      epoch.record(revision: $0)
-    }
+    epoch = WriteEpoch(prefix: options.prefix, writer: .random(in: 0 ... .max))
     lanes = group.makeIterator().enumerated().map { index, loop in
       client.seed = UInt64(index) + 1
       client.firstEndpoint = Int.random(in: endpoints.indices)
       return StoreLane(endpoints: endpoints, options: client, on: loop)
     }
+    monitor = AvailabilityMonitor(endpoints: endpoints, options: client, lanes: lanes, epoch: epoch)
   }
 
   /// Ends what waits, and the connections as soon as nothing uses them.
   package func shutdown() async {
-    for lane in lanes + monitor.lanes {
+    for lane in lanes + monitor.probes {
       await withCheckedContinuation { continuation in
         lane.enterInTurn {
           $0.client.shutdown()
@@ -82,7 +79,17 @@ package final class EtcdStore: ObjectStore {
   // MARK: Availability
 
   /// Probes the store until the task is cancelled. While it finds an outage, calls fail within seconds.
-  package func monitorAvailability() async { await monitor.run() }
+  /// - onStall: gets the index of a member that is avoided although it responds to pings.
+  package func monitorAvailability(onStall: @escaping @Sendable (Int) -> Void) async {
+    await monitor.run(onStall: onStall)
+  }
+
+  /// Takes the verdict of the pings of a member. `index` is its place among the endpoints.
+  package func recordPings(of index: Int, areMissed: Bool) {
+    monitor.recordPings(of: index, areMissed: areMissed)
+  }
+
+  package var health: StoreHealth { monitor.health }
 
   /// The cause of the store's outage, or nil if it is available or may be electing a leader.
   package var outage: String? { monitor.outage }
@@ -194,5 +201,6 @@ package final class EtcdStore: ObjectStore {
       if case .unavailable(let cause) = error { throw StoreFailure.notWritten(cause) }
       throw error
     }
+    if Task.isCancelled { throw .cancelled }
   }
 }

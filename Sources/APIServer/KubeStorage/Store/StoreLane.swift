@@ -39,11 +39,13 @@ final class StoreLane: Sendable {
   }
 
   func call(
-    _ rpc: RPC, _ message: ByteBuffer, kind: RetryPolicy.Kind
+    _ rpc: RPC, _ message: ByteBuffer, kind: RetryPolicy.Kind, options: CallOptions = CallOptions()
   ) async -> Result<ByteBuffer, CallFailure> {
     // Unchecked, for it is a good part of a call's cost; `LoopClient.call` gives exactly one answer.
     await withUnsafeContinuation { continuation in
-      enter { $0.client.call(rpc, message, kind: kind) { continuation.resume(returning: $0) } }
+      enter {
+        $0.client.call(rpc, message, kind: kind, options: options) { continuation.resume(returning: $0) }
+      }
     }
   }
 }

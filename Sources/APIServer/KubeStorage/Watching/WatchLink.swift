@@ -7,7 +7,7 @@ internal import NIOCore
 ///
 /// Streams share the loop's connections. One a watch lets each be asked how far it has come, and lets one
 /// whose reader is slow be left alone: it ends its stream, and asks for the rest when there is room.
-final class WatchLink: ConnectionSeeker, CallReceiver {
+final class WatchLink: ConnectionSeeker, CallReceiver, MovableCall {
   private enum Phase {
     case running
     /// The mailbox is full.
@@ -23,7 +23,7 @@ final class WatchLink: ConnectionSeeker, CallReceiver {
   private var position: WatchPosition
   private var phase = Phase.running
   private var call: (any ClientCall)?
-  private weak var connection: (any ClientConnection)?
+  private var connection: (any ClientConnection)?
   private var reconnection = WatchReconnection()
   private var progress = ProgressRequests()
   private var trust = ProgressTrust.unknown
@@ -44,7 +44,19 @@ final class WatchLink: ConnectionSeeker, CallReceiver {
   var isSpread: Bool { true }
   var avoidedEndpoint: Int? { reconnection.avoidedEndpoint }
 
+  var location: (endpoint: Int, connection: any ClientConnection)? {
+    guard call != nil, let endpoint = reconnection.endpoint, let connection else { return nil }
+    return (endpoint, connection)
+  }
+
+  func move() {
+    // It is no failure of the watch, which would delay the next stream.
+    reconnection.recordSuccess()
+    call?.cancel()
+  }
+
   func start() {
+    client.track(self)
     client.dispatch(self)
   }
 
@@ -104,7 +116,7 @@ final class WatchLink: ConnectionSeeker, CallReceiver {
   }
 
   func ended(_ status: GRPCStatus) {
-    call = nil
+    (call, connection) = (nil, nil)
     guard case .running = phase else { return }
     if WatchReconnection.isFinal(status.code) { return finish(.refused(status.message)) }
     client.skip(reconnection.endpoint, after: status)

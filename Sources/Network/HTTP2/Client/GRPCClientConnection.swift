@@ -34,7 +34,7 @@ package final class GRPCClientConnection: ClientConnection, ChannelInboundHandle
   private var isReading = false
   private var isFlushScheduled = false
   private var isFlushing = false
-  private var lastHeard = NIODeadline.now()
+  package private(set) var lastHeard = NIODeadline.now()
   private var deadlineTimer = DeadlineTimer()
   private var keepalive: Scheduled<Void>?
   private var pings: [UInt64: (sent: NIODeadline, done: (Result<TimeAmount, GRPCStatus>) -> Void)] = [:]

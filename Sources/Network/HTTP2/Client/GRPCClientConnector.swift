@@ -25,12 +25,13 @@ package enum GRPCClientConnector {
   /// Connects and waits for the server's preface; calls may start as soon as the future succeeds, which is on
   /// `eventLoop`. Fails with a `GRPCStatus` that names the address: FAILED_PRECONDITION if the TLS settings of the
   /// two sides do not fit, else UNAVAILABLE.
+  /// - extraHandshakeTime: is added to `timeout` if the server accepts the TCP connection in time.
   package static func connect(
     host: String, port: Int, on eventLoop: any EventLoop, timeout: TimeAmount = .seconds(5),
-    limits: ClientLimits = ClientLimits(), tls: ClientTLS? = nil
+    extraHandshakeTime: TimeAmount = .zero, limits: ClientLimits = ClientLimits(), tls: ClientTLS? = nil
   ) -> EventLoopFuture<GRPCClientConnection> {
     let address = "\(host.contains(":") ? "[\(host)]" : host):\(port)"
-    let deadline = NIODeadline.now() + timeout
+    let deadline = NIODeadline.now() + timeout + extraHandshakeTime
     // A name may have several addresses, each with a channel of its own. Only the one that wins gets handlers.
     return bootstrap(on: eventLoop, timeout: timeout)
       .channelOption(.tcpOption(.tcp_nodelay), value: 1)

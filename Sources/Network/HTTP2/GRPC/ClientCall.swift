@@ -7,6 +7,8 @@ package protocol ClientConnection: AnyObject {
   /// Open, and not told to go away: takes new calls.
   var isUsable: Bool { get }
   var openCalls: Int { get }
+  /// When the last bytes arrived.
+  var lastHeard: NIODeadline { get }
   /// How many calls the server allows at a time. More wait for one of them to end.
   var callLimit: Int { get }
   /// Whether the connection ended, and why; after it, `isUsable` stays false.

@@ -17,7 +17,7 @@ package final class Deadlines {
   private static let maxPause: TimeAmount = .seconds(1)
 
   private let eventLoop: any EventLoop
-  private var holders: [any DeadlineHolder] = []
+  package private(set) var holders: [any DeadlineHolder] = []
   /// No holder's deadline is before this.
   private var earliest = NIODeadline.distantFuture
   private var sweep: (time: NIODeadline, task: Scheduled<Void>)?

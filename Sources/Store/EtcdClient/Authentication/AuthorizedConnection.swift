@@ -19,6 +19,7 @@ final class AuthorizedConnection: ClientConnection {
   var eventLoop: any EventLoop { connection.eventLoop }
   var isUsable: Bool { connection.isUsable }
   var openCalls: Int { connection.openCalls }
+  var lastHeard: NIODeadline { connection.lastHeard }
   var callLimit: Int { connection.callLimit }
   var onClose: ((GRPCStatus) -> Void)? {
     get { connection.onClose }

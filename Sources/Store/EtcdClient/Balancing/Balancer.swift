@@ -42,6 +42,8 @@ package struct Balancer: Sendable {
 
   let strategy: Strategy
   private(set) var links: [Link]
+  /// These get calls only while no other endpoint is ready.
+  private var avoided: Set<Int> = []
   /// Where the next call looks first.
   private var cursor: Int
   /// `sticky` only: where the next call that is spread looks first.
@@ -101,6 +103,13 @@ package struct Balancer: Sendable {
     }
     return connects
   }
+
+  mutating func setAvoided(_ index: Int, _ isAvoided: Bool) {
+    if isAvoided { avoided.insert(index) } else { avoided.remove(index) }
+  }
+
+  /// Whether an endpoint is ready that is not avoided.
+  var hasPreferred: Bool { links.indices.contains { links[$0] == .ready && !avoided.contains($0) } }
 
   package mutating func connected(_ index: Int) {
     links[index] = .ready
@@ -165,8 +174,9 @@ package struct Balancer: Sendable {
     for offset in links.indices {
       let index = (start + offset) % links.count
       guard links[index] == .ready else { continue }
-      if index != avoiding { return index }
-      last = index
+      let isAvoided = avoided.contains(index)
+      if index != avoiding, !isAvoided { return index }
+      if last == nil || !isAvoided { last = index }
     }
     return last
   }

@@ -9,6 +9,9 @@ package struct ClientOptions: Sendable {
   package var retries = RetryPolicy()
   /// A call's time over all its tries; nil: no bound.
   package var timeout: TimeAmount? = .seconds(10)
+  /// How long after `timeout` a try that is under way may still succeed. A member that is dead ends it sooner, by the
+  /// keepalive.
+  package var gracePeriod: TimeAmount = .zero
   /// Tells the member the timeout, so that it drops what nobody waits for any more.
   package var tellsTimeout = true
   package var connectTimeout: TimeAmount = .seconds(2)
@@ -34,12 +37,13 @@ package struct ClientOptions: Sendable {
 
   /// Opens one connection with these options' TLS, limits and timeout. It does not authenticate.
   package func connect(
-    to endpoint: Endpoint, on eventLoop: any EventLoop
+    to endpoint: Endpoint, on eventLoop: any EventLoop, extraHandshakeTime: TimeAmount = .zero
   ) -> EventLoopFuture<GRPCClientConnection> {
     let usesTLS = endpoint.usesTLS ?? (tls != nil)
     do {
       return GRPCClientConnector.connect(
-        host: endpoint.host, port: endpoint.port, on: eventLoop, timeout: connectTimeout, limits: limits,
+        host: endpoint.host, port: endpoint.port, on: eventLoop, timeout: connectTimeout,
+        extraHandshakeTime: extraHandshakeTime, limits: limits,
         tls: usesTLS ? try tls ?? Self.systemTLS.get() : nil)
     } catch {
       return eventLoop.makeFailedFuture(GRPCStatus(.failedPrecondition, "\(error)", isUnprocessed: true))

@@ -32,7 +32,11 @@ package final class LoopClient {
   package let endpoints: [Endpoint]
   package let options: ClientOptions
   private let connect: Connect
-  private var balancer: Balancer
+  var balancer: Balancer
+  /// By the index of the endpoint.
+  var avoidances: [Int: Avoidance] = [:]
+  var avoidanceReview: Scheduled<Void>?
+  var streams: [ObjectIdentifier: any MovableCall] = [:]
   private var connections: [(any ClientConnection)?]
   /// Further connections to each endpoint, for the long-lived streams that its first has no room for.
   private var overflow: [Int: [any ClientConnection]] = [:]
@@ -72,10 +76,10 @@ package final class LoopClient {
   /// One message each way. `done` hears exactly one outcome, on the loop, never before this returns unless the
   /// client is shut down.
   package func call(
-    _ rpc: RPC, _ message: ByteBuffer, kind: RetryPolicy.Kind,
+    _ rpc: RPC, _ message: ByteBuffer, kind: RetryPolicy.Kind, options: CallOptions = CallOptions(),
     done: @escaping (Result<ByteBuffer, CallFailure>) -> Void
   ) {
-    dispatch(UnaryCall(self, rpc: rpc, message: message, kind: kind, done: done))
+    dispatch(UnaryCall(self, rpc: rpc, message: message, kind: kind, options: options, done: done))
   }
 
   package var readyEndpoints: [Endpoint] {
@@ -87,6 +91,8 @@ package final class LoopClient {
     if isShutDown { return }
     isShutDown = true
     reconnection?.cancel()
+    avoidanceReview?.cancel()
+    streams = [:]
     deadlines.stop()
     let seekers = waiting + (login?.takeWaiting() ?? [])
     waiting = []
@@ -138,6 +144,7 @@ package final class LoopClient {
   /// A seeker that gave up waiting.
   package func forget(_ seeker: any ConnectionSeeker) {
     waiting.removeAll { $0 === seeker }
+    streams[ObjectIdentifier(seeker)] = nil
     login?.forget(seeker)
   }
 
@@ -156,9 +163,14 @@ package final class LoopClient {
   /// Closes the connections to a member that is known to be silent. Their calls fail or move on as when a member
   /// dies, and the member gets no others until it has accepted a new connection.
   package func abandon(_ index: Int) {
-    let open = [connections[index]].compactMap { $0 } + (overflow.removeValue(forKey: index) ?? [])
+    let open = connections(to: index)
+    overflow[index] = nil
     if connections[index] != nil { lose(index) }
     for connection in open { connection.close() }
+  }
+
+  func connections(to index: Int) -> [any ClientConnection] {
+    [connections[index]].compactMap { $0 } + (overflow[index] ?? [])
   }
 
   /// Watches and leases never wait for a stream, and leave half of the first connection to unary calls.
@@ -221,6 +233,7 @@ package final class LoopClient {
       self.lose(index)
     }
     dispatchWaiting()
+    if avoidanceReview == nil { reviewAvoidedMembers() }
   }
 
   private func refused(_ index: Int, _ status: GRPCStatus) {
@@ -271,15 +284,22 @@ package final class LoopClient {
     }
   }
 
+  /// Each attempt that times out gives the next more time for its handshake, so that a member which is short of CPU or
+  /// behind a full link is reached in the end.
   private static func connectGRPC(_ options: ClientOptions) -> Connect {
-    { endpoint, eventLoop, completion in
-      options.connect(to: endpoint, on: eventLoop).assumeIsolated().whenComplete { result in
-        switch result {
-        case .success(let connection): completion(.success(connection))
-        case .failure(let error):
-          completion(.failure(error as? GRPCStatus ?? GRPCStatus(.unavailable, "\(endpoint): \(error)")))
+    var extraTimes: [Endpoint: TimeAmount] = [:]
+    return { endpoint, eventLoop, completion in
+      let (start, extraTime) = (eventLoop.now, extraTimes[endpoint] ?? .zero)
+      options.connect(to: endpoint, on: eventLoop, extraHandshakeTime: extraTime).assumeIsolated()
+        .whenComplete { result in
+          let elapsed = eventLoop.now - start
+          extraTimes[endpoint] = elapsed < options.connectTimeout ? nil : min(elapsed * 2, .seconds(30))
+          switch result {
+          case .success(let connection): completion(.success(connection))
+          case .failure(let error):
+            completion(.failure(error as? GRPCStatus ?? GRPCStatus(.unavailable, "\(endpoint): \(error)")))
+          }
         }
-      }
     }
   }
 }

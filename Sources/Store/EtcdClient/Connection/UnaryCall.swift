@@ -3,11 +3,12 @@ import HTTP2
 import NIOCore
 
 /// One unary call over all its tries.
-final class UnaryCall: ConnectionSeeker, CallReceiver, DeadlineHolder {
+final class UnaryCall: ConnectionSeeker, CallReceiver, DeadlineHolder, MovableCall {
   private let client: LoopClient
   let rpc: RPC
   private let message: ByteBuffer
   private let kind: RetryPolicy.Kind
+  private let options: CallOptions
   private var done: ((Result<ByteBuffer, CallFailure>) -> Void)?
   private var tries = 0
   private var corruptRefusals = 0
@@ -17,18 +18,27 @@ final class UnaryCall: ConnectionSeeker, CallReceiver, DeadlineHolder {
   private var endpoint: Int?
   private var lastFailure: CallFailure?
   private(set) var avoidedEndpoint: Int?
-  let deadline: NIODeadline
+  private(set) var location: (endpoint: Int, connection: any ClientConnection)?
+  /// The same read at another member. It does not cancel this one, and the first result of the two counts.
+  private var hedge: UnaryCall?
+  /// How many more hedges may follow one another.
+  private var hedgesLeft: Int
+  private(set) var deadline: NIODeadline
+  private var isInGracePeriod = false
   var deadlineIndex = -1
   var isLongLived: Bool { false }
 
   init(
     _ client: LoopClient, rpc: RPC, message: ByteBuffer, kind: RetryPolicy.Kind,
+    options: CallOptions = CallOptions(),
     done: @escaping (Result<ByteBuffer, CallFailure>) -> Void
   ) {
     self.client = client
     self.rpc = rpc
     self.message = message
     self.kind = kind
+    self.options = options
+    self.hedgesLeft = client.endpoints.count - 1
     self.done = done
     self.deadline = client.options.timeout.map { .now() + $0 } ?? .distantFuture
     client.deadlines.add(self)
@@ -36,7 +46,13 @@ final class UnaryCall: ConnectionSeeker, CallReceiver, DeadlineHolder {
 
   func begin(on connection: any ClientConnection, endpoint: Int) {
     if done == nil { return }
+    guard options.isWanted?() ?? true else {
+      // A write gets another try only if the last has surely done nothing.
+      let status = GRPCStatus(.cancelled, "the caller has gone")
+      return finish(.failure(CallFailure(status, isSurelyUndone: tries == 0 || kind == .write)))
+    }
     self.endpoint = endpoint
+    location = (endpoint, connection)
     tries += 1
     let timeout = client.options.tellsTimeout && deadline < .distantFuture ? deadline - .now() : nil
     let call = connection.start(
@@ -50,7 +66,7 @@ final class UnaryCall: ConnectionSeeker, CallReceiver, DeadlineHolder {
   }
 
   func ended(_ status: GRPCStatus) {
-    call = nil
+    (call, location) = (nil, nil)
     if done == nil { return }
     if status.code == .ok, let response {
       finish(.success(response))
@@ -72,15 +88,43 @@ final class UnaryCall: ConnectionSeeker, CallReceiver, DeadlineHolder {
     return false
   }
 
+  func move() {
+    guard done != nil else { return }
+    if kind == .read, hedge == nil, hedgesLeft > 0 {
+      let hedge = UnaryCall(client, rpc: rpc, message: message, kind: kind, options: options) {
+        self.abort(with: $0)
+      }
+      hedge.hedgesLeft = hedgesLeft - 1
+      self.hedge = hedge
+      client.dispatch(hedge)
+    } else if kind == .write, options.isImpatient {
+      // The stream stays open, because the write may well be applied sooner there than anywhere else.
+      finish(
+        .failure(CallFailure(GRPCStatus(.unavailable, "the member makes no progress"), isSurelyUndone: false))
+      )
+    }
+  }
+
   func deadlinePassed() {
+    guard done != nil else { return }
+    if call != nil, !isInGracePeriod, client.options.gracePeriod > .zero {
+      client.deadlines.remove(self)
+      (deadline, isInGracePeriod) = (deadline + client.options.gracePeriod, true)
+      return client.deadlines.add(self)
+    }
     // Before the first try nothing was sent; after an unclear one the write may still happen.
     let undone = tries == 0 || (call == nil && lastFailure?.isSurelyUndone == true)
     let reason =
       lastFailure.map { "timed out waiting for a response; last error: \($0)" }
       ?? "timed out waiting for a response"
+    abort(with: .failure(CallFailure(GRPCStatus(.deadlineExceeded, reason), isSurelyUndone: undone)))
+  }
+
+  private func abort(with result: Result<ByteBuffer, CallFailure>) {
+    guard done != nil else { return }
     let running = call
     client.forget(self)
-    finish(.failure(CallFailure(GRPCStatus(.deadlineExceeded, reason), isSurelyUndone: undone)))
+    finish(result)
     running?.cancel()
   }
 
@@ -103,6 +147,8 @@ final class UnaryCall: ConnectionSeeker, CallReceiver, DeadlineHolder {
     switch client.options.retries.decide(failure, kind: kind, tries: tries) {
     case .fail:
       finish(.failure(failure))
+    case .retry where isInGracePeriod:
+      deadlinePassed()
     case .retry(let pause) where pause == .zero:
       client.dispatch(self)
     case .retry(let pause):
@@ -116,6 +162,7 @@ final class UnaryCall: ConnectionSeeker, CallReceiver, DeadlineHolder {
     guard let done else { return }
     self.done = nil
     client.deadlines.remove(self)
+    hedge.take()?.abort(with: result)
     done(result)
   }
 }

@@ -3,7 +3,7 @@ package import HTTP2
 package import NIOCore
 
 /// Renews one lease on a stream of its own until it is stopped or expires. On its client's loop.
-package final class LeaseKeeper: ConnectionSeeker, CallReceiver {
+package final class LeaseKeeper: ConnectionSeeker, CallReceiver, MovableCall {
   private let client: LoopClient
   private var lease: LeaseKeeping
   private let expired: () -> Void
@@ -12,6 +12,7 @@ package final class LeaseKeeper: ConnectionSeeker, CallReceiver {
   private var timer: Scheduled<Void>?
   private var isStopped = false
   package private(set) var avoidedEndpoint: Int?
+  package private(set) var location: (endpoint: Int, connection: any ClientConnection)?
 
   /// `timeToLive` is in seconds. `expired` is called at most once, on the loop.
   package init(_ client: LoopClient, id: Int64, timeToLive: Int64, expired: @escaping () -> Void) {
@@ -22,8 +23,11 @@ package final class LeaseKeeper: ConnectionSeeker, CallReceiver {
 
   package func start() {
     schedule()
+    client.track(self)
     client.dispatch(self)
   }
+
+  package func move() { call?.cancel() }
 
   /// Renews no more; the lease runs out unless it is revoked.
   package func stop() {
@@ -36,6 +40,7 @@ package final class LeaseKeeper: ConnectionSeeker, CallReceiver {
   package func begin(on connection: any ClientConnection, endpoint: Int) {
     if isStopped { return }
     self.endpoint = endpoint
+    location = (endpoint, connection)
     call = connection.start(
       path: RPC.Lease.leaseKeepAlive.path, metadata: LoopClient.withLeader, timeout: nil, receiver: self)
     perform(lease.reconnected(at: .now()))
@@ -54,7 +59,7 @@ package final class LeaseKeeper: ConnectionSeeker, CallReceiver {
   }
 
   package func ended(_ status: GRPCStatus) {
-    call = nil
+    (call, location) = (nil, nil)
     if isStopped { return }
     avoidedEndpoint = endpoint
     client.skip(endpoint, after: status)

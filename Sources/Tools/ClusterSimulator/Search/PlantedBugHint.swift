@@ -59,7 +59,7 @@ package struct PlantedBugHint: Sendable {
     self =
       switch bug {
       case .claimsEqualWrite: Self([.api], [.lostRequest, .lostResponse])
-      case .creationIgnoresEpoch: Self([.api], [.lostRequest])
+      case .creationIgnoresEpoch: Self([.api], [.lostRequest], seed: 4)
       }
   }
 

@@ -6,61 +6,58 @@ import Testing
   private var fitness = Fitness(at: .zero)
   private var now = Duration.zero
 
-  /// Runs rounds in which these checks pass at once, and returns the verdict before each round and at the end.
+  /// Returns the verdict after each round.
   @discardableResult
-  private mutating func run(_ rounds: Int, passing checks: [Fitness.Check]) -> [Fitness.Verdict] {
-    var verdicts: [Fitness.Verdict] = []
-    for _ in 0..<rounds {
+  private mutating func run(
+    _ rounds: Int, loops: Fitness.Progress = .passed, caches: Fitness.Progress = .passed,
+    reachesStore: Bool = true
+  ) -> [Fitness.Verdict] {
+    (0..<rounds).map { _ in
       now += .milliseconds(400)
-      verdicts.append(fitness.verdict(at: now))
-      for check in checks { fitness.recordSuccess(of: check, startedAt: now, at: now) }
+      fitness.record(loops: loops, caches: caches, reachesStore: reachesStore, at: now)
+      return fitness.verdict(at: now)
     }
-    return verdicts + [fitness.verdict(at: now)]
   }
 
-  @Test(arguments: Fitness.Check.allCases)
-  mutating func `a check may fail once, but not twice in a row`(check: Fitness.Check) {
-    let others = Fitness.Check.allCases.filter { $0 != check }
+  @Test mutating func `a check may be stuck for one round, but not for two`() {
+    let once = run(1, loops: .stuck, caches: .stuck) + run(1)
+    let (caches, loops) = (run(2, caches: .stuck), run(2, loops: .stuck))
 
-    let once = run(1, passing: others) + run(3, passing: Fitness.Check.allCases)
-    let lasting = run(3, passing: others)
-
-    #expect(once.allSatisfy { $0 == .fit })
-    #expect(lasting.last == .unfit(check))
+    #expect(once == [.fit, .fit] && caches == [.fit, .unfit(.caches)] && loops.last == .unfit(.eventLoops))
   }
 
-  @Test mutating func `after a pause only a later check of all caches makes the server fit`() {
-    now = .seconds(60)
-    #expect(fitness.verdict(at: now) == .unfit(.eventLoops))
-    // A response from before the pause says nothing about the present.
-    fitness.recordSuccess(of: .eventLoops, startedAt: now, at: now)
-    fitness.recordSuccess(of: .store, startedAt: .zero, at: now)
-    #expect(fitness.verdict(at: now) == .unfit(.store))
+  @Test mutating func `a busy server stays fit, but not one in an endless loop`() {
+    let busy = run(50, loops: .advancing, caches: .stuck) + run(1) + run(50, caches: .advancing) + run(1)
+    let endless = run(80, loops: .advancing)
 
-    fitness.recordSuccess(of: .store, startedAt: now, at: now)
-    fitness.recordSuccess(of: .caches, startedAt: now - .milliseconds(1), at: now)
-
-    #expect(fitness.verdict(at: now) == .catchingUp && fitness.needsAllCaches)
-    #expect(run(1, passing: Fitness.Check.allCases).last == .fit)
-    #expect(!fitness.needsAllCaches)
+    #expect(busy.allSatisfy { $0 == .fit } && endless.last == .unfit(.eventLoops))
   }
 
-  @Test mutating func `a server that does not catch up in two seconds is unfit`() {
-    now = .seconds(60)
+  @Test mutating func `after a pause the server catches up, and is never unfit`() {
+    now = .milliseconds(1500)
 
-    let verdicts = run(7, passing: [.eventLoops, .store])
+    let verdicts =
+      [fitness.verdict(at: now)] + run(1, loops: .stuck, caches: .stuck) + run(3, caches: .stuck) + run(1)
+    #expect(verdicts.allSatisfy { $0 == .catchingUp } && fitness.needsAllCaches)
 
-    #expect(verdicts[1] == .catchingUp && verdicts.last == .unfit(.caches))
+    #expect(run(1) == [.fit] && !fitness.needsAllCaches)
   }
 
-  @Test mutating func `a cache that always lags by two seconds keeps the server unfit`() {
-    run(3, passing: [.eventLoops, .store])
-    for _ in 0..<5 {
-      fitness.recordSuccess(of: .caches, startedAt: now - .seconds(2), at: now)
+  @Test mutating func `a server that gets the store back and does not catch up in two seconds is unfit`() {
+    let cutOff = run(10, caches: .stuck, reachesStore: false)
 
-      let verdicts = run(5, passing: [.eventLoops, .store])
+    let verdicts = run(6, caches: .stuck)
 
-      #expect(verdicts.allSatisfy { $0 == .unfit(.caches) })
-    }
+    #expect(cutOff.allSatisfy { $0 == .unfit(.store) })
+    #expect(verdicts[4] == .catchingUp && verdicts[5] == .unfit(.caches))
+  }
+
+  @Test mutating func `a cache that always stalls for two seconds keeps the server unfit`() {
+    run(3, caches: .stuck)
+
+    let verdicts = (0..<5).flatMap { _ in run(1) + run(5, caches: .stuck) }
+
+    #expect(verdicts.allSatisfy { $0 == .unfit(.caches) } && fitness.needsAllCaches)
+    #expect(run(2).last == .fit)
   }
 }

@@ -2,7 +2,7 @@ import KubeStorage
 import Testing
 
 @Suite struct OutageDetectorTests {
-  private let start = ContinuousClock.now
+  private let start = Duration.seconds(100)
 
   private func members(
     _ statuses: [OutageDetector.MemberStatus]

@@ -3,7 +3,7 @@
 /// An election can take several election timeouts, whose length an API server does not know. It can only succeed
 /// if a majority of the members is running, though, so the members that respond decide how long to wait.
 package struct OutageDetector: Sendable {
-  /// What one member says when it is asked for its status.
+  /// What has become of the last probe of a member.
   package enum MemberStatus: Sendable, Equatable {
     case responding
     /// It refused the connection, or closed it.
@@ -19,7 +19,7 @@ package struct OutageDetector: Sendable {
   /// Several rounds of an election with a timeout of many seconds.
   private static let withMajority = Duration.seconds(45)
 
-  private var failingSince: ContinuousClock.Instant?
+  private var failingSince: Duration?
 
   package init() {}
 
@@ -27,7 +27,7 @@ package struct OutageDetector: Sendable {
 
   /// Records that a linearizable read failed. Returns the cause of the outage, or nil if requests should still wait.
   package mutating func readFailed(
-    members: [(endpoint: String, status: MemberStatus)], now: ContinuousClock.Instant
+    members: [(endpoint: String, status: MemberStatus)], now: Duration
   ) -> String? {
     let elapsed = now - (failingSince ?? now)
     failingSince = failingSince ?? now

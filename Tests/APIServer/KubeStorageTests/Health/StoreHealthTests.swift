@@ -1,0 +1,111 @@
+import EtcdClient
+import Testing
+
+@testable import KubeStorage
+
+@Suite struct StoreHealthTests {
+  private var health = StoreHealth(endpoints: ["a", "b", "c"])
+  private var round: Int64 = 0
+  /// The rounds that each member's probes take, and that a linearizable read takes.
+  private var delays: [Int64] = [0, 0, 0]
+  private var readDelay: Int64 = 0
+  private var probes: [Int: Int64] = [:]
+  private var read: Int64?
+
+  /// Returns the states at the start and at the end of each round. `respond` gets the member and the round.
+  @discardableResult
+  private mutating func run(
+    _ rounds: Int, _ respond: (Int, Int64) -> StoreHealth.ProbeResult = { .revision($1) }
+  ) -> [StoreHealth] {
+    var states: [StoreHealth] = []
+    for _ in 0..<rounds {
+      round += 1
+      let next = health.beginRound()
+      states.append(health)
+      for member in next.probes { #expect(probes.updateValue(round, forKey: member) == nil) }
+      if next.reads { read = round }
+      for (member, start) in probes.sorted(by: <) where round - start >= delays[member] {
+        probes[member] = nil
+        health.record(respond(member, round), from: member)
+      }
+      if let start = read, round - start >= readDelay {
+        read = nil
+        health.recordRead(succeeded: true)
+      }
+      states.append(health)
+    }
+    return states
+  }
+
+  private func avoidsNone(_ states: [StoreHealth]) -> Bool {
+    states.allSatisfy { $0.avoidances == [nil, nil, nil] }
+  }
+
+  @Test(
+    arguments: [(.noResponse, .silent), (.noLeader, .stale), (.revision(1), .stale)]
+      as [(StoreHealth.ProbeResult, AvoidanceReason)])
+  mutating func `a member that fails or lags is avoided from the third round until it passes`(
+    result: StoreHealth.ProbeResult, reason: AvoidanceReason
+  ) {
+    let early = run(5) + run(2) { $0 == 1 ? result : .revision($1) }
+    let later = run(20) { $0 == 1 ? result : .revision($1) }
+    run(1)
+
+    #expect(avoidsNone(early + [health]))
+    #expect(later.allSatisfy { $0.avoidances == [nil, reason, nil] && $0.isReachable })
+  }
+
+  @Test mutating func `a member that is much slower than the others stays avoided`() {
+    delays[2] = 4
+    run(5)
+
+    let states = run(30)
+
+    #expect(states.allSatisfy { $0.avoidances == [nil, nil, .silent] })
+  }
+
+  @Test(arguments: [1, 2, 5, 20] as [Int64])
+  mutating func `a store that is slow all over is reachable, and has no outage`(delay: Int64) {
+    (delays, readDelay) = ([delay, delay, delay], 2 * delay)
+    run(Int(delay) + 1)
+
+    let states = run(300)
+
+    #expect(avoidsNone(states) && states.allSatisfy { $0.isReachable && $0.outage == nil })
+  }
+
+  @Test mutating func `a store without a quorum has an outage until a read succeeds`() {
+    readDelay = .max
+
+    let states = run(15) { member, _ in member == 0 ? .noLeader : .noResponse }
+    readDelay = 0
+    run(1)
+
+    #expect(avoidsNone(states) && states[20].outage == nil && !states[20].isReachable)
+    #expect(states.last?.outage?.contains("cannot be reached (b, c)") == true)
+    #expect(health.outage == nil && health.isReachable)
+  }
+
+  @Test mutating func `members that come back one by one after an outage are not avoided`() {
+    let states = run(30) { member, round in round > 10 + Int64(member) ? .revision(round) : .noLeader }
+
+    #expect(avoidsNone(states))
+  }
+
+  @Test mutating func `neither a restore nor a hidden revision is taken for a lag`() {
+    let states = run(20) { member, round in .revision(member == 0 ? 0 : round < 10 ? 1000 : round) }
+
+    #expect(avoidsNone(states) && health.revision == 20)
+  }
+
+  @Test mutating func `missed pings count at once, and their return replaces a probe that hangs`() {
+    _ = health.recordPings(of: 0, areMissed: true)
+    #expect(health.avoidances == [.silent, nil, nil])
+    delays[0] = .max
+    run(5)
+
+    let reconnects = health.recordPings(of: 0, areMissed: false)
+
+    #expect(reconnects)
+  }
+}
