@@ -761,7 +761,7 @@ let moduleTests: [Target] = [
   tests("HTTP2", in: .network, ["TestSupport", nio, nioEmbedded, nioPosix], exclude: ["interop"]),
   tests("HTTP", in: .network, ["PKI", "TLS", "TestSupport", nio, nioPosix]),
   tests("FailureDetection", in: .network, ["Sockets", "TestSupport", logging, nio, nioPosix]),
-  tests("LoadBalancer", in: .network, ["HTTP", "PKI", nio, nioPosix]),
+  tests("LoadBalancer", in: .network, ["FailureDetection", "HTTP", "PKI", nio, nioPosix]),
   tests("ConnectionReset", in: .network, ["RawPackets", nio]),
   tests("Netlink", in: .network),
   tests("PKI", in: .network),
@@ -834,8 +834,8 @@ let moduleTests: [Target] = [
   tests(
     "APIServer", in: .apiServer,
     [
-      "Bytes", "EtcdClient", "HTTP", "Host", "KubeAccess", "KubeObject", "KubeSchema", "KubeStorage", "PKI",
-      "Strategies", "TLS", "ValidationCore", "WatchCache", nio, nioPosix,
+      "Bytes", "EtcdClient", "FailureDetection", "HTTP", "Host", "KubeAccess", "KubeObject", "KubeSchema",
+      "KubeStorage", "PKI", "Strategies", "TLS", "ValidationCore", "WatchCache", nio, nioPosix,
     ]),
   tests("AdmissionExpressions", in: .apiServer, ["CEL", "KubeAccess", "KubeObject"]),
   tests(

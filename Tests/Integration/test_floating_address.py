@@ -187,6 +187,22 @@ def test_a_holder_whose_process_ends_or_freezes_loses_the_address(hosts, signal)
     assert any(f"{MASTERS[first]} {cause}" in balancers.log(host) for host in MASTERS)
 
 
+@pytest.mark.real_nodes
+@pytest.mark.slow
+def test_a_holder_that_is_cut_off_for_a_second_keeps_its_clients(hosts):
+    balancers = Balancers(hosts, IPV4)
+    balancers.start()
+    first = balancers.settled_holder()
+    kept = balancers.connect()
+
+    with hosts.cut_off(first):
+        kept.request("POST", "/")
+        time.sleep(1)
+
+    assert kept.getresponse().status == 200
+    assert balancers.holders() == [first]
+
+
 class Writer(Client):
     """Repeats no request, and opens a new connection only when its last was closed."""
 

@@ -136,6 +136,23 @@ def test_a_frozen_server_leaves_the_service_and_its_idle_watches_are_reset(serve
     servers.settle()
 
 
+@pytest.mark.slow
+def test_a_paused_server_leaves_the_service_and_keeps_its_watches(servers):
+    servers.settle()
+    watch = servers.watch_at(servers.second)
+
+    servers.second.signal(signal.SIGSTOP)
+    try:
+        eventually(lambda: servers.endpoints() == {NODE})
+    finally:
+        servers.second.signal(signal.SIGCONT)
+    servers.settle()
+    servers.net.api.done("POST", CONFIG_MAPS, {"metadata": {"name": "none"}})
+    servers.net.api.done("DELETE", CONFIG_MAPS + "/none")
+
+    assert [json.loads(watch.readline())["type"] for _ in range(2)] == ["ADDED", "DELETED"]
+
+
 def test_a_server_whose_connections_to_the_store_hang_steps_aside_until_they_work(servers):
     servers.settle()
     watch = servers.watch(servers.second)
@@ -192,7 +209,7 @@ def test_servers_that_cannot_ping_each_other_both_stay(servers):
         )
 
     before = reports()
-    # The second server's pings of itself are lost too, but it is fit, and so it returns.
+    # The second server is fit, and so it returns.
     with servers.dropping(f"udp dport {servers.port} ip daddr {GATEWAY}"):
         eventually(lambda: reports() > before)
         eventually(lambda: servers.endpoints() == {NODE, GATEWAY})

@@ -14,6 +14,7 @@ import Testing
     "Network/HTTP2/HPACK", "Network/HTTP2/Frames", "Network/FailureDetection/Core", "Tools/Checkers",
     "Network/ConnectionReset/Core", "Kubernetes/AddressAnnouncement/Packets",
     "APIServer/FloatingAddress/Core", "APIServer/MasterJoin/Core", "APIServer/KubeStorage/Health/Core",
+    "APIServer/APIServer/Bootstrap/Core",
     "Kubernetes/KubeSchema", "Kubernetes/KubeObject", "Kubernetes/KubePatch", "Kubernetes/Regex",
     "Kubernetes/CEL", "Kubernetes/KubeCEL", "Kubernetes/CELCost", "Kubernetes/StringFormats",
     "Kubernetes/Fencing", "APIServer/ValidationRules", "APIServer/APIServer/Health/Core",

@@ -54,6 +54,7 @@ SUBJECTS = {
     "test_etcd_command.py": f"{COMMANDS} Store/EtcdFlags Store/Member Base/Host",
     "test_etcd_snapshots.py": f"{STORE} Commands/StoreCommands",
     "test_etcdctl.py": STORE,
+    "test_draining.py": "Network/* APIServer/APIServer",
     "test_floating_address.py": "APIServer/FloatingAddress Kubernetes/AddressAnnouncement Network/*",
     "test_flow_control.py": "APIServer/FlowControl APIServer/APIServer",
     "test_garbage.py": "Network/HTTP2 Store/EtcdServer Store/Member",

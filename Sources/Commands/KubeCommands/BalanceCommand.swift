@@ -16,9 +16,9 @@ struct BalanceCommand: AsyncParsableCommand {
     abstract: "Run a TCP load balancer for several API servers.",
     discussion: """
       Run it on the same machine as kubectl or any other client that accepts only one server address. Each \
-      connection is forwarded unchanged to an API server that is ready. If a server stops responding, its \
-      connections are reset so that their clients reconnect to another. `tern up` starts a load balancer \
-      itself.
+      connection is forwarded unchanged to an API server that is ready. If a server stops responding, new \
+      connections go to the others. If it stays silent, its connections are reset so that their clients \
+      reconnect. `tern up` starts a load balancer itself.
 
       With --floating, run it on every master with the same flags. One of them holds the address of --listen, \
       and another takes it over when that machine is lost.
@@ -42,9 +42,17 @@ struct BalanceCommand: AsyncParsableCommand {
     help: ArgumentHelp(
       """
       Time without a response to pings after which a server, or the holder of a floating address, is \
-      left. It grows up to five times for one that has been slow. (default: 200ms)
+      left. It grows up to five times for one that has been slow. (default: 200ms, and see --reset-timeout)
       """, valueName: "duration"))
   var failureTimeout: DurationArgument?
+
+  @Option(
+    help: ArgumentHelp(
+      """
+      Least time without a sign of life before connections are reset or a floating address moves. Until \
+      then only new connections avoid a server. (default: --failure-timeout if given, otherwise 2s)
+      """, valueName: "duration"))
+  var resetTimeout: DurationArgument?
 
   @OptionGroup(title: "Floating address") var floating: FloatingOptions
 
@@ -56,11 +64,19 @@ struct BalanceCommand: AsyncParsableCommand {
     guard (servers == nil) != (serversFile == nil) else {
       throw ValidationError("give either --servers or --servers-file")
     }
-    if let timeout = failureTimeout?.duration,
-      !(Duration.milliseconds(50) ... .seconds(3600)).contains(timeout)
-    {
-      throw ValidationError("--failure-timeout: expected a duration between 50ms and 1h")
+    for (flag, timeout) in [("--failure-timeout", failureTimeout), ("--reset-timeout", resetTimeout)] {
+      guard let timeout, !(Duration.milliseconds(50) ... .seconds(3600)).contains(timeout.duration) else {
+        continue
+      }
+      throw ValidationError("\(flag): expected a duration between 50ms and 1h")
     }
+  }
+
+  private var bounds: FailureDetector.Bounds {
+    let usual = FailureDetector.Bounds()
+    return FailureDetector.Bounds(
+      minimum: failureTimeout?.duration ?? usual.minimum,
+      cut: (resetTimeout ?? failureTimeout)?.duration ?? usual.cut)
   }
 
   func run() async throws {
@@ -75,8 +91,6 @@ struct BalanceCommand: AsyncParsableCommand {
     let targets = try readServers()
     let logger = Logger(
       label: "tern.balance", name: "balancer", LogConfiguration(level: .info, format: .text))
-    let bounds =
-      failureTimeout.map { FailureDetector.Bounds(minimum: $0.duration) } ?? FailureDetector.Bounds()
     let election = try floating.prepare(address, bounds: bounds, logger: logger)
     let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
     var limits = LoadBalancer.Limits()

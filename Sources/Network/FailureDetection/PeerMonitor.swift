@@ -36,8 +36,13 @@ package final class PeerMonitor: Sendable {
   /// A ping's token is this plus the index of its peer. Whoever does not see the pings cannot forge a response.
   private let firstToken = UInt64.random(in: 0...UInt64.max)
   private let state: Mutex<State>
+  private let onTick: @Sendable () -> Void
 
-  package init(_ peers: [Peer], settings: PeerLiveness.Settings) {
+  /// `onTick` runs on the thread of the pings, at least once in each round. It must not block.
+  package init(
+    _ peers: [Peer], settings: PeerLiveness.Settings, onTick: @escaping @Sendable () -> Void = {}
+  ) {
+    self.onTick = onTick
     self.peers = peers
     let addresses = peers.map { try? SocketAddress(ipAddress: $0.host, port: $0.port) }
     let liveness = PeerLiveness(count: peers.count, settings: settings, jitter: .random(in: 0.75...1.25))
@@ -67,6 +72,9 @@ package final class PeerMonitor: Sendable {
 
   /// In the order of `peers`.
   package var verdicts: [PeerVerdict] { state.withLock { peers.indices.map($0.liveness.verdict) } }
+
+  /// For how long the healthiest server has been healthy.
+  package var longestHealth: Duration { state.withLock { $0.liveness.longestHealth(at: PingSocket.uptime) } }
 
   /// Postpones the cut of a server from which data has arrived. It takes a lock.
   package func recordProgress(of index: Int) { state.withLock { $0.liveness.recordProgress(of: index) } }
@@ -113,6 +121,7 @@ package final class PeerMonitor: Sendable {
       case .report, .verdict: for observer in observers.values { observer(output) }
       }
     }
+    onTick()
     scheduleTick()
   }
 
@@ -132,11 +141,9 @@ package final class PeerMonitor: Sendable {
 
   private func socket(for family: NIOBSDSocket.ProtocolFamily) -> EventLoopFuture<DatagramSender>? {
     if let socket = state.withLock({ $0.sockets[family] }) { return socket }
-    guard let any = try? SocketAddress(ipAddress: family == .inet6 ? "::" : "0.0.0.0", port: 0) else {
+    guard let socket = PingSocket.open(family, receive: { [weak self] in self?.receive($0) }) else {
       return nil
     }
-    // The sender is not checked, because a server with several addresses may respond from another.
-    let socket = PingSocket.bind(to: any) { [weak self] ping, _, _ in self?.receive(ping) }
     state.withLock { $0.sockets[family] = socket }
     socket.flatMap(\.channel.closeFuture).whenComplete { [weak self] _ in
       self?.state.withLock { $0.sockets[family] = nil }
@@ -144,8 +151,9 @@ package final class PeerMonitor: Sendable {
     return socket
   }
 
-  private func receive(_ ping: Ping) {
-    guard let response = ping.response, let index = Int(exactly: ping.token &- firstToken),
+  private func receive(_ datagram: ByteBuffer) {
+    guard let ping = Ping(decoding: datagram), let response = ping.response,
+      let index = Int(exactly: ping.token &- firstToken),
       index < peers.count
     else { return }
     let hasMoved = state.withLock { state in

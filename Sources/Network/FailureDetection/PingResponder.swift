@@ -7,16 +7,22 @@ package struct PingResponder: Sendable {
   private let sockets: [any Channel]
 
   /// A port that cannot be bound is logged, and is no failure: clients then depend on their own timeouts.
-  /// `condition` runs for each ping, so it must not block.
+  /// `condition` runs for each ping, and `drain` with the token of each `DrainNotice`, so they must not block.
   package static func start(
     on addresses: [SocketAddress], logger: Logger,
-    condition: @escaping @Sendable () -> ServerCondition = { .fit }
+    condition: @escaping @Sendable () -> ServerCondition = { .fit },
+    drain: @escaping @Sendable (UInt64) -> DrainNotice.Kind? = { _ in nil }
   ) async -> PingResponder {
     let pace = NIOLoopBoundBox.makeBoxSendingValue(PingPace(), eventLoop: PingSocket.loop)
     var sockets: [any Channel] = []
     for address in addresses where address.port != nil {
-      let binding = PingSocket.bind(to: address) { ping, sender, socket in
-        guard ping.response == nil else { return }
+      let binding = PingSocket.bind(to: address) { datagram, sender, socket in
+        if let notice = DrainNotice(decoding: datagram), notice.kind == .request,
+          let kind = drain(notice.token)
+        {
+          socket.send(DrainNotice(token: notice.token, kind: kind).encoded, to: sender)
+        }
+        guard let ping = Ping(decoding: datagram), ping.response == nil else { return }
         pace.value.recordPing(at: PingSocket.uptime)
         let response = Ping.Response(condition: condition(), pace: pace.value.pace)
         socket.send(Ping(token: ping.token, response: response).encoded, to: sender)

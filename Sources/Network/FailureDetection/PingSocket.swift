@@ -14,9 +14,18 @@ enum PingSocket {
   /// The time for the core's decisions.
   static var uptime: Duration { .nanoseconds(NIODeadline.now().uptimeNanoseconds) }
 
-  /// `receive` runs on `loop`, with each ping, its sender and the socket.
+  /// A client's socket. The sender is not checked, because a server with several addresses may respond from another.
+  static func open(
+    _ family: NIOBSDSocket.ProtocolFamily, receive: @escaping @Sendable (ByteBuffer) -> Void
+  ) -> EventLoopFuture<DatagramSender>? {
+    let any = try? SocketAddress(ipAddress: family == .inet6 ? "::" : "0.0.0.0", port: 0)
+    return any.map { bind(to: $0) { datagram, _, _ in receive(datagram) } }
+  }
+
+  /// `receive` runs on `loop`, with each datagram, its sender and the socket.
   static func bind(
-    to address: SocketAddress, receive: @escaping @Sendable (Ping, SocketAddress, DatagramSender) -> Void
+    to address: SocketAddress,
+    receive: @escaping @Sendable (ByteBuffer, SocketAddress, DatagramSender) -> Void
   ) -> EventLoopFuture<DatagramSender> {
     DatagramBootstrap(group: loop)
       .channelInitializer { channel in
@@ -33,15 +42,15 @@ private final class PingHandler: ChannelInboundHandler {
   typealias InboundIn = AddressedEnvelope<ByteBuffer>
 
   private let socket: DatagramSender
-  private let receive: (Ping, SocketAddress, DatagramSender) -> Void
+  private let receive: (ByteBuffer, SocketAddress, DatagramSender) -> Void
 
-  init(_ socket: DatagramSender, receive: @escaping (Ping, SocketAddress, DatagramSender) -> Void) {
+  init(_ socket: DatagramSender, receive: @escaping (ByteBuffer, SocketAddress, DatagramSender) -> Void) {
     self.socket = socket
     self.receive = receive
   }
 
   func channelRead(context: ChannelHandlerContext, data: NIOAny) {
     let envelope = unwrapInboundIn(data)
-    if let ping = Ping(decoding: envelope.data) { receive(ping, envelope.remoteAddress, socket) }
+    receive(envelope.data, envelope.remoteAddress, socket)
   }
 }

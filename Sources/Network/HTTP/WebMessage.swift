@@ -19,6 +19,8 @@ package struct WebRequest: Sendable {
   package var remoteAddress: String
   package var body: WebBody
   package var authority: String
+  /// Nil for a request that did not come over a connection.
+  package var drain: ConnectionDrain?
   var exchange: ServerExchange?
 
   package init(

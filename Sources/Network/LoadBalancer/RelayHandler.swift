@@ -1,3 +1,4 @@
+internal import HTTP
 internal import NIOCore
 
 /// One side of a connection that is carried through. What comes in here leaves at the other side; a side that
@@ -9,32 +10,67 @@ final class RelayHandler: ChannelDuplexHandler {
   typealias OutboundIn = ByteBuffer
   typealias OutboundOut = ByteBuffer
 
-  /// An event for the client's side of a `pair`: close the connection when it seems to have no request under way.
-  struct Drain {
-    var start: NIODeadline
+  /// An event for the client's side.
+  enum Drain {
+    /// Close the connection when it seems to have no request under way.
+    case byGuess
+    /// The server will close it.
+    case byServer
   }
+
+  /// One TLS record.
+  private static let maxGreetingBytes = 5 + (16 << 10)
+  private static let progressInterval = TimeAmount.milliseconds(25)
 
   private var partner: RelayHandler?
   private var context: ChannelHandlerContext?
   private var wantsRead = false
-  private var onFirstRead: (() -> Void)?
   private let facesServer: Bool
-  /// These are set only on the client's side of a `pair`.
+  /// These are set only on the server's side.
+  private var onFirstRead: ((_ token: UInt64?) -> Void)?
+  private var onProgress: (() -> Void)?
+  private var nextProgressAt = NIODeadline.distantPast
+  /// These are set only on the client's side. `greeting` is all that the client has sent, until a server responds.
+  private var greeting: ByteBuffer?
   private var activity: ConnectionActivity?
-  private var drain: Drain?
+  private var drainingSince: NIODeadline?
   private var closing: Scheduled<Void>?
 
   private init(facesServer: Bool) {
     self.facesServer = facesServer
   }
 
-  static func pair(onFirstResponse: @escaping () -> Void) -> (client: RelayHandler, server: RelayHandler) {
-    let (one, other) = (RelayHandler(facesServer: false), RelayHandler(facesServer: true))
-    other.onFirstRead = onFirstResponse
-    one.activity = ConnectionActivity(openedAt: .now())
-    one.partner = other
-    other.partner = one
-    return (one, other)
+  static func clientSide() -> RelayHandler {
+    let handler = RelayHandler(facesServer: false)
+    handler.activity = ConnectionActivity(openedAt: .now())
+    handler.greeting = ByteBuffer()
+    return handler
+  }
+
+  /// Makes `server` the other side of this client. `onFirstResponse` gets the `ConnectionToken`.
+  func attach(
+    _ server: any Channel, onFirstResponse: @escaping (UInt64?) -> Void, onProgress: @escaping () -> Void
+  ) throws {
+    // The client has left, or has sent too much while it had no server.
+    guard context != nil, let greeting else { throw ChannelError.ioOnClosedChannel }
+    let other = RelayHandler(facesServer: true)
+    (other.onFirstRead, other.onProgress) = (onFirstResponse, onProgress)
+    try server.pipeline.syncOperations.addHandler(other)
+    (partner, other.partner) = (other, self)
+    if greeting.readableBytes > 0 { server.writeAndFlush(greeting, promise: nil) }
+    readAgain()
+  }
+
+  /// Leaves the server if another can take its place, and returns whether it did. A ClientHello has no effect, so it
+  /// can be sent twice.
+  func detach() -> Bool {
+    guard let greeting, greeting.readableBytes == 0 || ConnectionToken.read(from: greeting) != nil else {
+      return false
+    }
+    partner?.onFirstRead = nil
+    partner?.partner = nil
+    partner = nil
+    return true
   }
 
   /// A pair in which either side may close its output and still receive.
@@ -54,7 +90,13 @@ final class RelayHandler: ChannelDuplexHandler {
   }
 
   func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-    onFirstRead.take()?()
+    onFirstRead.take()?(partner?.greeting.take().flatMap(ConnectionToken.read))
+    greeting?.writeImmutableBuffer(unwrapInboundIn(data))
+    if greeting?.readableBytes ?? 0 > Self.maxGreetingBytes { greeting = nil }
+    if let onProgress, .now() >= nextProgressAt {
+      nextProgressAt = .now() + Self.progressInterval
+      onProgress()
+    }
     (facesServer ? partner : self)?.received(unwrapInboundIn(data).readableBytes, fromServer: facesServer)
     partner?.context?.write(data, promise: nil)
   }
@@ -67,11 +109,12 @@ final class RelayHandler: ChannelDuplexHandler {
       if facesServer {
         context.close(promise: nil)
       } else {
+        greeting = nil
         partner?.context?.close(mode: .output, promise: nil)
       }
     }
     if let event = event as? Drain {
-      drain = event
+      drainingSince = event == .byGuess ? drainingSince ?? .now() : nil
       scheduleClose()
     }
     context.fireUserInboundEventTriggered(event)
@@ -97,9 +140,9 @@ final class RelayHandler: ChannelDuplexHandler {
   }
 
   private func scheduleClose() {
-    guard let drain, let context else { return }
-    closing?.cancel()
-    guard let time = activity?.closingTime(drainingSince: drain.start) else { return }
+    closing.take()?.cancel()
+    guard let drainingSince, let context else { return }
+    guard let time = activity?.closingTime(drainingSince: drainingSince) else { return }
     closing = context.eventLoop.assumeIsolated().scheduleTask(deadline: time) {
       // A client that reads slowly holds the server back, which is silent then in the middle of a response.
       guard self.context?.channel.isWritable == true else { return self.received(0, fromServer: true) }

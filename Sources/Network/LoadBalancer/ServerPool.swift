@@ -1,7 +1,11 @@
+package import FailureDetection
 package import NIOCore
 import Timing
 
-/// Which server takes the next connection. Opens nothing itself; its owner tells it what became of each.
+/// Decides which server takes the next connection, and what becomes of those that a server has.
+///
+/// Pings give a verdict quickly. Probes of `/readyz` are slower, but also work with kube-apiserver, and find faults
+/// that only TCP has. A server loses connections only if their clients can turn to a better one.
 ///
 /// Invariant: a server is asked again after a refusal only when its rest is over, unless all of them rest.
 package struct ServerPool: Sendable {
@@ -24,10 +28,16 @@ package struct ServerPool: Sendable {
     var restsUntil: NIODeadline = .uptimeNanoseconds(0)
     /// Probes that failed one after the other.
     var failedProbes = 0
-    /// Set while its pings fail: how many probes in a row have found it ready all the same.
-    var readyProbesSinceFailure: Int?
+    /// The same, of those that got a response.
+    var notReadyProbes = 0
+    var pings = PeerVerdict.use
+    /// How many probes in a row have found it ready since the last verdict of the pings.
+    var readyProbes = 0
+    /// When data last came from it on a client's connection.
+    var lastProgressAt = NIODeadline.distantPast
+    var drainingSince: NIODeadline?
 
-    var effectiveHealth: Health { readyProbesSinceFailure == nil ? health : max(health, .notReady) }
+    var effectiveHealth: Health { pings == .use ? health : max(health, pings == .cut ? .silent : .notReady) }
   }
 
   private static let backoff = Backoff(initial: .milliseconds(200), maximum: .seconds(5))
@@ -35,6 +45,8 @@ package struct ServerPool: Sendable {
   private static let probesToFail = 2
   /// After this many, it is the pings that are broken, as by a new firewall rule.
   private static let probesToOverrulePings = 15
+  /// A server that drains, or whose probes time out, is cut when it has sent its clients nothing for this long.
+  private static let stallTime = TimeAmount.seconds(2)
 
   private var servers: [Server]
   /// Among equals the next one, so that a first few connections are spread.
@@ -90,34 +102,41 @@ package struct ServerPool: Sendable {
     servers[server].restsUntil = now + TimeAmount(Self.backoff.delay(afterFailures: servers[server].refusals))
   }
 
-  /// Records what pings have shown. Returns whether the server's connections should be closed, which they are only if
-  /// their clients can turn to a healthy server.
-  package mutating func pinged(_ server: Int, hasFailed: Bool) -> Bool {
-    servers[server].readyProbesSinceFailure = hasFailed ? 0 : nil
-    return hasFailed && hasHealthyServer
+  package mutating func progressed(_ server: Int, at now: NIODeadline) {
+    servers[server].lastProgressAt = now
   }
 
-  /// Returns whether the server's connections should be closed. They are when it becomes unhealthy. Those that
-  /// it gets later, for lack of a better server, are closed once there is one.
-  package mutating func probed(_ server: Int, _ health: Health) -> Bool {
-    if let count = servers[server].readyProbesSinceFailure {
-      let next = health == .ready ? count + 1 : 0
-      servers[server].readyProbesSinceFailure = next < Self.probesToOverrulePings ? next : nil
-    }
-    guard health != .ready else {
-      servers[server].health = .ready
-      servers[server].failedProbes = 0
-      servers[server].restsUntil = .uptimeNanoseconds(0)
-      return false
-    }
-    guard health != .stopping else {
-      (servers[server].health, servers[server].failedProbes) = (.stopping, 0)
-      return false
-    }
-    servers[server].failedProbes += 1
-    guard servers[server].failedProbes >= Self.probesToFail else { return false }
-    servers[server].health = health
-    return servers[server].failedProbes == Self.probesToFail
-      || servers.contains { $0.isListed && $0.health < health }
+  package mutating func pinged(_ server: Int, _ verdict: PeerVerdict) {
+    (servers[server].pings, servers[server].readyProbes) = (verdict, 0)
+  }
+
+  /// Call it when the pings start over, since nothing would take their verdicts back.
+  package mutating func forgetPings() {
+    for index in servers.indices { servers[index].pings = min(servers[index].pings, .avoid) }
+  }
+
+  package mutating func probed(_ index: Int, _ health: Health) {
+    var server = servers[index]
+    server.readyProbes = health == .ready ? server.readyProbes + 1 : 0
+    server.notReadyProbes = health == .notReady ? server.notReadyProbes + 1 : 0
+    server.failedProbes = health == .ready || health == .stopping ? 0 : server.failedProbes + 1
+    if server.failedProbes == 0 || server.failedProbes >= Self.probesToFail { server.health = health }
+    if server.readyProbes >= Self.probesToOverrulePings, server.pings != .drain { server.pings = .use }
+    if health == .ready { server.restsUntil = .uptimeNanoseconds(0) }
+    servers[index] = server
+  }
+
+  /// Returns what to do with the server's connections. Call it after each piece of news, and while it says `.drain`.
+  package mutating func judge(_ index: Int, at now: NIODeadline) -> PeerVerdict {
+    let server = servers[index]
+    let hasBetter = servers.contains { $0.isListed && $0.effectiveHealth < server.effectiveHealth }
+    let isUnfit = server.pings == .drain || server.notReadyProbes >= Self.probesToFail
+    let drainingSince = isUnfit && hasHealthyServer ? server.drainingSince ?? now : nil
+    servers[index].drainingSince = drainingSince
+    guard hasBetter else { return .use }
+    let isStalled = now >= server.lastProgressAt + Self.stallTime
+    if server.pings == .cut || (server.health == .silent && isStalled) { return .cut }
+    guard let drainingSince else { return .avoid }
+    return isStalled && now >= drainingSince + Self.stallTime ? .cut : .drain
   }
 }

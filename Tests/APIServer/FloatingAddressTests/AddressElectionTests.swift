@@ -1,4 +1,5 @@
 import Bytes
+import FailureDetection
 import KubeObject
 import Testing
 
@@ -26,13 +27,51 @@ import Testing
 
     link.machines[first].isCutOff = true
 
-    let isReplaced = link.run(for: .milliseconds(350)) { $0.holders.count == 2 }
+    let isReplaced = link.run(for: .milliseconds(2200)) { $0.holders.count == 2 }
     let isReleased = link.run(for: AddressElection.lease) { !$0.holders.contains(first) }
     link.run(for: .seconds(5))
     link.machines[first].isCutOff = false
     link.run(for: .seconds(5))
     #expect(isReplaced && isReleased)
     #expect(link.holders.count == 1 && link.takeovers == 2)
+  }
+
+  @Test(arguments: seeds, [true, false])
+  func `pauses of any machine move nothing, even if the store is slow to return`(seed: UInt64, isFrozen: Bool)
+  {
+    var link = SimulatedLink(seed: seed)
+    let holders = link.holders
+
+    for round in 0..<15 {
+      let index = round % 3
+      (link.machines[index].isCutOff, link.machines[index].isFrozen) = (true, isFrozen)
+      link.hasQuorum = round.isMultiple(of: 2)
+      link.run(for: .milliseconds(400 + round / 3 * 300))
+      (link.machines[index].isCutOff, link.machines[index].isFrozen) = (false, false)
+      link.run(for: .milliseconds(1500))
+      link.hasQuorum = true
+      link.run(for: .milliseconds(1000 + link.random.next() % 500))
+    }
+
+    #expect(link.holders == holders && link.takeovers == 1)
+  }
+
+  @Test(arguments: seeds) func `a holder whose process has ended is replaced before the cut`(seed: UInt64) {
+    var link = SimulatedLink(seed: seed)
+
+    link.machines[link.holders[0]].hasExited = true
+    link.run(for: .milliseconds(1200))
+
+    #expect(link.takeovers == 2)
+  }
+
+  @Test(arguments: seeds) func `a short reset timeout moves the address early`(seed: UInt64) {
+    var link = SimulatedLink(seed: seed, bounds: FailureDetector.Bounds(cut: .milliseconds(200)))
+
+    link.machines[link.holders[0]].isCutOff = true
+    link.run(for: .milliseconds(350))
+
+    #expect(link.takeovers == 2)
   }
 
   @Test(arguments: seeds, [300, 700, 2000, 6000])
@@ -74,13 +113,13 @@ import Testing
     let first = link.holders[0]
 
     link.machines[first].isFrozen = true
-    link.run(for: .milliseconds(700))
+    link.run(for: .milliseconds(1800))
     link.machines[first].isFrozen = false
     link.run(for: .seconds(2))
     #expect(link.takeovers == 1)
 
     link.machines[first].isFrozen = true
-    link.run(for: .milliseconds(1200))
+    link.run(for: .milliseconds(2200))
     #expect(link.takeovers == 2)
     link.machines[first].isFrozen = false
     link.run(for: .milliseconds(200))
@@ -107,7 +146,7 @@ import Testing
     #expect(link.holders == [first])
 
     link.machines[(first + 2) % 3].hasReadyServer = true
-    link.run(for: .seconds(2))
+    link.run(for: .seconds(3))
 
     #expect(link.holders == [(first + 2) % 3])
   }

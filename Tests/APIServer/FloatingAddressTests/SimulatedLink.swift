@@ -44,11 +44,11 @@ struct SimulatedLink {
   private var pending: [(machine: Int, delivery: Delivery)] = []
 
   /// Starts with a settled holder.
-  init(seed: UInt64) {
+  init(seed: UInt64, bounds: FailureDetector.Bounds = .init()) {
     random = SplitMix64(seed: seed)
     machines = Self.addresses.map {
       let election = AddressElection(
-        own: $0, bounds: FailureDetector.Bounds(), seed: seed &+ UInt64($0.number), at: .seconds(100))
+        own: $0, bounds: bounds, seed: seed &+ UInt64($0.number), at: .seconds(100))
       return Machine(election: election)
     }
     run(for: .milliseconds(2000 + random.next() % 2000))
@@ -117,6 +117,10 @@ struct SimulatedLink {
       if includingNeighbors, passes(index, nil) { pending.append((index, .input(.neighborResponded))) }
       for other in holders where other != index && passes(index, other) {
         pending.append((index, .input(.addressClaimed)))
+      }
+    case .checkPort:
+      if holders.contains(where: { machines[$0].hasExited && passes(index, $0) }) {
+        pending.append((index, .input(.portRefused)))
       }
     case .announce:
       for other in machines.indices where other != index && passes(index, other) {

@@ -123,6 +123,20 @@ struct PeerLivenessTests {
     #expect(network.verdicts == [.avoid])
   }
 
+  @Test("A server that is unfit after a pause gets two seconds to recover")
+  func unfitAfterPause() {
+    var network = Network.settled
+    network.servers[0].isSilent = true
+    network.run(for: 1500)
+
+    network.servers[0] = Network.Server(response: Ping.Response(condition: .unfit))
+    network.run(for: 1900)
+    #expect(network.verdicts == [.avoid])
+
+    network.run(for: 400)
+    #expect(network.verdicts == [.avoid, .drain])
+  }
+
   @Test("An unfit server is drained, and cut only when it falls silent")
   func drain() {
     var network = Network.settled

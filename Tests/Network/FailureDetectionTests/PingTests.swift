@@ -16,6 +16,17 @@ struct PingTests {
     #expect(Ping(decoding: Ping(token: 7).encoded) == Ping(token: 7))
   }
 
+  @Test(
+    "So are those of a drain notice, which is no ping",
+    arguments: [(DrainNotice.Kind.request, UInt8(4)), (.busy, 5), (.idle, 6)])
+  func drainFormat(kind: DrainNotice.Kind, code: UInt8) {
+    let notice = DrainNotice(token: 0x0102_0304_0506_0708, kind: kind)
+    let datagram = ByteBuffer(bytes: Array("tern".utf8) + [1, code, 0, 0, 1, 2, 3, 4, 5, 6, 7, 8])
+
+    #expect(notice.encoded == datagram && DrainNotice(decoding: datagram) == notice)
+    #expect(Ping(decoding: datagram) == nil && DrainNotice(decoding: Ping(token: 7).encoded) == nil)
+  }
+
   @Test("A datagram of another length, protocol, version or kind is no ping")
   func garbage() {
     let bytes = Array(Ping(token: 7).encoded.readableBytesView)

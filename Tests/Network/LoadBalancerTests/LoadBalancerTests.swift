@@ -1,3 +1,4 @@
+import FailureDetection
 import HTTP
 import NIOCore
 import NIOPosix
@@ -5,6 +6,23 @@ import PKI
 import Testing
 
 @testable import LoadBalancer
+
+extension ServerPool {
+  /// Probes once a second from `start` on, and returns the verdict after each.
+  fileprivate mutating func verdicts(_ server: Int, _ probes: Health..., from start: Int64 = 10)
+    -> [PeerVerdict]
+  {
+    zip(probes, start...).map { health, second in
+      probed(server, health)
+      return judge(server, at: .uptimeNanoseconds(0) + .seconds(second))
+    }
+  }
+
+  fileprivate mutating func verdict(_ server: Int, pings: PeerVerdict) -> PeerVerdict {
+    pinged(server, pings)
+    return judge(server, at: .uptimeNanoseconds(0) + .seconds(10))
+  }
+}
 
 @Suite("Several API servers behind one address")
 struct LoadBalancerTests {
@@ -69,12 +87,29 @@ struct LoadBalancerTests {
     var pool = ServerPool(count: 2)
     pool.connected(1)
 
-    #expect([pool.probed(0, .silent), pool.probed(1, .silent)] == [false, false])
-    #expect([pool.probed(0, .silent), pool.probed(1, .silent)] == [true, true])
-    #expect([pool.probed(0, .silent), pool.probed(1, .notReady)] == [false, false])
+    _ = pool.verdicts(1, .silent, .silent)
+    #expect(pool.verdicts(0, .silent, .silent) == [.use, .use])
+    #expect(pool.verdicts(1, .notReady, .notReady) == [.use, .use])
 
     #expect(pool.choose(at: .now(), tried: []) == 1)
-    #expect([pool.probed(0, .silent), pool.probed(1, .notReady)] == [true, false])
+    #expect(pool.verdicts(0, .silent) == [.cut])
+  }
+
+  @Test func `a server whose probes time out keeps its connections while it sends data`() {
+    var pool = ServerPool(count: 2)
+
+    pool.progressed(0, at: .uptimeNanoseconds(0) + .seconds(11))
+
+    #expect(pool.verdicts(0, .silent, .silent, .silent, .silent) == [.use, .avoid, .avoid, .cut])
+  }
+
+  @Test func `a server that is not ready drains, and is cut when that makes no progress`() {
+    var pool = ServerPool(count: 2)
+    #expect(pool.verdicts(0, .silent, .notReady, .notReady, .notReady) == [.use, .avoid, .drain, .drain])
+
+    pool.progressed(0, at: .uptimeNanoseconds(0) + .seconds(13))
+
+    #expect(pool.verdicts(0, .notReady, .notReady, .ready, from: 14) == [.drain, .cut, .use])
   }
 
   @Test func `a server that is added gets connections once it is ready`() {
@@ -84,7 +119,7 @@ struct LoadBalancerTests {
     pool.list([0, 1])
 
     #expect(pool.choose(at: .now(), tried: []) == 0)
-    _ = pool.probed(1, .ready)
+    pool.probed(1, .ready)
     #expect(pool.choose(at: .now(), tried: []) == 1)
   }
 
@@ -95,7 +130,7 @@ struct LoadBalancerTests {
     pool.list([1])
 
     #expect(pool.choose(at: .now(), tried: [1]) == nil && pool.inUse == [0, 1])
-    #expect(pool.pinged(1, hasFailed: true) == false)
+    #expect(pool.verdict(1, pings: .cut) == .use)
     pool.closed(0)
     #expect(pool.inUse == [1])
   }
@@ -104,19 +139,19 @@ struct LoadBalancerTests {
     var pool = ServerPool(count: 2)
     pool.connected(1)
 
-    #expect([pool.pinged(0, hasFailed: true), pool.probed(0, .ready)] == [true, false])
+    #expect([PeerVerdict.avoid, .drain, .cut].map { pool.verdict(0, pings: $0) } == [.avoid, .drain, .cut])
     #expect(pool.choose(at: .now(), tried: []) == 1)
-    #expect([pool.pinged(1, hasFailed: true), pool.pinged(0, hasFailed: false)] == [false, false])
+    #expect([pool.verdict(1, pings: .cut), pool.verdict(0, pings: .use)] == [.use, .use])
     #expect(pool.choose(at: .now(), tried: []) == 0)
   }
 
   @Test func `a server that stays ready without responding to pings is used again`() {
     var pool = ServerPool(count: 2)
-    _ = pool.pinged(0, hasFailed: true)
+    pool.pinged(0, .avoid)
 
-    for _ in 0..<14 { _ = pool.probed(0, .ready) }
+    for _ in 0..<14 { pool.probed(0, .ready) }
     #expect(!pool.isHealthy(0))
-    _ = pool.probed(0, .ready)
+    pool.probed(0, .ready)
 
     #expect(pool.isHealthy(0))
   }
@@ -126,9 +161,9 @@ struct LoadBalancerTests {
     var pool = ServerPool(count: 2)
     pool.connected(1)
 
-    #expect((0..<3).map { _ in pool.probed(0, .stopping) } == [false, false, false])
+    #expect(pool.verdicts(0, .stopping, .stopping, .stopping) == [.avoid, .avoid, .avoid])
     #expect(pool.choose(at: .now(), tried: []) == 1)
-    #expect([pool.probed(0, .silent), pool.probed(0, .silent)] == [false, true])
+    #expect(pool.verdicts(0, .silent, .silent) == [.avoid, .cut])
   }
 
   @Test func `a drained connection is closed soon after a response, and never before it`() {

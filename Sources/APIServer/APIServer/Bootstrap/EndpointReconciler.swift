@@ -43,30 +43,27 @@ struct EndpointReconciler: Sendable {
     await withDiscardingTaskGroup { group in
       // Its rounds also restore endpoints that somebody has changed.
       group.addTask { await renewIdentity { trigger.yield() } }
-      group.addTask { await watchServers { trigger.yield() } }
       group.addTask {
-        for await failed in components.servers.failures.stream { await report(failed, by: server) }
+        await watchServers(ownKey: key) { mayBeDeleted in
+          if mayBeDeleted { components.servers.recordOwnDeletion() }
+          trigger.yield()
+        }
+      }
+      group.addTask {
+        for await _ in components.servers.failures.stream { await removeFailedServers(ownKey: key) }
       }
       group.addTask { for await _ in components.servers.withdrawals.stream { trigger.yield() } }
       var holder = Task { await hold(key, server) }
-      var previous: ServerEntry?
       for await _ in changes {
-        var own = previous
         let isWritten = await succeeds("write the endpoints") { () async throws(APIStatus) in
           let entries = try await storedServers()
-          own = entries.first { $0.server == server }
-          components.servers.include(entries.filter { $0.server != server })
+          components.servers.include(entries, own: server)
+          if components.servers.givesUpLease(of: entries.first { $0.server == server }) {
+            holder.cancel()
+            holder = Task { await hold(key, server) }
+          }
           try await write(entries)
         }
-        // The key can go while this server's lease is still being renewed: another has reported it as failed, or
-        // shares its address and port, and so its key. A server that has stepped aside lets its lease expire, since
-        // the others report it only once.
-        let isEndpoint = own?.hasFailed == false
-        if isEndpoint ? components.watches.refusal != nil : own != previous {
-          holder.cancel()
-          holder = Task { await hold(key, server) }
-        }
-        previous = own
         if !isWritten {
           try? await Task.sleep(for: Self.retryPause)
           trigger.yield()
@@ -118,38 +115,38 @@ struct EndpointReconciler: Sendable {
     }
   }
 
-  /// Each failure is reported once. If the server is alive and only out of this one's reach, it puts itself back and
-  /// stays. If the report is lost and the server is dead, its lease expires.
-  private func report(_ failed: KubernetesEndpoints.Server, by own: KubernetesEndpoints.Server) async {
-    // The second attempt is for a lease that expires between the read and the write.
-    for _ in 0..<2 {
-      guard let entries = try? await storedServers(), components.servers.hasFailed(failed),
-        let report = ServerEntry.report(failed, by: own, among: entries)
-      else { return }
+  /// What fails here stays due, and is tried again.
+  private func removeFailedServers(ownKey: [UInt8]) async {
+    guard let entries = try? await storedServers() else { return }
+    for removal in components.servers.removals(among: entries) {
+      let (server, conditions) = (removal.server, removal.conditions)
       let write = StoreWrite(
-        key: prefix + failed.key.utf8, value: Self.encoded(failed.failureReport),
-        modRevision: report.replacedRevision, ttl: KubernetesEndpoints.reportSeconds)
-      let condition = WriteCondition(key: prefix + own.key.utf8, modRevision: report.ownRevision)
-      switch try? await components.store.commit(write, if: condition) {
-      case .conflict(current: nil): continue
-      case .done:
-        return logger.notice(
-          "an API server is silent or unfit; pods now use the others",
-          metadata: ["endpoint": "\(failed.endpoint)"])
-      default: return
-      }
+        key: prefix + server.key.utf8, value: removal.cuts ? Self.encoded(server.failureReport) : nil,
+        modRevision: conditions.replacedRevision, ttl: removal.cuts ? KubernetesEndpoints.reportSeconds : nil)
+      let condition = WriteCondition(key: ownKey, modRevision: conditions.ownRevision)
+      guard case .done = try? await components.store.commit(write, if: condition) else { continue }
+      logger.notice(
+        removal.cuts
+          ? "an API server has not recovered; its connections from pods are reset"
+          : "an API server is silent or unfit; pods now use the others",
+        metadata: ["endpoint": "\(server.endpoint)"])
     }
   }
 
-  private func watchServers(_ changed: () -> Void) async {
+  private func watchServers(ownKey: [UInt8], _ changed: (_ mayBeDeleted: Bool) -> Void) async {
+    var isFirst = true
     while !Task.isCancelled {
       let store = components.store
       if let revision = try? await store.currentRevision(),
         let watch = try? await store.watch(prefix: prefix, after: revision)
       {
         defer { watch.cancel() }
-        changed()
-        while let event = try? await watch.next() { if case .changes = event { changed() } }
+        changed(!isFirst)
+        isFirst = false
+        while let event = try? await watch.next() {
+          guard case .changes(let changes, _) = event else { continue }
+          changed(changes.contains { $0.kind == .delete && $0.object.key == ownKey })
+        }
       }
       try? await Task.sleep(for: Self.retryPause)
     }

@@ -4,7 +4,7 @@ internal import KubeObject
 ///
 /// Each server keeps an object under `leasePrefix` on a lease of the store. Every server makes the same Endpoints
 /// and EndpointSlices of those objects, so it does not matter who writes. kube-apiserver uses the same place, and
-/// both may serve one cluster. A server that finds another failed replaces that one's object by a report.
+/// both may serve one cluster. `EndpointRemovals` decides when a server removes another's object.
 struct KubernetesEndpoints: Sendable {
   struct Server: Hashable {
     var address: IPAddress

@@ -1,37 +1,34 @@
 internal import FailureDetection
+internal import Host
 internal import KubeObject
 internal import Logging
 internal import Metrics
 internal import Synchronization
 
-/// Pings the API servers of the cluster, and tells which of the others have failed.
-///
-/// This server is among them. So it is its own witness when it finds another silent, and it fails by the same rule
-/// as in the eyes of its clients: when it has been unfit for a second while another is healthy. It then *steps aside*:
-/// it is not ready, and serves no watches. Servers that are all unfit go on, so that clients see the cause.
+/// Pings the other API servers of the cluster, and feeds `Withdrawal`, `EndpointRemovals` and `OwnEntry`.
 final class ServerMonitor: ServerExtension {
   typealias Server = KubernetesEndpoints.Server
 
-  private struct Group {
-    /// This server follows them in `monitor`.
-    var others: [Server]
-    var monitor: PeerMonitor
+  private struct State {
+    var group: (others: [Server], monitor: PeerMonitor)?
+    var withdrawal = Withdrawal()
+    var removals = EndpointRemovals()
+    var own = OwnEntry()
   }
-
-  /// A server that has stepped aside returns when it has been fit for this long.
-  private static let recoveryTime = Duration.milliseconds(500)
 
   private let context: ServerContext
   private let fitness: FitnessMonitor
   private let watches: OpenWatches
-  private let group = Mutex<Group?>(nil)
-  /// Whether the store names no other server as an endpoint.
-  private let isAlone = Atomic(false)
-  private let changes = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
-  /// Yields another server once each time that it fails. For one consumer.
-  let failures = AsyncStream<Server>.makeStream(bufferingPolicy: .bufferingNewest(16))
-  /// Yields each time that this server steps aside. For one consumer.
+  /// Invariant: the peers of the group's monitor are its `others`, in their order.
+  private let state = Mutex(State())
+  /// They are carried out by `run`, because the thread of the pings must not wait for the log.
+  private let outputs = AsyncStream<Withdrawal.Output>.makeStream()
+  /// Yields while `removals` has work. For one consumer, as the next two.
+  let failures = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
+  /// Yields each time that this server steps aside.
   let withdrawals = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
+  /// Yields when this server is to drain its connections.
+  let drains = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
 
   init(_ context: ServerContext, fitness: FitnessMonitor, watches: OpenWatches) {
     self.context = context
@@ -40,76 +37,78 @@ final class ServerMonitor: ServerExtension {
     context.health.add(HealthChecks.Check("fitness", .readiness) { watches.refusal })
   }
 
-  /// Takes the other servers' entries, and starts to ping them if one is new. One that has left is pinged until then,
-  /// because its lease may have expired before it is found to have failed.
-  func include(_ entries: [ServerEntry]) {
-    isAlone.store(entries.allSatisfy(\.hasFailed), ordering: .relaxed)
-    let others = entries.map(\.server).filter { $0.port != nil }
-    let known = group.withLock { $0?.others ?? [] }
+  private static var now: Duration { .nanoseconds(Clocks.monotonicNanoseconds()) }
+
+  /// Takes all servers' entries, and starts to ping the others if one is new. One that has left is pinged until then,
+  /// because its entry goes before its connections are cut.
+  func include(_ entries: [ServerEntry], own: Server) {
+    let others = entries.map(\.server).filter { $0.port != nil && $0 != own }
+    let known = state.withLock { state in
+      state.removals.record(entries, own: own)
+      return state.group?.others ?? []
+    }
     guard !others.allSatisfy(known.contains) else { return }
-    let host = context.options.host
-    let own = PeerMonitor.Peer(
-      host: ["0.0.0.0", "::"].contains(host) ? "127.0.0.1" : host, port: context.options.port)
     // Servers with this one's address are on its machine, which may not have that address itself.
-    let advertised = IPAddress(context.options.advertisedAddress)
+    let local = ["0.0.0.0", "::"].contains(context.options.host) ? "127.0.0.1" : context.options.host
     let peers = others.map {
-      PeerMonitor.Peer(host: $0.address == advertised ? own.host : $0.address.text, port: $0.port ?? own.port)
+      PeerMonitor.Peer(host: $0.address == own.address ? local : $0.address.text, port: $0.port ?? 0)
     }
     var settings = PeerLiveness.Settings(isUrgent: true)
     settings.savesPings = true
-    let monitor = PeerMonitor(peers + [own], settings: settings)
-    monitor.addObserver { [failures = failures.continuation, changes = changes.continuation] change in
-      if case .failed(let index) = change, index < others.count { failures.yield(others[index]) }
-      changes.yield()
-    }
-    group.withLock { $0 = Group(others: others, monitor: monitor) }
-    changes.continuation.yield()
+    // This server's own fitness is the witness.
+    settings.needsWitness = false
+    let monitor = PeerMonitor(peers, settings: settings) { [weak self] in self?.observe() }
+    state.withLock { $0.group = (others, monitor) }
   }
 
-  func hasFailed(_ server: Server) -> Bool {
-    guard let group = group.withLock({ $0 }), let index = group.others.firstIndex(of: server) else {
-      return false
-    }
-    return group.monitor.failed.contains(index)
+  func removals(among entries: [ServerEntry]) -> [EndpointRemovals.Removal] {
+    state.withLock { $0.removals.due(among: entries, at: Self.now) }
   }
 
-  /// Whether this server may put itself into the endpoints. An unfit server is better than none.
+  func recordOwnDeletion() { state.withLock { $0.own.recordDeletion() } }
+
+  func givesUpLease(of entry: ServerEntry?) -> Bool {
+    state.withLock { $0.own.record(entry, isAside: $0.withdrawal.isAside) }
+  }
+
   var mayJoin: Bool {
-    isAlone.load(ordering: .relaxed) || (fitness.verdict == .fit && watches.refusal == nil)
+    let condition = fitness.condition
+    return state.withLock { $0.withdrawal.mayJoin(condition, isAlone: $0.removals.isAlone) }
   }
 
   func run() async {
-    var unfitAt: ContinuousClock.Instant?
-    for await _ in changes.stream {
-      // While it counts as failed, its fitness and the others' entries change without an event.
-      while !Task.isCancelled {
-        let hasFailed = group.withLock { $0 }.map { $0.monitor.failed.contains($0.others.count) } ?? false
-        if fitness.verdict != .fit { unfitAt = .now }
-        // A firewall that drops this server's pings of itself must not make it step aside.
-        let isUnfit = unfitAt.map { .now - $0 < Self.recoveryTime } ?? false
-        setAside(hasFailed && isUnfit && !isAlone.load(ordering: .relaxed))
-        guard hasFailed else { break }
-        try? await Task.sleep(for: .milliseconds(100))
+    for await output in outputs.stream {
+      switch output {
+      case .stepAside:
+        context.logger.warning("this server is unfit and another is healthy, so it ends its watches")
+        watches.refuse(because: "this API server is not in sync with the store; use another")
+        withdrawals.continuation.yield()
+      case .drain: drains.continuation.yield()
+      case .resume:
+        context.logger.notice("this server serves watches again")
+        watches.resume()
       }
     }
   }
 
-  private func setAside(_ isAside: Bool) {
-    guard isAside != (watches.refusal != nil) else { return }
-    if isAside {
-      context.logger.warning("this server is unfit and another is healthy, so it ends its watches")
-      watches.refuse(because: "this API server is not in sync with the store; use another")
-      withdrawals.continuation.yield()
-    } else {
-      context.logger.notice("this server serves watches again")
-      watches.resume()
+  private func observe() {
+    guard let (others, monitor) = state.withLock({ $0.group }) else { return }
+    let (condition, verdicts, health) = (fitness.condition, monitor.verdicts, monitor.longestHealth)
+    let (decided, hasRemovals) = state.withLock { state in
+      let now = Self.now
+      state.removals.observe(zip(others, verdicts), isFit: condition == .fit, at: now)
+      let seen = Withdrawal.Observation(
+        condition: condition, othersHealth: health, isAlone: state.removals.isAlone)
+      return (state.withdrawal.observe(seen, at: now), !state.removals.due(at: now).isEmpty)
     }
+    for output in decided { outputs.continuation.yield(output) }
+    if hasRemovals { failures.continuation.yield() }
   }
 
   func writeMetrics(into text: inout MetricText) {
     let name = "tern_apiserver_failure_timeout_seconds"
     text.family(name, .gauge, "Silence after which another API server is taken out of the endpoints.")
-    guard let group = group.withLock({ $0 }) else { return }
+    guard let group = state.withLock({ $0.group }) else { return }
     let failed = group.monitor.failed
     for (index, server) in group.others.enumerated() where !failed.contains(index) {
       guard let timeout = group.monitor.timeout(of: index) else { continue }

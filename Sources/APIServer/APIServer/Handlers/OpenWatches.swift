@@ -1,7 +1,7 @@
 internal import Synchronization
 internal import WatchCache
 
-/// The watches of an API server. It ends them when it stops or steps aside, so that their clients move to another.
+/// The watches of an API server. It ends them when it stops, so that their clients move to another.
 final class OpenWatches: Sendable {
   private struct State {
     var watchers: [UInt64: any CacheWatcher] = [:]
@@ -12,7 +12,7 @@ final class OpenWatches: Sendable {
     var isOpen: Bool { !isClosed && refusal == nil }
   }
 
-  /// Invariant: none is kept unless `isOpen`.
+  /// Invariant: none is added unless `isOpen`.
   private let state = Mutex(State())
 
   init() {}
@@ -33,17 +33,15 @@ final class OpenWatches: Sendable {
   /// Why new watches are refused, or nil.
   var refusal: String? { state.withLock { $0.refusal } }
 
-  func close() { endAll { $0.isClosed = true } }
-
-  /// Ends all watches, until `resume`.
-  func refuse(because reason: String) { endAll { $0.refusal = reason } }
+  /// Refuses new watches until `resume`. Those that are open end when their connection drains.
+  func refuse(because reason: String) { state.withLock { $0.refusal = reason } }
 
   func resume() { state.withLock { $0.refusal = nil } }
 
-  private func endAll(_ change: (inout State) -> Void) {
+  func close() {
     let open = state.withLock { state in
       defer { state.watchers = [:] }
-      change(&state)
+      state.isClosed = true
       return Array(state.watchers.values)
     }
     for watcher in open { watcher.cancel() }

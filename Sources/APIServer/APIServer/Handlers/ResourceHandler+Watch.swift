@@ -66,10 +66,12 @@ extension ResourceHandler {
       default: throw error.status
       }
     }
-    return .stream(status: 200, headers: headers) { [initial] out in
+    return .stream(status: 200, headers: headers) { [initial, drain = call.request.drain] out in
       let timer = timers.next().scheduleTask(in: .seconds(Int64(seconds))) { watcher.cancel() }
       let number = open.add(watcher)
+      let observer = drain?.addObserver { watcher.cancel() }
       defer {
+        if let observer { drain?.removeObserver(observer) }
         open.remove(number)
         timer.cancel()
         watcher.cancel()

@@ -65,7 +65,10 @@ package enum APIServerInstance {
     }
     let phase = Mutex(Phase.starting)
     let pings = await PingResponder.start(on: [server.address], logger: logger) {
-      [fitness = components.fitness] in phase.withLock { $0 == .serving } ? fitness.condition : .inTransition
+      [fitness = components.fitness] in
+      phase.withLock { $0 == .serving } ? fitness.condition : .inTransition
+    } drain: { token in
+      server.drainConnection(token).map { $0 ? .busy : .idle }
     }
     logger.info(
       "serving", metadata: ["address": "\(options.host):\(server.port)", "version": "\(ServerVersion.git)"])
@@ -83,7 +86,7 @@ package enum APIServerInstance {
       }
     }
     let endpoint = Task { await hooks.publishEndpoint() }
-    try? await Task.sleep(for: .seconds(Int64.max / 2_000_000_000))
+    for await _ in components.servers.drains.stream { server.drainConnections() }
     // From here on this task is cancelled: what has to wait does so in another.
     phase.withLock { $0 = .stopping }
     await Task.detached {

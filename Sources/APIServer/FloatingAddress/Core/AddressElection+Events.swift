@@ -10,6 +10,8 @@ extension AddressElection {
     case neighborResponded
     /// Another machine has announced the floating address, or responded to a probe for it.
     case addressClaimed
+    /// The result of `checkPort`, if nothing listens.
+    case portRefused
     case servers(isAnyReady: Bool)
     case stop
   }
@@ -21,6 +23,8 @@ extension AddressElection {
     case send(BalancerStatus, to: IPAddress)
     /// Ask the link who has the floating address.
     case probe(includingNeighbors: Bool)
+    /// Try to connect to the floating address.
+    case checkPort
     /// Add the address to the interface, or change its lifetime.
     case hold(until: Duration)
     case announce

@@ -5,7 +5,7 @@ import KubeObject
 /// Decides when one of several balancers holds their floating address.
 ///
 /// One key of the store names the holder, and changes only by compare-and-swap. Standbys ping the holder, and swap
-/// the key when `HolderWatch` says so. The holder reads the key once a second, and each read that still names it
+/// the key when `HolderWatch` says so. The holder reads the key twice a second, and each read that still names it
 /// lets it hold the address for `lease` from the moment of the request. So at rest nothing is written, and the lease
 /// does not delay a takeover: it only limits how long a replaced holder can be unaware.
 ///
@@ -91,6 +91,7 @@ struct AddressElection: Sendable {
     case .status(let status, let peer): receive(status, from: peer, at: now)
     case .neighborResponded: link?.neighborResponded()
     case .addressClaimed: addressClaimed(at: now)
+    case .portRefused: watch?.portRefused()
     case .servers(let isAnyReady): hasReadyServer = isAnyReady
     case .stop: stop(at: now)
     }
@@ -115,7 +116,8 @@ struct AddressElection: Sendable {
     // Responses overtake each other. But a lower revision from a later request means that the store was restored.
     if let record, new.revision < record.revision, askedAt <= recordReceivedAt { return }
     confirmedAt = max(confirmedAt, askedAt)
-    if askedAt >= lastReadAt { nextReadAt = askedAt + .seconds(new.holder == own ? 1 : 2) }
+    // What is left of the lease must outlast a pause that the standbys tolerate.
+    if askedAt >= lastReadAt { nextReadAt = askedAt + .milliseconds(new.holder == own ? 500 : 2000) }
     if new != record { adopt(new, at: now) }
     watch?.heardWitness(at: now)
     if hasReadyServer { watch?.provedFit(at: now) }
@@ -149,7 +151,7 @@ struct AddressElection: Sendable {
 
   private mutating func hurryRead() { nextReadAt = min(nextReadAt, lastReadAt + Self.retryInterval) }
 
-  /// Whether two reads in a row are overdue.
+  /// Whether several reads in a row are overdue.
   private func doubtsStore(at now: Duration) -> Bool {
     now - confirmedAt >= .milliseconds(tenure == nil ? 2500 : 1500)
   }
@@ -201,6 +203,7 @@ struct AddressElection: Sendable {
     if actions.seeksWitness { tell(peers.keys.filter { $0 != watch.holder }, isRequest: true, at: now) }
     if actions.seeksWitness || (watch.unfitSince != nil && hasReadyServer) { hurryRead() }
     if actions.probes { outputs.append(.probe(includingNeighbors: false)) }
+    if actions.checksPort { outputs.append(.checkPort) }
     if watch.isBlocked { reportConflict(at: now) }
     guard now - confirmedAt < .seconds(4),
       let verdict = watch.verdict
@@ -227,14 +230,16 @@ struct AddressElection: Sendable {
       link = LinkWatch()
       provisionalDelay = Self.provisionalDelay(random.next())
     }
-    if link?.advance(to: now) == true { outputs.append(.probe(includingNeighbors: true)) }
+    if link?.advance(to: now, isUrgent: tenure?.isProvisional == false) == true {
+      outputs.append(.probe(includingNeighbors: true))
+    }
     guard let link, let clear = link.clear else { return }
     let until = clear.upperBound + Self.provisionalLease
     if let tenure {
       if until > tenure.until, link.isClear(for: .milliseconds(400)) {
         extend(until: until, isProvisional: true)
       }
-    } else if link.isClear(for: provisionalDelay) {
+    } else if link.isClear(for: provisionalDelay), watch?.mayReturn != true {
       take(.provisional, until: until, at: now)
     }
   }

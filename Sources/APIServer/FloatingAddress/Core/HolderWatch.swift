@@ -3,14 +3,15 @@ import KubeObject
 
 /// A standby's judgment of the holder that one record names.
 ///
-/// A move resets every client, so silence alone is not enough:
+/// A move resets every client, so it is a cut in the sense of `PeerVerdict`, and suspicion is not enough:
+/// - The silence must last for `Bounds.cut`, unless the holder's port refuses connections, so its process has ended.
 /// - Another standby that still hears the holder responds in its place, as in SWIM (Das et al., 2002). One broken
 ///   link therefore moves nothing.
 /// - The standby needs a *witness*: a response from the store or a peer since the silence began. Otherwise it may be
 ///   the one that is cut off, and its request would wait in a socket and take the address when it returns.
 /// - While a kernel responds to ARP for the address, the holder's machine is up, and its process may only be short
-///   of CPU. It then gets 800 ms. If it has never been heard, the cause is a firewall or a foreign machine, and it
-///   gets unlimited time. The address of a dead process expires, so that wait ends.
+///   of CPU. It then gets at least 800 ms. If it has never been heard, the cause is a firewall or a foreign machine,
+///   and it gets unlimited time. The address of a dead process expires, so that wait ends.
 struct HolderWatch: Sendable {
   enum Verdict: Equatable, Sendable {
     case vacant, silent, unfit, leaving
@@ -21,6 +22,7 @@ struct HolderWatch: Sendable {
     /// Whether to ask the peers and the store, as witnesses.
     var seeksWitness = false
     var probes = false
+    var checksPort = false
   }
 
   /// All durations are counted in steps, so that the standby's own pause is not held against the holder.
@@ -30,6 +32,8 @@ struct HolderWatch: Sendable {
     var sinceWitness: Duration?
     var sinceAddressResponded: Duration?
     var nextProbeAt = Duration.zero
+    var hasCheckedPort = false
+    var isPortClosed = false
 
     /// It has been looked into, and steps can be longer.
     var isSettled: Bool { (sinceWitness ?? length) >= .seconds(1) }
@@ -38,7 +42,8 @@ struct HolderWatch: Sendable {
   static let interval = Duration.milliseconds(100)
   private static let step = FailureDetector.step
   private static let stallTime = Duration.milliseconds(800)
-  private static let unfitTime = Duration.seconds(1)
+  /// A holder that was cut off for a moment lacks the store until TCP has repeated what was lost.
+  private static let unfitTime = Duration.seconds(2)
   private static let maxFitnessGap = Duration.milliseconds(500)
   /// How long the probes for the address of an unheard holder must go without a response, and the same if they had one.
   private static let probeTime = (first: Duration.milliseconds(300), later: Duration.milliseconds(1500))
@@ -55,6 +60,7 @@ struct HolderWatch: Sendable {
   private var fitness: ClosedRange<Duration>?
   private var isLeaving = false
   private let stallTime: Duration
+  private let cutTime: Duration
 
   init(holder: IPAddress?, bounds: FailureDetector.Bounds, at now: Duration) {
     self.holder = holder
@@ -62,6 +68,7 @@ struct HolderWatch: Sendable {
     // The record has just been written or read, which stands for a first response.
     detector.recordResponse(at: now)
     stallTime = max(Self.stallTime, bounds.minimum)
+    cutTime = holder == nil ? .zero : bounds.cut
     lastStepAt = now
     nextPingAt = now
   }
@@ -72,6 +79,11 @@ struct HolderWatch: Sendable {
   var isBlocked: Bool {
     guard !isKnown, let silence, let quiet = silence.sinceAddressResponded else { return false }
     return silence.length >= .seconds(5) && quiet < .seconds(1)
+  }
+
+  /// Whether the holder is silent, and may only be paused.
+  var mayReturn: Bool {
+    detector.isSuspected && silence.map { $0.length < cutTime && !$0.isPortClosed } == true
   }
 
   private var stepLength: Duration {
@@ -100,6 +112,9 @@ struct HolderWatch: Sendable {
       actions.probes = now >= current.nextProbeAt
       if actions.probes { current.nextProbeAt = now + .milliseconds(current.isSettled ? 500 : 50) }
     }
+    if isKnown, detector.isSuspected, current.sinceAddressResponded != nil, !current.hasCheckedPort {
+      (actions.checksPort, current.hasCheckedPort) = (true, true)
+    }
     silence = current
     return actions
   }
@@ -122,6 +137,8 @@ struct HolderWatch: Sendable {
 
   mutating func addressResponded() { silence?.sinceAddressResponded = .zero }
 
+  mutating func portRefused() { silence?.isPortClosed = true }
+
   /// Records a response of the store while this standby has a ready API server.
   mutating func provedFit(at now: Duration) {
     guard let fitness, now - fitness.upperBound <= Self.maxFitnessGap else { return fitness = now...now }
@@ -136,7 +153,9 @@ struct HolderWatch: Sendable {
     {
       return .unfit
     }
-    guard detector.isSuspected, let silence, let witnessed = silence.sinceWitness else { return nil }
+    guard detector.isSuspected, !mayReturn, let silence, let witnessed = silence.sinceWitness else {
+      return nil
+    }
     if isKnown {
       let isStalled = silence.sinceAddressResponded != nil && witnessed < stallTime
       return witnessed >= Self.step * 3 && !isStalled ? .silent : nil

@@ -12,10 +12,10 @@ struct LinkWatch: Sendable {
   /// When the first and the last of the clear rounds began. A response may be read late, so its own time is not used.
   private(set) var clear: ClosedRange<Duration>?
 
-  /// Returns whether a round is due.
-  mutating func advance(to now: Duration) -> Bool {
+  /// Returns whether a round is due. It is urgent for a holder whose lease is running out.
+  mutating func advance(to now: Duration, isUrgent: Bool) -> Bool {
     if let clear, now - clear.upperBound > Self.maxGap { self.clear = nil }
-    guard lastProbeAt.map({ now >= $0 + Self.interval }) ?? true else { return false }
+    guard lastProbeAt.map({ now >= $0 + Self.interval / (isUrgent ? 5 : 1) }) ?? true else { return false }
     lastProbeAt = now
     return true
   }

@@ -2,11 +2,13 @@ import AddressAnnouncement
 import ConnectionReset
 import EtcdClient
 import FailureDetection
+import Glibc
 import Host
 import KubeObject
 import LoadBalancer
 import Logging
 import NIOCore
+import NIOPosix
 import Sockets
 
 /// Carries out what an `AddressElection` decides, and keeps the standbys' copies of the clients. All of it belongs to
@@ -142,6 +144,7 @@ final class AddressKeeper: ChannelInboundHandler {
       guard includingNeighbors else { return }
       let clients = holderClients.clients + ownClients.clients
       for neighbor in Set(liveNeighbors + link.someNeighbors(clients: clients)) { link.solicit(neighbor) }
+    case .checkPort: checkPort()
     case .hold(let until):
       do { try link.hold(for: until - Self.uptime) } catch {
         end(.failure(CommandFailure("cannot add \(link.address.text) to \(link.name): \(error)")))
@@ -159,6 +162,18 @@ final class AddressKeeper: ChannelInboundHandler {
       let target = try? SocketAddress(packedIPAddress: ByteBuffer(bytes: peer.bytes), port: port)
     else { return }
     socket?.send(message.encoded(from: link.own, secret: secret), to: target)
+  }
+
+  private func checkPort() {
+    guard let target = try? SocketAddress(ipAddress: link.address.text, port: port) else { return }
+    let attempt = ClientBootstrap(group: loop).connectTimeout(.milliseconds(500)).connect(to: target)
+    attempt.assumeIsolated().whenComplete { result in
+      switch result {
+      case .success(let channel): channel.close(promise: nil)
+      case .failure(let error):
+        if (error as? IOError)?.errnoCode == ECONNREFUSED { self.handle(.portRefused) }
+      }
+    }
   }
 
   private func storeCompletion() -> RecordStore.Completion {

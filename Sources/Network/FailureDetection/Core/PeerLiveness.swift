@@ -18,6 +18,8 @@ package struct PeerLiveness: Sendable {
 
     /// Makes an urgent client ping only as often as the others do in a small cluster, unless a server is unfit.
     package var savesPings = false
+    /// False for a client that knows by other means that a fault is not its own.
+    package var needsWitness = true
 
     package init(isUrgent: Bool = false) { self.isUrgent = isUrgent }
   }
@@ -47,6 +49,8 @@ package struct PeerLiveness: Sendable {
   private static let settlingTime = Duration.milliseconds(500)
   /// Servers that lose the store together notice that at slightly different times.
   private static let unfitTime = Duration.seconds(1)
+  /// A machine that returns is unfit until TCP has repeated what was lost, which can take as long as the silence.
+  private static let returnTime = Duration.seconds(2)
   /// For a server that has never responded, such as etcd or kube-apiserver.
   private static let discoveryInterval = Duration.seconds(1)
 
@@ -56,6 +60,8 @@ package struct PeerLiveness: Sendable {
   private var peers: [Peer]
   private var lastTickAt = Duration.zero
   private var nextRoundAt = Duration.zero
+  /// When the last silence or pause ended. It counts for all servers, since one may share this client's machine.
+  private var returnedAt: Duration?
 
   init(count: Int, settings: Settings, jitter: Double = 1) {
     self.settings = settings
@@ -72,7 +78,12 @@ package struct PeerLiveness: Sendable {
   func verdict(_ index: Int) -> PeerVerdict { peers[index].verdict }
   func detector(_ index: Int) -> FailureDetector { peers[index].detector }
 
+  func longestHealth(at now: Duration) -> Duration {
+    now - (peers.filter(\.detector.isPunctual).compactMap(\.healthySince).min() ?? now)
+  }
+
   mutating func tick(at now: Duration) -> [Output] {
+    if lastTickAt > .zero, now - deadline >= Self.settlingTime { returnedAt = now }
     let isRound = now >= nextRoundAt
     if isRound {
       nextRoundAt = interval > PingPace.minimum ? now + interval * jitter : now.nextMultiple(of: interval)
@@ -97,8 +108,7 @@ package struct PeerLiveness: Sendable {
   mutating func recordProgress(of index: Int) { peers[index].detector.recordProgress() }
 
   mutating func receive(_ response: Ping.Response, from index: Int, at now: Duration) {
-    // A pause does not count as time in which it was unfit.
-    if peers[index].detector.isSuspected, peers[index].verdict < .drain { peers[index].unfit = nil }
+    if peers[index].detector.isSuspected { returnedAt = now }
     peers[index].detector.recordResponse(at: now)
     peers[index].pace = min(response.pace, PingPace.maximum)
     peers[index].healthySince = response.condition == .fit ? peers[index].healthySince ?? now : nil
@@ -117,10 +127,10 @@ package struct PeerLiveness: Sendable {
     let isHealthy = { (peer: Peer) in
       peer.detector.isPunctual && peer.healthySince.map { $0 + Self.settlingTime <= now } ?? false
     }
-    let hasWitness = peers.contains(where: isHealthy)
+    let hasWitness = !settings.needsWitness || peers.contains(where: isHealthy)
     var outputs: [Output] = []
     for (index, peer) in peers.enumerated() {
-      let verdict = isHealthy(peer) ? .use : Self.verdict(on: peer)
+      let verdict = isHealthy(peer) ? .use : self.verdict(on: peer)
       guard verdict < peer.verdict || (verdict > peer.verdict && hasWitness) else { continue }
       peers[index].verdict = verdict
       if peer.verdict == .use { outputs.append(.report(.failed(index))) }
@@ -131,9 +141,12 @@ package struct PeerLiveness: Sendable {
   }
 
   /// For a server that is not known to be healthy.
-  private static func verdict(on peer: Peer) -> PeerVerdict {
+  private func verdict(on peer: Peer) -> PeerVerdict {
     if peer.detector.isLost { return .cut }
-    if let unfit = peer.unfit, unfit.last - unfit.first >= unfitTime { return .drain }
+    if let unfit = peer.unfit, unfit.last - unfit.first >= Self.unfitTime {
+      let mayRecover = returnedAt.map { unfit.last - $0 < Self.returnTime } ?? false
+      return mayRecover && peer.verdict < .drain ? .avoid : .drain
+    }
     return peer.detector.isSuspected ? .avoid : min(peer.verdict, .avoid)
   }
 }

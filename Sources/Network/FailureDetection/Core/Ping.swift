@@ -25,11 +25,7 @@ struct Ping: Hashable {
   }
 
   init?(decoding datagram: ByteBuffer) {
-    var datagram = datagram
-    guard datagram.readableBytes == Self.size,
-      let (magic, version, kind, pace, token) = datagram.readMultipleIntegers(
-        as: (UInt32, UInt8, UInt8, UInt16, UInt64).self),
-      magic == Self.magic, version == Self.version, kind == 0 || ServerCondition(rawValue: kind) != nil
+    guard let (kind, pace, token) = Self.decode(datagram), kind == 0 || ServerCondition(rawValue: kind) != nil
     else { return nil }
     let response = ServerCondition(rawValue: kind).map { Response(condition: $0, pace: .milliseconds(pace)) }
     self.init(token: token, response: response)
@@ -38,6 +34,20 @@ struct Ping: Hashable {
   var encoded: ByteBuffer {
     let kind = response?.condition.rawValue ?? 0
     let pace = UInt16(clamping: Int((response?.pace ?? .zero) / .milliseconds(1)))
+    return Self.encode(kind: kind, pace: pace, token: token)
+  }
+
+  static func decode(_ datagram: ByteBuffer) -> (kind: UInt8, pace: UInt16, token: UInt64)? {
+    var datagram = datagram
+    guard datagram.readableBytes == size,
+      let (magic, version, kind, pace, token) = datagram.readMultipleIntegers(
+        as: (UInt32, UInt8, UInt8, UInt16, UInt64).self),
+      magic == Self.magic, version == Self.version
+    else { return nil }
+    return (kind, pace, token)
+  }
+
+  static func encode(kind: UInt8, pace: UInt16, token: UInt64) -> ByteBuffer {
     var datagram = ByteBufferAllocator().buffer(capacity: Self.size)
     datagram.writeMultipleIntegers(Self.magic, Self.version, kind, pace, token)
     return datagram

@@ -21,8 +21,6 @@ final class HTTP1ServerHandler: ChannelDuplexHandler, ExchangeSink {
   private static let maxDiscardedBytes = 256 << 10
   /// Above this many bytes of pipelined requests, reading pauses.
   private static let maxPipelinedBytes = 64 << 10
-  /// How long a connection without requests stays open once the server shuts down.
-  private static let drainTimeout = TimeAmount.milliseconds(250)
 
   private let info: ServerConnectionInfo
   private let parser: HTTP1Parser
@@ -36,7 +34,8 @@ final class HTTP1ServerHandler: ChannelDuplexHandler, ExchangeSink {
   private var owesContinue = false
   private var isChunking = false
   private var hasSentHead = false
-  private var isDraining = false
+  /// Set while it drains: how long the connection stays open without a request.
+  private var drainTimeout: TimeAmount?
   private var isHeld = false
   private var isReadHeld = false
   private var isProcessing = false
@@ -122,8 +121,8 @@ final class HTTP1ServerHandler: ChannelDuplexHandler, ExchangeSink {
 
   func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
     switch event {
-    case WebDrain.announce:
-      isDraining = true
+    case WebDrain.announce, WebDrain.release:
+      drainTimeout = .milliseconds(event as? WebDrain == .release ? 700 : 250)
       closeWhenQuiet()
     case WebDrain.closeNow: context.close(promise: nil)
     default: break
@@ -134,9 +133,9 @@ final class HTTP1ServerHandler: ChannelDuplexHandler, ExchangeSink {
   /// The client may be sending its next request right now. That request is still served, and its response
   /// announces the close.
   private func closeWhenQuiet() {
-    guard current == nil, let context else { return }
+    guard current == nil, let drainTimeout, let context else { return }
     let since = waitingSince
-    _ = context.eventLoop.assumeIsolated().scheduleTask(in: Self.drainTimeout) {
+    _ = context.eventLoop.assumeIsolated().scheduleTask(in: drainTimeout) {
       if self.current == nil, self.waitingSince == since { self.close() }
     }
   }
@@ -303,7 +302,7 @@ final class HTTP1ServerHandler: ChannelDuplexHandler, ExchangeSink {
     guard exchange === current, let context else { return }
     hasSentHead = true
     // Without 100 (Continue), the client may or may not send its body, so the next request cannot be found.
-    if isDraining || owesContinue || bodyBytesLeft > Self.maxDiscardedBytes { keepsAlive = false }
+    if drainTimeout != nil || owesContinue || bodyBytesLeft > Self.maxDiscardedBytes { keepsAlive = false }
     isChunking = false
     if framing == .stream, headers["content-length"] == nil {
       isChunking = isVersion11
@@ -361,7 +360,7 @@ final class HTTP1ServerHandler: ChannelDuplexHandler, ExchangeSink {
     if phase == .responding { phase = .head }
     hold(false)
     process()
-    if isDraining { closeWhenQuiet() }
+    closeWhenQuiet()
   }
 
   /// The client receives what was sent, and sees from the missing last chunk that the response broke off.

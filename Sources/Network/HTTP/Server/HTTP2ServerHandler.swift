@@ -114,7 +114,7 @@ final class HTTP2ServerHandler: ChannelDuplexHandler, ExchangeSink {
 
   func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
     switch event {
-    case WebDrain.announce: beginShutdown()
+    case WebDrain.announce, WebDrain.release: beginShutdown()
     case WebDrain.closeNow, is ConnectionEvicted:
       isClosing = true
       session.stop()

@@ -18,7 +18,7 @@ final class ProtocolChooser: ChannelInboundHandler, RemovableChannelHandler {
   private var certificates: [[UInt8]] = []
   private var unread = ByteBuffer()
   private var isChosen = false
-  private var isDraining = false
+  private var drain: WebDrain?
   private var timer: Scheduled<Void>?
 
   init(
@@ -61,10 +61,11 @@ final class ProtocolChooser: ChannelInboundHandler, RemovableChannelHandler {
       }
     case WebDrain.announce:
       // For the client the handshake may be done, and its request on the way.
-      isDraining = true
+      drain = .announce
       let bound = NIOLoopBound(context, eventLoop: context.eventLoop)
       timer?.cancel()
       timer = context.eventLoop.scheduleTask(in: .seconds(1)) { bound.value.close(promise: nil) }
+    case WebDrain.release: drain = drain ?? .release
     case WebDrain.closeNow: context.close(promise: nil)
     default: break
     }
@@ -98,7 +99,7 @@ final class ProtocolChooser: ChannelInboundHandler, RemovableChannelHandler {
     } catch {
       return context.close(promise: nil)
     }
-    if isDraining { context.fireUserInboundEventTriggered(WebDrain.announce) }
+    if let drain { context.fireUserInboundEventTriggered(drain) }
     if unread.readableBytes > 0 {
       context.fireChannelRead(NIOAny(unread))
       context.fireChannelReadComplete()

@@ -9,6 +9,8 @@ package import TLS
 enum WebDrain: Sendable {
   /// What was asked is answered, and then the connection closes.
   case announce
+  /// The same from a server that goes on, and so can wait longer for a request that is on its way.
+  case release
   case closeNow
 }
 
@@ -74,12 +76,16 @@ package struct WebServer: Sendable {
       .childChannelInitializer { channel in
         channel.eventLoop.makeCompletedFuture {
           let pipeline = channel.pipeline.syncOperations
-          if let tls { try pipeline.addHandler(TLSHandler(server: tls)) }
+          let (drain, key) = (ConnectionDrain(), ObjectIdentifier(channel))
+          if let tls {
+            try pipeline.addHandler(ConnectionTokenReader { connections.name(key, by: $0) })
+            try pipeline.addHandler(TLSHandler(server: tls))
+          }
           try pipeline.addHandler(
             ProtocolChooser(
               secure: tls != nil, budget: budget, slot: connectionLimit.slot(of: channel),
-              executor: connections.executor(channel.eventLoop), handler: handler))
-          connections.add(channel)
+              executor: connections.executor(channel.eventLoop), handler: drain.tracking(handler)))
+          connections.add(channel, drain)
         }
       }
       .bind(host: host, port: port)
@@ -91,6 +97,24 @@ package struct WebServer: Sendable {
   /// Takes no new connections; those that are open go on.
   package func stopAccepting() async {
     try? await socket.close().get()
+  }
+
+  /// Drains the connection with this `ConnectionToken`. Returns whether a request on it waits for its response, or
+  /// nil if there is no such connection. It does not block.
+  package func drainConnection(_ token: UInt64) -> Bool? {
+    guard let connection = connections[token] else { return nil }
+    connection.drain.begin(on: connection.channel)
+    return connection.drain.isBusy
+  }
+
+  /// Drains the connections that are open now, and goes on accepting. They take turns for up to a second, so that
+  /// their clients do not all reach the next server at once.
+  package func drainConnections() {
+    let open = connections.all
+    for (index, connection) in open.enumerated() {
+      let delay = TimeAmount.milliseconds(Int64(index * 1000 / max(open.count, 1000)))
+      connection.channel.eventLoop.scheduleTask(in: delay) { connection.drain.begin(on: connection.channel) }
+    }
   }
 
   /// Tells each client to go away; each connection closes when its requests are answered, and at the deadline
@@ -111,15 +135,37 @@ package struct WebServer: Sendable {
 
 /// The open connections of a server, which its loops add to and its end takes.
 private final class OpenConnections: Sendable {
+  struct Connection {
+    var channel: any Channel
+    var drain: ConnectionDrain
+    var token: UInt64?
+  }
+
   private struct State {
-    var channels: [ObjectIdentifier: any Channel] = [:]
+    var channels: [ObjectIdentifier: Connection] = [:]
+    var tokens: [UInt64: ObjectIdentifier] = [:]
     var executors: [ObjectIdentifier: LoopTaskExecutor] = [:]
     var isStopped = false
   }
 
+  /// Invariant: `tokens` has exactly the tokens of `channels`.
   private let state = Mutex(State())
 
   var count: Int { state.withLock { $0.channels.count } }
+  var all: [Connection] { state.withLock { Array($0.channels.values) } }
+
+  subscript(token: UInt64) -> Connection? {
+    state.withLock { state in state.tokens[token].flatMap { state.channels[$0] } }
+  }
+
+  /// A client chooses its token, so it must not take that of another connection.
+  func name(_ key: ObjectIdentifier, by token: UInt64) {
+    state.withLock { state in
+      guard state.channels[key] != nil, state.tokens[token] == nil else { return }
+      state.channels[key]?.token = token
+      state.tokens[token] = key
+    }
+  }
 
   func executor(_ loop: any EventLoop) -> LoopTaskExecutor {
     state.withLock { state in
@@ -131,22 +177,24 @@ private final class OpenConnections: Sendable {
   }
 
   /// A channel that comes after `stop` is closed.
-  func add(_ channel: any Channel) {
+  func add(_ channel: any Channel, _ drain: ConnectionDrain) {
     let key = ObjectIdentifier(channel)
     let isStopped = state.withLock { state in
-      if !state.isStopped { state.channels[key] = channel }
+      if !state.isStopped { state.channels[key] = Connection(channel: channel, drain: drain) }
       return state.isStopped
     }
     guard !isStopped else { return channel.close(promise: nil) }
     channel.closeFuture.whenComplete { _ in
-      self.state.withLock { $0.channels[key] = nil }
+      self.state.withLock { state in
+        if let token = state.channels.removeValue(forKey: key)?.token { state.tokens[token] = nil }
+      }
     }
   }
 
   func stop() -> [any Channel] {
     state.withLock { state in
       state.isStopped = true
-      return Array(state.channels.values)
+      return state.channels.values.map(\.channel)
     }
   }
 }

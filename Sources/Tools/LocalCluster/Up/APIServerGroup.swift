@@ -75,7 +75,7 @@ final class APIServerGroup: Sendable {
         arguments: [
           "balance", "--listen", "\(configuration.address)", "--servers",
           layout.listening.map { "\($0)" }.joined(separator: ","), "--claim", "\(directory)/balancer",
-          "--failure-timeout", "\(failureTimeout / .seconds(1))",
+          "--failure-timeout", "\(failureTimeout / .seconds(1))", "--reset-timeout", "2s",
         ]))
     servers = zip(processes, layout.listening + [configuration.address]).map {
       LocalServer($0, kind: $0.name == "balancer" ? .balancer : .apiserver, addresses: [$1])

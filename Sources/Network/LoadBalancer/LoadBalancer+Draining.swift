@@ -1,0 +1,67 @@
+internal import FailureDetection
+package import NIOCore
+internal import Netlink
+internal import Synchronization
+
+/// Ending connections without failing a request.
+///
+/// The server is asked to do that, by a `DrainNotice`. Where it does not respond, as kube-apiserver, the balancer
+/// closes the connection when `ConnectionActivity` guesses that it is idle.
+extension LoadBalancer {
+  /// A client repeats its SYN after 1, 3 and 7 s. It is served the second time, unless a request is that slow.
+  private static let handoverTimeout = (
+    idle: TimeAmount.milliseconds(2500), busy: TimeAmount.milliseconds(6500)
+  )
+  private static let roundPause = Duration.milliseconds(50)
+  private static let roundsBeforeGuessing = 4
+  /// They must fit into the receive buffer of the server's socket, beside the pings.
+  private static let noticesPerBurst = 32
+
+  /// Prepares the handover of a floating address. New clients of `socket` get no response, so they try again and
+  /// reach the next holder. Returns when no connection is left, or after `handoverTimeout`.
+  package func drain(_ socket: any Channel) async {
+    // The byte has TCP's flags: SYN alone, or with the two that ask for ECN (RFC 3168, section 6.1.1).
+    let filter: [SocketFilter.Instruction] = [
+      .loadByte(at: 13), .skip(1, unless: 0x02), .drop, .skip(1, unless: 0xC2), .drop, .accept,
+    ]
+    _ = try? await socket.eventLoop.submit {
+      try socket.pipeline.syncOperations.withUnsafeTransportIfAvailable(of: NIOBSDSocket.Handle.self) {
+        SocketFilter.attach(filter, to: $0)
+      }
+    }.get()
+    let start = NIODeadline.now()
+    // The first round lets handshakes end that began before the filter.
+    await drain(server: nil) { isBusy in
+      .now() < start + (isBusy ? Self.handoverTimeout.busy : Self.handoverTimeout.idle)
+        && state.withLock { !$0.clients.isEmpty }
+    }
+  }
+
+  /// Drains the connections of one server, or of all. `continues` is asked after each round, and is told whether a
+  /// request is known to wait for its response.
+  func drain(server: Int?, while continues: (_ isBusy: Bool) -> Bool) async {
+    let notifier = DrainNotifier()
+    var rounds: [ObjectIdentifier: Int] = [:]
+    var isBusy = false
+    repeat {
+      let open = state.withLock { $0.connections.filter { $0.key == server ?? $0.key }.flatMap(\.value) }
+      let earlier = exchange(&rounds, with: [:])
+      isBusy = false
+      for (key, upstream) in open {
+        guard case .established(let client, let token) = upstream.stage else { continue }
+        let response = upstream.channel.remoteAddress.flatMap { address in
+          token.flatMap { notifier.send($0, to: address) }
+        }
+        isBusy = isBusy || response == .busy
+        let round = earlier[key, default: 0]
+        rounds[key] = round + 1
+        if round >= Self.roundsBeforeGuessing {
+          client.pipeline.fireUserInboundEventTriggered(
+            response == nil ? RelayHandler.Drain.byGuess : .byServer)
+        }
+        if rounds.count.isMultiple(of: Self.noticesPerBurst) { try? await Task.sleep(for: .milliseconds(2)) }
+      }
+      try? await Task.sleep(for: Self.roundPause)
+    } while continues(isBusy) && !Task.isCancelled
+  }
+}

@@ -1,0 +1,143 @@
+package import FailureDetection
+internal import Glibc
+internal import HTTP
+internal import NIOCore
+internal import Synchronization
+internal import TLS
+internal import Timing
+
+/// Observing the servers, and carrying out the verdicts of `ServerPool`.
+extension LoadBalancer {
+  private static let probeTimeout: TimeAmount = .seconds(2)
+  private static let probeInterval: TimeAmount = .seconds(1)
+
+  /// Pings each server and asks it whether it is ready, again and again, until the task is cancelled.
+  /// - changed: hears of each server that falls silent or comes back.
+  package func probe(
+    bounds: FailureDetector.Bounds = FailureDetector.Bounds(),
+    changed: @escaping @Sendable (Server, _ isReady: Bool) -> Void
+  ) async {
+    // Whom the certificate names doesn't matter here: nothing is told to the server, and little is believed.
+    guard let tls = try? TLSClientContext(trust: .anyone) else { return }
+    var options = WebClient.Options(tls: tls)
+    options.connectTimeout = Self.probeTimeout
+    let client = WebClient(group: group, options: options)
+    while !Task.isCancelled {
+      await probe(state.withLock { $0.pool.inUse }, client, bounds: bounds, changed: changed)
+    }
+    client.close()
+  }
+
+  /// Returns when other servers are in use.
+  private func probe(
+    _ indices: [Int], _ client: WebClient, bounds: FailureDetector.Bounds,
+    changed: @escaping @Sendable (Server, _ isReady: Bool) -> Void
+  ) async {
+    var settings = PeerLiveness.Settings(isUrgent: true)
+    settings.bounds = bounds
+    let monitor = PeerMonitor(
+      indices.map(server).map { .init(host: $0.host, port: $0.port) }, settings: settings)
+    state.withLock { state in
+      state.pings = (monitor, indices)
+      state.pool.forgetPings()
+    }
+    let observer = monitor.observeVerdicts { peer, verdict in
+      self.update(indices[peer], changed) { $0.pinged(indices[peer], verdict) }
+    }
+    defer {
+      monitor.removeObserver(observer)
+      state.withLock { $0.pings = nil }
+    }
+    let pause = UInt64(Self.probeInterval.nanoseconds)
+    // Each server has its own task, so that a silent one delays no other's probes.
+    await withTaskGroup(of: Void.self) { tasks in
+      for (peer, index) in indices.enumerated() {
+        tasks.addTask {
+          while !Task.isCancelled {
+            let health = await Self.health(of: self.server(index), client)
+            guard !Task.isCancelled else { return }
+            // A firewall may have begun to drop the pings.
+            if health <= .notReady { monitor.recordProgress(of: peer) }
+            self.update(index, changed) { $0.probed(index, health) }
+            try? await Task.sleep(nanoseconds: pause)
+          }
+        }
+      }
+      while !Task.isCancelled, state.withLock({ $0.pool.inUse }) == indices {
+        try? await Task.sleep(nanoseconds: pause)
+      }
+      tasks.cancelAll()
+    }
+  }
+
+  private static func health(of server: Server, _ client: WebClient) async -> ServerPool.Health {
+    let request = WebClientRequest(
+      host: server.host, port: server.port, path: "/readyz", timeout: probeTimeout)
+    do {
+      let response = try await client.send(request)
+      defer { response.body.abandon() }
+      // A server that refuses anonymous requests responds with 401 or 403, and is alive.
+      guard response.status >= 500 else { return .ready }
+      let body = try? await withTimeout(Duration(probeTimeout), throwing: WebError.timeout) {
+        try await response.body.collect(upTo: 1 << 16)
+      }
+      return String(decoding: body ?? [], as: UTF8.self).contains("[-]shutdown ") ? .stopping : .notReady
+    } catch WebError.connect(let cause) where cause.hasSuffix(String(cString: strerror(ECONNREFUSED))) {
+      // It has closed its port to finish its requests, or has exited, which ends its connections anyway.
+      return .stopping
+    } catch {
+      return .silent
+    }
+  }
+
+  func recordProgress(of index: Int) {
+    let pings = state.withLock { state in
+      state.pool.progressed(index, at: .now())
+      return state.pings
+    }
+    if let pings, let peer = pings.indices.firstIndex(of: index) { pings.monitor.recordProgress(of: peer) }
+  }
+
+  /// Applies news of a server to the pool.
+  private func update(
+    _ index: Int, _ changed: (Server, _ isReady: Bool) -> Void, record: (inout ServerPool) -> Void
+  ) {
+    let (wasHealthy, isHealthy) = state.withLock { state in
+      let wasHealthy = state.pool.isHealthy(index)
+      record(&state.pool)
+      return (wasHealthy, state.pool.isHealthy(index))
+    }
+    if enforceVerdict(on: index), state.withLock({ $0.draining.insert(index).inserted }) {
+      Task {
+        await drain(server: index) { _ in enforceVerdict(on: index) }
+        _ = state.withLock { $0.draining.remove(index) }
+      }
+    }
+    if wasHealthy != isHealthy { changed(server(index), isHealthy) }
+  }
+
+  /// Returns whether the server has connections that are to be drained.
+  private func enforceVerdict(on index: Int) -> Bool {
+    let (verdict, upstreams) = state.withLock { state -> (PeerVerdict, [Upstream]) in
+      let verdict = state.pool.judge(index, at: .now())
+      guard verdict != .use else { return (verdict, []) }
+      state.evictions[index, default: 0] += 1
+      return (verdict, Array(state.connections[index, default: [:]].values))
+    }
+    for upstream in upstreams {
+      upstream.channel.eventLoop.execute { self.leave(upstream.channel, index, cuts: verdict == .cut) }
+    }
+    return verdict == .drain && !upstreams.isEmpty
+  }
+
+  /// On the connection's loop, where its stage cannot change.
+  private func leave(_ upstream: any Channel, _ index: Int, cuts: Bool) {
+    switch state.withLock({ $0.connections[index]?[ObjectIdentifier(upstream)]?.stage }) {
+    case nil: break
+    case .connecting: upstream.close(promise: nil)
+    case .greeting(_, let redirect) where redirect(): break
+    case .greeting(let client, _), .established(let client, _):
+      if cuts { for channel in [client, upstream] { Self.reset(channel) } }
+    }
+  }
+}
