@@ -19,7 +19,7 @@ import pytest
 from cluster import tern_binary
 from namespace_hosts import Hosts, network_of
 from polling import eventually
-from steady_requests import Client
+from steady_clients import Client
 
 pytestmark = pytest.mark.tern
 

@@ -135,7 +135,7 @@ def test_a_cluster_of_0_3_is_upgraded_and_fails_no_request(monkeypatch):
         eventually(lambda: all(reported(hosts, "start-id").values()), 60, interval=1)
         install(hosts, cluster.masters + cluster.nodes, current)
 
-        with steady_requests(hosts, ["master-1"], node="node-1", service=service):
+        with steady_requests(hosts, ["master-1"], node="node-1", service=service, http2=False):
             assert set(states(upgrade(hosts)).values()) == {"restarted"}
 
         assert set(reported(hosts, "running-version").values()) == {version_of(current)}
@@ -169,7 +169,9 @@ def test_a_cluster_of_0_2_is_adopted_and_upgraded_and_fails_no_request(next_prog
         hosts.stack.enter_context(balancer)
         hosts.stack.callback(balancer.kill)
 
-        with steady_requests(hosts, ["master-1"], api=("127.0.0.1", 6443), node="node-1", service=service):
+        with steady_requests(
+            hosts, ["master-1"], api=("127.0.0.1", 6443), node="node-1", service=service, http2=False
+        ):
             assert "masters first" in hosts.run(["node-1"], "! tern adopt")
             plan = hosts.run(["master-2"], "tern adopt --dry-run && test ! -e /etc/tern/machine.yaml")
             assert "unencrypted" in plan

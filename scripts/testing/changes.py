@@ -77,6 +77,7 @@ SUBJECTS = {
     "test_machine_runtime.py": "Node/NodeSupervisor Tools/Images Commands/NodeCommands",
     "test_machine_service.py": "Tools/MachineService Node/NodeSupervisor Base/CLinux",
     "test_machine_certificates.py": "",
+    "test_http2_transport.py": "",
     "test_machine_setup.py": "Tools/MachineSetup Tools/MachineService Tools/MachineState Tools/JoinTokens",
     "test_machine_upgrade.py": "",
     "test_maintenance.py": STORE,
@@ -130,7 +131,8 @@ SCRIPT_TESTS = {
 COMPATIBILITY_SUBJECTS = (
     f"{COMMANDS} Store/* Base/Metrics APIServer/APIServer APIServer/KubeStorage Kubernetes/KubeObject "
     "Tools/FailoverTest Tools/LoadGenerator Tools/APILoadGenerator Tools/SimulationRunner "
-    "Node/* Controllers/* Kubernetes/KubeTypes Kubernetes/KubeHelpers"
+    "Node/* Controllers/* Kubernetes/KubeTypes Kubernetes/KubeHelpers "
+    "Tools/MachineState Tools/MachineService Tools/MachineCertificates"
 )
 # The files of Tests/Integration that it uses.
 COMPATIBILITY_HARNESS = frozenset(
