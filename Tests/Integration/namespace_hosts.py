@@ -85,6 +85,10 @@ def network_of(process: int) -> Iterator[None]:
             enter(own.fileno())
 
 
+def cgroup_name(host: str) -> str:
+    return f"tern-host-{os.getpid()}-{host}"
+
+
 def remove_cgroup(cgroup: Path) -> None:
     """Processes that were killed take a moment to leave."""
 
@@ -185,6 +189,21 @@ class Hosts:
         finally:
             self.configure(self.switch.pid, f"link set {host} arp on master {bridge}")
 
+    @contextlib.contextmanager
+    def paused(self, host: str) -> Iterator[None]:
+        """None of its processes runs, and its kernel responds to nothing, as during a live migration."""
+        cgroups = {controllers: parent / cgroup_name(host) for _, controllers, parent in hierarchies()}
+        if "freezer" in cgroups:
+            file, frozen, thawed = cgroups["freezer"] / "freezer.state", "FROZEN", "THAWED"
+        else:
+            file, frozen, thawed = cgroups[""] / "cgroup.freeze", "1", "0"
+        with self.cut_off(host):
+            file.write_text(frozen)
+            try:
+                yield
+            finally:
+                file.write_text(thawed)
+
     def hold(self, stack: contextlib.ExitStack, command: list[str]) -> subprocess.Popen[bytes]:
         """The process ends when its input does, so also if this one is killed."""
         process = subprocess.Popen(
@@ -253,7 +272,7 @@ class Hosts:
         """Returns the commands that enter the host's cgroups, and those that mount them as the roots."""
         enter, mounts = [], ["mount -t tmpfs tmpfs /sys/fs/cgroup"]
         for point, controllers, parent in hierarchies():
-            cgroup = parent / f"tern-host-{os.getpid()}-{name}"
+            cgroup = parent / cgroup_name(name)
             cgroup.mkdir()
             stack.callback(remove_cgroup, cgroup)
             for file in ("cpuset.cpus", "cpuset.mems") if "cpuset" in controllers else ():
