@@ -75,11 +75,45 @@ class Client(threading.Thread):
 
 class Writer(Client):
     def step(self) -> None:
-        sent = time.monotonic()
+        self.write(self.connection, time.monotonic())
+
+    def write(self, connection: http.client.HTTPConnection, sent: float) -> None:
         name = f"{self.native_id}-{sent:.6f}"
-        status, _ = call(self.connection, "POST", CONFIG_MAPS, {"metadata": {"name": name, "labels": LABELS}})
+        status, _ = call(connection, "POST", CONFIG_MAPS, {"metadata": {"name": name, "labels": LABELS}})
         if status == http.HTTPStatus.CREATED:
             self.seen.append((sent, time.monotonic(), name))
+
+
+class ConnectingWriter(Writer):
+    """Begins each write on a new connection, without waiting for the one before, and gives it a second."""
+
+    pause = 0.05
+    # So many successes in a row show that no connection goes to the lost server. A single one may be luck.
+    run_length = 10
+
+    def __init__(self, server: Server) -> None:
+        super().__init__(server)
+        self.server = server
+        self.attempts: list[float] = []
+
+    def step(self) -> None:
+        self.attempts.append(time.monotonic())
+        threading.Thread(target=self.attempt, args=self.attempts[-1:], daemon=True).start()
+
+    def attempt(self, sent: float) -> None:
+        with contextlib.suppress(*FAILURES), contextlib.closing(self.server.connection()) as connection:
+            connection.timeout = 1
+            self.write(connection, sent)
+
+    def gap(self, fault: float) -> float | None:
+        """The time until the first response in the first run of successes that began after the fault."""
+        served = {sent: at for sent, at, _ in self.seen}
+        run: list[float] = []
+        for sent in self.attempts:
+            run = [*run, served[sent]] if sent > fault and sent in served else []
+            if len(run) == self.run_length:
+                return min(run) - fault
+        return None
 
 
 class Watcher(Client):

@@ -18,7 +18,18 @@ from collections.abc import Callable, Iterator
 from typing import Any
 
 import machine_clusters
-from api_clients import CONFIG_MAPS, FAILURES, SELECTOR, Client, Server, Visitor, Watcher, Writer, call
+from api_clients import (
+    CONFIG_MAPS,
+    FAILURES,
+    SELECTOR,
+    Client,
+    ConnectingWriter,
+    Server,
+    Visitor,
+    Watcher,
+    Writer,
+    call,
+)
 from machine_clusters import Cluster, KubectlProxy
 
 # isort: split
@@ -81,13 +92,17 @@ class Clients:
     def __init__(self, cluster: Cluster) -> None:
         self.rows: dict[str, list[Client]] = {}
         self.proxies = [KubectlProxy(cluster.kubeconfig) for _ in cluster.servers]
-        for kind, title in (Writer, "Writes"), (Watcher, "Watches"):
+        service = Server(machine_clusters.SERVICE_IP, 443, cluster.api.context)
+        for kind, title in (Writer, "Writes on kept connections"), (Watcher, "Watches"):
             self.start(f"{title}, HTTP/1.1", kind, [cluster.api] * 6)
             self.start(f"{title}, client-go", kind, [proxy.server for proxy in self.proxies])
             if cluster.pod:
                 with namespace_hosts.network_of(cluster.pod):
-                    service = Server(machine_clusters.SERVICE_IP, 443, cluster.api.context)
                     self.start(f"{title} from a pod", kind, [service] * 3)
+        self.start("Writes on new connections", ConnectingWriter, [cluster.api])
+        if cluster.pod:
+            with namespace_hosts.network_of(cluster.pod):
+                self.start("Writes on new connections from a pod", ConnectingWriter, [service])
         self.all = [client for clients in self.rows.values() for client in clients]
 
     def start(self, row: str, kind: type[Client], servers: list[Server]) -> None:

@@ -16,6 +16,7 @@ sys.path.append(str(ROOT / "Benchmarks/compare"))
 import plot
 import put_path
 import relay
+from api_clients import ConnectingWriter, Server
 from syscalls import DISK, Call
 
 CLIENT, LEADER, SLOW, FAST = 1, 2, 3, 4
@@ -61,6 +62,15 @@ def test_a_put_is_followed_through_the_first_follower_to_the_second_durable_copy
 
     assert (puts, count) == ([[0, 2, 12, 14, 15, 30, 31, 33, quorum, 60, 62]], 3)
     assert len(puts[0]) == len(put_path.HOPS) + 1
+
+
+def test_the_gap_of_new_connections_does_not_end_with_a_lucky_one():
+    writer = ConnectingWriter(Server("127.0.0.1", 0))
+    writer.attempts = list(range(40))
+    # After a fault at 12, every third connection goes to the lost server, until 20.
+    writer.seen = [(sent, sent + 0.5, "") for sent in writer.attempts if sent not in (14, 17, 20)]
+
+    assert (writer.gap(12), writer.gap(35)) == (9.5, None)
 
 
 def test_a_relay_delays_a_stream_and_keeps_its_order_and_its_end():

@@ -36,10 +36,10 @@ class Node(Member):
 
 
 class World(Cluster):
-    def __init__(self, kind=None, config=LIMITS):
+    def __init__(self, kind=None, config=LIMITS, system=None):
         """`kind`: the file systems' kind; None: no disks of their own."""
         self.kind = kind
-        super().__init__(config=config, failover=True)
+        super().__init__(system=system, config=config, failover=True)
 
     def make_members(self, size):
         return [Node(self, name, self.kind) for name in "abcdefg"[:size]]
