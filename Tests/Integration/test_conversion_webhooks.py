@@ -206,9 +206,11 @@ def test_objects_stored_in_an_older_version_are_converted_until_they_are_written
     api.done("PATCH", things.crd, {"spec": {"versions": [version(0, 1), version(1, 1)]}})
 
     def specs(path):
-        # While the server replaces the watch cache for the changed CRD, a list gets a 503. Then
-        # kube-apiserver responds with 429 until the new cache is synced (KEP-4568).
-        response = eventually(lambda: (sent := api.send("GET", path))["code"] not in (429, 503) and sent)
+        # kube-apiserver responds with 503 while it replaces the watch cache for the changed CRD, and then
+        # with 429 until the new one is synced (KEP-4568). Tern gets one attempt.
+        response = api.after_barrier(
+            lambda: (sent := api.send("GET", path))["code"] not in (429, 503) and sent
+        )
         assert response["code"] == 200, response
         return [item["spec"] for item in response["body"]["items"]]
 
