@@ -19,7 +19,7 @@ from up_cluster import UpCluster
 
 pytestmark = pytest.mark.tern
 
-PROBES = {"storeWrites", "apiWrites", "watchEvents", "scheduling"}
+PROBES = {"storeWrites", "apiWrites", "newConnections", "watchEvents", "scheduling"}
 MACHINES = {
     "a": ["a", "apiserver-1", "scheduler-1", "controllers-1"],
     "b": ["b", "apiserver-2", "scheduler-2", "controllers-2"],

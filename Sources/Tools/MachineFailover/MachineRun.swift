@@ -180,6 +180,7 @@ package final class MachineRun {
         try await PodScheduling.start(in: namespace, victim: victim)
       }
     }
+    probes[.newConnections] = apiWrites.startConnecting()
     probes[.storeWrites] = try await storeWrites.startWriters()
     probes[.serviceTraffic] = service?.start()
     for (kind, probe) in probes {

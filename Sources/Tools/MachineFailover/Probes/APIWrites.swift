@@ -15,6 +15,7 @@ import Synchronization
 /// which tells a watcher whether an event is of a write from after the fault.
 final class APIWrites: Sendable {
   private static let keysPerConfigMap = 50
+  private static let connectingClients = 3
 
   private let namespace: ProbeNamespace
   /// Each is `CONFIGMAP/KEY`.
@@ -32,6 +33,22 @@ final class APIWrites: Sendable {
         acknowledged.withLock { _ = $0.insert(write) }
       }
       probe.onStop { client.close() }
+    }
+    return probe
+  }
+
+  /// Writers with a new connection for each write. Their attempts overlap, because one that has reached the lost
+  /// server before it was avoided waits as long as a kept connection does.
+  func startConnecting() -> Probe {
+    let probe = Probe(clients: Self.connectingClients)
+    for index in 0..<Self.connectingClients {
+      probe.keepStarting(client: index, every: .milliseconds(100)) { [self] in
+        let key = "\(Int64(Probe.now / .microseconds(1)))"
+        let name = "connection-\(index)-\(key)"
+        let body: JSONValue = ["metadata": ["name": .string(name)], "data": [key: ""]]
+        try await namespace.request("POST", namespace.path("configmaps"), body)
+        acknowledged.withLock { _ = $0.insert("\(name)/\(key)") }
+      }
     }
     return probe
   }

@@ -26,19 +26,38 @@ final class Probe: Sendable {
   ) {
     let task = Task { [self] in
       while !Task.isCancelled {
-        if isDue(meter) {
-          let began = Self.now
-          do {
-            try await attempt()
-            update { $0.succeeded(client: client, began: began, at: Self.now) }
-          } catch {
-            if !Task.isCancelled { update { $0.failed(describe(error)) } }
-          }
-        }
+        if isDue(meter) { await measure(attempt, of: client) }
         try? await Task.sleep(for: pause)
       }
     }
     tasks.withLock { $0.append(task) }
+  }
+
+  /// Has a client begin an attempt at each interval, whether or not the earlier ones have ended. It does so until
+  /// the probe works, and again during the gap. `attempt` needs a timeout, which bounds how many overlap.
+  func keepStarting(
+    client: Int, every interval: Duration, _ attempt: @escaping @Sendable () async throws -> Void
+  ) {
+    let task = Task { [self] in
+      await withDiscardingTaskGroup { group in
+        while !Task.isCancelled {
+          let isDue = !meter.isWorking || meter.isInGap
+          if isDue { group.addTask { await self.measure(attempt, of: client) } }
+          try? await Task.sleep(for: isDue ? interval : .milliseconds(10))
+        }
+      }
+    }
+    tasks.withLock { $0.append(task) }
+  }
+
+  private func measure(_ attempt: @Sendable () async throws -> Void, of client: Int) async {
+    let began = Self.now
+    do {
+      try await attempt()
+      update { $0.succeeded(client: client, began: began, at: Self.now) }
+    } catch {
+      if !Task.isCancelled { update { $0.failed(describe(error)) } }
+    }
   }
 
   func stop() async {
