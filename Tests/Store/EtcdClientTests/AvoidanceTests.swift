@@ -46,6 +46,31 @@ import Testing
     #expect(results == ["early"] && loser.calls[0].isCancelled)
   }
 
+  @Test(arguments: [true, false])
+  func `a repeated read fails only if both tries do`(firstFails: Bool) throws {
+    let (client, first, second) = try start(.read)
+    defer { client.shutdown() }
+    client.avoid(0, because: .silent)
+
+    (firstFails ? first : second).refuse(0, .resourceExhausted, "too many requests")
+    (firstFails ? second : first).answer(0, "done")
+
+    #expect(results == ["done"])
+  }
+
+  @Test func `a large write is not cut while it may still be uploading`() throws {
+    let (client, first, _) = try start(.write)
+    defer { client.shutdown() }
+    client.call(RPC.KV.txn, ByteBuffer(repeating: 0, count: 500_000), kind: .write) { _ in }
+
+    client.avoid(0, because: .silent)
+
+    cluster.loop.advanceTime(by: .seconds(5))
+    #expect(first.isUsable)
+    cluster.loop.advanceTime(by: .seconds(2))
+    #expect(!first.isUsable)
+  }
+
   @Test func `a write outlasts a pause of its member, while new calls go elsewhere`() throws {
     let (client, first, second) = try start(.write)
     defer { client.shutdown() }

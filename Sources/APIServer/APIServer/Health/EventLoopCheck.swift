@@ -34,7 +34,10 @@ final class EventLoopCheck: Sendable {
     }
     guard haveRun.isEmpty else { return haveRun.contains(false) ? .stuck : .advancing }
     for (index, eventLoop) in eventLoops.enumerated() {
-      loops.withLock { $0[index].isPending = true }
+      loops.withLock {
+        $0[index].isPending = true
+        _ = $0[index].readClock()
+      }
       eventLoop.execute {
         var clock = clockid_t()
         let loop = Loop(cpuClock: pthread_getcpuclockid(pthread_self(), &clock) == 0 ? clock : nil)

@@ -37,13 +37,20 @@ extension EtcdStore: WriteTransport {
           epoch: response.object(at: epoch.key)?.modRevision ?? 0)
       } catch {
         guard leaseID != 0, error.status.code == .notFound, !hasReplacedLease else {
-          return TransactionResult(error)
+          return await confirmed(TransactionResult(error), of: transaction.write)
         }
         // It was revoked, or lost with the store's data.
         hasReplacedLease = true
         lane.enter { [leaseID] in $0.leases.forget(leaseID) }
       }
     }
+  }
+
+  /// etcd applies the transaction that crosses its quota, and still responds that it has no space.
+  private func confirmed(_ result: TransactionResult, of write: StoreWrite) async -> TransactionResult {
+    guard case .noSpace(let failure) = result else { return result }
+    if let found = try? await get(write.key), write.appliesTo(found.object) { return result }
+    return .failed(.unknownOutcome(failure.cause))
   }
 
   func transact(

@@ -96,11 +96,11 @@ package struct StoreWriter {
 
 extension StoreFailure {
   /// Whatever stops the search for a lost write must not read as a refusal of that write.
-  fileprivate static func unknownOutcome(_ cause: String) -> StoreFailure {
+  static func unknownOutcome(_ cause: String) -> StoreFailure {
     .unavailable("the outcome of the write is unknown: \(cause)")
   }
 
-  fileprivate var cause: String {
+  var cause: String {
     switch self {
     case .unavailable(let text), .notWritten(let text), .refused(let text): text
     case .compacted: "it has been compacted"

@@ -26,7 +26,9 @@ package struct Avoidance: Sendable {
   }
 
   /// Whether a connection is closed. An idle one stays if it has worked since the member is avoided.
-  func cuts(lastHeard: NIODeadline, hasCalls: Bool, at now: NIODeadline) -> Bool {
-    (hasCalls || lastHeard <= since) && now - max(lastHeard, since) >= Self.cutAfter
+  /// - requestBytes: of the calls under way. Nothing arrives while they are uploaded, so they get the time of 1 Mbit/s.
+  func cuts(lastHeard: NIODeadline, hasCalls: Bool, requestBytes: Int, at now: NIODeadline) -> Bool {
+    let limit = Self.cutAfter + .microseconds(8 * Int64(requestBytes))
+    return (hasCalls || lastHeard <= since) && now - max(lastHeard, since) >= limit
   }
 }

@@ -30,14 +30,17 @@ extension LoopClient {
     }
     guard balancer.hasPreferred else { return }
     let now = eventLoop.now
-    for call in deadlines.holders.compactMap({ $0 as? UnaryCall }) + Array(streams.values) {
+    let unary = deadlines.holders.compactMap { $0 as? UnaryCall }
+    for call in unary + Array(streams.values) {
       guard let (index, connection) = call.location, let avoidance = avoidances[index] else { continue }
       if avoidance.movesCalls(lastHeard: connection.lastHeard, at: now) { call.move() }
     }
     for (index, avoidance) in avoidances {
       let open = connections(to: index)
       guard let lastHeard = open.map(\.lastHeard).max() else { continue }
-      if avoidance.cuts(lastHeard: lastHeard, hasCalls: open.contains { $0.openCalls > 0 }, at: now) {
+      let bytes = unary.filter { $0.location?.endpoint == index }.reduce(0) { $0 + $1.message.readableBytes }
+      let hasCalls = open.contains { $0.openCalls > 0 }
+      if avoidance.cuts(lastHeard: lastHeard, hasCalls: hasCalls, requestBytes: bytes, at: now) {
         abandon(index)
       }
     }

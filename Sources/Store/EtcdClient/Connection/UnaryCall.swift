@@ -6,7 +6,7 @@ import NIOCore
 final class UnaryCall: ConnectionSeeker, CallReceiver, DeadlineHolder, MovableCall {
   private let client: LoopClient
   let rpc: RPC
-  private let message: ByteBuffer
+  let message: ByteBuffer
   private let kind: RetryPolicy.Kind
   private let options: CallOptions
   private var done: ((Result<ByteBuffer, CallFailure>) -> Void)?
@@ -19,7 +19,7 @@ final class UnaryCall: ConnectionSeeker, CallReceiver, DeadlineHolder, MovableCa
   private var lastFailure: CallFailure?
   private(set) var avoidedEndpoint: Int?
   private(set) var location: (endpoint: Int, connection: any ClientConnection)?
-  /// The same read at another member. It does not cancel this one, and the first result of the two counts.
+  /// The same read at another member. It does not cancel this one, and the call fails only if both do.
   private var hedge: UnaryCall?
   /// How many more hedges may follow one another.
   private var hedgesLeft: Int
@@ -92,7 +92,7 @@ final class UnaryCall: ConnectionSeeker, CallReceiver, DeadlineHolder, MovableCa
     guard done != nil else { return }
     if kind == .read, hedge == nil, hedgesLeft > 0 {
       let hedge = UnaryCall(client, rpc: rpc, message: message, kind: kind, options: options) {
-        self.abort(with: $0)
+        if case .success = $0 { self.abort(with: $0) }
       }
       hedge.hedgesLeft = hedgesLeft - 1
       self.hedge = hedge
@@ -162,7 +162,13 @@ final class UnaryCall: ConnectionSeeker, CallReceiver, DeadlineHolder, MovableCa
     guard let done else { return }
     self.done = nil
     client.deadlines.remove(self)
-    hedge.take()?.abort(with: result)
+    if let hedge = hedge.take(), hedge.done != nil {
+      guard case .success = result else {
+        hedge.done = done
+        return
+      }
+      hedge.abort(with: result)
+    }
     done(result)
   }
 }

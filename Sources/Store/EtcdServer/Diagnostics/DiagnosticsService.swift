@@ -80,7 +80,13 @@ final class DiagnosticsService: Sendable {
       {
         changes = found.changes
       }
-      let revisions = changes.map { Set($0.events.map { PrefixWindow.prefix(of: $0.keyValue.key) }) }
+      let revisions = changes.map { change in
+        // Every write of Tern's API server also puts this key, whose prefix would hide all others.
+        let keys = change.events.map(\.keyValue.key).filter {
+          !$0.reversed().starts(with: "/tern-write-receipt".utf8.reversed())
+        }
+        return Set(keys.map { PrefixWindow.prefix(of: $0) })
+      }
       prefixes.withLock { $0.finish(read, revisions: revisions) }
     }
   }

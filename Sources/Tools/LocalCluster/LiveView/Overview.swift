@@ -70,9 +70,10 @@ struct Overview {
     row.health = sample.isHealthy ? .serving : sample.hasLeader ? .starting : .noLeader
     if let before = row.sample, sample.time > before.time {
       let seconds = Double(sample.time - before.time) / 1e9
-      let puts = sample.puts >= before.puts ? sample.puts - before.puts : 0
+      let writes =
+        before.revision > 0 && sample.revision > before.revision ? sample.revision - before.revision : 0
       // Half of the old value stays, or the figure would jump too fast to be read.
-      row.writesPerSecond = (row.writesPerSecond + Double(puts) / seconds) / 2
+      row.writesPerSecond = (row.writesPerSecond + Double(writes) / seconds) / 2
     }
     row.sample = sample
   }

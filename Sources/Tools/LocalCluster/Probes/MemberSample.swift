@@ -11,8 +11,8 @@ struct MemberSample: Hashable, Sendable {
   var appliedIndex: UInt64
   var lastIndex: UInt64
   var proposalsPending: UInt64
-  /// Puts applied since the member started.
-  var puts: UInt64
+  /// Each write adds one, however many keys it puts.
+  var revision: UInt64
   var residentBytes: UInt64
 
   init(time: UInt64, isHealthy: Bool, metrics: PrometheusText) {
@@ -26,7 +26,7 @@ struct MemberSample: Hashable, Sendable {
     appliedIndex = metrics.count("etcd_server_proposals_applied_total") ?? 0
     lastIndex = metrics.count("tern_raft_last_index") ?? 0
     proposalsPending = metrics.count("etcd_server_proposals_pending") ?? 0
-    puts = metrics.count("etcd_mvcc_put_total") ?? 0
+    revision = metrics.count("etcd_debugging_mvcc_current_revision") ?? 0
     residentBytes = metrics.count("process_resident_memory_bytes") ?? 0
   }
 }

@@ -55,8 +55,9 @@ import Testing
     #expect(later.allSatisfy { $0.avoidances == [nil, reason, nil] && $0.isReachable })
   }
 
-  @Test mutating func `a member that is much slower than the others stays avoided`() {
-    delays[2] = 4
+  @Test(arguments: [0, 1] as [Int64])
+  mutating func `a member that is much slower than the others stays avoided`(others: Int64) {
+    delays = [others, others, 4]
     run(5)
 
     let states = run(30)

@@ -1,8 +1,8 @@
 /// Decides whether this API server can do its work, from checks that it repeats on itself.
 ///
 /// It judges progress, not latency: a busy server stays fit, because its clients would only make the next one busy.
-/// A check fails when it has been stuck for two periods, and passes again once it ends without having been stuck. So
-/// a steady lag causes no flapping.
+/// A check fails when it has been stuck for two periods, and passes again once it ends within that time. So a
+/// steady lag causes no flapping.
 ///
 /// After a failure or a pause the server has missed changes, and is fit again only once *all* watch caches have caught
 /// up. For example, a server that was frozen for a second is catching up when it wakes, which costs it no client, and
@@ -49,7 +49,7 @@ struct Fitness: Sendable {
         return
       }
       age += elapsed
-      stuckFor = progress == .stuck ? stuckFor + elapsed : .zero
+      stuckFor = progress == .stuck || isFailing ? stuckFor + elapsed : .zero
       if stuckFor > limit || age > Fitness.longestCheck { (isFailing, hasFailed) = (true, true) }
     }
   }

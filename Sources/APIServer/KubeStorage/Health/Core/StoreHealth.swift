@@ -65,12 +65,14 @@ package struct StoreHealth: Sendable {
 
   /// For each member, why it is avoided, or nil if it is not.
   var avoidances: [AvoidanceReason?] {
-    let hasWitness = members.contains {
-      round - $0.passing.last <= 1 && $0.passing.last - $0.passing.first >= Self.overdueRounds
-        && !$0.missesPings
-    }
+    let witnessed =
+      members.filter {
+        round - $0.passing.last < Self.overdueRounds
+          && $0.passing.last - $0.passing.first >= Self.overdueRounds && !$0.missesPings
+      }.map(\.passing.last).max() ?? 0
     return members.map { member in
-      if hasWitness, round - member.passing.last >= Self.overdueRounds {
+      // Members that fail together may do so one round apart.
+      if witnessed - member.passing.last > 1, round - member.passing.last >= Self.overdueRounds {
         return member.isStale ? .stale : .silent
       }
       return member.missesPings ? .silent : nil

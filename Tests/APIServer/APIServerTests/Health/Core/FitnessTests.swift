@@ -52,10 +52,10 @@ import Testing
     #expect(verdicts[4] == .catchingUp && verdicts[5] == .unfit(.caches))
   }
 
-  @Test mutating func `a cache that always stalls for two seconds keeps the server unfit`() {
+  @Test mutating func `a cache that has stalled and goes on lagging keeps the server unfit`() {
     run(3, caches: .stuck)
 
-    let verdicts = (0..<5).flatMap { _ in run(1) + run(5, caches: .stuck) }
+    let verdicts = (0..<5).flatMap { _ in run(1) + run(5, caches: .advancing) }
 
     #expect(verdicts.allSatisfy { $0 == .unfit(.caches) } && fitness.needsAllCaches)
     #expect(run(2).last == .fit)
