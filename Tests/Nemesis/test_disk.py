@@ -140,6 +140,18 @@ def test_hanging_disk(world, tell, who):
         tell(f"{usual:.0f} writes/s, {hanging:.0f} while it hung, first after {gap:.1f} s")
 
 
+def test_a_frozen_follower_serves_what_needs_no_write(world):
+    member = choose(world, "follower")
+    etcdctl = world.etcdctl(member)
+    etcdctl("put", "frozen", "before")
+    with member.disk.frozen():
+        world.etcdctl(world.leader())("put", "other", "meanwhile")
+        assert "before" in etcdctl("get", "frozen", "--consistency=s")
+        assert etcdctl("endpoint", "status")
+        assert "etcd_mvcc_db_total_size_in_bytes" in member.get("/metrics")
+    world.wait_healthy()
+
+
 @pytest.mark.tern
 @pytest.mark.parametrize("who", ["leader", FOLLOWER])
 @pytest.mark.parametrize("how", ["read-only", "dead"])

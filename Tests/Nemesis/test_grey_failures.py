@@ -167,9 +167,10 @@ def test_nobody_moves_if_all_disks_are_slow(filters, world, tell):
         leader, *followers = roles(world)
         before = term([leader])
         with contextlib.ExitStack() as faults:
-            for member in [*followers, leader]:
+            for member in [leader, *followers]:
                 faults.enter_context(slow_disk(filters, member))
             time.sleep(HOLD)
+            wait_for_progress(load, 30, 20)
             assert term(world.members) == before
             # An election must succeed although each vote's sync outlasts the shortest timeout.
             leader.kill()

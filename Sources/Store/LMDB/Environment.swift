@@ -17,6 +17,8 @@ package struct EnvironmentOptions: Sendable {
   /// Whether each commit is durable. Without it, a crash before `Environment.sync` may leave the file
   /// corrupt.
   package var syncsCommits = true
+  /// Whether to keep the lock file in a `LockDirectory` if possible. The caller must then keep other processes out.
+  package var locksInMemory = false
   /// Returns how many more bytes the process may map, or nil if there is no limit.
   package var remainingAddressSpace: @Sendable () -> Int? = AddressSpace.remaining
 
@@ -120,7 +122,9 @@ package final class Environment: @unchecked Sendable {
       try check(mdb_env_set_mapsize(environment, mapSize), "mapping \(mapSize) bytes of \(path)")
       try check(mdb_env_set_maxdbs(environment, UInt32(options.maximumDatabases)), "opening \(path)")
       try check(mdb_env_set_maxreaders(environment, UInt32(options.maximumReaders)), "opening \(path)")
-      try check(mdb_env_open(environment, path, flags, 0o600), "opening \(path)")
+      let locks = options.locksInMemory ? LockDirectory(for: path, readers: options.maximumReaders) : nil
+      defer { locks?.remove() }
+      try check(mdb_env_open(environment, locks?.path ?? path, flags, 0o600), "opening \(path)")
     } catch {
       mdb_env_close(environment)
       let file = flags & UInt32(MDB_NOSUBDIR) == 0 ? path + "/data.mdb" : path

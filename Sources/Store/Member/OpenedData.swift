@@ -18,9 +18,10 @@ struct OpenedData {
   init(_ options: Member.Options, _ identity: DataIdentity, on platform: any Platform) throws {
     let started = platform.eventLoop.now
     let limits = options.configuration.limits
-    let store = try VersionStore.open(
-      directory: options.dataDirectory + "/keyspace",
-      options: StoreOptions(deltaLimit: limits.deltaBytes, fullBelow: 2 * limits.logSegmentBytes))
+    var storeOptions = StoreOptions(deltaLimit: limits.deltaBytes, fullBelow: 2 * limits.logSegmentBytes)
+    // The lock on the data directory keeps other processes out.
+    storeOptions.locksInMemory = true
+    let store = try VersionStore.open(directory: options.dataDirectory + "/keyspace", options: storeOptions)
     isChecked = try KeyspaceCheck.begin(store, on: platform)
     var logOptions = LogOptions(segmentBytes: limits.logSegmentBytes)
     logOptions.tailBytes = limits.deltaBytes

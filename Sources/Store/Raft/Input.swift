@@ -7,6 +7,8 @@ package enum Input: Sendable {
   /// A round trip to the peer took so many nanoseconds.
   case roundTrip(UInt64, to: MemberID)
   case message(Message, from: MemberID)
+  /// A part of a message has arrived, and the rest is still under way.
+  case receiving(from: MemberID)
   /// The connection to a peer was closed or reset. If that peer is the leader, it is suspected at once.
   case connectionClosed(MemberID)
   case connectionOpened(MemberID)

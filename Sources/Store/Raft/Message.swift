@@ -35,6 +35,22 @@ package struct Message: Hashable, Sendable {
   }
 }
 
+extension Message {
+  /// A copy that may arrive before the appends that were sent earlier, or nil if the message must wait for them.
+  package var overtakingCopy: Message? {
+    switch content {
+    case .append, .appendResponse(.rejected), .timeoutNow: return nil
+    case .heartbeat(var heartbeat):
+      // The appends that it overtakes must not look lost.
+      heartbeat.sent = 0
+      return Message(term: term, content: .heartbeat(heartbeat))
+    case .preVote, .preVoteResponse, .vote, .voteResponse, .appendResponse(.accepted), .committed,
+      .heartbeatResponse, .readIndex, .readIndexResponse:
+      return self
+    }
+  }
+}
+
 package struct VoteRequest: Hashable, Sendable {
   /// The last position of the candidate's log. In a vote request, unlike a pre-vote, the log is durable up to
   /// there.

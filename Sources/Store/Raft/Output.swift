@@ -2,7 +2,8 @@
 package enum Output: Sendable {
   /// Make this durable, then report `Input.persisted(ticket)`. Later outputs must not wait for the write.
   case persist(Persist)
-  /// Send a message. Messages to one peer must keep their order, but any may be lost.
+  /// Send a message. Any may be lost or repeated. One that overtakes an append causes needless retransmissions,
+  /// unless it is an `overtakingCopy`.
   case send(Message, to: MemberID)
   /// Apply the entries up to this index, in order. They are committed and never change (StateMachineSafety),
   /// but may not be on this member's own disk yet.
@@ -30,6 +31,9 @@ package enum Output: Sendable {
   /// relies on them, but the log ends at `last`. The member must stop, and must never vote with this data
   /// again.
   case lostEntries(last: LogIndex, promised: LogIndex)
+  /// The leader has another entry at this index than the one that this member knows to be committed. The member
+  /// must stop serving its data.
+  case historyDiverged(at: LogIndex)
 }
 
 /// One write to the log. If the first entry's index is already in the log, the log is truncated there first.

@@ -43,7 +43,7 @@ package struct Raft: Sendable {
   /// Responses that wait for a write to become durable, oldest first.
   var deferred: [Deferred] = []
   /// The last IDs of a read round and of a forwarded read. They start at random values and only increase, so
-  /// that no ID is reused in another term, in a retry or after a restart.
+  /// that no ID is reused in another term or after a restart.
   var lastRound: UInt64
   var lastContext: UInt64
   var outputs: [Output] = []
@@ -101,6 +101,7 @@ package struct Raft: Sendable {
     case .roundTrip(let time, let peer):
       timeout.recordRoundTrip(time, to: peer, voters: log.membership.voters, at: now)
     case .message(let message, let sender): receive(message, from: sender)
+    case .receiving(let sender): receiving(from: sender)
     case .connectionClosed(let peer): connectionClosed(to: peer)
     case .connectionOpened(let peer): connectionOpened(to: peer)
     case .propose(let proposals): propose(proposals)
@@ -133,12 +134,12 @@ package struct Raft: Sendable {
     excuseLateness()
     switch state {
     case .follower(let follower):
-      if now >= follower.deadline { startPreVote() }
+      if now >= follower.deadline { electionTimedOut() }
       retryForwardedReads()
     case .preCandidate(let candidate):
       if now >= candidate.deadline { startPreVote() }
     case .candidate(let candidate):
-      if now >= candidate.deadline { startPreVote() }
+      if now >= candidate.deadline { electionTimedOut() }
     case .leader:
       leaderTick()
     }

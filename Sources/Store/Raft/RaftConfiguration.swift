@@ -11,7 +11,7 @@ package struct RaftConfiguration: Sendable {
   /// The interval between the campaigns of successive followers after the leader's connections have closed.
   package var suspicionStagger: UInt64
   /// A leader steps down if a log write, or a state machine that lacks disk space, has been stuck for this
-  /// long.
+  /// long. Beside followers with slow logs it waits longer: see `hasSlowerDisk`.
   package var diskStallTimeout: UInt64
   /// The longest that a leader delays new entries to form a larger batch.
   package var maxBatchDelay: UInt64

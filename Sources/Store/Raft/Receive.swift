@@ -23,6 +23,7 @@ extension Raft {
     if message.content.comesFromLeader {
       if case .leader = state { return }
       if let known = followedLeader, known != sender { return }
+      if case .append = message.content { state.follower?.partialAppend = nil }
       hear(leader: sender)
     }
     handle(message.content, from: sender)

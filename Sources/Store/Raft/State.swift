@@ -27,6 +27,8 @@ struct Follower: Sendable {
   /// The last pre-vote that was rejected because the leader seemed alive. It is reconsidered if the leader's
   /// connection closes soon after, because the candidate may just have noticed the failure first.
   var declined: DeclinedPreVote?
+  /// Set while only a part of an append has arrived.
+  var partialAppend: PartialAppend?
 
   /// When a tick is due.
   var wakesAt: MonotonicTime {
@@ -44,7 +46,7 @@ struct Follower: Sendable {
 extension Follower {
   mutating func hear(_ contact: Contact, until deadline: MonotonicTime) {
     self.contact = contact
-    self.deadline = deadline
+    self.deadline = max(deadline, partialAppend?.awaitedUntil ?? deadline)
     declined = nil
   }
 }
@@ -57,6 +59,8 @@ struct DeclinedPreVote: Sendable {
 }
 
 struct PreCandidate: Sendable {
+  /// This member's election in the current term, which has timed out. Late votes can still win it.
+  var election: Candidate?
   var votes = Votes()
   var since: MonotonicTime
   var deadline: MonotonicTime
@@ -104,6 +108,7 @@ struct Leader: Sendable {
   var batch = Batch()
   var reads = ReadRounds()
   var transfer: Transfer?
+  var followerDelay = FollowerDelay()
 
   func position(of id: MemberID) -> Int? {
     peers.firstIndex { $0.id == id }

@@ -53,9 +53,13 @@ package enum Simulation {
     let watches = Liveness.finish(world)
     if world.violations.isEmpty { judge(world, watches) }
     world.dismantle()
+    var violations = world.violations.found.map(\.description)
+    if violations.isEmpty, options.faults.contains(.slowness) {
+      violations = try ProgressCheck(options, folder: own + "/slow", story: story).run()
+    }
     return SimulationOutcome(
-      options: options, violations: world.violations.found.map(\.description),
-      story: world.violations.isEmpty ? [] : story.last,
+      options: options, violations: violations,
+      story: violations.isEmpty ? [] : story.last,
       simulatedSeconds: Double(world.now) / Double(second), events: world.timeline.eventCount,
       operations: world.recorder.operations.count,
       acknowledged: world.recorder.operations.count { if case .ok = $0.outcome { true } else { false } },

@@ -30,6 +30,9 @@ package struct SimulationOptions: Sendable, Hashable {
   package var longValues: Double
   /// Bytes of a stream that may be on their way to a client before the server holds back.
   package var watchBufferBytes: Int
+  package var maxRequestBytes = 8 << 10
+  /// What the fault `slowness` means in this run.
+  package var slowness: Slowness
 
   /// Each seed has its own mix of faults and sizes: a run without one fault reaches what it would have hidden
   /// (swarm testing, Groce et al., 2012).
@@ -44,7 +47,7 @@ package struct SimulationOptions: Sendable, Hashable {
     seconds = pick([20, 40, 60])
     let share = pick([0.1, 0.3, 0.6])
     faults = []
-    for fault in Fault.allCases where !Fault.administrative.contains(fault) && random.chance(share) {
+    for fault in Fault.allCases where !Fault.separate.contains(fault) && random.chance(share) {
       faults.insert(fault)
     }
     faultInterval = pick([300, 1000, 4000])
@@ -67,6 +70,8 @@ package struct SimulationOptions: Sendable, Hashable {
     if random.chance(0.25) { faults.insert(.membership) }
     if random.chance(0.25) { faults.insert(.authentication) }
     if random.chance(0.08) { faults.insert(.upgrade) }
+    if random.chance(0.1) { faults.insert(.slowness) }
+    slowness = pick(Slowness.allCases)
   }
 
   /// The machines that run a member, or stand by for one that is added.

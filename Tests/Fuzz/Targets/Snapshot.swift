@@ -41,6 +41,7 @@ private final class SnapshotConversation {
     }
 
     func received(_ frame: PeerFrame, from peer: MemberID) {}
+    func receivedPartOfFrame(from peer: MemberID) {}
     func receivedAll() {}
     func consensusConnectionClosed(from peer: MemberID) {}
   }

@@ -33,6 +33,17 @@ func bytes<R, E: Error>(
 }
 
 @Suite struct EnvironmentTests {
+  @Test func `with locks in memory, only the data is on the disk`() throws {
+    let directory = TemporaryDirectory()
+    var options = EnvironmentOptions()
+    options.locksInMemory = true
+
+    _ = try Environment(path: directory.path, options: options).databases(["things"])
+
+    #expect(access(directory.path + "/data.mdb", F_OK) == 0)
+    #expect(access(directory.path + "/lock.mdb", F_OK) != 0)
+  }
+
   @Test func `what a write committed is read, what it threw away is not`() throws {
     let directory = TemporaryDirectory()
     let environment = try Environment(path: directory.path)

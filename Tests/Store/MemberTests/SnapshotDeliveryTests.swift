@@ -99,6 +99,17 @@ struct SnapshotDeliveryTests {
     #expect(!isToTryAgain)
   }
 
+  @Test("survives any number of broken connections while it makes progress")
+  func manyInterruptions() throws {
+    var delivery = delivery()
+    for offset: UInt64 in [0, 10, 20] {
+      _ = try said(&delivery)
+      _ = try hear(welcome, .snapshotResume(offset: offset), by: &delivery)
+      let retries = (0..<15).map { _ in delivery.interrupted(now: .uptimeNanoseconds(2)) }
+      #expect(!retries.contains(false))
+    }
+  }
+
   @Test("is given up when the receiver acknowledges nothing for a minute")
   func silent() throws {
     var delivery = delivery()

@@ -18,4 +18,25 @@ import Testing
 
     #expect(scenario.wires.isEmpty)
   }
+
+  @Test(
+    "A member whose committed entries the leader lacks reports that, and serves no read",
+    arguments: [0, 1, 3], [true, false])
+  func divergedHistory(laterWrites: Int, isCompacted: Bool) {
+    var scenario = Scenario()
+    var lines = ["given three members a b c", "a times out", "settle", "c crashes"]
+    lines += ["a proposes x", "a proposes y", "settle", "50 ms pass", isCompacted ? "a checkpoints" : ""]
+    lines += [
+      "a crashes", "b crashes", "disk of b loses 2", "b restarts", "c restarts", "c times out", "settle",
+    ]
+    lines += Array(repeating: "c proposes z", count: laterWrites)
+    lines += ["settle", "a restarts", "50 ms pass", "a reads r", "settle"]
+
+    for line in lines { #expect(scenario.play(line) == nil, "\(line)") }
+
+    #expect(scenario.answers["history of a"] != nil)
+    // A read index beyond its log is never applied.
+    #expect(scenario.answers["r"] == (laterWrites > 1 ? "ready at 5" : "refused"))
+    #expect(scenario.play("then a ends at 3") == nil)
+  }
 }

@@ -44,6 +44,8 @@ package struct StoreOptions: Sendable {
   package var fullBelow: Int
   /// About how many bytes of a transaction are written to the disk at a time.
   package var pieceBytes: Int
+  /// Lets reads go on while the file system is frozen. LMDB then does not coordinate with other processes.
+  package var locksInMemory = false
 
   package init(
     deltaLimit: Int = 32 << 20, initialMapSize: Int = 16 << 30, readAhead: Bool? = nil,

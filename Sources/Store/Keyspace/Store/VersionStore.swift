@@ -116,11 +116,11 @@ package final class VersionStore: @unchecked Sendable {
   ) throws(LMDBError) -> (Core, MetaRecord) {
     let found = StoreFiles.size(of: StoreFiles.data(directory))
     let size = found ?? 0
-    let environment = try Environment(
-      path: directory,
-      options: EnvironmentOptions(
-        mapSize: max(options.initialMapSize, size),
-        readAhead: options.readAhead ?? (size < StoreFiles.physicalMemory / 2)))
+    var settings = EnvironmentOptions(
+      mapSize: max(options.initialMapSize, size),
+      readAhead: options.readAhead ?? (size < StoreFiles.physicalMemory / 2))
+    settings.locksInMemory = options.locksInMemory
+    let environment = try Environment(path: directory, options: settings)
     if found != nil { try StoreFiles.extend(StoreFiles.data(directory), to: environment.usedSize) }
     let databases = try Databases(environment, creates: found == nil)
     let meta = try environment.write { (transaction) throws(LMDBError) in

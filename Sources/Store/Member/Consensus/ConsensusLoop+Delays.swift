@@ -22,7 +22,9 @@ extension ConsensusLoop {
     }
     let (now, progress) = (now.nanoseconds, core.raft.progress)
     for peer in progress {
-      delays?.record(now - min(now, peer.lastHeard.nanoseconds), for: .silence(peer.id.rawValue))
+      // Any other leader would have to send the same data, so a full link is no reason for a transfer.
+      let isBusy = link(to: peer.id)?.backlog.hasData == true
+      delays?.record(isBusy ? 0 : now - min(now, peer.lastHeard.nanoseconds), for: .silence(peer.id.rawValue))
     }
     guard delays?.isDue(at: now) == true else { return }
     let view = delayView(of: core.raft, progress)
@@ -62,7 +64,6 @@ extension ConsensusLoop {
 
   private func perform(_ plan: DelayComparison.Plan) {
     peers.broadcast(.report(plan.report.encoded))
-    peers.broadcast(.ping(now.nanoseconds))
     core?.raft.setSlowMembers(Set(plan.slow.map { MemberID($0) }))
     // An operator's transfer goes first.
     guard let transfer = plan.transfer, transfers.isEmpty else { return }

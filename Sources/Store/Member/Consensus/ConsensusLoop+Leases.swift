@@ -1,9 +1,11 @@
 internal import Auth
+internal import Configuration
 internal import Failpoints
 internal import Keyspace
 internal import Logging
 internal import Metrics
 internal import NIOCore
+internal import PlantedBugs
 internal import Raft
 internal import Synchronization
 
@@ -17,7 +19,8 @@ struct PendingLeaseQuery: Sendable {
 
 /// The lease timers, which run only on the leader, and the lease queries that are in flight.
 struct LeaseManager {
-  /// A query that the leader has not responded to within this time is sent again.
+  /// A query that the leader has not responded to within this time is sent again. It keeps its ID, so that
+  /// the response to any attempt counts.
   static let responseTimeout = TimeAmount.milliseconds(500)
 
   var clock = LeaseClock()
@@ -123,29 +126,36 @@ extension ConsensusLoop {
       return
     }
     if leader == myself {
-      confirmed(until: query.deadline) { [self] result in
-        guard case .success = result else { return complete(query, .notLeader) }
-        lookUp(query.lease, renews: query.renews) { [self] in complete(query, $0) }
-      }
-      return
+      return serve(query.lease, renews: query.renews, until: query.deadline) { [self] in complete(query, $0) }
     }
-    let id = newRequestID()
+    forward(query, id: newRequestID(), to: leader)
+  }
+
+  private func forward(_ query: PendingLeaseQuery, id: RequestID, to leader: MemberID) {
     leases.asked[id] = (query, eventLoop.now)
-    link(to: leader)?.send(.leaseQuery(id: id, lease: query.lease, renews: query.renews))
+    peers.sendAhead(.leaseQuery(id: id, lease: query.lease, renews: query.renews), to: leader)
   }
 
   func respondToLeaseQuery(_ lease: LeaseID, id: RequestID, renews: Bool, for peer: MemberID) {
-    guard status.role == .leader else {
-      link(to: peer)?.send(.leaseResponse(id: id, .notLeader))
-      return
+    guard status.role == .leader else { return peers.sendAhead(.leaseResponse(id: id, .notLeader), to: peer) }
+    // The follower's deadline is unknown. This is the longest that it gives a request.
+    let deadline = eventLoop.now + .seconds(5) + TimeAmount(parts.configuration.timing.longestRoundTrip * 2)
+    serve(lease, renews: renews, until: deadline) { [self] in
+      peers.sendAhead(.leaseResponse(id: id, $0), to: peer)
+      peers.flush()
     }
-    let respond: @Sendable (PeerFrame.LeaseResponse) -> Void = { [self] in
-      link(to: peer)?.send(.leaseResponse(id: id, $0))
-      link(to: peer)?.flush()
-    }
-    confirmed(until: eventLoop.now + LeaseManager.responseTimeout) { [self] result in
+  }
+
+  /// A renewal takes effect on arrival too, so that the lease does not expire while the leader is being confirmed.
+  /// That can only make it expire later.
+  private func serve(
+    _ lease: LeaseID, renews: Bool, until deadline: NIODeadline,
+    respond: @escaping @Sendable (PeerFrame.LeaseResponse) -> Void
+  ) {
+    if renews { _ = leases.clock.renewed(lease, at: now.millisecondsUp) }
+    confirmed(until: deadline) { [self] result in
       guard case .success = result else { return respond(.notLeader) }
-      lookUp(lease, renews: renews, respond: respond)
+      lookUp(lease, renews: renews, until: deadline, respond: respond)
     }
   }
 
@@ -158,8 +168,14 @@ extension ConsensusLoop {
     var again = leases.waiting
     leases.waiting = []
     for (id, asked) in leases.asked where now - asked.at > LeaseManager.responseTimeout {
-      leases.asked[id] = nil
-      again.append(asked.query)
+      if let leader = status.leader, leader != myself, now < asked.query.deadline,
+        !Planted.has(.retryCancelsRenewal)
+      {
+        forward(asked.query, id: id, to: leader)
+      } else {
+        leases.asked[id] = nil
+        again.append(asked.query)
+      }
     }
     for query in again {
       if query.deadline <= now {
@@ -196,7 +212,8 @@ extension ConsensusLoop {
 
   /// `respond` is called on this loop.
   private func lookUp(
-    _ id: LeaseID, renews: Bool, respond: @escaping @Sendable (PeerFrame.LeaseResponse) -> Void
+    _ id: LeaseID, renews: Bool, until deadline: NIODeadline,
+    respond: @escaping @Sendable (PeerFrame.LeaseResponse) -> Void
   ) {
     guard status.role == .leader, leases.clock.isLeading else { return respond(.notLeader) }
     if !renews {
@@ -207,7 +224,8 @@ extension ConsensusLoop {
     if case .renewed = renewal { parts.metrics.leasesRenewed.add() }
     switch renewal {
     case .renewed(let ttl, clearsCheckpoint: false): respond(.time(remaining: ttl, granted: ttl))
-    case .renewed(let ttl, clearsCheckpoint: true): clearCheckpoint(of: id, ttl: ttl, respond: respond)
+    case .renewed(let ttl, clearsCheckpoint: true):
+      clearCheckpoint(of: id, ttl: ttl, until: deadline, respond: respond)
     case .expired, .notFound: respond(.notFound)
     case .notLeading: respond(.notLeader)
     }
@@ -216,7 +234,8 @@ extension ConsensusLoop {
   /// Resets the lease's checkpoint before responding to a renewal. The log records less remaining time than
   /// the renewal promises, so a new leader would otherwise expire the lease too early.
   private func clearCheckpoint(
-    of id: LeaseID, ttl: Int64, respond: @escaping @Sendable (PeerFrame.LeaseResponse) -> Void
+    of id: LeaseID, ttl: Int64, until deadline: NIODeadline,
+    respond: @escaping @Sendable (PeerFrame.LeaseResponse) -> Void
   ) {
     let command: [UInt8]
     do {
@@ -226,7 +245,7 @@ extension ConsensusLoop {
     }
     let refusal = submit(
       PendingProposal(
-        command: command, deadline: eventLoop.now + LeaseManager.responseTimeout, eventLoop: eventLoop,
+        command: command, deadline: deadline, eventLoop: eventLoop,
         completion: { result in
           switch result {
           case .success: respond(.time(remaining: ttl, granted: ttl))

@@ -115,11 +115,10 @@ extension ConsensusLoop {
     }
   }
 
-  /// Schedules the periodic tick, which retries lost proposals and announcements and measures round trips.
+  /// Schedules the periodic tick, which retries lost proposals and announcements.
   func scheduleTick() {
     guard !hasStopped else { return }
     reconfiguration.tickTimer = eventLoop.scheduleTask(in: Self.tickInterval) {
-      self.peers.broadcast(.ping(self.now.nanoseconds))
       self.reconfiguration.ticks += 1
       self.tickAdmission()
       if self.reconfiguration.ticks.isMultiple(of: Self.ticksPerAnnouncement) { self.peers.announced = nil }

@@ -9,18 +9,21 @@ internal import Reconfiguration
 internal import Synchronization
 
 extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
+  private var longestRoundTrip: TimeAmount { TimeAmount(parts.configuration.timing.longestRoundTrip) }
+
   func startPeers() -> EventLoopFuture<Void> {
     let listener = PeerListener(
       eventLoop: eventLoop, logger: logger, owner: self, traffic: parts.traffic,
-      speaksVersion4: speaksVersion4)
+      speaksVersion4: speaksVersion4, longestRoundTrip: longestRoundTrip)
     peers.listener = listener
     snapshots.receiver = SnapshotReceiver(
       folder: parts.snapshotFolder, platform: parts.platform, logger: logger,
       inspect: parts.inspectSnapshot, onFailure: parts.onFatal,
       onReceived: { [weak self] in self?.post(.snapshotReceived($0, from: $1)) })
     viewChanged()
+    let network = parts.platform.network.allowing(roundTrip: longestRoundTrip)
     let listening = parts.member.listenPeerURLs.map {
-      listener.listen(on: $0.address, of: parts.platform.network.transport(usingTLS: $0.usesTLS))
+      listener.listen(on: $0.address, of: network.transport(usingTLS: $0.usesTLS))
     }
     return EventLoopFuture.andAllSucceed(listening, on: eventLoop).map { [self] in
       peers.isListening = true
@@ -43,8 +46,7 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
       [parts, eventLoop, logger] in
       PeerLink(
         slot: $0, traffic: parts.traffic, network: parts.platform.network, eventLoop: eventLoop,
-        logger: logger,
-        owner: self)
+        logger: logger, longestRoundTrip: longestRoundTrip, owner: self)
     }
     for link in peers.links {
       if let guest = guests.last(where: { $0.slot == link.slot.initialID }),
@@ -144,6 +146,7 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
       // The lineage goes first, so that the peer can judge all that follows.
       if let lineage { link.send(.report(lineage.report)) }
       link.send(.announce(announcement))
+      link.send(.report(PeerSet.controlLaneOffer))
     }
     startVotingIfAdmitted()
     step(.connectionOpened(peer))
@@ -239,9 +242,11 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
     case .announce(let announcement): received(announcement, from: peer)
     case .report(let report): received(report: report, from: peer)
     case .ping(let time):
-      if let link = link(to: peer), link.speaksVersion4 { link.send(.pong(time)) }
+      if link(to: peer)?.speaksVersion4 == true { peers.sendAhead(.pong(time), to: peer) }
     case .pong(let time):
-      if time <= now.nanoseconds { measured(roundTrip: now.nanoseconds - time, to: peer) }
+      guard time <= now.nanoseconds else { return }
+      link(to: peer)?.backlog.receivedPong(toPingAt: .uptimeNanoseconds(time))
+      measured(roundTrip: now.nanoseconds - time, to: peer)
     case .hello, .welcome, .welcomeVersion4, .snapshotOffer, .snapshotResume, .snapshotChunk, .snapshotDone,
       .snapshotAccepted:
       logger.warning("unexpected frame type from peer", metadata: ["peer": "\(name(of: peer))"])
@@ -257,6 +262,18 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
     }
     publishMembers()
     reconcile()
+  }
+
+  /// An announcement proves that the peer's hello was accepted, and that its lineage has been judged.
+  func received(_ frame: PeerFrame, inControlLaneOf link: PeerLink) {
+    guard let peer = link.peer, peers.announcements[peer] != nil, peers.hears(link, at: eventLoop.now) else {
+      return
+    }
+    received(frame, from: peer)
+  }
+
+  func receivedPartOfFrame(from peer: MemberID) {
+    if !lineages.conflicting.contains(peer) { step(.receiving(from: peer)) }
   }
 
   func receivedAll() {

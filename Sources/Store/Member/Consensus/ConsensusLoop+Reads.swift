@@ -10,12 +10,11 @@ struct PendingRead: Sendable {
 }
 
 /// Linearizable reads by ReadIndex (§6.4 of the thesis). One round is under way at a time, and all reads that
-/// come meanwhile share the next one.
+/// come meanwhile share the next one. Raft repeats lost messages, so a round has no timeout, and only its reads do.
 struct ReadRounds {
   struct Round {
     var id: RequestID
     var reads: [PendingRead]
-    var started: NIODeadline
   }
 
   var queued: [PendingRead] = []
@@ -45,9 +44,6 @@ struct ReadRounds {
 }
 
 extension ConsensusLoop {
-  /// After this time, a round's request or response is taken to be lost.
-  private static let roundLimit = TimeAmount.milliseconds(250)
-
   /// Submits a read from any thread. Returns false if the loop has stopped.
   func submit(_ read: PendingRead) -> Bool {
     guard let action = inbox.withLock({ $0.add(read) }) else { return false }
@@ -63,7 +59,7 @@ extension ConsensusLoop {
   func startReadRound() {
     guard core != nil, status.leader != nil, reads.round == nil, !reads.queued.isEmpty else { return }
     let id = newRequestID()
-    reads.round = ReadRounds.Round(id: id, reads: reads.queued, started: eventLoop.now)
+    reads.round = ReadRounds.Round(id: id, reads: reads.queued)
     reads.queued = []
     step(.read([id]))
   }
@@ -92,12 +88,14 @@ extension ConsensusLoop {
   }
 
   func sweepReads(now: NIODeadline, into completions: inout CompletionBatch) {
-    if let round = reads.round, round.id == 0 || now - round.started > Self.roundLimit {
-      reads.requeueRound()
-    }
+    if reads.round?.id == 0 { reads.requeueRound() }
     let (expired, kept) = reads.queued.partitioned { $0.deadline <= now }
     reads.queued = kept
     var late = expired
+    if let (expired, kept) = reads.round?.reads.partitioned(by: { $0.deadline <= now }) {
+      reads.round?.reads = kept
+      late += expired
+    }
     for index in reads.unapplied.indices {
       let (expired, kept) = reads.unapplied[index].reads.partitioned { $0.deadline <= now }
       reads.unapplied[index].reads = kept

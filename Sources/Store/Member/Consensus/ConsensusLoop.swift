@@ -348,6 +348,7 @@ final class ConsensusLoop: @unchecked Sendable {
     timerDue = .max
     timer = nil
     takeInbox()
+    peers.pingIfDue(at: eventLoop.now)
     measureDelays(lateness: lateness)
     stepNotingSuspicion(.tick)
     proposeLeaseWork()
@@ -414,6 +415,13 @@ final class ConsensusLoop: @unchecked Sendable {
     case .membershipChanged: break
     case .lostEntries(let last, let promised):
       parts.onFatal(LostEntries(last: last, promised: promised))
+    case .historyDiverged(let index):
+      fence(
+        Divergence(
+          description: """
+            the leader lacks the entry that this member committed at index \(index). Another member's data was \
+            probably put back to an older copy, so the cluster has lost writes that this member's data still has
+            """))
     case .membershipRefused(_, let refusal):
       // The caller that asked for the change retries it.
       logger.debug("membership change rejected", metadata: ["reason": "\(refusal)"])

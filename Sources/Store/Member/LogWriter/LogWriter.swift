@@ -51,7 +51,7 @@ final class LogWriter: Sendable {
     self.isStopping = isStopping
     let writing = Writing(
       isStopping: isStopping, log: log, hardState: hardState, spares: spares, timing: timing,
-      logger: logger, onDurable: onDurable)
+      logger: logger, clock: platform.eventLoop, onDurable: onDurable)
     worker = platform.startWorker("log-writer") { jobs in
       do throws(LogError) {
         return try writing.write(jobs)
@@ -80,6 +80,8 @@ final class LogWriter: Sendable {
     private let spares: any Worker<Void>
     private let timing: DiskTiming
     private let logger: Logger
+    private let clock: any EventLoop
+    private var markDelay = MarkDelay()
     /// The last hard state that was written, which a reset must not lose.
     private var hardState: HardState
     private let onDurable: @Sendable (PersistTicket) -> Void
@@ -93,7 +95,7 @@ final class LogWriter: Sendable {
 
     init(
       isStopping: StopFlag, log: WriteAheadLog, hardState: HardState, spares: any Worker<Void>,
-      timing: DiskTiming, logger: Logger,
+      timing: DiskTiming, logger: Logger, clock: any EventLoop,
       onDurable: @escaping @Sendable (PersistTicket) -> Void
     ) {
       self.isStopping = isStopping
@@ -102,6 +104,7 @@ final class LogWriter: Sendable {
       self.spares = spares
       self.timing = timing
       self.logger = logger
+      self.clock = clock
       self.onDurable = onDurable
     }
 
@@ -115,7 +118,7 @@ final class LogWriter: Sendable {
       do throws(LogError) {
         if isIdle { return try mark() }
         try writeAll()
-        return log.needsMark ? Self.untilIdle : nil
+        return log.needsMark ? WorkerPause(milliseconds: markDelay.milliseconds, endsWithJob: true) : nil
       } catch .outOfSpace(let path, let bytes) where !isStopping.isSet {
         logger.error(
           "no disk space for the WAL; writes are paused until space is freed",
@@ -126,10 +129,6 @@ final class LogWriter: Sendable {
         throw error
       }
     }
-
-    /// The idle time before a mark, about one heartbeat. It is much longer than a busy member's gap between
-    /// two batches, and short enough that a disk is unlikely to fail within it.
-    private static let untilIdle = WorkerPause(milliseconds: 20, endsWithJob: true)
 
     private func mark() throws(LogError) -> WorkerPause? {
       do throws(LogError) {
@@ -173,10 +172,12 @@ final class LogWriter: Sendable {
 
     private func sync() throws(LogError) {
       guard needsSync else { return }
-      let started = NIODeadline.now()
+      let started = clock.now
       try log.sync()
       needsSync = false
-      timing.synced(NIODeadline.now() - started)
+      let duration = clock.now - started
+      timing.synced(duration)
+      markDelay.synced(in: duration)
       prepareSpares()
     }
 

@@ -19,6 +19,9 @@ package struct FrameDecoder {
 
   package init() {}
 
+  /// Whether the start of a frame has arrived, and its end has not.
+  var isWithinFrame: Bool { header != nil }
+
   package mutating func append(_ bytes: inout ByteBuffer) {
     if pending.readableBytes == 0 {
       pending = bytes

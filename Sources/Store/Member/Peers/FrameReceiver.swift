@@ -16,6 +16,8 @@ package final class FrameReceiver: PeerReceiver {
 
   package init() {}
 
+  var isWithinFrame: Bool { decoder.isWithinFrame }
+
   /// Frames that announce more bytes than this close the connection.
   var maximumFrameLength: UInt32 {
     get { decoder.maximumLength }

@@ -29,7 +29,8 @@ package enum PeerFrame: Hashable, Sendable {
   // These belong to protocol 4, and go only to peers that have said that they understand it.
   case welcomeVersion4(Welcome)
   case announce(Announcement)
-  /// A `Lineage`, or hashes for the peer's `MemberMonitor`. A report that does not decode is ignored.
+  /// A `Lineage`, delays, hashes for the peer's `MemberMonitor`, or the offer of a control lane. A report that does
+  /// not decode is ignored.
   case report([UInt8])
   /// The sender's clock, which a `pong` returns.
   case ping(UInt64)

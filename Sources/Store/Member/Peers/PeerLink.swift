@@ -21,6 +21,8 @@ final class PeerLink {
   }
 
   let slot: MemberSlot
+  let longestRoundTrip: TimeAmount
+  var backlog = Backlog()
   /// The peer's state at the last handshake.
   private(set) var peerState: Hello.MembershipState?
   /// Whether the peer of the last handshake understands protocol 4.
@@ -45,21 +47,22 @@ final class PeerLink {
   private var owner: (any PeerLinkOwner)?
   private var state = State.idle
   private var outgoing = ByteBuffer()
+  /// The frames for the control lane since `flush`.
+  private var control: (lane: PeerListener.Connection, frames: ByteBuffer)?
   /// The last delay before a redial, or zero after a successful handshake.
   private var redialDelay = Duration.zero
   /// Bytes written to the connection that have not left this process.
   private var inFlight = 0
   private static let inFlightLimit = 256 << 20
-  private static let handshakeTimeout = TimeAmount.seconds(2)
   /// A peer that restarts need not wait for this: it dials this member, which then dials back at once.
   private static let backoff = Backoff(initial: .milliseconds(5), maximum: .milliseconds(200))
 
   init(
     slot: MemberSlot, traffic: PeerTraffic, network: any PeerNetwork, eventLoop: any EventLoop,
-    logger: Logger,
-    owner: any PeerLinkOwner
+    logger: Logger, longestRoundTrip: TimeAmount, owner: any PeerLinkOwner
   ) {
     self.slot = slot
+    self.longestRoundTrip = longestRoundTrip
     self.traffic = traffic
     counters = traffic[slot.initialID]
     self.network = network
@@ -73,6 +76,8 @@ final class PeerLink {
     if case .open(_, let peer) = state { return peer }
     return nil
   }
+
+  var isBacklogged: Bool { backlog.isDelaying(at: eventLoop.now) }
 
   /// Sets the URLs to try in turn, and ends a connection to any other.
   func setTargets(_ urls: [MemberURL]) {
@@ -91,9 +96,13 @@ final class PeerLink {
     state = .dialing
     Failpoints.reach(.peerDialling)
     let receiver = FrameReceiver()
-    receiver.onFrame = { [self] in received($0) }
+    receiver.onFrame = { [self, unowned receiver] in
+      received($0)
+      if peer != nil { receiver.counters = counters }
+    }
+    receiver.onReceivedAll = { [self] in if peer != nil { owner?.receivedAll() } }
     receiver.onClose = { [self] _ in closed() }
-    let network = network.transport(usingTLS: target.usesTLS)
+    let network = network.transport(usingTLS: target.usesTLS).allowing(roundTrip: longestRoundTrip)
     network.dial(target.address, on: eventLoop, receiver: receiver) { [self] result in
       if case .success(let connection) = result { receiver.connection = connection }
       dialed(result)
@@ -111,8 +120,26 @@ final class PeerLink {
     if outgoing.readableBytes == 0 { outgoing = frame } else { outgoing.writeImmutableBuffer(frame) }
   }
 
+  func send(_ frame: PeerFrame, over lane: PeerListener.Connection) {
+    var frames = control.take()?.frames ?? ByteBuffer()
+    frame.write(to: &frames)
+    control = (lane, frames)
+  }
+
+  func ping(at now: NIODeadline) {
+    send(.ping(now.uptimeNanoseconds))
+    backlog.sentPing(at: now)
+  }
+
+  func setStallTimeout(_ timeout: TimeAmount) {
+    if case .open(let connection, _) = state { connection.setStallTimeout(timeout) }
+  }
+
   /// Hands what `send` gathered to the socket, in one write.
   func flush() {
+    if let (lane, frames) = control.take(), lane.sendUnlessFull(frames) {
+      counters.sentBytes.add(UInt64(frames.readableBytes))
+    }
     guard outgoing.readableBytes > 0, case .open(let connection, _) = state else { return }
     let bytes = outgoing
     outgoing = ByteBuffer()
@@ -125,6 +152,7 @@ final class PeerLink {
     }
     let count = bytes.readableBytes
     counters.sentBytes.add(UInt64(count))
+    backlog.sent(bytes: count)
     connection.write(bytes) { [self] in inFlight -= count }
   }
 
@@ -162,7 +190,8 @@ final class PeerLink {
       connection.write(ByteBuffer(bytes: PeerFrame.hello(hello).encoded), taken: nil)
       Failpoints.reach(.peerHelloSent)
       let bound = NIOLoopBound((self, connection), eventLoop: eventLoop)
-      eventLoop.scheduleTask(in: Self.handshakeTimeout) {
+      // One round trip is for TLS, and one for the hello.
+      eventLoop.scheduleTask(in: longestRoundTrip * 2) {
         let (link, connection) = bound.value
         if case .handshake(let waiting, _) = link.state, waiting === connection { waiting.close() }
       }
@@ -179,6 +208,8 @@ final class PeerLink {
     case (.handshake(let connection, let name), .welcomeVersion4(let welcome)):
       speaksVersion4 = true
       received(welcome, on: connection, as: name)
+    case (.open, .consensus), (.open, .leaseQuery), (.open, .leaseResponse), (.open, .pong):
+      owner?.received(frame, inControlLaneOf: self)
     case (.open(let connection, _), _), (.handshake(let connection, _), _):
       logger.warning("unexpected response from peer", metadata: ["peer": "\(name)"])
       connection.close()
@@ -199,6 +230,7 @@ final class PeerLink {
       return connection.close()
     }
     redialDelay = .zero
+    backlog = Backlog()
     inFlight = 0
     outgoing.clear()
     peerState = membershipState
@@ -240,4 +272,6 @@ protocol PeerLinkOwner: AnyObject {
   func linkOpened(_ link: PeerLink, to peer: MemberID)
   func linkClosed(_ link: PeerLink, to peer: MemberID)
   func linkRefused(_ link: PeerLink, _ refusal: Welcome)
+  func received(_ frame: PeerFrame, inControlLaneOf link: PeerLink)
+  func receivedAll()
 }

@@ -12,7 +12,11 @@ final class PeerListener {
   /// One accepted connection.
   final class Connection {
     fileprivate(set) var hello: Hello?
-    fileprivate var lastHeard = NIODeadline.distantPast
+    fileprivate(set) var lastHeard = NIODeadline.distantPast
+    /// Whether the peer reads what is sent back over this connection.
+    fileprivate(set) var hasControlLane = false
+    private var unsentBytes = 0
+    private static let unsentLimit = 1 << 20
     fileprivate let connection: any PeerConnection
     /// Set by the `SnapshotReceiver` when it takes over a snapshot connection.
     var onSnapshotFrame: ((PeerFrame) -> Void)?
@@ -26,12 +30,24 @@ final class PeerListener {
       connection.write(ByteBuffer(bytes: frame.encoded), taken: nil)
     }
 
+    /// Returns false, and drops the frames, if the peer has stopped reading.
+    func sendUnlessFull(_ frames: ByteBuffer) -> Bool {
+      guard unsentBytes < Self.unsentLimit else { return false }
+      let count = frames.readableBytes
+      unsentBytes += count
+      connection.write(frames) { [self] in unsentBytes -= count }
+      return true
+    }
+
+    func setStallTimeout(_ timeout: TimeAmount) {
+      connection.setStallTimeout(timeout)
+    }
+
     func close() {
       connection.close()
     }
   }
 
-  private static let handshakeTimeout = TimeAmount.seconds(5)
   /// An unidentified client must not make this member buffer a frame of the full size.
   private static let handshakeFrameLength: UInt32 = 64 << 10
   /// Each peer dials its connections one at a time, so it needs only a few.
@@ -40,6 +56,7 @@ final class PeerListener {
 
   private let eventLoop: any EventLoop
   private let logger: Logger
+  private let handshakeTimeout: TimeAmount
   /// The reference is strong, as in `PeerLink`. `stop` and `abandon` break the cycle.
   private var owner: (any PeerListenerOwner)?
   private let traffic: PeerTraffic?
@@ -53,8 +70,9 @@ final class PeerListener {
 
   init(
     eventLoop: any EventLoop, logger: Logger, owner: any PeerListenerOwner, traffic: PeerTraffic? = nil,
-    speaksVersion4: Bool = true
+    speaksVersion4: Bool = true, longestRoundTrip: TimeAmount = .seconds(1)
   ) {
+    handshakeTimeout = longestRoundTrip * 5
     self.traffic = traffic
     self.speaksVersion4 = speaksVersion4
     self.eventLoop = eventLoop
@@ -67,6 +85,9 @@ final class PeerListener {
     return network.listen(address, on: eventLoop) { bound.value.accepted($0) }
       .map { bound.value.acceptors.append($0) }
   }
+
+  /// Returns the consensus connection that the peer has dialed.
+  func connection(from peer: MemberID) -> Connection? { newest[peer] }
 
   /// Returns the members in this slot from which a frame has arrived since the given time.
   func claimants(of slot: MemberSlot, since: NIODeadline) -> [MemberID] {
@@ -108,13 +129,16 @@ final class PeerListener {
       receiver.maximumFrameLength = PeerFrame.maximumLength
       receiver.counters = traffic?[hello.from]
     }
-    receiver.onReceivedAll = { [unowned self] in
+    receiver.onReceivedAll = { [unowned self, unowned receiver] in
       connection.lastHeard = eventLoop.now
+      if receiver.isWithinFrame, let hello = connection.hello, hello.purpose == .consensus {
+        owner?.receivedPartOfFrame(from: hello.from)
+      }
       owner?.receivedAll()
     }
     receiver.onClose = { [unowned self] in closed(connection, failure: $0) }
     let bound = NIOLoopBound(connection, eventLoop: eventLoop)
-    eventLoop.scheduleTask(in: Self.handshakeTimeout) {
+    eventLoop.scheduleTask(in: handshakeTimeout) {
       if bound.value.hello == nil { bound.value.close() }
     }
     return receiver
@@ -147,7 +171,9 @@ final class PeerListener {
   private func received(_ frame: PeerFrame, on connection: Connection) {
     if let hello = connection.hello {
       switch hello.purpose {
-      case .consensus: owner?.received(frame, from: hello.from)
+      case .consensus:
+        if case .report(PeerSet.controlLaneOffer) = frame { connection.hasControlLane = true }
+        owner?.received(frame, from: hello.from)
       case .snapshot: connection.onSnapshotFrame?(frame)
       case .inquiry: connection.close()
       }
@@ -174,6 +200,7 @@ protocol PeerListenerOwner: AnyObject {
   func receivedHello(_ hello: Hello) -> Welcome
   func connectionOpened(_ connection: PeerListener.Connection, from hello: Hello)
   func received(_ frame: PeerFrame, from peer: MemberID)
+  func receivedPartOfFrame(from peer: MemberID)
   /// All frames that had come from one connection have been handed over.
   func receivedAll()
   /// The newest consensus connection of the peer is closed.

@@ -20,6 +20,7 @@ final class PeerSet {
   var guests: [Announcement] = []
   /// The process that each peer last connected from.
   var processes: [MemberID: UInt64] = [:]
+  var nextPing = NIODeadline.distantPast
   /// The last append since `flush`, which the next follower usually gets too.
   private var lastAppend: (message: Message, frame: ByteBuffer)?
 
@@ -63,6 +64,10 @@ final class PeerSet {
 
   func send(_ message: Message, to id: MemberID) {
     guard let link = link(to: id) else { return }
+    if let lane = controlLane(beside: link), let copy = message.overtakingCopy {
+      // The original goes too, because only a heartbeat in order reveals a lost append.
+      link.send(.consensus(MessageCodec.encode(copy)), over: lane)
+    }
     guard case .append = message.content else { return link.send(.consensus(MessageCodec.encode(message))) }
     // Equal appends share their array of entries, so comparing them reads no payload.
     if let lastAppend, lastAppend.message == message { return link.send(encoded: lastAppend.frame) }

@@ -18,11 +18,16 @@ package protocol PeerNetwork: Sendable {
 
   /// Returns the network that reaches and listens on `https` URLs, or on `http` ones.
   func transport(usingTLS: Bool) -> any PeerNetwork
+
+  /// Returns the network whose timeouts suit round trips up to this long.
+  func allowing(roundTrip: TimeAmount) -> any PeerNetwork
 }
 
 extension PeerNetwork {
   /// A network that is not made of sockets treats both schemes alike.
   package func transport(usingTLS: Bool) -> any PeerNetwork { self }
+
+  package func allowing(roundTrip: TimeAmount) -> any PeerNetwork { self }
 }
 
 package protocol PeerConnection: AnyObject {
@@ -35,10 +40,13 @@ package protocol PeerConnection: AnyObject {
   func close()
   /// The other end is a peer, so the connection must not be closed to make room for others.
   func markEstablished()
+  /// The connection breaks if the other end takes none of its bytes for this long.
+  func setStallTimeout(_ timeout: TimeAmount)
 }
 
 extension PeerConnection {
   package func markEstablished() {}
+  package func setStallTimeout(_ timeout: TimeAmount) {}
 }
 
 package protocol PeerReceiver: AnyObject {

@@ -9,13 +9,17 @@ internal import TLS
 struct SocketNetwork: PeerNetwork {
   /// TCP_USER_TIMEOUT (18 on Linux): a connection whose bytes nobody acknowledges for so many milliseconds is
   /// over. Without it a healed network is noticed only by the kernel's next retransmission, minutes later.
-  private static let userTimeoutOption = ChannelOptions.Types.SocketOption(
+  fileprivate static let userTimeoutOption = ChannelOptions.Types.SocketOption(
     level: .tcp, name: NIOBSDSocket.Option(rawValue: 18))
-  private static let userTimeout: SocketOptionValue = 2000
+
+  fileprivate static func userTimeout(_ time: TimeAmount) -> SocketOptionValue {
+    SocketOptionValue(clamping: time.nanoseconds / 1_000_000)
+  }
 
   private let tls: PeerTLS?
   private let rejections: RejectionLog?
   private var usesTLS = false
+  private var roundTrip = TimeAmount.seconds(1)
 
   init(tls: PeerTLS?, logger: Logger?) {
     self.tls = tls
@@ -28,6 +32,12 @@ struct SocketNetwork: PeerNetwork {
     return network
   }
 
+  func allowing(roundTrip: TimeAmount) -> any PeerNetwork {
+    var network = self
+    network.roundTrip = roundTrip
+    return network
+  }
+
   func dial(
     _ target: Address, on eventLoop: any EventLoop, receiver: any PeerReceiver,
     completion: @escaping (Result<any PeerConnection, any Error>) -> Void
@@ -36,9 +46,9 @@ struct SocketNetwork: PeerNetwork {
     // gets handlers, so that the receiver does not hear of the others closing.
     ClientBootstrap(group: eventLoop)
       .channelOption(.tcpOption(.tcp_nodelay), value: 1)
-      .channelOption(Self.userTimeoutOption, value: Self.userTimeout)
+      .channelOption(Self.userTimeoutOption, value: Self.userTimeout(roundTrip * 2))
       .channelOption(.autoRead, value: false)
-      .connectTimeout(.seconds(1))
+      .connectTimeout(roundTrip)
       .connect(host: target.host, port: target.port)
       .assumeIsolated()
       .whenComplete { result in
@@ -85,7 +95,7 @@ struct SocketNetwork: PeerNetwork {
       .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
       .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
       .childChannelOption(.socketOption(.so_keepalive), value: 1)
-      .childChannelOption(Self.userTimeoutOption, value: Self.userTimeout)
+      .childChannelOption(Self.userTimeoutOption, value: Self.userTimeout(roundTrip * 2))
       .childChannelInitializer { channel in
         channel.eventLoop.makeCompletedFuture {
           let serve = {
@@ -112,6 +122,7 @@ private final class SocketConnection: ChannelInboundHandler, PeerConnection {
   private let slot: ConnectionSlot?
   private let server: ServerTLS?
   private var context: ChannelHandlerContext?
+  private var stallTimeout: TimeAmount?
 
   init(slot: ConnectionSlot?, server: ServerTLS? = nil) {
     self.server = server
@@ -136,6 +147,12 @@ private final class SocketConnection: ChannelInboundHandler, PeerConnection {
 
   func close() {
     context?.channel.close(promise: nil)
+  }
+
+  func setStallTimeout(_ timeout: TimeAmount) {
+    guard exchange(&stallTimeout, with: timeout) != timeout else { return }
+    try? context?.channel.syncOptions?.setOption(
+      SocketNetwork.userTimeoutOption, value: SocketNetwork.userTimeout(timeout))
   }
 
   func markEstablished() {

@@ -35,7 +35,6 @@ package final class PeerInquiry: @unchecked Sendable {
   }
 
   private static let pause = TimeAmount.seconds(1)
-  private static let timeout = TimeAmount.seconds(2)
   private static let reminder = TimeAmount.seconds(60)
 
   private let options: Member.Options
@@ -97,7 +96,8 @@ package final class PeerInquiry: @unchecked Sendable {
   private func ask() {
     round += 1
     responses = [:]
-    timer = platform.eventLoop.scheduleTask(in: Self.timeout) { self.endRound() }
+    // TCP, TLS and the hello take a round trip each.
+    timer = platform.eventLoop.scheduleTask(in: roundTrip * 3) { self.endRound() }
     for peer in peers { ask(peer) }
   }
 
@@ -126,7 +126,7 @@ package final class PeerInquiry: @unchecked Sendable {
 
   /// `receive` gets each frame, and nil if the connection fails or ends.
   private func send(_ hello: Hello, to target: MemberURL, receive: @escaping (PeerFrame?) -> Void) {
-    let network = platform.network.transport(usingTLS: target.usesTLS)
+    let network = platform.network.transport(usingTLS: target.usesTLS).allowing(roundTrip: roundTrip)
     let receiver = FrameReceiver()
     receiver.onFrame = receive
     receiver.onClose = { _ in receive(nil) }
@@ -138,6 +138,8 @@ package final class PeerInquiry: @unchecked Sendable {
       connection.write(ByteBuffer(bytes: PeerFrame.hello(hello).encoded), taken: nil)
     }
   }
+
+  private var roundTrip: TimeAmount { TimeAmount(options.configuration.timing.longestRoundTrip) }
 
   private var ownID: MemberID { options.configuration.slot(of: options.member).initialID }
 

@@ -34,6 +34,7 @@ package struct SnapshotDelivery {
 
   /// How many bytes may be unacknowledged.
   package static let window: UInt64 = 8 << 20
+  /// How many connections in a row may fail without progress.
   private static let attempts = 20
   /// How long to keep retrying without progress. An open snapshot keeps the keyspace from reusing pages.
   private static let stallTimeout = TimeAmount.seconds(60)
@@ -144,6 +145,7 @@ package struct SnapshotDelivery {
   private mutating func acknowledged(through offset: UInt64, _ now: NIODeadline) {
     guard offset > acknowledged else { return }
     acknowledged = offset
+    attempt = 1
     lastProgress = now
     // The last chunk is kept, because it records the stream's position.
     let count = min(kept.prefix { $0.offset + UInt64($0.bytes.count) <= offset }.count, kept.count - 1)

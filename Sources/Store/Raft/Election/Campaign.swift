@@ -16,13 +16,13 @@ extension Raft {
     log.membershipIndex > committed && log.previousMembership.isVoter(id)
   }
 
-  /// Whether this member's disk has prevented progress for `diskStallTimeout`, so that another member should
-  /// lead.
+  /// Whether this member's vote is on its way to the disk.
   ///
-  /// There are two causes. If a log write does not complete, this member's copy helps to commit nothing. If
-  /// the state machine is blocked, entries are committed but not applied, so their clients get no response.
-  var hasStalled: Bool {
-    durability.hasStalled(for: configuration.diskStallTimeout, at: now) || isBlocked
+  /// Meanwhile it neither starts nor supports another election. That would void the vote, and need a new one from
+  /// the same disk. So disks whose syncs outlast every timeout still elect a leader. Members that form a quorum
+  /// without this one are not held up.
+  var isVotePending: Bool {
+    hardState.votedFor != nil && hardState != durability.hardState && !Planted.has(.retryCancelsElection)
   }
 
   /// Whether the state machine has been unable to apply entries for `diskStallTimeout`, for lack of disk
@@ -32,7 +32,7 @@ extension Raft {
   /// wins. It must not stop campaigning altogether. Suppose that A is blocked, B is down, and C lacks A's
   /// last entry. A refuses to vote for C, so only A can win. Its log still works, so it brings C up to date,
   /// and can then transfer leadership to C.
-  private var isBlocked: Bool {
+  var isBlocked: Bool {
     blockedSince.map { now.since($0) >= configuration.diskStallTimeout } == true
   }
 
@@ -51,6 +51,16 @@ extension Raft {
       by: timeout + random.below(timeout) + UInt64(preferred) * (timeout / 4) + handicap)
   }
 
+  mutating func electionTimedOut() {
+    guard isVotePending else { return startPreVote() }
+    noteSilentLeader()
+    guard case .candidate(var candidate) = state else {
+      return becomeFollower(of: nil, until: electionDeadline())
+    }
+    candidate.deadline = electionDeadline()
+    state = .candidate(candidate)
+  }
+
   /// Asks the voters whether this member would win an election. No term changes, so a leader is not
   /// disrupted.
   mutating func startPreVote() {
@@ -61,6 +71,11 @@ extension Raft {
     let half = electionTimeout / 2
     var candidate = PreCandidate(since: now, deadline: now.advanced(by: half + random.below(half)))
     candidate.votes.record(id, granted: true)
+    switch state {
+    case .candidate(let election): candidate.election = election
+    case .preCandidate(let previous): candidate.election = previous.election
+    case .follower, .leader: break
+    }
     state = .preCandidate(candidate)
     for voter in log.membership.all where voter != id { requestVote(of: voter) }
   }

@@ -15,18 +15,6 @@
 ///
 /// Invariant: the value is within `bounds`. Only speed depends on it.
 package struct ElectionTimeout: Sendable {
-  /// The largest of the values that it was given, halved after each `halfLife`.
-  private struct Peak: Sendable {
-    let halfLife: UInt64
-    var seen = (value: UInt64(0), at: MonotonicTime(nanoseconds: 0))
-
-    func value(at now: MonotonicTime) -> UInt64 { seen.value >> (now.since(seen.at) / halfLife) }
-
-    mutating func raise(to value: UInt64, at now: MonotonicTime) {
-      if value >= self.value(at: now) { seen = (value, now) }
-    }
-  }
-
   private static let second: UInt64 = 1_000_000_000
   /// The shortest of so many round trips counts as a peer's distance, so that its stalls do not.
   private static let roundTripCount = 16
@@ -49,12 +37,17 @@ package struct ElectionTimeout: Sendable {
   package func value(at now: MonotonicTime) -> UInt64 {
     guard bounds.lowerBound < bounds.upperBound else { return bounds.lowerBound }
     let learned = max(bounds.lowerBound, recent.value(at: now), lasting.value(at: now), distance * 5)
-    // Each failed election doubles it, or disks whose syncs outlast the timeout could never elect anybody.
+    // Each failed election doubles it, so that slow members get time to vote.
     return min(learned << min(max(termsWithoutLeader - 1, 0), 8), bounds.upperBound)
   }
 
   /// How long to wait where giving up early gains little: for a quorum's responses, a transfer or a forwarded read.
   package func patience(at now: MonotonicTime) -> UInt64 { max(value(at: now), bounds.upperBound / 2) }
+
+  /// How long a transfer may take, if followers need `delay` to make an entry durable.
+  func transferTime(delay: UInt64, at now: MonotonicTime) -> UInt64 {
+    min(patience(at: now) + 2 * delay, bounds.upperBound)
+  }
 
   /// Records a silence of the leader that has ended.
   package mutating func recordSilence(_ silence: UInt64, at now: MonotonicTime) {
@@ -79,10 +72,13 @@ package struct ElectionTimeout: Sendable {
   package mutating func recordRoundTrip(
     _ time: UInt64, to peer: MemberID, voters: [MemberID], at now: MonotonicTime
   ) {
-    guard time < bounds.upperBound / 2 else { return }
     roundTrips[peer] = (Array((roundTrips[peer]?.times ?? []).suffix(Self.roundTripCount - 1)) + [time], now)
     roundTrips = roundTrips.filter { voters.contains($0.key) && now.since($0.value.at) < 5 * Self.second }
-    distance = roundTrips.values.compactMap { $0.times.min() }.max() ?? 0
+    // A few long round trips are more likely a stall than a distance.
+    let distances = roundTrips.values.compactMap { peer in
+      peer.times.min().flatMap { $0 < bounds.upperBound / 2 || peer.times.count >= 3 ? $0 : nil }
+    }
+    distance = min(distances.max() ?? 0, bounds.upperBound)
   }
 
   private mutating func record(_ delay: UInt64, factor: UInt64, at now: MonotonicTime) {

@@ -10,7 +10,7 @@ extension Raft {
     case .leader: true
     case .follower(let follower):
       if case .heard(_, let at, _) = follower.contact {
-        now.since(at) < electionTimeout
+        now.since(at) < electionTimeout || now < follower.partialAppend?.awaitedUntil ?? now
       } else {
         false
       }
@@ -24,6 +24,7 @@ extension Raft {
       state.follower?.declined = declined
       return respondToPreVote(false, term: term, to: candidate)
     }
+    guard !isVotePending else { return respondToPreVote(false, term: term, to: candidate) }
     let isGood =
       term >= hardState.term
       && (request.lastPosition >= log.lastPosition || Planted.has(.votesForShorterLog))
@@ -110,6 +111,13 @@ extension Raft {
   }
 
   mutating func handleVoteResponse(_ granted: Bool, from voter: MemberID) {
+    if case .preCandidate(var retry) = state, var election = retry.election {
+      // The term, the vote and the log are those of the election: any change of them ends a pre-vote.
+      election.votes.record(voter, granted: granted)
+      retry.election = election
+      state = election.votes.hasWon(in: log.membership) ? .candidate(election) : .preCandidate(retry)
+      return countVotes()
+    }
     guard case .candidate(var candidate) = state else { return }
     candidate.votes.record(voter, granted: granted)
     state = .candidate(candidate)

@@ -34,7 +34,8 @@ extension Raft {
     if knowsCommitIndex, log.membership.hasQuorum(where: { $0 == id || $0 == sender }) {
       return send(.readIndexResponse(context: context, index: committed), to: sender)
     }
-    state.leader?.reads.waiting.append(.forwarded(from: sender, context: context))
+    let reader = Reader.forwarded(from: sender, context: context)
+    if state.leader?.reads.waiting.contains(reader) == false { state.leader?.reads.waiting.append(reader) }
   }
 
   /// A new leader does not know which entries are committed until it has committed one of its own term.
@@ -104,19 +105,28 @@ extension Raft {
     send(.readIndex(context: lastContext), to: leader)
   }
 
-  /// Queues the forwarded reads again if their request or its response may have been lost. They get a new
-  /// context.
+  /// Repeats the request, in case it or its response was lost. It keeps its context, so the first response counts
+  /// however long it takes. That is safe because every attempt was sent after all reads of the batch began.
   mutating func retryForwardedReads() {
-    guard case .follower(let follower) = state, let batch = follower.reads.underWay, now >= batch.retryAt
+    guard case .follower(let follower) = state, let leader = follower.leader,
+      var batch = follower.reads.underWay,
+      now >= batch.retryAt
     else { return }
-    state.follower?.reads = ForwardedReads(queued: batch.requests + follower.reads.queued)
+    if Planted.has(.retryCancelsRead) {
+      state.follower?.reads = ForwardedReads(queued: batch.requests + follower.reads.queued)
+      return
+    }
+    batch.retryAt = now.advanced(by: timeout.patience(at: now) / 2)
+    state.follower?.reads.underWay = batch
+    send(.readIndex(context: batch.context), to: leader)
   }
 
   mutating func handleReadIndexResponse(_ context: UInt64, _ index: LogIndex?) {
     guard case .follower(let follower) = state, let batch = follower.reads.underWay, batch.context == context
     else { return }
     state.follower?.reads.underWay = nil
-    if let index {
+    // A read index is always that of an entry of the leader's own term.
+    if let index, checkHistory(has: LogPosition(index: index, term: hardState.term)) {
       outputs.append(.readReady(batch.requests, at: index))
     } else {
       outputs.append(.readRefused(batch.requests, .notLeader(leader: nil, term: hardState.term)))

@@ -1,5 +1,5 @@
 /// A request that waits for a read index, from a local client or from a follower.
-enum Reader: Sendable {
+enum Reader: Equatable, Sendable {
   case local(RequestID)
   case forwarded(from: MemberID, context: UInt64)
 }
@@ -23,7 +23,7 @@ struct ForwardedReads: Sendable {
   struct Batch: Sendable {
     let context: UInt64
     let requests: [RequestID]
-    let retryAt: MonotonicTime
+    var retryAt: MonotonicTime
   }
 
   var queued: [RequestID] = []

@@ -7,6 +7,9 @@ extension Raft {
     guard installing == nil else { return }
     guard var entries = wellFormed(append) else { return }
     var previous = append.previous
+    guard checkHistory(has: entries.prefix { $0.index <= committed }.last?.position ?? previous) else {
+      return
+    }
     if previous.index < committed {
       // Committed entries match every leader's log, and their terms may have been compacted away here. So
       // skip them, and check consistency at the commit index instead.
@@ -23,6 +26,19 @@ extension Raft {
     state.follower?.agreed = agreed
     followCommit(Planted.has(.commitsBeyondAgreement) ? append.commit : min(append.commit, agreed))
     respondToAppend(to: leader, wroteNothing: entries.isEmpty)
+  }
+
+  /// Returns false, and reports it, if this position of the leader's log contradicts a committed entry.
+  ///
+  /// LeaderCompleteness rules that out, unless a voter's disk was put back to an older copy. Suppose that A and B
+  /// commit index 10 in term 2, and B then forgets it and elects C. C writes another index 10 in term 3. If A
+  /// followed C, the two would serve different data as linearizable.
+  mutating func checkHistory(has position: LogPosition) -> Bool {
+    guard position.index <= committed else { return true }
+    // Terms never decrease, so no compacted entry had a higher term than the last one.
+    let matches = log.term(at: position.index).map { $0 == position.term } ?? (position.term <= log.cut.term)
+    if !matches { outputs.append(.historyDiverged(at: position.index)) }
+    return matches
   }
 
   /// Returns the entries, or nil if their indexes or terms are such that no correct leader would send them.
@@ -109,7 +125,9 @@ extension Raft {
   }
 
   mutating func handleCommitted(_ position: LogPosition) {
-    guard installing == nil, position.index > committed, log.agrees(with: position) else { return }
+    guard installing == nil, checkHistory(has: position), position.index > committed,
+      log.agrees(with: position)
+    else { return }
     let agreed = max(state.follower?.agreed ?? 0, position.index)
     state.follower?.agreed = agreed
     commit(to: position.index)
@@ -130,9 +148,10 @@ extension Raft {
     let response = HeartbeatResponse(agreed: follower.agreed, sent: heartbeat.sent, round: heartbeat.round)
     send(.heartbeatResponse(response), to: leader)
     // Repeat the last acknowledgement if the leader may have missed it. A lost one could otherwise leave the
-    // leader's in-flight window full for ever.
+    // leader's in-flight window full for ever. A follower that has campaigned since has forgotten what it reported.
     let durable = durableAgreement
-    if durable > heartbeat.commit, durable == follower.reported {
+    let wasReported = follower.reported.map { $0 == durable } ?? (heartbeat.sent > heartbeat.commit)
+    if durable > heartbeat.commit, wasReported {
       send(.appendResponse(.accepted(agreed: follower.agreed, durable: durable)), to: leader)
     }
   }

@@ -67,10 +67,10 @@ extension Raft {
     meet(&peer, agreed: response.agreed)
     switch peer.mode {
     case .probe(let probe) where probe.isAwaiting && !Planted.has(.staysProbing):
-      peer.probe(from: probe.next)
+      peer.probe(from: probe.next, isRepeat: true)
     case .replicate where response.agreed < response.sent:
       // An append that was sent before this heartbeat was lost.
-      peer.probe(from: response.agreed + 1)
+      peer.probe(from: response.agreed + 1, isRepeat: true)
     case .probe, .replicate, .snapshot:
       break
     }

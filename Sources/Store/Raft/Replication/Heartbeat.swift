@@ -6,7 +6,8 @@ extension Raft {
     if let transfer = leader.transfer, now >= transfer.deadline { state.leader?.transfer = nil }
     guard now >= leader.heartbeatDeadline else { return }
     guard hearsQuorum(leader) else { return stepDown(handingOver: false) }
-    if !isSoleVoter, hasStalled { return stepDown(handingOver: true) }
+    if !isSoleVoter, isBlocked || hasSlowerDisk(leader) { return stepDown(handingOver: true) }
+    measureFollowers(of: leader)
     sendHeartbeats()
     let next = now.advanced(by: configuration.heartbeatInterval)
     state.leader?.heartbeatDeadline = next

@@ -20,6 +20,8 @@ struct Peer: Sendable {
     /// Whether the probe has been sent. It is repeated when a heartbeat response shows that the peer is
     /// alive.
     var isAwaiting = false
+    /// A repeated probe has no entries. The first may still be under way, and copies would fill a slow link.
+    var isRepeat = false
   }
 
   struct Replicate: Sendable {
@@ -46,8 +48,8 @@ struct Peer: Sendable {
     }
   }
 
-  mutating func probe(from next: LogIndex, isAwaiting: Bool = false) {
-    mode = .probe(Probe(next: max(next, match + 1), isAwaiting: isAwaiting))
+  mutating func probe(from next: LogIndex, isAwaiting: Bool = false, isRepeat: Bool = false) {
+    mode = .probe(Probe(next: max(next, match + 1), isAwaiting: isAwaiting, isRepeat: isRepeat))
   }
 
   mutating func replicate(from next: LogIndex) {

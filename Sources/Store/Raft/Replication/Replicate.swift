@@ -44,7 +44,8 @@ extension Raft {
       return
     }
     let entries =
-      slices.entries(from: probe.next, of: log, maxBytes: configuration.maxMessageBytes)?.entries ?? []
+      probe.isRepeat
+      ? [] : slices.entries(from: probe.next, of: log, maxBytes: configuration.maxMessageBytes)?.entries ?? []
     let previous = LogPosition(index: probe.next - 1, term: term)
     send(.append(Append(previous: previous, entries: entries, commit: committed)), to: peer.id)
     peer.probe(from: probe.next, isAwaiting: true)

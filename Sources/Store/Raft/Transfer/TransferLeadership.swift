@@ -9,7 +9,7 @@ extension Raft {
       leader.position(of: heir) != nil
     else { return }
     if let transfer = leader.transfer, transfer.target == heir { return }
-    let deadline = now.advanced(by: timeout.patience(at: now))
+    let deadline = now.advanced(by: timeout.transferTime(delay: leader.followerDelay.value(at: now), at: now))
     state.leader?.transfer = Transfer(target: heir, deadline: deadline)
   }
 

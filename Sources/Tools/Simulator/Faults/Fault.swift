@@ -10,8 +10,12 @@ package enum Fault: String, CaseIterable, Sendable {
   case ambush
   // An administrator's work, which a client must notice as little as a fault.
   case membership, authentication, upgrade
+  /// A second cluster runs under one kind of `Slowness`.
+  case slowness
 
   static let administrative: [Fault] = [.membership, .authentication, .upgrade]
+  /// These are drawn with chances of their own, and the nemesis does not inject them.
+  static let separate = administrative + [.slowness]
 
   /// After these, what a disk holds is not what was written there.
   static let corrupting: Set<Fault> = [.bitRot, .misdirectedWrite]

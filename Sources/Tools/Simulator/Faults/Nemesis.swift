@@ -18,7 +18,7 @@ final class Nemesis {
     self.world = world
     self.options = options
     self.random = random
-    faults = Fault.allCases.filter { options.faults.contains($0) && !Fault.administrative.contains($0) }
+    faults = Fault.allCases.filter { options.faults.contains($0) && !Fault.separate.contains($0) }
   }
 
   func start() {
@@ -44,7 +44,7 @@ final class Nemesis {
       world.network.options.bandwidth = 200_000
       counts[.narrowNetwork] = 1
     }
-    for fault in [Fault.clockDrift, .mixedConfiguration] + Fault.administrative
+    for fault in [Fault.clockDrift, .mixedConfiguration] + Fault.separate
     where options.faults.contains(fault) {
       counts[fault] = 1
     }
@@ -105,7 +105,7 @@ final class Nemesis {
       world.network.slow(path, by: UInt64(1 + random.below(300)) * 1_000_000)
       after(3 * Self.second, &random) { [world] in world.network.slow(path, by: 0) }
     case .lossyNetwork, .narrowNetwork, .clockDrift, .mixedConfiguration: return false
-    case .membership, .authentication, .upgrade: return false
+    case .membership, .authentication, .upgrade, .slowness: return false
     case .diskStall where options.isAdaptive && random.chance(0.5): slowDisk(&random)
     case .diskStall: member(&random).disk.stallOnce(UInt64(1 + random.below(4000)) * 1_000_000)
     case .syncFailure, .bitRot, .misdirectedWrite, .loseData: return corrupt(fault, &random)

@@ -38,6 +38,8 @@ final class Network {
 
   unowned let world: World
   var options: Options
+  /// By machine. They split frames, so they cannot be combined with loss, duplication or reordering.
+  var uplinks: [Int: Uplink] = [:]
   private var random: SplitMix64
   private var cuts: [Path: Int] = [:]
   private var slow: [Path: UInt64] = [:]

@@ -137,6 +137,11 @@ final class SimulatedConnection: PeerConnection {
   }
 
   private func transmit(_ bytes: ByteBuffer) {
+    if let uplink = network.uplinks[path.from] { uplink.send(bytes, over: self) } else { propagate(bytes) }
+  }
+
+  /// Delivers bytes that have left this machine.
+  func propagate(_ bytes: ByteBuffer) {
     let delay = network.delay(path.from, path.to, bytes: bytes.readableBytes)
     // The handshake is left alone: it begins the connection.
     let isHandshake = writes <= 1

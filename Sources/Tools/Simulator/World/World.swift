@@ -98,7 +98,7 @@ final class World {
   private static func configuration(_ options: SimulationOptions, folder: String) -> ClusterConfiguration {
     var limits = options.limits
     limits.maxMessageBytes = options.maxMessageBytes
-    limits.maxRequestBytes = 8 << 10
+    limits.maxRequestBytes = options.maxRequestBytes
     var configuration = ClusterConfiguration(
       name: "simulated",
       members: (0..<options.members).map(member(on:)),
@@ -193,6 +193,7 @@ final class World {
   func dismantle() {
     for host in hosts { host.dismantle() }
     timeline.removeAll()
+    network.uplinks = [:]
   }
 
   // MARK: What the nemesis asks

@@ -11,7 +11,7 @@ import Raft
 ///     settle | 50 ms pass           everything is delivered; timers fire too
 ///     freeze 400 ms                 the whole machine stands still: timers that are due fire late
 ///     a times out | a crashes | a restarts | a checkpoints | a suspects b (b's connection closed) | a reaches b
-///     a proposes x | a reads r | a hands over | a hands over to b
+///     a ticks | a proposes x | a reads r | a hands over | a hands over to b
 ///     a adds learner d | a promotes d | a removes b | a replaces b with d
 ///     then a is leader of term 1 | then a follows b in term 1 | then a holds 1 1 2 (the terms of its log)
 ///     then a committed 2 | then a begins at 1 | then a ends at 4 | then a applied x y
@@ -112,6 +112,7 @@ struct Scenario {
     case .installSnapshot(let descriptor): install(descriptor, on: name)
     case .lostEntries(let last, let promised):
       answers["promise of \(name)"] = "lost: ends at \(last), promised \(promised)"
+    case .historyDiverged(let index): answers["history of \(name)"] = "diverged at \(index)"
     case .proposalAccepted, .statusChanged, .membershipChanged: break
     }
   }

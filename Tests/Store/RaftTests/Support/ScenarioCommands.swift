@@ -78,6 +78,7 @@ extension Scenario {
         time = max(time, nodes[name]!.raft.nextDeadline.nanoseconds)
         step(.tick, on: name)
       } while nodes[name]!.raft.status.role == .follower && nodes[name]!.raft.status.leader != nil
+    case "ticks": step(.tick, on: name)
     case "hands over": step(.transferLeadership(to: nil), on: name)
     case "checkpoints": checkpoint(name)
     case "lacks room": step(.stateMachineBlocked(true), on: name)

@@ -169,7 +169,8 @@ extension World {
   }
 
   mutating func heal() {
-    let was = cut
+    // A set's order differs between processes, and a seed must replay.
+    let was = cut.sorted { $0.lexicographicallyPrecedes($1) }
     cut = []
     for link in was { step(.connectionOpened(link[0]), on: link[1]) }
   }

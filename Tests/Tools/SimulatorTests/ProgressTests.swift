@@ -1,0 +1,16 @@
+import Foundation
+import Simulator
+import Testing
+
+@Suite(.serialized) struct `Simulated clusters that are slow` {
+  @Test(arguments: Slowness.allCases)
+  func `serve every request and keep their leader`(condition: Slowness) throws {
+    let runs = (UInt64(1)...200).lazy.map { SimulationOptions(seed: $0) }
+    var options = try #require(runs.first { $0.isAdaptive && $0.members == 3 })
+    options.isolate(condition)
+
+    let outcome = try Simulation.run(options, folder: NSTemporaryDirectory())
+
+    #expect(outcome.violations == [])
+  }
+}
