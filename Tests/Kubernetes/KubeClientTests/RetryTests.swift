@@ -15,6 +15,28 @@ private let start = ContinuousClock.now
     #expect(attempts.judge(.unsent, from: 0) == .accept)
   }
 
+  @Test("given one address, when a write is refused unprocessed, then it is sent again, at first at once")
+  func refused() {
+    var attempts = Attempts(servers: 1, changesNothing: false)
+    #expect(attempts.judge(.refused, from: 0) == .wait(seconds: 0))
+    #expect(attempts.judge(.refused, from: 0) == .wait(seconds: 1))
+  }
+
+  @Test("given handshakes that time out, when no server does better, then each gets more time than the last")
+  func slowHandshakes() {
+    var choice = ServerChoice(count: 2, start: 0, stays: false)
+    choice.failed(0, start)
+    choice.handshakeTimedOut(0, despite: .zero)
+    #expect(choice.extraHandshakeTime(0) == .zero)
+
+    choice.failed(1, start)
+
+    for seconds in [5, 15, 25, 25] {
+      #expect(choice.extraHandshakeTime(0) == .seconds(seconds))
+      choice.handshakeTimedOut(0, despite: .seconds(seconds))
+    }
+  }
+
   @Test("given a write that may have been done, when nothing says so, then it is not sent again")
   func unknownWrites() {
     for outcome in [Attempts.Outcome.brokenOff, .timedOut, .responded(status: 503, retryAfter: nil)] {

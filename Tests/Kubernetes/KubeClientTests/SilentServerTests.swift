@@ -15,19 +15,62 @@ import Testing
 
 @Suite("A server that falls silent")
 struct SilentServerTests {
+  private let certificate: Certificate
+  private let tls: TLSServerContext
+
+  init() throws {
+    let key = try PrivateKey.generateP256()
+    certificate = try CertificateTemplate(
+      subject: DistinguishedName(commonName: "server"),
+      alternativeNames: AlternativeNames(addresses: [[127, 0, 0, 1]]), notBefore: 0, notAfter: 1 << 33,
+      forServer: true
+    ).selfSigned(with: key)
+    tls = try TLSServerContext(chain: [certificate], key: key)
+  }
+
+  @Test(
+    "given a server that pauses, when it is avoided, then a read moves on, and a write still succeeds there",
+    .timeLimit(.minutes(1)), arguments: [false, true])
+  func pause(inResponseBody: Bool) async throws {
+    let (arrivals, isPaused) = (Shared(0), Shared(true))
+    let pause: @Sendable () async -> Void = {
+      arrivals.withLock { $0 += 1 }
+      try? await eventually { !isPaused.withLock { $0 } }
+    }
+    let paused = try await WebServer.start(host: "127.0.0.1", port: 0, group: serverGroup, tls: tls) { _ in
+      if !inResponseBody { await pause() }
+      return .stream(status: 200, headers: [:]) { writer in
+        try await writer.write([0])
+        if inResponseBody { await pause() }
+      }
+    }
+    let healthy = try await WebServer.start(host: "127.0.0.1", port: 0, group: serverGroup, tls: tls) { _ in
+      .full(status: 200, headers: [:], body: [1])
+    }
+    let servers = [paused, healthy].map { ServerAddress(host: "127.0.0.1", port: $0.port) }
+    let client = try KubeClient(
+      KubeConfig(
+        server: servers[0], more: [servers[1]], trust: .caBundle(.bytes(Array(certificate.pem.utf8)))),
+      group: clientGroup)
+    let (read, write) = (Task { try await client.raw("GET", "/") }, Task { try await client.raw("PUT", "/") })
+    try await eventually { arrivals.withLock { $0 == 2 } }
+
+    client.transport.follow(.avoid, on: 0)
+
+    #expect(try await read.value.body == [1])
+    #expect(try await client.raw("POST", "/").body == [1])
+    isPaused.withLock { $0 = false }
+    #expect(try await write.value.body == [0])
+    client.close()
+    for server in [paused, healthy] { await server.drain(deadline: .now()) }
+  }
+
   /// The first server takes requests and responds to none. Its clients wait an hour, unless pings tell them to leave.
   @Test(
     "given requests that wait, when pings fail, then a read moves on, and a write's outcome is unknown",
     .timeLimit(.minutes(1)), arguments: [(true, false), (false, false), (true, true)])
   func silence(completesHandshake: Bool, renewsCertificates: Bool) async throws {
     let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
-    let key = try PrivateKey.generateP256()
-    let certificate = try CertificateTemplate(
-      subject: DistinguishedName(commonName: "server"),
-      alternativeNames: AlternativeNames(addresses: [[127, 0, 0, 1]]), notBefore: 0, notAfter: 1 << 33,
-      forServer: true
-    ).selfSigned(with: key)
-    let tls = try TLSServerContext(chain: [certificate], key: key)
     let arrivals = Mutex(0)
     let hanging = try await WebServer.start(host: "127.0.0.1", port: 0, group: group, tls: tls) {
       if $0.method == "HEAD" { return .full(status: 401, headers: [:], body: []) }

@@ -17,7 +17,7 @@ package struct KubeClient: Sendable {
     package var limit: (rate: Double, burst: Int)?
     /// A connection that is silent for this long is pinged, and given up after twice as long.
     package var pingAfter = Duration.seconds(30)
-    /// Whether several servers are pinged, in order to leave a silent one within half a second.
+    /// Whether several servers are pinged, in order to avoid a silent one within half a second.
     package var monitorsServers = false
 
     package init(spreads: Bool = false) { self.spreads = spreads }
@@ -35,6 +35,8 @@ package struct KubeClient: Sendable {
   package var traffic = Traffic.requests
   /// Until the head of an answer, for each attempt. The server's own limit is a minute.
   package var timeout: Duration = .seconds(65)
+  /// When a request has had no response for this long, later ones prefer another server. It goes on itself.
+  package var avoidsServerAfter: Duration?
   /// Whether a request is repeated after the pause that Retry-After asks for. Otherwise it fails.
   package var waitsToRetry = true
   package var userAgent = "tern"
@@ -84,7 +86,7 @@ package struct KubeClient: Sendable {
     return ResponseStream(response: try await send(call))
   }
 
-  func perform(_ call: Call) async throws(APIStatus) -> RawResponse {
+  func perform(_ call: Call, attempt: Int = 1) async throws(APIStatus) -> RawResponse {
     let response = try await send(call)
     do {
       let body = try await response.body.collect(upTo: Self.limits.maxBytes)
@@ -93,6 +95,11 @@ package struct KubeClient: Sendable {
         status: response.status, contentType: type, etag: response.headers["etag"] ?? "", body: body)
     } catch {
       if Task.isCancelled { throw APIStatus.cancelled }
+      if call.method == "GET", attempt < servers.count,
+        [.serverAbandoned, .disconnected].contains(error as? WebError)
+      {
+        return try await perform(call, attempt: attempt + 1)
+      }
       var status = APIStatus.unreachable(servers[0], "incomplete response: \(error)", mayBeDone: false)
       // What was asked is done, but what came of it isn't known.
       status.isUnknownOutcome = call.method != "GET"
@@ -103,6 +110,7 @@ package struct KubeClient: Sendable {
   func send(_ call: Call) async throws(APIStatus) -> WebClientResponse {
     var call = call
     call.traffic = traffic
+    call.avoidsServerAfter = avoidsServerAfter
     call.waitsToRetry = waitsToRetry
     call.headers["user-agent"] = userAgent
     if let token { call.headers["authorization"] = "Bearer " + token }

@@ -4,12 +4,16 @@
 /// Invariant: what a server may have done already is never sent twice, unless it changes nothing.
 struct CallAttempts: Sendable {
   enum Outcome: Sendable, Hashable {
-    /// No server got it, or one said that it left it alone.
+    /// The server could not be reached.
     case unsent
+    /// The server left it alone, by a GOAWAY or by closing a new connection. Behind a balancer, the next may take it.
+    case refused
     /// The connection broke while the answer was awaited.
     case brokenOff
     case timedOut
     case responded(status: Int, retryAfter: Int?)
+
+    var wasSent: Bool { self != .unsent && self != .refused }
   }
 
   enum Verdict: Sendable, Hashable {
@@ -38,6 +42,8 @@ struct CallAttempts: Sendable {
     switch outcome {
     case .unsent:
       return hasAnother ? .askAnother : .accept
+    case .refused:
+      return hasAnother ? .askAnother : wait(waits == 0 ? 0 : 1)
     case .brokenOff:
       guard changesNothing else { return .accept }
       return hasAnother ? .askAnother : wait(1)

@@ -6,9 +6,12 @@ struct ServerChoice: Sendable {
   private struct Health {
     var failures = 0
     var avoidedUntil: ContinuousClock.Instant?
+    var extraHandshakeTime = Duration.zero
   }
 
   private static let backoff = Backoff(initial: .seconds(1), maximum: .seconds(60))
+  /// Together with the connect timeout, client-go's 30 s.
+  private static let maxExtraHandshakeTime = Duration.seconds(25)
 
   private var health: [Health]
   /// Where the search begins.
@@ -37,6 +40,17 @@ struct ServerChoice: Sendable {
       if best.map({ until < $0.until }) ?? true { best = (index, until) }
     }
     return best?.index ?? first
+  }
+
+  /// It grows until the server responds, so that a slow path connects after all. There is none while another
+  /// server has not failed, because a request is better off there.
+  func extraHandshakeTime(_ index: Int) -> Duration {
+    health.allSatisfy { $0.failures > 0 } ? health[index].extraHandshakeTime : .zero
+  }
+
+  /// `extraTime` is what the handshake had, so all the requests that have waited for it count as one.
+  mutating func handshakeTimedOut(_ index: Int, despite extraTime: Duration) {
+    health[index].extraHandshakeTime = min(extraTime * 2 + .seconds(5), Self.maxExtraHandshakeTime)
   }
 
   mutating func worked(_ index: Int) {

@@ -14,6 +14,7 @@ struct Call: Sendable {
   var body: [UInt8] = []
   /// Until the answer's head, for each attempt.
   var timeout: Duration?
+  var avoidsServerAfter: Duration?
   var waitsToRetry = true
   var traffic = KubeClient.Traffic.requests
 }
@@ -25,7 +26,7 @@ final class Transport: Sendable {
     var web: WebClient
     /// The client from before the last renewal of the certificate. It may still have watches.
     var retired: WebClient?
-    /// The servers whose pings have failed.
+    /// The servers that get no new requests, by the verdict of the pings.
     var failed: Set<Int> = []
     var material: TLSMaterial
     var materialCheckedAt: ContinuousClock.Instant
@@ -61,7 +62,7 @@ final class Transport: Sendable {
         materialCheckedAt: .now, bucket: bucket))
     monitor = monitorsServers ? Self.monitor(of: config) : nil
     state.withLock { state in
-      state.observer = monitor?.addObserver { [weak self] in self?.handle($0) }
+      state.observer = monitor?.observeVerdicts { [weak self] in self?.follow($1, on: $0) }
       state.failed = monitor?.failed ?? []
     }
   }
@@ -84,10 +85,17 @@ final class Transport: Sendable {
     return .shared(config.servers.map { PeerMonitor.Peer(host: $0.host, port: $0.port) })
   }
 
-  private func handle(_ change: PeerLiveness.Change) {
-    state.withLock { $0.failed = monitor?.failed ?? [] }
-    guard case .failed(let index) = change else { return }
-    for web in clients { web.abandon(host: config.servers[index].host, port: config.servers[index].port) }
+  func follow(_ verdict: PeerVerdict, on index: Int) {
+    state.withLock { $0.failed = verdict == .use ? $0.failed.subtracting([index]) : $0.failed.union([index]) }
+    let server = config.servers[index]
+    for web in clients {
+      switch verdict {
+      case .use: break
+      // A write at a server that has only paused fails only if it is cut.
+      case .avoid, .drain: web.avoid(host: server.host, port: server.port)
+      case .cut: web.abandon(host: server.host, port: server.port)
+      }
+    }
   }
 
   private var clients: [WebClient] { state.withLock { [$0.web, $0.retired].compactMap(\.self) } }
@@ -97,8 +105,7 @@ final class Transport: Sendable {
   ) throws(KubeConfigError) -> WebClient {
     let isSecure = config.servers.contains(where: \.isSecure)
     var options = WebClient.Options(tls: isSecure ? try material.context(config) : nil)
-    // With no other server to turn to, a slow TLS handshake gets more time. It is less than a request's timeout,
-    // after which nobody would know that the request was never sent.
+    // With no other server to turn to, a slow TLS handshake gets more time.
     options.connectTimeout = config.servers.count == 1 ? .seconds(8) : connectTimeout
     options.pingAfter = amount(pingAfter)
     options.proxies = config.proxies
@@ -136,7 +143,7 @@ final class Transport: Sendable {
         return (index, state.web, state.material.awaitedFile)
       }
       if let awaitedFile { throw .notSent("waiting for the client certificate \(awaitedFile) to be issued") }
-      let (result, outcome) = await attempt(call, config.servers[index], web, usedToken)
+      let (result, outcome) = await attempt(call, index, web, usedToken)
       if Task.isCancelled {
         if case .success(let response) = result { response.body.abandon() }
         throw APIStatus.cancelled
@@ -167,7 +174,7 @@ final class Transport: Sendable {
         case .success(let response): throw await ResponseErrors.status(response, call)
         case .failure(let error):
           throw APIStatus.unreachable(
-            config.servers[index], "\(error)", mayBeDone: outcome != .unsent && call.method != "GET",
+            config.servers[index], "\(error)", mayBeDone: outcome.wasSent && call.method != "GET",
             timedOut: outcome == .timedOut)
         }
       case .askAnother: break
@@ -179,8 +186,9 @@ final class Transport: Sendable {
   }
 
   private func attempt(
-    _ call: Call, _ server: ServerAddress, _ web: WebClient, _ token: String?
+    _ call: Call, _ index: Int, _ web: WebClient, _ token: String?
   ) async -> (Result<WebClientResponse, any Error>, CallAttempts.Outcome) {
+    let server = config.servers[index]
     var request = WebClientRequest(
       method: call.method, host: server.host, port: server.port, secure: server.isSecure,
       path: server.prefix + call.path, headers: call.headers, body: call.body,
@@ -191,19 +199,29 @@ final class Transport: Sendable {
     } else if let basic = config.basic {
       request.headers["authorization"] = "Basic " + Base64.encode("\(basic.user):\(basic.password)".utf8)
     }
-    let started = ContinuousClock.now
+    let extraTime = state.withLock { $0.choice.extraHandshakeTime(index) }
+    request.extraHandshakeTime = Self.amount(extraTime)
+    let avoidance = call.avoidsServerAfter.map { delay in
+      group.any().scheduleTask(in: Self.amount(delay)) {
+        self.state.withLock { $0.choice.failed(index, .now) }
+      }
+    }
+    defer { avoidance?.cancel() }
+    var wasSent = false
     do {
-      let response = try await web.send(request)
+      let response = try await web.send(request, wasSent: &wasSent)
+      monitor?.recordProgress(of: index)
       let retryAfter = response.headers["retry-after"].flatMap { Int($0) }
       return (.success(response), .responded(status: response.status, retryAfter: retryAfter))
     } catch {
       switch error as? WebError {
-      case .connect, .refused, .tls: return (.failure(error), .unsent)
+      // With TLS 1.3, the refusal of a client certificate can follow the first request.
+      case .connect, .tls: return (.failure(error), .unsent)
+      case .timeout where wasSent: return (.failure(error), .timedOut)
       case .timeout:
-        // The request's own time begins when it is sent: what ends sooner ended while connecting.
-        let wasSent = call.timeout.map { ContinuousClock.now - started >= $0 } ?? false
-        return (.failure(error), wasSent ? .timedOut : .unsent)
-      default: return (.failure(error), .brokenOff)
+        state.withLock { $0.choice.handshakeTimedOut(index, despite: extraTime) }
+        return (.failure(error), .unsent)
+      default: return (.failure(error), wasSent ? .brokenOff : .refused)
       }
     }
   }

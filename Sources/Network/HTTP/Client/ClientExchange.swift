@@ -81,7 +81,7 @@ final class ClientExchange: DeadlineHolder, @unchecked Sendable {
 }
 
 enum Reservation {
-  case reserved, full, closed
+  case reserved, full, draining, closed
 }
 
 /// A client's connection, reached on its loop.

@@ -13,6 +13,7 @@ struct Dialer: Sendable {
   let port: Int
   let secure: Bool
   let options: WebClient.Options
+  let extraHandshakeTime: TimeAmount
   /// Hears that a connection of HTTP/1.1 can take another request.
   let onIdle: @Sendable (HTTP1ClientHandler) -> Void
   let onClose: @Sendable (any ClientConnection) -> Void
@@ -28,7 +29,7 @@ struct Dialer: Sendable {
       return loop.makeFailedFuture(WebError.tls("this client has no TLS configuration"))
     }
     let promise = loop.makePromise(of: (any ClientConnection).self)
-    let timer = loop.scheduleTask(in: options.connectTimeout) {
+    let timer = loop.scheduleTask(in: options.connectTimeout + extraHandshakeTime) {
       promise.fail(proxy == nil ? WebError.timeout : failure("i/o timeout", proxy))
     }
     promise.futureResult.whenComplete { _ in timer.cancel() }
@@ -143,6 +144,7 @@ private final class ClientChooser: ChannelInboundHandler, RemovableChannelHandle
   typealias InboundIn = ByteBuffer
 
   private let dialer: Dialer
+  private let startedAt = NIODeadline.now()
   private let forwardProxy: Proxy?
   private let promise: EventLoopPromise<any ClientConnection>
 
@@ -178,7 +180,10 @@ private final class ClientChooser: ChannelInboundHandler, RemovableChannelHandle
     do {
       let pipeline = context.pipeline.syncOperations
       if isHTTP2 {
-        let connection = HTTP2ClientHandler(loop: context.eventLoop, options: dialer.options, ready: promise)
+        // A ping needs a round trip, as the handshake did. With less time, no connection would last on a slow path.
+        var options = dialer.options
+        options.pingAfter = max(options.pingAfter, (.now() - startedAt) * 2)
+        let connection = HTTP2ClientHandler(loop: context.eventLoop, options: options, ready: promise)
         try pipeline.addHandler(connection, position: .after(self))
       } else {
         let connection = HTTP1ClientHandler(

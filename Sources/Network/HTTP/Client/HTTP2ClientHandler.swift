@@ -48,7 +48,7 @@ final class HTTP2ClientHandler: ChannelInboundHandler, ClientConnection, @unchec
   private var load: Int { session.streamCount + waiting.count + reservations }
 
   func reserve() -> Reservation {
-    guard isUsable else { return .closed }
+    guard isUsable else { return isClosed ? .closed : .draining }
     // A server that allows no streams for now would allow none on another connection either.
     guard load < session.streamLimit || session.streamLimit == 0 else { return .full }
     reservations += 1
@@ -78,6 +78,14 @@ final class HTTP2ClientHandler: ChannelInboundHandler, ClientConnection, @unchec
     isDraining = true
     refuseWaiting()
     closeIfDone()
+  }
+
+  /// Fails the safe requests with `error`, and refuses those that have no stream yet.
+  func cancelRepeatable(_ error: any Error) {
+    refuseWaiting()
+    for exchange in session.owners.compactMap({ $0.user as? ClientExchange }) where exchange.request.isSafe {
+      exchange.cancel(error)
+    }
   }
 
   private func refuseWaiting() {

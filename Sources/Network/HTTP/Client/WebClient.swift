@@ -16,6 +16,8 @@ package struct WebClientRequest: Sendable {
   package var timeout: TimeAmount?
   /// Requests share connections only with those of the same partition.
   package var partition = 0
+  /// Added to the client's `connectTimeout` for what follows TCP's handshake, if this request opens a connection.
+  package var extraHandshakeTime = TimeAmount.zero
   var isUpgrade = false
 
   package init(
@@ -58,7 +60,8 @@ package final class WebClient: Sendable {
     package var connectTimeout: TimeAmount = .seconds(30)
     /// Idle connections of HTTP/1.1 that are kept, per host.
     package var maxIdlePerHost = 25
-    /// An HTTP/2 connection that is silent for this long is pinged, and given up after twice as long.
+    /// An HTTP/2 connection that is silent for this long is pinged, and given up after twice as long. It is at least
+    /// twice the time that the connection's TLS handshake took.
     package var pingAfter: TimeAmount = .seconds(30)
     /// A connection is closed after this long without a request.
     package var idleTimeout: TimeAmount = .seconds(90)
@@ -72,6 +75,8 @@ package final class WebClient: Sendable {
 
   private struct Host {
     var http2: [HTTP2ClientHandler] = []
+    /// They take no more requests, as after a GOAWAY, but still have some.
+    var draining: [HTTP2ClientHandler] = []
     var idle: [HTTP1ClientHandler] = []
     var connecting: EventLoopPromise<any ClientConnection>?
     /// Known to speak HTTP/1.1: each request connects for itself.
@@ -86,7 +91,7 @@ package final class WebClient: Sendable {
   private let group: any EventLoopGroup
   private let options: Options
   private let hosts = Mutex<[String: Host]>([:])
-  /// The servers that were abandoned, by the prefix of their keys, and until when they are not dialed.
+  /// The servers that are avoided, by the prefix of their keys, and until when they get no request.
   private let abandoned = Mutex<[String: NIODeadline]>([:])
 
   package init(group: any EventLoopGroup, options: Options) {
@@ -96,11 +101,19 @@ package final class WebClient: Sendable {
 
   /// The answer's head; its body is read from it. Throws `WebError`, and cancels with the task.
   package func send(_ request: WebClientRequest) async throws -> WebClientResponse {
+    var wasSent = false
+    return try await send(request, wasSent: &wasSent)
+  }
+
+  /// After an error, `wasSent` says whether the server may have processed the request.
+  package func send(_ request: WebClientRequest, wasSent: inout Bool) async throws -> WebClientResponse {
+    wasSent = false
     let deadline = request.timeout.map { NIODeadline.now() + $0 }
     var tries = 0
     while true {
       let (connection, isReused) = try await connection(for: request, deadline: deadline)
       let outcome = await attempt(request, connection, deadline: deadline)
+      wasSent = wasSent || !outcome.isUnprocessed
       switch outcome.result {
       case .success(let response): return response
       case .failure(let error):
@@ -151,19 +164,39 @@ package final class WebClient: Sendable {
     }
   }
 
-  /// Fails the requests to a server that is known to be silent, instead of letting them time out. Those under way
-  /// on HTTP/1.1 go on. It is not dialed for a moment, because some requests may have chosen it just before.
-  package func abandon(host: String, port: Int) {
+  /// Fails those requests to a silent server that can be repeated elsewhere: safe ones, and those that are not sent
+  /// yet. The others go on, as do all on HTTP/1.1. New ones fail for a moment, because they may have chosen the
+  /// server just before.
+  package func avoid(host: String, port: Int) {
     let prefix = Self.keyPrefix(host: host, port: port)
     abandoned.withLock { $0[prefix] = .now() + .milliseconds(500) }
+    for entry in hosts.withLock({ $0.filter { $0.key.hasPrefix(prefix) }.values }) {
+      entry.connecting?.fail(Self.abandonedError(host: host, port: port))
+      for connection in entry.http2 + entry.draining {
+        connection.loop.run { connection.cancelRepeatable(WebError.serverAbandoned) }
+      }
+    }
+  }
+
+  /// As `avoid`, and also closes the server's connections, which fails the writes under way on HTTP/2.
+  package func abandon(host: String, port: Int) {
+    avoid(host: host, port: port)
+    let prefix = Self.keyPrefix(host: host, port: port)
     let taken = hosts.withLock { hosts in
       hosts.keys.filter { $0.hasPrefix(prefix) }.compactMap { hosts.removeValue(forKey: $0) }
     }
     for entry in taken {
-      entry.connecting?.fail(Self.abandonedError(host: host, port: port))
       for connection in entry.idle { connection.loop.run { connection.close() } }
-      for connection in entry.http2 { connection.loop.run { connection.abort(WebError.serverAbandoned) } }
+      for connection in entry.http2 + entry.draining {
+        connection.loop.run { connection.abort(WebError.serverAbandoned) }
+      }
     }
+  }
+
+  private func checkNotAvoided(_ request: WebClientRequest) throws(WebError) {
+    let (host, port) = (request.host, request.port)
+    let until = abandoned.withLock { $0.isEmpty ? nil : $0[Self.keyPrefix(host: host, port: port)] }
+    if let until, until > .now() { throw Self.abandonedError(host: host, port: port) }
   }
 
   private static func abandonedError(host: String, port: Int) -> WebError {
@@ -174,7 +207,7 @@ package final class WebClient: Sendable {
     hosts.withLock { hosts in
       defer { hosts = [:] }
       return hosts.values.flatMap { host -> [any ClientConnection] in
-        host.idle + host.http2
+        host.idle + (host.http2 + host.draining)
       }
     }
   }
@@ -228,11 +261,13 @@ package final class WebClient: Sendable {
     var full: Set<ObjectIdentifier> = []
     var mayShare = request.secure && !options.onlyHTTP1
     while true {
+      try checkNotAvoided(request)
       switch candidate(for: request, key, except: full, mayShare: mayShare) {
       case .kept(let kept):
         switch try await Self.reserve(kept) {
         case .reserved: return (kept, true)
         case .full: full.insert(ObjectIdentifier(kept))
+        case .draining: setAside(kept, key)
         case .closed: forget(kept, key)
         }
       case .connecting(let future, let isOwn):
@@ -261,7 +296,7 @@ package final class WebClient: Sendable {
       }
       let future = connect(request)
       guard mayShare, hosts[key]?.speaksHTTP1 != true else { return .connecting(future, isOwn: true) }
-      // `abandon` may fail the promise first. Nobody takes the connection then.
+      // `avoid` may fail the promise first. Nobody takes the connection then.
       let promise = future.eventLoop.makePromise(of: (any ClientConnection).self)
       future.cascade(to: promise)
       promise.futureResult.whenFailure { _ in future.whenSuccess { $0.close() } }
@@ -309,9 +344,20 @@ package final class WebClient: Sendable {
     }
   }
 
+  private func setAside(_ connection: any ClientConnection, _ key: String) {
+    hosts.withLock { hosts in
+      guard var host = hosts[key], let index = host.http2.firstIndex(where: { $0 === connection }) else {
+        return
+      }
+      host.draining.append(host.http2.remove(at: index))
+      hosts[key] = host
+    }
+  }
+
   private func forget(_ connection: any ClientConnection, _ key: String) {
     hosts.withLock { hosts in
       hosts[key]?.http2.removeAll { $0 === connection }
+      hosts[key]?.draining.removeAll { $0 === connection }
       hosts[key]?.idle.removeAll { $0 === connection }
       Self.prune(&hosts, key)
     }
@@ -319,7 +365,9 @@ package final class WebClient: Sendable {
 
   /// Hosts are often pods, which come and go.
   private static func prune(_ hosts: inout [String: Host], _ key: String) {
-    if let host = hosts[key], host.http2.isEmpty, host.idle.isEmpty, host.connecting == nil {
+    if let host = hosts[key], host.http2.isEmpty, host.draining.isEmpty, host.idle.isEmpty,
+      host.connecting == nil
+    {
       hosts[key] = nil
     }
   }
@@ -338,15 +386,12 @@ package final class WebClient: Sendable {
   }
 
   private func connect(_ request: WebClientRequest) -> EventLoopFuture<any ClientConnection> {
-    let prefix = Self.keyPrefix(host: request.host, port: request.port)
-    if let until = abandoned.withLock({ $0[prefix] }), until > .now() {
-      return group.next().makeFailedFuture(Self.abandonedError(host: request.host, port: request.port))
-    }
     let (key, isUpgrade) = (key(request), request.isUpgrade)
     var options = options
     if isUpgrade { options.onlyHTTP1 = true }
     let dialer = Dialer(
       host: request.host, port: request.port, secure: request.secure, options: options,
+      extraHandshakeTime: request.extraHandshakeTime,
       onIdle: { [weak self] connection in
         guard let self, !isUpgrade else { return connection.close() }
         self.release(connection, key)
