@@ -65,6 +65,19 @@ def test_servers_run_without_privileges_and_name_their_role_in_the_log(cluster):
     assert {"machine", "master", "apiserver", "balancer", "scheduler", "kubelet"} <= names
 
 
+def test_every_thread_of_the_roles_comes_before_the_pods(cluster):
+    if cluster.hosts.run([FIRST], "nice; nice -n -15 nice 2>/dev/null").split() != ["0", "-15"]:
+        pytest.skip("the tests have a nice value, or may not raise their priority")
+
+    def nice_values(stat):
+        return {int(line.rpartition(")")[2].split()[16]) for line in stat.splitlines()}
+
+    for role, process in processes(cluster).items():
+        threads = cluster.hosts.run([FIRST], f"cat /proc/{process}/task/*/stat 2>/dev/null || true")
+        assert -15 in nice_values(threads) and max(nice_values(threads)) <= -5, role
+    assert nice_values(cluster.kubectl("exec deployment/steady -- cat /proc/1/stat /proc/self/stat")) == {0}
+
+
 @pytest.mark.parametrize("role", ROLES)
 def test_a_role_that_is_killed_returns_and_takes_no_other_along(cluster, role):
     before = processes(cluster)

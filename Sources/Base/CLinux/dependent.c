@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/prctl.h>
+#include <sys/resource.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <unistd.h>
@@ -19,6 +20,14 @@ enum { deny_write_execute = 65, refuse_exec_gain = 1 };
 static _Noreturn void fail(const char *message) {
   (void)!write(STDERR_FILENO, message, strlen(message));
   _exit(127);
+}
+
+// Outside any CPU cgroup, the kernel shares the CPU between sessions first, and a thread's nice value counts only
+// within its session (sched(7), "The autogroup feature"). So the new session gets a raised priority too.
+static void start_session(const char *niceness) {
+  if (setsid() < 0 || niceness[0] != '-') return;
+  int file = open("/proc/self/autogroup", O_WRONLY | O_CLOEXEC);
+  if (file >= 0) (void)!write(file, niceness, strlen(niceness));
 }
 
 static _Bool confine(tern_dependent settings, const char *oom_score) {
@@ -48,6 +57,8 @@ static _Bool confine(tern_dependent settings, const char *oom_score) {
 int tern_spawn_dependent(const char *path, char *const *arguments, tern_dependent settings) {
   char oom_score[16];
   snprintf(oom_score, sizeof oom_score, "%d", settings.oom_score_adjustment);
+  char niceness[16];
+  snprintf(niceness, sizeof niceness, "%d", getpriority(PRIO_PROCESS, 0));
   // Until the child has reset its handlers, a signal would run the parent's.
   sigset_t all, before;
   sigfillset(&all);
@@ -60,12 +71,12 @@ int tern_spawn_dependent(const char *path, char *const *arguments, tern_dependen
     errno = saved;
     return child;
   }
+  start_session(niceness);
   if (settings.is_confined && !confine(settings, oom_score)) {
     fail("tern: cannot switch to the service's user, or enter that user's directory\n");
   }
   // A change of user clears the request, so it comes second. The parent may have died before it took effect.
   if (prctl(PR_SET_PDEATHSIG, settings.death_signal) != 0 || getppid() != parent) _exit(127);
-  setsid();
   for (int number = 1; number < NSIG; number++) signal(number, SIG_DFL);
   sigemptyset(&all);
   sigprocmask(SIG_SETMASK, &all, NULL);

@@ -25,8 +25,8 @@ int tern_run_soon(void) {
   if (given.policy != 0)
     return 0;
   given.size = sizeof given;
-  /// What it starts is none of that.
-  given.flags = 1;  // SCHED_FLAG_RESET_ON_FORK
+  /// The threads that it starts get the usual slice, unless the reset would also take the process's priority from them.
+  given.flags = given.nice < 0 ? 0 : 1;  // SCHED_FLAG_RESET_ON_FORK
   given.runtime = 100 * 1000;
   return syscall(SYS_sched_setattr, 0, &given, 0) == 0;
 }

@@ -84,8 +84,8 @@ private final class BackgroundPool: BlockingPool {
   private let pool: NIOThreadPool
   /// Whether it was started or shut down. The lock keeps a start from following the shutdown, which would trap.
   private let isUsed = Mutex(false)
-  /// PRIO_PROCESS, which on Linux is the calling thread.
-  private let niceness = getpriority(0, 0) + 10
+  /// PRIO_PROCESS, which on Linux is the calling thread. `CScheduling` adds a raised priority of the process.
+  private let niceness = max(getpriority(0, 0), 0) + 10
 
   init(threads: Int) {
     pool = NIOThreadPool(numberOfThreads: threads)

@@ -37,6 +37,8 @@ struct MachineSupervisor {
   private static let stopTimeout = Duration.seconds(35)
   /// After an invalid command line or configuration, which only the owner can cure.
   private static let rejectionDelay = Duration.seconds(30)
+  /// A thread with this nice value weighs as much as 28 ordinary ones.
+  private static let niceness: Int32 = -15
 
   private var plan: MachinePlan
   private let user: ServiceUser?
@@ -57,6 +59,7 @@ struct MachineSupervisor {
 
   /// Blocks the calling thread, to which the children's lives are tied. All roles have stopped when it returns.
   mutating func run() -> Ending {
+    raisePriority()
     var ending: Ending?
     while ending == nil {
       if wait(until: children.schedule.nextStart) {
@@ -76,6 +79,14 @@ struct MachineSupervisor {
       }
     }
     return stop(isAsked: ending == .stop) ? .stop : .replace
+  }
+
+  /// The roles inherit the nice value of this thread. Pods do not, because the runtime starts them. A value that
+  /// the owner has given the process turns this off.
+  private func raisePriority() {
+    // PRIO_PROCESS, which on Linux is one thread: the main one, and then this one.
+    guard getpriority(0, id_t(getpid())) == 0, setpriority(0, 0, Self.niceness) != 0 else { return }
+    logger.info("cannot raise the CPU priority without CAP_SYS_NICE, so busy pods may delay the roles")
   }
 
   private func options(of role: Role) -> ChildOptions {
