@@ -128,12 +128,7 @@ class Network:
         self.balancer = self.plane.run("balancer", tern_binary(), "balance", f"--listen={HUB}:6443", servers)
         self.plane.run(
             "cloud",
-            *[
-                tern_binary(),
-                "cloud-controller-manager",
-                "--secure-port=0",
-                "--leader-elect-lease-duration=30s",
-            ],
+            *[tern_binary(), "cloud-controller-manager", "--secure-port=0"],
             f"--kubeconfig={self.plane.kubeconfig('cloud-controller-manager')}",
             "--load-balancer-pool=192.0.2.200,2001:db8::200",
         )

@@ -135,7 +135,8 @@ package struct WebhookCaller: Sendable {
     let received: JSONValue
     do throws(WebhookError) {
       received = try await clients.post(
-        webhook.endpoint.get(), review.body(sent), timeout: webhook.timeout, limit: Self.responseLimit)
+        webhook.endpoint.get(), review.body(sent), timeout: webhook.timeout(for: request),
+        limit: Self.responseLimit)
     } catch {
       throw WebhookError("failed to call webhook: \(error.message)", status: error.status)
     }

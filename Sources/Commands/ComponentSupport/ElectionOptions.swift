@@ -26,7 +26,7 @@ package struct ElectionOptions: ParsableArguments {
   @Option(
     name: .customLong("leader-elect-renew-deadline"),
     help: ArgumentHelp(
-      "Time without a renewal after which the leader stands by. Defaults to 90% of the duration.",
+      "Time without a renewal after which the leader stops work. Defaults to 90% of the duration.",
       valueName: "duration"))
   package var renewDeadline: DurationArgument?
 

@@ -51,9 +51,16 @@ final class ComponentDriver<Hosted: Component>: @unchecked Sendable {
 
   var droppedEventCount: Int { events.droppedCount }
 
+  /// The component believes that it leads, but another process may by now. It is not told, and its requests wait.
+  private var isSuspended: Bool {
+    guard let leadership, let term else { return false }
+    return leadership.term(at: executor.uptime) != term
+  }
+
   func start() {
     isRunning = true
     sender.onResponse = { [weak self] in self?.deliver(CollectionOfOne(.response($0, $1))) }
+    sender.isSuspended = { [weak self] in self?.isSuspended ?? false }
     handle(.started, at: executor.time)
     poll()
   }
@@ -110,6 +117,7 @@ final class ComponentDriver<Hosted: Component>: @unchecked Sendable {
     guard isRunning else { return }
     let time = executor.time
     followLeadership(at: time)
+    sender.startPending()
     for input in inputs { handle(input, at: time) }
     afterInputs?(&component)
     scheduleTimer()
@@ -124,7 +132,7 @@ final class ComponentDriver<Hosted: Component>: @unchecked Sendable {
 
   private func followLeadership(at time: ComponentTime) {
     var current: Leadership.Term? = Leadership.Term(number: 0)
-    if let leadership { current = leadership.term(at: time.uptime) }
+    if let leadership { current = leadership.openTerm }
     guard current != term else { return }
     if term != nil {
       let unsent = sender.dropPending()

@@ -115,9 +115,7 @@ package struct ComponentHost: Sendable {
     let driver = ComponentDriver(
       component, clients: clients, executor: work, leadership: leadership, logger: logger)
     let body = lifetime(driver, clients)
-    let timeout = (options.election?.renewDeadline ?? .seconds(20)) / 2
-    let controlClients = try ComponentClients(
-      election: options, timeout: timeout, on: control.loop)
+    let controlClients = try ComponentClients(election: options, on: control.loop)
     let election = options.election.map {
       ComponentDriver(
         LeaderElection($0), clients: controlClients, executor: control, leadership: nil, logger: logger)

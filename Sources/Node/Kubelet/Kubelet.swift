@@ -190,7 +190,7 @@ package struct Kubelet: Sendable {
     var request: APIRequest?
     switch task {
     case .lease:
-      if let node = registration.node { request = lease.takeRequest(for: node, now: time.now) }
+      if let node = registration.node { request = lease.takeRequest(for: node, at: time) }
     case .node:
       request = registration.takeRequest(volumesInUse: volumesInUse, at: time)
     case .pod(let uid):

@@ -8,11 +8,10 @@ internal import VolumeManager
 
 /// The requests that volumes need. A node may read most of these objects only one at a time.
 struct StorageAPI: Sendable {
-  private var client: KubeClient
+  private let client: KubeClient
 
   init(_ client: KubeClient) {
     self.client = client
-    self.client.timeout = .seconds(10)
   }
 
   func get<Object: ResourceView>(_ type: Object.Type, _ key: ObjectKey) async throws(APIStatus) -> Object {
@@ -70,6 +69,9 @@ struct StorageAPI: Sendable {
   }
 
   private func send(_ request: APIRequest) async throws(APIStatus) -> JSONValue {
-    try await client.perform(request).get()
+    var client = client
+    // A write passes admission, where one webhook can take longer.
+    if !request.isWrite { client.timeout = .seconds(10) }
+    return try await client.perform(request).get()
   }
 }

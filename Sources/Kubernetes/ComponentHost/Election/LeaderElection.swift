@@ -9,6 +9,14 @@ internal import KubeTypes
 /// Clocks of different machines are never compared. A Lease is taken once it has not changed for the duration that
 /// its holder wrote into it. The leader stops earlier, counted from before it sent its last successful renewal.
 ///
+/// Unlike in client-go, a late renewal does not end the term. The leader is suspended: it sends nothing but
+/// renewals. Each is conditional on the resource version, so one that succeeds proves that nobody has led meanwhile.
+/// Suppose that writes suddenly take 3 s. The leader renews at 0.5 s and is suspended at 1.8 s, and a standby claims
+/// the Lease at 2 s. The renewal is stored at 3.5 s, so that claim conflicts. The next renewal states a duration that
+/// covers such writes (`RenewalTiming`), and the leader resumes when it is confirmed.
+///
+/// A request without a response is repeated, but never cancelled. Of the claims on one version, at most one succeeds.
+///
 /// Invariant: no two terms have the same fence. So unlike client-go, a holder that has stood by raises
 /// `leaseTransitions` before it leads again, which voids its own writes that are still on their way.
 package struct LeaderElection: Component {
@@ -17,7 +25,7 @@ package struct LeaderElection: Component {
     /// Unique to this process.
     package var identity: String
     package var leaseDurationSeconds = 2
-    /// The leader steps down if it could not renew for this long. Less than the duration.
+    /// The leader is suspended if it could not renew for this long. Less than the duration.
     package var renewDeadline = Duration.milliseconds(1800)
     package var retryPeriod = Duration.milliseconds(500)
     /// Written to the Lease while this process holds it.
@@ -36,52 +44,73 @@ package struct LeaderElection: Component {
     case present(Lease)
   }
 
+  private struct Claim: Sendable {
+    var renewTime: String
+    var sentAt: Duration
+    /// If this claim is stored, nobody else takes the Lease before this uptime.
+    var validUntil: Duration
+  }
+
+  private enum Attempt: Sendable {
+    case read, write
+    /// The Lease has been seen since it was sent, so its response may be out of date.
+    case superseded
+  }
+
+  private static let maxAttempts = 8
+  private static let maxClaims = 32
+  /// A failure after so long a suspension ends the term, which discards what was decided during the outage.
+  private static let maxSuspension = Duration.seconds(10)
   /// Servers come back, and a conflict is resolved, much faster than a retry period.
   private static let failurePause = Duration.milliseconds(100)
 
   private let settings: Settings
+  private var timing: RenewalTiming
   private var knowledge = Knowledge.unknown
+  private var seenVersion: UInt64?
   /// The spec as last seen, to notice that it has changed.
   private var seenSpec: LeaseSpec?
   /// When another holder's Lease expires.
   private var freeAt = Duration.zero
   private var nextAttemptAt = Duration.zero
   /// The last few claims, by which one is recognised in the Lease even if its response was lost.
-  private var claims: [(renewTime: String, sentAt: Duration)] = []
-  private var request: (id: RequestID, isRead: Bool)?
+  private var claims: [Claim] = []
+  private var attempts: [RequestID: Attempt] = [:]
+  private var isSuspended = false
   private var lastRequestID = 0
   private var isResigning = false
   private var isFailing = false
 
-  /// The uptime until which this process leads, or nil if it does not.
+  /// The uptime until which this process may work. It is past during a suspension, and nil outside a term.
   package private(set) var leadsUntil: Duration?
   /// Counts the times that leadership began.
   package private(set) var term = 0
   /// What the Lease says in that term.
   package private(set) var fence: LeaseFence?
 
-  package init(_ settings: Settings) { self.settings = settings }
+  package init(_ settings: Settings) {
+    self.settings = settings
+    timing = RenewalTiming(settings)
+  }
 
   /// After `resign`: whether the Lease is known not to be this process's.
-  package var hasResigned: Bool {
-    if case .unknown = knowledge { false } else { isResigning && request == nil && !isHolder }
-  }
+  package var hasResigned: Bool { isResigning && isKnown && unansweredCount == 0 && !isHolder }
 
   /// Stops leading, and releases the Lease so that a standby need not wait for it to expire.
   package mutating func resign() { (isResigning, leadsUntil, nextAttemptAt) = (true, nil, .zero) }
 
-  package var deadline: Duration? {
-    guard request == nil, !hasResigned else { return leadsUntil }
-    var next = nextAttemptAt
-    if case .unknown = knowledge {} else if !isHolder { next = max(next, freeAt) }
-    return min(next, leadsUntil ?? next)
+  package var deadline: Duration? { [requestTime, isSuspended ? nil : leadsUntil].compactMap(\.self).min() }
+
+  private var requestTime: Duration? {
+    guard attempts.count < Self.maxAttempts else { return nil }
+    guard isKnown, !isHolder else { return nextAttemptAt }
+    return isResigning ? nil : max(nextAttemptAt, freeAt)
   }
 
   package mutating func handle(_ input: ComponentInput, at time: ComponentTime) -> [ComponentOutput] {
     var outputs: [ComponentOutput] = []
-    if let until = leadsUntil, until <= time.uptime {
-      leadsUntil = nil
-      outputs.append(.log(.warning, "could not renew the Lease \(settings.lease) in time; standing by"))
+    if let until = leadsUntil, until <= time.uptime, !exchange(&isSuspended, with: true) {
+      outputs.append(.log(.warning, "the renewal of the Lease \(settings.lease) is late; work waits for it"))
     }
     switch input {
     case .started:
@@ -89,21 +118,26 @@ package struct LeaderElection: Component {
         Lease.resource, namespace: settings.lease.namespace,
         fieldSelector: "metadata.name=\(settings.lease.name)")
       outputs.append(.subscribe(SubscriptionID(1), selection))
-    case .watch(_, .put(let object)): outputs += observe(Lease(object), at: time.uptime)
+    case .watch(_, .put(let object)): outputs += observeIfNewer(Lease(object), at: time.uptime)
     case .watch(_, .replace(let objects, _)):
-      for object in objects { outputs += observe(Lease(object), at: time.uptime) }
+      for object in objects { outputs += observeIfNewer(Lease(object), at: time.uptime) }
     case .watch(_, .remove): knowledge = .unknown
-    case .response(let id, let response) where id == request?.id:
-      outputs += receive(response, at: time.uptime)
+    case .response(let id, let response): outputs += receive(response, to: id, at: time.uptime)
     default: break
     }
-    if request == nil, let deadline, deadline <= time.uptime, let next = nextRequest(at: time) {
+    if let requestTime, requestTime <= time.uptime {
+      let next = nextRequest(at: time)
       lastRequestID += 1
-      request = (RequestID(lastRequestID), isRead: !next.isWrite)
+      attempts[RequestID(lastRequestID)] = next.isWrite ? .write : .read
+      nextAttemptAt = time.uptime + timing.repeatDelay(unanswered: unansweredCount)
       outputs.append(.send(RequestID(lastRequestID), next))
     }
     return outputs
   }
+
+  private var unansweredCount: Int { attempts.values.count { $0 != .superseded } }
+
+  private var isKnown: Bool { if case .unknown = knowledge { false } else { true } }
 
   private var isHolder: Bool {
     if case .present(let lease) = knowledge { lease.spec.holderIdentity == settings.identity } else { false }
@@ -111,7 +145,7 @@ package struct LeaderElection: Component {
 
   private func isOver(_ other: LeaseFence) -> Bool { leadsUntil == nil && other == fence }
 
-  private mutating func nextRequest(at time: ComponentTime) -> APIRequest? {
+  private mutating func nextRequest(at time: ComponentTime) -> APIRequest {
     switch knowledge {
     case .unknown:
       return .get(Lease.resource, settings.lease)
@@ -136,48 +170,63 @@ package struct LeaderElection: Component {
       lease.spec.leaseTransitions = lease.resourceVersion.isEmpty ? 0 : Int(max(transitions &+ 1, 0))
     }
     lease.spec.holderIdentity = settings.identity
-    lease.spec.leaseDurationSeconds = settings.leaseDurationSeconds
+    lease.spec.leaseDurationSeconds = settings.leaseDurationSeconds + timing.extraSeconds
     lease.spec.renewTime = time.now
     for (key, value) in settings.annotations.sorted(by: <) { lease.metadata.annotations[key] = value }
-    claims = claims.suffix(7) + [(time.now.microText, time.uptime)]
-    nextAttemptAt = time.uptime + settings.retryPeriod
+    let until = time.uptime + settings.renewDeadline + .seconds(timing.extraSeconds)
+    claims = claims.suffix(Self.maxClaims - 1)
+    claims.append(Claim(renewTime: time.now.microText, sentAt: time.uptime, validUntil: until))
+    // A claim that shortens the Lease binds from now on, because it may be stored without our knowledge.
+    leadsUntil = leadsUntil.map { min($0, until) }
     return lease
   }
 
-  private mutating func receive(_ response: APIResponse, at now: Duration) -> [ComponentOutput] {
-    let isRead = request.take()?.isRead ?? false
+  private mutating func receive(_ response: APIResponse, to id: RequestID, at now: Duration)
+    -> [ComponentOutput]
+  {
+    if case .success = response { isFailing = false }
+    guard let attempt = attempts.removeValue(forKey: id), attempt != .superseded else { return [] }
     switch response {
     case .success(let body):
-      isFailing = false
       return observe(Lease(body), at: now)
-    case .failure(let status) where isRead && status.isNotFound:
-      knowledge = .absent
+    case .failure(let status) where attempt == .read && status.isNotFound:
+      learn(.absent, at: now)
+      return []
+    case .failure(let status) where status.isConflict || status.isAlreadyExists:
+      (knowledge, nextAttemptAt) = (.unknown, now)
       return []
     case .failure(let status):
-      let isRace = status.isConflict || status.isAlreadyExists
-      if isRace || status.isNotFound { knowledge = .unknown }
+      if status.isNotFound { knowledge = .unknown }
       let isRefusal = (400..<500).contains(status.code)
-      nextAttemptAt = now + (isRace ? .zero : isRefusal ? settings.retryPeriod : Self.failurePause)
-      guard !isRace, !isFailing else { return [] }
-      isFailing = true
-      return [
-        .log(.warning, "cannot \(isRead ? "read" : "write") the Lease \(settings.lease): \(status.message)")
-      ]
+      nextAttemptAt = now + (isRefusal ? settings.retryPeriod : Self.failurePause)
+      if let until = leadsUntil, now >= until + Self.maxSuspension {
+        leadsUntil = nil
+        return [.log(.warning, "could not renew the Lease \(settings.lease) in time; standing by")]
+      }
+      guard !exchange(&isFailing, with: true) else { return [] }
+      let verb = attempt == .read ? "read" : "write"
+      return [.log(.warning, "cannot \(verb) the Lease \(settings.lease): \(status.message)")]
     }
   }
 
+  private mutating func learn(_ new: Knowledge, at now: Duration) {
+    (knowledge, nextAttemptAt) = (new, now)
+    attempts = attempts.mapValues { _ in .superseded }
+  }
+
+  /// The watch may lag behind the responses.
+  private mutating func observeIfNewer(_ lease: Lease, at now: Duration) -> [ComponentOutput] {
+    if let seenVersion, let version = UInt64(lease.resourceVersion), version <= seenVersion { return [] }
+    return observe(lease, at: now)
+  }
+
   private mutating func observe(_ lease: Lease, at now: Duration) -> [ComponentOutput] {
-    // The watch and the responses overtake each other.
-    if case .present(let known) = knowledge, let old = UInt64(known.resourceVersion),
-      let new = UInt64(lease.resourceVersion), new <= old
-    {
-      return []
-    }
-    knowledge = .present(lease)
+    learn(.present(lease), at: now)
+    seenVersion = UInt64(lease.resourceVersion)
     let (spec, before) = (lease.spec, seenSpec)
     seenSpec = spec
     let holder = spec.holderIdentity ?? ""
-    if isHolder { return confirm(lease, at: now) }
+    if isHolder { return confirm(lease, isNew: spec != before, at: now) }
     let wasLeading = leadsUntil.take() != nil
     if spec != before {
       freeAt = holder.isEmpty ? now : now + .seconds(max(spec.leaseDurationSeconds ?? 0, 0))
@@ -188,20 +237,27 @@ package struct LeaderElection: Component {
     ]
   }
 
-  private mutating func confirm(_ lease: Lease, at now: Duration) -> [ComponentOutput] {
-    let renewTime = lease.spec.renewTime?.microText
-    guard !isResigning, let claim = claims.first(where: { $0.renewTime == renewTime }),
-      claim.sentAt + settings.renewDeadline > now
-    else { return [] }
+  private mutating func confirm(_ lease: Lease, isNew: Bool, at now: Duration) -> [ComponentOutput] {
+    guard !isResigning else { return [] }
     let stored = LeaseFence(of: lease.json)
-    if isOver(stored) {
-      // The renewal came too late for its term, and the next claim begins another.
-      nextAttemptAt = now
+    if stored != fence { leadsUntil = nil }
+    guard let index = claims.firstIndex(where: { $0.renewTime == lease.spec.renewTime?.microText }) else {
+      nextAttemptAt = now + Self.failurePause
       return []
     }
-    let until = claim.sentAt + settings.renewDeadline
-    leadsUntil = max(until, leadsUntil ?? until)
-    guard stored != fence else { return [] }
+    let claim = claims[index]
+    claims.removeFirst(index)
+    if isNew { timing.record(latency: now - claim.sentAt) }
+    // Any later claim may yet replace this one.
+    let until = claims.reduce(claim.validUntil) { min($0, $1.validUntil) }
+    // Otherwise the next claim is due at once, with a longer duration or for another term.
+    guard until > now, !isOver(stored) else { return [] }
+    nextAttemptAt = claim.sentAt + timing.interval(within: until - claim.sentAt)
+    leadsUntil = until
+    let wasSuspended = exchange(&isSuspended, with: false)
+    guard stored != fence else {
+      return wasSuspended ? [.log(.info, "renewed the Lease \(settings.lease); work resumes")] : []
+    }
     term += 1
     fence = stored
     return [.log(.info, "acquired the Lease \(settings.lease) as \(settings.identity)")]

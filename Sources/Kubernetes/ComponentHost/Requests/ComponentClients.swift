@@ -23,11 +23,12 @@ struct ComponentClients: Sendable {
 
   /// The one connection of an election, without a rate limit.
   init(
-    election options: ComponentHost.Options, timeout: Duration, on loop: any EventLoop
+    election options: ComponentHost.Options, on loop: any EventLoop
   ) throws(KubeConfigError) {
-    var client = try Self.client(options.config, options, loop, limit: nil, pingAfter: timeout)
+    var client = try Self.client(options.config, options, loop, limit: nil)
     watches = client
-    client.timeout = timeout
+    // The election repeats a request after its retry period, and that one should go to another server.
+    client.avoidsServerAfter = options.election.map { $0.retryPeriod * 0.8 }
     client.waitsToRetry = false
     requests = client
     withoutCredentials = nil
@@ -35,14 +36,14 @@ struct ComponentClients: Sendable {
 
   static func client(
     _ config: KubeConfig, _ options: ComponentHost.Options, _ loop: any EventLoop,
-    limit: (rate: Double, burst: Int)?, pingAfter: Duration? = nil
+    limit: (rate: Double, burst: Int)?
   ) throws(KubeConfigError) -> KubeClient {
     var clientOptions = KubeClient.Options()
     clientOptions.limit = limit
     clientOptions.monitorsServers = true
     // A long Lease is for a machine that stalls, where it would only add load to start all watches again.
     let lease = Duration.seconds(options.election?.leaseDurationSeconds ?? 0)
-    clientOptions.pingAfter = pingAfter ?? max(options.pingAfter, min(lease / 8, .seconds(30)))
+    clientOptions.pingAfter = max(options.pingAfter, min(lease / 8, .seconds(30)))
     var client = try KubeClient(config, group: loop, options: clientOptions)
     client.userAgent = options.name
     return client

@@ -33,6 +33,8 @@ final class RequestSender: @unchecked Sendable {
   private let others = Queue(maxInFlight: 128)
   private let renewals = Queue(maxInFlight: 64)
   var onResponse: ((RequestID, APIResponse) -> Void)?
+  /// No request starts while this returns true. Call `startPending` afterwards.
+  var isSuspended: () -> Bool = { false }
 
   init(_ clients: ComponentClients, executor: ComponentExecutor) {
     self.clients = clients
@@ -46,10 +48,24 @@ final class RequestSender: @unchecked Sendable {
   func send(_ id: RequestID, _ request: APIRequest, as serviceAccount: String?, fence: LeaseFence? = nil) {
     var next = Pending(id: id, request: request, serviceAccount: serviceAccount, headers: [:])
     if let fence, request.isWrite { next.headers[LeaseFence.header] = fence.headerValue }
-    let queue = queue(for: request)
-    guard queue.inFlight < queue.maxInFlight else { return queue.pending.append(next) }
-    queue.inFlight += 1
-    executor.start { [next] in await self.work(startingWith: next) }
+    queue(for: request).pending.append(next)
+    startPending()
+  }
+
+  func startPending() {
+    startPending(in: renewals)
+    startPending(in: others)
+  }
+
+  private func startPending(in queue: Queue) {
+    while queue.inFlight < queue.maxInFlight, let next = takeNext(from: queue) {
+      queue.inFlight += 1
+      executor.start { await self.work(startingWith: next) }
+    }
+  }
+
+  private func takeNext(from queue: Queue) -> Pending? {
+    queue.pending.isEmpty || isSuspended() ? nil : queue.pending.popFirst()
   }
 
   /// Returns the requests that were still waiting. They get no response from here.
@@ -70,7 +86,7 @@ final class RequestSender: @unchecked Sendable {
     while let current = next {
       let response = await perform(current)
       onResponse?(current.id, response)
-      next = queue.pending.popFirst()
+      next = takeNext(from: queue)
     }
     queue.inFlight -= 1
   }

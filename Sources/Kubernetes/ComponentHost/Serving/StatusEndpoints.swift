@@ -1,6 +1,7 @@
 internal import ComponentMetrics
 internal import ControllerRuntime
 internal import HTTP
+internal import KubeClient
 internal import KubeObject
 internal import KubeSchema
 internal import Metrics
@@ -76,7 +77,10 @@ struct StatusEndpoints: Sendable {
     let resource = GroupVersionResource(group: group, version: "v1", resource: kind.lowercased() + "s")
     let body: JSONValue = ["apiVersion": .string(group + "/v1"), "kind": .string(kind), "spec": spec]
     let request = APIRequest(resource: resource, verb: .create(body))
-    return try await reviewer.requests.perform(request).get().value(at: "status")
+    var client = reviewer.requests
+    // Prometheus gives up on a scrape after this long.
+    client.timeout = .seconds(10)
+    return try await client.perform(request).get().value(at: "status")
   }
 
   private static func text(_ status: Int, _ body: String) -> WebResponse {

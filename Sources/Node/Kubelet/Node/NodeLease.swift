@@ -4,19 +4,26 @@ internal import KubeObject
 internal import KubeSchema
 internal import KubeTypes
 
-/// The node's heartbeat (KEP-589): its Lease, renewed four times in the duration that it states.
+/// The node's heartbeat (KEP-589): its Lease, renewed four times in its configured duration.
 ///
 /// A renewal is a patch without a precondition, so it needs no read, and one that hangs on a dead API server
-/// does not hold up the next.
+/// does not hold up the next. While renewals are slow, the Lease states twice the time that they take, so that the
+/// node is not taken for dead between two of them.
 struct NodeLease: Sendable {
   private static let namespace = "kube-node-lease"
   private static let maxInFlight = 8
+  /// An API server ends a request after a minute.
+  private static let maxWait = Duration.seconds(60)
 
   private let seconds: Int
   /// Where in the interval the renewals lie, from 0 to 1.
   private let phase: Double
   private var dueTime: Duration?
   private var requestsInFlight = 0
+  /// Since when requests have been in flight without any response.
+  private var waitingSince: Duration?
+  /// How long the last response was awaited, if it was a success.
+  private var lastWait = Duration.zero
   private var isMissing = false
   private var isFailing = false
 
@@ -42,15 +49,19 @@ struct NodeLease: Sendable {
     schedule(at: uptime + interval, &effects)
   }
 
-  mutating func takeRequest(for node: Node, now: Timestamp) -> APIRequest? {
+  mutating func takeRequest(for node: Node, at time: ComponentTime) -> APIRequest? {
     guard requestsInFlight < Self.maxInFlight else { return nil }
     requestsInFlight += 1
+    let since = waitingSince ?? time.uptime
+    waitingSince = since
+    let wait = min(max(lastWait, time.uptime - since), Self.maxWait)
+    let stated = max(seconds, Int((wait * 2).components.seconds))
     var lease = Lease()
     lease.metadata.ownerReferences = [
       .with { ($0.apiVersion, $0.kind, $0.name, $0.uid) = ("v1", "Node", node.name, node.uid) }
     ]
     lease.spec = .with {
-      ($0.holderIdentity, $0.leaseDurationSeconds, $0.renewTime) = (node.name, seconds, now)
+      ($0.holderIdentity, $0.leaseDurationSeconds, $0.renewTime) = (node.name, stated, time.now)
     }
     guard isMissing else {
       return .patch(
@@ -62,8 +73,10 @@ struct NodeLease: Sendable {
 
   mutating func receive(_ response: APIResponse, at uptime: Duration, _ effects: inout KubeletEffects) {
     requestsInFlight -= 1
+    let since = exchange(&waitingSince, with: requestsInFlight > 0 ? uptime : nil) ?? uptime
+    lastWait = .zero
     guard case .failure(let status) = response else {
-      (isMissing, isFailing) = (false, false)
+      (isMissing, isFailing, lastWait) = (false, false, uptime - since)
       return
     }
     if isMissing ? status.code == 409 : status.code == 404 {

@@ -45,7 +45,8 @@ struct APIObjectSource: ObjectSource {
   private func send(_ method: String, _ path: String, body: [UInt8] = []) async throws(APIStatus) -> JSONValue
   {
     guard var client else { throw Self.noClient }
-    client.timeout = .seconds(10)
+    // The request for a token passes admission, where one webhook can take longer.
+    if method == "GET" { client.timeout = .seconds(10) }
     return try await client.raw(method, path, body: body).json()
   }
 }

@@ -49,13 +49,15 @@ package struct InstanceLease: Sendable {
   package func run(config: KubeConfig, userAgent: String, onFailure: (String) -> Void) async {
     var client: KubeClient
     do throws(KubeConfigError) {
-      client = try KubeClient(config, group: MultiThreadedEventLoopGroup.singleton)
+      // A silent server is left, and a slow write is awaited.
+      var options = KubeClient.Options()
+      (options.pingAfter, options.monitorsServers) = (.seconds(2), true)
+      client = try KubeClient(config, group: MultiThreadedEventLoopGroup.singleton, options: options)
     } catch {
       return onFailure("cannot renew the Lease \(key): \(error.message)")
     }
     defer { client.close() }
     client.userAgent = userAgent
-    client.timeout = Self.renewPeriod
     var (failures, tolerated) = (0, Self.failuresAtStart)
     while !Task.isCancelled {
       do throws(APIStatus) {

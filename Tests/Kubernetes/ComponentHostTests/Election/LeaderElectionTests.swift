@@ -15,12 +15,15 @@ private final class Contest {
     var isCutOff = false
     var losesResponses = false
     var hasWatch = true
+    /// From sending a write to storing it.
+    var writeTime = Duration.zero
   }
 
   var candidates: [Candidate]
   private(set) var lease: Lease?
   private(set) var now = Duration.seconds(100)
   private var version = 0
+  private(set) var underWay: [(due: Duration, sender: Int, id: RequestID, request: APIRequest)] = []
 
   init(_ count: Int) {
     candidates = (0..<count).map {
@@ -31,6 +34,10 @@ private final class Contest {
   }
 
   var leaders: [Int] { candidates.indices.filter { candidates[$0].election.leadsUntil ?? .zero > now } }
+
+  func setWriteTime(_ time: Duration) {
+    for index in candidates.indices { candidates[index].writeTime = time }
+  }
 
   func run(for duration: Duration) {
     let end = now + duration
@@ -63,12 +70,16 @@ private final class Contest {
       for input in inputs {
         let outputs = candidates[index].election.handle(input, at: ComponentTime(now: clock, uptime: now))
         for case .send(let id, let request, _) in outputs {
-          let response = candidates[index].isCutOff ? Self.timeout : serve(request)
-          let isLost = candidates[index].losesResponses && request.isWrite
-          candidates[index].inbox.append(.response(id, isLost ? Self.timeout : response))
+          underWay.append((now + (request.isWrite ? candidates[index].writeTime : .zero), index, id, request))
         }
       }
     }
+    for (due, index, id, request) in underWay where due <= now {
+      let response = candidates[index].isCutOff ? Self.timeout : serve(request)
+      let isLost = candidates[index].losesResponses && request.isWrite
+      candidates[index].inbox.append(.response(id, isLost ? Self.timeout : response))
+    }
+    underWay.removeAll { $0.due <= now }
     #expect(leaders.count <= 1)
   }
 
@@ -130,20 +141,86 @@ private final class Contest {
     #expect(contest.candidates[0].election.term == 2)
   }
 
-  @Test func `a holder that has stood by leads again with another fence`() throws {
+  @Test(arguments: [(3, 0), (13, 1)])
+  func `a holder resumes its term after a short outage, and has another fence after a long one`(
+    seconds: Int, transitions: Int
+  ) throws {
     let before = contest.candidates[0].election.fence
     contest.candidates[1].isPaused = true
     contest.candidates[0].isCutOff = true
-    contest.run(for: .seconds(3))
+    contest.run(for: .seconds(seconds))
+    #expect(contest.leaders.isEmpty)
 
     contest.candidates[0].isCutOff = false
     contest.run(for: .seconds(1))
 
     let lease = try #require(contest.lease)
     #expect(contest.leaders == [0])
-    #expect(lease.spec.leaseTransitions == 1)
+    #expect(lease.spec.leaseTransitions == transitions)
     #expect(contest.candidates[0].election.fence == LeaseFence(of: lease.json))
-    #expect(contest.candidates[0].election.fence != before)
+    #expect((contest.candidates[0].election.fence == before) == (transitions == 0))
+  }
+
+  @Test(arguments: [400, 900, 1500, 3000, 10_000, 30_000])
+  func `a leader keeps its term when writes become slow, and soon works without a break`(milliseconds: Int) {
+    let writeTime = Duration.milliseconds(milliseconds)
+
+    contest.setWriteTime(writeTime)
+    contest.run(for: writeTime * 2 + .seconds(1))
+
+    #expect(contest.time { contest.leaders != [0] } == .seconds(60))
+    #expect(contest.lease?.spec.leaseTransitions == 0)
+    #expect(contest.candidates[0].election.term == 1)
+  }
+
+  @Test func `slow renewals leave time for fenced writes between them`() {
+    contest.setWriteTime(.seconds(3))
+    contest.run(for: .seconds(20))
+    _ = contest.time { !contest.underWay.isEmpty }
+    _ = contest.time { contest.underWay.isEmpty }
+
+    #expect(contest.time { !contest.underWay.isEmpty } >= .seconds(3))
+  }
+
+  @Test func `a standby takes over while writes are slow`() {
+    contest.setWriteTime(.seconds(3))
+    contest.run(for: .seconds(20))
+
+    contest.candidates[0].isPaused = true
+
+    #expect(contest.time { contest.leaders == [1] } <= .seconds(21))
+    #expect(contest.lease?.spec.leaseTransitions == 1)
+  }
+
+  @Test func `a takeover is fast again once writes are`() {
+    contest.setWriteTime(.seconds(3))
+    contest.run(for: .seconds(20))
+    contest.setWriteTime(.zero)
+    contest.run(for: .seconds(9))
+
+    contest.candidates[0].isPaused = true
+
+    #expect(contest.time { contest.leaders == [1] } <= .milliseconds(2100))
+  }
+
+  @Test func `a leader stops in time if it never learns that it has shortened its Lease`() {
+    contest.setWriteTime(.seconds(3))
+    contest.run(for: .seconds(20))
+    contest.setWriteTime(.zero)
+    _ = contest.time { contest.lease?.spec.leaseDurationSeconds == 2 }
+
+    contest.candidates[0].isPaused = true
+
+    #expect(contest.time { contest.leaders == [1] } <= .milliseconds(2100))
+  }
+
+  @Test func `a renewal that hangs is overtaken by the next`() {
+    contest.setWriteTime(.seconds(30))
+    _ = contest.time { !contest.underWay.isEmpty }
+
+    contest.setWriteTime(.zero)
+
+    #expect(contest.time { contest.leaders != [0] } == .seconds(60))
   }
 
   @Test func `a renewal counts even if its response is lost`() {
@@ -167,13 +244,15 @@ private final class Contest {
     #expect(time >= .seconds(15) && time <= .milliseconds(15_100))
   }
 
-  @Test func `no faults make two leaders`() {
-    var random = SplitMix64(seed: 3)
+  @Test(arguments: [3, 4, 5] as [UInt64])
+  func `no faults make two leaders`(seed: UInt64) {
+    var random = SplitMix64(seed: seed)
     for _ in 0..<150 {
       let (index, fault) = (Int(random.next() % 2), random.next() % 6)
       contest.candidates[index].isPaused = fault == 0
       contest.candidates[index].isCutOff = fault == 1
       contest.candidates[index].losesResponses = fault == 2
+      contest.candidates[index].writeTime = .milliseconds(fault == 3 ? random.next() % 4000 : 0)
       contest.candidates[index].hasWatch = random.next() % 3 > 0
       contest.run(for: .milliseconds(Int(random.next() % 2500)))
     }

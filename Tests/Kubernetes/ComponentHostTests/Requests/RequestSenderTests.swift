@@ -13,6 +13,30 @@ import Testing
 @testable import ComponentHost
 
 @Suite struct RequestSenderTests {
+  @Test func `a request waits until a suspension is over`() async throws {
+    let cluster = FakeCluster()
+    let server = try await cluster.serve()
+    let config = KubeConfig(server: ServerAddress(host: "127.0.0.1", port: server.port, isSecure: false))
+    let executor = ComponentExecutor(clientGroup.next())
+    let clients = try ComponentClients(.init(name: "test", config: config), on: executor.loop)
+    let sender = RequestSender(clients, executor: executor)
+
+    let startedEarly = await executor.run {
+      sender.isSuspended = { true }
+      sender.send(RequestID(1), .create(ConfigMap(configMap("m"))), as: nil)
+      return sender.inFlight
+    }
+    await executor.run {
+      sender.isSuspended = { false }
+      sender.startPending()
+    }
+
+    #expect(startedEarly == 0)
+    try await eventually { cluster.objects("configmaps").count == 1 }
+    clients.close()
+    await server.drain(deadline: .now())
+  }
+
   @Test func `a Lease and a watch pass a full queue and a spent rate limit`() async throws {
     let cluster = FakeCluster()
     let server = try await cluster.serve()
