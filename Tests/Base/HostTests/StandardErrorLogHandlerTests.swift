@@ -24,6 +24,25 @@ struct StandardErrorLogHandlerTests {
     #expect(text == "2026-01-31T12:00:00.000Z warning a: became leader event=elected term=7")
   }
 
+  @Test("given a flood of warnings, then few are logged, and the next line counts the others")
+  func repeats() {
+    let handler = StandardErrorLogHandler(name: "a", format: .text, logLevel: .info)
+    func log(_ text: String, _ level: Logger.Level = .warning, line: UInt = 1, at now: Double = 0)
+      -> LogEvent?
+    {
+      let event = LogEvent(
+        level: level, message: "\(text)", error: nil, metadata: nil, source: nil, file: #file,
+        function: #function, line: line)
+      return handler.limited(event, at: now)
+    }
+
+    #expect((0..<100).compactMap { _ in log("same") }.count == 5)
+    #expect((0..<100).compactMap { log("key \($0)") }.count == 45)
+    #expect(log("same", line: 2) != nil)
+    #expect(log("same", .info) != nil)
+    #expect(log("same", at: 10)?.metadata == ["omitted": "55"])
+  }
+
   @Test("given newlines in a message or a value, then the text is still one line")
   func textIsOneLine() {
     #expect(line(.text, "one\ntwo", ["key": "a\nb"]).hasSuffix(#"a: one\ntwo key=a\nb term=1"#))

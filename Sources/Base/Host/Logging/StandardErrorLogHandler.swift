@@ -1,12 +1,16 @@
 package import Logging
+internal import Synchronization
 
-/// Writes each log event to standard error as one line.
+/// Writes each log event to standard error as one line. Warnings and errors are subject to a `RepeatLimit`.
 package struct StandardErrorLogHandler: LogHandler {
   package enum Format: Sendable {
     case text, json
     /// JSON that also has `ts`, `caller` and `msg`, which the collectors of etcd's logs read.
     case etcdJSON
   }
+
+  /// By file and line. All loggers of the process share them, as they share standard error.
+  private static let limits = Mutex<[String: RepeatLimit]>([:])
 
   private let format: Format
   /// The name of the member or component, which appears in every line.
@@ -26,7 +30,19 @@ package struct StandardErrorLogHandler: LogHandler {
   }
 
   package func log(event: LogEvent) {
+    guard let event = limited(event, at: Clocks.monotonicSeconds()) else { return }
     StandardError.print(line(for: event, at: CurrentTime.rfc3339()))
+  }
+
+  /// Returns nil for an event that is suppressed.
+  func limited(_ event: LogEvent, at now: Double) -> LogEvent? {
+    guard event.level == .warning || event.level == .error else { return event }
+    let (statement, hash) = ("\(event.file):\(event.line)", line(for: event, at: "").hashValue)
+    let omitted = Self.limits.withLock { $0[statement, default: RepeatLimit()].admit(hash: hash, at: now) }
+    guard let omitted else { return nil }
+    var event = event
+    if omitted > 0 { event.metadata = (event.metadata ?? [:]).merging(["omitted": "\(omitted)"]) { $1 } }
+    return event
   }
 
   func line(for event: LogEvent, at time: String) -> String {

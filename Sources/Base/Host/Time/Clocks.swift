@@ -12,6 +12,9 @@ package enum Clocks {
   /// The user and system CPU time of all threads of this process.
   package static func cpuNanoseconds() -> UInt64 { nanoseconds(of: CLOCK_PROCESS_CPUTIME_ID) }
 
+  /// The same of the calling thread. Unlike the monotonic clock, it takes a system call.
+  package static func threadCPUNanoseconds() -> UInt64 { nanoseconds(of: CLOCK_THREAD_CPUTIME_ID) }
+
   package static func cpuSeconds() -> Double { Double(cpuNanoseconds()) / 1e9 }
 
   private static func nanoseconds(of clock: clockid_t) -> UInt64 {
