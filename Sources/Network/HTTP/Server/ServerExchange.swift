@@ -81,7 +81,10 @@ final class ServerExchange: LoopWriter, DeadlineHolder, @unchecked Sendable {
     var request = request
     request.exchange = self
     task = Task(executorPreference: executor) { [self, request] in
-      let response = await handler(request)
+      var response = await handler(request)
+      if acceptsGzip, response.isCompressible, !Task.isCancelled {
+        response = await Task.detached { [response] in response.compressed() }.value
+      }
       guard case .full(let status, let headers, let bytes) = response, loop.inEventLoop else {
         return await answer(response)
       }
@@ -180,14 +183,6 @@ final class ServerExchange: LoopWriter, DeadlineHolder, @unchecked Sendable {
         Array("Too many responses are waiting for their clients, please try again later.\n".utf8))
     }
     var headers = headers
-    var bytes = bytes
-    if bytes.count > Gzip.threshold {
-      if headers["content-encoding"] == nil, acceptsGzip, let packed = Gzip.compress(bytes) {
-        bytes = packed
-        headers["content-encoding"] = "gzip"
-        headers.add("vary", "Accept-Encoding")
-      }
-    }
     let hasBody = status >= 200 && status != 204 && status != 304
     if hasBody { headers["content-length"] = String(bytes.count) }
     guard hasBody, !isHead, !bytes.isEmpty else {
