@@ -2,7 +2,7 @@
 package struct CacheLimits: Sendable {
   /// While the objects take more than this, new ones are kept as differences from similar ones.
   package var wholeBytes = 16 << 20
-  /// Events are kept for this long, where the two bounds below allow it.
+  /// A watch can resume for this long. Events beyond the two bounds below are read from the store.
   package var windowSeconds = 75
   package var windowEvents = 100_000
   /// For what only the window still holds; a twelfth of what the objects take, where that is more.

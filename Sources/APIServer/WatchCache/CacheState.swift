@@ -36,6 +36,7 @@ package struct CacheState: Sendable {
   private static let maxUndone = 10_000
 
   private let limits: CacheLimits
+  private let prefixCount: Int
   package private(set) var snapshot: Snapshot
   package private(set) var window: EventWindow
   private(set) var subscribers: Subscribers
@@ -52,7 +53,8 @@ package struct CacheState: Sendable {
   package init(prefix: [UInt8], hasIndex: Bool = false, _ limits: CacheLimits = CacheLimits()) {
     self.limits = limits
     snapshot = Snapshot(hasIndex: hasIndex)
-    window = EventWindow(after: 0, limits)
+    prefixCount = prefix.count
+    window = EventWindow(after: 0, prefixCount: prefixCount, limits)
     subscribers = Subscribers(prefix: prefix, limits)
   }
 
@@ -65,7 +67,7 @@ package struct CacheState: Sendable {
   /// unknown.
   mutating func load(_ loaded: Snapshot) {
     snapshot = loaded
-    window = EventWindow(after: loaded.revision, limits)
+    window = EventWindow(after: loaded.revision, prefixCount: prefixCount, limits)
     paged = []
     refusal = nil
     for subscriber in subscribers.all { subscriber.expire(oldest: loaded.revision) }
@@ -123,6 +125,8 @@ package struct CacheState: Sendable {
     window.prepend(older, after: start, now: now)
     return true
   }
+
+  mutating func includeEarlierHistory(now: Int) { window.includeEarlierHistory(now: now) }
 
   // MARK: Subscribers
 

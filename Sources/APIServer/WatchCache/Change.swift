@@ -22,8 +22,13 @@ package struct Change: Sendable {
 }
 
 extension CacheEvent {
+  static let largeBytes = 64 << 10
+
+  /// Whether encoding it would take too long for an event loop.
+  package var isLarge: Bool { size > Self.largeBytes }
+
   /// The stored bytes that it is about.
-  var size: Int {
+  package var size: Int {
     switch self {
     case .added(let object), .modified(let object), .deleted(let object, _): object.valueCount
     case .replaced(let old, let new): old.valueCount + new.valueCount

@@ -3,7 +3,7 @@ package import NIOCore
 /// Sends a watcher's events from its connection's event loop, while the watcher's task stays suspended.
 ///
 /// Waking a task costs several times as much as sending an event. The task still handles everything else: the initial
-/// state, catching up, a client that has no room, and the end of the watch.
+/// state, catching up, large objects, a client that has no room, and the end of the watch.
 package final class EventOutlet: Sendable {
   let loop: any EventLoop
   let format: Int

@@ -28,13 +28,28 @@ package struct EventWindow: Sendable {
   /// Every change after this revision is here.
   package private(set) var floor: Int64
   package private(set) var bytes = 0
+  private(set) var evicted: EvictedChanges
 
-  init(after floor: Int64, _ limits: CacheLimits) {
+  init(after floor: Int64, prefixCount: Int, _ limits: CacheLimits) {
+    evicted = EvictedChanges(after: floor, prefixCount: prefixCount)
     self.floor = floor
     self.limits = limits
   }
 
   package var count: Int { entries.count }
+
+  /// The oldest revision from which a watch can resume.
+  ///
+  /// One that selects by the indexed field gets no replay. Thousands of kubelets would each read the changes of all
+  /// pods from the store, whereas listing their own is cheap.
+  func floor(resuming selection: Selection) -> Int64 {
+    selection.field == nil ? min(evicted.floor ?? floor, floor) : floor
+  }
+
+  /// Call this if the changes from before the cache was loaded are too many for `prepend`.
+  mutating func includeEarlierHistory(now: Int) {
+    evicted.includeEarlierHistory(expiry: now + limits.windowSeconds)
+  }
 
   mutating func append(_ change: Change, now: Int) {
     let entry = Entry(change: change, second: Int32(truncatingIfNeeded: now))
@@ -54,6 +69,7 @@ package struct EventWindow: Sendable {
   mutating func trim(now: Int, storedBytes: Int) {
     peakCount = max(peakCount, entries.count)
     defer { entries.shrinkIfSparse(peakCount: &peakCount) }
+    evicted.expire(now: now, windowFloor: floor)
     let most = max(limits.windowBytes, storedBytes / 12)
     while let first = entries.first {
       let isTooMuch = entries.count > limits.windowEvents || bytes > most
@@ -62,6 +78,7 @@ package struct EventWindow: Sendable {
       while let next = entries.first, next.change.revision == revision {
         entries.removeFirst()
         bytes -= next.cost
+        evicted.record(next.change, after: floor, expiry: Int(next.second) + limits.windowSeconds, now: now)
       }
       floor = revision
     }
@@ -69,7 +86,8 @@ package struct EventWindow: Sendable {
 
   /// The second at which `trim` will have something to do, if nothing happens before; nil: none.
   var nextTrim: Int? {
-    isMoreThanQuiet ? entries.first.map { Int($0.second) + limits.windowSeconds } : nil
+    evicted.nextExpiry
+      ?? (isMoreThanQuiet ? entries.first.map { Int($0.second) + limits.windowSeconds } : nil)
   }
 
   private var isMoreThanQuiet: Bool { entries.count > limits.quietEvents || bytes > limits.quietBytes }

@@ -8,6 +8,8 @@ struct History: Sendable {
   var wanted: Int64?
   /// Nothing can be had from before this revision.
   var oldest: Int64 = 0
+  /// By partition, the last in a chain of replays of which each waits for the one before.
+  var replays: [[UInt8]: Task<Void, Never>] = [:]
 }
 
 extension StoreCache {
@@ -19,9 +21,9 @@ extension StoreCache {
   /// Makes the event window reach back to `revision`. So a replica that has just started goes on with the
   /// watches of one that died, where its clients would have to list all anew. Returns too where that can't be
   /// had.
-  func reachBack(to revision: Int64) async throws(CacheFailure) {
+  func reachBack(to revision: Int64, for selection: Selection) async throws(CacheFailure) {
     var hasTried = false
-    while revision < state.withLock({ $0.window.floor }) {
+    while revision < state.withLock({ $0.window.floor(resuming: selection) }) {
       // Many come at once when a replica died, each with a revision of its own: one reads, and the next goes
       // back as far as any of the others needs.
       let task = history.withLock { history -> Task<CacheFailure?, Never>? in
@@ -52,7 +54,13 @@ extension StoreCache {
       for _ in 0..<2 {
         let end = state.withLock { $0.window.floor }
         guard start < end else { return nil }
-        guard let changes = try await storedChanges(after: start, upTo: end) else { break }
+        let (found, reached) = try await storedChanges(prefix, after: start, upTo: end)
+        guard reached == end else {
+          state.withLock { $0.includeEarlierHistory(now: clock.now) }
+          scheduleTick(at: clock.instant(of: clock.now + limits.windowSeconds))
+          break
+        }
+        let changes = try await withPrevious(found, at: start)
         if state.withLock({ $0.extend(changes, after: start, upTo: end, now: clock.now) }) { return nil }
       }
     } catch .compacted(let left) {
@@ -65,8 +73,11 @@ extension StoreCache {
     return nil
   }
 
-  /// The changes after `start` up to `end`; nil: they are more than the window should hold.
-  private func storedChanges(after start: Int64, upTo end: Int64) async throws(StoreFailure) -> [Change]? {
+  /// Returns the changes after `start`, and the revision that they reach. That is `end`, unless they would take more
+  /// than half of the window.
+  func storedChanges(
+    _ prefix: [UInt8], after start: Int64, upTo end: Int64
+  ) async throws(StoreFailure) -> (changes: [StoredChange], reached: Int64) {
     let watch = try await store.watch(prefix: prefix, after: start)
     // Where there were few changes or none, only a progress report tells that they were all.
     let asking = Task.detached(executorPreference: runtime.executor) { [runtime] in
@@ -89,13 +100,16 @@ extension StoreCache {
       case .changes(let changes, let revision):
         reached = revision
         for change in changes where change.object.modRevision <= end {
+          let isFull = found.count >= limits.windowEvents / 2 || bytes >= limits.windowBytes / 2
+          if isFull, let last = found.last?.object.modRevision, last < change.object.modRevision {
+            return (found, last)
+          }
           found.append(change)
           bytes += change.object.value.count
         }
-        if found.count > limits.windowEvents / 2 || bytes > limits.windowBytes / 2 { return nil }
       }
     }
-    return try await withPrevious(found, at: start)
+    return (found, end)
   }
 
   /// A store's watch tells only what was written: what stood there before comes from the change before, or
@@ -117,7 +131,7 @@ extension StoreCache {
     }
   }
 
-  private func objects(
+  func objects(
     _ keys: Set<[UInt8]>, at revision: Int64
   ) async throws(StoreFailure) -> [[UInt8]: CachedObject] {
     var found: [[UInt8]: CachedObject] = [:]

@@ -17,18 +17,19 @@ extension StoreCache {
     let subscriber: Subscriber
     switch request.start {
     case .after(let revision):
-      if revision > 0 { try await reachBack(to: revision) }
+      if revision > 0 { try await reachBack(to: revision, for: selection) }
       if request.reportsCatchUp { try await reach(.consistent) }
       let begun = state.withLock { state -> Subscriber? in
         var start = revision > 0 ? revision : state.revision
         if PlantedCacheBug.repeatsEvent.isPlanted, start > state.window.floor { start -= 1 }
-        guard start >= state.window.floor else { return nil }
-        let subscriber = Subscriber(selection, after: start, limits, reportsCatchUp: request.reportsCatchUp)
+        guard start >= state.window.floor(resuming: selection) else { return nil }
+        let subscriber = Subscriber(
+          selection, after: start, limits, reportsCatchUp: request.reportsCatchUp, isResuming: true)
         state.subscribe(subscriber, bookmarks: request.bookmarks, deadline: deadline, now: now)
         return subscriber
       }
       guard let begun else {
-        throw .expired(requested: revision, oldest: state.withLock { $0.window.floor })
+        throw .expired(requested: revision, oldest: state.withLock { $0.window.floor(resuming: selection) })
       }
       subscriber = begun
     case .state(let version, let endBookmark):
@@ -88,7 +89,7 @@ final class StoreCacheWatcher: CacheWatcher {
         if events.isEmpty { await Task.yield() }
       case .behind(let revision):
         guard let changes = cache.state.withLock({ $0.catchUp(subscriber, after: revision) }) else {
-          subscriber.fail(.tooSlow)
+          await cache.replay(to: subscriber, after: revision)
           continue
         }
         events = changes.compactMap(subscriber.selection.event)

@@ -6,7 +6,7 @@ internal import Synchronization
 /// It is in one of three stages: it reads the state that it began with; it reads the event window, from
 /// behind; or it is live, and is handed changes as they come. A live one whose queue is full falls back to
 /// the second stage, so that a slow client costs no memory, and fails only when the window has left it
-/// behind.
+/// behind. One that resumes from a revision may first read evicted changes from the store.
 package final class Subscriber: Sendable {
   /// The state that a watch begins with, as far as it isn't read.
   struct InitialState: Sendable {
@@ -48,6 +48,8 @@ package final class Subscriber: Sendable {
     var initial: InitialState?
     /// A bookmark is due when the watcher has caught up.
     var reportsCatchUp: Bool
+    /// It began at a revision that its client named, and has not been live yet.
+    var isResuming: Bool
     var isLive = false
     var isCancelled = false
     /// Told when `events` has been taken.
@@ -76,11 +78,12 @@ package final class Subscriber: Sendable {
   /// Begins after `revision`, or with a state and then after that.
   init(
     _ selection: Selection, after revision: Int64, _ limits: CacheLimits, initial: InitialState? = nil,
-    reportsCatchUp: Bool = false
+    reportsCatchUp: Bool = false, isResuming: Bool = false
   ) {
     self.selection = selection
     self.limits = limits
-    inbox = Mutex(Inbox(revision: revision, initial: initial, reportsCatchUp: reportsCatchUp))
+    inbox = Mutex(
+      Inbox(revision: revision, initial: initial, reportsCatchUp: reportsCatchUp, isResuming: isResuming))
   }
 
   // MARK: The watcher's side
@@ -95,8 +98,12 @@ package final class Subscriber: Sendable {
     }
   }
 
+  /// Returns the events for an outlet. If one is large, all are left to the watcher's task.
   func takeEvents() -> [CacheEvent]? {
-    inbox.withLock { inbox in inbox.events.isEmpty ? nil : Self.take(&inbox) }
+    inbox.withLock { inbox in
+      if inbox.bytes > CacheEvent.largeBytes, inbox.events.contains(where: \.isLarge) { return nil }
+      return inbox.events.isEmpty ? nil : Self.take(&inbox)
+    }
   }
 
   private static func take(_ inbox: inout Inbox) -> [CacheEvent] {
@@ -164,10 +171,22 @@ package final class Subscriber: Sendable {
       guard !inbox.isCancelled, inbox.failure == nil else { return }
       inbox.revision = max(inbox.revision, revision)
       inbox.isLive = isLive
+      if isLive { inbox.isResuming = false }
       if isLive, inbox.reportsCatchUp {
         inbox.reportsCatchUp = false
         inbox.events.append(.bookmark(revision: inbox.revision, endsInitialEvents: false))
       }
+    }
+  }
+
+  /// Queues the events up to `revision` that were read from the store for a watcher that is behind.
+  func replay(_ events: [CacheEvent], upTo revision: Int64) {
+    inbox.withLock { inbox in
+      guard !inbox.isCancelled, inbox.failure == nil else { return }
+      assert(!inbox.isLive && revision > inbox.revision, "a replay must continue where the watcher is")
+      inbox.revision = revision
+      inbox.events += events
+      inbox.bytes += events.reduce(0) { $0 + $1.size }
     }
   }
 
@@ -213,6 +232,7 @@ package final class Subscriber: Sendable {
     return isQueued
   }
 
+  var isResuming: Bool { inbox.withLock { $0.isResuming } }
   var hasEnded: Bool { inbox.withLock { $0.isCancelled || $0.failure != nil } }
 
   /// Ends the watch, after what is queued.
@@ -232,6 +252,6 @@ package final class Subscriber: Sendable {
 
   /// Fails where it needs changes from before `floor`, which are gone.
   func failIfLeftBehind(_ floor: Int64) {
-    if inbox.withLock({ !$0.isLive && $0.revision < floor }) { fail(.tooSlow) }
+    if inbox.withLock({ !$0.isLive && !$0.isResuming && $0.revision < floor }) { fail(.tooSlow) }
   }
 }
