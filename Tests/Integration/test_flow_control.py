@@ -15,7 +15,7 @@ import yaml
 
 from kube import Kube, administrator
 from polling import eventually
-from upstream import Client, named
+from upstream import CRDS, Client, named
 
 API = "/apis/flowcontrol.apiserver.k8s.io/v1"
 LEVELS, SCHEMAS = f"{API}/prioritylevelconfigurations", f"{API}/flowschemas"
@@ -235,7 +235,7 @@ def cpu_time(server, threads):
 
 
 def test_openapi_documents_are_built_off_the_event_loops(kube, client):
-    """On a loop, the documents for one `kubectl create` would make a slow server report itself unfit."""
+    """On a loop, the documents for one `kubectl create` would keep all other clients waiting."""
     server = kube.replicas[0]
     loops, workers = cpu_time(server, "NIO-ELT"), cpu_time(server, "TP-")
 
@@ -249,6 +249,64 @@ def test_openapi_documents_are_built_off_the_event_loops(kube, client):
     assert document.headers["Content-Length"] == str(len(document.content))
     assert get(kube, "reader", "/openapi/v2", {"If-None-Match": document.headers["ETag"]}).status == 304
     eventually(lambda: metric(client, "current_executing_seats", "global-default") == 0)
+
+
+@contextlib.contextmanager
+def mostly_on_workers(kube):
+    server = kube.replicas[0]
+    loops, workers = cpu_time(server, "NIO-ELT"), cpu_time(server, "TP-")
+    yield
+    assert cpu_time(server, "TP-") - workers > cpu_time(server, "NIO-ELT") - loops
+
+
+def test_a_large_object_is_handled_off_the_event_loops(kube, client):
+    policies = "/apis/networking.k8s.io/v1/namespaces/default/networkpolicies"
+    blocks = [{"ipBlock": {"cidr": f"10.0.{n >> 8}.{n & 255}/32"}} for n in range(5000)]
+
+    with mostly_on_workers(kube):
+        client.create(policies, "large", spec={"podSelector": {}, "ingress": [{"from": blocks}]})
+    with mostly_on_workers(kube):
+        client.done("PATCH", f"{policies}/large", {"metadata": {"labels": {"seen": "yes"}}})
+    with mostly_on_workers(kube):
+        response = get(kube, "reader", f"{policies}/large?pretty=true", {"Accept-Encoding": "gzip"})
+
+    assert json.loads(gzip.decompress(response.content))["spec"]["ingress"] == [{"from": blocks}]
+
+
+def test_patterns_are_compiled_off_the_event_loops(kube, client):
+    schema = {"type": "object", "properties": {"text": {"type": "string", "pattern": r"^\p{L}{1,300}$"}}}
+    spec = {
+        "group": "example.com",
+        "scope": "Cluster",
+        "names": {"plural": "notes", "kind": "Note"},
+        "versions": [{"name": "v1", "served": True, "storage": True, "schema": {"openAPIV3Schema": schema}}],
+    }
+
+    with mostly_on_workers(kube):
+        client.create(f"{CRDS}?dryRun=All", "notes.example.com", spec=spec)
+
+
+def test_large_updates_expire_no_recent_resource_version(kube, client):
+    busy = "/api/v1/namespaces/large/configmaps"
+    client.create(busy, "release", data={"value": "x" * 900_000})
+    version = client.read(MAPS)["metadata"]["resourceVersion"]
+
+    def watch(path):
+        return contextlib.closing(begin(kube, "reader", "GET", f"{path}?watch=1&resourceVersion={version}"))
+
+    def steps(response, count):
+        return [json.loads(next(response))["object"]["metadata"]["labels"]["step"] for _ in range(count)]
+
+    client.create(MAPS, "quiet", {"step": "quiet"})
+    with watch(busy) as live:
+        response = live.getresponse()
+        for step in map(str, range(16)):
+            client.done("PATCH", f"{busy}/release", {"metadata": {"labels": {"step": step}}})
+            assert steps(response, 1) == [step]
+
+    with watch(MAPS) as own, watch("/api/v1/configmaps") as everything:
+        assert steps(own.getresponse(), 1) == ["quiet"]
+        assert steps(everything.getresponse(), 17) == ["quiet", *map(str, range(16))]
 
 
 def test_built_in_objects_are_protected(client):

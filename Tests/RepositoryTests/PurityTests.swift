@@ -18,6 +18,7 @@ import Testing
     "Kubernetes/KubeSchema", "Kubernetes/KubeObject", "Kubernetes/KubePatch", "Kubernetes/Regex",
     "Kubernetes/CEL", "Kubernetes/KubeCEL", "Kubernetes/CELCost", "Kubernetes/StringFormats",
     "Kubernetes/Fencing", "APIServer/ValidationRules", "APIServer/APIServer/Health/Core",
+    "APIServer/FlowControl/Bulk/Core",
     "APIServer/ValidationCore", "APIServer/Strategies", "APIServer/WorkloadStrategies",
     "APIServer/Conversions", "APIServer/Printers", "APIServer/CustomResources",
     "Kubernetes/KubeTypes", "Kubernetes/KubeHelpers", "Kubernetes/Quotas", "Kubernetes/ControllerRuntime",

@@ -56,8 +56,9 @@ final class QuotaLedger: Sendable {
       return batch
     }
     let outcomes = await post([entry] + others.map(\.entry), in: namespace)
-    // The others must not fail because this request's client has gone away.
-    if !Task.isCancelled {
+    // The others must not fail because this request's client has gone away, nor be charged twice.
+    let isPosted = if case .success = outcomes[0] { true } else { false }
+    if isPosted || !Task.isCancelled {
       for (other, outcome) in zip(others, outcomes.dropFirst()) {
         other.continuation.resume(returning: .posted(outcome))
       }

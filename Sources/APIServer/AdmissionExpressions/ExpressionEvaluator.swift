@@ -58,6 +58,7 @@ package struct ExpressionEvaluator {
   package mutating func evaluate(_ expression: AdmissionExpression) async -> Result<CELValue, ExpressionError>
   {
     if let failure = expression.failure { return .failure(.compilation(failure.description)) }
+    await RequestWork.offload()
     // The variables that are being evaluated. Each is needed by the one before it.
     var open: [Int] = []
     while !budget.isExceeded {

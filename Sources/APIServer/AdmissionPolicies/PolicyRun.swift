@@ -98,6 +98,7 @@ struct PolicyRun {
   mutating func inputs<Rules>(
     of invocation: Invocation<Rules>, _ object: JSONValue?
   ) async throws(APIStatus) -> ExpressionInputs {
+    try RequestWork.checkNotEnded()
     let (request, version) = (request, invocation.version)
     var inputs = ExpressionInputs(
       object: nil, oldObject: nil, attributes: request.attributes, request: { request.review(in: version) })

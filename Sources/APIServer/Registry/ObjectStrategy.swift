@@ -50,7 +50,8 @@ final class ObjectStrategy: Sendable {
   {
     if let custom { return custom.validateCreate(object) }
     let errors = Validation.create(object, isNamespaced: isNamespaced, context)
-    return errors.isEmpty && kind.isCRD ? try CRDCompiledSchemaCheck.errors(in: object, old: nil) : errors
+    guard errors.isEmpty, kind.isCRD else { return errors }
+    return try CRDCompiledSchemaCheck.errors(in: object, old: nil) { RequestWork.hasEnded }
   }
 
   func errors(of new: JSONValue, old: JSONValue, _ context: StrategyContext) throws(APIStatus) -> [FieldError]
@@ -61,7 +62,8 @@ final class ObjectStrategy: Sendable {
       }
     }
     let errors = Validation.update(new, old, context)
-    return errors.isEmpty && kind.isCRD ? try CRDCompiledSchemaCheck.errors(in: new, old: old) : errors
+    guard errors.isEmpty, kind.isCRD else { return errors }
+    return try CRDCompiledSchemaCheck.errors(in: new, old: old) { RequestWork.hasEnded }
   }
 
   func warnings(_ new: JSONValue, _ old: JSONValue?) -> [String] {

@@ -38,6 +38,9 @@ extension Registry {
   func write(
     _ call: WriteCall, at key: String, over stored: StoredObject?, _ change: ObjectChange
   ) async throws(APIStatus) -> WriteAttempt {
+    if isCostlyToValidate { await RequestWork.offload() }
+    try await RequestWork.offload(ifLarge: stored?.value.count ?? 0)
+    try RequestWork.checkNotEnded()
     var claim: ServiceClaim?
     do throws(APIStatus) {
       let prepared = try await prepare(change, of: stored, at: key, call, &claim)
@@ -113,6 +116,7 @@ extension Registry {
     if scope.subresource.isEmpty { warnings += strategy.warnings(new, old?.object) }
     if !request.isServersOwn { warnings = RequestNotes.take(warnings) }
 
+    try RequestWork.checkNotEnded()
     if !call.isAdmitted { try await environment.admission.validate(new, request) }
 
     if isDryRun { return PreparedWrite(action: .dryRun(new), warnings: warnings) }

@@ -1,4 +1,5 @@
 package import Catalog
+internal import CustomResources
 internal import KubeAccess
 package import KubeObject
 package import KubeSchema
@@ -18,6 +19,8 @@ package final class Registry: Sendable {
   let workingKind: GroupVersionKind
   /// Whether its objects are webhook configurations, admission policies or their bindings.
   let configuresAdmission: Bool
+  /// Whether validation compiles or runs patterns or expressions that a user has written.
+  let isCostlyToValidate: Bool
 
   package init(
     _ served: ServedResource, storage: any Storage, environment: RegistryEnvironment,
@@ -27,6 +30,9 @@ package final class Registry: Sendable {
     strategy = ObjectStrategy(served)
     workingKind = served.workingKind
     configuresAdmission = served.name.group == "admissionregistration.k8s.io"
+    isCostlyToValidate =
+      served.custom?.schema.isCostly
+      ?? (configuresAdmission || ["apiextensions.k8s.io", "resource.k8s.io"].contains(served.name.group))
     self.storage = storage
     self.environment = environment
     self.allocator = allocator
@@ -60,6 +66,7 @@ package final class Registry: Sendable {
   /// The newest, or 404.
   package func read(_ scope: ObjectScope) async throws(APIStatus) -> StoredObject {
     guard let stored = try await storage.get(scope.key) else { throw scope.notFound() }
+    try await RequestWork.offload(ifLarge: stored.value.count)
     return stored
   }
 

@@ -40,6 +40,18 @@ struct OpenAPITests {
     #expect(missing(document, document["definitions"], "#/definitions/").isEmpty)
   }
 
+  @Test("the last document is compressed once for all its requests")
+  func compression() throws {
+    let served = Served()
+    let responses = try ["version", "version", "api"].map { try served.response("/openapi/v3/" + $0) }
+
+    let bodies = responses.enumerated().map { index, response in
+      response?.compressedBody { _ in [UInt8(index)] }
+    }
+
+    #expect(bodies == [[0], [0], [2]])
+  }
+
   @Test("who has the address that the index gives may keep what is there; only what changes gets another")
   func hashes() throws {
     let before = try served.index()

@@ -24,6 +24,7 @@ private final class Steps: AdmissionSteps, ServiceAllocator {
 
   func validate(_ object: JSONValue?, _ request: AdmissionRequest) throws(APIStatus) {
     record("admit")
+    if object?.labels["expire"] != nil { withUnsafeCurrentTask { $0?.cancel() } }
     if object?.labels["reject"] != nil { throw .badRequest("rejected") }
   }
 
@@ -35,6 +36,10 @@ private final class Steps: AdmissionSteps, ServiceAllocator {
   func keep(_ claim: ServiceClaim) { record("keep") }
   func release(_ claim: ServiceClaim) { record("release") }
   func release(of service: JSONValue) { record("release held") }
+}
+
+private struct FixedPlacement: RequestPlacement {
+  func move(for reason: RequestWork.Reason) {}
 }
 
 @Suite struct WriteTests {
@@ -67,6 +72,21 @@ private final class Steps: AdmissionSteps, ServiceAllocator {
 
   private func stored() throws -> JSONValue {
     try registry.codec.decode(try #require(storage.get(call("a").scope.key)))
+  }
+
+  @Test("given a request that ends during admission, then nothing is stored and its claim is released")
+  func endedRequest() async {
+    let request = Task {
+      try await RequestWork.$placement.withValue(FixedPlacement()) {
+        try await registry.create(configMap(labels: ["expire": "1"]), call())
+      }
+    }
+
+    let error = await #expect(throws: APIStatus.self) { try await request.value }
+
+    #expect(error?.code == 504)
+    #expect(storage.get(call("a").scope.key) == nil)
+    #expect(steps.take().last == "release")
   }
 
   @Test("given a creation and an update, then both take the same steps and keep their claim")

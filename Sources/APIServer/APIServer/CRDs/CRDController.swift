@@ -1,5 +1,6 @@
 internal import Catalog
 internal import CustomResources
+internal import FlowControl
 internal import KubeAccess
 internal import KubeObject
 internal import KubeSchema
@@ -38,6 +39,11 @@ final class CRDController: Sendable {
 
   /// Until the task is cancelled.
   func run() async {
+    // A schema's patterns can take seconds to compile, and the global executor feeds the watch caches.
+    await components.context.workers.run(for: FlowKey(name: "crd-controller")) { await follow() }
+  }
+
+  private func follow() async {
     let progress = components.context.informerProgress
     guard let handler = components.handlers.current.handler(Self.resource) else {
       progress.markStarted(Self.resource)

@@ -66,7 +66,6 @@ final class FlowControlComponents: ServerExtension {
 
   /// Nil with `--enable-priority-and-fairness=false`.
   let controller: FlowController?
-  let workers: BulkWorkers
   private let context: ServerContext
   private let informers: [(Kind, ResourceInformer)]
   private let known = Mutex(KnownObjects())
@@ -74,7 +73,6 @@ final class FlowControlComponents: ServerExtension {
   init(_ context: ServerContext) throws {
     let options = context.options.flowControl
     self.context = context
-    workers = BulkWorkers(context.group)
     guard options.enablesPriorityAndFairness else {
       (controller, informers) = (nil, [])
       return
@@ -122,7 +120,7 @@ final class FlowControlComponents: ServerExtension {
     }
   }
 
-  func shutDown() async { await workers.shutDown() }
+  func shutDown() async { await context.workers.shutDown() }
 
   func writeMetrics(into text: inout MetricText) { controller?.writeMetrics(into: &text) }
 

@@ -1,5 +1,6 @@
 internal import Admission
 internal import AdmissionPolicies
+internal import FlowControl
 internal import KubeAccess
 internal import KubeObject
 internal import Metrics
@@ -36,6 +37,11 @@ final class PolicyComponents: ServerExtension {
   }
 
   func run() async {
+    // Compiling expressions must not occupy the global executor, which feeds the watch caches.
+    await context.workers.run(for: FlowKey(name: "policy-controller")) { await followAll() }
+  }
+
+  private func followAll() async {
     await withDiscardingTaskGroup { group in
       for (resource, informer) in informers { group.addTask { await self.follow(resource, informer) } }
       await statuses.run(context.handlers, logger: context.logger)

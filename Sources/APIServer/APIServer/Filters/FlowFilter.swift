@@ -17,7 +17,7 @@ struct FlowFilter: Sendable {
 
   init(_ context: ServerContext, _ components: FlowControlComponents) {
     controller = components.controller
-    workers = components.workers
+    workers = context.workers
     options = context.options.flowControl
     handlers = context.handlers
     metrics = context.metrics
@@ -42,15 +42,41 @@ struct FlowFilter: Sendable {
     defer { kind.map(metrics.ends) }
     let limit = kind == .readOnly ? options.maxReadOnlyInFlight : options.maxMutatingInFlight
     guard controller != nil || limit == 0 || inFlight <= limit else { throw .overloaded(retryAfter: 1) }
-    guard cost?.isBulk == true || call.info.isOpenAPI else {
-      defer { seats?.release() }
-      return try await handler()
+    var key = flow?.key(of: attributes) ?? FlowKey(name: call.user.name)
+    let isBulk = cost?.isBulk == true
+    if isBulk, call.info.verb == "list" {
+      return try await BulkRequest(workers, flow: key, seats: seats).list(
+        acceptsGzip: call.takesGzip, handler)
     }
-    let bulk = BulkRequest(workers, user: call.user.name, seats: seats)
-    if call.info.verb == "list" { return try await bulk.list(acceptsGzip: call.takesGzip, handler) }
-    call.offer(bulk)
-    defer { _ = call.takeBulkRequest() }
-    return try await handler()
+    if call.info.verb == "watch" {
+      let initial = isBulk ? BulkRequest(workers, flow: key, seats: seats) : nil
+      call.offer(WatchWorkers(workers: workers, flow: key, initial: initial))
+    }
+    defer {
+      _ = call.takeWatchWorkers()
+      if !isBulk { seats?.release() }
+    }
+    key.isLease = call.info.isSingleLease
+    return try await serve(call, for: key, handler)
+  }
+
+  /// Runs the handler of a request for logs, exec or a proxy, which takes no seats but passes admission.
+  func connect(
+    _ call: APICall, _ handler: () async throws(APIStatus) -> WebResponse
+  ) async throws(APIStatus) -> WebResponse {
+    try await serve(call, for: FlowKey(name: call.user.name), handler)
+  }
+
+  private func serve(
+    _ call: APICall, for key: FlowKey, _ handler: () async throws(APIStatus) -> WebResponse
+  ) async throws(APIStatus) -> WebResponse {
+    try await workers.serve(for: key) { () async throws(APIStatus) in
+      try await RequestWork.offload(ifLarge: call.request.query?.utf8.count ?? 0)
+      let response = try await handler()
+      guard response.isCompressible, call.takesGzip else { return response }
+      await RequestWork.offload(for: .size)
+      return response.compressed()
+    }
   }
 
   /// Returns the debug page that the call asks for, if any.

@@ -158,7 +158,10 @@ final class RequestPipeline: Sendable {
       recordBody: progress.trail.map { bodyRecorder($0, request, info) })
     let attributes = info.attributes(of: user)
     progress.flow = flows.classify(info, attributes)
-    if info.isProbe || isConnection { return try await route(call, attributes) }
+    if info.isProbe { return try await route(call, attributes) }
+    if isConnection {
+      return try await flows.connect(call) { () async throws(APIStatus) in try await route(call, attributes) }
+    }
     var timeout = Self.maxTimeout
     if !info.isLongRunning {
       timeout = try Self.timeout(query)
@@ -325,7 +328,9 @@ extension RequestInfo {
 
   var isJoin: Bool { !isResource && path == JoinRequest.path }
 
-  var isOpenAPI: Bool { !isResource && path.split(separator: "/", maxSplits: 1).first == "openapi" }
+  var isSingleLease: Bool {
+    resource == "leases" && group == "coordination.k8s.io" && (!name.isEmpty || verb == "create")
+  }
 
   var isReadOnly: Bool { verb == "get" || verb == "list" || verb == "watch" || verb == "head" }
 }

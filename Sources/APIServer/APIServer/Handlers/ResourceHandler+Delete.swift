@@ -1,5 +1,6 @@
 internal import Catalog
 internal import HTTP
+internal import KubeAccess
 internal import KubeObject
 internal import KubeSchema
 internal import Registry
@@ -36,6 +37,7 @@ extension ResourceHandler {
 
   /// Each object that the selectors choose, one after the other; those that are gone meanwhile don't matter.
   func deleteCollection(_ call: APICall) async throws(APIStatus) -> WebResponse {
+    await RequestWork.offload(for: .size)
     let format = try call.format(offer(.many))
     let selection = try ListOptions(call.query)
     let options = try await deleteOptions(call)

@@ -1,5 +1,6 @@
 internal import Catalog
 internal import HTTP
+internal import KubeAccess
 internal import KubeObject
 internal import KubeStorage
 internal import Registry
@@ -28,6 +29,7 @@ extension ResourceHandler {
         throw .internalError("\(error)")
       }
     }
+    try await RequestWork.offload(ifLarge: stored.value.count)
     let writer = try writer(format, call.query)
     return Responses.body(
       200, contentType: format.contentType(stream: false),

@@ -3,6 +3,7 @@ internal import ConversionWebhooks
 internal import CustomResources
 internal import FlowControl
 internal import HTTP
+internal import KubeAccess
 internal import KubeObject
 internal import KubeSchema
 internal import KubeStorage
@@ -27,6 +28,7 @@ extension ResourceHandler {
     } catch {
       throw error.status
     }
+    try await RequestWork.offload(ifLarge: page.items.reduce(0) { $0 + $1.valueCount })
     var metadata = Self.listMetadata(page, scope)
     guard let view = convertedView(options, writer), view.isNeeded(for: page.items) else {
       return try respond(page.items, writer, metadata, call)
@@ -138,7 +140,8 @@ extension ResourceHandler {
     let contentType = writer.format.contentType(stream: false)
     let size = items.reduce(0) { $0 + $1.valueCount }
     var list = ListWriter(writer, metadata)
-    if size <= Self.maxWhole || !list.isWrittenInParts {
+    // Only a `BulkRequest`, which has no placement, runs its stream on the workers. Other lists have few objects.
+    if size <= Self.maxWhole || !list.isWrittenInParts || RequestWork.placement != nil {
       var body: [UInt8] = []
       var unreadable: [String] = []
       for item in items { list.append(item, to: &body, unreadable: &unreadable) }
@@ -146,10 +149,7 @@ extension ResourceHandler {
     }
     let takesGzip = call.takesGzip
     var headers = Responses.headers(contentType)
-    if takesGzip {
-      headers["content-encoding"] = "gzip"
-      headers["vary"] = "Accept-Encoding"
-    }
+    if takesGzip { headers.declareGzip() }
     return .stream(status: 200, headers: headers) { [list] writerOfBytes in
       let gzip = takesGzip ? GzipWriter(writerOfBytes) : nil
       let out: any WebWriter = gzip ?? writerOfBytes

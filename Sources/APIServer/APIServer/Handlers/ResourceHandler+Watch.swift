@@ -2,6 +2,7 @@ internal import Catalog
 internal import ConversionWebhooks
 internal import FlowControl
 internal import HTTP
+internal import KubeAccess
 internal import KubeObject
 internal import Metrics
 internal import NIOCore
@@ -50,11 +51,13 @@ extension ResourceHandler {
       request.reportsCatchUp = true
       headers["tern-catch-up"] = "true"
     }
+    var workers = call.takeWatchWorkers()
     var initial: (bulk: BulkRequest, showsEnd: Bool)?
-    if case .state(let version, let showsEnd) = request.start, let bulk = call.takeBulkRequest() {
+    if case .state(let version, let showsEnd) = request.start, let bulk = workers?.initial {
       request.start = .state(version, endBookmark: true)
       initial = (bulk, showsEnd)
     }
+    workers?.initial = nil
     let watcher: any CacheWatcher
     do throws(CacheFailure) {
       watcher = try await cache.watch(request)
@@ -66,7 +69,7 @@ extension ResourceHandler {
       default: throw error.status
       }
     }
-    return .stream(status: 200, headers: headers) { [initial, drain = call.request.drain] out in
+    return .stream(status: 200, headers: headers) { [initial, workers, drain = call.request.drain] out in
       let timer = timers.next().scheduleTask(in: .seconds(Int64(seconds))) { watcher.cancel() }
       let number = open.add(watcher)
       let observer = drain?.addObserver { watcher.cancel() }
@@ -85,7 +88,7 @@ extension ResourceHandler {
         guard let continued else { return }
         events = continued
       }
-      try await Self.send(watcher, events, view, to: out, counting: sent)
+      try await Self.send(watcher, events, view, to: out, counting: sent, workers: workers)
     }
   }
 
@@ -93,10 +96,11 @@ extension ResourceHandler {
   private enum InitialEnd { case shown, hidden }
 
   /// Returns nil when the watch has ended, and else the writer for the events after the initial ones.
+  /// - workers: nil if it runs on them already.
   @discardableResult
   private static func send(
     _ watcher: any CacheWatcher, _ events: CachedEvents, _ view: ConvertedView?, to out: any WebWriter,
-    counting sent: Counter, untilInitialEnd end: InitialEnd? = nil
+    counting sent: Counter, workers: WatchWorkers? = nil, untilInitialEnd end: InitialEnd? = nil
   ) async throws -> CachedEvents? {
     var events = events
     let outlet = view == nil && end == nil ? events.outlet(to: out, counting: sent) : nil
@@ -106,21 +110,18 @@ extension ResourceHandler {
         var isInitialEnd = false
         if end != nil, case .bookmark(_, endsInitialEvents: true)? = batch.last { isInitialEnd = true }
         if isInitialEnd, end == .hidden { batch.removeLast() }
-        let bytes: [UInt8]
-        if let view, view.isNeeded(for: batch) {
-          do throws(APIStatus) {
-            bytes = try await events.frames(batch, view)
-          } catch {
-            // Going on would skip events.
-            try await Self.write(events.error(error), out)
-            return nil
+        // With an outlet, a batch of small events is encoded once for all watchers. It stays on the loop, because
+        // one turn for each batch could not keep up with the small writes there.
+        let isLarge =
+          outlet == nil
+          ? batch.reduce(0) { $0 + $1.size } > RequestWork.inlineBytes : batch.contains(where: \.isLarge)
+        if isLarge, let workers {
+          try await workers.workers.run(for: workers.flow) { () async throws(CacheFailure) in
+            try await send(batch, &events, view, to: out, counting: sent)
           }
-          if bytes.isEmpty, !isInitialEnd { continue }
         } else {
-          bytes = events.frames(batch)
+          try await send(batch, &events, view, to: out, counting: sent)
         }
-        sent.add(UInt64(batch.count))
-        try await Self.write(bytes, out)
         if isInitialEnd { return events }
       } catch {
         // The client goes on from the last version that it saw, or lists anew.
@@ -131,6 +132,29 @@ extension ResourceHandler {
         return nil
       }
     }
+  }
+
+  /// Throws `stopped` if the watch cannot go on.
+  private static func send(
+    _ batch: [CacheEvent], _ events: inout CachedEvents, _ view: ConvertedView?, to out: any WebWriter,
+    counting sent: Counter
+  ) async throws(CacheFailure) {
+    guard !Task.isCancelled else { throw .stopped }
+    let bytes: [UInt8]
+    if let view, view.isNeeded(for: batch) {
+      do throws(APIStatus) {
+        bytes = try await events.frames(batch, view)
+      } catch {
+        // Going on would skip events.
+        try await write(events.error(error), out)
+        throw .stopped
+      }
+      if bytes.isEmpty { return }
+    } else {
+      bytes = events.frames(batch)
+    }
+    sent.add(UInt64(batch.count))
+    try await write(bytes, out)
   }
 
   private static func write(_ bytes: [UInt8], _ out: any WebWriter) async throws(CacheFailure) {

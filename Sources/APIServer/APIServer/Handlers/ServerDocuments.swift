@@ -1,6 +1,5 @@
 internal import Aggregation
 internal import Catalog
-internal import FlowControl
 internal import HTTP
 internal import KubeAccess
 internal import KubeDiscovery
@@ -45,6 +44,7 @@ struct ServerDocuments: Sendable {
       guard let response = health.respond(path: path, query: call.query) else { throw .noSuchPath }
       return Responses.text(response.code, response.text)
     case "metrics"? where parts.count == 1:
+      await RequestWork.offload(for: .size)
       return Responses.body(200, contentType: Self.metricsType, metrics())
     case "metrics"? where parts == ["metrics", "slis"]:
       return Responses.body(200, contentType: Self.metricsType, health.metrics)
@@ -63,11 +63,10 @@ struct ServerDocuments: Sendable {
       return Responses.body(200, contentType: "application/json", Array(document.utf8))
     default:
       if let response = try await proxied(call, parts) { return response }
-      guard let bulk = call.takeBulkRequest() else { return try discovered(call) }
-      // Building an OpenAPI document on the event loop can take so long that the server reports itself unfit.
-      return try await bulk.document(acceptsGzip: call.takesGzip) { () throws(APIStatus) in
-        try discovered(call)
-      }
+      // The documents grow with the CRDs.
+      await RequestWork.offload(for: .size)
+      try RequestWork.checkNotEnded()
+      return try discovered(call)
     }
   }
 
@@ -98,7 +97,8 @@ struct ServerDocuments: Sendable {
     if !response.tag.isEmpty { headers["etag"] = response.tag }
     if !response.cacheControl.isEmpty { headers["cache-control"] = response.cacheControl }
     headers["vary"] = "Accept"
-    return .full(status: response.code, headers: headers, body: response.body)
+    let full = WebResponse.full(status: response.code, headers: headers, body: response.body)
+    return call.takesGzip ? full.compressed { _ in response.compressedBody(by: Gzip.compress) } : full
   }
 }
 

@@ -1,4 +1,3 @@
-internal import FlowControl
 internal import HTTP
 internal import KubeAccess
 internal import KubeObject
@@ -17,7 +16,7 @@ final class APICall: Sendable {
   let fence: WriteFence?
   /// Passes the body to the audit log.
   private let recordBody: BodyRecorder?
-  private let bulk = Mutex<BulkRequest?>(nil)
+  private let watchWorkers = Mutex<WatchWorkers?>(nil)
 
   init(
     request: WebRequest, info: RequestInfo, query: QueryItems, user: UserInfo, fence: WriteFence?,
@@ -33,17 +32,29 @@ final class APICall: Sendable {
 
   var isAudited: Bool { recordBody != nil }
 
-  /// A watch with many initial events takes this to send them on the bulk workers, and so keeps its seats until then.
-  /// A request for an OpenAPI document takes it to build the document there.
-  func takeBulkRequest() -> BulkRequest? { bulk.withLock { $0.take() } }
+  /// They are taken, so that the call does not keep the seats of a watch that has failed.
+  func takeWatchWorkers() -> WatchWorkers? { watchWorkers.withLock { $0.take() } }
 
-  func offer(_ request: BulkRequest) { bulk.withLock { $0 = request } }
+  func offer(_ workers: WatchWorkers) { watchWorkers.withLock { $0 = workers } }
 
   /// Upstream's bound of a body.
   private static let maxBodyBytes = 3 * 1024 * 1024
 
   /// The whole body. Throws 413 for one that is too long, and 400 when the client went away in its middle.
+  /// It returns on a worker if decoding may take long.
   func body() async throws(APIStatus) -> [UInt8] {
+    let bytes = try await collectBody()
+    try await RequestWork.offload(ifLarge: bytes.count)
+    // Aliases can expand a short document to megabytes.
+    if contentType?.hasSuffix("yaml") == true, bytes.contains(UInt8(ascii: "&")),
+      bytes.contains(UInt8(ascii: "*"))
+    {
+      await RequestWork.offload(for: .size)
+    }
+    return bytes
+  }
+
+  private func collectBody() async throws(APIStatus) -> [UInt8] {
     do {
       let bytes = try await request.body.collect(upTo: Self.maxBodyBytes)
       recordBody?(bytes)

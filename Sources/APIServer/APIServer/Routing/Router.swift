@@ -1,5 +1,6 @@
 internal import Catalog
 internal import HTTP
+internal import KubeAccess
 internal import KubeObject
 internal import KubeSchema
 internal import NIOCore
@@ -71,7 +72,10 @@ final class Router: Sendable {
       return try await subresource(call, handler)
     }
     guard served.verbs.contains(info.verb) || served.custom != nil else { throw .methodNotAllowed }
-    if ResourceMetricsHandler.serves(served) { return try await resourceMetrics.respond(call, handler) }
+    if ResourceMetricsHandler.serves(served) {
+      await RequestWork.offload(for: .size)
+      return try await resourceMetrics.respond(call, handler)
+    }
     if !served.isStored { return try await virtualResources.respond(call, handler) }
     if served.isNamespaced, info.namespace.isEmpty, !["list", "watch"].contains(info.verb) {
       throw info.name.isEmpty ? .methodNotAllowed : .noSuchPath

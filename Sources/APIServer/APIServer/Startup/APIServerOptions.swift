@@ -1,5 +1,6 @@
 internal import APICredentials
 package import EtcdClient
+internal import NIOCore
 internal import ServiceAllocation
 package import TLS
 
@@ -66,7 +67,8 @@ package struct APIServerOptions: Sendable {
   package var servesResourceMetrics = false
 
   /// Threads that serve connections.
-  package var threads = 2
+  /// The number of event loops. Each has its own connections to the store, which is why there is a limit.
+  package var threads = min(max(System.coreCount, 2), 32)
   /// The time between saying that it is no longer ready and taking no more connections.
   package var shutdownDelay = Duration.zero
   /// The time after that in which open connections may finish their requests.

@@ -1,5 +1,6 @@
 internal import Catalog
 internal import Encryption
+internal import FlowControl
 internal import KubeAccess
 internal import KubeObject
 internal import KubeSchema
@@ -24,6 +25,7 @@ final class ServerContext: Sendable {
   /// The API groups whose CRDs have changed. Whole groups: a name that one CRD gives up may be what another waits for.
   let crdQueue = MeteredQueue(name: "crd_naming_condition_controller")
   let group: any EventLoopGroup
+  let workers: BulkWorkers
   let logger: Logger
 
   init(_ options: APIServerOptions, stores: [ConnectedStore], group: any EventLoopGroup, logger: Logger) {
@@ -31,6 +33,7 @@ final class ServerContext: Sendable {
     self.stores = stores
     self.group = group
     self.logger = logger
+    workers = BulkWorkers(group, cores: System.coreCount)
     reader = CachedObjectReader(handlers)
     webhooks = WebhookClients(group: group, services: EndpointResolver(reader: reader))
   }

@@ -44,6 +44,7 @@ struct CachedObjectReader: ObjectReader {
         return nil
       }
       guard Self.keptDecoded.contains(resource) else {
+        if found.valueCount > RequestWork.inlineBytes { await RequestWork.offload() }
         return try? codec.decode(StoredObject(found), key: key)
       }
       guard let tree = try? await decoded.tree(of: found, handler) else { return nil }
@@ -80,6 +81,8 @@ struct CachedObjectReader: ObjectReader {
         scope: CacheScope(prefix: Array(scope.keyPrefix.utf8)), version: isNewest ? .consistent : .any)
       let prefix = Array((scope.keyPrefix + namePrefix).utf8)
       let found = try await handler.cache.list(request).items.filter { $0.key.starts(with: prefix) }
+      let storedBytes = found.reduce(0) { $0 + $1.valueCount }
+      if storedBytes > RequestWork.inlineBytes { await RequestWork.offload() }
       var trees: [JSONValue] = []
       if Self.keptDecoded.contains(resource) {
         for object in found {
@@ -90,7 +93,7 @@ struct CachedObjectReader: ObjectReader {
       }
       if let version {
         let query = RecentReads.Query(resource: resource, namespace: namespace, name: nil)
-        recent.keep(trees, storedBytes: found.reduce(0) { $0 + $1.valueCount }, for: query, at: version)
+        recent.keep(trees, storedBytes: storedBytes, for: query, at: version)
       }
       return trees
     } catch {

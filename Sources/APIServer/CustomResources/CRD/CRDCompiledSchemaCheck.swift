@@ -6,17 +6,22 @@ internal import ValidationRules
 /// defaults that the schema itself rejects, and validation rules. It runs after `CRDStrategy` has accepted the object.
 package struct CRDCompiledSchemaCheck {
   private var errors: [FieldError] = []
+  private var patterns = RegexCache()
 
   /// - old: the CRD before an update; an unchanged schema is not validated again.
-  package static func errors(in crd: JSONValue, old: JSONValue?) throws(APIStatus) -> [FieldError] {
+  /// - isCancelled: is asked before each pattern. Once it is true, the check throws 504.
+  package static func errors(in crd: JSONValue, old: JSONValue?, isCancelled: () -> Bool = { false })
+    throws(APIStatus) -> [FieldError]
+  {
     let new = try schemas(of: crd)
     let before = try old.map { old throws(APIStatus) in try schemas(of: old) } ?? []
     var check = CRDCompiledSchemaCheck()
     for (path, schema) in new where !before.contains(where: { $0.schema == schema }) {
-      check.checkPatterns(schema, path)
+      check.checkPatterns(schema, path, isCancelled)
+      if isCancelled() { throw .timeout("the request was cancelled") }
       guard check.errors.isEmpty else { continue }
-      var patterns = RegexCache()
-      check.checkDefaults(schema, SchemaNode(schema, &patterns), path)
+      let root = SchemaNode(schema, &check.patterns)
+      check.checkDefaults(schema, root, path)
       if check.errors.isEmpty { check.errors = RuleCheck.errors(in: schema, at: path) }
     }
     return check.errors
@@ -39,11 +44,10 @@ package struct CRDCompiledSchemaCheck {
     return schemas
   }
 
-  private mutating func checkPatterns(_ schema: JSONValue, _ path: FieldPath) {
-    var patterns = RegexCache()
+  private mutating func checkPatterns(_ schema: JSONValue, _ path: FieldPath, _ isCancelled: () -> Bool) {
     var found: [FieldError] = []
     CRDSchemas.visit(schema, path) { schema, path in
-      guard let text = schema["pattern"]?.string, !text.isEmpty else { return }
+      guard let text = schema["pattern"]?.string, !text.isEmpty, !isCancelled() else { return }
       guard case .failure(let error) = patterns.pattern(text) else { return }
       found.append(
         .invalid(

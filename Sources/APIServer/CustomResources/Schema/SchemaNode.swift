@@ -51,6 +51,8 @@ final class SchemaNode: Sendable {
   let defaulted: [(name: String, node: SchemaNode)]
   let hasEmbedded: Bool
   let hasKeyedLists: Bool
+  /// Whether it has patterns, rules or alternatives at any depth, which can take long even for a small value.
+  let isCostly: Bool
 
   init(_ schema: JSONValue, _ patterns: inout RegexCache) {
     var properties: [ExactText: SchemaNode] = [:]
@@ -89,6 +91,9 @@ final class SchemaNode: Sendable {
     let inner = Array(properties.values) + [additional, items].compactMap { $0 }
     hasDefaults = inner.contains { $0.hasDefaults || $0.defaultValue != nil }
     hasEmbedded = isEmbedded || inner.contains(where: \.hasEmbedded)
+    isCostly =
+      rules?.pattern != nil || rules?.hasJunctors == true || schema["x-kubernetes-validations"] != nil
+      || inner.contains(where: \.isCostly)
     let isKeyed =
       switch list {
       case .set, .map: true

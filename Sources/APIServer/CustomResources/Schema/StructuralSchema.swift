@@ -25,6 +25,9 @@ package struct StructuralSchema: Sendable {
     text = source.encoded()
   }
 
+  /// Whether validating even a small object can take long.
+  package var isCostly: Bool { root.isCostly }
+
   /// As the definition has it.
   package var source: JSONValue { (try? JSONValue.parse(text, limits: .stored)) ?? [:] }
 

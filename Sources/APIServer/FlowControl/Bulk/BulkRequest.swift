@@ -14,12 +14,12 @@ package struct BulkRequest: Sendable {
   private static let stallLimit = 60.0
 
   private let workers: BulkWorkers
-  private let user: String
+  private let flow: FlowKey
   private let seats: Seats?
 
-  package init(_ workers: BulkWorkers, user: String, seats: Seats?) {
+  package init(_ workers: BulkWorkers, flow: FlowKey, seats: Seats?) {
     self.workers = workers
-    self.user = user
+    self.flow = flow
     self.seats = seats
   }
 
@@ -27,8 +27,8 @@ package struct BulkRequest: Sendable {
   package func list(
     acceptsGzip: Bool, _ handler: () async throws(APIStatus) -> WebResponse
   ) async throws(APIStatus) -> WebResponse {
-    let response = try await workers.run(for: user) { () async throws(APIStatus) in
-      // The client may have left while the request waited for its lane.
+    let response = try await workers.run(for: flow) { () async throws(APIStatus) in
+      // The client may have left while the request waited for its turn.
       guard !Task.isCancelled else { throw .timeout("the request was cancelled") }
       return try await handler()
     }
@@ -46,24 +46,6 @@ package struct BulkRequest: Sendable {
     }
   }
 
-  /// Builds and compresses a document on the workers, and then releases the seats. The response is not streamed, so
-  /// the server's limit on the bytes that wait for their clients applies to it.
-  package func document(
-    acceptsGzip: Bool, _ build: () throws(APIStatus) -> WebResponse
-  ) async throws(APIStatus) -> WebResponse {
-    defer { seats?.release() }
-    return try await workers.run(for: user) { () async throws(APIStatus) in
-      guard !Task.isCancelled else { throw .timeout("the request was cancelled") }
-      let response = try build()
-      guard acceptsGzip, case .full(let status, var headers, let body) = response,
-        body.count > Gzip.threshold, let compressed = Gzip.compress(body)
-      else { return response }
-      headers["content-encoding"] = "gzip"
-      headers.add("vary", "Accept-Encoding")
-      return .full(status: status, headers: headers, body: compressed)
-    }
-  }
-
   /// Runs `produce` on the workers, and then releases the seats.
   package func write<Value: Sendable>(
     to out: any WebWriter, _ produce: @escaping @Sendable (any WebWriter) async throws -> Value
@@ -72,7 +54,7 @@ package struct BulkRequest: Sendable {
     let timed = TimedWriter(out)
     return try await withThrowingTaskGroup { group in
       defer { group.cancelAll() }
-      group.addTask { try await workers.run(for: user) { try await produce(timed) } }
+      group.addTask { try await workers.run(for: flow) { try await produce(timed) } }
       group.addTask {
         while timed.waits.current < Self.stallLimit {
           try await Task.sleep(for: .milliseconds(500))
@@ -87,15 +69,13 @@ package struct BulkRequest: Sendable {
 
   /// The event loop would compress and encrypt a whole response in one step.
   private static func streamedIfLong(_ response: WebResponse, _ acceptsGzip: Bool) -> WebResponse {
+    let compresses = acceptsGzip && response.isCompressible
     guard case .full(let status, var headers, let body) = response,
-      body.count > (acceptsGzip ? Gzip.threshold : BufferedWriter.size)
+      compresses || body.count > BufferedWriter.size
     else { return response }
-    if acceptsGzip {
-      headers["content-encoding"] = "gzip"
-      headers.add("vary", "Accept-Encoding")
-    }
+    if compresses { headers.declareGzip() }
     return .stream(status: status, headers: headers) { out in
-      let gzip = acceptsGzip ? GzipWriter(out) : nil
+      let gzip = compresses ? GzipWriter(out) : nil
       // Compressing takes longer than encoding.
       let step = BufferedWriter.size / 4
       for start in stride(from: 0, to: body.count, by: step) {
@@ -108,7 +88,7 @@ package struct BulkRequest: Sendable {
 
 /// Joins small writes, because each one crosses to the event loop and back.
 private final class BufferedWriter: WebWriter {
-  /// About what a lane encodes in one slice.
+  /// About what a worker encodes in one turn.
   static let size = 1 << 20
 
   private let out: any WebWriter
@@ -152,7 +132,7 @@ private final class TimedWriter: WebWriter {
   }
 
   func write(_ bytes: [UInt8]) async throws {
-    // On the loop, so that the wait for the lane's next turn does not count as the client's.
+    // On the loop, so that the wait for the flow's next turn does not count as the client's.
     try await withTaskExecutorPreference(loop) {
       state.withLock { $0.since = Clocks.monotonicSeconds() }
       defer {

@@ -1,129 +1,64 @@
-internal import DequeModule
+internal import KubeAccess
 package import NIOCore
 internal import NIOPosix
 internal import Synchronization
 
-/// Threads for work that would keep an event loop from its other requests, such as encoding a long list.
+/// Threads for work that would keep an event loop from its other requests, shared fairly among flows.
 ///
-/// `Task.yield()` is not enough on a loop: NIO reads from its sockets only when it has no task left. Each user has
-/// one lane for each loop. A lane runs for up to about 4 ms, and continues only after its loop has sent what it
-/// produced and has read from its sockets. So a user with a thousand lists weighs as much as a user with one.
+/// `Task.yield()` is not enough on a loop: NIO reads from its sockets only when it has no task left.
 package final class BulkWorkers: Sendable {
-  private struct Key: Hashable {
-    let user: String
-    let loop: ObjectIdentifier
+  let pool: FairPool
+  /// For Leases that must leave their loop, as when an admission policy matches them.
+  let leasePool = FairPool(cores: 1, threads: 2)
+  /// The requests that have moved to the workers, and have not finished.
+  let requests = Atomic(0)
+  private let loops: [MeteredLoop]
+
+  package init(_ group: any EventLoopGroup, cores: Int) {
+    loops = group.makeIterator().map(MeteredLoop.init)
+    // Some jobs take seconds, such as compiling a pattern. With spare threads, the kernel shares the cores between
+    // those and the turns of other flows.
+    pool = FairPool(cores: cores, threads: 2 * cores + 4)
   }
 
-  private let pool: NIOThreadPool
-  private let gates: [ObjectIdentifier: LoopGate]
-  private let lanes = Mutex<[Key: (lane: Lane, tasks: Int)]>([:])
-
-  package init(_ group: any EventLoopGroup) {
-    let loops = Array(group.makeIterator())
-    gates = Dictionary(uniqueKeysWithValues: loops.map { (ObjectIdentifier($0), LoopGate($0)) })
-    // Some work can't be interrupted, such as a list in YAML. One user's must leave threads for the others.
-    pool = NIOThreadPool(numberOfThreads: 2 * loops.count)
-    pool.start()
+  private var currentLoop: MeteredLoop? {
+    let current = MultiThreadedEventLoopGroup.currentEventLoop
+    return loops.first { $0.loop === current }
   }
 
-  /// Runs `body` in the user's lane of the current event loop.
-  package func run<Value, Failure>(
-    for user: String, _ body: () async throws(Failure) -> Value
+  /// Runs a request on the current event loop, until it calls `RequestWork.offload` or its flow exceeds the
+  /// `LoopBudget`. A small request thus crosses no thread.
+  package func serve<Value, Failure>(
+    for flow: FlowKey, _ body: () async throws(Failure) -> Value
   ) async throws(Failure) -> Value {
-    guard let loop = MultiThreadedEventLoopGroup.currentEventLoop, let gate = gates[ObjectIdentifier(loop)]
-    else { return try await body() }
-    let key = Key(user: user, loop: ObjectIdentifier(loop))
-    let lane = lanes.withLock { lanes in
-      let known = lanes[key] ?? (Lane(pool, gate), 0)
-      lanes[key] = (known.lane, known.tasks + 1)
-      return known.lane
-    }
-    defer {
-      lanes.withLock { lanes in
-        lanes[key]?.tasks -= 1
-        if lanes[key]?.tasks == 0 { lanes[key] = nil }
+    let executor = RequestExecutor(self, flow: flow, home: currentLoop)
+    defer { executor.finish() }
+    // `TaskLocal.withValue` loses the type of an error.
+    return try await RequestWork.$placement.withValue(executor) { () async -> Result<Value, Failure> in
+      do throws(Failure) {
+        return .success(try await withTaskExecutorPreference(executor, operation: body))
+      } catch {
+        return .failure(error)
       }
-    }
-    return try await withTaskExecutorPreference(lane, operation: body)
+    }.get()
+  }
+
+  /// Runs all of `body` on the workers. If it is called on an event loop, each turn ends only after that loop has
+  /// sent the output and has read from its sockets.
+  package func run<Value, Failure>(
+    for flow: FlowKey, _ body: () async throws(Failure) -> Value
+  ) async throws(Failure) -> Value {
+    let executor = RequestExecutor(self, flow: flow, home: nil, gate: currentLoop?.gate)
+    defer { executor.finish() }
+    return try await withTaskExecutorPreference(executor, operation: body)
   }
 
   /// Call this after the last connection has closed, and before the event loops stop.
   package func shutDown() async {
-    for _ in 0..<500 where lanes.withLock({ !$0.isEmpty }) || gates.values.contains(where: \.isBusy) {
+    for _ in 0..<500 where requests.load(ordering: .relaxed) > 0 || !pool.isIdle {
       try? await Task.sleep(for: .milliseconds(10))
     }
-    try? await pool.shutdownGracefully()
-  }
-}
-
-/// Runs its jobs one after the other, in slices.
-private final class Lane: TaskExecutor {
-  private static let slice = TimeAmount.milliseconds(4)
-
-  private let pool: NIOThreadPool
-  private let gate: LoopGate
-  /// A lane is active while it is in the pool or at the gate.
-  private let state = Mutex((jobs: Deque<UnownedJob>(), isActive: false))
-
-  init(_ pool: NIOThreadPool, _ gate: LoopGate) {
-    self.pool = pool
-    self.gate = gate
-  }
-
-  func enqueue(_ job: consuming ExecutorJob) {
-    let job = UnownedJob(job)
-    let wasActive = state.withLock { state in
-      defer { state.isActive = true }
-      state.jobs.append(job)
-      return state.isActive
-    }
-    if !wasActive { proceed() }
-  }
-
-  private func proceed() {
-    let hasJobs = state.withLock { state in
-      state.isActive = !state.jobs.isEmpty
-      return state.isActive
-    }
-    guard hasJobs else { return }
-    pool.submit { [self] _ in
-      let end = NIODeadline.now() + Self.slice
-      while let job = state.withLock({ $0.jobs.popFirst() }) {
-        job.runSynchronously(on: asUnownedTaskExecutor())
-        if NIODeadline.now() >= end { break }
-      }
-      gate.pass { self.proceed() }
-    }
-  }
-}
-
-/// Holds lanes back until their event loop has run out of tasks, and so has read from its sockets.
-private final class LoopGate: Sendable {
-  private let loop: any EventLoop
-  /// The lanes whose output the loop has yet to send, and those that wait for the gate to open.
-  private let state = Mutex<(arriving: Int, held: [@Sendable () -> Void])>((0, []))
-
-  init(_ loop: any EventLoop) { self.loop = loop }
-
-  var isBusy: Bool { state.withLock { $0.arriving > 0 || !$0.held.isEmpty } }
-
-  func pass(_ proceed: @escaping @Sendable () -> Void) {
-    state.withLock { $0.arriving += 1 }
-    // Twice, because a write on the loop schedules its flush as another task.
-    loop.execute { self.loop.execute { self.hold(proceed) } }
-  }
-
-  private func hold(_ proceed: @escaping @Sendable () -> Void) {
-    let isLast = state.withLock { state in
-      state.arriving -= 1
-      state.held.append(proceed)
-      return state.arriving == 0
-    }
-    guard isLast else { return }
-    // The loop waits for a timer in the same call that reports its sockets.
-    loop.scheduleTask(in: .microseconds(20)) {
-      let released = self.state.withLock { $0.arriving == 0 ? exchange(&$0.held, with: []) : [] }
-      for proceed in released { proceed() }
-    }
+    await pool.shutDown()
+    await leasePool.shutDown()
   }
 }

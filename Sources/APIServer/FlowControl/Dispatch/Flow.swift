@@ -42,6 +42,12 @@ package final class Flow: Sendable {
     return Seats(started, self)
   }
 
+  /// Without a distinguisher, as in the schema `exempt`, each user counts as a flow.
+  package func key(of request: RequestAttributes) -> FlowKey {
+    let name = schema.distinguisher(of: request)
+    return FlowKey(schema: schema.name, name: name.isEmpty ? request.user.name : name)
+  }
+
   /// The hash is keyed for each process, so nobody can pick a name that gets another flow's queues.
   func hash(_ request: RequestAttributes) -> UInt64 {
     var hasher = Hasher()

@@ -1,3 +1,5 @@
+internal import KubeAccess
+
 /// An estimate of the work of a list, or of the initial events of a watch.
 package struct ListCost: Sendable, Equatable {
   package let seats: Int
@@ -18,6 +20,6 @@ extension ListCost {
     let read = limit > 0 && limit < objects && !hasSelector ? bytes / objects * limit : bytes
     // As in kube-apiserver: a seat for each 100 KB, and no more than 1 MB of a streamed list is in memory.
     seats = isIndexed ? 1 : min(max((read + 99_999) / 100_000, 1), 10)
-    isBulk = read > 16 << 10
+    isBulk = read > RequestWork.inlineBytes
   }
 }

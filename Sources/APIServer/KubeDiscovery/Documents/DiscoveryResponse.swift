@@ -1,3 +1,5 @@
+internal import Synchronization
+
 /// What a client gets for a path of discovery or OpenAPI.
 package struct DiscoveryResponse: Sendable {
   /// 200, or 304 where the client has it already.
@@ -7,7 +9,22 @@ package struct DiscoveryResponse: Sendable {
   package var tag = ""
   /// Empty where the answer is as private and short-lived as all others of the API.
   package var cacheControl = ""
-  package var body: [UInt8]
+  package var body: [UInt8] { didSet { compressed = CompressedBody() } }
+  /// Shared by all copies with this body.
+  var compressed = CompressedBody()
+
+  final class CompressedBody: Sendable {
+    /// It is not locked during compression. Callers that race compute the same bytes.
+    let bytes = Mutex<[UInt8]?>(nil)
+  }
+
+  /// Keeps the result of `compress` for as long as the document is cached.
+  package func compressedBody(by compress: ([UInt8]) -> [UInt8]?) -> [UInt8]? {
+    if let known = compressed.bytes.withLock({ $0 }) { return known }
+    let made = compress(body)
+    compressed.bytes.withLock { $0 = made }
+    return made
+  }
 
   /// Without a body for a client that has it already.
   /// - known: the value of `If-None-Match`.

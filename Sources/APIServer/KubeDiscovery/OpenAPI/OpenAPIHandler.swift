@@ -33,7 +33,7 @@ final class OpenAPIHandler: Sendable {
     /// By document. Making all of them takes a tenth of a second, so it is done once.
     var hashes: [String: Known] = [:]
     /// The last document that was sent, for the clients that come together with the first.
-    var recent: (name: String, body: [UInt8])?
+    var recent: (name: String, body: [UInt8], compressed: DiscoveryResponse.CompressedBody)?
     /// How often `recent` was set.
     var uses = 0
   }
@@ -94,9 +94,10 @@ final class OpenAPIHandler: Sendable {
     let recent = state.withLock { $0.recent }
     if let recent, recent.name == name {
       response.body = recent.body
+      response.compressed = recent.compressed
     } else {
       response.body = Self.bytes(of: document, form)
-      keep(response.body, name)
+      keep(response.body, name, response.compressed)
     }
     return response
   }
@@ -105,10 +106,11 @@ final class OpenAPIHandler: Sendable {
     form == .json ? document.json() : document.protobuf()
   }
 
-  private func keep(_ body: [UInt8], _ name: String) {
+  private func keep(_ body: [UInt8], _ name: String, _ compressed: DiscoveryResponse.CompressedBody = .init())
+  {
     let use = state.withLock { state in
       state.uses &+= 1
-      state.recent = (name, body)
+      state.recent = (name, body, compressed)
       return state.uses
     }
     Task { [weak self] in

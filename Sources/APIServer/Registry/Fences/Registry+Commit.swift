@@ -1,3 +1,4 @@
+internal import KubeAccess
 internal import KubeObject
 internal import KubeStorage
 internal import PlantedBugs
@@ -9,6 +10,8 @@ extension Registry {
   func transact(
     _ bytes: [UInt8]?, at key: String, over revision: Int64, fence: WriteFence?
   ) async throws(APIStatus) -> WriteOutcome {
+    // A client that has got its 504 may have written something else since.
+    try RequestWork.checkNotEnded()
     if let fence, !PlantedFencingBug.ignoresFence.isPlanted {
       let write = StoreWrite(
         key: Array(key.utf8), value: bytes, modRevision: revision, ttl: bytes == nil ? nil : ttl)

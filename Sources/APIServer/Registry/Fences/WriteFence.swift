@@ -1,5 +1,6 @@
 internal import Catalog
 package import Fencing
+internal import KubeAccess
 internal import KubeObject
 internal import KubeStorage
 
@@ -34,6 +35,7 @@ package final class WriteFence: Sendable {
     for _ in 0..<Self.maxAttempts {
       let revision: Int64
       if let guess = likely.take() { revision = guess } else { revision = try await currentRevision() }
+      try RequestWork.checkNotEnded()
       let condition = WriteCondition(key: Array(key.utf8), modRevision: revision)
       if let outcome = try await storage.commit(write, if: condition) { return outcome }
     }
@@ -57,6 +59,7 @@ package final class WriteFence: Sendable {
         known.record(likely, of: fence, in: storage)
       }
       guard let revision = likely.take() else { continue }
+      try RequestWork.checkNotEnded()
       let condition = WriteCondition(key: Array(record.key.utf8), modRevision: revision)
       if let outcome = try await storage.commit(write, if: condition) { return outcome }
     }

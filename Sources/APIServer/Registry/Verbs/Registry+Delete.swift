@@ -23,6 +23,8 @@ extension Registry {
     let key = scope.key
     guard var stored = try await storage.get(key) else { throw scope.notFound() }
     while true {
+      try await RequestWork.offload(ifLarge: stored.value.count)
+      try RequestWork.checkNotEnded()
       let object: JSONValue
       do {
         object = try codec.decode(stored, key: key)

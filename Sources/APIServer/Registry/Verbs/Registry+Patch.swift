@@ -1,5 +1,6 @@
 internal import Catalog
 internal import CustomResources
+internal import KubeAccess
 package import KubeObject
 internal import KubePatch
 internal import KubeSchema
@@ -35,6 +36,10 @@ extension Registry {
 
   package func patch(_ patch: PatchBody, _ call: WriteCall) async throws(APIStatus) -> WrittenObject {
     if patch.format == .apply { return try await apply(patch, call) }
+    // Each copy can double the object.
+    if patch.format == .json, patch.value.array?.contains(where: { $0["op"] == "copy" }) == true {
+      await RequestWork.offload(for: .size)
+    }
     let findings = PatchFindings()
     let tries = PatchTries()
     var written = try await guaranteedUpdate(call) { (current) async throws(APIStatus) -> JSONValue in

@@ -227,8 +227,11 @@ struct APIServerCommand: AsyncParsableCommand {
       """))
   var controllers = true
 
-  @Option(help: ArgumentHelp("Number of threads that serve connections.", valueName: "count"))
-  var threads = 2
+  @Option(
+    help: ArgumentHelp(
+      "Number of threads that serve connections. The default is one for each core, from 2 to 32.",
+      valueName: "count"))
+  var threads: Int?
 
   @Option(
     help: ArgumentHelp("Lock this directory, so that `tern down` can find the process.", visibility: .hidden))
@@ -315,7 +318,7 @@ struct APIServerCommand: AsyncParsableCommand {
     guard (0...65535).contains(securePort) else {
       throw ValidationError("--secure-port must be between 0 and 65535, not \(securePort)")
     }
-    guard (1...1024).contains(threads) else {
+    if let threads, !(1...1024).contains(threads) {
       throw ValidationError("--threads must be between 1 and 1024, not \(threads)")
     }
     for (flag, host) in [("--bind-address", bindAddress), ("--advertise-address", advertiseAddress)] {
@@ -348,7 +351,7 @@ struct APIServerCommand: AsyncParsableCommand {
     options.compactionInterval = etcdCompactionInterval.duration
     options.notReadyTolerationSeconds = Int64(defaultNotReadyTolerationSeconds)
     options.unreachableTolerationSeconds = Int64(defaultUnreachableTolerationSeconds)
-    options.threads = threads
+    if let threads { options.threads = threads }
     try addNodeOptions(to: &options)
     try access.apply(to: &options)
     try admission.apply(to: &options)

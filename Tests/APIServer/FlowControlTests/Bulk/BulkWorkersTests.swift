@@ -1,5 +1,7 @@
+import Dispatch
 import FlowControl
 import HTTP
+import KubeAccess
 import NIOCore
 import NIOPosix
 import Synchronization
@@ -11,7 +13,7 @@ struct BulkWorkersTests {
     "A user's endless work stops neither the event loop's sockets nor another user", .timeLimit(.minutes(1)))
   func isolation() async throws {
     let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
-    let workers = BulkWorkers(group)
+    let workers = BulkWorkers(group, cores: 2)
     let isOver = Atomic(false)
     let (starts, started) = AsyncStream.makeStream(of: Void.self)
 
@@ -19,7 +21,7 @@ struct BulkWorkersTests {
       let loop = LoopTaskExecutor(group.next())
       for _ in 0..<10 {
         tasks.addTask(executorPreference: loop) { @Sendable in
-          await workers.run(for: "greedy") {
+          await workers.run(for: FlowKey(name: "greedy")) {
             started.yield()
             while !isOver.load(ordering: .relaxed) { await Task.yield() }
           }
@@ -34,11 +36,73 @@ struct BulkWorkersTests {
       let client = try await ClientBootstrap(group: group).connect(to: #require(server.localAddress)).get()
       try await client.closeFuture.get()
       let isOnLoop = await withTaskExecutorPreference(loop) {
-        await workers.run(for: "modest") { loop.loop.inEventLoop }
+        await workers.run(for: FlowKey(name: "modest")) { loop.loop.inEventLoop }
       }
       #expect(!isOnLoop)
     }
     await workers.shutDown()
     try await group.shutdownGracefully()
+  }
+
+  private func onLoop(_ body: (BulkWorkers, any EventLoop) async throws -> Void) async throws {
+    let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
+    let workers = BulkWorkers(group, cores: 2)
+    try await withTaskExecutorPreference(LoopTaskExecutor(group.next())) {
+      try await body(workers, group.next())
+    }
+    await workers.shutDown()
+    try await group.shutdownGracefully()
+  }
+
+  @Test func `a request leaves its loop at its first large step, and returns at its end`() async throws {
+    try await onLoop { workers, loop in
+      try await workers.serve(for: FlowKey(name: "a")) {
+        try await RequestWork.offload(ifLarge: RequestWork.inlineBytes)
+        #expect(loop.inEventLoop)
+        try await RequestWork.offload(ifLarge: RequestWork.inlineBytes + 1)
+        #expect(!loop.inEventLoop)
+        try await loop.submit {}.get()
+        #expect(!loop.inEventLoop)
+      }
+      #expect(loop.inEventLoop)
+    }
+  }
+
+  @Test func `no request continues on the loop after it has offloaded itself`() async throws {
+    try await onLoop { workers, loop in
+      var stayed = 0
+      for _ in 0..<300 {
+        await workers.serve(for: FlowKey(name: "a")) {
+          await RequestWork.offload()
+          if loop.inEventLoop { stayed += 1 }
+        }
+      }
+      #expect(stayed == 0)
+    }
+  }
+
+  @Test(.timeLimit(.minutes(1))) func `a Lease is served while all workers are occupied`() async throws {
+    let release = DispatchSemaphore(value: 0)
+    @Sendable func occupyThread() { release.wait() }
+    var lease = FlowKey(name: "0")
+    lease.isLease = true
+    try await onLoop { workers, loop in
+      await withTaskGroup { tasks in
+        for user in 0..<20 {
+          tasks.addTask {
+            await workers.run(for: FlowKey(name: "\(user)")) {
+              occupyThread()
+            }
+          }
+        }
+
+        await workers.serve(for: lease) {
+          await RequestWork.offload()
+          #expect(!loop.inEventLoop)
+        }
+
+        for _ in 0..<20 { release.signal() }
+      }
+    }
   }
 }
