@@ -53,9 +53,9 @@ class Balancers:
     def __init__(self, hosts, address):
         self.hosts, self.address = hosts, address
 
-    def start(self):
+    def start(self, more=""):
         listen = f"[{self.address}]" if ":" in self.address else self.address
-        flags = f"--floating --listen {listen}:8443 --servers 10.0.0.1:6443 --etcd-servers {STORE}"
+        flags = f"--floating --listen {listen}:8443 --servers 10.0.0.1:6443 --etcd-servers {STORE} {more}"
         script = f"echo 'TERN_BALANCER_FLAGS=\"{flags}\"' >/etc/tern/balancer.env"
         self.hosts.run(list(MASTERS), f"{script}\nsystemctl kill --signal=KILL tern-balancer")
         self.hosts.run(list(MASTERS), "systemctl start tern-balancer")
@@ -189,15 +189,18 @@ def test_a_holder_whose_process_ends_or_freezes_loses_the_address(hosts, signal)
 
 @pytest.mark.real_nodes
 @pytest.mark.slow
-def test_a_holder_that_is_cut_off_for_a_second_keeps_its_clients(hosts):
+@pytest.mark.parametrize(("seconds", "flags"), [(1, ""), (4, "--reset-timeout 10s")])
+def test_a_holder_that_is_cut_off_briefly_keeps_its_clients(hosts, seconds, flags):
+    """The longer time outlasts its lease."""
     balancers = Balancers(hosts, IPV4)
-    balancers.start()
+    balancers.start(flags)
     first = balancers.settled_holder()
     kept = balancers.connect()
+    kept.sock.settimeout(60)
 
     with hosts.cut_off(first):
         kept.request("POST", "/")
-        time.sleep(1)
+        time.sleep(seconds)
 
     assert kept.getresponse().status == 200
     assert balancers.holders() == [first]

@@ -21,7 +21,7 @@ package final class PeerMonitor: Sendable {
     var addresses: [SocketAddress?]
     var sockets: [NIOBSDSocket.ProtocolFamily: EventLoopFuture<DatagramSender>] = [:]
     var timer: Scheduled<Void>?
-    var observers: [Int: @Sendable (PeerLiveness.Output) -> Void] = [:]
+    var observers: [Int: @Sendable (Int, PeerVerdict) -> Void] = [:]
     var lastObserver = 0
   }
 
@@ -76,6 +76,11 @@ package final class PeerMonitor: Sendable {
   /// For how long the healthiest server has been healthy.
   package var longestHealth: Duration { state.withLock { $0.liveness.longestHealth(at: PingSocket.uptime) } }
 
+  /// How long a server that pings the others must itself be unfit before it drains.
+  package var ownDrainDelay: Duration {
+    state.withLock { $0.liveness.drainDelay(of: nil, at: PingSocket.uptime) }
+  }
+
   /// Postpones the cut of a server from which data has arrived. It takes a lock.
   package func recordProgress(of index: Int) { state.withLock { $0.liveness.recordProgress(of: index) } }
 
@@ -91,17 +96,7 @@ package final class PeerMonitor: Sendable {
 
   /// `observer` runs on the thread of the pings, so it must not block. The result is for `removeObserver`.
   @discardableResult
-  package func addObserver(_ observer: @escaping @Sendable (PeerLiveness.Change) -> Void) -> Int {
-    observe { if case .report(let change) = $0 { observer(change) } }
-  }
-
-  /// As `addObserver`, for each change of the verdict on a server.
-  @discardableResult
   package func observeVerdicts(_ observer: @escaping @Sendable (_ index: Int, PeerVerdict) -> Void) -> Int {
-    observe { if case .verdict(let index, let verdict) = $0 { observer(index, verdict) } }
-  }
-
-  private func observe(_ observer: @escaping @Sendable (PeerLiveness.Output) -> Void) -> Int {
     state.withLock { state in
       state.lastObserver += 1
       state.observers[state.lastObserver] = observer
@@ -118,7 +113,7 @@ package final class PeerMonitor: Sendable {
     for output in outputs {
       switch output {
       case .ping(let index): ping(index)
-      case .report, .verdict: for observer in observers.values { observer(output) }
+      case .verdict(let index, let verdict): for observer in observers.values { observer(index, verdict) }
       }
     }
     onTick()

@@ -61,8 +61,8 @@ package final class LoadBalancer: Sendable {
     var observer: (@Sendable (SocketAddress, _ isOpen: Bool) -> Void)?
   }
 
-  /// `IP_FREEBIND`, for both families.
-  private static let freeBind = NIOBSDSocket.Option(rawValue: 15)
+  /// `IP_TRANSPARENT`, for both families. A socket can bind to an address that the machine lacks, and send from it.
+  private static let transparent = NIOBSDSocket.Option(rawValue: 19)
   private static let connectTimeout: TimeAmount = .seconds(2)
 
   let group: any EventLoopGroup
@@ -86,7 +86,7 @@ package final class LoadBalancer: Sendable {
   ) async throws -> (balancer: LoadBalancer, socket: any Channel) {
     let balancer = LoadBalancer(servers, group, limits)
     var bootstrap = ServerBootstrap(group: group)
-    if isFloating { bootstrap = bootstrap.serverChannelOption(.ipOption(freeBind), value: 1) }
+    if isFloating { bootstrap = bootstrap.serverChannelOption(.ipOption(transparent), value: 1) }
     let socket =
       try await bootstrap
       .limitingConnections(to: balancer.connectionLimit)
@@ -109,7 +109,7 @@ package final class LoadBalancer: Sendable {
     return (balancer, socket)
   }
 
-  package var hasReadyServer: Bool { state.withLock { $0.pool.hasHealthyServer } }
+  package var hasReadyServer: Bool { state.withLock { $0.pool.isServing(at: .now()) } }
 
   /// New connections go to these, of which there must be one. No connection is disturbed: a server that is left out
   /// keeps those that it has, until they end or it fails.

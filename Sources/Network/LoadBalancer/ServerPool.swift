@@ -33,6 +33,8 @@ package struct ServerPool: Sendable {
     var pings = PeerVerdict.use
     /// How many probes in a row have found it ready since the last verdict of the pings.
     var readyProbes = 0
+    /// Probes until it is forgotten that it was unhealthy.
+    var probation = 0
     /// When data last came from it on a client's connection.
     var lastProgressAt = NIODeadline.distantPast
     var drainingSince: NIODeadline?
@@ -45,8 +47,12 @@ package struct ServerPool: Sendable {
   private static let probesToFail = 2
   /// After this many, it is the pings that are broken, as by a new firewall rule.
   private static let probesToOverrulePings = 15
-  /// A server that drains, or whose probes time out, is cut when it has sent its clients nothing for this long.
+  /// Servers that fail their probes by turns share a cause, such as a slow store, so they keep their clients longer.
+  private static let sharedFailure = (memory: 30, probesToFail: 8)
+  /// A server whose probes time out is cut when it has sent its clients nothing for this long.
   private static let stallTime = TimeAmount.seconds(2)
+  /// The same for one that drains.
+  private static let drainTime = TimeAmount.seconds(5)
 
   private var servers: [Server]
   /// Among equals the next one, so that a first few connections are spread.
@@ -74,6 +80,14 @@ package struct ServerPool: Sendable {
   package var inUse: [Int] { servers.indices.filter { servers[$0].isListed || servers[$0].connections > 0 } }
 
   package var hasHealthyServer: Bool { servers.indices.contains { servers[$0].isListed && isHealthy($0) } }
+
+  /// Whether a server is healthy, or is too busy for probes and still sends its clients data.
+  package func isServing(at now: NIODeadline) -> Bool {
+    hasHealthyServer
+      || servers.contains {
+        $0.health == .silent && $0.pings < .drain && now < $0.lastProgressAt + Self.stallTime
+      }
+  }
 
   /// Returns the healthiest server with the fewest connections, among those that were not tried yet for this
   /// connection. Servers that rest come last. Returns nil when all were tried.
@@ -122,6 +136,8 @@ package struct ServerPool: Sendable {
     server.failedProbes = health == .ready || health == .stopping ? 0 : server.failedProbes + 1
     if server.failedProbes == 0 || server.failedProbes >= Self.probesToFail { server.health = health }
     if server.readyProbes >= Self.probesToOverrulePings, server.pings != .drain { server.pings = .use }
+    server.probation =
+      server.failedProbes >= Self.probesToFail ? Self.sharedFailure.memory : max(server.probation - 1, 0)
     if health == .ready { server.restsUntil = .uptimeNanoseconds(0) }
     servers[index] = server
   }
@@ -130,13 +146,19 @@ package struct ServerPool: Sendable {
   package mutating func judge(_ index: Int, at now: NIODeadline) -> PeerVerdict {
     let server = servers[index]
     let hasBetter = servers.contains { $0.isListed && $0.effectiveHealth < server.effectiveHealth }
-    let isUnfit = server.pings == .drain || server.notReadyProbes >= Self.probesToFail
+    let isShared = servers.indices.contains {
+      $0 != index && isHealthy($0) && servers[$0].isListed && servers[$0].probation > 0
+    }
+    let patience = isShared ? Self.sharedFailure.probesToFail : Self.probesToFail
+    let isUnfit = server.pings == .drain || server.notReadyProbes >= patience
     let drainingSince = isUnfit && hasHealthyServer ? server.drainingSince ?? now : nil
     servers[index].drainingSince = drainingSince
     guard hasBetter else { return .use }
     let isStalled = now >= server.lastProgressAt + Self.stallTime
-    if server.pings == .cut || (server.health == .silent && isStalled) { return .cut }
+    if server.pings == .cut || (server.health == .silent && server.failedProbes >= patience && isStalled) {
+      return .cut
+    }
     guard let drainingSince else { return .avoid }
-    return isStalled && now >= drainingSince + Self.stallTime ? .cut : .drain
+    return now >= max(drainingSince, server.lastProgressAt) + Self.drainTime ? .cut : .drain
   }
 }

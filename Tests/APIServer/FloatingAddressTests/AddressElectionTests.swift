@@ -32,7 +32,7 @@ import Testing
     link.run(for: .seconds(5))
     link.machines[first].isCutOff = false
     link.run(for: .seconds(5))
-    #expect(isReplaced && isReleased)
+    #expect(isReplaced && isReleased && link.machines[first].resets == 1)
     #expect(link.holders.count == 1 && link.takeovers == 2)
   }
 
@@ -63,6 +63,21 @@ import Testing
     link.run(for: .milliseconds(1200))
 
     #expect(link.takeovers == 2)
+  }
+
+  @Test(arguments: seeds) func `a holder whose lease expires keeps its connections if nobody replaces it`(
+    seed: UInt64
+  ) {
+    var link = SimulatedLink(seed: seed)
+    let first = link.holders[0]
+
+    for index in 0..<3 { link.machines[index].isFrozen = true }
+    link.run(for: .seconds(4))
+    for index in 0..<3 { link.machines[index].isFrozen = false }
+    link.run(for: .seconds(6))
+
+    #expect(link.events.contains(.released(.expired)))
+    #expect(link.holders == [first] && link.machines[first].resets == 0)
   }
 
   @Test(arguments: seeds) func `a short reset timeout moves the address early`(seed: UInt64) {

@@ -12,6 +12,7 @@ struct SimulatedLink {
     var addressExpiresAt = Duration.zero
     var isCutOff = false
     var isFrozen = false
+    var resets = 0
     var hasExited = false
     var hasReadyServer = true
     /// What has arrived while it was frozen.
@@ -127,7 +128,9 @@ struct SimulatedLink {
         pending.append((other, .input(.addressClaimed)))
       }
     case .hold(let until): machines[index].addressExpiresAt = until
-    case .release: machines[index].addressExpiresAt = .zero
+    case .release, .suspend:
+      machines[index].addressExpiresAt = .zero
+      if output == .release { machines[index].resets += 1 }
     case .report(let event): events.append(event)
     case .exit: machines[index].hasExited = true
     case .resetClients: break

@@ -4,6 +4,12 @@ import Testing
 
 /// Three servers and a client, on a virtual clock.
 private struct Network {
+  /// Of a verdict from or to `.use`.
+  enum Change: Equatable {
+    case failed(Int)
+    case recovered(Int)
+  }
+
   struct Server {
     var isSilent = false
     var delay = Duration.zero
@@ -17,6 +23,7 @@ private struct Network {
   var liveness: PeerLiveness
   var now = Duration.zero
   var verdicts: [PeerVerdict] = []
+  private var failed: Set<Int> = []
   private var responses: [(due: Duration, server: Int)] = []
 
   init(isUrgent: Bool = true) {
@@ -30,13 +37,15 @@ private struct Network {
   }
 
   @discardableResult
-  mutating func run(for milliseconds: Int) -> [PeerLiveness.Change] {
-    var changes: [PeerLiveness.Change] = []
+  mutating func run(for milliseconds: Int) -> [Change] {
+    var changes: [Change] = []
     for _ in 0..<milliseconds {
       for output in liveness.deadline <= now ? liveness.tick(at: now) : [] {
         switch output {
-        case .report(let change): changes.append(change)
-        case .verdict(_, let verdict): verdicts.append(verdict)
+        case .verdict(let index, let verdict):
+          verdicts.append(verdict)
+          if failed.insert(index).inserted { changes.append(.failed(index)) }
+          if verdict == .use, failed.remove(index) != nil { changes.append(.recovered(index)) }
         case .ping(let index): deliver(to: index)
         }
       }
@@ -135,6 +144,20 @@ struct PeerLivenessTests {
 
     network.run(for: 400)
     #expect(network.verdicts == [.avoid, .drain])
+  }
+
+  @Test("Servers that are unfit by turns are only avoided, unless one stays so")
+  func sharedUnfitness() {
+    var network = Network.settled
+    for (index, length) in [(0, 500), (1, 4000), (2, 4000), (0, 9000)] {
+      for other in 0..<3 { network.servers[other].response.condition = other == index ? .unfit : .fit }
+      network.run(for: length)
+    }
+    #expect(network.verdicts.max() == .avoid)
+
+    network.run(for: 1300)
+
+    #expect(network.verdicts.last == .drain)
   }
 
   @Test("An unfit server is drained, and cut only when it falls silent")

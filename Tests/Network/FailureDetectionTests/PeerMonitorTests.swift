@@ -29,16 +29,16 @@ struct PeerMonitorTests {
     let monitor = PeerMonitor(
       servers.map { PeerMonitor.Peer(host: "127.0.0.1", port: $0.address.port ?? 0) },
       settings: .init(isUrgent: true))
-    let changes = Mutex<[PeerLiveness.Change]>([])
-    monitor.addObserver { change in changes.withLock { $0.append(change) } }
+    let changes = Mutex<[PeerVerdict]>([])
+    monitor.observeVerdicts { index, verdict in if index == 0 { changes.withLock { $0.append(verdict) } } }
     try await eventually { monitor.timeout(of: 0) != nil && monitor.timeout(of: 1) != nil }
 
     await servers[0].responder.stop()
-    try await eventually { monitor.failed == [0] }
+    try await eventually { monitor.verdicts == [.cut, .use] }
     #expect(monitor.suspectedCount == 1)
     servers[0].responder = await PingResponder.start(on: [servers[0].address], logger: logger)
 
-    try await eventually { changes.withLock { $0 } == [.failed(0), .recovered(0)] }
+    try await eventually { changes.withLock { $0.contains(.cut) && $0.last == .use } }
     for server in servers { await server.responder.stop() }
   }
 

@@ -109,7 +109,16 @@ struct LoadBalancerTests {
 
     pool.progressed(0, at: .uptimeNanoseconds(0) + .seconds(13))
 
-    #expect(pool.verdicts(0, .notReady, .notReady, .ready, from: 14) == [.drain, .cut, .use])
+    #expect(pool.verdicts(0, .notReady, .notReady, .ready, from: 17) == [.drain, .cut, .use])
+  }
+
+  @Test func `a server keeps its connections longer if the other has just failed its probes too`() {
+    var pool = ServerPool(count: 2)
+    _ = pool.verdicts(1, .notReady, .notReady, .ready)
+
+    let verdicts = (0..<8).flatMap { _ in pool.verdicts(0, .notReady) }
+
+    #expect(verdicts.firstIndex(of: .drain) == 7)
   }
 
   @Test func `a server that is added gets connections once it is ready`() {

@@ -94,11 +94,12 @@ final class ServerMonitor: ServerExtension {
   private func observe() {
     guard let (others, monitor) = state.withLock({ $0.group }) else { return }
     let (condition, verdicts, health) = (fitness.condition, monitor.verdicts, monitor.longestHealth)
+    let delay = monitor.ownDrainDelay
     let (decided, hasRemovals) = state.withLock { state in
       let now = Self.now
       state.removals.observe(zip(others, verdicts), isFit: condition == .fit, at: now)
       let seen = Withdrawal.Observation(
-        condition: condition, othersHealth: health, isAlone: state.removals.isAlone)
+        condition: condition, othersHealth: health, isAlone: state.removals.isAlone, drainDelay: delay)
       return (state.withdrawal.observe(seen, at: now), !state.removals.due(at: now).isEmpty)
     }
     for output in decided { outputs.continuation.yield(output) }

@@ -32,6 +32,8 @@ extension AddressElection {
     case resetClients
     /// Reset this balancer's connections, and remove the address.
     case release
+    /// Remove the address. The connections wait, as if the link were down.
+    case suspend
     case report(Event)
     case exit
   }

@@ -46,6 +46,8 @@ struct AddressElection: Sendable {
   private var lastReadAt: Duration
   private var nextReadAt: Duration
   private var tenure: Tenure?
+  /// Set after a tenure has expired, until its connections are reset. If the store was only slow, they go on.
+  private var suspendedUntil: Duration?
   /// Set while the record names another balancer, or none.
   private var watch: HolderWatch?
   /// Set while the store is in doubt, or the tenure provisional.
@@ -84,7 +86,8 @@ struct AddressElection: Sendable {
   }
 
   mutating func handle(_ input: Input, at now: Duration) -> [Output] {
-    if let tenure, now >= tenure.until { release(stoppingSince == nil ? .expired : .stopping) }
+    if let tenure, now >= tenure.until { expire(at: now) }
+    if let suspendedUntil, now >= suspendedUntil { resetSuspended() }
     switch input {
     case .tick: lastTickAt = now
     case .record(let record, let askedAt): receive(record, askedAt: askedAt, at: now)
@@ -142,6 +145,7 @@ struct AddressElection: Sendable {
     watch = new.holder == own ? nil : HolderWatch(holder: new.holder, bounds: bounds, at: now)
     guard new.holder != own else { return }
     vacancy = nil
+    resetSuspended()
     if tenure?.isProvisional == false { release(.replaced(by: new.holder)) }
     guard let holder = new.holder else { return }
     remember(holder, heardAt: nil)
@@ -185,7 +189,8 @@ struct AddressElection: Sendable {
   }
 
   private func ownStatus(isRequest: Bool, at now: Duration) -> BalancerStatus {
-    let isServing = tenure?.isProvisional == false && hasReadyServer && !doubtsStore(at: now)
+    // Clients need an API server, and not the store.
+    let isServing = tenure != nil && hasReadyServer
     return BalancerStatus(
       isRequest: isRequest, revision: record?.revision ?? 0,
       condition: stoppingSince != nil ? .leaving : isServing ? .serving : .notServing,
@@ -250,6 +255,7 @@ struct AddressElection: Sendable {
     let previous = exchange(&lastClaimedAt, with: now)
     watch?.addressResponded()
     link?.addressResponded()
+    resetSuspended()
     guard let tenure else { return }
     if tenure.isProvisional || doubtsStore(at: now) {
       provisionalDelay = Self.provisionalDelay(random.next())
@@ -274,6 +280,7 @@ struct AddressElection: Sendable {
 
   private mutating func take(_ claim: Claim, until: Duration, at now: Duration) {
     tenure = Tenure(since: now, until: until, isProvisional: claim == .provisional)
+    suspendedUntil = nil
     outputs.append(.hold(until: until))
     announce(at: now)
     outputs += [.resetClients, .report(.holding(claim))]
@@ -310,6 +317,16 @@ struct AddressElection: Sendable {
     outputs.append(.announce)
   }
 
+  private mutating func expire(at now: Duration) {
+    guard stoppingSince == nil else { return release(.stopping) }
+    (tenure, suspendedUntil) = (nil, now + Self.lease + bounds.cut)
+    outputs += [.suspend, .report(.released(.expired))]
+  }
+
+  private mutating func resetSuspended() {
+    if suspendedUntil.take() != nil { outputs.append(.release) }
+  }
+
   private mutating func release(_ loss: Loss) {
     tenure = nil
     outputs += [.release, .report(.released(loss))]
@@ -320,6 +337,7 @@ struct AddressElection: Sendable {
   private mutating func stop(at now: Duration) {
     guard stoppingSince == nil else { return }
     stoppingSince = now
+    resetSuspended()
     guard let held = tenure else { return }
     guard !held.isProvisional, !standbys(at: now).isEmpty else { return release(.stopping) }
     tenure?.until = min(held.until, now + Self.handoverTime)

@@ -3,9 +3,9 @@ import KubeObject
 /// What one balancer tells another. A standby's request is its ping.
 struct BalancerStatus: Equatable, Sendable {
   enum Condition: UInt8, Sendable {
-    /// It holds the address, and reaches the store and a ready API server.
+    /// It holds the address, and reaches a ready API server.
     case serving
-    /// It is a standby, or a holder that lacks the store or an API server.
+    /// It is a standby, or a holder that lacks an API server.
     case notServing
     /// It asks the others to take the address.
     case leaving

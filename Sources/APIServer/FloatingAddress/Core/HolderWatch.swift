@@ -42,7 +42,7 @@ struct HolderWatch: Sendable {
   static let interval = Duration.milliseconds(100)
   private static let step = FailureDetector.step
   private static let stallTime = Duration.milliseconds(800)
-  /// A holder that was cut off for a moment lacks the store until TCP has repeated what was lost.
+  /// A holder that was cut off for a moment lacks its API servers until TCP has repeated what was lost.
   private static let unfitTime = Duration.seconds(2)
   private static let maxFitnessGap = Duration.milliseconds(500)
   /// How long the probes for the address of an unheard holder must go without a response, and the same if they had one.

@@ -40,7 +40,7 @@ final class AddressKeeper: ChannelInboundHandler {
   /// The last two neighbors that have responded. Each round of probes asks them again.
   private var liveNeighbors: [IPAddress] = []
   private var storeFailure: (since: Duration, isReported: Bool)?
-  /// Set while this balancer's connections are being reset, which must precede the removal of the address.
+  /// Set while this balancer's connections are being reset, which precedes the removal of the address.
   private var releasing: EventLoopFuture<Void>?
   /// Nil once the keeper has ended.
   private var completion: EventLoopPromise<Void>?
@@ -151,6 +151,7 @@ final class AddressKeeper: ChannelInboundHandler {
       }
     case .announce: link.announce()
     case .resetClients: resetClients()
+    case .suspend: removeAddress()
     case .release: release()
     case .report(let event): event.log(to: logger)
     case .exit: end(.success(()))
@@ -214,14 +215,16 @@ final class AddressKeeper: ChannelInboundHandler {
     }
   }
 
-  /// A reset can only be sent from an address that the machine has.
+  private func removeAddress() {
+    do { try link.release() } catch {
+      logger.error("cannot remove the address, so it stays until it expires", metadata: ["error": "\(error)"])
+    }
+  }
+
   private func release() {
     releasing = balancer.resetConnections().hop(to: loop).assumeIsolated().map { [self] in
       guard !election.isHolding else { return }
-      do { try link.release() } catch {
-        logger.error(
-          "cannot remove the address, so it stays until it expires", metadata: ["error": "\(error)"])
-      }
+      removeAddress()
       // Those that were accepted meanwhile.
       _ = balancer.resetConnections()
     }.nonisolated()

@@ -9,7 +9,7 @@
 /// A server that has failed is at least avoided until it has been healthy for half a second. Every step to a harsher
 /// verdict needs a witness.
 ///
-/// Invariant: `.failed` and `.recovered` alternate for each server, beginning with `.failed`.
+/// Invariant: two verdicts in a row on one server differ, and the first is not `.use`.
 package struct PeerLiveness: Sendable {
   package struct Settings: Sendable, Hashable {
     package var bounds = FailureDetector.Bounds()
@@ -24,15 +24,8 @@ package struct PeerLiveness: Sendable {
     package init(isUrgent: Bool = false) { self.isUrgent = isUrgent }
   }
 
-  /// A change of the verdict from or to `.use`.
-  package enum Change: Sendable, Hashable {
-    case failed(Int)
-    case recovered(Int)
-  }
-
   enum Output: Hashable {
     case ping(Int)
-    case report(Change)
     case verdict(Int, PeerVerdict)
   }
 
@@ -42,6 +35,7 @@ package struct PeerLiveness: Sendable {
     var healthySince: Duration?
     /// The first and the last of the responses in a row that called it unfit.
     var unfit: (first: Duration, last: Duration)?
+    var lastUnfitAt: Duration?
     var pace = Duration.zero
     var verdict = PeerVerdict.use
   }
@@ -49,6 +43,8 @@ package struct PeerLiveness: Sendable {
   private static let settlingTime = Duration.milliseconds(500)
   /// Servers that lose the store together notice that at slightly different times.
   private static let unfitTime = Duration.seconds(1)
+  /// Servers that are unfit by turns share a cause, such as a lack of CPU. Moving their clients only adds to it.
+  private static let sharedUnfitness = (memory: Duration.seconds(30), patience: Duration.seconds(10))
   /// A machine that returns is unfit until TCP has repeated what was lost, which can take as long as the silence.
   private static let returnTime = Duration.seconds(2)
   /// For a server that has never responded, such as etcd or kube-apiserver.
@@ -82,6 +78,13 @@ package struct PeerLiveness: Sendable {
     now - (peers.filter(\.detector.isPunctual).compactMap(\.healthySince).min() ?? now)
   }
 
+  /// How long a server must be unfit before it drains. Nil stands for one beside the group.
+  func drainDelay(of server: Int?, at now: Duration) -> Duration {
+    let last = peers.indices.lazy.filter { $0 != server }.compactMap { peers[$0].lastUnfitAt }.max()
+    return last.map { now - $0 < Self.sharedUnfitness.memory } == true
+      ? Self.sharedUnfitness.patience : Self.unfitTime
+  }
+
   mutating func tick(at now: Duration) -> [Output] {
     if lastTickAt > .zero, now - deadline >= Self.settlingTime { returnedAt = now }
     let isRound = now >= nextRoundAt
@@ -110,6 +113,7 @@ package struct PeerLiveness: Sendable {
   mutating func receive(_ response: Ping.Response, from index: Int, at now: Duration) {
     if peers[index].detector.isSuspected { returnedAt = now }
     peers[index].detector.recordResponse(at: now)
+    if response.condition == .unfit { peers[index].lastUnfitAt = now }
     peers[index].pace = min(response.pace, PingPace.maximum)
     peers[index].healthySince = response.condition == .fit ? peers[index].healthySince ?? now : nil
     peers[index].unfit = response.condition == .unfit ? (peers[index].unfit?.first ?? now, now) : nil
@@ -130,21 +134,22 @@ package struct PeerLiveness: Sendable {
     let hasWitness = !settings.needsWitness || peers.contains(where: isHealthy)
     var outputs: [Output] = []
     for (index, peer) in peers.enumerated() {
-      let verdict = isHealthy(peer) ? .use : self.verdict(on: peer)
+      let verdict = isHealthy(peer) ? .use : self.verdict(on: index, at: now)
       guard verdict < peer.verdict || (verdict > peer.verdict && hasWitness) else { continue }
       peers[index].verdict = verdict
-      if peer.verdict == .use { outputs.append(.report(.failed(index))) }
-      if verdict == .use { outputs.append(.report(.recovered(index))) }
       outputs.append(.verdict(index, verdict))
     }
     return outputs
   }
 
   /// For a server that is not known to be healthy.
-  private func verdict(on peer: Peer) -> PeerVerdict {
+  private func verdict(on index: Int, at now: Duration) -> PeerVerdict {
+    let peer = peers[index]
     if peer.detector.isLost { return .cut }
     if let unfit = peer.unfit, unfit.last - unfit.first >= Self.unfitTime {
-      let mayRecover = returnedAt.map { unfit.last - $0 < Self.returnTime } ?? false
+      let mayRecover =
+        returnedAt.map { unfit.last - $0 < Self.returnTime } == true
+        || unfit.last - unfit.first < drainDelay(of: index, at: now)
       return mayRecover && peer.verdict < .drain ? .avoid : .drain
     }
     return peer.detector.isSuspected ? .avoid : min(peer.verdict, .avoid)

@@ -14,6 +14,8 @@ struct Withdrawal: Sendable {
     var othersHealth: Duration
     /// Whether the store names no other server as an endpoint.
     var isAlone: Bool
+    /// How long it must be unfit. That is longer if others have been unfit lately.
+    var drainDelay = Duration.seconds(1)
   }
 
   enum Output: Equatable {
@@ -28,7 +30,6 @@ struct Withdrawal: Sendable {
     case aside(lastUnfitAt: Duration, nextDrainAt: Duration)
   }
 
-  private static let unfitTime = Duration.seconds(1)
   private static let contactTime = Duration.seconds(2)
   private static let recoveryTime = Duration.milliseconds(500)
   private static let drainInterval = Duration.seconds(1)
@@ -52,7 +53,7 @@ struct Withdrawal: Sendable {
     case .serving(let earlier):
       let unfitSince = seen.condition == .unfit ? earlier ?? now : nil
       state = .serving(unfitSince: unfitSince)
-      guard let unfitSince, now - unfitSince >= Self.unfitTime, !seen.isAlone,
+      guard let unfitSince, now - unfitSince >= seen.drainDelay, !seen.isAlone,
         min(seen.othersHealth, now - runningSince) >= Self.contactTime
       else { return [] }
       state = .aside(lastUnfitAt: now, nextDrainAt: now + Self.drainInterval)
