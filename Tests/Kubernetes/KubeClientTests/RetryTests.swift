@@ -15,11 +15,11 @@ private let start = ContinuousClock.now
     #expect(attempts.judge(.unsent, from: 0) == .accept)
   }
 
-  @Test("given one address, when a write is refused unprocessed, then it is sent again, at first at once")
+  @Test("given one address, when a write is refused unprocessed, then it is sent once more, at once")
   func refused() {
     var attempts = Attempts(servers: 1, changesNothing: false)
     #expect(attempts.judge(.refused, from: 0) == .wait(seconds: 0))
-    #expect(attempts.judge(.refused, from: 0) == .wait(seconds: 1))
+    #expect(attempts.judge(.refused, from: 0) == .accept)
   }
 
   @Test("given handshakes that time out, when no server does better, then each gets more time than the last")

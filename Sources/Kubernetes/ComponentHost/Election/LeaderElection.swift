@@ -57,7 +57,9 @@ package struct LeaderElection: Component {
     case superseded
   }
 
-  private static let maxAttempts = 8
+  private static let maxUnanswered = 8
+  /// Including the superseded, which can hang for a minute while their repeats succeed.
+  private static let maxAttempts = 64
   private static let maxClaims = 32
   /// A failure after so long a suspension ends the term, which discards what was decided during the outage.
   private static let maxSuspension = Duration.seconds(10)
@@ -102,7 +104,7 @@ package struct LeaderElection: Component {
   package var deadline: Duration? { [requestTime, isSuspended ? nil : leadsUntil].compactMap(\.self).min() }
 
   private var requestTime: Duration? {
-    guard attempts.count < Self.maxAttempts else { return nil }
+    guard unansweredCount < Self.maxUnanswered, attempts.count < Self.maxAttempts else { return nil }
     guard isKnown, !isHolder else { return nextAttemptAt }
     return isResigning ? nil : max(nextAttemptAt, freeAt)
   }
@@ -227,6 +229,7 @@ package struct LeaderElection: Component {
     seenSpec = spec
     let holder = spec.holderIdentity ?? ""
     if isHolder { return confirm(lease, isNew: spec != before, at: now) }
+    timing = RenewalTiming(settings)
     let wasLeading = leadsUntil.take() != nil
     if spec != before {
       freeAt = holder.isEmpty ? now : now + .seconds(max(spec.leaseDurationSeconds ?? 0, 0))

@@ -7,6 +7,8 @@
 struct RenewalTiming: Sendable {
   /// An API server ends a request after a minute.
   private static let maxLatency = Duration.seconds(60)
+  /// One slow write may have been an outage, and gets no more than upstream's Lease of 15 s.
+  private static let maxSingleLatency = Duration.seconds(4)
   private static let sampleCount = 6
 
   private let settings: LeaderElection.Settings
@@ -21,7 +23,9 @@ struct RenewalTiming: Sendable {
   private var latest: Duration { samples.last ?? .zero }
 
   /// A longer Lease delays a takeover. So one slow write lengthens only the next renewal, and two are remembered.
-  private var expected: Duration { max(latest, samples.sorted().dropLast().last ?? .zero) }
+  private var expected: Duration {
+    max(min(latest, Self.maxSingleLatency), samples.sorted().dropLast().last ?? .zero)
+  }
 
   /// What the next claim adds to both the Lease's duration and the renew deadline.
   var extraSeconds: Int {
@@ -36,6 +40,6 @@ struct RenewalTiming: Sendable {
 
   /// The time after which another request joins the `count` that have no response yet.
   func repeatDelay(unanswered count: Int) -> Duration {
-    settings.retryPeriod * (1 << max(count - 1, 0)) + latest
+    settings.retryPeriod * (1 << max(count - 1, 0)) + min(latest, expected)
   }
 }

@@ -25,6 +25,8 @@ struct ComponentClients: Sendable {
   init(
     election options: ComponentHost.Options, on loop: any EventLoop
   ) throws(KubeConfigError) {
+    var options = options
+    options.pingAfter = max(options.pingAfter, (options.election?.renewDeadline ?? .zero) / 2)
     var client = try Self.client(options.config, options, loop, limit: nil)
     watches = client
     // The election repeats a request after its retry period, and that one should go to another server.

@@ -43,7 +43,9 @@ struct CallAttempts: Sendable {
     case .unsent:
       return hasAnother ? .askAnother : .accept
     case .refused:
-      return hasAnother ? .askAnother : wait(waits == 0 ? 0 : 1)
+      if hasAnother { return .askAnother }
+      // A write does not wait here, where its sender could not withdraw it after losing its Lease.
+      return waits == 0 ? wait(0) : changesNothing ? wait(1) : .accept
     case .brokenOff:
       guard changesNothing else { return .accept }
       return hasAnother ? .askAnother : wait(1)

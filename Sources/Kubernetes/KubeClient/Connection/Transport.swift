@@ -215,7 +215,7 @@ final class Transport: Sendable {
       return (.success(response), .responded(status: response.status, retryAfter: retryAfter))
     } catch {
       switch error as? WebError {
-      // With TLS 1.3, the refusal of a client certificate can follow the first request.
+      case .tls where wasSent && call.method != "GET": return (.failure(error), .brokenOff)
       case .connect, .tls: return (.failure(error), .unsent)
       case .timeout where wasSent: return (.failure(error), .timedOut)
       case .timeout:

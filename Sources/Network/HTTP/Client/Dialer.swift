@@ -180,10 +180,8 @@ private final class ClientChooser: ChannelInboundHandler, RemovableChannelHandle
     do {
       let pipeline = context.pipeline.syncOperations
       if isHTTP2 {
-        // A ping needs a round trip, as the handshake did. With less time, no connection would last on a slow path.
-        var options = dialer.options
-        options.pingAfter = max(options.pingAfter, (.now() - startedAt) * 2)
-        let connection = HTTP2ClientHandler(loop: context.eventLoop, options: options, ready: promise)
+        let connection = HTTP2ClientHandler(
+          loop: context.eventLoop, options: dialer.options, handshakeTime: .now() - startedAt, ready: promise)
         try pipeline.addHandler(connection, position: .after(self))
       } else {
         let connection = HTTP1ClientHandler(

@@ -22,7 +22,10 @@ final class HTTP2ClientHandler: ChannelInboundHandler, ClientConnection, @unchec
   private var isClosed = false
   private var isDraining = false
   private var lastHeard = NIODeadline.now()
-  private let pingAfter: TimeAmount
+  private let minPingAfter: TimeAmount
+  /// That of the last ping, or at first the time of the TLS handshake.
+  private var roundTrip: TimeAmount
+  private var pingSentAt: NIODeadline?
   /// Checks since the last bytes came. They are counted, so a stall of this process is not taken for silence.
   private var silentChecks = 0
   private var timer: Scheduled<Void>?
@@ -32,10 +35,14 @@ final class HTTP2ClientHandler: ChannelInboundHandler, ClientConnection, @unchec
   /// Succeeds with the server's first SETTINGS, which state its stream limit.
   private var ready: EventLoopPromise<any ClientConnection>?
 
-  init(loop: any EventLoop, options: WebClient.Options, ready: EventLoopPromise<any ClientConnection>) {
+  init(
+    loop: any EventLoop, options: WebClient.Options, handshakeTime: TimeAmount,
+    ready: EventLoopPromise<any ClientConnection>
+  ) {
     self.loop = loop
     self.ready = ready
-    pingAfter = options.pingAfter
+    minPingAfter = options.pingAfter
+    roundTrip = handshakeTime
     idleTimeout = options.idleTimeout
     deadlines = Deadlines(loop)
     var limits = HTTP2Session.Limits()
@@ -44,6 +51,8 @@ final class HTTP2ClientHandler: ChannelInboundHandler, ClientConnection, @unchec
     session = HTTP2Session(isServer: false, limits: limits, now: .now())
   }
 
+  /// With less time than a ping needs, no connection would last on a slow path.
+  private var pingAfter: TimeAmount { max(minPingAfter, roundTrip * 2) }
   private var isUsable: Bool { !isClosed && !isDraining && session.isOpen }
   private var load: Int { session.streamCount + waiting.count + reservations }
 
@@ -236,7 +245,8 @@ final class HTTP2ClientHandler: ChannelInboundHandler, ClientConnection, @unchec
         end(WebError.malformed("HTTP/2"))
         context?.close(promise: nil)
       case .settingsChanged: ready.take()?.succeed(self)
-      case .request, .pong: break
+      case .pong: if let sent = pingSentAt.take() { roundTrip = lastHeard - sent }
+      case .request: break
       }
       _ = session.takeDrained()
     }
@@ -280,7 +290,9 @@ final class HTTP2ClientHandler: ChannelInboundHandler, ClientConnection, @unchec
       if self.lastUsed + self.idleTimeout < .now() { return self.close() }
       self.silentChecks += 1
       if self.silentChecks > 4 { return context.close(promise: nil) }
-      if self.silentChecks > 2 {
+      // A long round trip is measured again, so that one stall does not delay the detection of a later loss.
+      if self.pingSentAt == nil, self.silentChecks > 2 || self.pingAfter > self.minPingAfter {
+        self.pingSentAt = .now()
         self.session.ping()
         self.scheduleFlush()
       }

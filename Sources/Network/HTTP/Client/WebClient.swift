@@ -61,7 +61,7 @@ package final class WebClient: Sendable {
     /// Idle connections of HTTP/1.1 that are kept, per host.
     package var maxIdlePerHost = 25
     /// An HTTP/2 connection that is silent for this long is pinged, and given up after twice as long. It is at least
-    /// twice the time that the connection's TLS handshake took.
+    /// twice the connection's round trip.
     package var pingAfter: TimeAmount = .seconds(30)
     /// A connection is closed after this long without a request.
     package var idleTimeout: TimeAmount = .seconds(90)

@@ -14,16 +14,17 @@ struct NodeLease: Sendable {
   private static let maxInFlight = 8
   /// An API server ends a request after a minute.
   private static let maxWait = Duration.seconds(60)
+  /// It stands for the controller's own grace period, which any other duration could shorten.
+  private static let upstreamSeconds = 40
 
   private let seconds: Int
   /// Where in the interval the renewals lie, from 0 to 1.
   private let phase: Double
   private var dueTime: Duration?
-  private var requestsInFlight = 0
-  /// Since when requests have been in flight without any response.
-  private var waitingSince: Duration?
-  /// How long the last response was awaited, if it was a success.
-  private var lastWait = Duration.zero
+  /// Of the requests in flight. A response is taken to be that of the oldest.
+  private var sendTimes: [Duration] = []
+  /// The time that the last successful renewal took.
+  private var latency = Duration.zero
   private var isMissing = false
   private var isFailing = false
 
@@ -50,12 +51,10 @@ struct NodeLease: Sendable {
   }
 
   mutating func takeRequest(for node: Node, at time: ComponentTime) -> APIRequest? {
-    guard requestsInFlight < Self.maxInFlight else { return nil }
-    requestsInFlight += 1
-    let since = waitingSince ?? time.uptime
-    waitingSince = since
-    let wait = min(max(lastWait, time.uptime - since), Self.maxWait)
-    let stated = max(seconds, Int((wait * 2).components.seconds))
+    guard sendTimes.count < Self.maxInFlight else { return nil }
+    sendTimes.append(time.uptime)
+    let wait = min(max(latency, time.uptime - sendTimes[0]), Self.maxWait)
+    let stated = seconds == Self.upstreamSeconds ? seconds : max(seconds, Int((wait * 2).components.seconds))
     var lease = Lease()
     lease.metadata.ownerReferences = [
       .with { ($0.apiVersion, $0.kind, $0.name, $0.uid) = ("v1", "Node", node.name, node.uid) }
@@ -72,11 +71,9 @@ struct NodeLease: Sendable {
   }
 
   mutating func receive(_ response: APIResponse, at uptime: Duration, _ effects: inout KubeletEffects) {
-    requestsInFlight -= 1
-    let since = exchange(&waitingSince, with: requestsInFlight > 0 ? uptime : nil) ?? uptime
-    lastWait = .zero
+    let sentAt = sendTimes.isEmpty ? uptime : sendTimes.removeFirst()
     guard case .failure(let status) = response else {
-      (isMissing, isFailing, lastWait) = (false, false, uptime - since)
+      (isMissing, isFailing, latency) = (false, false, uptime - sentAt)
       return
     }
     if isMissing ? status.code == 409 : status.code == 404 {

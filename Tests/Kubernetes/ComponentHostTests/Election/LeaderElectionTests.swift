@@ -166,7 +166,7 @@ private final class Contest {
     let writeTime = Duration.milliseconds(milliseconds)
 
     contest.setWriteTime(writeTime)
-    contest.run(for: writeTime * 2 + .seconds(1))
+    contest.run(for: writeTime * 3 + .seconds(1))
 
     #expect(contest.time { contest.leaders != [0] } == .seconds(60))
     #expect(contest.lease?.spec.leaseTransitions == 0)
@@ -214,13 +214,16 @@ private final class Contest {
     #expect(contest.time { contest.leaders == [1] } <= .milliseconds(2100))
   }
 
-  @Test func `a renewal that hangs is overtaken by the next`() {
-    contest.setWriteTime(.seconds(30))
-    _ = contest.time { !contest.underWay.isEmpty }
-
-    contest.setWriteTime(.zero)
+  @Test func `renewals that hang are overtaken by their repeats`() {
+    for count in 1...20 {
+      contest.setWriteTime(.seconds(30))
+      _ = contest.time { contest.underWay.count == count }
+      contest.setWriteTime(.zero)
+      contest.run(for: .milliseconds(600))
+    }
 
     #expect(contest.time { contest.leaders != [0] } == .seconds(60))
+    #expect(contest.lease?.spec.leaseTransitions == 0)
   }
 
   @Test func `a renewal counts even if its response is lost`() {
