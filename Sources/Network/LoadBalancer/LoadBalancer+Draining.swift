@@ -63,5 +63,11 @@ extension LoadBalancer {
       }
       try? await Task.sleep(for: Self.roundPause)
     } while continues(isBusy) && !Task.isCancelled
+    // A server that has recovered keeps what is left.
+    guard let server else { return }
+    for upstream in state.withLock({ $0.connections[server, default: [:]].values }) {
+      guard case .established(let client, _) = upstream.stage else { continue }
+      client.pipeline.fireUserInboundEventTriggered(RelayHandler.Drain.byServer)
+    }
   }
 }

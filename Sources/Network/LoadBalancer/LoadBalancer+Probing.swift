@@ -39,7 +39,7 @@ extension LoadBalancer {
       indices.map(server).map { .init(host: $0.host, port: $0.port) }, settings: settings)
     state.withLock { state in
       state.pings = (monitor, indices)
-      state.pool.forgetPings()
+      state.pool.restartPings(cut: bounds.cut)
     }
     let observer = monitor.observeVerdicts { peer, verdict in
       self.update(indices[peer], changed) { $0.pinged(indices[peer], verdict) }

@@ -14,7 +14,7 @@ final class RelayHandler: ChannelDuplexHandler {
   enum Drain {
     /// Close the connection when it seems to have no request under way.
     case byGuess
-    /// The server will close it.
+    /// Leave that to the server.
     case byServer
   }
 

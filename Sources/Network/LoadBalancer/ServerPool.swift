@@ -30,14 +30,20 @@ package struct ServerPool: Sendable {
     var failedProbes = 0
     /// The same, of those that got a response.
     var notReadyProbes = 0
-    var pings = PeerVerdict.use
-    /// How many probes in a row have found it ready since the last verdict of the pings.
+    var verdictOfPings = PeerVerdict.use
+    /// How many probes in a row have found it ready since its pings began to fail.
     var readyProbes = 0
     /// Probes until it is forgotten that it was unhealthy.
     var probation = 0
     /// When data last came from it on a client's connection.
     var lastProgressAt = NIODeadline.distantPast
+    /// When it was last judged with no probe failing.
+    var lastPassedAt = NIODeadline.distantPast
     var drainingSince: NIODeadline?
+
+    var pings: PeerVerdict {
+      readyProbes >= ServerPool.probesToOverrulePings && verdictOfPings != .drain ? .use : verdictOfPings
+    }
 
     var effectiveHealth: Health { pings == .use ? health : max(health, pings == .cut ? .silent : .notReady) }
   }
@@ -57,6 +63,8 @@ package struct ServerPool: Sendable {
   private var servers: [Server]
   /// Among equals the next one, so that a first few connections are spread.
   private var turn = 0
+  /// Probes cut no sooner than pings.
+  private var cutTime = TimeAmount.zero
 
   package init(count: Int) {
     precondition(count > 0, "a balancer needs a server")
@@ -121,12 +129,13 @@ package struct ServerPool: Sendable {
   }
 
   package mutating func pinged(_ server: Int, _ verdict: PeerVerdict) {
-    (servers[server].pings, servers[server].readyProbes) = (verdict, 0)
+    if exchange(&servers[server].verdictOfPings, with: verdict) == .use { servers[server].readyProbes = 0 }
   }
 
   /// Call it when the pings start over, since nothing would take their verdicts back.
-  package mutating func forgetPings() {
-    for index in servers.indices { servers[index].pings = min(servers[index].pings, .avoid) }
+  package mutating func restartPings(cut: Duration) {
+    cutTime = TimeAmount(cut)
+    for index in servers.indices { servers[index].verdictOfPings = min(servers[index].pings, .avoid) }
   }
 
   package mutating func probed(_ index: Int, _ health: Health) {
@@ -135,7 +144,6 @@ package struct ServerPool: Sendable {
     server.notReadyProbes = health == .notReady ? server.notReadyProbes + 1 : 0
     server.failedProbes = health == .ready || health == .stopping ? 0 : server.failedProbes + 1
     if server.failedProbes == 0 || server.failedProbes >= Self.probesToFail { server.health = health }
-    if server.readyProbes >= Self.probesToOverrulePings, server.pings != .drain { server.pings = .use }
     server.probation =
       server.failedProbes >= Self.probesToFail ? Self.sharedFailure.memory : max(server.probation - 1, 0)
     if health == .ready { server.restsUntil = .uptimeNanoseconds(0) }
@@ -146,19 +154,21 @@ package struct ServerPool: Sendable {
   package mutating func judge(_ index: Int, at now: NIODeadline) -> PeerVerdict {
     let server = servers[index]
     let hasBetter = servers.contains { $0.isListed && $0.effectiveHealth < server.effectiveHealth }
-    let isShared = servers.indices.contains {
-      $0 != index && isHealthy($0) && servers[$0].isListed && servers[$0].probation > 0
-    }
+    let healthy = servers.filter { $0.isListed && $0.effectiveHealth == .ready }
+    let isShared = !healthy.isEmpty && healthy.allSatisfy { $0.probation > 0 }
     let patience = isShared ? Self.sharedFailure.probesToFail : Self.probesToFail
-    let isUnfit = server.pings == .drain || server.notReadyProbes >= patience
+    let isUnfit =
+      server.pings == .drain || server.notReadyProbes >= patience
+      || server.failedProbes >= Self.sharedFailure.probesToFail
     let drainingSince = isUnfit && hasHealthyServer ? server.drainingSince ?? now : nil
     servers[index].drainingSince = drainingSince
+    if server.failedProbes == 0 { servers[index].lastPassedAt = now }
     guard hasBetter else { return .use }
-    let isStalled = now >= server.lastProgressAt + Self.stallTime
+    let isStalled = now >= max(server.lastProgressAt, server.lastPassedAt) + max(Self.stallTime, cutTime)
     if server.pings == .cut || (server.health == .silent && server.failedProbes >= patience && isStalled) {
       return .cut
     }
     guard let drainingSince else { return .avoid }
-    return now >= max(drainingSince, server.lastProgressAt) + Self.drainTime ? .cut : .drain
+    return now >= max(drainingSince, server.lastProgressAt) + max(Self.drainTime, cutTime) ? .cut : .drain
   }
 }

@@ -120,6 +120,19 @@ struct PeerLivenessTests {
     #expect(network.verdicts == [.avoid, .cut, .avoid, .use])
   }
 
+  @Test("Timers that are a little late do not delay the cut")
+  func lateTimers() {
+    var network = Network.settled
+    network.servers[1].isSilent = true
+
+    for _ in 0..<53 {
+      network.run(for: 1)
+      network.now += .milliseconds(39)
+    }
+
+    #expect(network.verdicts == [.avoid, .cut])
+  }
+
   @Test("An avoided server is not cut once the others are silent too")
   func cutNeedsWitness() {
     var network = Network.settled

@@ -121,6 +121,17 @@ struct LoadBalancerTests {
     #expect(verdicts.firstIndex(of: .drain) == 7)
   }
 
+  @Test func `a server whose probes keep timing out drains, and is not cut before the reset timeout`() {
+    var pool = ServerPool(count: 2)
+    pool.restartPings(cut: .seconds(60))
+    _ = pool.verdicts(0, .ready)
+
+    let verdicts = (11..<70).flatMap { pool.verdicts(0, .silent, from: $0) }
+
+    #expect(verdicts.firstIndex(of: .drain) == 7 && verdicts.last == .drain)
+    #expect(pool.verdicts(0, .silent, from: 70) == [.cut])
+  }
+
   @Test func `a server that is added gets connections once it is ready`() {
     var pool = ServerPool(count: 1)
     pool.connected(0)
@@ -158,7 +169,10 @@ struct LoadBalancerTests {
     var pool = ServerPool(count: 2)
     pool.pinged(0, .avoid)
 
-    for _ in 0..<14 { pool.probed(0, .ready) }
+    for _ in 0..<14 {
+      pool.probed(0, .ready)
+      for verdict in [PeerVerdict.avoid, .cut] { pool.pinged(0, verdict) }
+    }
     #expect(!pool.isHealthy(0))
     pool.probed(0, .ready)
 
@@ -172,7 +186,7 @@ struct LoadBalancerTests {
 
     #expect(pool.verdicts(0, .stopping, .stopping, .stopping) == [.avoid, .avoid, .avoid])
     #expect(pool.choose(at: .now(), tried: []) == 1)
-    #expect(pool.verdicts(0, .silent, .silent) == [.avoid, .cut])
+    #expect(pool.verdicts(0, .silent, .silent, from: 13) == [.avoid, .cut])
   }
 
   @Test func `a drained connection is closed soon after a response, and never before it`() {

@@ -101,7 +101,7 @@ struct HolderWatch: Sendable {
     }
     let counted = stepLength
     detector.wait(counted, at: now)
-    current.length += counted
+    current.length += min(now - lastStepAt, counted + FailureDetector.maxLateness)
     current.sinceWitness? += counted
     current.sinceAddressResponded? += counted
     // After a long time alone, the kernel needs up to a second to find its neighbors again.

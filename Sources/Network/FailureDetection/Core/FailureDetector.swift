@@ -36,6 +36,8 @@ package struct FailureDetector: Sendable {
 
   /// How often `wait` must be called while `isWaiting`.
   package static let step = Duration.milliseconds(25)
+  /// Towards the cut, a step counts up to this much longer. Otherwise 80 slightly late timers would add a second.
+  package static let maxLateness = Duration.milliseconds(50)
   private static let halfLife = Duration.seconds(10)
 
   private let bounds: Bounds
@@ -94,7 +96,7 @@ package struct FailureDetector: Sendable {
   /// Records that `elapsed` has passed without a response.
   package mutating func wait(_ elapsed: Duration, at now: Duration) {
     let counted = min(elapsed, Self.step)
-    if isWaiting { stall += counted }
+    if isWaiting { stall += min(elapsed, Self.step + Self.maxLateness) }
     switch state {
     case .awaiting(let before):
       let (silence, timeout) = (before + counted, timeout(at: now))

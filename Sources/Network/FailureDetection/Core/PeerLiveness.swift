@@ -44,7 +44,7 @@ package struct PeerLiveness: Sendable {
   /// Servers that lose the store together notice that at slightly different times.
   private static let unfitTime = Duration.seconds(1)
   /// Servers that are unfit by turns share a cause, such as a lack of CPU. Moving their clients only adds to it.
-  private static let sharedUnfitness = (memory: Duration.seconds(30), patience: Duration.seconds(10))
+  package static let sharedUnfitness = (memory: Duration.seconds(30), patience: Duration.seconds(10))
   /// A machine that returns is unfit until TCP has repeated what was lost, which can take as long as the silence.
   private static let returnTime = Duration.seconds(2)
   /// For a server that has never responded, such as etcd or kube-apiserver.

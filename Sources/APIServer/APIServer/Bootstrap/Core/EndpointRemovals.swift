@@ -25,12 +25,16 @@ struct EndpointRemovals: Sendable {
     var revision: Int64?
     /// A report that has expired is not written again.
     var isReported = false
+    /// When it was last an endpoint although it is out of reach. Its entry may then go for any reason, such as a stop.
+    var lastListedAt: Duration?
   }
 
   /// Servers that lose the store together get it back at slightly different times.
   private static let settlingTime = Duration.milliseconds(500)
   /// An unfit server drains by itself, unless its event loops hang, or its requests wait for the store.
   private static let drainTime = Duration.seconds(5)
+  /// It begins that much later if this server has been unfit lately too. See `PeerLiveness.drainDelay`.
+  private static let sharedUnfitness = PeerLiveness.sharedUnfitness
 
   private var own: Server?
   private var entries: [ServerEntry] = []
@@ -55,6 +59,7 @@ struct EndpointRemovals: Sendable {
       var failure = earlier[server] ?? Failure(verdict: verdict, verdictSince: now, revision: listed)
       if failure.verdict != verdict { (failure.verdict, failure.verdictSince) = (verdict, now) }
       if entries.contains(where: { $0.server == server && $0.hasFailed }) { failure.isReported = true }
+      if verdict == .cut, let listed, listed != failure.revision { failure.lastListedAt = now }
       failures[server] = failure
     }
   }
@@ -66,8 +71,11 @@ struct EndpointRemovals: Sendable {
       guard let conditions = ServerEntry.report(server, by: own, among: current ?? entries) else {
         return nil
       }
-      let isOverdue = failure.verdict == .drain && now - max(failure.verdictSince, fitSince) >= Self.drainTime
-      let cuts = failure.verdict == .cut || isOverdue
+      let isShared = failure.verdictSince - fitSince < Self.sharedUnfitness.memory
+      let drainStart =
+        max(failure.verdictSince, fitSince) + (isShared ? Self.sharedUnfitness.patience : .zero)
+      let graceStart = failure.verdict == .drain ? drainStart : failure.lastListedAt
+      let cuts = failure.verdict >= .drain && graceStart.map { now - $0 >= Self.drainTime } != false
       let isDue =
         conditions.replacedRevision == 0
         ? cuts && !failure.isReported : conditions.replacedRevision == failure.revision

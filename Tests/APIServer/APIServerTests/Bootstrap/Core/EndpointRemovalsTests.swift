@@ -16,7 +16,7 @@ import Testing
 
     init() {
       for server in [own, other] { write(server, server.lease) }
-      _ = run(.use, for: 1000)
+      _ = run(.use, for: 31_000)
     }
 
     func write(_ server: KubernetesEndpoints.Server, _ value: JSONValue?) {
@@ -62,11 +62,19 @@ import Testing
 
     script.write(script.other, nil)
 
+    #expect(script.run(.cut, for: 4900).isEmpty)
     #expect(script.run(.cut, for: 1000) == ["report"])
   }
 
   @Test func `an unfit server gets five seconds to drain`() {
     #expect(script.run(.drain, for: 5000) == ["delete"])
+    #expect(script.run(.drain, for: 100) == ["report"])
+  }
+
+  @Test func `it gets ten more if this one has just been unfit, since it then drains later`() {
+    _ = script.run(.use, for: 100, isFit: false)
+
+    #expect(script.run(.drain, for: 15_000) == ["delete"])
     #expect(script.run(.drain, for: 100) == ["report"])
   }
 
