@@ -7,8 +7,8 @@ package enum Input: Sendable {
   /// A round trip to the peer took so many nanoseconds.
   case roundTrip(UInt64, to: MemberID)
   case message(Message, from: MemberID)
-  /// A part of a message has arrived, and the rest is still under way.
-  case receiving(from: MemberID)
+  /// A part of a frame has arrived. A frame that arrives in one piece is not reported.
+  case receiving(from: MemberID, isLast: Bool = false)
   /// The connection to a peer was closed or reset. If that peer is the leader, it is suspected at once.
   case connectionClosed(MemberID)
   case connectionOpened(MemberID)

@@ -39,6 +39,8 @@ package struct Raft: Sendable {
   var closed: Set<MemberID> = []
   var timeout: ElectionTimeout
   var silentLeader: SilentLeader?
+  /// The last term whose leader has shown that it has all of this member's committed entries.
+  var checkedTerm: Term = 0
   private(set) var slowMembers: Set<MemberID> = []
   /// Responses that wait for a write to become durable, oldest first.
   var deferred: [Deferred] = []
@@ -80,10 +82,12 @@ package struct Raft: Sendable {
     let shortest = configuration.electionTimeout
     timeout = ElectionTimeout(bounds: shortest...(configuration.maxElectionTimeout ?? shortest))
     let deadline = now.advanced(by: shortest + random.below(shortest))
-    state = .follower(Follower(contact: .none, deadline: deadline, agreed: committed))
+    state = .follower(Follower(contact: .none, deadline: deadline, agreed: 0))
     announcedCommit = restored.applied
     lastPersistAt = now
     announcedStatus = Status(role: .follower, term: 0, leader: nil)
+    let agreed = initialAgreement
+    state.follower?.agreed = agreed
     if isSoleVoter { startCampaign(isTransfer: false) }
   }
 
@@ -101,7 +105,7 @@ package struct Raft: Sendable {
     case .roundTrip(let time, let peer):
       timeout.recordRoundTrip(time, to: peer, voters: log.membership.voters, at: now)
     case .message(let message, let sender): receive(message, from: sender)
-    case .receiving(let sender): receiving(from: sender)
+    case .receiving(let sender, let isLast): receiving(from: sender, isLast: isLast)
     case .connectionClosed(let peer): connectionClosed(to: peer)
     case .connectionOpened(let peer): connectionOpened(to: peer)
     case .propose(let proposals): propose(proposals)

@@ -29,6 +29,8 @@ struct Follower: Sendable {
   var declined: DeclinedPreVote?
   /// Set while only a part of an append has arrived.
   var partialAppend: PartialAppend?
+  /// The grace period of a `PartialAppend`, in nanoseconds.
+  var grace = Peak(halfLife: 1_000_000_000)
 
   /// When a tick is due.
   var wakesAt: MonotonicTime {
@@ -44,9 +46,11 @@ struct Follower: Sendable {
 }
 
 extension Follower {
-  mutating func hear(_ contact: Contact, until deadline: MonotonicTime) {
+  mutating func hear(_ contact: Contact, at now: MonotonicTime, until deadline: MonotonicTime) {
+    // A frame does not outlast its connection.
+    if leader == nil { partialAppend = nil }
     self.contact = contact
-    self.deadline = max(deadline, partialAppend?.awaitedUntil ?? deadline)
+    self.deadline = deadline.advanced(by: partialAppend?.graceEnd.since(now) ?? 0)
     declined = nil
   }
 }

@@ -41,7 +41,7 @@ private final class SnapshotConversation {
     }
 
     func received(_ frame: PeerFrame, from peer: MemberID) {}
-    func receivedPartOfFrame(from peer: MemberID) {}
+    func receivedPartOfFrame(from peer: MemberID, isLast: Bool) {}
     func receivedAll() {}
     func consensusConnectionClosed(from peer: MemberID) {}
   }

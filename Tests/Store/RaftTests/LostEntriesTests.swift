@@ -39,4 +39,18 @@ import Testing
     #expect(scenario.answers["r"] == (laterWrites > 1 ? "ready at 5" : "refused"))
     #expect(scenario.play("then a ends at 3") == nil)
   }
+
+  @Test("An empty probe does not make a member acknowledge another history", arguments: [0, 1, 3])
+  func emptyProbe(laterWrites: Int) {
+    var scenario = Scenario()
+    var lines = ["given three members a b c", "a times out", "settle", "c crashes"]
+    lines += ["a proposes x", "a proposes y", "settle", "50 ms pass", "a checkpoints", "a crashes"]
+    lines += ["b crashes", "disk of b loses 2", "b restarts", "c restarts", "c times out", "settle"]
+    lines += ["disks stall b"] + Array(repeating: "c proposes z", count: laterWrites)
+    lines += ["settle", "a restarts", "drop all", "80 ms pass", "then c committed 2"]
+
+    for line in lines { #expect(scenario.play(line) == nil, "\(line)") }
+
+    #expect(scenario.answers["history of a"] != nil)
+  }
 }

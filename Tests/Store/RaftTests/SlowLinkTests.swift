@@ -46,4 +46,24 @@ import Testing
 
     play("settle", "then read r is ready at 1", "then a sends b by replicate", "then b ends at 1")
   }
+
+  @Test(arguments: [(1, false, true), (30, true, true), (30, false, false)])
+  mutating func `wait longer for a stopped leader only within a slow frame`(
+    gap: UInt64, isComplete: Bool, isReplaced: Bool
+  ) {
+    scenario = Scenario()
+    scenario.maxElectionTimeout = 1_000_000_000
+    play("given three members a b c", "a times out", "settle", "cut a b", "cut a c")
+
+    for part in 1...5 {
+      play("\(gap) ms pass")
+      let input = Input.receiving(from: scenario.id("a"), isLast: isComplete && part == 5)
+      for name in ["b", "c"] { scenario.step(input, on: name) }
+    }
+    play("200 ms pass")
+
+    #expect(scenario.nodes["b"]?.raft.status.term == (isReplaced ? 2 : 1))
+    play("400 ms pass")
+    #expect(scenario.nodes["b"]?.raft.status.term == 2)
+  }
 }

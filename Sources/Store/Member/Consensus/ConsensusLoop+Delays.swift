@@ -23,8 +23,9 @@ extension ConsensusLoop {
     let (now, progress) = (now.nanoseconds, core.raft.progress)
     for peer in progress {
       // Any other leader would have to send the same data, so a full link is no reason for a transfer.
-      let isBusy = link(to: peer.id)?.backlog.hasData == true
-      delays?.record(isBusy ? 0 : now - min(now, peer.lastHeard.nanoseconds), for: .silence(peer.id.rawValue))
+      let silence = now - min(now, peer.lastHeard.nanoseconds)
+      let isBusy = link(to: peer.id)?.backlog.explains(silence: .nanoseconds(Int64(silence))) == true
+      delays?.record(isBusy ? 0 : silence, for: .silence(peer.id.rawValue))
     }
     guard delays?.isDue(at: now) == true else { return }
     let view = delayView(of: core.raft, progress)

@@ -230,7 +230,9 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
     switch frame {
     case .consensus(let bytes):
       do {
-        step(.message(try MessageCodec.decode(bytes), from: peer))
+        let message = try MessageCodec.decode(bytes)
+        link(to: peer)?.backlog.received(message.content, at: eventLoop.now)
+        step(.message(message, from: peer))
       } catch {
         logger.error("failed to decode message from peer", metadata: ["error": "\(error)"])
       }
@@ -245,7 +247,7 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
       if link(to: peer)?.speaksVersion4 == true { peers.sendAhead(.pong(time), to: peer) }
     case .pong(let time):
       guard time <= now.nanoseconds else { return }
-      link(to: peer)?.backlog.receivedPong(toPingAt: .uptimeNanoseconds(time))
+      link(to: peer)?.backlog.receivedPong(toPingAt: .uptimeNanoseconds(time), at: eventLoop.now)
       measured(roundTrip: now.nanoseconds - time, to: peer)
     case .hello, .welcome, .welcomeVersion4, .snapshotOffer, .snapshotResume, .snapshotChunk, .snapshotDone,
       .snapshotAccepted:
@@ -272,8 +274,8 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
     received(frame, from: peer)
   }
 
-  func receivedPartOfFrame(from peer: MemberID) {
-    if !lineages.conflicting.contains(peer) { step(.receiving(from: peer)) }
+  func receivedPartOfFrame(from peer: MemberID, isLast: Bool) {
+    if !lineages.conflicting.contains(peer) { step(.receiving(from: peer, isLast: isLast)) }
   }
 
   func receivedAll() {

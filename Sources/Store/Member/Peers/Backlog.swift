@@ -1,4 +1,5 @@
 internal import NIOCore
+internal import Raft
 
 /// Tells whether data is queued on the way to a peer. The socket cannot, since the queue may be in a router or a
 /// proxy. But a ping waits behind all earlier frames, so its pong confirms them.
@@ -6,27 +7,52 @@ struct Backlog {
   /// Heartbeats alone take many seconds to reach this many bytes.
   private static let smallest = 32 << 10
   private static let tolerance = TimeAmount.milliseconds(20)
+  /// Somewhat less than TCP's shortest retransmission timeout of 200 ms.
+  private static let longestGap = TimeAmount.milliseconds(150)
+  private static let pingLimit = 128
 
-  private var unconfirmedBytes = 0
-  /// The first and last of the pings since all had their pongs, and the bytes before the last.
-  private var pings: (first: NIODeadline, last: NIODeadline, bytes: Int)?
+  private var sentBytes = 0
+  private var confirmedBytes = 0
+  /// The pings that await their pongs, oldest first, each with `sentBytes` at its time.
+  private var pings: [(at: NIODeadline, bytes: Int)] = []
+  private var respondedAt = NIODeadline.distantPast
 
   /// Whether more than control frames may be under way.
-  var hasData: Bool { unconfirmedBytes >= Self.smallest }
+  var hasData: Bool { sentBytes - confirmedBytes >= Self.smallest }
 
   /// Whether a frame that is sent now would probably wait behind data.
   func isDelaying(at now: @autoclosure () -> NIODeadline) -> Bool {
-    guard hasData, let pings else { return false }
-    return now() - pings.first >= Self.tolerance
+    guard hasData, let oldest = pings.first else { return false }
+    return now() - oldest.at >= Self.tolerance
   }
 
-  mutating func sent(bytes: Int) { unconfirmedBytes += bytes }
+  /// Whether the data accounts for a follower's silence. It responds to each part of an append, so a full link
+  /// causes only short gaps. Longer ones mean loss.
+  func explains(silence: TimeAmount) -> Bool { hasData && silence < Self.longestGap }
 
-  mutating func sentPing(at now: NIODeadline) { pings = (pings?.first ?? now, now, unconfirmedBytes) }
+  /// Whether data is under way, and the peer has seemed to receive since this time.
+  func isDraining(since time: NIODeadline) -> Bool { hasData && respondedAt > time }
 
-  mutating func receivedPong(toPingAt time: NIODeadline) {
-    guard let pings, time >= pings.last else { return }
-    unconfirmedBytes -= pings.bytes
-    self.pings = nil
+  mutating func sent(bytes: Int) { sentBytes += bytes }
+
+  mutating func sentPing(at now: NIODeadline) {
+    if pings.count == Self.pingLimit { pings.removeLast() }
+    pings.append((now, sentBytes))
+  }
+
+  mutating func receivedPong(toPingAt time: NIODeadline, at now: NIODeadline) {
+    respondedAt = now
+    guard let last = pings.lastIndex(where: { $0.at <= time }) else { return }
+    confirmedBytes = pings[last].bytes
+    pings.removeFirst(last + 1)
+  }
+
+  /// A follower that receives nothing only campaigns. A leader's messages all count, because it does not respond to
+  /// the parts of a forwarded write.
+  mutating func received(_ content: Message.Content, at now: NIODeadline) {
+    switch content {
+    case .preVote, .vote: break
+    default: respondedAt = now
+    }
   }
 }

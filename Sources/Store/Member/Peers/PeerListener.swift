@@ -15,6 +15,7 @@ final class PeerListener {
     fileprivate(set) var lastHeard = NIODeadline.distantPast
     /// Whether the peer reads what is sent back over this connection.
     fileprivate(set) var hasControlLane = false
+    fileprivate var isWithinFrame = false
     private var unsentBytes = 0
     private static let unsentLimit = 1 << 20
     fileprivate let connection: any PeerConnection
@@ -132,7 +133,8 @@ final class PeerListener {
     receiver.onReceivedAll = { [unowned self, unowned receiver] in
       connection.lastHeard = eventLoop.now
       if receiver.isWithinFrame, let hello = connection.hello, hello.purpose == .consensus {
-        owner?.receivedPartOfFrame(from: hello.from)
+        connection.isWithinFrame = true
+        owner?.receivedPartOfFrame(from: hello.from, isLast: false)
       }
       owner?.receivedAll()
     }
@@ -172,6 +174,9 @@ final class PeerListener {
     if let hello = connection.hello {
       switch hello.purpose {
       case .consensus:
+        if exchange(&connection.isWithinFrame, with: false) {
+          owner?.receivedPartOfFrame(from: hello.from, isLast: true)
+        }
         if case .report(PeerSet.controlLaneOffer) = frame { connection.hasControlLane = true }
         owner?.received(frame, from: hello.from)
       case .snapshot: connection.onSnapshotFrame?(frame)
@@ -200,7 +205,7 @@ protocol PeerListenerOwner: AnyObject {
   func receivedHello(_ hello: Hello) -> Welcome
   func connectionOpened(_ connection: PeerListener.Connection, from hello: Hello)
   func received(_ frame: PeerFrame, from peer: MemberID)
-  func receivedPartOfFrame(from peer: MemberID)
+  func receivedPartOfFrame(from peer: MemberID, isLast: Bool)
   /// All frames that had come from one connection have been handed over.
   func receivedAll()
   /// The newest consensus connection of the peer is closed.

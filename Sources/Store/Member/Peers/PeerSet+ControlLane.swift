@@ -38,9 +38,9 @@ extension PeerSet {
     nextPing = now + Self.pingInterval
     for link in links where link.speaksVersion4 {
       link.ping(at: now)
-      // A connection that stalls while the peer is heard is on a full link. A new one would only repeat its data.
+      // A connection that stalls while the peer responds is on a full link. A new one would only repeat its data.
       let isFull =
-        link.backlog.hasData
+        link.backlog.isDraining(since: now - link.longestRoundTrip * 2)
         && incoming(beside: link).map { now - link.longestRoundTrip < $0.lastHeard } == true
       let timeout = link.longestRoundTrip * (isFull ? 10 : 2)
       link.setStallTimeout(timeout)

@@ -187,8 +187,8 @@ extension Raft {
     let deadline = electionDeadline()
     if case .follower = state {
       // A term has one leader, so what the follower knows about that leader's log remains valid.
-      let contact = Follower.Contact.heard(leader, at: now, wakesAt: wakeTime)
-      state.follower?.hear(contact, until: deadline)
+      let (contact, now) = (Follower.Contact.heard(leader, at: now, wakesAt: wakeTime), now)
+      state.follower?.hear(contact, at: now, until: deadline)
     } else {
       becomeFollower(of: leader, until: deadline)
     }
@@ -198,7 +198,7 @@ extension Raft {
     let reads = leaveRole(toFollow: leader)
     var follower = Follower(
       contact: leader.map { .heard($0, at: now, wakesAt: wakeTime) } ?? .none, deadline: deadline,
-      agreed: committed)
+      agreed: initialAgreement)
     follower.reads.queued = reads
     state = .follower(follower)
   }

@@ -10,7 +10,7 @@ extension Raft {
     case .leader: true
     case .follower(let follower):
       if case .heard(_, let at, _) = follower.contact {
-        now.since(at) < electionTimeout || now < follower.partialAppend?.awaitedUntil ?? now
+        now.since(max(at, follower.partialAppend?.graceEnd ?? at)) < electionTimeout
       } else {
         false
       }
@@ -69,8 +69,11 @@ extension Raft {
     switch state {
     case .follower(let follower):
       state.follower?.deadline = max(follower.deadline, moment)
-    case .preCandidate:
-      becomeFollower(of: nil, until: moment)
+    case .preCandidate(let own):
+      guard var election = own.election else { return becomeFollower(of: nil, until: moment) }
+      // Only the pre-vote ends. The other member may fail, and late votes can still win this election.
+      election.deadline = moment
+      state = .candidate(election)
     case .candidate, .leader:
       break
     }
@@ -94,7 +97,9 @@ extension Raft {
       adopt(term)
     }
     let isGood = request.lastPosition >= log.lastPosition || Planted.has(.votesForShorterLog)
-    if isGood, case .preCandidate(let own) = state { becomeFollower(of: nil, until: own.deadline) }
+    if isGood, case .preCandidate(let own) = state, own.election == nil {
+      becomeFollower(of: nil, until: own.deadline)
+    }
     let isFree =
       hardState.votedFor == nil || hardState.votedFor == candidate || Planted.has(.votesTwice)
     guard isGood, isFree, case .follower(let follower) = state, follower.leader == nil else {

@@ -22,10 +22,18 @@ extension Raft {
     }
     guard log.agrees(with: previous) else { return reject(append.previous, from: leader) }
     guard take(entries) else { return }
-    let agreed = max(state.follower?.agreed ?? 0, previous.index + UInt64(entries.count))
+    let checked = append.entries.last?.index ?? append.previous.index
+    if checked >= committed { checkedTerm = hardState.term }
+    let agreed = max(state.follower?.agreed ?? 0, checked)
     state.follower?.agreed = agreed
     followCommit(Planted.has(.commitsBeyondAgreement) ? append.commit : min(append.commit, agreed))
     respondToAppend(to: leader, wroteNothing: entries.isEmpty)
+  }
+
+  /// How far a new follower's log is known to match the leader's. Committed entries count only once the leader has
+  /// shown that it has them. If it has others (see `checkHistory`), it would take them for acknowledged.
+  var initialAgreement: LogIndex {
+    checkedTerm == hardState.term || log.term(at: committed) == hardState.term ? committed : 0
   }
 
   /// Returns false, and reports it, if this position of the leader's log contradicts a committed entry.
