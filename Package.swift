@@ -840,7 +840,9 @@ let moduleTests: [Target] = [
   tests("AdmissionExpressions", in: .apiServer, ["CEL", "KubeAccess", "KubeObject"]),
   tests(
     "AdmissionPolicies", in: .apiServer, ["Admission", "Catalog", "KubeAccess", "KubeObject", "KubeSchema"]),
-  tests("Admission", in: .apiServer, ["Bytes", "Catalog", "KubeAccess", "KubeObject", "KubeSchema", "PKI"]),
+  tests(
+    "Admission", in: .apiServer,
+    ["Bytes", "Catalog", "KubeAccess", "KubeObject", "KubeSchema", "PKI", "Quotas"]),
   tests("AdmissionWebhooks", in: .apiServer, ["KubeObject", "WebhookClient"]),
   tests("Aggregation", in: .apiServer, ["Forwarding", "HTTP", "KubeAccess", "KubeObject", "WebhookClient"]),
   tests(

@@ -48,29 +48,35 @@ final class QuotaLedger: Sendable {
     self.store = store
   }
 
+  var waiterCount: Int { waiting.withLock { $0.values.reduce(0) { $0 + $1.count } } }
+
   func post(_ entry: Entry, in namespace: String) async -> Outcome {
     if case .posted(let outcome) = await turn(for: entry, in: namespace) { return outcome }
-    var others = waiting.withLock { waiting in
+    let others = waiting.withLock { waiting in
       let batch = Array(waiting[namespace, default: []].prefix(Self.batchLimit))
       waiting[namespace]?.removeFirst(batch.count)
       return batch
     }
-    let outcomes = await post([entry] + others.map(\.entry), in: namespace)
-    // The others must not fail because this request's client has gone away, nor be charged twice.
-    let isPosted = if case .success = outcomes[0] { true } else { false }
-    if isPosted || !Task.isCancelled {
-      for (other, outcome) in zip(others, outcomes.dropFirst()) {
-        other.continuation.resume(returning: .posted(outcome))
-      }
-      others = []
+    let entries = [entry] + others.map(\.entry)
+    let outcomes =
+      others.isEmpty ? await post(entries, in: namespace) : await postShared(entries, in: namespace)
+    for (other, outcome) in zip(others, outcomes.dropFirst()) {
+      other.continuation.resume(returning: .posted(outcome))
     }
     let next = waiting.withLock { waiting in
-      let rest = others + (waiting[namespace] ?? [])
+      let rest = waiting[namespace] ?? []
       waiting[namespace] = rest.isEmpty ? nil : Array(rest.dropFirst())
       return rest.first
     }
     next?.continuation.resume(returning: .own)
     return outcomes[0]
+  }
+
+  /// Runs on this request's threads, but ignores its cancellation. A batch that stopped between two quotas would
+  /// have to fail the other requests or charge them twice.
+  private func postShared(_ entries: [Entry], in namespace: String) async -> [Outcome] {
+    let executor = RequestWork.placement as? any TaskExecutor
+    return await Task(executorPreference: executor) { await self.post(entries, in: namespace) }.value
   }
 
   private func turn(for entry: Entry, in namespace: String) async -> Turn {
