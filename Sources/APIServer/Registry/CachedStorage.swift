@@ -24,7 +24,7 @@ package struct CachedStorage: Storage {
 
   package func cached(_ key: String) async throws(APIStatus) -> StoredObject? {
     do throws(CacheFailure) {
-      return try await cache.get(Array(key.utf8), version: .any).object.map(StoredObject.init)
+      return try await cache.get(Array(key.utf8), version: .any).object?.stored
     } catch {
       // The caller falls back to the store.
       return nil
@@ -73,14 +73,6 @@ package struct CachedStorage: Storage {
     } catch {
       throw error.status
     }
-  }
-}
-
-extension StoredObject {
-  package init(_ object: CachedObject) {
-    self.init(
-      key: object.key, value: object.value, modRevision: object.modRevision,
-      createRevision: object.createRevision)
   }
 }
 

@@ -8,12 +8,11 @@ struct History: Sendable {
   var wanted: Int64?
   /// Nothing can be had from before this revision.
   var oldest: Int64 = 0
-  /// By partition, the last in a chain of replays of which each waits for the one before.
-  var replays: [[UInt8]: Task<Void, Never>] = [:]
+  var replays = ReplayQueue()
 }
 
 extension StoreCache {
-  /// The store's history must come within so many steps of `askAgain`.
+  /// Each batch of the store's history must come within so many steps of `askAgain`.
   private static let historySteps = 50
   /// Up to so many old objects are asked for one by one.
   private static let singleReads = 50
@@ -79,9 +78,10 @@ extension StoreCache {
     _ prefix: [UInt8], after start: Int64, upTo end: Int64
   ) async throws(StoreFailure) -> (changes: [StoredChange], reached: Int64) {
     let watch = try await store.watch(prefix: prefix, after: start)
+    let idleSteps = Atomic(0)
     // Where there were few changes or none, only a progress report tells that they were all.
     let asking = Task.detached(executorPreference: runtime.executor) { [runtime] in
-      for _ in 0..<Self.historySteps {
+      while idleSteps.add(1, ordering: .relaxed).oldValue < Self.historySteps {
         await watch.requestProgress()
         try await runtime.sleep(until: runtime.now + Self.askAgain)
       }
@@ -98,6 +98,7 @@ extension StoreCache {
       switch try await watch.next() {
       case .progress(let revision): reached = max(reached, revision)
       case .changes(let changes, let revision):
+        idleSteps.store(0, ordering: .relaxed)
         reached = revision
         for change in changes where change.object.modRevision <= end {
           let isFull = found.count >= limits.windowEvents / 2 || bytes >= limits.windowBytes / 2

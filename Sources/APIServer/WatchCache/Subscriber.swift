@@ -50,6 +50,8 @@ package final class Subscriber: Sendable {
     var reportsCatchUp: Bool
     /// It began at a revision that its client named, and has not been live yet.
     var isResuming: Bool
+    /// It waits for a call of `replay`.
+    var awaitsReplay = false
     var isLive = false
     var isCancelled = false
     /// Told when `events` has been taken.
@@ -57,7 +59,7 @@ package final class Subscriber: Sendable {
     /// Set only while there is nothing to do: whoever changes that takes it out and resumes it.
     var waiting: Waiter?
 
-    var isIdle: Bool { isLive && events.isEmpty && failure == nil && !isCancelled }
+    var isIdle: Bool { (isLive || awaitsReplay) && events.isEmpty && failure == nil && !isCancelled }
 
     mutating func end() -> UnsafeContinuation<Void, Never>? {
       isLive = false
@@ -179,15 +181,21 @@ package final class Subscriber: Sendable {
     }
   }
 
+  /// Makes `wait` last until the next call of `replay`, or the end of the watch.
+  func expectReplay() { inbox.withLock { $0.awaitsReplay = true } }
+
   /// Queues the events up to `revision` that were read from the store for a watcher that is behind.
   func replay(_ events: [CacheEvent], upTo revision: Int64) {
-    inbox.withLock { inbox in
-      guard !inbox.isCancelled, inbox.failure == nil else { return }
-      assert(!inbox.isLive && revision > inbox.revision, "a replay must continue where the watcher is")
+    let waiting = inbox.withLock { inbox -> Waiter? in
+      guard !inbox.isCancelled, inbox.failure == nil else { return nil }
+      assert(!inbox.isLive && revision >= inbox.revision, "a replay must continue where the watcher is")
+      inbox.awaitsReplay = false
       inbox.revision = revision
       inbox.events += events
       inbox.bytes += events.reduce(0) { $0 + $1.size }
+      return inbox.waiting.take()
     }
+    waiting?.continuation.resume()
   }
 
   /// Hands over what happened up to `revision`. `plain` are the events as who selects by key alone sees them.

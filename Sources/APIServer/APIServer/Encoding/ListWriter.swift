@@ -102,7 +102,7 @@ struct ListWriter: Sendable {
     do throws(APIStatus) {
       if let keeping {
         let json = try item.listItem(format: keeping.format, now: keeping.now) { () throws(APIStatus) in
-          let stored = StoredObject(item)
+          let stored = item.stored
           if let json = try writer.transcoded(stored, key: key, isItem: true) { return json }
           return shaped(try writer.object(stored, key)).encoded()
         }
@@ -110,10 +110,10 @@ struct ListWriter: Sendable {
       } else if let message = message(of: item) {
         message.appendAsItem(to: &bytes)
         count += 1
-      } else if let encoded = try writer.transcoded(StoredObject(item), key: key, isItem: true) {
+      } else if let encoded = try writer.transcoded(item.stored, key: key, isItem: true) {
         append(encoded: encoded, to: &bytes)
       } else {
-        bytes += try add(try writer.object(StoredObject(item), key))
+        bytes += try add(try writer.object(item.stored, key))
       }
     } catch {
       unreadable.append(error.message)
@@ -132,7 +132,7 @@ struct ListWriter: Sendable {
   /// Returns nil unless the item is its stored message with nothing changed but the resource version.
   private func message(of item: CachedObject) -> VersionedMessage? {
     guard format == ResponseFormat(encoding: .protobuf), writer.isBuiltIn,
-      let raw = writer.storedMessage(StoredObject(item))
+      let raw = writer.storedMessage(item.stored)
     else { return nil }
     return try? VersionedMessage(raw, resourceVersion: String(item.modRevision))
   }

@@ -43,7 +43,7 @@ enum Responses {
   static func failure(_ error: APIStatus, _ request: WebRequest) -> WebResponse {
     let format = try? Offer(.objectAlone).choose(
       accept: request.headers["accept"], pretty: nil, userAgent: nil)
-    let (contentType, body) = ResponseEncoding.status(error, format)
+    let (contentType, body) = ResponseEncoding.status(error.truncated, format)
     var headers = headers(contentType)
     if let seconds = error.details?.retryAfterSeconds, seconds > 0 {
       headers["retry-after"] = String(seconds)

@@ -87,21 +87,29 @@ struct FlowFilter: Sendable {
     return controller?.dump(page, includesDetails: includesDetails).map { Responses.text(200, $0) }
   }
 
+  /// Returns the page size that applies to a list or a watch, or 0 for all objects. Returns nil if it reads a
+  /// single key or has no initial events.
+  static func objectLimit(_ query: QueryItems, isList: Bool, name: String, spansNamespaces: Bool) -> Int? {
+    guard name.isEmpty || spansNamespaces else { return nil }
+    let version = query["resourceVersion"] ?? ""
+    if Int64(version) == 0 { return 0 }
+    if isList { return query["limit"].flatMap { Int($0) } ?? 0 }
+    return version.isEmpty || (query["sendInitialEvents"] ?? "false") != "false" ? 0 : nil
+  }
+
   /// Returns nil unless the request reads many objects from a watch cache.
   private func listCost(_ call: APICall, _ attributes: RequestAttributes) -> ListCost? {
     let isList = call.info.verb == "list"
-    guard isList || call.info.verb == "watch", attributes.name.isEmpty, call.info.subresource.isEmpty,
-      let cache = handlers.current[call.info.resourceName]?.cache as? StoreCache
+    guard isList || call.info.verb == "watch", call.info.subresource.isEmpty,
+      let handler = handlers.current[call.info.resourceName], let cache = handler.cache as? StoreCache,
+      let limit = Self.objectLimit(
+        call.query, isList: isList, name: attributes.name,
+        spansNamespaces: handler.served.isNamespaced && call.info.namespace.isEmpty)
     else { return nil }
-    let version = call.query["resourceVersion"] ?? ""
-    guard isList || version.isEmpty || version == "0" || call.query["sendInitialEvents"] == "true" else {
-      return nil
-    }
     let figures = cache.figures
     guard figures.revision > 0 else { return .unknown }
     return ListCost(
-      objects: figures.objects, bytes: figures.storedBytes,
-      limit: isList && version != "0" ? call.query["limit"].flatMap { Int($0) } ?? 0 : 0,
+      objects: figures.objects, bytes: figures.storedBytes, limit: limit,
       hasSelector: !attributes.labelSelector.isEmpty || !attributes.fieldSelector.isEverything,
       isIndexed: call.info.resource == "pods" && attributes.fieldSelector.required("spec.nodeName") != nil)
   }

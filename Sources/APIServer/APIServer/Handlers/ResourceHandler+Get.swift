@@ -20,7 +20,7 @@ extension ResourceHandler {
         guard let found = try await cache.get(Array(scope.key.utf8), version: match).object else {
           throw scope.notFound()
         }
-        stored = StoredObject(found)
+        stored = found.stored
       } catch let error as CacheFailure {
         throw error.status
       } catch let error as APIStatus {

@@ -105,7 +105,7 @@ struct ResourceMetricsHandler: Sendable {
     let scope = try source.cacheScope(source.scope(call.info), ListOptions(call.query))
     do {
       let page = try await source.cache.list(ListRequest(scope: scope, version: .any))
-      return page.items.compactMap { try? source.registry.codec.decode(StoredObject($0)) }
+      return page.items.compactMap { try? source.registry.codec.decode($0.stored) }
     } catch {
       throw error.status
     }

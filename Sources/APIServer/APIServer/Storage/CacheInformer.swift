@@ -85,7 +85,7 @@ struct CacheInformer: Sendable {
         return await notify(object.key, grants.pod, change)
       }
     }
-    await notify(object.key, try? handler.registry.codec.decode(StoredObject(object)), change)
+    await notify(object.key, try? handler.registry.codec.decode(object.stored), change)
   }
 
   private func notify(_ key: [UInt8], _ object: JSONValue?, _ change: Change) async {

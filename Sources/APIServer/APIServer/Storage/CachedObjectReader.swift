@@ -45,7 +45,7 @@ struct CachedObjectReader: ObjectReader {
       }
       guard Self.keptDecoded.contains(resource) else {
         if found.valueCount > RequestWork.inlineBytes { await RequestWork.offload() }
-        return try? codec.decode(StoredObject(found), key: key)
+        return try? codec.decode(found.stored, key: key)
       }
       guard let tree = try? await decoded.tree(of: found, handler) else { return nil }
       if let version { recent.keep([tree], storedBytes: found.valueCount, for: query, at: version) }
@@ -89,7 +89,7 @@ struct CachedObjectReader: ObjectReader {
           if let tree = try? await decoded.tree(of: object, handler) { trees.append(tree) }
         }
       } else {
-        trees = found.compactMap { try? codec.decode(StoredObject($0)) }
+        trees = found.compactMap { try? codec.decode($0.stored) }
       }
       if let version {
         let query = RecentReads.Query(resource: resource, namespace: namespace, name: nil)

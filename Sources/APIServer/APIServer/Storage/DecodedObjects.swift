@@ -30,7 +30,7 @@ final class DecodedObjects: Sendable {
     let codec = handler.registry.codec
     let key = Key(object: ObjectIdentifier(object), codec: ObjectIdentifier(codec))
     if let tree = state.withLock({ $0.entries[key]?.tree }) { return tree }
-    let tree = try await codec.convert(try codec.decode(StoredObject(object)), to: handler.served.kind)
+    let tree = try await codec.convert(try codec.decode(object.stored), to: handler.served.kind)
     state.withLock { state in
       if state.bytes > Self.maxBytes { state = ([:], 0) }
       state.entries[key] = Entry(object: object, codec: codec, tree: tree)

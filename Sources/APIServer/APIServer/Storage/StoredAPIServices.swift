@@ -50,7 +50,7 @@ struct StoredAPIServices: APIServiceStore {
     let suffix = Array(".\(group)".utf8)
     return items.contains { item in
       guard item.key.suffix(suffix.count).elementsEqual(suffix),
-        let spec = (try? handler.registry.codec.decode(StoredObject(item)))?["spec"]
+        let spec = (try? handler.registry.codec.decode(item.stored))?["spec"]
       else { return false }
       return spec.string(at: "group") == group
         && spec.array(at: "versions").contains { $0.string(at: "name") == version && $0.bool(at: "served") }
