@@ -17,7 +17,8 @@ final class RevisionGate: Sendable {
     mutating func take(where isDone: (Waiter) -> Bool) -> [CheckedContinuation<Bool, Never>] {
       let done = waiters.filter { isDone($0.value) }
       for id in done.keys { waiters[id] = nil }
-      return done.values.map(\.continuation)
+      // In the order of their arrival, so that a simulation replays.
+      return done.sorted { $0.key < $1.key }.map(\.value.continuation)
     }
   }
 
