@@ -110,7 +110,7 @@ def test_masters_export_every_metric_that_the_live_view_reads(running):
 
     page = running.members[0].get("/metrics")
 
-    assert "etcd_mvcc_put_total" in read
+    assert "etcd_debugging_mvcc_current_revision" in read
     assert read <= set(re.findall(r"^\w+", page, re.MULTILINE))
 
 
