@@ -1,6 +1,6 @@
 """Clients of the Kubernetes API that record what they see, and give it to `tern check history`.
 
-Sources/Tools/Checkers/API/APIHistoryReader.swift describes the lines. `TERN_HISTORY=directory` keeps them.
+Sources/Simulation/Checkers/API/APIHistoryReader.swift describes the lines. `TERN_HISTORY=directory` keeps them.
 """
 
 import collections

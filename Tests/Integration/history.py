@@ -1,5 +1,5 @@
 """What clients called and were answered, and what watchers were sent, as lines of JSON: the form that
-Sources/Tools/Checkers/History/HistoryWriter.swift documents."""
+Sources/Simulation/Checkers/History/HistoryWriter.swift documents."""
 
 import json
 

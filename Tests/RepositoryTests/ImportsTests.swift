@@ -11,8 +11,14 @@ import Testing
     "APIServer": ["Base", "Network", "Kubernetes", "EtcdClient", "EtcdAPI"],
     "Controllers": ["Base", "Network", "Kubernetes"],
     "Node": ["Base", "Network", "Kubernetes"],
-    "Tools": ["Base", "Network", "Store", "Kubernetes", "APIServer", "Controllers", "Node"],
-    "Commands": ["Base", "Network", "Store", "Kubernetes", "APIServer", "Controllers", "Node", "Tools"],
+    // What runs as root on every machine reaches neither the tools nor a simulator.
+    "Machine": ["Base", "Network", "Store", "Kubernetes", "APIServer", "Controllers", "Node"],
+    "Simulation": ["Base", "Network", "Store", "Kubernetes", "APIServer", "Controllers", "Node"],
+    "Tools": ["Base", "Network", "Store", "Kubernetes", "APIServer", "Controllers", "Node", "Machine"],
+    "Commands": [
+      "Base", "Network", "Store", "Kubernetes", "APIServer", "Controllers", "Node", "Machine", "Simulation",
+      "Tools",
+    ],
   ]
 
   /// Foundation costs memory and start-up time, and hides allocations.
@@ -54,7 +60,8 @@ import Testing
     }
 
     #expect(reached.contains("Raft"))
-    #expect(reached.filter { ["Kubernetes", "APIServer", "Controllers", "Node"].contains(groups[$0]) } == [])
+    let others = ["Kubernetes", "APIServer", "Controllers", "Node", "Machine"]
+    #expect(reached.filter { others.contains(groups[$0] ?? "") } == [])
   }
 
   @Test func `the registry can run in memory, without a network`() throws {

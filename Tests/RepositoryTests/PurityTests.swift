@@ -11,7 +11,7 @@ import Testing
     "Store/Keyspace/Model", "Store/Keyspace/Apply", "Store/Keyspace/Lease", "Store/Keyspace/Watch",
     "Store/EtcdClient/Balancing", "Store/EtcdClient/Retrying",
     "Store/EtcdClient/Watching/WatchResumption.swift", "Store/EtcdClient/Leasing/LeaseKeeping.swift",
-    "Network/HTTP2/HPACK", "Network/HTTP2/Frames", "Network/FailureDetection/Core", "Tools/Checkers",
+    "Network/HTTP2/HPACK", "Network/HTTP2/Frames", "Network/FailureDetection/Core", "Simulation/Checkers",
     "Network/ConnectionReset/Core", "Kubernetes/AddressAnnouncement/Packets",
     "APIServer/FloatingAddress/Core", "APIServer/MasterJoin/Core", "APIServer/KubeStorage/Health/Core",
     "APIServer/APIServer/Bootstrap/Core",
@@ -29,11 +29,11 @@ import Testing
     "Node/ContainerRuntime/Configuration", "Node/PodEnvironment/Volumes", "Node/PodEnvironment/Containers",
     "Node/PodEnvironment/Network", "Node/PodEnvironment/Credentials", "Network/SPDY",
     "Tools/StoreMonitor/Model", "Tools/KubeMonitor/Model", "Tools/KubeMonitor/View", "Tools/Top/Screen",
-    "Tools/MachineService/Core",
-    "Tools/MachineFailover/Core", "Tools/MachineCertificates/Core", "Tools/MachineSetup/Core",
-    "Tools/Doctor/Judgement", "Tools/MachineUpgrade/Core",
-    "Tools/MachineAdoption/Core",
-    "Tools/MachineBackup/Format", "Tools/MachineReset/Core",
+    "Machine/MachineService/Core",
+    "Tools/MachineFailover/Core", "Machine/MachineCertificates/Core", "Machine/MachineSetup/Core",
+    "Machine/Doctor/Judgement", "Machine/MachineUpgrade/Core",
+    "Machine/MachineAdoption/Core",
+    "Machine/MachineBackup/Format", "Machine/MachineReset/Core",
   ]
 
   private static let forbidden = [

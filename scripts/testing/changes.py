@@ -12,7 +12,7 @@ RUNTIME = "Kubernetes/ControllerRuntime Kubernetes/ComponentHost Kubernetes/Kube
 SERVER = "APIServer/APIServer APIServer/Registry"
 POD_NETWORK = (
     "Node/NodeNetwork Node/KubeProxy Node/ClusterDNS Node/NodeSupervisor Kubernetes/HostNetworking "
-    "Controllers/CloudController Tools/MachineSetup Tools/MachineService"
+    "Controllers/CloudController Machine/MachineSetup Machine/MachineService"
 )
 # The modules, as Group/Module or Group/*, whose changes each file of Tests/Integration should see.
 # Importers are not followed here, because everything leads to `tern`. A file that is not listed runs for
@@ -31,16 +31,16 @@ SUBJECTS = {
     "test_barrier.py": f"{STORE} {SERVER} APIServer/WatchCache APIServer/KubeStorage APIServer/KubeDiscovery",
     "test_benchmark_scripts.py": "",
     "test_cel_upstream.py": "",
-    "test_certs.py": "Tools/ClusterCertificates Network/* Commands/StoreCommands",
-    "test_check_history.py": "Tools/Checkers Commands/StoreCommands",
+    "test_certs.py": "Store/StoreCertificates Network/* Commands/StoreCommands",
+    "test_check_history.py": "Simulation/Checkers Commands/StoreCommands",
     "test_command_line.py": f"{COMMANDS} Base/CCrash Base/Host Network/LoadBalancer",
     "test_component_metrics.py": (
         f"{RUNTIME} Kubernetes/ComponentMetrics Base/Metrics APIServer/APIServer Controllers/Scheduler "
-        "Controllers/NetworkControllers Node/KubeProxy Node/ClusterDNS Tools/ScrapeTargets Tools/LocalCluster"
+        "Controllers/NetworkControllers Node/KubeProxy Node/ClusterDNS Kubernetes/ScrapeTargets Tools/LocalCluster"
     ),
     "test_concurrency.py": STORE,
     "test_control_plane_failover.py": f"{RUNTIME} Controllers/* Node/*",
-    "test_controller_manager.py": f"{RUNTIME} Tools/ControllerSet Commands/KubeCommands",
+    "test_controller_manager.py": f"{RUNTIME} Controllers/ControllerSet Commands/KubeCommands",
     "test_conversion_webhooks.py": "APIServer/ConversionWebhooks APIServer/Registry",
     "test_core_controllers.py": f"{RUNTIME} Controllers/CoreControllers Controllers/NetworkControllers",
     "test_cpu_priority.py": "Base/CScheduling Store/EtcdServer APIServer/FlowControl",
@@ -65,7 +65,7 @@ SUBJECTS = {
     "test_failover_machine.py": f"{COMMANDS} {RUNTIME} Tools/MachineFailover Tools/Dashboard Network/*",
     "test_http_face.py": "APIServer/APIServer APIServer/Forwarding Network/*",
     "test_dns.py": "Kubernetes/* Node/ClusterDNS Node/NodeSupervisor",
-    "test_joining.py": "APIServer/* Kubernetes/* Node/* Tools/JoinTokens",
+    "test_joining.py": "APIServer/* Kubernetes/* Node/* Machine/JoinTokens",
     "test_kill.py": "Store/Raft Store/WriteAheadLog Store/Keyspace Store/LMDB Store/Member",
     "test_kubeadm.py": "Store/EtcdFlags Store/MasterProcess Network/TLS",
     "test_kubectl.py": "APIServer/KubeDiscovery APIServer/Printers Controllers/*",
@@ -75,14 +75,14 @@ SUBJECTS = {
     "test_linearizability.py": "",
     "test_lists_and_watches.py": "APIServer/APIServer APIServer/WatchCache APIServer/KubeStorage",
     "test_lost_data.py": "Store/Member",
-    "test_machine_runtime.py": "Node/NodeSupervisor Tools/Images Commands/NodeCommands",
-    "test_machine_service.py": "Tools/MachineService Node/NodeSupervisor Base/CLinux",
+    "test_machine_runtime.py": "Node/NodeSupervisor Machine/Images Commands/NodeCommands",
+    "test_machine_service.py": "Machine/MachineService Node/NodeSupervisor Base/CLinux",
     "test_machine_certificates.py": "",
     "test_http2_transport.py": "",
-    "test_machine_setup.py": "Tools/MachineSetup Tools/MachineService Tools/MachineState Tools/JoinTokens",
+    "test_machine_setup.py": "Machine/MachineSetup Machine/MachineService Machine/MachineState Machine/JoinTokens",
     "test_machine_upgrade.py": "",
     "test_maintenance.py": STORE,
-    "test_master_tokens.py": "APIServer/MasterJoin APIServer/APIServer APIServer/Audit Tools/JoinTokens",
+    "test_master_tokens.py": "APIServer/MasterJoin APIServer/APIServer APIServer/Audit Machine/JoinTokens",
     "test_membership.py": f"{STORE} Tools/ClusterControl Commands/StoreCommands",
     "test_monitoring.py": STORE,
     "test_network_policies.py": "Node/NetworkPolicies Node/NFTables Node/KubeProxy Network/Netlink",
@@ -95,7 +95,7 @@ SUBJECTS = {
     "test_python_kubernetes.py": "APIServer/KubeDiscovery APIServer/WatchCache",
     "test_quotas.py": "APIServer/Admission Kubernetes/Quotas Controllers/PolicyControllers",
     "test_real_etcd.py": "APIServer/KubeStorage Store/EtcdClient Kubernetes/KubeObject",
-    "test_real_nodes.py": f"{COMMANDS} {RUNTIME} Node/* Tools/LocalNodes Tools/Images",
+    "test_real_nodes.py": f"{COMMANDS} {RUNTIME} Node/* Tools/LocalNodes Machine/Images",
     "test_real_nodes_faults.py": "",
     "test_real_nodes_up.py": "",
     "test_real_pods.py": "Node/*",
@@ -104,11 +104,11 @@ SUBJECTS = {
     "test_replica_options.py": "APIServer/APIServer APIServer/ServiceAllocation Commands/KubeCommands",
     "test_replicas.py": "APIServer/KubeStorage APIServer/WatchCache Store/EtcdClient",
     "test_run_e2e.py": "",
-    "test_scenarios.py": "Controllers/* Node/* Kubernetes/* Tools/ControllerSet",
+    "test_scenarios.py": "Controllers/* Node/* Kubernetes/* Controllers/ControllerSet",
     "test_scheduler_decisions.py": "Controllers/Scheduler Kubernetes/KubeHelpers",
-    "test_simulate.py": "Tools/Simulator Tools/SimulationRunner Tools/Checkers",
+    "test_simulate.py": "Simulation/StoreSimulator Simulation/SimulationRunner Simulation/Checkers",
     "test_simulate_cluster.py": "Controllers/* Node/* Kubernetes/* Tools/* Commands/SimulateCommands",
-    "test_subnets.py": f"{POD_NETWORK} Node/NetworkPolicies Tools/Doctor Tools/MachineReset",
+    "test_subnets.py": f"{POD_NETWORK} Node/NetworkPolicies Machine/Doctor Machine/MachineReset",
     "test_slow_leases.py": f"{RUNTIME} APIServer/AdmissionWebhooks",
     "test_takeover.py": "Controllers/WorkloadControllers Kubernetes/KubeHelpers Kubernetes/KubeTypes",
     "test_test_scripts.py": "",
@@ -132,9 +132,9 @@ SCRIPT_TESTS = {
 # The same as SUBJECTS for Tests/Compatibility: stored data, the command line, nodes and workloads.
 COMPATIBILITY_SUBJECTS = (
     f"{COMMANDS} Store/* Base/Metrics APIServer/APIServer APIServer/KubeStorage Kubernetes/KubeObject "
-    "Tools/FailoverTest Tools/LoadGenerator Tools/APILoadGenerator Tools/SimulationRunner "
+    "Tools/FailoverTest Tools/LoadGenerator Tools/APILoadGenerator Simulation/SimulationRunner "
     "Node/* Controllers/* Kubernetes/KubeTypes Kubernetes/KubeHelpers "
-    "Tools/MachineState Tools/MachineService Tools/MachineCertificates"
+    "Machine/MachineState Machine/MachineService Machine/MachineCertificates"
 )
 # The files of Tests/Integration that it uses.
 COMPATIBILITY_HARNESS = frozenset(

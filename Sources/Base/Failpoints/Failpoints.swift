@@ -1,4 +1,4 @@
-/// What happens at a `Failpoint`. In a build with `-DFAILPOINTS` the environment says it, as each process starts:
+/// What happens at a `Failpoint`. In a debug build, or one with `-DFAILPOINTS`, the environment says it:
 ///
 /// - `TERN_FAILPOINTS="log-after-sync=crash@3,peer-before-send=pause:200"`: at the N-th time that the point is
 ///   reached (1 where it isn't said) the process ends as by `kill -9` (`crash`), the thread waits for so many
@@ -9,7 +9,7 @@
 ///
 /// In every other build they do nothing and cost nothing.
 public enum Failpoints {
-  #if FAILPOINTS
+  #if DEBUG || FAILPOINTS
     public static let isPossible = true
 
     private static let orders = Orders.fromEnvironment()

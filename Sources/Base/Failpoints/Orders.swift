@@ -1,4 +1,4 @@
-#if FAILPOINTS
+#if DEBUG || FAILPOINTS
   internal import Glibc
   internal import Synchronization
 

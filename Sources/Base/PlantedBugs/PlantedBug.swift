@@ -66,7 +66,7 @@ public enum PlantedBug: String, CaseIterable, Sendable {
 }
 
 public enum Planted {
-  #if PLANTED_BUGS
+  #if DEBUG || PLANTED_BUGS
     /// Set once, before anything runs that asks.
     nonisolated(unsafe) private static var bug: PlantedBug?
 

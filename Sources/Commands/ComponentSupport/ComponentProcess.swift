@@ -4,7 +4,6 @@ package import ComponentHost
 package import ControllerRuntime
 import Host
 import KubeClient
-import KubeMonitor
 package import Logging
 
 /// The process of a subcommand that runs one component until SIGTERM or SIGINT.

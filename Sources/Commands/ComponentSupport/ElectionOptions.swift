@@ -2,7 +2,6 @@ package import ArgumentParser
 package import CommandSupport
 import ComponentHost
 import Glibc
-import KubeMonitor
 import KubeObject
 import MachineIdentity
 import PKI

@@ -1,5 +1,4 @@
 import ArgumentParser
-import ClusterCertificates
 import CommandSupport
 import Configuration
 import Glibc
@@ -9,6 +8,7 @@ import KubeObject
 import Logging
 import MachineCertificates
 import MachineState
+import StoreCertificates
 import StoreCommands
 
 /// `tern certs`: the certificates of this machine, or those of a store in a directory.

@@ -1,10 +1,10 @@
 import ArgumentParser
-import ClusterControl
 import CommandSupport
 import EtcdClient
 import LocalCluster
 import MachineState
 import NIOCore
+import StoreAdministration
 
 struct StatusCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

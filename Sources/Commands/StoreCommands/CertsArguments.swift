@@ -1,8 +1,8 @@
 package import ArgumentParser
-package import ClusterCertificates
 package import CommandSupport
 import Configuration
 import Host
+package import StoreCertificates
 
 /// The flags of `tern certs` that `tern-store` has too, and their work on a directory of certificates.
 package struct CertsArguments: ParsableArguments {

@@ -1,5 +1,5 @@
 import ArgumentParser
-import ClusterCertificates
+import StoreCertificates
 
 struct CertsCommand: ParsableCommand {
   static let configuration = CommandConfiguration(

@@ -9,11 +9,11 @@ struct CheckHistoryCommand: ParsableCommand {
     discussion: """
       Checks what clients observed against the log of revisions, as `tern simulate` does: linearizability, \
       and the guarantees of watches and leases. The file has one JSON object a line. \
-      Sources/Tools/Checkers/History/HistoryWriter.swift in Tern's source describes the format.
+      Sources/Simulation/Checkers/History/HistoryWriter.swift in Tern's source describes the format.
 
       A history of the Kubernetes API is recognized by its first line. Its writes and consistent reads must be \
       linearizable, its lists snapshots, and its watches without a gap, repeat or reordering. \
-      Sources/Tools/Checkers/API/APIHistoryReader.swift describes that format.
+      Sources/Simulation/Checkers/API/APIHistoryReader.swift describes that format.
 
       Prints each violation, and exits with 1 if there is one or the file is not a history.
       """)

@@ -1,8 +1,8 @@
 import ArgumentParser
-import ClusterControl
 import CommandSupport
 import Configuration
 import EtcdClient
+import StoreAdministration
 
 struct MemberCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

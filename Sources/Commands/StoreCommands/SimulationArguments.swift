@@ -4,7 +4,7 @@ import Glibc
 import Host
 import PlantedBugs
 import SimulationRunner
-import Simulator
+import StoreSimulator
 
 /// The flags of `simulate`, and the simulation of the store that they describe.
 package struct SimulationArguments: ParsableArguments {

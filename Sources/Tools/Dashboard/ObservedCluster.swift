@@ -1,4 +1,5 @@
 import ClusterControl
+import ComponentHost
 import Host
 import KubeMonitor
 import StoreMonitor

@@ -1,7 +1,7 @@
-import ClusterControl
 import EtcdAPI
 import EtcdClient
 import NIOCore
+import StoreAdministration
 
 /// Asks survivors all the time whom they follow, to see when a leader is suspected and another one elected.
 struct ElectionObserver: Sendable {

@@ -1,8 +1,8 @@
-import ClusterControl
 import EtcdAPI
 package import EtcdClient
 import Host
 import NIOCore
+import StoreAdministration
 
 /// The leader that all members follow.
 package struct Leadership {

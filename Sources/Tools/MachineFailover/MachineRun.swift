@@ -1,11 +1,11 @@
 import APICredentials
 import ClusterControl
+import ComponentHost
 package import Configuration
 package import EtcdClient
 import FailoverTest
 import Host
 import KubeClient
-import KubeMonitor
 import KubeObject
 import LocalNodes
 import Synchronization

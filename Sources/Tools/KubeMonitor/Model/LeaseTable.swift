@@ -1,3 +1,4 @@
+package import ComponentHost
 internal import KubeObject
 internal import KubeTypes
 

@@ -1,8 +1,8 @@
-import ClusterControl
+import ComponentHost
 import Configuration
 import KubeClient
-import KubeMonitor
 import KubeObject
+import StoreAdministration
 
 /// What the API says about the active components and the nodes.
 struct WorkloadSample: Sendable {

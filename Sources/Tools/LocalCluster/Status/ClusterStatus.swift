@@ -1,15 +1,16 @@
 import APICredentials
-package import ClusterControl
+import ClusterControl
+import ComponentHost
 package import Configuration
 package import EtcdClient
 import Glibc
 import Host
 import KubeClient
-import KubeMonitor
 import KubeObject
 import LocalNodes
 package import MachineState
 package import NIOCore
+package import StoreAdministration
 
 /// `tern status` for a cluster whose configuration is on this machine.
 package enum ClusterStatus {

@@ -1,7 +1,7 @@
-import ClusterCertificates
 import Configuration
 import Glibc
 import Host
+import StoreCertificates
 
 extension ClusterConfiguration {
   /// The addresses at which the store lets in anybody who can connect, without a certificate.

@@ -1,6 +1,6 @@
+import ComponentHost
 import Host
 import KubeClient
-import KubeMonitor
 import KubeObject
 import LocalNodes
 import NIOCore

@@ -1,9 +1,9 @@
 import APICredentials
 import ClusterControl
+import ComponentHost
 import Configuration
 import Host
 import KubeClient
-import KubeMonitor
 import KubeObject
 import LocalNodes
 

@@ -1,3 +1,4 @@
+import ComponentHost
 import ControllerRuntime
 import KubeClient
 import KubeObject

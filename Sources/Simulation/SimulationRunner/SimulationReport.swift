@@ -1,5 +1,5 @@
 import Reporting
-import Simulator
+import StoreSimulator
 
 /// The combined results of one or more seeds.
 package struct SimulationReport: Sendable {
@@ -15,7 +15,7 @@ package struct SimulationReport: Sendable {
   private(set) var acknowledged = 0
   private(set) var revisions = 0
   private(set) var events: UInt64 = 0
-  private(set) var faults: [Simulator.Fault: Int] = [:]
+  private(set) var faults: [StoreSimulator.Fault: Int] = [:]
   private(set) var coverage = Coverage()
   private(set) var failures: [Failure] = []
   private(set) var cpuSeconds = 0.0

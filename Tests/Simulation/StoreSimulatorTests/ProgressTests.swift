@@ -1,5 +1,5 @@
 import Foundation
-import Simulator
+import StoreSimulator
 import Testing
 
 @Suite(.serialized) struct `Simulated clusters that are slow` {

@@ -1,4 +1,3 @@
-internal import ClusterControl
 internal import Configuration
 internal import EtcdAPI
 internal import EtcdClient
@@ -13,6 +12,7 @@ internal import MachineService
 internal import MachineState
 internal import NIOCore
 internal import NodeSupervisor
+internal import StoreAdministration
 internal import Timing
 
 /// The observations of a machine that has joined.

@@ -1,4 +1,3 @@
-internal import ClusterControl
 internal import EtcdAPI
 internal import EtcdClient
 internal import FoundationEssentials
@@ -10,6 +9,7 @@ internal import KubeTypes
 package import MachineState
 internal import NIOCore
 internal import NIOPosix
+internal import StoreAdministration
 
 /// Reads the state of machines from the API, and from each master's own servers.
 package struct ClusterObserver: Sendable {

@@ -1,5 +1,5 @@
 import Host
-package import Simulator
+package import StoreSimulator
 import Synchronization
 
 /// Runs seeds, several at once, and collects their results.

@@ -43,7 +43,7 @@ package struct InstanceLease: Sendable {
     return parts.joined(separator: "_")
   }
 
-  static func prefix(for election: String) -> String { election + "." }
+  package static func prefix(for election: String) -> String { election + "." }
 
   /// Renews the Lease until the task is cancelled. `onFailure` is called once for the failures in a row.
   package func run(config: KubeConfig, userAgent: String, onFailure: (String) -> Void) async {

@@ -7,8 +7,8 @@ import PKI
 import TestSupport
 import Testing
 
-@testable import ClusterCertificates
 @testable import MachineCertificates
+@testable import StoreCertificates
 
 @Suite struct CARecordTests {
   private static let later: Int64 = 100

@@ -1,5 +1,5 @@
 import Foundation
-import Simulator
+import StoreSimulator
 import Testing
 
 /// Short runs of seeds that exposed a bug for which there is no scripted test, with the faults that the bug needed

@@ -1,6 +1,6 @@
-internal import ClusterCertificates
 internal import Host
 package import MachineState
+internal import StoreCertificates
 internal import Timing
 
 /// What `tern certs` is asked to change on a machine.

@@ -4,7 +4,7 @@ import HTTP2
 import SwiftProtobuf
 import Testing
 
-@testable import ClusterControl
+@testable import StoreAdministration
 
 @Suite("Status report")
 struct StatusReportTests {

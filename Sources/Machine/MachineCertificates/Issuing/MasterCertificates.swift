@@ -1,5 +1,4 @@
 internal import APICredentials
-internal import ClusterCertificates
 internal import Glibc
 internal import Host
 internal import HostNetworking
@@ -9,6 +8,7 @@ internal import MachineState
 internal import NodeCredentials
 internal import NodeSupervisor
 internal import PKI
+internal import StoreCertificates
 
 /// Issues a master's own certificates: those of its member, its API server, its components and its node.
 struct MasterCertificates {

@@ -2,7 +2,7 @@ import KubeObject
 import KubeTypes
 import Testing
 
-@testable import KubeMonitor
+@testable import ComponentHost
 
 @Suite struct InstanceLeaseTests {
   private let election = ObjectKey(namespace: "kube-system", name: "kube-scheduler")

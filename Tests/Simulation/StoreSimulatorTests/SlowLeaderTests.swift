@@ -1,5 +1,5 @@
 import Foundation
-import Simulator
+import StoreSimulator
 import Testing
 
 @Suite struct `Simulated clusters with adaptive timeouts` {
