@@ -9,7 +9,7 @@ package struct Finding: Sendable, Equatable, Encodable {
   }
 
   package let severity: Severity
-  /// One word, such as `clock`, which is also the row in docs/operating/troubleshooting.md.
+  /// One word, such as `clock`, which is also the row in docs/operate/troubleshooting.md.
   package let check: String
   /// What was observed, as a clause without a full stop. With `.ok` it is no problem.
   package let problem: String

@@ -203,7 +203,7 @@ struct AdoptionPlan {
       problems.append(
         "\(units.layout.encryptionFile) is not in use, but tern.service would use it. Remove it")
     }
-    notes.append("Secrets stay unencrypted at rest. docs/operating/encryption.md says how to change that.")
+    notes.append("Secrets stay unencrypted at rest. docs/secure/encryption.md says how to change that.")
   }
 
   private mutating func keepFlags(of role: Role) {

@@ -6,7 +6,7 @@ package import Kubelet
 
 /// The container runtime and the pods' volumes of one node, in memory. It responds to the kubelet as containerd and
 /// the node's disk do, and refuses what they refuse.
-/// `docs/operating/simulated-nodes.md` has the rules that its containers follow.
+/// `docs/start/local-cluster.md` has the rules that its containers follow.
 ///
 /// Invariant: no two sandboxes have the same address.
 package struct SimulatedRuntime: Sendable {
