@@ -107,7 +107,8 @@ package struct CertsArguments: ParsableArguments {
     }
     guard cluster.tls.client != nil || cluster.tls.peer != nil else {
       return """
-        \n\nTo use them, add this to cluster.conf. A running cluster moves in steps: see docs/operating/tls.md.
+        \n\nTo use them, add this to cluster.conf. A running cluster moves in steps: see \
+        docs/etcd/tls-and-users.md.
 
         [tls]
         directory = "\(path)"

@@ -16,7 +16,7 @@ enum EtcdData {
       `etcdctl snapshot save FILE` or, if etcd is gone, use member/snap/db of the most recent member as FILE. \
       Move etcd's data aside, and run on each member: tern snapshot restore FILE --name NAME \
       --initial-cluster LIST --initial-cluster-token TOKEN --data-dir \(directory). See \
-      docs/operating/migrating.md.
+      docs/etcd/migrating.md.
       """, status: .configuration)
   }
 

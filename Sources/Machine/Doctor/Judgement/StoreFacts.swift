@@ -91,8 +91,8 @@ struct StoreFacts: Sendable {
       Finding(
         .error, "alarms", "the store has raised the alarm \(alarm), and refuses writes",
         remedy: alarm == "NOSPACE"
-          ? "Compact, defragment and disarm the alarm, as under \"Quota\" in configuration.md."
-          : "Replace the member that differs, as under \"Diverging members\" in membership.md.")
+          ? "Compact, defragment and disarm the alarm, as under \"Quota\" in docs/etcd/recovery.md."
+          : "Replace the member that differs, as under \"Diverging members\" in docs/etcd/members.md.")
     }.orPassed("alarms", "none is raised")
   }
 

@@ -34,7 +34,7 @@ enum StoreAdditions {
   /// Says what would change if `new` took the place of `old`.
   static func differences(from old: ClusterConfiguration, to new: ClusterConfiguration) -> [String] {
     guard old.tls.client != nil, old.tls.peer != nil else {
-      return ["the store does not use TLS. Move it to TLS first, as docs/operating/tls.md describes"]
+      return ["the store does not use TLS. Move it to TLS first, as docs/etcd/tls-and-users.md describes"]
     }
     var found: [String] = []
     for (var was, will) in zip(old.members, new.members) {
