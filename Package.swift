@@ -38,8 +38,8 @@ let unoptimized: Set<String> = [
   "MachineCommands", "MachineFailover", "MachineIdentity", "MachineReset", "MachineService", "MachineSetup",
   "MachineState", "MachineUpgrade", "MasterJoin", "NodeCommands", "NodeCredentials",
   "NodeSupervisor", "NodeVolumes", "PluginRegistration", "Reporting", "ScrapeTargets", "SimulateCommands",
-  "SimulationRunner", "StoreAdministration", "StoreCertificates", "StoreCommands", "Top", "tern",
-  "tern-store",
+  "SimulationRunner", "StoreAdministration", "StoreCertificates", "StoreCommands", "Supervision", "Top",
+  "tern", "tern-store",
 ]
 
 func swiftSettings(of name: String) -> [SwiftSetting] {
@@ -210,6 +210,7 @@ let moduleTable = """
   Sources/Base/PlantedBugs:
   Sources/Base/Programs: Subprocess SystemPackage Timing
   Sources/Base/Reporting:
+  Sources/Base/Supervision: CLinux Host Logging Timing
   Sources/Base/Timing: HeapModule
   Sources/Commands/CommandSupport: ArgumentParser Configuration EtcdClient Host Logging Reporting TLS
   Sources/Commands/ComponentSupport: ArgumentParser CommandSupport ComponentHost ControllerRuntime Host
@@ -301,8 +302,8 @@ let moduleTable = """
     MachineBackup MachineCertificates MachineSetup MachineState NIOCore NIOPosix Netlink NetworkPolicies
     NodeNetwork NodeSupervisor PodEnvironment Programs ProtobufRPC
   Sources/Machine/MachineService: BootstrapTokens EtcdClient Host HostNetworking KubeClient KubeObject
-    KubeSchema KubeTypes Logging MachineCertificates MachineState MachineUpgrade NodeSupervisor PKI Programs
-    ScrapeTargets Timing
+    KubeSchema KubeTypes Logging MachineCertificates MachineState MachineUpgrade PKI Programs ScrapeTargets
+    Supervision Timing
   Sources/Machine/MachineSetup: BootstrapTokens Bytes CloudController Configuration Doctor EtcdAPI EtcdClient
     Host HostNetworking JoinTokens KubeClient KubeObject KubeSchema KubeTypes Logging MachineBackup
     MachineCertificates MachineIdentity MachineService MachineState MachineUpgrade MemberTable Monitoring
@@ -356,8 +357,8 @@ let moduleTable = """
     TLS Timing
   Sources/Node/NodeNetwork: AddressAnnouncement ComponentHost ControllerRuntime Host HostNetworking KubeClient
     KubeObject KubeSchema KubeTypes NIOCore Netlink Programs RawPackets Timing
-  Sources/Node/NodeSupervisor: BootstrapTokens CLinux CRI HTTP2 Host HostNetworking KubeClient KubeObject
-    KubeSchema KubeTypes Logging MachineIdentity NIOCore NIOPosix NodeCredentials PKI Programs ProtobufRPC
+  Sources/Node/NodeSupervisor: BootstrapTokens CRI HTTP2 Host HostNetworking KubeClient KubeObject KubeSchema
+    KubeTypes Logging MachineIdentity NIOCore NIOPosix NodeCredentials PKI Programs ProtobufRPC Supervision
     Timing
   Sources/Node/NodeVolumes: CLinux CSI ComponentHost ControllerRuntime HTTP2 Host KubeClient KubeObject
     KubeSchema KubeTypes Logging Metrics NIOCore PKI PluginRegistration Programs SwiftProtobuf VolumeManager
@@ -475,6 +476,7 @@ let moduleTable = """
   Tests/Base/MetricsTests: Metrics
   Tests/Base/ProgramsTests: Programs
   Tests/Base/ReportingTests: Reporting
+  Tests/Base/SupervisionTests: Supervision Timing
   Tests/Base/TimingTests: Timing
   Tests/Commands/CommandSupportTests: CommandSupport
   Tests/Controllers/BatchControllersTests: BatchControllers ControllerRuntime InMemoryCluster KubeHelpers

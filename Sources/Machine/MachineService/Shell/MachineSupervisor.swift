@@ -2,7 +2,7 @@ internal import Glibc
 internal import Host
 internal import Logging
 internal import MachineState
-internal import NodeSupervisor
+internal import Supervision
 internal import Synchronization
 
 /// Runs the roles of a machine as child processes, and restarts each that exits.

@@ -1,6 +1,7 @@
 internal import Glibc
 package import Host
 package import Logging
+internal import Supervision
 
 /// Runs the components of a node as child processes, and restarts them until SIGTERM or SIGINT.
 ///
