@@ -182,7 +182,7 @@ let moduleTable = """
     Metrics PKI TLS Timing WebhookClient
   Sources/APIServer/FloatingAddress: AddressAnnouncement Bytes CScheduling ConnectionReset EtcdAPI EtcdClient
     FailureDetection Host KubeObject LoadBalancer Logging NIOCore NIOPosix Netlink PKI RawPackets Sockets
-    SwiftProtobuf
+    SwiftProtobuf Timing
   Sources/APIServer/FlowControl: Bytes DequeModule HTTP Host KubeAccess KubeObject Metrics NIOCore NIOPosix
   Sources/APIServer/Forwarding: HTTP Host KubeObject KubeSchema NIOCore PKI RemoteCommand TLS Timing
   Sources/APIServer/KubeAccess: BootstrapTokens Bytes KubeObject KubeSchema Metrics PKI Timing
@@ -205,9 +205,10 @@ let moduleTable = """
   Sources/APIServer/WorkloadStrategies: Cron KubeObject KubePatch KubeSchema Regex TimeZones ValidationCore
   Sources/Base/Bytes: CChecksum
   Sources/Base/Failpoints:
-  Sources/Base/Host: CCrash Logging
+  Sources/Base/Host: CCrash Logging Primitives
   Sources/Base/Metrics:
   Sources/Base/PlantedBugs:
+  Sources/Base/Primitives:
   Sources/Base/Programs: Subprocess SystemPackage Timing
   Sources/Base/Reporting:
   Sources/Base/Supervision: CLinux Host Logging Timing
@@ -313,7 +314,7 @@ let moduleTable = """
   Sources/Machine/MachineUpgrade: Backup EtcdAPI EtcdClient Host KubeClient KubeObject KubeSchema KubeTypes
     Logging MachineState NIOCore NIOPosix Programs Reporting StoreAdministration Timing
   Sources/Network/ConnectionReset: NIOCore RawPackets
-  Sources/Network/FailureDetection: CScheduling Host Logging NIOCore NIOPosix Sockets
+  Sources/Network/FailureDetection: CScheduling Host Logging NIOCore NIOPosix Sockets Timing
   Sources/Network/HTTP: Bytes COpenSSL CZlib DequeModule HTTP2 Host NIOCore NIOPosix Sockets TLS
   Sources/Network/HTTP2: Bytes CZlib DequeModule NIOCore NIOHTTP1 NIOPosix Sockets TLS
   Sources/Network/LoadBalancer: FailureDetection HTTP Host NIOCore NIOPosix Netlink Sockets TLS Timing
@@ -474,6 +475,7 @@ let moduleTable = """
   Tests/Base/BytesTests: Bytes
   Tests/Base/HostTests: Host Logging
   Tests/Base/MetricsTests: Metrics
+  Tests/Base/PrimitivesTests: Primitives
   Tests/Base/ProgramsTests: Programs
   Tests/Base/ReportingTests: Reporting
   Tests/Base/SupervisionTests: Supervision Timing

@@ -5,6 +5,7 @@ internal import KubeStorage
 internal import Logging
 internal import Metrics
 internal import Synchronization
+internal import Timing
 internal import WatchCache
 
 /// Runs the checks that `Fitness` judges.

@@ -1,5 +1,6 @@
 import FailureDetection
 import KubeObject
+internal import Timing
 
 /// A standby's judgment of the holder that one record names.
 ///

@@ -1,4 +1,5 @@
 import Glibc
+import Primitives
 
 package enum Directories {
   /// Creates the directory and any missing parents.
@@ -8,9 +9,34 @@ package enum Directories {
       path += path.isEmpty || path.hasSuffix("/") ? String(part) : "/" + part
       guard mkdir(path, 0o700) != 0, errno != EEXIST else { continue }
       throw CommandFailure(
-        "cannot create directory \(path): \(String(cString: strerror(errno))). "
+        "cannot create directory \(path): \(errnoText(errno)). "
           + "Choose a writable directory in cluster.conf or with --data-dir.")
     }
+  }
+
+  /// Returns the names in a directory, sorted, without `.` and `..`. A directory that does not exist has none.
+  ///
+  /// Any other failure throws, so that no caller takes a directory that it cannot read for an empty one.
+  package static func names(in directory: String) throws(FileError) -> [String] {
+    guard let stream = opendir(directory) else {
+      let code = errno
+      if code == ENOENT { return [] }
+      throw FileError("list", directory, code: code)
+    }
+    defer { closedir(stream) }
+    var names: [String] = []
+    while true {
+      errno = 0
+      guard let entry = readdir(stream) else { break }
+      // An entry is only as long as its name, so copying all of `d_name` could read past the buffer.
+      let start = UnsafeRawPointer(entry) + (MemoryLayout<dirent>.offset(of: \.d_name) ?? 0)
+      let name = String(cString: start.assumingMemoryBound(to: CChar.self))
+      if name != ".", name != ".." { names.append(name) }
+    }
+    let code = errno
+    // A directory of /proc disappears with its process.
+    guard code == 0 || code == ENOENT || code == ESRCH else { throw FileError("list", directory, code: code) }
+    return names.sorted()
   }
 
   /// The directory's path from the root; as it was given where it can't be resolved.

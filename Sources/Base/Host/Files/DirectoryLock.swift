@@ -1,4 +1,5 @@
 import Glibc
+import Primitives
 
 /// An exclusive lock on a directory, held until this object is released or the process exits. Two processes
 /// that wrote to one WAL would corrupt it.
@@ -15,7 +16,7 @@ package final class DirectoryLock: Sendable {
     let descriptor = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0o644)
     guard descriptor >= 0 else {
       throw CommandFailure(
-        "cannot open \(path): \(String(cString: strerror(errno))). "
+        "cannot open \(path): \(errnoText(errno)). "
           + "Choose a writable directory in cluster.conf or with --data-dir.")
     }
     guard Self.acquire(descriptor) else {

@@ -1,4 +1,5 @@
 import Glibc
+import Primitives
 
 /// An operation on a file failed. The description names the operation, the file and the cause.
 package struct FileError: Error, Hashable, CustomStringConvertible {
@@ -19,11 +20,11 @@ package struct FileError: Error, Hashable, CustomStringConvertible {
     self.action = action
     self.path = path
     self.code = code
-    self.cause = cause ?? String(cString: strerror(code))
+    self.cause = cause ?? errnoText(code)
   }
 
   /// Describes one failed system call. The cause includes the error's number, which helps to diagnose a disk.
   package init(action: String, path: String, errno code: Int32) {
-    self.init(action, path, code: code, cause: "\(String(cString: strerror(code))) (errno \(code))")
+    self.init(action, path, code: code, cause: "\(errnoText(code)) (errno \(code))")
   }
 }

@@ -1,4 +1,5 @@
 import Glibc
+import Primitives
 
 /// Runs long work that blocks. Swift's global executor has one thread for each CPU, so on a machine with one CPU a
 /// task that blocks stops all others, including those that it may be waiting for.
@@ -10,7 +11,7 @@ package enum BlockingThread {
       let code = start { continuation.resume(with: Result(catching: body)) }
       guard code != 0 else { return }
       continuation.resume(
-        throwing: CommandFailure("cannot start a thread: \(String(cString: strerror(code)))"))
+        throwing: CommandFailure("cannot start a thread: \(errnoText(code))"))
     }
   }
 

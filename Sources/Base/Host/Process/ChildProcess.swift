@@ -1,5 +1,6 @@
 import CCrash
 import Glibc
+import Primitives
 
 /// Runs this executable again as a child process, in a session of its own, so that Ctrl-C in the terminal
 /// reaches only the parent. The child does not inherit ignored or blocked signals.
@@ -70,7 +71,7 @@ package enum ChildProcess {
     guard status == 0 else {
       let place = if case .appended(let path) = output { " with its output in \(path)" } else { "" }
       throw CommandFailure(
-        "cannot start \(executable)\(place): \(String(cString: strerror(status))). "
+        "cannot start \(executable)\(place): \(errnoText(status)). "
           + "Check that the path exists and that this user has permission.")
     }
     return process

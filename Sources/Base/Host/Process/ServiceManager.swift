@@ -1,5 +1,6 @@
 import Glibc
 package import Logging
+import Primitives
 
 /// The messages of sd_notify(3), by which a unit of `Type=notify` tells systemd its state.
 package enum ServiceManager {
@@ -12,7 +13,7 @@ package enum ServiceManager {
   package static func notify(_ state: State, logger: Logger) {
     guard let name = getenv("NOTIFY_SOCKET").map({ String(cString: $0) }), !name.isEmpty else { return }
     guard let code = send(state.rawValue, to: name) else { return }
-    logger.warning("cannot notify systemd at \(name): \(String(cString: strerror(code)))")
+    logger.warning("cannot notify systemd at \(name): \(errnoText(code))")
   }
 
   /// Returns the error code of a failure.

@@ -4,6 +4,9 @@ import Glibc
 package enum Clocks {
   package static func monotonicNanoseconds() -> UInt64 { nanoseconds(of: CLOCK_MONOTONIC) }
 
+  /// The monotonic clock, in the form that deciding code takes as its `now`.
+  package static var uptime: Duration { .nanoseconds(monotonicNanoseconds()) }
+
   package static func monotonicSeconds() -> Double { Double(monotonicNanoseconds()) / 1e9 }
 
   /// Nanoseconds since 1970.

@@ -1,3 +1,5 @@
+internal import Timing
+
 /// Decides when to ping a group of equivalent servers, and gives a `PeerVerdict` on each.
 ///
 /// All are pinged in one round, and one that does not respond is pinged again at each step, so that lost packets

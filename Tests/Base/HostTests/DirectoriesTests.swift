@@ -1,0 +1,22 @@
+import Glibc
+import Host
+import Testing
+
+@Suite struct DirectoriesTests {
+  @Test func `a directory lists its names in order`() throws {
+    var template = Array("/tmp/tern-directories-XXXXXX".utf8CString)
+    let directory = try template.withUnsafeMutableBufferPointer {
+      String(cString: try #require(mkdtemp(try #require($0.baseAddress))))
+    }
+    let names = [".hidden", "a", "b"]
+    defer { for path in names.map({ "\(directory)/\($0)" }) + [directory] { rmdir(path) } }
+    for name in names.reversed() { try Directories.create("\(directory)/\(name)") }
+
+    #expect(try Directories.names(in: directory) == names)
+  }
+
+  @Test func `an absent directory is empty, and one that cannot be listed is an error`() throws {
+    #expect(try Directories.names(in: "/absent/directory") == [])
+    #expect(throws: FileError.self) { try Directories.names(in: "/dev/null") }
+  }
+}
