@@ -26,7 +26,7 @@ from result_files import save_json
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 os.environ.setdefault("TERN", str(ROOT / ".build/release/tern"))
-sys.path.append(str(ROOT / "Tests/Integration"))
+sys.path.append(str(ROOT / "Tests/Integration/harness"))
 
 import control_plane  # type: ignore[import-not-found]  # noqa: E402
 import scenarios  # type: ignore[import-not-found]  # noqa: E402

@@ -16,7 +16,7 @@ import tempfile
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
-sys.path.append(str(HERE.parent / "Integration"))
+sys.path.append(str(HERE.parent / "Integration/harness"))
 
 import interface  # noqa: E402
 import isolation  # noqa: E402

@@ -1,6 +1,7 @@
 """The fixture of the formats that hold users, alarms and changed members. This program records it.
 
-    TERN=/path/to/tern PYTHONPATH=Tests/Integration .build-venv/bin/python Tests/Compatibility/system_data.py
+    export TERN=/path/to/tern PYTHONPATH=Tests/Integration/harness
+    .build-venv/bin/python Tests/Compatibility/system_data.py
 
 Never record it again: a later format gets a fixture of its own.
 """

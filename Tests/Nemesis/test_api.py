@@ -1,6 +1,6 @@
 """Three machines, each with a member and an API server, are killed, paused and cut off under load.
 
-It needs the whole program. Tests/Integration/test_api_history.py is the short form.
+It needs the whole program. Tests/Integration/api/test_api_history.py is the short form.
 """
 
 import contextlib

@@ -9,7 +9,7 @@ import re
 import sys
 import time
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "Integration"))
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "Integration/harness"))
 
 from cluster import Cluster  # noqa: E402
 from load import Load  # noqa: E402

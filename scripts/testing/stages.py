@@ -13,7 +13,7 @@ from swift_tests import PURE_MODULES, pattern
 
 PYTEST = [".build-venv/bin/python", "-m", "pytest", "-p", "no:cacheprovider"]
 INTEGRATION = "Tests/Integration"
-SIMULATE_TESTS = f"{INTEGRATION}/test_simulate.py"
+SIMULATE_TESTS = f"{INTEGRATION}/tools/test_simulate.py"
 DEBUG_TERN = os.environ.get("TERN") or str(ROOT / ".build/debug/tern")
 # The stage that makes DEBUG_TERN. A binary that the user names needs none.
 DEBUG_BUILD = [] if os.environ.get("TERN") else ["build"]
@@ -269,6 +269,8 @@ def check() -> list[Stage]:
     print(f"check: {len(changed)} files differ from {base}")
     print("check: Swift tests:", *sorted(selection.swift_modules) or ["none"])
     print("check: integration tests:", *map(os.path.basename, selection.integration_files or ["none"]))
+    if selection.slow_files:
+        print("check: these files also have slow tests, which `make test-deep` runs:", *selection.slow_files)
     print("check: the simulators are left to `make test`, and the store's faults to `make test-deep`")
 
     stages = []

@@ -4,7 +4,7 @@ import Testing
 
 @testable import ValidationRules
 
-/// The messages. Tests/Integration/test_addons.py compares verdicts and paths with kube-apiserver's.
+/// The messages. Tests/Integration/api/test_addons.py compares verdicts and paths with kube-apiserver's.
 @Suite("Validation rules of CRDs")
 struct SchemaRulesTests {
   /// A schema whose property `a` is an integer with this rule.

@@ -2,7 +2,7 @@ import Testing
 
 @testable import ClusterSimulator
 
-/// `Tests/Integration/test_simulate_cluster.py` runs whole seeds, and planted bugs test the invariants.
+/// `Tests/Integration/tools/test_simulate_cluster.py` runs whole seeds, and planted bugs test the invariants.
 @Suite struct SimulationTests {
   private var small: ScenarioOverrides {
     var overrides = ScenarioOverrides()

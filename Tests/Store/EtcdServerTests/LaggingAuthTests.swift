@@ -14,7 +14,7 @@ import Testing
   import Foundation
 #endif
 
-/// What a member does whose auth state is older than the cluster's. Tests/Integration/test_auth.py has the rest.
+/// What a member does whose auth state is older than the cluster's. Tests/Integration/store/test_auth.py has the rest.
 struct LaggingAuthTests {
   private static let key = TokenKey(number: 1, createdAt: 1 << 39, secret: Secret([1, 2, 3]))
   private static let setup: [AuthCommand] = [
