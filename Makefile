@@ -1,3 +1,4 @@
+# make masters       Build only the store, and run three masters with a live view. `make up` reuses that build.
 # make up            Build Tern and run a cluster on this machine, with a live view (ARGS="--detach").
 #                    As root its nodes run real containers; otherwise they are simulated.
 # make build         Build .build/release/tern.
@@ -22,11 +23,15 @@
 #                    With BASELINE=FILE, the burst of Deployments also runs on that optimized build of Tern.
 # make clean         Remove builds and downloaded tools.
 
-.PHONY: up build install package check test test-deep lint format clean
+.PHONY: masters up build install package check test test-deep lint format clean
 .PHONY: simulate planted failpoints crash-images nemesis test-guest fuzz bench
 
 PREFIX ?= /usr/local
 ROUNDS ?= 10
+
+masters:
+	scripts/build tern-masters
+	.build/release/tern-masters up $(ARGS)
 
 up: build
 	scripts/setup nodes
