@@ -4,10 +4,7 @@ import Testing
 
 @Suite struct DirectoriesTests {
   @Test func `a directory lists its names in order`() throws {
-    var template = Array("/tmp/tern-directories-XXXXXX".utf8CString)
-    let directory = try template.withUnsafeMutableBufferPointer {
-      String(cString: try #require(mkdtemp(try #require($0.baseAddress))))
-    }
+    let directory = "/tmp/tern-directories-\(UInt64.random(in: 0...UInt64.max))"
     let names = [".hidden", "a", "b"]
     defer { for path in names.map({ "\(directory)/\($0)" }) + [directory] { rmdir(path) } }
     for name in names.reversed() { try Directories.create("\(directory)/\(name)") }
