@@ -1,5 +1,5 @@
 # Prometheus alerts for Tern's masters. They expect one scrape job for each cluster, with "etcd" or "tern" in its
-# name, that scrapes only the masters. docs/operating/monitoring.md explains them.
+# name, that scrapes only the masters. docs/operate/monitoring.md explains them.
 groups:
   - name: tern-availability
     rules:

@@ -146,6 +146,7 @@ def test_completions_units_example_and_licenses_are_included(prefix):
     for name in ("LICENSE", "README.md", "cluster.conf.example", "licenses/swift-runtime.txt"):
         assert (prefix / "share/doc/tern" / name).stat().st_size > 0
     assert (prefix / "share/doc/tern/licenses/swift-nio/NOTICE.txt").exists()
+    assert (prefix / "share/doc/tern/monitoring/alerts.yaml").exists()
 
 
 def test_re2_is_bundled_with_its_license_and_finds_what_it_loads_beside_itself(prefix):

@@ -56,7 +56,7 @@ server.serve_forever()
 
 def documented_blocks():
     """Each block of the guide's first section, with the hosts that its comments name."""
-    page = (ROOT / "docs/operating/deploying.md").read_text()
+    page = (ROOT / "docs/start/high-availability.md").read_text()
     scripts = "".join(re.findall(r"```sh\n(.*?)```", page.split("\n## ")[1], re.DOTALL))
     blocks = re.findall(r"^# On (.*)\n((?:[^#\n].*\n)+)", scripts, re.MULTILINE)
     return [(PLACES[place], script) for place, script in blocks]

@@ -1,4 +1,4 @@
-"""The commands for Ingress and Gateway API in docs/operating/networking.md work as they are written.
+"""The commands for Ingress and Gateway API in docs/use/exposing-applications.md work as written.
 
 The image is made of conda-forge's program, and the Gateway API's CRDs are those of the reference data.
 """
@@ -35,7 +35,7 @@ def traefik_image():
     not TRAEFIK.exists() or not GATEWAY_API.exists(), reason=f"needs {TRAEFIK} and {GATEWAY_API}"
 )
 def test_traefik_serves_an_ingress_and_a_gateway():
-    page = (ROOT / "docs/operating/networking.md").read_text()
+    page = (ROOT / "docs/use/exposing-applications.md").read_text()
     section = page.split("\n## Ingress and Gateway API\n")[1].split("\n## ")[0]
     script = "".join(re.findall(r"```sh\n(.*?)```", section, re.DOTALL))
     (name,) = re.findall(r"image: (\S*traefik\S*)", script)

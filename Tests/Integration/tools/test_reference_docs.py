@@ -32,7 +32,7 @@ def test_the_kubelets_configuration_keys_are_listed():
     files = [file for file in files if file.name != "UnsupportedSettings.swift"]
     switches = [s for file in files for s in re.findall(r"(?s)switch key \{.*?default:", file.read_text())]
     labels = re.findall(r'case ((?:"[\w.]+"(?:, )?)+)', "".join(switches))
-    section = (ROOT / "docs/operating/nodes.md").read_text().split("## Configuration")[1].split("\n## ")[0]
+    section = (ROOT / "docs/reference/nodes.md").read_text().split("## Configuration")[1].split("\n## ")[0]
     cells = re.findall(r"(?m)^\| (`.*?) \|", section)
 
     assert labels
