@@ -1,4 +1,4 @@
-"""The cluster of docs/operating/separate-units.md, built by its commands as they are written."""
+"""The cluster of docs/etcd/separate-units.md, built by its commands as they are written."""
 
 import re
 
@@ -13,7 +13,7 @@ PLACES = {"each master": list(MASTERS), "each node": list(NODES), "master-1": ["
 
 def deploy(hosts: Hosts) -> list[str]:
     """Runs each block where its first line says, and returns their outputs."""
-    page = (ROOT / "docs/operating/separate-units.md").read_text()
+    page = (ROOT / "docs/etcd/separate-units.md").read_text()
     section = page.split("\n## Three masters and some nodes\n")[1].split("\n## ")[0]
     scripts = re.findall(r"```sh\n(.*?)```", section, re.DOTALL)
     return [hosts.run(PLACES[script.split("\n")[0].removeprefix("# On ")], script) for script in scripts]

@@ -1,4 +1,4 @@
-"""Runs the commands of docs/operating/separate-units.md as written, on five hosts that are namespaces."""
+"""Runs the commands of docs/etcd/separate-units.md as written, on five hosts that are namespaces."""
 
 import os
 import re

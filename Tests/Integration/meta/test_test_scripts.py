@@ -43,7 +43,7 @@ def test_test_data_selects_the_tests_that_import_its_reader():
 
 
 def test_a_page_or_a_script_selects_the_tests_that_read_it():
-    selection = changes.select_tests(ROOT, ["docs/operating/recovery.md", "scripts/run-e2e"])
+    selection = changes.select_tests(ROOT, ["docs/etcd/recovery.md", "scripts/run-e2e"])
     names = {Path(file).name for file in selection.integration_files}
     assert {"test_recovery_docs.py", "test_run_e2e.py"} <= names
     assert "test_kill.py" not in names and not selection.has_compatibility

@@ -1,4 +1,4 @@
-"""Runs the commands of docs/operating/recovery.md as they are written."""
+"""Runs the commands of docs/etcd/recovery.md as they are written."""
 
 import contextlib
 import fcntl
@@ -17,7 +17,7 @@ from polling import eventually
 
 pytestmark = pytest.mark.tern
 
-PAGE = (ROOT / "docs/operating/recovery.md").read_text()
+PAGE = (ROOT / "docs/etcd/recovery.md").read_text()
 
 
 def blocks(language):

@@ -18,7 +18,8 @@ def test_the_flag_reference_is_current():
 
 
 def test_each_default_gate_is_listed_once():
-    section = (ROOT / "docs/compatibility.md").read_text().split("### Feature gates")[1].split("\n#")[0]
+    page = (ROOT / "docs/reference/differences.md").read_text()
+    section = page.split("\n## Feature gates")[1].split("\n#")[0]
     gates = sorted(", ".join(re.findall(r"(?m)^\| (?!Gates )(.*?) \|", section)).split(", "))
 
     assert len(gates) == len(set(gates)) == 162
