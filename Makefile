@@ -6,8 +6,10 @@
 # make package       Build a .deb and a tarball in dist/.
 #
 # make check         Lint, build and test what differs from a commit (BASE=commit). Takes minutes.
-# make test          Run what every change must pass, as CI does (STAGES="unit integration"; STAGES=list).
-# make test-deep     Run the rest: release build, fresh seeds, faults, sanitizers, fuzzing, long runs (STAGES).
+# make test          Build, and run the unit and main integration tests (STAGES="unit integration"; STAGES=list).
+#                    STAGES=all adds what CI runs: real nodes, machines, failovers, and short fault tests.
+# make test-deep     Run the rest: release build, fresh seeds, faults, sanitizers, fuzzing, long runs.
+#                    It resumes where it stopped (STAGES=status reports).
 # make lint          Check formatting, and lint Python and shell files.
 # make format        Format Swift and Python files.
 #
@@ -74,8 +76,7 @@ failpoints:
 	scripts/failpoints $(ARGS)
 
 crash-images:
-	scripts/setup
-	swift build -c release --no-color-diagnostics --product crash-images
+	scripts/build crash-images
 	.build/release/crash-images $(ARGS)
 	.build/release/crash-images --faults
 

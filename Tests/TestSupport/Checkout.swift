@@ -16,8 +16,10 @@ package enum Checkout {
     return folder.hasPrefix("/") ? "\(folder)/\(path)" : "\(root.path)/\(folder)/\(path)"
   }
 
-  /// Whether a test that needs this file should run. In CI it always does, so that a missing file fails.
+  /// Whether a test that needs this file should run. In CI with the reference data it always does, so that
+  /// a missing file fails.
   package static func shouldTest(with path: String) -> Bool {
-    isCI || FileManager.default.fileExists(atPath: path)
+    FileManager.default.fileExists(atPath: isCI ? shared("") : path)
+      || FileManager.default.fileExists(atPath: path)
   }
 }

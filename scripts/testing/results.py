@@ -2,6 +2,7 @@
 
 import dataclasses
 import re
+from collections.abc import Callable, Mapping
 from pathlib import Path
 from xml.etree import ElementTree
 
@@ -16,6 +17,8 @@ class Counts:
     skips: tuple[str, ...] = ()
     # The name and the start of the message of each failed test, where the report has them.
     causes: tuple[str, ...] = dataclasses.field(default=(), compare=False)
+    # The time that each file's tests and fixtures took, where the report has it.
+    file_seconds: Mapping[str, float] = dataclasses.field(default_factory=dict, compare=False)
 
     def __add__(self, other: "Counts") -> "Counts":
         passed, failed = self.passed + other.passed, self.failed + other.failed
@@ -25,9 +28,9 @@ class Counts:
         skipped = f", {len(self.skips)} skipped" if self.skips else ""
         return f"{self.passed} passed, {self.failed} failed{skipped}"
 
-    def as_failures(self) -> "Counts":
-        """The same with each skipped test as a failed one."""
-        return Counts(self.passed, self.failed + len(self.skips))
+    def with_skips_as_failures(self, unless: Callable[[str], bool]) -> "Counts":
+        allowed = tuple(filter(unless, self.skips))
+        return Counts(self.passed, self.failed + len(self.skips) - len(allowed), allowed)
 
 
 def count_junit(report: Path) -> Counts:
@@ -35,7 +38,11 @@ def count_junit(report: Path) -> Counts:
     if not report.exists():
         return Counts()
     counts = Counts()
+    file_seconds: dict[str, float] = {}
     for case in ElementTree.parse(report).iter("testcase"):
+        # Such as api.test_audit, or api.test_audit.TestPolicy.
+        file = re.sub(r"(\btest_\w+).*", r"\1", case.get("classname", "")).replace(".", "/") + ".py"
+        file_seconds[file] = file_seconds.get(file, 0) + float(case.get("time", 0))
         if problems := case.findall("failure") + case.findall("error"):
             message = " ".join(problems[0].get("message", "").split())[:CAUSE_LENGTH]
             counts += Counts(failed=1, causes=(f"{case.get('name')}: {message}",))
@@ -44,7 +51,7 @@ def count_junit(report: Path) -> Counts:
         else:
             counts += Counts(passed=1)
     report.unlink()
-    return counts
+    return dataclasses.replace(counts, file_seconds=file_seconds)
 
 
 def count_swift(log: str) -> Counts:

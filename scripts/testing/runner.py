@@ -1,8 +1,8 @@
-"""Runs stages in two lanes and reports on them.
+"""Runs stages side by side, as far as they tolerate each other, and reports on them.
 
-Each lane runs its stages in order. The background lane has idle priority: it gets only the CPU time that the
-foreground leaves, so it suits work that needs no real time. A compiler's writes and memory traffic delay
-servers even at idle priority, so stages that run in real time begin only when all builds have ended.
+Two stages run at normal priority, and two more at idle priority. Those get only the CPU time that the others
+leave, which suits work that needs no real time. A compiler's writes and memory traffic delay servers even at
+idle priority, so stages that run in real time begin only when all builds have ended.
 """
 
 import contextlib
@@ -20,22 +20,30 @@ from results import Counts
 ROOT = Path(__file__).resolve().parents[2]
 LOGS = ROOT / ".build/test-logs"
 IS_CI = bool(os.environ.get("CI"))
-# Of a background stage that passed.
+REFERENCE_DATA = ROOT / (os.environ.get("TERN_REFERENCE_DATA") or "../shared")
+# The reason that tests give when they lack upstream's reference data.
+NO_REFERENCE_DATA = "../shared is not there"
+# For each of the two priorities.
+STAGES_AT_ONCE = 2
+# Of a stage that passed while another one's output was shown.
 SHOWN_LINES = 45
 # Of a stage's failed tests, in the summary.
 SHOWN_CAUSES = 5
+SHOWN_SLOW_FILES = 15
 
 
 @dataclasses.dataclass(frozen=True)
 class Stage:
+    # NAME, or NAME:PART for one of several parts that NAME selects together.
     name: str
     commands: Sequence[Sequence[str]]
     environment: Mapping[str, str] = dataclasses.field(default_factory=dict)
-    is_background: bool = False
-    # A build has normal priority in either lane. It must come before the real-time stages of its lane.
+    is_idle: bool = False
     is_build: bool = False
-    # Whether its tests have real timers or servers. It then has normal priority in either lane too.
+    # Whether its tests have real timers or servers.
     is_real_time: bool = False
+    # Real-time stages of one group may run beside each other. One without a group runs alone.
+    group: str | None = None
     # Stages that are selected with this one, and that must pass first.
     needs: Sequence[str] = ()
     # Stages that must end first if they are selected.
@@ -44,15 +52,22 @@ class Stage:
     count: Callable[[str], Counts] | None = None
     # For tests that the user has filtered.
     may_be_empty: bool = False
-    # It runs only if STAGES names it, or a stage that needs it.
-    is_on_request: bool = False
+    # Whether its failure ends the whole run at once.
+    is_vital: bool = False
+    # Whether it runs if STAGES is empty, and if STAGES is `all`.
+    is_usual: bool = True
+    is_in_all: bool = True
 
-    @property
-    def is_idle(self) -> bool:
-        return self.is_background and not (self.is_build or self.is_real_time)
+    def is_named(self, names: Sequence[str]) -> bool:
+        return self.name in names or self.name.partition(":")[0] in names
 
     def waits_for(self, other: "Stage") -> bool:
         return other.name in (*self.needs, *self.after) or (self.is_real_time and other.is_build)
+
+    def may_run_beside(self, other: "Stage") -> bool:
+        if self.is_real_time and other.is_real_time:
+            return self.group is not None and self.group == other.group
+        return True
 
 
 @dataclasses.dataclass
@@ -61,6 +76,8 @@ class Result:
     seconds: float = 0
     cpu_seconds: float = 0
     counts: Counts = dataclasses.field(default_factory=Counts)
+    # Since the run began.
+    started_at: float = 0
 
 
 def clock(seconds: float) -> str:
@@ -74,6 +91,11 @@ def become_idle() -> None:
         Path("/proc/self/autogroup").write_text("19")
 
 
+def is_allowed_skip(reason: str) -> bool:
+    """CI installs every tool, but the reference data is not part of the repository."""
+    return not IS_CI or (reason == NO_REFERENCE_DATA and not REFERENCE_DATA.is_dir())
+
+
 class Run:
     """A stage that has started. Its output goes to a file: a process left behind would keep a pipe open."""
 
@@ -82,7 +104,7 @@ class Run:
         self.began = time.monotonic()
         self.cpu_seconds = 0.0
         self.commands = list(stage.commands)
-        self.log = LOGS / f"{stage.name}.log"
+        self.log = LOGS / f"{stage.name.replace(':', '-')}.log"
         self.log.write_bytes(b"")
         self.shown_bytes = 0
         self.process = self.start_next()
@@ -90,7 +112,8 @@ class Run:
     def start_next(self) -> subprocess.Popen[bytes]:
         with self.log.open("ab") as log:
             return subprocess.Popen(
-                self.commands.pop(0),
+                # A program that is missing then fails its stage, and not the runner.
+                ["env", *self.commands.pop(0)],
                 cwd=ROOT,
                 env={**os.environ, "PYTHONUNBUFFERED": "1", **self.stage.environment},
                 stdin=subprocess.DEVNULL,
@@ -109,8 +132,6 @@ class Run:
     def poll(self) -> Result | None:
         """The result, once the last command has ended or one has failed."""
         pid, status, usage = os.wait4(self.process.pid, os.WNOHANG)
-        if not self.stage.is_background:
-            self.show_output()
         if pid == 0:
             return None
         code = self.process.returncode = os.waitstatus_to_exitcode(status)
@@ -125,7 +146,7 @@ class Run:
         no_tests_collected = 5  # pytest's exit code.
         if code != 0 and not (code == no_tests_collected and self.stage.may_be_empty):
             return f"exit code {code}"
-        if IS_CI and counts.skips:
+        if not all(map(is_allowed_skip, counts.skips)):
             return "tests were skipped, which CI does not allow"
         if self.stage.count and not self.stage.may_be_empty and not (counts.passed or counts.skips):
             return "no test ran"
@@ -142,10 +163,14 @@ class Run:
 
 def select(stages: Sequence[Stage], names: Sequence[str]) -> list[Stage]:
     """The named or else the usual stages, with those that they need. A stage needs only earlier ones."""
-    wanted = set(names) or {stage.name for stage in stages if not stage.is_on_request}
-    if unknown := wanted - {stage.name for stage in stages}:
+    if unknown := [name for name in names if name != "all" and not any(s.is_named([name]) for s in stages)]:
         known = " ".join(stage.name for stage in stages)
-        raise SystemExit(f"unknown stage in STAGES: {' '.join(sorted(unknown))}. The stages are: {known}")
+        raise SystemExit(f"unknown stage in STAGES: {' '.join(unknown)}. The stages are: {known}")
+    wanted = {
+        stage.name
+        for stage in stages
+        if stage.is_named(names) or ("all" in names and stage.is_in_all) or (not names and stage.is_usual)
+    }
     for stage in reversed(stages):
         if stage.name in wanted:
             wanted.update(stage.needs)
@@ -153,88 +178,124 @@ def select(stages: Sequence[Stage], names: Sequence[str]) -> list[Stage]:
 
 
 class Runner:
-    def __init__(self, stages: Sequence[Stage], setup_seconds: float) -> None:
+    def __init__(
+        self,
+        stages: Sequence[Stage],
+        setup_seconds: float,
+        on_result: Callable[[Stage, Result], None] = lambda *_: None,
+    ) -> None:
         self.began = time.monotonic() - setup_seconds
         self.stages = stages
+        self.on_result = on_result
         self.waiting = list(stages)
-        # By whether it is the background lane.
-        self.running: dict[bool, Run] = {}
-        self.results = {"setup": Result(seconds=setup_seconds)}
-        # Held back while a foreground stage is writing.
+        self.running: list[Run] = []
+        # The stage whose output is being shown. Reports of the others are held back until it ends.
+        self.shown: Run | None = None
         self.reports: list[str] = []
+        self.results = {"setup": Result(seconds=setup_seconds)}
 
     def run(self) -> bool:
         """Runs all stages, also after one has failed, and returns whether all passed."""
         LOGS.mkdir(parents=True, exist_ok=True)
         try:
             while self.waiting or self.running:
-                for is_background in (False, True):
-                    self.advance(is_background)
+                for run in list(self.running):
+                    if result := run.poll():
+                        self.finish(run, result)
+                vital = [
+                    stage.name for stage in self.stages if stage.is_vital and self.has_failed(stage.name)
+                ]
+                if vital:
+                    for stage in self.stages:
+                        self.results.setdefault(stage.name, Result(f"not run without {vital[0]}"))
+                    break
+                self.start_stages()
+                self.show()
                 time.sleep(0.1)
         finally:
-            for run in self.running.values():
+            for run in self.running:
                 run.interrupt()
         self.show_reports()
         return self.summarize()
 
-    def advance(self, is_background: bool) -> None:
-        if run := self.running.get(is_background):
-            if not (result := run.poll()):
-                return
-            del self.running[is_background]
-            self.finish(run, result)
-        if False not in self.running:
+    def has_failed(self, name: str) -> bool:
+        return name in self.results and self.results[name].failure is not None
+
+    def start_stages(self) -> None:
+        for stage in list(self.waiting):
+            if any(stage.waits_for(other) for other in self.stages if other.name not in self.results):
+                continue
+            if failed := [name for name in stage.needs if self.has_failed(name)]:
+                self.waiting.remove(stage)
+                self.results[stage.name] = Result(f"not run without {failed[0]}")
+                continue
+            peers = [run.stage for run in self.running if run.stage.is_idle == stage.is_idle]
+            if len(peers) < STAGES_AT_ONCE and all(map(stage.may_run_beside, peers)):
+                self.waiting.remove(stage)
+                self.running.append(Run(stage))
+
+    def heading(self, run: Run) -> str:
+        return f"\n=== {run.stage.name} (from {clock(run.began - self.began)})"
+
+    def show(self) -> None:
+        if self.shown is None:
             self.show_reports()
-        stage = next((stage for stage in self.waiting if stage.is_background == is_background), None)
-        if stage is None and not is_background:
-            # With its own work done, the foreground need not wait for the idle stages before this one.
-            stage = next((stage for stage in self.waiting if stage.is_real_time), None)
-        if stage is None:
-            return
-        if any(stage.waits_for(other) for other in self.stages if other.name not in self.results):
-            return
-        self.waiting.remove(stage)
-        if failed := [name for name in stage.needs if self.results[name].failure]:
-            self.results[stage.name] = Result(f"not run without {failed[0]}")
-            return
-        if not is_background:
-            print(f"\n=== {stage.name} (at {clock(time.monotonic() - self.began)})", flush=True)
-        self.running[is_background] = Run(dataclasses.replace(stage, is_background=is_background))
+            self.shown = next((run for run in self.running if not run.stage.is_idle), None)
+            if self.shown:
+                print(self.heading(self.shown), flush=True)
+        if self.shown:
+            self.shown.show_output()
 
     def finish(self, run: Run, result: Result) -> None:
+        self.running.remove(run)
+        result.started_at = run.began - self.began
         self.results[run.stage.name] = result
+        self.on_result(run.stage, result)
         outcome = f"FAILED ({result.failure})" if result.failure else "passed"
         line = f"=== {run.stage.name} {outcome} in {clock(result.seconds)}"
-        if run.stage.is_background:
+        if run is self.shown:
+            run.show_output()
+            print(line, flush=True)
+            self.shown = None
+        else:
             lines = run.log.read_text(errors="replace").splitlines()
             shown = lines if result.failure else lines[-SHOWN_LINES:]
-            self.reports.append("\n".join([f"\n=== {run.stage.name} (in the background)", *shown, line]))
-        else:
-            print(line, flush=True)
+            self.reports.append("\n".join([self.heading(run), *shown, line]))
 
     def show_reports(self) -> None:
         while self.reports:
             print(self.reports.pop(0), flush=True)
 
+    def show_slowest_files(self) -> None:
+        files = [
+            (seconds, file, name)
+            for name, result in self.results.items()
+            for file, seconds in result.counts.file_seconds.items()
+        ]
+        if files:
+            print("\nThe slowest test files:")
+        for seconds, file, name in sorted(files, reverse=True)[:SHOWN_SLOW_FILES]:
+            print(f"{clock(seconds):>7}  {file} ({name})")
+
     def summarize(self) -> bool:
-        print(f"\n{'stage':<20}{'time':>7}{'CPU':>7}  result")
-        background = {stage.name for stage in self.stages if stage.is_background}
+        self.show_slowest_files()
+        print(f"\n{'stage':<24}{'from':>7}{'time':>7}{'CPU':>7}  result")
+        idle = {stage.name for stage in self.stages if stage.is_idle}
         total = Counts()
         for name in ["setup", *(stage.name for stage in self.stages)]:
             result = self.results[name]
-            counts = result.counts.as_failures() if IS_CI else result.counts
+            counts = result.counts.with_skips_as_failures(unless=is_allowed_skip)
             outcome = [f"FAILED: {result.failure}" if result.failure else "ok"]
             outcome += [str(counts)] if counts != Counts() else []
-            label = f"{name} *" if name in background else name
-            print(
-                f"{label:<20}{clock(result.seconds):>7}{clock(result.cpu_seconds):>7}  {'; '.join(outcome)}"
-            )
+            label = f"{name} *" if name in idle else name
+            times = "".join(f"{clock(t):>7}" for t in (result.started_at, result.seconds, result.cpu_seconds))
+            print(f"{label:<24}{times}  {'; '.join(outcome)}")
             # A stage that fails without a failed test, such as a build, counts as one failure.
             total += counts + Counts(failed=int(bool(result.failure) and not counts.failed))
         cpu_seconds = sum(result.cpu_seconds for result in self.results.values())
-        print(f"{'total':<20}{clock(time.monotonic() - self.began):>7}{clock(cpu_seconds):>7}")
-        if background:
-            print("* beside the other stages; at idle priority, except for builds and real servers")
+        print(f"{'total':<31}{clock(time.monotonic() - self.began):>7}{clock(cpu_seconds):>7}")
+        if idle:
+            print("* at idle priority")
         for name, result in self.results.items():
             for reason in dict.fromkeys(result.counts.skips):
                 print(f"skipped in {name} ({result.counts.skips.count(reason)}): {reason}")

@@ -3,27 +3,37 @@
 import dataclasses
 import os
 import random
-import shutil
 from collections.abc import Sequence
+from pathlib import Path
 
-from changes import changed_files, default_base, select_tests
+from changes import changed_files, default_base, select_tests, swift_folders
 from results import count_junit, count_swift
 from runner import IS_CI, LOGS, ROOT, Stage
-from swift_tests import PURE_MODULES, pattern
+from swift_tests import PURE_MODULES, SECOND_PROCESS, pattern
 
 PYTEST = [".build-venv/bin/python", "-m", "pytest", "-p", "no:cacheprovider"]
 INTEGRATION = "Tests/Integration"
 SIMULATE_TESTS = f"{INTEGRATION}/tools/test_simulate.py"
+# The folders of Tests/Integration that `make test` runs.
+CORE_FOLDERS = ("store", "api", "controllers")
+# In these folders, tests with real nodes build machines that have the default timeouts, and fill two cores.
+MACHINE_FOLDERS = ("machines", "network")
+# Not `swift test`, which locks .build and plans the build again each time.
+SWIFT_TESTS = [str(ROOT / ".build/debug/ternPackageTests.xctest"), "--testing-library", "swift-testing"]
 DEBUG_TERN = os.environ.get("TERN") or str(ROOT / ".build/debug/tern")
-# The stage that makes DEBUG_TERN. A binary that the user names needs none.
-DEBUG_BUILD = [] if os.environ.get("TERN") else ["build"]
+# What the tests of DEBUG_TERN need. A binary that the user names needs no build.
+DEBUG_NEEDS = ["tools"] if os.environ.get("TERN") else ["build", "tools"]
 RELEASE_TERN = str(ROOT / ".build/release/tern")
 FAULTS_TERN = str(ROOT / ".build/faults/release/tern-store")
-# An empty value allows warnings, for a compiler that is newer than ours.
-STRICT = {"TERN_WARNINGS_AS_ERRORS": "1"} if os.environ.get("TERN_WARNINGS_AS_ERRORS", "1") else {}
+# None leaves it to the target. An empty value allows warnings, for a compiler that is newer than ours.
+WARNINGS_AS_ERRORS = os.environ.get("TERN_WARNINGS_AS_ERRORS")
+# The group of stages whose servers have long timeouts. Only root's tests have a network for each process.
+RELAXED = "relaxed" if os.geteuid() == 0 else None
 
 # A further build folder begins as a copy of the dependencies in .build.
-RESOLVE = Stage("resolve", [["swift", "package", "resolve"]])
+RESOLVE = Stage("resolve", [["swift", "package", "resolve"]], is_build=True)
+# It mostly waits for downloads, so it runs beside the build.
+TOOLS = Stage("tools", [["scripts/setup", "nemesis", "lint"]], is_build=True, is_vital=True)
 
 
 def setting(variable: str, default: int) -> str:
@@ -34,146 +44,169 @@ def pytest_stage(
     name: str,
     command: Sequence[str],
     needs: Sequence[str],
+    *,
+    group: str | None = None,
     may_be_empty: bool = False,
     **environment: str,
 ) -> Stage:
-    report = LOGS / f"{name}.xml"
+    report = LOGS / f"{name.replace(':', '-')}.xml"
     return Stage(
         name,
         [[*command, "-q", "--durations=5", f"--junitxml={report}"]],
         environment,
         is_real_time=True,
+        group=group,
         needs=needs,
         count=lambda _: count_junit(report),
         may_be_empty=may_be_empty,
     )
 
 
-def debug_build() -> Stage:
-    # In CI nobody uses a debugger, and nothing is built twice, so whole modules are compiled at once, which
-    # is much faster than incremental batches. The index store must stay: SwiftPM discovers tests from it.
-    flags = ["-wmo", "-num-threads", "1", "-disable-batch-mode", "-no-emit-module-separately-wmo"]
-    flags += ["-Xfrontend", "-disable-llvm-verify"]
-    if shutil.which("ld.lld"):
-        flags.append("-use-ld=lld")
-    options = ["-debug-info-format", "none", *(f"-Xswiftc={flag}" for flag in flags)] if IS_CI else []
-    # Not --build-tests, which would also build tools of our dependencies that nothing uses.
-    products = ["ternPackageTests", "tern"]
-    commands = [["scripts/build-apart", ".build", *options, "--product", product] for product in products]
-    return Stage("build", commands, STRICT, is_build=True)
+def debug_build(name: str, products: Sequence[str], is_strict: bool = IS_CI) -> Stage:
+    if WARNINGS_AS_ERRORS is not None:
+        is_strict = bool(WARNINGS_AS_ERRORS)
+    if is_strict and IS_CI:
+        # Nothing else uses CI's objects, so the compiler itself can refuse.
+        command = ["env", "TERN_WARNINGS_AS_ERRORS=1", "scripts/build-debug"]
+    else:
+        command = ["scripts/build-debug", *(["--refuse-warnings"] if is_strict else [])]
+    return Stage(name, [[*command, *products]], is_build=True)
 
 
 def unit_tests(modules: frozenset[str] | None = None) -> list[Stage]:
     """The stages for these Swift test modules; by default for all."""
-    pure = PURE_MODULES if modules is None else modules & PURE_MODULES
-    options = {"unit": ["--parallel", "--filter", pattern(pure)]} if pure else {}
-    if modules is None:
-        options["unit-serial"] = ["--no-parallel", "--skip", pattern(pure)]
-    elif modules - pure:
-        options["unit-serial"] = ["--no-parallel", "--filter", pattern(modules - pure)]
+    folders = swift_folders(ROOT)
+    known = frozenset(name for name in folders if name.endswith("Tests"))
+    wanted = known if modules is None else modules
+    pure = wanted & PURE_MODULES
+    second = frozenset(name for name in wanted - pure if folders[name].parent.name in SECOND_PROCESS)
+    first = wanted - pure - second
+    # As the rest of all tests, the first process also has any module that is not where we look.
+    rest = ["--skip", pattern(pure | second)] if modules is None else ["--filter", pattern(first)]
+    parts = [
+        ("unit", pure, ["--parallel", "--filter", pattern(pure)]),
+        ("unit-serial:1", first, ["--no-parallel", *rest]),
+        ("unit-serial:2", second, ["--no-parallel", "--filter", pattern(second)]),
+    ]
     return [
         Stage(
             name,
-            [["swift", "test", "--skip-build", *rest]],
-            STRICT,
-            is_real_time=name == "unit-serial",
-            needs=["build"],
+            [[*SWIFT_TESTS, *options]],
+            is_idle=name == "unit",
+            is_real_time=name != "unit",
+            group="unit-serial",
+            needs=["build", "tools"],
             count=count_swift,
         )
-        for name, rest in options.items()
+        for name, part, options in parts
+        if part
     ]
 
 
 def integration_tests(
-    arguments: Sequence[str], markers: str, is_filtered: bool
-) -> tuple[Stage, Stage, Stage]:
-    """The tests that may run beside each other, those with containers, and those marked `failover`."""
+    files: Sequence[str], arguments: Sequence[str], markers: str, is_filtered: bool
+) -> list[Stage]:
+    """Each test of these files that has the markers is in exactly one of the stages."""
+
+    def split(folders: Sequence[str]) -> tuple[list[str], list[str]]:
+        inside = [file for file in files if Path(file).parent.name in folders]
+        return inside, [file for file in files if file not in inside]
+
+    (core, others), (machines, containers) = split(CORE_FOLDERS), split(MACHINE_FOLDERS)
     # By file, because the tests of a file share a cluster. A worker waits half of its time, so there are more
     # workers than cores.
-    parallel = ["-n", setting("JOBS", min(len(os.sched_getaffinity(0)) + 1, 4)), "--dist", "loadfile"]
-    relaxed = [*PYTEST, *parallel, *arguments, "-m", f"not failover and not real_nodes and ({markers})"]
-    # In one process, because they share one cluster.
-    nodes = [*PYTEST, *arguments, "-m", f"real_nodes and ({markers})"]
-    failover = [*PYTEST, *arguments, "-m", f"failover and ({markers})"]
-    return (
-        pytest_stage("integration", relaxed, DEBUG_BUILD, may_be_empty=is_filtered, TERN=DEBUG_TERN),
+    workers = ["-n", setting("JOBS", min(len(os.sched_getaffinity(0)) + 1, 4)), "--dist", "loadfile"]
+    plain = "not failover and not real_nodes"
+    parts = [
+        ("integration:core", [*workers, *core] if core else [], plain, RELAXED),
+        # In one process, because they share one cluster.
+        ("nodes:containers", containers, "real_nodes and not failover", RELAXED),
+        ("integration:others", [*workers, *others] if others else [], plain, RELAXED),
+        ("nodes:machines", machines, "real_nodes and not failover", None),
+        ("failover", files, "failover", None),
+    ]
+    stages = [
         pytest_stage(
-            "nodes", nodes, DEBUG_BUILD, may_be_empty=is_filtered or os.geteuid() != 0, TERN=DEBUG_TERN
-        ),
-        pytest_stage("failover", failover, DEBUG_BUILD, may_be_empty=is_filtered, TERN=DEBUG_TERN),
-    )
+            name,
+            [*PYTEST, *selection, *arguments, "-m", f"{kind} and ({markers})"],
+            DEBUG_NEEDS,
+            group=group,
+            may_be_empty=is_filtered,
+            TERN=DEBUG_TERN,
+        )
+        for name, selection, kind, group in parts
+        if selection
+    ]
+    # The workers of both would be too many for the cores.
+    return [
+        dataclasses.replace(stage, after=["integration:core"])
+        if stage.name == "integration:others"
+        else stage
+        for stage in stages
+    ]
 
 
 def compatibility_tests() -> Stage:
     command = [*PYTEST, "-n", "2", "Tests/Compatibility", "-m", "not package"]
-    return pytest_stage("compatibility", command, DEBUG_BUILD, TERN=DEBUG_TERN)
+    return pytest_stage("compatibility", command, DEBUG_NEEDS, group=RELAXED, TERN=DEBUG_TERN)
 
 
 def test(arguments: Sequence[str]) -> list[Stage]:
-    """The debug build, and fixed seeds. `arguments` are the user's, for pytest."""
+    """The stages of `make test`, and those that CI adds with STAGES=all. `arguments` are for pytest."""
+    files = sorted(str(file.relative_to(ROOT)) for file in (ROOT / INTEGRATION).rglob("test_*.py"))
     if arguments:
         # pytest takes only the last -m, so the user's is merged with ours.
         markers = arguments[arguments.index("-m") + 1] if "-m" in arguments[:-1] else "slow or not slow"
-        integration, nodes, failover = integration_tests([INTEGRATION, *arguments], markers, is_filtered=True)
+        integration = integration_tests(files, arguments, markers, is_filtered=True)
     else:
-        files = [INTEGRATION, f"--ignore={SIMULATE_TESTS}"]
-        integration, nodes, failover = integration_tests(files, "not slow", is_filtered=False)
-    # `make test-deep` runs thousands of seeds on the release build.
-    simulate = [DEBUG_TERN, "simulate", "--first", "1", "--seeds", "30"]
-    build_faults = [["scripts/build-faults"]]
-    stages = [
-        RESOLVE,
-        Stage(
-            "build-faults",
-            build_faults,
-            is_background=True,
-            is_build=True,
-            needs=["resolve"],
-            is_on_request=True,
-        ),
-        Stage("lint", [["scripts/lint"]]),
-        debug_build(),
+        files.remove(SIMULATE_TESTS)
+        integration = integration_tests(files, [], "not slow", is_filtered=False)
+    core, containers, others, *alone = integration
+    usual = [
+        debug_build("build", ["ternPackageTests", "tern"]),
+        TOOLS,
         *unit_tests(),
-        integration,
-        nodes,
+        Stage("lint", [["scripts/lint"]], is_idle=True, needs=["tools"]),
+        core,
+    ]
+    programs = ["crash-images", *(folder.name for folder in ROOT.glob("Sources/*/tern-masters"))]
+    added = [
+        dataclasses.replace(debug_build("build-programs", programs), needs=["build"]),
+        containers,
         compatibility_tests(),
-        failover,
-        # The switches of these bugs are in the debug build.
-        Stage(
-            "planted-controllers",
-            [["scripts/planted-controllers"]],
-            {"TERN": DEBUG_TERN},
-            is_background=True,
-            needs=DEBUG_BUILD,
-        ),
-        Stage("simulate-short", [simulate], is_background=True, needs=DEBUG_BUILD),
+        others,
+        *short_fault_tests(arguments),
+        *alone,
     ]
-    # In CI nobody waits for the first results, so these use the CPU time that the last stages leave.
-    late = [stage for stage in stages if IS_CI and stage.name in ("unit", "lint")]
-    return [
-        *(stage for stage in stages if stage not in late),
-        *(dataclasses.replace(stage, is_background=True, after=["unit-serial"]) for stage in late),
-        *(dataclasses.replace(stage, is_on_request=True) for stage in store_faults(arguments)),
-    ]
-
-
-def fault_build_tests(arguments: Sequence[str]) -> list[Stage]:
-    return [
-        pytest_stage("simulate-command", [*PYTEST, SIMULATE_TESTS], ["build-faults"], TERN=FAULTS_TERN),
-        pytest_stage("failpoints", ["scripts/failpoints", *arguments], ["build-faults"], TERN=FAULTS_TERN),
-    ]
-
-
-def store_faults(arguments: Sequence[str]) -> list[Stage]:
-    """The short forms of the store's deep tests. Their optimized build does not fit into CI's time."""
-    faults = ["build-faults"]
     simulate = [FAULTS_TERN, "simulate", "--first", "1", "--seeds", "1200", "--complete"]
-    crash_images = [".build/faults/release/crash-images", "--images", "20000"]
+    on_request = [
+        dataclasses.replace(RESOLVE, after=["build", "build-programs"]),
+        Stage("build-faults", [["scripts/build-faults", "tern-store"]], is_build=True, needs=["resolve"]),
+        Stage("simulate", [simulate], is_idle=True, needs=["build-faults"]),
+    ]
     return [
-        Stage("simulate", [simulate], is_background=True, needs=faults),
-        Stage("crash-images", [crash_images], is_background=True, needs=faults),
-        *fault_build_tests(arguments),
-        pytest_stage("nemesis", ["scripts/nemesis", "-m", "not slow", *arguments], faults, TERN=FAULTS_TERN),
+        *usual,
+        *(dataclasses.replace(stage, is_usual=False) for stage in added),
+        *(dataclasses.replace(stage, is_usual=False, is_in_all=False) for stage in on_request),
+    ]
+
+
+def short_fault_tests(arguments: Sequence[str]) -> list[Stage]:
+    """The short forms of the deep tests, on the debug build, which has failpoints and planted bugs."""
+    simulate = [DEBUG_TERN, "simulate", "--first", "1", "--seeds", "30"]
+    crash_images = [".build/debug/crash-images", "--images", "2000"]
+    failpoints = ["scripts/failpoints", *arguments]
+    nemesis = ["scripts/nemesis", "-m", "not slow", *arguments]
+    planted = ["scripts/planted-controllers"]
+    return [
+        Stage("planted-controllers", [planted], {"TERN": DEBUG_TERN}, is_idle=True, needs=DEBUG_NEEDS),
+        Stage("simulate-short", [simulate], is_idle=True, needs=DEBUG_NEEDS),
+        Stage("crash-images", [crash_images], is_idle=True, needs=["build-programs"]),
+        pytest_stage(
+            "simulate-command", [*PYTEST, SIMULATE_TESTS], DEBUG_NEEDS, group=RELAXED, TERN=DEBUG_TERN
+        ),
+        pytest_stage("failpoints", failpoints, DEBUG_NEEDS, TERN=DEBUG_TERN),
+        pytest_stage("nemesis", nemesis, DEBUG_NEEDS, TERN=DEBUG_TERN),
     ]
 
 
@@ -185,45 +218,37 @@ def test_deep() -> list[Stage]:
     clusters += ["--seeds", setting("CLUSTER_SEEDS", 300)]
     crash_images = [".build/release/crash-images", "--seed", seed]
     planted_faults = [".build/release/crash-images", "--faults"]
-    release = [
-        ["scripts/build"],
-        ["scripts/build-apart", ".build", "-c", "release", "--product", "crash-images"],
-    ]
+    # As `make build` does, so that neither recompiles the other's objects. All other builds have folders of
+    # their own.
+    release = [["scripts/build"], ["scripts/build", "crash-images"]]
     tsan = ["scripts/build-apart", ".build/tsan", "--sanitize=thread", "--product", "tern-store"]
     benchmarks = ["swift", "build", "--package-path", "Benchmarks", "--target", "Micro"]
-    builds = [
-        Stage("release", release, STRICT),
-        Stage("build-tsan", [tsan], is_background=True, needs=["resolve"]),
-        Stage("benchmarks", [benchmarks], is_background=True),
-        # In .build, where the release build has compiled the dependencies.
-        Stage(
-            "build-fuzz",
-            [["scripts/fuzz", "--list"]],
-            {"TERN_BUILD_IN_PLACE": "1"},
-            is_background=True,
-            after=["resolve", "release"],
-        ),
-        # The upgrade test among the slow ones starts from it.
-        Stage("build-released", [["scripts/build-released"]], needs=["resolve"]),
-        Stage("build-faults", [["scripts/build-faults", "tern-store"]], needs=["resolve"]),
-    ]
+    builds = {
+        "release": release,
+        "build-faults": [["scripts/build-faults", "tern-store"]],
+        "build-tsan": [tsan],
+        "benchmarks": [benchmarks],
+        "build-fuzz": [["scripts/fuzz", "--list"]],
+        # The upgrade tests among the slow ones start from it.
+        "build-released": [["scripts/build-released"]],
+    }
     return [
         RESOLVE,
-        *(dataclasses.replace(stage, is_build=True) for stage in builds),
-        Stage(
-            "planted", [["scripts/planted"]], {"TERN_BUILT": "1"}, is_background=True, needs=["build-faults"]
-        ),
-        Stage("simulate", [announce, simulate], is_background=True, needs=["release"]),
-        Stage("simulate-cluster", [announce, clusters], is_background=True, needs=["release"]),
-        Stage(
-            "crash-images", [announce, crash_images, planted_faults], is_background=True, needs=["release"]
-        ),
-        *fault_build_tests([]),
+        *(Stage(name, commands, is_build=True, needs=["resolve"]) for name, commands in builds.items()),
+        Stage("planted", [["scripts/planted"]], {"TERN_BUILT": "1"}, is_idle=True, needs=["build-faults"]),
+        Stage("simulate", [announce, simulate], is_idle=True, needs=["release"]),
+        Stage("simulate-cluster", [announce, clusters], is_idle=True, needs=["release"]),
+        Stage("crash-images", [announce, crash_images, planted_faults], is_idle=True, needs=["release"]),
+        pytest_stage("simulate-command", [*PYTEST, SIMULATE_TESTS], ["build-faults"], TERN=FAULTS_TERN),
+        pytest_stage("failpoints", ["scripts/failpoints"], ["build-faults"], TERN=FAULTS_TERN),
         pytest_stage(
             "package", [*PYTEST, "Tests/Compatibility", "-m", "package"], ["release"], TERN=RELEASE_TERN
         ),
         pytest_stage(
-            "slow", [*PYTEST, INTEGRATION, "-m", "slow and not failover"], ["release"], TERN=RELEASE_TERN
+            "slow",
+            [*PYTEST, INTEGRATION, "-m", "slow and not failover"],
+            ["release", "build-released"],
+            TERN=RELEASE_TERN,
         ),
         Stage(
             "leaks",
@@ -242,6 +267,8 @@ def test_deep() -> list[Stage]:
             "fuzz",
             [["scripts/fuzz", "--seconds", setting("FUZZ_SECONDS", 10)]],
             {"TERN_FUZZ_BUILT": "1"},
+            # It fills all cores for a fixed time.
+            is_real_time=True,
             needs=["build-fuzz"],
         ),
         pytest_stage(
@@ -271,18 +298,22 @@ def check() -> list[Stage]:
     print("check: integration tests:", *map(os.path.basename, selection.integration_files or ["none"]))
     if selection.slow_files:
         print("check: these files also have slow tests, which `make test-deep` runs:", *selection.slow_files)
-    print("check: the simulators are left to `make test`, and the store's faults to `make test-deep`")
+    print("check: the simulators and the store's faults are left to `.ci/run` and `make test-deep`")
 
-    stages = []
-    if {".swift-format", "ruff.toml", "mypy.ini", "scripts/lint", "scripts/lint-requirements.txt"} & {
-        *changed
-    }:
-        stages.append(Stage("lint", [["scripts/lint"]]))
+    stages = [debug_build("build", ["ternPackageTests", "tern"], is_strict=True), TOOLS]
+    lint_settings = {
+        ".swift-format",
+        "ruff.toml",
+        "mypy.ini",
+        "scripts/lint",
+        "scripts/lint-requirements.txt",
+    }
+    if lint_settings & {*changed}:
+        stages.append(Stage("lint", [["scripts/lint"]], is_build=True, needs=["tools"]))
     elif files := [file for file in changed if (ROOT / file).is_file() and not (ROOT / file).is_symlink()]:
-        stages.append(Stage("lint", [["scripts/lint", *files]]))
-    stages += [debug_build(), *unit_tests(selection.swift_modules)]
-    if selection.integration_files:
-        stages += integration_tests(selection.integration_files, "not slow", is_filtered=True)
+        stages.append(Stage("lint", [["scripts/lint", *files]], is_build=True, needs=["tools"]))
+    stages += unit_tests(selection.swift_modules)
+    stages += integration_tests(selection.integration_files, [], "not slow", is_filtered=True)
     if selection.has_compatibility:
         stages.append(compatibility_tests())
     return stages

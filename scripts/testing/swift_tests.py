@@ -80,6 +80,10 @@ PURE_MODULES = frozenset(
     }
 )
 
+# The serial tests run as two processes, and the second has these folders of Tests. Modules that share a range
+# of ports, or the machine's cgroups, must stay in one process.
+SECOND_PROCESS = ("Store", "Node")
+
 
 def pattern(modules: frozenset[str]) -> str:
     """Matches the tests of these modules, for `swift test --filter` and `--skip`."""

@@ -25,7 +25,9 @@ CRDS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
 POLICY_BINDINGS = "/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicybindings"
 RULE_CASES = yaml.safe_load((DATA / "validation_rules.yaml").read_text())
 
-needs_addons = pytest.mark.skipif(not ADDONS, reason=f"no add-ons in {FOLDER}")
+needs_addons = pytest.mark.skipif(
+    not ADDONS, reason=f"no add-ons in {FOLDER}" if REFERENCE_DATA.is_dir() else "../shared is not there"
+)
 
 
 def objects(addon):
@@ -41,7 +43,8 @@ def crds(addon):
 
 
 def addons(*quick):
-    return [pytest.param(name, marks=[] if name in quick else [pytest.mark.slow]) for name in ADDONS]
+    """Never empty, so that `needs_addons` gives the reason for a skip."""
+    return [pytest.param(name, marks=[] if name in quick else [pytest.mark.slow]) for name in ADDONS or quick]
 
 
 @pytest.fixture(scope="module")

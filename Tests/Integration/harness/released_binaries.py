@@ -1,6 +1,8 @@
-"""The binaries of earlier releases, which scripts/build-released builds."""
+"""Earlier releases, which scripts/build-released builds, and a stand-in for the next."""
 
 import os
+import re
+import subprocess
 
 from cluster import ROOT
 
@@ -11,3 +13,24 @@ def released(version):
     binary = os.path.abspath(os.environ.get(VARIABLES[version], ROOT / ".build/released" / version / "tern"))
     assert os.path.exists(binary), "run scripts/build-released"
     return binary
+
+
+def version_of(program):
+    return subprocess.check_output([program, "--version"], text=True).strip()
+
+
+def next_release(program, folder):
+    """A copy of the program with another commit or, if it was built without one, as a later release."""
+    version = version_of(program)
+    commit = re.search(r"commit (.+)\)", version)
+    old, new = (commit[1], "f" * len(commit[1])) if commit else (version, version[:-1] + "9")
+    copy = folder / "tern"
+    copy.write_bytes(program.read_bytes().replace(f"{old}\0".encode(), f"{new}\0".encode()))
+    copy.chmod(0o755)
+    assert version_of(copy) != version
+    return copy
+
+
+def install(hosts, names, program):
+    """As with a package, running processes keep the old file. A shared mount would pass the next one on."""
+    hosts.run(names, f"mount --bind --make-private {program} /run/bin/tern")

@@ -12,16 +12,12 @@ from deploying_guide import MASTERS
 from machine_cluster import ADMIN_KUBECONFIG, MachineCluster
 from namespace_hosts import Hosts, network_of
 from polling import eventually
-from released_binaries import released
+from released_binaries import install, next_release, released, version_of
 from steady_requests import deploy_service, steady_requests
 
 pytestmark = [pytest.mark.slow, pytest.mark.real_nodes, pytest.mark.timeout(1500)]
 
 KUBECTL = f"kubectl --kubeconfig {ADMIN_KUBECONFIG}"
-
-
-def version_of(program):
-    return subprocess.check_output([program, "--version"], text=True).strip()
 
 
 def executable(path, content):
@@ -32,20 +28,9 @@ def executable(path, content):
 
 @pytest.fixture(scope="module")
 def next_program(tmp_path_factory):
-    """The program with another commit or, if it was built without one, as a later release."""
-    version = version_of(tern_binary())
-    commit = re.search(r"commit (.+)\)", version)
-    old, new = (commit[1], "f" * len(commit[1])) if commit else (version, version[:-1] + "9")
-    content = Path(tern_binary()).read_bytes().replace(f"{old}\0".encode(), f"{new}\0".encode())
-    program = executable(tmp_path_factory.mktemp("next") / "tern", content)
-    assert version_of(program) != version
+    program = next_release(Path(tern_binary()), tmp_path_factory.mktemp("next"))
     yield program
     program.unlink()
-
-
-def install(hosts, names, program):
-    """As with a package, running processes keep the old file. A shared mount would pass the next one on."""
-    hosts.run(names, f"mount --bind --make-private {program} /run/bin/tern")
 
 
 def upgrade(hosts, flags=""):

@@ -2,7 +2,10 @@
 
 import dataclasses
 import importlib
+import os
 import re
+import shutil
+import subprocess
 import sys
 from pathlib import Path
 
@@ -15,8 +18,9 @@ sys.path.append(str(ROOT / "scripts/testing"))
 import changes
 import runner
 import stages
+from passes import Passes
 from results import Counts, count_junit, count_swift
-from runner import Runner, Stage
+from runner import Result, Runner, Stage
 from swift_tests import PURE_MODULES
 
 
@@ -89,28 +93,44 @@ def test_swift_tests_whose_lines_are_missing_are_counted():
     assert count_swift(log + "✔ Test run with 60 tests in 2 suites passed after 1.0 seconds.") == Counts(60)
 
 
-@pytest.mark.parametrize(("binary", "builds"), [("", ["build"]), ("/usr/bin/tern", [])])
+def selected(*names):
+    return [stage.name for stage in runner.select(stages.test([]), names)]
+
+
+@pytest.mark.parametrize(("binary", "builds"), [("/usr/bin/tern", []), ("", ["build"])])
 def test_a_named_binary_is_tested_without_a_build(monkeypatch, binary, builds):
     monkeypatch.setenv("TERN", binary)
-    names = ["integration", "nodes", "failover"]
+    importlib.reload(stages)
 
-    selected = runner.select(importlib.reload(stages).test([]), names)
-
-    assert [stage.name for stage in selected] == builds + names
+    assert selected("nodes") == [*builds, "tools", "nodes:containers", "nodes:machines"]
 
 
-def test_the_fault_build_is_made_only_for_a_stage_that_is_named():
-    def selected(*names):
-        return [stage.name for stage in runner.select(stages.test([]), names)]
+def test_ci_runs_make_test_and_every_kind_of_check_on_the_debug_build():
+    kinds = {name.partition(":")[0] for name in selected("all")}
 
-    assert "integration" in selected() and "build-faults" not in selected()
-    assert selected("failpoints") == ["resolve", "build-faults", "failpoints"]
+    assert set(selected()) < set(selected("all"))
+    assert {"nodes", "failover", "compatibility", "failpoints", "crash-images", "nemesis"} <= kinds
+    assert "build-faults" not in kinds
+    assert selected("simulate") == ["resolve", "build-faults", "simulate"]
 
 
-def test_the_deep_tests_have_each_stage_that_ci_leaves_out():
-    left_out = {stage.name for stage in stages.test([]) if stage.is_on_request}
+def test_each_integration_file_is_in_one_stage_for_each_kind_of_test():
+    commands = [stage.commands[0] for stage in runner.select(stages.test([]), ["all"])]
+    files = sorted(str(file.relative_to(ROOT)) for file in ROOT.glob("Tests/Integration/**/test_*.py"))
 
-    assert left_out and left_out <= {stage.name for stage in runner.select(stages.test_deep(), [])}
+    for kind in ("not failover and not real_nodes", "real_nodes and not failover", "failover"):
+        words = [word for command in commands if f"{kind} and (not slow)" in command for word in command]
+        assert sorted([stages.SIMULATE_TESTS, *(word for word in words if word.endswith(".py"))]) == files
+
+
+def test_each_swift_test_is_in_one_process():
+    def runs(command, module):
+        return bool(re.match(command[-1], f"{module}.Suite/test()")) == (command[-2] == "--filter")
+
+    commands = [stage.commands[0] for stage in stages.unit_tests()]
+
+    for module in [*changes.swift_folders(ROOT), "UnknownTests"]:
+        assert sum(runs(command, module) for command in commands) == 1, module
 
 
 @pytest.fixture
@@ -128,41 +148,66 @@ def run(monkeypatch, tmp_path):
 
 def test_a_failed_stage_stops_only_the_stages_that_need_it(run, tmp_path):
     assert run(
-        Stage("build", [["true"], ["false"]], is_background=True),
+        Stage("build", [["true"], ["false"]]),
         Stage("tests", [["true"]], needs=["build"]),
         Stage("other", [["touch", "ran"]], after=["build"]),
     ) == (False, {"build": "exit code 1", "tests": "not run without build"})
     assert (tmp_path / "ran").exists()
 
 
+def test_a_vital_stage_that_fails_ends_the_others(run):
+    assert run(Stage("build", [["sleep", "600"]]), Stage("tools", [["no-such-program"]], is_vital=True)) == (
+        False,
+        {"tools": "exit code 127", "build": "not run without tools"},
+    )
+
+
 @pytest.mark.parametrize("make_stages", [lambda: stages.test([]), stages.test_deep], ids=["test", "deep"])
-def test_all_builds_end_before_the_first_stage_in_real_time(run, tmp_path, make_stages):
+def test_real_time_stages_follow_all_builds_and_overlap_only_within_a_group(run, tmp_path, make_stages):
+    known = {stage.name: stage for stage in make_stages()}
+
     def stand_in(stage):
-        script = "echo test >>order" if stage.is_real_time else ""
-        if stage.is_build:
-            script = f"sleep {int(stage.is_background)}; echo build >>order"
-        return dataclasses.replace(stage, commands=[["sh", "-c", script]], count=None)
+        script = f"echo begin {stage.name} >>order; sleep 0.2; echo end {stage.name} >>order"
+        # On a busy machine, a stage at idle priority could wait for minutes.
+        commands = [["sh", "-c", script]]
+        return dataclasses.replace(stage, commands=commands, count=None, is_idle=False)
 
-    assert run(*map(stand_in, make_stages())) == (True, {})
+    assert run(*map(stand_in, known.values())) == (True, {})
 
-    assert re.fullmatch(r"(build\n)+(test\n)+", (tmp_path / "order").read_text())
+    running, builds = set(), {name for name, stage in known.items() if stage.is_build}
+    for event, name in map(str.split, (tmp_path / "order").read_text().splitlines()):
+        if event == "end":
+            running.discard(name)
+            builds.discard(name)
+        elif known[name].is_real_time:
+            assert not builds
+            assert all(known[name].group and known[other].group == known[name].group for other in running)
+            running.add(name)
 
 
-def test_a_free_foreground_takes_a_real_time_stage_that_waits_behind_an_idle_one(run):
-    assert run(
-        Stage(
-            "idle",
-            [["timeout", "30", "sh", "-c", "until test -e ran; do sleep 0.1; done"]],
-            is_background=True,
-        ),
-        Stage("servers", [["touch", "ran"]], is_background=True, is_real_time=True),
-    ) == (True, {})
+def test_stages_of_one_group_run_at_once(run):
+    def meet(own, other):
+        script = f"touch {own}; until test -e {other}; do sleep 0.1; done"
+        return Stage(own, [["timeout", "60", "sh", "-c", script]], is_real_time=True, group="relaxed")
+
+    assert run(meet("a", "b"), meet("b", "a")) == (True, {})
 
 
 @pytest.mark.parametrize("is_ci", [False, True])
 def test_a_skip_fails_only_in_ci(run, is_ci):
     stage = Stage("tests", [["true"]], count=lambda _: Counts(passed=1, skips=("no helm",)))
     assert run(stage, is_ci=is_ci)[0] is not is_ci
+
+
+@pytest.mark.parametrize("has_folder", [False, True])
+def test_ci_skips_tests_of_the_reference_data_only_without_its_folder(
+    run, monkeypatch, tmp_path, capsys, has_folder
+):
+    monkeypatch.setattr(runner, "REFERENCE_DATA", tmp_path if has_folder else tmp_path / "missing")
+    stage = Stage("tests", [["true"]], count=lambda _: Counts(passed=1, skips=(runner.NO_REFERENCE_DATA,)))
+
+    assert run(stage, is_ci=True)[0] is not has_folder
+    assert "skipped in tests (1): ../shared is not there" in capsys.readouterr().out
 
 
 def test_a_stage_without_tests_fails(run):
@@ -178,3 +223,96 @@ def test_the_summary_says_why_a_test_failed(run, tmp_path, capsys):
     run(Stage("tests", [["false"]], count=lambda _: count_junit(report)))
 
     assert "failed in tests: test_a: no leader" in capsys.readouterr().out
+
+
+def test_the_summary_lists_the_slowest_files(run, tmp_path, capsys):
+    times = [("api.test_a", 50), ("store.test_b", 70), ("api.test_a.TestMore", 40)]
+    cases = "".join(f'<testcase classname="{name}" time="{seconds}"/>' for name, seconds in times)
+    (tmp_path / "report.xml").write_text(f"<testsuite>{cases}</testsuite>")
+
+    run(Stage("tests", [["true"]], count=lambda _: count_junit(tmp_path / "report.xml")))
+
+    assert "1:30  api/test_a.py (tests)\n   1:10  store/test_b.py (tests)\n" in capsys.readouterr().out
+
+
+class Checkout:
+    STAGES = [Stage("build", []), Stage("first", [], needs=["build"]), Stage("second", [], needs=["build"])]
+
+    def __init__(self, folder):
+        self.root, self.file = folder / "checkout", folder / "passes.json"
+        subprocess.run(["git", "init", "--quiet", self.root], check=True)
+        self.commit()
+
+    def commit(self):
+        identity = ["-c", "user.name=Test", "-c", "user.email=test@example.com"]
+        assert changes.git(self.root, *identity, "commit", "--allow-empty", "--message=Next")
+
+    def record(self, **failures):
+        passes = Passes(self.root, self.file)
+        for stage in self.STAGES:
+            passes.record(stage, Result(failures.get(stage.name)))
+
+    def remaining(self):
+        return [stage.name for stage in Passes(self.root, self.file).remaining(self.STAGES)]
+
+
+def test_the_deep_tests_resume_until_the_commit_or_their_extent_changes(tmp_path, monkeypatch):
+    checkout = Checkout(tmp_path)
+
+    checkout.record(second="exit code 1")
+    assert checkout.remaining() == ["build", "second"]
+    checkout.record()
+    assert checkout.remaining() == []
+    checkout.record(first="exit code 1")
+    assert checkout.remaining() == ["build", "first"]
+
+    monkeypatch.setenv("SEEDS", "17")
+    assert checkout.remaining() == ["build", "first", "second"]
+    checkout.record()
+    passed = Passes(checkout.root, checkout.file).version
+    checkout.commit()
+    assert checkout.remaining() == ["build", "first", "second"]
+    report = Passes(checkout.root, checkout.file).report(checkout.STAGES)
+    assert re.search(f"^second +{passed}$", report, re.M) and "0 of 3 stages" in report
+
+
+def test_a_pass_with_changed_files_counts_for_no_commit(tmp_path):
+    checkout = Checkout(tmp_path)
+    passes = Passes(checkout.root, checkout.file)
+
+    (checkout.root / "edit").touch()
+    checkout.record()
+    passes.record(checkout.STAGES[0], Result())
+    (checkout.root / "edit").unlink()
+    passes.record(checkout.STAGES[1], Result())
+
+    assert checkout.remaining() == ["build", "first", "second"]
+
+
+def test_a_warning_is_refused_only_on_request_and_also_after_an_earlier_build(tmp_path):
+    (tmp_path / "scripts").mkdir()
+    for name in ("build-debug", "build-apart", "build-jobs"):
+        shutil.copy(ROOT / "scripts" / name, tmp_path / "scripts")
+    source, swift = tmp_path / "Sources/A.swift", tmp_path / "swift"
+    source.parent.mkdir()
+    source.write_text("warning: unused")
+    # Like the compiler, it warns only of a file that has changed.
+    swift.write_text(f"""#!/bin/sh
+        echo "$@" >>flags
+        [ -e built ] && [ ! {source} -nt built ] || echo "{source}:1:1: $(cat {source})"
+        touch -r {source} built""")
+    swift.chmod(0o755)
+
+    def builds(*flags):
+        environment = {**os.environ, "PATH": f"{tmp_path}:{os.environ['PATH']}", "TERN_BUILD_JOBS": "1"}
+        return (
+            subprocess.run([tmp_path / "scripts/build-debug", *flags, "tern"], env=environment).returncode
+            == 0
+        )
+
+    assert builds()
+    assert not builds("--refuse-warnings")
+    assert not builds("--refuse-warnings")
+    source.write_text("")
+    assert builds("--refuse-warnings")
+    assert len(set((tmp_path / "flags").read_text().splitlines())) == 1
