@@ -31,8 +31,10 @@ package enum Output: Sendable {
   /// relies on them, but the log ends at `last`. The member must stop, and must never vote with this data
   /// again.
   case lostEntries(last: LogIndex, promised: LogIndex)
-  /// The leader has another entry at this index than the one that this member knows to be committed. The member
-  /// must stop serving its data.
+  /// The leader has another entry at this index than the one that this member knows to be committed, so the member
+  /// no longer follows it. The operator should learn of that.
+  case leaderRejected(at: LogIndex)
+  /// A quorum has followed the rejected leader. The member must stop serving its data.
   case historyDiverged(at: LogIndex)
 }
 

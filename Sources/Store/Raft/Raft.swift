@@ -41,6 +41,7 @@ package struct Raft: Sendable {
   var silentLeader: SilentLeader?
   /// The last term whose leader has shown that it has all of this member's committed entries.
   var checkedTerm: Term = 0
+  var conflict: HistoryConflict?
   private(set) var slowMembers: Set<MemberID> = []
   /// Responses that wait for a write to become durable, oldest first.
   var deferred: [Deferred] = []

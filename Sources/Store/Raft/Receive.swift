@@ -16,6 +16,7 @@ extension Raft {
       break
     }
     if message.term < hardState.term { return respondToStale(message, from: sender) }
+    if handleInConflict(message, from: sender) { return }
     if message.term > hardState.term {
       guard message.content.comesFromLeader || log.membership.contains(sender) else { return }
       adopt(message.term)

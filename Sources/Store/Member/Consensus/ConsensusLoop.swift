@@ -415,6 +415,12 @@ final class ConsensusLoop: @unchecked Sendable {
     case .membershipChanged: break
     case .lostEntries(let last, let promised):
       parts.onFatal(LostEntries(last: last, promised: promised))
+    case .leaderRejected(let index):
+      logger.error(
+        """
+        ignoring a leader that lacks an entry that this member committed. A member's data was probably put back \
+        to an older copy. Start all members: those whose data differs from the majority's then stop
+        """, metadata: ["index": "\(index)"])
     case .historyDiverged(let index):
       fence(
         Divergence(

@@ -18,6 +18,11 @@ extension Raft {
     }
   }
 
+  /// Whether a log that ends at `last` may have every committed entry (§5.4.1).
+  private func isUpToDate(_ last: LogPosition) -> Bool {
+    (last >= log.lastPosition && last.term != conflict?.term) || Planted.has(.votesForShorterLog)
+  }
+
   mutating func handlePreVote(_ request: VoteRequest, term: Term, from candidate: MemberID) {
     if protectsLeader {
       let declined = DeclinedPreVote(candidate: candidate, request: request, term: term, at: now)
@@ -25,9 +30,7 @@ extension Raft {
       return respondToPreVote(false, term: term, to: candidate)
     }
     guard !isVotePending else { return respondToPreVote(false, term: term, to: candidate) }
-    let isGood =
-      term >= hardState.term
-      && (request.lastPosition >= log.lastPosition || Planted.has(.votesForShorterLog))
+    let isGood = term >= hardState.term && isUpToDate(request.lastPosition)
     if Planted.has(.deafToPreVotes), case .preCandidate = state { return }
     if isGood, !outranks(candidate, with: request.lastPosition) {
       respondToPreVote(true, term: term, to: candidate)
@@ -96,7 +99,7 @@ extension Raft {
       guard request.isTransfer || !protectsLeader else { return }
       adopt(term)
     }
-    let isGood = request.lastPosition >= log.lastPosition || Planted.has(.votesForShorterLog)
+    let isGood = isUpToDate(request.lastPosition)
     if isGood, case .preCandidate(let own) = state, own.election == nil {
       becomeFollower(of: nil, until: own.deadline)
     }

@@ -31,22 +31,9 @@ extension Raft {
   }
 
   /// How far a new follower's log is known to match the leader's. Committed entries count only once the leader has
-  /// shown that it has them. If it has others (see `checkHistory`), it would take them for acknowledged.
+  /// shown that it has them. If it has others (see `HistoryConflict`), it would take them for acknowledged.
   var initialAgreement: LogIndex {
     checkedTerm == hardState.term || log.term(at: committed) == hardState.term ? committed : 0
-  }
-
-  /// Returns false, and reports it, if this position of the leader's log contradicts a committed entry.
-  ///
-  /// LeaderCompleteness rules that out, unless a voter's disk was put back to an older copy. Suppose that A and B
-  /// commit index 10 in term 2, and B then forgets it and elects C. C writes another index 10 in term 3. If A
-  /// followed C, the two would serve different data as linearizable.
-  mutating func checkHistory(has position: LogPosition) -> Bool {
-    guard position.index <= committed else { return true }
-    // Terms never decrease, so no compacted entry had a higher term than the last one.
-    let matches = log.term(at: position.index).map { $0 == position.term } ?? (position.term <= log.cut.term)
-    if !matches { outputs.append(.historyDiverged(at: position.index)) }
-    return matches
   }
 
   /// Returns the entries, or nil if their indexes or terms are such that no correct leader would send them.

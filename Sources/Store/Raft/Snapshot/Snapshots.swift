@@ -17,18 +17,18 @@ extension Raft {
 
   mutating func snapshotReceived(_ descriptor: SnapshotDescriptor, from leader: MemberID, term: Term) {
     // Ignore stale and malformed snapshots, including one whose index leaves no room for another entry.
-    guard term >= hardState.term, leader != id, descriptor.position.term <= term,
+    guard term >= hardState.term, term != conflict?.term, leader != id, descriptor.position.term <= term,
       descriptor.position.index < .max - 1
     else { return }
     if term > hardState.term { adopt(term) }
     if case .leader = state { return }
     hear(leader: leader)
-    guard installing == nil else { return }
     let position = descriptor.position
+    guard installing == nil, checkHistory(has: position) else { return }
     if position.index > committed, !log.agrees(with: position) { return install(descriptor) }
     // This member already has every entry that the snapshot covers. The snapshot only proves them committed,
     // and need not be installed.
-    let agreed = max(state.follower?.agreed ?? 0, position.index, committed)
+    let agreed = max(state.follower?.agreed ?? 0, position.index)
     state.follower?.agreed = agreed
     followCommit(position.index)
     tellPosition()

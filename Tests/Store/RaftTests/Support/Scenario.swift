@@ -112,6 +112,7 @@ struct Scenario {
     case .installSnapshot(let descriptor): install(descriptor, on: name)
     case .lostEntries(let last, let promised):
       answers["promise of \(name)"] = "lost: ends at \(last), promised \(promised)"
+    case .leaderRejected(let index): answers["leader of \(name)"] = "rejected at \(index)"
     case .historyDiverged(let index): answers["history of \(name)"] = "diverged at \(index)"
     case .proposalAccepted, .statusChanged, .membershipChanged: break
     }

@@ -119,7 +119,8 @@ struct World {
     case .installSnapshot(let descriptor): install(descriptor, on: id)
     case .lostEntries(let last, let promised):
       violations.append("AckedIsDurable: \(id) ends at \(last) and has acknowledged \(promised)")
-    case .historyDiverged(let index): violations.append("LeaderCompleteness: \(id) differs at \(index)")
+    case .leaderRejected(let index), .historyDiverged(let index):
+      violations.append("LeaderCompleteness: \(id) differs at \(index)")
     case .proposalAccepted, .proposalRefused, .statusChanged, .membershipChanged, .membershipRefused: break
     }
   }
