@@ -48,7 +48,7 @@ extension WriteAheadLog {
     shared.segments[1] = segment
     let log = WriteAheadLog(
       storage: storage, options: options, supply: supply, shared: shared,
-      writer: LogWriter(
+      writer: PendingBatches(
         options: options, state: LogState(), active: segment, offset: options.blockBytes, nextBatch: 1,
         previousChecksum: 0, isProven: true))
     return (
@@ -82,7 +82,7 @@ extension WriteAheadLog {
     for segment in segments { shared.segments[segment.header.sequence] = segment }
     let log = WriteAheadLog(
       storage: storage, options: options, supply: supply, shared: shared,
-      writer: LogWriter(
+      writer: PendingBatches(
         options: options, state: recovery.state, active: active, offset: recovery.end,
         nextBatch: recovery.nextBatch, previousChecksum: recovery.previousChecksum,
         isProven: recovery.isProven))

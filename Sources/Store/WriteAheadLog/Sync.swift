@@ -37,7 +37,7 @@ extension WriteAheadLog {
     writer.clear()
   }
 
-  private func write(_ batch: LogWriter.Batch) throws(LogError) {
+  private func write(_ batch: PendingBatches.Batch) throws(LogError) {
     guard var segment = writer.active else { throw .closed }
     let length = Recovery.padded(batch.range.count, options.blockBytes)
     if writer.isFull || length > segment.header.endOfBatches - writer.offset {
@@ -67,7 +67,7 @@ extension WriteAheadLog {
   }
 
   /// The batch is durable: readers may have it.
-  private func publish(_ batch: LogWriter.Batch, in segment: Segment, at offset: Int, _ length: Int) {
+  private func publish(_ batch: PendingBatches.Batch, in segment: Segment, at offset: Int, _ length: Int) {
     shared.withLock { shared in
       if batch.isReset { shared.index.removeAll() }
       for at in batch.runs {

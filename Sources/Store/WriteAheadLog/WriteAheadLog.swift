@@ -16,11 +16,11 @@ package final class WriteAheadLog: @unchecked Sendable {
   let options: LogOptions
   let supply: SegmentSupply
   let shared: Mutex<SharedLog>
-  var writer: LogWriter
+  var writer: PendingBatches
 
   init(
     storage: any LogStorage, options: LogOptions, supply: SegmentSupply, shared: consuming SharedLog,
-    writer: consuming LogWriter
+    writer: consuming PendingBatches
   ) {
     self.storage = storage
     self.options = options

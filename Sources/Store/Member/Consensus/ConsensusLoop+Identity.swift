@@ -8,26 +8,8 @@ internal import Raft
 internal import Reconfiguration
 internal import Synchronization
 
-/// The progress of this member's admission, and the refusals that it has logged.
-struct AdmissionState {
-  /// The peers that have recorded this directory under its initial ID.
-  var admittedBy: Set<MemberSlot> = []
-  /// How many of them there were when the wait was last logged.
-  var loggedCount: Int?
-  /// The seconds since the start, or since the last handshake that suggested an existing cluster.
-  var quietTicks = 0
-  /// The last directory that was refused in each slot, so that each is logged once.
-  var refusedIncarnations: [MemberID: UInt64] = [:]
-  /// Configured slots that the membership lacks, so that each is logged once.
-  var strangers: Set<MemberID> = []
-}
-
 /// Carries out what `HandshakeRules` and `JoinStep` decide about the peers' data directories and this one.
 extension ConsensusLoop {
-  /// The time that a member with data gets to show itself, before a majority bootstraps without it. It covers one
-  /// attempt to connect and shake hands.
-  private static let bootstrapGraceTicks = 3
-
   var membershipState: Hello.MembershipState {
     if identity.hasInitialID, !identity.isAdmitted { return .bootstrapping }
     let applied = parts.applier.appliedMembership.withLock { $0 }
@@ -95,9 +77,7 @@ extension ConsensusLoop {
   private func refuseDirectory(of peer: MemberID, _ state: Hello.MembershipState, _ incarnation: UInt64)
     -> Welcome
   {
-    if state != .bootstrapping,
-      admission.refusedIncarnations.updateValue(incarnation, forKey: peer.placeholder) != incarnation
-    {
+    if state != .bootstrapping, admission.noteRefusal(of: peer, incarnation: incarnation) {
       logger.error(
         "rejected peer: its data directory is not the one recorded for it",
         metadata: ["peer": "\(name(of: peer))"])
@@ -106,7 +86,7 @@ extension ConsensusLoop {
   }
 
   private func refuseStranger(_ peer: MemberID) -> Welcome {
-    if admission.strangers.insert(peer.placeholder).inserted {
+    if admission.noteStranger(peer) {
       logger.error(
         """
         ignoring a member in cluster.conf that is not part of the initial cluster. Members cannot be \
@@ -138,25 +118,25 @@ extension ConsensusLoop {
   private func mayVoteAsFounder() -> Bool {
     let founders = parts.configuration.initialVoters
     let links = peers.links.filter { founders.contains($0.slot.initialID) }
-    admission.admittedBy.formUnion(links.filter(vouches).map(\.slot))
-    let count = admission.admittedBy.count
-    let needed = DataIdentity.admissionsNeeded(members: founders.count, quorum: founders.count / 2 + 1)
-    if count >= needed { return true }
-    if admission.quietTicks >= Self.bootstrapGraceTicks, !lineages.peers.values.contains(where: \.hasHistory),
-      lineage?.isNewMajority(with: links.compactMap(\.peer).map { lineages.peers[$0] }) == true
-    {
+    let isNewMajority =
+      !lineages.hasHistory
+      && lineage?.isNewMajority(with: links.compactMap(\.peer).map { lineages[$0] }) == true
+    let vouching = links.filter(vouches).map(\.slot)
+    switch admission.decide(vouching: vouching, founders: founders.count, isNewMajority: isNewMajority) {
+    case .admitted: return true
+    case .bootstraps:
       let absent = links.filter { $0.peer == nil }.map { name(of: $0.slot.initialID) }
       logger.notice(
         "bootstrapping a new cluster with a majority of its members",
         metadata: ["absent": "\(absent.joined(separator: " "))"])
       return true
-    }
-    if exchange(&admission.loggedCount, with: count) != count {
+    case .waits(let count, let needed, let isNews):
+      guard isNews else { return false }
       logger.info(
         "first start: waiting for peers to record this member's identity before voting",
         metadata: ["known by": "\(count)", "needed": "\(needed)"])
+      return false
     }
-    return false
   }
 
   /// Whether the peer has recorded this directory, as a member of the same initial cluster.
@@ -165,16 +145,15 @@ extension ConsensusLoop {
     guard mayStartIncomplete, link.speaksVersion4 else { return true }
     // If the peer sends a lineage, that precedes its announcement.
     return peers.announcements[peer] != nil
-      && lineages.peers[peer]?.contradicts(initialVoters: parts.configuration.initialVoters) != true
+      && lineages[peer]?.contradicts(initialVoters: parts.configuration.initialVoters) != true
   }
 
   /// To be called once a second.
   func tickAdmission() {
     guard parts.configuration.isOnlyInitial, identity.isFounder, !identity.isAdmitted else { return }
-    admission.quietTicks += 1
-    let founders = parts.configuration.initialVoters
+    admission.passSecond()
     // With a wrong list it would count quorums wrongly. Under an ID of its own, it learns the voters from the leader.
-    if let peer = lineages.peers.filter({ $0.value.contradicts(initialVoters: founders) }).keys.min() {
+    if let peer = lineages.contradicting(initialVoters: parts.configuration.initialVoters) {
       return takeOwnID(refusedBy: name(of: peer))
     }
     startVotingIfAdmitted()
@@ -270,8 +249,8 @@ extension ConsensusLoop {
     parts.ownID.value = myself
     parts.applier.appliedMembership.withLock { $0 = (.none, 0) }
     restored.snapshot.membership = .none
-    admission = AdmissionState()
-    lineages = LineageState()
+    admission = Admission()
+    lineages = PeerLineages()
     view.moved(identity)
     peers.guests = []
     peers.dropConnections()

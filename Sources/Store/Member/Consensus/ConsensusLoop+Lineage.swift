@@ -4,15 +4,6 @@ internal import Logging
 internal import MemberTable
 internal import Raft
 
-struct LineageState {
-  /// What this member last told its peers.
-  var own: Lineage?
-  /// What each peer last said. It outlives the connection, because a snapshot has a connection of its own.
-  var peers: [MemberID: Lineage] = [:]
-  /// The peers whose lineage conflicts with this member's. All else that they send is ignored.
-  var conflicting: Set<MemberID> = []
-}
-
 /// Keeps apart the two logs of a cluster that was started twice: see `Lineage`.
 extension ConsensusLoop {
   static let splitAdvice: Logger.Message = """
@@ -49,23 +40,21 @@ extension ConsensusLoop {
   }
 
   func announceLineage(evenIfUnchanged: Bool) {
-    guard let own = lineage, evenIfUnchanged || own != lineages.own else { return }
-    lineages.own = own
+    guard let own = lineage, evenIfUnchanged || own != lineages.announced else { return }
+    lineages.announced = own
     peers.broadcast(.report(own.report))
     compareLineages()
   }
 
   func received(_ theirs: Lineage, from peer: MemberID) {
-    lineages.peers[peer] = theirs
+    lineages[peer] = theirs
     compareLineages()
   }
 
   private func compareLineages() {
     guard let own = lineage else { return }
-    let conflicting = Set(lineages.peers.filter { own.conflicts(with: $0.value) }.keys)
-    for peer in conflicting.subtracting(lineages.conflicting).sorted() {
+    for peer in lineages.compare(with: own) {
       logger.error(Self.splitAdvice, metadata: ["peer": "\(name(of: peer))"])
     }
-    lineages.conflicting = conflicting
   }
 }

@@ -8,24 +8,6 @@ internal import Raft
 internal import Reconfiguration
 internal import Synchronization
 
-/// The state of the work that keeps the feature level, the member table and Raft's membership consistent.
-struct ReconfigurationState {
-  var housekeeping = Housekeeping()
-  /// Only a leader measures its learners.
-  var catchUp = CatchUp()
-  /// Set while this member leads and the membership is not settled.
-  var planTimer: Scheduled<Void>?
-  var tickTimer: Scheduled<Void>?
-  var ticks = 0
-  /// What the file `members` holds.
-  var cached: TableCopy?
-  /// The index of the entry with the membership that was last published.
-  var publishedMembership: LogIndex = 0
-  /// When each leaving member was first seen as such.
-  var leavingSince: [(id: MemberID, at: NIODeadline)] = []
-  var isRemoved = false
-}
-
 /// Follows the member table: with links, in the published status and, on the leader, in Raft's membership.
 extension ConsensusLoop {
   private static let planInterval = TimeAmount.milliseconds(100)
@@ -33,7 +15,6 @@ extension ConsensusLoop {
   /// An unchanged announcement is repeated, so that nothing depends on the delivery of one frame.
   private static let ticksPerAnnouncement = 5
   private static let ticksPerWarning = 60
-  private static let drainTime = TimeAmount.seconds(1)
   /// Lets the response to a member's own removal leave before the member stops.
   private static let removalGrace = TimeAmount.milliseconds(500)
 
@@ -57,16 +38,15 @@ extension ConsensusLoop {
   func viewChanged() {
     guard !hasStopped else { return }
     let (known, index) = (view.known, view.index)
-    let cached = reconfiguration.cached ?? TableCopy(clusterID: known.clusterID)
-    if known.table != cached.table || known.clusterID != cached.clusterID {
-      reconfiguration.cached = known
+    if reconfiguration.beginSaving(known) {
       save { [directory = parts.dataDirectory] in try known.save(in: directory) }
     }
     peers.guests.removeAll { $0.tableIndex <= index }
     updateLinks()
     core?.raft.setPriorities(view.directory.priorities)
     publishMembers()
-    noteLeaving()
+    let leaving = reconfiguration.noteLeaving(known.table.leaving, at: eventLoop.now)
+    if leaving.contains(where: { $0.holds(myself) }) { parts.onLeaving() }
     reconcile()
     settleWaiters()
     if known.table.wasRemoved(myself.rawValue), !isBlank, !reconfiguration.isRemoved {
@@ -75,15 +55,6 @@ extension ConsensusLoop {
       eventLoop.scheduleTask(in: Self.removalGrace) { [weak self] in
         if self?.hasStopped == false { self?.parts.onFatal(removal) }
       }
-    }
-  }
-
-  private func noteLeaving() {
-    let before = reconfiguration.leavingSince
-    reconfiguration.leavingSince = view.known.table.leaving.map { record in
-      if let known = before.first(where: { record.holds($0.id) }) { return known }
-      if record.holds(myself) { parts.onLeaving() }
-      return (MemberID(record.id), eventLoop.now)
     }
   }
 
@@ -225,8 +196,7 @@ extension ConsensusLoop {
       membership: membership, table: view.system.members, present: present, heard: heard + [myself])
     planner.isCommitted = membership == appliedMembership
     planner.caughtUp = reconfiguration.catchUp.caughtUp.filter(heard.contains)
-    planner.draining = reconfiguration.leavingSince.filter { eventLoop.now - $0.at < Self.drainTime }.map(
-      \.id)
+    planner.draining = reconfiguration.draining(at: eventLoop.now)
     planner.protectsQuorum = parts.configuration.checksReconfigurationStrictly
     return planner
   }

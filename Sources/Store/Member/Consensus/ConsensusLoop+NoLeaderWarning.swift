@@ -5,6 +5,14 @@ internal import NIOCore
 internal import Raft
 internal import Reconfiguration
 
+struct WarningState {
+  var timer: Scheduled<Void>?
+  /// When the leader was lost, and when that was last logged.
+  var leaderless: (since: NIODeadline, told: NIODeadline?)?
+  /// The slots that more than one process claimed at the last check.
+  var contestedSlots: Set<MemberSlot> = []
+}
+
 /// A member without a leader can only wait, so it tells the operator what it waits for and what to do.
 extension ConsensusLoop {
   private static let interval = TimeAmount.seconds(10)
@@ -13,19 +21,19 @@ extension ConsensusLoop {
 
   func warnIfNoLeader() {
     guard !hasStopped else { return }
-    noLeaderTimer = eventLoop.scheduleTask(in: Self.interval) { self.warnIfNoLeader() }
+    warnings.timer = eventLoop.scheduleTask(in: Self.interval) { self.warnIfNoLeader() }
     warnOfContestedSlots()
     guard status.leader == nil else {
-      leaderless = nil
+      warnings.leaderless = nil
       return
     }
     let now = eventLoop.now
-    guard let (since, told) = leaderless else {
-      leaderless = (now, nil)
+    guard let (since, told) = warnings.leaderless else {
+      warnings.leaderless = (now, nil)
       return
     }
     guard told.map({ now - $0 >= Self.reminder }) ?? true else { return }
-    leaderless = (since, now)
+    warnings.leaderless = (since, now)
     warnIfNoLeader(seconds: (now - since).nanoseconds / 1_000_000_000)
   }
 
@@ -64,7 +72,7 @@ extension ConsensusLoop {
     let rivals = peers.links.map(\.slot).filter { slot in
       (peers.listener?.claimants(of: slot, since: eventLoop.now - Self.recently).count ?? 0) > 1
     }
-    for slot in rivals where contestedSlots.contains(slot) {
+    for slot in rivals where warnings.contestedSlots.contains(slot) {
       logger.error(
         """
         two processes with different data directories claim to be this member. Stop the one that should \
@@ -72,7 +80,7 @@ extension ConsensusLoop {
         """,
         metadata: ["member": "\(name(of: slot.initialID))"])
     }
-    contestedSlots = Set(rivals)
+    warnings.contestedSlots = Set(rivals)
   }
 
   private func list(_ names: [String]) -> String {

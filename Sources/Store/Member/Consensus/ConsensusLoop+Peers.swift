@@ -174,7 +174,7 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
       guard exchange(&link.loggedRefusal, with: reason) != reason else { return }
       logger.error("peer rejected the connection", metadata: ["peer": "\(peer)", "reason": "\(reason)"])
     }
-    admission.quietTicks = 0
+    admission.noteSignOfCluster()
     switch refusal {
     case .refusedIncarnation where identity.hasInitialID && !identity.isAdmitted: takeOwnID(refusedBy: peer)
     case .refusedIncarnation: parts.onFatal(RefusedIdentity(name: parts.member.name, peer: peer))
@@ -190,7 +190,9 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
   }
 
   func receivedHello(_ hello: Hello) -> Welcome {
-    if hello.membershipState != .bootstrapping, identity.slot.holds(hello.to) { admission.quietTicks = 0 }
+    if hello.membershipState != .bootstrapping, identity.slot.holds(hello.to) {
+      admission.noteSignOfCluster()
+    }
     let refusal = perform(
       handshakeRules.verdict(on: hello), on: hello.from, hello.membershipState,
       incarnation: hello.incarnation,

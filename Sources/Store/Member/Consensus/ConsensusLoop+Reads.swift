@@ -11,7 +11,7 @@ struct PendingRead: Sendable {
 
 /// Linearizable reads by ReadIndex (§6.4 of the thesis). One round is under way at a time, and all reads that
 /// come meanwhile share the next one. Raft repeats lost messages, so a round has no timeout, and only its reads do.
-struct ReadRounds {
+struct PendingReads {
   struct Round {
     var id: RequestID
     var reads: [PendingRead]
@@ -59,7 +59,7 @@ extension ConsensusLoop {
   func startReadRound() {
     guard core != nil, status.leader != nil, reads.round == nil, !reads.queued.isEmpty else { return }
     let id = newRequestID()
-    reads.round = ReadRounds.Round(id: id, reads: reads.queued)
+    reads.round = PendingReads.Round(id: id, reads: reads.queued)
     reads.queued = []
     step(.read([id]))
   }

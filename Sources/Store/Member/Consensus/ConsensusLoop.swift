@@ -88,8 +88,8 @@ final class ConsensusLoop: @unchecked Sendable {
   var identity: DataIdentity
   /// The persistent state from which Raft starts.
   var restored: RestoredState
-  var admission = AdmissionState()
-  var lineages = LineageState()
+  var admission = Admission()
+  var lineages = PeerLineages()
   let peers = PeerSet()
   var view: MemberView
   var reconfiguration: ReconfigurationState
@@ -104,7 +104,7 @@ final class ConsensusLoop: @unchecked Sendable {
   var appliedAt: NIODeadline
   var nextRequestID: RequestID
   var proposals = ProposalState()
-  var reads = ReadRounds()
+  var reads = PendingReads()
   /// The value last passed to `Inbox.setAwaitsApply`.
   private var awaitsApply = false
   var transfers: [PendingTransfer] = []
@@ -120,11 +120,7 @@ final class ConsensusLoop: @unchecked Sendable {
   /// Set while a request waits for its response or entries wait to be applied.
   var sweeper: Scheduled<Void>?
   var hasStopped = false
-  /// When the leader was lost, and when `warnIfNoLeader` last logged that.
-  var leaderless: (since: NIODeadline, told: NIODeadline?)?
-  var noLeaderTimer: Scheduled<Void>?
-  /// The slots that more than one process claimed at the last check.
-  var contestedSlots: Set<MemberSlot> = []
+  var warnings = WarningState()
 
   init(_ parts: Parts, monitor: any MemberMonitor) {
     self.monitor = monitor
@@ -139,8 +135,7 @@ final class ConsensusLoop: @unchecked Sendable {
     appliedTerm = 0
     leadership = LeadershipHistory(revision: parts.keyspace.position.revision)
     let cached = parts.cachedTable
-    // The list of a restore stays on disk until a member table replaces it.
-    reconfiguration = ReconfigurationState(cached: cached?.isFromRestore == true ? nil : cached)
+    reconfiguration = ReconfigurationState(cached: cached)
     view = MemberView(
       configuration: parts.configuration, own: parts.member, identity: parts.identity,
       system: parts.keyspace.system, appliedIndex: parts.restored.applied, cached: cached,
@@ -271,7 +266,7 @@ final class ConsensusLoop: @unchecked Sendable {
     snapshots.receiver = nil
     delayedEntries = nil
     proposals.waiting = []
-    reads = ReadRounds()
+    reads = PendingReads()
     leases = LeaseManager()
     transfers = []
     _ = parts.pending.takeAll()
@@ -283,11 +278,10 @@ final class ConsensusLoop: @unchecked Sendable {
     hasStopped = true
     timer?.cancel()
     sweeper?.cancel()
-    reconfiguration.planTimer?.cancel()
-    reconfiguration.tickTimer?.cancel()
+    reconfiguration.cancelTimers()
     monitor?.stop()
     monitor = nil
-    noLeaderTimer?.cancel()
+    warnings.timer?.cancel()
     core = nil
     return unseen
   }

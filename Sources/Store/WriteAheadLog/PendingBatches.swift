@@ -5,7 +5,7 @@ internal import Raft
 ///
 /// Invariant: `pending` are whole batches, laid out in `buffer` one behind the other on block boundaries from
 /// `written` on; the records behind them, from `batchStart` on, belong to the batch that is still open.
-struct LogWriter: ~Copyable {
+struct PendingBatches: ~Copyable {
   /// A batch laid out in the buffer, but for its header.
   struct Batch {
     /// Header included, padding not.
