@@ -26,8 +26,14 @@ final class OpenedMember {
     directory: String, incarnation: UInt64, logOptions: LogOptions, storeOptions: StoreOptions,
     onStep: (Step) throws -> Void = { _ in }
   ) throws {
-    identity = try DataIdentity.openOrCreate(
-      directory: directory, clusterID: Self.clusterID, memberID: Self.memberID, incarnation: incarnation)
+    let found = try DataIdentity.read(
+      directory: directory, clusterID: Self.clusterID, slot: MemberSlot(initialID: Self.memberID))
+    if found == nil { try Quarantine.checkHoldsNoData(directory) }
+    if found?.isAdmitted == true { try Quarantine.checkMounts(directory) }
+    identity =
+      try found
+      ?? DataIdentity.create(
+        directory: directory, clusterID: Self.clusterID, memberID: Self.memberID, incarnation: incarnation)
     let store = try VersionStore.open(directory: directory + "/keyspace", options: storeOptions)
     // What is there is exactly what the sums say.
     while try !store.verifyStep() {}

@@ -8,8 +8,9 @@ import Testing
 @Suite("A data directory's identity")
 struct DataIdentityTests {
   private func open(_ folder: String, member: UInt64 = 1, incarnation: UInt64) throws -> DataIdentity {
-    try DataIdentity.openOrCreate(
-      directory: folder, clusterID: 9, memberID: MemberID(member), incarnation: incarnation)
+    try DataIdentity.read(directory: folder, clusterID: 9, slot: MemberSlot(initialID: MemberID(member)))
+      ?? DataIdentity.create(
+        directory: folder, clusterID: 9, memberID: MemberID(member), incarnation: incarnation)
   }
 
   @Test("stays what it was when the directory was made")

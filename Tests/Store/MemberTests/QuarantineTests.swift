@@ -13,7 +13,7 @@ struct QuarantineTests {
 
   private func withDirectory(_ body: (String) throws -> Void) throws {
     try withTemporaryFolder { directory in
-      var identity = try DataIdentity.openOrCreate(
+      var identity = try DataIdentity.create(
         directory: directory, clusterID: 9, memberID: slot.initialID, incarnation: 1)
       try identity.admit(initialVoters: [slot.initialID])
       for folder in ["log", "keyspace", "snapshots"] {
@@ -57,7 +57,7 @@ struct QuarantineTests {
       #expect(!identity.hasInitialID && !identity.isAdmitted && identity.incarnation == 2)
       let old = try #require(try DataIdentity.read(directory: folder, clusterID: 9, slot: slot))
       #expect(old.hasInitialID && old.isAdmitted && old.incarnation == 1)
-      #expect(try !Quarantine.holdsData(directory))
+      try Quarantine.checkHoldsNoData(directory)
     }
   }
 
@@ -74,7 +74,7 @@ struct QuarantineTests {
       try Quarantine.checkNote(in: directory)
       // A try that moved nothing leaves no folder.
       #expect(try names(directory).count == (step == "log" ? 3 : 4))
-      #expect(try !Quarantine.holdsData(directory))
+      try Quarantine.checkHoldsNoData(directory)
     }
   }
 

@@ -40,16 +40,8 @@ package struct DataIdentity: Sendable {
   package private(set) var addedName: String?
   private let path: String
 
-  /// Reads the directory's identity, or creates one with `incarnation` and the slot's initial ID.
-  package static func openOrCreate(
-    directory: String, clusterID: UInt64, memberID: MemberID, incarnation: UInt64
-  ) throws -> DataIdentity {
-    try read(directory: directory, clusterID: clusterID, slot: MemberSlot(initialID: memberID))
-      ?? create(directory: directory, clusterID: clusterID, memberID: memberID, incarnation: incarnation)
-  }
-
   /// Creates an identity with the slot's initial ID.
-  static func create(
+  package static func create(
     directory: String, clusterID: UInt64, memberID: MemberID, incarnation: UInt64
   ) throws -> DataIdentity {
     try DurableFile.createDirectory(directory)
@@ -89,7 +81,7 @@ package struct DataIdentity: Sendable {
 
   /// Returns nil if there is none. Unless the directory `isTrusted`, it must be that of the member with this slot
   /// or `name`, in a cluster with the name that `clusterID` stands for.
-  static func read(
+  package static func read(
     directory: String, clusterID: UInt64, slot: MemberSlot, name: String? = nil, isTrusted: Bool = false
   ) throws -> DataIdentity? {
     let path = path(in: directory)

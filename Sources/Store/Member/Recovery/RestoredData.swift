@@ -172,7 +172,7 @@ package struct RestoredData {
   }
 
   private func contents(of path: String) throws -> [String] {
-    try Quarantine.names(in: path).filter { !Self.ignoredNames.contains($0) }
+    try Directories.names(in: path).filter { !Self.ignoredNames.contains($0) }
   }
 }
 

@@ -88,9 +88,7 @@ extension OpenedData {
     _ options: Member.Options, _ found: DataIdentity?, on platform: any Platform
   ) throws -> (identity: DataIdentity, data: OpenedData) {
     let directory = options.dataDirectory
-    if found == nil, try Quarantine.holdsData(directory) {
-      throw LostData("\(directory)/identity is missing, but the rest of this member's data exists")
-    }
+    if found == nil { try Quarantine.checkHoldsNoData(directory) }
     if found == nil, options.configuration.members.contains(where: { $0.initialClusterState == .existing }) {
       // The cluster exists, but the initial members that are still listed may be too few to reveal that: a
       // sole initial member asks nobody. Under an ID of its own the directory can never bootstrap a second

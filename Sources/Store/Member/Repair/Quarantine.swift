@@ -96,7 +96,8 @@ package enum Quarantine {
       throw error
     }
     Failpoints.reach(.setAsideLogMoved)
-    for name in try names(in: directory) where !staying.contains(name) && !name.hasPrefix(prefix) {
+    for name in try Directories.names(in: directory) where !staying.contains(name) && !name.hasPrefix(prefix)
+    {
       try move("\(directory)/\(name)", to: "\(folder)/\(name)")
     }
     Failpoints.reach(.setAsideFilesMoved)
@@ -120,19 +121,19 @@ package enum Quarantine {
     }
   }
 
-  /// Returns whether the log or the keyspace exists. A member creates both only after its identity.
-  static func holdsData(_ directory: String) throws -> Bool {
-    guard access(directory, F_OK) == 0 else { return false }
-    let names = try names(in: directory)
-    return names.contains("log") || names.contains("keyspace")
+  /// Throws if the log or the keyspace exists in a directory without an identity. A member creates both only after
+  /// its identity.
+  package static func checkHoldsNoData(_ directory: String) throws {
+    guard try Directories.names(in: directory).contains(where: ["log", "keyspace"].contains) else { return }
+    throw LostData("\(directory)/identity is missing, but the rest of this member's data exists")
   }
 
   /// Throws if the log or keyspace directory of an admitted member is empty. Most likely the disk that holds
   /// the data is not mounted.
-  static func checkMounts(_ directory: String) throws {
+  package static func checkMounts(_ directory: String) throws {
     for name in ["log", "keyspace"] {
       let path = "\(directory)/\(name)"
-      guard access(path, F_OK) == 0, try names(in: path).isEmpty else { continue }
+      guard access(path, F_OK) == 0, try Directories.names(in: path).isEmpty else { continue }
       throw EmptyFolder(path: path)
     }
   }
@@ -145,7 +146,7 @@ package enum Quarantine {
     guard stat(directory, &folder) == 0 else {
       throw FileError(action: "stat", path: directory, errno: errno)
     }
-    let names = try names(in: directory)
+    let names = try Directories.names(in: directory)
     for name in names where !staying.contains(name) && !name.hasPrefix(prefix) {
       let path = "\(directory)/\(name)"
       var found = stat()
@@ -184,24 +185,6 @@ package enum Quarantine {
     func padded(_ number: Int32) -> String { number < 10 ? "0\(number)" : "\(number)" }
     let date = "\(parts.tm_year + 1900)\(padded(parts.tm_mon + 1))\(padded(parts.tm_mday))"
     return "\(date)T\(padded(parts.tm_hour))\(padded(parts.tm_min))\(padded(parts.tm_sec))Z"
-  }
-
-  static func names(in directory: String) throws -> [String] {
-    guard let entries = opendir(directory) else {
-      throw FileError(action: "list", path: directory, errno: errno)
-    }
-    defer { closedir(entries) }
-    var names: [String] = []
-    errno = 0
-    while let entry = readdir(entries) {
-      let name = withUnsafeBytes(of: entry.pointee.d_name) { bytes in
-        String(decoding: bytes.prefix { $0 != 0 }, as: UTF8.self)
-      }
-      if name != "." && name != ".." { names.append(name) }
-      errno = 0
-    }
-    guard errno == 0 else { throw FileError(action: "list", path: directory, errno: errno) }
-    return names.sorted()
   }
 }
 
