@@ -1,3 +1,5 @@
+import Primitives
+
 /// The keyspace's history as its commits tell it: a small store of all versions, against which everything
 /// else is judged. On the way it finds what the log itself has wrong, as "Log.Order" and "Log.Versions".
 package struct Timeline: Sendable {
@@ -150,12 +152,7 @@ package struct Timeline: Sendable {
   }
 
   private func firstPlace(from key: [UInt8]) -> Int {
-    var (low, high) = (0, keys.count)
-    while low < high {
-      let middle = (low + high) / 2
-      if keys[middle].order(key) < 0 { low = middle + 1 } else { high = middle }
-    }
-    return low
+    keys.partitioningIndex { $0.order(key) >= 0 }
   }
 
   /// The live version of the key whose newest change is `change`, as of `revision`.

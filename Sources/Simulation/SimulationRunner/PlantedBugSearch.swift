@@ -1,6 +1,7 @@
 import Glibc
 import Host
 import PlantedBugs
+import Primitives
 
 /// Looks for one planted bug in a process of its own: some bugs make the members trap.
 package enum PlantedBugSearch {
@@ -41,7 +42,7 @@ package enum PlantedBugSearch {
   private static func simulate(_ arguments: [String]) throws -> (String, ChildProcess.Termination) {
     var ends: [Int32] = [-1, -1]
     guard pipe(&ends) == 0 else {
-      throw CommandFailure("cannot create a pipe: \(String(cString: strerror(errno)))")
+      throw CommandFailure("cannot create a pipe: \(errnoText(errno))")
     }
     defer { close(ends[0]) }
     let process: Int32

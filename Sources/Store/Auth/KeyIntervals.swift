@@ -1,3 +1,5 @@
+import Primitives
+
 /// The union of the ranges of some permissions, for checks in logarithmic time and without allocation.
 ///
 /// Invariant: the intervals are sorted, and no two of them overlap or touch.
@@ -27,12 +29,7 @@ struct KeyIntervals: Hashable, Sendable {
   /// Whether every key of the range is inside. `end` follows the conventions of `Permission.end`. An empty range
   /// counts as its first key, as in etcd.
   func contains(key: [UInt8], end: [UInt8]) -> Bool {
-    var low = 0
-    var high = intervals.count
-    while low < high {
-      let middle = (low + high) / 2
-      if Self.precedes(key, intervals[middle].start) { high = middle } else { low = middle + 1 }
-    }
+    let low = intervals.partitioningIndex { Self.precedes(key, $0.start) }
     guard low > 0 else { return false }
     guard let limit = intervals[low - 1].end else { return true }
     let isUnbounded = end.count == 1 && end[0] == 0

@@ -5,6 +5,7 @@ package import Logging
 package import Member
 package import Metrics
 package import NIOCore
+import Primitives
 import Sockets
 package import TLS
 
@@ -24,7 +25,7 @@ package struct EtcdServerConfiguration: Sendable {
     }
 
     package var description: String {
-      host.contains("/") ? host : host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)"
+      host.contains("/") ? host : HostText.joined(host, port: port)
     }
   }
 

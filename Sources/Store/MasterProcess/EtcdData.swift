@@ -21,6 +21,6 @@ enum EtcdData {
   }
 
   private static func holdsLog(_ directory: String) -> Bool {
-    DirectoryListing.names(in: directory).contains { $0.hasSuffix(".wal") }
+    (try? Directories.names(in: directory))?.contains { $0.hasSuffix(".wal") } == true
   }
 }

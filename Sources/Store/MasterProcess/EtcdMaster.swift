@@ -4,6 +4,7 @@ import EtcdServer
 import Glibc
 import Host
 package import Logging
+import Primitives
 
 /// `tern etcd`: one member of the store, configured by etcd's flags.
 package enum EtcdMaster {
@@ -50,7 +51,8 @@ package enum EtcdMaster {
   /// Without `--initial-cluster`, a restore writes one directory for each member below `--data-dir`. To start
   /// empty beside them would look to clients like the loss of all data. Quarantined data does not count.
   private static func refuseNestedData(in directory: String) throws(CommandFailure) {
-    let nested = DirectoryListing.names(in: directory).first {
+    // A directory that cannot be read fails later, with advice.
+    let nested = ((try? Directories.names(in: directory)) ?? []).first {
       !$0.hasPrefix("damaged-") && access("\(directory)/\($0)/keyspace", F_OK) == 0
     }
     guard let nested else { return }
@@ -71,7 +73,7 @@ package enum EtcdMaster {
       let descriptor = open(path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0o640)
       guard descriptor >= 0 else {
         throw CommandFailure(
-          "cannot open the log \(path): \(String(cString: strerror(errno))). Correct --log-outputs.",
+          "cannot open the log \(path): \(errnoText(errno)). Correct --log-outputs.",
           status: .configuration)
       }
       dup2(descriptor, STDERR_FILENO)

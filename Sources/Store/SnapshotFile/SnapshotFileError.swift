@@ -1,4 +1,5 @@
 import Glibc
+import Primitives
 
 package enum SnapshotFileError: Error, Equatable, CustomStringConvertible {
   case unreadable(path: String, cause: String)
@@ -15,4 +16,4 @@ package enum SnapshotFileError: Error, Equatable, CustomStringConvertible {
 }
 
 /// The cause of the last failed system call.
-var systemError: String { String(cString: strerror(errno)) }
+var systemError: String { errnoText(errno) }

@@ -1,4 +1,5 @@
 internal import Failpoints
+internal import Primitives
 
 #if canImport(Glibc)
   internal import Glibc
@@ -39,7 +40,7 @@ extension LogError: CustomStringConvertible {
     case .io(let operation, let path, let code):
       return
         """
-        \(operation) of \(path) failed: \(Self.reason(code)) (errno \(code)). This member must stop \
+        \(operation) of \(path) failed: \(errnoText(code)) (errno \(code)). This member must stop \
         because the state of its disk is unknown. Check the disk and the kernel log, then restart the \
         member: it recovers from what the WAL contains.
         """
@@ -70,9 +71,5 @@ extension LogError: CustomStringConvertible {
     case .closed:
       return "the WAL is closed."
     }
-  }
-
-  private static func reason(_ code: Int32) -> String {
-    String(cString: strerror(code))
   }
 }

@@ -1,3 +1,5 @@
+import Host
+
 #if canImport(Glibc)
   internal import Glibc
 #else
@@ -161,16 +163,7 @@ struct Tree: Equatable {
   }
 
   static func names(in directory: String) -> [String] {
-    guard let entries = opendir(directory) else { return [] }
-    defer { closedir(entries) }
-    var names: [String] = []
-    while let entry = readdir(entries) {
-      let name = withUnsafeBytes(of: &entry.pointee.d_name) { bytes in
-        String(decoding: bytes.prefix { $0 != 0 }, as: UTF8.self)
-      }
-      if name != "." && name != ".." { names.append(name) }
-    }
-    return names
+    (try? Directories.names(in: directory)) ?? []
   }
 
   private static func isDirectory(_ path: String) -> Bool {

@@ -1,4 +1,5 @@
 import Keyspace
+import Primitives
 import Raft
 
 /// A promise that a crash broke.
@@ -132,12 +133,7 @@ final class History {
   private func checkEvents(_ keyspace: Keyspace, _ moment: Moment) throws {
     let position = moment.position
     var next = max(1, position.compactRevision + 1)
-    var low = 0
-    var high = moment.events
-    while low < high {
-      let middle = (low + high) / 2
-      if events[middle].revision.main < next { low = middle + 1 } else { high = middle }
-    }
+    let low = events[..<moment.events].partitioningIndex { $0.revision.main >= next }
     var expected = events[low..<moment.events]
     while next <= position.revision {
       let read = try keyspace.changes(

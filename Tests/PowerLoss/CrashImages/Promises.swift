@@ -1,3 +1,4 @@
+import Primitives
 import Raft
 
 /// What a member had said and been told at one moment, and so what its disk must still hold after a crash.
@@ -70,12 +71,7 @@ struct Timeline {
   /// All that were in force at some moment at which `position` operations were done: a crash then may have come
   /// before or after what the member said next.
   func inForce(at position: Int) -> ArraySlice<(from: Int, promises: Promises)> {
-    var low = 0
-    var high = steps.count
-    while low < high {
-      let middle = (low + high) / 2
-      if steps[middle].from < position { low = middle + 1 } else { high = middle }
-    }
+    let low = steps.partitioningIndex { $0.from >= position }
     let first = max(0, low - 1)
     let end = steps[low...].firstIndex { $0.from > position } ?? steps.count
     return steps[first..<end]

@@ -14,15 +14,3 @@ package enum APIChecker {
       + SnapshotCheck.check(history, log) + RealTimeCheck.check(history, log, writes)
   }
 }
-
-extension Array {
-  /// Returns the index of the first element that passes the test, which all later ones must pass too, or `count`.
-  func firstIndex(passing test: (Element) -> Bool) -> Int {
-    var (low, high) = (0, count)
-    while low < high {
-      let middle = (low + high) / 2
-      if test(self[middle]) { high = middle } else { low = middle + 1 }
-    }
-    return low
-  }
-}

@@ -1,3 +1,5 @@
+import Primitives
+
 /// Every change of the collection that any client saw, in a response or an event.
 ///
 /// - API.Revision: all clients see the same change at a revision.
@@ -49,14 +51,14 @@ struct ChangeLog {
   /// Returns the object at a revision, or nil if it did not exist.
   func object(_ name: String, at revision: Int64) -> APIHistory.Object? {
     let own = byName[name] ?? []
-    let next = own.firstIndex(passing: { $0.revision > revision })
+    let next = own.partitioningIndex { $0.revision > revision }
     return next == 0 ? nil : own[next - 1].result
   }
 
   /// Returns the changes after a revision, of one object or of all.
   func changes(of name: String? = nil, after revision: Int64) -> ArraySlice<Change> {
     let all = name.map { byName[$0] ?? [] } ?? changes
-    return all[all.firstIndex(passing: { $0.revision > revision })...]
+    return all[all.partitioningIndex { $0.revision > revision }...]
   }
 
   /// Returns the operations that a violation about this revision should name.

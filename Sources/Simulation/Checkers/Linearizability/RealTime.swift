@@ -1,3 +1,5 @@
+import Primitives
+
 extension RevisionChecker {
   /// Nothing that was seen before an operation began may stand behind it in the order of revisions.
   mutating func checkRealTime() {
@@ -86,11 +88,7 @@ struct CompactionTimes {
 
   /// The one with the highest revision before `time`.
   func newest(before time: Int64) -> Entry? {
-    var (low, high) = (0, entries.count)
-    while low < high {
-      let middle = (low + high) / 2
-      if entries[middle].at < time { low = middle + 1 } else { high = middle }
-    }
+    let low = entries.partitioningIndex { $0.at >= time }
     return low == 0 ? nil : entries[low - 1]
   }
 

@@ -1,3 +1,5 @@
+import Primitives
+
 /// When at the latest each revision was there: the earliest moment at which some client had been told of it
 /// or of a later one.
 ///
@@ -70,11 +72,7 @@ package struct Sightings: Sendable {
 
   /// The newest revision that a client knew of before `time`; the start's when there is none.
   func newest(before time: Int64) -> Int64 {
-    var (low, high) = (0, earliest.count)
-    while low < high {
-      let middle = (low + high) / 2
-      if earliest[middle] < time { low = middle + 1 } else { high = middle }
-    }
+    let low = earliest.partitioningIndex { $0 >= time }
     return startRevision + Int64(max(0, low - 1))
   }
 }

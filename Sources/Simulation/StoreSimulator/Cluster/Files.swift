@@ -1,3 +1,5 @@
+internal import Host
+
 #if canImport(Glibc)
   internal import Glibc
 #endif
@@ -10,17 +12,8 @@ enum Files {
 
   /// With all that is in it.
   static func remove(_ path: String) {
-    if let entries = opendir(path) {
-      while let entry = readdir(entries) {
-        let name = withUnsafeBytes(of: entry.pointee.d_name) { bytes in
-          String(decoding: bytes.prefix { $0 != 0 }, as: UTF8.self)
-        }
-        if name != "." && name != ".." { remove(path + "/" + name) }
-      }
-      closedir(entries)
-      rmdir(path)
-    } else {
-      unlink(path)
-    }
+    guard unlink(path) != 0 else { return }
+    for name in (try? Directories.names(in: path)) ?? [] { remove(path + "/" + name) }
+    rmdir(path)
   }
 }

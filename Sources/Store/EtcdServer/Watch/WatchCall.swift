@@ -2,6 +2,7 @@ import Bytes
 import HTTP2
 import Keyspace
 import NIOCore
+import Primitives
 
 /// One `Watch` stream, of any number of watches. It decodes what the client asks for; its loop's shard
 /// decides what is answered.
@@ -88,7 +89,7 @@ final class WatchCall: EndableStream {
     guard let address = call?.remoteAddress, let host = address.ipAddress, let port = address.port else {
       return ""
     }
-    return host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)"
+    return HostText.joined(host, port: port)
   }
 
   func send(_ message: ByteBuffer) {

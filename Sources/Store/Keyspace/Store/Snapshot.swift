@@ -1,5 +1,6 @@
 internal import Failpoints
 internal import LMDB
+internal import Primitives
 
 #if canImport(Glibc)
   internal import Glibc
@@ -31,7 +32,7 @@ extension VersionStore {
     let descriptor = StoreFiles.create(path)
     guard descriptor >= 0 else {
       throw .snapshot(
-        "cannot create \(path): \(String(cString: strerror(errno))); the file must not already exist")
+        "cannot create \(path): \(errnoText(errno)); the file must not already exist")
     }
     do throws(LMDBError) {
       defer { close(descriptor) }
@@ -78,7 +79,7 @@ extension VersionStore {
       defer { lock.unlock() }
       Failpoints.reach(.installBeforeRename)
       guard rename(path, StoreFiles.data(directory)) == 0 else {
-        throw .snapshot("moving \(path) into \(directory): \(String(cString: strerror(errno)))")
+        throw .snapshot("moving \(path) into \(directory): \(errnoText(errno))")
       }
       Failpoints.reach(.installRenamed)
       // The table of readers belongs to the old file, and those who still copy that keep it open.

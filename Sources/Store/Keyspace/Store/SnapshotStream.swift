@@ -1,5 +1,6 @@
 internal import Bytes
 internal import LMDB
+internal import Primitives
 internal import Synchronization
 
 #if canImport(Glibc)
@@ -46,7 +47,7 @@ package final class SnapshotStream: @unchecked Sendable {
   {
     var ends: [Int32] = [-1, -1]
     guard pipe(&ends) == 0 else {
-      throw .snapshot("cannot open a pipe to copy the keyspace: \(String(cString: strerror(errno)))")
+      throw .snapshot("cannot open a pipe to copy the keyspace: \(errnoText(errno))")
     }
     let (input, output) = (ends[0], ends[1])
     for end in ends { _ = fcntl(end, F_SETFD, FD_CLOEXEC) }

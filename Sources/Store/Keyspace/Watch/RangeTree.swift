@@ -1,3 +1,5 @@
+internal import Primitives
+
 /// Ranges of keys and who watches each, asked by key: a treap by (start, end) in which every node knows the
 /// farthest end below it (an augmented interval tree). O(log n + hits) to ask, O(log n) to change.
 ///
@@ -187,11 +189,6 @@ struct SlotSet: Sendable {
   }
 
   private func position(of slot: Int) -> Int {
-    var (low, high) = (0, slots.count)
-    while low < high {
-      let middle = (low + high) / 2
-      if slots[middle] < slot { low = middle + 1 } else { high = middle }
-    }
-    return low
+    slots.partitioningIndex { $0 >= slot }
   }
 }

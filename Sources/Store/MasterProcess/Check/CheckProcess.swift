@@ -1,5 +1,6 @@
 import Glibc
 import Host
+import Primitives
 import Synchronization
 
 /// Runs `tern check data` in a child process, because corrupt data can crash the reader. The child exits with
@@ -62,7 +63,7 @@ final class CheckProcess: Sendable {
     }
     guard code == 0 else {
       throw CommandFailure(
-        "cannot get the exit status of the integrity check: \(String(cString: strerror(code)))")
+        "cannot get the exit status of the integrity check: \(errnoText(code))")
     }
     return ChildProcess.Termination(waitStatus: waitStatus)
   }

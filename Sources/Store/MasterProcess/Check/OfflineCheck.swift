@@ -3,6 +3,7 @@ package import Configuration
 import Glibc
 import Host
 import Member
+import Primitives
 import Raft
 
 /// `tern check data`: verifies the files of stopped members, and prints the results.
@@ -19,7 +20,7 @@ package enum OfflineCheck {
     var worst: ExitStatus?
     for directory in directories {
       guard access(directory, R_OK | X_OK) == 0 else {
-        StandardError.print("cannot read \(directory): \(String(cString: strerror(errno)))")
+        StandardError.print("cannot read \(directory): \(errnoText(errno))")
         worst = worst ?? .unreadable
         continue
       }

@@ -7,6 +7,7 @@ import Member
 import Metrics
 import NIOCore
 import NIOPosix
+import Primitives
 import SnapshotFile
 import Synchronization
 
@@ -59,7 +60,9 @@ final class SnapshotScheduler: Sendable {
 
   /// Returns the time until the next snapshot is due. A restart neither postpones nor repeats one.
   private func resume() -> Duration {
-    let times = fileNames().filter { retention.snapshot(named: $0) != nil }.compactMap { name in
+    // If the directory cannot be read, a snapshot is due at once, and reports that.
+    let times = ((try? fileNames()) ?? []).filter { retention.snapshot(named: $0) != nil }.compactMap {
+      name in
       var status = stat()
       return stat(path(name), &status) == 0 ? Int(status.st_mtim.tv_sec) : nil
     }
@@ -96,7 +99,7 @@ final class SnapshotScheduler: Sendable {
 
   private func save() throws {
     try Directories.create(configuration.directory)
-    for name in fileNames() where name.hasSuffix(PartialFile.suffix) {
+    for name in try fileNames() where name.hasSuffix(PartialFile.suffix) {
       // A crash left it.
       if retention.snapshot(named: String(name.dropLast(PartialFile.suffix.count))) != nil {
         unlink(path(name))
@@ -120,12 +123,12 @@ final class SnapshotScheduler: Sendable {
     try file.commit()
     lastSuccess.store(Self.now, ordering: .relaxed)
     logger.info("snapshot saved", metadata: ["file": "\(path(name))", "bytes": "\(file.size)"])
-    deleteExpired(latest: SnapshotRetention.Snapshot(name: name, revision: revision))
+    try deleteExpired(latest: SnapshotRetention.Snapshot(name: name, revision: revision))
   }
 
-  private func deleteExpired(latest: SnapshotRetention.Snapshot) {
-    for name in retention.expired(among: fileNames(), latest: latest) where unlink(path(name)) != 0 {
-      let cause = String(cString: strerror(errno))
+  private func deleteExpired(latest: SnapshotRetention.Snapshot) throws {
+    for name in retention.expired(among: try fileNames(), latest: latest) where unlink(path(name)) != 0 {
+      let cause = errnoText(errno)
       logger.warning(
         "cannot delete an old snapshot", metadata: ["file": "\(path(name))", "error": "\(cause)"])
     }
@@ -135,5 +138,5 @@ final class SnapshotScheduler: Sendable {
 
   private func path(_ name: String) -> String { "\(configuration.directory)/\(name)" }
 
-  private func fileNames() -> [String] { DirectoryListing.names(in: configuration.directory) }
+  private func fileNames() throws -> [String] { try Directories.names(in: configuration.directory) }
 }

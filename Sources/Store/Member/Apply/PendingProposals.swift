@@ -1,6 +1,7 @@
 internal import DequeModule
 internal import Keyspace
 internal import NIOCore
+internal import Primitives
 internal import Raft
 internal import Synchronization
 
@@ -48,12 +49,8 @@ final class PendingProposals: Sendable {
     var earliest = NIODeadline.distantFuture
 
     mutating func take(_ id: RequestID) -> PendingProposal? {
-      var (low, high) = (0, tries.count)
-      if high > 0, tries[0].id == id { high = 0 }
-      while low < high {
-        let middle = (low + high) / 2
-        if tries[middle].id < id { low = middle + 1 } else { high = middle }
-      }
+      // Proposals mostly complete in order.
+      let low = tries.first?.id == id ? 0 : tries.indices.partitioningIndex { tries[$0].id >= id }
       guard low < tries.count, tries[low].id == id, let proposal = tries[low].proposal.take() else {
         return nil
       }

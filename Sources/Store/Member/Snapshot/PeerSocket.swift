@@ -1,4 +1,5 @@
 internal import NIOCore
+internal import Primitives
 internal import TLS
 
 #if canImport(Glibc)
@@ -124,6 +125,6 @@ final class PeerSocket {
   }
 
   private static func failure(_ action: String) -> Failure {
-    Failure(description: "cannot \(action): \(String(cString: strerror(errno)))")
+    Failure(description: "cannot \(action): \(errnoText(errno))")
   }
 }

@@ -51,13 +51,8 @@ final class SnapshotWriting {
 
   /// Leaves the `DowngradeMarker`, and any file that cannot be removed.
   private static func removeFiles(in folder: String) {
-    guard let entries = opendir(folder) else { return }
-    defer { closedir(entries) }
-    while let entry = readdir(entries) {
-      let name = withUnsafeBytes(of: entry.pointee.d_name) { bytes in
-        String(decoding: bytes.prefix { $0 != 0 }, as: UTF8.self)
-      }
-      if name != "." && name != ".." && name != DowngradeMarker.name { unlink(folder + "/" + name) }
+    for name in (try? Directories.names(in: folder)) ?? [] where name != DowngradeMarker.name {
+      unlink(folder + "/" + name)
     }
   }
 

@@ -1,3 +1,4 @@
+internal import Primitives
 package import Raft
 
 /// Where entries lie on disk: one run for each batch that holds some.
@@ -61,12 +62,7 @@ package struct EntryIndex: Sendable {
 
   /// The runs that hold entries `from ... through`, at most `limit` of them.
   package func runs(from: LogIndex, through: LogIndex, limit: Int) -> ArraySlice<Run> {
-    var low = 0
-    var high = runs.count
-    while low < high {
-      let middle = (low + high) / 2
-      if runs[middle].end <= from { low = middle + 1 } else { high = middle }
-    }
+    let low = runs.partitioningIndex { $0.end > from }
     var end = low
     while end < runs.count, end - low < limit, runs[end].first <= through { end += 1 }
     return runs[low..<end]

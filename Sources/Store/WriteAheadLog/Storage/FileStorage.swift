@@ -1,3 +1,5 @@
+internal import Host
+
 #if canImport(Glibc)
   internal import Glibc
 #endif
@@ -34,19 +36,11 @@ package final class FileStorage: LogStorage {
   }
 
   package func list() throws(LogError) -> [String] {
-    guard let directory = opendir(path) else { throw .io(operation: "opendir", path: path, code: errno) }
-    defer { closedir(directory) }
-    var names: [String] = []
-    errno = 0
-    while let entry = readdir(directory) {
-      let name = withUnsafeBytes(of: &entry.pointee.d_name) { bytes in
-        String(decoding: bytes.prefix { $0 != 0 }, as: UTF8.self)
-      }
-      if name != "." && name != ".." { names.append(name) }
-      errno = 0
+    do {
+      return try Directories.names(in: path)
+    } catch {
+      throw .io(operation: "opendir", path: path, code: error.code)
     }
-    guard errno == 0 else { throw .io(operation: "readdir", path: path, code: errno) }
-    return names
   }
 
   package func open(_ name: String) throws(LogError) -> any LogFile {

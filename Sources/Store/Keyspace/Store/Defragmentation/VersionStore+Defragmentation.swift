@@ -1,5 +1,6 @@
 internal import Failpoints
 internal import LMDB
+internal import Primitives
 internal import Synchronization
 
 #if canImport(Glibc)
@@ -87,7 +88,7 @@ extension VersionStore {
     Failpoints.reach(.defragmentBeforeRename)
     let copy = StoreFiles.data(Defragmentation.copyDirectory(in: directory))
     guard rename(copy, StoreFiles.data(directory)) == 0 else {
-      throw .defragmentation("moving \(copy) into \(directory): \(String(cString: strerror(errno)))")
+      throw .defragmentation("moving \(copy) into \(directory): \(errnoText(errno))")
     }
     Failpoints.reach(.defragmentRenamed)
     // The table of readers belongs to the old file, which serves reads until the new one is open.

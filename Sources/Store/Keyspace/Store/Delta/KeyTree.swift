@@ -1,3 +1,5 @@
+internal import Primitives
+
 /// Keys in order, each with the index of its newest version: leaves of sorted entries under one sorted list
 /// of their first keys, and a table beside it for what needs no order. With the bounded number of keys that a
 /// Delta holds, two levels are enough.
@@ -25,25 +27,12 @@ struct KeyTree {
 
   /// The last leaf whose first key is not after `key`, or the first.
   private func leaf(for key: [UInt8]) -> Int {
-    var low = 0
-    var high = firsts.count
-    while low < high {
-      let middle = (low + high) / 2
-      if table.compare(Int(firsts[middle]), key) <= 0 { low = middle + 1 } else { high = middle }
-    }
-    return max(low - 1, 0)
+    max(firsts.partitioningIndex { table.compare(Int($0), key) > 0 } - 1, 0)
   }
 
   /// The slot of the first entry of `leaf` that is not before `key`.
   private func slot(for key: [UInt8], in leaf: Int) -> Int {
-    let entries = leaves[leaf]
-    var low = 0
-    var high = entries.count
-    while low < high {
-      let middle = (low + high) / 2
-      if table.compare(Int(entries[middle]), key) < 0 { low = middle + 1 } else { high = middle }
-    }
-    return low
+    leaves[leaf].partitioningIndex { table.compare(Int($0), key) >= 0 }
   }
 
   /// The newest version of `key`; -1: it is not here.

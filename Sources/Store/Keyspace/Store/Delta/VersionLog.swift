@@ -1,3 +1,5 @@
+internal import Primitives
+
 /// One version in memory. It holds no references, so copying and freeing it touch no reference counts.
 struct DeltaVersion {
   var revision: Revision
@@ -76,13 +78,7 @@ struct VersionLog {
 
   /// The index of the first version at or after `bound`; `count` when there is none.
   func first(atOrAfter bound: Revision) -> Int {
-    var low = 0
-    var high = count
-    while low < high {
-      let middle = (low + high) / 2
-      if revision(middle) < bound { low = middle + 1 } else { high = middle }
-    }
-    return low
+    (0..<count).partitioningIndex { revision($0) >= bound }
   }
 
   func find(_ revision: Revision) -> Int? {
