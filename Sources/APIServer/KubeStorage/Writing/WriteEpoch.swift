@@ -1,3 +1,4 @@
+internal import EtcdAPI
 internal import Synchronization
 
 /// What one API server knows of the store before it writes, in case the response is lost.
@@ -21,7 +22,7 @@ package final class WriteEpoch: Sendable {
   /// - writer: a random number, which tells this process's writes from all others.
   package init(prefix: String, writer: UInt64) {
     key = Array("\(prefix)/tern-write-epoch".utf8)
-    receiptKey = Array("\(prefix)/tern-write-receipt".utf8)
+    receiptKey = Array((prefix + WriteReceipt.keySuffix).utf8)
     self.writer = writer
   }
 

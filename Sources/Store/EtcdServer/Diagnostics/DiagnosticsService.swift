@@ -83,7 +83,7 @@ final class DiagnosticsService: Sendable {
       let revisions = changes.map { change in
         // Every write of Tern's API server also puts this key, whose prefix would hide all others.
         let keys = change.events.map(\.keyValue.key).filter {
-          !$0.reversed().starts(with: "/tern-write-receipt".utf8.reversed())
+          !$0.reversed().starts(with: WriteReceipt.keySuffix.utf8.reversed())
         }
         return Set(keys.map { PrefixWindow.prefix(of: $0) })
       }
