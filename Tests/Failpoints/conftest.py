@@ -1,4 +1,4 @@
-"""Needs a tern that is built with failpoints: `scripts/failpoints` builds one and runs these."""
+"""Needs a tern with failpoints: a debug build, or the optimized one that `scripts/failpoints` builds."""
 
 import collections
 import pathlib

@@ -1,5 +1,5 @@
-/// Bugs that implementations of consensus and of stores really had, one switch each. A build with
-/// `-DPLANTED_BUGS` can be told to have one of them, which the simulator must then find; in every other build
+/// Bugs that implementations of consensus and of stores really had, one switch each. A debug build, or one with
+/// `-DPLANTED_BUGS`, can be told to have one of them, which the simulator must then find. In every other build
 /// `Planted.has` is constantly false, and nothing of them is left.
 public enum PlantedBug: String, CaseIterable, Sendable {
   // Consensus.

@@ -73,8 +73,8 @@ package struct SimulationArguments: ParsableArguments {
   @Option(
     help: ArgumentHelp(
       """
-      Enable this planted bug (or `all`, one at a time) and search for it. Requires a build with \
-      TERN_FAULTS=1. Exits with 1 if a bug was not found.
+      Enable this planted bug (or `all`, one at a time) and search for it. Requires a debug build, or \
+      one with TERN_FAULTS=1. Exits with 1 if a bug was not found.
       """, valueName: "bug"))
   package var planted: String?
 
