@@ -4,6 +4,7 @@ extension SimulationOptions {
   /// Keeps the search for a planted bug short: the run gets the administrator that the bug needs, and no other.
   package mutating func focus(on bug: PlantedBug) {
     faults.subtract(Fault.separate)
+    seeksEqualWrites = false
     switch bug {
     case .removalIgnoresQuorum, .learnerCountsInQuorum: faults.insert(.membership)
     case .rejoinsUnderVotedID: faults.formUnion([.membership, .loseData])

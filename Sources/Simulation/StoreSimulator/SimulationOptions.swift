@@ -33,6 +33,8 @@ package struct SimulationOptions: Sendable, Hashable {
   package var maxRequestBytes = 8 << 10
   /// What the fault `slowness` means in this run.
   package var slowness: Slowness
+  /// Whether clients often ask for the very same change: see `Workload`.
+  package var seeksEqualWrites: Bool
 
   /// Each seed has its own mix of faults and sizes: a run without one fault reaches what it would have hidden
   /// (swarm testing, Groce et al., 2012).
@@ -72,6 +74,7 @@ package struct SimulationOptions: Sendable, Hashable {
     if random.chance(0.08) { faults.insert(.upgrade) }
     if random.chance(0.1) { faults.insert(.slowness) }
     slowness = pick(Slowness.allCases)
+    seeksEqualWrites = random.chance(0.35)
   }
 
   /// The machines that run a member, or stand by for one that is added.

@@ -40,6 +40,8 @@ import Testing
   func holdsInvariants(_ regression: Regression) throws {
     var options = SimulationOptions(seed: regression.seed)
     options.seconds = 5
+    // The workload with which these bugs were found.
+    options.seeksEqualWrites = false
     // Frequent faults, so that even a short run has some.
     options.faultInterval = 300
     if let faults = regression.faults { options.faults = faults }

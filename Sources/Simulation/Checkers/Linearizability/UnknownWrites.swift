@@ -1,6 +1,6 @@
 /// Operations of unknown outcome that may have written, and which commits they are taken for.
 ///
-/// A put is known by its value. What has no value of its own (a deletion, a put that keeps the value) may
+/// A put is known by its value. Equal puts, deletions and puts that keep the value may each
 /// explain several commits alike, so the choice is a matching of commits to operations, grown by augmenting
 /// paths: a commit counts as unexplained only when no choice at all explains it and all before it.
 struct UnknownWrites {

@@ -1,11 +1,16 @@
 internal import Bytes
 internal import Checkers
 
-/// What a client asks, one request after the other. Each written value is unique.
+/// What a client asks, one request after the other.
+///
+/// In most runs each written value is unique, which lets the checkers tell every write from every other. The others
+/// seek equal writes, which a store could wrongly take for one: all clients share two values, and race to create, swap
+/// and rewrite a key with the same bytes.
 struct Workload {
   private let client: Int
   private let keys: Int
   private let longValues: Double
+  private let seeksEqualWrites: Bool
   private var random: SplitMix64
   private var values = 0
   /// Keys' revisions as last seen, for compares that may well hold.
@@ -17,11 +22,13 @@ struct Workload {
     self.client = client
     keys = options.keys
     longValues = options.longValues
+    seeksEqualWrites = options.seeksEqualWrites
     self.random = random
   }
 
   mutating func next(knownRevision: Int64) -> History.Request {
-    switch random.below(100) {
+    if seeksEqualWrites, random.chance(0.3) { return equalWrite() }
+    return switch random.below(100) {
     case 0..<34: .put(put())
     case 34..<52: .range(History.Range(History.Keys(key()), options: serializable()))
     case 52..<60: .range(prefix(knownRevision))
@@ -46,6 +53,11 @@ struct Workload {
       if case .range(let result) = response.body {
         for found in result.keyValues { seen[found.key] = found.mod }
       }
+    case (.txn, .ok(let response)) where seeksEqualWrites:
+      // Clients that lose a race then hold the same revision for the next one.
+      if case .txn(let result) = response.body, case .range(let range)? = result.steps.first {
+        for found in range.keyValues { seen[found.key] = found.mod }
+      }
     case (.leaseGrant(let id, _), .ok): leases.append(id)
     case (.leaseRevoke(let id), .ok), (.leaseKeepAlive(let id), .refused): leases.removeAll { $0 == id }
     case (.leaseKeepAlive(let id), .ok(let response)):
@@ -57,12 +69,33 @@ struct Workload {
   private mutating func key() -> [UInt8] { Array("k/\(random.below(keys))".utf8) }
 
   private mutating func value() -> [UInt8] {
+    if seeksEqualWrites, random.chance(0.7) { return sharedValue() }
     values += 1
     var value = Array("\(client)-\(values)".utf8)
     if random.chance(longValues) {
       value.append(contentsOf: repeatElement(UInt8(ascii: "x"), count: random.below(3000)))
     }
     return value
+  }
+
+  private mutating func sharedValue() -> [UInt8] { Array("shared-\(random.below(2))".utf8) }
+
+  /// A write to the first key, which other clients are likely to ask for at the same time.
+  private mutating func equalWrite() -> History.Request {
+    let key = Array("k/0".utf8)
+    let condition: History.Compare.Target
+    switch random.below(6) {
+    case 0: return .put(History.Put(key, [], options: [.ignoresValue, .ignoresLease]))
+    case 1: return .deleteRange(History.DeleteRange(History.Keys(key)))
+    case 2: condition = .create(0)
+    case 3: condition = .value(sharedValue())
+    default: condition = .mod(seen[key] ?? 0)
+    }
+    return .txn(
+      History.Txn(
+        compares: [History.Compare(History.Keys(key), .equal, condition)],
+        success: [.put(History.Put(key, sharedValue()))], failure: [.range(History.Range(History.Keys(key)))])
+    )
   }
 
   private mutating func serializable() -> History.RangeOptions { random.chance(0.3) ? .serializable : [] }

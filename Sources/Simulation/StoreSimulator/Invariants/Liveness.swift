@@ -79,11 +79,16 @@ enum Liveness {
 
   static func finish(_ world: World) -> [History.Watch] {
     let last = world.truth.lastRevision
-    // A watcher that lacks a permission never gets there.
     let end = world.now + 5 * second
     while world.violations.isEmpty, world.now < end, world.watchers.contains(where: { $0.delivered < last }) {
       for watcher in world.watchers { watcher.requestProgress() }
       Simulation.run(world, for: second / 5)
+    }
+    // Only a watcher that lacks a permission may never get there.
+    if world.violations.isEmpty, world.authAdministrator == nil,
+      let behind = world.watchers.first(where: { $0.delivered < last })
+    {
+      world.violated("Liveness", "a watch has stalled at revision \(behind.delivered) of \(last)")
     }
     return world.watchers.flatMap { $0.stop(completeThrough: $0.delivered >= last ? last : nil) }
   }

@@ -36,6 +36,7 @@ package struct Coverage: Sendable {
     case readAtRevision = "a past revision was read"
     case readCompacted = "a compacted revision was refused"
     case txnFailedCompare = "a transaction's compare failed"
+    case equalWrite = "a put wrote the value that its key had"
     case clockJumped = "a clock jumped"
     case configurationChanged = "a member came back with other settings"
     case paused = "a member was paused"

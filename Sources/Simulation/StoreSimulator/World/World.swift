@@ -184,6 +184,10 @@ final class World {
       if case .leaseKeepAlive(let ttl) = response.body { coverage.reach(.leaseRenewed, when: ttl > 0) }
     case (.txn, .ok(let response)):
       if case .txn(let result) = response.body { coverage.reach(.txnFailedCompare, when: !result.succeeded) }
+    case (.put(let put), .ok(let response)):
+      if case .put(let previous) = response.body {
+        coverage.reach(.equalWrite, when: previous?.value == put.value)
+      }
     case (.range(let range), .ok): coverage.reach(.readAtRevision, when: range.revision > 0)
     default: break
     }
