@@ -371,18 +371,18 @@ let moduleTable = """
   Sources/Node/VolumeManager: KubeHelpers KubeObject KubeTypes PKI PlantedBugs Timing
   Sources/Simulation/APISimulator: Admission Bytes Catalog Checkers DequeModule HeapModule KubeAccess
     KubeObject KubeSchema KubeStorage Registry WatchCache
-  Sources/Simulation/Checkers: HeapModule
+  Sources/Simulation/Checkers: HeapModule Primitives
   Sources/Simulation/ClusterSimulator: APISimulator Bytes Checkers ControllerRuntime ControllerSet Fencing
     Host InMemoryCluster KubeClient KubeHelpers KubeObject KubeSchema KubeTypes Kubelet NodeControllers
     PlantedBugs Reporting Scheduler SimulatedNodes VolumeManager
   Sources/Simulation/InMemoryCluster: Admission Bytes Catalog ControllerRuntime DequeModule Fencing HeapModule
     KubeAccess KubeClient KubeDiscovery KubeObject KubePatch KubeSchema KubeStorage KubeTypes Registry
     ServiceAllocation
-  Sources/Simulation/SimulationRunner: Host PlantedBugs Reporting StoreSimulator
+  Sources/Simulation/SimulationRunner: Host PlantedBugs Primitives Reporting StoreSimulator
   Sources/Simulation/StoreSimulator: Auth Authentication Bytes Checkers Configuration EtcdAPI EtcdClient
-    EtcdServer HTTP2 HeapModule Keyspace Logging Member MemberTable Metrics NIOCore NIOPosix PlantedBugs Raft
-    SwiftProtobuf WriteAheadLog
-  Sources/Store/Auth: Bytes
+    EtcdServer HTTP2 HeapModule Host Keyspace Logging Member MemberTable Metrics NIOCore NIOPosix PlantedBugs
+    Raft SwiftProtobuf WriteAheadLog
+  Sources/Store/Auth: Bytes Primitives
   Sources/Store/Authentication: Auth Bytes CCrypt PKI SwiftProtobuf
   Sources/Store/Backup: Auth Bytes Configuration EtcdAPI EtcdClient EtcdSnapshot HTTP2 Host Keyspace
     MasterProcess Member NIOCore NIOPosix Reporting SnapshotFile SwiftProtobuf
@@ -392,25 +392,25 @@ let moduleTable = """
   Sources/Store/EtcdFlags: CLibYAML Configuration Host
   Sources/Store/EtcdGateway: Configuration EtcdAPI HTTP2 NIOCore SwiftProtobuf
   Sources/Store/EtcdServer: Auth Authentication Bytes Configuration EtcdAPI EtcdGateway Failpoints HTTP2
-    Keyspace LMDB Logging Member MemberTable Metrics Monitoring NIOCore NIOPosix PlantedBugs Raft SnapshotFile
-    Sockets SwiftProtobuf TLS
+    Keyspace LMDB Logging Member MemberTable Metrics Monitoring NIOCore NIOPosix PlantedBugs Primitives Raft
+    SnapshotFile Sockets SwiftProtobuf TLS
   Sources/Store/EtcdSnapshot: Auth Bytes Keyspace
-  Sources/Store/Keyspace: Auth Bytes DequeModule Failpoints HeapModule LMDB MemberTable PlantedBugs
+  Sources/Store/Keyspace: Auth Bytes DequeModule Failpoints HeapModule LMDB MemberTable PlantedBugs Primitives
   Sources/Store/LMDB: CLMDB
   Sources/Store/MasterProcess: Authentication CCrash Configuration EtcdFlags EtcdServer Failpoints
-    FailureDetection HTTP2 Host Keyspace LMDB Logging Member MemberTable Metrics NIOCore NIOPosix PKI Raft
-    SnapshotFile TLS
+    FailureDetection HTTP2 Host Keyspace LMDB Logging Member MemberTable Metrics NIOCore NIOPosix PKI
+    Primitives Raft SnapshotFile TLS
   Sources/Store/Member: Auth Bytes CScheduling Configuration DequeModule Failpoints Host Keyspace Logging
-    MemberTable Metrics Monitoring NIOCore NIOPosix PlantedBugs Raft Reconfiguration Sockets TLS Timing
-    WriteAheadLog
+    MemberTable Metrics Monitoring NIOCore NIOPosix PlantedBugs Primitives Raft Reconfiguration Sockets TLS
+    Timing WriteAheadLog
   Sources/Store/MemberTable: Bytes
   Sources/Store/Monitoring: Bytes
   Sources/Store/Raft: DequeModule PlantedBugs
   Sources/Store/Reconfiguration: Configuration MemberTable PlantedBugs Raft
-  Sources/Store/SnapshotFile: COpenSSL
+  Sources/Store/SnapshotFile: COpenSSL Primitives
   Sources/Store/StoreAdministration: EtcdAPI EtcdClient HTTP2 Host NIOCore Reporting SwiftProtobuf
   Sources/Store/StoreCertificates: Configuration Host PKI Reporting
-  Sources/Store/WriteAheadLog: Bytes Failpoints PlantedBugs Raft
+  Sources/Store/WriteAheadLog: Bytes Failpoints Host PlantedBugs Primitives Raft
   Sources/Tools/APILoadGenerator: DequeModule HTTP Histogram Host KubeClient KubeObject KubeSchema NIOCore
     NIOPosix
   Sources/Tools/ClusterControl: Configuration Host Reporting
@@ -579,7 +579,7 @@ let moduleTable = """
   Tests/Node/SimulatedNodesTests: ControllerRuntime InMemoryCluster KubeHelpers KubeObject KubeTypes
     SimulatedNodes
   Tests/Node/VolumeManagerTests: KubeObject KubeTypes VolumeManager
-  Tests/PowerLoss/CrashImages: CFileRecorder Keyspace Member Raft WriteAheadLog
+  Tests/PowerLoss/CrashImages: CFileRecorder Host Keyspace Member Primitives Raft WriteAheadLog
   Tests/PowerLoss/CrashImagesTests: CrashImages
   Tests/PowerLoss/crash-images: CrashImages
   Tests/RepositoryTests: TestSupport
@@ -588,7 +588,8 @@ let moduleTable = """
   Tests/Simulation/ClusterSimulatorTests: ClusterSimulator
   Tests/Simulation/InMemoryClusterTests: ControllerRuntime InMemoryCluster KubeClient KubeObject KubeTypes
   Tests/Simulation/SimulationRunnerTests: Host SimulationRunner
-  Tests/Simulation/StoreSimulatorTests: StoreSimulator
+  Tests/Simulation/StoreSimulatorTests: Auth Checkers Configuration Keyspace Member MemberTable NIOCore Raft
+    StoreSimulator
   Tests/Store/AuthTests: Auth Bytes
   Tests/Store/AuthenticationTests: Auth Authentication PKI
   Tests/Store/BackupTests: Backup Configuration Host

@@ -125,7 +125,7 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
 
   func hello(for link: PeerLink) -> Hello {
     var hello = hello(to: link.slot.initialID, .consensus)
-    if speaksVersion4 { hello.offerVersion4(introducing: link.wasRedirected ? announcement : nil) }
+    if speaksVersion4 { hello.offerVersion4(introducing: link.needsIntroduction ? announcement : nil) }
     return hello
   }
 
@@ -211,6 +211,7 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
       // The link to the slot's previous directory may be dead without our knowing, since nothing is sent over
       // it that would reveal that.
       if let peer = link?.peer, peer != hello.from { link?.drop() }
+      if let introduction = hello.introduction { noteURLs(introduction.peerURLs, of: hello.from) }
       link?.dial()
     case .snapshot: receiveSnapshot(over: connection, from: hello.from)
     case .inquiry: break
@@ -260,12 +261,15 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
   private func received(_ announcement: Announcement, from peer: MemberID) {
     peers.announcements[peer] = announcement
     if peers.isListening { startVotingIfAdmitted() }
-    if let link = peers.link(toSlotOf: peer), link.announcedURLs != announcement.peerURLs {
-      link.announcedURLs = announcement.peerURLs
-      updateLinks()
-    }
+    noteURLs(announcement.peerURLs, of: peer)
     publishMembers()
     reconcile()
+  }
+
+  private func noteURLs(_ urls: [String], of peer: MemberID) {
+    guard let link = peers.link(toSlotOf: peer), link.announcedURLs != urls else { return }
+    link.announcedURLs = urls
+    updateLinks()
   }
 
   /// An announcement proves that the peer's hello was accepted, and that its lineage has been judged.

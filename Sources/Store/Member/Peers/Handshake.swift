@@ -45,7 +45,7 @@ package struct Hello: Hashable, Sendable {
   /// Identifies the dialing process, because request IDs start afresh in a new one.
   package var process: UInt64
   package var purpose: Purpose
-  /// Only version 4 has it. It is for a peer that has responded, in protocol 4, that it does not know the dialer.
+  /// Only version 4 has it. It is for a peer that has responded in protocol 4, but may not know where the dialer is.
   package private(set) var introduction: Announcement?
 
   package init(

@@ -27,8 +27,11 @@ final class PeerLink {
   private(set) var peerState: Hello.MembershipState?
   /// Whether the peer of the last handshake understands protocol 4.
   private(set) var speaksVersion4 = false
-  /// Whether the last response was a redirect, so that the next hello is to introduce this member.
+  /// Whether the last response was a redirect.
   private(set) var wasRedirected = false
+  /// Whether the next hello is to introduce this member. Either the peer does not know it, or the peer cannot take
+  /// part before it has dialed this member, which may have moved since the peer last saw the member table.
+  private(set) var needsIntroduction = false
   /// The last refusal that was logged, so that each is logged once.
   var loggedRefusal: String?
   /// Where the peer last said that it can be reached.
@@ -223,10 +226,12 @@ final class PeerLink {
     guard case .accepted(let peer, let membershipState, let incarnation) = welcome else {
       owner.linkRefused(self, welcome)
       if case .redirected = welcome { wasRedirected = true } else { wasRedirected = false }
+      needsIntroduction = wasRedirected
       return connection.close()
     }
-    wasRedirected = false
+    (wasRedirected, needsIntroduction) = (false, false)
     guard owner.isWelcome(peer, membershipState, incarnation: incarnation, over: self) else {
+      needsIntroduction = speaksVersion4
       return connection.close()
     }
     redialDelay = .zero
