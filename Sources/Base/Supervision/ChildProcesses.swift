@@ -2,9 +2,12 @@ internal import CLinux
 internal import Glibc
 package import Host
 package import Logging
+internal import Primitives
 
 /// How a child differs from its supervisor.
 package struct ChildOptions {
+  /// The path of what it runs. Nil means the running program.
+  package var program: String?
   /// What it gets when the supervisor dies.
   package var deathSignal = SIGKILL
   /// It runs as this user, and can gain no privileges. The fields below apply only then.
@@ -17,8 +20,7 @@ package struct ChildOptions {
   package init() {}
 }
 
-/// The children of a supervisor, each a subcommand of the running program. Use it on one thread, to which their
-/// lives are tied.
+/// The children of a `Supervisor`. Use it on one thread, to which their lives are tied.
 package struct ChildProcesses<Component: RawRepresentable<String> & Equatable> {
   package struct Exit {
     package let component: Component
@@ -28,35 +30,40 @@ package struct ChildProcesses<Component: RawRepresentable<String> & Equatable> {
   }
 
   package var schedule: RestartSchedule<Component>
+  /// For process 1, which inherits every process whose parent has exited.
+  package var reapsOrphans = false
+  private let signals: Int32
   private let runDirectory: String
   private let logger: Logger
 
-  /// `runDirectory` gets a file `COMPONENT.pid` for each running component.
-  package init(_ components: [Component], runDirectory: String, logger: Logger) {
+  /// `signals` is from `Signals.pipe`, and must carry SIGCHLD. `runDirectory` gets a file `COMPONENT.pid` for each
+  /// running component.
+  package init(_ components: [Component], signals: Int32, runDirectory: String, logger: Logger) {
     schedule = RestartSchedule(components)
+    self.signals = signals
     self.runDirectory = runDirectory
     self.logger = logger
   }
 
   /// The time of `schedule`.
-  package var now: Duration { .nanoseconds(Clocks.monotonicNanoseconds()) }
+  package var now: Duration { Clocks.uptime }
 
   /// Returns false if it cannot, and the schedule then has another attempt.
   @discardableResult
   package mutating func start(_ component: Component, arguments words: [String], options: ChildOptions)
     -> Bool
   {
-    let arguments = (["tern"] + words).map { strdup($0) } + [nil]
+    let arguments = ([options.program ?? "tern"] + words).map { strdup($0) } + [nil]
     defer { for argument in arguments { free(argument) } }
     let process = options.workingDirectory.withCString { directory in
       let settings = tern_dependent(
         death_signal: options.deathSignal, is_confined: options.user != nil, user: options.user?.id ?? 0,
         group: options.user?.group ?? 0, keeps_network_capabilities: options.keepsNetworkCapabilities,
         oom_score_adjustment: options.oomScoreAdjustment, directory: directory)
-      return tern_spawn_dependent(Self.runningProgram, arguments, settings)
+      return tern_spawn_dependent(options.program ?? Self.runningProgram, arguments, settings)
     }
     guard process > 0 else {
-      logger.error("cannot start \(component.rawValue): \(String(cString: strerror(errno)))")
+      logger.error("cannot start \(component.rawValue): \(errnoText(errno))")
       // No process has this ID.
       schedule.started(component, as: .max, at: now)
       schedule.exited(.max, at: now)
@@ -84,21 +91,49 @@ package struct ChildProcesses<Component: RawRepresentable<String> & Equatable> {
     unlink(pidFile(of: component))
   }
 
-  /// Waits for a signal on the pipe, or the deadline, and returns the signals that have come.
-  package func wait(for signals: Int32, until deadline: Duration?) -> [Int32] {
-    var waiting = pollfd(fd: signals, events: Int16(POLLIN), revents: 0)
-    poll(&waiting, 1, deadline.map { Int32(max(($0 - now) / .milliseconds(1), 0).rounded(.up)) } ?? -1)
+  /// Stops one group after the other: with SIGTERM, and with SIGKILL when `timeout` has passed for that group. The
+  /// second request to stop kills what is left, and `isAsked` says that the first has come already.
+  ///
+  /// Returns whether there has been a request, before the stop or during it.
+  @discardableResult
+  package mutating func stop(_ groups: [[Component]], timeout: Duration, isAsked: Bool = true) -> Bool {
+    logger.notice("stopping")
+    var requests = isAsked ? 1 : 0
+    for group in groups {
+      for component in group { signal(component, SIGTERM) }
+      var deadline: Duration? = now + timeout
+      while true {
+        for exit in reap() { logger.info("\(exit.component.rawValue) \(exit.termination)") }
+        guard group.contains(where: { schedule.process(of: $0) != nil }) else { break }
+        if requests > 1 || deadline.map({ now >= $0 }) == true {
+          for component in group { signal(component, SIGKILL) }
+          deadline = nil
+        }
+        if wait(until: deadline).contains(where: asksToStop) { requests += 1 }
+      }
+    }
+    logger.notice("stopped")
+    return requests > 0 || wait(until: .zero).contains(where: asksToStop)
+  }
+
+  /// Waits for a signal, the deadline or input, and returns the signals that have come.
+  func wait(until deadline: Duration?, orFor input: Int32? = nil) -> [Int32] {
+    // poll(2) ignores a negative descriptor.
+    var waiting = [signals, input ?? -1].map { pollfd(fd: $0, events: Int16(POLLIN), revents: 0) }
+    poll(&waiting, 2, deadline.map { Int32(max(($0 - now) / .milliseconds(1), 0).rounded(.up)) } ?? -1)
     return Signals.drain(signals)
   }
 
-  /// Other children of this process are left to whoever has started them.
-  package mutating func reap() -> [Exit] {
+  /// Without `reapsOrphans`, other children of this process are left to whoever has started them.
+  mutating func reap() -> [Exit] {
     var exits: [Exit] = []
     var status: Int32 = 0
-    for process in schedule.processes where waitpid(process, &status, WNOHANG) == process {
-      guard let (component, delay) = schedule.exited(process, at: now) else { continue }
-      unlink(pidFile(of: component))
-      exits.append(Exit(component: component, termination: .init(waitStatus: status), delay: delay))
+    for wanted in reapsOrphans ? [-1] : schedule.processes {
+      while case let process = waitpid(wanted, &status, WNOHANG), process > 0 {
+        guard let (component, delay) = schedule.exited(process, at: now) else { continue }
+        unlink(pidFile(of: component))
+        exits.append(Exit(component: component, termination: .init(waitStatus: status), delay: delay))
+      }
     }
     return exits
   }

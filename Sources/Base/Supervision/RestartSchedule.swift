@@ -18,15 +18,15 @@ package struct RestartSchedule<Component: Equatable> {
     entries = components.map { Entry(component: $0, timer: timer) }
   }
 
-  package var processes: [Int32] { entries.compactMap(\.process) }
+  var processes: [Int32] { entries.compactMap(\.process) }
 
   package func process(of component: Component) -> Int32? {
     entries.first { $0.component == component }?.process
   }
 
-  package var nextStart: Duration? { entries.compactMap(\.timer.dueTime).min() }
+  var nextStart: Duration? { entries.compactMap(\.timer.dueTime).min() }
 
-  package func due(at now: Duration) -> [Component] {
+  func due(at now: Duration) -> [Component] {
     entries.filter { $0.timer.isDue(at: now) }.map(\.component)
   }
 
@@ -42,6 +42,12 @@ package struct RestartSchedule<Component: Equatable> {
     for index in entries.indices where entries[index].component == component {
       if entries[index].process == nil { entries[index].timer.dueTime = time }
     }
+  }
+
+  /// Forgets a component that is not running, so that it is never started again.
+  package mutating func remove(_ component: Component) {
+    precondition(process(of: component) == nil, "a running process must be reaped")
+    entries.removeAll { $0.component == component }
   }
 
   /// Returns the component and the delay before its next start, or nil if the process is not one of them.

@@ -6,7 +6,7 @@ internal import Supervision
 internal import Synchronization
 
 /// Runs the roles of a machine as child processes, and restarts each that exits.
-struct MachineSupervisor {
+struct MachineSupervisor: Supervisor {
   enum Ending {
     case stop
     /// The installed program is to take this process's place.
@@ -42,43 +42,42 @@ struct MachineSupervisor {
 
   private var plan: MachinePlan
   private let user: ServiceUser?
-  private let signals: Int32
   private let inbox: Inbox
   private let logger: Logger
-  private var children: ChildProcesses<Role>
+  var children: ChildProcesses<Role>
 
   /// `user` is nil on a node.
   init(_ plan: MachinePlan, user: ServiceUser?, signals: Int32, inbox: Inbox, logger: Logger) {
     self.plan = plan
     self.user = user
-    self.signals = signals
     self.inbox = inbox
     self.logger = logger
-    children = ChildProcesses(plan.roles, runDirectory: plan.layout.runDirectory, logger: logger)
+    children = ChildProcesses(
+      plan.roles, signals: signals, runDirectory: plan.layout.runDirectory, logger: logger)
   }
 
   /// Blocks the calling thread, to which the children's lives are tied. All roles have stopped when it returns.
   mutating func run() -> Ending {
     raisePriority()
-    var ending: Ending?
-    while ending == nil {
-      if wait(until: children.schedule.nextStart) {
-        ending = .stop
-        break
-      }
-      for exit in children.reap() { report(exit) }
-      for request in inbox.requests.withLock({ exchange(&$0, with: []) }) {
-        switch request {
-        case .follow(let new): plan = new
-        case .restart(let role): children.signal(role, SIGTERM)
-        case .replace: ending = .replace
-        }
-      }
-      for role in children.schedule.due(at: children.now) where ending == nil {
-        children.start(role, arguments: plan.arguments(of: role), options: options(of: role))
+    let isAsked = supervise() != nil
+    return children.stop(MachinePlan.stopOrder, timeout: Self.stopTimeout, isAsked: isAsked)
+      ? .stop : .replace
+  }
+
+  mutating func start(_ role: Role) {
+    children.start(role, arguments: plan.arguments(of: role), options: options(of: role))
+  }
+
+  mutating func inspect() -> Bool {
+    var goesOn = true
+    for request in inbox.requests.withLock({ exchange(&$0, with: []) }) {
+      switch request {
+      case .follow(let new): plan = new
+      case .restart(let role): children.signal(role, SIGTERM)
+      case .replace: goesOn = false
       }
     }
-    return stop(isAsked: ending == .stop) ? .stop : .replace
+    return goesOn
   }
 
   /// The roles inherit the nice value of this thread. Pods do not, because the runtime starts them. A value that
@@ -99,7 +98,7 @@ struct MachineSupervisor {
     return options
   }
 
-  private mutating func report(_ exit: ChildProcesses<Role>.Exit) {
+  mutating func handle(_ exit: ChildProcesses<Role>.Exit) {
     let name = exit.component.rawValue
     guard [ExitStatus.usage, .configuration].contains(where: { exit.termination == .code($0.rawValue) })
     else { return logger.warning("\(name) \(exit.termination); starting it again in \(exit.delay)") }
@@ -109,31 +108,5 @@ struct MachineSupervisor {
       \(name) has an invalid command line or configuration; see its message above. If the cause is in \
       \(plan.layout.configurationFile), correct it and run `systemctl restart tern`. The other roles keep running
       """, metadata: ["command": "tern \(plan.arguments(of: exit.component).joined(separator: " "))"])
-  }
-
-  /// Waits for a signal or the deadline, and returns whether the supervisor is asked to stop.
-  private func wait(until deadline: Duration?) -> Bool {
-    children.wait(for: signals, until: deadline).contains { $0 == SIGTERM || $0 == SIGINT }
-  }
-
-  /// Returns whether a signal has asked for the stop, before it or meanwhile. A second one kills what is left.
-  private mutating func stop(isAsked: Bool) -> Bool {
-    logger.notice("stopping")
-    var requests = isAsked ? 1 : 0
-    for roles in MachinePlan.stopOrder {
-      for role in roles { children.signal(role, SIGTERM) }
-      var deadline: Duration? = children.now + Self.stopTimeout
-      while true {
-        for exit in children.reap() { logger.info("\(exit.component.rawValue) \(exit.termination)") }
-        guard roles.contains(where: { children.schedule.process(of: $0) != nil }) else { break }
-        if requests > 1 || deadline.map({ children.now >= $0 }) == true {
-          for role in roles { children.signal(role, SIGKILL) }
-          deadline = nil
-        }
-        if wait(until: deadline) { requests += 1 }
-      }
-    }
-    logger.notice("stopped")
-    return requests > 0 || wait(until: .zero)
   }
 }

@@ -1,0 +1,114 @@
+import Glibc
+import Host
+import Logging
+import Testing
+
+@testable import Supervision
+
+private enum Script: String {
+  case first, second
+}
+
+/// Runs shell scripts. The test process keeps its own signals, so it looks for exits every 10 ms.
+private struct ScriptSupervisor: Supervisor {
+  var children: ChildProcesses<Script>
+  let scripts: [Script: String]
+  let directory: String
+  var isDone: (ScriptSupervisor) -> Bool = { _ in false }
+  var exits: [ChildProcess.Termination] = []
+
+  var nextInspection: Duration? { children.now + .milliseconds(10) }
+
+  mutating func start(_ script: Script) {
+    var options = ChildOptions()
+    options.program = "/bin/sh"
+    children.start(script, arguments: ["-c", "cd \(directory); " + scripts[script]!], options: options)
+  }
+
+  mutating func handle(_ exit: ChildProcesses<Script>.Exit) { exits.append(exit.termination) }
+  func inspect() -> Bool { !isDone(self) }
+  func has(_ file: String) -> Bool { access(directory + "/" + file, F_OK) == 0 }
+}
+
+@Suite final class SupervisorTests {
+  private let directory = "/tmp/tern-supervisor-\(UInt64.random(in: 0 ... .max))"
+  private var signals: [Int32] = [-1, -1]
+
+  init() throws {
+    try Directories.create(directory)
+    try #require(pipe(&signals) == 0 && fcntl(signals[0], F_SETFL, O_NONBLOCK) == 0)
+  }
+
+  deinit {
+    for name in (try? Directories.names(in: directory)) ?? [] { unlink(directory + "/" + name) }
+    rmdir(directory)
+    for end in signals { close(end) }
+  }
+
+  private func supervisor(_ scripts: [Script: String]) -> ScriptSupervisor {
+    let logger = Logger(label: "") { _ in SwiftLogNoOpLogHandler() }
+    return ScriptSupervisor(
+      children: ChildProcesses(
+        Array(scripts.keys), signals: signals[0], runDirectory: directory, logger: logger),
+      scripts: scripts, directory: directory)
+  }
+
+  private func send(_ signal: Int32) { #expect(write(signals[1], [UInt8(signal)], 1) == 1) }
+
+  /// Stands in for SIGCHLD until the group has stopped.
+  private func stop(_ supervisor: inout ScriptSupervisor, timeout: Duration, isAsked: Bool) -> Bool {
+    var ticker = self.supervisor([
+      .first: "while printf '\\21'; do sleep 0.02; done >/proc/\(getpid())/fd/\(signals[1])"
+    ])
+    ticker.start(.first)
+    defer {
+      ticker.children.signal(.first, SIGKILL)
+      for process in ticker.children.schedule.processes { waitpid(process, nil, 0) }
+    }
+    return supervisor.children.stop([[.second], [.first]], timeout: timeout, isAsked: isAsked)
+  }
+
+  @Test func `a child that exits is started again`() {
+    var supervisor = supervisor([.first: "exit 3"])
+    supervisor.isDone = { $0.exits.count == 2 }
+
+    let request = supervisor.supervise()
+
+    #expect(request == nil && supervisor.exits == [.code(3), .code(3)] && !supervisor.has("first.pid"))
+  }
+
+  @Test func `a request to stop ends the loop before anything is started`() {
+    var supervisor = supervisor([.first: "exit 3"])
+    send(SIGINT)
+
+    let request = supervisor.supervise()
+
+    #expect(request == SIGINT && supervisor.children.schedule.processes.isEmpty)
+  }
+
+  @Test func `a group is stopped when the one before it has ended`() throws {
+    func script(_ name: String, delay: Double) -> String {
+      "trap 'sleep \(delay); echo \(name) >>order; exit' TERM; : >\(name); while :; do sleep 0.02; done"
+    }
+    var supervisor = supervisor([.first: script("a", delay: 0), .second: script("b", delay: 0.2)])
+    supervisor.isDone = { $0.has("a") && $0.has("b") }
+    _ = supervisor.supervise()
+
+    let isAsked = stop(&supervisor, timeout: .seconds(600), isAsked: false)
+
+    #expect(try SmallFile.readText(directory + "/order") == "b\na\n")
+    #expect(!isAsked)
+  }
+
+  @Test(arguments: [false, true])
+  func `the timeout or a second request kills a child that ignores SIGTERM`(asksAgain: Bool) {
+    var supervisor = supervisor([.second: "trap '' TERM; : >ready; exec sleep 3600"])
+    supervisor.isDone = { $0.has("ready") }
+    _ = supervisor.supervise()
+    if asksAgain { send(SIGTERM) }
+
+    let isAsked = stop(&supervisor, timeout: asksAgain ? .seconds(3600) : .milliseconds(50), isAsked: true)
+
+    #expect(isAsked && supervisor.children.schedule.processes.isEmpty && !supervisor.has("second.pid"))
+  }
+}
