@@ -1,4 +1,6 @@
+internal import Configuration
 internal import Host
+internal import Logging
 package import MachineState
 
 /// The files that a master generates from the cluster's settings.
@@ -16,16 +18,15 @@ package enum MasterFiles {
     _ settings: ClusterSettings, for machine: Machine, as user: ServiceUser, mayBootstrap: (Bool?) -> Bool
   ) throws {
     let layout = machine.layout
-    let hasAdditions = try SmallFile.readIfPresent(layout.storeAdditionsFile, limit: 1 << 20) != nil
-    let additions = hasAdditions ? try SmallFile.readText(layout.storeAdditionsFile, limit: 1 << 20) : ""
+    let present = try user.accessingFiles { try SmallFile.readIfPresent(layout.storeConfigurationFile) }
+    let previous = present.flatMap { try? ConfigurationTable(parsing: String(decoding: $0, as: UTF8.self)) }
+    let additions = try additions(of: machine, previous: previous)
     try user.accessingFiles {
       try DurableFile.createDirectory(layout.stateDirectory)
-      let previous = try SmallFile.readIfPresent(layout.storeConfigurationFile).map {
-        StoreConfigurationText.bootstraps(String(decoding: $0, as: UTF8.self))
-      }
+      let bootstrapped = present.map { _ in StoreConfigurationText.bootstraps(previous) }
       let isAlone = settings.masters.map(\.name) == [machine.configuration.name]
       let configuration = StoreConfigurationText(
-        settings: settings, layout: layout, bootstraps: isAlone && mayBootstrap(previous),
+        settings: settings, layout: layout, bootstraps: isAlone && mayBootstrap(bootstrapped),
         additions: additions)
       let servers = settings.masters.map { $0.address.text(port: MachineLayout.apiServerPort) + "\n" }
       let files = [
@@ -35,6 +36,28 @@ package enum MasterFiles {
       for (path, bytes) in files where try SmallFile.readIfPresent(path) != bytes {
         try SmallFile.replace(path, with: bytes, mode: 0o600)
       }
+    }
+  }
+
+  /// A file that the owner has left half edited must not keep a master from following the cluster's settings. So
+  /// what the `previous` cluster.conf has stays, if there is one.
+  private static func additions(of machine: Machine, previous: ConfigurationTable?) throws
+    -> ConfigurationTable
+  {
+    let path = machine.layout.storeAdditionsFile
+    guard try SmallFile.readIfPresent(path, limit: 1 << 20) != nil else { return [:] }
+    do {
+      let additions = try ConfigurationTable(parsing: SmallFile.readText(path, limit: 1 << 20), file: path)
+      if let key = StoreConfigurationText.generatedKeys.first(where: { additions[$0] != nil }) {
+        throw CommandFailure(
+          "\(path): \(key) comes from the cluster's settings. Remove that key.", status: .configuration)
+      }
+      return additions
+    } catch {
+      guard var kept = previous else { throw CommandFailure("\(error)", status: .configuration) }
+      machine.logger.error("\(error) Then run `systemctl restart tern`. Until then, its earlier keys apply")
+      for key in StoreConfigurationText.generatedKeys { kept[key] = nil }
+      return kept
     }
   }
 }

@@ -83,7 +83,23 @@ import Testing
     #expect(plan.settings?.externalEndpoint == ServerAddress(host: "lb.example", port: 443))
     #expect(
       plan.storeAdditions
-        == "repair = \"manual\" # why\n[tls]\ndirectory = \"/var/lib/tern/certs\"\nmin-version = \"1.3\"\n")
+        == "repair = \"manual\"\n[tls]\ndirectory = \"/var/lib/tern/certs\"\nmin-version = \"1.3\"\n")
+  }
+
+  @Test func `the layout of cluster.conf does not matter, nor that of an earlier attempt's store.conf`()
+    throws
+  {
+    var units = master()
+    units.storeConfiguration =
+      "limits = { quota-bytes = '8GiB' }\n"
+      + units.storeConfiguration.replacing("members", with: #""members""#)
+    units.storeAdditions = "[limits] # Why.\nquota-bytes = '8GiB'"
+
+    let plan = try AdoptionPlan(units, stored: nil, floatingAddress: nil)
+
+    #expect(plan.storeAdditions == "[limits]\nquota-bytes = \"8GiB\"\n")
+    units.storeAdditions = "[limits]\nquota-bytes = '9GiB'"
+    #expect(refusal(units).contains("would be replaced"))
   }
 
   @Test(arguments: [

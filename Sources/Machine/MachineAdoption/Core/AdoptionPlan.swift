@@ -182,17 +182,17 @@ struct AdoptionPlan {
   }
 
   private mutating func planStore(_ old: ClusterConfiguration, file: String, settings: ClusterSettings) {
-    storeAdditions = StoreAdditions.text(of: units.storeConfiguration)
     let target = units.layout.storeAdditionsFile
-    if let present = units.storeAdditions, present != storeAdditions {
-      problems.append("\(target) exists, and would be replaced. Remove it")
-    }
-    let text = GeneratedConfiguration.store(settings, layout: units.layout, additions: storeAdditions)
     do {
+      let additions = GeneratedConfiguration.additions(in: try .init(parsing: units.storeConfiguration))
+      storeAdditions = additions.text
+      if let present = units.storeAdditions, (try? ConfigurationTable(parsing: present)) != additions {
+        problems.append("\(target) exists, and would be replaced. Remove it")
+      }
+      let text = GeneratedConfiguration.store(settings, layout: units.layout, additions: additions)
       problems += try StoreAdditions.differences(from: old, to: .parse(text)).map { "\(file): \($0)" }
     } catch {
-      problems.append(
-        "\(file): its further keys cannot be told from the members. Write each on a line of its own")
+      problems.append("\(file): its further keys do not fit the generated ones: \(error)")
     }
     if !storeAdditions.isEmpty { notes.append("The further keys of \(file) go into \(target).") }
   }

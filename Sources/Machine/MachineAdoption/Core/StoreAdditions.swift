@@ -1,36 +1,7 @@
 internal import Configuration
 
-/// What a hand-written `cluster.conf` has beyond the keys that a master generates.
+/// Checks that the generated `cluster.conf`, with the owner's additions, means what the hand-written one did.
 enum StoreAdditions {
-  /// The units ignore these sections.
-  private static let unusedSections = ["[kubernetes]", "[nodes]"]
-
-  /// Works on lines, to keep the owner's words. That can be wrong for an unusual layout, so compare the result's
-  /// meaning with `differences`.
-  static func text(of file: String) -> String {
-    var (kept, section, isInMembers) = ([Substring](), "", false)
-    for line in file.split(whereSeparator: \.isNewline) {
-      let compact = String(line.prefix { $0 != "#" }.filter { !$0.isWhitespace })
-      if isInMembers || (section.isEmpty && compact.hasPrefix("members=")) {
-        isInMembers = !compact.hasSuffix("]")
-        continue
-      }
-      if compact.hasPrefix("[") { section = compact }
-      let isGenerated =
-        section == "[[members]]"
-        || (section.isEmpty && ["cluster=", "data-dir="].contains(where: compact.hasPrefix))
-      if !compact.isEmpty, !isGenerated, !unusedSections.contains(section) { kept.append(line) }
-    }
-    // A section of its own replaces the generated one, so it is kept only if it has more than the directory.
-    if let index = kept.firstIndex(of: "[tls]"),
-      kept.dropFirst(index + 1).first?.hasPrefix("directory") == true,
-      kept.dropFirst(index + 2).first?.hasPrefix("[") ?? true
-    {
-      kept.removeSubrange(index...index + 1)
-    }
-    return kept.map { $0 + "\n" }.joined()
-  }
-
   /// Says what would change if `new` took the place of `old`.
   static func differences(from old: ClusterConfiguration, to new: ClusterConfiguration) -> [String] {
     guard old.tls.client != nil, old.tls.peer != nil else {
@@ -53,7 +24,7 @@ enum StoreAdditions {
     (rest.kubernetes, rest.nodes, rest.snapshots) = (
       new.kubernetes, new.nodes, old.snapshots ?? new.snapshots
     )
-    if rest != new { found.append("some of its keys would be lost. Write each on a line of its own") }
+    if rest != new { found.append("some of its keys would be lost") }
     return found
   }
 }

@@ -1,3 +1,4 @@
+package import Configuration
 package import MachineState
 
 /// What the service would generate, for those who compare it with what a machine has.
@@ -12,8 +13,20 @@ package enum GeneratedConfiguration {
     return Array(plan.arguments(of: role).dropFirst())
   }
 
+  /// What a hand-written `cluster.conf` has beyond what a master generates.
+  package static func additions(in file: ConfigurationTable) -> ConfigurationTable {
+    var additions = file
+    // Only `tern up` reads these two sections.
+    for key in StoreConfigurationText.generatedKeys + ["kubernetes", "nodes"] { additions[key] = nil }
+    // A section of its own replaces the generated one, so it is kept only if it has more than the directory.
+    if case .table(let tls)? = file["tls"], tls.keys == ["directory"] { additions["tls"] = nil }
+    return additions
+  }
+
   /// The text of `cluster.conf`.
-  package static func store(_ settings: ClusterSettings, layout: MachineLayout, additions: String) -> String {
+  package static func store(_ settings: ClusterSettings, layout: MachineLayout, additions: ConfigurationTable)
+    -> String
+  {
     StoreConfigurationText(settings: settings, layout: layout, bootstraps: false, additions: additions).text
   }
 }

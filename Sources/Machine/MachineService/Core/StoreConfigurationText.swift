@@ -1,61 +1,56 @@
+internal import Configuration
 internal import KubeObject
 internal import MachineState
+internal import Primitives
 
 /// The text of a master's `cluster.conf`.
 struct StoreConfigurationText {
-  private static let existing = #"initial-cluster-state = "existing""#
+  /// The owner cannot set these.
+  static let generatedKeys = ["cluster", "data-dir", "members"]
 
   var settings: ClusterSettings
   var layout: MachineLayout
   /// Whether a member without data starts a new cluster. Otherwise it waits for the others.
   var bootstraps: Bool
   /// The owner's keys and sections. Its `[tls]` and `[snapshots]` take the place of the generated ones.
-  var additions = ""
+  var additions = ConfigurationTable()
 
-  /// Whether a file that was generated earlier lets its member start a new cluster.
-  static func bootstraps(_ text: String) -> Bool {
-    !text.split(separator: "\n").contains { $0.hasSuffix(existing + " },") }
+  /// Whether a file that was generated earlier lets its member start a new cluster. In doubt it does not, because
+  /// a second cluster would serve an empty store in place of the lost one.
+  static func bootstraps(_ file: ConfigurationTable?) -> Bool {
+    guard case .array(let members)? = file?["members"], members.count == 1,
+      case .table(let member) = members[0]
+    else { return false }
+    return [nil, .string("new")].contains(member["initial-cluster-state"])
   }
 
   var text: String {
-    var lines = [
-      "# Generated from the cluster's settings. Put other keys into \(layout.storeAdditionsFile).",
-      "cluster = \(quoted(settings.name))", "data-dir = \(quoted(layout.stateDirectory))", "members = [",
+    var file: ConfigurationTable = [
+      "cluster": .string(settings.name), "data-dir": .string(layout.stateDirectory),
+      "members": .array(settings.masters.map(member)),
+      "tls": .table(["directory": .string(layout.storeCertificates)]),
+      "snapshots": .table([
+        "directory": .string(layout.snapshotDirectory), "interval": .string("1h"), "keep": .integer(12),
+      ]),
     ]
-    lines += settings.masters.map(member) + ["]"]
-    // In TOML a key belongs to the section above it, so the owner's top-level keys must precede our sections.
-    if !additions.isEmpty { lines.append(additions) }
-    if !hasSection("tls") { lines += ["[tls]", "directory = \(quoted(layout.storeCertificates))"] }
-    if !hasSection("snapshots") {
-      lines += ["[snapshots]", "directory = \(quoted(layout.snapshotDirectory))"]
-      lines += [#"interval = "1h""#, "keep = 12"]
-    }
-    return lines.joined(separator: "\n") + "\n"
+    file.overlay(additions)
+    return "# Generated from the cluster's settings. Put other keys into \(layout.storeAdditionsFile).\n"
+      + file.text
   }
 
-  private func member(_ master: ClusterSettings.Master) -> String {
-    let ports = [
-      ("client", MachineLayout.storeClientPort), ("peer", MachineLayout.storePeerPort),
-      ("metrics", MachineLayout.storeMetricsPort),
+  private func member(_ master: ClusterSettings.Master) -> ConfigurationTable.Value {
+    var member: ConfigurationTable = [
+      "name": .string(master.name),
+      "client": .string(master.address.text(port: MachineLayout.storeClientPort)),
+      "peer": .string(master.address.text(port: MachineLayout.storePeerPort)),
+      "metrics": .string(master.address.text(port: MachineLayout.storeMetricsPort)),
     ]
-    let keys =
-      ["name = \(quoted(master.name))"] + ports.map { "\($0) = \(quoted(master.address.text(port: $1)))" }
-      + (bootstraps ? [] : [Self.existing])
-    return "  { \(keys.joined(separator: ", ")) },"
-  }
-
-  private func hasSection(_ name: String) -> Bool {
-    additions.split(whereSeparator: \.isNewline).contains {
-      $0.filter { !$0.isWhitespace }.hasPrefix("[\(name)]")
-    }
-  }
-
-  /// A JSON string is also a basic string of TOML.
-  private func quoted(_ text: String) -> String {
-    String(decoding: JSONValue.string(text).encoded(), as: UTF8.self)
+    // It must stay last: after a downgrade, an earlier release looks for it at the end of a line.
+    if !bootstraps { member["initial-cluster-state"] = .string("existing") }
+    return .table(member)
   }
 }
 
 extension IPAddress {
-  func text(port: Int) -> String { isIPv6 ? "[\(text)]:\(port)" : "\(text):\(port)" }
+  func text(port: Int) -> String { HostText.joined(text, port: port) }
 }
