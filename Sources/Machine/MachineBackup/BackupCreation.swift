@@ -91,7 +91,8 @@ package struct BackupCreation: Sendable {
     if access(machine.layout.storeAdditionsFile, F_OK) == 0 {
       StandardError.print("warning: \(machine.layout.storeAdditionsFile) is not in the backup. Keep a copy.")
     }
-    if usesKMS {
+    let encryption = try? user.accessingFiles { try SmallFile.read(machine.layout.encryptionFile) }
+    if Self.namesKMS(encryption ?? []) {
       StandardError.print(
         "warning: \(machine.layout.encryptionFile) names a KMS plugin, whose keys are not in the backup. "
           + "A restore needs that plugin and those keys.")
@@ -105,11 +106,10 @@ package struct BackupCreation: Sendable {
       notIncluded: manifest.namedPaths)
   }
 
-  /// Looks for the key `kms` in YAML or JSON. Only API servers can parse the file, and this serves a warning.
-  private var usesKMS: Bool {
-    let bytes = try? user.accessingFiles { try SmallFile.read(machine.layout.encryptionFile) }
-    let text = String(decoding: bytes ?? [], as: UTF8.self)
-    return text.contains("kms:") || text.contains("\"kms\"")
+  /// Whether an EncryptionConfiguration has a `kms` provider.
+  static func namesKMS(_ file: [UInt8]) -> Bool {
+    let resources = (try? YAML.parse(file))?.array(at: "resources") ?? []
+    return resources.flatMap { $0.array(at: "providers") }.contains { $0["kms"]?.object != nil }
   }
 
   private func record(_ report: Report) async {

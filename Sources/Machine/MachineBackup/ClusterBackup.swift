@@ -8,10 +8,15 @@ internal import SnapshotFile
 
 /// A verified file of `tern backup`.
 package struct ClusterBackup: Sendable {
+  /// Tern's own keys that a restored store has. The record of the CAs stays, so that a rotation can be completed,
+  /// and the other two are written anew. A test refuses a key under /tern/ that is neither here nor dropped.
+  static let keptKeys = ["/tern/cluster/cas", SettingsStore.key, LastBackup.key]
   /// What belonged to the lost machines or to an operation that they had begun: the holder of the floating address,
-  /// an upgrade, and the leases of the API servers. A master's token may have been used since the backup. The record
-  /// of the CAs stays, so that a rotation can be completed.
-  private static let droppedPrefixes = [
+  /// an upgrade, and the leases of the API servers. A master's token may have been used since the backup.
+  ///
+  /// Not all of /tern/ is dropped, because an owner's `--etcd-prefix` may lie there. The API servers' write receipt
+  /// and epoch can stay: only their history is read, and a restore compacts that.
+  static let droppedPrefixes = [
     "/tern/addresses/", "/tern/cluster/upgrade", "/tern/cluster/cas/confirmed/", "/registry/masterleases/",
     "/registry/secrets/kube-system/master-token-",
   ]

@@ -133,6 +133,36 @@ import Testing
     #expect(content == Array("in place of a snapshot".utf8))
   }
 
+  @Test(arguments: [
+    ("resources: [{providers: [{kms : {name: a}}]}]", true),
+    (#"{"resources": [{"providers": [{"identity": {}}, {"kms": {"name": "a"}}]}]}"#, true),
+    ("# kms: later\nresources: [{providers: [{aesgcm: {keys: [{name: \"kms\"}]}}]}]", false), ("[", false),
+  ])
+  func `a KMS plugin is found by the file's meaning`(text: String, isFound: Bool) {
+    #expect(BackupCreation.namesKMS(Array(text.utf8)) == isFound)
+  }
+
+  @Test func `a restore keeps or drops each of Tern's own keys by decision`() throws {
+    var found: Set<String> = []
+    var directories = [Checkout.root.path + "/Sources"]
+    while let directory = directories.popLast() {
+      for name in try Directories.names(in: directory) {
+        if !name.contains(".") { directories.append(directory + "/" + name) }
+        guard name.hasSuffix(".swift") else { continue }
+        let bytes = try SmallFile.read(directory + "/" + name, limit: 1 << 26)
+        for literal in bytes.split(separator: UInt8(ascii: "\"")) where literal.starts(with: "/tern/".utf8) {
+          found.insert(String(decoding: literal, as: UTF8.self))
+        }
+      }
+    }
+
+    // Those under /tern/v1/ are routes.
+    let others = found.filter {
+      !(ClusterBackup.droppedPrefixes + ["/tern/v1/"]).contains(where: $0.hasPrefix)
+    }
+    #expect(others == Set(ClusterBackup.keptKeys))
+  }
+
   @Test func `the paths in the arguments are found`() {
     #expect(manifest.namedPaths == ["/etc/audit.yaml", "/etc/ca.crt"])
   }
