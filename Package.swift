@@ -31,7 +31,8 @@ let strict: [SwiftSetting] =
 /// Modules that set things up, or wait for other programs, and are on no path that a benchmark measures. The release
 /// build leaves them unoptimized, which takes a quarter of the compiler's time.
 let unoptimized: Set<String> = [
-  "APICredentials", "BootstrapTokens", "CSI", "CloudController", "ClusterControl", "CommandSupport",
+  "APICredentials", "BootstrapTokens", "CSI", "CloudController", "ClusterControl", "ClusterRoles",
+  "CommandSupport",
   "ComponentConfig", "ComponentSupport", "Configuration", "Console", "CredentialProviders", "Dashboard",
   "DeviceAllocation", "DevicePlugins", "Doctor", "EtcdFlags", "Images", "JoinTokens", "KubeCommands",
   "KubeletHost", "LocalCluster", "LocalNodes", "MachineAdoption", "MachineBackup", "MachineCertificates",
@@ -211,7 +212,7 @@ let moduleTable = """
   Sources/Base/Primitives:
   Sources/Base/Programs: Subprocess SystemPackage Timing
   Sources/Base/Reporting:
-  Sources/Base/Supervision: CLinux Host Logging Timing
+  Sources/Base/Supervision: CLinux Host Logging Primitives Timing
   Sources/Base/Timing: HeapModule
   Sources/Commands/CommandSupport: ArgumentParser Configuration EtcdClient Host Logging Reporting TLS
   Sources/Commands/ComponentSupport: ArgumentParser CommandSupport ComponentHost ControllerRuntime Host
@@ -286,10 +287,11 @@ let moduleTable = """
   Sources/Kubernetes/ScrapeTargets: KubeClient KubeObject
   Sources/Kubernetes/StringFormats: KubeObject Regex
   Sources/Kubernetes/TimeZones: Host KubeObject
+  Sources/Machine/ClusterRoles: ComponentHost
   Sources/Machine/Doctor: AddressAnnouncement Configuration EtcdAPI EtcdClient HTTP Host HostNetworking
     KubeClient KubeObject MachineBackup MachineCertificates MachineService MachineState MachineUpgrade NIOCore
     NIOPosix Netlink NodeSupervisor Programs Reporting StoreAdministration TLS Timing
-  Sources/Machine/Images: Host KubeObject PKI Programs
+  Sources/Machine/Images: Host KubeObject PKI Primitives Programs
   Sources/Machine/JoinTokens: BootstrapTokens Host HostNetworking KubeAccess KubeClient KubeObject KubeSchema
     KubeTypes MasterJoin NodeSupervisor PKI
   Sources/Machine/MachineAdoption: Configuration EtcdAPI EtcdClient Host KubeClient KubeObject KubeSchema
@@ -302,13 +304,13 @@ let moduleTable = """
   Sources/Machine/MachineReset: CRI ContainerRuntime HTTP2 Host KubeClient KubeObject KubeProxy Logging
     MachineBackup MachineCertificates MachineSetup MachineState NIOCore NIOPosix Netlink NetworkPolicies
     NodeNetwork NodeSupervisor PodEnvironment Programs ProtobufRPC
-  Sources/Machine/MachineService: BootstrapTokens EtcdClient Host HostNetworking KubeClient KubeObject
-    KubeSchema KubeTypes Logging MachineCertificates MachineState MachineUpgrade PKI Programs ScrapeTargets
-    Supervision Timing
+  Sources/Machine/MachineService: BootstrapTokens ClusterRoles ComponentHost Configuration EtcdClient Host
+    HostNetworking KubeClient KubeObject KubeSchema KubeTypes Logging MachineCertificates MachineState
+    MachineUpgrade PKI Primitives Programs ScrapeTargets Supervision Timing
   Sources/Machine/MachineSetup: BootstrapTokens Bytes CloudController Configuration Doctor EtcdAPI EtcdClient
     Host HostNetworking JoinTokens KubeClient KubeObject KubeSchema KubeTypes Logging MachineBackup
     MachineCertificates MachineIdentity MachineService MachineState MachineUpgrade MemberTable Monitoring
-    NIOCore NodeSupervisor PKI Programs SwiftProtobuf
+    NIOCore NodeSupervisor PKI Primitives Programs SwiftProtobuf Timing
   Sources/Machine/MachineState: Bytes CFileUser ComponentConfig EtcdAPI EtcdClient Host HostNetworking
     KubeClient KubeObject Logging MasterJoin NIOPosix SwiftProtobuf TLS
   Sources/Machine/MachineUpgrade: Backup EtcdAPI EtcdClient Host KubeClient KubeObject KubeSchema KubeTypes
@@ -359,8 +361,8 @@ let moduleTable = """
   Sources/Node/NodeNetwork: AddressAnnouncement ComponentHost ControllerRuntime Host HostNetworking KubeClient
     KubeObject KubeSchema KubeTypes NIOCore Netlink Programs RawPackets Timing
   Sources/Node/NodeSupervisor: BootstrapTokens CRI HTTP2 Host HostNetworking KubeClient KubeObject KubeSchema
-    KubeTypes Logging MachineIdentity NIOCore NIOPosix NodeCredentials PKI Programs ProtobufRPC Supervision
-    Timing
+    KubeTypes Logging MachineIdentity NIOCore NIOPosix NodeCredentials PKI Primitives Programs ProtobufRPC
+    Supervision Timing
   Sources/Node/NodeVolumes: CLinux CSI ComponentHost ControllerRuntime HTTP2 Host KubeClient KubeObject
     KubeSchema KubeTypes Logging Metrics NIOCore PKI PluginRegistration Programs SwiftProtobuf VolumeManager
   Sources/Node/PluginRegistration: HTTP2 Inotify Logging NIOCore ProtobufRPC SwiftProtobuf Timing
@@ -424,10 +426,11 @@ let moduleTable = """
     NIOCore
   Sources/Tools/LoadGenerator: Bytes EtcdAPI EtcdClient HTTP2 Histogram Host NIOCore NIOPosix Reporting
     SwiftProtobuf
-  Sources/Tools/LocalCluster: APICredentials ClusterControl ComponentHost Configuration Console EtcdClient
-    HTTP Host KubeClient KubeMonitor KubeObject LocalNodes MachineState NIOCore NIOPosix NodeSupervisor PKI
-    ScrapeTargets StoreAdministration StoreCertificates TLS Timing
-  Sources/Tools/LocalNodes: CLinux Configuration Host Images KubeObject Netlink PKI
+  Sources/Tools/LocalCluster: APICredentials ClusterControl ClusterRoles ComponentHost Configuration Console
+    EtcdClient HTTP Host KubeClient KubeMonitor KubeObject LocalNodes MachineState NIOCore NIOPosix
+    NodeSupervisor PKI ScrapeTargets StoreAdministration StoreCertificates TLS Timing
+  Sources/Tools/LocalNodes: CLinux Configuration Host Images KubeObject Logging Netlink PKI Primitives
+    Supervision
   Sources/Tools/MachineFailover: APICredentials ClusterControl ComponentHost Configuration ControllerRuntime
     EtcdAPI EtcdClient FailoverTest HTTP Host Images KubeClient KubeObject KubeSchema KubeTypes LocalNodes
     NIOCore NIOPosix Reporting SwiftProtobuf Timing
@@ -478,7 +481,7 @@ let moduleTable = """
   Tests/Base/PrimitivesTests: Primitives
   Tests/Base/ProgramsTests: Programs
   Tests/Base/ReportingTests: Reporting
-  Tests/Base/SupervisionTests: Supervision Timing
+  Tests/Base/SupervisionTests: Host Logging Supervision Timing
   Tests/Base/TimingTests: Timing
   Tests/Commands/CommandSupportTests: CommandSupport
   Tests/Controllers/BatchControllersTests: BatchControllers ControllerRuntime InMemoryCluster KubeHelpers
@@ -621,7 +624,8 @@ let moduleTable = """
   Tests/Tools/KubeMonitorTests: ComponentHost ControllerRuntime HTTP KubeClient KubeMonitor KubeObject
     KubeTypes NIOCore NIOPosix Reporting TestSupport
   Tests/Tools/LoadGeneratorTests: EtcdClient HTTP2 LoadGenerator NIOCore
-  Tests/Tools/LocalClusterTests: ClusterControl Configuration KubeObject LocalCluster LocalNodes
+  Tests/Tools/LocalClusterTests: APICredentials ClusterControl ClusterRoles ComponentHost Configuration
+    KubeObject LocalCluster LocalNodes
   Tests/Tools/LocalNodesTests: Configuration Host KubeObject LocalNodes
   Tests/Tools/MachineFailoverTests: MachineFailover Reporting
   Tests/Tools/StoreMonitorTests: Monitoring StoreMonitor

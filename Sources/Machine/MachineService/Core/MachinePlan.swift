@@ -1,7 +1,10 @@
+internal import ClusterRoles
+internal import ComponentHost
 internal import HostNetworking
 internal import KubeClient
 internal import KubeObject
 internal import MachineState
+internal import Primitives
 
 typealias Role = MachineConfiguration.Role
 
@@ -43,22 +46,27 @@ struct MachinePlan: Sendable {
   }
 
   private func flags(of role: Role, onMasterOf settings: ClusterSettings) -> [String] {
+    let cluster = cluster(settings)
+    let instance = ClusterRoles.Instance(
+      name: configuration.name, bindAddress: configuration.address.isIPv6 ? "::" : nil)
+    func component(_ role: ComponentRole) -> [String] {
+      cluster.component(
+        role, instance, kubeconfig: "\(layout.credentials)/\(role.rawValue).conf",
+        server: "https://127.0.0.1:\(MachineLayout.apiServerPort)")
+    }
     switch role {
     case .master:
       return [
         "--config=\(layout.storeConfigurationFile)", "--name=\(configuration.name)", "--log-name=master",
       ]
-    case .apiserver:
-      return store + apiServer(settings)
+    case .apiserver: return cluster.apiServer(instance, advertising: configuration.address.text, store: store)
     case .balance:
-      let listen = settings.floatingAddress?.text(port: MachineLayout.floatingPort)
-      return store + flag("listen", listen) + ["--floating", "--servers-file=\(layout.apiServersFile)"]
-    case .scheduler:
-      return client(role) + ["--instance-lease"]
-    case .controllerManager:
-      return client(role) + controllerManager(settings)
-    case .cloudControllerManager:
-      return client(role) + flag("load-balancer-pool", settings.loadBalancerPool)
+      return cluster.balancer(
+        .floating(store, serversFile: layout.apiServersFile),
+        listeningOn: settings.floatingAddress?.text(port: MachineLayout.floatingPort))
+    case .scheduler: return component(.scheduler)
+    case .controllerManager: return component(.controllerManager)
+    case .cloudControllerManager: return component(.cloudControllerManager)
     case .node:
       // The Node is created with the taint, so that no pod is bound before the service has decided about it.
       let taint = "--kubelet-arg=--register-with-taints=\(Self.controlPlaneKey):NoSchedule"
@@ -70,53 +78,29 @@ struct MachinePlan: Sendable {
     }
   }
 
-  private var store: [String] {
+  private var store: ClusterRoles.Store {
     let directory = layout.storeCertificates
-    return [
-      "--etcd-servers=https://\(configuration.address.text(port: MachineLayout.storeClientPort))",
-      "--etcd-cafile=\(directory)/ca.crt", "--etcd-certfile=\(directory)/client.crt",
-      "--etcd-keyfile=\(directory)/client.key",
-    ]
+    return ClusterRoles.Store(
+      urls: ["https://" + configuration.address.text(port: MachineLayout.storeClientPort)],
+      caFile: directory + "/ca.crt", certificateFile: directory + "/client.crt",
+      keyFile: directory + "/client.key")
   }
 
-  private func apiServer(_ settings: ClusterSettings) -> [String] {
-    let endpoint = settings.endpoint.map {
-      IPAddress($0.host)?.text(port: $0.port) ?? "\($0.host):\($0.port)"
+  private func cluster(_ settings: ClusterSettings) -> ClusterRoles {
+    var roles = ClusterRoles(credentials: layout.credentials)
+    roles.endpoint = settings.endpoint.map {
+      HostText.joined(IPAddress($0.host)?.text ?? $0.host, port: $0.port)
     }
-    return flag("control-plane-endpoint", endpoint) + bindAddress + [
-      "--advertise-address=\(configuration.address.text)", "--cert-dir=\(layout.credentials)",
-      "--kubelet-certificate-authority=\(layout.credentials)/ca.crt",
-      "--service-cluster-ip-range=\(settings.serviceNetworks.commaSeparated)",
-      "--encryption-provider-config=\(layout.encryptionFile)",
-      "--encryption-provider-config-automatic-reload=true", "--enable-bootstrap-token-auth=true",
-      "--authorize-node-components", "--enable-resource-metrics",
-      "--master-join-dir=\(layout.stateDirectory)",
-      // Balancers probe once a second, and leave a server after two probes.
-      "--shutdown-delay-duration=3s",
-    ]
+    roles.podNetworks = settings.podNetworks.commaSeparated
+    roles.serviceNetworks = settings.serviceNetworks.commaSeparated
+    roles.clusterDNS = settings.clusterDNS.text
+    roles.loadBalancerPool = settings.loadBalancerPool
+    roles.encryptionFile = layout.encryptionFile
+    roles.masterJoinDirectory = layout.stateDirectory
+    // Balancers probe once a second, and leave a server after two probes.
+    roles.shutdownDelay = .seconds(3)
+    return roles
   }
-
-  private func controllerManager(_ settings: ClusterSettings) -> [String] {
-    let directory = layout.credentials
-    return [
-      "--instance-lease", "--use-service-account-credentials=true",
-      "--service-account-private-key-file=\(directory)/sa.key", "--root-ca-file=\(directory)/ca.crt",
-      "--cluster-signing-cert-file=\(directory)/ca.crt", "--cluster-signing-key-file=\(directory)/ca.key",
-      "--allocate-node-cidrs=true", "--cluster-cidr=\(settings.podNetworks.commaSeparated)",
-      "--service-cluster-ip-range=\(settings.serviceNetworks.commaSeparated)",
-      "--cluster-dns=\(settings.clusterDNS.text)", "--approve-kubelet-serving-certificates",
-      "--enable-local-path-provisioner",
-    ]
-  }
-
-  private func client(_ role: Role) -> [String] {
-    [
-      "--kubeconfig=\(layout.credentials)/\(role.rawValue).conf",
-      "--master=https://127.0.0.1:\(MachineLayout.apiServerPort)", "--instance-name=\(configuration.name)",
-    ] + bindAddress
-  }
-
-  private var bindAddress: [String] { configuration.address.isIPv6 ? ["--bind-address=::"] : [] }
 
   private func flag(_ name: String, _ value: String?) -> [String] { value.map { ["--\(name)=\($0)"] } ?? [] }
 }

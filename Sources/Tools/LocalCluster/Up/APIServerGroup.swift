@@ -1,5 +1,6 @@
 import APICredentials
 import ClusterControl
+import ClusterRoles
 import Configuration
 import Host
 import KubeClient
@@ -29,7 +30,6 @@ final class APIServerGroup: Sendable {
     let credentials = ClusterCredentials(directory: directory + "/kubernetes")
     self.credentials = credentials
     try Directories.create(credentials.directory)
-    let endpoints = store.members.map { "\($0.clientURL)" }.joined(separator: ",")
     let network = (services.first ?? CIDR(ClusterCredentials.defaultServiceRange))?.network
     let serviceIPs = network.map { [IPAddress($0.family, $0.number &+ 1)] } ?? []
     let hosts = [configuration.address.host] + layout.advertised.map(\.host)
@@ -43,40 +43,31 @@ final class APIServerGroup: Sendable {
     } catch {
       throw CommandFailure("cannot set up the API servers' certificates and keys: \(error)")
     }
-    var shared = ["not-ready", "unreachable"].flatMap { taint in
-      evictionDelay.map { ["--default-\(taint)-toleration-seconds", "\($0.components.seconds)"] } ?? []
-    }
-    shared += store.tlsArguments(ca: "--etcd-cafile", certificate: "--etcd-certfile", key: "--etcd-keyfile")
-    if !services.isEmpty {
-      shared += ["--service-cluster-ip-range", services.map(\.text).joined(separator: ",")]
-    }
-    if runtime.plan != nil {
-      shared += ["--authorize-node-components", "--enable-resource-metrics"]
-      // The connections of a killed node never close, and `tern down` does not wait for 30 s.
-      shared += ["--shutdown-timeout", "2s"]
-      if credentials.canSign { shared += ["--kubelet-certificate-authority", credentials.caFile] }
-    }
+    var roles = ClusterRoles.local(credentials, plan: runtime.plan)
+    roles.endpoint = "\(configuration.address)"
+    roles.serviceNetworks = services.isEmpty ? nil : services.map(\.text).joined(separator: ",")
+    roles.evictionDelay = evictionDelay
+    let files = store.tls.tools
+    let members = ClusterRoles.Store(
+      urls: store.members.map { "\($0.clientURL)" }, caFile: files?.caFile.map(Directories.absolute),
+      certificateFile: files?.certificateFile.map(Directories.absolute),
+      keyFile: files?.keyFile.map(Directories.absolute))
     var processes = layout.listening.enumerated().map { index, address in
       let name = "apiserver-\(index + 1)"
-      return ServerProcess(
-        name: name, directory: "\(directory)/\(name)",
-        arguments: [
-          "apiserver", "--etcd-servers", endpoints, "--bind-address", address.host, "--secure-port",
-          "\(address.port)", "--advertise-address", layout.advertised[index].host, "--cert-dir",
-          credentials.directory,
-          "--control-plane-endpoint", "\(configuration.address)", "--claim", "\(directory)/\(name)",
-        ] + shared)
+      let instance = ClusterRoles.Instance(
+        name: name, bindAddress: address.host, port: Int(address.port), claim: "\(directory)/\(name)")
+      let flags = roles.apiServer(instance, advertising: layout.advertised[index].host, store: members)
+      return ServerProcess(name: name, directory: "\(directory)/\(name)", arguments: ["apiserver"] + flags)
     }
     // Whoever raises the election timeout expects pauses of that length, also of the API servers.
     let failureTimeout = min(max(store.timing.electionTimeout * 2, .milliseconds(200)), .seconds(3600))
+    let balancer = ClusterRoles.Balancer.single(
+      servers: layout.listening.map { "\($0)" }, failureTimeout: failureTimeout,
+      claim: "\(directory)/balancer")
     processes.append(
       ServerProcess(
         name: "balancer", directory: "\(directory)/balancer",
-        arguments: [
-          "balance", "--listen", "\(configuration.address)", "--servers",
-          layout.listening.map { "\($0)" }.joined(separator: ","), "--claim", "\(directory)/balancer",
-          "--failure-timeout", "\(failureTimeout / .seconds(1))", "--reset-timeout", "2s",
-        ]))
+        arguments: ["balance"] + roles.balancer(balancer, listeningOn: roles.endpoint)))
     servers = zip(processes, layout.listening + [configuration.address]).map {
       LocalServer($0, kind: $0.name == "balancer" ? .balancer : .apiserver, addresses: [$1])
     }

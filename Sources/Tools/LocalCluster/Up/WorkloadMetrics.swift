@@ -22,11 +22,9 @@ struct WorkloadMetrics: Sendable {
     }
   }
 
-  func arguments(of role: ComponentRole, instance: Int) -> [String] {
-    guard let target = targets.first(where: { $0.rawValue == role.lease }) else {
-      return ["--secure-port", "0"]
-    }
-    return ["--bind-address", addresses[instance].text, "--secure-port", "\(target.port)"]
+  /// The port is zero for an instance that serves no metrics.
+  func listener(of role: ComponentRole, instance: Int) -> (address: IPAddress?, port: Int) {
+    targets.first { $0.rawValue == role.lease }.map { (addresses[instance], Int($0.port)) } ?? (nil, 0)
   }
 
   func publish(kubeconfig: String) async throws {

@@ -1,5 +1,6 @@
 import APICredentials
 import ClusterControl
+import ClusterRoles
 import ComponentHost
 import Configuration
 import Host
@@ -17,18 +18,14 @@ struct WorkloadServers {
   let metrics: WorkloadMetrics
 
   func instances(of role: ComponentRole, plan: AddressPlan?) throws -> [LocalServer] {
-    var arguments = [
-      role.rawValue, "--kubeconfig", try kubeconfig(role.rawValue, user: role.user),
-    ]
-    switch role {
-    case .scheduler: break
-    case .controllerManager: arguments += controllerArguments(plan)
-    case .cloudControllerManager:
-      arguments += plan.map { ["--load-balancer-pool", $0.list(\.loadBalancers)] } ?? []
-    }
+    let roles = ClusterRoles.local(credentials, plan: plan)
+    let identity = try kubeconfig(role.rawValue, user: role.user)
     return role.instances.enumerated().map { index, name in
-      let own = ["--instance-name", name, "--claim", "\(directory)/\(name)"]
-      return server(name, kind: role.kind, arguments + metrics.arguments(of: role, instance: index) + own)
+      let (address, port) = metrics.listener(of: role, instance: index)
+      let instance = ClusterRoles.Instance(
+        name: name, bindAddress: address?.text, port: port, claim: "\(directory)/\(name)")
+      return server(
+        name, kind: role.kind, [role.rawValue] + roles.component(role, instance, kubeconfig: identity))
     }
   }
 
@@ -68,26 +65,6 @@ struct WorkloadServers {
       server.canPause = false
       return server
     }
-  }
-
-  private func controllerArguments(_ plan: AddressPlan?) -> [String] {
-    var arguments = [
-      "--use-service-account-credentials=true", "--root-ca-file", credentials.caFile,
-      "--service-account-private-key-file", credentials.accountKeyFile, "--allocate-node-cidrs=true",
-      "--cluster-cidr", plan?.list(\.pods) ?? WorkloadLayout.podRange,
-      // At upstream's rate, the pods of a second dead node would wait up to 10 s longer than `eviction-delay`.
-      "--node-eviction-rate", "1",
-    ]
-    if let plan {
-      arguments += ["--cluster-dns", plan.primary.clusterDNS.text, "--enable-local-path-provisioner"]
-    }
-    if credentials.canSign {
-      arguments += [
-        "--cluster-signing-cert-file", credentials.caFile, "--cluster-signing-key-file",
-        credentials.caKeyFile,
-      ]
-    }
-    return arguments
   }
 
   private func kubeconfig(_ name: String, user: String, groups: [String] = [], server: String? = nil) throws
