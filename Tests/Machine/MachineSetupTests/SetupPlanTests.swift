@@ -64,6 +64,23 @@ private func failure(_ body: () throws -> Any) -> String {
     #expect(failure { try plan(operation).steps(from: found) }.contains("`tern adopt`"))
   }
 
+  @Test func `a joining master starts its service between its addition and its promotion`() throws {
+    for found in [MachineObservation(), interrupted(.joinMaster)] {
+      let steps = try plan(.joinMaster).steps(from: found)
+
+      #expect(
+        steps.drop { $0 != .joinStore }.prefix(4) == [.joinStore, .startService, .becomeVoter, .awaitAPI])
+    }
+  }
+
+  @Test func `a directory that cannot be created is named`() throws {
+    try SetupRunner.makeDirectory("/", mode: 0o755)
+
+    let message = failure { try SetupRunner.makeDirectory("/dev/null/tern", mode: 0o700) }
+
+    #expect(message == "cannot create /dev/null/tern: Not a directory")
+  }
+
   @Test func `a machine of a cluster can only join that cluster again`() throws {
     var foreign = plan(.joinNode)
     foreign.pins = ["other"]

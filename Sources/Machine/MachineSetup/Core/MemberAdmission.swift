@@ -3,8 +3,27 @@ internal import MachineState
 
 /// Decides the next step by which a master becomes a voter of the store.
 ///
-/// A step depends only on what is observed. So a join continues after an interruption, and several machines can
-/// join at once: each completes what another has left undone. A voter that is up is never removed.
+/// A master joins as a learner, which counts for no quorum, so a machine that fails while it joins costs the cluster
+/// nothing (Ongaro's dissertation, §4.2.1). No coordinator remembers a join. A step depends only on the observed
+/// members and settings, and on the ID that this machine has recorded. So a join continues after an interruption,
+/// and several machines can join at once: each completes what another has left undone.
+///
+/// For example, d joins a, b and c, of which c has died:
+///
+///     observed                          step
+///     c down for 3 s                    wait: two of four voters would be no quorum, and c may return
+///     c down for 15 s                   remove c
+///     the settings still list c         forget c
+///     a, b                              addLearner
+///     a learner without a name, at d    take its ID; the service can start now
+///     d is a learner                    promote, which the store refuses until d has caught up
+///     d is a voter                      enter d into the settings
+///     the settings list d               done
+///
+/// Invariants, which `nextStep` asserts:
+/// - A voter is removed only when it has been down for `timeUntilDead`.
+/// - A machine that has a member adds, takes and removes none.
+/// - The join is done only when this machine is a voter and in the settings.
 struct MemberAdmission: Sendable {
   enum Step: Sendable, Equatable {
     case addLearner
@@ -36,6 +55,22 @@ struct MemberAdmission: Sendable {
   var replaced: String?
 
   func nextStep(in view: MembershipView) -> Step {
+    let step = chooseStep(in: view)
+    switch step {
+    case .addLearner, .take: precondition(memberID == nil, "a machine has one member")
+    case .remove(let member, _):
+      precondition(memberID == nil, "only a machine that needs a place removes a member")
+      precondition(member.isLearner || isDead(member), "a voter that may be up is never removed")
+    case .promote(let member): precondition(member.isLearner, "only a learner is promoted")
+    case .done:
+      precondition(view.voters.contains { memberID.map($0.has) == true }, "a master is a voter")
+      precondition(view.masters.contains { $0.name == own.name }, "a master is in the settings")
+    case .discardData, .enter, .forget, .wait, .refuse: break
+    }
+    return step
+  }
+
+  private func chooseStep(in view: MembershipView) -> Step {
     if let step = settingsStep(view) { return step }
     if let memberID {
       guard let member = view.members.first(where: { $0.has(memberID) }) else { return .discardData }

@@ -15,8 +15,11 @@ struct MachineObservation: Sendable {
 /// Each step may be carried out again with the same result.
 enum SetupStep: Sendable, Equatable {
   case checkMachine, record, requestKeys, requestCertificate, writeConfiguration, issueCertificates
-  case restoreStore, startService, restartService, storeSettings, joinStore, confirmMembership, awaitAPI
-  case deleteOldMasters, createTokens, awaitNode, writeKubeconfig
+  case restoreStore, startService, restartService, storeSettings, joinStore, becomeVoter, confirmMembership
+  case awaitAPI, deleteOldMasters, createTokens, awaitNode, writeKubeconfig
+
+  /// A member can start only when the store has added it, and be promoted only when it runs.
+  static let admission: [SetupStep] = [.joinStore, .startService, .becomeVoter]
 
   /// Nil for a step that is of no interest to the user.
   var progress: String? {
@@ -32,6 +35,7 @@ enum SetupStep: Sendable, Equatable {
     case .restartService: "Restarting \(MachineLayout.unit)"
     case .storeSettings: "Waiting for the store"
     case .joinStore: "Joining the store"
+    case .becomeVoter: "Becoming a voter of the store"
     case .confirmMembership: "Checking that this machine is still a master"
     case .awaitAPI: "Waiting for the API server"
     case .deleteOldMasters: "Deleting the Nodes of the old masters"
@@ -93,7 +97,7 @@ struct SetupPlan: Sendable {
     case .create: [first, files, start, [.createTokens], last].flatMap(\.self)
     case .restore:
       [first, files, [.restoreStore], start, [.deleteOldMasters, .createTokens], last].flatMap(\.self)
-    case .joinMaster: [first, [.requestKeys], files, [.joinStore, .awaitAPI], last].flatMap(\.self)
+    case .joinMaster: [first, [.requestKeys], files, SetupStep.admission, [.awaitAPI], last].flatMap(\.self)
     case .joinNode: first + [.requestCertificate, .writeConfiguration, .startService, .awaitNode]
     }
   }

@@ -18,7 +18,7 @@ struct StoreJoin {
   private var record: SetupRecord
   private var observer: MembershipObserver
   private var admission: MemberAdmission
-  private var hasStarted = false
+  private let start = ContinuousClock.now
   private var said: Set<String> = []
 
   init(_ machine: Machine, user: ServiceUser, record: SetupRecord, replacing replaced: String?) throws {
@@ -29,15 +29,24 @@ struct StoreJoin {
     admission = MemberAdmission(own: machine.asMaster, memberID: record.memberID, replaced: replaced)
   }
 
-  /// Returns the membership with this master.
-  mutating func run() async throws -> MembershipView {
-    let start = ContinuousClock.now
-    var lastObservation = start
-    while true {
+  /// Has the store add this machine, and writes the files with which its member starts.
+  ///
+  /// A machine that has a member already asks nobody, because the store may have no quorum until that member runs.
+  mutating func becomeMember() async throws {
+    _ = try await run { $0.memberID == nil }
+    guard await !MachineUnit.isActive() else { return }
+    try MasterFiles.write(observer.settings.including(admission.own), for: machine, as: user)
+  }
+
+  /// Returns the membership with this master, or nil if its member has been removed and it must become one again.
+  mutating func becomeVoter() async throws -> MembershipView? { try await run { $0.memberID != nil } }
+
+  /// Returns the membership when the admission is done, and nil when the condition fails before that.
+  private mutating func run(while condition: (MemberAdmission) -> Bool) async throws -> MembershipView? {
+    var lastObservation = ContinuousClock.now
+    while condition(admission) {
       var cause: String?
       do {
-        // After its promotion, the store may have no quorum without this member.
-        if admission.memberID != nil, !hasStarted { try await startMember() }
         let view = try await observer.observe()
         let step = admission.nextStep(in: view)
         lastObservation = .now
@@ -62,6 +71,7 @@ struct StoreJoin {
       if now - start > .seconds(45) { say("Still trying: \(cause)") }
       try await Task.sleep(for: .milliseconds(500))
     }
+    return nil
   }
 
   private struct Refusal: Error {
@@ -90,7 +100,6 @@ struct StoreJoin {
           try FileManager.default.removeItem(atPath: directory)
         }
       }
-      hasStarted = false
       try note(memberID: nil)
     case .promote(let member):
       let _: Etcdserverpb_MemberPromoteResponse = try await call(
@@ -125,15 +134,6 @@ struct StoreJoin {
       reason:
         "the cluster has a ready node named \(own.name). Choose another name with --name, or delete that Node."
     )
-  }
-
-  private mutating func startMember() async throws {
-    if await !MachineUnit.isActive() {
-      try MasterFiles.write(observer.settings.including(admission.own), for: machine, as: user)
-    }
-    say("Starting \(MachineLayout.unit)")
-    try await MachineUnit.enable()
-    hasStarted = true
   }
 
   private func call<Response: Message>(_ rpc: RPC, _ request: some Message) async throws -> Response {

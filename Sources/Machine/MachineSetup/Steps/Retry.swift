@@ -1,5 +1,6 @@
 internal import Host
 internal import KubeObject
+internal import Timing
 
 /// Waits for servers that are starting.
 enum Retry {
@@ -7,22 +8,17 @@ enum Retry {
   static func run<Value>(
     _ what: String, timeout: Duration = .seconds(300), _ body: () async throws -> Value
   ) async throws -> Value {
-    let start = ContinuousClock.now
     var hasExplained = false
-    while true {
-      do { return try await body() } catch {
-        let (cause, waited) = ((error as? APIStatus)?.message ?? "\(error)", ContinuousClock.now - start)
-        guard waited < timeout else {
-          throw CommandFailure(
-            "gave up waiting for \(what) after \(timeout.components.seconds) s: \(cause). See `journalctl -u tern` "
-              + "and `tern doctor`, and then run this command again.")
-        }
-        if waited > .seconds(45), !exchange(&hasExplained, with: true) {
-          StandardError.print("  Still waiting: \(cause). `journalctl -u tern` may say why.")
-        }
-      }
-      // Each call costs a TLS handshake, and a machine that takes long has no CPU time to spare.
-      try await Task.sleep(for: min(max((ContinuousClock.now - start) / 20, .milliseconds(250)), .seconds(3)))
+    func explain(_ error: any Error, after waited: Duration) {
+      guard waited > .seconds(45), !exchange(&hasExplained, with: true) else { return }
+      StandardError.print("  Still waiting: \(error.explanation). `journalctl -u tern` may say why.")
+    }
+    do {
+      return try await retry(upTo: timeout, onFailure: explain, body)
+    } catch {
+      throw CommandFailure(
+        "gave up waiting for \(what) after \(timeout.components.seconds) s: \(error.explanation). See "
+          + "`journalctl -u tern` and `tern doctor`, and then run this command again.")
     }
   }
 }

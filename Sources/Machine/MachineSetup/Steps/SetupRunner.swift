@@ -14,6 +14,7 @@ internal import MachineIdentity
 internal import MachineService
 internal import MachineState
 internal import NodeSupervisor
+internal import Primitives
 internal import Programs
 
 /// Carries out the steps of a `SetupPlan`.
@@ -33,6 +34,7 @@ struct SetupRunner {
   private var settings: ClusterSettings?
   /// Those that have come from elsewhere in this run.
   private var keys: SharedKeys?
+  private var join: StoreJoin?
   private(set) var report: SetupReport
 
   private var layout: MachineLayout { machine.layout }
@@ -81,11 +83,9 @@ struct SetupRunner {
         try await machine.withStore { try await SettingsStore($0).update { $0 ?? wanted } }
       }
     case .joinStore:
-      var join = try StoreJoin(machine, user: user, record: record, replacing: replaced)
-      let view = try await join.run()
-      describe(masters: view.masters)
-      let down = view.voters.filter { !$0.isUp }.map(\.label)
-      if !down.isEmpty { report.notes.append("These masters are down: \(down.joined(separator: ", ")).") }
+      if join == nil { join = try StoreJoin(machine, user: user, record: record, replacing: replaced) }
+      try await join?.becomeMember()
+    case .becomeVoter: try await becomeVoter()
     case .confirmMembership: try await confirmMembership()
     case .awaitAPI:
       try await Retry.run("the API server") { [machine] in
@@ -113,6 +113,17 @@ struct SetupRunner {
       report.kubeconfig = path
       report.notes.append(note)
     }
+  }
+
+  private mutating func becomeVoter() async throws {
+    precondition(join != nil, "a plan joins the store first")
+    guard let view = try await join?.becomeVoter() else {
+      for step in SetupStep.admission { try await carryOut(step) }
+      return
+    }
+    describe(masters: view.masters)
+    let down = view.voters.filter { !$0.isUp }.map(\.label)
+    if !down.isEmpty { report.notes.append("These masters are down: \(down.joined(separator: ", ")).") }
   }
 
   /// A master that joins or is restored gets the encryption configuration, but not the KMS plugin that it names.
@@ -170,8 +181,7 @@ struct SetupRunner {
     if machine.isMaster {
       let settings = try knownSettings()
       // The tarball does not create it, and a disk that was mounted there belongs to root.
-      mkdir(layout.stateDirectory, 0o700)
-      chown(layout.stateDirectory, user.user, user.group)
+      try Self.makeDirectory(layout.stateDirectory, mode: 0o700, owner: user)
       try user.accessingFiles { try keys?.write(to: layout) }
       if record.operation == .joinMaster {
         // An earlier attempt may have had another name.
@@ -185,8 +195,22 @@ struct SetupRunner {
       }
     }
     // The user tern reads files that `arguments` name, and this is their usual place.
-    mkdir(layout.root + "/etc/tern", 0o755)
+    try Self.makeDirectory(layout.root + "/etc/tern", mode: 0o755)
     try SmallFile.replace(layout.configurationFile, with: configuration.encoded())
+  }
+
+  /// A directory that exists keeps its mode.
+  static func makeDirectory(_ path: String, mode: UInt32, owner: ServiceUser? = nil) throws(CommandFailure) {
+    if mkdir(path, mode) != 0, case let code = errno, code != EEXIST {
+      throw CommandFailure("cannot create \(path): \(errnoText(code))")
+    }
+    // A file system may refuse root even a change to the present owner, as NFS does.
+    var status = stat()
+    guard let owner, stat(path, &status) != 0 || status.st_uid != owner.user || status.st_gid != owner.group
+    else { return }
+    if chown(path, owner.user, owner.group) != 0, case let code = errno {
+      throw CommandFailure("cannot give \(path) to the user \(ServiceUser.name): \(errnoText(code))")
+    }
   }
 
   private func restoreStore() async throws {
