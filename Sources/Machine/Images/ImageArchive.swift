@@ -1,5 +1,6 @@
 import Glibc
 import Host
+import Primitives
 import Programs
 
 /// An archive that can be read once for each node. What comes from a pipe or a container engine is kept in a file
@@ -109,7 +110,7 @@ package final class ImageArchive: Sendable {
   }
 
   private static func failure(_ action: @autoclosure () -> String) -> CommandFailure {
-    let cause = String(cString: strerror(errno))
+    let cause = errnoText(errno)
     return CommandFailure("cannot \(action()): \(cause)")
   }
 }

@@ -4,6 +4,7 @@ internal import Logging
 internal import MachineCertificates
 package import MachineState
 internal import MachineUpgrade
+internal import Primitives
 internal import Programs
 
 /// `tern machine`: the supervisor of a machine's roles, and the loops that keep the machine current.
@@ -70,7 +71,7 @@ package enum MachineProcess {
     sigemptyset(&none)
     pthread_sigmask(SIG_SETMASK, &none, nil)
     execv(Program(name).path ?? name, CommandLine.unsafeArgv)
-    throw CommandFailure("cannot run the installed \(name): \(String(cString: strerror(errno)))")
+    throw CommandFailure("cannot run the installed \(name): \(errnoText(errno))")
   }
 }
 

@@ -44,7 +44,7 @@ struct ClusterObserver {
       let list = try await get("/api/v1/nodes")
       facts.nodes = list.array(at: "items").compactMap(NodeFacts.Node.init)
     } catch {
-      facts.failure = "\((error as? APIStatus)?.message ?? "\(error)")".escapingControlCharacters
+      facts.failure = error.explanation.escapingControlCharacters
     }
     return facts
   }

@@ -101,7 +101,7 @@ struct ResetObserver: Sendable {
     } catch let status as APIStatus where status.code == 404 {
       return .outside
     } catch {
-      return .node(name: name, problem: (error as? APIStatus)?.message ?? "\(error)")
+      return .node(name: name, problem: error.explanation)
     }
     return .node(name: name, problem: nil)
   }

@@ -19,7 +19,7 @@ enum RetryLoop {
         failures = 0
       } catch {
         failures += 1
-        let cause = (error as? APIStatus)?.message ?? "\(error)"
+        let cause = error.explanation
         logger.log(
           level: failures % failuresToWarnAgain == failuresToWarn ? .warning : .debug,
           "cannot \(goal), and will try again: \(cause)")

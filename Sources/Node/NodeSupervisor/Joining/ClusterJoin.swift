@@ -45,7 +45,7 @@ package struct ClusterJoin: Sendable {
         "the API server rejected the token. It may have expired (see `tern token list`), or the server lacks "
           + "--enable-bootstrap-token-auth.")
     } catch {
-      throw CommandFailure("cannot join: \((error as? APIStatus)?.message ?? "\(error)")")
+      throw CommandFailure("cannot join: \(error.explanation)")
     }
   }
 

@@ -1,6 +1,7 @@
 internal import Glibc
 internal import Host
 package import KubeObject
+internal import Primitives
 internal import Synchronization
 
 /// Lets a node with a loopback interface of its own pull `localhost:PORT/NAME` from the machine that it runs on.
@@ -29,7 +30,7 @@ package final class LocalhostRegistries: Sendable {
 
   init(machine: IPAddress, directory: String, isServedByNode: @escaping @Sendable (Int) -> Bool) {
     self.isServedByNode = isServedByNode
-    self.machine = machine.text.contains(":") ? "[\(machine.text)]" : machine.text
+    self.machine = HostText.bracketed(machine.text)
     self.directory = directory
     // An earlier process may have had another address. The next pull from a registry writes its file again.
     for registry in RegistryHosts.entries(of: directory) {

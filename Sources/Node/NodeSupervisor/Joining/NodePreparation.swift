@@ -3,6 +3,7 @@ internal import Host
 internal import HostNetworking
 internal import KubeObject
 package import Logging
+internal import Primitives
 internal import Programs
 
 /// What a node adapts on its machine, and to it, at each start.
@@ -61,7 +62,7 @@ package enum NodePreparation {
       if symlink(link.target, link.path) == 0 {
         logger.info("linked \(link.path), where \(runtime.name) looks, to \(link.target)")
       } else {
-        let cause = String(cString: strerror(errno))
+        let cause = errnoText(errno)
         logger.warning(
           "\(runtime.name) needs a link from \(link.path) to \(link.target), which failed: \(cause)")
       }
@@ -100,7 +101,7 @@ package enum NodePreparation {
       let file = open(path, O_WRONLY | O_CLOEXEC)
       defer { if file >= 0 { close(file) } }
       guard file >= 0, write(file, "1", 1) == 1 else {
-        throw CommandFailure("cannot write to \(path): \(String(cString: strerror(errno)))")
+        throw CommandFailure("cannot write to \(path): \(errnoText(errno))")
       }
     }
   }

@@ -1,5 +1,6 @@
 internal import Glibc
 internal import NIOCore
+internal import Primitives
 internal import Programs
 
 /// What a machine needs to be a node.
@@ -49,7 +50,7 @@ package enum NodeRequirements {
     let descriptor = socket(AF_UNIX, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
     defer { close(descriptor) }
     return address.withSockAddr {
-      connect(descriptor, $0, socklen_t($1)) == 0 ? nil : String(cString: strerror(errno))
+      connect(descriptor, $0, socklen_t($1)) == 0 ? nil : errnoText(errno)
     }
   }
 }

@@ -118,13 +118,6 @@ package struct RegistryHosts: Sendable, Equatable {
   }
 
   static func entries(of path: String) -> [String] {
-    guard let directory = opendir(path) else { return [] }
-    defer { closedir(directory) }
-    var names: [String] = []
-    while let entry = readdir(directory) {
-      names.append(
-        withUnsafeBytes(of: &entry.pointee.d_name) { String(decoding: $0.prefix { $0 != 0 }, as: UTF8.self) })
-    }
-    return names.filter { !$0.hasPrefix(".") }
+    ((try? Directories.names(in: path)) ?? []).filter { !$0.hasPrefix(".") }
   }
 }

@@ -1,11 +1,12 @@
 import Glibc
 import Host
+import Primitives
 
 /// Throws, with the cause from `errno`, if a system call has returned a negative number.
 @discardableResult
 func check(_ result: Int32, _ action: @autoclosure () -> String) throws(CommandFailure) -> Int32 {
   guard result < 0 else { return result }
-  let cause = String(cString: strerror(errno))
+  let cause = errnoText(errno)
   throw CommandFailure("cannot \(action()): \(cause)")
 }
 
@@ -27,6 +28,7 @@ enum SystemFile {
 
   /// The sorted names in a directory, or none if it cannot be read.
   static func names(in directory: String, onlyDirectories: Bool = false) -> [String] {
+    // Only `readdir` tells the type of an entry.
     guard let stream = opendir(directory) else { return [] }
     defer { closedir(stream) }
     var names: [String] = []
