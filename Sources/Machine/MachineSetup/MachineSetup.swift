@@ -52,7 +52,7 @@ package struct MachineSetup: Sendable {
     guard geteuid() == 0 else { throw CommandFailure("this command needs root. Use sudo.", status: .usage) }
     let lock = isDryRun ? nil : try lock()
     defer { withExtendedLifetime(lock) {} }
-    let found = try MachineObservation(reading: layout)
+    let found = try SetupFacts(reading: layout)
     let (plan, backup) = try plan(goal, found)
     let steps = try plan.steps(from: found)
     let resumed = found.record.flatMap { $0.operation == plan.operation ? $0 : nil }
@@ -81,7 +81,7 @@ package struct MachineSetup: Sendable {
     }
   }
 
-  private func plan(_ goal: Goal, _ found: MachineObservation) throws -> (SetupPlan, ClusterBackup?) {
+  private func plan(_ goal: Goal, _ found: SetupFacts) throws -> (SetupPlan, ClusterBackup?) {
     switch goal {
     case .joinMaster(let invitation, _), .joinNode(let invitation):
       let isMaster = if case .joinMaster = goal { true } else { false }
@@ -115,7 +115,7 @@ package struct MachineSetup: Sendable {
 
   private func founding(
     _ operation: SetupRecord.Operation, _ choice: SettingsChoice, on base: ClusterSettings,
-    _ found: MachineObservation
+    _ found: SetupFacts
   ) throws -> SetupPlan {
     let floating = choice.floatingAddress ?? base.floatingAddress
     let configuration = try configuration(.master, found, toward: floating.map { [$0.text] } ?? [])
@@ -126,7 +126,7 @@ package struct MachineSetup: Sendable {
   }
 
   private func configuration(
-    _ kind: MachineConfiguration.Kind, _ found: MachineObservation, toward hosts: [String]
+    _ kind: MachineConfiguration.Kind, _ found: SetupFacts, toward hosts: [String]
   ) throws -> MachineConfiguration {
     let stored = found.configuration.flatMap { $0.kind == kind ? $0 : nil }
     let name = name ?? stored?.name ?? MachineIdentity.hostName.lowercased()

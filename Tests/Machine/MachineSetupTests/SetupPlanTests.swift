@@ -17,13 +17,13 @@ private func plan(_ operation: SetupRecord.Operation) -> SetupPlan {
     settings: operation.isJoin ? nil : settings, pins: operation.isJoin ? ["pin"] : [])
 }
 
-private func interrupted(_ operation: SetupRecord.Operation) -> MachineObservation {
-  MachineObservation(
+private func interrupted(_ operation: SetupRecord.Operation) -> SetupFacts {
+  SetupFacts(
     configuration: plan(operation).configuration, settings: operation == .joinNode ? nil : settings,
     record: SetupRecord(operation: operation, claim: [1]), pins: ["pin"], traces: ["/var/lib/tern/certs"])
 }
 
-private func finished(_ operation: SetupRecord.Operation) -> MachineObservation {
+private func finished(_ operation: SetupRecord.Operation) -> SetupFacts {
   var found = interrupted(operation)
   found.record = nil
   return found
@@ -42,7 +42,7 @@ private func failure(_ body: () throws -> Any) -> String {
   )
     throws
   {
-    #expect(try plan(operation).steps(from: MachineObservation()).starts(with: [.checkMachine, .record]))
+    #expect(try plan(operation).steps(from: SetupFacts()).starts(with: [.checkMachine, .record]))
   }
 
   @Test(arguments: operations, operations)
@@ -59,13 +59,13 @@ private func failure(_ body: () throws -> Any) -> String {
 
   @Test(arguments: operations)
   func `separate units are never overwritten`(operation: SetupRecord.Operation) {
-    let found = MachineObservation(traces: ["/var/lib/tern/master-1"])
+    let found = SetupFacts(traces: ["/var/lib/tern/master-1"])
 
     #expect(failure { try plan(operation).steps(from: found) }.contains("`tern adopt`"))
   }
 
   @Test func `a joining master starts its service between its addition and its promotion`() throws {
-    for found in [MachineObservation(), interrupted(.joinMaster)] {
+    for found in [SetupFacts(), interrupted(.joinMaster)] {
       let steps = try plan(.joinMaster).steps(from: found)
 
       #expect(

@@ -6,7 +6,7 @@ import Testing
 @Suite struct MachineRestartTests {
   @Test func `a machine is back once its servers work and its new kubelet has renewed the Lease`() {
     var restart = MachineRestart(ending: "first")
-    var machine = MachineObservation.sample("master-1") { $0.leaseRenewal = "1" }
+    var machine = UpgradeFacts.sample("master-1") { $0.leaseRenewal = "1" }
     #expect(restart.next(machine) == .request)
 
     (machine.report.restartRequest, machine.leaseRenewal) = ("first", "2")
@@ -23,22 +23,22 @@ import Testing
   }
 
   @Test func `a request is carried out once, and only into a program that runs`() {
-    var report = MachineObservation.sample("node-1").report
+    var report = UpgradeFacts.sample("node-1").report
     #expect(report.reaction(running: "0.3.0", installed: "0.4.0", start: "first") == nil)
 
     report.restartRequest = "first"
 
     #expect(report.reaction(running: "0.3.0", installed: "0.4.0", start: "first") == .restart)
     #expect(report.reaction(running: "0.3.0", installed: nil, start: "first") != .restart)
-    let patch = MachineReport.patch([
+    let patch = UpgradeAnnotations.patch([
       .running: "0.4.0", .installed: "0.4.0", .start: "second", .reportResponse: "1",
     ])
     #expect(report.reaction(running: "0.4.0", installed: "0.4.0", start: "second") == .patch(patch))
   }
 
   @Test func `a node cannot put control characters on an administrator's terminal`() {
-    let node = MachineReport.patch([.running: "\u{1B}[2J0.3.0\n"])
+    let node = UpgradeAnnotations.patch([.running: "\u{1B}[2J0.3.0\n"])
 
-    #expect(MachineReport(node: node).running == "[2J0.3.0")
+    #expect(UpgradeAnnotations(node: node).running == "[2J0.3.0")
   }
 }

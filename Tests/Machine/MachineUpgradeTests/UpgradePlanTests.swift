@@ -2,7 +2,7 @@ import Testing
 
 @testable import MachineUpgrade
 
-extension MachineObservation {
+extension UpgradeFacts {
   /// A healthy machine that runs 0.3.0, has 0.4.0 installed, and has just said so.
   static func sample(_ name: String, _ change: (inout Self) -> Void = { _ in }) -> Self {
     var machine = Self(name: name, master: name.hasPrefix("master") ? Master() : nil, isReady: true)
@@ -14,7 +14,7 @@ extension MachineObservation {
 }
 
 @Suite struct UpgradePlanTests {
-  private func plan(_ machines: [MachineObservation], skipping: Set<String> = [], downgrade: Bool = false)
+  private func plan(_ machines: [UpgradeFacts], skipping: Set<String> = [], downgrade: Bool = false)
     -> UpgradePlan
   {
     UpgradePlan(machines, version: "0.4.0", skipping: skipping, allowsDowngrade: downgrade)
@@ -34,7 +34,8 @@ extension MachineObservation {
     let plan = plan([
       .sample("master-1") { $0.master?.memberProblem = "no leader" },
       .sample("master-2") { ($0.master, $0.report.running) = (.init(apiServerProblem: "refused"), "0.4.0") },
-      .sample("node-1") { $0.report = MachineReport() }, .sample("node-2") { $0.report.reportRequest = "2" },
+      .sample("node-1") { $0.report = UpgradeAnnotations() },
+      .sample("node-2") { $0.report.reportRequest = "2" },
       .sample("node-3") { $0.report.installed = "0.4.0 (commit abc)" },
       .sample("node-4") { $0.report.installed = nil }, .sample("node-5") { $0.isReady = false },
     ])
@@ -49,14 +50,14 @@ extension MachineObservation {
     ("0.10.0", true), ("0.4.1 (commit a)", true), ("0.4.0 (commit f)", false), ("junk", false),
   ])
   func `a downgrade has to be asked for`(running: String, isNewer: Bool) {
-    let machines = [MachineObservation.sample("master-1") { $0.report.running = running }]
+    let machines = [UpgradeFacts.sample("master-1") { $0.report.running = running }]
 
     #expect(plan(machines).problems.map(\.kind) == (isNewer ? [.downgrade] : []))
     #expect(plan(machines, downgrade: true).steps.map(\.name) == ["master-1"])
   }
 
   @Test func `only nodes that exist can be skipped`() {
-    let machines: [MachineObservation] = [.sample("master-1"), .sample("node-1") { $0.isReady = false }]
+    let machines: [UpgradeFacts] = [.sample("master-1"), .sample("node-1") { $0.isReady = false }]
 
     #expect(plan(machines, skipping: ["node-1"]).problems == [])
     #expect(plan(machines, skipping: ["node-1"]).steps.map(\.name) == ["master-1"])

@@ -89,7 +89,7 @@ extension NodeFacts.Node {
   /// Nil for a simulated node, whose address belongs to no machine.
   init?(_ node: JSONValue) {
     guard node["metadata"]?["labels"]?["tern.dev/simulated"]?.string != "true" else { return nil }
-    let report = MachineReport(node: node)
+    let report = UpgradeAnnotations(node: node)
     self.init(name: node.string(at: "metadata", "name"), running: report.running, installed: report.installed)
     let entries = node.array(at: "status", "addresses").filter { $0.string(at: "type") == "InternalIP" }
     addresses = entries.prefix(2).compactMap { IPAddress($0.string(at: "address")) }

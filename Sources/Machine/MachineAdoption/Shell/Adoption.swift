@@ -123,7 +123,7 @@ package struct Adoption {
       notes: plan?.notes ?? [],
       goBack: plan == nil ? try recordedGoBack() : goBack(to: running),
       dryRun: isDryRun)
-    let observer = ClusterObserver(machine: machine, masters: settings?.masters ?? [])
+    let observer = UpgradeObserver(machine: machine, masters: settings?.masters ?? [])
     func replace() async throws {
       if let plan { try await write(plan, for: machine, goBack: goBack(to: running)) }
       do { try await replaceUnits(of: roles, on: machine, settings: settings, observer: observer) } catch {
@@ -159,7 +159,7 @@ package struct Adoption {
     return line.hasPrefix(Self.goBackComment) ? String(line.dropFirst(Self.goBackComment.count)) : nil
   }
 
-  private func checkOthers(_ settings: ClusterSettings, _ observer: ClusterObserver, name: String)
+  private func checkOthers(_ settings: ClusterSettings, _ observer: UpgradeObserver, name: String)
     async throws
   {
     StandardError.print("checking the other masters")
@@ -201,7 +201,7 @@ package struct Adoption {
   }
 
   private func replaceUnits(
-    of roles: [Role], on machine: Machine, settings: ClusterSettings?, observer: ClusterObserver
+    of roles: [Role], on machine: Machine, settings: ClusterSettings?, observer: UpgradeObserver
   ) async throws {
     let (name, systemctl) = (machine.configuration.name, Program("systemctl"))
     for role in roles {

@@ -2,7 +2,7 @@ internal import Host
 internal import MachineState
 
 /// What `tern init` and `tern join` find on the machine.
-struct MachineObservation: Sendable {
+struct SetupFacts: Sendable {
   var configuration: MachineConfiguration?
   var settings: ClusterSettings?
   var record: SetupRecord?
@@ -58,7 +58,7 @@ struct SetupPlan: Sendable {
   var pins: [String] = []
   var backupTime: String?
 
-  func steps(from found: MachineObservation) throws(CommandFailure) -> [SetupStep] {
+  func steps(from found: SetupFacts) throws(CommandFailure) -> [SetupStep] {
     guard let trace = found.traces.first else { return allSteps }
     guard let record = found.record else { return try stepsOnMember(found, trace: trace) }
     let begun = "`\(record.operation.command)` was interrupted on this machine"
@@ -102,8 +102,7 @@ struct SetupPlan: Sendable {
     }
   }
 
-  private func stepsOnMember(_ found: MachineObservation, trace: String) throws(CommandFailure) -> [SetupStep]
-  {
+  private func stepsOnMember(_ found: SetupFacts, trace: String) throws(CommandFailure) -> [SetupStep] {
     guard let stored = found.configuration else {
       throw CommandFailure(
         "this machine belongs to a cluster of separate units: it has \(trace). Nothing was changed. "

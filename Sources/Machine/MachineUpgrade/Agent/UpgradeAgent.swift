@@ -5,7 +5,7 @@ internal import Logging
 package import MachineState
 internal import Timing
 
-/// A machine's part in `tern upgrade`: it keeps the `MachineReport` on its Node, and restarts when that asks for it.
+/// A machine's part in `tern upgrade`: it keeps the `UpgradeAnnotations` on its Node, and restarts when that asks for it.
 /// At rest it only holds one watch.
 package struct UpgradeAgent {
   private static let backoff = Backoff(initial: .milliseconds(200), maximum: .seconds(5))
@@ -50,7 +50,7 @@ package struct UpgradeAgent {
     // An event may be old by now, and its request withdrawn, so it only prompts a read.
     while try await events.next() != nil {
       let installed = await program.version()
-      let report = MachineReport(node: try await client.raw("GET", path).json())
+      let report = UpgradeAnnotations(node: try await client.raw("GET", path).json())
       switch report.reaction(running: version, installed: installed, start: start) {
       case .restart: return true
       case .patch(let patch):

@@ -21,7 +21,7 @@ struct MachineRestart: Sendable {
 
   init(ending start: String) { self.start = start }
 
-  mutating func next(_ machine: MachineObservation) -> Action {
+  mutating func next(_ machine: UpgradeFacts) -> Action {
     guard machine.report.start != start else {
       return machine.report.restartRequest == start ? .wait("tern.service has not started again") : .request
     }

@@ -29,7 +29,7 @@ struct UpgradePlan: Sendable, Equatable {
   private(set) var problems: [Problem] = []
 
   /// `version` is that of the installed program, as `tern --version` prints it.
-  init(_ machines: [MachineObservation], version: String, skipping: Set<String>, allowsDowngrade: Bool) {
+  init(_ machines: [UpgradeFacts], version: String, skipping: Set<String>, allowsDowngrade: Bool) {
     for name in skipping.sorted() {
       let machine = machines.first { $0.name == name }
       guard machine == nil || machine?.master != nil else { continue }
@@ -55,13 +55,13 @@ struct UpgradePlan: Sendable, Equatable {
 
   /// Masters go first, because a kubelet must not be newer than an API server (Kubernetes' version skew policy).
   /// With the leader last among them, leadership moves only once.
-  private static func rank(_ machine: MachineObservation) -> (Int, String) {
+  private static func rank(_ machine: UpgradeFacts) -> (Int, String) {
     guard machine.report.restartRequest == nil else { return (0, machine.name) }
     return (machine.master.map { $0.isLeader ? 2 : 1 } ?? 3, machine.name)
   }
 
   private static func problem(
-    of machine: MachineObservation, _ version: String, allowsDowngrade: Bool
+    of machine: UpgradeFacts, _ version: String, allowsDowngrade: Bool
   ) -> (Problem.Kind, String)? {
     let report = machine.report
     guard let running = report.running, report.start != nil else {

@@ -24,7 +24,7 @@ package struct UpgradeReport: Encodable, Sendable {
   /// Why the upgrade has not begun, or has stopped, and what to do.
   package var error: String?
 
-  mutating func begin(_ plan: UpgradePlan, _ observed: [MachineObservation], skipping: Set<String>) {
+  mutating func begin(_ plan: UpgradePlan, _ observed: [UpgradeFacts], skipping: Set<String>) {
     let order = Dictionary(plan.steps.enumerated().map { ($1.name, $0) }) { first, _ in first }
     let blocked = Set(plan.problems.map(\.machine))
     machines = observed.sorted { (order[$0.name] ?? .max, $0.name) < (order[$1.name] ?? .max, $1.name) }.map {

@@ -10,7 +10,7 @@ package import MachineState
 
 /// `tern upgrade`: restarts the machines of a cluster one at a time into the installed program.
 ///
-/// Its progress is on the Nodes, in each `MachineReport`, so it can be killed, and run again on any master.
+/// Its progress is on the Nodes, in each `UpgradeAnnotations`, so it can be killed, and run again on any master.
 package struct ClusterUpgrade {
   package struct Options: Sendable {
     package var isDryRun = false
@@ -26,7 +26,7 @@ package struct ClusterUpgrade {
   private static let checkTime = Duration.seconds(20)
   private static let pause = Duration.milliseconds(500)
 
-  private let observer: ClusterObserver
+  private let observer: UpgradeObserver
   private let options: Options
   private var report: UpgradeReport
   private var machine: Machine { observer.machine }
@@ -40,7 +40,7 @@ package struct ClusterUpgrade {
     StandardError.print("checking the cluster")
     return try await machine.withStore { store in
       var upgrade = ClusterUpgrade(
-        observer: ClusterObserver(machine: machine, masters: try await masters(in: store)), options: options,
+        observer: UpgradeObserver(machine: machine, masters: try await masters(in: store)), options: options,
         report: UpgradeReport(version: version))
       do {
         if options.isDryRun {
@@ -75,7 +75,9 @@ package struct ClusterUpgrade {
 
   /// Asks each machine for a current report, and returns the first plan.
   private mutating func prepare() async throws -> (plan: UpgradePlan, hasBegun: Bool) {
-    let request = MachineReport.patch([.reportRequest: String(UInt64.random(in: 0...UInt64.max), radix: 16)])
+    let request = UpgradeAnnotations.patch([
+      .reportRequest: String(UInt64.random(in: 0...UInt64.max), radix: 16)
+    ])
     try await retrying { client in
       for found in try await observer.nodes(client)
       where found.report.running != nil && !options.skipped.contains(found.name) {
@@ -92,7 +94,7 @@ package struct ClusterUpgrade {
     return (plan, observed.contains { $0.report.running == report.version })
   }
 
-  private func check(for limit: Duration) async throws -> (UpgradePlan, [MachineObservation]) {
+  private func check(for limit: Duration) async throws -> (UpgradePlan, [UpgradeFacts]) {
     let deadline = ContinuousClock.now + limit
     while true {
       try await Task.sleep(for: Self.pause)
@@ -183,10 +185,10 @@ package struct ClusterUpgrade {
         hasStarted = found.report.start != step.start
         switch restart.next(found) {
         case .request:
-          try await Self.patch(step.name, MachineReport.patch([.restartRequest: step.start]), client)
+          try await Self.patch(step.name, UpgradeAnnotations.patch([.restartRequest: step.start]), client)
         case .wait(let reason): missing = reason
         case .finish:
-          try await Self.patch(step.name, MachineReport.patch([.restartRequest: nil]), client)
+          try await Self.patch(step.name, UpgradeAnnotations.patch([.restartRequest: nil]), client)
           return found.report.running ?? ""
         }
       } catch {
@@ -195,7 +197,9 @@ package struct ClusterUpgrade {
       try await Task.sleep(for: Self.pause)
     } while ContinuousClock.now < deadline
     // A machine that was only cut off must not restart when nobody is watching.
-    if !hasStarted { try? await Self.patch(step.name, MachineReport.patch([.restartRequest: nil]), client) }
+    if !hasStarted {
+      try? await Self.patch(step.name, UpgradeAnnotations.patch([.restartRequest: nil]), client)
+    }
     throw CommandFailure(
       "\(step.name) has not come back within \(options.timeout.components.seconds) s: \(missing)")
   }

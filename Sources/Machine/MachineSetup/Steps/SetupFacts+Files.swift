@@ -4,7 +4,7 @@ internal import MachineState
 internal import NodeSupervisor
 internal import PKI
 
-extension MachineObservation {
+extension SetupFacts {
   init(reading layout: MachineLayout) throws {
     let entries = MachineLayout.entries
     self.init(

@@ -1,5 +1,5 @@
 /// What `tern upgrade` has found out about one machine.
-struct MachineObservation: Sendable, Equatable {
+struct UpgradeFacts: Sendable, Equatable {
   struct Master: Sendable, Equatable {
     var isLeader = false
     /// Nil if its member is a voter, has served a linearizable read, and so has a quorum and has caught up.
@@ -17,7 +17,7 @@ struct MachineObservation: Sendable, Equatable {
   /// Nil on a node.
   var master: Master?
   /// It is empty for a master without a Node.
-  var report = MachineReport()
+  var report = UpgradeAnnotations()
   var isReady = false
   /// The `renewTime` of the node's Lease. It is only compared with itself, so no clocks need to agree.
   var leaseRenewal: String?

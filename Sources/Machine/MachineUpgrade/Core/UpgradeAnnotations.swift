@@ -4,7 +4,7 @@ package import KubeObject
 ///
 /// NodeRestriction lets no node request a restart. A request names the
 /// start that is to end, so it is carried out once, however long it stays on the Node.
-package struct MachineReport: Sendable, Equatable {
+package struct UpgradeAnnotations: Sendable, Equatable {
   package enum Key: String, Sendable {
     case running = "tern.dev/running-version"
     case installed = "tern.dev/installed-version"

@@ -12,7 +12,7 @@ internal import NIOPosix
 internal import StoreAdministration
 
 /// Reads the state of machines from the API, and from each master's own servers.
-package struct ClusterObserver: Sendable {
+package struct UpgradeObserver: Sendable {
   private static let timeoutSeconds: Int64 = 5
 
   let machine: Machine
@@ -45,7 +45,7 @@ package struct ClusterObserver: Sendable {
   }
 
   /// What the Nodes alone say. Simulated ones are no machines.
-  func nodes(_ client: KubeClient) async throws -> [MachineObservation] {
+  func nodes(_ client: KubeClient) async throws -> [UpgradeFacts] {
     let list = try await client.raw(
       "GET", RequestText.path(.nodes, namespace: ""),
       query: ListOptions(labelSelector: "tern.dev/simulated!=true").query)
@@ -53,21 +53,21 @@ package struct ClusterObserver: Sendable {
   }
 
   /// Without their Leases.
-  func all(_ client: KubeClient) async throws -> [MachineObservation] {
+  func all(_ client: KubeClient) async throws -> [UpgradeFacts] {
     var found = try await nodes(client)
     for master in masters {
       let state = await observe(master)
       if let index = found.firstIndex(where: { $0.name == master.name }) {
         found[index].master = state
       } else {
-        found.append(MachineObservation(name: master.name, master: state))
+        found.append(UpgradeFacts(name: master.name, master: state))
       }
     }
     return found
   }
 
   /// The Lease is read after the Node, as `MachineRestart` needs it.
-  func one(_ name: String, _ client: KubeClient) async throws -> MachineObservation {
+  func one(_ name: String, _ client: KubeClient) async throws -> UpgradeFacts {
     var found = Self.observation(
       of: try await client.raw("GET", RequestText.path(.nodes, namespace: "", name: name)).json())
     // It is still on its way down.
@@ -79,14 +79,14 @@ package struct ClusterObserver: Sendable {
     return found
   }
 
-  private static func observation(of node: JSONValue) -> MachineObservation {
-    MachineObservation(
-      name: node.name, report: MachineReport(node: node),
+  private static func observation(of node: JSONValue) -> UpgradeFacts {
+    UpgradeFacts(
+      name: node.name, report: UpgradeAnnotations(node: node),
       isReady: Node(node).status.conditions.contains { $0.type == "Ready" && $0.status == .true })
   }
 
-  private func observe(_ master: ClusterSettings.Master) async -> MachineObservation.Master {
-    var state = MachineObservation.Master()
+  private func observe(_ master: ClusterSettings.Master) async -> UpgradeFacts.Master {
+    var state = UpgradeFacts.Master()
     do {
       let status = try await status(of: master)
       state.isLeader = status.leader == status.header.memberID
