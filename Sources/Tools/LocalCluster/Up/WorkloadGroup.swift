@@ -1,5 +1,6 @@
 import APICredentials
 import ClusterControl
+import ComponentHost
 import Configuration
 import Glibc
 import Host
@@ -7,6 +8,7 @@ import KubeClient
 import KubeMonitor
 import KubeObject
 import LocalNodes
+import StoreAdministration
 import Synchronization
 
 /// The schedulers, controller managers and nodes of `tern up`: the processes, and what the API says of them.
