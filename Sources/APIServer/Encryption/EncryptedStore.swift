@@ -147,14 +147,9 @@ package final class EncryptedStore: ObjectStore {
   private func encrypted(_ value: [UInt8], _ key: [UInt8]) async throws(StoreFailure) -> [UInt8] {
     let providers = providers(of: key)
     if let kms = providers.list.kmsWriter {
-      let isCleaningUp = Task.isCancelled
-      let encrypted: [UInt8]
-      do { encrypted = try await providers[kms].encrypt(value, key: key) } catch {
+      do { return try await providers[kms].encrypt(value, key: key) } catch {
         throw Self.refusal(to: "encrypt", key, error.description)
       }
-      // The base store would take a request that has ended meanwhile for a clean-up, and send its write.
-      if Task.isCancelled, !isCleaningUp { throw .cancelled }
-      return encrypted
     }
     guard let encrypted = providers.list.encrypt(value, key: key) else {
       throw Self.refusal(to: "encrypt", key, "the cipher failed")

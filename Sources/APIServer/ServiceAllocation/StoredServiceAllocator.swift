@@ -57,20 +57,30 @@ package final class StoredServiceAllocator: ServiceAllocator {
   }
 
   package func keep(_ claim: ServiceClaim) async {
-    await free(claim.freedAddresses, claim.freedPorts, of: claim.owner)
+    if claim.freedAddresses.isEmpty, claim.freedPorts.isEmpty { return }
+    await cleanUp { await self.free(claim.freedAddresses, claim.freedPorts, of: claim.owner) }
   }
 
   package func release(_ claim: ServiceClaim) async {
-    for (address, mark) in zip(claim.takenAddresses, claim.marks) {
-      if let address = IPAddress(address) { await marks.free(address, markedAt: mark) }
+    await cleanUp {
+      for (address, mark) in zip(claim.takenAddresses, claim.marks) {
+        if let address = IPAddress(address) { await self.marks.free(address, markedAt: mark) }
+      }
+      await self.free([], claim.takenPorts, of: claim.owner)
     }
-    await free([], claim.takenPorts, of: claim.owner)
   }
 
   package func release(of service: JSONValue) async {
-    let held = ServiceAllocation.held(service)
-    await free(
-      held.addresses, held.nodePorts.compactMap { $0.wanted.map { Int($0) } }, of: ServiceName(service))
+    await cleanUp {
+      let held = ServiceAllocation.held(service)
+      let ports = held.nodePorts.compactMap { $0.wanted.map { Int($0) } }
+      await self.free(held.addresses, ports, of: ServiceName(service))
+    }
+  }
+
+  /// Runs in a task of its own, because the request may have ended, and a cancelled task cannot write.
+  private func cleanUp(_ body: @escaping @Sendable () async -> Void) async {
+    await Task.detached(executorPreference: environment.executor, operation: body).value
   }
 
   /// What can't be freed now is found by a repair.

@@ -9,6 +9,24 @@ import Testing
   "A store in real processes", .serialized,
   .enabled(if: !TestCluster.systems.isEmpty, "no etcd, no tern"))
 struct EtcdStoreTests {
+  @Test("A cancelled task writes nothing", arguments: TestCluster.systems)
+  func cancelled(system: TestCluster.System) async throws {
+    let cluster = try await TestCluster.start(system)
+    let store = cluster.store()
+
+    // The first write also waits for a revision, and the last for a lease.
+    for ttl in [nil, nil, 60] as [Int64?] {
+      let write = Task {
+        withUnsafeCurrentTask { $0?.cancel() }
+        _ = try await store.create(key("a"), value: bytes("1"), ttl: ttl)
+      }
+      await #expect(throws: StoreFailure.cancelled) { try await write.value }
+    }
+
+    #expect(try await store.get(key("a")).object == nil)
+    await store.shutdown()
+  }
+
   @Test(
     "Of many who create a key one succeeds, and each update builds on the one before",
     arguments: TestCluster.systems)

@@ -57,6 +57,27 @@ struct StoredServiceAllocatorTests {
     }
   }
 
+  @Test("A request that has ended still releases its address and port", arguments: TestCluster.systems)
+  func cancelled(system: TestCluster.System) async throws {
+    let cluster = try await TestCluster.start(system)
+    let store = cluster.store()
+    let allocator = allocator(store)
+    try await allocator.ensureDefaults()
+    let wanted = asking(30001).merging(["clusterIP": "10.96.0.7", "clusterIPs": ["10.96.0.7"]]) { $1 }
+
+    // Each claim succeeds only if the one before was released.
+    for name in ["failed", "deleted", "last"] {
+      var made = service(name, "NodePort", wanted)
+      let claim = try await allocator.claim(&made, old: nil, isDryRun: false)
+      #expect(address(made) == "10.96.0.7" && nodePort(made) == 30001)
+      await Task { [made] in
+        withUnsafeCurrentTask { $0?.cancel() }
+        if name == "failed" { await allocator.release(claim) } else { await allocator.release(of: made) }
+      }.value
+    }
+    await store.shutdown()
+  }
+
   @Test(
     "Two replicas give out 240 addresses and ports at once, none of them twice; then nothing is left",
     arguments: TestCluster.systems)

@@ -2,7 +2,6 @@ import EtcdAPI
 import HTTP2
 import NIOCore
 import NIOEmbedded
-import Synchronization
 import Testing
 
 @testable import EtcdClient
@@ -134,11 +133,11 @@ import Testing
   }
 
   @Test func `a refused write is not sent again when its caller has gone`() throws {
-    let isWanted = Mutex(true)
-    let (client, first, second) = try start(.write, CallOptions { isWanted.withLock { $0 } })
+    let cancellation = CallCancellation()
+    let (client, first, second) = try start(.write, CallOptions(cancellation: cancellation))
     defer { client.shutdown() }
 
-    isWanted.withLock { $0 = false }
+    cancellation.cancel()
     first.refuse(0, .unavailable, "no leader")
 
     #expect(results == ["undone"] && second.calls.isEmpty)

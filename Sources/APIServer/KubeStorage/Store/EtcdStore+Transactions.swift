@@ -2,13 +2,7 @@ internal import EtcdAPI
 internal import EtcdClient
 internal import HTTP2
 internal import NIOCore
-internal import Synchronization
 internal import Timing
-
-/// Lets an event loop see that a task has been cancelled.
-private final class Cancellation: Sendable {
-  let isSet = Atomic(false)
-}
 
 extension EtcdStore: WriteTransport {
   package func send(_ transaction: WriteTransaction, _ delivery: TransactionDelivery) async
@@ -20,7 +14,6 @@ extension EtcdStore: WriteTransport {
       var leaseID: Int64 = 0
       if let ttl = transaction.write.ttl, ttl > 0 {
         switch await withUnsafeContinuation({ asker in lane.enter { $0.leases.ask(for: ttl, asker) } }) {
-        case .success where Task.isCancelled: return .failed(.cancelled)
         case .success(let id): leaseID = id
         case .failure(.unavailable(let cause)): return .failed(.notWritten(cause))
         case .failure(let failure): return .failed(failure)
@@ -56,16 +49,13 @@ extension EtcdStore: WriteTransport {
   func transact(
     _ request: ByteBuffer, _ delivery: TransactionDelivery, _ lane: StoreLane
   ) async throws(CallFailure) -> WriteResponse {
-    // A write may wait for a leader for seconds, and must not be sent after its request has ended. But a task that
-    // was cancelled before is cleaning up, as when it releases a Service's address.
-    let (cancellation, isCleaningUp) = (Cancellation(), Task.isCancelled)
-    let options = CallOptions(isImpatient: delivery == .impatient) {
-      isCleaningUp || !cancellation.isSet.load(ordering: .relaxed)
-    }
+    // A write may wait for a leader for seconds, and must not be sent after its request has ended.
+    let cancellation = CallCancellation()
+    let options = CallOptions(isImpatient: delivery == .impatient, cancellation: cancellation)
     let result = await withTaskCancellationHandler {
       await lane.call(RPC.KV.txn, request, kind: delivery == .repeatable ? .read : .write, options: options)
     } onCancel: {
-      cancellation.isSet.store(true, ordering: .relaxed)
+      cancellation.cancel()
     }
     let response = try WriteResponse(result.get())
     epoch.record(revision: response.revision)

@@ -201,6 +201,5 @@ package final class EtcdStore: ObjectStore {
       if case .unavailable(let cause) = error { throw StoreFailure.notWritten(cause) }
       throw error
     }
-    if Task.isCancelled { throw .cancelled }
   }
 }

@@ -91,6 +91,8 @@ package protocol StoreWatch: Sendable {
 }
 
 /// What the API server needs of a store: single-key transactions by revision, pages at one revision, watches.
+///
+/// A cancelled task writes nothing, so a clean-up that must outlive its request needs a task of its own.
 package protocol ObjectStore: Sendable {
   /// The object (nil: none) and the store's revision when it was read. Linearizable.
   func get(_ key: [UInt8]) async throws(StoreFailure) -> (object: StoredObject?, revision: Int64)

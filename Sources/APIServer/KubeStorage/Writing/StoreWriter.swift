@@ -58,7 +58,6 @@ package struct StoreWriter {
         guard let id = transaction.id, !Task.isCancelled else { throw .unknownOutcome(cause) }
         guard write.isCreation else { return try await resolve(transaction, id: id, since: since) }
         if let revision = try await findReceipt(id, since: since) { return .done(revision: revision) }
-        if Task.isCancelled { throw .cancelled }
         // Each new attempt voids the one before, so on slow members none would succeed if all were impatient.
         delivery = .patient
       }

@@ -51,6 +51,7 @@ package enum TransactionDelivery: Sendable {
 
 /// The I/O of a `StoreWriter`: etcd's API, or a simulator's model of it.
 package protocol WriteTransport: Sendable {
+  /// Sends nothing once the task is cancelled.
   func send(_ transaction: WriteTransaction, _ delivery: TransactionDelivery) async -> TransactionResult
 
   /// Begins a new epoch, and returns the revision between `since` and then at which the receipt key got `id`.

@@ -46,7 +46,7 @@ final class UnaryCall: ConnectionSeeker, CallReceiver, DeadlineHolder, MovableCa
 
   func begin(on connection: any ClientConnection, endpoint: Int) {
     if done == nil { return }
-    guard options.isWanted?() ?? true else {
+    if options.cancellation?.isCancelled == true {
       // A write gets another try only if the last has surely done nothing.
       let status = GRPCStatus(.cancelled, "the caller has gone")
       return finish(.failure(CallFailure(status, isSurelyUndone: tries == 0 || kind == .write)))

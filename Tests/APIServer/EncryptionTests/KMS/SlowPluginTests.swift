@@ -67,26 +67,6 @@ private func configuration(name: String = "vault", socket: String, timeout: Stri
     #expect(waiting().isEmpty)
   }
 
-  @Test(arguments: [false, true])
-  func `a write stops if it is cancelled during encryption, but not before`(isCleaningUp: Bool) async throws {
-    let (plugin, key) = (FakePlugin(), Array("/registry/secrets/default/a".utf8))
-    let object = StoredObject(key: key, value: [], modRevision: 1, createRevision: 1)
-    let store = EncryptedStore(OneObjectStore(object: object), prefix: "/registry")
-    store.configure(try configuration(socket: FakePlugin.settings.socket), kms: [plugin.provider()])
-    let (started, start) = AsyncStream<Void>.makeStream()
-    let write = Task {
-      for await _ in started {}
-      _ = try await store.create(key, value: [1], ttl: nil)
-    }
-    plugin.change { $0.changeEncryption = { _ in write.cancel() } }
-
-    if isCleaningUp { write.cancel() }
-    start.finish()
-
-    if isCleaningUp { return try await write.value }
-    await #expect(throws: StoreFailure.cancelled) { try await write.value }
-  }
-
   @Test func `a configuration that replaces a waiting one closes its providers`() async throws {
     let failure = try await providers.prepare(configuration(name: "first", socket: socket))
     #expect(failure != nil && providers.runningNames == ["first"])
