@@ -1,5 +1,6 @@
 internal import HTTP
 internal import KubeObject
+internal import Sockets
 
 extension APIStatus {
   /// What upstream answers for an error that has no reason of its own.
@@ -53,14 +54,9 @@ package enum DialFailure {
   package static func text(_ error: any Error, _ backend: Backend) -> String {
     let dial = "dial tcp \(backend.address): "
     switch error as? WebError {
-    case .connect(let reason):
-      let known = [
-        ("Connection refused", "connect: connection refused"),
-        ("No route to host", "connect: no route to host"),
-        ("Network is unreachable", "connect: network is unreachable"), ("timed out", "i/o timeout"),
-      ]
-      if reason.contains("cannot resolve") { return "dial tcp: lookup \(backend.host): no such host" }
-      return dial + (known.first { reason.contains($0.0) }?.1 ?? "connect: \(reason)")
+    case .connect(let failure):
+      if failure.cause == .unknownHost { return "dial tcp: lookup \(backend.host): no such host" }
+      return dial + (failure.goText ?? "connect: \(failure)")
     case .timeout: return dial + "i/o timeout"
     case .tls(let reason): return "tls: \(reason)"
     case .disconnected, .refused: return "EOF"

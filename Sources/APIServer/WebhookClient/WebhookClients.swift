@@ -53,7 +53,7 @@ package final class WebhookClients: Sendable {
     } catch {
       let url =
         (endpoint.address.isSecure ? "https://" : "http://") + Self.authority(endpoint) + endpoint.path
-      throw WebhookError("\(body == nil ? "Get" : "Post") \(goQuoted(url)): \(Self.reason(error, limit))")
+      throw WebhookError("\(body == nil ? "Get" : "Post") \(goQuoted(url)): \(Self.reason(error, limit))", cause: .init(error))
     }
     guard (200...206).contains(response.status) else { throw Self.failure(response.status, response.body) }
     if response.body.isEmpty { return .null }
@@ -138,9 +138,9 @@ package final class WebhookClients: Sendable {
     if error is CancellationError { return "context canceled" }
     switch error as? WebError {
     case .timeout: return "context deadline exceeded"
-    case .connect(let why) where why.contains("Connection refused"):
-      return "dial tcp \(why.split(separator: ": ").first ?? ""): connect: connection refused"
-    case .connect(let why): return "dial tcp \(why)"
+    case .connect(let failure):
+      guard let target = failure.target, let text = failure.goText else { return "dial tcp \(failure)" }
+      return "dial tcp \(target): \(text)"
     case .tls(let why): return "tls: \(why)"
     case .disconnected, .refused: return "the server closed the connection"
     case .bodyTooLarge: return "the response is larger than \(limit) bytes"

@@ -1,7 +1,7 @@
 package import FailureDetection
-internal import Glibc
 internal import HTTP
 internal import NIOCore
+internal import Sockets
 internal import Synchronization
 internal import TLS
 internal import Timing
@@ -82,7 +82,7 @@ extension LoadBalancer {
         try await response.body.collect(upTo: 1 << 16)
       }
       return String(decoding: body ?? [], as: UTF8.self).contains("[-]shutdown ") ? .stopping : .notReady
-    } catch WebError.connect(let cause) where cause.hasSuffix(String(cString: strerror(ECONNREFUSED))) {
+    } catch WebError.connect(let failure) where failure.cause == .refused {
       // It has closed its port to finish its requests, or has exited, which ends its connections anyway.
       return .stopping
     } catch {

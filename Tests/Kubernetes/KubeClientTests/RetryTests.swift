@@ -31,7 +31,7 @@ private let start = ContinuousClock.now
 
     choice.failed(1, start)
 
-    for seconds in [5, 15, 25, 25] {
+    for seconds in [5, 10, 20, 25, 25] {
       #expect(choice.extraHandshakeTime(0) == .seconds(seconds))
       choice.handshakeTimedOut(0, despite: .seconds(seconds))
     }

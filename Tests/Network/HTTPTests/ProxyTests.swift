@@ -32,7 +32,7 @@ import Testing
     #expect(try proxy(["HTTP_PROXY": "plain"]) == nil)
     #expect(try proxy(["HTTP_PROXY": "plain"], secure: false) == "plain")
     #expect(try proxy(["HTTPS_PROXY": "upper", "NO_PROXY": "*"]) == nil)
-    #expect(throws: WebError.connect("HTTPS_PROXY " + Proxy.urlAdvice)) {
+    #expect(throws: WebError.connect(ConnectError(reason: "HTTPS_PROXY " + Proxy.urlAdvice))) {
       try proxy(["HTTPS_PROXY": "ftp://u:p@a"])
     }
   }

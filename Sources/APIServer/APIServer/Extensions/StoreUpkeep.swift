@@ -6,18 +6,17 @@ internal import Logging
 struct StoreUpkeep: ServerExtension {
   private let store: ConnectedStore
   private let context: ServerContext
-  private let isReachable: ReadyFlag?
 
   init(_ store: ConnectedStore, _ context: ServerContext) {
     self.store = store
     self.context = context
-    isReachable = store.readinessCheck.map { ReadyFlag(context.health, $0) }
+    guard let name = store.readinessCheck else { return }
+    context.health.add(HealthChecks.Check(name, .readiness) { store.client.health.problem })
   }
 
   func run() async {
     let interval = context.options.compactionInterval
     await withTaskGroup { group in
-      if let isReachable { group.addTask { await probe(for: isReachable) } }
       group.addTask { await store.client.monitorAvailability { reportStall(of: $0) } }
       if interval > .zero { group.addTask { await store.client.compact(every: interval) } }
       for prefix in store.prefixes { await warnOfHiddenObjects(below: prefix + "/") }
@@ -28,18 +27,6 @@ struct StoreUpkeep: ServerExtension {
     context.logger.notice(
       "a member does not respond to reads, has no leader or lags; using the others",
       metadata: ["endpoint": "\(store.endpoints[member])"])
-  }
-
-  private func probe(for flag: ReadyFlag) async {
-    while !Task.isCancelled {
-      do throws(StoreFailure) {
-        _ = try await store.client.currentRevision()
-        flag.set()
-      } catch {
-        flag.clear("\(error)")
-      }
-      try? await Task.sleep(for: .seconds(2))
-    }
   }
 
   /// An override moves no data, so the objects in the main store disappear from the API.

@@ -10,5 +10,4 @@ final class ReadyFlag: Sendable {
   }
 
   func set() { reason.withLock { $0 = nil } }
-  func clear(_ why: String) { reason.withLock { $0 = why } }
 }

@@ -32,8 +32,8 @@ extension WebhookClients {
 extension WebhookError {
   /// A server that refuses connections is not waited for, so that its failure policy applies at once.
   fileprivate var isTemporary: Bool {
-    status.map([429, 500, 504].contains) ?? message.hasSuffix("the server closed the connection")
+    status.map([429, 500, 504].contains) ?? (cause == .disconnected)
   }
 
-  var isTimeout: Bool { status == 504 || message.hasSuffix("context deadline exceeded") }
+  var isTimeout: Bool { status == 504 || cause == .timeout }
 }

@@ -3,14 +3,18 @@ internal import EtcdClient
 internal import HTTP2
 internal import NIOCore
 internal import Synchronization
+internal import Timing
 
 /// Sends the probes that `StoreHealth` asks for, and tells the store's clients which members to avoid.
 final class AvailabilityMonitor: Sendable {
+  private struct Run {
+    let onStall: @Sendable (Int) -> Void
+    var nextRound: Scheduled<Void>?
+  }
+
   private struct State {
     var health: StoreHealth
-    /// Set while the rounds run.
-    var onStall: (@Sendable (Int) -> Void)?
-    var nextRound: Scheduled<Void>?
+    var run: Run?
     /// Requests that wait for the outage to end, each for a number of rounds.
     var waiters: [(rounds: Int, continuation: CheckedContinuation<String?, Never>)] = []
   }
@@ -54,57 +58,47 @@ final class AvailabilityMonitor: Sendable {
 
   /// Runs until the task is cancelled. `onStall` hears of a member that is avoided although it responds to pings.
   func run(onStall: @escaping @Sendable (Int) -> Void) async {
-    update { $0.onStall = onStall }
+    update { $0.run = Run(onStall: onStall) }
     lanes[0].eventLoop.execute { self.beginRound() }
     while (try? await Task.sleep(for: .seconds(3600))) != nil {}
-    let nextRound = update { state in
-      state.onStall = nil
-      return state.nextRound.take()
-    }
-    nextRound?.cancel()
+    update { $0.run.take() }?.nextRound?.cancel()
   }
 
   private func beginRound() {
     // At multiples of the period, so that the timers of an idle process fire together.
-    let period = UInt64(TimeAmount(StoreHealth.period).nanoseconds)
-    let next = NIODeadline.uptimeNanoseconds(
-      (NIODeadline.now().uptimeNanoseconds + period * 3 / 2) / period * period)
+    let now = Duration.nanoseconds(NIODeadline.now().uptimeNanoseconds)
+    let next = (now + StoreHealth.period / 2).nextMultiple(of: StoreHealth.period)
     let round = update { state -> StoreHealth.Round? in
-      guard state.onStall != nil else { return nil }
-      state.nextRound = lanes[0].eventLoop.scheduleTask(deadline: next) { self.beginRound() }
+      guard state.run != nil else { return nil }
+      state.run?.nextRound = lanes[0].eventLoop.scheduleTask(in: TimeAmount(next - now)) { self.beginRound() }
       for index in state.waiters.indices { state.waiters[index].rounds -= 1 }
       return state.health.beginRound()
     }
     guard let round else { return }
     for index in round.probes {
       read(on: probes[index], isSerializable: true) { result in
-        self.update { $0.health.record(result, from: index) }
+        self.update { $0.health.record(StoreHealth.ProbeResult(result), from: index) }
       }
     }
     guard round.reads else { return }
     read(on: lanes[0], isSerializable: false) { result in
-      guard case .revision(let revision) = result else {
-        return self.update { $0.health.recordRead(succeeded: false) }
+      switch result {
+      case .success(let revision):
+        // This keeps the history short that an idle server has to search for a lost write.
+        self.epoch.record(revision: revision)
+        self.update { $0.health.recordRead(failure: nil) }
+      case .failure(let failure): self.update { $0.health.recordRead(failure: StoreFailure(failure)) }
       }
-      // This keeps the history short that an idle server has to search for a lost write.
-      if revision > 0 { self.epoch.record(revision: revision) }
-      self.update { $0.health.recordRead(succeeded: true) }
     }
   }
 
   private func read(
-    on lane: StoreLane, isSerializable: Bool, done: @escaping @Sendable (StoreHealth.ProbeResult) -> Void
+    on lane: StoreLane, isSerializable: Bool, done: @escaping @Sendable (Result<Int64, CallFailure>) -> Void
   ) {
     lane.enter { inside in
       let request = StoreRequests.range([0], countsOnly: true, isSerializable: isSerializable)
       inside.client.call(RPC.KV.range, request, kind: .read) { result in
-        do throws(CallFailure) {
-          done(.revision(try RangeResponse(result.get()).revision))
-        } catch {
-          if case .refused = StoreFailure(error) { return done(.revision(0)) }
-          // gRPC has one code for a member without a leader and for a connection that fails.
-          done(error.status.message.hasPrefix("etcdserver: ") ? .noLeader : .noResponse)
-        }
+        done(Result { () throws(CallFailure) in try RangeResponse(result.get()).revision })
       }
     }
   }
@@ -116,15 +110,27 @@ final class AvailabilityMonitor: Sendable {
       let value = change(&state)
       for (index, reason) in state.health.avoidances.enumerated() where reason != before[index] {
         for lane in lanes { lane.enterInTurn { $0.client.avoid(index, because: reason) } }
-        if before[index] == nil, !state.health.missesPings(index) { state.onStall?(index) }
+        if before[index] == nil, !state.health.missesPings(index) { state.run?.onStall(index) }
       }
       let outage = state.health.outage
       hasOutage.store(outage != nil, ordering: .relaxed)
-      let endsAll = outage == nil || state.onStall == nil
+      let endsAll = outage == nil || state.run == nil
       let due = state.waiters.prefix { endsAll || $0.rounds <= 0 }.map(\.continuation)
       state.waiters.removeFirst(due.count)
       for continuation in due { continuation.resume(returning: outage) }
       return value
+    }
+  }
+}
+
+extension StoreHealth.ProbeResult {
+  init(_ result: Result<Int64, CallFailure>) {
+    switch result {
+    case .success(let revision): self = .revision(revision)
+    case .failure(let failure):
+      // gRPC has one code for a member without a leader and for a connection that fails.
+      let hasResponded = failure.status.connectionFailure == nil && failure.status.code != .deadlineExceeded
+      self = if case .refused = StoreFailure(failure) { .revision(0) } else { hasResponded ? .noLeader : .noResponse }
     }
   }
 }

@@ -74,8 +74,16 @@ extension APIStatus {
   var isRoutine: Bool { isConflict || isNotFound || isAlreadyExists || isNamespaceTerminating }
 
   /// Whether a write that failed with this status may have taken effect, or may still. A server reports a timeout
-  /// of its store as an ordinary error. A webhook fails before anything is stored.
+  /// of its store as an ordinary error.
   package var mayHaveTakenEffect: Bool {
-    isUnknownOutcome || (code >= 500 && !isUnreachable && !message.contains("webhook"))
+    isUnknownOutcome || (code >= 500 && !isUnreachable && !isFromAdmissionWebhook)
+  }
+
+  /// Admission comes before anything is stored. The API has no code for its failures, but these are also the phrases
+  /// of kube-apiserver. A conversion webhook does not count, because it is called after the write too.
+  private var isFromAdmissionWebhook: Bool {
+    let text = message.trimmingPrefix("Internal error occurred: ")
+    return ["failed calling webhook \"", "admission webhook \"", "the admission webhooks have not synced"]
+      .contains { text.hasPrefix($0) }
   }
 }

@@ -13,8 +13,6 @@ extension GroupVersionResource {
   package static let serviceAccounts = core("serviceaccounts")
   package static let services = core("services")
   package static let leases = Self(group: "coordination.k8s.io", version: "v1", resource: "leases")
-  package static let clusterRoles = Self(
-    group: "rbac.authorization.k8s.io", version: "v1", resource: "clusterroles")
   package static let customResourceDefinitions = Self(
     group: "apiextensions.k8s.io", version: "v1", resource: "customresourcedefinitions")
   package static let apiServices = Self(

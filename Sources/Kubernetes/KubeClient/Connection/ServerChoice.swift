@@ -11,7 +11,7 @@ struct ServerChoice: Sendable {
 
   private static let backoff = Backoff(initial: .seconds(1), maximum: .seconds(60))
   /// Together with the connect timeout, client-go's 30 s.
-  private static let maxExtraHandshakeTime = Duration.seconds(25)
+  private static let handshakeBackoff = Backoff(initial: .seconds(5), maximum: .seconds(25))
 
   private var health: [Health]
   /// Where the search begins.
@@ -50,7 +50,7 @@ struct ServerChoice: Sendable {
 
   /// `extraTime` is what the handshake had, so all the requests that have waited for it count as one.
   mutating func handshakeTimedOut(_ index: Int, despite extraTime: Duration) {
-    health[index].extraHandshakeTime = min(extraTime * 2 + .seconds(5), Self.maxExtraHandshakeTime)
+    health[index].extraHandshakeTime = Self.handshakeBackoff.delay(after: extraTime)
   }
 
   mutating func worked(_ index: Int) {

@@ -34,7 +34,6 @@ final class ClientExchange: DeadlineHolder, @unchecked Sendable {
   }
 
   var body: WebBody? { waitingBody ?? readBody }
-  var hasHead: Bool { waiter == nil }
 
   func startTimer(in deadlines: Deadlines) {
     guard !isOver else { return }

@@ -30,7 +30,7 @@ struct Dialer: Sendable {
     }
     let promise = loop.makePromise(of: (any ClientConnection).self)
     let timer = loop.scheduleTask(in: options.connectTimeout + extraHandshakeTime) {
-      promise.fail(proxy == nil ? WebError.timeout : failure("i/o timeout", proxy))
+      promise.fail(proxy == nil ? WebError.timeout : failure("i/o timeout", proxy, cause: .timedOut))
     }
     promise.futureResult.whenComplete { _ in timer.cancel() }
     ClientBootstrap(group: loop)
@@ -52,15 +52,15 @@ struct Dialer: Sendable {
             negotiate(on: channel, forwardProxy: nil, promise)
           }
         } catch {
-          promise.fail(failure(SocketErrorText.of(error), proxy))
+          promise.fail(failure(SocketErrorText.of(error), proxy, cause: ConnectionFailure(error)))
         }
       }
     return promise.futureResult
   }
 
-  private func failure(_ reason: String, _ proxy: Proxy?) -> WebError {
+  private func failure(_ reason: String, _ proxy: Proxy?, cause: ConnectionFailure = .other) -> WebError {
     let route = proxy.map { " through the proxy \(Proxy.authority($0.host, $0.port))" } ?? ""
-    return .connect("\(Proxy.authority(host, port))\(route): \(reason)")
+    return .connect(ConnectError(target: Proxy.authority(host, port) + route, reason: reason, cause: cause))
   }
 
   private func pass(

@@ -146,6 +146,13 @@ package final class WebClient: Sendable {
     return (response, response.tunnel)
   }
 
+  /// Opens a new connection to the request's server, within its timeout, and closes it without sending the request.
+  package func checkConnection(for request: WebClientRequest) async throws {
+    let deadline = request.timeout.map { NIODeadline.now() + $0 }
+    let connection = try await Self.wait(for: connect(request), deadline: deadline) { $0.close() }
+    connection.loop.run { connection.close() }
+  }
+
   /// Closes what is kept; requests that are under way on HTTP/1.1 go on.
   package func close() {
     for connection in takeConnections() { connection.loop.run { connection.close() } }
@@ -200,7 +207,7 @@ package final class WebClient: Sendable {
   }
 
   private static func abandonedError(host: String, port: Int) -> WebError {
-    .connect("\(host):\(port): the server has stopped responding")
+    .connect(ConnectError(target: "\(host):\(port)", reason: "the server has stopped responding"))
   }
 
   private func takeConnections() -> [any ClientConnection] {

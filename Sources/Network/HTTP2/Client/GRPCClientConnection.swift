@@ -305,7 +305,7 @@ package final class GRPCClientConnection: ClientConnection, ChannelInboundHandle
     let status = GRPCStatus(.unavailable, "\(address) is closing the connection\(why)", isUnprocessed: true)
     let unprocessed = http2.closeStreams(above: last) + waiting
     waiting.removeAll()
-    for call in unprocessed { end(call, status) }
+    for call in unprocessed { end(call, status.caused(by: .other)) }
     closeIfDraining()
   }
 
@@ -359,15 +359,17 @@ package final class GRPCClientConnection: ClientConnection, ChannelInboundHandle
   private func ended(_ status: GRPCStatus) {
     if case .closed = phase { return }
     phase = .closed(status)
-    ready.take()?.fail(GRPCStatus(status.code, status.message, isUnprocessed: true))
+    ready.take()?.fail(GRPCStatus(status.code, status.message, isUnprocessed: true).caused(by: .other))
     http2.stop(ConnectionError(.noError, ""))
     deadlineTimer.cancel()
     keepalive?.cancel()
     let open = http2.closeStreams(above: 0)
     let unsent = waiting
     waiting.removeAll()
-    for call in open { end(call, GRPCStatus(.unavailable, status.message)) }
-    for call in unsent { end(call, GRPCStatus(.unavailable, status.message, isUnprocessed: true)) }
+    var failure = GRPCStatus(.unavailable, status.message).caused(by: .other)
+    for call in open { end(call, failure) }
+    failure.isUnprocessed = true
+    for call in unsent { end(call, failure) }
     let unanswered = pings.values
     pings.removeAll()
     for ping in unanswered { ping.done(.failure(status)) }

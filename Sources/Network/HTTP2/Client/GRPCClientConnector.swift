@@ -118,6 +118,7 @@ package enum GRPCClientConnector {
   private static func refusal(_ error: any Error, by address: String) -> GRPCStatus {
     error as? GRPCStatus
       ?? GRPCStatus(
-        .unavailable, "cannot connect to \(address): \(SocketErrorText.of(error))", isUnprocessed: true)
+        .unavailable, "cannot connect to \(address): \(SocketErrorText.of(error))", isUnprocessed: true
+      ).caused(by: ConnectionFailure(error))
   }
 }

@@ -1,4 +1,5 @@
 package import NIOCore
+package import Sockets
 
 /// One gRPC call as the server sees it. It lives on its connection's event loop: every member of it is to be
 /// used there, and none is Sendable for that reason.
@@ -86,6 +87,8 @@ package struct GRPCStatus: Hashable, Sendable, Error {
   package var message: String
   /// A client's: whether it is certain that no server acted on the call, so that any call may be tried again.
   package var isUnprocessed = false
+  /// A client's: set if the call has failed with its connection, and not by the server's response.
+  package var connectionFailure: ConnectionFailure?
 
   package init(_ code: Code, _ message: String = "", isUnprocessed: Bool = false) {
     self.code = code
@@ -94,6 +97,12 @@ package struct GRPCStatus: Hashable, Sendable, Error {
   }
 
   package static let ok = GRPCStatus(.ok)
+
+  func caused(by failure: ConnectionFailure) -> GRPCStatus {
+    var status = self
+    status.connectionFailure = failure
+    return status
+  }
 }
 
 /// Header fields in order, names in lower case.

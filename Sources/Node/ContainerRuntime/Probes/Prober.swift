@@ -178,7 +178,7 @@ struct Prober: Sendable {
   private static func failure(_ error: any Error, getting url: ProbeURL) -> RuntimeFailure {
     let cause =
       switch error {
-      case WebError.connect(let text): cause(ofConnectError: text)
+      case WebError.connect(let failure): failure.goText ?? failure.description
       case WebError.disconnected: "the connection was closed before the response"
       case WebError.tls(let text), WebError.malformed(let text): text
       default: "\(error)"

@@ -42,8 +42,8 @@ package struct Balancer: Sendable {
 
   let strategy: Strategy
   private(set) var links: [Link]
-  /// These get calls only while no other endpoint is ready.
-  private var avoided: Set<Int> = []
+  /// By the index of the endpoint. These get calls only while no other endpoint is ready.
+  private(set) var avoidances: [Int: Avoidance] = [:]
   /// Where the next call looks first.
   private var cursor: Int
   /// `sticky` only: where the next call that is spread looks first.
@@ -104,12 +104,12 @@ package struct Balancer: Sendable {
     return connects
   }
 
-  mutating func setAvoided(_ index: Int, _ isAvoided: Bool) {
-    if isAvoided { avoided.insert(index) } else { avoided.remove(index) }
+  mutating func avoid(_ index: Int, because reason: AvoidanceReason?, at now: NIODeadline) {
+    avoidances[index] = reason.map { Avoidance(reason: $0, since: avoidances[index]?.since ?? now) }
   }
 
   /// Whether an endpoint is ready that is not avoided.
-  var hasPreferred: Bool { links.indices.contains { links[$0] == .ready && !avoided.contains($0) } }
+  var hasPreferred: Bool { links.indices.contains { links[$0] == .ready && avoidances[$0] == nil } }
 
   package mutating func connected(_ index: Int) {
     links[index] = .ready
@@ -174,7 +174,7 @@ package struct Balancer: Sendable {
     for offset in links.indices {
       let index = (start + offset) % links.count
       guard links[index] == .ready else { continue }
-      let isAvoided = avoided.contains(index)
+      let isAvoided = avoidances[index] != nil
       if index != avoiding, !isAvoided { return index }
       if last == nil || !isAvoided { last = index }
     }

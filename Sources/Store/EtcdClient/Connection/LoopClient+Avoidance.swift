@@ -12,8 +12,7 @@ extension LoopClient {
   /// Sends new calls to other members while one of them is connected, and moves the calls that make no progress at
   /// this one. A `reason` of nil ends that.
   package func avoid(_ index: Int, because reason: AvoidanceReason?) {
-    avoidances[index] = reason.map { Avoidance(reason: $0, since: avoidances[index]?.since ?? eventLoop.now) }
-    balancer.setAvoided(index, reason != nil)
+    balancer.avoid(index, because: reason, at: eventLoop.now)
     reviewAvoidedMembers()
   }
 
@@ -24,6 +23,7 @@ extension LoopClient {
 
   func reviewAvoidedMembers() {
     avoidanceReview.take()?.cancel()
+    let avoidances = balancer.avoidances
     guard !isShutDown, avoidances.keys.contains(where: { !connections(to: $0).isEmpty }) else { return }
     avoidanceReview = eventLoop.assumeIsolated().scheduleTask(in: Avoidance.period) { [weak self] in
       self?.reviewAvoidedMembers()

@@ -1,6 +1,7 @@
 package import EtcdAPI
 package import HTTP2
 package import NIOCore
+internal import Timing
 
 /// Something that wants a connection: a unary call, a watch, a lease's renewal.
 package protocol ConnectionSeeker: AnyObject {
@@ -33,8 +34,6 @@ package final class LoopClient {
   package let options: ClientOptions
   private let connect: Connect
   var balancer: Balancer
-  /// By the index of the endpoint.
-  var avoidances: [Int: Avoidance] = [:]
   var avoidanceReview: Scheduled<Void>?
   var streams: [ObjectIdentifier: any MovableCall] = [:]
   private var connections: [(any ClientConnection)?]
@@ -287,13 +286,14 @@ package final class LoopClient {
   /// Each attempt that times out gives the next more time for its handshake, so that a member which is short of CPU or
   /// behind a full link is reached in the end.
   private static func connectGRPC(_ options: ClientOptions) -> Connect {
+    let backoff = Backoff(initial: .zero, maximum: .seconds(30))
     var extraTimes: [Endpoint: TimeAmount] = [:]
     return { endpoint, eventLoop, completion in
       let (start, extraTime) = (eventLoop.now, extraTimes[endpoint] ?? .zero)
       options.connect(to: endpoint, on: eventLoop, extraHandshakeTime: extraTime).assumeIsolated()
         .whenComplete { result in
           let elapsed = eventLoop.now - start
-          extraTimes[endpoint] = elapsed < options.connectTimeout ? nil : min(elapsed * 2, .seconds(30))
+          extraTimes[endpoint] = elapsed < options.connectTimeout ? nil : TimeAmount(backoff.delay(after: Duration(elapsed)))
           switch result {
           case .success(let connection): completion(.success(connection))
           case .failure(let error):

@@ -15,7 +15,6 @@ final class UnaryCall: ConnectionSeeker, CallReceiver, DeadlineHolder, MovableCa
   private var hasRenewedToken = false
   private var response: ByteBuffer?
   private var call: (any ClientCall)?
-  private var endpoint: Int?
   private var lastFailure: CallFailure?
   private(set) var avoidedEndpoint: Int?
   private(set) var location: (endpoint: Int, connection: any ClientConnection)?
@@ -51,7 +50,6 @@ final class UnaryCall: ConnectionSeeker, CallReceiver, DeadlineHolder, MovableCa
       let status = GRPCStatus(.cancelled, "the caller has gone")
       return finish(.failure(CallFailure(status, isSurelyUndone: tries == 0 || kind == .write)))
     }
-    self.endpoint = endpoint
     location = (endpoint, connection)
     tries += 1
     let timeout = client.options.tellsTimeout && deadline < .distantFuture ? deadline - .now() : nil
@@ -66,14 +64,15 @@ final class UnaryCall: ConnectionSeeker, CallReceiver, DeadlineHolder, MovableCa
   }
 
   func ended(_ status: GRPCStatus) {
+    let endpoint = location?.endpoint
     (call, location) = (nil, nil)
     if done == nil { return }
     if status.code == .ok, let response {
       finish(.success(response))
     } else if status.code == .ok {
-      failed(CallFailure(GRPCStatus(.internalError, "the response has no message"), isSurelyUndone: false))
+      failed(CallFailure(GRPCStatus(.internalError, "the response has no message"), isSurelyUndone: false), at: endpoint)
     } else {
-      failed(CallFailure(status, isSurelyUndone: RetryPolicy.isSurelyUndone(status)))
+      failed(CallFailure(status, isSurelyUndone: RetryPolicy.isSurelyUndone(status)), at: endpoint)
     }
   }
 
@@ -128,7 +127,7 @@ final class UnaryCall: ConnectionSeeker, CallReceiver, DeadlineHolder, MovableCa
     running?.cancel()
   }
 
-  private func failed(_ failure: CallFailure) {
+  private func failed(_ failure: CallFailure, at endpoint: Int?) {
     lastFailure = failure
     response = nil
     // Tokens expire in normal operation, so even a call that may not be retried gets one new token.

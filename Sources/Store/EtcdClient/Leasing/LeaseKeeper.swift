@@ -8,7 +8,6 @@ package final class LeaseKeeper: ConnectionSeeker, CallReceiver, MovableCall {
   private var lease: LeaseKeeping
   private let expired: () -> Void
   private var call: (any ClientCall)?
-  private var endpoint: Int?
   private var timer: Scheduled<Void>?
   private var isStopped = false
   package private(set) var avoidedEndpoint: Int?
@@ -39,7 +38,6 @@ package final class LeaseKeeper: ConnectionSeeker, CallReceiver, MovableCall {
 
   package func begin(on connection: any ClientConnection, endpoint: Int) {
     if isStopped { return }
-    self.endpoint = endpoint
     location = (endpoint, connection)
     call = connection.start(
       path: RPC.Lease.leaseKeepAlive.path, metadata: LoopClient.withLeader, timeout: nil, receiver: self)
@@ -59,6 +57,7 @@ package final class LeaseKeeper: ConnectionSeeker, CallReceiver, MovableCall {
   }
 
   package func ended(_ status: GRPCStatus) {
+    let endpoint = location?.endpoint
     (call, location) = (nil, nil)
     if isStopped { return }
     avoidedEndpoint = endpoint

@@ -1,4 +1,7 @@
 import EtcdClient
+import HTTP2
+import NIOCore
+import NIOPosix
 import Testing
 
 @testable import KubeStorage
@@ -11,6 +14,7 @@ import Testing
   private var readDelay: Int64 = 0
   private var probes: [Int: Int64] = [:]
   private var read: Int64?
+  private var readFailure: StoreFailure?
 
   /// Returns the states at the start and at the end of each round. `respond` gets the member and the round.
   @discardableResult
@@ -30,7 +34,7 @@ import Testing
       }
       if let start = read, round - start >= readDelay {
         read = nil
-        health.recordRead(succeeded: true)
+        health.recordRead(failure: readFailure)
       }
       states.append(health)
     }
@@ -85,6 +89,32 @@ import Testing
     #expect(avoidsNone(states) && states[20].outage == nil && !states[20].isReachable)
     #expect(states.last?.outage?.contains("cannot be reached (b, c)") == true)
     #expect(health.outage == nil && health.isReachable)
+  }
+
+  @Test mutating func `a store has a problem until it is read, and while it refuses reads`() {
+    let first = run(1)
+    readFailure = .refused("permission denied")
+
+    run(100)
+
+    #expect(first.map { $0.problem == nil } == [false, true])
+    #expect(health.problem == "permission denied" && health.outage == nil)
+  }
+
+  @Test func `a member's failure is told from its connection's, whatever the words`() async throws {
+    let loop = MultiThreadedEventLoopGroup.singleton.any()
+    let socket = try await ServerBootstrap(group: loop).bind(host: "127.0.0.1", port: 0).get()
+    let port = try #require(socket.localAddress?.port)
+    try await socket.close()
+
+    let refusal = await #expect(throws: GRPCStatus.self) {
+      try await GRPCClientConnector.connect(host: "127.0.0.1", port: port, on: loop).map { _ in }.get()
+    }
+
+    let results = [try #require(refusal), GRPCStatus(.unavailable, "a proxy has found no leader")].map {
+      StoreHealth.ProbeResult(.failure(CallFailure($0, isSurelyUndone: true)))
+    }
+    #expect(results == [.noResponse, .noLeader])
   }
 
   @Test mutating func `members that come back one by one after an outage are not avoided`() {

@@ -93,7 +93,8 @@ import Testing
 
   @Test func aBindingThatKeepsFailingIsReportedAndThenSucceeds() throws {
     let cluster = try InMemoryCluster.withScheduler(nodes: 1)
-    cluster.intercept = { $0.subresource == "binding" ? .internalError("webhook is down") : nil }
+    let failure = #"failed calling webhook "a": webhook is down"#
+    cluster.intercept = { $0.subresource == "binding" ? .internalError(failure) : nil }
     try cluster.addPod("web")
     try cluster.advance(by: .seconds(30))
     #expect(try cluster.outcome("web").hasSuffix("webhook is down"))

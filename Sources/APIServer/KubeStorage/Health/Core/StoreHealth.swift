@@ -52,6 +52,7 @@ package struct StoreHealth: Sendable {
   private var outages = OutageDetector()
   /// The cause of the store's outage, or nil if it is available or may be electing a leader.
   private(set) var outage: String?
+  private var readFailure: String? = "the store has not responded yet"
 
   init(endpoints: [String]) { members = endpoints.map { Member(endpoint: $0) } }
 
@@ -60,6 +61,9 @@ package struct StoreHealth: Sendable {
 
   /// Whether a member that has a leader responds, however slowly.
   package var isReachable: Bool { round - contact.round < patience }
+
+  /// Why the store cannot be read, or nil if the last linearizable read has succeeded and no outage has begun since.
+  package var problem: String? { outage ?? readFailure }
 
   private var patience: Int { Self.overdueRounds + 2 * contact.delay }
 
@@ -125,10 +129,15 @@ package struct StoreHealth: Sendable {
     member.passing = (round - member.passing.last >= Self.overdueRounds ? round : member.passing.first, round)
   }
 
-  mutating func recordRead(succeeded: Bool) {
+  mutating func recordRead(failure: StoreFailure?) {
     precondition(isReading, "no read was in flight")
     isReading = false
-    guard succeeded else { return }
+    readFailure = failure?.cause
+    switch failure {
+    // A store that refuses the read, as for a missing permission, has no outage.
+    case nil, .refused: break
+    default: return
+    }
     outages.readSucceeded()
     (outage, readDue, contact.round) = (nil, round + Self.roundsBetweenReads, round)
   }
