@@ -12,8 +12,9 @@ struct History: Sendable {
 }
 
 extension StoreCache {
-  /// Each batch of the store's history must come within so many steps of `askAgain`.
-  private static let historySteps = 50
+  /// In steps of `askAgain` without a batch of the store's history: how often the store must show by a read that it is
+  /// alive, and the minute after which any of its calls has failed.
+  private static let historySteps = (betweenReads: 50, limit: 600)
   /// Up to so many old objects are asked for one by one.
   private static let singleReads = 50
 
@@ -80,8 +81,12 @@ extension StoreCache {
     let watch = try await store.watch(prefix: prefix, after: start)
     let idleSteps = Atomic(0)
     // Where there were few changes or none, only a progress report tells that they were all.
-    let asking = Task.detached(executorPreference: runtime.executor) { [runtime] in
-      while idleSteps.add(1, ordering: .relaxed).oldValue < Self.historySteps {
+    let asking = Task.detached(executorPreference: runtime.executor) { [runtime, store] in
+      while case let steps = idleSteps.add(1, ordering: .relaxed).newValue, steps <= Self.historySteps.limit {
+        if steps.isMultiple(of: Self.historySteps.betweenReads) {
+          // A store that was restored from a backup would never reach the end.
+          guard let revision = try? await store.currentRevision(), revision >= end else { break }
+        }
         await watch.requestProgress()
         try await runtime.sleep(until: runtime.now + Self.askAgain)
       }

@@ -84,6 +84,12 @@ package final class PeerMonitor: Sendable {
   /// Postpones the cut of a server from which data has arrived. It takes a lock.
   package func recordProgress(of index: Int) { state.withLock { $0.liveness.recordProgress(of: index) } }
 
+  /// Whether the server has responded to pings, and is not suspected.
+  package func responds(_ index: Int) -> Bool {
+    let detector = state.withLock { $0.liveness.detector(index) }
+    return detector.isKnown && !detector.isSuspected
+  }
+
   package var suspectedCount: Int {
     state.withLock { state in peers.indices.count { state.liveness.detector($0).isSuspected } }
   }

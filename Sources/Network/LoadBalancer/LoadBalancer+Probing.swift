@@ -1,14 +1,12 @@
 package import FailureDetection
 internal import HTTP
 internal import NIOCore
-internal import Sockets
 internal import Synchronization
 internal import TLS
 internal import Timing
 
 /// Observing the servers, and carrying out the verdicts of `ServerPool`.
 extension LoadBalancer {
-  private static let probeTimeout: TimeAmount = .seconds(2)
   private static let probeInterval: TimeAmount = .seconds(1)
 
   /// Pings each server and asks it whether it is ready, again and again, until the task is cancelled.
@@ -20,7 +18,7 @@ extension LoadBalancer {
     // Whom the certificate names doesn't matter here: nothing is told to the server, and little is believed.
     guard let tls = try? TLSClientContext(trust: .anyone) else { return }
     var options = WebClient.Options(tls: tls)
-    options.connectTimeout = Self.probeTimeout
+    options.connectTimeout = TimeAmount(ReadinessProbe.timeouts.initial)
     let client = WebClient(group: group, options: options)
     while !Task.isCancelled {
       await probe(state.withLock { $0.pool.inUse }, client, bounds: bounds, changed: changed)
@@ -53,11 +51,12 @@ extension LoadBalancer {
     await withTaskGroup(of: Void.self) { tasks in
       for (peer, index) in indices.enumerated() {
         tasks.addTask {
+          var probe = ReadinessProbe(self.server(index), client: client)
           while !Task.isCancelled {
-            let health = await Self.health(of: self.server(index), client)
+            let health = await probe.run(respondsToPings: monitor.responds(peer))
             guard !Task.isCancelled else { return }
             // A firewall may have begun to drop the pings.
-            if health <= .notReady { monitor.recordProgress(of: peer) }
+            if health == .ready || health == .notReady { monitor.recordProgress(of: peer) }
             self.update(index, changed) { $0.probed(index, health) }
             try? await Task.sleep(nanoseconds: pause)
           }
@@ -67,26 +66,6 @@ extension LoadBalancer {
         try? await Task.sleep(nanoseconds: pause)
       }
       tasks.cancelAll()
-    }
-  }
-
-  private static func health(of server: Server, _ client: WebClient) async -> ServerPool.Health {
-    let request = WebClientRequest(
-      host: server.host, port: server.port, path: "/readyz", timeout: probeTimeout)
-    do {
-      let response = try await client.send(request)
-      defer { response.body.abandon() }
-      // A server that refuses anonymous requests responds with 401 or 403, and is alive.
-      guard response.status >= 500 else { return .ready }
-      let body = try? await withTimeout(Duration(probeTimeout), throwing: WebError.timeout) {
-        try await response.body.collect(upTo: 1 << 16)
-      }
-      return String(decoding: body ?? [], as: UTF8.self).contains("[-]shutdown ") ? .stopping : .notReady
-    } catch WebError.connect(let failure) where failure.cause == .refused {
-      // It has closed its port to finish its requests, or has exited, which ends its connections anyway.
-      return .stopping
-    } catch {
-      return .silent
     }
   }
 

@@ -12,6 +12,8 @@ package struct ServerPool: Sendable {
   /// The result of a probe, from best to worst.
   package enum Health: Sendable, Comparable {
     case ready
+    /// The probe has timed out, but the server responds to pings and accepts connections.
+    case slow
     /// The server can still tell its clients what is wrong.
     case notReady
     /// The server closes its connections itself, each when its requests have their responses.
@@ -55,7 +57,7 @@ package struct ServerPool: Sendable {
   private static let probesToOverrulePings = 15
   /// Servers that fail their probes by turns share a cause, such as a slow store, so they keep their clients longer.
   private static let sharedFailure = (memory: 30, probesToFail: 8)
-  /// A server whose probes time out is cut when it has sent its clients nothing for this long.
+  /// A server whose probes find it silent is cut when it has sent its clients nothing for this long.
   private static let stallTime = TimeAmount.seconds(2)
   /// The same for one that drains.
   private static let drainTime = TimeAmount.seconds(5)
@@ -89,11 +91,12 @@ package struct ServerPool: Sendable {
 
   package var hasHealthyServer: Bool { servers.indices.contains { servers[$0].isListed && isHealthy($0) } }
 
-  /// Whether a server is healthy, or is too busy for probes and still sends its clients data.
+  /// Whether a server is healthy, or is too busy for probes and shows other signs of life.
   package func isServing(at now: NIODeadline) -> Bool {
     hasHealthyServer
       || servers.contains {
-        $0.health == .silent && $0.pings < .drain && now < $0.lastProgressAt + Self.stallTime
+        $0.pings < .drain
+          && ($0.health == .slow || ($0.health == .silent && now < $0.lastProgressAt + Self.stallTime))
       }
   }
 

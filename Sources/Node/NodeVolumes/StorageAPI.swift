@@ -71,7 +71,7 @@ struct StorageAPI: Sendable {
   private func send(_ request: APIRequest) async throws(APIStatus) -> JSONValue {
     var client = client
     // A write passes admission, where one webhook can take longer.
-    if !request.isWrite { client.timeout = .seconds(10) }
+    if !request.isWrite { client.avoidsServerAfter = .seconds(10) }
     return try await client.perform(request).get()
   }
 }

@@ -11,6 +11,7 @@ final class MemoryStore: ObjectStore {
     /// Watches report nothing, not even progress.
     var isHeldUp = false
     var pageReads = 0
+    var revisionReads = 0
 
     func objects(_ prefix: [UInt8], at revision: Int64) -> [StoredObject] {
       var objects: [[UInt8]: StoredObject] = [:]
@@ -114,7 +115,10 @@ final class MemoryStore: ObjectStore {
     return watch
   }
 
-  func currentRevision() async throws(StoreFailure) -> Int64 { revision }
+  func currentRevision() async throws(StoreFailure) -> Int64 {
+    content.withLock { $0.revisionReads += 1 }
+    return revision
+  }
 }
 
 final class MemoryWatch: StoreWatch {

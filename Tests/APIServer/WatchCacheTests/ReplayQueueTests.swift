@@ -122,6 +122,21 @@ final class ReplayQueueTests: Sendable {
     #expect(reached == store.revision)
   }
 
+  @Test(arguments: [true, false])
+  func `a late batch is awaited while the store still has its revision`(hasRevision: Bool) async throws {
+    let (cache, start, end) = (cache, start, store.revision + (hasRevision ? 0 : 1))
+    let step = Task { try await cache.storedChanges(Things.prefix, after: start, upTo: end).changes.count }
+    try await poll { running == 1 }
+
+    try await poll {
+      runtime.advance(by: StoreCache.askAgain)
+      return store.content.withLock { $0.revisionReads } >= 2 || running == 0
+    }
+    store.holdUp(false)
+
+    #expect(((try? await step.value) ?? 0 > 0) == hasRevision)
+  }
+
   @Test func `a step lasts as long as changes arrive`() async throws {
     store.holdUp(false)
     let (cache, revision) = (cache, store.revision)

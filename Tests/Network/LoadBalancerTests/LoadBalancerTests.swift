@@ -1,8 +1,12 @@
 import FailureDetection
 import HTTP
+import Logging
 import NIOCore
 import NIOPosix
 import PKI
+import Synchronization
+import TLS
+import TestSupport
 import Testing
 
 @testable import LoadBalancer
@@ -204,6 +208,44 @@ struct LoadBalancerTests {
     activity.received(bytes: 900, fromServer: true, at: at(1200))
     activity.received(bytes: 35, fromServer: false, at: at(1201))
     #expect(activity.closingTime(drainingSince: at(1000)) == at(1231))
+  }
+
+  @Test(.timeLimit(.minutes(2)))
+  func `a server that responds to pings keeps a waiting request while its probes time out`() async throws {
+    let group = MultiThreadedEventLoopGroup.singleton
+    let key = try PrivateKey.generateP256()
+    let template = CertificateTemplate(
+      subject: DistinguishedName(commonName: "server"), notBefore: 0, notAfter: 1 << 33, forServer: true)
+    let tls = try TLSServerContext(chain: [template.selfSigned(with: key)], key: key)
+    let arrivals = Mutex(0)
+    let slow = try await WebServer.start(host: "127.0.0.1", port: 0, group: group, tls: tls) { _ in
+      // The client's request waits with the probes, until the third of those has come.
+      arrivals.withLock { $0 += 1 }
+      while !Task.isCancelled, arrivals.withLock({ $0 < 4 }) { try? await Task.sleep(for: .milliseconds(20)) }
+      return .full(status: 200, headers: [:], body: [])
+    }
+    let fast = try await WebServer.start(host: "127.0.0.1", port: 0, group: group, tls: tls) { _ in
+      .full(status: 204, headers: [:], body: [])
+    }
+    let pings = await PingResponder.start(
+      on: [try SocketAddress(ipAddress: "127.0.0.1", port: slow.port)], logger: Logger(label: "test"))
+    let (balancer, socket) = try await LoadBalancer.start(
+      host: "127.0.0.1", port: 0, servers: [slow, fast].map { .init(host: "127.0.0.1", port: $0.port) },
+      group: group)
+    let client = WebClient(group: group, options: .init(tls: try TLSClientContext(trust: .anyone)))
+    let request = WebClientRequest(
+      method: "POST", host: "127.0.0.1", port: try #require(socket.localAddress?.port), path: "/")
+    async let status = client.send(request).status
+    try await eventually { arrivals.withLock { $0 == 1 } }
+
+    let probing = Task { await balancer.probe { _, _ in } }
+
+    #expect(try await status == 200)
+    probing.cancel()
+    client.close()
+    await pings.stop()
+    try await socket.close()
+    for server in [slow, fast] { await server.drain(deadline: .now()) }
   }
 
   /// A port that accepts connections and sends nothing, as that of a stopped process does.

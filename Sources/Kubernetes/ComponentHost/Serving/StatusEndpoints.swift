@@ -78,8 +78,8 @@ struct StatusEndpoints: Sendable {
     let body: JSONValue = ["apiVersion": .string(group + "/v1"), "kind": .string(kind), "spec": spec]
     let request = APIRequest(resource: resource, verb: .create(body))
     var client = reviewer.requests
-    // Prometheus gives up on a scrape after this long.
-    client.timeout = .seconds(10)
+    // The review lasts as long as its scrape. By default Prometheus gives up after this long, and tries again.
+    client.avoidsServerAfter = .seconds(10)
     return try await client.perform(request).get().value(at: "status")
   }
 

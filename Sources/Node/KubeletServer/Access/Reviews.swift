@@ -22,7 +22,7 @@ struct Reviews: Sendable {
 
   init(client: KubeClient?) {
     var client = client
-    client?.timeout = .seconds(10)
+    client?.avoidsServerAfter = .seconds(10)
     self.client = client
   }
 

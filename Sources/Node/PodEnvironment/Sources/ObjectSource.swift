@@ -46,7 +46,7 @@ struct APIObjectSource: ObjectSource {
   {
     guard var client else { throw Self.noClient }
     // The request for a token passes admission, where one webhook can take longer.
-    if method == "GET" { client.timeout = .seconds(10) }
+    if method == "GET" { client.avoidsServerAfter = .seconds(10) }
     return try await client.raw(method, path, body: body).json()
   }
 }
