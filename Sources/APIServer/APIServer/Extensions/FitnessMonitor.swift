@@ -16,9 +16,7 @@ final class FitnessMonitor: ServerExtension {
     var revision: Int64 = 0
     /// The sum of their revisions in the last round.
     var position: Int64 = 0
-    /// The clocks of the last round, in seconds.
-    var time = Clocks.monotonicSeconds()
-    var cpuTime = Clocks.cpuSeconds()
+    var demand = CPUDemand()
 
     var currentPosition: Int64 { caches.reduce(0) { $0 &+ $1.figures.revision } }
   }
@@ -54,7 +52,7 @@ final class FitnessMonitor: ServerExtension {
     var wasFit = true
     while !Task.isCancelled {
       let store = context.store.health
-      let (loopProgress, cacheProgress) = (loops.advance(), advance(&check, latest: store.revision))
+      let (loopProgress, cacheProgress) = (loops.advance(), advance(&check, store: store))
       let needsAllCaches = fitness.withLock {
         $0.record(loops: loopProgress, caches: cacheProgress, reachesStore: store.isReachable, at: Self.now)
         return $0.needsAllCaches
@@ -86,19 +84,19 @@ final class FitnessMonitor: ServerExtension {
     }
   }
 
-  /// - latest: the store's revision, or 0 if it is not known.
-  private func advance(_ check: inout CacheCheck, latest: Int64) -> Fitness.Progress {
-    let before = check
+  private func advance(_ check: inout CacheCheck, store: StoreHealth) -> Fitness.Progress {
     // A store that was restored from a backup would never reach the old revision.
-    if latest > 0 { check.revision = min(check.revision, latest) }
+    if store.revision > 0 { check.revision = min(check.revision, store.revision) }
     check.caches.removeAll { [revision = check.revision] in !lags($0, behind: revision) }
-    (check.position, check.time, check.cpuTime) = (
-      check.currentPosition, Clocks.monotonicSeconds(), Clocks.cpuSeconds()
-    )
-    if check.caches.isEmpty { return .passed }
-    // A cache shows nothing of a large batch or of a reload until it is done, but the process then fills a core.
-    let isBusy = check.cpuTime - before.cpuTime > (check.time - before.time) / 2
-    return isBusy || check.position != before.position ? .advancing : .stuck
+    if check.caches.isEmpty {
+      check.demand.reset()
+      return .passed
+    }
+    let (before, position) = (check.position, check.currentPosition)
+    check.position = position
+    // A cache shows nothing of a large batch or of a reload until it is done, but the process is then busy. And behind
+    // a slow store, no other server would do better.
+    return check.demand.isBusy() || store.isSlow || position != before ? .advancing : .stuck
   }
 
   /// A cache that waits for a KMS plugin does not count. The other servers' caches wait for the same seed, and to step

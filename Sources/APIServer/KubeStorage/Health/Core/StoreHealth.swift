@@ -46,6 +46,8 @@ package struct StoreHealth: Sendable {
   private var round = 0
   /// The last round in which a member with a leader responded, and how many rounds the last such probe took.
   private var contact = (round: 0, delay: 0)
+  /// The last round in which a member that is in use was late with a probe, or lagged.
+  private var lastSlowRound: Int?
   private var isReading = false
   /// The round from which a linearizable read is wanted.
   private var readDue = 0
@@ -61,6 +63,9 @@ package struct StoreHealth: Sendable {
 
   /// Whether a member that has a leader responds, however slowly.
   package var isReachable: Bool { round - contact.round < patience }
+
+  /// Whether a member that is not avoided has lately lagged, or taken more than a round to respond.
+  package var isSlow: Bool { lastSlowRound.map { round - $0 < Self.overdueRounds } ?? false }
 
   /// Why the store cannot be read, or nil if the last linearizable read has succeeded and no outage has begun since.
   package var problem: String? { outage ?? readFailure }
@@ -96,6 +101,9 @@ package struct StoreHealth: Sendable {
     round += 1
     var next = Round(probes: [], reads: !isReading && round >= readDue)
     let floor = revision
+    if zip(members, avoidances).contains(where: { $1 == nil && ($0.probe != nil || $0.isStale) }) {
+      lastSlowRound = round
+    }
     for index in members.indices {
       if let probe = members[index].probe {
         if round - probe.round >= max(Self.readRounds, patience) { members[index].status = .silent }
