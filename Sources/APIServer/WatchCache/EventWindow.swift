@@ -40,10 +40,10 @@ package struct EventWindow: Sendable {
 
   /// The oldest revision from which a watch can resume.
   ///
-  /// One that selects by the indexed field gets no replay. Thousands of kubelets would each read the changes of all
-  /// pods from the store, whereas listing their own is cheap.
+  /// One that selects by the indexed field gets no replay from before the cache was loaded. After a restart, thousands
+  /// of kubelets would each read the changes of all pods from the store, whereas listing their own is cheap.
   func floor(resuming selection: Selection) -> Int64 {
-    selection.field == nil ? min(evicted.floor ?? floor, floor) : floor
+    min(max(evicted.floor ?? floor, selection.field == nil ? 0 : evicted.trackedFloor), floor)
   }
 
   /// Call this if the changes from before the cache was loaded are too many for `prepend`.

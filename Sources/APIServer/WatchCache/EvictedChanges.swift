@@ -12,7 +12,9 @@ struct EvictedChanges: Sendable {
   private var spans = Deque<(after: Int64, expiry: Int)>()
   /// The last evicted revision of each partition. It covers the revisions after `trackedFloor`.
   private var latest: [[UInt8]: Int64] = [:]
-  private var trackedFloor: Int64
+  /// The same for each value of the indexed field, such as a pod's node. Nil stands for objects without a known one.
+  private var latestByField: [[UInt8]?: Int64] = [:]
+  private(set) var trackedFloor: Int64
   private var hasExpired = false
 
   init(after floor: Int64, prefixCount: Int) {
@@ -39,6 +41,9 @@ struct EvictedChanges: Sendable {
     // A window that was extended backwards evicts older revisions again.
     let partition = partition(of: change.key)
     latest[partition] = max(latest[partition] ?? 0, change.revision)
+    for case let object? in [change.object, change.previous] {
+      latestByField[object.fieldValue] = max(latestByField[object.fieldValue] ?? 0, change.revision)
+    }
   }
 
   /// Admits all that the store still has from before the cache was loaded, unless that is known to be old.
@@ -52,11 +57,16 @@ struct EvictedChanges: Sendable {
     hasExpired = true
     trackedFloor = max(trackedFloor, floor ?? windowFloor)
     latest = latest.filter { $0.value > trackedFloor }
+    latestByField = latestByField.filter { $0.value > trackedFloor }
   }
 
-  /// Whether a change after `revision` to a key with this prefix may have been evicted.
-  func mayConcern(_ prefix: [UInt8], after revision: Int64) -> Bool {
-    let partition = partition(of: prefix)
-    return partition.isEmpty || revision < trackedFloor || latest[partition, default: 0] > revision
+  /// Whether a change after `revision` that is in the selection may have been evicted.
+  func mayConcern(_ selection: Selection, after revision: Int64) -> Bool {
+    if revision < trackedFloor { return true }
+    if let field = selection.field, max(latestByField[field] ?? 0, latestByField[nil] ?? 0) <= revision {
+      return false
+    }
+    let partition = partition(of: selection.prefix)
+    return partition.isEmpty || latest[partition, default: 0] > revision
   }
 }

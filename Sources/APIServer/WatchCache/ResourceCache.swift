@@ -108,6 +108,7 @@ package struct WatchRequest: Sendable {
   package var deadline: ContinuousClock.Instant?
   /// With `after`: a bookmark comes as soon as everything that the store had at the start has been delivered.
   package var reportsCatchUp = false
+  package var limiter: (any CatchUpLimiter)?
 
   package init(
     scope: CacheScope, start: Start, bookmarks: Bool, deadline: ContinuousClock.Instant? = nil

@@ -26,6 +26,9 @@ package struct Selection: Sendable {
   /// Whether it costs something to decide.
   var hasSelector: Bool { matches != nil || preselects != nil }
 
+  /// Whether deciding on a change decodes its objects.
+  var readsValues: Bool { hasSelector || hidesUpdate != nil }
+
   func contains(_ key: [UInt8]) -> Bool {
     isSingleKey ? key == prefix : ByteOrder.begins(key, with: prefix)
   }

@@ -10,14 +10,14 @@ extension StoreCache {
   /// Advances a subscriber that is behind the window by one bounded step, or fails it.
   ///
   /// One that gets no turn within `revisionTimeout` expires, so that its client lists and does not stay stale.
-  func replay(to subscriber: Subscriber, after start: Int64) async {
+  func replay(to subscriber: Subscriber, after start: Int64, limiter: (any CatchUpLimiter)? = nil) async {
     let selection = subscriber.selection
     let (oldest, end, partition, isConcerned) = state.withLock { state in
       let evicted = state.window.evicted
       let current = selection.isSingleKey ? state.snapshot.objects[selection.prefix] : nil
       return (
         state.window.floor(resuming: selection), state.window.floor, evicted.partition(of: selection.prefix),
-        (current?.modRevision ?? .max) > start && evicted.mayConcern(selection.prefix, after: start)
+        (current?.modRevision ?? .max) > start && evicted.mayConcern(selection, after: start)
       )
     }
     // Another watcher may have extended the window meanwhile.
@@ -25,6 +25,12 @@ extension StoreCache {
     guard subscriber.isResuming, start >= oldest else { return subscriber.fail(.tooSlow) }
     guard isConcerned else { return subscriber.replay([], upTo: end) }
     let request = ReplayQueue.Request(subscriber: subscriber, partition: partition, start: start, end: end)
+    guard let limiter else { return await awaitStep(request) }
+    if await !limiter.replay({ await awaitStep(request) }) { subscriber.fail(.tooSlow) }
+  }
+
+  private func awaitStep(_ request: ReplayQueue.Request) async {
+    let (subscriber, end) = (request.subscriber, request.end)
     subscriber.expectReplay()
     if history.withLock({ $0.replays.admit(request) }) {
       Task.detached(executorPreference: runtime.executor) { await self.runReplays(from: request) }

@@ -43,7 +43,7 @@ extension StoreCache {
         return subscriber
       }
     }
-    let watcher = StoreCacheWatcher(self, subscriber)
+    let watcher = StoreCacheWatcher(self, subscriber, limiter: request.limiter)
     if request.bookmarks, let next = state.withLock({ $0.subscribers.nextBookmark }) {
       scheduleTick(at: clock.instant(of: next))
     }
@@ -63,10 +63,14 @@ extension StoreCache {
 
 /// What a client of the cache holds of its watch; the watch ends with it.
 final class StoreCacheWatcher: CacheWatcher {
+  private static let slicesPerTurn = 16
+
   private let cache: StoreCache
   let subscriber: Subscriber
+  private let limiter: (any CatchUpLimiter)?
 
-  init(_ cache: StoreCache, _ subscriber: Subscriber) {
+  init(_ cache: StoreCache, _ subscriber: Subscriber, limiter: (any CatchUpLimiter)? = nil) {
+    self.limiter = limiter
     self.cache = cache
     self.subscriber = subscriber
   }
@@ -89,13 +93,29 @@ final class StoreCacheWatcher: CacheWatcher {
         if events.isEmpty { await Task.yield() }
       case .behind(let revision):
         guard let changes = cache.state.withLock({ $0.catchUp(subscriber, after: revision) }) else {
-          await cache.replay(to: subscriber, after: revision)
+          await cache.replay(to: subscriber, after: revision, limiter: limiter)
           continue
         }
-        events = changes.compactMap(subscriber.selection.event)
+        events = await select(from: changes)
         if events.isEmpty { await Task.yield() }
       }
       if !events.isEmpty { return events }
+    }
+  }
+
+  private func select(from changes: [Change]) async -> [CacheEvent] {
+    let selection = subscriber.selection
+    guard let limiter, selection.readsValues, !changes.isEmpty else { return changes.compactMap(selection.event) }
+    return await limiter.select {
+      var events = changes.compactMap(selection.event)
+      // A turn of the workers for each slice might not keep up with the writes.
+      for _ in 1..<Self.slicesPerTurn where events.reduce(0, { $0 + $1.size }) < CacheEvent.largeBytes / 2 {
+        guard let revision = subscriber.catchUpPosition,
+          let more = cache.state.withLock({ $0.catchUp(subscriber, after: revision) })
+        else { break }
+        events += more.compactMap(selection.event)
+      }
+      return events
     }
   }
 

@@ -4,6 +4,24 @@ import Testing
 
 @testable import WatchCache
 
+private final class CountingLimiter: CatchUpLimiter {
+  let counts = Mutex((selections: 0, steps: 0))
+  private let hasRoom: Bool
+
+  init(hasRoom: Bool) { self.hasRoom = hasRoom }
+
+  func select(_ events: () -> [CacheEvent]) -> [CacheEvent] {
+    counts.withLock { $0.selections += 1 }
+    return events()
+  }
+
+  func replay(_ step: () async -> Void) async -> Bool {
+    counts.withLock { $0.steps += 1 }
+    if hasRoom { await step() }
+    return hasRoom
+  }
+}
+
 @Suite("Changes that the window has evicted", .timeLimit(.minutes(1)))
 struct ReplayTests {
   @Test("reach a watcher that resumes from before them", arguments: [false, true], [300, 8 << 20])
@@ -35,6 +53,34 @@ struct ReplayTests {
     }
   }
 
+  @Test("expire no node's watch, and cost its client a step only if they concern that node")
+  func nodes() async throws {
+    let store = MemoryStore()
+    var limits = CacheLimits()
+    limits.windowEvents = 2
+    let cache = StoreCache(
+      store: store, prefix: Things.prefix, indexedField: "node", limits: limits, attributes: Things.attributes)
+    defer { cache.stop() }
+    store.put("/things/a/quiet", "x|quiet|")
+    let start = try await cache.list(ListRequest(scope: Things.scope(), version: .consistent)).revision
+    for step in 0..<10 { store.put("/things/a/\(step)", "x|busy|") }
+    store.put("/things/a/quiet", "y|quiet|")
+    _ = try await cache.list(ListRequest(scope: Things.scope(), version: .consistent))
+    func resume(_ node: String, _ limiter: CountingLimiter) async throws -> [CacheEvent]? {
+      var request = WatchRequest(scope: Things.scope(node: node), start: .after(start), bookmarks: false)
+      request.limiter = limiter
+      return try await cache.watch(request).next()
+    }
+    let (quiet, busy) = (CountingLimiter(hasRoom: true), CountingLimiter(hasRoom: true))
+
+    #expect(try await resume("quiet", quiet)?.count == 1)
+    #expect(try await resume("busy", busy)?.count == 9)
+
+    #expect(quiet.counts.withLock { $0 == (selections: 1, steps: 0) })
+    #expect(busy.counts.withLock { $0.steps } == 1)
+    await #expect(throws: CacheFailure.tooSlow) { try await resume("busy", CountingLimiter(hasRoom: false)) }
+  }
+
   @Test("concern only their namespace, and expire with the window's time")
   func expiry() {
     var limits = CacheLimits()
@@ -47,9 +93,8 @@ struct ReplayTests {
     }
     let all = Selection(Things.scope())
     #expect(state.window.floor(resuming: all) == 0)
-    #expect(state.window.floor(resuming: Selection(Things.scope(node: "n1"), indexedPath: "node")) == 8)
-    #expect(state.window.evicted.mayConcern(Array("/things/a/".utf8), after: 7))
-    #expect(!state.window.evicted.mayConcern(Array("/things/b/".utf8), after: 0))
+    #expect(state.window.evicted.mayConcern(Selection(Things.scope("/things/a/")), after: 7))
+    #expect(!state.window.evicted.mayConcern(Selection(Things.scope("/things/b/")), after: 0))
 
     state.trim(now: 3 + limits.windowSeconds)
     #expect(state.window.floor(resuming: all) == 3)

@@ -50,7 +50,10 @@ struct FlowFilter: Sendable {
     }
     if call.info.verb == "watch" {
       let initial = isBulk ? BulkRequest(workers, flow: key, seats: seats) : nil
-      call.offer(WatchWorkers(workers: workers, flow: key, initial: initial))
+      call.offer(
+        WatchWorkers(workers: workers, flow: key, initial: initial) { () async throws(APIStatus) in
+          try await flow?.takeSeats(1, for: attributes, timeout: timeout)
+        })
     }
     defer {
       _ = call.takeWatchWorkers()

@@ -58,6 +58,7 @@ extension ResourceHandler {
       initial = (bulk, showsEnd)
     }
     workers?.initial = nil
+    request.limiter = workers
     let watcher: any CacheWatcher
     do throws(CacheFailure) {
       watcher = try await cache.watch(request)
