@@ -18,6 +18,7 @@ final class Webhook: Sendable {
   let failsOpen: Bool
   let supportsDryRun: Bool
   let isReinvokedIfNeeded: Bool
+  let heartbeats = HeartbeatCalls()
 
   init(_ json: JSONValue, index: Int, configuration: String, credentials: WebhookCredentials) {
     self.configuration = configuration

@@ -132,11 +132,13 @@ package struct WebhookCaller: Sendable {
     var sent = request.review(in: invocation.version)
     sent["object"] = invocation.object
     sent["oldObject"] = invocation.old
+    let post: HeartbeatCalls.Post = { [clients, body = review.body(sent)] check async throws(WebhookError) in
+      try await clients.post(
+        webhook.endpoint.get(), body, timeout: webhook.timeout, limit: Self.responseLimit, check: check)
+    }
     let received: JSONValue
     do throws(WebhookError) {
-      received = try await clients.post(
-        webhook.endpoint.get(), review.body(sent), timeout: webhook.timeout(for: request),
-        limit: Self.responseLimit)
+      received = try await webhook.failsOpen && request.isHeartbeat ? webhook.heartbeats.run(post) : post(nil)
     } catch {
       throw WebhookError("failed to call webhook: \(error.message)", status: error.status)
     }

@@ -15,6 +15,11 @@ package final class WebhookClients: Sendable {
 
   private typealias Response = (status: Int, headers: WebHeaders, body: [UInt8])
 
+  private struct Options {
+    let limit: Int
+    var check: ConnectionCheck?
+  }
+
   package let services: any ServiceResolver
   private let pool: ClientPool
 
@@ -28,32 +33,33 @@ package final class WebhookClients: Sendable {
   /// Posts JSON, and returns the JSON of a response of 200 to 206, or null if it has no body. The timeout covers
   /// the whole call, and the server gets it as the query parameter `timeout`.
   package func post(
-    _ endpoint: WebhookEndpoint, _ body: JSONValue, timeout: Duration, limit: Int = defaultResponseLimit
+    _ endpoint: WebhookEndpoint, _ body: JSONValue, timeout: Duration, limit: Int = defaultResponseLimit,
+    check: ConnectionCheck? = nil
   ) async throws(WebhookError) -> JSONValue {
     let (seconds, fraction) = timeout.components
     let query = "timeout=\(seconds + (fraction > 0 ? 1 : 0))s"
-    return try await call(endpoint.adding(query: query), body.encoded(), timeout, limit)
+    return try await call(endpoint.adding(query: query), body.encoded(), timeout, Options(limit: limit, check: check))
   }
 
   package func get(
     _ endpoint: WebhookEndpoint, timeout: Duration, limit: Int = defaultResponseLimit
   ) async throws(WebhookError) -> JSONValue {
-    try await call(endpoint, nil, timeout, limit)
+    try await call(endpoint, nil, timeout, Options(limit: limit))
   }
 
   private func call(
-    _ endpoint: WebhookEndpoint, _ body: [UInt8]?, _ timeout: Duration, _ limit: Int
+    _ endpoint: WebhookEndpoint, _ body: [UInt8]?, _ timeout: Duration, _ options: Options
   ) async throws(WebhookError) -> JSONValue {
     let response: Response
     let deadline = ContinuousClock.now + timeout
     do {
       response = try await withTimeout(timeout, throwing: WebError.timeout) {
-        try await self.retrying(endpoint, body, limit, until: deadline)
+        try await self.retrying(endpoint, body, options, until: deadline)
       }
     } catch {
       let url =
         (endpoint.address.isSecure ? "https://" : "http://") + Self.authority(endpoint) + endpoint.path
-      throw WebhookError("\(body == nil ? "Get" : "Post") \(goQuoted(url)): \(Self.reason(error, limit))", cause: .init(error))
+      throw WebhookError("\(body == nil ? "Get" : "Post") \(goQuoted(url)): \(Self.reason(error, options.limit))", cause: .init(error))
     }
     guard (200...206).contains(response.status) else { throw Self.failure(response.status, response.body) }
     if response.body.isEmpty { return .null }
@@ -66,11 +72,11 @@ package final class WebhookClients: Sendable {
 
   /// With Retry-After, a server says that it has done nothing, so even a POST can be sent again.
   private func retrying(
-    _ endpoint: WebhookEndpoint, _ body: [UInt8]?, _ limit: Int, until deadline: ContinuousClock.Instant
+    _ endpoint: WebhookEndpoint, _ body: [UInt8]?, _ options: Options, until deadline: ContinuousClock.Instant
   ) async throws -> Response {
     var retries = 0
     while true {
-      let response = try await followingRedirects(endpoint, body, limit)
+      let response = try await followingRedirects(endpoint, body, options)
       guard response.status == 429 || response.status >= 500, retries < Self.maxRetries,
         let seconds = response.headers["retry-after"].flatMap({ Int32($0) }),
         ContinuousClock.now + .seconds(seconds) < deadline
@@ -80,12 +86,12 @@ package final class WebhookClients: Sendable {
     }
   }
 
-  private func followingRedirects(_ endpoint: WebhookEndpoint, _ body: [UInt8]?, _ limit: Int) async throws
+  private func followingRedirects(_ endpoint: WebhookEndpoint, _ body: [UInt8]?, _ options: Options) async throws
     -> Response
   {
     var (endpoint, body) = (endpoint, body)
     for _ in 0..<Self.maxRedirects {
-      let response = try await exchange(endpoint, body, limit)
+      let response = try await exchange(endpoint, body, options)
       guard [301, 302, 303, 307, 308].contains(response.status), let location = response.headers["location"]
       else { return response }
       endpoint = try endpoint.redirected(to: location)
@@ -95,7 +101,7 @@ package final class WebhookClients: Sendable {
     throw WebhookError("stopped after \(Self.maxRedirects) redirects")
   }
 
-  private func exchange(_ endpoint: WebhookEndpoint, _ body: [UInt8]?, _ limit: Int) async throws -> Response
+  private func exchange(_ endpoint: WebhookEndpoint, _ body: [UInt8]?, _ options: Options) async throws -> Response
   {
     let client = try pool.client(for: endpoint)
     let address = endpoint.address
@@ -114,7 +120,15 @@ package final class WebhookClients: Sendable {
       request.headers["authorization"] = "Basic " + Base64.encode("\(basic.user):\(basic.password)".utf8)
     }
     endpoint.config.impersonation?.add(to: &request.headers)
-    let response = try await client.web.send(request)
+    let checking = options.check.map { check in
+      Task { [request] in
+        try await Task.sleep(for: check.delay)
+        try await client.web.checkConnection(for: request)
+        check.onSuccess()
+      }
+    }
+    defer { checking?.cancel() }
+    let (response, limit) = (try await client.web.send(request), options.limit)
     do {
       let bytes = try await response.body.collect(upTo: limit)
       let isCompressed = !bytes.isEmpty && response.headers.has("content-encoding", token: "gzip")

@@ -33,6 +33,26 @@ private struct NoServices: ServiceResolver {
     return result
   }
 
+  @Test(.timeLimit(.minutes(1)))
+  func `a server that is late with its response is found alive by a second connection`() async throws {
+    let group = MultiThreadedEventLoopGroup.singleton
+    let (checks, checked) = AsyncStream.makeStream(of: Never.self)
+    let server = try await WebServer.start(host: "127.0.0.1", port: 0, group: group, tls: nil) { _ in
+      for await _ in checks {}
+      return .full(status: 200, headers: [:], body: Array("1".utf8))
+    }
+    let clients = WebhookClients(group: group, services: NoServices())
+    let address = ServerAddress(host: "127.0.0.1", port: server.port, isSecure: false)
+
+    let response = try await clients.post(
+      WebhookEndpoint(KubeConfig(server: address)), [:], timeout: .seconds(300),
+      check: ConnectionCheck(after: .milliseconds(10)) { checked.finish() })
+
+    #expect(response.int == 1)
+    clients.close()
+    await server.drain(deadline: .now())
+  }
+
   @Test func `a request has the token, and the timeout rounded up`() async throws {
     let echo = try await post { request in
       let parts: [String] = [

@@ -22,31 +22,41 @@ def register(plane, webhook, policy):
     plane.barrier()
 
 
-def test_only_heartbeats_pass_a_silent_webhook_early_and_only_if_it_fails_open():
+def test_heartbeats_obey_a_slow_webhook_and_pass_a_silent_one_if_it_fails_open(tmp_path):
+    hangs = tmp_path / "hangs"
+
     def respond(call):
-        # The query has the time for which the API server waits, rounded up.
-        if call.path.endswith("timeout=1s"):
-            time.sleep(60)
+        time.sleep(2)
+        eventually(lambda: not hangs.exists(), 120)
         review = allow(call)
         review["response"]["allowed"] = False
         return review
 
-    def code(user, path):
+    def code(user, path, timeout=20):
         headers = {"Impersonate-User": user, "Impersonate-Group": "system:masters"}
         lease = plane.api.read(path) | {"spec": {"holderIdentity": str(time.monotonic())}}
-        return plane.api.send("PUT", path, lease, headers=headers)["code"]
+        return plane.api.send("PUT", f"{path}?timeout={timeout}s", lease, headers=headers)["code"]
 
     with WebhookServer({"/": respond}) as webhook, ControlPlane(components=None, nodes=0) as plane:
         for leases in (LEASES, NODE_LEASES):
             plane.api.create(leases, "a")
         heartbeats = [(f"system:{SCHEDULER}", f"{LEASES}/a"), ("system:node:a", f"{NODE_LEASES}/a")]
         others = [("jane", f"{LEASES}/a"), ("system:node:b", f"{NODE_LEASES}/a")]
-
         register(plane, webhook, "Ignore")
-        assert [code(*write) for write in heartbeats + others] == [200, 200, 400, 400]
 
+        # The writes time out long before the webhook does.
+        hangs.touch()
+        assert [code(*write) for write in heartbeats] == [200, 200]
+        assert [code(*write, timeout=1) for write in others] == [504, 504]
+
+        hangs.unlink()
+        eventually(lambda: code(*heartbeats[0]) == 400, what="the slow webhook is enforced again")
+        assert code(*heartbeats[1]) == 400
+
+        plane.api.done("DELETE", f"{WEBHOOKS}/ignore")
         register(plane, webhook, "Fail")
-        assert [code(*write) for write in heartbeats] == [400, 400]
+        hangs.touch()
+        assert code(*heartbeats[0], timeout=5) == 504
 
 
 @pytest.mark.slow
