@@ -122,8 +122,8 @@ class KubeLoad:
 
     def write(self, at, rng):
         api, other = Api(self.kube, at, self.unanswered), Api(self.kube, at + 1, self.unanswered)
-        # When it was last unknown what became of a write, by name: it may still be under way.
-        doubts = {}
+        # The values of creations with an unknown outcome.
+        doubts = set()
         count = 0
         while not self.stopping.is_set():
             name, count = f"w{at}-{rng.randrange(20)}", count + 1
@@ -140,13 +140,16 @@ class KubeLoad:
                 content = json.loads(answer.read())
             except (OSError, http.client.HTTPException, ValueError):
                 # Nobody knows whether it was done; the history will say.
-                doubts[name] = time.monotonic()
+                if act == "create":
+                    doubts.add(value)
                 api.elsewhere()
                 time.sleep(0.05)
                 continue
             if answer.status >= 500 or answer.status == 429:
                 self.refused.append((act, answer.status, content.get("message")))
-                doubts[name] = time.monotonic()
+                # With Retry-After, the server says that it has done nothing.
+                if act == "create" and not answer.getheader("Retry-After"):
+                    doubts.add(value)
                 api.elsewhere()
                 time.sleep(0.05)
                 continue
@@ -157,21 +160,28 @@ class KubeLoad:
             if act != "delete":
                 version = content["metadata"]["resourceVersion"]
                 self.acknowledged.append((name, int(version), value))
-            if rng.random() < 0.1 and time.monotonic() - doubts.get(name, -60) > 20:
+            if rng.random() < 0.1:
                 if other.port == api.port:
                     other.elsewhere()
-                self.read_elsewhere(other, name, version)
+                self.read_elsewhere(other, name, version, doubts)
 
-    def read_elsewhere(self, api, name, version):
-        """This writer alone writes `name`, so what it wrote last (None: it deleted it) is what others have to see."""
+    def read_elsewhere(self, api, name, version, doubts):
+        """This writer alone writes `name`, so what it wrote last (None: it deleted it) is what others have to see.
+
+        An earlier write with an unknown outcome cannot follow that, because it compares the revision. The exception
+        is a creation after a deletion: its value is in `doubts`."""
+        def version_of(item):
+            is_late = version is None and item["data"]["v"] in doubts
+            return None if is_late else item["metadata"]["resourceVersion"]
+
         try:
             status, found = api.read(f"{self.path}/{name}")
             if status < 500 and status != 429:
-                seen = found["metadata"]["resourceVersion"] if status == 200 else None
+                seen = version_of(found) if status == 200 else None
                 assert seen == version, f"GET of {name} gives {seen} after {version} was acknowledged: {found}"
             status, found = api.read(self.path)
             if status == 200:
-                seen = {item["metadata"]["name"]: item["metadata"]["resourceVersion"] for item in found["items"]}
+                seen = {name: version_of(item) for item in found["items"] if item["metadata"]["name"] == name}
                 assert seen.get(name) == version, (
                     f"LIST at {found['metadata']} gives {seen.get(name)} of {name} after {version} was acknowledged")
                 self.read_back += 1
