@@ -1,4 +1,5 @@
 internal import KubeClient
+internal import Primitives
 internal import WebhookClient
 
 /// The credentials that the server shows to webhooks: the users of a kubeconfig file, named by host.
@@ -24,7 +25,7 @@ package struct WebhookCredentials: Sendable {
 
   /// The users that stand for a server, the most specific first. The empty name is the current context's user.
   static func userNames(host: String, port: Int) -> [String] {
-    let labels = (host.contains(":") ? "[\(host)]" : host).split(separator: ".")
+    let labels = HostText.bracketed(host).split(separator: ".")
     let hosts = labels.indices.map { ($0 == 0 ? "" : "*.") + labels[$0...].joined(separator: ".") }
     return hosts.map { "\($0):\(port)" } + (port == 443 ? hosts : []) + ["*", ""]
   }

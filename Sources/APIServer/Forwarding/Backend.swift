@@ -1,4 +1,5 @@
 internal import KubeObject
+internal import Primitives
 
 /// Where a request is passed on to.
 package struct Backend: Sendable, Equatable {
@@ -26,7 +27,7 @@ package struct Backend: Sendable, Equatable {
 
   /// "10.0.0.1:80", "[::1]:80".
   package var address: String {
-    host.utf8.contains(UInt8(ascii: ":")) ? "[\(host)]:\(port)" : "\(host):\(port)"
+    HostText.joined(host, port: port)
   }
 
   /// Returns the address if something other than this machine and its links can stand behind it. Otherwise, whoever

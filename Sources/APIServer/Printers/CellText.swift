@@ -1,4 +1,5 @@
 internal import KubeObject
+internal import Primitives
 internal import ValidationCore
 
 /// The texts that several kinds' cells share.
@@ -63,6 +64,6 @@ enum CellText {
 
   /// "[::1]:80" and "10.0.0.1:80".
   static func hostPort(_ host: String, _ port: Int64) -> String {
-    host.utf8.contains(UInt8(ascii: ":")) ? "[\(host)]:\(port)" : "\(host):\(port)"
+    HostText.joined(host, port: port)
   }
 }

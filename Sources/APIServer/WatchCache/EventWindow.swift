@@ -1,4 +1,5 @@
 internal import DequeModule
+internal import Primitives
 
 /// The latest changes in the order of their revisions, as many as the limits allow. Old versions of objects
 /// live on here only, so these are what its size in bytes is about.
@@ -122,16 +123,6 @@ package struct EventWindow: Sendable {
   }
 
   private func index(after revision: Int64) -> Int {
-    var low = 0
-    var high = entries.count
-    while low < high {
-      let middle = (low + high) / 2
-      if entries[middle].change.revision > revision {
-        high = middle
-      } else {
-        low = middle + 1
-      }
-    }
-    return low
+    entries.partitioningIndex { $0.change.revision > revision }
   }
 }

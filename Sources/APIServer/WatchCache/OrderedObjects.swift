@@ -1,3 +1,5 @@
+internal import Primitives
+
 /// Objects in the order of their keys' bytes, or of a field's value and then the key, as sorted chunks: a
 /// copy is a snapshot that shares all chunks, and a write after it copies one chunk and the list of chunks. A
 /// write costs O(chunk + count / chunk).
@@ -126,21 +128,10 @@ package struct OrderedObjects: Sendable {
 
   /// The last chunk whose first object is not after the position, then the place in it; both by halving.
   private func place(of position: Position) -> Place {
-    var low = 0
-    var high = chunks.count
-    while low < high {
-      let middle = (low + high) / 2
-      if compare(chunks[middle][0], position) > 0 { high = middle } else { low = middle + 1 }
-    }
-    let chunk = max(low - 1, 0)
+    let chunk = max(chunks.partitioningIndex { compare($0[0], position) > 0 } - 1, 0)
     guard chunk < chunks.count else { return Place(chunk: 0, index: 0, isThere: false) }
-    low = 0
-    high = chunks[chunk].count
-    while low < high {
-      let middle = (low + high) / 2
-      if compare(chunks[chunk][middle], position) < 0 { low = middle + 1 } else { high = middle }
-    }
-    let isThere = low < chunks[chunk].count && compare(chunks[chunk][low], position) == 0
-    return Place(chunk: chunk, index: low, isThere: isThere)
+    let index = chunks[chunk].partitioningIndex { compare($0, position) >= 0 }
+    let isThere = index < chunks[chunk].count && compare(chunks[chunk][index], position) == 0
+    return Place(chunk: chunk, index: index, isThere: isThere)
   }
 }

@@ -3,6 +3,7 @@ internal import HTTP
 internal import KubeClient
 package import KubeObject
 package import NIOCore
+internal import Primitives
 internal import Timing
 
 /// Calls webhooks over pooled connections, in HTTP/2 or HTTP/1.1. It retries and follows redirects as client-go
@@ -144,7 +145,7 @@ package final class WebhookClients: Sendable {
 
   private static func authority(_ endpoint: WebhookEndpoint) -> String {
     let address = endpoint.address
-    let host = address.host.contains(":") ? "[\(address.host)]" : address.host
+    let host = HostText.bracketed(address.host)
     return endpoint.service == nil && address.port == 443 ? host : "\(host):\(address.port)"
   }
 

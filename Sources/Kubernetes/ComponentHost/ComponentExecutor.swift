@@ -15,7 +15,7 @@ struct ComponentExecutor: Sendable {
     tasks = LoopTaskExecutor(loop)
   }
 
-  var uptime: Duration { .nanoseconds(Clocks.monotonicNanoseconds()) }
+  var uptime: Duration { Clocks.uptime }
   var time: ComponentTime { ComponentTime(now: .now(), uptime: uptime) }
 
   @discardableResult

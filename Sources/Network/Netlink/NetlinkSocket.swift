@@ -1,11 +1,12 @@
 internal import Glibc
+internal import Primitives
 
 package struct NetlinkError: Error, Equatable, CustomStringConvertible {
   /// An `errno` value.
   package var code: Int32
 
   package var isNotFound: Bool { code == ENOENT }
-  package var description: String { String(cString: strerror(code)) }
+  package var description: String { errnoText(code) }
 }
 
 /// A connection to the kernel of this network namespace, for one caller at a time.

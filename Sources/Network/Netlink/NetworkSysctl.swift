@@ -1,4 +1,5 @@
 internal import Glibc
+internal import Primitives
 
 /// A numeric setting of the kernel's network stack. Most belong to the network namespace.
 package struct NetworkSysctl: Sendable {
@@ -28,7 +29,7 @@ package struct NetworkSysctl: Sendable {
     let descriptor = open(path, O_WRONLY | O_CLOEXEC)
     defer { if descriptor >= 0 { close(descriptor) } }
     guard descriptor >= 0, write(descriptor, text, text.count) == text.count else {
-      let cause = String(cString: strerror(errno))
+      let cause = errnoText(errno)
       throw Failure(description: "cannot set \(path) to \(new): \(cause)")
     }
   }

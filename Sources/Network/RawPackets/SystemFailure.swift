@@ -1,4 +1,5 @@
 internal import Glibc
+internal import Primitives
 
 /// The system call that has just failed.
 package struct SystemFailure: Error, CustomStringConvertible {
@@ -9,6 +10,6 @@ package struct SystemFailure: Error, CustomStringConvertible {
   package init(_ action: @autoclosure () -> String) {
     let code = errno
     isDenied = code == EPERM || code == EACCES
-    description = "cannot \(action()): \(String(cString: strerror(code)))"
+    description = "cannot \(action()): \(errnoText(code))"
   }
 }

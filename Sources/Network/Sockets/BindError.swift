@@ -1,5 +1,6 @@
 internal import Glibc
 internal import NIOCore
+internal import Primitives
 
 /// Why an address cannot be listened on, with the advice that fits the cause. The system's error names no address.
 package struct BindError: Error, CustomStringConvertible {
@@ -18,12 +19,12 @@ package struct BindError: Error, CustomStringConvertible {
       case EACCES where !address.contains("/"):
         "permission denied for \(address) (a port below 1024 needs root or CAP_NET_BIND_SERVICE)"
       case EAFNOSUPPORT: "this machine lacks the IP version of \(address)"
-      case let code?: "\(address): \(String(cString: strerror(code)))"
+      case let code?: "\(address): \(errnoText(code))"
       case nil: "\(address): \(error)"
       }
   }
 
   package init(_ error: any Error, host: String, port: Int) {
-    self.init(error, address: host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)")
+    self.init(error, address: HostText.joined(host, port: port))
   }
 }

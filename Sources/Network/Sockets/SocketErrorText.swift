@@ -1,13 +1,13 @@
-internal import Glibc
 internal import NIOCore
 internal import NIOPosix
+internal import Primitives
 
 /// The cause of a socket's failure in the system's words. NIO's own descriptions show its types and functions.
 package enum SocketErrorText {
   package static func of(_ error: any Error) -> String {
     switch error {
     case let error as IOError:
-      return String(cString: strerror(error.errnoCode))
+      return errnoText(error.errnoCode)
     case let error as NIOConnectionError:
       let causes = Set(error.connectionErrors.map { of($0.error) })
       return causes.isEmpty ? "cannot resolve \(error.host)" : causes.sorted().joined(separator: "; ")

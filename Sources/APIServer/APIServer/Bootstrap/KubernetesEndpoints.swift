@@ -1,4 +1,5 @@
 internal import KubeObject
+internal import Primitives
 
 /// The endpoints of the Service `kubernetes`: the API servers that are alive.
 ///
@@ -14,7 +15,7 @@ struct KubernetesEndpoints: Sendable {
     /// Follows `leasePrefix`. On the usual port it is kube-apiserver's key.
     var key: String { port == 6443 ? address.text : "\(address.text)_\(port ?? 0)" }
 
-    var endpoint: String { "\(address.isIPv6 ? "[\(address.text)]" : address.text):\(port ?? 0)" }
+    var endpoint: String { HostText.joined(address.text, port: port ?? 0) }
 
     /// What the server keeps under its key.
     var lease: JSONValue { entry(listedAs: "addresses") }

@@ -23,17 +23,15 @@ final class FitnessMonitor: ServerExtension {
 
   private let context: ServerContext
   private let members: MemberMonitor
-  private let fitness = Mutex(Fitness(at: FitnessMonitor.now))
+  private let fitness = Mutex(Fitness(at: Clocks.uptime))
 
   init(_ context: ServerContext, members: MemberMonitor) {
     self.context = context
     self.members = members
   }
 
-  private static var now: Duration { .nanoseconds(Clocks.monotonicNanoseconds()) }
-
   var verdict: Fitness.Verdict {
-    members.hasMajority ? fitness.withLock { $0.verdict(at: Self.now) } : .unfit(.store)
+    members.hasMajority ? fitness.withLock { $0.verdict(at: Clocks.uptime) } : .unfit(.store)
   }
 
   /// What the server says in response to a ping.
@@ -54,7 +52,7 @@ final class FitnessMonitor: ServerExtension {
       let store = context.store.health
       let (loopProgress, cacheProgress) = (loops.advance(), advance(&check, store: store))
       let needsAllCaches = fitness.withLock {
-        $0.record(loops: loopProgress, caches: cacheProgress, reachesStore: store.isReachable, at: Self.now)
+        $0.record(loops: loopProgress, caches: cacheProgress, reachesStore: store.isReachable, at: Clocks.uptime)
         return $0.needsAllCaches
       }
       log(verdict, wasFit: &wasFit)
@@ -64,7 +62,7 @@ final class FitnessMonitor: ServerExtension {
         (check.revision, check.position) = (store.revision, check.currentPosition)
       }
       for cache in check.caches where cache.isBehind(check.revision) { await cache.requestProgress() }
-      let now = Self.now
+      let now = Clocks.uptime
       try? await Task.sleep(for: now.nextMultiple(of: fitness.withLock { $0.period(at: now) }) - now)
     }
   }

@@ -37,8 +37,6 @@ final class ServerMonitor: ServerExtension {
     context.health.add(HealthChecks.Check("fitness", .readiness) { watches.refusal })
   }
 
-  private static var now: Duration { .nanoseconds(Clocks.monotonicNanoseconds()) }
-
   /// Takes all servers' entries, and starts to ping the others if one is new. One that has left is pinged until then,
   /// because its entry goes before its connections are cut.
   func include(_ entries: [ServerEntry], own: Server) {
@@ -62,7 +60,7 @@ final class ServerMonitor: ServerExtension {
   }
 
   func removals(among entries: [ServerEntry]) -> [EndpointRemovals.Removal] {
-    state.withLock { $0.removals.due(among: entries, at: Self.now) }
+    state.withLock { $0.removals.due(among: entries, at: Clocks.uptime) }
   }
 
   func recordOwnDeletion() { state.withLock { $0.own.recordDeletion() } }
@@ -96,7 +94,7 @@ final class ServerMonitor: ServerExtension {
     let (condition, verdicts, health) = (fitness.condition, monitor.verdicts, monitor.longestHealth)
     let delay = monitor.ownDrainDelay
     let (decided, hasRemovals) = state.withLock { state in
-      let now = Self.now
+      let now = Clocks.uptime
       state.removals.observe(zip(others, verdicts), isFit: condition == .fit, at: now)
       let seen = Withdrawal.Observation(
         condition: condition, othersHealth: health, isAlone: state.removals.isAlone, drainDelay: delay)

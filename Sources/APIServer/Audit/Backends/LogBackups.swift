@@ -1,5 +1,6 @@
 internal import Glibc
 internal import HTTP
+internal import Host
 internal import KubeObject
 internal import SystemPackage
 
@@ -55,16 +56,7 @@ struct LogBackups: Sendable {
   }
 
   private func names() throws -> [String] {
-    guard let stream = opendir(directory.isEmpty ? "." : directory.string) else {
-      throw Errno(rawValue: errno)
-    }
-    defer { closedir(stream) }
-    var names: [String] = []
-    while let entry = readdir(stream) {
-      let offset = MemoryLayout<dirent>.offset(of: \.d_name) ?? 0
-      names.append(String(cString: (UnsafeRawPointer(entry) + offset).assumingMemoryBound(to: CChar.self)))
-    }
-    return names
+    try Directories.names(in: directory.isEmpty ? "." : directory.string)
   }
 
   private static func compress(_ path: String) throws {

@@ -28,7 +28,7 @@ package final class KMSProviders: Sendable {
           state.running[settings]
           ?? KMSProvider(
             settings, plugin: SocketPlugin(settings, on: group.next(), metrics: metrics), metrics: metrics
-          ) { .nanoseconds(Clocks.monotonicNanoseconds()) }
+          ) { Clocks.uptime }
         state.running[settings] = provider
         return provider
       }

@@ -1,5 +1,6 @@
 internal import KubeObject
 internal import KubeTypes
+internal import Primitives
 
 /// The cached objects of one watch, with their indexes.
 ///
@@ -116,11 +117,6 @@ struct IndexedStore: Sendable {
   private static func position(of key: ObjectKey, in sorted: [Slot], _ keys: [ObjectKey]) -> Int {
     // Lists arrive in the order of their keys.
     if let last = sorted.last, keys[Int(last)] < key { return sorted.count }
-    var (low, high) = (0, sorted.count)
-    while low < high {
-      let middle = (low + high) / 2
-      if keys[Int(sorted[middle])] < key { low = middle + 1 } else { high = middle }
-    }
-    return low
+    return sorted.partitioningIndex { !(keys[Int($0)] < key) }
   }
 }

@@ -1,3 +1,5 @@
+internal import Primitives
+
 /// Why a client can't be made of what it was given.
 package struct KubeConfigError: Error, Sendable, CustomStringConvertible {
   package let message: String
@@ -137,7 +139,7 @@ package struct ServerAddress: Sendable, Hashable, CustomStringConvertible {
   }
 
   package var description: String {
-    let name = host.utf8.contains(UInt8(ascii: ":")) ? "[\(host)]" : host
+    let name = HostText.bracketed(host)
     return "\(isSecure ? "https" : "http")://\(name):\(port)\(prefix)"
   }
 }

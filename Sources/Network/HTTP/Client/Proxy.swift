@@ -1,4 +1,5 @@
 internal import Bytes
+internal import Primitives
 
 /// The address of a forward proxy, and the credentials for it.
 package struct Proxy: Sendable, Hashable {
@@ -40,7 +41,7 @@ package struct Proxy: Sendable, Hashable {
   package var authorization: String? { user.map { "Basic " + Base64.encode("\($0):\(password)".utf8) } }
 
   static func authority(_ host: String, _ port: Int) -> String {
-    host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)"
+    HostText.joined(host, port: port)
   }
 
   /// Splits `host`, `host:port` or `[address]:port`.

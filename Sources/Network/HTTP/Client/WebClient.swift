@@ -1,4 +1,5 @@
 package import NIOCore
+internal import Primitives
 internal import Synchronization
 package import TLS
 
@@ -38,7 +39,7 @@ package struct WebClientRequest: Sendable {
   var isSafe: Bool { ["GET", "HEAD", "OPTIONS", "TRACE"].contains(method) }
 
   var authority: String {
-    let name = host.utf8.contains(UInt8(ascii: ":")) ? "[\(host)]" : host
+    let name = HostText.bracketed(host)
     return port == (secure ? 443 : 80) ? name : "\(name):\(port)"
   }
 }

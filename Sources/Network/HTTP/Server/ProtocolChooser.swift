@@ -1,5 +1,6 @@
 internal import HTTP2
 internal import NIOCore
+internal import Primitives
 internal import Sockets
 internal import TLS
 
@@ -109,6 +110,6 @@ final class ProtocolChooser: ChannelInboundHandler, RemovableChannelHandler {
 
   private static func host(_ address: SocketAddress) -> String {
     let ip = address.ipAddress ?? ""
-    return ip.utf8.contains(UInt8(ascii: ":")) ? "[\(ip)]" : ip
+    return HostText.bracketed(ip)
   }
 }

@@ -1,6 +1,7 @@
 internal import Glibc
 package import NIOCore
 internal import NIOPosix
+internal import Primitives
 internal import Sockets
 package import TLS
 
@@ -30,7 +31,7 @@ package enum GRPCClientConnector {
     host: String, port: Int, on eventLoop: any EventLoop, timeout: TimeAmount = .seconds(5),
     extraHandshakeTime: TimeAmount = .zero, limits: ClientLimits = ClientLimits(), tls: ClientTLS? = nil
   ) -> EventLoopFuture<GRPCClientConnection> {
-    let address = "\(host.contains(":") ? "[\(host)]" : host):\(port)"
+    let address = HostText.joined(host, port: port)
     let deadline = NIODeadline.now() + timeout + extraHandshakeTime
     // A name may have several addresses, each with a channel of its own. Only the one that wins gets handlers.
     return bootstrap(on: eventLoop, timeout: timeout)

@@ -1,3 +1,5 @@
+internal import Primitives
+
 /// Where a member serves the etcd v3 API.
 package struct Endpoint: Hashable, Sendable, CustomStringConvertible {
   /// A name, an IPv4 address, or an IPv6 address without brackets.
@@ -58,7 +60,7 @@ package struct Endpoint: Hashable, Sendable, CustomStringConvertible {
   }
 
   package var description: String {
-    host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)"
+    HostText.joined(host, port: port)
   }
 
   /// The scheme says how to reach a member, not which one it is.
