@@ -160,7 +160,7 @@ package final class Aggregator: Sendable {
     await withDiscardingTaskGroup { group in
       for await (name, server) in newServers.stream {
         group.addTask {
-          var monitor = ServerMonitor(self, server: server, name: name)
+          var monitor = APIServiceMonitor(self, server: server, name: name)
           await monitor.run()
         }
       }

@@ -59,7 +59,7 @@ package enum SnapshotSave {
 }
 
 /// One `Maintenance/Snapshot` call. It writes on its event loop, so a slow disk slows the sender down.
-private final class SnapshotDownload: CallReceiver, ConnectionSeeker {
+private final class SnapshotDownload: CallReceiver, PendingCall {
   /// Nil once the call has ended.
   private var file: PartialFile?
   private let done: EventLoopPromise<Void>

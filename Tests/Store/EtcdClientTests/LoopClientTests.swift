@@ -9,7 +9,7 @@ import Testing
 
 @testable import EtcdClient
 
-private final class LongCall: ConnectionSeeker, CallReceiver {
+private final class LongCall: PendingCall, CallReceiver {
   let avoidedEndpoint: Int? = nil
 
   func begin(on connection: any ClientConnection, endpoint: Int) {

@@ -22,10 +22,10 @@ final class FitnessMonitor: ServerExtension {
   }
 
   private let context: ServerContext
-  private let members: MemberMonitor
+  private let members: StorePings
   private let fitness = Mutex(Fitness(at: Clocks.uptime))
 
-  init(_ context: ServerContext, members: MemberMonitor) {
+  init(_ context: ServerContext, members: StorePings) {
     self.context = context
     self.members = members
   }

@@ -37,7 +37,7 @@ final class ServerComponents: Sendable {
     aggregation = try AggregationComponents(context, credentials)
     let flowControl = try FlowControlComponents(context)
     let audit = try AuditComponents(context)
-    let members = MemberMonitor(context.stores, logger: context.logger)
+    let members = StorePings(context.stores, logger: context.logger)
     fitness = FitnessMonitor(context, members: members)
     servers = ServerMonitor(context, fitness: fitness, watches: watches)
     let monitors: [any ServerExtension] =

@@ -22,7 +22,7 @@ extension EtcdStore {
     }
     let (loss, lost) = AsyncStream.makeStream(of: Never.self)
     lane.enterInTurn { [id = lease.id, timeToLive = lease.ttl] inside in
-      let keeper = LeaseKeeper(inside.client, id: id, timeToLive: timeToLive) { lost.finish() }
+      let keeper = LeaseKeepAlive(inside.client, id: id, timeToLive: timeToLive) { lost.finish() }
       keeper.start()
       inside.keepers[id] = keeper
     }

@@ -9,7 +9,7 @@ final class StoreLoop {
   let revisions: RevisionRounds
   let leases: SharedLeases
   /// By lease ID: those of the keys that are being held.
-  var keepers: [Int64: LeaseKeeper] = [:]
+  var keepers: [Int64: LeaseKeepAlive] = [:]
 
   init(endpoints: [Endpoint], options: ClientOptions, on eventLoop: any EventLoop) {
     client = LoopClient(endpoints: endpoints, on: eventLoop, options: options)

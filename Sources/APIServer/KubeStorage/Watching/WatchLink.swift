@@ -7,7 +7,7 @@ internal import NIOCore
 ///
 /// Streams share the loop's connections. One a watch lets each be asked how far it has come, and lets one
 /// whose reader is slow be left alone: it ends its stream, and asks for the rest when there is room.
-final class WatchLink: ConnectionSeeker, CallReceiver, MovableCall {
+final class WatchLink: PendingCall, CallReceiver, MovableCall {
   private enum Phase {
     case running
     /// The mailbox is full.

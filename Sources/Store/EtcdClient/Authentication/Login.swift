@@ -5,7 +5,7 @@ import SwiftProtobuf
 
 /// The token of one `LoopClient`. Calls wait here while it is fetched.
 ///
-/// Invariants: at most one Authenticate call is under way, however many calls find the token stale, and seekers
+/// Invariants: at most one Authenticate call is under way, however many calls find the token stale, and calls
 /// only wait while one is under way or scheduled.
 final class Login {
   private enum State {
@@ -20,26 +20,26 @@ final class Login {
 
   private let credentials: Credentials
   private var state = State.unknown
-  private var waiting: [any ConnectionSeeker] = []
+  private var waiting: [any PendingCall] = []
 
   init(_ credentials: Credentials) {
     self.credentials = credentials
   }
 
-  /// Returns whether the seeker has to wait for a token. It is then dispatched again.
-  func holds(_ seeker: any ConnectionSeeker, of client: LoopClient) -> Bool {
+  /// Returns whether the pending has to wait for a token. It is then dispatched again.
+  func holds(_ pending: any PendingCall, of client: LoopClient) -> Bool {
     if case .known = state { return false }
-    if Self.isAuthenticate(seeker) { return false }
-    waiting.append(seeker)
+    if Self.isAuthenticate(pending) { return false }
+    waiting.append(pending)
     if case .unknown = state { authenticate(client) }
     return true
   }
 
   /// Returns the connection as one whose calls carry the token.
-  func authorizing(_ connection: any ClientConnection, for seeker: any ConnectionSeeker)
+  func authorizing(_ connection: any ClientConnection, for pending: any PendingCall)
     -> any ClientConnection
   {
-    guard case .known(let token) = state, !Self.isAuthenticate(seeker) else { return connection }
+    guard case .known(let token) = state, !Self.isAuthenticate(pending) else { return connection }
     return AuthorizedConnection(connection, token: token, login: self)
   }
 
@@ -48,17 +48,17 @@ final class Login {
     if case .known(token) = state { state = .unknown }
   }
 
-  func forget(_ seeker: any ConnectionSeeker) {
-    waiting.removeAll { $0 === seeker }
+  func forget(_ pending: any PendingCall) {
+    waiting.removeAll { $0 === pending }
   }
 
-  func takeWaiting() -> [any ConnectionSeeker] {
+  func takeWaiting() -> [any PendingCall] {
     defer { waiting = [] }
     return waiting
   }
 
-  private static func isAuthenticate(_ seeker: any ConnectionSeeker) -> Bool {
-    (seeker as? UnaryCall)?.rpc.path == RPC.Auth.authenticate.path
+  private static func isAuthenticate(_ pending: any PendingCall) -> Bool {
+    (pending as? UnaryCall)?.rpc.path == RPC.Auth.authenticate.path
   }
 
   private func authenticate(_ client: LoopClient) {
@@ -77,7 +77,7 @@ final class Login {
         }
         state = .known(token: nil)
       }
-      for seeker in takeWaiting() { client.dispatch(seeker) }
+      for pending in takeWaiting() { client.dispatch(pending) }
     }
   }
 
@@ -92,7 +92,7 @@ final class Login {
     }
     client.eventLoop.assumeIsolated().scheduleTask(in: Self.pauseAfterFailure) { [self] in
       state = .unknown
-      for seeker in takeWaiting() { client.dispatch(seeker) }
+      for pending in takeWaiting() { client.dispatch(pending) }
     }
   }
 }

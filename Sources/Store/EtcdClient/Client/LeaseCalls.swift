@@ -32,7 +32,7 @@ extension EtcdClient {
   package func keepAlive(lease id: Int64, timeToLive: Int64) async {
     let (ends, end) = AsyncStream.makeStream(of: Void.self)
     let keeper = try? await onLoop { client in
-      let keeper = LeaseKeeper(client, id: id, timeToLive: timeToLive) { end.finish() }
+      let keeper = LeaseKeepAlive(client, id: id, timeToLive: timeToLive) { end.finish() }
       keeper.start()
       return NIOLoopBound(keeper, eventLoop: client.eventLoop)
     }

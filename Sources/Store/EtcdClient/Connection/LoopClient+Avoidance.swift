@@ -17,7 +17,7 @@ extension LoopClient {
   }
 
   /// Lets a long-lived call be moved, until it is passed to `forget`. Unary calls are found by their deadlines.
-  package func track(_ stream: any MovableCall & ConnectionSeeker) {
+  package func track(_ stream: any MovableCall & PendingCall) {
     streams[ObjectIdentifier(stream)] = stream
   }
 

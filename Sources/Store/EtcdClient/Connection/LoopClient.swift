@@ -4,7 +4,7 @@ package import NIOCore
 internal import Timing
 
 /// Something that wants a connection: a unary call, a watch, a lease's renewal.
-package protocol ConnectionSeeker: AnyObject {
+package protocol PendingCall: AnyObject {
   /// The endpoint that failed it last; another is preferred.
   var avoidedEndpoint: Int? { get }
   func begin(on connection: any ClientConnection, endpoint: Int)
@@ -16,7 +16,7 @@ package protocol ConnectionSeeker: AnyObject {
   var isLongLived: Bool { get }
 }
 
-extension ConnectionSeeker {
+extension PendingCall {
   package var isSpread: Bool { false }
   package var isLongLived: Bool { true }
 }
@@ -42,7 +42,7 @@ package final class LoopClient {
   private var overflowsOpening: Set<Int> = []
   /// The endpoints whose last further connection has failed, which was reported.
   private var overflowsFailing: Set<Int> = []
-  private var waiting: [any ConnectionSeeker] = []
+  private var waiting: [any PendingCall] = []
   /// Why each endpoint is not connected, if the TLS settings of the two sides do not fit.
   private var mismatches: [GRPCStatus?]
   private let login: Login?
@@ -93,9 +93,9 @@ package final class LoopClient {
     avoidanceReview?.cancel()
     streams = [:]
     deadlines.stop()
-    let seekers = waiting + (login?.takeWaiting() ?? [])
+    let calls = waiting + (login?.takeWaiting() ?? [])
     waiting = []
-    for seeker in seekers { _ = seeker.waits(after: Self.shutDownFailure) }
+    for pending in calls { _ = pending.waits(after: Self.shutDownFailure) }
     for connection in connections { connection?.closeGracefully() }
     connections = Array(repeating: nil, count: endpoints.count)
     for index in endpoints.indices { closeOverflow(index) }
@@ -105,46 +105,46 @@ package final class LoopClient {
     GRPCStatus(.cancelled, "the client is shut down"), isSurelyUndone: true)
 
   /// Finds a connection for it, now or later.
-  package func dispatch(_ seeker: any ConnectionSeeker) {
+  package func dispatch(_ pending: any PendingCall) {
     if isShutDown {
-      _ = seeker.waits(after: Self.shutDownFailure)
+      _ = pending.waits(after: Self.shutDownFailure)
       return
     }
-    if let login, login.holds(seeker, of: self) { return }
+    if let login, login.holds(pending, of: self) { return }
     // Each round without a connection takes a link out of `ready`, so that there are few.
     while true {
-      switch balancer.choose(at: .now(), avoiding: seeker.avoidedEndpoint, spreading: seeker.isSpread) {
+      switch balancer.choose(at: .now(), avoiding: pending.avoidedEndpoint, spreading: pending.isSpread) {
       case .use(let index):
         guard let first = connections[index], first.isUsable else {
           lose(index)
           continue
         }
-        guard let connection = seeker.isLongLived ? streamConnection(index, first: first) : first else {
-          waiting.append(seeker)
+        guard let connection = pending.isLongLived ? streamConnection(index, first: first) : first else {
+          waiting.append(pending)
           return openOverflow(index)
         }
-        seeker.begin(on: login?.authorizing(connection, for: seeker) ?? connection, endpoint: index)
+        pending.begin(on: login?.authorizing(connection, for: pending) ?? connection, endpoint: index)
         return
       case .connect(let indices):
-        waiting.append(seeker)
+        waiting.append(pending)
         for index in indices { open(index) }
         return
       case .await:
-        waiting.append(seeker)
+        waiting.append(pending)
         return
       case .wait(let until):
-        waiting.append(seeker)
+        waiting.append(pending)
         reconnect(at: until)
         return
       }
     }
   }
 
-  /// A seeker that gave up waiting.
-  package func forget(_ seeker: any ConnectionSeeker) {
-    waiting.removeAll { $0 === seeker }
-    streams[ObjectIdentifier(seeker)] = nil
-    login?.forget(seeker)
+  /// A call that gave up waiting.
+  package func forget(_ pending: any PendingCall) {
+    waiting.removeAll { $0 === pending }
+    streams[ObjectIdentifier(pending)] = nil
+    login?.forget(pending)
   }
 
   /// Leaves an endpoint alone for a while if it has refused a call as a learner, or as a removed or fenced
@@ -244,11 +244,11 @@ package final class LoopClient {
     var reported = mismatches.lazy.compactMap { $0 }.first ?? status
     if mismatches.contains(nil) { reported.code = .unavailable }
     let failure = CallFailure(reported, isSurelyUndone: true)
-    let seekers = waiting
+    let calls = waiting
     waiting = []
-    for seeker in seekers {
+    for pending in calls {
       // Only a refusal by all of them counts as a try.
-      if !isExhausted || seeker.waits(after: failure) { dispatch(seeker) }
+      if !isExhausted || pending.waits(after: failure) { dispatch(pending) }
     }
     keepConnected()
   }
@@ -260,9 +260,9 @@ package final class LoopClient {
   }
 
   private func dispatchWaiting() {
-    let seekers = waiting
+    let calls = waiting
     waiting = []
-    for seeker in seekers { dispatch(seeker) }
+    for pending in calls { dispatch(pending) }
   }
 
   /// All strategies but `pinned` want all endpoints connected, whether or not a call waits.

@@ -3,7 +3,7 @@ import HTTP2
 import NIOCore
 
 /// One unary call over all its tries.
-final class UnaryCall: ConnectionSeeker, CallReceiver, DeadlineHolder, MovableCall {
+final class UnaryCall: PendingCall, CallReceiver, DeadlineHolder, MovableCall {
   private let client: LoopClient
   let rpc: RPC
   let message: ByteBuffer

@@ -4,7 +4,7 @@ package import NIOCore
 import SwiftProtobuf
 
 /// Carries one watch on a stream of its own, and opens the next when that one ends. On its client's loop.
-package final class WatchCall: ConnectionSeeker, CallReceiver {
+package final class WatchCall: PendingCall, CallReceiver {
   private let client: LoopClient
   private var watch: WatchResumption
   private let deliver: (WatchResumption.Output) -> Void

@@ -3,7 +3,7 @@ package import HTTP2
 package import NIOCore
 
 /// Renews one lease on a stream of its own until it is stopped or expires. On its client's loop.
-package final class LeaseKeeper: ConnectionSeeker, CallReceiver, MovableCall {
+package final class LeaseKeepAlive: PendingCall, CallReceiver, MovableCall {
   private let client: LoopClient
   private var lease: LeaseKeeping
   private let expired: () -> Void

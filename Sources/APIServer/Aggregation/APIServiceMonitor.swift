@@ -9,7 +9,7 @@ internal import WebhookClient
 
 /// Checks one aggregated server, fetches its discovery and OpenAPI documents, and keeps the condition of its
 /// APIService. Every API server does this for itself.
-struct ServerMonitor {
+struct APIServiceMonitor {
   private typealias Backends = Result<[Backend], Availability>
 
   private static let services = GroupResource(group: "", resource: "services")

@@ -5,7 +5,7 @@ internal import Logging
 internal import Metrics
 
 /// Pings the members of each store, and tells its `StoreHealth` of those that fall silent.
-struct MemberMonitor: ServerExtension {
+struct StorePings: ServerExtension {
   /// That of the main store is the first.
   private let monitors: [(endpoints: [Endpoint], monitor: PeerMonitor)]
 
