@@ -78,9 +78,10 @@ def test_leaders_keep_their_terms_and_work_when_renewals_take_seconds(api_server
         schedule("before")
         terms = stated("leaseTransitions")
 
+        log = plane.active(SCHEDULER).log
+        start = len(log.read_text())
         register(plane, webhook, "Fail")
-        # Past the renew deadline, and before the first slow renewal ends.
-        time.sleep(2.5)
+        eventually(lambda: "is late; work waits" in log.read_text()[start:], what="the scheduler is suspended")
         schedule("suspended")
         eventually(lambda: min(stated("leaseDurationSeconds")) > 6, 60, "the Leases cover two writes")
         schedule("resumed")
