@@ -158,15 +158,15 @@ let moduleTable = """
     BootstrapTokens Bytes Catalog ComponentConfig ComponentMetrics ConversionWebhooks Conversions
     CustomResources Encryption EtcdClient ExternalAccess FailureDetection Fencing FlowControl Forwarding HTTP
     Host KubeAccess KubeDiscovery KubeObject KubePatch KubeSchema KubeStorage Logging MasterJoin Metrics
-    NIOCore NIOPosix PKI PodSecurity Printers Registry ResourceMetrics ServiceAllocation Strategies TLS Timing
-    ValidationCore WatchCache WebhookClient
+    NIOCore NIOPosix PKI PodSecurity Primitives Printers Registry ResourceMetrics ServiceAllocation Strategies
+    TLS Timing ValidationCore WatchCache WebhookClient
   Sources/APIServer/Admission: Bytes Catalog ComponentConfig Host KubeAccess KubeHelpers KubeObject KubeSchema
     KubeTypes PKI Quotas ValidationCore
   Sources/APIServer/AdmissionExpressions: CEL KubeAccess KubeCEL KubeObject ValidationCore
   Sources/APIServer/AdmissionPolicies: Admission AdmissionExpressions CEL Catalog CustomResources KubeAccess
     KubeCEL KubeObject KubePatch KubeSchema Metrics ValidationCore ValidationRules
-  Sources/APIServer/AdmissionWebhooks: Admission AdmissionExpressions Bytes Catalog ComponentMetrics
-    KubeAccess KubeClient KubeObject KubePatch KubeSchema Metrics WebhookClient
+  Sources/APIServer/AdmissionWebhooks: Admission AdmissionExpressions Bytes Catalog ComponentMetrics Host
+    KubeAccess KubeClient KubeObject KubePatch KubeSchema Metrics Primitives WebhookClient
   Sources/APIServer/Aggregation: Bytes Catalog Forwarding HTTP KubeAccess KubeClient KubeDiscovery KubeObject
     KubeSchema Logging Metrics NIOCore PKI TLS Timing WebhookClient
   Sources/APIServer/Audit: ComponentConfig DequeModule HTTP Host KubeAccess KubeClient KubeObject KubeSchema
@@ -185,14 +185,15 @@ let moduleTable = """
     FailureDetection Host KubeObject LoadBalancer Logging NIOCore NIOPosix Netlink PKI RawPackets Sockets
     SwiftProtobuf Timing
   Sources/APIServer/FlowControl: Bytes DequeModule HTTP Host KubeAccess KubeObject Metrics NIOCore NIOPosix
-  Sources/APIServer/Forwarding: HTTP Host KubeObject KubeSchema NIOCore PKI RemoteCommand TLS Timing
+  Sources/APIServer/Forwarding: HTTP Host KubeObject KubeSchema NIOCore PKI Primitives RemoteCommand Sockets
+    TLS Timing
   Sources/APIServer/KubeAccess: BootstrapTokens Bytes KubeObject KubeSchema Metrics PKI Timing
   Sources/APIServer/KubeDiscovery: Bytes Catalog CustomResources KubeObject KubeSchema PKI
   Sources/APIServer/KubeStorage: Bytes EtcdAPI EtcdClient HTTP2 NIOCore PlantedBugs SwiftProtobuf Timing
   Sources/APIServer/MasterJoin: BootstrapTokens Bytes Host KubeClient KubeObject PKI
   Sources/APIServer/PodSecurity: Admission Catalog ComponentConfig KubeAccess KubeObject KubeSchema Metrics
     ValidationCore
-  Sources/APIServer/Printers: Conversions KubeObject KubeSchema ValidationCore
+  Sources/APIServer/Printers: Conversions KubeObject KubeSchema Primitives ValidationCore
   Sources/APIServer/Registry: Admission Catalog Conversions CustomResources Fencing KubeAccess KubeObject
     KubePatch KubeSchema KubeStorage PlantedBugs ServiceAllocation Strategies ValidationCore WatchCache
   Sources/APIServer/ResourceMetrics: Catalog KubeObject KubeSchema
@@ -201,8 +202,9 @@ let moduleTable = """
     KubePatch KubeSchema PKI Regex StringFormats ValidationCore WorkloadStrategies
   Sources/APIServer/ValidationCore: Bytes KubeObject KubePatch KubeSchema
   Sources/APIServer/ValidationRules: CEL CELCost KubeCEL KubeObject StringFormats
-  Sources/APIServer/WatchCache: DequeModule KubeStorage NIOCore PlantedBugs Timing
-  Sources/APIServer/WebhookClient: Bytes HTTP KubeAccess KubeClient KubeObject KubeSchema NIOCore Timing
+  Sources/APIServer/WatchCache: DequeModule KubeStorage NIOCore PlantedBugs Primitives Timing
+  Sources/APIServer/WebhookClient: Bytes HTTP KubeAccess KubeClient KubeObject KubeSchema NIOCore Primitives
+    Timing
   Sources/APIServer/WorkloadStrategies: Cron KubeObject KubePatch KubeSchema Regex TimeZones ValidationCore
   Sources/Base/Bytes: CChecksum
   Sources/Base/Failpoints:
@@ -269,13 +271,13 @@ let moduleTable = """
     KubeClient KubeObject KubeSchema KubeTypes Logging Metrics NIOCore NIOPosix PKI TLS Timing
   Sources/Kubernetes/ComponentMetrics: Metrics
   Sources/Kubernetes/ControllerRuntime: Bytes DequeModule KubeClient KubeHelpers KubeObject KubeSchema
-    KubeTypes Metrics PlantedBugs Timing
+    KubeTypes Metrics PlantedBugs Primitives Timing
   Sources/Kubernetes/Cron: KubeObject TimeZones
   Sources/Kubernetes/Fencing: Bytes KubeObject
   Sources/Kubernetes/HostNetworking: KubeObject KubeTypes
   Sources/Kubernetes/KubeCEL: CEL KubeObject Regex StringFormats TimeZones
   Sources/Kubernetes/KubeClient: Bytes ComponentConfig DequeModule FailureDetection HTTP Host KubeObject
-    KubeSchema KubeTypes NIOCore PKI TLS Timing
+    KubeSchema KubeTypes NIOCore PKI Primitives TLS Timing
   Sources/Kubernetes/KubeHelpers: KubeObject KubeSchema KubeTypes PlantedBugs
   Sources/Kubernetes/KubeObject: Bytes CLibYAML KubeSchema
   Sources/Kubernetes/KubePatch: KubeObject KubeSchema
@@ -317,15 +319,15 @@ let moduleTable = """
     Logging MachineState NIOCore NIOPosix Programs Reporting StoreAdministration Timing
   Sources/Network/ConnectionReset: NIOCore RawPackets
   Sources/Network/FailureDetection: CScheduling Host Logging NIOCore NIOPosix Sockets Timing
-  Sources/Network/HTTP: Bytes COpenSSL CZlib DequeModule HTTP2 Host NIOCore NIOPosix Sockets TLS
-  Sources/Network/HTTP2: Bytes CZlib DequeModule NIOCore NIOHTTP1 NIOPosix Sockets TLS
+  Sources/Network/HTTP: Bytes COpenSSL CZlib DequeModule HTTP2 Host NIOCore NIOPosix Primitives Sockets TLS
+  Sources/Network/HTTP2: Bytes CZlib DequeModule NIOCore NIOHTTP1 NIOPosix Primitives Sockets TLS
   Sources/Network/LoadBalancer: FailureDetection HTTP Host NIOCore NIOPosix Netlink Sockets TLS Timing
-  Sources/Network/Netlink: NIOCore NIOPosix
+  Sources/Network/Netlink: NIOCore NIOPosix Primitives
   Sources/Network/PKI: Bytes COpenSSL
   Sources/Network/ProtobufRPC: HTTP2 NIOCore SwiftProtobuf
-  Sources/Network/RawPackets:
+  Sources/Network/RawPackets: Primitives
   Sources/Network/SPDY:
-  Sources/Network/Sockets: NIOCore NIOPosix
+  Sources/Network/Sockets: NIOCore NIOPosix Primitives
   Sources/Network/TLS: COpenSSL Host Logging NIOCore NIOPosix PKI
   Sources/Node/CRI: HTTP2 NIOCore ProtobufRPC SwiftProtobuf
   Sources/Node/CSI: HTTP2 NIOCore ProtobufRPC SwiftProtobuf
@@ -390,7 +392,7 @@ let moduleTable = """
     MasterProcess Member NIOCore NIOPosix Reporting SnapshotFile SwiftProtobuf
   Sources/Store/Configuration: Bytes Host TOMLKit
   Sources/Store/EtcdAPI: SwiftProtobuf
-  Sources/Store/EtcdClient: Bytes EtcdAPI HTTP2 NIOCore NIOPosix SwiftProtobuf TLS Timing
+  Sources/Store/EtcdClient: Bytes EtcdAPI HTTP2 NIOCore NIOPosix Primitives SwiftProtobuf TLS Timing
   Sources/Store/EtcdFlags: CLibYAML Configuration Host
   Sources/Store/EtcdGateway: Configuration EtcdAPI HTTP2 NIOCore SwiftProtobuf
   Sources/Store/EtcdServer: Auth Authentication Bytes Configuration EtcdAPI EtcdGateway Failpoints HTTP2
@@ -457,7 +459,7 @@ let moduleTable = """
   Tests/APIServer/KubeAccessTests: BootstrapTokens Bytes CoreControllers KubeAccess KubeObject KubeSchema PKI
     TestSupport
   Tests/APIServer/KubeDiscoveryTests: Catalog CustomResources KubeDiscovery KubeObject KubeSchema TestSupport
-  Tests/APIServer/KubeStorageTests: EtcdAPI EtcdClient KubeStorage NIOCore NIOPosix TestSupport
+  Tests/APIServer/KubeStorageTests: EtcdAPI EtcdClient HTTP2 KubeStorage NIOCore NIOPosix TestSupport
   Tests/APIServer/MasterJoinTests: BootstrapTokens KubeObject MasterJoin
   Tests/APIServer/PodSecurityTests: Admission Catalog ComponentConfig KubeAccess KubeObject KubeSchema
     PodSecurity
@@ -545,7 +547,8 @@ let moduleTable = """
   Tests/Network/FailureDetectionTests: FailureDetection Logging NIOCore NIOPosix Sockets TestSupport
   Tests/Network/HTTP2Tests: HTTP2 NIOCore NIOEmbedded NIOPosix TestSupport
   Tests/Network/HTTPTests: HTTP NIOCore NIOPosix PKI TLS TestSupport
-  Tests/Network/LoadBalancerTests: FailureDetection HTTP LoadBalancer NIOCore NIOPosix PKI
+  Tests/Network/LoadBalancerTests: FailureDetection HTTP LoadBalancer Logging NIOCore NIOPosix PKI TLS
+    TestSupport
   Tests/Network/NetlinkTests: Netlink
   Tests/Network/PKITests: PKI
   Tests/Network/SPDYTests: SPDY
@@ -577,8 +580,8 @@ let moduleTable = """
   Tests/Node/NodeVolumesTests: CLinux HTTP2 Host KubeClient KubeObject KubeTypes Logging NIOCore NIOPosix
     NodeVolumes VolumeManager
   Tests/Node/PluginRegistrationTests: NIOCore NIOPosix PluginRegistration TestSupport
-  Tests/Node/PodEnvironmentTests: CLinux ControllerRuntime KubeObject KubeTypes Logging PodEnvironment
-    TestSupport VolumeManager
+  Tests/Node/PodEnvironmentTests: CLinux ControllerRuntime HTTP KubeClient KubeObject KubeTypes Logging
+    NIOCore NIOPosix PodEnvironment TestSupport VolumeManager
   Tests/Node/SimulatedNodesTests: ControllerRuntime InMemoryCluster KubeHelpers KubeObject KubeTypes
     SimulatedNodes
   Tests/Node/VolumeManagerTests: KubeObject KubeTypes VolumeManager

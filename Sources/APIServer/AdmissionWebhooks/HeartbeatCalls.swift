@@ -33,12 +33,15 @@ final class HeartbeatCalls: Sendable {
     }
     let timer = Task.detached {
       try await Task.sleep(for: wait.atLeast)
-      if isConnectable.load(ordering: .relaxed) { try await Task.sleep(for: wait.ifConnectable - wait.atLeast) }
+      if isConnectable.load(ordering: .relaxed) {
+        try await Task.sleep(for: wait.ifConnectable - wait.atLeast)
+      }
       let goesOn = self.patience.withLock { patience in
         patience.recordSilence(since: start)
         return patience.keepsCall(at: Clocks.uptime)
       }
-      sink.yield(.failure(WebhookError("it is silent, and a heartbeat does not wait for it", cause: .timeout)))
+      sink.yield(
+        .failure(WebhookError("it is silent, and a heartbeat does not wait for it", cause: .timeout)))
       if !goesOn { call.cancel() }
     }
     Task.detached {

@@ -105,7 +105,9 @@ final class StoreCacheWatcher: CacheWatcher {
 
   private func select(from changes: [Change]) async -> [CacheEvent] {
     let selection = subscriber.selection
-    guard let limiter, selection.readsValues, !changes.isEmpty else { return changes.compactMap(selection.event) }
+    guard let limiter, selection.readsValues, !changes.isEmpty else {
+      return changes.compactMap(selection.event)
+    }
     return await limiter.select {
       var events = changes.compactMap(selection.event)
       // A turn of the workers for each slice might not keep up with the writes.

@@ -242,7 +242,9 @@ package final class Subscriber: Sendable {
 
   /// The revision after which it reads the window next, or nil if it has anything else to do first.
   var catchUpPosition: Int64? {
-    inbox.withLock { $0.isLive || $0.isCancelled || $0.failure != nil || !$0.events.isEmpty ? nil : $0.revision }
+    inbox.withLock {
+      $0.isLive || $0.isCancelled || $0.failure != nil || !$0.events.isEmpty ? nil : $0.revision
+    }
   }
 
   var isResuming: Bool { inbox.withLock { $0.isResuming } }

@@ -39,7 +39,8 @@ package final class WebhookClients: Sendable {
   ) async throws(WebhookError) -> JSONValue {
     let (seconds, fraction) = timeout.components
     let query = "timeout=\(seconds + (fraction > 0 ? 1 : 0))s"
-    return try await call(endpoint.adding(query: query), body.encoded(), timeout, Options(limit: limit, check: check))
+    return try await call(
+      endpoint.adding(query: query), body.encoded(), timeout, Options(limit: limit, check: check))
   }
 
   package func get(
@@ -60,7 +61,9 @@ package final class WebhookClients: Sendable {
     } catch {
       let url =
         (endpoint.address.isSecure ? "https://" : "http://") + Self.authority(endpoint) + endpoint.path
-      throw WebhookError("\(body == nil ? "Get" : "Post") \(goQuoted(url)): \(Self.reason(error, options.limit))", cause: .init(error))
+      throw WebhookError(
+        "\(body == nil ? "Get" : "Post") \(goQuoted(url)): \(Self.reason(error, options.limit))",
+        cause: .init(error))
     }
     guard (200...206).contains(response.status) else { throw Self.failure(response.status, response.body) }
     if response.body.isEmpty { return .null }
@@ -87,7 +90,8 @@ package final class WebhookClients: Sendable {
     }
   }
 
-  private func followingRedirects(_ endpoint: WebhookEndpoint, _ body: [UInt8]?, _ options: Options) async throws
+  private func followingRedirects(_ endpoint: WebhookEndpoint, _ body: [UInt8]?, _ options: Options)
+    async throws
     -> Response
   {
     var (endpoint, body) = (endpoint, body)
@@ -102,7 +106,8 @@ package final class WebhookClients: Sendable {
     throw WebhookError("stopped after \(Self.maxRedirects) redirects")
   }
 
-  private func exchange(_ endpoint: WebhookEndpoint, _ body: [UInt8]?, _ options: Options) async throws -> Response
+  private func exchange(_ endpoint: WebhookEndpoint, _ body: [UInt8]?, _ options: Options) async throws
+    -> Response
   {
     let client = try pool.client(for: endpoint)
     let address = endpoint.address

@@ -59,7 +59,8 @@ struct ReplayTests {
     var limits = CacheLimits()
     limits.windowEvents = 2
     let cache = StoreCache(
-      store: store, prefix: Things.prefix, indexedField: "node", limits: limits, attributes: Things.attributes)
+      store: store, prefix: Things.prefix, indexedField: "node", limits: limits, attributes: Things.attributes
+    )
     defer { cache.stop() }
     store.put("/things/a/quiet", "x|quiet|")
     let start = try await cache.list(ListRequest(scope: Things.scope(), version: .consistent)).revision
@@ -74,7 +75,7 @@ struct ReplayTests {
     let (quiet, busy) = (CountingLimiter(hasRoom: true), CountingLimiter(hasRoom: true))
 
     #expect(try await resume("quiet", quiet)?.count == 1)
-    #expect(try await resume("busy", busy)?.count == 9)
+    #expect(try await resume("busy", busy)?.first?.text == "+/things/a/0=x|busy|@\(start + 1)")
 
     #expect(quiet.counts.withLock { $0 == (selections: 1, steps: 0) })
     #expect(busy.counts.withLock { $0.steps } == 1)

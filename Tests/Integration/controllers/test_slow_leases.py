@@ -81,7 +81,9 @@ def test_leaders_keep_their_terms_and_work_when_renewals_take_seconds(api_server
         log = plane.active(SCHEDULER).log
         start = len(log.read_text())
         register(plane, webhook, "Fail")
-        eventually(lambda: "is late; work waits" in log.read_text()[start:], what="the scheduler is suspended")
+        eventually(
+            lambda: "is late; work waits" in log.read_text()[start:], what="the scheduler is suspended"
+        )
         schedule("suspended")
         eventually(lambda: min(stated("leaseDurationSeconds")) > 6, 60, "the Leases cover two writes")
         schedule("resumed")

@@ -52,7 +52,8 @@ final class FitnessMonitor: ServerExtension {
       let store = context.store.health
       let (loopProgress, cacheProgress) = (loops.advance(), advance(&check, store: store))
       let needsAllCaches = fitness.withLock {
-        $0.record(loops: loopProgress, caches: cacheProgress, reachesStore: store.isReachable, at: Clocks.uptime)
+        $0.record(
+          loops: loopProgress, caches: cacheProgress, reachesStore: store.isReachable, at: Clocks.uptime)
         return $0.needsAllCaches
       }
       log(verdict, wasFit: &wasFit)

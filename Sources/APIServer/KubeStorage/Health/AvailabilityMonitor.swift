@@ -130,7 +130,10 @@ extension StoreHealth.ProbeResult {
     case .failure(let failure):
       // gRPC has one code for a member without a leader and for a connection that fails.
       let hasResponded = failure.status.connectionFailure == nil && failure.status.code != .deadlineExceeded
-      self = if case .refused = StoreFailure(failure) { .revision(0) } else { hasResponded ? .noLeader : .noResponse }
+      self =
+        if case .refused = StoreFailure(failure) { .revision(0) } else {
+          hasResponded ? .noLeader : .noResponse
+        }
     }
   }
 }

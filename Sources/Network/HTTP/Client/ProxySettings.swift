@@ -27,7 +27,9 @@ package struct ProxySettings: Sendable, Hashable {
     func proxy(_ name: String) -> Result<Proxy, WebError>? {
       guard let url = value(name) else { return nil }
       // The value may hold a password, so the message leaves it out.
-      guard let proxy = Proxy(url: url) else { return .failure(.connect(ConnectError(reason: "\(name) \(Proxy.urlAdvice)"))) }
+      guard let proxy = Proxy(url: url) else {
+        return .failure(.connect(ConnectError(reason: "\(name) \(Proxy.urlAdvice)")))
+      }
       return .success(proxy)
     }
     secure = proxy("HTTPS_PROXY")

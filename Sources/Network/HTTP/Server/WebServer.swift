@@ -90,7 +90,9 @@ package struct WebServer: Sendable {
       }
       .bind(host: host, port: port)
       .flatMapErrorThrowing { throw BindError($0, host: host, port: port) }.get()
-    guard let address = socket.localAddress else { throw WebError.connect(ConnectError(reason: "the socket has no address")) }
+    guard let address = socket.localAddress else {
+      throw WebError.connect(ConnectError(reason: "the socket has no address"))
+    }
     return WebServer(socket: socket, connections: connections, address: address)
   }
 

@@ -26,7 +26,7 @@ final class Login {
     self.credentials = credentials
   }
 
-  /// Returns whether the pending has to wait for a token. It is then dispatched again.
+  /// Returns whether the call has to wait for a token. It is then dispatched again.
   func holds(_ pending: any PendingCall, of client: LoopClient) -> Bool {
     if case .known = state { return false }
     if Self.isAuthenticate(pending) { return false }

@@ -293,7 +293,8 @@ package final class LoopClient {
       options.connect(to: endpoint, on: eventLoop, extraHandshakeTime: extraTime).assumeIsolated()
         .whenComplete { result in
           let elapsed = eventLoop.now - start
-          extraTimes[endpoint] = elapsed < options.connectTimeout ? nil : TimeAmount(backoff.delay(after: Duration(elapsed)))
+          extraTimes[endpoint] =
+            elapsed < options.connectTimeout ? nil : TimeAmount(backoff.delay(after: Duration(elapsed)))
           switch result {
           case .success(let connection): completion(.success(connection))
           case .failure(let error):

@@ -70,7 +70,9 @@ final class UnaryCall: PendingCall, CallReceiver, DeadlineHolder, MovableCall {
     if status.code == .ok, let response {
       finish(.success(response))
     } else if status.code == .ok {
-      failed(CallFailure(GRPCStatus(.internalError, "the response has no message"), isSurelyUndone: false), at: endpoint)
+      failed(
+        CallFailure(GRPCStatus(.internalError, "the response has no message"), isSurelyUndone: false),
+        at: endpoint)
     } else {
       failed(CallFailure(status, isSurelyUndone: RetryPolicy.isSurelyUndone(status)), at: endpoint)
     }

@@ -79,7 +79,9 @@ import Testing
     #expect(avoidsNone(states) && states.allSatisfy { $0.isReachable && $0.outage == nil })
   }
 
-  @Test(arguments: [([0, 0, 0], false), ([0, 0, 9], false), ([1, 1, 1], true), ([0, 0, 1], true)] as [([Int64], Bool)])
+  @Test(
+    arguments: [([0, 0, 0], false), ([0, 0, 9], false), ([1, 1, 1], true), ([0, 0, 1], true)]
+      as [([Int64], Bool)])
   mutating func `a store is slow while a member that is in use is late`(delays: [Int64], isSlow: Bool) {
     self.delays = delays
     run(10)
