@@ -35,12 +35,14 @@ let unoptimized: Set<String> = [
   "CommandSupport",
   "ComponentConfig", "ComponentSupport", "Configuration", "Console", "CredentialProviders", "Dashboard",
   "DeviceAllocation", "DevicePlugins", "Doctor", "EtcdFlags", "Images", "JoinTokens", "KubeCommands",
-  "KubeletHost", "LocalCluster", "LocalNodes", "MachineAdoption", "MachineBackup", "MachineCertificates",
+  "KubeletHost", "LocalCluster", "LocalMasters", "LocalNodes", "MachineAdoption", "MachineBackup",
+  "MachineCertificates",
   "MachineCommands", "MachineFailover", "MachineIdentity", "MachineReset", "MachineService", "MachineSetup",
   "MachineState", "MachineUpgrade", "MasterJoin", "NodeCommands", "NodeCredentials",
   "NodeSupervisor", "NodeVolumes", "PluginRegistration", "Reporting", "ScrapeTargets", "SimulateCommands",
-  "SimulationRunner", "StoreAdministration", "StoreCertificates", "StoreCommands", "Supervision", "Top",
-  "tern", "tern-store",
+  "SimulationRunner", "StoreAdministration", "StoreCertificates", "StoreCommands", "StoreSimulateCommands",
+  "Supervision", "Top",
+  "tern", "tern-masters", "tern-store",
 ]
 
 func swiftSettings(of name: String) -> [SwiftSetting] {
@@ -223,10 +225,10 @@ let moduleTable = """
     BatchControllers BootstrapTokens CloudController ClusterControl CommandSupport ComponentHost
     ComponentSupport Configuration ControllerRuntime ControllerSet CoreControllers Dashboard EtcdClient
     ExternalAccess FailureDetection FloatingAddress Host HostNetworking Images JoinTokens KubeAccess
-    KubeClient KubeObject LoadBalancer LocalCluster LocalNodes Logging MachineCertificates MachineFailover
-    MachineState NIOCore NIOPosix NetworkControllers NodeControllers NodeSupervisor PKI PolicyControllers
-    Reporting Scheduler StorageControllers StoreAdministration StoreCertificates StoreCommands TLS TimeZones
-    Top WorkloadControllers
+    KubeClient KubeObject LoadBalancer LocalCluster LocalMasters LocalNodes Logging MachineCertificates
+    MachineFailover MachineState NIOCore NIOPosix NetworkControllers NodeControllers NodeSupervisor PKI
+    PolicyControllers Primitives Reporting Scheduler StorageControllers StoreAdministration StoreCertificates
+    StoreCommands TLS TimeZones Top WorkloadControllers
   Sources/Commands/MachineCommands: ArgumentParser BootstrapTokens CBuildInfo CloudController CommandSupport
     ComponentSupport Configuration Doctor Host HostNetworking KubeClient KubeObject Logging MachineAdoption
     MachineBackup MachineIdentity MachineReset MachineService MachineSetup MachineState MachineUpgrade
@@ -236,13 +238,17 @@ let moduleTable = """
     KubeSchema KubeTypes KubeletHost Logging MachineIdentity NetworkPolicies NodeCredentials NodeNetwork
     NodeSupervisor SimulatedNodes ValidationCore WorkloadStrategies
   Sources/Commands/SimulateCommands: ArgumentParser ClusterSimulator CommandSupport Host SimulationRunner
-    StoreCommands
-  Sources/Commands/StoreCommands: ArgumentParser Backup Checkers ClusterControl CommandSupport Configuration
-    EtcdClient EtcdFlags FailoverTest Host LoadGenerator Logging MasterProcess NIOCore PlantedBugs
-    SimulationRunner StoreAdministration StoreCertificates StoreSimulator
+    StoreSimulateCommands
+  Sources/Commands/StoreCommands: ArgumentParser Backup ClusterControl CommandSupport Configuration EtcdClient
+    EtcdFlags FailoverTest Host LoadGenerator Logging MasterProcess NIOCore StoreAdministration
+    StoreCertificates
+  Sources/Commands/StoreSimulateCommands: ArgumentParser Checkers CommandSupport Host PlantedBugs
+    SimulationRunner StoreCommands StoreSimulator
   Sources/Commands/tern: ArgumentParser CBuildInfo CommandSupport KubeCommands MachineCommands NodeCommands
-    SimulateCommands StoreCommands
-  Sources/Commands/tern-store: ArgumentParser CBuildInfo CommandSupport StoreCommands
+    SimulateCommands StoreCommands StoreSimulateCommands
+  Sources/Commands/tern-masters: ArgumentParser CBuildInfo CommandSupport Configuration Host LocalMasters
+    StoreCommands
+  Sources/Commands/tern-store: ArgumentParser CBuildInfo CommandSupport StoreCommands StoreSimulateCommands
   Sources/Controllers/BatchControllers: ControllerRuntime Cron KubeClient KubeHelpers KubeObject KubeSchema
     KubeTypes PlantedBugs TimeZones Timing
   Sources/Controllers/CloudController: Bytes ControllerRuntime HostNetworking KubeClient KubeObject KubeTypes
@@ -390,7 +396,7 @@ let moduleTable = """
   Sources/Store/Authentication: Auth Bytes CCrypt PKI SwiftProtobuf
   Sources/Store/Backup: Auth Bytes Configuration EtcdAPI EtcdClient EtcdSnapshot HTTP2 Host Keyspace
     MasterProcess Member NIOCore NIOPosix Reporting SnapshotFile SwiftProtobuf
-  Sources/Store/Configuration: Bytes Host TOMLKit
+  Sources/Store/Configuration: Bytes Host Primitives TOMLKit
   Sources/Store/EtcdAPI: SwiftProtobuf
   Sources/Store/EtcdClient: Bytes EtcdAPI HTTP2 NIOCore NIOPosix Primitives SwiftProtobuf TLS Timing
   Sources/Store/EtcdFlags: CLibYAML Configuration Host
@@ -417,7 +423,7 @@ let moduleTable = """
   Sources/Store/WriteAheadLog: Bytes Failpoints Host PlantedBugs Primitives Raft
   Sources/Tools/APILoadGenerator: DequeModule HTTP Histogram Host KubeClient KubeObject KubeSchema NIOCore
     NIOPosix
-  Sources/Tools/ClusterControl: Configuration Host Reporting
+  Sources/Tools/ClusterControl: Configuration Host Primitives Reporting
   Sources/Tools/Console: Host
   Sources/Tools/Dashboard: CDashboardPage COpenSSL ClusterControl ComponentHost Configuration EtcdClient HTTP
     Host KubeClient KubeMonitor LoadGenerator Logging MachineFailover NIOCore NIOPosix PKI Reporting
@@ -425,18 +431,20 @@ let moduleTable = """
   Sources/Tools/FailoverTest: ClusterControl Configuration EtcdAPI EtcdClient HTTP2 Host NIOCore NIOPosix
     Reporting StoreAdministration SwiftProtobuf
   Sources/Tools/KubeMonitor: ComponentHost ControllerRuntime KubeClient KubeHelpers KubeObject KubeTypes
-    NIOCore
+    NIOCore Primitives
   Sources/Tools/LoadGenerator: Bytes EtcdAPI EtcdClient HTTP2 Histogram Host NIOCore NIOPosix Reporting
     SwiftProtobuf
-  Sources/Tools/LocalCluster: APICredentials ClusterControl ClusterRoles ComponentHost Configuration Console
-    EtcdClient HTTP Host KubeClient KubeMonitor KubeObject LocalNodes MachineState NIOCore NIOPosix
-    NodeSupervisor PKI ScrapeTargets StoreAdministration StoreCertificates TLS Timing
+  Sources/Tools/LocalCluster: APICredentials ClusterControl ClusterRoles ComponentHost Configuration
+    EtcdClient HTTP Host KubeClient KubeMonitor KubeObject LocalMasters LocalNodes MachineState NIOCore
+    NIOPosix NodeSupervisor PKI ScrapeTargets StoreAdministration TLS
+  Sources/Tools/LocalMasters: ClusterControl Configuration Console HTTP Host NIOCore NIOPosix PKI
+    StoreCertificates Supervision TLS Timing
   Sources/Tools/LocalNodes: CLinux Configuration Host Images KubeObject Logging Netlink PKI Primitives
     Supervision
   Sources/Tools/MachineFailover: APICredentials ClusterControl ComponentHost Configuration ControllerRuntime
     EtcdAPI EtcdClient FailoverTest HTTP Host Images KubeClient KubeObject KubeSchema KubeTypes LocalNodes
     NIOCore NIOPosix Reporting SwiftProtobuf Timing
-  Sources/Tools/StoreMonitor: Bytes EtcdAPI EtcdClient HTTP2 Host Monitoring NIOCore SwiftProtobuf
+  Sources/Tools/StoreMonitor: Bytes EtcdAPI EtcdClient HTTP2 Host Monitoring NIOCore Sockets SwiftProtobuf
   Sources/Tools/Top: Console EtcdClient Host Reporting StoreMonitor
   Tests/APIServer/APICredentialsTests: APICredentials Bytes Host PKI TLS
   Tests/APIServer/APIServerTests: APIServer EtcdClient FailureDetection HTTP KubeAccess KubeObject KubeSchema
@@ -629,6 +637,7 @@ let moduleTable = """
   Tests/Tools/LoadGeneratorTests: EtcdClient HTTP2 LoadGenerator NIOCore
   Tests/Tools/LocalClusterTests: APICredentials ClusterControl ClusterRoles ComponentHost Configuration
     KubeObject LocalCluster LocalNodes
+  Tests/Tools/LocalMastersTests: ClusterControl Configuration LocalMasters
   Tests/Tools/LocalNodesTests: Configuration Host KubeObject LocalNodes
   Tests/Tools/MachineFailoverTests: MachineFailover Reporting
   Tests/Tools/StoreMonitorTests: Monitoring StoreMonitor
@@ -678,6 +687,7 @@ let package = Package(
   name: "tern",
   products: [
     .executable(name: "tern", targets: ["tern"]),
+    .executable(name: "tern-masters", targets: ["tern-masters"]),
     .executable(name: "tern-store", targets: ["tern-store"]),
   ],
   // The versions that are tested.

@@ -185,16 +185,9 @@ class ObservedCluster:
         self.up.masters.close()
 
     def start(self) -> None:
-        """`tern up` gives up after a minute, which thousands of nodes can take. The next start has them."""
-        for _ in range(3):
-            done = self.up.run(self.up.masters.binary, "up", "--detach", "--dashboard=off")
-            if done.returncode == 0:
-                return
-            print(output := done.stdout + done.stderr, file=sys.stderr, flush=True)
-            if "did not become ready" not in output:
-                break
-            self.up.run(self.up.masters.binary, "down")
-        raise RuntimeError("`tern up` has failed; see above")
+        done = self.up.run(self.up.masters.binary, "up", "--detach", "--dashboard=off")
+        if done.returncode != 0:
+            raise RuntimeError(f"`tern up` has failed:\n{done.stdout}{done.stderr}")
 
     def grow(self, nodes: int) -> None:
         """Adds nodes that renew their Leases every 10 s, as upstream's kubelet does."""

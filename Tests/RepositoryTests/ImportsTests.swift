@@ -48,20 +48,40 @@ import Testing
 
   /// The fault builds compile this executable alone, which keeps CI short.
   @Test func `the store-only executable compiles nothing of Kubernetes`() throws {
-    let groups = try Repository.groupsByModule()
-    var reached: Set = ["tern-store"]
-    var unread = ["tern-store"]
+    let reached = try Self.modules(of: "tern-store")
 
+    #expect(reached["Raft"] != nil)
+    #expect(reached.filter { Self.kubernetes.contains($0.value) } == [:])
+  }
+
+  /// A newcomer waits for this executable.
+  @Test func `the quick start compiles nothing of Kubernetes, no simulator, and little of the network`()
+    throws
+  {
+    let reached = try Self.modules(of: "tern-masters")
+
+    #expect(reached["Raft"] != nil && reached["LocalMasters"] != nil)
+    #expect(reached.filter { (Self.kubernetes + ["Simulation"]).contains($0.value) } == [:])
+    let network: Set = [
+      "COpenSSL", "CZlib", "Certificates", "FailureDetection", "HTTP", "HTTP2", "PKI", "Sockets", "TLS",
+    ]
+    #expect(reached.filter { $0.value == "Network" && !network.contains($0.key) } == [:])
+  }
+
+  private static let kubernetes = ["Kubernetes", "APIServer", "Controllers", "Node", "Machine"]
+
+  /// Our modules that an executable is built from, each with its group.
+  private static func modules(of executable: String) throws -> [String: String] {
+    let groups = try Repository.groupsByModule()
+    var reached: Set = [executable]
+    var unread = [executable]
     while let module = unread.popLast() {
       // A C module has no Swift files.
       let files = try? Repository.swiftFiles(under: "Sources/\(try #require(groups[module]))/\(module)")
       let imports = (files ?? []).flatMap(\.imports).filter { groups[$0] != nil }
       unread += imports.filter { reached.insert($0).inserted }
     }
-
-    #expect(reached.contains("Raft"))
-    let others = ["Kubernetes", "APIServer", "Controllers", "Node", "Machine"]
-    #expect(reached.filter { others.contains(groups[$0] ?? "") } == [])
+    return groups.filter { reached.contains($0.key) }
   }
 
   @Test func `the registry can run in memory, without a network`() throws {

@@ -11,7 +11,7 @@ extension RootCommand {
       0    success, or graceful shutdown on request
       1    failure; see standard error (`status`: no quorum)
       64   invalid command line
-      74   a file could not be read (`check`, `snapshot`, `certs`)
+      74   a file could not be read, or this user may not reach the store
       75   data directory in use, or cluster already running
       78   invalid configuration; standard error names the file, line and key
       130  forced exit after a second Ctrl-C (143 after a second SIGTERM)
@@ -25,6 +25,7 @@ extension RootCommand {
   {
     do {
       if try await first() { return }
+      try UnknownSubcommand.check(arguments ?? Array(CommandLine.arguments.dropFirst()), of: self)
       let command = try await asyncParseAsRoot(arguments)
       if var command = command as? any AsyncParsableCommand {
         try await command.run()

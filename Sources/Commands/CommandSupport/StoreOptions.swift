@@ -70,6 +70,7 @@ package struct StoreOptions: ParsableArguments {
   }
 
   private func access(to endpoints: [Endpoint], files configured: ClientTLSFiles?) throws -> StoreAccess {
+    try StoreFilterProbe.check(endpoints)
     let files = TLSFiles(
       certificate: cert ?? configured?.certificateFile, key: key ?? configured?.keyFile,
       ca: cacert ?? configured?.caFile)

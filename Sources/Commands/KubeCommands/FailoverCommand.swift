@@ -1,4 +1,5 @@
 import ArgumentParser
+import ClusterControl
 import CommandSupport
 import Glibc
 import Host
@@ -52,6 +53,8 @@ struct FailoverCommand: AsyncParsableCommand {
     Signals.ignoreBrokenPipes()
     Signals.watch(Signals.pipe([SIGTERM, SIGINT, SIGHUP])) { _ in interruption.request() }
     let selection = arguments.cluster.selection
+    // A partition, which needs root, starts no server.
+    if geteuid() == 0, arguments.mode != .partition { try DataOwnership(selection).checkCanStartServers() }
     let settings = MachineRun.Settings(
       fault: MachineFault(rawValue: arguments.mode.rawValue), rounds: arguments.rounds,
       takesTurns: victim == .each)

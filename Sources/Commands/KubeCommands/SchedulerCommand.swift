@@ -34,7 +34,7 @@ struct SchedulerCommand: AsyncParsableCommand {
       name: "kube-scheduler", connection: connection.completed(by: configuration.clientConnection),
       election: election.completed(by: configuration.leaderElection), serving: serving, defaultPort: 10259)
     let scheduler = Scheduler(configuration: configuration, seed: ComponentProcess.seed) {
-      .nanoseconds(Clocks.monotonicNanoseconds())
+      Clocks.uptime
     }
     try await process.run(scheduler)
   }

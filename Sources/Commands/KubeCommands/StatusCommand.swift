@@ -1,10 +1,9 @@
 import ArgumentParser
 import CommandSupport
-import EtcdClient
 import LocalCluster
 import MachineState
-import NIOCore
 import StoreAdministration
+import StoreCommands
 
 struct StatusCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
@@ -18,34 +17,16 @@ struct StatusCommand: AsyncParsableCommand {
 
       On a master of `tern init` or `tern join`, it shows that cluster unless ./cluster.conf exists. That needs root.
 
-      Exits with 0 if a majority of the members responds and agrees on a leader, and with 1 if there is no \
-      quorum.
-
-      \(DurationArgument.help)
+      \(StatusArguments.exitHelp)
       """)
 
-  @OptionGroup var target: TargetOptions
-
-  @Option(help: ArgumentHelp("Timeout for each request to a member or an API server.", valueName: "duration"))
-  var timeout: DurationArgument = 2
-
-  @Option(help: ArgumentHelp("Output format. JSON is one object on standard output.", valueName: "format"))
-  var output = OutputFormat.text
-
-  func validate() throws {
-    guard timeout.seconds > 0, timeout.seconds < 1e6 else {
-      throw ValidationError("--timeout must be greater than 0 and less than 1000000")
-    }
-    if let endpoints = target.endpoints {
-      do { _ = try Endpoint.list(parsing: endpoints) } catch { throw ValidationError(error.description) }
-    }
-  }
+  @OptionGroup var arguments: StatusArguments
 
   func run() async throws {
-    let timeout = TimeAmount.nanoseconds(Int64(timeout.seconds * 1e9))
+    let (target, timeout) = (arguments.target, arguments.requestTimeout)
     let report: StatusReport
     if target.endpoints != nil {
-      report = StatusReport(await ClusterSurvey.take(try target.access(), timeout: timeout))
+      report = try await arguments.reportOfStore()
     } else if target.cluster.meansThisMachine {
       report = try await ClusterStatus.report(
         ofMaster: MachineLayout(), store: target.access(), timeout: timeout)
@@ -53,7 +34,6 @@ struct StatusCommand: AsyncParsableCommand {
       report = try await ClusterStatus.report(
         of: target.selection, store: target.localAccess(), timeout: timeout)
     }
-    try output.print(report, text: report.text())
-    guard report.hasQuorum else { throw ExitCode.failure }
+    try arguments.finish(with: report)
   }
 }

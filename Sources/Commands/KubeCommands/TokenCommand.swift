@@ -65,7 +65,7 @@ struct TokenCommand: AsyncParsableCommand {
         defer { client.close() }
         return try await body(client, config)
       } catch {
-        throw CommandFailure((error as? APIStatus)?.message ?? "\(error)")
+        throw CommandFailure(error.explanation)
       }
     }
 

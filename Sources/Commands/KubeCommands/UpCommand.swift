@@ -1,8 +1,10 @@
 import ArgumentParser
 import ClusterControl
 import CommandSupport
+import Configuration
 import Host
 import LocalCluster
+import LocalMasters
 
 struct UpCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
@@ -18,28 +20,13 @@ struct UpCommand: ParsableCommand {
       own containerd. This machine gets routes to their pods and Services. `kill -9 $(cat \
       data/node-1/tern.pid)` cuts a node's power.
 
-      On a terminal it shows the leader, terms, indexes, write rate and lag, and has keys to kill, pause and \
-      restart each server. Otherwise it prints a line for each event. Ctrl-C or q stops all servers \
-      gracefully. Each server logs to tern.log in its directory.
+      \(UpArguments.liveViewHelp)
 
       It also starts a dashboard, a web page with the same controls and a write load, and prints its address. \
       `tern status` shows the address again.
-
-      If some servers of the cluster are running already, it starts only the others. If all are running, it \
-      exits with 75, unless --restart is given.
       """)
 
-  @OptionGroup var cluster: ClusterOptions
-
-  @Flag(help: "Return when the cluster is ready, and leave it running until `tern down`.")
-  var detach = false
-
-  @Flag(
-    help: """
-      Start servers again whenever they exit. With --detach, a background process does so until `tern down`, \
-      and logs to up.log in the data directory. A killed node stays down until its pods have been replaced.
-      """)
-  var restart = false
+  @OptionGroup var arguments: UpArguments
 
   @Option(
     help: ArgumentHelp(
@@ -53,6 +40,10 @@ struct UpCommand: ParsableCommand {
       throw ValidationError("--dashboard: expected host:port or off, not '\(dashboard)'")
     }
     if let warning = address.flatMap(DashboardAddress.warning) { StandardError.print(warning) }
-    try ClusterStartup.run(cluster.selection, detach: detach, restart: restart, dashboard: address)
+    let startup = ClusterStartup(
+      arguments.cluster.selection, detach: arguments.detach, restart: arguments.restart, dashboard: address)
+    try startup.run(ownArguments: ["--dashboard", address?.description ?? "off"]) {
+      try KubernetesLayer($0, dataDirectory: $1)
+    }
   }
 }

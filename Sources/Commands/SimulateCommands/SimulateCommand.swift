@@ -3,7 +3,7 @@ import ClusterSimulator
 import CommandSupport
 import Host
 import SimulationRunner
-import StoreCommands
+import StoreSimulateCommands
 
 /// `tern simulate`: the store's simulation, or with `--cluster` that of the controllers and the kubelets.
 package struct SimulateCommand: AsyncParsableCommand {

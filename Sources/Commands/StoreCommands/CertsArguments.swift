@@ -1,4 +1,5 @@
 package import ArgumentParser
+import ClusterControl
 package import CommandSupport
 import Configuration
 import Host
@@ -82,6 +83,7 @@ package struct CertsArguments: ParsableArguments {
   package func runForDirectory(rotateCa: CertificateIssuer.RotationStep?) throws {
     let cluster = try ClusterSelection(file: config, dataDirectory: nil).load()
     let path = directory.map { HomeDirectory.expand($0) ?? $0 } ?? cluster.tls.certificateDirectory ?? "certs"
+    try DataOwnership.checkIsNotOwnersSudo(DataOwnership(directory: path))
     var options = CertificateIssuer.Options()
     options.extraHosts = san
     options.users = user
@@ -99,9 +101,12 @@ package struct CertsArguments: ParsableArguments {
     _ rotateCa: CertificateIssuer.RotationStep?, _ cluster: ClusterConfiguration, _ path: String
   ) -> String {
     switch rotateCa {
-    case .trust: return "\n\nCopy ca.crt to all members and clients, then run `tern certs --rotate-ca issue`."
+    case .trust:
+      return
+        "\n\nCopy ca.crt to all members and clients, then run \(ProgramName.quoting("certs --rotate-ca issue"))."
     case .issue:
-      return "\n\nCopy the certificates to all members and clients, then run `tern certs --rotate-ca finish`."
+      return
+        "\n\nCopy the certificates to all members and clients, then run \(ProgramName.quoting("certs --rotate-ca finish"))."
     case .finish: return "\n\nCopy ca.crt to all members and clients."
     case nil: break
     }

@@ -8,7 +8,7 @@ import Host
 package struct FailoverArguments: ParsableArguments {
   package static let abstract = "Kill the leader repeatedly while clients write, and measure write downtime."
   package static let discussion = """
-    The cluster must be running on this machine (`tern up --detach`). Six clients that know all members \
+    The cluster must be running on this machine (\(ProgramName.quoting("up --detach"))). Six clients that know all members \
     write continuously. Each round kills (SIGKILL), freezes (SIGSTOP) or terminates (SIGTERM) the leader, \
     waits for a new leader and the first successful write, and then restores the old leader. At the end \
     every acknowledged write is verified.

@@ -1,4 +1,5 @@
 import ArgumentParser
+import ClusterControl
 import CommandSupport
 import Configuration
 import Logging
@@ -38,6 +39,7 @@ struct MasterCommand: AsyncParsableCommand {
   var logName: String?
 
   func run() async throws {
+    try DataOwnership.checkIsNotOwnersSudo(DataOwnership(cluster.selection))
     try await Master.run(
       name: name, cluster: cluster.selection, version: TernVersion.current, forcesNewCluster: forceNewCluster
     ) { defaults in

@@ -129,6 +129,7 @@ struct SnapshotRestoreCommand: ParsableCommand {
   }
 
   func run() throws {
+    if !isForEtcdFlags { try DataOwnership.checkIsNotOwnersSudo(DataOwnership(cluster.selection)) }
     var restore =
       try isForEtcdFlags
       ? restoreForEtcdFlags() : SnapshotRestore(path: file, cluster: cluster.selection, member: name)

@@ -1,6 +1,6 @@
 package import ArgumentParser
 
-/// The subcommands that do not depend on Kubernetes.
+/// The subcommands that do not depend on Kubernetes, nor on a simulator.
 package enum StoreCommand {
   package static let master: any ParsableCommand.Type = MasterCommand.self
   package static let member: any ParsableCommand.Type = MemberCommand.self
@@ -9,9 +9,8 @@ package enum StoreCommand {
   package static let failover: any ParsableCommand.Type = FailoverCommand.self
   package static let bench: any ParsableCommand.Type = BenchCommand.self
   package static let certs: any ParsableCommand.Type = CertsCommand.self
-  package static let check: any ParsableCommand.Type = CheckCommand.self
+  package static let checkData: any ParsableCommand.Type = CheckDataCommand.self
   package static let snapshot: any ParsableCommand.Type = SnapshotCommand.self
-  package static let simulate: any ParsableCommand.Type = SimulateCommand.self
 
   /// Runs `tern etcd` if the command line asks for it, and returns whether it did.
   package static func runEtcd(commit: String) async throws -> Bool {

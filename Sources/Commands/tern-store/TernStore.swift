@@ -2,6 +2,7 @@ import ArgumentParser
 import CBuildInfo
 import CommandSupport
 import StoreCommands
+import StoreSimulateCommands
 
 /// The store without Kubernetes. Builds with failpoints, planted bugs or sanitizers use it, because it
 /// compiles much faster than `tern`.
@@ -18,8 +19,8 @@ struct TernStore: RootCommand {
     version: TernVersion.text(commit: String(cString: tern_build_commit())),
     subcommands: [
       StoreCommand.master, StoreCommand.etcd, StoreCommand.down, StoreCommand.failover, StoreCommand.bench,
-      StoreCommand.member, StoreCommand.certs, StoreCommand.snapshot, StoreCommand.check,
-      StoreCommand.simulate,
+      StoreCommand.member, StoreCommand.certs, StoreCommand.snapshot, StoreSimulateCommand.check,
+      StoreSimulateCommand.simulate,
     ])
 
   static func main() async {

@@ -6,6 +6,7 @@ import MachineCommands
 import NodeCommands
 import SimulateCommands
 import StoreCommands
+import StoreSimulateCommands
 
 /// The executable that is shipped. Every role of Tern is one of its subcommands.
 @main
@@ -14,24 +15,44 @@ struct Tern: RootCommand {
     commandName: "tern",
     abstract: "A highly available Kubernetes control plane on a replicated store with the etcd v3 API.",
     discussion: """
-      Start with `tern up`, which runs three masters and two API servers on this machine with a live view.
+      Start with `tern up`, which runs three masters and two API servers on this machine with a live view. \
+      For a cluster of several machines, run `tern init` on the first and `tern join` on the others.
 
       \(exitCodesHelp)
       """,
     version: TernVersion.text(commit: String(cString: tern_build_commit())),
-    subcommands: MachineCommands.all + [
-      StoreCommand.master, StoreCommand.etcd, KubeCommand.up, KubeCommand.down, KubeCommand.status,
-      KubeCommand.dashboard, KubeCommand.top, KubeCommand.image,
-      KubeCommand.nodeMachine, KubeCommand.failover,
-      KubeCommand.apiServer, KubeCommand.scheduler, KubeCommand.controllerManager, NodeSubcommand.node,
-      NodeSubcommand.kubelet,
-      NodeSubcommand.proxy,
-      NodeSubcommand.nodeNetwork, NodeSubcommand.dns, KubeCommand.cloudControllerManager,
-      KubeCommand.token, KubeCommand.credentials, KubeCommand.balance, StoreCommand.bench,
-      KubeCommand.benchAPI,
-      KubeCommand.benchScheduler,
-      StoreCommand.member, KubeCommand.certs, StoreCommand.snapshot, StoreCommand.check,
-      SimulateCommand.self,
+    groupedSubcommands: [
+      CommandGroup(
+        name: "Local cluster", subcommands: [KubeCommand.up, KubeCommand.down, KubeCommand.nodeMachine]),
+      CommandGroup(
+        name: "Machine",
+        subcommands: MachineCommands.all + [KubeCommand.token, KubeCommand.certs, KubeCommand.image]),
+      CommandGroup(
+        name: "Monitoring", subcommands: [KubeCommand.status, KubeCommand.top, KubeCommand.dashboard]),
+      CommandGroup(
+        name: "Store",
+        subcommands: [
+          StoreCommand.master, StoreCommand.etcd, StoreCommand.member, StoreCommand.snapshot,
+          StoreSimulateCommand.check,
+        ]),
+      CommandGroup(
+        name: "Control plane",
+        subcommands: [
+          KubeCommand.apiServer, KubeCommand.scheduler, KubeCommand.controllerManager,
+          KubeCommand.cloudControllerManager, KubeCommand.balance, KubeCommand.credentials,
+        ]),
+      CommandGroup(
+        name: "Node",
+        subcommands: [
+          NodeSubcommand.node, NodeSubcommand.kubelet, NodeSubcommand.proxy, NodeSubcommand.nodeNetwork,
+          NodeSubcommand.dns,
+        ]),
+      CommandGroup(
+        name: "Test and benchmark",
+        subcommands: [
+          KubeCommand.failover, StoreCommand.bench, KubeCommand.benchAPI, KubeCommand.benchScheduler,
+          SimulateCommand.self,
+        ]),
     ])
 
   static func main() async {

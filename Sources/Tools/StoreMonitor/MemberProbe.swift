@@ -5,6 +5,7 @@ import HTTP2
 import Host
 import Monitoring
 import NIOCore
+import Sockets
 import SwiftProtobuf
 
 /// Asks one endpoint for its samples, one at a time, over a connection that it keeps.
@@ -153,7 +154,7 @@ actor MemberProbe {
   static func problem(_ failure: CallFailure) -> Problem {
     let status = failure.status
     // The socket layer's text is long, and this is the usual case of a dead member.
-    if status.message.contains("Connection refused") { return Problem(text: "connection refused") }
+    if status.connectionFailure == .refused { return Problem(text: "connection refused") }
     if status.message == "etcdserver: user name is empty" {
       return Problem(text: "authentication is enabled; pass --user or a client certificate")
     }

@@ -41,6 +41,20 @@ def test_only_root_and_the_invoking_user_reach_the_store(real_cluster, host, por
     assert admitted == [0, INVOKING_USER]
 
 
+@pytest.mark.parametrize(
+    "command", ["status", "top --once", "member list", "snapshot save no.db", "bench put"]
+)
+def test_a_stranger_is_told_that_the_store_is_closed_and_not_that_it_is_down(real_cluster, command):
+    # By a descriptor, since the user may have no way to the binary's directory.
+    identity = f"setpriv --reuid={STRANGER} --regid={STRANGER} --clear-groups"
+    script = f'exec {identity} /proc/self/fd/9 {command} --endpoints=127.0.0.1:{CLIENT} 9<"$0"'
+
+    done = real_cluster.run("sh", "-c", script, real_cluster.binary)
+
+    assert (done.returncode, done.stdout) == (74, "")
+    assert f"user {STRANGER} may not connect" in done.stderr
+
+
 def test_only_the_invoking_user_reads_the_kubeconfig(real_cluster):
     real_cluster.directory.chmod(0o711)
 

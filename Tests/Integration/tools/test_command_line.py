@@ -201,6 +201,20 @@ def test_an_unknown_member_and_a_missing_file(here):
     assert tern(here, "master").returncode == 64
 
 
+@pytest.mark.parametrize(("words", "meant"), [
+    ("stauts", "status"), ("jion --help", "join"), ("help bakcup", "backup"), ("snapshot resotre", "restore"),
+    ("controller", "controller-manager"), ("frobnicate", None)])
+def test_a_misspelt_subcommand_gets_the_nearest(here, words, meant):
+    done = tern(here, *words.split())
+    assert done.returncode == 64 and "has no subcommand" in done.stderr
+    assert re.findall(r"Did you mean '(.*)'", done.stderr) == ([meant] if meant else [])
+
+
+def test_the_help_groups_the_subcommands(here):
+    groups = dict(re.findall(r"^([A-Z ]+) SUBCOMMANDS:\n((?:  .*\n)+)", tern(here, "--help").stdout, re.M))
+    assert "\n  down " in groups["LOCAL CLUSTER"] and "\n  join " in groups["MACHINE"]
+
+
 def test_a_port_in_use_is_told_with_the_log(here):
     with socket.socket() as taken:
         taken.bind(("127.0.0.1", here.members[1].client))

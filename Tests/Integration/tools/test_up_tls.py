@@ -74,6 +74,13 @@ def test_status_and_snapshots_use_the_configured_files(secured):
     assert json.loads(succeeds(secured, "snapshot", "save", "backup.db", "--output", "json"))["revision"] > 1
 
 
+@pytest.mark.parametrize("flags", [[], ["--cacert", "certs/ca.crt"]])
+def test_status_does_not_call_a_refusal_a_lost_quorum(secured, flags):
+    done = tern(secured, "status", "--timeout=30", "--endpoints", secured.endpoints, *flags)
+
+    assert done.returncode == 1 and "QUORUM UNKNOWN" in done.stdout and "restart" not in done.stdout
+
+
 @pytest.mark.parametrize("workload", ["put", "watch"])
 def test_bench_logs_in(secured, workload):
     load = ["--total", "20", "--warmup", "0s", "--watchers", "2", "--output", "json"]

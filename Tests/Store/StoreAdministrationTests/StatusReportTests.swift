@@ -50,6 +50,15 @@ struct StatusReportTests {
     #expect(text.contains("99 of 100 nodes ready, with 200 pods"))
   }
 
+  @Test("given members that refuse the user, then the quorum is lost only if it would be with them too")
+  func refusals() {
+    var refusing = unreachable
+    refusing.response = .failure(CallFailure(GRPCStatus(.permissionDenied, "denied"), isSurelyUndone: true))
+
+    #expect(report(refusing, refusing, unreachable).text().contains("QUORUM UNKNOWN"))
+    #expect(report(refusing, unreachable, unreachable).text().contains("NO QUORUM"))
+  }
+
   @Test("given different terms, no leader, or agreement only with a learner, then there is no quorum")
   func noQuorum() {
     #expect(!report(member(1, leader: 1), member(2, leader: 1, term: 1), unreachable).hasQuorum)

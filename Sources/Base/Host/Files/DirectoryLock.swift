@@ -25,7 +25,7 @@ package final class DirectoryLock: Sendable {
       let who = holder.map { "process \($0)" } ?? "another process"
       throw CommandFailure(
         "\(directory) is in use by \(who). "
-          + "Stop that process (with `tern down` or kill), or choose another directory with --data-dir.",
+          + "Stop that process (with \(ProgramName.quoting("down")) or kill), or choose another directory with --data-dir.",
         status: .busy)
     }
     ftruncate(descriptor, 0)

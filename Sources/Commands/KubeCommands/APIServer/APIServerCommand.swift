@@ -14,6 +14,7 @@ import KubeObject
 import Logging
 import NIOCore
 import NetworkControllers
+import Primitives
 import StorageControllers
 import TLS
 
@@ -422,7 +423,7 @@ struct APIServerCommand: AsyncParsableCommand {
     _ directory: String, _ options: inout APIServerOptions, _ logger: Logger
   ) throws {
     guard !directory.isEmpty else { throw ValidationError("--cert-dir must not be empty") }
-    let host = advertiseAddress.contains(":") ? "[\(advertiseAddress)]" : advertiseAddress
+    let host = HostText.bracketed(advertiseAddress)
     let endpoint = controlPlaneEndpoint.map { Address(url: $0)?.description ?? $0 }
     let url = "https://" + (endpoint ?? "\(host):\(securePort)")
     let balancer = endpoint.flatMap { _ in ServerAddress(url: url)?.host }

@@ -1,3 +1,5 @@
+import Primitives
+
 /// A host and a port to listen on or to connect to.
 package struct Address: Hashable, Sendable, CustomStringConvertible {
   /// A name, an IPv4 address, or an IPv6 address without brackets. With a slash, it is the path of a Unix socket.
@@ -50,6 +52,6 @@ package struct Address: Hashable, Sendable, CustomStringConvertible {
   package var isSocket: Bool { host.contains("/") }
 
   package var description: String {
-    isSocket ? host : host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)"
+    isSocket ? host : HostText.joined(host, port: port)
   }
 }

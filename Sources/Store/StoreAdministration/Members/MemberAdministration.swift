@@ -45,9 +45,9 @@ package struct MemberAdministration {
 
       Then start it with an empty data directory:
 
-        tern master --name \(name)
+        \(ProgramName.current) master --name \(name)
 
-      Or start `tern etcd` with these variables:
+      Or start \(ProgramName.quoting("etcd")) with these variables:
 
         ETCD_NAME="\(name)"
         ETCD_INITIAL_CLUSTER="\(initialCluster)"
@@ -134,6 +134,7 @@ package struct MemberAdministration {
     if status.message.hasSuffix("in sync with leader") { return ". Start it, and let it catch up" }
     guard status.code == .unavailable || status.code == .deadlineExceeded else { return "" }
     return kind == .write
-      ? ". The change may still take effect: check with `tern member list`" : ". Check with `tern status`"
+      ? ". The change may still take effect: check with \(ProgramName.quoting("member list"))"
+      : ". Check with \(ProgramName.quoting("status"))"
   }
 }

@@ -1,5 +1,6 @@
 import EtcdAPI
 import EtcdClient
+import HTTP2
 import Reporting
 
 /// The state of a cluster as `tern status --output json` writes it. Fields are only ever added.
@@ -48,6 +49,8 @@ package struct StatusReport: Codable, Sendable {
   var clusterID: String?
   /// A majority responds and follows one leader in one term.
   package var hasQuorum: Bool
+  /// Present if members have refused the user, and there might be a quorum with them.
+  var accessDenied: Bool?
   var leader: String?
   var members: [Member]
   /// Absent where their keys are not on this machine, so that they can't be asked.
@@ -77,6 +80,8 @@ package struct StatusReport: Codable, Sendable {
     let voters = survey.members.count { !$0.isLearner }
     let largest = followers.max { $0.value < $1.value }
     hasQuorum = (largest?.value ?? 0) * 2 > voters
+    let refusing = survey.members.count { !$0.isLearner && $0.refusesUser }
+    if !hasQuorum, refusing > 0, ((largest?.value ?? 0) + refusing) * 2 > voters { accessDenied = true }
     leader = hasQuorum ? largest.map { Self.hexadecimal($0.key.leader) } : nil
   }
 
@@ -105,6 +110,9 @@ package struct StatusReport: Codable, Sendable {
     let verdict =
       if hasQuorum {
         "quorum: \(responding) of \(members.count) members reachable; leader is \(leader ?? "-")"
+      } else if accessDenied == true {
+        "QUORUM UNKNOWN: the members are running, but refuse this client. "
+          + "Check --cacert, --cert, --key and --user."
       } else {
         "NO QUORUM: \(responding) of \(members.count) members reachable, and no majority agrees on a leader. "
           + "Check the logs of the members that are down, and restart them."
@@ -124,6 +132,15 @@ package struct StatusReport: Codable, Sendable {
     }
     let errors = apiServers.compactMap { server in server.error.map { "\n\(server.endpoint): \($0)" } }
     return "\n\n" + table.text() + errors.joined()
+  }
+}
+
+extension ClusterSurvey.Member {
+  /// Whether it has responded, but not accepted the TLS handshake or the user.
+  fileprivate var refusesUser: Bool {
+    guard case .failure(let failure) = response else { return false }
+    return [.failedPrecondition, .invalidArgument, .permissionDenied, .unauthenticated].contains(
+      failure.status.code)
   }
 }
 

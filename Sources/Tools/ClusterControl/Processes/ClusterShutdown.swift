@@ -1,6 +1,7 @@
 package import Configuration
 import Glibc
 package import Host
+import Primitives
 
 /// `tern down`: stops the processes that `tern up` started.
 package enum ClusterShutdown {
@@ -13,17 +14,18 @@ package enum ClusterShutdown {
     let directory = cluster.dataDirectory(of: configuration)
     guard let (state, isForeground) = try UpStateFile.read(in: directory) else {
       try checkIsRightDirectory(cluster, configuration)
-      StandardOutput.print("nothing to stop: found no cluster started by `tern up` in \(directory)")
+      StandardOutput.print(
+        "nothing to stop: found no cluster started by \(ProgramName.quoting("up")) in \(directory)")
       return
     }
     if isForeground {
       try terminate(state.process)
       guard waitUntil({ (try? UpStateFile.read(in: directory))?.isForeground != true }) else {
         throw CommandFailure(
-          "`tern up` (process \(state.process)) did not stop in time. "
+          "\(ProgramName.quoting("up")) (process \(state.process)) did not stop in time. "
             + "Press Ctrl-C in its terminal, or kill it.")
       }
-      StandardOutput.print("stopped `tern up` and its \(state.directories.count) servers")
+      StandardOutput.print("stopped \(ProgramName.quoting("up")) and its \(state.directories.count) servers")
       // An `up --detach` that is interrupted stops only the servers that it has started.
       guard state.directories.contains(where: { DirectoryLock.holder(of: $0) != nil }) else { return }
     }
@@ -50,14 +52,14 @@ package enum ClusterShutdown {
     let path = directory.hasPrefix("/") ? directory : "\(Directories.absolute("."))/\(directory)"
     let listener = busy.map { ", but a server listens on \($0)" } ?? ""
     throw CommandFailure(
-      "nothing was stopped: there is no cluster in \(path)\(listener). Run `tern down` in the directory where "
-        + "you ran `tern up`, or pass that cluster's --config and --data-dir.")
+      "nothing was stopped: there is no cluster in \(path)\(listener). Run \(ProgramName.quoting("down")) in the directory where "
+        + "you ran \(ProgramName.quoting("up")), or pass that cluster's --config and --data-dir.")
   }
 
   private static func terminate(_ process: Int32) throws(CommandFailure) {
     guard kill(process, SIGTERM) == 0 || errno == ESRCH else {
       throw CommandFailure(
-        "cannot stop process \(process): \(String(cString: strerror(errno))). "
+        "cannot stop process \(process): \(errnoText(errno)). "
           + "Run the command as the user who started the cluster.")
     }
     // A paused process handles the signal only after it is resumed.

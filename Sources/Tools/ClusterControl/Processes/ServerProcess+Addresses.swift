@@ -13,7 +13,8 @@ extension ServerProcess {
       guard isInUse else { continue }
       throw CommandFailure(
         "\(name) cannot listen on \(address): the address is already in use. If another cluster runs there, "
-          + "stop it with `tern down` and its --data-dir; otherwise choose other ports in cluster.conf.")
+          + "stop it with \(ProgramName.quoting("down")) and its --data-dir; otherwise choose other ports in cluster.conf."
+      )
     }
   }
 }

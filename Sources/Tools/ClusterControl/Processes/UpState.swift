@@ -1,5 +1,6 @@
 import Glibc
 package import Host
+import Primitives
 
 /// What `tern down` must know: which directories the members of a `tern up` hold, and whether that `up` is
 /// still there to be asked. Kept in `tern.up` beside the members' directories.
@@ -51,13 +52,14 @@ package final class UpStateFile {
     path = UpState.file(in: dataDirectory)
     descriptor = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0o644)
     guard descriptor >= 0 else {
-      throw CommandFailure("cannot open \(path): \(String(cString: strerror(errno))).")
+      throw CommandFailure("cannot open \(path): \(errnoText(errno)).")
     }
     for _ in 0..<5 where flock(descriptor, LOCK_EX | LOCK_NB) != 0 { usleep(20_000) }
     guard flock(descriptor, LOCK_EX | LOCK_NB) == 0 else {
       throw CommandFailure(
-        "another `tern up` is running in \(dataDirectory). "
-          + "Stop it with `tern down`, or choose another directory with --data-dir.", status: .busy)
+        "another \(ProgramName.quoting("up")) is running in \(dataDirectory). "
+          + "Stop it with \(ProgramName.quoting("down")), or choose another directory with --data-dir.",
+        status: .busy)
     }
   }
 
@@ -95,7 +97,7 @@ package final class UpStateFile {
     if descriptor < 0, errno == ENOENT { return nil }
     guard descriptor >= 0 else {
       throw CommandFailure(
-        "cannot read \(path): \(String(cString: strerror(errno))). Run the command as the user who started the cluster."
+        "cannot read \(path): \(errnoText(errno)). Run the command as the user who started the cluster."
       )
     }
     defer { close(descriptor) }

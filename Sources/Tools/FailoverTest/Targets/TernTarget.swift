@@ -19,6 +19,7 @@ struct TernTarget: TargetCluster {
     self.store = store
     self.selection = selection
     cluster = try selection.load()
+    if geteuid() == 0 { try DataOwnership(selection, cluster).checkCanStartServers() }
     for member in cluster.members {
       try DirectoryLock.checkReadable(directory(of: member.name))
       guard let process = process(of: member.name), kill(process, 0) != 0, errno == EPERM else { continue }
@@ -29,7 +30,8 @@ struct TernTarget: TargetCluster {
       throw CommandFailure(
         "member \(member.name) is not running on this machine: "
           + "no process has locked \(directory(of: member.name)). "
-          + "Start the cluster with `tern up --detach`, using the same --config and --data-dir.")
+          + "Start the cluster with \(ProgramName.quoting("up --detach")), using the same --config and --data-dir."
+      )
     }
   }
 

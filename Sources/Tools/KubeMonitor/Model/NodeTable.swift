@@ -1,4 +1,5 @@
 internal import KubeTypes
+import Primitives
 
 struct NodeRecord: Sendable {
   let name: String
@@ -92,11 +93,6 @@ struct NodeTable: Sendable {
 
   /// The index in `order` at which the node is, or belongs.
   private func position(of node: NodeRecord) -> Int {
-    var (low, high) = (0, order.count)
-    while low < high {
-      let middle = (low + high) / 2
-      if records[order[middle]]?.precedes(node) == true { low = middle + 1 } else { high = middle }
-    }
-    return low
+    order.partitioningIndex { records[$0]?.precedes(node) != true }
   }
 }

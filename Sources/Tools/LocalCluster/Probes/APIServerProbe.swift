@@ -3,6 +3,7 @@ import Configuration
 import HTTP
 import Host
 import KubeObject
+import LocalMasters
 import NIOCore
 import PKI
 import TLS
@@ -11,9 +12,7 @@ import TLS
 struct APIServerSample: Sendable {
   var isReady: Bool
   var requests: Double = 0
-  var requestsPerSecond = 0.0
-  var watches = 0
-  var residentBytes: UInt64 = 0
+  var figures = ServerRow.Figures()
   var time = NIODeadline.now()
 }
 
@@ -83,13 +82,13 @@ struct APIServerProbe: Sendable {
     }
     let metrics = PrometheusText(page.text)
     sample.requests = metrics["apiserver_request_total"] ?? 0
-    sample.watches = Int(clamping: metrics.count("apiserver_longrunning_requests") ?? 0)
-    sample.residentBytes = metrics.count("process_resident_memory_bytes") ?? 0
+    sample.figures.watches = Int(clamping: metrics.count("apiserver_longrunning_requests") ?? 0)
+    sample.figures.residentBytes = metrics.count("process_resident_memory_bytes") ?? 0
     if let before, sample.requests >= before.requests {
       let seconds = Double((sample.time - before.time).nanoseconds) / 1e9
       let now = seconds > 0 ? (sample.requests - before.requests) / seconds : 0
       // Half of the old value stays, or the figure would jump too fast to be read.
-      sample.requestsPerSecond = (before.requestsPerSecond + now) / 2
+      sample.figures.requestsPerSecond = (before.figures.requestsPerSecond + now) / 2
     }
     return Outcome(sample: sample)
   }

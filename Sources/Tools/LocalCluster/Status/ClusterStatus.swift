@@ -7,6 +7,7 @@ import Glibc
 import Host
 import KubeClient
 import KubeObject
+import LocalMasters
 import LocalNodes
 package import MachineState
 package import NIOCore
@@ -104,7 +105,8 @@ package enum ClusterStatus {
       let state = sample.map { $0.isReady ? "ready" : "not ready" } ?? "unreachable"
       servers.append(
         .init(
-          endpoint: "\(address)", state: state, watches: sample?.watches, memory: sample?.residentBytes,
+          endpoint: "\(address)", state: state, watches: sample?.figures.watches,
+          memory: sample?.figures.residentBytes,
           error: outcome.credentialsError))
     }
     return servers

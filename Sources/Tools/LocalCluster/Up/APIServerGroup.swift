@@ -5,6 +5,7 @@ import Configuration
 import Host
 import KubeClient
 import KubeObject
+import LocalMasters
 import LocalNodes
 import Synchronization
 
@@ -85,11 +86,10 @@ final class APIServerGroup: Sendable {
     outcomes.withLock { $0.contains { $0.sample?.isReady == true } }
   }
 
-  var welcome: [String] {
-    [
-      "the Kubernetes API is ready at https://\(configuration.address)",
-      "try: export KUBECONFIG=\(credentials.kubeconfigFile); kubectl get namespaces",
-    ]
+  var welcome: Welcome {
+    Welcome(
+      events: ["the Kubernetes API is ready at https://\(configuration.address)"],
+      hints: ["try: export KUBECONFIG=\(credentials.kubeconfigFile); kubectl get namespaces"])
   }
 
   /// Asks each of them twice a second, until the task is cancelled. Without a live view it asks only whether they
@@ -119,7 +119,7 @@ final class APIServerGroup: Sendable {
       let sample = isAPIServer && server.isListening ? outcomes[index].sample : nil
       return ServerRow(
         name: server.name, address: "\(server.addresses[0])", process: server.process.state,
-        isReady: isAPIServer ? sample?.isReady ?? false : server.isListening, sample: sample)
+        isReady: isAPIServer ? sample?.isReady ?? false : server.isListening, figures: sample?.figures)
     }
   }
 }

@@ -2,11 +2,12 @@ import APICredentials
 import Configuration
 import Glibc
 import Host
+import LocalMasters
 import LocalNodes
 
 /// What the nodes of one `tern up` are.
 enum NodeRuntime: Sendable {
-  /// `reason` says why `runtime = "auto"` has chosen this.
+  /// `reason` says why `runtime = "auto"` has chosen this, and how to get real nodes.
   case simulated(reason: String?)
   case containerd(NodeHost, AddressPlan)
 
@@ -37,12 +38,18 @@ enum NodeRuntime: Sendable {
         return .simulated(
           reason: "real pods could reach the store, which asks for no certificate, at \(address)")
       }
-      if let reason = obstacle(api, on: host) { return .simulated(reason: reason) }
+      // Root does not take over this user's data directory, and a directory keeps its simulated nodes.
+      let elsewhere = "\(ProgramName.asInvoked) up --data-dir NEW"
+      if let reason = obstacle(api, on: host) {
+        let remedy = geteuid() == 0 ? "" : "; for those, stop this cluster and run: sudo \(elsewhere)"
+        return .simulated(reason: reason + remedy)
+      }
       // Pods that have only been simulated should not begin to run unasked.
       let wasNeverReal = try host.savedPlan() == nil
       if isRunningWithout || (wasNeverReal && access(credentials.simulatedNodesFile, F_OK) == 0) {
         return .simulated(
-          reason: "this data directory has had simulated nodes; runtime = \"containerd\" replaces them")
+          reason: "this data directory has had simulated nodes; for real ones, stop this cluster and set "
+            + "runtime = \"containerd\" in [nodes], or run: \(elsewhere)")
       }
     } else if let reason = obstacle(api, on: host) {
       throw CommandFailure(

@@ -7,6 +7,7 @@ import Host
 import KubeClient
 import KubeMonitor
 import KubeObject
+import LocalMasters
 import LocalNodes
 import StoreAdministration
 import Synchronization
@@ -69,22 +70,30 @@ final class WorkloadGroup: Sendable {
       + layout.nodeProcesses.filter { !$0.nodeNames.allSatisfy(isReady) }.map(\.name)
   }
 
-  var welcome: [String] {
-    guard nodes.count > 0 else { return [] }
+  /// One step for each role that has an active instance, and two for each node: to register and to get ready.
+  var progress: Int {
+    newest.withLock { sample in
+      sample.map { $0.leaders.count + $0.nodes.count + $0.nodes.values.count(where: \.ready) } ?? 0
+    }
+  }
+
+  var welcome: Welcome {
+    guard nodes.count > 0 else { return Welcome() }
     switch runtime {
     case .simulated(let reason):
       let subject = nodes.count == 1 ? "1 simulated node is" : "\(nodes.count) simulated nodes are"
-      return ["\(subject) ready; pods go through their life cycle there, but no container runs"]
-        + (reason.map { ["the nodes are simulated because \($0)"] } ?? [])
-        + ["try: kubectl create deployment web --image=nginx --replicas=3; kubectl get pods -o wide"]
+      return Welcome(
+        events: ["\(subject) ready; pods go through their life cycle there, but no container runs"],
+        hints: (reason.map { ["the nodes are simulated because \($0)"] } ?? [])
+          + ["try: kubectl create deployment web --image=nginx --replicas=3; kubectl get pods -o wide"])
     case .containerd(_, let plan):
       let subject = nodes.count == 1 ? "1 node is" : "\(nodes.count) nodes are"
       let state = nodes.networkMode == .external ? "left to your network plugin" : "ready"
-      return [
-        "\(subject) \(state) in \(plan.list(\.nodes)); pods are in \(plan.list(\.pods)), "
-          + "Services in \(plan.list(\.services))",
-        "try: kubectl create deployment web --image=localhost/tern-demo --replicas=3",
-      ]
+      return Welcome(
+        events: [
+          "\(subject) \(state) in \(plan.list(\.nodes)); pods are in \(plan.list(\.pods)), "
+            + "Services in \(plan.list(\.services))"
+        ], hints: ["try: kubectl create deployment web --image=localhost/tern-demo --replicas=3"])
     }
   }
 

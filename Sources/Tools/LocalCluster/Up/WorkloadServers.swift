@@ -6,6 +6,7 @@ import Configuration
 import Host
 import KubeClient
 import KubeObject
+import LocalMasters
 import LocalNodes
 
 /// Makes the command lines and credentials of the servers in a `WorkloadGroup`.

@@ -1,4 +1,5 @@
 import Host
+import KubeObject
 import Synchronization
 
 /// The clients of one kind in one round, and what they have seen.
@@ -7,7 +8,7 @@ final class Probe: Sendable {
   private let tasks = Mutex<[Task<Void, Never>]>([])
   private let cleanups = Mutex<[@Sendable () async -> Void]>([])
 
-  static var now: Duration { .nanoseconds(Clocks.monotonicNanoseconds()) }
+  static var now: Duration { Clocks.uptime }
 
   init(clients: Int) { state = Mutex(GapMeter(clients: clients)) }
 
@@ -56,7 +57,7 @@ final class Probe: Sendable {
       try await attempt()
       update { $0.succeeded(client: client, began: began, at: Self.now) }
     } catch {
-      if !Task.isCancelled { update { $0.failed(describe(error)) } }
+      if !Task.isCancelled { update { $0.failed(error.explanation) } }
     }
   }
 

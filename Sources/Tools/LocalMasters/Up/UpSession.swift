@@ -3,11 +3,10 @@ import Configuration
 import Console
 import Glibc
 import Host
-import LocalNodes
+import Supervision
 
-/// One run of `tern up`: a loop on one thread that owns the processes, takes signals and keys, and shows
-/// what it sees four times a second. The members come first in `servers`, then the API servers, then their
-/// clients.
+/// One run of `up`: a loop on one thread that owns the processes, takes signals and keys, and shows what it
+/// sees four times a second. The members come first in `servers`, then the layer's servers, then its clients.
 final class UpSession {
   /// Who has the dashboard and the state file, and cleans up after the cluster.
   enum Owner {
@@ -18,16 +17,13 @@ final class UpSession {
     var file: UpStateFile? { if case .thisProcess(let file) = self { file } else { nil } }
   }
 
-  private let configuration: ClusterConfiguration
   private var servers: [LocalServer]
   private let memberCount: Int
-  private let apiServers: APIServerGroup?
-  private let workloads: WorkloadGroup?
-  /// The index of the first server that is a client of the API.
+  private let layer: (any ClusterLayer)?
+  /// The index of the layer's first client.
   private let firstClient: Int
   private let pollers: [MemberPoller]
   private let startArguments: [String]
-  private let host: NodeHost
   private let owner: Owner
   private var state: UpState
   private let isDetached: Bool
@@ -38,24 +34,26 @@ final class UpSession {
   private var announcedURL: String?
   private var overview: Overview
   private var events: [String] = []
+  private let welcome: Welcome
   private var selected = 0
+  private var showsAllHints = false
   /// Members that are to be started again once they have ended.
   private var restarting: Set<Int> = []
-  /// Clients that are started once the API is ready, so that they do not begin with errors and back-off.
+  /// Clients that are started once the layer accepts them.
   private var deferred: [Int] = []
-  /// For the real nodes among them, which boot meanwhile.
-  private var holds: [BootHold] = []
   private let pace = PollPace()
   /// A client whose process could not be created.
   private var failedClient: String?
   private var wasReady = false
   private var terminal: Terminal?
-  private var lastSummary: UInt64 = 0
-  private let startTime = Duration.nanoseconds(Clocks.monotonicNanoseconds())
+  private var lastSummary: Duration?
+  private let startTime = Clocks.uptime
+  private var deadline = ProgressDeadline(at: Clocks.uptime)
 
-  /// How long members get to come up, and to stop.
-  private static let timeout: UInt64 = 60_000_000_000
-  private static let mastersDelay = UInt64(ClusterShutdown.mastersDelaySeconds) * 1_000_000_000
+  private static let stopTimeout = Duration.seconds(15)
+  private static let mastersDelay = Duration.seconds(ClusterShutdown.mastersDelaySeconds)
+  /// Without a terminal, the time between two lines on the cluster's state.
+  private static let summaryInterval = Duration.seconds(10)
   private static let eventsKept = 200
   /// How long the dashboard waits for the cluster to become ready, so that it does not begin with errors.
   private static let dashboardDelay = Duration.seconds(5)
@@ -64,20 +62,17 @@ final class UpSession {
 
   init(
     configuration: ClusterConfiguration, servers: [LocalServer], pollers: [MemberPoller],
-    apiServers: APIServerGroup?,
-    workloads: WorkloadGroup?, dashboard: LocalDashboard, startArguments: [String], host: NodeHost,
-    owner: Owner, isDetached: Bool,
-    restarts: Bool
+    layer: (any ClusterLayer)?, dashboard: LocalDashboard, startArguments: [String], owner: Owner,
+    isDetached: Bool, restarts: Bool
   ) {
-    self.configuration = configuration
     self.servers = servers
     memberCount = configuration.members.count
-    self.apiServers = apiServers
-    self.workloads = workloads
+    self.layer = layer
+    welcome = Welcome(
+      masters: configuration, clusterArguments: startArguments, layer: layer?.welcome ?? Welcome())
     self.dashboard = dashboard
-    firstClient = servers.count - (workloads?.servers.count ?? 0)
+    firstClient = servers.count - (layer?.clients.count ?? 0)
     self.startArguments = startArguments
-    self.host = host
     self.owner = owner
     state = UpState(process: getpid(), directories: servers.map(\.process.directory))
     if owner.file == nil { self.dashboard.leaveAlone() }
@@ -102,15 +97,12 @@ final class UpSession {
     for index in missing where index < firstClient && !start(index) {
       return stop(signals, afterFailure: true)
     }
-    bootRealNodes()
+    for index in deferred where layer?.hold(servers[index]) == true && !start(index) {
+      failedClient = servers[index].name
+    }
     if !isDetached, Terminal.isAvailable { terminal = Terminal() }
-    let groups = [
-      apiServers?.watch(forLiveView: terminal != nil, pace),
-      workloads?.watch(forLiveView: terminal != nil, pace),
-    ]
-    let watchers = pollers.map { $0.watch(pace) } + groups.compactMap { $0 }
+    let watchers = pollers.map { $0.watch(pace) } + (layer?.watch(forLiveView: terminal != nil, pace) ?? [])
     defer { for watcher in watchers { watcher.cancel() } }
-    let began = Clocks.monotonicNanoseconds()
     while true {
       let (shouldStop, pressed) = wait(signals)
       if shouldStop { return stop(signals, afterFailure: false) }
@@ -118,20 +110,12 @@ final class UpSession {
         if handle(key) == .quit { return stop(signals, afterFailure: false) }
       }
       refresh()
-      switch verdict(Clocks.monotonicNanoseconds() - began) {
+      switch verdict() {
       case .keepWaiting: break
       case .leaveRunning: return true
       case .giveUp(let reason): return fail(reason, signals)
       }
       show()
-    }
-  }
-
-  private func bootRealNodes() {
-    for index in deferred {
-      guard let hold = workloads?.earlyNode(of: servers[index]).flatMap({ BootHold($0) }) else { continue }
-      holds.append(hold)
-      if !start(index) { failedClient = servers[index].name }
     }
   }
 
@@ -148,41 +132,40 @@ final class UpSession {
     return (shouldStop, keys)
   }
 
-  private var now: Duration { .nanoseconds(Clocks.monotonicNanoseconds()) }
+  private var now: Duration { Clocks.uptime }
 
   private func refresh() {
     for index in servers.indices {
       if let id = servers[index].process.process, servers[index].process.reap() { handleExit(index, of: id) }
       observe(index)
-      if servers[index].backoff.isDue(at: now), start(index) { note("\(servers[index].name) restarted") }
+      if servers[index].restartTimer.isDue(at: now), start(index) { note("\(servers[index].name) restarted") }
       servers[index].checkListening()
     }
     let looks = zip(servers, pollers).map {
       (state: $0.process.state, sample: $0.isListening ? $1.sample : nil)
     }
     for event in overview.observe(looks) { note(event) }
-    if !deferred.isEmpty, apiServers?.hasReadyServer == true, servers[firstClient - 1].isListening,
-      workloads?.canStart == true
-    {
+    deadline.observe(
+      progress: overview.servingCount + servers.count(where: \.isListening) + (layer?.progress ?? 0), at: now)
+    if !deferred.isEmpty, layer?.acceptsClients == true, servers[firstClient - 1].isListening {
       for index in deferred where servers[index].process.state == .notStarted && !start(index) {
         failedClient = servers[index].name
       }
-      (deferred, holds) = ([], [])
+      deferred = []
+      layer?.releaseClients()
     }
     if deferred.isEmpty, !isDetached, !state.isFollowing {
       state.isFollowing = true
       owner.file?.write(state)
     }
     let isReady = wasReady || unready.isEmpty
-    // A cluster that does not become ready is worth looking at too, but `--detach` would stop it.
-    let isOverdue = !isDetached && now - startTime > Self.dashboardDelay
-    // The dashboard starts beside the other clients of the API.
-    let isAPIReady = workloads != nil && deferred.isEmpty && apiServers?.hasReadyServer == true
-    guard isReady || isOverdue || isAPIReady else { return }
+    // The dashboard starts beside the other clients.
+    let hasClients = firstClient < servers.count && deferred.isEmpty && layer?.acceptsClients == true
+    guard isReady || isOverdue || hasClients else { return }
     if let problem = dashboard.refresh(at: now, restarts: restarts) { note(problem) }
     if !wasReady, isReady, dashboard.isSettled {
       wasReady = true
-      for line in welcome() { note(line) }
+      announceReadiness()
     } else if !wasReady, !isOverdue {
       return
     } else if dashboard.url != announcedURL, terminal == nil, let line = dashboard.announcement {
@@ -191,10 +174,13 @@ final class UpSession {
     announcedURL = dashboard.url
   }
 
+  /// A cluster that does not become ready is worth looking at too, but `--detach` would stop it.
+  private var isOverdue: Bool { !isDetached && now - startTime > Self.dashboardDelay }
+
   /// `tern failover` and the dashboard start and pause servers too.
   private func observe(_ index: Int) {
     guard let change = servers[index].process.observe() else { return }
-    if change == .started { servers[index].backoff.started(at: now) }
+    if change == .started { servers[index].restartTimer.started(at: now) }
     note("\(servers[index].name) was \(change.rawValue) by another process")
   }
 
@@ -202,10 +188,10 @@ final class UpSession {
   private var unready: [String] {
     let members = overview.rows.filter { $0.health != .serving }.map(\.name)
     let silent = servers[memberCount..<firstClient].filter { !$0.isListening }.map(\.name)
-    let below = members + (silent.isEmpty ? apiServers?.unready ?? [] : silent)
+    let below = members + (silent.isEmpty ? layer?.unreadyServers ?? [] : silent)
     guard below.isEmpty else { return below }
     let clients = servers[firstClient...].filter { !$0.isListening }.map(\.name)
-    return clients.isEmpty ? workloads?.unready ?? [] : clients
+    return clients.isEmpty ? layer?.unreadyClients ?? [] : clients
   }
 
   private func handleExit(_ index: Int, of id: Int32) {
@@ -229,7 +215,7 @@ final class UpSession {
     // How an adopted process has ended is unknown.
     let wasKilled =
       servers[index].hasExited && [nil, .signal(SIGKILL)].contains(servers[index].process.termination)
-    let delay = servers[index].backoff.exited(
+    let delay = servers[index].restartTimer.exited(
       at: now, downtime: max(downtime, wasKilled ? servers[index].downtimeAfterKill : .zero))
     note("\(servers[index].name) will be restarted in \(delay / .seconds(1)) s")
   }
@@ -240,14 +226,16 @@ final class UpSession {
     case giveUp(String)
   }
 
-  private func verdict(_ elapsed: UInt64) -> Verdict {
+  private func verdict() -> Verdict {
     let ended = servers.filter(\.hasExited)
     if isDetached {
       if wasReady { return .leaveRunning }
       if let name = ended.first?.name ?? failedClient { return .giveUp("\(name) failed to start") }
-      if elapsed > Self.timeout, !unready.isEmpty {
+      if deadline.hasPassed(at: now), !unready.isEmpty {
         let names = unready.joined(separator: ", ")
-        return .giveUp("the cluster did not become ready within 60 seconds; not ready: \(names)")
+        return .giveUp(
+          "the cluster did not become ready, and has made no progress for "
+            + "\(ProgressDeadline.patience.components.seconds) seconds; not ready: \(names)")
       }
     }
     // What a button has stopped, a button can start again.
@@ -273,6 +261,7 @@ final class UpSession {
     case .kill: servers[selected].process.kill()
     case .pause: pauseOrResume(selected)
     case .restart: restart(selected)
+    case .hints: showsAllHints.toggle()
     }
     return .handled
   }
@@ -303,7 +292,7 @@ final class UpSession {
   }
 
   private func start(_ index: Int) -> Bool {
-    servers[index].backoff.started(at: now)
+    servers[index].restartTimer.started(at: now)
     // Somebody may have started it by hand meanwhile.
     if servers[index].process.adopt() { return true }
     do {
@@ -334,12 +323,10 @@ final class UpSession {
     var masters = stopping.filter { servers[$0].kind == .master }
     let others = stopping.filter { servers[$0].kind != .master }
     for index in others { servers[index].process.terminate() }
-    let began = Clocks.monotonicNanoseconds()
+    let began = now
     var isClean = true
     while stopping.contains(where: { servers[$0].isRunning }) {
-      if !others.contains(where: { servers[$0].isRunning })
-        || Clocks.monotonicNanoseconds() - began > Self.mastersDelay
-      {
+      if !others.contains(where: { servers[$0].isRunning }) || now - began > Self.mastersDelay {
         for index in exchange(&masters, with: []) { servers[index].process.terminate() }
       }
       var waiting = pollfd(fd: signals, events: Int16(POLLIN), revents: 0)
@@ -350,16 +337,16 @@ final class UpSession {
         isClean = false
         StandardOutput.print("\(servers[index].name) \(termination); see \(servers[index].process.logFile)")
       }
-      guard shouldKill || Clocks.monotonicNanoseconds() - began > Self.timeout / 4 else { continue }
+      guard shouldKill || now - began > Self.stopTimeout else { continue }
       for index in stopping { servers[index].process.kill() }
     }
     let left = servers.filter(\.isRunning).map(\.name)
     if left.isEmpty, let file = owner.file {
       do {
-        try host.removeAll()
+        try layer?.cleanUp()
       } catch {
         isClean = false
-        StandardError.print("tern up: \(error)")
+        StandardError.print("\(ProgramName.current) up: \(error)")
       }
       file.remove()
     }
@@ -372,7 +359,7 @@ final class UpSession {
 
   private func fail(_ reason: String, _ signals: Int32) -> Bool {
     leaveTerminal()
-    StandardError.print("tern up: \(reason).")
+    StandardError.print("\(ProgramName.current) up: \(reason).")
     for process in servers.map(\.process) {
       guard let termination = process.termination, !termination.isClean else { continue }
       StandardError.print("\(process.name) \(termination). Last lines of \(process.logFile):")
@@ -395,34 +382,40 @@ final class UpSession {
     StandardOutput.print(isDetached ? event : events.last ?? "")
   }
 
-  private func welcome() -> [String] {
-    let endpoints = configuration.members.map { "\($0.clientURL)" }.joined(separator: ",")
-    var lines = ["the cluster is ready at \(endpoints)"]
-    let flags =
-      ["--endpoints=\(endpoints)"]
-      + configuration.tlsArguments(ca: "--cacert", certificate: "--cert", key: "--key")
-    lines.append("try: ETCDCTL_API=3 etcdctl \(flags.joined(separator: " ")) put hello world")
-    if let apiServers { lines += apiServers.welcome }
-    if let workloads { lines += workloads.welcome }
-    // The live view has a line for it.
-    if terminal == nil, let line = dashboard.announcement { lines.append(line) }
-    if isDetached { lines.append("stop it with: \((["tern down"] + startArguments).joined(separator: " "))") }
-    return lines
+  private func announceReadiness() {
+    for event in welcome.events { note(event) }
+    // The live view has lines of its own for the rest.
+    guard terminal == nil else { return }
+    for hint in welcome.hints { note(hint) }
+    if let line = dashboard.announcement { note(line) }
+    guard isDetached else { return }
+    note("stop it with: " + ([ProgramName.asInvoked, "down"] + startArguments).joined(separator: " "))
   }
 
   private func show() {
-    if let terminal {
-      let size = terminal.size
-      // After a full line, terminals erase its last character together with the rest of the line.
-      let screen = Screen(width: size.width - 1, dashboardURL: dashboard.url)
-      let rows =
-        (apiServers?.rows(servers[memberCount..<firstClient]) ?? [])
-        + (workloads?.rows(servers[firstClient...]) ?? [])
-      terminal.draw(
-        screen.lines(overview, servers: rows, selected: selected, events: events, height: size.height))
-    } else if !isDetached, !restarts, wasReady, Clocks.monotonicNanoseconds() - lastSummary > 10_000_000_000 {
-      lastSummary = Clocks.monotonicNanoseconds()
-      StandardOutput.print("\(CurrentTime.localTimeOfDay())  " + Screen(hasColor: false).summary(overview))
+    guard let terminal else { return printSummary() }
+    let size = terminal.size
+    // After a full line, terminals erase its last character together with the rest of the line.
+    let screen = Screen(
+      width: size.width - 1, dashboardURL: dashboard.url, hints: wasReady || isOverdue ? welcome.hints : [],
+      showsAllHints: showsAllHints)
+    let rows = layer?.rows(servers: servers[memberCount..<firstClient], clients: servers[firstClient...])
+    terminal.draw(
+      screen.lines(overview, servers: rows ?? [], selected: selected, events: events, height: size.height))
+  }
+
+  private func printSummary() {
+    // The first line on a ready cluster comes at once, and that on a slow start after an interval.
+    guard (lastSummary ?? (wasReady ? nil : startTime)).map({ now - $0 > Self.summaryInterval }) ?? true
+    else {
+      return
+    }
+    if !wasReady, isDetached, !unready.isEmpty {
+      lastSummary = now
+      note("waiting for \(unready.joined(separator: ", "))")
+    } else if wasReady, !restarts {
+      lastSummary = now
+      note(Screen(hasColor: false).summary(overview))
     }
   }
 }

@@ -1,7 +1,7 @@
 import ClusterControl
 import Testing
 
-@testable import LocalCluster
+@testable import LocalMasters
 
 @Suite("Live view")
 struct OverviewTests {

@@ -1,6 +1,6 @@
 import Testing
 
-@testable import LocalCluster
+@testable import LocalMasters
 
 @Suite("Prometheus text")
 struct PrometheusTextTests {

@@ -1,9 +1,9 @@
 /// The values in a page of the Prometheus text format, by name; of a name with labels, the sum.
-struct PrometheusText {
+package struct PrometheusText {
   private var values: [ArraySlice<UInt8>: Double] = [:]
 
   /// It goes by bytes, since splitting a page into characters takes longer than the server takes to write it.
-  init(_ page: String) {
+  package init(_ page: String) {
     let space = UInt8(ascii: " ")
     for line in Array(page.utf8).split(separator: UInt8(ascii: "\n")) where line.first != UInt8(ascii: "#") {
       let name = line.prefix { $0 != UInt8(ascii: "{") && $0 != space }
@@ -15,10 +15,10 @@ struct PrometheusText {
     }
   }
 
-  subscript(name: String) -> Double? { values[ArraySlice(name.utf8)] }
+  package subscript(name: String) -> Double? { values[ArraySlice(name.utf8)] }
 
   /// A count; nil when it is missing or is no whole number that fits.
-  func count(_ name: String) -> UInt64? {
+  package func count(_ name: String) -> UInt64? {
     guard let value = self[name], value >= 0, value < 1e18 else { return nil }
     return UInt64(value)
   }

@@ -1,35 +1,35 @@
-import Configuration
+package import Configuration
 import HTTP
-import NIOCore
+package import NIOCore
 import NIOPosix
-import TLS
+package import TLS
 import Timing
 
 /// Sends requests that a paused or frozen server cannot hold up for long.
-struct HTTPProbe: Sendable {
-  struct Response: Sendable {
-    var status: Int
-    var text: String
+package struct HTTPProbe: Sendable {
+  package struct Response: Sendable {
+    package var status: Int
+    package var text: String
   }
 
-  static let defaultTimeout = TimeAmount.seconds(1)
+  package static let defaultTimeout = TimeAmount.seconds(1)
 
   private let client: WebClient
   private let isSecure: Bool
   private let timeout: TimeAmount
 
   /// Speaks plain HTTP without `tls`. `timeout` is for the head of a response, and its body gets a second more.
-  init(tls: TLSClientContext? = nil, timeout: TimeAmount = defaultTimeout) {
+  package init(tls: TLSClientContext? = nil, timeout: TimeAmount = defaultTimeout) {
     self.timeout = timeout
     client = WebClient(group: MultiThreadedEventLoopGroup.singleton, options: .init(tls: tls))
     isSecure = tls != nil
   }
 
-  func get(_ path: String, from address: Address) async throws -> Response {
+  package func get(_ path: String, from address: Address) async throws -> Response {
     try await send("GET", path, to: address)
   }
 
-  func send(_ method: String, _ path: String, to address: Address) async throws -> Response {
+  package func send(_ method: String, _ path: String, to address: Address) async throws -> Response {
     let request = WebClientRequest(
       method: method, host: address.isWildcard ? "localhost" : address.host, port: address.port,
       secure: isSecure, path: path,
@@ -42,5 +42,5 @@ struct HTTPProbe: Sendable {
     }
   }
 
-  func close() { client.close() }
+  package func close() { client.close() }
 }

@@ -2,13 +2,6 @@ import ArgumentParser
 import CommandSupport
 import MasterProcess
 
-struct CheckCommand: AsyncParsableCommand {
-  static let configuration = CommandConfiguration(
-    commandName: "check",
-    abstract: "Verify stored data, or a history of requests.",
-    subcommands: [CheckDataCommand.self, CheckHistoryCommand.self])
-}
-
 struct CheckDataCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "data",

@@ -2,6 +2,7 @@ import ClusterControl
 import Configuration
 import Glibc
 import Host
+import Supervision
 
 /// The dashboard process of one `tern up`. The cluster does not depend on it, so its failures are only reported.
 struct LocalDashboard {
@@ -18,7 +19,7 @@ struct LocalDashboard {
   private let processes: ProcessList
   private var process: ServerProcess
   private var state = State.notStarted
-  private var backoff = RestartBackoff()
+  private var restartTimer = RestartTimer.local
 
   /// Without `address` no dashboard is started, and a running one is stopped.
   init(address: Address?, servers: [LocalServer], clusterArguments: [String], dataDirectory: String) {
@@ -55,13 +56,13 @@ struct LocalDashboard {
   mutating func refresh(at now: Duration, restarts: Bool) -> String? {
     if process.reap() {
       state = .absent
-      if restarts { _ = backoff.exited(at: now) }
+      if restarts { restartTimer.exited(at: now) }
       return "the dashboard \(process.termination?.description ?? "exited"); see \(process.logFile)"
     }
     switch state {
     case .notStarted:
       return start(at: now)
-    case .absent where backoff.isDue(at: now):
+    case .absent where restartTimer.isDue(at: now):
       return start(at: now)
     case .starting(let deadline):
       if let url = directory.url {
@@ -77,7 +78,7 @@ struct LocalDashboard {
   }
 
   private mutating func start(at now: Duration) -> String? {
-    backoff.started(at: now)
+    restartTimer.started(at: now)
     state = .absent
     let isWanted = processes.dashboardAddress != nil
     guard !isDirectoryTaken else {

@@ -1,28 +1,29 @@
-import ArgumentParser
-import CommandSupport
-import Configuration
-import EtcdClient
+package import ArgumentParser
+package import Configuration
+package import EtcdClient
 
 /// The options with which `status`, `top` and `dashboard` choose the cluster to show and identify themselves to it.
-struct TargetOptions: ParsableArguments {
-  @OptionGroup var cluster: ClusterOptions
+package struct TargetOptions: ParsableArguments {
+  @OptionGroup package var cluster: ClusterOptions
   @OptionGroup var store: StoreOptions
 
   @Option(
     help: ArgumentHelp(
       "Comma-separated list of host:port endpoints to use instead of the configuration file.",
       valueName: "list"))
-  var endpoints: String?
+  package var endpoints: String?
 
-  var selection: ClusterSelection { cluster.selection }
+  package init() {}
+
+  package var selection: ClusterSelection { cluster.selection }
 
   /// Returns the access to `--endpoints` or, without it, to the advertised URLs of the configured members.
-  func access() throws -> StoreAccess {
+  package func access() throws -> StoreAccess {
     try store.access(endpoints: endpoints, orMembersOf: cluster)
   }
 
   /// Returns the access to the configured members when they run on this machine.
-  func localAccess() throws -> StoreAccess {
+  package func localAccess() throws -> StoreAccess {
     try store.access(toLocal: selection)
   }
 }

@@ -1,31 +1,33 @@
-import ClusterControl
-import Configuration
+package import ClusterControl
+package import Configuration
 import Host
+import Supervision
+import Timing
 
 /// A server of `tern up`: its process, and the addresses that this process has to listen on.
-struct LocalServer: Sendable {
-  var process: ServerProcess
+package struct LocalServer: Sendable {
+  package var process: ServerProcess
   let kind: ProcessList.Kind
-  let addresses: [Address]
+  package let addresses: [Address]
   /// The numbers of the nodes that it runs.
-  var nodes: ClosedRange<Int>?
-  var backoff = RestartBackoff()
+  package var nodes: ClosedRange<Int>?
+  var restartTimer = RestartTimer.local
   /// The least time for which `--restart` leaves it down after a kill.
-  var downtimeAfterKill = Duration.zero
+  package var downtimeAfterKill = Duration.zero
   /// The process of a real node is not what runs in the node, so SIGSTOP to it would pause nothing.
-  var canPause = true
+  package var canPause = true
   /// Whether the dashboard caused its latest exit.
   var wasStoppedByDashboard = false
   /// The process that was seen to listen on all of the addresses or, without any, to hold its directory.
   private var listener: Int32?
 
-  init(_ process: ServerProcess, kind: ProcessList.Kind, addresses: [Address]) {
+  package init(_ process: ServerProcess, kind: ProcessList.Kind, addresses: [Address]) {
     self.process = process
     self.kind = kind
     self.addresses = addresses
   }
 
-  var name: String { process.name }
+  package var name: String { process.name }
   var isRunning: Bool { process.process != nil }
   var hasExited: Bool { if case .ended = process.state { true } else { false } }
 
@@ -34,7 +36,7 @@ struct LocalServer: Sendable {
   }
 
   /// Until this holds, a response from one of the addresses may come from another cluster.
-  var isListening: Bool { isRunning && listener == process.process }
+  package var isListening: Bool { isRunning && listener == process.process }
 
   mutating func checkListening() {
     guard let id = process.process, listener != id else { return }
@@ -48,4 +50,9 @@ struct LocalServer: Sendable {
   func checkAddressesAreFree() throws(CommandFailure) {
     try process.checkAreFree(addresses)
   }
+}
+
+extension RestartTimer {
+  /// The delays of `up --restart`.
+  static let local = RestartTimer(Backoff(initial: .milliseconds(500), maximum: .seconds(30)))
 }

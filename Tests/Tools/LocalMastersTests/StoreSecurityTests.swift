@@ -1,7 +1,7 @@
 import Configuration
 import Testing
 
-@testable import LocalCluster
+@testable import LocalMasters
 
 @Suite("Whether pods can reach the store")
 struct StoreSecurityTests {

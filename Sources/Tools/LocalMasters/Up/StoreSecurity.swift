@@ -1,11 +1,11 @@
-import Configuration
+package import Configuration
 import Glibc
 import Host
 import StoreCertificates
 
 extension ClusterConfiguration {
   /// The addresses at which the store lets in anybody who can connect, without a certificate.
-  var unprotectedAddresses: [Address] {
+  package var unprotectedAddresses: [Address] {
     func unprotected(_ urls: [MemberURL], _ settings: TLSSettings?) -> [Address] {
       let demandsCertificate = settings.map { $0.requiresClientCertificate && !$0.isOptional } ?? false
       return urls.filter { !($0.usesTLS && demandsCertificate) }.map(\.address)
@@ -16,10 +16,10 @@ extension ClusterConfiguration {
   }
 
   /// An unprotected address that pods can reach.
-  var exposedAddress: Address? { unprotectedAddresses.first { !$0.isLoopback } }
+  package var exposedAddress: Address? { unprotectedAddresses.first { !$0.isLoopback } }
 
   /// Returns the arguments that give a client the configured files, under that client's names for the flags.
-  func tlsArguments(ca: String, certificate: String, key: String) -> [String] {
+  package func tlsArguments(ca: String, certificate: String, key: String) -> [String] {
     guard let files = tls.tools else { return [] }
     return [(ca, files.caFile), (certificate, files.certificateFile), (key, files.keyFile)].compactMap {
       flag, file in file.map { "\(flag)=\(Directories.absolute($0))" }

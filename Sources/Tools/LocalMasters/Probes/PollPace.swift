@@ -1,11 +1,11 @@
 /// How long `tern up` pauses between two looks at a server. Each stage of a start waits for a look at the one before,
 /// so they are frequent until the server is ready. One that does not get ready soon is polled as usual.
-struct PollPace: Sendable {
+package struct PollPace: Sendable {
   private static let whileStarting = Duration.milliseconds(40)
 
   private let startingUntil = ContinuousClock.now + .seconds(10)
 
-  func pause(usual: Duration, isReady: Bool) -> Duration {
+  package func pause(usual: Duration, isReady: Bool) -> Duration {
     !isReady && ContinuousClock.now < startingUntil ? Self.whileStarting : usual
   }
 }

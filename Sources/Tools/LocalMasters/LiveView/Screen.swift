@@ -7,6 +7,10 @@ struct Screen {
   var hasColor = true
   var width = 100
   var dashboardURL: String?
+  /// The most important first. Unlike events, they stay on the screen.
+  var hints: [String] = []
+  /// Whether the hints take the place of everything else, for a terminal that has no room for both.
+  var showsAllHints = false
 
   private static let margin = "    "
   private static let memberColumns: [ColumnLayout.Column] = [
@@ -28,36 +32,76 @@ struct Screen {
     .init(title: "MEMORY", width: 9, isFigure: true, importance: 1),
   ]
 
+  /// Returns at most `height` lines.
   func lines(
     _ overview: Overview, servers: [ServerRow] = [], selected: Int,
     events: some BidirectionalCollection<String>, height: Int
   ) -> [String] {
-    let members = overview.rows.map(cells)
-    let memberLayout = ColumnLayout(Self.memberColumns, rows: members, width: width - Self.margin.count)
-    var lines = [title(overview)] + dashboardLines + ["", style(Self.margin + memberLayout.header, .dim)]
-    for (index, row) in overview.rows.enumerated() {
-      lines.append(line(members[index], memberLayout, color(row), index: index, selected: selected))
+    guard !showsAllHints else {
+      let all = (hints + (dashboardURL.map { ["dashboard: \($0)"] } ?? [])).flatMap(wrapped)
+      return framed([title(overview)] + all, keys: "  h back · q quit", height: height)
     }
-    let layout = ColumnLayout(Self.serverColumns, rows: servers.map(cells), width: width - Self.margin.count)
-    if !servers.isEmpty { lines += ["", style(Self.margin + layout.header, .dim)] }
-    // On a low terminal the servers scroll with the selection. Five lines follow them.
-    let room = max(3, height - lines.count - 5)
-    let first = max(0, selected - overview.rows.count - room + 1)
-    for (index, row) in servers.enumerated().dropFirst(first).prefix(room) {
-      let color: Style = row.isHealthy ? .cyan : row.hasExited ? .red : .yellow
-      lines.append(line(cells(row), layout, color, index: members.count + index, selected: selected))
-    }
-    lines += ["", style("  EVENTS", .dim)]
-    let freeLines = max(1, height - lines.count - 3)
-    lines += events.suffix(freeLines).flatMap(wrapped).suffix(freeLines)
-    let names = overview.rows.map(\.name) + servers.map(\.name)
-    let name = names.indices.contains(selected) ? names[selected] : ""
-    let selection = "  1-\(min(names.count, 9)) ↑ ↓ select · \(name): "
-    let keys = selection + "k kill -9 · p pause/resume · r restart · q quit"
-    lines += [
-      "", style(keys.count <= width ? keys : selection + "k kill · p pause · r restart · q quit", .dim),
+    let hints = hints.map(wrapped)
+    let budget = LineBudget(
+      height: height, members: overview.rows.count, servers: servers.count, hintHeights: hints.map(\.count),
+      hasDashboard: dashboardURL != nil)
+    let sections = [
+      table(
+        Self.memberColumns, overview.rows.map { (cells($0), color($0)) }, room: budget.members, firstIndex: 0,
+        selected: selected),
+      table(
+        Self.serverColumns, servers.map { (cells($0), color($0)) }, room: budget.servers,
+        firstIndex: overview.rows.count, selected: selected),
+      budget.hints.flatMap { hints[$0] }.map { style($0, .bold) },
+      (budget.hasEventsHeader ? [style("  EVENTS", .dim)] : []) + newest(events, room: budget.events),
     ]
-    return lines.map { clip($0) }
+    let gap = budget.hasBlankLines ? [""] : []
+    let top = [title(overview)] + (budget.hasDashboard ? dashboardLines : [])
+    let body = sections.filter { !$0.isEmpty }.flatMap { gap + $0 }
+    let names = overview.rows.map(\.name) + servers.map(\.name)
+    let keys = keys(names, selected: selected, hidesHints: budget.hints.count < hints.count)
+    return framed(top + body + gap, keys: keys, height: height)
+  }
+
+  private func framed(_ lines: [String], keys: String, height: Int) -> [String] {
+    (lines.prefix(max(0, height - 1)) + [style(keys, .dim)]).map(clip)
+  }
+
+  /// It scrolls with the selection. `firstIndex` is the place of its first row among those of all tables.
+  private func table(
+    _ columns: [ColumnLayout.Column], _ rows: [(cells: [String], color: Style)], room: Int, firstIndex: Int,
+    selected: Int
+  ) -> [String] {
+    guard room > 0 else { return [] }
+    let layout = ColumnLayout(columns, rows: rows.map(\.cells), width: width - Self.margin.count)
+    let first = max(0, min(selected - firstIndex + 1, rows.count) - room)
+    let arrows = " " + (first > 0 ? "↑" : " ") + (first + room < rows.count ? "↓" : " ") + " "
+    return [style(arrows + layout.header, .dim)]
+      + rows.enumerated().dropFirst(first).prefix(room).map { index, row in
+        line(row.cells, layout, row.color, index: firstIndex + index, selected: selected)
+      }
+  }
+
+  /// An event for which there is too little room keeps its beginning, which says what has happened.
+  private func newest(_ events: some BidirectionalCollection<String>, room: Int) -> [String] {
+    var lines: [String] = []
+    for event in events.reversed() where lines.count < room {
+      lines.insert(contentsOf: wrapped(event).prefix(room - lines.count), at: 0)
+    }
+    return lines
+  }
+
+  /// The longest form that fits.
+  private func keys(_ names: [String], selected: Int, hidesHints: Bool) -> String {
+    let name = names.indices.contains(selected) ? names[selected] : ""
+    let (digits, short) = ("1-\(min(names.count, 9))", "k kill · p pause · r restart · ")
+    let end = hidesHints ? "h hints · q quit" : "q quit"
+    let forms = [
+      "\(digits) ↑ ↓ select · \(name): k kill -9 · p pause/resume · r restart · ",
+      "\(digits) ↑ ↓ select · \(name): " + short, "↑↓ select · \(name): " + short, "↑↓ \(name): " + short,
+      short,
+    ]
+    return forms.map { "  " + $0 + end }.first { $0.count <= width } ?? "  " + end
   }
 
   /// A URL with a part of its token would look right and not work.
@@ -82,7 +126,8 @@ struct Screen {
     let serving = "\(overview.servingCount) of \(overview.rows.count) members healthy"
     let leader =
       overview.leader.map { $0.name.isEmpty ? "no leader" : "leader \($0.name)" } ?? "no leader yet"
-    return style("  tern", .bold) + "  \(serving) · \(leader) · \(writes(overview)) writes/s"
+    return style("  " + ProgramName.current, .bold)
+      + "  \(serving) · \(leader) · \(writes(overview)) writes/s"
   }
 
   /// Of the member that is furthest: every member applies every write, so a sum would count them thrice.
@@ -99,9 +144,9 @@ struct Screen {
 
   private func cells(_ row: ServerRow) -> [String] {
     let start = [row.name, row.state, row.address]
-    guard let sample = row.sample else { return start }
-    let rate = grouped(UInt64(sample.requestsPerSecond))
-    return start + [rate, "\(sample.watches)", "\(sample.residentBytes >> 20) MiB"]
+    guard let figures = row.figures else { return start }
+    let rate = grouped(UInt64(figures.requestsPerSecond))
+    return start + [rate, "\(figures.watches)", "\(figures.residentBytes >> 20) MiB"]
   }
 
   /// The second cell is the state, which gets the colour.
@@ -112,10 +157,16 @@ struct Screen {
     return start + layout.line(cells) { $0 == 1 ? style($1, color) : $1 }
   }
 
-  /// Events have commands to copy, so a long one continues on the next lines.
-  private func wrapped(_ event: String) -> [String] {
-    let (text, step) = (Array("  " + event), max(1, width))
-    return stride(from: 0, to: text.count, by: step).map { String(text[$0...].prefix(step)) }
+  /// Hints have paths to copy, so a line ends between words unless a word is longer than a line.
+  private func wrapped(_ text: String) -> [String] {
+    let room = max(1, width - 2)
+    var (rest, lines) = (text[...], [String]())
+    while rest.count > room {
+      let end = rest.prefix(room + 1).lastIndex(of: " ") ?? rest.index(rest.startIndex, offsetBy: room)
+      lines.append("  " + rest[..<end])
+      rest = rest[end...].drop { $0 == " " }
+    }
+    return rest.isEmpty ? lines : lines + ["  " + rest]
   }
 
   private func word(_ row: Overview.Row) -> String {
@@ -147,6 +198,8 @@ struct Screen {
     case .ended: .red
     }
   }
+
+  private func color(_ row: ServerRow) -> Style { row.isHealthy ? .cyan : row.hasExited ? .red : .yellow }
 
   private func style(_ text: String, _ style: Style) -> String {
     hasColor ? "\u{1B}[\(style.rawValue)m\(text)\u{1B}[0m" : text

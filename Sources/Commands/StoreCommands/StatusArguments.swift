@@ -1,0 +1,49 @@
+package import ArgumentParser
+package import CommandSupport
+import EtcdClient
+package import NIOCore
+package import StoreAdministration
+
+/// The flags of `tern status`, which `tern-masters status` has too.
+package struct StatusArguments: ParsableArguments {
+  package static let exitHelp = """
+    Exits with 0 if a majority of the members responds and agrees on a leader, and with 1 otherwise. Exits with \
+    74 if this machine does not let the user connect to them.
+
+    \(DurationArgument.help)
+    """
+
+  @OptionGroup package var target: TargetOptions
+
+  @Option(help: ArgumentHelp("Timeout for each request to a member or an API server.", valueName: "duration"))
+  var timeout: DurationArgument = 2
+
+  @Option(help: ArgumentHelp("Output format. JSON is one object on standard output.", valueName: "format"))
+  var output = OutputFormat.text
+
+  package init() {}
+
+  package var requestTimeout: TimeAmount { .nanoseconds(Int64(timeout.seconds * 1e9)) }
+
+  package func validate() throws {
+    guard timeout.seconds > 0, timeout.seconds < 1e6 else {
+      throw ValidationError("--timeout must be greater than 0 and less than 1000000")
+    }
+    if let endpoints = target.endpoints {
+      do { _ = try Endpoint.list(parsing: endpoints) } catch { throw ValidationError(error.description) }
+    }
+  }
+
+  /// Asks the members alone.
+  package func reportOfStore() async throws -> StatusReport {
+    let isLocal = target.endpoints == nil && !target.cluster.meansThisMachine
+    let store = try isLocal ? target.localAccess() : target.access()
+    return StatusReport(await ClusterSurvey.take(store, timeout: requestTimeout))
+  }
+
+  /// Prints the report, and fails unless there is a quorum.
+  package func finish(with report: StatusReport) throws {
+    try output.print(report, text: report.text())
+    guard report.hasQuorum else { throw ExitCode.failure }
+  }
+}

@@ -1,0 +1,12 @@
+import ArgumentParser
+import StoreCommands
+
+struct StatusCommand: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "status", abstract: "Show the status of a cluster's members.",
+    discussion: "The member list comes from the first endpoint that responds.\n\n" + StatusArguments.exitHelp)
+
+  @OptionGroup var arguments: StatusArguments
+
+  func run() async throws { try arguments.finish(with: await arguments.reportOfStore()) }
+}

@@ -1,0 +1,46 @@
+package import Host
+
+/// What `up` runs on top of the masters. Kubernetes is one, and `tern-masters` has none.
+///
+/// Its `servers` start together with the masters. Its `clients` start once those servers respond, so that they do not
+/// begin with errors and back-off. Only the thread of the session calls it.
+package protocol ClusterLayer: AnyObject {
+  var servers: [LocalServer] { get }
+  var clients: [LocalServer] { get }
+
+  /// Called once the data directory and those of all servers exist, before any server starts.
+  func didCreate(_ directories: [String])
+  /// Removes what preparing the layer has added to the machine, if no server was started after all.
+  func undoPreparation()
+  /// Removes what the layer has added to the machine, after the last server has stopped.
+  func cleanUp() throws(CommandFailure)
+
+  /// Returns whether the client may start at once. It then waits by itself until `releaseClients`.
+  func hold(_ client: LocalServer) -> Bool
+  func releaseClients()
+
+  /// Polls until the tasks are cancelled. The members below report what the polls have found.
+  func watch(forLiveView: Bool, _ pace: PollPace) -> [Task<Void, Never>]
+  var acceptsClients: Bool { get }
+  /// The names of those that are not ready, although their processes listen.
+  var unreadyServers: [String] { get }
+  var unreadyClients: [String] { get }
+  /// It grows with each step towards readiness.
+  var progress: Int { get }
+  func rows(servers: ArraySlice<LocalServer>, clients: ArraySlice<LocalServer>) -> [ServerRow]
+
+  var welcome: Welcome { get }
+}
+
+/// What the user is told when the cluster is ready.
+package struct Welcome {
+  /// What has become ready.
+  package var events: [String]
+  /// What to do next, the most important first. The live view keeps them on the screen.
+  package var hints: [String]
+
+  package init(events: [String] = [], hints: [String] = []) {
+    self.events = events
+    self.hints = hints
+  }
+}
