@@ -33,6 +33,7 @@ let strict: [SwiftSetting] =
 let unoptimized: Set<String> = [
   "APICredentials", "BootstrapTokens", "CSI", "CloudController", "ClusterControl", "ClusterRoles",
   "CommandSupport",
+  "APICredentials", "BootstrapTokens", "CSI", "Certificates", "CloudController", "ClusterControl", "CommandSupport",
   "ComponentConfig", "ComponentSupport", "Configuration", "Console", "CredentialProviders", "Dashboard",
   "DeviceAllocation", "DevicePlugins", "Doctor", "EtcdFlags", "Images", "JoinTokens", "KubeCommands",
   "KubeletHost", "LocalCluster", "LocalMasters", "LocalNodes", "MachineAdoption", "MachineBackup",

@@ -1,3 +1,4 @@
+internal import Certificates
 internal import Glibc
 internal import Host
 internal import KubeObject
@@ -7,9 +8,9 @@ package import PKI
 /// that signs service account tokens, an administrator with a kubeconfig, and the front proxy's CA and client
 /// certificate. The file names are kubeadm's.
 ///
-/// Invariants: a key or a CA certificate is never replaced. Another certificate is replaced only if it was
-/// made here, which means that this CA issued it for the common name that Tern uses. With a `lifetime`, every
-/// CA of the bundle counts as this one. Files are written atomically, and only their owner can read keys.
+/// Invariants: a CA, `sa.key` and a key that can be parsed are never replaced. Another certificate is replaced only if
+/// it is corrupt or was made here, which means that this CA issued it for the common name that Tern uses. With a
+/// `lifetime`, every CA of the bundle counts as this one. Files are written atomically, and only their owner can read keys.
 package struct ClusterCredentials: Sendable {
   package let directory: String
   /// If nil, certificates last a year and are renewed in their last 60 days.
@@ -24,9 +25,6 @@ package struct ClusterCredentials: Sendable {
     (name: "cloud-controller-manager", user: "system:cloud-controller-manager"),
   ]
 
-  /// Ten years and one year, as in kubeadm.
-  private static let caLifetime: Int64 = 3650 * 86400
-  private static let defaultLifetime: Int64 = 365 * 86400
   /// The common name with which API servers present themselves to aggregated servers.
   package static let frontProxyName = "front-proxy-client"
   private static let frontProxyCA = "front-proxy-ca"
@@ -68,7 +66,7 @@ package struct ClusterCredentials: Sendable {
     defer { if lock >= 0 { close(lock) } }
     while lock >= 0, flock(lock, LOCK_EX) != 0, errno == EINTR {}
     // Everything is read and checked before anything is written.
-    let leaves = try readLeaves(hosts: hosts, now: now)
+    let leaves = try readLeaves(hosts: hosts)
     let hasAccountKey = try readKey(accountKeyFile) != nil
     let frontProxy = try readFrontProxy(now: now)
     let ca = try readCA(now: now) ?? createCA("ca", commonName: "kubernetes", for: leaves, now: now)
@@ -87,11 +85,12 @@ package struct ClusterCredentials: Sendable {
     while lock >= 0, flock(lock, LOCK_EX) != 0, errno == EINTR {}
     guard let ca = try readCA(now: now) else { throw CredentialsError("\(caFile) is missing") }
     let subject = DistinguishedName(commonName: user, organizations: groups)
-    let leaf = try readLeaf(path(name + ".crt"), path(name + ".key"), subject, now: now)
+    let leaf = try readLeaf(path(name + ".crt"), path(name + ".key"), subject)
     let file = path(name + ".conf")
     let warnings =
       try update([leaf], ca, creates: true, now: now)
-      + updateKubeconfig(file, user: user, certificateFile: leaf.file, keyFile: leaf.keyFile, server: server)
+      + updateKubeconfig(
+        file, user: user, certificateFile: leaf.files.certificate, keyFile: leaf.files.key, server: server)
     guard access(file, F_OK) == 0 else {
       throw CredentialsError(
         "\(file) is missing, and cannot be created without \(caKeyFile). Provide a kubeconfig for \(user) there."
@@ -109,7 +108,7 @@ package struct ClusterCredentials: Sendable {
     if lock >= 0, flock(lock, LOCK_EX | LOCK_NB) != 0, errno == EWOULDBLOCK { return [] }
     guard let ca = try readCA(now: now) else { throw CredentialsError("\(caFile) is missing") }
     let warnings =
-      try update(readLeaves(hosts: hosts, now: now), ca, creates: false, now: now)
+      try update(readLeaves(hosts: hosts), ca, creates: false, now: now)
       + updateKubeconfig(server: nil) + renewComponents(ca, now: now)
     let frontProxy = try readFrontProxy(now: now)
     guard let frontProxyCA = frontProxy.ca else { return warnings }
@@ -126,10 +125,11 @@ package struct ClusterCredentials: Sendable {
     Self.components.flatMap { name, user in
       do {
         let subject = DistinguishedName(commonName: user)
-        let leaf = try readLeaf(path(name + ".crt"), path(name + ".key"), subject, now: now)
+        let leaf = try readLeaf(path(name + ".crt"), path(name + ".key"), subject)
         return try update([leaf], ca, creates: false, now: now)
           + updateKubeconfig(
-            path(name + ".conf"), user: user, certificateFile: leaf.file, keyFile: leaf.keyFile, server: nil)
+            path(name + ".conf"), user: user, certificateFile: leaf.files.certificate,
+            keyFile: leaf.files.key, server: nil)
       } catch {
         return ["cannot renew \(path(name + ".conf")): \(error)"]
       }
@@ -139,13 +139,13 @@ package struct ClusterCredentials: Sendable {
   // MARK: - The front proxy
 
   /// The front proxy has a CA of its own, so that no user's certificate can name another user in a header.
-  private typealias FrontProxy = (ca: CA?, client: Leaf)
+  private typealias FrontProxy = (ca: CA?, client: StoredLeaf)
 
   private func readFrontProxy(now: Int64) throws -> FrontProxy {
     let subject = DistinguishedName(commonName: Self.frontProxyName)
     return (
       try readCA(Self.frontProxyCA, now: now),
-      try readLeaf(frontProxyClientFile, frontProxyClientKeyFile, subject, now: now)
+      try readLeaf(frontProxyClientFile, frontProxyClientKeyFile, subject)
     )
   }
 
@@ -189,134 +189,116 @@ package struct ClusterCredentials: Sendable {
     return CA(certificate: certificate, key: key, name: name, bundle: bundle)
   }
 
-  private func createCA(_ name: String, commonName: String, for leaves: [Leaf], now: Int64) throws -> CA {
+  private func createCA(_ name: String, commonName: String, for leaves: [StoredLeaf], now: Int64) throws -> CA
+  {
     let (caFile, caKeyFile) = (path(name + ".crt"), path(name + ".key"))
-    if let orphan = leaves.first(where: { !$0.chain.isEmpty }) {
+    if let orphan = leaves.first(where: \.hasCertificateFile) {
       throw CredentialsError(
-        "\(caFile) is missing, but \(orphan.file) exists. Restore the CA certificate, or move the directory "
+        "\(caFile) is missing, but \(orphan.files.certificate) exists. Restore the CA certificate, or move the directory "
           + "away to start with a new CA.")
     }
     let made = try CertificateAuthority.make(
-      commonName: commonName, notBefore: now - CertificateLifetime.backdating,
-      notAfter: now + Self.caLifetime,
-      key: try readKey(caKeyFile) ?? createKey(caKeyFile))
-    try write(made.certificate.pem, to: caFile, mode: 0o644)
+      commonName: commonName, now: now, key: try readKey(caKeyFile) ?? createKey(caKeyFile))
+    try LeafFiles.replace(caFile, with: made.certificate.pem, mode: 0o644)
     return CA(certificate: made.certificate, key: made.key, name: name)
   }
 
   // MARK: - Certificates
 
-  /// A certificate that the directory should have, and what its files hold.
-  private struct Leaf {
-    var file: String
-    var keyFile: String
-    var template: CertificateTemplate
-    var chain: [Certificate]
-    var key: PrivateKey?
-  }
-
-  private func readLeaves(hosts: [String], now: Int64) throws -> [Leaf] {
+  private func readLeaves(hosts: [String]) throws -> [StoredLeaf] {
     [
-      try readLeaf(
-        serverFile, serverKeyFile, DistinguishedName(commonName: "kube-apiserver"), hosts: hosts, now: now),
+      try readLeaf(serverFile, serverKeyFile, DistinguishedName(commonName: "kube-apiserver"), hosts: hosts),
       try readLeaf(
         kubeletClientFile, kubeletClientKeyFile,
         DistinguishedName(
-          commonName: "kube-apiserver-kubelet-client", organizations: ["kubeadm:cluster-admins"]), now: now),
+          commonName: "kube-apiserver-kubelet-client", organizations: ["kubeadm:cluster-admins"])),
       try readLeaf(
         administratorFile, administratorKeyFile,
-        DistinguishedName(commonName: "kubernetes-admin", organizations: ["system:masters"]), now: now),
+        DistinguishedName(commonName: "kubernetes-admin", organizations: ["system:masters"])),
     ]
   }
 
-  private func readLeaf(
-    _ file: String, _ keyFile: String, _ subject: DistinguishedName, hosts: [String] = [], now: Int64
-  ) throws -> Leaf {
-    let chain = try readCertificates(file) ?? []
-    let key = try readKey(keyFile)
-    if let key, chain.first?.matches(key: key) == false {
+  private func readLeaf(_ file: String, _ keyFile: String, _ subject: DistinguishedName, hosts: [String] = [])
+    throws -> StoredLeaf
+  {
+    let spec = LeafSpec(
+      subject: subject, names: Self.names(of: hosts), forServer: file == serverFile,
+      forClient: file != serverFile)
+    let leaf = try StoredLeaf(spec, in: LeafFiles(certificate: file, key: keyFile, custody: .shared))
+    guard !leaf.hasMismatchedKey else {
       throw CredentialsError(
         "\(keyFile) is not the key of \(file). Restore the matching file, or remove both to get a new pair.")
     }
-    let template = CertificateTemplate(
-      subject: subject, alternativeNames: Self.names(of: hosts),
-      notBefore: now - CertificateLifetime.backdating,
-      notAfter: now + (lifetime?.seconds ?? Self.defaultLifetime), forServer: file == serverFile,
-      forClient: file != serverFile)
-    return Leaf(file: file, keyFile: keyFile, template: template, chain: chain, key: key)
+    return leaf
   }
 
-  private func update(_ leaves: [Leaf], _ ca: CA, creates: Bool, now: Int64) throws -> [String] {
-    let (caFile, caKeyFile) = (path(ca.name + ".crt"), path(ca.name + ".key"))
-    var warnings = [ca.certificate.validityProblem(in: caFile, now: now)].compactMap { $0 }
+  private var policy: RenewalPolicy {
+    RenewalPolicy(
+      lifetime == nil ? .last60Days : .afterTwoThirds, lifetime: lifetime?.seconds ?? Validity.year,
+      renewsAll: renewsAll)
+  }
+
+  private func issuer(of leaf: StoredLeaf, _ ca: CA) throws -> LeafIssuer {
+    guard let key = ca.key else { return LeafIssuer(nil, trusted: ca.bundle) }
+    var issuer = LeafIssuer(
+      CertificateAuthority(certificate: ca.certificate, key: key), trusted: lifetime == nil ? [] : ca.bundle)
+    // Most programs read the CA bundle only when they start. With the cross-certificate, one that knows only the old
+    // CA still verifies the server (RFC 4210, 4.4, "new with old").
+    if leaf.files.certificate == serverFile, leaf.certificate?.isIssued(by: ca.certificate) != true {
+      issuer.intermediates = try readCertificates(crossCertificateFile)?.filter { $0.matches(key: key) } ?? []
+    }
+    return issuer
+  }
+
+  private func update(_ leaves: [StoredLeaf], _ ca: CA, creates: Bool, now: Int64) throws -> [String] {
+    // A corrupt file that stays must not get into a kubeconfig.
     for leaf in leaves {
-      let isComplete = !leaf.chain.isEmpty && leaf.key != nil
-      guard isComplete || creates, let problem = problem(of: leaf, ca, now: now) else { continue }
-      guard let caKey = ca.key else {
-        warnings.append("\(problem), and it cannot be issued without \(caKeyFile)")
-        continue
-      }
-      if let present = leaf.chain.first,
-        !(present.isIssued(by: ca.certificate) || isOfPreviousCA(present, ca))
-          || present.subject.commonName != leaf.template.subject.commonName
-      {
-        warnings.append("\(problem); it was not made here, so replace it yourself, or remove it and restart")
-        continue
-      }
-      do {
-        try issue(leaf, by: CertificateAuthority(certificate: ca.certificate, key: caKey))
-      } catch let error as FileError where isComplete {
-        // A read-only directory can be used for as long as its certificates last.
-        warnings.append("\(problem), and renewal failed: \(error)")
-      }
+      guard let problem = leaf.corruption else { continue }
+      guard creates,
+        case .issue = LeafDecision(leaf, issuer: try issuer(of: leaf, ca), policy: policy, now: now)
+      else { throw CredentialsError(problem) }
     }
-    return warnings
+    return try [ca.certificate.validityProblem(in: path(ca.name + ".crt"), now: now)].compactMap { $0 }
+      + leaves.compactMap { try update($0, ca, creates: creates, now: now) }
   }
 
-  private func isOfPreviousCA(_ certificate: Certificate, _ ca: CA) -> Bool {
-    lifetime != nil && ca.key != nil && !certificate.isIssued(by: ca.certificate)
-      && ca.bundle.contains(where: certificate.isIssued(by:))
-  }
-
-  /// Why the certificate has to be issued, or nil if it need not be.
-  private func problem(of leaf: Leaf, _ ca: CA, now: Int64) -> String? {
-    guard let present = leaf.chain.first else { return "\(leaf.file) is missing" }
-    guard leaf.key != nil else { return "the key of \(leaf.file) is missing" }
-    let problem = present.validityProblem(in: leaf.file, now: now)
-    if renewsAll || lifetime?.isDue(present, now: now) ?? (problem != nil) {
-      return problem ?? "\(leaf.file) is due for renewal"
+  /// Returns a warning.
+  private func update(_ found: StoredLeaf, _ ca: CA, creates: Bool, now: Int64) throws -> String? {
+    let isComplete = found.certificate != nil && found.key != nil
+    guard isComplete || creates else { return nil }
+    var (leaf, problem) = (found, "")
+    let issuer = try self.issuer(of: leaf, ca)
+    let decision: LeafDecision
+    do {
+      decision = try leaf.ensure(issuer: issuer, policy: policy, now: now) {
+        problem = Self.describe($0, of: found, now: now)
+      }
+    } catch let error as FileError where isComplete {
+      // A read-only directory can be used for as long as its certificates last.
+      return "\(problem), and renewal failed: \(error)"
     }
-    if isOfPreviousCA(present, ca) { return "\(leaf.file) was issued by the previous CA" }
-    let wanted = leaf.template.alternativeNames
-    let missing =
-      wanted.dns.filter { !present.matches(host: $0) && !present.alternativeNames.dns.contains($0) }
-      + wanted.addresses.filter { !present.alternativeNames.addresses.contains($0) }
-      .compactMap { IPAddress(bytes: $0)?.text }
-    return missing.isEmpty ? nil : "\(leaf.file) does not name \(missing.joined(separator: ", "))"
-  }
-
-  /// A renewal keeps the key, so that it changes one file and no reader sees a mismatched pair. It keeps the
-  /// names too, because other servers that share the directory depend on theirs.
-  private func issue(_ leaf: Leaf, by ca: CertificateAuthority) throws {
-    var template = leaf.template
-    if let present = leaf.chain.first {
-      template.subject = present.subject
-      template.alternativeNames = present.alternativeNames.union(template.alternativeNames)
-      template.forServer = template.forServer || present.allowsServer == true
-      template.forClient = template.forClient || present.allowsClient == true
+    switch decision {
+    case .issue(.corrupt): return "\(problem), so it has been issued again"
+    case .keep, .issue, .foreign(nil): return nil
+    case .needsCAKey(let reason), .foreign(let reason?):
+      return Self.describe(reason, of: found, now: now)
+        + (ca.key == nil
+          ? ", and it cannot be issued without \(path(ca.name + ".key"))"
+          : "; it was not made here, so replace it yourself, or remove it and restart")
     }
-    let key = try leaf.key ?? createKey(leaf.keyFile)
-    let keepsCA = leaf.chain.first?.isIssued(by: ca.certificate) ?? false
-    let rest = keepsCA ? Array(leaf.chain.dropFirst()) : try crossCertificates(after: leaf, of: ca)
-    let chain = [try ca.issue(template, for: key.publicKey)] + rest
-    try write(chain.map(\.pem).joined(), to: leaf.file, mode: 0o644)
   }
 
-  /// Most programs read the CA bundle only when they start. With this certificate, one that knows only the old
-  /// CA still verifies the server (RFC 4210, 4.4, "new with old").
-  private func crossCertificates(after leaf: Leaf, of ca: CertificateAuthority) throws -> [Certificate] {
-    guard leaf.file == serverFile else { return [] }
-    return try readCertificates(crossCertificateFile)?.filter { $0.matches(key: ca.key) } ?? []
+  private static func describe(_ reason: LeafDecision.Reason, of leaf: StoredLeaf, now: Int64) -> String {
+    let file = leaf.files.certificate
+    return switch reason {
+    case .missing: "\(file) is missing"
+    case .corrupt(let problem): problem
+    case .keyMissing: "the key of \(file) is missing"
+    case .otherCA: "\(file) was issued by the previous CA"
+    case .lacksHosts(let hosts): "\(file) does not name \(hosts.joined(separator: ", "))"
+    case .due, .revoked, .keyMismatch, .otherSubject:
+      leaf.certificate?.validityProblem(in: file, now: now) ?? "\(file) is due for renewal"
+    }
   }
 
   private static func names(of hosts: [String]) -> AlternativeNames {
@@ -327,7 +309,7 @@ package struct ClusterCredentials: Sendable {
 
   // MARK: - Files
 
-  /// Without `server`, an existing kubeconfig keeps its URL and a missing one is not created.
+  /// Without `server`, an existing kubeconfig keeps its URL and a missing or empty one is not created.
   private func updateKubeconfig(server: String?) throws -> [String] {
     try updateKubeconfig(
       kubeconfigFile, user: "kubernetes-admin", certificateFile: administratorFile,
@@ -341,7 +323,9 @@ package struct ClusterCredentials: Sendable {
       let certificate = try SmallFile.readIfPresent(certificateFile),
       let key = try SmallFile.readIfPresent(keyFile)
     else { return [] }
-    let present = try SmallFile.readIfPresent(file).map { String(decoding: $0, as: UTF8.self) }
+    let present = try SmallFile.readIfPresent(file).flatMap {
+      $0.isEmpty ? nil : String(decoding: $0, as: UTF8.self)
+    }
     if present != nil, try !isIssuedByCABundle(certificateFile) {
       return [
         "\(certificateFile) was not issued by \(caFile), so \(file) is left as it is. After a change "
@@ -351,7 +335,7 @@ package struct ClusterCredentials: Sendable {
     let kubeconfig = AdminKubeconfig(ca: ca, certificate: certificate, key: key, user: user)
     guard let text = kubeconfig.text(replacing: present, server: server), text != present else { return [] }
     do {
-      try write(text, to: file, mode: 0o600)
+      try LeafFiles.replace(file, with: text, mode: 0o600)
     } catch  where present != nil {
       return ["the kubeconfig is out of date: \(error)"]
     }
@@ -379,14 +363,7 @@ package struct ClusterCredentials: Sendable {
     return key
   }
 
-  private func write(_ key: PrivateKey, to file: String) throws { try write(key.pem, to: file, mode: 0o600) }
-
-  /// A symbolic link stays, and its target is replaced. A file that root renews keeps its owner.
-  private func write(_ text: String, to file: String, mode: UInt32) throws {
-    let path = Directories.absolute(file)
-    var before = stat()
-    let hasOwner = stat(path, &before) == 0
-    try SmallFile.replace(path, with: Array(text.utf8), mode: mode)
-    if hasOwner, geteuid() == 0 { lchown(path, before.st_uid, before.st_gid) }
+  private func write(_ key: PrivateKey, to file: String) throws {
+    try LeafFiles.replace(file, with: key.pem, mode: 0o600)
   }
 }

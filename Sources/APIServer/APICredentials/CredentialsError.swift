@@ -1,3 +1,4 @@
+internal import Certificates
 internal import KubeObject
 package import PKI
 
@@ -20,9 +21,6 @@ package struct CredentialsError: Error, CustomStringConvertible {
 }
 
 extension Certificate {
-  /// Certificates are renewed, or else reported, from this many seconds before they expire.
-  package static let renewalPeriod: Int64 = 60 * 86400
-
   /// For example `ca.crt expired at 2026-01-31T12:00:00Z`, or nil if the certificate is valid and not due.
   package func validityProblem(in file: String, now: Int64) -> String? {
     if now >= notAfter { return "\(file) expired at \(Timestamp(seconds: notAfter).text)" }

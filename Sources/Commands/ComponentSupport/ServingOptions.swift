@@ -1,4 +1,5 @@
 package import ArgumentParser
+import Certificates
 package import CommandSupport
 import ComponentHost
 import Host
@@ -60,17 +61,13 @@ package struct ServingOptions: ParsableArguments {
       let key = try CredentialFile.key(tlsPrivateKeyFile, flag: "--tls-private-key-file", of: chain[0])
       return try TLSServerContext(chain: chain, key: key)
     }
-    let now = Timestamp.now().seconds
-    let (notBefore, notAfter) = (now - 3600, now + 10 * 365 * 86_400)
-    let authority = try CertificateAuthority.make(
-      commonName: "localhost-ca", notBefore: notBefore, notAfter: notAfter)
-    let key = try PrivateKey.generateP256()
-    let template = CertificateTemplate(
+    let spec = LeafSpec(
       subject: DistinguishedName(commonName: "localhost"),
-      alternativeNames: AlternativeNames(dns: ["localhost"], addresses: [[127, 0, 0, 1]]),
-      notBefore: notBefore,
-      notAfter: notAfter, forServer: true)
-    return try TLSServerContext(
-      chain: [try authority.issue(template, for: key.publicKey), authority.certificate], key: key)
+      names: AlternativeNames(hosts: ["localhost", "127.0.0.1"]), forServer: true)
+    let key = try PrivateKey.generateP256()
+    // Only a restart replaces it.
+    let certificate = try spec.selfSigned(
+      with: key, lifetime: 10 * Validity.year, now: Timestamp.now().seconds)
+    return try TLSServerContext(chain: [certificate], key: key)
   }
 }

@@ -52,5 +52,5 @@ package enum Hex {
 
 /// Compares two digests in a time that does not tell where they differ.
 package func isEqualInConstantTime(_ left: [UInt8], _ right: [UInt8]) -> Bool {
-  left.count == right.count && zip(left, right).reduce(0) { $0 | ($1.0 ^ $1.1) } == 0
+  left.count == right.count && tern_equal(left, right, left.count) == 1
 }

@@ -1,3 +1,4 @@
+package import Certificates
 package import KubeClient
 internal import KubeObject
 internal import KubeSchema
@@ -12,20 +13,19 @@ package struct CertificateOrder: Sendable {
 
   let signerName: String
   let usages: [String]
-  let subject: DistinguishedName
-  let names: AlternativeNames
+  package let spec: LeafSpec
 
   package static func client(nodeName: String) -> Self {
     Self(
       signerName: "kubernetes.io/kube-apiserver-client-kubelet",
       usages: ["digital signature", "client auth"],
-      subject: subject(of: nodeName), names: AlternativeNames())
+      spec: LeafSpec(subject: subject(of: nodeName), forClient: true))
   }
 
   package static func serving(nodeName: String, names: AlternativeNames) -> Self {
     Self(
       signerName: "kubernetes.io/kubelet-serving", usages: ["digital signature", "server auth"],
-      subject: subject(of: nodeName), names: names)
+      spec: LeafSpec(subject: subject(of: nodeName), names: names, forServer: true))
   }
 
   private static func subject(of nodeName: String) -> DistinguishedName {
@@ -34,35 +34,14 @@ package struct CertificateOrder: Sendable {
 
   /// Whether the certificate has this subject and these names, and has not expired.
   package func isSatisfied(by certificate: Certificate, now: Int64) -> Bool {
-    let present = certificate.alternativeNames
-    return now < certificate.notAfter && certificate.subject.commonName == subject.commonName
-      && names.dns.allSatisfy(present.dns.contains) && names.addresses.allSatisfy(present.addresses.contains)
-  }
-
-  /// Returns when the certificate is to be replaced, in seconds since 1970: after 70% to 90% of its life.
-  /// The random serial number picks the point, so nodes spread out and a restart does not move it.
-  package static func rotationTime(of certificate: Certificate) -> Int64 {
-    let validity = certificate.notAfter - certificate.notBefore
-    // Signers backdate by five minutes. If those counted, a short certificate would be due when it is issued.
-    let life = validity >= 360 ? validity - 300 : validity
-    let rest = Int64(Double(life) * (0.3 - 0.2 * Double(certificate.serial.last ?? 0) / 255))
-    // A tenth of a short life is too little to get the next certificate.
-    return certificate.notAfter - max(rest, min(40, life / 3))
-  }
-
-  /// Makes the certificate for a new key without a request, on a machine that has the CA's key.
-  package func issue(by ca: CertificateAuthority, notBefore: Int64, notAfter: Int64) throws -> KeyPair {
-    let key = try PrivateKey.generateP256()
-    let template = CertificateTemplate(
-      subject: subject, alternativeNames: names, notBefore: notBefore, notAfter: notAfter,
-      forServer: !names.isEmpty, forClient: names.isEmpty)
-    return try KeyPair(chain: [ca.issue(template, for: key.publicKey)], key: key)
+    now < certificate.notAfter && certificate.subject.commonName == spec.subject.commonName
+      && spec.hosts(missingFrom: certificate).isEmpty
   }
 
   /// Requests the certificate for a new key, and waits until it is issued.
   package func place(with client: KubeClient, logger: Logger) async throws -> KeyPair {
     let key = try PrivateKey.generateP256()
-    let request = try CertificateRequest.make(subject: subject, alternativeNames: names, key: key)
+    let request = try CertificateRequest.make(subject: spec.subject, alternativeNames: spec.names, key: key)
     let wanted = CertificateSigningRequest.with {
       $0.apiVersion = "certificates.k8s.io/v1"
       $0.kind = "CertificateSigningRequest"

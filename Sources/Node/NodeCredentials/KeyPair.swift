@@ -43,19 +43,4 @@ package struct KeyPair: Sendable {
 
   /// One atomic write, so that no reader sees a certificate with another's key.
   package func store(at path: String) throws { try SmallFile.replace(path, with: pem, mode: 0o600) }
-
-  /// Returns a serving certificate of a CA that exists only for it.
-  static func selfSigned(name: String, names: AlternativeNames, now: Int64) throws -> KeyPair {
-    let (notBefore, notAfter) = (now - 3600, now + 365 * 86_400)
-    // A common name has at most 64 characters.
-    let shortName = name.prefix(48)
-    let authority = try CertificateAuthority.make(
-      commonName: "\(shortName)-ca@\(now)", notBefore: notBefore, notAfter: notAfter)
-    let key = try PrivateKey.generateP256()
-    let template = CertificateTemplate(
-      subject: DistinguishedName(commonName: "\(shortName)@\(now)"), alternativeNames: names,
-      notBefore: notBefore, notAfter: notAfter, forServer: true)
-    return try KeyPair(
-      chain: [try authority.issue(template, for: key.publicKey), authority.certificate], key: key)
-  }
 }

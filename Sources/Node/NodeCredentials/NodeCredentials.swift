@@ -1,3 +1,4 @@
+internal import Certificates
 internal import Host
 package import KubeClient
 package import KubeObject
@@ -43,6 +44,7 @@ package struct NodeCredentials: Sendable {
   /// In the certificate directory, the serving certificate that the cluster has issued, with its key.
   package static let servingFileName = "kubelet-server-current.pem"
 
+  static let rule = RenewalRule.after70To90Percent
   /// Files and the wall clock, which may jump, are looked at this often.
   private static let checkPeriod: Int64 = 10
 
@@ -135,13 +137,13 @@ package struct NodeCredentials: Sendable {
       let now = Timestamp.now().seconds
       var config = source.config
       if let leaf = KeyPair.stored(at: file)?.leaf, order.isSatisfied(by: leaf, now: now) {
-        let due = settings.rotatesClientCertificate ? CertificateOrder.rotationTime(of: leaf) : leaf.notAfter
+        let due = settings.rotatesClientCertificate ? Self.rule.renewalTime(of: leaf) : leaf.notAfter
         guard now >= due else { return due - now }
       } else if let bootstrap = settings.bootstrapKubeconfig {
         config = try KubeConfig.load(path: bootstrap)
       } else {
         throw NodeCredentialsError(
-          "\(file) holds no valid certificate for \(order.subject.commonName). Join the node again with a new "
+          "\(file) holds no valid certificate for \(order.spec.subject.commonName). Join the node again with a new "
             + "token, or give --bootstrap-kubeconfig")
       }
       try await place(order, as: config, storingAt: file, failures: failedOrders.client)
@@ -161,8 +163,8 @@ package struct NodeCredentials: Sendable {
       let now = Timestamp.now().seconds
       try serve(settings.servingPair(now: now))
       guard settings.serving == .requested else { return Self.checkPeriod }
-      if let leaf = settings.requestedPair(now: now)?.leaf, now < CertificateOrder.rotationTime(of: leaf) {
-        return CertificateOrder.rotationTime(of: leaf) - now
+      if let leaf = settings.requestedPair(now: now)?.leaf, now < Self.rule.renewalTime(of: leaf) {
+        return Self.rule.renewalTime(of: leaf) - now
       }
       // The client certificate comes first, and its absence is reported there.
       if let file = source.file, KeyPair.stored(at: file) == nil { return 1 }
@@ -207,7 +209,7 @@ package struct NodeCredentials: Sendable {
         // A failure without a server leaves no request behind, so it can be repeated sooner.
         let maximum: Duration = (error as? APIStatus)?.isUnreachable == true ? .seconds(5) : .seconds(300)
         backOff = Backoff(initial: .milliseconds(500), maximum: maximum).delay(after: backOff)
-        logger.warning("cannot \(purpose): \((error as? APIStatus)?.message ?? "\(error)")")
+        logger.warning("cannot \(purpose): \(error.explanation)")
         try? await Task.sleep(for: backOff)
       }
     }

@@ -1,4 +1,4 @@
-internal import Host
+internal import Certificates
 internal import KubeClient
 internal import KubeObject
 internal import PKI
@@ -28,14 +28,12 @@ extension NodeCredentials.Settings {
       }
     }
     if serving == .requested, let pair = requestedPair(now: now) { return pair }
-    if let pair = KeyPair.stored(at: selfSignedFile), pair.leaf.alternativeNames == servingOrder.names,
-      pair.leaf.notBefore <= now, now < CertificateOrder.rotationTime(of: pair.leaf)
-    {
-      return pair
-    }
-    let pair = try KeyPair.selfSigned(name: nodeName, names: servingOrder.names, now: now)
-    try Directories.create(certificateDirectory)
-    try pair.store(at: selfSignedFile)
-    return pair
+    var spec = servingOrder.spec
+    // A common name has at most 64 characters.
+    spec.subject = DistinguishedName(commonName: "\(nodeName.prefix(48))@\(now)")
+    var leaf = try StoredLeaf(spec, in: LeafFiles(combined: selfSignedFile))
+    try leaf.ensure(issuer: .selfSigned, policy: RenewalPolicy(NodeCredentials.rule), now: now)
+    guard let key = leaf.key else { preconditionFailure("a self-signed certificate is kept without its key") }
+    return try KeyPair(chain: leaf.chain, key: key)
   }
 }

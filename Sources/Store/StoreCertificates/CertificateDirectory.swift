@@ -1,6 +1,8 @@
+import Certificates
 import Glibc
 import Host
 import PKI
+import Primitives
 
 /// The files of a certificate directory, locked against other writers for as long as this object lives. Names
 /// are relative to the directory. Every write is atomic, and only the owner can read a key.
@@ -37,17 +39,9 @@ final class CertificateDirectory {
   }
 
   /// The names of the certificates in a folder, without `.crt`, in order.
-  func stems(in folder: String) -> [String] {
-    guard let stream = opendir(path(folder)) else { return [] }
-    defer { closedir(stream) }
-    var stems: [String] = []
-    while let entry = readdir(stream) {
-      let name = withUnsafeBytes(of: &entry.pointee.d_name) {
-        String(decoding: $0.prefix { $0 != 0 }, as: UTF8.self)
-      }
-      if name.hasSuffix(".crt") { stems.append(String(name.dropLast(4))) }
-    }
-    return stems.sorted()
+  func stems(in folder: String) throws -> [String] {
+    try Directories.names(in: path(folder)).filter { $0.hasSuffix(".crt") }.map { String($0.dropLast(4)) }
+      .sorted()
   }
 
   func createKey(_ name: String) throws -> PrivateKey {
@@ -56,10 +50,8 @@ final class CertificateDirectory {
     return key
   }
 
-  /// A symbolic link stays, and its target is replaced.
   func write(_ text: String, to name: String, mode: UInt32 = 0o644) throws {
-    if let slash = name.lastIndex(of: "/") { try Directories.create(path(String(name[..<slash]))) }
-    try SmallFile.replace(Directories.absolute(path(name)), with: Array(text.utf8), mode: mode)
+    try LeafFiles.replace(path(name), with: text, mode: mode)
   }
 
   func move(_ name: String, to target: String) throws {
@@ -73,6 +65,6 @@ final class CertificateDirectory {
   }
 
   private static func failure(_ action: String) -> CommandFailure {
-    CommandFailure("cannot \(action): \(String(cString: strerror(errno)))")
+    CommandFailure("cannot \(action): \(errnoText(errno))")
   }
 }

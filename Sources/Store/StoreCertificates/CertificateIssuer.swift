@@ -1,9 +1,10 @@
+package import Certificates
 package import Configuration
 import Host
-package import PKI
+import PKI
 
 /// Brings a directory up to date with the certificates that a cluster needs. Without options it only adds what is
-/// missing, and renews what lacks a host or is about to expire.
+/// missing or corrupt, and renews what lacks a host or is about to expire.
 package struct CertificateIssuer {
   /// The steps that replace the CA, in order. The files are distributed after each.
   package enum RotationStep: String, CaseIterable, Sendable {
@@ -21,11 +22,8 @@ package struct CertificateIssuer {
     package var users: [String] = []
     package var renewsAll = false
     /// Of new certificates, in seconds.
-    package var lifetime: Int64 = 365 * 86400
-    /// Whether a certificate is to be renewed at a time, in seconds since 1970.
-    package var isDue: @Sendable (Certificate, _ now: Int64) -> Bool = { certificate, now in
-      now + min(30 * 86400, (certificate.notAfter - certificate.notBefore) / 3) >= certificate.notAfter
-    }
+    package var lifetime = Validity.year
+    package var rule = RenewalRule.last30Days
     /// The files of certificates to revoke.
     package var revoking: [(path: String, pem: [UInt8])] = []
     package var rotation: RotationStep?
@@ -78,7 +76,7 @@ package struct CertificateIssuer {
     revoked = list ?? RevocationList()
     let newlyRevoked = try options.revoking.map(parseRevocable)
     if let step = options.rotation {
-      let live = try leaves.compactMap { try directory.certificates($0.file)?.first }
+      let live = try leaves.compactMap { try $0.read(in: directory).certificate }
         .filter { !revoked.contains($0) && isOurs($0) }
       try ca.rotate(step) { issuer in live.contains { !$0.isIssued(by: issuer) } }
     }
@@ -116,7 +114,7 @@ package struct CertificateIssuer {
   private func sharingKeys(with named: [Certificate], _ leaves: [LeafCertificate]) throws -> [Certificate] {
     guard !named.isEmpty else { return [] }
     let keys = Set(named.map(\.subjectPublicKeyInfo))
-    let known = try superseded() + leaves.compactMap { try directory.certificates($0.file)?.first }
+    let known = try superseded() + leaves.compactMap { try $0.read(in: directory).certificate }
     return named + known.filter { keys.contains($0.subjectPublicKeyInfo) && isOurs($0) }
   }
 
@@ -127,32 +125,35 @@ package struct CertificateIssuer {
   private func isOurs(_ certificate: Certificate) -> Bool { ca.trusted.contains(where: certificate.isIssued) }
 
   private func update(_ leaf: LeafCertificate) throws -> CertificateReport.Entry? {
-    let present = try directory.certificates(leaf.file)?.first
-    var key = try directory.key(leaf.keyFile)
-    if let present {
-      let isRevoked = revoked.contains(present)
-      if isRevoked, !leaf.isRequested { return nil }
-      guard isRevoked || isOurs(present) else { return CertificateReport.Entry(leaf.file, present, .foreign) }
-      let isCurrent = try ca.issuer().map { present.isIssued(by: $0.certificate) } ?? true
-      if !isRevoked, isCurrent, !options.renewsAll, leaf.isCovered(by: present), !options.isDue(present, now),
-        key.map(present.matches(key:)) ?? true
-      {
-        return CertificateReport.Entry(leaf.file, present, .kept)
+    var stored = try leaf.read(in: directory)
+    let found = stored
+    if !leaf.isRequested {
+      if found.certificate.map(revoked.contains) == true { return nil }
+      // The user may have been revoked, and only a request brings one back.
+      if found.certificate == nil, let problem = found.corruption {
+        throw CommandFailure(
+          "\(problem). Pass --user to issue it again, or move it away.", status: .unreadable)
       }
-      if isRevoked { key = nil }
     }
-    let issuer = try ca.requireIssuer(for: "issue \(leaf.file)")
-    // A renewal keeps the key, wherever it is, so that one file changes and no reader sees a mismatched pair.
-    let kept = try key?.publicKey ?? present.flatMap { revoked.contains($0) ? nil : try $0.publicKey() }
-    let end = min(now + options.lifetime, issuer.certificate.notAfter)
-    let certificate = try issuer.issue(
-      leaf.template(replacing: present, from: now, until: end),
-      for: kept ?? directory.createKey(leaf.keyFile).publicKey)
-    if let present, kept != nil {
-      let earlier = try superseded().filter { $0.notAfter > now - LeafCertificate.clockSkew }
+    var issuer = LeafIssuer(try ca.issuer(), trusted: ca.trusted)
+    issuer.revoked = revoked
+    issuer.endsWithCA = true
+    let policy = RenewalPolicy(options.rule, lifetime: options.lifetime, renewsAll: options.renewsAll)
+    let decision = try stored.ensure(issuer: issuer, policy: policy, now: now) { reason in
+      _ = try ca.requireIssuer(for: "issue \(leaf.file)")
+      guard let present = found.certificate, reason != .revoked else { return }
+      let earlier = try superseded().filter { $0.notAfter > now - Validity.backdating }
       try directory.write((earlier + [present]).map(\.pem).joined(), to: Self.supersededFile)
     }
-    try directory.write(certificate.pem, to: leaf.file)
-    return CertificateReport.Entry(leaf.file, certificate, present == nil ? .created : .updated)
+    let action: CertificateReport.Action
+    switch decision {
+    case .keep: action = .kept
+    case .issue: action = found.hasCertificateFile ? .updated : .created
+    case .needsCAKey: throw ca.missingKey(for: "issue \(leaf.file)")
+    case .foreign(.corrupt(let problem)):
+      throw CommandFailure("\(problem). Restore the file, or move it away.", status: .unreadable)
+    case .foreign: action = .foreign
+    }
+    return stored.certificate.map { CertificateReport.Entry(leaf.file, $0, action) }
   }
 }

@@ -1,3 +1,4 @@
+import Certificates
 import Host
 import PKI
 
@@ -11,7 +12,6 @@ struct DirectoryCA {
   private static let keyFile = "ca.key"
   private static let nextKeyFile = "ca-next.key"
   private static let previousKeyFile = "ca-previous.key"
-  private static let lifetime: Int64 = 3650 * 86400
 
   private let directory: CertificateDirectory
   private let cluster: String
@@ -26,7 +26,7 @@ struct DirectoryCA {
     self.now = now
     trusted = try directory.certificates(Self.file) ?? []
     guard trusted.isEmpty else { return }
-    if let orphan = directory.stems(in: ".").first {
+    if let orphan = try directory.stems(in: ".").first {
       throw CommandFailure(
         "\(directory.path(Self.file)) is missing, but \(orphan).crt exists. Restore the CA certificate, or "
           + "choose an empty directory for a new CA.")
@@ -38,11 +38,13 @@ struct DirectoryCA {
   /// Is nil if the key is kept elsewhere.
   func issuer() throws -> CertificateAuthority? { try ca(keyFile: Self.keyFile) }
 
+  func missingKey(for purpose: String) -> CommandFailure {
+    CommandFailure(
+      "cannot \(purpose) without \(directory.path(Self.keyFile)). Run this command where the CA's key is.")
+  }
+
   func requireIssuer(for purpose: String) throws -> CertificateAuthority {
-    guard let issuer = try issuer() else {
-      throw CommandFailure(
-        "cannot \(purpose) without \(directory.path(Self.keyFile)). Run this command where the CA's key is.")
-    }
+    guard let issuer = try issuer() else { throw missingKey(for: purpose) }
     guard now < issuer.certificate.notAfter else {
       throw CommandFailure("cannot \(purpose): the CA has expired. Replace it with `--rotate-ca trust`.")
     }
@@ -100,8 +102,7 @@ struct DirectoryCA {
     guard !trusted.contains(where: { $0.matches(key: key) }) else { return }
     // Two CAs of one bundle need different names, because verifiers look issuers up by name.
     let name = "\(cluster) CA \(Hex.encode(SecureRandom.bytes(4)))"
-    let made = try CertificateAuthority.make(
-      commonName: name, notBefore: now - LeafCertificate.clockSkew, notAfter: now + Self.lifetime, key: key)
+    let made = try CertificateAuthority.make(commonName: name, now: now, key: key)
     trusted.append(made.certificate)
     try directory.write(trusted.map(\.pem).joined(), to: Self.file)
   }

@@ -1,3 +1,4 @@
+import Certificates
 import Configuration
 import Host
 import PKI
@@ -8,8 +9,6 @@ struct LeafCertificate {
     case server, peer, client
   }
 
-  /// Certificates start this many seconds in the past, for machines whose clocks are behind.
-  static let clockSkew: Int64 = 300
   static let usersFolder = "users"
 
   var stem: String
@@ -76,17 +75,12 @@ struct LeafCertificate {
       + options.extraHosts
   }
 
-  /// Whether `present` names all hosts.
-  func isCovered(by present: Certificate) -> Bool {
-    let names = present.alternativeNames
-    return names.union(AlternativeNames(hosts: hosts)) == AlternativeNames().union(names)
-  }
-
-  /// A renewal keeps the names that were added earlier.
-  func template(replacing present: Certificate?, from now: Int64, until end: Int64) -> CertificateTemplate {
-    CertificateTemplate(
-      subject: present?.subject ?? DistinguishedName(commonName: commonName),
-      alternativeNames: AlternativeNames(hosts: hosts).union(present?.alternativeNames ?? AlternativeNames()),
-      notBefore: now - Self.clockSkew, notAfter: end, forServer: role != .client, forClient: role != .server)
+  func read(in directory: CertificateDirectory) throws -> StoredLeaf {
+    let spec = LeafSpec(
+      subject: DistinguishedName(commonName: commonName), names: AlternativeNames(hosts: hosts),
+      forServer: role != .client, forClient: role != .server)
+    return try StoredLeaf(
+      spec,
+      in: LeafFiles(certificate: directory.path(file), key: directory.path(keyFile), custody: .distributed))
   }
 }

@@ -72,14 +72,52 @@ import Testing
     #expect(try SmallFile.readText(path("scheduler.conf")) != first)
   }
 
-  @Test(arguments: ["ca.crt", "ca.key", "sa.key", "apiserver.crt", "apiserver.key", "admin.crt", "admin.key"])
-  func `a file that cannot be parsed or read stops everything`(name: String) throws {
-    try write("garbage", to: name)
-    try expectFailure(naming: name)
+  @Test(
+    arguments: ["ca.crt", "ca.key", "sa.key", "front-proxy-ca.crt", "front-proxy-ca.key"], ["", "garbage"])
+  func `a corrupt file that cannot be derived stops everything`(name: String, text: String) throws {
+    try write(text, to: name)
 
+    try expectFailure(naming: name)
+  }
+
+  @Test(arguments: ["ca.crt", "ca.key", "sa.key", "apiserver.crt", "apiserver.key", "admin.crt", "admin.key"])
+  func `a file that cannot be read stops everything`(name: String) throws {
     unlink(path(name))
     symlink("nowhere", path(name))
+
     try expectFailure(naming: "cannot read \(path(name))")
+  }
+
+  @Test(arguments: ["apiserver.crt", "admin.crt", "admin.key"])
+  func `an empty certificate or key is issued at the start, but not while running`(name: String) throws {
+    try write("", to: name)
+    let before = try files()
+    #expect(throws: CredentialsError.self) { try self.renew(afterDays: 1) }
+    #expect(try files() == before)
+
+    let warnings = try ensure()
+
+    #expect(warnings.count == 1 && warnings[0].contains(name) && warnings[0].contains("issued again"))
+    #expect(try ensure() == [])
+    for file in ["admin.crt", "admin.key"] {
+      #expect(try SmallFile.readText(path("admin.conf")).contains(Base64.encode(SmallFile.read(path(file)))))
+    }
+  }
+
+  @Test func `an empty kubeconfig is written again`() throws {
+    let before = try files()
+    try write("", to: "admin.conf")
+
+    try ensure()
+
+    #expect(try files() == before)
+  }
+
+  @Test func `with an external CA, a corrupt key stops everything`() throws {
+    unlink(path("ca.key"))
+    try write("garbage", to: "admin.key")
+
+    try expectFailure(naming: "admin.key")
   }
 
   @Test(arguments: ["ca.key", "apiserver.key"])

@@ -52,6 +52,30 @@ import Testing
     #expect(failure(of: master).contains("must be from 2 minutes"))
   }
 
+  @Test(arguments: [
+    "certs/a.crt", "certs/a-peer.key", "kubernetes/apiserver.crt", "kubernetes/scheduler.key",
+  ])
+  func `a certificate or key that a crash has left empty is issued again`(name: String) throws {
+    try master.ensure()
+    try SmallFile.replace(master.path(name), with: [])
+
+    try master.ensure()
+
+    let stem = String(name.dropLast(4))
+    #expect(
+      try master.certificates(stem + ".crt")[0].matches(key: PrivateKey(pem: master.read(stem + ".key"))))
+    #expect(master.listed.compactMap(\.problem) == [])
+  }
+
+  @Test(arguments: ["certs/ca.crt", "certs/ca.key", "kubernetes/ca.crt", "kubernetes/ca.key"])
+  func `an empty CA is never made again`(name: String) throws {
+    try master.ensure()
+    try SmallFile.replace(master.path(name), with: [])
+
+    #expect(failure(of: master).contains(name))
+    #expect(try master.read(name) == [])
+  }
+
   @Test func `an interrupted creation goes on with the CA that it has made`() throws {
     let blocker = master.path("kubernetes/ca.key.new")
     try Directories.create(blocker)

@@ -116,13 +116,6 @@ import Testing
     #expect(try settings.servingPair(now: first.notBefore + 330 * 86_400).leaf.der != first.der)
   }
 
-  @Test func `the backdating of a short certificate is no part of its life`() throws {
-    let pair = try CertificateOrder.client(nodeName: "a").issue(
-      by: signer.authority, notBefore: 700, notAfter: 1120)
-
-    #expect(CertificateOrder.rotationTime(of: pair.leaf) == 1080)
-  }
-
   @Test func `a denied request is an error with its reason`() async throws {
     signer.deniesAll.store(true, ordering: .relaxed)
     try await signer.withServer { config in

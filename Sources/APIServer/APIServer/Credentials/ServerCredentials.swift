@@ -1,4 +1,5 @@
 internal import APICredentials
+internal import Certificates
 internal import Host
 internal import KubeAccess
 internal import KubeObject
@@ -94,7 +95,7 @@ struct ServerCredentials: Sendable {
       guard options.certificateDirectory?.lifetime != nil, let certificate, !certificate.isCA else {
         return false
       }
-      return now < (CertificateLifetime.renewalTime(of: certificate) + certificate.notAfter) / 2
+      return now < (RenewalRule.afterTwoThirds.renewalTime(of: certificate) + certificate.notAfter) / 2
     }
     let problems = certificates.filter { !isOnSchedule($1) }.compactMap {
       $1?.validityProblem(in: $0, now: now)

@@ -1,3 +1,4 @@
+internal import Certificates
 internal import ControllerRuntime
 internal import KubeClient
 internal import KubeObject
@@ -6,8 +7,6 @@ internal import PKI
 
 /// Issues the certificates of approved requests for the built-in signers. It never issues one for a CA.
 struct CertificateSigningController: Reconciler {
-  /// A certificate is valid from this many seconds before it is issued, because clocks differ.
-  private static let backdating: Int64 = 5 * 60
   /// From this validity on, the backdating counts as a part of it.
   private static let shortValidity: Int64 = 8 * 3600
   private static let shortestValidity: Int64 = 10 * 60
@@ -86,14 +85,14 @@ struct CertificateSigningController: Reconciler {
     if let requested = csr.spec.expirationSeconds.map({ Int64($0) }), requested <= maxValidity {
       validity = max(requested, Self.shortestValidity)
     }
-    if validity >= Self.shortValidity { validity -= Self.backdating }
+    if validity >= Self.shortValidity { validity -= Validity.backdating }
     let parts = request.subject.parts
     let subject =
       Self.listedAttributes.flatMap { type in parts.filter { $0.type == type } }
       + Self.singleAttributes.compactMap { type in parts.last { $0.type == type } }
     var template = CertificateTemplate(
       subject: DistinguishedName(parts: subject.filter { !$0.value.isEmpty }),
-      alternativeNames: request.alternativeNames, notBefore: now - Self.backdating,
+      alternativeNames: request.alternativeNames, notBefore: now - Validity.backdating,
       notAfter: now + min(validity, limit - now))
     template.usages = Set(csr.spec.usages.compactMap { Self.usages[$0] })
     template.serialNumberBytes = SHA256.hmac(Array("\(csr.uid) \(now)".utf8), key: serialNumberSeed + [0])

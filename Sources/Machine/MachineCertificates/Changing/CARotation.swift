@@ -1,5 +1,5 @@
-internal import APICredentials
 internal import BootstrapTokens
+internal import Certificates
 internal import Host
 internal import KubeClient
 internal import KubeObject
@@ -12,7 +12,6 @@ internal import PKI
 struct CARotation {
   /// Machines confirm what their files hold. The slowest of their processes reload those after 10 s.
   private static let reloadTime = Duration.seconds(15)
-  private static let caLifetime: Int64 = 3650 * 86400
   private static let advice =
     "The rotation can rest at this step. Start what is down, or remove it from the cluster, and run this "
     + "command again."
@@ -72,17 +71,16 @@ struct CARotation {
   }
 
   static func beginning(_ record: CARecord, _ cas: [ClusterCA], now: Int64) throws -> CARecord {
-    let (start, end) = (now - CertificateLifetime.backdating, now + caLifetime)
     var next: [ClusterCA: CertificateAuthority] = [:]
     for ca in cas {
       _ = try record.files.issuer(of: ca)
       // Two CAs of one bundle need different names, because verifiers look issuers up by name.
       let name = "\(ca.rawValue) CA \(Hex.encode(SecureRandom.bytes(4)))"
-      next[ca] = try .make(commonName: name, notBefore: start, notAfter: end)
+      next[ca] = try .make(commonName: name, now: now)
     }
     let cross = try next[.kubernetes].map { new in
       let template = CertificateTemplate(
-        subject: new.certificate.subject, notBefore: start, notAfter: end, isCA: true)
+        subject: new.certificate.subject, notBefore: new.certificate.notBefore, notAfter: new.certificate.notAfter, isCA: true)
       return try record.files.issuer(of: .kubernetes).issue(template, for: new.key.publicKey)
     }
     return record.beginningRotation(to: next, crossCertificate: cross)

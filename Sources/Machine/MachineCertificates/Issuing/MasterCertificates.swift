@@ -1,4 +1,5 @@
 internal import APICredentials
+internal import Certificates
 internal import Glibc
 internal import Host
 internal import HostNetworking
@@ -29,7 +30,7 @@ struct MasterCertificates {
     self.now = now
     self.lifetime = lifetime
     storeOptions.lifetime = lifetime.seconds
-    storeOptions.isDue = { lifetime.isDue($0, now: $1) }
+    storeOptions.rule = .afterTwoThirds
     // The other masters have the list too, and revocations come back from there.
     storeOptions.createsRevocationList = true
   }
@@ -119,17 +120,10 @@ struct MasterCertificates {
       (state.certificateFile, .client(nodeName: own.name)),
       (state.servingFile, .serving(nodeName: own.name, names: names)),
     ]
+    let policy = RenewalPolicy(.afterTwoThirds, lifetime: lifetime.seconds, renewsAll: storeOptions.renewsAll)
     for (file, order) in orders {
-      if !storeOptions.renewsAll, let leaf = KeyPair.stored(at: file)?.leaf,
-        order.isSatisfied(by: leaf, now: now),
-        leaf.isIssued(by: ca.certificate), !lifetime.isDue(leaf, now: now)
-      {
-        continue
-      }
-      try order.issue(
-        by: ca, notBefore: now - CertificateLifetime.backdating, notAfter: now + lifetime.seconds
-      )
-      .store(at: file)
+      var leaf = try StoredLeaf(order.spec, in: LeafFiles(combined: file))
+      try leaf.ensure(issuer: LeafIssuer(ca), policy: policy, now: now)
     }
     var plan = NodePlan()
     plan.nodeName = own.name

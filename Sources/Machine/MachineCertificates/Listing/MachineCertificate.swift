@@ -1,9 +1,9 @@
 internal import APICredentials
+internal import Certificates
 internal import Host
 internal import KubeClient
 package import KubeObject
 internal import MachineState
-internal import NodeCredentials
 internal import NodeSupervisor
 internal import PKI
 
@@ -32,7 +32,7 @@ package struct MachineCertificate: Sendable {
       (node.kubeconfigFile, .kubeconfig),
     ]
     guard machine.kind == .master else {
-      return nodeFiles.flatMap { read($0, $1, renewalTime: CertificateOrder.rotationTime) }
+      return nodeFiles.flatMap { read($0, $1, rule: .after70To90Percent) }
     }
     let (store, api) = (layout.storeCertificates + "/", ClusterCredentials(directory: layout.credentials))
     var files: [(String, Kind)] = [(store + "ca.crt", .ca)]
@@ -43,13 +43,11 @@ package struct MachineCertificate: Sendable {
     ]
     files += ClusterCredentials.components.map { ("\(api.directory)/\($0.name).conf", .kubeconfig) }
     files += [(api.frontProxyCAFile, .ca), (api.frontProxyClientFile, .certificate)]
-    return (files + nodeFiles).flatMap { read($0, $1, renewalTime: CertificateLifetime.renewalTime) }
-      + FilePattern.matches(store + "users/*.crt").flatMap { read($0, .certificate) { _ in nil } }
+    return (files + nodeFiles).flatMap { read($0, $1, rule: .afterTwoThirds) }
+      + FilePattern.matches(store + "users/*.crt").flatMap { read($0, .certificate, rule: nil) }
   }
 
-  private static func read(_ file: String, _ kind: Kind, renewalTime: (Certificate) -> Int64?)
-    -> [MachineCertificate]
-  {
+  private static func read(_ file: String, _ kind: Kind, rule: RenewalRule?) -> [MachineCertificate] {
     do {
       let pem =
         kind == .kubeconfig
@@ -59,7 +57,7 @@ package struct MachineCertificate: Sendable {
         MachineCertificate(
           file: file, kind: kind, commonName: $0.subject.commonName, hosts: $0.alternativeNames.hosts,
           serial: Hex.encode($0.serial), expires: Timestamp(seconds: $0.notAfter),
-          renews: kind == .ca ? nil : renewalTime($0).map { Timestamp(seconds: $0) })
+          renews: kind == .ca ? nil : (rule?.renewalTime(of: $0)).map { Timestamp(seconds: $0) })
       }
     } catch {
       return [MachineCertificate(file: file, kind: kind, problem: "\(error)")]

@@ -1,4 +1,5 @@
 internal import APICredentials
+internal import Certificates
 package import KubeObject
 internal import PKI
 internal import Reporting

@@ -1,3 +1,4 @@
+internal import Certificates
 internal import Host
 internal import PKI
 
@@ -21,26 +22,19 @@ package struct TLSFiles: Hashable, Sendable {
   }
 
   /// Returns `cert.pem` and `key.pem` in `directory`, as etcd's automatic TLS names them. They are created if
-  /// they are missing or have expired. Nobody can verify such a certificate, so it only provides encryption.
+  /// they are missing, have expired or lack a host. Nobody can verify such a certificate, so it only provides encryption.
   package static func selfSigned(in directory: String, hosts: [String], years: Int) throws -> TLSFiles {
-    let (certificateFile, keyFile) = (directory + "/cert.pem", directory + "/key.pem")
-    let files = TLSFiles(certificate: certificateFile, key: keyFile)
-    let now = Int64(Clocks.realtimeNanoseconds() / 1_000_000_000)
-    if let pem = try SmallFile.readIfPresent(certificateFile),
-      let keyPEM = try SmallFile.readIfPresent(keyFile),
-      let present = try? Certificate.all(pem: pem).first, let key = try? PrivateKey(pem: keyPEM),
-      present.matches(key: key), now < present.notAfter
-    {
-      return files
-    }
-    let key = try PrivateKey.generateP256()
-    let template = CertificateTemplate(
-      subject: DistinguishedName(organizations: ["etcd"]), alternativeNames: AlternativeNames(hosts: hosts),
-      notBefore: now - 300, notAfter: now + Int64(min(max(years, 1), 1000)) * 365 * 86400, forServer: true,
+    let files = LeafFiles(
+      certificate: directory + "/cert.pem", key: directory + "/key.pem", custody: .exclusive)
+    let spec = LeafSpec(
+      subject: DistinguishedName(organizations: ["etcd"]), names: AlternativeNames(hosts: hosts),
+      forServer: true,
       forClient: true)
-    try Directories.create(directory)
-    try SmallFile.replace(keyFile, with: Array(key.pem.utf8), mode: 0o600)
-    try SmallFile.replace(certificateFile, with: Array(template.selfSigned(with: key).pem.utf8))
-    return files
+    var leaf = try StoredLeaf(spec, in: files)
+    try leaf.ensure(
+      issuer: .selfSigned,
+      policy: RenewalPolicy(.atExpiry, lifetime: Int64(min(max(years, 1), 1000)) * Validity.year),
+      now: Int64(Clocks.realtimeNanoseconds() / 1_000_000_000))
+    return TLSFiles(certificate: files.certificate, key: files.key)
   }
 }

@@ -1,4 +1,5 @@
 import APICredentials
+import Certificates
 import Configuration
 import Glibc
 import Host
@@ -13,8 +14,6 @@ struct RealNodeSetup {
   let plan: AddressPlan
   let credentials: ClusterCredentials
 
-  private static let certificateLifetime: Int64 = 365 * 86400
-
   private var addresses: [IPAddress] { plan.stacks.map { $0.node(node.number) } }
 
   /// Copies the node's kubeconfig and the CA into its directory, and issues its serving certificate.
@@ -24,24 +23,16 @@ struct RealNodeSetup {
     let bundle = try SmallFile.read(credentials.caFile)
     try SmallFile.replace(directory + "/ca.crt", with: bundle)
     try SmallFile.replace(directory + "/kubelet.conf", with: try SmallFile.read(kubeconfig), mode: 0o600)
-    guard credentials.canSign else { return }
-    let caKey = try PrivateKey(pem: try SmallFile.read(credentials.caKeyFile))
-    guard let issuer = try Certificate.all(pem: bundle).last(where: { $0.matches(key: caKey) }) else {
-      throw CommandFailure("\(credentials.caKeyFile) is not the key of \(credentials.caFile)")
-    }
-    // The key stays, so that a running kubelet never reads a mismatched pair.
-    let keyFile = directory + "/kubelet.key"
-    let key =
-      try SmallFile.readIfPresent(keyFile).map { try PrivateKey(pem: $0) } ?? PrivateKey.generateP256()
-    try SmallFile.replace(keyFile, with: Array(key.pem.utf8), mode: 0o600)
     let now = Timestamp.now().seconds
-    let template = CertificateTemplate(
+    guard let ca = try credentials.issuer(now: now) else { return }
+    let spec = LeafSpec(
       subject: DistinguishedName(commonName: "system:node:" + node.name, organizations: ["system:nodes"]),
-      alternativeNames: AlternativeNames(dns: [node.name], addresses: addresses.map(\.bytes)),
-      notBefore: now - 300, notAfter: now + Self.certificateLifetime, forServer: true, forClient: false)
-    let certificate = try CertificateAuthority(certificate: issuer, key: caKey).issue(
-      template, for: key.publicKey)
-    try SmallFile.replace(directory + "/kubelet.crt", with: Array(certificate.pem.utf8))
+      names: AlternativeNames(dns: [node.name], addresses: addresses.map(\.bytes)), forServer: true)
+    let files = LeafFiles(
+      certificate: directory + "/kubelet.crt", key: directory + "/kubelet.key", custody: .exclusive)
+    var leaf = try StoredLeaf(spec, in: files)
+    // Nothing renews it while the node runs, so each start gives it a whole year.
+    try leaf.ensure(issuer: LeafIssuer(ca), policy: RenewalPolicy(.atExpiry, renewsAll: true), now: now)
   }
 
   /// The arguments of `tern` in the node.
