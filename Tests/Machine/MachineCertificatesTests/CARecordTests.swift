@@ -79,6 +79,14 @@ import Testing
     #expect(verifies(chain, try first.certificates("kubernetes/ca.crt"), as: .server))
   }
 
+  @Test func `a record whose next step would lock machines out is an error`() throws {
+    var (trust, issue) = try (rotation()[0], rotation()[1])
+    trust.rotation = .trust(nextKeys: [.store: try PrivateKey.generateP256().pem])
+    issue.files.contents["certs/ca.key"] = record.files.contents["certs/ca.key"]
+
+    for damaged in [trust, issue] { #expect(throws: CommandFailure.self) { try damaged.advanced() } }
+  }
+
   @Test func `a master that has missed all steps catches up, and does not bring the old CAs back`() throws {
     let last = try #require(rotation().last)
     try first.apply(last, after: Self.later)

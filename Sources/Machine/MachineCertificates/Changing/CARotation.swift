@@ -9,6 +9,24 @@ internal import PKI
 
 /// Takes the cluster through the steps of a rotation. All its state is in the `CARecord`, so another run, also on
 /// another master, goes on where this one has stopped.
+///
+/// Machines cannot change at one instant, so a CA is replaced in three steps, any two adjacent ones of which work
+/// together. From the old CA A to the new one B:
+///
+/// | Record | Trusted | Issues | Why a machine that is one step behind still fits |
+/// |--------|---------|--------|--------------------------------------------------|
+/// | before | A       | A      | |
+/// | trust  | A, B    | A      | All certificates are still from A |
+/// | issue  | A, B    | B      | It trusts B already, and its certificates from A are still trusted |
+/// | finish | B       | B      | Its certificates are from B already |
+///
+/// Each turn of `run` waits until all masters have confirmed the record's generation, then until all nodes have
+/// confirmed its bundle, and then writes the next record if the stored one is unchanged. For example, master 3 is down
+/// when `trust` is written as generation 5. The others confirm 5, and the run times out and names master 3. Had it gone
+/// on to `issue`, master 3 would have come back to peers whose certificates it rejects. Once it is back and has confirmed
+/// 5, two operators may repeat the command at once: one of them writes 6, and the other's write fails and it reads 6.
+///
+/// `CARecord` checks the invariants of each step before it is written.
 struct CARotation {
   /// Machines confirm what their files hold. The slowest of their processes reload those after 10 s.
   private static let reloadTime = Duration.seconds(15)
@@ -80,10 +98,11 @@ struct CARotation {
     }
     let cross = try next[.kubernetes].map { new in
       let template = CertificateTemplate(
-        subject: new.certificate.subject, notBefore: new.certificate.notBefore, notAfter: new.certificate.notAfter, isCA: true)
+        subject: new.certificate.subject, notBefore: new.certificate.notBefore,
+        notAfter: new.certificate.notAfter, isCA: true)
       return try record.files.issuer(of: .kubernetes).issue(template, for: new.key.publicKey)
     }
-    return record.beginningRotation(to: next, crossCertificate: cross)
+    return try record.beginningRotation(to: next, crossCertificate: cross)
   }
 
   private func lateNodes(_ bundle: PublishedBundle) async throws -> [String] {

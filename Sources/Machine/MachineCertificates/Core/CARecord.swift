@@ -6,8 +6,9 @@ internal import PKI
 
 /// The cluster's CAs as the store has them, and how far their rotation has come.
 ///
-/// Invariants: every change raises `generation`. A step of a rotation begins only when all machines have confirmed
-/// the one before, so any two machines are at most a step apart, and then trust each other.
+/// Invariants: every change raises `generation`. The steps of a rotation follow in order, for the same CAs. Each trusts
+/// the CAs that issue in the step before it and after it. A step begins only when all machines have confirmed the one
+/// before, so any two machines are at most a step apart, and then trust each other. `CARotation` has an example.
 struct CARecord: Sendable, Equatable {
   enum Rotation: Sendable, Equatable {
     /// The bundles have the old CAs and the new ones, whose keys wait here in PEM.
@@ -41,13 +42,14 @@ struct CARecord: Sendable, Equatable {
 
   /// `crossCertificate` is the new Kubernetes CA as certified by the old one.
   func beginningRotation(to next: [ClusterCA: CertificateAuthority], crossCertificate: Certificate?)
-    -> CARecord
+    throws -> CARecord
   {
     precondition(rotation == nil)
     var record = CARecord(
       generation: generation + 1, files: files, rotation: .trust(nextKeys: next.mapValues(\.key.pem)))
     for (ca, new) in next { record.files.setBundle(of: ca, to: files.bundle(of: ca) + [new.certificate]) }
     if let crossCertificate { record.files.contents[CAFiles.crossCertificate] = [crossCertificate].pem }
+    try check(next: record)
     return record
   }
 
@@ -67,9 +69,31 @@ struct CARecord: Sendable, Equatable {
         record.files.setBundle(of: ca, to: files.bundle(of: ca).filter { ClusterInfo.pin(of: $0) != pin })
       }
       record.rotation = .finish(oldPins: pins)
-    case .finish, nil: break
+    case .finish: break
+    case nil: return record
     }
+    try check(next: record)
     return record
+  }
+
+  /// The order of the steps is our own doing. The files come from disks and from the store, so a fault there is an error.
+  private func check(next: CARecord) throws {
+    precondition(next.generation == generation + 1, "a step of a rotation does not raise the generation")
+    switch (rotation, next.rotation) {
+    case (nil, .trust), (.finish, nil): break
+    case (.trust, .issue), (.issue, .finish):
+      precondition(rotation?.cas == next.rotation?.cas, "the CAs of a rotation have changed")
+    default: preconditionFailure("a rotation has left out a step")
+    }
+    for ca in next.rotation?.cas ?? [] {
+      guard next.files.bundle(of: ca).has(try files.issuer(of: ca).certificate),
+        files.bundle(of: ca).has(try next.files.issuer(of: ca).certificate)
+      else {
+        throw CommandFailure(
+          "the rotation stops here: after its next step, \(ca.bundleFile) would lack a CA that is still in use"
+        )
+      }
+    }
   }
 
   static func parse(_ bytes: [UInt8]) throws -> CARecord {
