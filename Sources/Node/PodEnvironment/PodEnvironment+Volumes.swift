@@ -57,9 +57,10 @@ extension PodEnvironment {
       }
       do throws(PodEnvironmentError) {
         let content = try await content(of: plan, pod, path: paths[plan.name])
-        let volume = try await performFileWork { () throws(PodEnvironmentError) in
+        var volume = try await performFileWork { () throws(PodEnvironmentError) in
           try directory.createVolume(plan.name, content)
         }
+        volume.isMounted = plan.isMounted(at: volume.path, podUID: uid)
         record(volume, plan, uid)
         if case .projected(_, _, let payload) = content { pods[uid]?.written[plan.name] = payload.hashValue }
       } catch {

@@ -8,11 +8,8 @@ struct ReadyVolume: Equatable, Sendable {
   var isProjected = false
   /// It has no path.
   var isImage = false
-
-  /// Whether it is a file system that the volume manager has mounted.
-  var isMounted: Bool {
-    ["csi", "local-volume", "nfs"].contains { path.contains("/volumes/kubernetes.io~\($0)/") }
-  }
+  /// It is a file system that the volume manager has mounted.
+  var isMounted = false
 }
 
 extension PodDirectory {
@@ -36,9 +33,10 @@ extension PodDirectory {
     let fields = record.dropLast().split(separator: " ", maxSplits: 2, omittingEmptySubsequences: false)
     guard fields.count == 3, fields[0] == Self.bootID else { return nil }
     var volume = ReadyVolume(path: String(fields[2]), isReadOnly: fields[1] == "ro")
+    volume.isMounted = plan.isMounted(at: volume.path, podUID: uid)
     // A node in a mount namespace of its own loses its mounts without a reboot, and the empty mount point must not pass
     // for the volume.
-    if plan.plugin == nil, volume.isMounted {
+    if volume.isMounted {
       mounted = mounted ?? MountedVolumes(podUID: uid)
       return mounted?.contains(volume.path) == true ? volume : nil
     }

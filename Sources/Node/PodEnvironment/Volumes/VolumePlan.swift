@@ -57,6 +57,16 @@ struct VolumePlan: Equatable, Sendable {
     }
   }
 
+  /// Whether the volume, once it is ready at `path`, is a file system that the volume manager has mounted.
+  func isMounted(at path: String, podUID: String) -> Bool {
+    switch source {
+    case .mounted: !isDevice
+    // A claim may also lead to a directory of the node. The API would tell, but may be down when the kubelet restarts.
+    case .claim: path.contains("/pods/\(podUID)/volumes/")
+    case .emptyDir, .hostPath, .projected, .image: false
+    }
+  }
+
   /// Plans the volumes that a container uses. As in upstream, the others are not set up.
   static func all(of pod: Pod, allocatable: FieldMap<Quantity>) throws(PodEnvironmentError) -> [VolumePlan] {
     let mounted = pod.spec.volumes.count { $0.csi != nil || $0.nfs != nil || pod.claimName(of: $0) != nil }
