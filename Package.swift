@@ -156,9 +156,9 @@ let cModules: [Target] = [
 /// The folder of each Swift module, and what its files import. `scripts/generate-manifest` writes the rows, and
 /// `Tests/RepositoryTests` states which folder may import which.
 let moduleTable = """
-  Sources/APIServer/APICredentials: Bytes Host KubeObject PKI
+  Sources/APIServer/APICredentials: Bytes Certificates Host KubeObject PKI
   Sources/APIServer/APIServer: APICredentials Admission AdmissionPolicies AdmissionWebhooks Aggregation Audit
-    BootstrapTokens Bytes Catalog ComponentConfig ComponentMetrics ConversionWebhooks Conversions
+    BootstrapTokens Bytes Catalog Certificates ComponentConfig ComponentMetrics ConversionWebhooks Conversions
     CustomResources Encryption EtcdClient ExternalAccess FailureDetection Fencing FlowControl Forwarding HTTP
     Host KubeAccess KubeDiscovery KubeObject KubePatch KubeSchema KubeStorage Logging MasterJoin Metrics
     NIOCore NIOPosix PKI PodSecurity Primitives Printers Registry ResourceMetrics ServiceAllocation Strategies
@@ -220,8 +220,8 @@ let moduleTable = """
   Sources/Base/Supervision: CLinux Host Logging Primitives Timing
   Sources/Base/Timing: HeapModule
   Sources/Commands/CommandSupport: ArgumentParser Configuration EtcdClient Host Logging Reporting TLS
-  Sources/Commands/ComponentSupport: ArgumentParser CommandSupport ComponentHost ControllerRuntime Host
-    HostNetworking KubeClient KubeObject Logging MachineIdentity PKI TLS
+  Sources/Commands/ComponentSupport: ArgumentParser Certificates CommandSupport ComponentHost
+    ControllerRuntime Host HostNetworking KubeClient KubeObject Logging MachineIdentity PKI TLS
   Sources/Commands/KubeCommands: APICredentials APILoadGenerator APIServer Admission ArgumentParser Audit
     BatchControllers BootstrapTokens CloudController ClusterControl CommandSupport ComponentHost
     ComponentSupport Configuration ControllerRuntime ControllerSet CoreControllers Dashboard EtcdClient
@@ -251,12 +251,12 @@ let moduleTable = """
     StoreCommands
   Sources/Commands/tern-store: ArgumentParser CBuildInfo CommandSupport StoreCommands StoreSimulateCommands
   Sources/Controllers/BatchControllers: ControllerRuntime Cron KubeClient KubeHelpers KubeObject KubeSchema
-    KubeTypes PlantedBugs TimeZones Timing
+    KubeTypes PlantedBugs Primitives TimeZones Timing
   Sources/Controllers/CloudController: Bytes ControllerRuntime HostNetworking KubeClient KubeObject KubeTypes
   Sources/Controllers/ControllerSet: BatchControllers ControllerRuntime CoreControllers NetworkControllers
     NodeControllers PolicyControllers StorageControllers WorkloadControllers
-  Sources/Controllers/CoreControllers: ControllerRuntime KubeClient KubeObject KubeSchema KubeTypes PKI
-    PlantedBugs Timing
+  Sources/Controllers/CoreControllers: Certificates ControllerRuntime KubeClient KubeObject KubeSchema
+    KubeTypes PKI PlantedBugs Timing
   Sources/Controllers/NetworkControllers: ControllerRuntime HostNetworking KubeClient KubeHelpers KubeObject
     KubeTypes PlantedBugs
   Sources/Controllers/NodeControllers: ControllerRuntime KubeClient KubeHelpers KubeObject KubeTypes
@@ -266,7 +266,7 @@ let moduleTable = """
   Sources/Controllers/Scheduler: Bytes ComponentConfig ComponentMetrics ControllerRuntime HeapModule
     KubeClient KubeHelpers KubeObject KubeSchema KubeTypes Metrics PlantedBugs Timing
   Sources/Controllers/StorageControllers: ControllerRuntime KubeClient KubeHelpers KubeObject KubeTypes PKI
-    PlantedBugs
+    PlantedBugs Primitives
   Sources/Controllers/WorkloadControllers: Bytes ControllerRuntime KubeClient KubeHelpers KubeObject
     KubeSchema KubeTypes PlantedBugs Timing
   Sources/Kubernetes/AddressAnnouncement: KubeObject Netlink RawPackets
@@ -276,7 +276,7 @@ let moduleTable = """
   Sources/Kubernetes/ComponentConfig: KubeObject KubeTypes
   Sources/Kubernetes/ComponentHost: Bytes ComponentMetrics ControllerRuntime DequeModule Fencing HTTP Host
     KubeClient KubeObject KubeSchema KubeTypes Logging Metrics NIOCore NIOPosix PKI TLS Timing
-  Sources/Kubernetes/ComponentMetrics: Metrics
+  Sources/Kubernetes/ComponentMetrics: Metrics Primitives
   Sources/Kubernetes/ControllerRuntime: Bytes DequeModule KubeClient KubeHelpers KubeObject KubeSchema
     KubeTypes Metrics PlantedBugs Primitives Timing
   Sources/Kubernetes/Cron: KubeObject TimeZones
@@ -287,7 +287,7 @@ let moduleTable = """
     KubeSchema KubeTypes NIOCore PKI Primitives TLS Timing
   Sources/Kubernetes/KubeHelpers: KubeObject KubeSchema KubeTypes PlantedBugs
   Sources/Kubernetes/KubeObject: Bytes CLibYAML KubeSchema
-  Sources/Kubernetes/KubePatch: KubeObject KubeSchema
+  Sources/Kubernetes/KubePatch: KubeObject KubeSchema Primitives
   Sources/Kubernetes/KubeSchema:
   Sources/Kubernetes/KubeTypes: Bytes KubeObject KubeSchema
   Sources/Kubernetes/Quotas: KubeHelpers KubeObject KubeSchema KubeTypes
@@ -295,7 +295,7 @@ let moduleTable = """
   Sources/Kubernetes/RemoteCommand: HTTP KubeObject SPDY
   Sources/Kubernetes/ScrapeTargets: KubeClient KubeObject
   Sources/Kubernetes/StringFormats: KubeObject Regex
-  Sources/Kubernetes/TimeZones: Host KubeObject
+  Sources/Kubernetes/TimeZones: Host KubeObject Primitives
   Sources/Machine/ClusterRoles: ComponentHost
   Sources/Machine/Doctor: AddressAnnouncement Configuration EtcdAPI EtcdClient HTTP Host HostNetworking
     KubeClient KubeObject MachineBackup MachineCertificates MachineService MachineState MachineUpgrade NIOCore
@@ -307,9 +307,9 @@ let moduleTable = """
     KubeTypes Logging MachineCertificates MachineService MachineState MachineUpgrade NodeSupervisor Programs
   Sources/Machine/MachineBackup: Backup Bytes CSodium Configuration EtcdAPI EtcdClient Host KubeClient
     KubeObject MachineState Reporting SnapshotFile
-  Sources/Machine/MachineCertificates: APICredentials BootstrapTokens Bytes CCiphers EtcdAPI EtcdClient Host
-    HostNetworking KubeClient KubeObject KubeSchema Logging MachineState NodeCredentials NodeSupervisor PKI
-    Reporting StoreCertificates Timing
+  Sources/Machine/MachineCertificates: APICredentials BootstrapTokens Bytes CCiphers Certificates EtcdAPI
+    EtcdClient Host HostNetworking KubeClient KubeObject KubeSchema Logging MachineState NodeCredentials
+    NodeSupervisor PKI Reporting StoreCertificates Timing
   Sources/Machine/MachineReset: CRI ContainerRuntime HTTP2 Host KubeClient KubeObject KubeProxy Logging
     MachineBackup MachineCertificates MachineSetup MachineState NIOCore NIOPosix Netlink NetworkPolicies
     NodeNetwork NodeSupervisor PodEnvironment Programs ProtobufRPC
@@ -324,6 +324,7 @@ let moduleTable = """
     KubeClient KubeObject Logging MasterJoin NIOPosix SwiftProtobuf TLS
   Sources/Machine/MachineUpgrade: Backup EtcdAPI EtcdClient Host KubeClient KubeObject KubeSchema KubeTypes
     Logging MachineState NIOCore NIOPosix Programs Reporting StoreAdministration Timing
+  Sources/Network/Certificates: Host PKI
   Sources/Network/ConnectionReset: NIOCore RawPackets
   Sources/Network/FailureDetection: CScheduling Host Logging NIOCore NIOPosix Sockets Timing
   Sources/Network/HTTP: Bytes COpenSSL CZlib DequeModule HTTP2 Host NIOCore NIOPosix Primitives Sockets TLS
@@ -335,14 +336,14 @@ let moduleTable = """
   Sources/Network/RawPackets: Primitives
   Sources/Network/SPDY:
   Sources/Network/Sockets: NIOCore NIOPosix Primitives
-  Sources/Network/TLS: COpenSSL Host Logging NIOCore NIOPosix PKI
+  Sources/Network/TLS: COpenSSL Certificates Host Logging NIOCore NIOPosix PKI
   Sources/Node/CRI: HTTP2 NIOCore ProtobufRPC SwiftProtobuf
   Sources/Node/CSI: HTTP2 NIOCore ProtobufRPC SwiftProtobuf
   Sources/Node/ClusterDNS: ComponentHost ComponentMetrics ControllerRuntime HTTP Host HostNetworking
-    KubeObject KubeSchema KubeTypes Logging Metrics NIOCore NIOPosix Sockets
+    KubeObject KubeSchema KubeTypes Logging Metrics NIOCore NIOPosix Primitives Sockets
   Sources/Node/ContainerRuntime: Bytes CLinux CRI ContainerStatistics CredentialProviders DequeModule
     DeviceAllocation DevicePlugins HTTP HTTP2 Host KubeHelpers KubeObject KubeTypes Kubelet Logging Metrics
-    NIOCore NIOPosix PKI PodEnvironment Programs ProtobufRPC SwiftProtobuf TLS Timing
+    NIOCore NIOPosix PKI PodEnvironment Primitives Programs ProtobufRPC SwiftProtobuf TLS Timing
   Sources/Node/ContainerStatistics: Metrics
   Sources/Node/CredentialProviders: ComponentConfig Host KubeObject KubeTypes Logging PodEnvironment
     Subprocess SystemPackage Timing
@@ -352,23 +353,23 @@ let moduleTable = """
   Sources/Node/Inotify: CLinux NIOCore NIOPosix
   Sources/Node/KubeProxy: Bytes ComponentHost ComponentMetrics ConnectionReset ControllerRuntime HTTP Host
     HostNetworking KubeObject KubeSchema KubeTypes LoadBalancer Logging Metrics NFTables NIOCore NIOPosix
-    Netlink Programs Sockets Timing
+    Netlink Primitives Programs Sockets Timing
   Sources/Node/Kubelet: ComponentMetrics ControllerRuntime DequeModule DeviceAllocation KubeClient KubeHelpers
     KubeObject KubeSchema KubeTypes Metrics PlantedBugs Timing
   Sources/Node/KubeletHost: ComponentConfig ComponentHost ContainerRuntime ContainerStatistics
     ControllerRuntime CredentialProviders DeviceAllocation DevicePlugins HTTP Host KubeClient KubeObject
     KubeTypes Kubelet KubeletServer Logging MachineIdentity Metrics NIOCore NIOPosix NodeCredentials
-    NodeVolumes PluginRegistration PodEnvironment RemoteCommand TLS
+    NodeVolumes PluginRegistration PodEnvironment Primitives RemoteCommand TLS
   Sources/Node/KubeletServer: ComponentMetrics ContainerStatistics HTTP Host Inotify KubeClient KubeObject
     KubeTypes Kubelet Logging Metrics NIOCore NIOPosix PKI RemoteCommand SystemPackage TLS Timing
   Sources/Node/MachineIdentity: Host KubeObject NIOCore Netlink
   Sources/Node/NFTables: KubeObject Netlink
   Sources/Node/NetworkPolicies: CLinux ComponentHost ControllerRuntime Host HostNetworking KubeClient
     KubeObject KubeSchema KubeTypes NFTables NIOCore NIOPosix Netlink Programs Timing
-  Sources/Node/NodeCredentials: Host KubeClient KubeObject KubeSchema KubeTypes Logging Metrics NIOCore PKI
-    TLS Timing
+  Sources/Node/NodeCredentials: Certificates Host KubeClient KubeObject KubeSchema KubeTypes Logging Metrics
+    NIOCore PKI TLS Timing
   Sources/Node/NodeNetwork: AddressAnnouncement ComponentHost ControllerRuntime Host HostNetworking KubeClient
-    KubeObject KubeSchema KubeTypes NIOCore Netlink Programs RawPackets Timing
+    KubeObject KubeSchema KubeTypes NIOCore Netlink Primitives Programs RawPackets Timing
   Sources/Node/NodeSupervisor: BootstrapTokens CRI HTTP2 Host HostNetworking KubeClient KubeObject KubeSchema
     KubeTypes Logging MachineIdentity NIOCore NIOPosix NodeCredentials PKI Primitives Programs ProtobufRPC
     Supervision Timing
@@ -376,10 +377,10 @@ let moduleTable = """
     KubeSchema KubeTypes Logging Metrics NIOCore PKI PluginRegistration Programs SwiftProtobuf VolumeManager
   Sources/Node/PluginRegistration: HTTP2 Inotify Logging NIOCore ProtobufRPC SwiftProtobuf Timing
   Sources/Node/PodEnvironment: Bytes CLinux ComponentHost ControllerRuntime Host KubeClient KubeHelpers
-    KubeObject KubeSchema KubeTypes Logging NIOCore Timing VolumeManager
+    KubeObject KubeSchema KubeTypes Logging NIOCore Primitives Timing VolumeManager
   Sources/Node/SimulatedNodes: Bytes ControllerRuntime DequeModule KubeHelpers KubeObject KubeSchema KubeTypes
     Kubelet Metrics Timing VolumeManager
-  Sources/Node/VolumeManager: KubeHelpers KubeObject KubeTypes PKI PlantedBugs Timing
+  Sources/Node/VolumeManager: KubeHelpers KubeObject KubeTypes PKI PlantedBugs Primitives Timing
   Sources/Simulation/APISimulator: Admission Bytes Catalog Checkers DequeModule HeapModule KubeAccess
     KubeObject KubeSchema KubeStorage Registry WatchCache
   Sources/Simulation/Checkers: HeapModule Primitives
@@ -420,7 +421,7 @@ let moduleTable = """
   Sources/Store/Reconfiguration: Configuration MemberTable PlantedBugs Raft
   Sources/Store/SnapshotFile: COpenSSL Primitives
   Sources/Store/StoreAdministration: EtcdAPI EtcdClient HTTP2 Host NIOCore Reporting SwiftProtobuf
-  Sources/Store/StoreCertificates: Configuration Host PKI Reporting
+  Sources/Store/StoreCertificates: Certificates Configuration Host PKI Primitives Reporting
   Sources/Store/WriteAheadLog: Bytes Failpoints Host PlantedBugs Primitives Raft
   Sources/Tools/APILoadGenerator: DequeModule HTTP Histogram Host KubeClient KubeObject KubeSchema NIOCore
     NIOPosix
@@ -435,9 +436,9 @@ let moduleTable = """
     NIOCore Primitives
   Sources/Tools/LoadGenerator: Bytes EtcdAPI EtcdClient HTTP2 Histogram Host NIOCore NIOPosix Reporting
     SwiftProtobuf
-  Sources/Tools/LocalCluster: APICredentials ClusterControl ClusterRoles ComponentHost Configuration
-    EtcdClient HTTP Host KubeClient KubeMonitor KubeObject LocalMasters LocalNodes MachineState NIOCore
-    NIOPosix NodeSupervisor PKI ScrapeTargets StoreAdministration TLS
+  Sources/Tools/LocalCluster: APICredentials Certificates ClusterControl ClusterRoles ComponentHost
+    Configuration EtcdClient HTTP Host KubeClient KubeMonitor KubeObject LocalMasters LocalNodes MachineState
+    NIOCore NIOPosix NodeSupervisor PKI ScrapeTargets StoreAdministration TLS
   Sources/Tools/LocalMasters: ClusterControl Configuration Console HTTP Host NIOCore NIOPosix PKI
     StoreCertificates Supervision TLS Timing
   Sources/Tools/LocalNodes: CLinux Configuration Host Images KubeObject Logging Netlink PKI Primitives
@@ -552,6 +553,7 @@ let moduleTable = """
     MachineService MachineState NIOCore NIOPosix TestSupport
   Tests/Machine/MachineSetupTests: Host KubeClient KubeObject MachineSetup MachineState
   Tests/Machine/MachineUpgradeTests: KubeObject MachineUpgrade
+  Tests/Network/CertificatesTests: Certificates Host PKI
   Tests/Network/ConnectionResetTests: ConnectionReset NIOCore RawPackets
   Tests/Network/FailureDetectionTests: FailureDetection Logging NIOCore NIOPosix Sockets TestSupport
   Tests/Network/HTTP2Tests: HTTP2 NIOCore NIOEmbedded NIOPosix TestSupport

@@ -1,4 +1,5 @@
 package import Metrics
+internal import Primitives
 internal import Synchronization
 
 /// Requests to the API servers, under client-go's names.
@@ -15,7 +16,7 @@ package final class ClientMetrics: Sendable {
     var durations = Distribution(bounds: [0.005, 0.025, 0.1, 0.25, 0.5, 1, 2, 4, 8, 15, 30, 60])
 
     var hostLabel: String {
-      "host=\"\(host.contains(":") ? "[\(MetricText.escaped(host))]" : MetricText.escaped(host)):\(port)\""
+      "host=\"\(HostText.joined(MetricText.escaped(host), port: port))\""
     }
   }
 

@@ -1,4 +1,5 @@
 package import KubeObject
+import Primitives
 
 /// The offsets from UTC that a time zone has had and will have.
 ///
@@ -19,13 +20,9 @@ package struct TimeZoneRules: Sendable {
   private let recurring: RecurringRule?
 
   package func period(at time: Int64) -> Period {
-    var (low, high) = (0, transitions.count)
-    while low < high {
-      let middle = (low + high) / 2
-      if transitions[middle].time <= time { low = middle + 1 } else { high = middle }
-    }
-    let offset = low == 0 ? firstOffset : transitions[low - 1].offset
-    if low < transitions.count { return Period(offset: offset, end: transitions[low].time) }
+    let next = transitions.partitioningIndex { $0.time > time }
+    let offset = next == 0 ? firstOffset : transitions[next - 1].offset
+    if next < transitions.count { return Period(offset: offset, end: transitions[next].time) }
     return recurring?.period(at: time) ?? Period(offset: offset, end: .max)
   }
 

@@ -78,8 +78,9 @@ extension ContainerRuntime {
   }
 
   private func knownPods() async throws -> Set<String> {
-    let onDisk = await environment.podUIDs() + (try await Files.work { [logs] in logs.podUIDs() })
-    return Set(onDisk).union(records.keys)
+    // Logs only add pods of which nothing else is left, so the node can do without them.
+    let withLogs = (try? await Files.work { [logs] in try logs.podUIDs() }) ?? []
+    return Set(try await environment.podUIDs() + withLogs).union(records.keys)
   }
 
   /// A pod that has not been read is left out, since the kubelet would take its containers for lost.

@@ -16,7 +16,7 @@ package struct CredentialProviderSettings: Sendable {
   /// Reads a `CredentialProviderConfig`, or those in a directory in the order of their names.
   package mutating func read(path: String) throws(Failure) {
     providers = []
-    for file in Self.files(at: path) {
+    for file in try Self.files(at: path) {
       do {
         try add(ConfigurationField(file: SmallFile.read(file, limit: 1 << 20), hasSecrets: true))
       } catch {
@@ -52,18 +52,17 @@ package struct CredentialProviderSettings: Sendable {
     }
   }
 
-  private static func files(at path: String) -> [String] {
-    guard let directory = opendir(path) else { return [path] }
-    defer { closedir(directory) }
-    var files: [String] = []
-    while let entry = readdir(directory) {
-      let name = withUnsafeBytes(of: &entry.pointee.d_name) {
-        String(decoding: $0.prefix { $0 != 0 }, as: UTF8.self)
-      }
-      if Int(entry.pointee.d_type) != DT_DIR, [".json", ".yaml", ".yml"].contains(where: name.hasSuffix) {
-        files.append("\(path)/\(name)")
-      }
+  private static func files(at path: String) throws(Failure) -> [String] {
+    func isDirectory(_ path: String) -> Bool {
+      var status = stat()
+      return stat(path, &status) == 0 && status.st_mode & S_IFMT == S_IFDIR
     }
-    return files.sorted()
+    guard isDirectory(path) else { return [path] }
+    let names: [String]
+    do { names = try Directories.names(in: path) } catch {
+      throw Failure(description: "--image-credential-provider-config: \(error)")
+    }
+    return names.filter { [".json", ".yaml", ".yml"].contains(where: $0.hasSuffix) }
+      .map { "\(path)/\($0)" }.filter { !isDirectory($0) }
   }
 }

@@ -22,7 +22,7 @@ package struct DeviceRequest: Equatable, Sendable {
       pod.spec.initContainers.map { ($0, $0.restartPolicy != .always) }
       + pod.spec.containers.map { ($0, false) }
     return containers.flatMap { container, isInitializer in
-      container.resources.limits.filter { $0.value.sign > 0 && isExtended($0.key) }
+      container.resources.limits.filter { $0.value.sign > 0 && NameRules.isExtendedResource($0.key) }
         .sorted { $0.key < $1.key }
         .map { resource, amount in
           DeviceRequest(
@@ -30,11 +30,5 @@ package struct DeviceRequest: Equatable, Sendable {
             isInitializer: isInitializer)
         }
     }
-  }
-
-  /// Whether a plugin may offer a resource of this name.
-  package static func isExtended(_ name: String) -> Bool {
-    name.contains("/") && !name.contains("kubernetes.io/") && !name.hasPrefix("requests.")
-      && NameRules.qualifiedName("requests." + name).isEmpty
   }
 }

@@ -1,5 +1,6 @@
 package import DeviceAllocation
 internal import Host
+internal import KubeObject
 package import Logging
 package import Metrics
 package import NIOCore
@@ -56,7 +57,10 @@ package actor DevicePlugins: PluginHandler {
       deliver(.restored(.lost))
       return
     }
-    directory.removeSockets()
+    do { try directory.removeSockets() } catch {
+      logger.warning(
+        "device plugins that are running may not register again: \(error); mend that, and restart them")
+    }
     do {
       deliver(.restored(try directory.readCheckpoint()))
     } catch {
@@ -112,7 +116,7 @@ package actor DevicePlugins: PluginHandler {
   }
 
   private func connect(_ resource: String, at endpoint: String, versions: [String]) async throws {
-    guard DeviceRequest.isExtended(resource) else {
+    guard NameRules.isExtendedResource(resource) else {
       throw DeviceFailure("the resource name is invalid; it needs a domain, as in example.com/gpu")
     }
     guard records[resource] != nil || records.count < Self.maxResources else {

@@ -13,11 +13,9 @@ struct PluginDirectory: Sendable {
   var checkpointFile: String { path + "/kubelet_internal_checkpoint" }
 
   /// Plugins take the loss of their socket as the sign to register again.
-  func removeSockets() {
-    guard let stream = opendir(path) else { return }
-    defer { closedir(stream) }
-    while let entry = readdir(stream), let name = entry.pointer(to: \.d_name) {
-      let file = path + "/" + String(cString: UnsafeRawPointer(name).assumingMemoryBound(to: CChar.self))
+  func removeSockets() throws(FileError) {
+    for name in try Directories.names(in: path) {
+      let file = path + "/" + name
       var status = stat()
       if stat(file, &status) == 0, status.st_mode & S_IFMT == S_IFSOCK { unlink(file) }
     }

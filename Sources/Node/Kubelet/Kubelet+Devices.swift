@@ -23,7 +23,7 @@ extension Kubelet {
     guard !devices.hasSeenNode else { return }
     let names = (node?.annotations[NodeRegistration.deviceAnnotation] ?? "").split(separator: ",")
       .prefix(NodeRegistration.maxAnnotatedResources).map { String($0) }
-    devices.recover(resources: names.filter(DeviceRequest.isExtended), at: time.uptime)
+    devices.recover(resources: names.filter(NameRules.isExtendedResource), at: time.uptime)
   }
 
   /// Likewise with the runtime's first list. Each of these pods is later either admitted or ended, even as an orphan.

@@ -20,6 +20,7 @@ internal import NodeCredentials
 internal import NodeVolumes
 internal import PluginRegistration
 internal import PodEnvironment
+internal import Primitives
 
 /// A kubelet on a real machine: its core, connected to the API servers, the container runtime, the pods' files
 /// and its own HTTPS API.
@@ -88,7 +89,7 @@ package struct KubeletProcess: Sendable {
     defer { sourceClient.close() }
     var environmentSettings = configuration.environment
     (environmentSettings.nodeIPs, environmentSettings.allocatable) = (node.addresses, node.allocatable)
-    let volumes = NodeVolumes(
+    let volumes = try NodeVolumes(
       root: environmentSettings.rootDirectory, nodeName: node.name, client: sourceClient, on: sourceLoop,
       logger: logger)
     let environment = PodEnvironment(
@@ -203,13 +204,23 @@ package struct KubeletProcess: Sendable {
     let (descriptor, text) = (open("/proc/self/oom_score_adj", O_WRONLY | O_CLOEXEC), String(score))
     defer { if descriptor >= 0 { close(descriptor) } }
     guard descriptor < 0 || write(descriptor, text, text.utf8.count) < 0 else { return }
-    let cause = String(cString: strerror(errno))
+    let cause = errnoText(errno)
     logger.warning("oomScoreAdj: cannot set the kubelet's score to \(score): \(cause)")
+  }
+
+  /// Waits until they can be listed, or a static pod that runs could be taken for a new one. Nil if it is cancelled.
+  private func inheritedPods(_ environment: PodEnvironment) async -> Set<String>? {
+    repeat {
+      do { return Set(try await environment.podUIDs()) } catch {
+        logger.error("static pods have to wait: \(error)")
+      }
+    } while (try? await Task.sleep(for: .seconds(10))) != nil
+    return nil
   }
 
   private func watchManifests(_ environment: PodEnvironment, _ deliver: (Kubelet.Input) -> Void) async {
     guard !configuration.staticPodPath.isEmpty else { return deliver(.staticPods([])) }
-    let inherited = Set(await environment.podUIDs())
+    guard let inherited = await inheritedPods(environment) else { return }
     var directory = ManifestDirectory(
       path: configuration.staticPodPath, read: readManifest,
       isInherited: { inherited.contains(Kubelet.staticPodUID(of: $0, nodeName: node.name)) })

@@ -1,5 +1,6 @@
 internal import Glibc
 internal import Host
+internal import Primitives
 
 /// Holds up a shutdown of the machine. tern-shutdown.service, which systemd stops before the kubelet and the runtime,
 /// creates the file `requested`, and waits for `lock` for as many seconds as that file says.
@@ -19,7 +20,7 @@ struct ShutdownLock: Sendable {
     guard descriptor >= 0, write(descriptor, seconds, seconds.utf8.count) > 0,
       flock(descriptor, LOCK_SH | LOCK_NB) == 0
     else {
-      let cause = String(cString: strerror(errno))
+      let cause = errnoText(errno)
       if descriptor >= 0 { close(descriptor) }
       throw CommandFailure("cannot lock \(Self.directory)/lock: \(cause)")
     }

@@ -51,7 +51,9 @@ package actor NodeVolumes: VolumeService {
   private var isStopped = false
 
   /// Reads the records, and makes the directories that the pods of plugins mount.
-  package init(root: String, nodeName: String, client: KubeClient, on loop: any EventLoop, logger: Logger) {
+  package init(root: String, nodeName: String, client: KubeClient, on loop: any EventLoop, logger: Logger)
+    throws
+  {
     // Links stay unresolved: a driver's container has the directory only under this name.
     let layout = VolumeLayout(root: root, nodeName: nodeName)
     for name in ["plugins", "plugins_registry", "pods"] {
@@ -59,7 +61,7 @@ package actor NodeVolumes: VolumeService {
       do { try VolumeLayout.makeDirectories("\(layout.root)/\(name)") } catch { logger.error("\(error)") }
     }
     let manager = VolumeManager(
-      found: layout.found {
+      found: try layout.found {
         logger.warning("cannot read a volume's vol_data.json", metadata: ["directory": "\($0)"])
       })
     (self.layout, self.manager, self.client, self.loop, self.logger) = (layout, manager, client, loop, logger)
@@ -118,7 +120,7 @@ package actor NodeVolumes: VolumeService {
 
   // MARK: Calls
 
-  private var uptime: Duration { .nanoseconds(Clocks.monotonicNanoseconds()) }
+  private var uptime: Duration { Clocks.uptime }
 
   /// Follows each change of the manager.
   func advance() {

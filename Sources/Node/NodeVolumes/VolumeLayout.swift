@@ -86,7 +86,7 @@ struct VolumeLayout: Sendable {
     let path = stagingPath(record)
     // A driver may leave notes beside a raw block volume. A mount point would give EBUSY, so these are not on a volume.
     if record.isBlock, rmdir(path) != 0, errno == ENOTEMPTY {
-      for name in Self.names(in: path) { unlink("\(path)/\(name)") }
+      for name in try Self.names(in: path) { unlink("\(path)/\(name)") }
     }
     try Self.remove(path)
     guard record.plugin == .csi else { return }
@@ -105,7 +105,7 @@ struct VolumeLayout: Sendable {
   private func removeData(of record: VolumeRecord) throws {
     if record.isBlock {
       let isPublished = rmdir("\(devices)/publish/\(record.name)") != 0 && errno != ENOENT
-      let isLinked = Self.names(in: root + "/pods").contains { Self.exists(podEntry(record, $0)) }
+      let isLinked = try Self.names(in: root + "/pods").contains { Self.exists(podEntry(record, $0)) }
       guard !isPublished, !isLinked, !Self.exists(stagingPath(record)) else { return }
     }
     try Self.removeRecord(in: dataDirectory(record))
@@ -134,8 +134,9 @@ struct VolumeLayout: Sendable {
   // MARK: Finding
 
   /// All that is recorded. It looks at no mount point, so storage that hangs does not hold up the kubelet's start.
-  /// `warn` gets each directory whose record cannot be read.
-  func found(warn: (String) -> Void = { _ in }) -> [FoundVolume] {
+  /// `warn` gets each directory whose record cannot be read. It throws if a directory cannot be listed, because a
+  /// volume that the Node does not report as in use may be detached under its pod.
+  func found(warn: (String) -> Void = { _ in }) throws -> [FoundVolume] {
     func read(_ directory: String, name: String? = nil, isBlock: Bool = false) -> VolumeRecord? {
       let record = Self.read(directory, name: name, isBlock: isBlock)
       if record == nil { warn(directory) }
@@ -144,25 +145,25 @@ struct VolumeLayout: Sendable {
     func blockRecord(_ name: String) -> VolumeRecord? {
       read("\(devices)/\(name)/data", name: name, isBlock: true)
     }
-    var stages = Self.names(in: localMounts).map { VolumeRecord(local: $0, isBlock: false) }
-    stages += Self.names(in: devices + "/staging").compactMap(blockRecord)
-    for driver in Self.names(in: csi) where driver != "volumeDevices" {
-      stages += Self.names(in: "\(csi)/\(driver)").compactMap { read("\(csi)/\(driver)/\($0)") }
+    var stages = try Self.names(in: localMounts).map { VolumeRecord(local: $0, isBlock: false) }
+    stages += try Self.names(in: devices + "/staging").compactMap(blockRecord)
+    for driver in try Self.names(in: csi) where driver != "volumeDevices" {
+      stages += try Self.names(in: "\(csi)/\(driver)").compactMap { read("\(csi)/\(driver)/\($0)") }
     }
     var found = stages.map { FoundVolume($0, podUID: nil) }
-    for uid in Self.names(in: root + "/pods") {
-      func names(_ plugin: VolumeRecord.Plugin, isBlock: Bool = false) -> [String] {
-        Self.names(in: podFolder(plugin, isBlock: isBlock, uid))
+    for uid in try Self.names(in: root + "/pods") {
+      func names(_ plugin: VolumeRecord.Plugin, isBlock: Bool = false) throws -> [String] {
+        try Self.names(in: podFolder(plugin, isBlock: isBlock, uid))
       }
       // A stage that was found without its pod would be undone under that pod.
-      var records = names(.csi).compactMap { name in
+      var records = try names(.csi).compactMap { name in
         read(podFolder(.csi, isBlock: false, uid) + "/" + name, name: name)
           ?? stages.first { $0.plugin == .csi && !$0.isBlock && $0.name == name }
       }
-      records += names(.csi, isBlock: true).compactMap(blockRecord)
-      records += names(.local).map { VolumeRecord(local: $0, isBlock: false) }
-      records += names(.local, isBlock: true).map { VolumeRecord(local: $0, isBlock: true) }
-      records += names(.nfs).map { VolumeRecord(nfs: $0, podUID: uid) }
+      records += try names(.csi, isBlock: true).compactMap(blockRecord)
+      records += try names(.local).map { VolumeRecord(local: $0, isBlock: false) }
+      records += try names(.local, isBlock: true).map { VolumeRecord(local: $0, isBlock: true) }
+      records += try names(.nfs).map { VolumeRecord(nfs: $0, podUID: uid) }
       found += records.map { FoundVolume($0, podUID: uid) }
     }
     return found
@@ -200,15 +201,11 @@ struct VolumeLayout: Sendable {
     return lstat(path, &status) == 0
   }
 
-  private static func names(in directory: String) -> [String] {
-    guard let stream = opendir(directory) else { return [] }
-    defer { closedir(stream) }
-    var names: [String] = []
-    while let entry = readdir(stream) {
-      let name = String(
-        cString: UnsafeRawPointer(entry.pointer(to: \.d_name)!).assumingMemoryBound(to: CChar.self))
-      if name != ".", name != ".." { names.append(name) }
+  /// A stray file where a directory may be holds no volumes.
+  private static func names(in directory: String) throws(FileError) -> [String] {
+    do { return try Directories.names(in: directory) } catch {
+      guard error.code == ENOTDIR else { throw error }
+      return []
     }
-    return names.sorted()
   }
 }

@@ -25,11 +25,12 @@ struct PluginSocket: Hashable, Sendable {
     let (wakeups, wakeup) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
     let watcher = await DirectoryWatcher.start(for: .entries, on: loop)
     var subscriptions: [DirectoryWatcher.Subscription?] = []
+    var sockets: Set<PluginSocket> = []
     var iterator = wakeups.makeAsyncIterator()
     repeat {
       // The former subscriptions end only after the new ones have begun, so that no change falls between them.
       let former = exchange(&subscriptions, with: [])
-      let sockets = all(in: directory) { path in
+      sockets = all(in: directory, known: sockets) { path in
         subscriptions.append(watcher?.subscribe(to: path) { _ in wakeup.yield() })
       }
       for case let subscription? in former { watcher?.cancel(subscription) }
@@ -43,14 +44,23 @@ struct PluginSocket: Hashable, Sendable {
     await watcher?.stop()
   }
 
-  /// Names that start with a dot are skipped, so that a plugin can prepare a socket and then rename it.
-  private static func all(in directory: String, willList: (String) -> Void) -> Set<PluginSocket> {
+  /// Names that start with a dot are skipped, so that a plugin can prepare a socket and then rename it. A directory that
+  /// cannot be read keeps the sockets that are `known`, so that their plugins stay registered.
+  private static func all(in directory: String, known: Set<PluginSocket>, willList: (String) -> Void) -> Set<
+    PluginSocket
+  > {
     var sockets: Set<PluginSocket> = []
     var pending = [(path: directory, depth: 0)]
     var room = maxEntries
     while let (parent, depth) = pending.popLast() {
       willList(parent)
-      guard let stream = opendir(parent) else { continue }
+      // Plugins write here, so the listing needs a bound.
+      guard let stream = opendir(parent) else {
+        if errno != ENOENT, errno != ENOTDIR {
+          sockets.formUnion(known.filter { $0.path.hasPrefix(parent + "/") })
+        }
+        continue
+      }
       defer { closedir(stream) }
       while room > 0, let entry = readdir(stream) {
         room -= 1

@@ -7,7 +7,7 @@ internal import Logging
 internal import Timing
 
 extension PodEnvironment {
-  private var uptime: Duration { .nanoseconds(Clocks.monotonicNanoseconds()) }
+  private var uptime: Duration { Clocks.uptime }
 
   func get<Object: ResourceView>(_ type: Object.Type, _ key: ObjectKey) async throws(PodEnvironmentError)
     -> Object

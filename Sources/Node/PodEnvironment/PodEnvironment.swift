@@ -85,9 +85,9 @@ package actor PodEnvironment {
   }
 
   /// The pods that have a directory on the node.
-  package func podUIDs() async -> [String] {
+  package func podUIDs() async throws(PodEnvironmentError) -> [String] {
     let root = settings.rootDirectory
-    return (try? await performFileWork { PodDirectory.uids(root: root) }) ?? []
+    return try await performFileWork { () throws(PodEnvironmentError) in try PodDirectory.uids(root: root) }
   }
 
   /// Removes the pod's volumes and all its other files.

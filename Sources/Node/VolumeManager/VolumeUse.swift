@@ -2,6 +2,7 @@ internal import KubeHelpers
 package import KubeObject
 package import KubeTypes
 internal import PKI
+internal import Primitives
 
 /// A pod's need of a volume that has to be mounted.
 package struct VolumeUse: Sendable {
@@ -69,8 +70,7 @@ package struct VolumeUse: Sendable {
   }
 
   private static func location(of nfs: NFSVolumeSource) -> String {
-    let isBareIPv6 = nfs.server.contains(":") && !nfs.server.hasPrefix("[")
-    return (isBareIPv6 ? "[\(nfs.server)]" : nfs.server) + ":" + nfs.path
+    (nfs.server.hasPrefix("[") ? nfs.server : HostText.bracketed(nfs.server)) + ":" + nfs.path
   }
 
   package var fsGroup: Int? { pod.spec.securityContext?.fsGroup.map { Int($0) } }

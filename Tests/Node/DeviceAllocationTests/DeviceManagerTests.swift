@@ -1,4 +1,5 @@
 import DeviceAllocation
+import KubeObject
 import KubeTypes
 import Testing
 
@@ -205,6 +206,6 @@ import Testing
     "gpu", "kubernetes.io/gpu", "requests.example.com/gpu", "example.com/\"", "a/b/c", "/gpu",
   ])
   func `a plugin may not offer this name`(name: String) {
-    #expect(!DeviceRequest.isExtended(name))
+    #expect(!NameRules.isExtendedResource(name))
   }
 }

@@ -87,7 +87,7 @@ final class MountTests: Sendable {
     let pod = Pod.with { $0.metadata.uid = "u" }
     let use = try #require(VolumeUse(inline: volume, of: pod))
 
-    let volumes = NodeVolumes(
+    let volumes = try NodeVolumes(
       root: root + "/link", nodeName: "n", client: client, on: loop, logger: Logger(label: "test"))
     let target = await volumes.target(of: use)
 

@@ -49,12 +49,12 @@ final class VolumeFilesTests: Sendable {
   func whatIsRecordedIsFoundUntilItIsRemoved(record: VolumeRecord) throws {
     try layout.recordStage(record)
     try layout.recordPublication(record, "u")
-    #expect(layout.found() == [FoundVolume(record, podUID: nil), FoundVolume(record, podUID: "u")])
+    #expect(try layout.found() == [FoundVolume(record, podUID: nil), FoundVolume(record, podUID: "u")])
 
     try layout.removePublication(record, "u")
-    #expect(layout.found() == [FoundVolume(record, podUID: nil)])
+    #expect(try layout.found() == [FoundVolume(record, podUID: nil)])
     try layout.removeStage(record)
-    #expect(layout.found() == [])
+    #expect(try layout.found() == [])
   }
 
   @Test func aRecordThatWasHalfWrittenDoesNotKeepItsVolume() throws {
@@ -65,7 +65,7 @@ final class VolumeFilesTests: Sendable {
 
     try layout.removePublication(record, "u")
 
-    #expect(layout.found() == [])
+    #expect(try layout.found() == [])
   }
 
   @Test func dataThatADriverLeavesIsNotDeleted() throws {
@@ -74,7 +74,7 @@ final class VolumeFilesTests: Sendable {
     try VolumeLayout.makeDirectories(layout.targetPath(record, "u") + "/data")
 
     #expect(throws: FileError.self) { try layout.removePublication(record, "u") }
-    #expect(layout.found() == [FoundVolume(record, podUID: "u")])
+    #expect(try layout.found() == [FoundVolume(record, podUID: "u")])
   }
 
   @Test func anExportIsMountedWithItsOptions() async throws {
@@ -131,7 +131,7 @@ final class VolumeFilesTests: Sendable {
     try SmallFile.replace(directory + "/vol_data.json", with: Array("{".utf8))
 
     var warnings: [String] = []
-    let found = layout.found { warnings.append($0) }
+    let found = try layout.found { warnings.append($0) }
 
     #expect(found == [FoundVolume(record, podUID: nil), FoundVolume(record, podUID: "u")])
     #expect(warnings == [directory])
@@ -145,12 +145,23 @@ final class VolumeFilesTests: Sendable {
 
     try? layout.removeStage(record)
 
-    #expect(layout.found().isEmpty == isBlock)
+    #expect(try layout.found().isEmpty == isBlock)
     #expect(FileManager.default.fileExists(atPath: layout.stagingPath(record) + "/note") == !isBlock)
   }
 
   @Test(arguments: [true, false]) func aCallThatWasNeverSentHasChangedNothing(isUnsent: Bool) {
     #expect(VolumeCall.Failure(GRPCStatus(.unavailable, isUnprocessed: isUnsent)).isFinal == isUnsent)
+  }
+
+  @Test func aDirectoryThatCannotBeListedIsNotTakenForAnEmptyOne() throws {
+    try VolumeLayout.makeDirectories(root + "/pods/u")
+    try SmallFile.replace(root + "/pods/stray", with: [])
+    #expect(try layout.found() == [])
+
+    symlink("volumes", root + "/pods/u/volumes")
+
+    let error = #expect(throws: FileError.self) { try self.layout.found() }
+    #expect(error?.code == ELOOP)
   }
 
   @Test func inventedDriversAddNoSeries() {
@@ -176,7 +187,7 @@ final class VolumeFilesTests: Sendable {
     let raw = VolumeRecord(driver: "d", handle: "abc", name: "raw", isBlock: true)
 
     #expect(
-      layout.found() == [
+      try layout.found() == [
         FoundVolume(raw, podUID: nil), FoundVolume(record, podUID: nil), FoundVolume(record, podUID: "u"),
       ])
     #expect(layout.stagingPath(record) == stage + "/globalmount")

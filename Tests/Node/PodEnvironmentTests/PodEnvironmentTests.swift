@@ -148,12 +148,12 @@ struct PodEnvironmentTests {
     api.put(try makeConfigMap("a: one"))
     try await running { environment in
       try await environment.setUpVolumes(of: makePod(volume: "configMap: {name: config}"))
-      #expect(await environment.podUIDs() == ["u1"])
+      #expect(try await environment.podUIDs() == ["u1"])
 
       try await environment.remove(podUID: "u1")
       try await environment.remove(podUID: "u1")
 
-      #expect(await environment.podUIDs() == [])
+      #expect(try await environment.podUIDs() == [])
       #expect(api.state.withLock { $0.watches.count } == 0)
       await #expect(throws: PodEnvironmentError.self) { try await environment.remove(podUID: "..") }
     }

@@ -36,8 +36,6 @@ struct KubernetesEndpoints: Sendable {
   /// Long enough for a node to read the report if its own watch was on the failed server.
   static let reportSeconds: Int64 = 60
   static let name = "kubernetes"
-  /// On the first slice: the servers whose connections the nodes' proxies are to reset.
-  private static let failedAnnotation = "tern.dev/failed-endpoints"
   /// Marks the slices that exist only because some servers have another port.
   private static let managedBy = (
     label: "endpointslice.kubernetes.io/managed-by", value: "apiserver.tern.dev"
@@ -84,9 +82,10 @@ struct KubernetesEndpoints: Sendable {
     wanted.set("metadata", "labels", "kubernetes.io/service-name", to: .string(Self.name))
     if index > 0 { wanted.set("metadata", "labels", Self.managedBy.label, to: .string(Self.managedBy.value)) }
     if index == 0, !failed.isEmpty {
-      wanted.set("metadata", "annotations", Self.failedAnnotation, to: .string(failed.joined(separator: ",")))
+      wanted.set(
+        "metadata", "annotations", WellKnownKey.failedEndpoints, to: .string(failed.joined(separator: ",")))
     } else {
-      wanted.remove("metadata", "annotations", Self.failedAnnotation)
+      wanted.remove("metadata", "annotations", WellKnownKey.failedEndpoints)
     }
     return wanted == existing ? nil : wanted
   }

@@ -26,7 +26,7 @@ enum DeviceClaimValidation {
     }
     Checks.list(
       spec.array(at: "config"), limit: 32, path.child("config"), &errors, DeviceChecks.configuration)
-    if let name = spec.optionalString(at: "extendedResourceName"), !ResourceNames.isExtended(name) {
+    if let name = spec.optionalString(at: "extendedResourceName"), !NameRules.isExtendedResource(name) {
       errors.invalid(
         path.child("extendedResourceName"), .string(name), "must be a valid extended resource name")
     }

@@ -56,11 +56,6 @@ package enum ResourceNames {
     !name.utf8.contains(UInt8(ascii: "/")) || name.contains("kubernetes.io/")
   }
 
-  /// Whether it names an extended resource, which a quota must be able to prefix with `requests.`.
-  package static func isExtended(_ name: String) -> Bool {
-    !isNative(name) && !name.hasPrefix("requests.") && NameRules.qualifiedName("requests." + name).isEmpty
-  }
-
   /// Resources in the default namespace may be promised more than once, huge pages and others may not.
   package static func mayOvercommit(_ name: String) -> Bool { isNative(name) && !isHugePages(name) }
 

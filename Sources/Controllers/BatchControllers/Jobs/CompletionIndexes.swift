@@ -1,3 +1,5 @@
+internal import Primitives
+
 /// A set of completion indexes, written as `1,3-5,7` in a Job's status (KEP-2214).
 ///
 /// Invariant: the ranges are in increasing order, and neither overlap nor touch.
@@ -41,12 +43,8 @@ struct CompletionIndexes: Equatable, CustomStringConvertible {
   }
 
   func contains(_ index: Int) -> Bool {
-    var (low, high) = (0, ranges.count)
-    while low < high {
-      let middle = (low + high) / 2
-      if ranges[middle].upperBound < index { low = middle + 1 } else { high = middle }
-    }
-    return low < ranges.count && ranges[low].contains(index)
+    let place = ranges.partitioningIndex { $0.upperBound >= index }
+    return place < ranges.count && ranges[place].contains(index)
   }
 
   func union(_ other: Self) -> Self { Self(merging: ranges + other.ranges) }

@@ -22,7 +22,7 @@ enum HolderChoice {
     func applies(to node: Node) -> Bool {
       switch self {
       case .cordoned: node.spec.unschedulable
-      case .controlPlane: node.spec.taints.contains { $0.key == "node-role.kubernetes.io/control-plane" }
+      case .controlPlane: node.spec.taints.contains { $0.key == WellKnownKey.controlPlane }
       }
     }
   }

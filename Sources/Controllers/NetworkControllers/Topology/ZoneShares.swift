@@ -11,7 +11,7 @@ struct ZoneShares: Sendable {
     /// Fails for nodes that run no workloads: those that are not ready, and those of the control plane.
     init?(_ node: Node) {
       let labels = node.labels
-      guard labels["node-role.kubernetes.io/control-plane"] == nil,
+      guard labels[WellKnownKey.controlPlane] == nil,
         labels["node-role.kubernetes.io/master"] == nil,
         node.status.conditions.first(where: { $0.type == "Ready" })?.status == .true
       else { return nil }

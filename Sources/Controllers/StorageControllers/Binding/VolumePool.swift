@@ -1,6 +1,7 @@
 internal import KubeHelpers
 internal import KubeObject
 internal import KubeTypes
+internal import Primitives
 
 /// The available volumes of each class, in the order in which claims should take them: those with the fewest
 /// access modes first, and of those the smallest.
@@ -93,11 +94,7 @@ struct VolumePool: Sendable {
 
   private func position(of entry: Entry, in className: String) -> (index: Int, isPresent: Bool) {
     let entries = classes[className] ?? []
-    var (low, high) = (0, entries.count)
-    while low < high {
-      let middle = (low + high) / 2
-      if entries[middle] < entry { low = middle + 1 } else { high = middle }
-    }
-    return (low, low < entries.count && entries[low] == entry)
+    let index = entries.partitioningIndex { $0 >= entry }
+    return (index, index < entries.count && entries[index] == entry)
   }
 }

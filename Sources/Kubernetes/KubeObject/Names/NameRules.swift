@@ -177,6 +177,12 @@ package enum NameRules {
       ]
   }
 
+  /// Whether it names an extended resource, such as `example.com/gpu`. A quota must be able to prefix it with `requests.`.
+  package static func isExtendedResource(_ name: String) -> Bool {
+    name.utf8.contains(UInt8(ascii: "/")) && !name.contains("kubernetes.io/") && !name.hasPrefix("requests.")
+      && qualifiedName("requests." + name).isEmpty
+  }
+
   package static func tooLong(_ bytes: Int) -> String { "must be no more than \(bytes) bytes" }
 
   private static func check(

@@ -1,4 +1,5 @@
 package import KubeObject
+import Primitives
 
 /// A set of fields, as `fieldsV1` writes it down: a tree, each node of which may be in the set itself.
 package struct FieldSet: Sendable, Equatable {
@@ -29,13 +30,8 @@ package struct FieldSet: Sendable, Equatable {
   package var isEmpty: Bool { nodes.isEmpty }
 
   private func position(of step: PathElement) -> Int? {
-    var (low, high) = (0, nodes.count)
-    while low < high {
-      let middle = (low + high) / 2
-      if nodes[middle].step == step { return middle }
-      if PathElement.precedes(nodes[middle].step, step) { low = middle + 1 } else { high = middle }
-    }
-    return nil
+    let index = nodes.partitioningIndex { !PathElement.precedes($0.step, step) }
+    return index < nodes.count && nodes[index].step == step ? index : nil
   }
 
   /// Whether the step itself is in the set.

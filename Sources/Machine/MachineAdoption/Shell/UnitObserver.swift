@@ -63,7 +63,7 @@ struct UnitObserver {
     let addresses = try await KubeConfig.load(path: layout.nodeKubeconfig).withClient(timeout: .seconds(65)) {
       client in
       let path = RequestText.path(.nodes, namespace: "")
-      let masters = ListOptions(labelSelector: "node-role.kubernetes.io/control-plane")
+      let masters = ListOptions(labelSelector: WellKnownKey.controlPlane)
       guard try await !client.raw("GET", path, query: masters.query).json().array(at: "items").isEmpty else {
         throw AdoptionPlan.refusal(["no master has been adopted yet. Adopt the masters first"])
       }

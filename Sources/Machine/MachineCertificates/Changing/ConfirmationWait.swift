@@ -18,7 +18,7 @@ struct ConfirmationWait {
         text =
           late.prefix(10).joined(separator: ", ") + (late.count > 10 ? " and \(late.count - 10) more" : "")
       } catch {
-        text = "the cluster (\((error as? APIStatus)?.message ?? "\(error)"))"
+        text = "the cluster (\(error.explanation))"
       }
       guard .now - start < timeout else {
         throw CommandFailure("no confirmation within \(timeout.components.seconds) s from \(text). \(advice)")

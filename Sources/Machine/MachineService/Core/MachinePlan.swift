@@ -13,7 +13,7 @@ typealias Role = MachineConfiguration.Role
 /// No command line names another master, so none changes when masters come or go.
 struct MachinePlan: Sendable {
   /// The key of a master's label, and of its taint.
-  static let controlPlaneKey = "node-role.kubernetes.io/control-plane"
+  static let controlPlaneKey = WellKnownKey.controlPlane
   /// The balancer hands its address over while its API server and member still serve, and the managers release
   /// their Leases through the API server, which needs the store.
   static let stopOrder: [[Role]] = [

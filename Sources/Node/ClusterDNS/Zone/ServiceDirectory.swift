@@ -1,5 +1,6 @@
 internal import KubeObject
 internal import KubeTypes
+internal import Primitives
 
 /// What DNS needs of all Services and EndpointSlices. It changes one object at a time.
 struct ServiceDirectory: Sendable {
@@ -76,13 +77,7 @@ struct ServiceDirectory: Sendable {
 
   /// Where the slice is among those of its Service, or belongs.
   private func position(of name: String, in service: ObjectKey) -> Int {
-    let slices = slices(of: service)
-    var (low, high) = (0, slices.count)
-    while low < high {
-      let middle = (low + high) / 2
-      if slices[middle].name < name { low = middle + 1 } else { high = middle }
-    }
-    return low
+    slices(of: service).partitioningIndex { $0.name >= name }
   }
 
   // MARK: Services

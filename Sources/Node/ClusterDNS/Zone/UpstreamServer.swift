@@ -1,4 +1,5 @@
 package import KubeObject
+import Primitives
 
 /// A recursive DNS server for the names outside the cluster.
 package struct UpstreamServer: Equatable, Sendable, CustomStringConvertible {
@@ -46,6 +47,6 @@ package struct UpstreamServer: Equatable, Sendable, CustomStringConvertible {
   }
 
   package var description: String {
-    address.isIPv6 ? "[\(address.text)\(zone.map { "%" + $0 } ?? "")]:\(port)" : "\(address.text):\(port)"
+    HostText.joined(address.text + (address.isIPv6 ? zone.map { "%" + $0 } ?? "" : ""), port: port)
   }
 }

@@ -22,7 +22,7 @@ struct CgroupTree: Sendable {
   var hasSwapAccounting: Bool {
     guard isV2 else { return Files.exists(file("memory.memsw.limit_in_bytes", of: "")) }
     // The root has no such file.
-    return Files.entries(of: mountPoint).contains { Files.exists($0.path + "/memory.swap.max") }
+    return Files.readableEntries(of: mountPoint).contains { Files.exists($0.path + "/memory.swap.max") }
   }
 
   // MARK: Changing
@@ -65,7 +65,8 @@ struct CgroupTree: Sendable {
 
   /// Kills the processes that are left in the cgroup and below it. Fails if they take more than a moment to end.
   func remove(_ cgroup: String) throws(RuntimeFailure) {
-    let hierarchies = isV2 ? [mountPoint] : Files.entries(of: mountPoint).filter(\.isDirectory).map(\.path)
+    let hierarchies =
+      isV2 ? [mountPoint] : try Files.entries(of: mountPoint).filter(\.isDirectory).map(\.path)
     for attemptsLeft in (0..<10).reversed() {
       let directories = hierarchies.map { $0 + cgroup }.filter(Files.exists).flatMap(Self.subtree)
       do {
@@ -81,7 +82,7 @@ struct CgroupTree: Sendable {
 
   /// Children come before their parents.
   private static func subtree(_ directory: String) -> [String] {
-    Files.entries(of: directory).filter(\.isDirectory).flatMap { subtree($0.path) } + [directory]
+    Files.readableEntries(of: directory).filter(\.isDirectory).flatMap { subtree($0.path) } + [directory]
   }
 
   private static func killProcesses(in directory: String) {
@@ -114,7 +115,7 @@ struct CgroupTree: Sendable {
 
   /// The shares that stand for as much weight as the cgroup's children have together.
   func sharesOfChildren(of cgroup: String) -> Int {
-    let children = Files.entries(of: directory(cgroup, "cpu")).filter(\.isDirectory)
+    let children = Files.readableEntries(of: directory(cgroup, "cpu")).filter(\.isDirectory)
     let sum = children.compactMap { Files.number("\($0.path)/\(weightFile)") }.reduce(0, +)
     let (shares, range) = (isV2 ? CgroupLimits.shares(weight: sum) : sum, CgroupLimits.shareRange)
     return min(max(shares, range.lowerBound), range.upperBound)

@@ -21,7 +21,7 @@ struct MachineFeatures: Sendable {
       && Files.exists("/sys/kernel/security/apparmor")
     features.hasSELinux = Files.exists("/sys/fs/selinux/enforce")
     if cgroups.has("hugetlb") { features.hugePageSizes = MachineInfo.hugePages().map(\.size) }
-    features.thermalThrottlePaths = Files.entries(of: "/sys/devices/system/cpu")
+    features.thermalThrottlePaths = Files.readableEntries(of: "/sys/devices/system/cpu")
       .map { $0.path + "/thermal_throttle" }.filter(Files.exists)
     return features
   }

@@ -40,12 +40,12 @@ actor ImageManager {
     let file = PullRecordFile(directory: settings.rootDirectory)
     let records = file.read(logger: logger)
     (self.file, self.records, savedRecords) = (file, records, records)
-    let endTime = Duration.nanoseconds(Clocks.monotonicNanoseconds()) + Self.abandonedPullDuration
+    let endTime = Clocks.uptime + Self.abandonedPullDuration
     abandonedPulls = records.intents.map { ($0, endTime) }
     collector = ImageCollector(minimumAge: settings.imageMinimumGCAge)
   }
 
-  private var now: Duration { .nanoseconds(Clocks.monotonicNanoseconds()) }
+  private var now: Duration { Clocks.uptime }
 
   /// An image that the pod may not use counts as missing, so that its registry decides (KEP-2535).
   ///
@@ -238,7 +238,7 @@ actor ImageManager {
       guard error.code == .resourceExhausted else { throw error }
     }
     var containers: [CRIContainer] = []
-    for uid in try await Files.work({ [settings] in LogFiles(settings).podUIDs() }) {
+    for uid in try await Files.work({ [settings] in try LogFiles(settings).podUIDs() }) {
       containers += try await client.listContainers(labels: [RuntimeLabels.podUID: uid])
     }
     return containers

@@ -41,22 +41,23 @@ struct LogFiles: Sendable {
   }
 
   func remove(podUID: String) throws(RuntimeFailure) {
-    for pod in Files.entries(of: podsDirectory) where pod.isDirectory && pod.name.hasSuffix("_" + podUID) {
+    for pod in try Files.entries(of: podsDirectory) where pod.isDirectory && pod.name.hasSuffix("_" + podUID)
+    {
       removeLinks { $0.hasPrefix(pod.path + "/") }
-      for container in Files.entries(of: pod.path) {
+      for container in try Files.entries(of: pod.path) {
         guard container.isDirectory else {
           unlink(container.path)
           continue
         }
-        for file in Files.entries(of: container.path) { unlink(file.path) }
+        for file in try Files.entries(of: container.path) { unlink(file.path) }
         try Files.removeDirectory(container.path)
       }
       try Files.removeDirectory(pod.path)
     }
   }
 
-  func podUIDs() -> [String] {
-    Files.entries(of: podsDirectory).filter(\.isDirectory).compactMap { entry in
+  func podUIDs() throws(RuntimeFailure) -> [String] {
+    try Files.entries(of: podsDirectory).filter(\.isDirectory).compactMap { entry in
       let parts = entry.name.split(separator: "_")
       return parts.count == 3 ? String(parts[2]) : nil
     }
@@ -64,7 +65,7 @@ struct LogFiles: Sendable {
 
   /// What the logs of all runs of the container take.
   func usage(besideLog path: String) -> ResourceUsage.Disk {
-    let files = Files.entries(of: Self.parent(of: path)).compactMap { Files.status($0.path) }
+    let files = Files.readableEntries(of: Self.parent(of: path)).compactMap { Files.status($0.path) }
     return ResourceUsage.Disk(bytes: files.map(\.bytesOnDisk).reduce(0, +), inodes: files.count)
   }
 
@@ -96,7 +97,7 @@ struct LogFiles: Sendable {
 
   /// Oldest first.
   private func rotatedFiles(of path: String) -> [String] {
-    Files.entries(of: Self.parent(of: path)).map(\.path).filter { $0.hasPrefix(path + ".") }
+    Files.readableEntries(of: Self.parent(of: path)).map(\.path).filter { $0.hasPrefix(path + ".") }
   }
 
   /// Long names are cut, so several instances can have the same path.
@@ -112,7 +113,7 @@ struct LogFiles: Sendable {
   }
 
   private func removeLinks(where matches: (_ target: String) -> Bool) {
-    for entry in Files.entries(of: linksDirectory) where matches(target(ofLink: entry.path)) {
+    for entry in Files.readableEntries(of: linksDirectory) where matches(target(ofLink: entry.path)) {
       unlink(entry.path)
     }
   }

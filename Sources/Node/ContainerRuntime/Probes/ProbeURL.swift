@@ -1,3 +1,5 @@
+internal import Primitives
+
 /// Where an HTTP probe or hook sends its request.
 package struct ProbeURL: Equatable, Sendable, CustomStringConvertible {
   package var isSecure: Bool
@@ -22,7 +24,7 @@ package struct ProbeURL: Equatable, Sendable, CustomStringConvertible {
   }
 
   package var description: String {
-    "\(isSecure ? "https" : "http")://\(host.contains(":") ? "[\(host)]" : host):\(port)\(path)"
+    "\(isSecure ? "https" : "http")://\(HostText.joined(host, port: port))\(path)"
   }
 
   /// Resolves a `Location` header (RFC 3986 §5.2). Nil if it is malformed, or not of HTTP.

@@ -3,6 +3,7 @@ internal import Glibc
 internal import Host
 internal import Kubelet
 internal import NIOPosix
+internal import Primitives
 
 /// Blocking work on files that the kubelet or the kernel owns. Call these within `Files.work`.
 enum Files {
@@ -78,11 +79,17 @@ enum Files {
   }
 
   /// Sorted by name. A symbolic link is never a directory. A missing directory has no entries.
-  static func entries(of directory: String) -> [Entry] {
-    guard let stream = opendir(directory) else { return [] }
+  static func entries(of directory: String) throws(RuntimeFailure) -> [Entry] {
+    // `d_type` saves a system call for each of a cgroup's many files.
+    guard let stream = opendir(directory) else {
+      if errno == ENOENT { return [] }
+      throw failure("list", directory)
+    }
     defer { closedir(stream) }
     var entries: [Entry] = []
-    while let entry = readdir(stream) {
+    while true {
+      errno = 0
+      guard let entry = readdir(stream) else { break }
       let start = UnsafeRawPointer(entry) + (MemoryLayout<dirent>.offset(of: \.d_name) ?? 0)
       let name = String(cString: start.assumingMemoryBound(to: CChar.self))
       guard name != ".", name != ".." else { continue }
@@ -91,8 +98,12 @@ enum Files {
       let isDirectory = type == DT_UNKNOWN ? status(path)?.isDirectory : type == DT_DIR
       entries.append(Entry(path: path, name: name, isDirectory: isDirectory ?? false))
     }
+    guard errno == 0 else { throw failure("list", directory) }
     return entries.sorted { $0.name < $1.name }
   }
+
+  /// For what is only measured or tidied, where a directory that cannot be read may count as empty.
+  static func readableEntries(of directory: String) -> [Entry] { (try? entries(of: directory)) ?? [] }
 
   static func status(_ path: String) -> (isDirectory: Bool, size: Int, bytesOnDisk: Int)? {
     var status = stat()
@@ -129,6 +140,6 @@ enum Files {
   }
 
   static func failure(_ verb: String, _ path: String) -> RuntimeFailure {
-    RuntimeFailure("cannot \(verb) \(path): \(String(cString: strerror(errno)))")
+    RuntimeFailure("cannot \(verb) \(path): \(errnoText(errno))")
   }
 }

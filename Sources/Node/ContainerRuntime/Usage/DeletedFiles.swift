@@ -39,6 +39,7 @@ struct DeletedFiles {
   }
 
   private static func files(of process: Int32, remaining: inout Int) -> [stat] {
+    // The listing needs a bound and `dirfd`. A process that has exited holds nothing.
     guard let stream = opendir("/proc/\(process)/fd") else { return [] }
     defer { closedir(stream) }
     var files: [stat] = []

@@ -49,7 +49,7 @@ package struct MachineInfo: Sendable {
   }
 
   static func hugePages() -> [(size: Int, count: Int)] {
-    Files.entries(of: "/sys/kernel/mm/hugepages").compactMap { entry in
+    Files.readableEntries(of: "/sys/kernel/mm/hugepages").compactMap { entry in
       Int(entry.name.filter(\.isNumber)).map { ($0 * 1024, Files.number(entry.path + "/nr_hugepages") ?? 0) }
     }
   }

@@ -24,10 +24,9 @@ struct UserNamespaceFiles: Sendable {
     let pool = try IDPool(subuid: text("subuid"), subgid: text("subgid"), idsPerPod: idsPerPod)
     try Files.createDirectories(rootDirectory + "/pods")
     mkdir("\(rootDirectory)/pods/\(podUID)", 0o750)
-    // A listing that fails is empty, and would make all ranges look free.
-    let pods = Files.entries(of: rootDirectory + "/pods").filter(\.isDirectory).map(\.name)
+    let pods = try Files.entries(of: rootDirectory + "/pods").filter(\.isDirectory).map(\.name)
     guard pods.contains(podUID) else {
-      throw RuntimeFailure("cannot create or list the pod's directory in \(rootDirectory)/pods")
+      throw RuntimeFailure("cannot create the pod's directory in \(rootDirectory)/pods")
     }
     let new = try pool.firstFree(besides: pods.compactMap(range), from: slot(podUID))
     let mappings: JSONValue = [

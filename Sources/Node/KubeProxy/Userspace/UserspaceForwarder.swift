@@ -141,7 +141,7 @@ final class UserspaceForwarder: ServiceForwarder, @unchecked Sendable {
     if let route = routes[frontend] { picker.bind(client, to: endpoint, of: route, at: Self.now) }
   }
 
-  private static var now: Duration { .nanoseconds(Clocks.monotonicNanoseconds()) }
+  private static var now: Duration { Clocks.uptime }
 
   // MARK: Listeners
 

@@ -2,6 +2,7 @@ internal import Glibc
 internal import Host
 internal import KubeObject
 internal import KubeTypes
+internal import Primitives
 
 /// The static pods of a directory, or of a single file.
 ///
@@ -122,14 +123,20 @@ struct ManifestDirectory {
   }
 
   private func listFiles() throws(CommandFailure) -> [String] {
+    func failure() -> CommandFailure {
+      CommandFailure("cannot list the static pods in \(path): \(errnoText(errno))")
+    }
+    // The listing needs a bound, as the path may be a mistake.
     guard let directory = opendir(path) else {
       if errno == ENOTDIR { return [path] }
       if errno == ENOENT { return [] }
-      throw CommandFailure("cannot list the static pods in \(path): \(String(cString: strerror(errno)))")
+      throw failure()
     }
     defer { closedir(directory) }
     var files: [String] = []
-    while let entry = readdir(directory) {
+    while true {
+      errno = 0
+      guard let entry = readdir(directory) else { break }
       let name = withUnsafeBytes(of: &entry.pointee.d_name) {
         String(decoding: $0.prefix { $0 != 0 }, as: UTF8.self)
       }
@@ -139,6 +146,8 @@ struct ManifestDirectory {
         throw CommandFailure("\(path) has more than \(Self.maxFiles) files, so its static pods are not read")
       }
     }
+    // A listing that broke off would stop the pods of the remaining files.
+    guard errno == 0 else { throw failure() }
     return files.sorted()
   }
 

@@ -59,13 +59,9 @@ struct AttachmentDirectory {
 
   /// Nil if the directory cannot be listed. Only the files that have changed are read.
   private mutating func scan() -> [PodAttachment]? {
-    guard let directory = opendir(path) else { return nil }
-    defer { closedir(directory) }
+    guard let names = try? Directories.names(in: path) else { return nil }
     let old = exchange(&entries, with: [:])
-    while let item = readdir(directory) {
-      let name = withUnsafeBytes(of: &item.pointee.d_name) {
-        String(decoding: $0.prefix { $0 != 0 }, as: UTF8.self)
-      }
+    for name in names {
       var status = stat()
       guard !name.hasPrefix("."), stat("\(path)/\(name)", &status) == 0 else { continue }
       let stamp = (status.st_mtim.tv_sec &* 1_000_000_000 &+ status.st_mtim.tv_nsec, status.st_size)

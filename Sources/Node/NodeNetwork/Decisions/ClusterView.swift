@@ -1,6 +1,7 @@
 internal import HostNetworking
 internal import KubeObject
 internal import KubeTypes
+internal import Primitives
 
 /// The parts of Nodes, Services and Pods that decide a node's network. A heartbeat changes none of them.
 ///
@@ -115,21 +116,9 @@ private struct DisjointRanges {
 
   /// Returns false, and changes nothing, if the range overlaps one of the others.
   mutating func insert(_ range: CIDR) -> Bool {
-    let index = ranges.firstIndex(notBefore: range.network, by: \.lastAddress)
+    let index = ranges.partitioningIndex { $0.lastAddress >= range.network }
     guard index == ranges.count || ranges[index].network > range.lastAddress else { return false }
     ranges.insert(range, at: index)
     return true
-  }
-}
-
-extension Array {
-  /// A binary search in an array that is sorted by `key`.
-  fileprivate func firstIndex(notBefore address: IPAddress, by key: (Element) -> IPAddress) -> Int {
-    var (low, high) = (0, count)
-    while low < high {
-      let middle = (low + high) / 2
-      if key(self[middle]) < address { low = middle + 1 } else { high = middle }
-    }
-    return low
   }
 }

@@ -2,6 +2,7 @@ internal import Glibc
 internal import Host
 internal import KubeObject
 internal import Netlink
+internal import Primitives
 internal import Programs
 
 /// Keeps `ForwardingRules` in the firewalls that this machine has: iptables, which Docker and ufw use, and firewalld.
@@ -14,7 +15,7 @@ package enum ForwardingFirewall {
     _ = try await correctIptables(ForwardingRules(podRanges: []))
     guard unlink(policyFile) == 0 else {
       if errno == ENOENT { return }
-      throw CommandFailure("cannot remove \(policyFile): \(String(cString: strerror(errno)))")
+      throw CommandFailure("cannot remove \(policyFile): \(errnoText(errno))")
     }
     if isFirewalldRunning { try await Program("firewall-cmd").run(["--reload"]) }
   }

@@ -1,4 +1,6 @@
 internal import Glibc
+internal import Host
+internal import Primitives
 
 /// Add-ons install their CNI plugins in /opt/cni/bin, where Debian's containerd does not look. Links let it find them.
 struct PluginLinks: Sendable {
@@ -11,19 +13,19 @@ struct PluginLinks: Sendable {
 
   /// Links the plugins that the runtime lacks. Returns what it has done, and each failure only once.
   mutating func update() -> [(isFailure: Bool, message: String)] {
-    guard let entries = opendir(source) else { return [] }
-    defer { closedir(entries) }
+    let names: [String]
+    do { names = try Directories.names(in: source) } catch {
+      return failed.insert(source).inserted
+        ? [(true, "\(error), so the runtime gets no links to its plugins")] : []
+    }
     var results: [(isFailure: Bool, message: String)] = []
-    while let entry = readdir(entries) {
-      let name = withUnsafeBytes(of: &entry.pointee.d_name) {
-        String(decoding: $0.prefix { $0 != 0 }, as: UTF8.self)
-      }
+    for name in names {
       let (target, path) = ("\(source)/\(name)", "\(directory)/\(name)")
       // Installers write to a temporary name with a dot first.
       guard !name.contains("."), access(target, X_OK) == 0, access(path, F_OK) != 0 else { continue }
       if symlink(target, path) == 0 {
         results.append((false, "linked \(path), where the runtime looks, to \(target)"))
-      } else if case let cause = String(cString: strerror(errno)), failed.insert(name).inserted {
+      } else if case let cause = errnoText(errno), failed.insert(name).inserted {
         results.append((true, "the runtime needs a link from \(path) to \(target), which failed: \(cause)"))
       }
     }

@@ -1,4 +1,5 @@
 internal import KubeTypes
+internal import Primitives
 
 /// The variables that tell a container where Services are, in Kubernetes' form and in that of Docker's links.
 enum ServiceLinks {
@@ -9,7 +10,7 @@ enum ServiceLinks {
     let byName = Dictionary(linked.map { ($0.name, $0.spec) }) { _, later in later }
     for (name, spec) in byName.sorted(by: { $0.key < $1.key }) {
       let (prefix, address) = (variableName(name), spec.clusterIP)
-      let host = address.contains(":") ? "[\(address)]" : address
+      let host = HostText.bracketed(address)
       variables["\(prefix)_SERVICE_HOST"] = address
       for (index, port) in spec.ports.enumerated() {
         let scheme = port.protocol.isEmpty ? "tcp" : port.protocol.lowercased()

@@ -1,9 +1,10 @@
 internal import Glibc
+internal import Primitives
 
 extension PodEnvironmentError {
   /// For a system call that has just failed.
   static func system(_ action: String, _ path: @autoclosure () -> String, code: Int32 = errno) -> Self {
-    var error = Self("cannot \(action) \(path()): \(String(cString: strerror(code)))")
+    var error = Self("cannot \(action) \(path()): \(errnoText(code))")
     error.code = code
     return error
   }
@@ -136,10 +137,13 @@ final class OpenFile {
       throw .system("list", path)
     }
     defer { closedir(stream) }
-    while let entry = readdir(stream) {
+    while true {
+      errno = 0
+      guard let entry = readdir(stream) else { break }
       let name = UnsafeRawPointer(entry.pointer(to: \.d_name)!).assumingMemoryBound(to: CChar.self)
       if strcmp(name, ".") != 0, strcmp(name, "..") != 0 { try body(name) }
     }
+    guard errno == 0 else { throw .system("list", path) }
   }
 
   /// For directories that only the kubelet writes.

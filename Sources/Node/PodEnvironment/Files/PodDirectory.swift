@@ -26,9 +26,13 @@ struct PodDirectory: Sendable {
 
   var path: String { "\(parent)/\(uid)" }
 
-  static func uids(root: String) -> [String] {
-    guard let pods = try? OpenFile(path: root + "/pods"), let names = try? pods.names() else { return [] }
-    return names.filter { pods.status(of: $0)?.type == S_IFDIR }
+  static func uids(root: String) throws(PodEnvironmentError) -> [String] {
+    let pods: OpenFile
+    do { pods = try OpenFile(path: root + "/pods") } catch {
+      guard error.code == ENOENT else { throw error }
+      return []
+    }
+    return try pods.names().filter { pods.status(of: $0)?.type == S_IFDIR }
   }
 
   @discardableResult

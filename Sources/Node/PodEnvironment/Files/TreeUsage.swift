@@ -49,6 +49,7 @@ private final class TreeWalk {
 
   init(_ path: String, _ status: stat) {
     device = status.st_dev
+    // A pod decides how many entries there are, so they are read one by one.
     if let stream = opendir(path) { levels = [.open(stream, inode: status.st_ino)] }
   }
 

@@ -199,8 +199,28 @@ struct PodDirectoryTests {
       whileMounted.withLock { $0 = directory.existingVolumes(plans) }
     }
 
-    #expect(whileMounted.withLock { $0 } == [ReadyVolume(path: target)])
+    #expect(whileMounted.withLock { $0 } == [ReadyVolume(path: target, isMounted: true)])
     #expect(directory.existingVolumes(plans) == [nil])
+  }
+
+  @Test func aNodesDirectoryDoesNotPassForAMountBecauseOfItsName() throws {
+    let path = try scratch.directory("backup/volumes/kubernetes.io~nfs/data").path
+    let plans = try VolumePlan.all(
+      of: makePod(volume: "persistentVolumeClaim: {claimName: c}"), allocatable: [:])
+    let directory = try directory(FakeMounter())
+
+    _ = try directory.createVolume("v", .nodePath(NodePath(path, type: .local)))
+
+    #expect(directory.existingVolumes(plans) == [ReadyVolume(path: path)])
+  }
+
+  @Test func podsThatCannotBeListedAreNotTakenForNone() throws {
+    let root = try scratch.directory("kubelet").path
+    #expect(try PodDirectory.uids(root: root) == [])
+
+    symlink("pods", root + "/pods")
+
+    #expect(throws: PodEnvironmentError.self) { try PodDirectory.uids(root: root) }
   }
 
   @Test func aFileDoesNotPassForARawBlockVolume() throws {
@@ -235,7 +255,7 @@ struct PodDirectoryTests {
   @Test func aMountedVolumeWithoutLabelsIsNotRelabelled() throws {
     let directory = try directory(FakeMounter())
     let own = try directory.createVolume("o", .emptyDir(.disk, nil))
-    let export = ReadyVolume(path: directory.path + "/volumes/kubernetes.io~nfs/e")
+    let export = ReadyVolume(path: directory.path + "/volumes/kubernetes.io~nfs/e", isMounted: true)
 
     let mounts = try directory.prepare(
       plans("{name: o, mountPath: /o}, {name: e, mountPath: /e}", ["o": own, "e": export]), container: "c",

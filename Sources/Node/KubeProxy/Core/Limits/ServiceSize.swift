@@ -1,4 +1,5 @@
 internal import KubeObject
+internal import Primitives
 
 /// The numbers whose product decides how much work a Service is. It is known before any route is made.
 struct ServiceSize: Equatable, Sendable {
@@ -60,13 +61,12 @@ struct ServiceSize: Equatable, Sendable {
     var size = self
     for (dimension, floor) in Self.reductions {
       guard size.cost > allowance else { break }
-      var (low, high) = (min(floor, size[dimension]), size[dimension])
-      while low < high {
-        let middle = (low + high + 1) / 2
-        size.counts[dimension] = middle
-        if size.cost <= allowance { low = middle } else { high = middle - 1 }
+      let counts = min(floor, size[dimension]) + 1..<size[dimension] + 1
+      let firstTooCostly = counts.partitioningIndex {
+        size.counts[dimension] = $0
+        return size.cost > allowance
       }
-      size.counts[dimension] = low
+      size.counts[dimension] = firstTooCostly - 1
     }
     return size
   }

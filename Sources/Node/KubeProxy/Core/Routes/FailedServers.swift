@@ -16,7 +16,6 @@ struct LostConnections: Equatable, Sendable {
 struct FailedServers: Sendable {
   /// The key of the Service, and of the slice with the annotation.
   static let key = ObjectKey(namespace: "default", name: "kubernetes")
-  private static let annotation = "tern.dev/failed-endpoints"
   private static let maxAnnotationBytes = 4096
 
   private var named: Set<Destination> = []
@@ -29,7 +28,7 @@ struct FailedServers: Sendable {
   /// Takes any slice, and ignores all but the one.
   mutating func note(_ slice: EndpointSlice) {
     guard slice.key == Self.key else { return }
-    let text = slice.annotations[Self.annotation] ?? ""
+    let text = slice.annotations[WellKnownKey.failedEndpoints] ?? ""
     let items = text.utf8.count <= Self.maxAnnotationBytes ? text.split(separator: ",") : []
     let new = Set(items.compactMap(Self.endpoint))
     waiting = waiting.intersection(new).union(new.subtracting(named))

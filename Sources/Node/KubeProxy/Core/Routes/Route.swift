@@ -1,12 +1,13 @@
 internal import KubeObject
 internal import NFTables
+internal import Primitives
 
 /// The address and port of an endpoint.
 struct Destination: Hashable, Comparable, Sendable, CustomStringConvertible {
   var address: IPAddress
   var port: UInt16
 
-  var description: String { address.isIPv6 ? "[\(address.text)]:\(port)" : "\(address.text):\(port)" }
+  var description: String { HostText.joined(address.text, port: port) }
 
   static func < (one: Self, other: Self) -> Bool { (one.address, one.port) < (other.address, other.port) }
 }

@@ -1,4 +1,5 @@
 internal import KubeObject
+internal import Primitives
 
 /// The route of each frontend. Several Services can claim one frontend, because anyone may list any external IP.
 ///
@@ -69,16 +70,7 @@ struct RouteTable: Sendable {
   /// A binary search, because thousands of Services can claim one frontend. Among equal ranks names decide, so that
   /// all nodes agree.
   private static func position(of service: ObjectKey, rank: Int, in claims: [Claim]) -> Int {
-    var (low, high) = (0, claims.count)
-    while low < high {
-      let middle = (low + high) / 2
-      if (claims[middle].route.rank, claims[middle].service) < (rank, service) {
-        low = middle + 1
-      } else {
-        high = middle
-      }
-    }
-    return low
+    claims.partitioningIndex { ($0.route.rank, $0.service) >= (rank, service) }
   }
 }
 
