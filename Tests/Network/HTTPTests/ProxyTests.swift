@@ -32,9 +32,9 @@ import Testing
     #expect(try proxy(["HTTP_PROXY": "plain"]) == nil)
     #expect(try proxy(["HTTP_PROXY": "plain"], secure: false) == "plain")
     #expect(try proxy(["HTTPS_PROXY": "upper", "NO_PROXY": "*"]) == nil)
-    #expect(throws: WebError.connect(ConnectError(reason: "HTTPS_PROXY " + Proxy.urlAdvice))) {
-      try proxy(["HTTPS_PROXY": "ftp://u:p@a"])
-    }
+    let error = #expect(throws: WebError.self) { try proxy(["HTTPS_PROXY": "ftp://u:p@a"]) }
+    let reason: String? = if case .connect(let failure)? = error { failure.description } else { nil }
+    #expect(reason == "HTTPS_PROXY " + Proxy.urlAdvice)
   }
 
   @Test func `a URL has a default port and percent-encoded credentials`() throws {
