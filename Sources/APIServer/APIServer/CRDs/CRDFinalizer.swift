@@ -21,6 +21,8 @@ struct CRDFinalizer: Sendable {
   let logger: Logger
 
   private static let finalizer = JSONValue.string(CRDStatus.cleanupFinalizer)
+  /// They share the store's syncs. One at a time, each object would cost a read and a sync of its own.
+  private static let concurrentDeletions = 16
   private var scope: ObjectScope { ObjectScope(handler.served, name: crd.name) }
 
   static func isWanted(by crd: JSONValue) -> Bool {
@@ -59,17 +61,31 @@ struct CRDFinalizer: Sendable {
       guard let last = page.last else { return from != nil }
       from = last.key + [0]
       try checkIsSame(try handler.registry.codec.decode(try await handler.registry.read(scope)))
-      for object in page {
-        var options = DeleteOptions()
-        options.uid = try objects.registry.codec.decode(object).uid
-        do throws(APIStatus) {
-          _ = try await objects.registry.delete(
-            ObjectScope(objects.served, key: object.key), options, user: .server)
-        } catch  where ["NotFound", "Conflict"].contains(error.reason) {
-          continue
+      let failures = await withTaskGroup(of: APIStatus?.self, returning: [APIStatus].self) { group in
+        for first in 0..<min(page.count, Self.concurrentDeletions) {
+          let share = stride(from: first, to: page.count, by: Self.concurrentDeletions).map { page[$0] }
+          group.addTask { await Self.delete(share, of: objects.served, in: objects.registry) }
         }
+        return await group.reduce(into: []) { if let failure = $1 { $0.append(failure) } }
+      }
+      if let failure = failures.first { throw failure }
+    }
+  }
+
+  /// Returns the failure at which it has stopped.
+  private static func delete(_ objects: [StoredObject], of served: ServedResource, in registry: Registry) async
+    -> APIStatus?
+  {
+    for object in objects {
+      do throws(APIStatus) {
+        var options = DeleteOptions()
+        options.uid = try registry.codec.decode(object).uid
+        _ = try await registry.delete(ObjectScope(served, key: object.key), options, user: .server)
+      } catch {
+        if !["NotFound", "Conflict"].contains(error.reason) { return error }
       }
     }
+    return nil
   }
 
   private func page(of served: ServedResource, from: [UInt8]?) async throws(APIStatus) -> [StoredObject] {
