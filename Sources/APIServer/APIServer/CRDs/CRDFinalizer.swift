@@ -73,7 +73,8 @@ struct CRDFinalizer: Sendable {
   }
 
   /// Returns the failure at which it has stopped.
-  private static func delete(_ objects: [StoredObject], of served: ServedResource, in registry: Registry) async
+  private static func delete(_ objects: [StoredObject], of served: ServedResource, in registry: Registry)
+    async
     -> APIStatus?
   {
     for object in objects {

@@ -88,14 +88,15 @@ final class FitnessMonitor: ServerExtension {
     if store.revision > 0 { check.revision = min(check.revision, store.revision) }
     check.caches.removeAll { [revision = check.revision] in !lags($0, behind: revision) }
     if check.caches.isEmpty {
-      check.demand.reset()
+      check.demand = CPUDemand()
       return .passed
     }
-    let (before, position) = (check.position, check.currentPosition)
-    check.position = position
+    let before = check
+    (check.position, check.demand) = (before.currentPosition, CPUDemand(threads: CPUDemand.readThreads()))
     // A cache shows nothing of a large batch or of a reload until it is done, but the process is then busy. And behind
     // a slow store, no other server would do better.
-    return check.demand.isBusy() || store.isSlow || position != before ? .advancing : .stuck
+    let isExcused = check.demand.isBusy(since: before.demand) || store.isSlow
+    return isExcused || check.position != before.position ? .advancing : .stuck
   }
 
   /// A cache that waits for a KMS plugin does not count. The other servers' caches wait for the same seed, and to step
