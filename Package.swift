@@ -33,7 +33,8 @@ let strict: [SwiftSetting] =
 let unoptimized: Set<String> = [
   "APICredentials", "BootstrapTokens", "CSI", "CloudController", "ClusterControl", "ClusterRoles",
   "CommandSupport",
-  "APICredentials", "BootstrapTokens", "CSI", "Certificates", "CloudController", "ClusterControl", "CommandSupport",
+  "APICredentials", "BootstrapTokens", "CSI", "Certificates", "CloudController", "ClusterControl",
+  "CommandSupport",
   "ComponentConfig", "ComponentSupport", "Configuration", "Console", "CredentialProviders", "Dashboard",
   "DeviceAllocation", "DevicePlugins", "Doctor", "EtcdFlags", "Images", "JoinTokens", "KubeCommands",
   "KubeletHost", "LocalCluster", "LocalMasters", "LocalNodes", "MachineAdoption", "MachineBackup",
@@ -638,8 +639,8 @@ let moduleTable = """
   Tests/Tools/KubeMonitorTests: ComponentHost ControllerRuntime HTTP KubeClient KubeMonitor KubeObject
     KubeTypes NIOCore NIOPosix Reporting TestSupport
   Tests/Tools/LoadGeneratorTests: EtcdClient HTTP2 LoadGenerator NIOCore
-  Tests/Tools/LocalClusterTests: APICredentials ClusterControl ClusterRoles ComponentHost Configuration
-    KubeObject LocalCluster LocalNodes
+  Tests/Tools/LocalClusterTests: APICredentials ClusterRoles ComponentHost Configuration KubeObject
+    LocalCluster LocalNodes
   Tests/Tools/LocalMastersTests: ClusterControl Configuration LocalMasters
   Tests/Tools/LocalNodesTests: Configuration Host KubeObject LocalNodes
   Tests/Tools/MachineFailoverTests: MachineFailover Reporting

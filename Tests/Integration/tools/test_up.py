@@ -1,7 +1,6 @@
 """`tern up` when its cluster, or another one, is running already."""
 
 import os
-import pathlib
 import re
 import signal
 import socket
@@ -9,7 +8,7 @@ import subprocess
 
 import pytest
 
-from cluster import Cluster
+from cluster import ROOT, Cluster
 from polling import eventually
 
 pytestmark = pytest.mark.tern
@@ -105,7 +104,7 @@ def test_down_reports_a_state_file_that_it_cannot_use(running):
 
 
 def test_masters_export_every_metric_that_the_live_view_reads(running):
-    source = pathlib.Path(__file__).parents[2] / "Sources/Tools/LocalCluster/Probes/MemberSample.swift"
+    source = ROOT / "Sources/Tools/LocalMasters/Probes/MemberSample.swift"
     read = set(re.findall(r'metrics\.count\("(\w+)"\)', source.read_text()))
 
     page = running.members[0].get("/metrics")

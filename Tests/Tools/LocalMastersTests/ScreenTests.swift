@@ -102,4 +102,31 @@ struct ScreenTests {
 
     #expect(lines(width: 79, events: [event]).joined().filter { $0 != " " }.contains(event))
   }
+
+  @Test("given a narrow terminal, then the dashboard's URL is not cut")
+  func dashboardURL() {
+    let overview = Overview(members: [("a", "")])
+    let url = "http://127.0.0.1:40000/#token=" + String(repeating: "0", count: 32)
+
+    let lines = [75, 74].map {
+      Screen(hasColor: false, width: $0, dashboardURL: url).lines(
+        overview, selected: 0, events: ["x"], height: 18)[1]
+    }
+
+    #expect(lines == ["  dashboard: \(url)", "  dashboard: see `tern status`"])
+  }
+
+  @Test("given more servers than lines, then the selected one is shown")
+  func scrolling() {
+    let rows = (1...15).map {
+      ServerRow(name: "node-\($0)", address: "", process: .running(1), isReady: true)
+    }
+    let overview = Overview(members: [("a", "")])
+
+    let lines = Screen(hasColor: false).lines(
+      overview, servers: rows, selected: 15, events: ["x"], height: 18)
+
+    #expect(lines.count == 18)
+    #expect(lines.contains { $0.hasPrefix(" ›  node-15") })
+  }
 }
