@@ -53,8 +53,10 @@ struct FailoverCommand: AsyncParsableCommand {
     Signals.ignoreBrokenPipes()
     Signals.watch(Signals.pipe([SIGTERM, SIGINT, SIGHUP])) { _ in interruption.request() }
     let selection = arguments.cluster.selection
-    // A partition, which needs root, starts no server.
-    if geteuid() == 0, arguments.mode != .partition { try DataOwnership(selection).checkCanStartServers() }
+    // Only after a kill are servers started.
+    if geteuid() == 0, [.kill, .all].contains(arguments.mode) {
+      try DataOwnership(selection).checkCanStartServers()
+    }
     let settings = MachineRun.Settings(
       fault: MachineFault(rawValue: arguments.mode.rawValue), rounds: arguments.rounds,
       takesTurns: victim == .each)

@@ -45,7 +45,7 @@ package struct FailoverRun: Sendable {
 
   /// Tests a Tern cluster that is running on this machine.
   package func testTern(_ cluster: ClusterSelection, store: StoreAccess) async throws -> FailoverReport {
-    var target = try TernTarget(cluster, store: store)
+    var target = try TernTarget(cluster, store: store, faults: faults)
     return try await runSavingLogs(&target)
   }
 

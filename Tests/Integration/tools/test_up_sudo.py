@@ -63,6 +63,8 @@ def test_root_leaves_a_users_cluster_to_that_user(up):
         up.with_sudo("certs", "--renew"),
     ]
     assert up.with_sudo("check", "data").returncode == 0
+    # Freezing starts no server, so root gets as far as looking for the members.
+    assert "is not running on this machine" in up.with_sudo("failover", "--mode=stop").stderr
 
     for refusal in refusals:
         assert refusal.returncode == 1 and f"belongs to user {USER}" in refusal.stderr, refusal

@@ -15,16 +15,20 @@ struct TernTarget: TargetCluster {
   /// Those that were restarted here, and so are this process's children.
   private var children: [String: ServerProcess] = [:]
 
-  init(_ selection: ClusterSelection, store: StoreAccess) throws {
+  init(_ selection: ClusterSelection, store: StoreAccess, faults: [Fault]) throws {
     self.store = store
     self.selection = selection
     cluster = try selection.load()
-    if geteuid() == 0 { try DataOwnership(selection, cluster).checkCanStartServers() }
+    // A member that is only frozen is not started again, so root leaves no files.
+    if geteuid() == 0, faults.contains(where: { $0 != .stop }) {
+      try DataOwnership(selection, cluster).checkCanStartServers()
+    }
     for member in cluster.members {
       try DirectoryLock.checkReadable(directory(of: member.name))
       guard let process = process(of: member.name), kill(process, 0) != 0, errno == EPERM else { continue }
       throw CommandFailure(
-        "cannot kill member \(member.name), which runs as another user. Run this with sudo.")
+        "cannot kill member \(member.name), which runs as another user. Run this as that user (with sudo, if it is root)."
+      )
     }
     for member in cluster.members where process(of: member.name) == nil {
       throw CommandFailure(
