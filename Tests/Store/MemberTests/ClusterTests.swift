@@ -2,6 +2,7 @@ import Keyspace
 import NIOCore
 import NIOPosix
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import Member
@@ -61,7 +62,11 @@ struct ClusterTests {
       let value = String(repeating: "x", count: 20_000)
       for index in 0..<1500 { _ = try await cluster.put("k\(index)", value, on: leader) }
       for name in cluster.names where name != follower { try await cluster.cutLog(of: name) }
+      let last = try #require(cluster.members[leader]).status.commitIndex
       try await cluster.start(follower)
+      // A read's timeout need not cover the transfer of 30 MB.
+      let returned = try #require(cluster.members[follower])
+      try await eventually { returned.status.appliedIndex >= last }
       #expect(try await cluster.get("k1499", on: follower) == value)
       #expect(try await cluster.get("before", on: follower) == "1")
     }
