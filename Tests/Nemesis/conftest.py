@@ -18,7 +18,7 @@ def pytest_report_header(config):
 
 def pytest_configure(config):
     config.addinivalue_line(
-        "markers", "slow: others of its kind stand for it in .ci/run; left out with -m 'not slow'")
+        "markers", "slow: others of its kind stand for it; left out with -m 'not slow'")
     config.addinivalue_line("markers", "tern: says what Tern does where etcd does otherwise")
 
 

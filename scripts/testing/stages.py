@@ -29,6 +29,30 @@ FAULTS_TERN = str(ROOT / ".build/faults/release/tern-store")
 WARNINGS_AS_ERRORS = os.environ.get("TERN_WARNINGS_AS_ERRORS")
 # The group of stages whose servers have long timeouts. Only root's tests have a network for each process.
 RELAXED = "relaxed" if os.geteuid() == 0 else None
+# CI's share of the store's fault tests, as terms of pytest's `-k`: about one for each part of a member, and
+# one for each kind of fault. `make test-deep` runs them all.
+SHORT_FAILPOINTS = (
+    "has_a_scenario",
+    "has_a_case",
+    "log-after-sync",
+    "log-segment-renamed",
+    "(log-before-sync and EIO)",
+    "(checkpoint-before-commit and ENOSPC)",
+    "snapshot-before-reset",
+    "vote-before-answer",
+    "(leader-committed and not test_pause)",
+    "joint-entered",
+    "set-aside-log-moved",
+    "identity-admitted",
+)
+SHORT_NEMESIS = (
+    "a_vote_from_damaged_state",
+    "a_frozen_follower",
+    "a_fallen_member",
+    "a_sick_leader",
+    "test_power_cuts",
+    "(test_fault and (nobody or killed or closed))",
+)
 
 # A further build folder begins as a copy of the dependencies in .build.
 RESOLVE = Stage("resolve", [["swift", "package", "resolve"]], is_build=True)
@@ -195,8 +219,8 @@ def short_fault_tests(arguments: Sequence[str]) -> list[Stage]:
     """The short forms of the deep tests, on the debug build, which has failpoints and planted bugs."""
     simulate = [DEBUG_TERN, "simulate", "--first", "1", "--seeds", "30"]
     crash_images = [".build/debug/crash-images", "--images", "2000"]
-    failpoints = ["scripts/failpoints", *arguments]
-    nemesis = ["scripts/nemesis", "-m", "not slow", *arguments]
+    failpoints = ["scripts/failpoints", "-k", " or ".join(SHORT_FAILPOINTS), *arguments]
+    nemesis = ["scripts/nemesis", "-m", "not slow", "-k", " or ".join(SHORT_NEMESIS), *arguments]
     planted = ["scripts/planted-controllers"]
     return [
         Stage("planted-controllers", [planted], {"TERN": DEBUG_TERN}, is_idle=True, needs=DEBUG_NEEDS),
