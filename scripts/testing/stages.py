@@ -193,9 +193,10 @@ def test(arguments: Sequence[str]) -> list[Stage]:
         Stage("lint", [["scripts/lint"]], is_idle=True, needs=["tools"]),
         core,
     ]
-    programs = ["crash-images", *(folder.name for folder in ROOT.glob("Sources/*/tern-masters"))]
+    if "build" in DEBUG_NEEDS:
+        others = dataclasses.replace(others, needs=[*others.needs, "build-programs"])
     added = [
-        dataclasses.replace(debug_build("build-programs", programs), needs=["build"]),
+        dataclasses.replace(debug_build("build-programs", ["crash-images", "tern-masters"]), needs=["build"]),
         containers,
         compatibility_tests(),
         others,
@@ -218,7 +219,7 @@ def test(arguments: Sequence[str]) -> list[Stage]:
 def short_fault_tests(arguments: Sequence[str]) -> list[Stage]:
     """The short forms of the deep tests, on the debug build, which has failpoints and planted bugs."""
     simulate = [DEBUG_TERN, "simulate", "--first", "1", "--seeds", "30"]
-    crash_images = [".build/debug/crash-images", "--images", "2000"]
+    crash_images = [".build/debug/crash-images", "--images", "3000"]
     failpoints = ["scripts/failpoints", "-k", " or ".join(SHORT_FAILPOINTS), *arguments]
     nemesis = ["scripts/nemesis", "-m", "not slow", "-k", " or ".join(SHORT_NEMESIS), *arguments]
     planted = ["scripts/planted-controllers"]
@@ -324,7 +325,7 @@ def check() -> list[Stage]:
         print("check: these files also have slow tests, which `make test-deep` runs:", *selection.slow_files)
     print("check: the simulators and the store's faults are left to `.ci/run` and `make test-deep`")
 
-    stages = [debug_build("build", ["ternPackageTests", "tern"], is_strict=True), TOOLS]
+    stages = [debug_build("build", ["ternPackageTests", "tern", "tern-masters"], is_strict=True), TOOLS]
     lint_settings = {
         ".swift-format",
         "ruff.toml",

@@ -20,10 +20,14 @@ def version_of(program):
 
 
 def next_release(program, folder):
-    """A copy of the program with another commit or, if it was built without one, as a later release."""
+    """A copy of the program that names another commit.
+
+    Its version must stay: the linker shares that text with equal ones, such as the version of the CNI.
+    """
     version = version_of(program)
     commit = re.search(r"commit (.+)\)", version)
-    old, new = (commit[1], "f" * len(commit[1])) if commit else (version, version[:-1] + "9")
+    assert commit, f"{program} names no commit; build it with scripts/build or scripts/build-debug"
+    old, new = commit[1], "f" * len(commit[1])
     copy = folder / "tern"
     copy.write_bytes(program.read_bytes().replace(f"{old}\0".encode(), f"{new}\0".encode()))
     copy.chmod(0o755)
