@@ -1,0 +1,53 @@
+"""A join, an upgrade, a backup, a reset and a restore on two machines. The slow tests have each in depth."""
+
+import json
+from pathlib import Path
+
+import pytest
+
+from cluster import tern_binary
+from machine_cluster import MachineCluster
+from polling import eventually
+from released_binaries import install, next_release, version_of
+
+pytestmark = [pytest.mark.real_nodes, pytest.mark.timeout(900)]
+
+CONTAINERS = "ctr --namespace k8s.io tasks list | sort"
+TRACES = r"""
+    ctr --namespace k8s.io containers list --quiet
+    nft list tables | grep tern || true
+    cat /proc/[0-9]*/comm 2>&- | grep 'tern\|shim\|httpd' || true
+    find /etc/tern/machine.yaml /var/lib/tern-node /var/lib/tern/kubernetes 2>&- || true
+"""
+
+
+def reported(cluster, key):
+    nodes = json.loads(cluster.kubectl("get nodes --output json"))["items"]
+    return [node["metadata"]["annotations"].get(f"tern.dev/{key}") for node in nodes]
+
+
+def test_a_node_joins_both_are_upgraded_and_the_master_is_reset_and_restored(tmp_path):
+    newer = next_release(Path(tern_binary()), tmp_path)
+    with MachineCluster(masters=1, nodes=1, init_flags="--pods-on-masters never") as cluster:
+        hosts = cluster.hosts
+        cluster.kubectl("create secret generic kept --from-literal word=swordfish")
+        cluster.kubectl("create deployment web --image=localhost/tern-demo")
+        cluster.kubectl("rollout status deployment/web --timeout=3m")
+        containers = hosts.run(["node-1"], CONTAINERS)
+
+        eventually(lambda: all(reported(cluster, "start-id")), 120, interval=1)
+        install(hosts, ["master-1", "node-1"], newer)
+        hosts.run(["master-1"], "tern upgrade", timeout=600)
+
+        assert reported(cluster, "running-version") == [version_of(newer)] * 2
+        assert hosts.run(["node-1"], CONTAINERS) == containers
+
+        hosts.run(["master-1"], "tern backup saved")
+        cluster.kubectl("create configmap after-the-backup")
+        hosts.run(["master-1"], "tern reset --yes --force")
+        assert hosts.run(["master-1"], TRACES) == ""
+        hosts.run(["master-1"], "tern init --restore saved", timeout=600)
+
+        assert cluster.kubectl("get secret kept --template '{{.data.word | base64decode}}'") == "swordfish"
+        assert "after-the-backup" not in cluster.kubectl("get configmaps")
+    newer.unlink()
