@@ -38,7 +38,9 @@ class Specimen:
         world = self.world
         self.is_replaced = False
         with Load(world, clients=4, padding=500) as load:
-            wait_for_progress(load, 30, writes)
+            # The specimen needs this much data, at whatever rate. Only a stall is a failure.
+            while load.writes < writes:
+                wait_for_progress(load)
         # Some that fill pages of their own.
         with grpc.insecure_channel(world.members[0].endpoint, OPTIONS) as channel:
             for n in range(20):
