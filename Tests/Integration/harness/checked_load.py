@@ -17,6 +17,8 @@ def check_history(path: pathlib.Path, clock_drift: float = 0) -> subprocess.Comp
 class CheckedLoad(Load):
     """It must be the cluster's only writer, and needs a watcher, whose events are the log of revisions."""
 
+    seeks_equal_writes = True
+
     def __init__(self, cluster: Cluster, watchers: int = 1, **options: Any) -> None:
         super().__init__(cluster, watchers=watchers, **options)
         revision = self.watchers[0].start_revision - 1

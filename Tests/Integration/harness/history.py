@@ -35,6 +35,8 @@ def request(call):
     if call.op == "keepalive":
         return {"keepalive": {"id": call.lease}}
     is_there = {"version": 0} if call.expected is None else {"value": text(call.expected)}
+    if call.expected_revision is not None:
+        is_there = {"mod": call.expected_revision}
     return {"txn": {"if": [{"k": text(call.key), "is": "=", **is_there}], "then": [put(call)], "else": []}}
 
 

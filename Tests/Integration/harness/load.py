@@ -2,6 +2,7 @@
 
 - No write that was acknowledged is lost, none that was refused took place.
 - What clients saw of each register has an order that explains it.
+- Equal writes each take effect by themselves, and one revision has one winner (equal_writes.py).
 - Each watcher, over all its reconnections, saw every change once and in order.
 - All members hold the same keys, versions and leases at the same revision (HashKV).
 
@@ -19,6 +20,7 @@ from dataclasses import dataclass, field
 import pytest
 
 import history
+from equal_writes import check_equal_writes
 from linearizability import FOREVER, Operation, is_linearizable
 from polling import eventually
 
@@ -45,10 +47,12 @@ def was_refused(error):
     return error.code() in REFUSALS or error.code() == grpc.StatusCode.UNAVAILABLE and never_sent
 
 
-def swap_request(key, expected, value):
-    """Puts `value` if the key holds `expected` (None: if there is no such key)."""
+def swap_request(key, expected, value, expected_revision=None):
+    """Puts `value` if the key holds `expected` (None: if there is no such key), or has `expected_revision`."""
     compare = rpc_pb2.Compare(key=key.encode(), result=rpc_pb2.Compare.EQUAL)
-    if expected is None:
+    if expected_revision is not None:
+        compare.target, compare.mod_revision = rpc_pb2.Compare.MOD, expected_revision
+    elif expected is None:
         compare.target, compare.version = rpc_pb2.Compare.VERSION, 0
     else:
         compare.target, compare.value = rpc_pb2.Compare.VALUE, expected.encode()
@@ -145,6 +149,8 @@ class Call:
     # What was written, or would have been by a swap; what a get gave.
     value: str | None = None
     expected: str | None = None
+    # What a swap compares the key's revision with, if it does not compare the value.
+    expected_revision: int | None = None
     # What a put attaches to, a grant makes, a keepalive renews.
     lease: int = 0
     # What a grant asks for, in seconds.
@@ -177,6 +183,8 @@ class Load:
     """Clients that write keys of their own and use registers together, until stopped. `padding` makes what
     they write longer by so many bytes."""
 
+    seeks_equal_writes = False
+
     def __init__(self, cluster, clients=6, registers=4, watchers=0, padding=0, client=Client):
         self.cluster = cluster
         self.clients = [client(cluster, number) for number in range(clients)]
@@ -207,6 +215,9 @@ class Load:
             register = f"register/{self.tag}/{self.epoch}/{rng.randrange(self.registers)}"
             use = rng.choice([self.put, self.put, self.get, self.get, self.swap])
             use(client, number, register, value)
+            if self.seeks_equal_writes and rng.random() < 0.2:
+                use = rng.choice([self.put, self.race])
+                use(client, number, f"register/{self.tag}/{self.epoch}/equal", rng.choice(["same", "equal"]))
         client.close()
 
     def put(self, client, number, key, value):
@@ -226,6 +237,15 @@ class Load:
         if seen.outcome == "ok":
             call = Call(number, "swap", key, value, seen.value)
             self.perform(client, call, "Txn", swap_request(key, seen.value, value))
+
+    def race(self, client, number, key, value):
+        """Sends the same swap twice, as other clients may at the same time. At most one of them all may win."""
+        seen = self.get(client, number, key)
+        if seen.outcome == "ok":
+            revision = seen.answer.kvs[0].mod_revision if seen.answer.kvs else 0
+            for _ in range(2):
+                call = Call(number, "swap", key, value, expected_revision=revision)
+                self.perform(client, call, "Txn", swap_request(key, None, value, revision))
 
     def perform(self, client, call, method, request):
         call.start = time.monotonic_ns()
@@ -293,8 +313,11 @@ class Load:
 
     def check_registers(self, events):
         took_place = {(e.key, e.value) for e in events} if events is not None else None
-        histories = {}
+        histories, equal = {}, {}
         for call in self.calls:
+            if call.key.endswith("/equal"):
+                equal.setdefault(call.key, []).append(call)
+                continue
             if not call.key.startswith("register/") or call.outcome == "failed":
                 continue
             if call.outcome == "unknown" and took_place is not None:
@@ -305,6 +328,8 @@ class Load:
         for key, history in sorted(histories.items()):
             assert is_linearizable(history), f"{key}: no order explains\n" + "\n".join(map(str, sorted(
                 history, key=lambda o: o.start)))
+        for key, calls in equal.items():
+            check_equal_writes(calls, None if events is None else [e for e in events if e.key == key])
 
     def save(self):
         if HISTORIES is not None and self.watchers:
