@@ -208,6 +208,7 @@ def test(arguments: Sequence[str]) -> list[Stage]:
         dataclasses.replace(RESOLVE, after=["build", "build-programs"]),
         Stage("build-faults", [["scripts/build-faults", "tern-store"]], is_build=True, needs=["resolve"]),
         Stage("simulate", [simulate], is_idle=True, needs=["build-faults"]),
+        pytest_stage("simulate-command", [*PYTEST, SIMULATE_TESTS], ["build-faults"], TERN=FAULTS_TERN),
     ]
     return [
         *usual,
@@ -227,9 +228,6 @@ def short_fault_tests(arguments: Sequence[str]) -> list[Stage]:
         Stage("planted-controllers", [planted], {"TERN": DEBUG_TERN}, is_idle=True, needs=DEBUG_NEEDS),
         Stage("simulate-short", [simulate], is_idle=True, needs=DEBUG_NEEDS),
         Stage("crash-images", [crash_images], is_idle=True, needs=["build-programs"]),
-        pytest_stage(
-            "simulate-command", [*PYTEST, SIMULATE_TESTS], DEBUG_NEEDS, group=RELAXED, TERN=DEBUG_TERN
-        ),
         pytest_stage("failpoints", failpoints, DEBUG_NEEDS, TERN=DEBUG_TERN),
         pytest_stage("nemesis", nemesis, DEBUG_NEEDS, TERN=DEBUG_TERN),
     ]
