@@ -1,0 +1,91 @@
+"""scripts/build and its helpers, with a stand-in for the compiler."""
+
+import importlib.machinery
+import os
+import pwd
+import shutil
+import subprocess
+import tempfile
+import types
+from pathlib import Path
+
+import pytest
+
+from cluster import ROOT
+
+MANIFEST = '''let unoptimized: Set<String> = ["tern"]
+let moduleTable = """
+  Sources/Base/Low: NIOCore
+  Sources/Base/Other:
+  Sources/Commands/tern: CAllocator
+    Low
+  """
+'''
+SWIFT = """#!/bin/sh
+[ "$1" != --version ] || exit 0
+echo '[1/2] Compiling Low File.swift'
+touch .build/object
+echo "$OUTPUT"
+exit "$CODE"
+"""
+
+
+@pytest.fixture
+def checkout():
+    # Another user cannot enter pytest's own directories.
+    with tempfile.TemporaryDirectory() as name:
+        root = Path(name)
+        root.chmod(0o755)
+        (root / "Package.swift").write_text(MANIFEST)
+        for module in ("Base/Low", "Base/Other", "Commands/tern"):
+            (root / "Sources" / module).mkdir(parents=True)
+            (root / "Sources" / module / "File.swift").write_text("x" * 1000)
+        (root / "scripts").mkdir()
+        for script in ("build", "build-jobs", "build-progress", "commit"):
+            shutil.copy(ROOT / "scripts" / script, root / "scripts")
+        for script, text in (("setup", "#!/bin/sh\n"), ("swift", SWIFT)):
+            (root / "scripts" / script).write_text(text)
+            (root / "scripts" / script).chmod(0o755)
+        yield root
+
+
+def build(root, output="", code=0):
+    path = f"{root}/scripts:{os.environ['PATH']}"
+    environment = {"PATH": path, "OUTPUT": output, "CODE": str(code), "TERN_BUILD_JOBS": "1"}
+    return subprocess.run([root / "scripts/build"], env=environment, capture_output=True, text=True)
+
+
+def test_a_failed_build_shows_the_error_and_is_not_recorded(checkout):
+    run = build(checkout, "File.swift:1:1: error: no", code=1)
+
+    assert (run.returncode, run.stdout) == (1, "File.swift:1:1: error: no\n")
+    assert not (checkout / ".build/release-commit").exists()
+
+
+@pytest.mark.skipif(os.geteuid() != 0, reason="needs root")
+def test_root_compiles_as_the_owner_of_the_checkout(checkout):
+    owner = pwd.getpwnam("nobody")
+    os.chown(checkout, owner.pw_uid, owner.pw_gid)
+
+    run = build(checkout)
+
+    assert run.returncode == 0, run.stderr
+    assert (checkout / ".build/object").stat().st_uid == owner.pw_uid
+
+
+def test_progress_counts_only_what_the_product_needs_and_lacks(checkout):
+    progress = types.ModuleType("progress")
+    progress.__file__ = str(checkout / "scripts/build-progress")
+    importlib.machinery.SourceFileLoader("progress", progress.__file__).exec_module(progress)
+    objects = checkout / ".build/release"
+
+    def pending():
+        return progress.pending_work(progress.Manifest(checkout), "tern", objects)
+
+    assert pending() == {"NIOCore": progress.DEPENDENCIES["NIOCore"], "Low": 1000, "tern": 300}
+
+    for module in ("NIOCore", "Low"):
+        (objects / f"{module}.build").mkdir(parents=True)
+        (objects / f"{module}.build/{module}.d").touch()
+
+    assert pending() == {"tern": 300}
