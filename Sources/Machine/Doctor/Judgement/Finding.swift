@@ -15,12 +15,18 @@ package struct Finding: Sendable, Equatable, Encodable {
   package let problem: String
   /// Whole sentences, and then commands on lines of their own. Empty with `.ok`.
   package let remedy: String
+  /// The cure as a line for `sh`, to be run as root on this machine. It asks nothing. Nil if the cure needs a
+  /// person's decision, or another machine.
+  package let command: String?
 
-  package init(_ severity: Severity, _ check: String, _ problem: String, remedy: String = "") {
+  package init(
+    _ severity: Severity, _ check: String, _ problem: String, remedy: String = "", command: String? = nil
+  ) {
     self.severity = severity
     self.check = check
     self.problem = problem
     self.remedy = remedy
+    self.command = command
   }
 }
 
