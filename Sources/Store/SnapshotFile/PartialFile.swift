@@ -16,23 +16,33 @@ package final class PartialFile: @unchecked Sendable {
   private var syncedSize = 0
   private var isCommitted = false
 
-  /// Takes over a partial file that an interrupted process left, but not one that is being written.
+  /// Replaces a partial file that an interrupted process left, but not one that is being written.
   package init(path: String) throws(SnapshotFileError) {
     var status = stat()
     if stat(path, &status) == 0, status.st_mode & S_IFMT != S_IFREG {
       throw .unwritable(path: path, cause: "it exists and is not a regular file")
     }
     let partialPath = path + Self.suffix
-    let descriptor = open(partialPath, O_WRONLY | O_CREAT | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC, 0o600)
-    guard descriptor >= 0 else { throw .unwritable(path: partialPath, cause: systemError) }
-    guard Self.lock(descriptor, at: partialPath) else {
-      Glibc.close(descriptor)
-      throw .unwritable(path: partialPath, cause: "another process is writing it")
+    // A file that is there already may belong to another user, be open in their process, or have a second name.
+    if lstat(partialPath, &status) == 0 {
+      let stale = try Self.openLocked(partialPath, flags: O_NOFOLLOW | O_NONBLOCK)
+      defer { Glibc.close(stale) }
+      guard unlink(partialPath) == 0 else { throw .unwritable(path: partialPath, cause: systemError) }
     }
+    descriptor = try Self.openLocked(partialPath, flags: O_CREAT | O_EXCL)
     self.path = path
     self.partialPath = partialPath
-    self.descriptor = descriptor
-    guard ftruncate(descriptor, 0) == 0, fchmod(descriptor, 0o600) == 0 else { throw failure }
+    guard fchmod(descriptor, 0o600) == 0 else { throw failure }
+  }
+
+  private static func openLocked(_ path: String, flags: Int32) throws(SnapshotFileError) -> Int32 {
+    let descriptor = open(path, O_WRONLY | O_CLOEXEC | flags, 0o600)
+    guard descriptor >= 0 else { throw .unwritable(path: path, cause: systemError) }
+    guard lock(descriptor, at: path) else {
+      Glibc.close(descriptor)
+      throw .unwritable(path: path, cause: "another process is writing it")
+    }
+    return descriptor
   }
 
   deinit { close() }

@@ -60,6 +60,16 @@ import Testing
     #expect(throws: SnapshotFileError.self) { try reader.read { _ in } }
   }
 
+  @Test func `whoever has left the partial file cannot read the new one through it`() throws {
+    #expect(FileManager.default.createFile(atPath: path + ".part", contents: Data([9])))
+    try FileManager.default.linkItem(atPath: path + ".part", toPath: path + ".link")
+
+    try write([1, 2])
+
+    #expect(FileManager.default.contents(atPath: path) == Data([1, 2]))
+    #expect(FileManager.default.contents(atPath: path + ".link") == Data([9]))
+  }
+
   @Test func `an uncommitted file excludes other writers and leaves the old file alone`() throws {
     try write([1])
     let file = try PartialFile(path: path)
