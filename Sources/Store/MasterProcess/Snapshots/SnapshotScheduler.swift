@@ -14,6 +14,7 @@ import Synchronization
 /// Saves this member's snapshots at the interval in `cluster.conf`, and deletes old ones.
 final class SnapshotScheduler: Sendable {
   private static let retryInterval = Duration.seconds(60)
+  private static let growthInterval = Duration.seconds(5)
   private static let quorumTimeout = TimeAmount.seconds(10)
 
   private let configuration: SnapshotConfiguration
@@ -24,6 +25,7 @@ final class SnapshotScheduler: Sendable {
   /// Seconds since 1970, or 0 if there is no snapshot.
   private let lastSuccess = Atomic<Int>(0)
   private let isCancelled = Atomic(false)
+  private let growth = Mutex(SnapshotGrowth())
   /// Runs one check after another. Shutdown cancels it.
   private let verification = CheckProcess()
 
@@ -45,9 +47,10 @@ final class SnapshotScheduler: Sendable {
     pool.start()
     await withTaskCancellationHandler {
       var delay = (try? await pool.runIfActive { self.resume() }) ?? .zero
-      while (try? await Task.sleep(for: delay)) != nil {
+      var succeeded = true
+      while (try? await wait(for: delay, orGrowth: succeeded)) != nil {
         let started = ContinuousClock.now
-        let succeeded = await attempt(on: pool)
+        succeeded = await attempt(on: pool)
         let interval = succeeded ? configuration.interval : min(configuration.interval, Self.retryInterval)
         delay = max(.zero, interval - started.duration(to: .now))
       }
@@ -58,13 +61,23 @@ final class SnapshotScheduler: Sendable {
     try? await pool.shutdownGracefully()
   }
 
+  private func wait(for delay: Duration, orGrowth watchesGrowth: Bool) async throws {
+    let deadline = ContinuousClock.now + delay
+    repeat {
+      try await Task.sleep(until: min(deadline, .now + Self.growthInterval))
+      let revision = member.keyspace.position.revision
+      if watchesGrowth, growth.withLock({ $0.isDue(at: revision) }) { return }
+    } while .now < deadline
+  }
+
   /// Returns the time until the next snapshot is due. A restart neither postpones nor repeats one.
   private func resume() -> Duration {
     // If the directory cannot be read, a snapshot is due at once, and reports that.
-    let times = ((try? fileNames()) ?? []).filter { retention.snapshot(named: $0) != nil }.compactMap {
-      name in
+    let snapshots = ((try? fileNames()) ?? []).compactMap(retention.snapshot(named:))
+    growth.withLock { $0.revisions = snapshots.map(\.revision) }
+    let times = snapshots.compactMap { snapshot in
       var status = stat()
-      return stat(path(name), &status) == 0 ? Int(status.st_mtim.tv_sec) : nil
+      return stat(path(snapshot.name), &status) == 0 ? Int(status.st_mtim.tv_sec) : nil
     }
     guard let newest = times.max() else { return .zero }
     lastSuccess.store(newest, ordering: .relaxed)
@@ -122,6 +135,7 @@ final class SnapshotScheduler: Sendable {
     _ = try SnapshotSummary(verifying: file.partialPath, in: verification)
     try file.commit()
     lastSuccess.store(Self.now, ordering: .relaxed)
+    growth.withLock { $0.revisions = [revision] }
     logger.info("snapshot saved", metadata: ["file": "\(path(name))", "bytes": "\(file.size)"])
     try deleteExpired(latest: SnapshotRetention.Snapshot(name: name, revision: revision))
   }
