@@ -398,7 +398,7 @@ let moduleTable = """
   Sources/Store/Auth: Bytes Primitives
   Sources/Store/Authentication: Auth Bytes CCrypt PKI SwiftProtobuf
   Sources/Store/Backup: Auth Bytes Configuration EtcdAPI EtcdClient EtcdSnapshot HTTP2 Host Keyspace
-    MasterProcess Member NIOCore NIOPosix Reporting SnapshotFile SwiftProtobuf
+    MasterProcess Member NIOCore NIOPosix Raft Reporting SnapshotFile SwiftProtobuf WriteAheadLog
   Sources/Store/Configuration: Bytes Host Primitives TOMLKit
   Sources/Store/EtcdAPI: SwiftProtobuf
   Sources/Store/EtcdClient: Bytes EtcdAPI HTTP2 NIOCore NIOPosix Primitives SwiftProtobuf TLS Timing
@@ -610,7 +610,7 @@ let moduleTable = """
     StoreSimulator
   Tests/Store/AuthTests: Auth Bytes
   Tests/Store/AuthenticationTests: Auth Authentication PKI
-  Tests/Store/BackupTests: Backup Configuration Host
+  Tests/Store/BackupTests: Backup Configuration Host Keyspace Member Raft WriteAheadLog
   Tests/Store/ConfigurationTests: Configuration TestSupport
   Tests/Store/EtcdAPITests: EtcdAPI SwiftProtobuf
   Tests/Store/EtcdClientTests: EtcdAPI EtcdClient HTTP2 NIOCore NIOEmbedded SwiftProtobuf

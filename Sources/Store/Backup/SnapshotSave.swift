@@ -39,8 +39,8 @@ package enum SnapshotSave {
     throw CommandFailure(
       """
       No snapshot was saved. A snapshot needs a running cluster with a quorum: check it with `tern status`. \
-      If the quorum is lost for good, recover from a surviving member with `tern master \
-      --force-new-cluster`.
+      If the quorum is lost for good, go on from a surviving member: with `tern recover` in a cluster of \
+      `tern init`, and otherwise with `tern master --force-new-cluster`.
       """)
   }
 

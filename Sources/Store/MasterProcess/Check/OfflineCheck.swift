@@ -36,6 +36,14 @@ package enum OfflineCheck {
     if let status = check(directory, isLockedByParent: true) { throw CommandFailure(status: status) }
   }
 
+  /// Verifies a directory that no member uses, in a child process. Returns nil if it is intact.
+  package static func problemInChildProcess(ofDirectory directory: String) throws -> String? {
+    let outcome = try CheckProcess().run(["--held-directory", directory])
+    if outcome.termination.isClean { return nil }
+    return (outcome.termination == .code(1) ? "" : "the integrity check \(outcome.termination) ")
+      + outcome.output
+  }
+
   /// Verifies a snapshot, and prints its index and term for `SnapshotVerifier`.
   package static func verify(snapshot path: String) throws {
     do {
