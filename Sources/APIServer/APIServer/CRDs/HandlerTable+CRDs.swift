@@ -18,24 +18,39 @@ extension HandlerTable {
     let other = current.handler(name.groupResource)
     if let other, other.served.custom == nil { throw .noSuchPath }
     let key = ObjectScope(crdHandler.served, name: "\(name.resource).\(name.group)").key
-    let backoff = Backoff(initial: .milliseconds(1), maximum: .milliseconds(250))
-    let deadline = ContinuousClock.now + .seconds(30)
-    var pause = Duration.zero
-    while !Task.isCancelled, .now < deadline {
+    let handler = try await wait(upTo: .seconds(30)) {
+      $0[name]
+    } check: { () async throws(APIStatus) in
       guard let stored = try await crdHandler.registry.storage.get(key) else { throw .noSuchPath }
       let crd = try crdHandler.registry.codec.decode(stored, key: key)
       let conditions = crd.at("status", "conditions")?.array ?? []
       let isReconciled = conditions.contains { $0["type"] == "NamesAccepted" }
-      if isReconciled,
-        try !CRD(crd).served.contains(where: { $0.kind.version == name.version })
-      {
+      if isReconciled, try !CRD(crd).served.contains(where: { $0.kind.version == name.version }) {
         throw .noSuchPath
       }
-      pause = backoff.delay(after: pause)
-      try? await Task.sleep(for: pause)
-      if let handler = current[name] { return handler }
     }
-    throw .serviceUnavailable(
-      "the CustomResourceDefinition of this resource is not served yet, please try again", retryAfter: 1)
+    guard let handler else {
+      throw .serviceUnavailable(
+        "the CustomResourceDefinition of this resource is not served yet, please try again", retryAfter: 1)
+    }
+    return handler
+  }
+
+  /// Returns the first result of `find`, or nil at the timeout. `check` throws if there will be none. It is repeated
+  /// ever more rarely, because a CRD that is deleted or refused while we wait need not change the table.
+  func wait<Value: Sendable>(
+    upTo timeout: Duration, for find: @escaping @Sendable (State) -> Value?,
+    check: () async throws(APIStatus) -> Void
+  ) async throws(APIStatus) -> Value? {
+    let backoff = Backoff(initial: .milliseconds(50), maximum: .seconds(4))
+    let deadline = ContinuousClock.now + timeout
+    var pause = Duration.zero
+    while !Task.isCancelled, .now < deadline {
+      try await check()
+      pause = min(backoff.delay(after: pause), deadline - .now)
+      let value = try? await withTimeout(pause, throwing: CancellationError()) { await self.first(find) }
+      if let value { return value }
+    }
+    return nil
   }
 }

@@ -42,6 +42,7 @@ final class HandlerTable: Sendable {
   private let state: Mutex<State>
   /// Yields after each replacement, for one consumer.
   let replacements = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
+  private let waiters = Mutex((nextID: 0, sinks: [Int: AsyncStream<Void>.Continuation]()))
 
   init(_ state: State) { self.state = Mutex(state) }
 
@@ -50,5 +51,20 @@ final class HandlerTable: Sendable {
   func replace(_ new: State) {
     state.withLock { $0 = new }
     replacements.continuation.yield()
+    for sink in waiters.withLock({ Array($0.sinks.values) }) { sink.yield() }
+  }
+
+  /// Waits until `find` has a result for the current state. Returns nil if the task is cancelled first.
+  func first<Value>(_ find: (State) -> Value?) async -> Value? {
+    let (changes, sink) = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
+    let id = waiters.withLock { waiters in
+      waiters.nextID += 1
+      waiters.sinks[waiters.nextID] = sink
+      return waiters.nextID
+    }
+    defer { waiters.withLock { $0.sinks[id] = nil } }
+    sink.yield()
+    for await _ in changes { if let value = find(current) { return value } }
+    return nil
   }
 }
