@@ -7,49 +7,59 @@ internal import KubeSchema
 internal import Synchronization
 internal import WebhookClient
 
-/// The calls that heartbeats make to one webhook that fails open, under the rules of `HeartbeatPatience`.
+/// The calls that heartbeats make to one webhook that fails open, under the rules of `HeartbeatTimeout`.
 final class HeartbeatCalls: Sendable {
   typealias Post = @Sendable (ConnectionCheck?) async throws(WebhookError) -> JSONValue
 
-  private let patience = Mutex(HeartbeatPatience())
+  private let timeout = Mutex(HeartbeatTimeout())
 
   /// Returns the result of `post`, or throws as soon as the webhook counts as silent.
   func run(_ post: @escaping Post) async throws(WebhookError) -> JSONValue {
     let start = Clocks.uptime
-    let wait = patience.withLock { $0.wait(at: start) }
+    let wait = timeout.withLock { $0.wait(at: start) }
     let (results, sink) = AsyncStream.makeStream(of: Result<JSONValue, WebhookError>.self)
     let isConnectable = Atomic(false)
     let check = ConnectionCheck(after: wait.checkAfter) { isConnectable.store(true, ordering: .relaxed) }
-    // The tasks outlive the request, so that a client which gives up early still teaches something.
-    let call = Task.detached {
-      do throws(WebhookError) {
-        let response = try await post(wait.ifConnectable > wait.atLeast ? check : nil)
-        self.patience.withLock { $0.recordResponse(after: Clocks.uptime - start, at: Clocks.uptime) }
-        sink.yield(.success(response))
-      } catch {
-        if error.cause == .timeout { self.patience.withLock { $0.recordSilence(since: start) } }
-        sink.yield(.failure(error))
+    // The task outlives the request, so that a client which gives up early still teaches something.
+    Task.detached { @Sendable in
+      // Each child returns whether the other one should end.
+      await withTaskGroup(of: Bool.self) { group in
+        group.addTask {
+          sink.yield(await self.call(post, wait.ifConnectable > wait.atLeast ? check : nil, since: start))
+          return true
+        }
+        group.addTask { @Sendable in
+          try? await Task.sleep(for: wait.atLeast)
+          if isConnectable.load(ordering: .relaxed) {
+            try? await Task.sleep(for: wait.ifConnectable - wait.atLeast)
+          }
+          if Task.isCancelled { return true }
+          let keepsCall = self.timeout.withLock { timeout in
+            timeout.recordSilence(since: start)
+            return timeout.keepsCall(at: Clocks.uptime)
+          }
+          sink.yield(
+            .failure(WebhookError("it is silent, and a heartbeat does not wait for it", cause: .timeout)))
+          return !keepsCall
+        }
+        for await endsOther in group where endsOther { group.cancelAll() }
       }
-    }
-    let timer = Task.detached {
-      try await Task.sleep(for: wait.atLeast)
-      if isConnectable.load(ordering: .relaxed) {
-        try await Task.sleep(for: wait.ifConnectable - wait.atLeast)
-      }
-      let goesOn = self.patience.withLock { patience in
-        patience.recordSilence(since: start)
-        return patience.keepsCall(at: Clocks.uptime)
-      }
-      sink.yield(
-        .failure(WebhookError("it is silent, and a heartbeat does not wait for it", cause: .timeout)))
-      if !goesOn { call.cancel() }
-    }
-    Task.detached {
-      await call.value
-      timer.cancel()
     }
     for await result in results { return try result.get() }
     throw WebhookError("context canceled")
+  }
+
+  private func call(_ post: Post, _ check: ConnectionCheck?, since start: Duration) async
+    -> Result<JSONValue, WebhookError>
+  {
+    do {
+      let response = try await post(check)
+      timeout.withLock { $0.recordResponse(after: Clocks.uptime - start, at: Clocks.uptime) }
+      return .success(response)
+    } catch {
+      if error.cause == .timeout { timeout.withLock { $0.recordSilence(since: start) } }
+      return .failure(error)
+    }
   }
 }
 

@@ -7,7 +7,7 @@
 /// For example, a webhook begins to take 6 s. It completes a new connection, so the first heartbeat waits 4 s, and then
 /// passes. That call goes on, and its response makes later heartbeats wait 12 s. If the webhook then dies, one round of
 /// heartbeats waits that long, and all later ones 0.4 s.
-struct HeartbeatPatience: Sendable {
+struct HeartbeatTimeout: Sendable {
   struct Wait: Equatable {
     var atLeast: Duration
     /// It applies if the webhook's server has completed a new connection by `atLeast`.
