@@ -55,4 +55,11 @@ struct LineIndexTests {
       _ = LineIndex(of: String(decoding: bytes, as: UTF8.self))
     }
   }
+
+  @Test func `a section whose name has escapes is found, and printed again`() throws {
+    let text = #"["\u006Bubernete\U00000073"]"#
+
+    #expect(LineIndex(of: "\n" + text)["kubernetes"] == 2)
+    #expect(try ConfigurationTable(parsing: text).text == "[kubernetes]\n")
+  }
 }

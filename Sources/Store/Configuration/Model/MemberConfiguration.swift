@@ -64,5 +64,4 @@ package struct MemberConfiguration: Hashable, Sendable {
   package var advertisedPeer: Address? { advertisedPeerURLs.first?.address }
   package var clientURL: String { clientURLs.first?.description ?? "" }
   package var peerURL: String { peerURLs[0].description }
-  package var peerTarget: Address { peerURLs[0].address }
 }

@@ -148,7 +148,8 @@ struct LineIndex {
     while true {
       skipSpaces()
       if current == UInt8(ascii: "\"") || current == UInt8(ascii: "'") {
-        names.append(quoted())
+        let isLiteral = current == UInt8(ascii: "'")
+        names.append(isLiteral ? quoted() : Self.unescaped(quoted()))
       } else {
         let start = position
         while let byte = current, isBareKey(byte) { advance() }
@@ -169,7 +170,22 @@ struct LineIndex {
     }
   }
 
-  /// The bytes between the quotes, escapes untouched: no key of ours needs one.
+  /// Decodes `\uXXXX` and `\UXXXXXXXX`. The other escapes stand for characters that no key of ours has.
+  private static func unescaped(_ key: String) -> String {
+    var (decoded, rest) = ("", key[...])
+    while let character = rest.popFirst() {
+      let width = character != "\\" ? 0 : rest.first == "u" ? 4 : rest.first == "U" ? 8 : 0
+      if let scalar = UInt32(rest.dropFirst().prefix(width), radix: 16).flatMap(Unicode.Scalar.init) {
+        decoded.unicodeScalars.append(scalar)
+        rest = rest.dropFirst(1 + width)
+      } else {
+        decoded.append(character)
+      }
+    }
+    return decoded
+  }
+
+  /// The bytes between the quotes, with their escapes.
   private mutating func quoted() -> String {
     guard let quote = current else { return "" }
     let isLong = position + 2 < bytes.count && bytes[position + 1] == quote && bytes[position + 2] == quote

@@ -53,7 +53,7 @@ package struct MemberAdministration {
         ETCD_INITIAL_CLUSTER="\(initialCluster)"
         ETCD_INITIAL_ADVERTISE_PEER_URLS="\(added.peerURLs.joined(separator: ","))"
         ETCD_INITIAL_CLUSTER_STATE="existing"
-      \(isLearner ? "\nWhen it has caught up, run `tern member promote \(name)`." : "")
+      \(isLearner ? "\nWhen it has caught up, run \(ProgramName.quoting("member promote \(name)"))." : "")
       """
     return report
   }

@@ -132,13 +132,13 @@ final class UpSession {
     return (shouldStop, keys)
   }
 
-  private var now: Duration { Clocks.uptime }
-
   private func refresh() {
     for index in servers.indices {
       if let id = servers[index].process.process, servers[index].process.reap() { handleExit(index, of: id) }
       observe(index)
-      if servers[index].restartTimer.isDue(at: now), start(index) { note("\(servers[index].name) restarted") }
+      if servers[index].restartTimer.isDue(at: Clocks.uptime), start(index) {
+        note("\(servers[index].name) restarted")
+      }
       servers[index].checkListening()
     }
     let looks = zip(servers, pollers).map {
@@ -146,7 +146,8 @@ final class UpSession {
     }
     for event in overview.observe(looks) { note(event) }
     deadline.observe(
-      progress: overview.servingCount + servers.count(where: \.isListening) + (layer?.progress ?? 0), at: now)
+      progress: overview.servingCount + servers.count(where: \.isListening) + (layer?.progress ?? 0),
+      at: Clocks.uptime)
     if !deferred.isEmpty, layer?.acceptsClients == true, servers[firstClient - 1].isListening {
       for index in deferred where servers[index].process.state == .notStarted && !start(index) {
         failedClient = servers[index].name
@@ -162,7 +163,7 @@ final class UpSession {
     // The dashboard starts beside the other clients.
     let hasClients = firstClient < servers.count && deferred.isEmpty && layer?.acceptsClients == true
     guard isReady || isOverdue || hasClients else { return }
-    if let problem = dashboard.refresh(at: now, restarts: restarts) { note(problem) }
+    if let problem = dashboard.refresh(at: Clocks.uptime, restarts: restarts) { note(problem) }
     if !wasReady, isReady, dashboard.isSettled {
       wasReady = true
       announceReadiness()
@@ -175,12 +176,12 @@ final class UpSession {
   }
 
   /// A cluster that does not become ready is worth looking at too, but `--detach` would stop it.
-  private var isOverdue: Bool { !isDetached && now - startTime > Self.dashboardDelay }
+  private var isOverdue: Bool { !isDetached && Clocks.uptime - startTime > Self.dashboardDelay }
 
   /// `tern failover` and the dashboard start and pause servers too.
   private func observe(_ index: Int) {
     guard let change = servers[index].process.observe() else { return }
-    if change == .started { servers[index].restartTimer.started(at: now) }
+    if change == .started { servers[index].restartTimer.started(at: Clocks.uptime) }
     note("\(servers[index].name) was \(change.rawValue) by another process")
   }
 
@@ -216,7 +217,7 @@ final class UpSession {
     let wasKilled =
       servers[index].hasExited && [nil, .signal(SIGKILL)].contains(servers[index].process.termination)
     let delay = servers[index].restartTimer.exited(
-      at: now, downtime: max(downtime, wasKilled ? servers[index].downtimeAfterKill : .zero))
+      at: Clocks.uptime, downtime: max(downtime, wasKilled ? servers[index].downtimeAfterKill : .zero))
     note("\(servers[index].name) will be restarted in \(delay / .seconds(1)) s")
   }
 
@@ -231,7 +232,7 @@ final class UpSession {
     if isDetached {
       if wasReady { return .leaveRunning }
       if let name = ended.first?.name ?? failedClient { return .giveUp("\(name) failed to start") }
-      if deadline.hasPassed(at: now), !unready.isEmpty {
+      if deadline.hasPassed(at: Clocks.uptime), !unready.isEmpty {
         let names = unready.joined(separator: ", ")
         return .giveUp(
           "the cluster did not become ready, and has made no progress for "
@@ -292,7 +293,7 @@ final class UpSession {
   }
 
   private func start(_ index: Int) -> Bool {
-    servers[index].restartTimer.started(at: now)
+    servers[index].restartTimer.started(at: Clocks.uptime)
     // Somebody may have started it by hand meanwhile.
     if servers[index].process.adopt() { return true }
     do {
@@ -323,10 +324,10 @@ final class UpSession {
     var masters = stopping.filter { servers[$0].kind == .master }
     let others = stopping.filter { servers[$0].kind != .master }
     for index in others { servers[index].process.terminate() }
-    let began = now
+    let began = Clocks.uptime
     var isClean = true
     while stopping.contains(where: { servers[$0].isRunning }) {
-      if !others.contains(where: { servers[$0].isRunning }) || now - began > Self.mastersDelay {
+      if !others.contains(where: { servers[$0].isRunning }) || Clocks.uptime - began > Self.mastersDelay {
         for index in exchange(&masters, with: []) { servers[index].process.terminate() }
       }
       var waiting = pollfd(fd: signals, events: Int16(POLLIN), revents: 0)
@@ -337,7 +338,7 @@ final class UpSession {
         isClean = false
         StandardOutput.print("\(servers[index].name) \(termination); see \(servers[index].process.logFile)")
       }
-      guard shouldKill || now - began > Self.stopTimeout else { continue }
+      guard shouldKill || Clocks.uptime - began > Self.stopTimeout else { continue }
       for index in stopping { servers[index].process.kill() }
     }
     let left = servers.filter(\.isRunning).map(\.name)
@@ -406,15 +407,16 @@ final class UpSession {
 
   private func printSummary() {
     // The first line on a ready cluster comes at once, and that on a slow start after an interval.
-    guard (lastSummary ?? (wasReady ? nil : startTime)).map({ now - $0 > Self.summaryInterval }) ?? true
+    guard
+      (lastSummary ?? (wasReady ? nil : startTime)).map({ Clocks.uptime - $0 > Self.summaryInterval }) ?? true
     else {
       return
     }
     if !wasReady, isDetached, !unready.isEmpty {
-      lastSummary = now
+      lastSummary = Clocks.uptime
       note("waiting for \(unready.joined(separator: ", "))")
     } else if wasReady, !restarts {
-      lastSummary = now
+      lastSummary = Clocks.uptime
       note(Screen(hasColor: false).summary(overview))
     }
   }

@@ -1,6 +1,7 @@
 import ComponentHost
 import Configuration
 import ControllerRuntime
+import Host
 import KubeClient
 import KubeObject
 import KubeSchema
@@ -43,7 +44,7 @@ final class APIWrites: Sendable {
     let probe = Probe(clients: Self.connectingClients)
     for index in 0..<Self.connectingClients {
       probe.keepStarting(client: index, every: .milliseconds(100)) { [self] in
-        let key = "\(Int64(Probe.now / .microseconds(1)))"
+        let key = "\(Int64(Clocks.uptime / .microseconds(1)))"
         let name = "connection-\(index)-\(key)"
         let body: JSONValue = ["metadata": ["name": .string(name)], "data": [key: ""]]
         try await namespace.request("POST", namespace.path("configmaps"), body)
@@ -84,7 +85,7 @@ final class APIWrites: Sendable {
     switch update {
     case .put(let object):
       guard let began = object.json.object(at: "data").keys.compactMap({ Int64($0) }).max() else { return }
-      probe.update { $0.succeeded(client: client, began: .microseconds(began), at: Probe.now) }
+      probe.update { $0.succeeded(client: client, began: .microseconds(began), at: Clocks.uptime) }
     case .disconnected(let status):
       probe.update { $0.failed(status.message) }
     case .replace, .remove, .bookmark, .synchronized, .connected:
@@ -106,7 +107,7 @@ final class APIWrites: Sendable {
 
     /// Returns `CONFIGMAP/KEY`.
     func write() async throws -> String {
-      let key = "\(Int64(Probe.now / .microseconds(1)))"
+      let key = "\(Int64(Clocks.uptime / .microseconds(1)))"
       var body: JSONValue = ["data": [key: ""]]
       if let (name, keys) = current, keys < APIWrites.keysPerConfigMap {
         _ = try await client.raw(

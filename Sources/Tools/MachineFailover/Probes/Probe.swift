@@ -8,8 +8,6 @@ final class Probe: Sendable {
   private let tasks = Mutex<[Task<Void, Never>]>([])
   private let cleanups = Mutex<[@Sendable () async -> Void]>([])
 
-  static var now: Duration { Clocks.uptime }
-
   init(clients: Int) { state = Mutex(GapMeter(clients: clients)) }
 
   var meter: GapMeter { state.withLock { $0 } }
@@ -52,10 +50,10 @@ final class Probe: Sendable {
   }
 
   private func measure(_ attempt: @Sendable () async throws -> Void, of client: Int) async {
-    let began = Self.now
+    let began = Clocks.uptime
     do {
       try await attempt()
-      update { $0.succeeded(client: client, began: began, at: Self.now) }
+      update { $0.succeeded(client: client, began: began, at: Clocks.uptime) }
     } catch {
       if !Task.isCancelled { update { $0.failed(error.explanation) } }
     }
@@ -70,10 +68,10 @@ final class Probe: Sendable {
 
   /// Tells the probes when `fault` begins and when it is complete.
   static func inject(into probes: [Probe], _ fault: () throws -> Void) rethrows {
-    let start = now
+    let start = Clocks.uptime
     for probe in probes { probe.update { $0.faultBegan(at: start) } }
     try fault()
-    let end = now
+    let end = Clocks.uptime
     for probe in probes { probe.update { $0.faultCompleted(at: end) } }
   }
 }

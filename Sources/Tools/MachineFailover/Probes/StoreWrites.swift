@@ -1,6 +1,7 @@
 import EtcdAPI
 import EtcdClient
 import FailoverTest
+import Host
 import SwiftProtobuf
 import Synchronization
 
@@ -36,7 +37,7 @@ final class StoreWrites: Sendable {
     let probe = Probe(clients: clients.count)
     for (index, client) in clients.enumerated() {
       probe.keepTrying(client: index) { [self] in
-        let key = "\(prefix)\(index)/\(Int64(Probe.now / .microseconds(1)))"
+        let key = "\(prefix)\(index)/\(Int64(Clocks.uptime / .microseconds(1)))"
         _ = try await client.put(Data(key.utf8), Data(), lease: id)
         acknowledged.withLock { _ = $0.insert(key) }
       }
