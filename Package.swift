@@ -31,20 +31,16 @@ let strict: [SwiftSetting] =
 /// Modules that set things up, or wait for other programs, and are on no path that a benchmark measures. The release
 /// build leaves them unoptimized, which takes a quarter of the compiler's time.
 let unoptimized: Set<String> = [
-  "APICredentials", "BootstrapTokens", "CSI", "CloudController", "ClusterControl", "ClusterRoles",
-  "CommandSupport",
   "APICredentials", "BootstrapTokens", "CSI", "Certificates", "CloudController", "ClusterControl",
-  "CommandSupport",
-  "ComponentConfig", "ComponentSupport", "Configuration", "Console", "CredentialProviders", "Dashboard",
-  "DeviceAllocation", "DevicePlugins", "Doctor", "EtcdFlags", "Images", "JoinTokens", "KubeCommands",
-  "KubeletHost", "LocalCluster", "LocalMasters", "LocalNodes", "MachineAdoption", "MachineBackup",
-  "MachineCertificates",
-  "MachineCommands", "MachineFailover", "MachineIdentity", "MachineReset", "MachineService", "MachineSetup",
-  "MachineState", "MachineUpgrade", "MasterJoin", "NodeCommands", "NodeCredentials",
-  "NodeSupervisor", "NodeVolumes", "PluginRegistration", "Reporting", "ScrapeTargets", "SimulateCommands",
-  "SimulationRunner", "StoreAdministration", "StoreCertificates", "StoreCommands", "StoreSimulateCommands",
-  "Supervision", "Top",
-  "tern", "tern-masters", "tern-store",
+  "ClusterRoles", "CommandSupport", "ComponentConfig", "ComponentSupport", "Configuration", "Console",
+  "CredentialProviders", "Dashboard", "DeviceAllocation", "DevicePlugins", "Doctor", "EtcdFlags", "Images",
+  "JoinTokens", "KubeCommands", "KubeletHost", "LocalCluster", "LocalMasters", "LocalNodes",
+  "MachineAdoption", "MachineBackup", "MachineCertificates", "MachineCommands", "MachineFailover",
+  "MachineIdentity", "MachineReset", "MachineService", "MachineSetup", "MachineState", "MachineUpgrade",
+  "MasterJoin", "NodeCommands", "NodeCredentials", "NodeSupervisor", "NodeVolumes", "PluginRegistration",
+  "Reporting", "ScrapeTargets", "SimulateCommands", "SimulationRunner", "StoreAdministration",
+  "StoreCertificates", "StoreCommands", "StoreSimulateCommands", "Supervision", "Top", "tern", "tern-masters",
+  "tern-store",
 ]
 
 func swiftSettings(of name: String) -> [SwiftSetting] {
@@ -450,8 +446,8 @@ let moduleTable = """
   Sources/Tools/StoreMonitor: Bytes EtcdAPI EtcdClient HTTP2 Host Monitoring NIOCore Sockets SwiftProtobuf
   Sources/Tools/Top: Console EtcdClient Host Reporting StoreMonitor
   Tests/APIServer/APICredentialsTests: APICredentials Bytes Host PKI TLS
-  Tests/APIServer/APIServerTests: APIServer EtcdClient FailureDetection HTTP KubeAccess KubeObject KubeSchema
-    KubeStorage NIOCore NIOPosix Strategies ValidationCore WatchCache
+  Tests/APIServer/APIServerTests: APIServer Catalog EtcdClient FailureDetection HTTP KubeAccess KubeObject
+    KubeSchema KubeStorage NIOCore NIOPosix Strategies ValidationCore WatchCache
   Tests/APIServer/AdmissionExpressionsTests: AdmissionExpressions CEL KubeAccess KubeObject
   Tests/APIServer/AdmissionPoliciesTests: Admission AdmissionPolicies Catalog KubeAccess KubeObject KubeSchema
   Tests/APIServer/AdmissionTests: Admission Bytes Catalog KubeAccess KubeObject KubeSchema PKI Quotas
@@ -697,7 +693,8 @@ let package = Package(
   // The versions that are tested.
   dependencies: [
     .package(url: "https://github.com/apple/swift-nio", exact: "2.101.2"),
-    .package(url: "https://github.com/apple/swift-protobuf", exact: "1.39.0"),
+    // SwiftPM passes a package's traits to the compiler in random order, so two would recompile it every other time.
+    .package(url: "https://github.com/apple/swift-protobuf", exact: "1.39.0", traits: []),
     .package(url: "https://github.com/apple/swift-log", exact: "1.16.2"),
     .package(url: "https://github.com/apple/swift-collections", exact: "1.6.0"),
     .package(url: "https://github.com/apple/swift-argument-parser", exact: "1.8.2"),
