@@ -6,6 +6,8 @@ import subprocess
 from collections.abc import Iterable, Mapping
 from pathlib import Path
 
+from swift_modules import imports_of, swift_folders
+
 # The modules, as Group/Module or Group/*, whose changes the tests of each folder should see. Importers are
 # not followed here, because everything leads to `tern`.
 SUBJECTS = {
@@ -35,7 +37,6 @@ SUBJECTS = {
 # A change to one of these concerns all tests of its suite.
 SUITE_FILES = ("conftest.py", "pytest.ini", "requirements.txt")
 
-SWIFT_IMPORT = re.compile(r"^\s*(?:@?\w+ )*import (?:[a-z]+ )?(\w+)", re.MULTILINE)
 PYTHON_IMPORT = re.compile(r"^(?:from|import) (\w+)", re.MULTILINE)
 # A file or folder outside Tests that a test reads, such as a page whose commands it runs.
 READ_PATH = re.compile(r'\bROOT / "(?!Tests/)([^"]+)"')
@@ -77,23 +78,13 @@ def with_importers(changed: Iterable[str], imports: Mapping[str, set[str]]) -> s
     return affected
 
 
-def swift_folders(root: Path) -> dict[str, Path]:
-    """The folder of each module, by its name."""
-    patterns = ["Sources/*/*", "Tests/*/*Tests", "Tests/*Tests", "Tests/TestSupport", "Tests/PowerLoss/*"]
-    folders = {path.name: path for pattern in patterns for path in root.glob(pattern) if path.is_dir()}
-    # Tests/Fuzz/Tests is a part of the module FuzzTests, whose folder is Tests/Fuzz.
-    if fuzz := folders.pop("Tests", None):
-        folders["FuzzTests"] = fuzz.parent
-    return folders
-
-
 def swift_test_modules(root: Path, changed: list[str]) -> frozenset[str]:
     paths = {root / file for file in changed}
     imports: dict[str, set[str]] = {}
     changed_modules = set()
     for name, folder in swift_folders(root).items():
         files = list(folder.rglob("*.swift"))
-        imports[name] = {module for file in files for module in SWIFT_IMPORT.findall(file.read_text())}
+        imports[name] = imports_of(folder)
         # Test modules share some files through symbolic links.
         if any(folder in path.parents for path in paths) or any(file.resolve() in paths for file in files):
             changed_modules.add(name)

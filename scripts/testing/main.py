@@ -24,6 +24,13 @@ def prepare_environment() -> None:
         os.environ["TERN_COMMIT"] = commit
 
 
+def return_builds_to_owner() -> None:
+    """After `sudo make test`, root's files would keep the checkout's owner from building and testing."""
+    folders = [path for path in ROOT.glob(".build*") if not path.is_symlink()]
+    if os.geteuid() == 0 and ROOT.stat().st_uid != 0 and folders:
+        subprocess.run(["chown", "-hR", "--from=0", f"--reference={ROOT}", *folders])
+
+
 def run_tests(known: list[Stage], names: list[str], setup_seconds: float, arguments: Sequence[str]) -> bool:
     if arguments and not names:
         names = ["unit", "unit-serial", "integration", "nodes", "failover"]
@@ -68,6 +75,8 @@ def main(target: str, setup_seconds: str, *arguments: str) -> int:
         return 0 if run_tests(known, names, float(setup_seconds), arguments) else 1
     except KeyboardInterrupt:
         return 130
+    finally:
+        return_builds_to_owner()
 
 
 if __name__ == "__main__":

@@ -6,9 +6,10 @@ import random
 from collections.abc import Sequence
 from pathlib import Path
 
-from changes import changed_files, default_base, select_tests, swift_folders
+from changes import changed_files, default_base, select_tests
 from results import count_junit, count_swift
 from runner import IS_CI, LOGS, ROOT, Stage
+from swift_modules import swift_folders
 from swift_tests import PURE_MODULES, SECOND_PROCESS, pattern
 
 PYTEST = [".build-venv/bin/python", "-m", "pytest", "-p", "no:cacheprovider"]

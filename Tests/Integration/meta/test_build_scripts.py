@@ -5,6 +5,7 @@ import os
 import pwd
 import shutil
 import subprocess
+import sys
 import tempfile
 import types
 from pathlib import Path
@@ -13,14 +14,8 @@ import pytest
 
 from cluster import ROOT
 
-MANIFEST = '''let unoptimized: Set<String> = ["tern"]
-let moduleTable = """
-  Sources/Base/Low: NIOCore
-  Sources/Base/Other:
-  Sources/Commands/tern: CAllocator
-    Low
-  """
-'''
+MANIFEST = 'let unoptimized: Set<String> = ["tern"]\n'
+IMPORTS = {"Base/Low": "NIOCore", "Base/Other": "Glibc", "Commands/tern": "Low"}
 SWIFT = """#!/bin/sh
 [ "$1" != --version ] || exit 0
 echo '[1/2] Compiling Low File.swift'
@@ -37,10 +32,10 @@ def checkout():
         root = Path(name)
         root.chmod(0o755)
         (root / "Package.swift").write_text(MANIFEST)
-        for module in ("Base/Low", "Base/Other", "Commands/tern"):
+        for module, imported in IMPORTS.items():
             (root / "Sources" / module).mkdir(parents=True)
-            (root / "Sources" / module / "File.swift").write_text("x" * 1000)
-        (root / "scripts").mkdir()
+            (root / "Sources" / module / "File.swift").write_text(f"import {imported}".ljust(1000))
+        shutil.copytree(ROOT / "scripts/testing", root / "scripts/testing")
         for script in ("build", "build-jobs", "build-progress", "commit"):
             shutil.copy(ROOT / "scripts" / script, root / "scripts")
         for script, text in (("setup", "#!/bin/sh\n"), ("swift", SWIFT)):
@@ -59,7 +54,7 @@ def test_a_failed_build_shows_the_error_and_is_not_recorded(checkout):
     run = build(checkout, "File.swift:1:1: error: no", code=1)
 
     assert (run.returncode, run.stdout) == (1, "File.swift:1:1: error: no\n")
-    assert not (checkout / ".build/release-commit").exists()
+    assert not (checkout / ".build/release-commit-tern").exists()
 
 
 @pytest.mark.skipif(os.geteuid() != 0, reason="needs root")
@@ -73,14 +68,26 @@ def test_root_compiles_as_the_owner_of_the_checkout(checkout):
     assert (checkout / ".build/object").stat().st_uid == owner.pw_uid
 
 
-def test_progress_counts_only_what_the_product_needs_and_lacks(checkout):
-    progress = types.ModuleType("progress")
-    progress.__file__ = str(checkout / "scripts/build-progress")
-    importlib.machinery.SourceFileLoader("progress", progress.__file__).exec_module(progress)
+@pytest.fixture
+def progress(checkout, monkeypatch):
+    monkeypatch.syspath_prepend(checkout / "scripts")
+    module = types.ModuleType("progress")
+    module.__file__ = str(checkout / "scripts/build-progress")
+    importlib.machinery.SourceFileLoader("progress", module.__file__).exec_module(module)
+    return module
+
+
+def test_the_estimate_forgets_a_slow_start(progress):
+    shares = [(3000, 0.1), (3060, 0.3), (3180, 0.6)]
+
+    assert progress.status(shares) == "60% after 53:00, about 3 min left"
+
+
+def test_progress_counts_only_what_the_product_needs_and_lacks(checkout, progress):
     objects = checkout / ".build/release"
 
     def pending():
-        return progress.pending_work(progress.Manifest(checkout), "tern", objects)
+        return progress.pending_work(checkout, "tern", objects)
 
     assert pending() == {"NIOCore": progress.DEPENDENCIES["NIOCore"], "Low": 1000, "tern": 300}
 
@@ -89,3 +96,21 @@ def test_progress_counts_only_what_the_product_needs_and_lacks(checkout):
         (objects / f"{module}.build/{module}.d").touch()
 
     assert pending() == {"tern": 300}
+
+
+@pytest.mark.skipif(os.geteuid() != 0, reason="needs root")
+def test_a_test_run_of_root_leaves_the_builds_to_the_owner_of_the_checkout(checkout):
+    owner = pwd.getpwnam("nobody")
+    os.chown(checkout, owner.pw_uid, owner.pw_gid)
+    files = [checkout / ".build/debug/object", checkout / ".build-lint/cache"]
+    for file in files:
+        file.parent.mkdir(parents=True)
+        file.touch()
+
+    subprocess.run(
+        [sys.executable, checkout / "scripts/testing/main.py", "test-deep", "0"],
+        env={"PATH": os.environ["PATH"], "STAGES": "status"},
+        check=True,
+    )
+
+    assert [file.stat().st_uid for file in files] == [owner.pw_uid] * 2

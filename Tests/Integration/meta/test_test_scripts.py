@@ -21,6 +21,7 @@ import stages
 from passes import Passes
 from results import Counts, count_junit, count_swift
 from runner import Result, Runner, Stage
+from swift_modules import swift_folders
 from swift_tests import PURE_MODULES
 
 
@@ -71,7 +72,7 @@ def test_the_tables_name_only_what_exists():
         str(path.parent.relative_to(ROOT / "Tests")) for path in ROOT.glob("Tests/Integration/**/test_*.py")
     }
     assert changes.SUBJECTS.keys() == {*folders, "Compatibility"}
-    assert PURE_MODULES - changes.swift_folders(ROOT).keys() == set()
+    assert PURE_MODULES - swift_folders(ROOT).keys() == set()
 
 
 def test_swift_tests_are_counted_without_suites_and_cases():
@@ -129,7 +130,7 @@ def test_each_swift_test_is_in_one_process():
 
     commands = [stage.commands[0] for stage in stages.unit_tests()]
 
-    for module in [*changes.swift_folders(ROOT), "UnknownTests"]:
+    for module in [*swift_folders(ROOT), "UnknownTests"]:
         assert sum(runs(command, module) for command in commands) == 1, module
 
 
