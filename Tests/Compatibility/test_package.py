@@ -172,9 +172,23 @@ def test_deb_declares_its_version_dependencies_and_configuration_files(deb, deb_
     conffiles = output("dpkg-deb", "--info", deb, "conffiles").split()
     services = "apiserver balancer cloud-controller-manager controller-manager master node scheduler".split()
     assert sorted(conffiles) == sorted(
-        ["/etc/tern/cluster.conf", *(f"/etc/tern/{name}.env" for name in services)]
+        [
+            "/etc/needrestart/conf.d/tern.conf",
+            "/etc/tern/cluster.conf",
+            *(f"/etc/tern/{name}.env" for name in services),
+        ]
     )
     assert '\ndata-dir = "/var/lib/tern"\n' in (deb_prefix.parent / "etc/tern/cluster.conf").read_text()
+
+
+def test_needrestart_leaves_every_unit_alone(deb_prefix):
+    units = [path.name.replace("@", "@m1") for path in (ROOT / "packaging/systemd").glob("*.service")]
+    # needrestart evaluates the file as Perl, and matches these keys against each unit's name.
+    script = "do shift; while (($key, $restarts) = each %{$nrconf{override_rc}}) "
+    script += '{ print "$_\\n" for grep { /$key/ && !$restarts } @ARGV }'
+    file = deb_prefix.parent / "etc/needrestart/conf.d/tern.conf"
+
+    assert output("perl", "-e", script, file, *units, "lantern.service", "terns.service").split() == units
 
 
 def test_the_deb_recommends_what_a_node_needs(deb):

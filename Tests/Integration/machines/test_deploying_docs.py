@@ -25,6 +25,8 @@ def test_bare_machines_become_a_cluster_that_outlives_a_master():
         # The load balancer, and then the Service's name from inside a pod.
         assert len(re.findall(r"^web-\w+-\w+$", outputs[-1], re.MULTILINE)) == 2, outputs[-1]
         hosts.run(["master-1"], repeated("kubectl top pods | grep web- && kubectl top node node-2"))
+        # This goes from the API server to the pod's own address, as the call of a webhook does.
+        hosts.run(["master-1"], "kubectl get --raw /api/v1/namespaces/default/services/web:80/proxy/")
 
         # The server that the nodes were told first is gone, and they restart without a token.
         hosts.run(
