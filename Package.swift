@@ -228,9 +228,9 @@ let moduleTable = """
     PolicyControllers Primitives Reporting Scheduler StorageControllers StoreAdministration StoreCertificates
     StoreCommands TLS TimeZones Top WorkloadControllers
   Sources/Commands/MachineCommands: ArgumentParser BootstrapTokens CBuildInfo CloudController CommandSupport
-    ComponentSupport Configuration Doctor Host HostNetworking KubeClient KubeObject Logging MachineAdoption
-    MachineBackup MachineIdentity MachineReset MachineService MachineSetup MachineState MachineUpgrade
-    NodeSupervisor
+    ComponentSupport Configuration Doctor Host HostNetworking KubeClient KubeCommands KubeObject Logging
+    MachineAdoption MachineBackup MachineIdentity MachineReset MachineService MachineSetup MachineState
+    MachineUpgrade NodeCommands NodeSupervisor StoreCommands
   Sources/Commands/NodeCommands: ArgumentParser BootstrapTokens ClusterDNS CommandSupport ComponentConfig
     ComponentHost ComponentSupport Configuration Host HostNetworking Images KubeClient KubeObject KubeProxy
     KubeSchema KubeTypes KubeletHost Logging MachineIdentity NetworkPolicies NodeCredentials NodeNetwork
@@ -310,13 +310,13 @@ let moduleTable = """
   Sources/Machine/MachineReset: CRI ContainerRuntime HTTP2 Host KubeClient KubeObject KubeProxy Logging
     MachineBackup MachineCertificates MachineSetup MachineState NIOCore NIOPosix Netlink NetworkPolicies
     NodeNetwork NodeSupervisor PodEnvironment Programs ProtobufRPC
-  Sources/Machine/MachineService: BootstrapTokens ClusterRoles ComponentHost Configuration EtcdClient Host
-    HostNetworking KubeClient KubeObject KubeSchema KubeTypes Logging MachineCertificates MachineState
-    MachineUpgrade PKI Primitives Programs ScrapeTargets Supervision Timing
+  Sources/Machine/MachineService: APICredentials BootstrapTokens ClusterRoles ComponentHost Configuration
+    EtcdClient Host HostNetworking KubeClient KubeObject KubeSchema KubeTypes Logging MachineCertificates
+    MachineState MachineUpgrade Netlink PKI Primitives Programs ScrapeTargets Supervision Timing
   Sources/Machine/MachineSetup: BootstrapTokens Bytes CloudController Configuration Doctor EtcdAPI EtcdClient
     Host HostNetworking JoinTokens KubeClient KubeObject KubeSchema KubeTypes Logging MachineBackup
     MachineCertificates MachineIdentity MachineService MachineState MachineUpgrade MemberTable Monitoring
-    NIOCore NodeSupervisor PKI Primitives Programs SwiftProtobuf Timing
+    NIOCore Netlink NodeSupervisor PKI Primitives Programs StoreAdministration SwiftProtobuf Timing
   Sources/Machine/MachineState: Bytes CFileUser ComponentConfig EtcdAPI EtcdClient Host HostNetworking
     KubeClient KubeObject Logging MasterJoin NIOPosix SwiftProtobuf TLS
   Sources/Machine/MachineUpgrade: Backup EtcdAPI EtcdClient Host KubeClient KubeObject KubeSchema KubeTypes

@@ -13,13 +13,16 @@ import Sockets
 /// An address that moves between the machines of several load balancers. See `AddressElection`.
 package enum FloatingAddress {
   package struct Options: Sendable {
-    /// The balancers' TCP port on the floating address, and their UDP port on their own addresses.
+    /// The balancers' TCP port on the floating address.
     package var port: Int
+    /// Their UDP port on their own addresses.
+    package var electionPort: Int
     package var store: StoreAccess
     package var bounds: FailureDetector.Bounds
 
-    package init(port: Int, store: StoreAccess, bounds: FailureDetector.Bounds) {
+    package init(port: Int, electionPort: Int? = nil, store: StoreAccess, bounds: FailureDetector.Bounds) {
       self.port = port
+      self.electionPort = electionPort ?? port
       self.store = store
       self.bounds = bounds
     }
@@ -55,9 +58,9 @@ package enum FloatingAddress {
         .channelInitializer { channel in
           loop.makeCompletedFuture { try channel.pipeline.syncOperations.addHandler(keeper.value) }
         }
-        .bind(host: link.own.text, port: options.port).get()
+        .bind(host: link.own.text, port: options.electionPort).get()
     } catch {
-      let cause = BindError(error, host: link.own.text, port: options.port)
+      let cause = BindError(error, host: link.own.text, port: options.electionPort)
       completion.fail(CommandFailure("cannot listen for the other balancers over UDP: \(cause)"))
     }
     try await withTaskCancellationHandler {

@@ -24,6 +24,12 @@ struct FloatingOptions: ParsableArguments {
 
   @Option(
     help: ArgumentHelp(
+      "UDP port on which the balancers talk to each other. Defaults to the port of --listen.",
+      valueName: "port"))
+  var electionPort: UInt16?
+
+  @Option(
+    help: ArgumentHelp(
       "Comma-separated list of the client URLs of the store, which records the holder.", valueName: "urls"))
   var etcdServers: String?
 
@@ -40,6 +46,9 @@ struct FloatingOptions: ParsableArguments {
     guard
       floating || [interface, etcdServers, etcdCafile, etcdCertfile, etcdKeyfile].allSatisfy({ $0 == nil })
     else { throw ValidationError("--interface and the --etcd flags need --floating") }
+    guard electionPort == nil || (floating && electionPort != 0) else {
+      throw ValidationError("--election-port needs --floating, and a port above 0")
+    }
     guard !floating || etcdServers != nil else { throw ValidationError("--floating needs --etcd-servers") }
     guard (etcdCertfile == nil) == (etcdKeyfile == nil) else {
       throw ValidationError("--etcd-certfile and --etcd-keyfile must be given together")
@@ -64,7 +73,8 @@ struct FloatingOptions: ParsableArguments {
       throw CommandFailure("cannot load the store's certificates: \(error)", status: .configuration)
     }
     return (
-      FloatingAddress.Options(port: listen.port, store: store, bounds: bounds),
+      FloatingAddress.Options(
+        port: listen.port, electionPort: electionPort.map(Int.init), store: store, bounds: bounds),
       try FloatingLink(address, interface: interface)
     )
   }

@@ -8,6 +8,7 @@ import KubeClient
 import KubeObject
 import Logging
 import MachineIdentity
+import MachineService
 import MachineState
 
 struct DoctorCommand: AsyncParsableCommand {
@@ -45,13 +46,15 @@ struct DoctorCommand: AsyncParsableCommand {
 
   private func findings(servers: [ServerAddress]) async throws -> [Finding] {
     let layout = MachineLayout()
-    if let configuration = try MachineConfiguration.load(layout) {
+    if let (configuration, mistake) = try OwnerFiles.configuration(layout) {
       guard !node, servers.isEmpty else {
         throw ValidationError("this machine has joined a cluster, so --node and --servers do not apply")
       }
       // The findings say what the clients would log.
       let logger = Logger(label: "tern.doctor") { _ in SwiftLogNoOpLogHandler() }
-      return await Examination.run(Machine(layout: layout, configuration: configuration, logger: logger))
+      let machine = Machine(layout: layout, configuration: configuration, logger: logger)
+      return await Examination.run(machine)
+        + ConfigurationCheck.findings(on: machine, mistake: mistake, check: RoleFlags.problem)
     }
     let toward = servers.lazy.compactMap { MachineIdentity.address(toward: $0.host) }.first
     guard let address = toward ?? MachineIdentity.defaultAddress else {

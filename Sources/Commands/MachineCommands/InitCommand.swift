@@ -87,19 +87,21 @@ struct InitCommand: AsyncParsableCommand {
     }
   }
 
+  static func externalEndpoint(_ text: String) throws -> ServerAddress {
+    let servers = try JoinFlags.servers(text, flag: "--endpoint")
+    guard servers.count == 1, servers[0].prefix.isEmpty else {
+      throw ValidationError("--endpoint: expected one HOST:PORT, not '\(text)'")
+    }
+    return servers[0]
+  }
+
   func validate() throws {
     if passphraseFile != nil, restore == nil { throw ValidationError("--passphrase-file needs --restore") }
   }
 
   func run() async throws {
     var choice = SettingsChoice()
-    if let endpoint {
-      let servers = try JoinFlags.servers(endpoint, flag: "--endpoint")
-      guard servers.count == 1, servers[0].prefix.isEmpty else {
-        throw ValidationError("--endpoint: expected one HOST:PORT, not '\(endpoint)'")
-      }
-      choice.externalEndpoint = servers[0]
-    }
+    choice.externalEndpoint = try endpoint.map(Self.externalEndpoint)
     (choice.floatingAddress, choice.loadBalancerPool) = (address, loadBalancerPool)
     (choice.podNetwork, choice.serviceNetwork) = (podNetwork?.first, serviceNetwork?.first)
     choice.secondaryPodNetwork = podNetwork?.dropFirst().first

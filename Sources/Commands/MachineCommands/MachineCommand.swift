@@ -20,7 +20,7 @@ struct MachineCommand: AsyncParsableCommand {
 
   func run() async throws {
     try await MachineProcess.run(
-      Machine.load(logger: log.logger(name: "machine")),
+      OwnerFiles.machine(logger: log.logger(name: "machine")),
       version: TernVersion.text(commit: String(cString: tern_build_commit())))
   }
 }

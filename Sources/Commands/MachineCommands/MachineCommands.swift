@@ -5,6 +5,6 @@ package enum MachineCommands {
   /// In the order of `tern --help`.
   package static let all: [any ParsableCommand.Type] = [
     InitCommand.self, JoinCommand.self, UpgradeCommand.self, BackupCommand.self, ResetCommand.self,
-    DoctorCommand.self, SettingsCommand.self, AdoptCommand.self, MachineCommand.self,
+    DoctorCommand.self, SettingsCommand.self, MoveCommand.self, AdoptCommand.self, MachineCommand.self,
   ]
 }

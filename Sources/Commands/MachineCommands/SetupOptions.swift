@@ -38,7 +38,7 @@ struct SetupOptions: ParsableArguments {
     return address
   }
 
-  private static func addresses(_ text: String) throws -> [IPAddress] {
+  static func addresses(_ text: String) throws -> [IPAddress] {
     let addresses = try text.split(separator: ",", maxSplits: 1, omittingEmptySubsequences: false).map {
       try address(String($0))
     }

@@ -1,6 +1,7 @@
 internal import Host
 internal import KubeClient
 internal import KubeObject
+internal import MachineService
 package import MachineState
 
 /// All checks of a machine that has joined. They change nothing, and end within seconds even if the cluster is down.
@@ -14,6 +15,9 @@ package enum Examination {
       findings.append(Finding(.error, "service", "\(error)", remedy: remedy))
     }
     let (settings, observer) = (copy, ClusterObserver(machine: machine, settings: copy))
+    var addresses = AddressFacts(configuration: configuration, local: OwnerFiles.localAddresses())
+    // Nothing else can work then, and the other cures would lead astray.
+    guard addresses.findings.isEmpty else { return findings + addresses.findings }
     async let service = observer.service()
     async let store = examineStore(observer)
     async let system = SystemObserver.observe(configuration, layout: machine.layout)
@@ -28,6 +32,11 @@ package enum Examination {
     let peers = Peer.all(
       of: configuration, cluster: ClusterOutline(settings), servers: servers, nodes: nodes.nodes)
     let paths = PeerFacts(ownAddress: configuration.address, peers: await PeerObserver.observe(peers))
+    addresses.registered = nodes.nodes.first { $0.name == configuration.name }?.addresses
+    addresses.hasLostMasters =
+      !machine.isMaster && nodes.failure != nil && !servers.isEmpty
+      && !paths.peers.contains { $0.ports.contains { $0.connection == .accepted } }
+    findings += addresses.findings
     findings += await system.findings + network + paths.findings
     findings += await overlay.findings
     findings += await service.findings + store

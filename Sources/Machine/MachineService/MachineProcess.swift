@@ -19,6 +19,8 @@ package enum MachineProcess {
     let lock = try DirectoryLock(machine.layout.runDirectory)
     defer { withExtendedLifetime(lock) {} }
     let user = machine.isMaster ? try ServiceUser.find() : nil
+    OwnerFiles.forgetRejections(of: Role.allCases, layout: machine.layout)
+    DerivedFiles(machine: machine, user: user).restoreCopies()
     let plan = MachinePlan(machine, settings: try user.map { try prepareMaster(machine, as: $0) })
     let inbox = MachineSupervisor.Inbox()
     let upkeep = Task { await keepCurrent(machine, plan, user, inbox, version: version) }
@@ -38,6 +40,7 @@ package enum MachineProcess {
     await withDiscardingTaskGroup { group in
       group.addTask { await ClusterInfoWatch(machine: machine, inbox: inbox).run() }
       group.addTask { await UpgradeAgent.run(machine, version: version) { inbox.send(.replace) } }
+      group.addTask { await DerivedFiles(machine: machine, user: user).keep(inbox) }
       guard let user else { return }
       group.addTask { await CertificateRenewal.run(machine) }
       await MasterUpkeep(machine: machine, user: user, inbox: inbox).run(from: plan)
@@ -46,7 +49,10 @@ package enum MachineProcess {
 
   /// The servers start also if this fails, as on a full disk, because their old files may still do.
   private static func prepareMaster(_ machine: Machine, as user: ServiceUser) throws -> ClusterSettings {
-    let settings = try user.accessingFiles { try ClusterSettings.load(machine.layout) }
+    let stored = try user.accessingFiles { try ClusterSettings.load(machine.layout) }
+    // The machine knows its own address best. `MasterUpkeep` tells the cluster.
+    let settings = stored.moving(machine.asMaster)
+    makeLogDirectory(machine, for: user)
     do {
       try MasterFiles.write(settings, for: machine, as: user) { previous in previous ?? false }
     } catch {
@@ -54,13 +60,23 @@ package enum MachineProcess {
     }
     do {
       // They may have expired while the machine was off.
-      for warning in try MachineCertificates.ensure(machine, settings: settings, as: user) {
+      DerivedFiles(machine: machine, user: user).setCorruptKubeconfigsAside()
+      for warning in try MachineCertificates.follow(settings, after: stored, on: machine, as: user) {
         machine.logger.warning("\(warning)")
       }
     } catch {
       machine.logger.error("cannot renew this master's certificates: \(error)")
     }
     return settings
+  }
+
+  /// systemd's `LogsDirectory` would give it to root. One that exists is the owner's business.
+  private static func makeLogDirectory(_ machine: Machine, for user: ServiceUser) {
+    let path = machine.layout.logDirectory
+    guard mkdir(path, 0o700) != 0 || lchown(path, user.user, user.group) != 0, case let code = errno,
+      code != EEXIST
+    else { return }
+    machine.logger.warning("cannot create \(path) for the user \(ServiceUser.name): \(errnoText(code))")
   }
 
   /// By the name under which it was started, since an upgrade may have pointed a link elsewhere.
@@ -78,6 +94,7 @@ package enum MachineProcess {
 extension MachinePlan {
   init(_ machine: Machine, settings: ClusterSettings?) {
     self.init(layout: machine.layout, configuration: machine.configuration, settings: settings)
+    sharedFlags = settings?.flags(on: machine.configuration.name) ?? SharedFlags()
     for role in roles {
       certificateArguments[role] = MachineCertificates.arguments(
         of: role, machine: machine, settings: settings)

@@ -8,6 +8,11 @@ package enum MachineUnit {
     try await Program("systemctl").run(["enable", "--now", MachineLayout.unit])
   }
 
+  /// Unlike `enable`, it changes nothing about the next boot.
+  package static func start() async throws {
+    try await Program("systemctl").run(["start", MachineLayout.unit])
+  }
+
   /// Returns when it has stopped. Containers keep running.
   package static func disable() async throws {
     try await Program("systemctl").run(["disable", "--now", MachineLayout.unit], timeout: .seconds(180))

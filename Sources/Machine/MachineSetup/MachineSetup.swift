@@ -50,7 +50,7 @@ package struct MachineSetup: Sendable {
   /// Calls `show` before the setup counts as finished, so that an interruption cannot lose the join commands.
   package func run(_ goal: Goal, show: (SetupReport) throws -> Void) async throws {
     guard geteuid() == 0 else { throw CommandFailure("this command needs root. Use sudo.", status: .usage) }
-    let lock = isDryRun ? nil : try lock()
+    let lock = isDryRun ? nil : try Self.lock(layout)
     defer { withExtendedLifetime(lock) {} }
     let found = try SetupFacts(reading: layout)
     let (plan, backup) = try plan(goal, found)
@@ -75,9 +75,10 @@ package struct MachineSetup: Sendable {
     try DurableFile.syncDirectory(of: layout.setupFile)
   }
 
-  private func lock() throws -> DirectoryLock {
+  static func lock(_ layout: MachineLayout) throws -> DirectoryLock {
     do { return try DirectoryLock(layout.setupLockDirectory) } catch  where error.status == .busy {
-      throw CommandFailure("another `tern init`, `join` or `reset` is running on this machine", status: .busy)
+      throw CommandFailure(
+        "another `tern init`, `join`, `move` or `reset` is running on this machine", status: .busy)
     }
   }
 

@@ -46,6 +46,12 @@ package struct ClusterSettings: Sendable, Equatable {
   package var podsOnMasters = PodsOnMasters.auto
   /// Of all certificates but the CAs'.
   package var certificateLifetime = Duration.seconds(365 * 86400)
+  /// While the floating address changes: the addresses that are served, the older one first. See `servedAddresses`.
+  package var changingAddresses: [IPAddress] = []
+  /// Further host names and addresses in the API's certificate.
+  package var apiNames: [String] = []
+  package var flags = SharedFlags()
+  package var rollout: FlagRollout?
   /// The fields of a later release, which an update by this one must keep.
   private var unknownFields: JSONValue = [:]
 
@@ -64,6 +70,19 @@ package struct ClusterSettings: Sendable, Equatable {
     externalEndpoint ?? floatingAddress.map { ServerAddress(host: $0.text, port: MachineLayout.floatingPort) }
   }
 
+  /// The floating addresses that the balancers serve: at most two, of which only `floatingAddress` is published.
+  package var servedAddresses: [IPAddress] {
+    guard !changingAddresses.isEmpty, floatingAddress.map(changingAddresses.contains) ?? true else {
+      return [floatingAddress].compactMap(\.self)
+    }
+    return Array(changingAddresses.prefix(2))
+  }
+
+  /// The hosts, apart from the masters, by which clients reach the API.
+  package var apiHosts: [String] {
+    servedAddresses.map(\.text) + [externalEndpoint?.host].compactMap(\.self) + apiNames
+  }
+
   /// The address of the DNS Service: the tenth of `serviceNetwork`, as with kubeadm.
   package var clusterDNS: IPAddress {
     IPAddress(serviceNetwork.address.family, serviceNetwork.network.number | (10 & serviceNetwork.hostMask))
@@ -75,6 +94,13 @@ package struct ClusterSettings: Sendable, Equatable {
   /// Returns all masters, beginning with the one of that name.
   package func masters(preferring name: String) -> [Master] {
     masters.filter { $0.name == name } + masters.filter { $0.name != name }
+  }
+
+  /// Returns the settings in which the master of that name, if they list it, has that address.
+  package func moving(_ master: Master) -> ClusterSettings {
+    var settings = self
+    settings.masters = masters.map { $0.name == master.name ? master : $0 }
+    return settings
   }
 
   /// Reads the master's copy.
@@ -109,6 +135,12 @@ package struct ClusterSettings: Sendable, Equatable {
     settings.podsOnMasters =
       try root["podsOnMasters"].parsed("auto, always or never", PodsOnMasters.init) ?? .auto
     settings.certificateLifetime = try root["certificateLifetime"].duration() ?? settings.certificateLifetime
+    settings.changingAddresses = try root["changingAddresses"].elements().map {
+      try $0.required($0.ipAddress())
+    }
+    settings.apiNames = try root["apiNames"].strings()
+    settings.flags = try SharedFlags(root["flags"])
+    settings.rollout = try FlagRollout(root["rollout"])
     let known = settings.fields
     for (key, field) in try root.members() where !known.contains(where: { $0.key == key }) {
       settings.unknownFields[key] = field.value
@@ -137,6 +169,12 @@ package struct ClusterSettings: Sendable, Equatable {
       ("loadBalancerPool", loadBalancerPool.map(JSONValue.string)),
       ("podsOnMasters", .string(podsOnMasters.rawValue)),
       ("certificateLifetime", .string("\(certificateLifetime.components.seconds)s")),
+      ("changingAddresses", Self.list(changingAddresses.map(\.text))), ("apiNames", Self.list(apiNames)),
+      ("flags", flags.json), ("rollout", rollout?.json),
     ]
+  }
+
+  private static func list(_ texts: [String]) -> JSONValue? {
+    texts.isEmpty ? nil : .array(texts.map(JSONValue.string))
   }
 }

@@ -38,12 +38,16 @@ package struct MachineConfiguration: Sendable, Equatable {
 
   /// Returns nil if the machine has no such file.
   package static func load(_ layout: MachineLayout) throws(CommandFailure) -> MachineConfiguration? {
-    do {
-      return try SmallFile.readIfPresent(layout.configurationFile, limit: 1 << 20).map(parse)
-    } catch let error as FileError {
+    let bytes: [UInt8]?
+    do { bytes = try SmallFile.readIfPresent(layout.configurationFile, limit: 1 << 20) } catch {
       throw CommandFailure("\(error). Use sudo.", status: .unreadable)
-    } catch {
-      throw CommandFailure("\(layout.configurationFile): \(error)", status: .configuration)
+    }
+    do { return try bytes.map(parse) } catch {
+      // The error of a field begins with its path. An error of syntax has its line already.
+      let path = "\(error)".prefix { $0 != ":" }
+      let place = TextLocation.of(
+        key: String(path), in: String(decoding: bytes ?? [], as: UTF8.self), file: layout.configurationFile)
+      throw CommandFailure("\(place): \(error)", status: .configuration)
     }
   }
 

@@ -7,6 +7,8 @@ package struct MachineLayout: Sendable, Equatable {
   package static let storeMetricsPort = 2381
   package static let apiServerPort = 6443
   package static let floatingPort = 8443
+  /// While the floating address changes, the balancers of the newer one elect their holder on this UDP port.
+  package static let secondElectionPort = 8444
   package static let unit = "tern.service"
 
   /// Stands before every path. It is empty except in tests.
@@ -29,6 +31,10 @@ package struct MachineLayout: Sendable, Equatable {
   package var nodeKubeconfig: String { nodeDirectory + "/node.conf" }
   /// Exists only while `init` or `join` is unfinished.
   package var setupFile: String { nodeDirectory + "/setup.json" }
+  /// Copies of small files as they last worked, from which the service repairs them.
+  package var lastGoodDirectory: String { nodeDirectory + "/last-good" }
+  /// For the logs that servers write themselves, such as an audit log. Only masters have it.
+  package var logDirectory: String { root + "/var/log/tern" }
 
   // MARK: - Only on masters. `ServiceUser` owns all of these.
 

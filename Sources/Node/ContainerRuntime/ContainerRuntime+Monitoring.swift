@@ -127,6 +127,7 @@ extension ContainerRuntime {
   private func publish(_ reported: RuntimeStatus) {
     var new = reported
     new.supportsAppArmor = node.hasAppArmor
+    new.networkProblem = new.networkProblem ?? settings.linkProblem()
     guard new != status else { return }
     status = new
     deliver(.runtimeStatus(new))

@@ -15,6 +15,8 @@ extension ContainerRuntime {
     package var cgroupDriver = CgroupDriver.cgroupfs
     /// The addresses of pods on the host's network. The first one's family is the primary one.
     package var nodeIPs: [IPAddress] = []
+    /// Returns why other machines cannot reach the node's pods, whatever the runtime says of its network.
+    package var linkProblem: @Sendable () -> String? = { nil }
     /// The CPU and memory of all pods together: the capacity less what is reserved. The eviction threshold is not
     /// taken off, so that eviction comes before the kernel's OOM killer.
     package var allocatable: [String: Quantity] = [:]

@@ -122,6 +122,11 @@ package struct KubeletProcess: Sendable {
       on: sources, logger: logger)
     var runtimeSettings = configuration.runtime
     runtimeSettings.nodeIPs = node.addresses
+    if configuration.node.requiresAddresses {
+      runtimeSettings.linkProblem = { [addresses = node.addresses] in
+        MachineIdentity.problem(withOwn: addresses)
+      }
+    }
     for (resource, amount) in podLimits { runtimeSettings.allocatable[resource] = amount }
     // Pods decide how many probes there are and how much they return, so those stay off the thread of the Lease.
     let runtimeLoop = MultiThreadedEventLoopGroup(numberOfThreads: 1).next()

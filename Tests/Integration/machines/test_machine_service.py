@@ -100,7 +100,7 @@ def test_roles_end_with_a_killed_supervisor_and_containers_do_not(cluster):
     assert container(cluster) == running
 
 
-def test_roles_stop_in_order_and_an_invalid_one_keeps_no_other_from_starting(cluster):
+def test_roles_stop_in_order_and_an_invalid_one_gets_its_earlier_arguments(cluster):
     original, start = read(cluster, "/etc/tern/machine.yaml"), len(read(cluster, "/var/log/tern.log"))
     configuration = cluster.hosts.path(FIRST, "/etc/tern/machine.yaml")
     configuration.write_text(original + "arguments: {scheduler: [--no-such-flag]}\n")
@@ -108,8 +108,10 @@ def test_roles_stop_in_order_and_an_invalid_one_keeps_no_other_from_starting(clu
     cluster.hosts.run([FIRST], "systemctl restart tern")
 
     wait_until_served(cluster)
-    log = until(lambda: "has an invalid" in (log := read(cluster, "/var/log/tern.log")[start:]) and log)
-    assert re.search("machine: scheduler has an invalid command line.*--no-such-flag", log)
+    log = until(lambda: "has refused" in (log := read(cluster, "/var/log/tern.log")[start:]) and log)
+    assert re.search(
+        "machine: /etc/tern/machine.yaml:4: scheduler has refused its arguments.*--no-such-flag", log
+    )
     stopped = re.findall(r"machine: (\S+) stopped$", log, re.M)
     assert (stopped[:2], stopped[5:]) == (["balance", "node"], ["apiserver", "master"])
     configuration.write_text(original)

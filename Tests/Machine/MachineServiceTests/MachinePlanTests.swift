@@ -57,7 +57,8 @@ import Testing
       --load-balancer-pool=10.0.0.192/27
       """,
       """
-      node --state-dir=/var/lib/tern-node --node-ip=10.0.0.11 --cluster-dns=10.96.0.10 --cluster-cidr=10.244.0.0/16
+      node --state-dir=/var/lib/tern-node --node-ip=10.0.0.11 --kubelet-arg=--require-node-ip=true
+      --cluster-dns=10.96.0.10 --cluster-cidr=10.244.0.0/16
       --kubelet-arg=--register-with-taints=node-role.kubernetes.io/control-plane:NoSchedule
       """,
     ]

@@ -96,9 +96,9 @@ import Testing
     #expect(try write(masters: 1).founders.isEmpty)
   }
 
-  @Test func `a first start that the member has refused can be repeated`() throws {
+  @Test func `a first start that store.conf has prevented can be repeated`() throws {
     try setAdditions("unknown = 1")
-    #expect(throws: ConfigurationError.self) { try self.write(masters: 1) }
+    #expect(throws: CommandFailure.self) { try self.write(masters: 1) }
 
     try setAdditions("")
 

@@ -18,6 +18,18 @@ import Testing
     #expect(try MachineConfiguration.parse(fixture("machine.yaml")) == expected)
   }
 
+  @Test func `settings from the middle of a change still open`() throws {
+    let stored = try fixture("cluster-changing.json")
+
+    let settings = try ClusterSettings.parse(stored)
+
+    #expect(settings.apiHosts == ["10.0.0.10", "10.0.0.9", "api.example.com"])
+    #expect(
+      settings.masters.map { settings.flags(on: $0.name)[.apiserver] } == [["--threads=8"], ["--threads=4"]])
+    #expect(
+      try JSONValue.parse(settings.encoded()).encodedSorted() == JSONValue.parse(stored).encodedSorted())
+  }
+
   @Test func `the first shared settings still open, and keep the fields of a later release`() throws {
     var stored = try JSONValue.parse(fixture("cluster.json"))
     stored["later"] = ["a": 1]

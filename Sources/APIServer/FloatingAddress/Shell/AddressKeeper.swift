@@ -25,6 +25,7 @@ final class AddressKeeper: ChannelInboundHandler {
 
   private let link: FloatingLink
   private let port: Int
+  private let electionPort: Int
   private let balancer: LoadBalancer
   private let store: RecordStore
   private let loop: any EventLoop
@@ -53,7 +54,7 @@ final class AddressKeeper: ChannelInboundHandler {
     self.balancer = balancer
     self.logger = logger
     self.completion = completion
-    port = options.port
+    (port, electionPort) = (options.port, options.electionPort)
     loop = completion.futureResult.eventLoop
     store = RecordStore(options.store, address: link.address, on: loop)
     election = AddressElection(
@@ -160,7 +161,7 @@ final class AddressKeeper: ChannelInboundHandler {
 
   private func send(_ message: BalancerMessage, to peer: IPAddress) {
     guard let secret,
-      let target = try? SocketAddress(packedIPAddress: ByteBuffer(bytes: peer.bytes), port: port)
+      let target = try? SocketAddress(packedIPAddress: ByteBuffer(bytes: peer.bytes), port: electionPort)
     else { return }
     socket?.send(message.encoded(from: link.own, secret: secret), to: target)
   }

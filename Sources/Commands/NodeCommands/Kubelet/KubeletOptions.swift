@@ -55,6 +55,11 @@ struct KubeletNodeOptions: ParsableArguments {
   var nodeIP: String?
 
   @Option(
+    name: .customLong("require-node-ip"), defaultAsFlag: true, parsing: .next,
+    help: ArgumentHelp("Report the node as not ready while no link has its address.", valueName: "bool"))
+  var requireNodeIP: BooleanArgument?
+
+  @Option(
     help: ArgumentHelp("Labels for the Node, as KEY=VALUE,KEY=VALUE. Can be repeated.", valueName: "labels"))
   var nodeLabels: [String] = []
 
@@ -97,6 +102,7 @@ struct KubeletNodeOptions: ParsableArguments {
   func flags() throws -> [KubeletFlag] {
     [
       KubeletFlag("--node-ip", list: nodeIP),
+      try KubeletFlag("--require-node-ip", "--require-node-ip", requireNodeIP),
       try KubeletFlag("--node-labels", pairs: nodeLabels.joined(separator: ",")),
       KubeletFlag("--register-with-taints", "registerWithTaints", json: try taints()),
       KubeletFlag("--cloud-provider", nil, cloudProvider),

@@ -1,5 +1,5 @@
 internal import HostNetworking
-internal import KubeObject
+package import KubeObject
 
 /// The addresses that Services of type LoadBalancer can get.
 package struct AddressPool: Sendable {
@@ -44,7 +44,7 @@ package struct AddressPool: Sendable {
 
   func has(_ family: IPAddress.Family) -> Bool { ranges.contains { $0.lowerBound.family == family } }
 
-  func contains(_ address: IPAddress) -> Bool {
+  package func contains(_ address: IPAddress) -> Bool {
     address.isRoutable && ranges.contains { $0.contains(address) }
   }
 

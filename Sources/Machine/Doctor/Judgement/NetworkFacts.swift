@@ -52,7 +52,7 @@ struct NetworkFacts: Sendable {
       Finding(
         .error, "address", "no link of this machine has the address \(text)",
         remedy: hasJoined
-          ? "Give the address back to the machine, and make it static. Or run `tern reset` and join again."
+          ? "Give the address back to the machine, and make it static."
           : "Choose one of those that `ip address` shows.")
     ]
   }
@@ -124,7 +124,8 @@ struct NetworkFacts: Sendable {
       return [
         Finding(
           .error, check, "\(floating.text) is not in \(ownNetwork.text), the network of \(ownLink.name)",
-          remedy: "Choose a free address of the link that all masters share, or use a load balancer.")
+          remedy: "Choose a free address of the link that all masters share, or use a load balancer."
+            + (hasJoined ? " `tern settings` takes either, with --address or --endpoint." : ""))
       ]
     }
     let remedy =

@@ -48,7 +48,9 @@ package struct CertificateChange: Sendable {
       progress("All masters have the revocation.")
     }
     if !rotating.isEmpty { try await CARotation(sharing: sharing, wait: wait).run(rotating) }
-    return warnings
+    let hint =
+      "--san names only this member of the store. The API gets names from `tern settings --api-names`."
+    return warnings + (extraHosts.isEmpty ? [] : [hint])
   }
 
   private func checkCanRevoke(_ sharing: CASharing) async throws {

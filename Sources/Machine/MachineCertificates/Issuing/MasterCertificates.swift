@@ -98,11 +98,14 @@ struct MasterCertificates {
     }
   }
 
+  /// Those that the API server's certificate must have.
+  var apiHosts: [String] {
+    ClusterCredentials.standardHosts(serviceIPs: [apiService]) + [own.address.text] + settings.apiHosts
+  }
+
   private func ensureControlPlane(_ credentials: ClusterCredentials) throws -> [String] {
-    let endpoints = [settings.floatingAddress?.text, settings.externalEndpoint?.host].compactMap(\.self)
-    let hosts = ClusterCredentials.standardHosts(serviceIPs: [apiService]) + [own.address.text] + endpoints
     var warnings = try credentials.ensure(
-      server: (settings.endpoint ?? own.apiServer).description, hosts: hosts, now: now)
+      server: (settings.endpoint ?? own.apiServer).description, hosts: apiHosts, now: now)
     for (name, user) in ClusterCredentials.components {
       warnings += try credentials.ensureClient(name, user: user, server: own.apiServer.description, now: now)
         .warnings

@@ -61,7 +61,7 @@ package enum UserKubeconfig {
   }
 
   /// It has the ID of the user whose copy is renewed.
-  private static func record(_ layout: MachineLayout) -> String { layout.nodeDirectory + "/kubeconfig-user" }
+  static func record(_ layout: MachineLayout) -> String { layout.nodeDirectory + "/kubeconfig-user" }
 
   /// Returns the user's file if it is for this master's cluster, and nothing has been added to it.
   package static func installed(from layout: MachineLayout) -> (path: String, user: ServiceUser)? {
@@ -77,7 +77,7 @@ package enum UserKubeconfig {
     return isOurs == true ? (path, user) : nil
   }
 
-  private static func account(_ id: UInt32?) throws -> (user: ServiceUser, home: String) {
+  static func account(_ id: UInt32?) throws -> (user: ServiceUser, home: String) {
     if id == nil, let home = KubeConfig.processEnvironment("HOME"), home.hasPrefix("/") {
       return (.current, home)
     }

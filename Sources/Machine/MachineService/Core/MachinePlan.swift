@@ -26,26 +26,57 @@ struct MachinePlan: Sendable {
   var settings: ClusterSettings?
   /// The flags that the lifetime of certificates needs.
   var certificateArguments: [Role: [String]] = [:]
+  /// Those of the cluster that this master's servers get.
+  var sharedFlags = SharedFlags()
 
   var roles: [Role] {
     guard let settings else { return [.node] }
-    return Role.allCases.filter { $0 != .balance || settings.floatingAddress != nil }
+    return Role.allCases.filter { $0 != .balance || !settings.servedAddresses.isEmpty }
   }
 
   /// Returns the command line of a role, beginning with its subcommand.
-  func arguments(of role: Role) -> [String] {
-    let generated = (role == .node ? node : []) + (settings.map { flags(of: role, onMasterOf: $0) } ?? [])
-    return [role.rawValue] + generated + certificateArguments[role, default: []]
+  func arguments(of role: Role) -> [String] { arguments(of: RoleProcess(role)) }
+
+  func arguments(of process: RoleProcess) -> [String] {
+    let role = process.role
+    let generated = (role == .node ? node : []) + (settings.map { flags(of: process, onMasterOf: $0) } ?? [])
+    return [role.rawValue] + generated + certificateArguments[role, default: []] + sharedFlags[role]
       + configuration.arguments[role, default: []]
+  }
+
+  func runs(_ process: RoleProcess) -> Bool {
+    process.role == .balance ? address(of: process) != nil : roles.contains(process.role)
+  }
+
+  /// The processes that must stop, start or restart when this plan follows `old`.
+  ///
+  /// All masters get new settings at the same moment, so the API server restarts only for shared flags, which reach one
+  /// master at a time. The absence of the cloud controller manager fails no request.
+  func processesToRestart(after old: MachinePlan) -> [RoleProcess] {
+    RoleProcess.all.filter { process in
+      switch process.role {
+      case .balance, .cloudControllerManager:
+        runs(process) != old.runs(process) || arguments(of: process) != old.arguments(of: process)
+      default: sharedFlags[process.role] != old.sharedFlags[process.role]
+      }
+    }
+  }
+
+  /// The floating address of a balancer.
+  func address(of process: RoleProcess) -> IPAddress? {
+    guard process.role == .balance else { return nil }
+    return settings?.servedAddresses.dropFirst(process == .secondBalancer ? 1 : 0).first
   }
 
   private var node: [String] {
     let addresses = configuration.addresses.map(\.text).joined(separator: ",")
-    return ["--state-dir=\(layout.nodeDirectory)", "--node-ip=\(addresses)"]
+    return [
+      "--state-dir=\(layout.nodeDirectory)", "--node-ip=\(addresses)", "--kubelet-arg=--require-node-ip=true",
+    ]
       + flag("container-runtime-endpoint", configuration.runtimeEndpoint)
   }
 
-  private func flags(of role: Role, onMasterOf settings: ClusterSettings) -> [String] {
+  private func flags(of process: RoleProcess, onMasterOf settings: ClusterSettings) -> [String] {
     let cluster = cluster(settings)
     let instance = ClusterRoles.Instance(
       name: configuration.name, bindAddress: configuration.address.isIPv6 ? "::" : nil)
@@ -54,7 +85,7 @@ struct MachinePlan: Sendable {
         role, instance, kubeconfig: "\(layout.credentials)/\(role.rawValue).conf",
         server: "https://127.0.0.1:\(MachineLayout.apiServerPort)")
     }
-    switch role {
+    switch process.role {
     case .master:
       return [
         "--config=\(layout.storeConfigurationFile)", "--name=\(configuration.name)", "--log-name=master",
@@ -63,7 +94,8 @@ struct MachinePlan: Sendable {
     case .balance:
       return cluster.balancer(
         .floating(store, serversFile: layout.apiServersFile),
-        listeningOn: settings.floatingAddress?.text(port: MachineLayout.floatingPort))
+        listeningOn: address(of: process)?.text(port: MachineLayout.floatingPort))
+        + flag("election-port", process == .secondBalancer ? "\(MachineLayout.secondElectionPort)" : nil)
     case .scheduler: return component(.scheduler)
     case .controllerManager: return component(.controllerManager)
     case .cloudControllerManager: return component(.cloudControllerManager)

@@ -14,6 +14,8 @@ struct StoreConfigurationText {
   var bootstraps: Bool
   /// The owner's keys and sections. Its `[tls]` and `[snapshots]` take the place of the generated ones.
   var additions = ConfigurationTable()
+  /// The name of the master that reads the file.
+  var reader: String?
 
   /// Whether a file that was generated earlier lets its member start a new cluster. In doubt it does not, because
   /// a second cluster would serve an empty store in place of the lost one.
@@ -24,10 +26,17 @@ struct StoreConfigurationText {
     return [nil, .string("new")].contains(member["initial-cluster-state"])
   }
 
+  /// While masters move, the settings may give two the same address, which the file must not. The reader knows its own,
+  /// and its member finds the one that is left out through the store's table of members.
+  private var distinctMasters: [ClusterSettings.Master] {
+    let preferred = settings.masters(preferring: reader ?? "")
+    return settings.masters.filter { master in preferred.first { $0.address == master.address } == master }
+  }
+
   var text: String {
     var file: ConfigurationTable = [
       "cluster": .string(settings.name), "data-dir": .string(layout.stateDirectory),
-      "members": .array(settings.masters.map(member)),
+      "members": .array(distinctMasters.map(member)),
       "tls": .table(["directory": .string(layout.storeCertificates)]),
       "snapshots": .table([
         "directory": .string(layout.snapshotDirectory), "interval": .string("1h"), "keep": .integer(12),

@@ -7,6 +7,7 @@ internal import KubeObject
 internal import KubeSchema
 internal import KubeTypes
 internal import Logging
+internal import MachineCertificates
 internal import MachineState
 internal import ScrapeTargets
 
@@ -28,6 +29,7 @@ struct MasterUpkeep: Sendable {
   func run(from plan: MachinePlan) async {
     var plan = plan
     var publishing: Task<Void, Never>?
+    var hasClaimedAddress = false
     defer { publishing?.cancel() }
     await RetryLoop.run("follow the cluster's settings", logger: machine.logger) {
       var known: ClusterSettings?
@@ -36,29 +38,49 @@ struct MasterUpkeep: Sendable {
           // `tern init` stores them after it has started the service.
           guard let settings = try await SettingsStore(client).read(), settings != known else { continue }
           known = settings
+          // This master's own member has served the read at this address, so the master has moved. Only the first
+          // settings count, or two machines of one name would overwrite each other for ever.
+          if settings.moving(own) != settings, !hasClaimedAddress {
+            try await SettingsStore(client).update { ($0 ?? settings).moving(own) }
+            hasClaimedAddress = true
+            machine.logger.notice(
+              "the cluster's settings now have this master's new address \(own.address.text)")
+            continue
+          }
           guard settings.masters.contains(own) else {
             publishing?.cancel()
             machine.logger.notice("the cluster's settings do not list this master yet, or no longer")
             continue
           }
-          plan = try apply(settings, after: plan)
+          hasClaimedAddress = true
+          plan = try await apply(settings, after: plan)
           publishing?.cancel()
           publishing = Task { await publish(settings) }
+          try await FlagTrial(machine: machine, inbox: inbox).takeTurn(
+            in: settings, plan: plan, store: client)
         }
       }
     }
   }
 
-  private func apply(_ settings: ClusterSettings, after old: MachinePlan) throws -> MachinePlan {
+  private func apply(_ settings: ClusterSettings, after old: MachinePlan) async throws -> MachinePlan {
     // The cluster exists, so from now on a member without data must wait for the others.
     try MasterFiles.write(settings, for: machine, as: user) { _ in false }
+    if let previous = old.settings,
+      (previous.apiHosts, previous.endpoint) != (settings.apiHosts, settings.endpoint)
+    {
+      // A balancer must not serve an address before the certificate has it.
+      do {
+        _ = try await BlockingThread.run {
+          try MachineCertificates.follow(settings, after: previous, on: machine, as: user)
+        }
+      } catch {
+        machine.logger.error("cannot give the API's certificate its new names: \(error)")
+      }
+    }
     let plan = MachinePlan(machine, settings: settings)
     inbox.send(.follow(plan))
     if settings != old.settings { machine.logger.info("the cluster's settings have changed") }
-    // All masters get here at the same moment, so only a role whose absence fails no request is restarted.
-    if plan.arguments(of: .cloudControllerManager) != old.arguments(of: .cloudControllerManager) {
-      inbox.send(.restart(.cloudControllerManager))
-    }
     return plan
   }
 

@@ -1,4 +1,3 @@
-internal import CloudController
 internal import Host
 package import HostNetworking
 package import KubeClient
@@ -27,6 +26,8 @@ package struct SettingsChoice: Sendable {
   {
     var settings = base
     settings.masters = [master]
+    // A backup may be from the middle of a change.
+    (settings.changingAddresses, settings.rollout) = ([], nil)
     if floatingAddress != nil || externalEndpoint != nil {
       (settings.floatingAddress, settings.externalEndpoint) = (floatingAddress, externalEndpoint)
     }
@@ -71,10 +72,8 @@ package struct SettingsChoice: Sendable {
         return problem
       }
     }
-    do { _ = try AddressPool(settings.loadBalancerPool ?? "") } catch {
-      return "--load-balancer-pool: \(error)"
-    }
-    return nil
+    return loadBalancerPool != nil || floatingAddress != nil || externalEndpoint != nil
+      ? settings.poolProblem : nil
   }
 
   private func problem(pods: CIDR, services: CIDR, isFirst: Bool, in settings: ClusterSettings) -> String? {

@@ -73,10 +73,12 @@ struct SetupRunner {
         StandardError.print("warning: \(warning)")
       }
     case .restoreStore: try await restoreStore()
-    case .startService: try await MachineUnit.enable()
+    case .startService: try await Retry.systemd { try await MachineUnit.enable() }
     case .restartService:
-      try await Program("systemctl").run(["restart", MachineLayout.unit], timeout: .seconds(180))
-      try await MachineUnit.enable()
+      try await Retry.systemd {
+        try await Program("systemctl").run(["restart", MachineLayout.unit], timeout: .seconds(180))
+        try await MachineUnit.enable()
+      }
     case .storeSettings:
       let wanted = try knownSettings()
       settings = try await Retry.run("the store") { [machine] in
@@ -178,8 +180,10 @@ struct SetupRunner {
 
   private func writeConfiguration() throws {
     let configuration = try completedConfiguration()
+    try OwnerFiles.forgetCopies(layout)
     if machine.isMaster {
       let settings = try knownSettings()
+      warnOfMissingFiles(namedBy: settings.flags)
       // The tarball does not create it, and a disk that was mounted there belongs to root.
       try Self.makeDirectory(layout.stateDirectory, mode: 0o700, owner: user)
       try user.accessingFiles { try keys?.write(to: layout) }
@@ -197,6 +201,18 @@ struct SetupRunner {
     // The user tern reads files that `arguments` name, and this is their usual place.
     try Self.makeDirectory(layout.root + "/etc/tern", mode: 0o755)
     try SmallFile.replace(layout.configurationFile, with: configuration.encoded())
+  }
+
+  /// Only the flags are shared. A server that lacks one of their files does not start.
+  private func warnOfMissingFiles(namedBy flags: SharedFlags) {
+    for word in SharedFlags.roles.flatMap({ flags[$0] }) {
+      let parts = word.split(separator: "=", maxSplits: 1).map(String.init)
+      guard parts.count == 2, parts[1].hasPrefix("/"), !parts[0].hasSuffix("-path"),
+        access(parts[1], F_OK) != 0
+      else { continue }
+      StandardError.print(
+        "  warning: the shared flag \(word) names a file that this machine lacks. Copy it here.")
+    }
   }
 
   /// A directory that exists keeps its mode.

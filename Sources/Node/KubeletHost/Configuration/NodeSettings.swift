@@ -17,6 +17,7 @@ struct NodeSettings: Sendable {
   private var reservedCPUs = 0
   /// By the key that reserves them.
   private var reservations: [String: [(resource: String, amount: Quantity)]] = [:]
+  private(set) var requiresAddresses = false
   private var usesExternalCloudProvider = false
 
   var reservedPIDs: Int {
@@ -40,6 +41,7 @@ struct NodeSettings: Sendable {
     case "--node-labels":
       for (name, value) in try field.members() { labels[name] = try value.string() }
     case "--cloud-provider": usesExternalCloudProvider = try field.choice(["external", ""]) == "external"
+    case "--require-node-ip": requiresAddresses = try field.bool() == true
     case "--node-ip":
       addresses = try field.elements().map { each throws(Failure) in try each.address() }
       guard Set(addresses.map(\.family)).count == addresses.count, !addresses.contains(where: \.isUnspecified)

@@ -1,0 +1,47 @@
+internal import KubeObject
+internal import MachineState
+
+/// Whether a machine that has joined, and its masters, are where the cluster expects them.
+struct AddressFacts: Sendable {
+  var configuration: MachineConfiguration
+  /// Those of the machine's links.
+  var local: [IPAddress]
+  /// Its Node's. Nil if the API does not respond, or has no such Node.
+  var registered: [IPAddress]?
+  /// On a node: none of its API servers accepts a connection.
+  var hasLostMasters = false
+
+  private static let command = "tern move"
+
+  var findings: [Finding] {
+    let check = "address"
+    if let lost = configuration.addresses.first(where: { !local.contains($0) }) {
+      let hasAnother = local.contains { $0.family == lost.family && $0.isGlobalUnicast }
+      return [
+        Finding(
+          .error, check, "no link of this machine has its address \(lost.text)",
+          remedy:
+            "Give the address back, or take a new one. That keeps all data, and no container restarts:\n"
+            + Self.command, command: hasAnother ? Self.command : nil)
+      ]
+    }
+    if hasLostMasters {
+      return [
+        Finding(
+          .error, check, "no master is at an address that this node knows",
+          remedy: "Start them. If they have other addresses now, run this on them and then here:\n"
+            + Self.command,
+          command: Self.command)
+      ]
+    }
+    guard let registered, !registered.isEmpty, !registered.contains(configuration.address) else { return [] }
+    return [
+      Finding(
+        .error, check,
+        "its Node has \(registered.map(\.text).listed), and not \(configuration.address.text)",
+        remedy:
+          "If another Node has that address, run `tern move` there, or delete that Node if its machine is gone. "
+          + "After an edit of machine.yaml:\nsystemctl restart tern")
+    ]
+  }
+}
