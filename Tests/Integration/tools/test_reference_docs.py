@@ -1,8 +1,10 @@
 """The reference pages list what the program accepts."""
 
 import hashlib
+import json
 import re
 import subprocess
+from collections import Counter
 
 import pytest
 
@@ -38,3 +40,15 @@ def test_the_kubelets_configuration_keys_are_listed():
 
     assert labels
     assert set(re.findall(r"[\w.]+", " ".join(cells))) == set(re.findall(r"[\w.]+", " ".join(labels)))
+
+
+def test_no_command_has_a_flag_twice():
+    # ArgumentParser's own check of this is left out of the tests' build, because it repeats at each start.
+    commands = [json.loads(subprocess.check_output([tern_binary(), "--experimental-dump-help"]))["command"]]
+
+    for command in commands:
+        commands += command.get("subcommands", [])
+        arguments = command.get("arguments", [])
+        names = Counter((name["kind"], name["name"]) for each in arguments for name in each.get("names", []))
+        assert [name for name, count in names.items() if count > 1] == [], command["commandName"]
+    assert len(commands) > 40
