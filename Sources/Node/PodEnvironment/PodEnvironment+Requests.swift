@@ -7,8 +7,6 @@ internal import Logging
 internal import Timing
 
 extension PodEnvironment {
-  private var uptime: Duration { Clocks.uptime }
-
   func get<Object: ResourceView>(_ type: Object.Type, _ key: ObjectKey) async throws(PodEnvironmentError)
     -> Object
   {
@@ -25,12 +23,13 @@ extension PodEnvironment {
   )
     async throws(PodEnvironmentError) -> Value
   {
-    let deadline = uptime + timeout
+    let deadline = Clocks.uptime + timeout
     let backoff = Backoff(initial: .milliseconds(5), maximum: timeout)
     var pause = backoff.initial
     while true {
       do { return try await send() } catch {
-        guard error.code == 403 || error.isNotFound, uptime + pause < deadline, !Task.isCancelled else {
+        guard error.code == 403 || error.isNotFound, Clocks.uptime + pause < deadline, !Task.isCancelled
+        else {
           throw PodEnvironmentError("\(context): \(error.message)")
         }
       }
@@ -45,7 +44,7 @@ extension PodEnvironment {
   private static let clockCheckPeriod = Duration.seconds(20)
 
   private func timeUntilRenewal(of key: TokenKey, _ uid: String) -> Duration {
-    pods[uid]?.tokens[key]?.timeUntilRenewal(now: .now(), uptime: uptime) ?? .zero
+    pods[uid]?.tokens[key]?.timeUntilRenewal(now: .now(), uptime: Clocks.uptime) ?? .zero
   }
 
   /// Requests the tokens that are missing or due.
@@ -56,7 +55,7 @@ extension PodEnvironment {
       let response = try await request("failed to fetch token") { [source] () async throws(APIStatus) in
         try await source.createToken(key.request(for: pod), for: account)
       }
-      pods[pod.uid]?.tokens[key] = IssuedToken(response.status, for: key, now: .now(), uptime: uptime)
+      pods[pod.uid]?.tokens[key] = IssuedToken(response.status, for: key, now: .now(), uptime: Clocks.uptime)
       queueRefresh(pod.uid)
     }
   }

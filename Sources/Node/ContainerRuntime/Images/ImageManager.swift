@@ -45,8 +45,6 @@ actor ImageManager {
     collector = ImageCollector(minimumAge: settings.imageMinimumGCAge)
   }
 
-  private var now: Duration { Clocks.uptime }
-
   /// An image that the pod may not use counts as missing, so that its registry decides (KEP-2535).
   ///
   /// - Parameter credentials: Returns those of the pod. It is called only if they are needed.
@@ -134,7 +132,7 @@ actor ImageManager {
         records.end(intent)
         await saveOrWarn()
       default:
-        abandonedPulls.append((intent, now + Self.abandonedPullDuration))
+        abandonedPulls.append((intent, Clocks.uptime + Self.abandonedPullDuration))
       }
       throw error
     }
@@ -187,12 +185,12 @@ actor ImageManager {
   /// Reports the images if they have changed.
   @discardableResult
   func list() async throws -> [CRIImage] {
-    let (listTime, recordedIDs) = (now, records.imageIDs)
+    let (listTime, recordedIDs) = (Clocks.uptime, records.imageIDs)
     let images = try await client.listImages().sorted { $0.id < $1.id }
     let current = images.map(RuntimeImage.init)
     updateRecords(recordedIDs, from: current, listTime: listTime)
-    collector.observe(images, at: now)
-    byID = byID.filter { collector.isClaimed($0.key, at: now) }
+    collector.observe(images, at: Clocks.uptime)
+    byID = byID.filter { collector.isClaimed($0.key, at: Clocks.uptime) }
     if current != reported {
       reported = current
       report(current)
@@ -218,9 +216,9 @@ actor ImageManager {
         if let sandboxImage { try await client.imageStatus(sandboxImage)?.id } else { String?.none }
       let containers = try await allContainers()
       let candidates = collector.candidates(
-        images, containers: containers, sandboxImageID: sandboxImageID, at: now)
+        images, containers: containers, sandboxImageID: sandboxImageID, at: Clocks.uptime)
       guard wanted > 0 else { return }
-      for image in candidates where wanted > 0 && !collector.isClaimed(image.id, at: now) {
+      for image in candidates where wanted > 0 && !collector.isClaimed(image.id, at: Clocks.uptime) {
         if try await remove(image) { wanted -= Int(clamping: image.size) }
       }
       if !candidates.isEmpty { try await list() }
@@ -273,7 +271,7 @@ actor ImageManager {
     do {
       guard let image = try await client.imageStatus(reference) else { return nil }
       byID[image.id] = image
-      collector.use(image.id, at: now)
+      collector.use(image.id, at: Clocks.uptime)
       return image
     } catch {
       throw RuntimeFailure(error, reason: .imageInspectError)
