@@ -353,7 +353,7 @@ let moduleTable = """
     Netlink Primitives Programs Sockets Timing
   Sources/Node/Kubelet: ComponentMetrics ControllerRuntime DequeModule DeviceAllocation KubeClient KubeHelpers
     KubeObject KubeSchema KubeTypes Metrics PlantedBugs Timing
-  Sources/Node/KubeletHost: ComponentConfig ComponentHost ContainerRuntime ContainerStatistics
+  Sources/Node/KubeletHost: CLinux ComponentConfig ComponentHost ContainerRuntime ContainerStatistics
     ControllerRuntime CredentialProviders DeviceAllocation DevicePlugins HTTP Host KubeClient KubeObject
     KubeTypes Kubelet KubeletServer Logging MachineIdentity Metrics NIOCore NIOPosix NodeCredentials
     NodeVolumes PluginRegistration PodEnvironment Primitives RemoteCommand TLS
@@ -374,7 +374,7 @@ let moduleTable = """
     KubeSchema KubeTypes Logging Metrics NIOCore PKI PluginRegistration Programs SwiftProtobuf VolumeManager
   Sources/Node/PluginRegistration: HTTP2 Inotify Logging NIOCore ProtobufRPC SwiftProtobuf Timing
   Sources/Node/PodEnvironment: Bytes CLinux ComponentHost ControllerRuntime Host KubeClient KubeHelpers
-    KubeObject KubeSchema KubeTypes Logging NIOCore Primitives Timing VolumeManager
+    KubeObject KubeSchema KubeTypes Logging NIOCore PKI Primitives Timing VolumeManager
   Sources/Node/SimulatedNodes: Bytes ControllerRuntime DequeModule KubeHelpers KubeObject KubeSchema KubeTypes
     Kubelet Metrics Timing VolumeManager
   Sources/Node/VolumeManager: KubeHelpers KubeObject KubeTypes PKI PlantedBugs Primitives Timing
@@ -568,12 +568,13 @@ let moduleTable = """
     ProtobufRPC SwiftProtobuf TLS TestSupport
   Tests/Node/ContainerStatisticsTests: ContainerStatistics
   Tests/Node/CredentialProvidersTests: ComponentConfig CredentialProviders KubeObject KubeTypes Logging
+    TestSupport
   Tests/Node/DeviceAllocationTests: Bytes DeviceAllocation KubeObject KubeTypes
   Tests/Node/DevicePluginsTests: DeviceAllocation DevicePlugins HTTP2 KubeObject KubeTypes Logging NIOCore
     NIOPosix PluginRegistration PodEnvironment ProtobufRPC SwiftProtobuf TestSupport
   Tests/Node/KubeProxyTests: Bytes ControllerRuntime KubeObject KubeProxy KubeTypes Metrics NFTables
-  Tests/Node/KubeletHostTests: ComponentConfig ContainerRuntime Host KubeObject KubeTypes Kubelet KubeletHost
-    KubeletServer NodeCredentials PodEnvironment TLS
+  Tests/Node/KubeletHostTests: CLinux ComponentConfig ContainerRuntime Host KubeObject KubeTypes Kubelet
+    KubeletHost KubeletServer NodeCredentials PodEnvironment TLS
   Tests/Node/KubeletServerTests: ContainerStatistics HTTP KubeClient KubeObject KubeTypes Kubelet
     KubeletServer Logging NIOCore NIOPosix PKI RemoteCommand TLS
   Tests/Node/KubeletTests: ControllerRuntime DeviceAllocation InMemoryCluster KubeClient KubeHelpers
@@ -586,7 +587,7 @@ let moduleTable = """
     NodeNetwork RawPackets
   Tests/Node/NodeSupervisorTests: BootstrapTokens KubeClient KubeObject NodeSupervisor PKI
   Tests/Node/NodeVolumesTests: CLinux HTTP2 Host KubeClient KubeObject KubeTypes Logging NIOCore NIOPosix
-    NodeVolumes VolumeManager
+    NodeVolumes Programs VolumeManager
   Tests/Node/PluginRegistrationTests: NIOCore NIOPosix PluginRegistration TestSupport
   Tests/Node/PodEnvironmentTests: CLinux ControllerRuntime HTTP KubeClient KubeObject KubeTypes Logging
     NIOCore NIOPosix PodEnvironment TestSupport VolumeManager

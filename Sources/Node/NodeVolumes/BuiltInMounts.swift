@@ -9,11 +9,14 @@ internal import VolumeManager
 struct BuiltInMounts: Sendable {
   private typealias Failure = VolumeCall.Failure
 
+  static let mountTable = "/proc/thread-self/mountinfo"
+
   let layout: VolumeLayout
   /// Returns a program's output.
   var run: @Sendable (_ program: String, _ arguments: [String]) async throws -> String = { name, arguments in
     try await Program(name).run(arguments, timeout: .seconds(name == "mount" ? 120 : 1800))
   }
+  var isInstalled: @Sendable (_ program: String) -> Bool = { Program($0).path != nil }
 
   /// Only the file system of a device is staged.
   func stage(_ use: VolumeUse) async throws {
@@ -38,16 +41,43 @@ struct BuiltInMounts: Sendable {
     }
     let isDevice = try await Self.isDevice(source)
     guard isDevice || !record.isBlock else { throw Failure("\(source) is not a block device", isFinal: true) }
-    // Containers get a plain directory by its own path.
-    guard isDevice || !use.mountOptions.isEmpty else { return }
     try await BlockingThread.run { try layout.recordPublication(record, uid, device: source) }
     guard !record.isBlock else { return }
     if try await !Self.isMounted(target) {
-      _ = try await run("mount", ["--bind", "--", isDevice ? layout.stagingPath(record) : source, target])
+      let directory = isDevice ? layout.stagingPath(record) : source
+      try await BlockingThread.run { try bindOnThisThread(directory, at: target) }
     }
+    // The runtime makes a container's mount read-only, so a plain directory needs no program.
+    guard isDevice || !use.mountOptions.isEmpty else { return }
     let options = (isDevice ? [] : use.mountOptions) + readOnly
     guard !options.isEmpty else { return }
     _ = try await run("mount", Self.flag(["remount", "bind"] + options) + ["--", target])
+  }
+
+  /// The pod's own mount keeps the file system, also when that is unmounted from its usual place. It includes the
+  /// mounts below the directory, unless those of all pods are among them.
+  func bindOnThisThread(_ directory: String, at target: String) throws {
+    let holdsPods = layout.root.split(separator: "/").starts(with: directory.split(separator: "/"))
+    guard mount(directory, target, nil, UInt(holdsPods ? MS_BIND : MS_BIND | MS_REC), nil) != 0 else {
+      return
+    }
+    guard errno == ENOTDIR else { throw FileError(action: "mount", path: directory, errno: errno) }
+    throw Failure("\(directory) is neither a directory nor a block device", isFinal: true)
+  }
+
+  func unpublish(_ record: VolumeRecord, podUID: String) async throws {
+    try await BlockingThread.run { try unpublishOnThisThread(record, podUID: podUID) }
+  }
+
+  func unpublishOnThisThread(_ record: VolumeRecord, podUID: String) throws {
+    let path = layout.targetPath(record, podUID)
+    do { try Self.unmountOnThisThread(path, of: record) } catch let error as FileError {
+      // Mounts below a directory keep it busy. Their peers in its usual place must not be detached with them.
+      guard error.code == EBUSY, record.plugin == .local, !layout.hasStage(record),
+        mount(nil, path, nil, UInt(MS_REC | MS_PRIVATE), nil) == 0,
+        umount2(path, Int32(UMOUNT_NOFOLLOW | MNT_DETACH)) == 0
+      else { throw error }
+    }
   }
 
   /// Whoever has enlarged a raw device, or the file system around a directory, has left nothing to do.
@@ -105,28 +135,43 @@ struct BuiltInMounts: Sendable {
 
   // MARK: Formatting
 
-  /// Returns the type of the device's file system, after making one if the device is blank.
+  /// Returns the type to mount the device as, after checking its file system or making one.
   func prepareFileSystem(on device: String, for use: VolumeUse) async throws -> String {
     func refusal(_ text: String) -> Failure { Failure("\(device) \(text)", isFinal: true) }
     let found = try await signatures(on: device)
     if let type = found["TYPE"] {
-      guard use.fsType.isEmpty || use.fsType == type else {
+      // The driver of ext4 also mounts its predecessors.
+      guard ["", type].contains(use.fsType) || (use.fsType == "ext4" && ["ext2", "ext3"].contains(type))
+      else {
         throw refusal("holds \(type), not \(use.fsType). Correct the volume's fsType")
       }
-      return type
+      if !use.mountOptions.contains("ro") { try await checkFileSystem(type, on: device) }
+      return use.fsType.isEmpty ? type : use.fsType
     }
-    // A database on a raw device, or a file system with a damaged superblock, has no signature.
-    guard found.isEmpty, try await Self.beginsWithZeros(device) else {
-      throw refusal(
-        "has data but no file system, and is not formatted. If the data is not needed, format it yourself")
+    guard found.isEmpty else {
+      throw refusal("has a partition table. Name a partition, or erase the table with wipefs")
     }
     guard !use.isReadOnly, !use.mountOptions.contains("ro") else {
       throw refusal("has no file system, and is not formatted for a read-only use")
     }
     let type = use.fsType.isEmpty ? "ext4" : use.fsType
     guard !type.contains("/") else { throw refusal("cannot be formatted as \(type)") }
+    try await Self.checkIsReadable(device)
     _ = try await run("mkfs." + type, (type.hasPrefix("ext") ? ["-q", "-m0"] : []) + [device])
     return type
+  }
+
+  /// Nothing else checks such a device, since it is in no fstab. As upstream, only errors that are known to remain
+  /// keep it from being mounted: the statuses from 8 on say that there was no check (fsck(8)).
+  private func checkFileSystem(_ type: String, on device: String) async throws {
+    guard isInstalled("fsck." + type) else { return }
+    do { _ = try await run("fsck." + type, ["-a", device]) } catch let failure as Program.Failure {
+      guard let status = failure.exitCode else { throw failure }
+      guard (4..<8).contains(status) else { return }
+      throw Failure(
+        "\(device) has errors that fsck cannot repair by itself. Run `fsck \(device)` on the node. \(failure)",
+        isFinal: true)
+    }
   }
 
   private func signatures(on device: String) async throws -> [String: String] {
@@ -134,7 +179,7 @@ struct BuiltInMounts: Sendable {
     do {
       output = try await run("blkid", ["-p", "-s", "TYPE", "-s", "PTTYPE", "-o", "export", device])
     } catch let failure as Program.Failure where failure.exitCode == 2 {
-      // It has found nothing, or could not read the device. `beginsWithZeros` tells those apart.
+      // It has found nothing, or could not read the device. `checkIsReadable` tells those apart.
     }
     var found: [String: String] = [:]
     for fields in output.split(separator: "\n").map({ $0.split(separator: "=", maxSplits: 1) })
@@ -144,16 +189,17 @@ struct BuiltInMounts: Sendable {
     return found
   }
 
-  private static func beginsWithZeros(_ device: String) async throws -> Bool {
+  private static func checkIsReadable(_ device: String) async throws {
     try await BlockingThread.run {
       let descriptor = open(device, O_RDONLY | O_CLOEXEC)
       guard descriptor >= 0 else { throw FileError(action: "open", path: device, errno: errno) }
       defer { close(descriptor) }
-      let zeros = [UInt8](repeating: 0, count: 1 << 20)
-      var bytes = zeros
-      let count = read(descriptor, &bytes, zeros.count)
+      var bytes = [UInt8](repeating: 0, count: 1 << 20)
+      let count = read(descriptor, &bytes, 1 << 20)
       guard count >= 0 else { throw FileError(action: "read", path: device, errno: errno) }
-      return count == zeros.count && memcmp(bytes, zeros, count) == 0
+      guard count == bytes.count else {
+        throw Failure("cannot read the first MiB of \(device)", isFinal: true)
+      }
     }
   }
 
@@ -175,7 +221,7 @@ struct BuiltInMounts: Sendable {
     }
   }
 
-  private static func isMounted(_ path: String) async throws -> Bool {
+  static func isMounted(_ path: String) async throws -> Bool {
     try await BlockingThread.run { try isMountedOnThisThread(path) }
   }
 
@@ -186,7 +232,7 @@ struct BuiltInMounts: Sendable {
     defer { free(parent) }
     let escaped = (String(cString: parent) + path[slash...]).replacing("\\", with: "\\134")
       .replacing(" ", with: "\\040")
-    let (table, field) = (try SmallFile.read("/proc/thread-self/mountinfo", limit: 64 << 20), " \(escaped) ")
+    let (table, field) = (try SmallFile.read(mountTable, limit: 64 << 20), " \(escaped) ")
     return (table + [0]).withUnsafeBytes {
       strstr($0.baseAddress!.assumingMemoryBound(to: CChar.self), field) != nil
     }

@@ -41,6 +41,8 @@ package actor NodeVolumes: VolumeService {
   var registry = DriverRegistry()
   /// By the volumes' unique names.
   var expansions: [String: ClaimExpansion] = [:]
+  /// The staging and target paths that were mount points after their calls. A CSI driver need not mount anything.
+  var mountPoints: Set<String> = []
   /// By the UID of the pod.
   var tokens: [String: [CSITokenRequest.Key: (status: TokenRequestStatus, renewal: Int64)]] = [:]
 
@@ -82,7 +84,8 @@ package actor NodeVolumes: VolumeService {
 
   // MARK: VolumeService
 
-  package func request(_ use: VolumeUse) {
+  package func request(_ use: VolumeUse) async {
+    await noteLostMounts(of: use)
     manager.request(use)
     advance()
   }
@@ -94,8 +97,10 @@ package actor NodeVolumes: VolumeService {
     return .exceedsAttachmentLimit
   }
 
-  package func target(of use: VolumeUse) -> (path: String, needsOwnership: Bool) {
-    (layout.containerSource(use.record, use.pod.uid), manager.needsOwnership(use))
+  package func target(of use: VolumeUse) async -> (path: String, needsOwnership: Bool) {
+    let path = layout.containerSource(use.record, use.pod.uid)
+    guard manager.needsOwnership(use) else { return (path, false) }
+    return (path, await mayChangeOwnership(for: use))
   }
 
   package func release(podUID: String, timeout: Duration) async -> VolumeProgress {
@@ -120,12 +125,10 @@ package actor NodeVolumes: VolumeService {
 
   // MARK: Calls
 
-  private var uptime: Duration { Clocks.uptime }
-
   /// Follows each change of the manager.
   func advance() {
     guard !isStopped else { return }
-    let plan = manager.plan(at: uptime)
+    let plan = manager.plan(at: Clocks.uptime)
     if !plan.holds.isEmpty { reporter.yield(.holds(plan.holds)) }
     for call in plan.calls { Task { await carryOut(call) } }
     if plan.wakeTime != timer?.time {
@@ -136,15 +139,18 @@ package actor NodeVolumes: VolumeService {
   }
 
   private func wake(at time: Duration) async {
-    guard (try? await Task.sleep(for: time - uptime)) != nil else { return }
+    guard (try? await Task.sleep(for: time - Clocks.uptime)) != nil else { return }
     if timer?.time == time { timer = nil }
     advance()
   }
 
   private func carryOut(_ call: VolumeCall) async {
-    let start = uptime
+    let start = Clocks.uptime
     var (failure, hasActed): (VolumeCall.Failure?, Bool) = (nil, true)
-    do { hasActed = try await perform(call) } catch {
+    do {
+      hasActed = try await perform(call)
+      try await checkMount(after: call)
+    } catch {
       failure = VolumeCall.Failure(error)
       // The driver no longer knows the volume. The record goes only if nothing is mounted any more.
       if (error as? GRPCStatus)?.code == .notFound, Self.takesDown(call),
@@ -156,9 +162,9 @@ package actor NodeVolumes: VolumeService {
     if let error = failure, call.leavesNothing(after: error), (try? await removeRecord(of: call)) == nil {
       failure?.isFinal = false
     }
-    if hasActed { meter.record(call, hasFailed: failure != nil, uptime - start) }
+    if hasActed { meter.record(call, hasFailed: failure != nil, Clocks.uptime - start) }
     if let failure { report(failure, of: call) }
-    manager.finish(call, failure, at: uptime)
+    manager.finish(call, failure, at: Clocks.uptime)
     if !manager.holds(call.record) { expansions[call.record.uniqueName] = nil }
     advance()
   }
@@ -179,11 +185,10 @@ package actor NodeVolumes: VolumeService {
       isCSI ? try await publish(use, staged: call.staged) : try await mounts.publish(use)
     case .expand(let use): return try await expand(use, staged: call.staged)
     case .unpublish(let uid):
-      let path = layout.targetPath(record, uid)
       if isCSI {
-        try await driver(of: record).client.unpublish(record.handle, at: path)
+        try await driver(of: record).client.unpublish(record.handle, at: layout.targetPath(record, uid))
       } else {
-        try await BuiltInMounts.unmount(path, of: record)
+        try await mounts.unpublish(record, podUID: uid)
       }
       try await removeRecord(of: call)
     case .unstage:
@@ -206,6 +211,7 @@ package actor NodeVolumes: VolumeService {
       case .expand: break
       }
     }
+    if let path = mountPoint(of: call) { mountPoints.remove(path) }
   }
 
   /// The failures for which no pod may wait, such as one that has outlived a kubelet. The kubelet reports the others.

@@ -133,6 +133,8 @@ struct VolumeLayout: Sendable {
 
   // MARK: Finding
 
+  func hasStage(_ record: VolumeRecord) -> Bool { Self.exists(stagingPath(record)) }
+
   /// All that is recorded. It looks at no mount point, so storage that hangs does not hold up the kubelet's start.
   /// `warn` gets each directory whose record cannot be read. It throws if a directory cannot be listed, because a
   /// volume that the Node does not report as in use may be detached under its pod.

@@ -25,6 +25,7 @@ extension PodEnvironment {
     await takeTurn(pod.uid)
     defer { endTurn(pod.uid) }
     track(pod)
+    try await forgetLostVolumes(of: container, in: pod)
     if container.volumeNames.contains(where: { pods[pod.uid]?.volumes[$0] == nil }) {
       try await addVolumes(of: pod)
       queueRefresh(pod.uid)
@@ -35,7 +36,7 @@ extension PodEnvironment {
       pod: pod, nodeIPs: settings.nodeIPs, podIPs: podIPs, allocatable: settings.allocatable)
     let variables = try await waitingForWatches { () throws(PodEnvironmentError) in
       try ContainerVariables(
-        of: container, downwardAPI: downwardAPI, objects: cache, files: files,
+        of: container, downwardAPI: downwardAPI, objects: cache.view(ofPod: pod.uid), files: files,
         deviceVariables: deviceVariables)
     }
     let plans = try MountPlan.all(of: container, volumes: volumes, variables: variables)

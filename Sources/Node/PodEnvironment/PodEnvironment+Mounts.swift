@@ -1,4 +1,3 @@
-internal import Glibc
 internal import KubeObject
 internal import KubeTypes
 internal import Timing
@@ -52,30 +51,50 @@ extension PodEnvironment {
     let task = Task {
       let backoff = Backoff(initial: .seconds(1), maximum: .seconds(30))
       for failures in 1... {
-        if let source = try? await source(of: plan, pod) {
-          await takeTurn(pod.uid)
-          // The task is cancelled when the pod is released, and must not bring the volume back.
-          if let use = source.use, !Task.isCancelled { await volumeService?.request(use) }
-          return endTurn(pod.uid)
-        }
+        if (try? await tryToAdopt(plan, of: pod)) != nil { return }
         guard (try? await Task.sleep(for: backoff.delay(afterFailures: failures))) != nil else { return }
       }
     }
     pods[pod.uid]?.adoptions.append(task)
   }
 
+  private func tryToAdopt(_ plan: VolumePlan, of pod: Pod) async throws(PodEnvironmentError) {
+    guard let use = try await source(of: plan, pod)?.use, let volumeService else { return }
+    await takeTurn(pod.uid)
+    defer { endTurn(pod.uid) }
+    // The task is cancelled when the pod is released, and must not bring the volume back.
+    guard !Task.isCancelled else { return }
+    await volumeService.request(use)
+    guard let former = pods[pod.uid]?.volumes[plan.name], !former.isMounted, !plan.isDevice else { return }
+    // Up to 0.3.0, containers got a local directory by its own path. Their successors get the pod's bind mount.
+    let progress = await volumeService.progress(of: use, timeout: timeout)
+    if let error = Self.error(for: progress, waitingFor: plan.name) { throw error }
+    var path = try NodePath(await volumeService.target(of: use).path, type: .local)
+    path.isReadOnly = former.isReadOnly
+    let directory = try directory(of: pod.uid)
+    var volume = try await performFileWork { [path] () throws(PodEnvironmentError) in
+      try directory.createVolume(plan.name, .nodePath(path))
+    }
+    volume.isMounted = plan.isMounted(at: volume.path, podUID: pod.uid)
+    record(volume, plan, pod.uid)
+  }
+
   /// Returns when nothing is mounted for the pod by the volume manager. The caller has the pod's turn, and has
   /// forgotten the pod.
   func releaseMountedVolumes(in directory: PodDirectory) async throws(PodEnvironmentError) {
-    guard let volumeService else { return }
+    guard volumeService != nil else { return }
     try await performFileWork(directory.removeOwnVolumes)
-    let progress = await volumeService.release(podUID: directory.uid, timeout: timeout)
+    try await awaitRelease(podUID: directory.uid)
+  }
+
+  func awaitRelease(podUID: String) async throws(PodEnvironmentError) {
+    guard let progress = await volumeService?.release(podUID: podUID, timeout: timeout) else { return }
     if let error = Self.error(for: progress, waitingFor: "the pod's volumes to be unmounted") { throw error }
   }
 
   /// Nil for a volume of another kind.
   private func source(of plan: VolumePlan, _ pod: Pod) async throws(PodEnvironmentError) -> VolumeSource? {
-    var source: VolumeSource
+    let source: VolumeSource
     switch plan.source {
     case .claim(let claimed): source = try await self.source(of: claimed, pod)
     case .mounted(let volume):
@@ -83,10 +102,11 @@ extension PodEnvironment {
     default: return nil
     }
     try source.checkMode(of: plan)
-    if let path = source.path, path.type == .local,
-      try await performFileWork({ stat(path: path.path)?.type == S_IFBLK })
-    {
-      source.path = nil
+    if let (path, volumeUID) = source.location {
+      let disks = try directory(of: pod.uid).disks
+      try await performFileWork { () throws(PodEnvironmentError) in
+        try disks.check(path, volumeUID: volumeUID)
+      }
     }
     return source
   }

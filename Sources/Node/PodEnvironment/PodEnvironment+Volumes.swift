@@ -23,6 +23,16 @@ extension PodEnvironment {
     try await performFileWork(directory.removeVolumes)
   }
 
+  /// Unmounts the claims and the `csi` and `nfs` volumes of a pod that has stopped, and keeps its other files.
+  package func unmountVolumes(podUID: String) async throws(PodEnvironmentError) {
+    let directory = try directory(of: podUID)
+    await takeTurn(podUID)
+    defer { endTurn(podUID) }
+    forget(podUID)
+    try await performFileWork(directory.removeSubPaths)
+    try await awaitRelease(podUID: podUID)
+  }
+
   /// The pod's files on the kubelet's disk. Volumes in memory count against its memory, and are left out. Blocks.
   package nonisolated func storagePaths(podUID: String) -> [StoragePath] {
     (try? directory(of: podUID))?.storagePaths() ?? []
@@ -47,6 +57,7 @@ extension PodEnvironment {
     }
     let missing = zip(plans, existing).filter { $0.1 == nil }.map(\.0)
     let paths = try await awaitMountedVolumes(missing, of: pod)
+    let mounted = paths.isEmpty ? nil : try await performFileWork { MountedVolumes(podUID: uid) }
     for plan in missing {
       let start = ContinuousClock.now
       defer {
@@ -62,6 +73,9 @@ extension PodEnvironment {
         }
         volume.isMounted = plan.isMounted(at: volume.path, podUID: uid)
         record(volume, plan, uid)
+        if volume.isMounted, mounted?.contains(volume.path) == false {
+          pods[uid]?.unmountedVolumes.insert(plan.name)
+        }
         if case .projected(_, _, let payload) = content { pods[uid]?.written[plan.name] = payload.hashValue }
       } catch {
         throw error.inVolume(plan.name)
@@ -69,8 +83,25 @@ extension PodEnvironment {
     }
   }
 
-  private func record(_ volume: ReadyVolume, _ plan: VolumePlan, _ uid: String) {
+  /// Forgets those of the container's volumes that have gone since their set-up, so that they are set up again. The
+  /// runtime would give it an empty directory in their place. The caller has the pod's turn.
+  func forgetLostVolumes(of container: Container, in pod: Pod) async throws(PodEnvironmentError) {
+    guard let tracked = pods[pod.uid] else { return }
+    let volumes = Set(container.volumeNames).subtracting(tracked.unmountedVolumes).compactMap { name in
+      tracked.volumes[name].flatMap { ready in tracked.plans[name].map { (plan: $0, ready: ready) } }
+    }
+    guard !volumes.isEmpty else { return }
+    let directory = try directory(of: pod.uid)
+    for name in try await performFileWork({ directory.lostVolumes(volumes) }) {
+      logger.warning(
+        "a volume has gone, and is set up again", metadata: ["pod": "\(pod.key)", "volume": "\(name)"])
+      pods[pod.uid]?.volumes[name] = nil
+    }
+  }
+
+  func record(_ volume: ReadyVolume, _ plan: VolumePlan, _ uid: String) {
     pods[uid]?.volumes[plan.name] = volume
+    pods[uid]?.plans[plan.name] = plan
     pods[uid]?.projections[plan.name] = plan.projection
     pods[uid]?.plugins[plan.name] = plan.plugin
   }
@@ -97,7 +128,7 @@ extension PodEnvironment {
   private func inputs(of pod: Pod) -> Projection.Inputs {
     Projection.Inputs(
       downwardAPI: DownwardAPI(pod: pod, nodeIPs: settings.nodeIPs, allocatable: settings.allocatable),
-      objects: cache, tokens: pods[pod.uid]?.tokens ?? [:])
+      objects: cache.view(ofPod: pod.uid), tokens: pods[pod.uid]?.tokens ?? [:])
   }
 
   // MARK: Updating

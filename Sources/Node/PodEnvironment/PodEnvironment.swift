@@ -16,6 +16,9 @@ package actor PodEnvironment {
     /// As of the last set-up of its volumes.
     var pod: Pod
     var volumes: [String: ReadyVolume] = [:]
+    var plans: [String: VolumePlan] = [:]
+    /// The volumes whose CSI driver has filled their directory in place of mounting something there.
+    var unmountedVolumes: Set<String> = []
     var projections: [String: Projection] = [:]
     /// The hash of what each projected volume is known to hold.
     var written: [String: Int] = [:]

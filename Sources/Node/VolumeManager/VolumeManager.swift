@@ -65,6 +65,18 @@ package struct VolumeManager: Sendable {
     store(volume, as: name)
   }
 
+  /// Takes the news that a mount which a call has made is gone, so that the call is made again.
+  package mutating func noteLoss(of use: VolumeUse, stage: Bool, publication: Bool) {
+    let (name, target) = (use.record.uniqueName, Self.target(of: use))
+    guard var volume = volumes[name] else { return }
+    if stage, volume.stage == .present { volume.stage = .uncertain }
+    if publication, volume.publications[target]?.presence == .present {
+      volume.publications[target]?.presence = .uncertain
+      volume.retries[.publish(target)] = nil
+    }
+    store(volume, as: name)
+  }
+
   package mutating func release(podUID: String) {
     for name in namesByPod[podUID] ?? [] {
       guard var volume = volumes[name] else { continue }

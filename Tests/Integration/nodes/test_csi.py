@@ -86,9 +86,9 @@ def create(cluster, path, name, **fields):
     return body
 
 
-def add_claim(cluster, name, mode="Filesystem", **source):
+def add_claim(cluster, name, mode="Filesystem", access="ReadWriteOnce", **source):
     volume = f"{cluster.namespace}-{name}"
-    shared = {"accessModes": ["ReadWriteOnce"], "storageClassName": "", "volumeMode": mode}
+    shared = {"accessModes": [access], "storageClassName": "", "volumeMode": mode}
     size = {"storage": "1Mi"}
     create(cluster, "/api/v1/persistentvolumes", volume, spec={**shared, "capacity": size, **source})
     spec = {**shared, "volumeName": volume, "resources": {"requests": size}}
@@ -332,15 +332,15 @@ def test_a_local_device_grows_under_its_pod(real_namespace, stack):
 
 
 @pytest.mark.slow
-def test_block_devices_are_passed_on_and_formatted_only_if_blank(real_namespace, stack):
+def test_block_devices_are_passed_on_and_formatted_only_without_a_signature(real_namespace, stack):
     cluster = real_namespace
     storage = Storage(cluster, stack, attachRequired=False)
     storage.start("node-1")
     (_, blank), (used_file, used) = loop_device(cluster, stack), loop_device(cluster, stack, b"precious")
+    cluster.output("sh", "-ec", f"mkfs.ext2 -q {blank}; wipefs -aq {blank}")
     source = {"driver": storage.name, "volumeHandle": "a", "volumeAttributes": {"device": used}}
 
     add_pod(cluster, "blank", add_claim(cluster, "blank", **local(blank), mountOptions=["noatime"]))
-    add_pod(cluster, "used", add_claim(cluster, "used", **local(used)))
     add_pod(cluster, "raw", add_claim(cluster, "raw", "Block", **local(used)), is_block=True)
     add_pod(cluster, "driver", add_claim(cluster, "driver", "Block", csi=source), is_block=True)
 
@@ -351,12 +351,90 @@ def test_block_devices_are_passed_on_and_formatted_only_if_blank(real_namespace,
     _, _, kind, options, *_ = shell(cluster, "blank", "touch /v/file; grep ' /v ' /proc/mounts")
     assert kind == "ext4"
     assert "noatime" in options.split(",")
-    wait_for(lambda: has_event(cluster, "has data but no file system"))
-    for pod in ("blank", "used", "raw", "driver"):
+    for pod in ("blank", "raw", "driver"):
         delete_pod(cluster, pod)
     assert used_file.read_bytes().rstrip(b"\0") == b"precious"
     left = ["find", "/var/lib/kubelet/plugins", "-name", f"{cluster.namespace}-*"]
     wait_for(lambda: cluster.output(*left, node="node-1") == "")
+
+
+def add_restarting_pod(cluster, name, volume, **spec):
+    command = ["sh", "-c", "trap exit TERM; until [ -e /stop ]; do sleep 0.2; done"]
+    container = MAIN | {"command": command, "volumeMounts": [{"name": "v", "mountPath": "/v"}]}
+    uid = add_pod(cluster, name, volume, containers=[container], **spec)
+    cluster.wait_ready(name)
+    return uid
+
+
+def restart_container(cluster, pod):
+    cluster.run(*cluster.kubectl_line("exec", pod, "--", "touch", "/stop"))
+
+    def has_restarted():
+        found = cluster.get(f"pods/{pod}")
+        return is_ready(found) and found["status"]["containerStatuses"][0]["restartCount"] == 1
+
+    wait_for(has_restarted)
+
+
+def test_a_local_disk_stays_with_its_first_pod_and_is_missed_by_the_next(real_namespace):
+    cluster = real_namespace
+    disk = f"/var/lib/disk-{cluster.namespace}"
+    cluster.output("sh", "-ec", f"mkdir {disk}; mount -t tmpfs disk {disk}", node="node-1")
+    volume = add_claim(cluster, "data", **local(disk))
+    add_restarting_pod(cluster, "db", volume, securityContext={"runAsUser": 999, "fsGroup": 999})
+    shell(cluster, "db", "umask 077; touch /v/key")
+
+    add_pod(cluster, "backup", volume, securityContext={"fsGroup": 2000})
+    cluster.wait_ready("backup")
+    cluster.output("umount", disk, node="node-1")
+    add_pod(cluster, "late", volume)
+
+    wait_for(lambda: has_event(cluster, "a disk was mounted there") and has_event(cluster, "has GID 999"))
+    assert shell(cluster, "db", "stat -c %a:%g /v/key") == ["600:999"]
+    assert cluster.get("pods/late")["status"]["phase"] == "Pending"
+
+
+@pytest.mark.slow
+def test_a_local_claim_for_one_pod_keeps_its_disk_and_lets_the_next_pod_wait(real_namespace):
+    cluster = real_namespace
+    disk = f"/var/lib/disk-{cluster.namespace}"
+    cluster.output("sh", "-ec", f"mkdir {disk}; mount -t tmpfs disk {disk}", node="node-1")
+    volume = add_claim(cluster, "data", access="ReadWriteOncePod", **local(disk))
+    add_restarting_pod(cluster, "first", volume)
+    shell(cluster, "first", "echo kept >/v/file")
+    cluster.kill_in("node-1", "kubelet")
+
+    add_pod(cluster, "second", volume)
+    wait_for(lambda: has_event(cluster, "already in use by another pod"))
+    delete_pod(cluster, "second")
+    cluster.output("umount", disk, node="node-1")
+    restart_container(cluster, "first")
+
+    assert shell(cluster, "first", "cat /v/file") == ["kept"]
+
+
+@pytest.mark.slow
+def test_mounts_that_have_gone_are_made_again_before_a_container_starts(real_namespace, stack):
+    cluster = real_namespace
+    storage = Storage(cluster, stack, attachRequired=False)
+    storage.start("node-1")
+    _, device = loop_device(cluster, stack)
+    cluster.output("sh", "-ec", f"mkfs.ext4 -q {device}; debugfs -w -R 'ssv state 2' {device}")
+    sources = {"driver": {"csi": {"driver": storage.name, "volumeHandle": "a"}}, "device": local(device)}
+
+    for name, source in sources.items():
+        uid = add_restarting_pod(cluster, name, add_claim(cluster, name, **source))
+        shell(cluster, name, "echo kept >/v/file")
+        pattern = f"{uid}/volumes/.*-{name}|/{storage.name}/|/mounts/{cluster.namespace}-"
+        script = f"findmnt -rno TARGET | grep ^/var/lib/kubelet/ | grep -E '{pattern}' | xargs umount"
+        cluster.output("sh", "-ec", script, node="node-1")
+
+        restart_container(cluster, name)
+
+        assert shell(cluster, name, "cat /v/file") == ["kept"]
+        delete_pod(cluster, name)
+    assert len(storage.calls("node-1", "stage")) == 2
+    assert "with errors" not in cluster.output("dumpe2fs", "-h", device)
 
 
 @pytest.mark.slow

@@ -62,6 +62,28 @@ final class MountTests: Sendable {
     #expect(isMounted != isExport)
   }
 
+  @Test(.needsMounts) func aDirectoryIsBoundWithTheMountsBelowItWhichOutlastThePod() async throws {
+    let mounts = BuiltInMounts(layout: VolumeLayout(root: root + "/real", nodeName: "n"))
+    let (record, disk) = (VolumeRecord(local: "pv", isBlock: false), root + "/disk")
+    let target = mounts.layout.targetPath(record, "u")
+    try mounts.layout.recordPublication(record, "u")
+    try VolumeLayout.makeDirectories(disk)
+
+    let states = try await inPrivateMounts { () throws -> [[Bool]] in
+      precondition(
+        mount("tmpfs", disk, "tmpfs", 0, nil) == 0 && mount(nil, disk, nil, UInt(MS_SHARED), nil) == 0)
+      precondition(
+        mkdir(disk + "/below", 0o700) == 0 && mount("tmpfs", disk + "/below", "tmpfs", 0, nil) == 0)
+      let paths = [target, target + "/below", disk + "/below"]
+      try mounts.bindOnThisThread(disk, at: target)
+      let published = try paths.map(BuiltInMounts.isMountedOnThisThread)
+      try mounts.unpublishOnThisThread(record, podUID: "u")
+      return [published, try paths.map(BuiltInMounts.isMountedOnThisThread)]
+    }
+
+    #expect(states == [[true, true, true], [false, false, true]])
+  }
+
   @Test(.needsMounts) func aMountIsFoundThroughALinkedKubeletDirectory() async throws {
     let layout = VolumeLayout(root: root + "/link", nodeName: "n")
     let record = VolumeRecord(nfs: "pv", podUID: "u")

@@ -4,6 +4,7 @@ import HTTP2
 import Host
 import KubeObject
 import KubeTypes
+import Programs
 import Synchronization
 import Testing
 import VolumeManager
@@ -28,14 +29,17 @@ final class VolumeFilesTests: Sendable {
     return try #require(VolumeUse(volume, claim: ObjectKey(name: "c"), isReadOnly: false, for: pod))
   }
 
-  /// Returns the command lines. `blkid` prints `signatures`, and no program is really run.
-  private func commands(signatures: String = "", _ body: (BuiltInMounts) async throws -> Void) async throws
-    -> [String]
-  {
+  /// Returns the command lines. `blkid` prints `signatures`, the others fail with `failure`, and none is really run.
+  private func commands(
+    signatures: String = "", failure: Program.Failure? = nil, _ body: (BuiltInMounts) async throws -> Void
+  ) async throws -> [String] {
     let lines = Mutex<[String]>([])
-    let mounts = BuiltInMounts(layout: layout) { program, arguments in
+    var mounts = BuiltInMounts(layout: layout)
+    mounts.isInstalled = { $0 != "fsck.xfs" }
+    mounts.run = { program, arguments in
       guard program != "blkid" else { return signatures }
       lines.withLock { $0.append(([program] + arguments).joined(separator: " ")) }
+      if let failure { throw failure }
       return ""
     }
     try await body(mounts)
@@ -84,16 +88,60 @@ final class VolumeFilesTests: Sendable {
     #expect(lines == ["mount -t nfs -o hard,vers=4.1,ro -- [fd00::1]:/x \(target)"])
   }
 
-  @Test(arguments: [("", 0, true), ("", 1, false), ("PTTYPE=gpt", 0, false), ("TYPE=xfs", 0, false)])
-  func onlyABlankDeviceIsFormatted(signatures: String, lastByte: UInt8, isFormatted: Bool) async throws {
+  @Test(arguments: [
+    ("", 1 << 20, true), ("", 1, false), ("PTTYPE=gpt", 1 << 20, false), ("TYPE=xfs", 1 << 20, false),
+  ])
+  func onlyAReadableDeviceWithoutASignatureIsFormatted(signatures: String, size: Int, isFormatted: Bool)
+    async throws
+  {
     let (device, use) = (root + "/device", try use("local: {path: /d}"))
-    try SmallFile.replace(device, with: [UInt8](repeating: 0, count: (1 << 20) - 1) + [lastByte])
+    try SmallFile.replace(device, with: [UInt8](repeating: 1, count: size))
 
     let lines = try await commands(signatures: signatures) {
       _ = try? await $0.prepareFileSystem(on: device, for: use)
     }
 
     #expect(lines == (isFormatted ? ["mkfs.ext4 -q -m0 \(device)"] : []))
+  }
+
+  @Test(arguments: [("", "ext3"), ("ro", "")]) func aFileSystemIsCheckedUnlessItIsReadOnly(
+    option: String, checked: String
+  )
+    async throws
+  {
+    let use = try use("local: {path: /d, fsType: ext4}, mountOptions: [\(option)]")
+
+    let lines = try await commands(signatures: "TYPE=ext3") { mounts in
+      let type = try await mounts.prepareFileSystem(on: "/d", for: use)
+      #expect(type == "ext4")
+    }
+
+    #expect(lines == (checked.isEmpty ? [] : ["fsck.\(checked) -a /d"]))
+  }
+
+  @Test(arguments: [("exit 1", true), ("exit 4", false), ("exit 8", true), ("kill -9 $$", false)])
+  func aFileSystemWithErrorsLeftIsNotMounted(script: String, isMounted: Bool) async throws {
+    let use = try use("local: {path: /d}")
+    let failure = await #expect(throws: Program.Failure.self) { try await Program("sh").run(["-c", script]) }
+
+    _ = try await commands(signatures: "TYPE=ext4", failure: failure) { mounts in
+      let type = try? await mounts.prepareFileSystem(on: "/d", for: use)
+      #expect((type != nil) == isMounted)
+    }
+  }
+
+  @Test func onlyThePodWithTheOldestMountOfADirectoryIsItsFirst() {
+    let mounts = [
+      ("/x", "z", "pv"), ("/y", "a", "other"), ("/x", "b", "pv"), ("/x", "c", "twin"), ("/x", "z", "twin"),
+    ]
+    let lines = mounts.map {
+      "9 1 8:1 \($0) /k/pods/\($1)/volumes/kubernetes.io~local-volume/\($2) rw - ext4 /d rw"
+    }
+
+    let table = LocalMountTable(
+      Array((["8 1 8:1 /x /mnt rw - ext4 /d rw"] + lines).joined(separator: "\n").utf8))
+
+    #expect(mounts.map { table.hasEarlierPod(than: $1, on: $2) } == [false, false, true, true, false])
   }
 
   @Test func aDeviceIsNotFormattedForAReadOnlyMount() async throws {

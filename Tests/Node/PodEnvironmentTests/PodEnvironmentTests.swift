@@ -47,6 +47,52 @@ struct PodEnvironmentTests {
     }
   }
 
+  @Test func aRunningPodKeepsAnImmutableConfigMapThatALaterPodFindsReplaced() async throws {
+    let first = try makePod(volume: "configMap: {name: config}")
+    let second = first.with { $0.metadata.uid = "u2" }
+    api.put(try makeConfigMap("a: old", more: "immutable: true"))
+    try await running { environment in
+      try await environment.setUpVolumes(of: first)
+      api.put(try makeConfigMap("a: new", more: "immutable: true"))
+
+      try await environment.setUpVolumes(of: second)
+      try await environment.setUpVolumes(of: first)
+
+      #expect(scratch.text("pods/u2/volumes/kubernetes.io~configmap/v/a") == "new")
+      #expect(scratch.text(configFile) == "old")
+    }
+  }
+
+  @Test func aVolumeThatHasGoneIsMadeAgainForTheNextContainer() async throws {
+    let pod = try makePod(volume: "configMap: {name: config}")
+    api.put(try makeConfigMap("a: one"))
+    try await running { environment in
+      try await environment.setUpVolumes(of: pod)
+      try scratch.directory("pods/u1").removeTree("volumes", mounter: mounter)
+
+      _ = try await environment.containerInputs(
+        of: pod, container: pod.spec.containers[0], attempt: 1, podIPs: [])
+
+      #expect(scratch.text(configFile) == "one")
+    }
+  }
+
+  @Test func aContainerWaitsForAHostPathThatHasGone() async throws {
+    let path = try scratch.directory("data").path
+    let pod = try makePod(volume: "hostPath: {path: \(path), type: Directory}")
+    try await running { environment in
+      try await environment.setUpVolumes(of: pod)
+      rmdir(path)
+
+      let error = await #expect(throws: PodEnvironmentError.self) {
+        try await environment.containerInputs(
+          of: pod, container: pod.spec.containers[0], attempt: 1, podIPs: [])
+      }
+
+      #expect(error?.description.contains("hostPath type check failed") == true)
+    }
+  }
+
   @Test func aMissingConfigMapFailsTheSetUp() async throws {
     try await running(timeout: .milliseconds(1)) { environment in
       let pod = try makePod(volume: "configMap: {name: config}")
@@ -93,7 +139,7 @@ struct PodEnvironmentTests {
     )
     api.put(
       try PersistentVolume(
-        yaml: "{metadata: {name: pv}, spec: {claimRef: {uid: c}, local: {path: \(scratch.path)}}}"))
+        yaml: "{metadata: {name: pv}, spec: {claimRef: {uid: c}, hostPath: {path: \(scratch.path)}}}"))
     try await running { try await $0.setUpVolumes(of: pod) }
 
     api.state.withLock { $0.isDown = true }

@@ -184,4 +184,20 @@ struct VolumeManagerTests {
     #expect(node.run() == [])
     #expect(node.manager.strandedStages == [record] && node.manager.heldVolumes == [uniqueName])
   }
+
+  @Test func aMountThatHasGoneIsMadeAgainAtOnce() throws {
+    var node = try Harness()
+    let (first, second) = (try makeUse(), try makeUse(pod: "b"))
+    node.manager.request(first)
+    node.run()
+
+    node.manager.noteLoss(of: first, stage: false, publication: true)
+    #expect(node.manager.progress(of: first) == .pending)
+    #expect(node.run() == ["publish"])
+    node.manager.noteLoss(of: second, stage: true, publication: false)
+    node.manager.request(second)
+
+    #expect(node.run() == ["stage", "publish"])
+    #expect([first, second].map(node.manager.progress) == [.done, .done])
+  }
 }

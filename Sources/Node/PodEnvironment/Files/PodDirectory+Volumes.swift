@@ -25,6 +25,19 @@ extension PodDirectory {
     return plans.map { existingVolume($0, &mounted) }
   }
 
+  /// The names of the volumes that were ready and no longer are.
+  func lostVolumes(_ volumes: [(plan: VolumePlan, ready: ReadyVolume)]) -> [String] {
+    var mounted: MountedVolumes?
+    return volumes.filter { plan, ready in
+      switch plan.source {
+      case .image: false
+      // The runtime creates a path that is missing.
+      case .hostPath(let source): source.type != .unchecked && stat(path: ready.path) == nil
+      case .claim, .mounted, .emptyDir, .projected: existingVolume(plan, &mounted) == nil
+      }
+    }.map(\.plan.name)
+  }
+
   /// `mounted` is read when it is first needed.
   private func existingVolume(_ plan: VolumePlan, _ mounted: inout MountedVolumes?) -> ReadyVolume? {
     guard let record = try? Self.nodeFile("\(path)/ready/\(plan.name)"), record.hasSuffix("\n") else {
@@ -44,7 +57,7 @@ extension PodDirectory {
     guard stat(path: volume.path) != nil else { return nil }
     switch plan.source {
     case .hostPath, .image: return nil
-    case .claim, .mounted: return volume
+    case .claim, .mounted: return disks.isDiskMissing(at: volume.path) ? nil : volume
     case .emptyDir(let medium):
       return medium == .disk || mounter.isMemoryMounted(at: volume.path) ? volume : nil
     case .projected:

@@ -17,9 +17,11 @@ struct PodDirectory: Sendable {
   let parent: String
   let uid: String
   let mounter: any Mounter
+  let disks: DiskRecords
 
   init(root: String, uid: String, mounter: any Mounter) throws(PodEnvironmentError) {
     parent = root + "/pods"
+    disks = DiskRecords(root: root)
     self.uid = try uid.checkedAsFileName()
     self.mounter = mounter
   }

@@ -23,12 +23,15 @@ struct SourceCache: Sendable {
     /// By name. Nil until they have been listed.
     var objects: [String: PackedObject]?
     var failure: APIStatus?
+    /// The immutable object that a pod had read when a later pod made the watch start again, by the pod's UID.
+    var kept: [String: [String: PackedObject]] = [:]
   }
 
   private var entries: [Subscription: Entry] = [:]
   private var subscriptions: [SubscriptionID: Subscription] = [:]
   private var used: [String: [Subscription]] = [:]
   private var lastID = 0
+  private var readerUID: String?
 
   // MARK: Changes
 
@@ -38,6 +41,9 @@ struct SourceCache: Sendable {
     let uid = pod.uid
     for subscription in pod.subscriptions where entries[subscription]?.pods.contains(uid) != true {
       var entry = entries[subscription] ?? Entry()
+      if entry.watch == nil, let objects = entry.objects {
+        for reader in entry.pods where entry.kept[reader] == nil { entry.kept[reader] = objects }
+      }
       entry.pods.insert(uid)
       used[uid, default: []].append(subscription)
       // An immutable object may have been deleted and created again. A refused watch may be in a long back-off,
@@ -46,7 +52,7 @@ struct SourceCache: Sendable {
         actions += stopWatch(of: &entry)
         lastID += 1
         let id = SubscriptionID(lastID)
-        entry = Entry(pods: entry.pods, watch: id)
+        entry = Entry(pods: entry.pods, watch: id, kept: entry.kept)
         subscriptions[id] = subscription
         actions.append(.start(id, subscription))
       }
@@ -59,6 +65,7 @@ struct SourceCache: Sendable {
     var actions: [Action] = []
     for subscription in used.removeValue(forKey: podUID) ?? [] {
       entries[subscription]?.pods.remove(podUID)
+      entries[subscription]?.kept[podUID] = nil
       guard var entry = entries[subscription], entry.pods.isEmpty else { continue }
       actions += stopWatch(of: &entry)
       entries[subscription] = nil
@@ -102,6 +109,13 @@ struct SourceCache: Sendable {
 
   // MARK: Reading
 
+  /// The objects as one pod sees them: it keeps an immutable one, even if that is replaced under the same name.
+  func view(ofPod uid: String) -> SourceCache {
+    var view = self
+    view.readerUID = uid
+    return view
+  }
+
   /// Returns nil only if the object is optional and known not to exist.
   func get<Object: ResourceView>(_ type: Object.Type, _ key: ObjectKey, isOptional: Bool?)
     throws(PodEnvironmentError) -> Object?
@@ -126,6 +140,7 @@ struct SourceCache: Sendable {
   private func objects(of subscription: Subscription, _ name: String) throws(PodEnvironmentError)
     -> [String: PackedObject]
   {
+    if let readerUID, let objects = entries[subscription]?.kept[readerUID] { return objects }
     if let objects = entries[subscription]?.objects { return objects }
     let cause = entries[subscription]?.failure?.message ?? "the API server has not responded yet"
     throw PodEnvironmentError("cannot read \(name): \(cause)", awaitsWatch: true)

@@ -36,14 +36,13 @@ struct ClaimedVolume: Equatable, Sendable {
     var source = VolumeSource(isReadOnly: isReadOnly, isBlock: spec.volumeMode == "Block")
     source.use = VolumeUse(volume, claim: key, isReadOnly: isReadOnly && !hasWriter, for: pod)
     if let local = spec.local {
-      var path = try NodePath(local.path, type: .local)
-      if !isReadOnly { path.ownership = pod.groupOwnership }
-      if !source.isBlock, spec.mountOptions.isEmpty { source.path = path }
+      source.location = (try NodePath(local.path, type: .local).path, volume.uid)
     } else if let hostPath = spec.hostPath, !source.isBlock {
       guard spec.mountOptions.isEmpty else {
         throw refusal("has mount options, which a hostPath cannot have")
       }
-      source.path = try NodePath(hostPath)
+      let path = try NodePath(hostPath)
+      (source.path, source.location) = (path, (path.path, volume.uid))
     } else if source.use == nil {
       throw refusal("is of a type that this node does not support. Use a csi, local, nfs or hostPath volume")
     }

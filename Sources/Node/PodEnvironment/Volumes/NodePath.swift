@@ -1,7 +1,7 @@
 internal import KubeObject
 internal import KubeTypes
 
-/// A volume that is a path on the node: a hostPath, or a local persistent volume.
+/// A volume that is a path on the node: a hostPath, or one that the volume manager has mounted.
 struct NodePath: Equatable, Sendable {
   enum PathType: String, Sendable {
     case unchecked = ""
@@ -12,7 +12,7 @@ struct NodePath: Equatable, Sendable {
     case socket = "Socket"
     case characterDevice = "CharDevice"
     case blockDevice = "BlockDevice"
-    /// The directory of a local volume, or of one that has been mounted.
+    /// The directory of a volume that has been mounted.
     case local
   }
 

@@ -1,13 +1,15 @@
 internal import VolumeManager
 
-/// Where a claim or an inline `csi` or `nfs` volume comes from. At least one of `path` and `use` is set.
+/// Where a claim or an inline `csi` or `nfs` volume comes from. One of `path` and `use` is set.
 struct VolumeSource: Sendable {
   var isReadOnly: Bool
   var isBlock = false
-  /// Containers get this path as it is. They need not wait for `use`, which then only follows expansions.
+  /// A hostPath, which containers get as it is.
   var path: NodePath?
   /// What the volume manager is asked for.
   var use: VolumeUse?
+  /// Where a `local` or `hostPath` PersistentVolume is on the node.
+  var location: (path: String, volumeUID: String)?
 
   /// Checks that the containers take the volume as what it is.
   func checkMode(of plan: VolumePlan) throws(PodEnvironmentError) {

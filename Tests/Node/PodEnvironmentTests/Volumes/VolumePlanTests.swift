@@ -97,9 +97,9 @@ struct VolumePlanTests {
     ).path
   }
 
-  @Test func onlyALocalVolumeIsGivenToTheGroup() throws {
-    #expect(try claimedPath("local: {path: /d}")?.ownership == GroupOwnership(group: 5, trustsRoot: true))
-    #expect(try claimedPath("hostPath: {path: /d}")?.ownership == nil)
+  @Test func onlyAHostPathIsUsedByItsOwnPathAndItIsNotGivenToTheGroup() throws {
+    #expect(try claimedPath("local: {path: /d}") == nil)
+    #expect(try claimedPath("hostPath: {path: /d}") == NodePath("/d", type: .unchecked))
   }
 
   @Test func unusablePersistentVolumesAreRefused() {
