@@ -97,6 +97,10 @@ extension ContainerRuntime {
   private func credentials(of pod: Pod, image: String) async -> [PullCredential] {
     let own = await environment.pullCredentials(of: pod, image: image).map { PullCredential($0) }
     guard providers.covers(image) else { return own }
+    // Waiting for another pod's run takes no turn.
+    if await providers.isRunning(for: image) {
+      return own + (await providers.credentials(for: image, of: pod)).map { PullCredential($0) }
+    }
     let provided = try? await providerRuns.run(for: pod.namespace) { [providers] in
       await providers.credentials(for: image, of: pod)
     }
@@ -253,6 +257,7 @@ extension ContainerRuntime {
       try checkUserNamespaces(for: pod, handler: sandbox.runtimeHandler)
       context.targetID = try target(of: container, in: pod)
       context.pluginEdits = try await devicePlugins?.prepare(devices) ?? ContainerEdits()
+      try context.pluginEdits.check(runtimeIgnoresCDI: runtime.ignoresCDI)
       context.inputs = try await environment.containerInputs(
         of: pod, container: container.spec, attempt: attempt, podIPs: addresses(of: pod),
         deviceVariables: context.pluginEdits.environment)

@@ -23,6 +23,20 @@ package actor ProvidedCredentials {
     var annotations: JSONValue
   }
 
+  /// All that a run is told. Pods with equal requests share one, as upstream's do.
+  private struct RunKey: Hashable {
+    var provider: String
+    var repository: String
+    var account: [String] = []
+  }
+
+  private struct Run {
+    var task: Task<Void, Never>
+    var number: Int
+    /// Never empty.
+    var waiters: [Int: AsyncThrowingStream<ProviderResponse, any Error>.Continuation] = [:]
+  }
+
   private static let maxOutputBytes = 256 << 10
 
   private let settings: CredentialProviderSettings
@@ -31,6 +45,8 @@ package actor ProvidedCredentials {
   private let start = ContinuousClock.now
   /// By the provider's name.
   private var caches: [String: ResponseCache] = [:]
+  private var runs: [RunKey: Run] = [:]
+  private var lastWaiter = 0
 
   package init(_ settings: CredentialProviderSettings, accounts: any ServiceAccountSource, logger: Logger) {
     self.settings = settings
@@ -41,6 +57,18 @@ package actor ProvidedCredentials {
   package nonisolated func covers(_ image: String) -> Bool {
     settings.providers.contains { $0.covers(image) }
   }
+
+  /// Whether any pod would only wait for a run that has begun, or for runs that all pods share.
+  package func isRunning(for image: String) -> Bool {
+    let (providers, repository) = (
+      settings.providers.filter { $0.covers(image) }, RegistryKeyring.repository(of: image)
+    )
+    return providers.allSatisfy { $0.token == nil }
+      && providers.contains { runs[RunKey(provider: $0.name, repository: repository)] != nil }
+  }
+
+  /// How many calls wait for a run.
+  var waiterCount: Int { runs.values.reduce(0) { $0 + $1.waiters.count } }
 
   /// In the order of the providers. One that fails is logged and left out, since another login may do.
   package func credentials(for image: String, of pod: Pod) async -> [ProvidedCredential] {
@@ -79,13 +107,53 @@ package actor ProvidedCredentials {
     if let cached = caches[provider.name]?.response(for: repository, identity: identity, at: .now - start) {
       response = cached
     } else {
-      response = try ProviderResponse(await run(provider, request), of: provider, token: account?.token)
-      caches[provider.name, default: ResponseCache()].add(
-        response, for: repository, identity: identity, at: .now - start)
+      let key = RunKey(
+        provider: provider.name, repository: repository, account: account.map { identity + [$0.token] } ?? [])
+      response = try await share(key) { [request, identity, token = account?.token] in
+        try await self.fetch(from: provider, request, for: repository, identity: identity, token: token)
+      }
     }
     return RegistryKeyring(logins: response.logins).credentials(for: repository).map {
       ProvidedCredential(username: $0.username, password: $0.password, accountUID: account?.uid)
     }
+  }
+
+  private func fetch(
+    from provider: CredentialProvider, _ request: JSONValue, for repository: String, identity: [String],
+    token: String?
+  ) async throws -> ProviderResponse {
+    let response = try ProviderResponse(await run(provider, request), of: provider, token: token)
+    caches[provider.name, default: ResponseCache()].add(
+      response, for: repository, identity: identity, at: .now - start)
+    return response
+  }
+
+  /// Joins the run with this key, or begins it. It is cancelled only with the last of its callers.
+  private func share(_ key: RunKey, _ work: @escaping @Sendable () async throws -> ProviderResponse)
+    async throws
+    -> ProviderResponse
+  {
+    lastWaiter += 1
+    let (id, (responses, waiter)) = (
+      lastWaiter, AsyncThrowingStream<ProviderResponse, any Error>.makeStream()
+    )
+    if runs[key] == nil {
+      let task = Task {
+        let result: Result<ProviderResponse, any Error>
+        do { result = .success(try await work()) } catch { result = .failure(error) }
+        guard let run = runs[key], run.number == id else { return }
+        runs[key] = nil
+        for waiter in run.waiters.values { waiter.yield(with: result) }
+      }
+      runs[key] = Run(task: task, number: id)
+    }
+    runs[key]?.waiters[id] = waiter
+    defer {
+      runs[key]?.waiters[id] = nil
+      if runs[key]?.waiters.isEmpty == true { runs.removeValue(forKey: key)?.task.cancel() }
+    }
+    for try await response in responses { return response }
+    throw CancellationError()
   }
 
   /// Nil if the provider is not for this pod.

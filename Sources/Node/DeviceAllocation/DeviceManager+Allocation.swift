@@ -156,9 +156,11 @@ extension DeviceManager {
     claims[uid]?.pending.remove(at: index)
   }
 
-  /// A pod that started before the resource had a plugin goes on without its devices.
+  /// A pod that started before the resource had a plugin keeps the containers that it has.
   private mutating func fail(_ request: DeviceRequest, of uid: String, _ message: String) {
     guard claims[uid]?.phase == .starting else {
+      let refused = claims[uid]?.pending.filter { $0.resource == request.resource } ?? []
+      claims[uid]?.refusals += refused.map { ($0, message) }
       claims[uid]?.pending.removeAll { $0.resource == request.resource }
       return warn(uid, message)
     }

@@ -30,7 +30,9 @@ extension DeviceManager {
     guard let claim = claims[uid] else { return ContainerDevices() }
     var devices = ContainerDevices(claim.assignments.filter { $0.container == container })
     let missing = claim.pending.first { $0.container == container && mayHavePlugin($0.resource) }
-    if let missing, resources[missing.resource] == nil {
+    if let refusal = claim.refusals.first(where: { $0.request.container == container }) {
+      devices.problem = "\(refusal.cause); delete the pod"
+    } else if let missing, resources[missing.resource] == nil {
       devices.problem = Self.waitForNode(about: missing.resource)
     } else if let missing {
       devices.problem =

@@ -71,6 +71,8 @@ package struct DeviceManager: Sendable {
     var assignments: [DeviceAssignment] = []
     /// The requests that have yet to be met or confirmed. Those of resources without a plugin stay here.
     var pending: [DeviceRequest] = []
+    /// The requests that have failed after the pod's start, with the causes. Their containers are not created.
+    var refusals: [(request: DeviceRequest, cause: String)] = []
     var initializers: Set<String> = []
     /// The first version of the checkpoint that has all its assignments.
     var version = 0

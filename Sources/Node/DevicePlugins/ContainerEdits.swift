@@ -15,8 +15,17 @@ package struct ContainerEdits: Equatable, Sendable {
   package var annotations: [String: String] = [:]
   /// Fully qualified names, which the runtime looks up (KEP-4009).
   package var cdiDevices: [String] = []
+  /// A plugin has named its devices only by CDI. Others also give device files, for runtimes that lack it.
+  package var needsCDI = false
 
   package init() {}
+
+  /// Throws if the container would start without its devices.
+  package func check(runtimeIgnoresCDI: Bool) throws {
+    guard needsCDI, runtimeIgnoresCDI else { return }
+    throw DeviceFailure(
+      "the runtime ignores the container's CDI devices; use containerd 2, or 1.7 with enable_cdi")
+  }
 
   init(_ responses: [PluginContainerResponse]) {
     var (mountPaths, devicePaths, cdiNames) = (Set<String>(), Set<String>(), Set<String>())
@@ -30,6 +39,7 @@ package struct ContainerEdits: Equatable, Sendable {
         ContainerDevice(hostPath: $0.hostPath, containerPath: $0.containerPath, permissions: $0.permissions)
       }
       cdiDevices += response.cdiDevices.map(\.name).filter { cdiNames.insert($0).inserted }
+      if !response.cdiDevices.isEmpty, response.devices.isEmpty { needsCDI = true }
     }
   }
 }

@@ -128,16 +128,19 @@ class DevicePlugin:
 
 
 def described(devices: list[bytes]) -> list[str]:
-    """Each as RESOURCE=ID@NUMA-NODE."""
+    """Each as RESOURCE=ID, and @NUMA-NODE if it has a topology."""
     return [
-        f"{each[1][0].decode()}={each[2][0].decode()}@{fields(fields(each[3][0])[1][0])[1][0]}"
+        f"{each[1][0].decode()}={each[2][0].decode()}"
+        + "".join(f"@{fields(fields(topology)[1][0])[1][0]}" for topology in each[3])
         for each in map(fields, devices)
     ]
 
 
 def pod_resources(method: str, *arguments: str) -> object:
     request = b"".join(field(number, text) for number, text in enumerate(arguments, 1))
-    items = fields(call(ROOT / "pod-resources/kubelet.sock", f"/v1.PodResourcesLister/{method}", request))[1]
+    version, _, method = method.rpartition("/")
+    path = f"/{version or 'v1'}.PodResourcesLister/{method}"
+    items = fields(call(ROOT / "pod-resources/kubelet.sock", path, request))[1]
     if method == "GetAllocatableResources":
         return described(items)
     return {

@@ -72,6 +72,7 @@ def test_a_container_gets_its_devices_and_their_health(real_namespace):
         listed = {f"{cluster.namespace}/one": {"main": [f"{gpu}=b@1"]}}
         assert pod_resources(cluster, "Get", "one", cluster.namespace) == listed
         assert listed.items() <= pod_resources(cluster, "List").items()
+        assert pod_resources(cluster, "v1alpha1/List")[f"{cluster.namespace}/one"] == {"main": [f"{gpu}=b"]}
         assert health(cluster, "one") == {"b": "Healthy"}
 
         offer("a !b c d")

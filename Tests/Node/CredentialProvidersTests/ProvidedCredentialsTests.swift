@@ -3,6 +3,7 @@ import Foundation
 import KubeObject
 import KubeTypes
 import Logging
+import TestSupport
 import Testing
 
 @testable import CredentialProviders
@@ -105,6 +106,26 @@ import Testing
     #expect(results.map { $0.map(\.accountUID) } == [["uid-one"], ["uid-one"], ["uid-two"], [], []])
     #expect(requests.count == runs && requests.first?["serviceAccountToken"] == "registry-p")
     #expect(requests.first?["serviceAccountAnnotations"] == ["role": "one"])
+  }
+
+  @Test func `pods that start together share a run, which outlasts the pod that began it`() async throws {
+    let script = Self.script + #"; until [ -e "$1.go" ]; do sleep 0.05; done"#
+    let providers = ProvidedCredentials(
+      try settings(duration: "0s", script: script), accounts: Accounts(), logger: Logger(label: "test"))
+    let pull = { Task { await providers.credentials(for: "a.example/x", of: Pod()) } }
+    let first = pull()
+    try await eventually { await providers.waiterCount == 1 }
+    let others = (0..<4).map { _ in pull() }
+    try await eventually { await providers.waiterCount == 5 }
+    #expect(await providers.isRunning(for: "a.example/x:2"))
+
+    first.cancel()
+    #expect(await first.value == [])
+    try "".write(toFile: directory + "/log.go", atomically: true, encoding: .utf8)
+
+    for other in others { #expect(await other.value.map(\.password) == ["word"]) }
+    #expect(requests.count == 1)
+    #expect(await !providers.isRunning(for: "a.example/x"))
   }
 
   @Test(arguments: [("ServiceAccount", 0), ("Token", 1)])

@@ -176,14 +176,14 @@ import Testing
     #expect(node.ids("new") == ["a"])
   }
 
-  @Test func `a pod that started before its plugin gets devices for its next containers, and never fails`() {
+  @Test func `a pod that started before its plugin creates further containers only with devices`() {
     var node = DeviceNode()
     node.add("first", of: "example.com/nic")
     node.add("second", of: "example.com/nic")
 
     node.list(["n"], of: "example.com/nic")
 
-    #expect(node.ids("first") == ["n"] && node.ids("second") == [] && node.failures.isEmpty)
+    #expect(node.ids("first") == ["n"] && node.ids("second") == nil && node.failures.isEmpty)
   }
 
   @Test func `the health of a pod's devices follows the plugin`() {

@@ -202,4 +202,15 @@ import Testing
     #expect(edits.mounts.map(\.hostPath) == ["first"] && edits.devices.map(\.hostPath) == ["first"])
     #expect(edits.cdiDevices == ["example.com/gpu=all"])
   }
+
+  @Test(arguments: [true, false])
+  func `devices that only CDI names need a runtime that has it`(hasDeviceFile: Bool) throws {
+    var response = PluginContainerResponse.with { $0.cdiDevices = [.with { $0.name = "example.com/gpu=0" }] }
+    if hasDeviceFile { response.devices = [.with { ($0.containerPath, $0.hostPath) = ("/dev/x", "/dev/x") }] }
+
+    let edits = ContainerEdits([response])
+
+    try edits.check(runtimeIgnoresCDI: false)
+    #expect(((try? edits.check(runtimeIgnoresCDI: true)) != nil) == hasDeviceFile)
+  }
 }

@@ -143,4 +143,12 @@ struct DeviceTests {
     #expect(try amounts(on: node) == [5, 5])
     #expect(try node.node().annotations["tern.dev/device-plugin-resources"] == nil)
   }
+
+  @Test func `a pod that asks for a device class waits, as one with a resource claim does`() throws {
+    let node = try RealNode()
+
+    try node.add(container: "resources: {limits: {deviceclass.resource.kubernetes.io/gpu: 1}}")
+
+    #expect(try node.pod().status.phase == .pending && node.reasons == ["FailedPrepareDynamicResources"])
+  }
 }

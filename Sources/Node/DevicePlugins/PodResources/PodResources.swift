@@ -16,6 +16,19 @@ package struct PodResources: Sendable {
 
   var list: ListedPods { .with { $0.pods = pods.map(listed) } }
 
+  /// The messages of v1alpha1 are those of v1 without the topology, and it shows no sidecars.
+  var alphaList: ListedPods {
+    var list = list
+    for (index, pod) in pods.enumerated() {
+      list.pods[index].containers = list.pods[index].containers.suffix(pod.spec.containers.count).map {
+        var container = $0
+        for index in container.devices.indices { container.devices[index].clearTopology() }
+        return container
+      }
+    }
+    return list
+  }
+
   var allocatable: ListedAllocatableResources {
     let all = devices.servedLists.sorted { $0.key < $1.key }.flatMap { resource, list in
       Self.listed(list.devices.filter(\.value.isHealthy).mapValues(\.numaNodes), of: resource)

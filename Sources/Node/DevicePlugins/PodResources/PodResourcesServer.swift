@@ -6,7 +6,7 @@ package import Metrics
 package import NIOCore
 internal import SwiftProtobuf
 
-/// The pod resources API v1 (KEP-606), from which monitoring agents and CNI plugins learn who has which device.
+/// The pod resources API (KEP-606), from which monitoring agents and CNI plugins learn who has which device.
 package actor PodResourcesServer {
   /// The raw value ends the names of its metrics.
   private enum Method: String, CaseIterable {
@@ -19,6 +19,7 @@ package actor PodResourcesServer {
   /// Upstream's limit, for all clients together.
   private var limit = TokenBucket(rate: 100, burst: 10)
   private var requests: [Method: Int] = [:]
+  private var alphaRequests = 0
   private var failedGets = 0
 
   package init(rootDirectory: String, read: @escaping @Sendable () async -> PodResources) {
@@ -35,6 +36,9 @@ package actor PodResourcesServer {
         try await self.begin(.allocatable).allocatable
       },
       service + "Get": UnaryServer.method { (request: ListedPodRequest) in try await self.get(request) },
+      "/v1alpha1.PodResourcesLister/List": UnaryServer.method { (_: PluginEmpty) in
+        try await self.begin(nil).alphaList
+      },
     ])
     do {
       try Directories.create(directory)
@@ -44,9 +48,10 @@ package actor PodResourcesServer {
     }
   }
 
-  private func begin(_ method: Method) async throws -> PodResources {
+  /// Nil stands for the only method of v1alpha1.
+  private func begin(_ method: Method?) async throws -> PodResources {
     guard limit.take(.now) else { throw GRPCStatus(.resourceExhausted, "rejected by rate limit") }
-    requests[method, default: 0] += 1
+    if let method { requests[method, default: 0] += 1 } else { alphaRequests += 1 }
     return await read()
   }
 
@@ -66,6 +71,9 @@ package actor PodResourcesServer {
       text.sample(name, "server_api_version=\"v1\"", Double(count))
     }
     write("requests_total", "Requests to the pod resources API.", requests.values.reduce(0, +))
+    text.sample(
+      "kubelet_pod_resources_endpoint_requests_total", "server_api_version=\"v1alpha1\"",
+      Double(alphaRequests))
     for method in Method.allCases {
       write("requests_\(method.rawValue)", "Requests to this method.", requests[method] ?? 0)
       write(
