@@ -61,6 +61,8 @@ package struct Kubelet: Sendable {
     case timer(KubeletTask)
     /// The machine is going down, and waits for `hasShutDown`. There is no way back but a new kubelet.
     case shutdown
+    /// The result of one of `KubeletEffects.unmounts`.
+    case unmounted(podUID: String)
   }
 
   /// A pod's worker, and its dealings with the API.
@@ -71,6 +73,10 @@ package struct Kubelet: Sendable {
       case reference
       case status(sentVersion: String)
       case deletion
+    }
+
+    enum Unmounting: Sendable {
+      case requested, done
     }
 
     var worker: PodWorker
@@ -84,6 +90,8 @@ package struct Kubelet: Sendable {
     /// The pods that have to make way before this one starts.
     var predecessors: [String] = []
     var hasRequestedDevices = false
+    /// Nil unless a shutdown has its volumes unmounted.
+    var unmounting: Unmounting?
     var isDeleted = false
     /// The API has ignored or refused the present status, so other requests no longer wait for that.
     var isStatusFutile = false
@@ -109,6 +117,8 @@ package struct Kubelet: Sendable {
   var eviction = EvictionProgress()
   var heldVolumes: Set<String> = []
   var shutdown: NodeShutdown?
+  /// The last stage of the shutdown that has, or had, a pod with mounted volumes.
+  var lastVolumeStage: Int?
   var entries: [String: Entry] = [:]
   /// Nil until the manifests have been read.
   var staticPods: [Pod]?
@@ -178,6 +188,7 @@ package struct Kubelet: Sendable {
       step(uid, at: time, &effects) { _, _ in }
     case .timer(.mirrorPod(let key)): mirrors[key]?.gate.wake(at: time.uptime, &effects)
     case .shutdown: beginShutdown(at: time, &effects)
+    case .unmounted(let uid): entries[uid]?.unmounting = .done
     }
     repeat {
       while exchange(&needsReview, with: false) { review(at: time, &effects) }

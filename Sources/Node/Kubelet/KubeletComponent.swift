@@ -11,6 +11,7 @@ package struct KubeletComponent: HostedComponent {
   package enum Effect: Sendable {
     case call(RuntimeCall)
     case reclaimImages
+    case unmount(podUID: String)
     case devices(DeviceManager.Effect)
   }
 
@@ -67,6 +68,7 @@ package struct KubeletComponent: HostedComponent {
     kubelet.handle(input, at: time, &decided)
     effects += decided.calls.map { .call($0) } + (decided.reclaimImages ? [.reclaimImages] : [])
     effects += decided.devices.map { .devices($0) }
+    effects += decided.unmounts.map { .unmount(podUID: $0) }
     for observation in decided.observations { series.record(observation) }
     for (task, uptime) in decided.timers { timers.insert(task, at: uptime) }
     var outputs: [ComponentOutput] = decided.events.map { .event($0) }

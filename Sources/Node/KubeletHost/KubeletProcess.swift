@@ -113,6 +113,9 @@ package struct KubeletProcess: Sendable {
     let devices = DevicePlugins(rootDirectory: root, on: deviceLoop, logger: logger) {
       deliver(.devices($0))
     }
+    for problem in PluginDirectories(root: root).label() {
+      logger.warning("plugins in unprivileged containers may not work: \(problem)")
+    }
     let podResources = PodResourcesServer(rootDirectory: root) {
       let (pods, devices) = await link.read { component, _ in component.kubelet }.podResources
       return PodResources(pods: pods, devices: devices)
@@ -169,6 +172,13 @@ package struct KubeletProcess: Sendable {
         case .call(let call): runtime.submit(call)
         case .reclaimImages: runtime.reclaimImages()
         case .devices(let effect): devices.submit(effect)
+        case .unmount(let uid):
+          tasks.addTask(executorPreference: globalConcurrentExecutor) {
+            while (try? await environment.unmountVolumes(podUID: uid)) == nil {
+              guard (try? await Task.sleep(for: .milliseconds(200))) != nil else { return }
+            }
+            deliver(.unmounted(podUID: uid))
+          }
         }
       }
     }

@@ -21,6 +21,7 @@ final class RealNode {
     var calls: [RuntimeCall] = []
     var events: [RecordedEvent] = []
     var reclaims = 0
+    var unmounts: [String] = []
     /// Those of the next kubelet that starts.
     var settings = Kubelet.Settings()
     var inbox: [Kubelet.Input] = []
@@ -54,6 +55,7 @@ final class RealNode {
         machine.calls += effects.calls
         machine.events += effects.events
         machine.reclaims += effects.reclaimImages ? 1 : 0
+        machine.unmounts += effects.unmounts
         timers += effects.timers
         ready += effects.readyTasks
         inputs += effects.devices.map { .devices(perform($0)) }

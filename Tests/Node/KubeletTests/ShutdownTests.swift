@@ -50,6 +50,66 @@ import Testing
     #expect(node.takeCalls().count { $0 == "tearDownVolumes" } == 3)
   }
 
+  private let volume = "kubernetes.io/csi/d^h"
+  private let exported = "volumes: [{name: v, nfs: {server: s, path: /}}]"
+
+  @Test func `a driver stops only when the volumes of other pods are unstaged and reported as free`() throws {
+    try node.add("driver", spec: "priorityClassName: system-node-critical")
+    try node.add(spec: exported)
+    try node.deliver(.heldVolumes([volume]))
+    try node.deliver(.shutdown)
+    try taint()
+    try node.advance(20)
+    #expect(stops == ["web 30"])
+
+    try node.deliver(.volumeHolds([volume: false]))
+
+    #expect(stops == ["web 30", "driver 15"] && node.machine.hasShutDown)
+    #expect(try node.node().status.volumesInUse == [])
+  }
+
+  @Test(arguments: [
+    ("", "volumes: [{name: r, hostPath: {path: /var/lib/kubelet/plugins_registry/}}]"),
+    ("priorityClassName: system-node-critical, ", "priorityClassName: system-node-critical"),
+  ])
+  func `a driver outlasts the pods of its own stage`(user: String, driver: String) throws {
+    try node.add("a-driver", spec: driver)
+    try node.add(spec: user + exported)
+    node.machine.hangs = ["tearDownVolumes"]
+    try node.deliver(.shutdown)
+    try taint()
+    #expect(stops.count == 1 && stops[0].hasPrefix("web"))
+
+    try node.deliver(.unmounted(podUID: node.pod().uid))
+
+    #expect(stops.dropFirst() == ["a-driver 15"])
+  }
+
+  @Test func `a pod that uses up its period leaves time for its volumes, but not for ever`() throws {
+    try node.add("driver", spec: "priorityClassName: system-node-critical")
+    try node.add(spec: exported)
+    node.machine.hangs = ["stopContainer"]
+    try node.deliver(.shutdown)
+    try taint()
+
+    try node.advance(39)
+    #expect(stops == ["web 30"])
+    try node.advance(1)
+
+    #expect(stops.last == "driver 15")
+  }
+
+  @Test func `the volumes of a pod that cannot be torn down are unmounted all the same`() throws {
+    try node.add(spec: exported)
+    try node.add("other")
+    node.machine.hangs = ["stopSandbox"]
+
+    try node.deliver(.shutdown)
+    try taint()
+
+    #expect(try node.machine.unmounts == [node.pod().uid] && !node.takeCalls().contains("tearDownVolumes"))
+  }
+
   @Test func `a pod that arrives during a shutdown is rejected`() throws {
     try node.deliver(.shutdown)
 
@@ -70,7 +130,7 @@ import Testing
     #expect(stops.last == "critical 15" && !node.machine.hasShutDown)
     try node.advance(1)
 
-    #expect(node.machine.hasShutDown && ShutdownStage.duration(of: ShutdownStage.defaults) == .seconds(52))
+    #expect(node.machine.hasShutDown && ShutdownStage.duration(of: ShutdownStage.defaults) == .seconds(87))
   }
 
   @Test func `a static pod stops without an API server, and runs again after the boot`() throws {

@@ -9,11 +9,15 @@ enum NodeShutdown: Equatable, Sendable {
   /// Until the Node is tainted, the scheduler would send the replacements of its pods back to it.
   case announcing(until: Duration)
   case stopping(stage: Int, until: Duration)
+  /// The volumes of the stage's pods are unmounted and unstaged, while their drivers still run.
+  case unmounting(stage: Int, until: Duration)
   /// The pods' last status is written, and their addresses and volumes are released.
   case cleaningUp(until: Duration)
   case finished
 
   static let announcementTimeout = Duration.seconds(2)
+  /// The least time for a stage's volumes, since its pods may use up its whole period.
+  static let unmountTimeout = Duration.seconds(10)
   static let cleanupTimeout = Duration.seconds(5)
   static let rejection = PodWorker.Failure(reason: "NodeShutdown", message: "The node is shutting down.")
   static let termination = PodWorker.Failure(
@@ -34,6 +38,11 @@ extension Kubelet {
   }
 
   mutating func advanceShutdown(at time: ComponentTime, _ effects: inout KubeletEffects) {
+    guard shutdown != nil, !hasShutDown else { return }
+    let stages = settings.shutdownStages
+    for entry in entries.values where entry.hasMountedVolumes {
+      lastVolumeStage = max(lastVolumeStage ?? 0, ShutdownStage.index(of: entry.worker.pod, in: stages))
+    }
     while true {
       var next = 0
       switch shutdown {
@@ -46,6 +55,15 @@ extension Kubelet {
         stop(
           running(upTo: stage).filter { entries[$0]?.worker.ending == nil }, by: deadline, at: time, &effects)
         guard running(upTo: stage).isEmpty || deadline <= time.uptime else { return }
+        let period = max(deadline - time.uptime, NodeShutdown.unmountTimeout)
+        enter({ .unmounting(stage: stage, until: $0) }, for: period, at: time, &effects)
+        continue
+      case .unmounting(let stage, let deadline):
+        unmountVolumes(upTo: stage, &effects)
+        if !areVolumesFree(of: stage) {
+          guard deadline <= time.uptime else { return }
+          effects.logs.append((.warning, "the shutdown goes on, although volumes are still in use"))
+        }
         next = stage + 1
       case .cleaningUp(let deadline):
         let isClean = entries.values.allSatisfy { $0.worker.startTime == nil || $0.worker.isTornDown }
@@ -53,11 +71,11 @@ extension Kubelet {
         effects.logs.append((.info, "the pods have stopped"))
         return shutdown = .finished
       }
-      guard next < settings.shutdownStages.count else {
+      guard next < stages.count || running(upTo: next) != running(upTo: next - 1) else {
         enter(NodeShutdown.cleaningUp, for: NodeShutdown.cleanupTimeout, at: time, &effects)
         continue
       }
-      let period = settings.shutdownStages[next].period
+      let period = stages[min(next, stages.count - 1)].period
       enter({ .stopping(stage: next, until: $0) }, for: period, at: time, &effects)
       stop(running(upTo: next), by: time.uptime + period, at: time, &effects)
     }
@@ -73,9 +91,44 @@ extension Kubelet {
 
   private func running(upTo stage: Int) -> [String] {
     entries.filter { _, entry in
-      entry.worker.startTime != nil && !entry.worker.hasEnded
-        && ShutdownStage.index(of: entry.worker.pod, in: settings.shutdownStages) <= stage
+      entry.worker.startTime != nil && !entry.worker.hasEnded && self.stage(of: entry) <= stage
     }.keys.sorted()
+  }
+
+  /// A pod that volumes may depend on outlasts the last pod with such volumes, whatever their priorities. For that
+  /// there is one more stage than the settings have.
+  private func stage(of entry: Entry) -> Int {
+    let pod = entry.worker.pod
+    let own = ShutdownStage.index(of: pod, in: settings.shutdownStages)
+    guard let lastVolumeStage, !pod.needsVolumeManager, pod.mayServeVolumes else { return own }
+    return max(own, lastVolumeStage + 1)
+  }
+
+  /// A pod is torn down only once the API shows its end, but its volumes must not stay mounted for lack of an API server.
+  private mutating func unmountVolumes(upTo stage: Int, _ effects: inout KubeletEffects) {
+    let uids = entries.filter { _, entry in
+      entry.hasMountedVolumes && entry.worker.hasEnded && entry.unmounting == nil
+        && self.stage(of: entry) <= stage
+    }.keys.sorted()
+    for uid in uids { entries[uid]?.unmounting = .requested }
+    effects.unmounts += uids
+  }
+
+  /// Another node gets a volume only when the Node no longer lists it as in use, and a static pod may be the API server.
+  private func areVolumesFree(of stage: Int) -> Bool {
+    var (own, others) = (Set<String>(), Set<String>())
+    for entry in entries.values {
+      let (names, itsStage) = (entry.references.attachable, self.stage(of: entry))
+      if itsStage == stage {
+        guard !entry.hasMountedVolumes else { return false }
+        own.formUnion(names)
+      } else if itsStage > stage, !entry.worker.isTornDown {
+        others.formUnion(names)
+      }
+    }
+    let busy = heldVolumes.union(registration.node?.status.volumesInUse ?? []).subtracting(others)
+    // The first stage also waits for the volumes of pods that have just been deleted.
+    return stage == 0 ? busy.isEmpty : busy.isDisjoint(with: own)
   }
 
   private mutating func stop(
@@ -87,5 +140,26 @@ extension Kubelet {
         entry.worker.fail(NodeShutdown.termination, within: period, &actions)
       }
     }
+  }
+}
+
+extension Kubelet.Entry {
+  fileprivate var hasMountedVolumes: Bool {
+    worker.startTime != nil && !worker.isTornDown && unmounting != .done && worker.pod.needsVolumeManager
+  }
+}
+
+extension Pod {
+  private static let nodeCriticalPriority = 2_000_001_000
+
+  fileprivate var needsVolumeManager: Bool {
+    spec.volumes.contains { $0.csi != nil || $0.nfs != nil || claimName(of: $0) != nil }
+  }
+
+  /// A CSI driver, whose mounts have to reach the node, or a part of the node such as its network or an API server.
+  fileprivate var mayServeVolumes: Bool {
+    StaticPod.isStatic(uid: uid) || spec.priority ?? 0 >= Self.nodeCriticalPriority
+      || spec.volumes.contains { $0.hostPath?.path.split(separator: "/").last == "plugins_registry" }
+      || spec.containers.contains { $0.volumeMounts.contains { $0.mountPropagation == "Bidirectional" } }
   }
 }

@@ -21,7 +21,10 @@ package struct ShutdownStage: Equatable, Sendable {
 
   /// The longest that a shutdown takes.
   package static func duration(of stages: [ShutdownStage]) -> Duration {
-    stages.map(\.period).reduce(NodeShutdown.announcementTimeout + NodeShutdown.cleanupTimeout, +)
+    let fixed = NodeShutdown.announcementTimeout + NodeShutdown.cleanupTimeout
+    // The drivers of the last stage's volumes get its period once more.
+    return stages.map { $0.period + NodeShutdown.unmountTimeout }.reduce(fixed, +)
+      + (stages.last?.period ?? .zero)
   }
 
   /// Unlike upstream, a static pod counts as critical whatever its priority, since it may be the API server.
