@@ -14,6 +14,8 @@ struct BackupCommand: AsyncParsableCommand {
       encryption keys, and the `arguments` of this machine's configuration, but not the files that those name, \
       nor the contents of volumes. It is written to FILE.part with mode 0600, verified, and then renamed, which \
       replaces an existing FILE. Keep it on another machine. `tern init --restore FILE` rebuilds the cluster.
+
+      Without a quorum, also on a stopped master, it reads the files of this master's member, and warns.
       """)
 
   @Argument(help: "The file to write.", completion: .file())
@@ -26,7 +28,7 @@ struct BackupCommand: AsyncParsableCommand {
 
   @Option(
     help: ArgumentHelp(
-      "Use this snapshot, such as a scheduled one, instead of the running store. That needs no quorum.",
+      "Use this snapshot, such as a scheduled one, instead of the store's present data.",
       valueName: "file"), completion: .file())
   var snapshot: String?
 

@@ -4,7 +4,10 @@ package import ArgumentParser
 package enum MachineCommands {
   /// In the order of `tern --help`.
   package static let all: [any ParsableCommand.Type] = [
-    InitCommand.self, JoinCommand.self, UpgradeCommand.self, BackupCommand.self, ResetCommand.self,
-    DoctorCommand.self, SettingsCommand.self, MoveCommand.self, AdoptCommand.self, MachineCommand.self,
+    InitCommand.self, JoinCommand.self, UpgradeCommand.self, BackupCommand.self, RecoverCommand.self,
+    ResetCommand.self, DoctorCommand.self, SettingsCommand.self, MoveCommand.self, AdoptCommand.self,
+    MachineCommand.self,
   ]
+
+  package static let member: any ParsableCommand.Type = MachineMemberCommand.self
 }

@@ -1,7 +1,6 @@
 import ArgumentParser
 import CommandSupport
 import Configuration
-import Glibc
 import Host
 import Logging
 import MachineReset
@@ -18,6 +17,9 @@ struct ResetCommand: AsyncParsableCommand {
 
       A master leaves the store first, and refuses if the others would lose their quorum. The reset of the last \
       master destroys the cluster. If it is interrupted, run it again.
+
+      A master that cannot ask the store, or that a recovery has left behind, first saves its data and keys in \
+      /var/lib/tern. A machine that lacks its configured address, such as a clone, changes nothing in the cluster.
       """)
 
   @Flag(help: "Do not ask. It is required without a terminal.")
@@ -29,7 +31,7 @@ struct ResetCommand: AsyncParsableCommand {
   @Flag(help: "Also delete the data of local-path volumes.")
   var deleteVolumes = false
 
-  @Flag(help: "Also delete the scheduled snapshots.")
+  @Flag(help: "Also delete the scheduled snapshots, and save no backup.")
   var deleteSnapshots = false
 
   @Flag(help: "Go on although the cluster or the container runtime does not respond.")
@@ -56,7 +58,7 @@ struct ResetCommand: AsyncParsableCommand {
       preview.warnings.forEach(StandardError.print)
     } else {
       StandardError.print(plan)
-      try Self.confirm()
+      try Confirmation.ask()
       // The question may have been open for long, and the answer is only for what was shown.
       let current = try await MachineReset(options: options, logger: logger).preview
       guard current.warnings == preview.warnings else {
@@ -66,15 +68,6 @@ struct ResetCommand: AsyncParsableCommand {
     }
     let report = try await reset.run()
     try output.print(report, text: Self.text(["The machine is reset."] + remains(report)))
-  }
-
-  private static func confirm() throws(CommandFailure) {
-    guard isatty(STDIN_FILENO) == 1 else {
-      throw CommandFailure(
-        "there is no terminal to ask on. Nothing was changed; pass --yes to go on.", status: .usage)
-    }
-    StandardError.print("Type yes to go on:")
-    guard readLine()?.lowercased() == "yes" else { throw CommandFailure("Nothing was changed.") }
   }
 
   private static func list(_ title: String, _ items: [String]) -> [String] {

@@ -2,14 +2,18 @@ import ArgumentParser
 import CommandSupport
 import Configuration
 import EtcdClient
-import StoreAdministration
+package import StoreAdministration
 
 struct MemberCommand: AsyncParsableCommand {
-  static let configuration = CommandConfiguration(
-    commandName: "member",
-    abstract: "List, add, remove, update or promote the members of a running cluster.",
-    discussion: "A change that would lose the quorum is refused. Change one member at a time.",
-    subcommands: [List.self, Add.self, Remove.self, Update.self, Promote.self])
+  static let configuration = makeConfiguration(remove: Remove.self)
+
+  static func makeConfiguration(remove: any ParsableCommand.Type) -> CommandConfiguration {
+    CommandConfiguration(
+      commandName: "member",
+      abstract: "List, add, remove, update or promote the members of a running cluster.",
+      discussion: "A change that would lose the quorum is refused. Change one member at a time.",
+      subcommands: [List.self, Add.self, remove, Update.self, Promote.self])
+  }
 
   struct List: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
@@ -56,14 +60,9 @@ struct MemberCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "remove", abstract: "Remove a member for good.")
 
-    @Argument(help: "The member's name or hexadecimal ID.")
-    var member: String
+    @OptionGroup var arguments: MemberRemovalArguments
 
-    @OptionGroup var options: MemberOptions
-
-    func run() async throws {
-      try await options.run { try await $0.remove(member) }
-    }
+    func run() async throws { try await arguments.run() }
   }
 
   struct Update: AsyncParsableCommand {
@@ -93,6 +92,23 @@ struct MemberCommand: AsyncParsableCommand {
     func run() async throws {
       try await options.run { try await $0.promote(member) }
     }
+  }
+}
+
+package struct MemberRemovalArguments: ParsableArguments {
+  @Argument(help: "The member's name or hexadecimal ID.")
+  var member: String
+
+  @OptionGroup var options: MemberOptions
+
+  package init() {}
+
+  package var meansThisMachine: Bool { options.endpoints == nil && options.cluster.meansThisMachine }
+
+  package func run() async throws { try await options.run { try await $0.remove(member) } }
+
+  package func run(_ remove: (MemberAdministration, String) async throws -> MemberReport) async throws {
+    try await options.run { try await remove($0, member) }
   }
 }
 

@@ -12,6 +12,11 @@ package enum StoreCommand {
   package static let checkData: any ParsableCommand.Type = CheckDataCommand.self
   package static let snapshot: any ParsableCommand.Type = SnapshotCommand.self
 
+  /// That of `tern member`, for an executable that has its own `remove`.
+  package static func memberConfiguration(remove: any ParsableCommand.Type) -> CommandConfiguration {
+    MemberCommand.makeConfiguration(remove: remove)
+  }
+
   /// Runs `tern etcd` if the command line asks for it, and returns whether it did.
   package static func runEtcd(commit: String) async throws -> Bool {
     guard let arguments = EtcdCommand.arguments(in: CommandLine.arguments) else { return false }

@@ -32,7 +32,7 @@ struct Tern: RootCommand {
       CommandGroup(
         name: "Store",
         subcommands: [
-          StoreCommand.master, StoreCommand.etcd, StoreCommand.member, StoreCommand.snapshot,
+          StoreCommand.master, StoreCommand.etcd, MachineCommands.member, StoreCommand.snapshot,
           StoreSimulateCommand.check,
         ]),
       CommandGroup(

@@ -2,11 +2,25 @@ internal import Host
 internal import KubeClient
 internal import KubeObject
 internal import MachineService
+internal import MachineStanding
 package import MachineState
 
 /// All checks of a machine that has joined. They change nothing, and end within seconds even if the cluster is down.
 package enum Examination {
   package static func run(_ machine: Machine) async -> [Finding] {
+    let settings = machine.isMaster ? try? ClusterSettings.load(machine.layout) : nil
+    do {
+      guard try RecoveryRecord.unfinished(machine.layout, settings: settings) == nil else {
+        return [RecoveryFacts.interruption]
+      }
+    } catch {
+      return [Finding(.error, "membership", "the record of a recovery cannot be read", remedy: "\(error)")]
+    }
+    if let finding = RecoveryFacts.finding(on: await Exclusion.standing(of: machine)) { return [finding] }
+    return await examineMember(machine)
+  }
+
+  private static func examineMember(_ machine: Machine) async -> [Finding] {
     let configuration = machine.configuration
     var findings: [Finding] = []
     var copy: ClusterSettings?

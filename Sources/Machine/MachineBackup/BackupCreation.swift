@@ -3,6 +3,7 @@ internal import Glibc
 internal import Host
 internal import KubeClient
 internal import KubeObject
+internal import MachineStanding
 package import MachineState
 internal import Reporting
 internal import SnapshotFile
@@ -15,10 +16,14 @@ package struct BackupCreation: Sendable {
     var time: String
     var sizeBytes: Int
     var encrypted: Bool
-    var revision: Int64
+    package var revision: Int64
     var keys: Int64
     /// Files that the machine's arguments name.
     var notIncluded: [String]
+    /// `store`, `snapshot`, or `disk` for the files of this master's member.
+    var source = "store"
+    /// Why the member's log could not be read, so that the backup has only its last checkpoint.
+    package var logProblem: String?
 
     package var text: String {
       "saved \(file): \(Text.bytes(Int64(sizeBytes))), \(encrypted ? "encrypted" : "not encrypted"), "
@@ -37,16 +42,48 @@ package struct BackupCreation: Sendable {
   }
 
   /// A file at `path` is replaced only by a complete and verified backup. With `snapshot`, that file takes the
-  /// place of the running store.
+  /// place of the running store. Without a quorum, the files of this master's member do.
   package func run(to path: String, snapshot: String? = nil) async throws -> Report {
     let file = try PartialFile(path: path)
     defer { file.close() }
     let settings = try user.accessingFiles { try ClusterSettings.load(machine.layout) }
     if let snapshot {
       let status = try await BlockingThread.run { try SnapshotStatus.verify(snapshot) }
-      return try await write(file, to: path, settings: settings, snapshot: status)
+      var report = try await write(file, to: path, settings: settings, snapshot: status)
+      report.source = "snapshot"
+      return report
     }
-    // The snapshot is not encrypted, so it stays off the backup's disk, in a directory that only root can read.
+    return try await withTemporarySnapshot { temporary in
+      // The other masters would serve the cluster that goes on without this one.
+      if Exclusion.read(machine.layout) == nil, let status = await fetch(to: temporary, settings) {
+        let report = try await write(file, to: path, settings: settings, snapshot: status)
+        await record(report)
+        return report
+      }
+      StandardError.print(
+        "warning: the store cannot be asked, so the backup is made from this master's files. It lacks any writes "
+          + "that have not reached this master.")
+      let advice =
+        "Make the backup on another master, or pass --snapshot with a file from \(machine.layout.snapshotDirectory)."
+      let report: Report?
+      do { report = try await export(through: temporary, file, to: path, settings) } catch {
+        throw CommandFailure("\(error)\n\(advice)")
+      }
+      guard let report else { throw CommandFailure("this master has no data of the cluster. \(advice)") }
+      return report
+    }
+  }
+
+  /// Uses only the files of this master's member. Returns nil, and writes nothing, if that has no data.
+  package func runFromDisk(to path: String) async throws -> Report? {
+    let file = try PartialFile(path: path)
+    defer { file.close() }
+    let settings = try user.accessingFiles { try ClusterSettings.load(machine.layout) }
+    return try await withTemporarySnapshot { try await export(through: $0, file, to: path, settings) }
+  }
+
+  /// The snapshot is not encrypted, so it stays off the backup's disk, in a directory that only root can read.
+  private func withTemporarySnapshot<Value>(_ body: (String) async throws -> Value) async throws -> Value {
     let directory = machine.layout.nodeDirectory + "/backup"
     if let process = DirectoryLock.holder(of: directory) {
       throw CommandFailure(
@@ -55,17 +92,33 @@ package struct BackupCreation: Sendable {
     let lock = try DirectoryLock(directory)
     let temporary = directory + "/snapshot.db"
     defer { withExtendedLifetime(lock) { _ = unlink(temporary) } }
-    let store = try machine.store(on: settings.masters(preferring: machine.configuration.name))
-    let status: SnapshotStatus
+    return try await body(temporary)
+  }
+
+  private func fetch(to temporary: String, _ settings: ClusterSettings) async -> SnapshotStatus? {
     do {
-      status = try await SnapshotSave.run(to: temporary, from: store)
+      let store = try machine.store(on: settings.masters(preferring: machine.configuration.name))
+      return try await SnapshotSave.run(to: temporary, from: store)
     } catch {
-      throw CommandFailure(
-        "\(error)\nTo make a backup without the running store, pass --snapshot with a file from "
-          + "\(machine.layout.snapshotDirectory).")
+      StandardError.print("\(error)")
+      return nil
     }
-    let report = try await write(file, to: path, settings: settings, snapshot: status)
-    await record(report)
+  }
+
+  private func export(
+    through temporary: String, _ file: PartialFile, to path: String, _ settings: ClusterSettings
+  ) async throws -> Report? {
+    let export = MemberExport(
+      directory: machine.layout.dataDirectory(ofMember: machine.configuration.name),
+      scratch: temporary + ".member")
+    guard let saved = try await BlockingThread.run({ try export.save(to: temporary) }), saved.status.keys > 0
+    else { return nil }
+    if let problem = saved.logProblem {
+      StandardError.print(
+        "warning: the member's log cannot be read, so its last writes are missing: \(problem)")
+    }
+    var report = try await write(file, to: path, settings: settings, snapshot: saved.status)
+    (report.source, report.logProblem) = ("disk", saved.logProblem)
     return report
   }
 

@@ -1,5 +1,6 @@
 internal import Backup
 internal import Configuration
+internal import FoundationEssentials
 package import Host
 internal import KubeClient
 package import KubeObject
@@ -49,18 +50,28 @@ package struct ClusterBackup: Sendable {
   /// Writes the data directory of the machine's member, which must be empty or hold an interrupted restore. The
   /// store gets the master's copy of the settings, or else the service would configure the lost masters again.
   package func restoreStore(for machine: Machine, as user: ServiceUser) async throws {
+    try await restoreStore(for: machine, as: user, replacing: false)
+  }
+
+  /// As `restoreStore`, in place of the data that the stopped member has. A file that lies beside that data does not
+  /// count as the cluster's last backup.
+  package func replaceStore(for machine: Machine, as user: ServiceUser) async throws {
+    try await restoreStore(for: machine, as: user, replacing: true)
+  }
+
+  private func restoreStore(for machine: Machine, as user: ServiceUser, replacing: Bool) async throws {
     try await BlockingThread.run {
       do {
         // Only root may be able to open the backup.
         let reader = try BackupReader(path: file, passphrase: passphrase)
-        try user.accessingFiles { try restoreStore(for: machine, from: reader) }
+        try user.accessingFiles { try restoreStore(for: machine, from: reader, replacing: replacing) }
       } catch {
         throw Self.failure(error, in: file)
       }
     }
   }
 
-  private func restoreStore(for machine: Machine, from reader: BackupReader) throws {
+  private func restoreStore(for machine: Machine, from reader: BackupReader, replacing: Bool) throws {
     let (layout, name) = (machine.layout, machine.configuration.name)
     // It is never committed, so it is removed at the end. No machine's name has an underscore.
     let snapshot = try PartialFile(path: layout.stateDirectory + "/restored_snapshot")
@@ -76,11 +87,30 @@ package struct ClusterBackup: Sendable {
       from: try SnapshotStatus.verify(snapshot.partialPath).revision, now: now)
     restore.token = now.microText
     restore.removedPrefixes = Self.droppedPrefixes
-    restore.addedKeys = [
-      (SettingsStore.key, try ClusterSettings.load(layout).encoded()),
-      (LastBackup.key, LastBackup(time: time, master: name, file: Directories.absolute(file)).encoded),
-    ]
+    var settings = try ClusterSettings.load(layout)
+    // The time orders the restores of old backups, which know nothing of each other.
+    settings.recovery = max(settings.recovery + 1, Int(now.seconds))
+    restore.addedKeys = [(SettingsStore.key, settings.encoded())]
+    if replacing {
+      try Self.vacate(layout.dataDirectory(ofMember: name))
+    } else {
+      let last = LastBackup(time: time, master: name, file: Directories.absolute(file))
+      restore.addedKeys.append((LastBackup.key, last.encoded))
+    }
     _ = try restore.run()
+  }
+
+  /// Leaves the directory as an interrupted restore does. The restore empties `keyspace` and `log`, which may be
+  /// mount points. Quarantined data stays.
+  private static func vacate(_ directory: String) throws {
+    try DurableFile.createDirectory(directory)
+    try DurableFile.write([], to: directory + "/restoring")
+    try DurableFile.syncDirectory(of: directory + "/restoring")
+    let kept = ["restoring", "keyspace", "log", "lost+found", "tern.pid"]
+    for name in try Directories.names(in: directory) where !kept.contains(name) && !name.hasPrefix("damaged-")
+    {
+      try FileManager.default.removeItem(atPath: directory + "/" + name)
+    }
   }
 
   /// Clients must not meet a revision below one that they have seen. So a restored store starts at the number of

@@ -5,6 +5,7 @@ internal import KubeClient
 internal import KubeObject
 internal import KubeProxy
 package import Logging
+internal import MachineBackup
 internal import MachineCertificates
 internal import MachineSetup
 package import MachineState
@@ -77,6 +78,11 @@ package struct MachineReset: Sendable {
       try await MasterMembership.remove(name, from: machine)
     case .stop(let units):
       try await stop(units)
+    case .saveData(let file, let isRequired):
+      if try await saveData(to: file, isRequired: isRequired) {
+        remains.append(
+          "\(file), a backup with the cluster's keys, not encrypted. Delete it unless you need it.")
+      }
     case .retireNode(let name):
       if !(await retireNode(name)) { remains.append(ResetPlan.remainingNode(name)) }
     case .removePods:
@@ -109,6 +115,18 @@ package struct MachineReset: Sendable {
     case .clear(let directory, let kept):
       try await BlockingThread.run { try FileTree.removeEntries(of: directory) { !kept.contains($0) } }
       if directory != layout.stateDirectory { rmdir(directory) }
+    }
+  }
+
+  /// Returns whether it has written the file.
+  private func saveData(to file: String, isRequired: Bool) async throws -> Bool {
+    guard let machine = observer.machine else { preconditionFailure("a master has a configuration") }
+    do {
+      return try await BackupCreation(on: machine, as: .find(), passphrase: nil).runFromDisk(to: file) != nil
+    } catch {
+      guard !isRequired else { throw CommandFailure("\(error)\nWith --force, the reset goes on without it.") }
+      StandardError.print("warning: cannot save the member's data: \(error)")
+      return false
     }
   }
 

@@ -2,6 +2,7 @@ internal import Glibc
 internal import Host
 internal import Logging
 internal import MachineCertificates
+internal import MachineStanding
 package import MachineState
 internal import MachineUpgrade
 internal import Primitives
@@ -22,6 +23,7 @@ package enum MachineProcess {
     OwnerFiles.forgetRejections(of: Role.allCases, layout: machine.layout)
     DerivedFiles(machine: machine, user: user).restoreCopies()
     let plan = MachinePlan(machine, settings: try user.map { try prepareMaster(machine, as: $0) })
+    try await Exclusion.checkStart(of: machine)
     let inbox = MachineSupervisor.Inbox()
     let upkeep = Task { await keepCurrent(machine, plan, user, inbox, version: version) }
     defer { upkeep.cancel() }
@@ -41,6 +43,8 @@ package enum MachineProcess {
       group.addTask { await ClusterInfoWatch(machine: machine, inbox: inbox).run() }
       group.addTask { await UpgradeAgent.run(machine, version: version) { inbox.send(.replace) } }
       group.addTask { await DerivedFiles(machine: machine, user: user).keep(inbox) }
+      // The new start stops at the check.
+      group.addTask { if await Exclusion.wait(on: machine) { inbox.send(.replace) } }
       guard let user else { return }
       group.addTask { await CertificateRenewal.run(machine) }
       await MasterUpkeep(machine: machine, user: user, inbox: inbox).run(from: plan)

@@ -52,6 +52,8 @@ package struct ClusterSettings: Sendable, Equatable {
   package var apiNames: [String] = []
   package var flags = SharedFlags()
   package var rollout: FlagRollout?
+  /// Grows with each recovery or restore, by which the masters of before learn of it. It is 0 before the first.
+  package var recovery = 0
   /// The fields of a later release, which an update by this one must keep.
   private var unknownFields: JSONValue = [:]
 
@@ -141,6 +143,7 @@ package struct ClusterSettings: Sendable, Equatable {
     settings.apiNames = try root["apiNames"].strings()
     settings.flags = try SharedFlags(root["flags"])
     settings.rollout = try FlagRollout(root["rollout"])
+    settings.recovery = try root["recovery"].integer(in: 0...(1 << 52)) ?? 0
     let known = settings.fields
     for (key, field) in try root.members() where !known.contains(where: { $0.key == key }) {
       settings.unknownFields[key] = field.value
@@ -167,6 +170,7 @@ package struct ClusterSettings: Sendable, Equatable {
       ("secondaryServiceNetwork", secondaryServiceNetwork.map { .string($0.text) }),
       ("networkMode", chosenNetworkMode.map { .string($0.rawValue) }),
       ("loadBalancerPool", loadBalancerPool.map(JSONValue.string)),
+      ("recovery", recovery == 0 ? nil : .integer(Int64(recovery))),
       ("podsOnMasters", .string(podsOnMasters.rawValue)),
       ("certificateLifetime", .string("\(certificateLifetime.components.seconds)s")),
       ("changingAddresses", Self.list(changingAddresses.map(\.text))), ("apiNames", Self.list(apiNames)),

@@ -27,14 +27,13 @@ package struct MemberExport: Sendable {
     self.scratch = scratch
   }
 
-  /// Returns why the log could not be read, if so. The snapshot then has only the checkpoint.
-  package func save(to path: String) throws -> (status: SnapshotStatus, logProblem: String?) {
+  /// Returns nil if the member has no data. `logProblem` says why its log could not be read, if so. The snapshot then
+  /// has only the checkpoint.
+  package func save(to path: String) throws -> (status: SnapshotStatus, logProblem: String?)? {
     guard access(directory + "/restoring", F_OK) != 0 else {
       throw CommandFailure("\(directory) contains an incomplete restore")
     }
-    guard access(directory + "/keyspace/data.mdb", F_OK) == 0 else {
-      throw CommandFailure("\(directory) contains no data")
-    }
+    guard access(directory + "/keyspace/data.mdb", F_OK) == 0 || errno != ENOENT else { return nil }
     defer { try? FileManager.default.removeItem(atPath: scratch) }
     var remaining = DirectoryLock.holder(of: directory) == nil ? 1 : Self.attempts
     while true {
@@ -43,7 +42,7 @@ package struct MemberExport: Sendable {
         let store = try copyKeyspace()
         let logProblem = try replayLog(into: store)
         if logProblem != nil, remaining > 0 { continue }
-        guard store.position.appliedIndex > 0 else { throw CommandFailure("\(directory) contains no data") }
+        guard store.position.appliedIndex > 0 else { return nil }
         return (try Self.write(store, to: path), logProblem)
       } catch  where remaining > 0 {
         continue

@@ -93,6 +93,14 @@ private func days(_ count: Int64) -> Timestamp { now.adding(seconds: count * 864
     #expect(facts.findings.faults == severities.map { $0 + " versions" })
   }
 
+  @Test func `a machine cannot hide behind the label of simulated nodes`() {
+    let metadata: JSONValue = [
+      "labels": ["tern.dev/simulated": "true"], "annotations": ["tern.dev/running-version": "1"],
+    ]
+
+    #expect(NodeFacts.Node(["metadata": metadata])?.running == "1")
+  }
+
   @Test func `a simulated node is no machine`() {
     #expect(NodeFacts.Node(["metadata": ["labels": ["tern.dev/simulated": "true"]]]) == nil)
   }

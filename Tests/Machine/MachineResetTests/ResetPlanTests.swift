@@ -73,6 +73,31 @@ import Testing
     #expect(!cleared.contains("/var/lib/tern/volumes"))
   }
 
+  @Test(arguments: [true, false])
+  mutating func `a machine that may be a clone leaves the cluster alone`(isMaster: Bool) {
+    facts.membership = .displaced(name: "a", isMaster: isMaster)
+
+    #expect(plan.refusals == [] && plan.remains.contains { $0.contains("clone") })
+    #expect(!plan.steps.contains(.leaveMasters(name: "a")) && !plan.steps.contains(.retireNode(name: "a")))
+  }
+
+  @Test mutating func `what may be the last copy is saved before anything is deleted, and stays`() {
+    (facts.membership, facts.backupFile) = (.superseded, "/var/lib/tern/x.backup")
+
+    #expect(plan.steps[1] == .saveData(file: "/var/lib/tern/x.backup", isRequired: true))
+    let kept = ["volumes", "snapshots", "x.backup", "lost+found"]
+    #expect(plan.steps.contains(.clear(directory: "/var/lib/tern", keeping: kept)))
+
+    options.deletesSnapshots = true
+    #expect(plan.steps[1] == .removeFile("/var/lib/tern/cluster.json"))
+  }
+
+  @Test mutating func `data without its settings is not deleted in silence`() {
+    (facts.membership, facts.hasStrandedData) = (.outside, true)
+
+    #expect(plan.warnings.first?.contains("last copy") == true)
+  }
+
   @Test mutating func `volumes and snapshots each go only with their flag`() {
     options.deletesVolumes = true
     #expect(cleared.contains("/var/lib/tern/volumes") && !cleared.contains("/var/lib/tern/snapshots"))

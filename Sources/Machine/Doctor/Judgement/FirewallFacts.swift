@@ -48,7 +48,8 @@ struct FirewallFacts: Sendable {
     if cluster.podNetwork == nil { remedy += " If the cluster has another pod network, write that instead." }
     return Finding(
       .warning, "firewall", "\(firewall.rawValue) is on, and may close ports that the cluster needs",
-      remedy: ([remedy] + firewall.commands(for: missing)).joined(separator: "\n"))
+      remedy: ([remedy] + firewall.commands(for: missing)).joined(separator: "\n"),
+      command: firewall.commands(for: missing).joined(separator: " && "))
   }
 
   private func foreignChain(_ chain: DroppingChain) -> Finding? {

@@ -1,5 +1,6 @@
 internal import Host
 internal import KubeObject
+internal import MachineState
 internal import MachineUpgrade
 
 /// The cluster's machines, as the API has them.
@@ -20,6 +21,7 @@ struct NodeFacts: Sendable {
   var ownName: String
   /// Without simulated ones.
   var nodes: [Node] = []
+  var simulatedCount = 0
   /// Why they could not be listed.
   var failure: String?
 
@@ -53,9 +55,12 @@ struct NodeFacts: Sendable {
       findings.append(
         Finding(
           .warning, "nodes", "not ready: \(Self.names(of: others))",
-          remedy: "Run `tern doctor` there. Remove a machine that is gone with `kubectl delete node`."))
+          remedy:
+            "Run `tern doctor` there. If the machine is gone, remove it with `kubectl delete node`, or a master "
+            + "with `tern member remove`."))
     }
-    return findings.orPassed("nodes", "\(nodes.count) of \(nodes.count) are ready")
+    let simulated = simulatedCount == 0 ? "" : ", apart from \(simulatedCount) labeled as simulated"
+    return findings.orPassed("nodes", "\(nodes.count) of \(nodes.count) are ready" + simulated)
   }
 
   private var versions: [Finding] {
@@ -88,7 +93,7 @@ struct NodeFacts: Sendable {
 extension NodeFacts.Node {
   /// Nil for a simulated node, whose address belongs to no machine.
   init?(_ node: JSONValue) {
-    guard node["metadata"]?["labels"]?["tern.dev/simulated"]?.string != "true" else { return nil }
+    guard !node.isSimulatedNode else { return nil }
     let report = UpgradeAnnotations(node: node)
     self.init(name: node.string(at: "metadata", "name"), running: report.running, installed: report.installed)
     let entries = node.array(at: "status", "addresses").filter { $0.string(at: "type") == "InternalIP" }

@@ -97,7 +97,8 @@ struct PeerFacts: Sendable {
         isFatal ? .error : .warning, "clock",
         "this machine's clock is \(skew.rounded) \(lead > .zero ? "ahead of" : "behind") that of \(peer.title)"
           + (isFatal ? ", so new certificates and tokens are refused" : ""),
-        remedy: "Synchronize the clocks of all machines:\ntimedatectl set-ntp true")
+        remedy: "Synchronize the clocks of all machines:\ntimedatectl set-ntp true",
+        command: "timedatectl set-ntp true")
     }.orPassed("clock", "it agrees with those of the other machines")
   }
 

@@ -25,7 +25,8 @@ struct ServiceFacts: Sendable {
     guard isActive else {
       return Finding(
         .error, "service", "tern.service is not running",
-        remedy: "Start it. If it stops again, `journalctl -u tern` says why.\nsystemctl enable --now tern")
+        remedy: "Start it. If it stops again, `journalctl -u tern` says why.\nsystemctl enable --now tern",
+        command: "systemctl enable --now tern")
     }
     guard stoppedRoles.isEmpty else {
       return Finding(
@@ -44,7 +45,8 @@ struct ServiceFacts: Sendable {
     let findings = certificates.compactMap { certificate -> Finding? in
       guard let expires = certificate.expires else {
         return Finding(
-          .error, check, "\(certificate.file): \(certificate.problem ?? "unreadable")", remedy: renewal)
+          .error, check, "\(certificate.file): \(certificate.problem ?? "unreadable")", remedy: renewal,
+          command: "systemctl restart tern")
       }
       let left = Duration.seconds(expires.seconds - now.seconds).rounded
       guard now < expires else {

@@ -19,6 +19,7 @@ struct StoreFacts: Sendable {
     var directory: String
     var interval: Duration
     var newest: Timestamp?
+    var newestFile: String?
   }
 
   var now: Timestamp
@@ -29,28 +30,34 @@ struct StoreFacts: Sendable {
   var snapshots: Snapshots?
   /// Nil unless a rotation of the CAs is under way.
   var rotationCommand: String?
+  var recovery: RecoveryFacts?
 
   private static let oldBackup: Int64 = 7 * 86400
 
-  var findings: [Finding] { quorum + alarms + rotation + backupAge + snapshotAge }
+  var findings: [Finding] {
+    quorum + (recovery?.leftovers ?? []) + alarms + rotation + backupAge + snapshotAge
+  }
 
   private var rotation: [Finding] {
     guard let rotationCommand else { return [] }
     let remedy = "Unless its command is running, complete it:\n" + rotationCommand
-    return [Finding(.warning, "certificates", "a rotation of the CAs is not finished", remedy: remedy)]
+    return [
+      Finding(
+        .warning, "certificates", "a rotation of the CAs is not finished", remedy: remedy,
+        command: rotationCommand)
+    ]
   }
 
   private var quorum: [Finding] {
     let check = "quorum"
     let silent = members.filter { !$0.responds }.map(\.name)
     guard hasQuorum else {
+      let cure = recovery?.cureWithoutQuorum
       return [
         Finding(
           .error, check,
           "the store has no quorum" + (silent.isEmpty ? "" : ", and no response from \(silent.listed)"),
-          remedy:
-            "Start the masters that are down, and run `tern doctor` on each. If most are lost for good, "
-            + "restore a backup with `tern init --restore`.")
+          remedy: cure?.remedy ?? "Run `tern doctor` on each master.", command: cure?.command)
       ]
     }
     let voters = members.filter { !$0.isLearner }
@@ -61,7 +68,9 @@ struct StoreFacts: Sendable {
         Finding(
           .error, check,
           "no response from \(silent.listed), so the store now tolerates \(Self.failures(spare))",
-          remedy: "Start that master, or replace it with `tern join --master`."))
+          remedy:
+            "Start that master. If it is gone for good, replace it with `tern join --master`, or remove it:\n"
+            + "tern member remove NAME", command: recovery?.removal(of: silent)))
     }
     for member in members where member.isLearner {
       findings.append(

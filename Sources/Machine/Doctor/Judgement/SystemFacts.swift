@@ -70,7 +70,7 @@ struct SystemFacts: Sendable {
     return [
       Finding(
         .warning, "swap", "swap is on, and a server that is swapped out misses its heartbeats",
-        remedy: "Run `swapoff -a`, and remove the swap from /etc/fstab.")
+        remedy: "Run `swapoff -a`, and remove the swap from /etc/fstab.", command: "swapoff -a")
     ]
   }
 

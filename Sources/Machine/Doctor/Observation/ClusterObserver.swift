@@ -9,6 +9,7 @@ internal import KubeObject
 internal import MachineBackup
 internal import MachineCertificates
 internal import MachineService
+internal import MachineStanding
 internal import MachineState
 internal import NIOCore
 internal import NodeSupervisor
@@ -43,6 +44,7 @@ struct ClusterObserver {
     do {
       let list = try await get("/api/v1/nodes")
       facts.nodes = list.array(at: "items").compactMap(NodeFacts.Node.init)
+      facts.simulatedCount = list.array(at: "items").count - facts.nodes.count
     } catch {
       facts.failure = error.explanation.escapingControlCharacters
     }
@@ -72,6 +74,7 @@ struct ClusterObserver {
 
   /// Throws if the master's client certificate cannot be read.
   func store(_ settings: ClusterSettings) async throws -> StoreFacts {
+    async let masters = MasterSurvey.take(machine, settings: settings)
     let survey = await ClusterSurvey.take(try machine.store(on: settings.masters), timeout: .seconds(3))
     let members = survey.members.enumerated().map { index, member in
       let response = try? member.response.get()
@@ -87,6 +90,7 @@ struct ClusterObserver {
     }
     var facts = StoreFacts(now: .now(), hasQuorum: StatusReport(survey).hasQuorum, members: members)
     facts.snapshots = snapshots()
+    facts.recovery = RecoveryFacts(survey: try await masters, snapshot: facts.snapshots?.newestFile)
     guard facts.hasQuorum else { return facts }
     let backup = try? await withTimeout(Self.timeout, throwing: CancellationError()) {
       try await machine.withStore { try await LastBackup.read(from: $0) }.map { .made($0.time) }
@@ -105,13 +109,17 @@ struct ClusterObserver {
     // The member runs in the state directory.
     let directory =
       (schedule.directory.hasPrefix("/") ? "" : machine.layout.stateDirectory + "/") + schedule.directory
-    let times = SystemObserver.entries(of: directory).compactMap { name -> Timestamp? in
+    let files = SystemObserver.entries(of: directory).compactMap { name -> (time: Timestamp, path: String)? in
       var status = stat()
+      // A store at its first revision is empty.
       guard name.hasPrefix(machine.configuration.name + "-"), name.hasSuffix(".db"),
+        !name.hasSuffix("-r1.db"),
         stat("\(directory)/\(name)", &status) == 0
       else { return nil }
-      return Timestamp(seconds: Int64(status.st_mtim.tv_sec))
+      return (Timestamp(seconds: Int64(status.st_mtim.tv_sec)), "\(directory)/\(name)")
     }
-    return StoreFacts.Snapshots(directory: directory, interval: schedule.interval, newest: times.max())
+    let newest = files.max { $0 < $1 }
+    return StoreFacts.Snapshots(
+      directory: directory, interval: schedule.interval, newest: newest?.time, newestFile: newest?.path)
   }
 }

@@ -108,15 +108,13 @@ struct CARotation {
   private func lateNodes(_ bundle: PublishedBundle) async throws -> [String] {
     try await update(ClusterInfo.namespace, ClusterInfo.name) { try bundle.updating($0, isRotating: true) }
     return try await machine.withAPI { client in
-      // Simulated nodes are no machines.
-      let nodes = try await client.raw(
-        "GET", RequestText.path(.nodes, namespace: ""),
-        query: ListOptions(labelSelector: "tern.dev/simulated!=true").query)
+      let nodes = try await client.raw("GET", RequestText.path(.nodes, namespace: ""))
       let rootCAs = try await client.raw(
         "GET", RequestText.path(.configMaps, namespace: ""),
         query: ListOptions(fieldSelector: "metadata.name=kube-root-ca.crt").query)
       return try bundle.laggards(
-        nodes: nodes.json().array(at: "items"), rootCAs: rootCAs.json().array(at: "items"))
+        nodes: nodes.json().array(at: "items").filter { !$0.isSimulatedNode },
+        rootCAs: rootCAs.json().array(at: "items"))
     }
   }
 

@@ -31,7 +31,8 @@ struct ClusterFounding {
     guard !hasData, exists(marker) || (isAllowed && !hasKeys) else {
       throw CommandFailure(
         "\(missing) is missing, and a new one would not fit the cluster that this machine belongs to. Copy it "
-          + "from another master, or run `tern reset` and set the machine up again.", status: .configuration)
+          + "from another master. If there is none, see \"After a failure\" in docs/operate/backup.md: `tern reset` would "
+          + "delete this master's data.", status: .configuration)
     }
     try SmallFile.replace(marker, with: [])
   }

@@ -11,7 +11,11 @@ struct ResetFacts: Sendable {
     /// `refusal` says why the others cannot do without it.
     case master(name: String, refusal: String?)
     /// `mayHaveBackup` is false only if the store has said that there is none.
-    case lastMaster(cluster: String, mayHaveBackup: Bool)
+    case lastMaster(cluster: String, mayHaveBackup: Bool, isServing: Bool = true)
+    /// It lacks its address, so it may be a clone, whose original is the member or the Node of this name.
+    case displaced(name: String, isMaster: Bool)
+    /// A recovery has left it behind.
+    case superseded
     case masterWithoutQuorum(name: String, problem: String)
     /// It has a member's data, but no configuration that says how to reach the others.
     case unmanagedMaster(member: String)
@@ -26,6 +30,10 @@ struct ResetFacts: Sendable {
 
   var paths: ResetPaths
   var membership = Membership.outside
+  /// Where to save the member's data, if no quorum is known to have it too.
+  var backupFile: String?
+  /// Whether a member's data is here without the files with which to ask about it or to save it.
+  var hasStrandedData = false
   var runtime = Runtime.notInstalled
   /// Tern's units that are active or enabled.
   var units: [String] = []

@@ -20,6 +20,8 @@ struct ResetPlan: Equatable, Sendable {
     case leaveMasters(name: String)
     /// Also the processes that run without a unit, and the DNS server, which outlives its node.
     case stop(units: [String])
+    /// Makes a backup from the member's files. Only if `isRequired` does a failure end the reset.
+    case saveData(file: String, isRequired: Bool)
     /// After the stop, because a running kubelet would undo it.
     case retireNode(name: String)
     case removePods(count: Int)
@@ -54,7 +56,16 @@ struct ResetPlan: Equatable, Sendable {
     let (layout, paths) = (facts.layout, facts.paths)
     var nodeName: String?
     switch facts.membership {
-    case .outside: break
+    case .outside:
+      guard facts.hasStrandedData else { break }
+      warnings.append(
+        "\(layout.settingsFile) is missing. Unless a reset was interrupted, this may destroy the last copy of the "
+          + "cluster's data. `systemctl restart tern` and `tern doctor` may keep it.")
+    case .superseded: break
+    case .displaced(let name, let isMaster):
+      remains.append(
+        "The \(isMaster ? "master" : "Node") \(name), of which this machine may be a clone. If it is none, run `"
+          + (isMaster ? "tern member remove \(name)` on a master." : "kubectl delete node \(name)`."))
     case .node(let name, nil): nodeName = name
     case .node(let name, let problem?):
       needForce("the cluster does not respond: \(problem)", options)
@@ -63,15 +74,18 @@ struct ResetPlan: Equatable, Sendable {
       refusals += [refusal].compactMap(\.self)
       steps.append(.leaveMasters(name: name))
       nodeName = name
-    case .lastMaster(let cluster, _):
+    case .lastMaster(let cluster, _, _):
       warnings.append(
         "This is the last master, so the reset destroys the cluster \(cluster), with its objects and keys. "
           + "`tern backup FILE` saves them.")
     case .masterWithoutQuorum(let name, let problem):
       needForce(
         "this master cannot leave its cluster, whose store does not respond: \(problem). The quorum may need "
-          + "`systemctl start tern`, also here", options)
-      warnings.append("If the other masters have lost their data, the reset destroys its last copy.")
+          + "`systemctl start tern`, also here. If the other masters are lost, `tern recover` keeps the cluster",
+        options)
+      warnings.append(
+        "If the other masters are lost, this one has the last copy of the data, and `tern recover` goes on from it."
+      )
       remains.append(Self.remainingMember(name))
     case .unmanagedMaster(let name):
       needForce(
@@ -82,6 +96,9 @@ struct ResetPlan: Equatable, Sendable {
     }
     if !facts.units.isEmpty || facts.has(layout.runDirectory) || facts.has(paths.nodeRunDirectory) {
       steps.append(.stop(units: facts.units))
+    }
+    if let file = facts.backupFile, !options.deletesSnapshots {
+      steps.append(.saveData(file: file, isRequired: !options.force))
     }
     if let nodeName { steps.append(.retireNode(name: nodeName)) }
     // Without these, the next reset knows that the machine has left.
@@ -135,7 +152,7 @@ struct ResetPlan: Equatable, Sendable {
     if let path = facts.kubeconfig { steps.append(.removeKubeconfig(path)) }
     var isSnapshotUseless = false
     // The keys go with the last master, and only a backup has them too.
-    if case .lastMaster(_, mayHaveBackup: false) = facts.membership { isSnapshotUseless = true }
+    if case .lastMaster(_, mayHaveBackup: false, _) = facts.membership { isSnapshotUseless = true }
     let stores = [
       (layout.volumeDirectory, options.deletesVolumes, "The volumes in", "--delete-volumes"),
       (
@@ -153,7 +170,8 @@ struct ResetPlan: Equatable, Sendable {
     remains += facts.foreignEntries.map {
       "\(layout.stateDirectory)/\($0), which is not one of Tern's default files. It may hold data or keys."
     }
-    let kept = stores.map { ResetPaths.split($0.0).name } + facts.foreignEntries
+    let files = stores.map(\.0) + [facts.backupFile].compactMap(\.self)
+    let kept = files.map { ResetPaths.split($0).name } + facts.foreignEntries
     clear(layout.stateDirectory, facts, keeping: kept)
     for directory in [paths.nodeRunDirectory, layout.runDirectory, layout.nodeDirectory] {
       clear(directory, facts)
@@ -192,7 +210,7 @@ struct ResetPlan: Equatable, Sendable {
   }
 
   private static func remainingMember(_ name: String) -> String {
-    "The member and the Node \(name), if the cluster lives on. `tern join --master` under the same name replaces them."
+    "The member and the Node \(name), if the cluster lives on. `tern member remove \(name)` on a master removes them."
   }
 }
 
@@ -202,6 +220,7 @@ extension ResetPlan.Step: CustomStringConvertible {
     case .leaveMasters(let name): "remove the master \(name) from the cluster"
     case .stop(let units):
       units.isEmpty ? "stop Tern's processes" : "stop and disable " + units.joined(separator: ", ")
+    case .saveData(let file, _): "save the member's data and the cluster's keys in \(file)"
     case .retireNode(let name): "take the Node \(name) out of service"
     case .removePods(let count):
       "stop and remove the kubelet's containers, in \(count) \(count == 1 ? "sandbox" : "sandboxes")"

@@ -7,6 +7,7 @@ internal import Logging
 internal import MachineBackup
 internal import MachineCertificates
 internal import MachineSetup
+internal import MachineStanding
 internal import MachineState
 internal import NodeSupervisor
 internal import PodEnvironment
@@ -59,8 +60,24 @@ struct ResetObserver: Sendable {
     facts.kubeconfig = UserKubeconfig.installed(from: layout)?.path
     facts.units = await units()
     facts.membership = await membership(settings, hasSettingsFile: facts.has(layout.settingsFile))
+    let hasData = machine.map { members.contains($0.configuration.name) } ?? false
+    facts.hasStrandedData = hasData && !facts.has(layout.settingsFile)
+    if hasData, mayHaveLastCopy(facts.membership) {
+      let time = Timestamp.now().text.filter { $0 != "-" && $0 != ":" }
+      facts.backupFile = "\(layout.stateDirectory)/before-reset-\(time).backup"
+    }
     if facts.hasRunNode { facts.runtime = await runtime() }
     return facts
+  }
+
+  /// The last master of a cluster that works is reset in order to destroy it. One that is down may be reset in the
+  /// hope of a repair.
+  private func mayHaveLastCopy(_ membership: ResetFacts.Membership) -> Bool {
+    switch membership {
+    case .superseded, .masterWithoutQuorum: true
+    case .lastMaster(_, _, let isServing): !isServing
+    case .outside, .node, .master, .displaced, .unmanagedMaster: false
+    }
   }
 
   private func units() async -> [String] {
@@ -95,6 +112,8 @@ struct ResetObserver: Sendable {
     var plan = NodePlan()
     guard (try? NodeState(directory: layout.nodeDirectory).complete(&plan)) != nil, let name = plan.nodeName
     else { return .outside }
+    if await machine?.isClone() == true { return .outside }
+    guard machine?.hasAddress != false else { return .displaced(name: name, isMaster: false) }
     do {
       let node = try await withAPI { try await $0.raw("GET", "/api/v1/nodes/" + name).json() }
       if isAnotherMachine(node) { return .outside }
@@ -108,6 +127,12 @@ struct ResetObserver: Sendable {
 
   private func membership(of machine: Machine, _ copy: ClusterSettings) async -> ResetFacts.Membership {
     let name = machine.configuration.name
+    switch await Exclusion.standing(of: machine) {
+    case .clone: return .outside
+    case .superseded: return .superseded
+    case .removed where Exclusion.read(layout) != nil: return .outside
+    case .removed, .member: break
+    }
     do {
       let (stored, backup) = try await machine.withStore {
         (try await SettingsStore($0).read(), try await LastBackup.read(from: $0))
@@ -124,13 +149,14 @@ struct ResetObserver: Sendable {
       {
         return .outside
       }
+      guard machine.hasAddress else { return .displaced(name: name, isMaster: true) }
       guard masters.map(\.name) != [name] else {
         return .lastMaster(cluster: copy.name, mayHaveBackup: backup != nil)
       }
       return .master(name: name, refusal: try await MasterMembership.refusal(toRemove: name, from: machine))
     } catch {
       guard copy.masters.map(\.name) != [name] else {
-        return .lastMaster(cluster: copy.name, mayHaveBackup: true)
+        return .lastMaster(cluster: copy.name, mayHaveBackup: true, isServing: false)
       }
       return .masterWithoutQuorum(name: name, problem: "\(error)")
     }

@@ -78,6 +78,7 @@ struct SetupPlan: Sendable {
     let mayChange = operation == .joinMaster && record.memberID == nil
     var storedSettings = found.settings
     storedSettings?.masters = settings?.masters ?? []
+    storedSettings?.recovery = settings?.recovery ?? 0
     guard stored == configuration || mayChange, operation.isJoin || storedSettings == settings else {
       throw CommandFailure("\(begun), with other flags. \(remedy)")
     }

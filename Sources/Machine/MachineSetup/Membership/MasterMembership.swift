@@ -18,7 +18,8 @@ package enum MasterMembership {
     let (_, others) = try await check(removalOf: name, &observer)
     try await machine.withStore(on: others) { store in
       // Otherwise two masters could each find that the quorum does not need it, and both stop.
-      try await UpgradeLock.holding(as: "`tern reset` on \(machine.configuration.name)", in: store) { _ in
+      try await UpgradeLock.holding(as: "the removal of \(name) on \(machine.configuration.name)", in: store)
+      { _ in
         let (view, others) = try await check(removalOf: name, &observer)
         // A master that stops hands its address, its clients and its Leases over, for which it needs its member.
         var stopsFirst = name == machine.configuration.name && view.hasQuorum(without: name)
@@ -93,7 +94,9 @@ package enum MasterMembership {
   }
 
   /// Only warns of a failure: a webhook that is down must not keep a master from being replaced.
-  static func deleteNode(_ name: String, through masters: [ClusterSettings.Master], from machine: Machine)
+  package static func deleteNode(
+    _ name: String, through masters: [ClusterSettings.Master], from machine: Machine
+  )
     async
   {
     do {

@@ -68,7 +68,8 @@ package struct ClusterUpgrade {
     guard masters.map(\.name).sorted() == members.sorted() else {
       throw CommandFailure(
         "the store has the members \(members.sorted()), but the cluster has the masters "
-          + "\(masters.map(\.name).sorted()). Finish the `tern join` or `tern reset` that has begun.")
+          + "\(masters.map(\.name).sorted()). Finish the `tern join` that has begun, or remove a master that is "
+          + "gone with `tern member remove NAME`.")
     }
     return masters
   }

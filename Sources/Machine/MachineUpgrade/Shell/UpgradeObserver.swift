@@ -46,10 +46,8 @@ package struct UpgradeObserver: Sendable {
 
   /// What the Nodes alone say. Simulated ones are no machines.
   func nodes(_ client: KubeClient) async throws -> [UpgradeFacts] {
-    let list = try await client.raw(
-      "GET", RequestText.path(.nodes, namespace: ""),
-      query: ListOptions(labelSelector: "tern.dev/simulated!=true").query)
-    return try list.json().array(at: "items").map(Self.observation)
+    let list = try await client.raw("GET", RequestText.path(.nodes, namespace: ""))
+    return try list.json().array(at: "items").filter { !$0.isSimulatedNode }.map(Self.observation)
   }
 
   /// Without their Leases.

@@ -72,6 +72,24 @@ package struct MemberAdministration {
     return report
   }
 
+  /// As `remove`, but leaves one of `masters` to `removeMaster`, also if its member is gone already.
+  package func remove(
+    _ nameOrID: String, orMasterAmong masters: [String], by removeMaster: (String) async throws -> Void
+  ) async throws -> MemberReport {
+    let before = try await members()
+    let byID = before.members.first { $0.id == UInt64(nameOrID, radix: 16) }
+    let name = byID?.name ?? nameOrID
+    guard masters.contains(name) else { return try await remove(nameOrID) }
+    try await removeMaster(name)
+    var report = MemberReport(before.header, before.members.filter { $0.name != name })
+    report.member = before.members.first { $0.name == name }.map(MemberReport.Member.init)
+    report.message = """
+      Removed the master \(name), with its member and its Node. If the machine still exists, it has the cluster's \
+      keys until you run `tern reset` there.
+      """
+    return report
+  }
+
   package func update(_ nameOrID: String, peerURLs: [String]) async throws -> MemberReport {
     let (id, member) = try await find(nameOrID)
     let request = Etcdserverpb_MemberUpdateRequest.with { ($0.id, $0.peerUrls) = (id, peerURLs) }

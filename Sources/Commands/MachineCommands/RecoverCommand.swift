@@ -1,0 +1,63 @@
+import ArgumentParser
+import CommandSupport
+import Configuration
+import Host
+import Logging
+import MachineRecovery
+import MachineState
+
+struct RecoverCommand: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "recover",
+    abstract: "Go on from this master's data, after most masters are lost for good.",
+    discussion: """
+      Run it as root on a surviving master. It refuses while the store has a quorum, and if another survivor has \
+      newer data. It shows what it will do, and asks. It saves the data and the keys as \
+      /var/lib/tern/recovery-TIME.backup, and then restarts the cluster with this master as its only one. \
+      Containers keep running. If it is interrupted, run it again.
+
+      An old master that returns stops its service as soon as it reaches this one. Reset it, and join it again.
+      """)
+
+  @Flag(help: "Do not ask. It is required without a terminal.")
+  var yes = false
+
+  @Flag(help: "Show what would be done, and change nothing.")
+  var dryRun = false
+
+  @Option(
+    help: ArgumentHelp(
+      "Go on from this snapshot, such as a scheduled one. The member's present data is saved too.",
+      valueName: "file"), completion: .file())
+  var snapshot: String?
+
+  @Flag(help: "Go on although another way might keep more data. It never overrides a quorum.")
+  var force = false
+
+  @Option(help: ArgumentHelp("Output format.", valueName: "format"))
+  var output = OutputFormat.text
+
+  func run() async throws {
+    var options = MachineRecovery.Options()
+    (options.force, options.snapshot) = (force, snapshot)
+    let logger = Logger(
+      label: "tern.recover", name: "recover", LogConfiguration(level: .error, format: .text))
+    let machine = try Machine.load(.master, logger: logger)
+    let recovery = try MachineRecovery(on: machine, options: options)
+    let preview = try await recovery.preview()
+    let name = machine.configuration.name
+    let plan = (["The recovery will save the data, and make \(name) the only master."] + preview.warnings)
+      .joined(separator: "\n")
+    guard !dryRun else { return try output.print(preview, text: plan) }
+    StandardError.print(plan)
+    if !yes { try Confirmation.ask() }
+    var report = try await recovery.run()
+    report.warnings = preview.warnings
+    let lines = [
+      "The cluster is recovered, and \(name) is its only master.",
+      "\(report.backup ?? "The backup") has its data and keys, and is not encrypted.",
+      "To add masters, run `tern token create --master --count 2`. Old ones need `tern reset` before they join.",
+    ]
+    try output.print(report, text: (lines + report.notes).joined(separator: "\n"))
+  }
+}

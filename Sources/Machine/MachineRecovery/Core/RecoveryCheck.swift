@@ -1,0 +1,72 @@
+internal import KubeObject
+internal import MachineStanding
+internal import MachineState
+
+/// Decides whether a master may go on as the only one of its cluster.
+///
+/// Invariant: no flag allows it while a member that has a quorum, or one of a later recovery, responds.
+struct RecoveryCheck {
+  var survey: MasterSurvey
+  var force = false
+  /// Whether it goes on from other data than the member's present one, which is then of no use for a quorum.
+  var replacesData = false
+
+  /// Why it must not begin, in whole sentences.
+  var refusal: String? {
+    if survey.standing == .clone, let problem = survey.standing.problem {
+      return "\(problem). \(survey.standing.remedy)"
+    }
+    if let (name, _) = survey.successor {
+      return "the cluster has already been recovered, and runs on \(name). `tern doctor` says how to join it."
+    }
+    if let (name, _) = survey.holders.first(where: { $0.content.members != nil }) {
+      return "the store has a quorum, as \(name) confirms, so there is nothing to recover. "
+        + "`tern member remove NAME` removes a master that is gone."
+    }
+    guard survey.hasAddress else {
+      return "no link of this machine has its address \(survey.own.address.text). See `tern doctor`."
+    }
+    return force ? nil : doubt.map { $0 + " To go on all the same, pass --force." }
+  }
+
+  private var doubt: String? {
+    if let exclusion = survey.exclusion {
+      let names = exclusion.masters.map(\.name).joined(separator: ", ")
+      return "the cluster has gone on without this master, on \(names), so the data here is out of date. "
+        + "Recover on one of those if it survives."
+    }
+    for probe in survey.probes where probe.master != survey.own {
+      guard case .refusing(let reason) = probe.state else { continue }
+      return "\(probe.master.name) is running, and may have a quorum, but refuses this master: \(reason). "
+        + "Run `tern doctor` on both."
+    }
+    guard !replacesData, survey.ownProbe?.isEmpty != true else { return nil }
+    let others = survey.holders.map(\.name).filter { $0 != survey.own.name }
+    guard others.count + 1 >= survey.quorum else { return nil }
+    let names = ([survey.own.name] + others).joined(separator: ", ")
+    return "a majority of the masters is left, so nothing needs to be given up: \(names). "
+      + "Run `systemctl start tern` and `tern doctor` on each."
+  }
+
+  /// Why it must not go on from data at this revision.
+  func refusal(atRevision revision: Int64) -> String? {
+    guard !force, let (name, content) = survey.holders.first(where: { $0.name != survey.own.name }),
+      content.revision > revision
+    else { return nil }
+    return
+      "\(name) has newer data, at revision \(content.revision) and not \(revision). Run `tern recover` there."
+  }
+
+  /// What the user has to know before agreeing.
+  var warnings: [String] {
+    let others = survey.probes.filter { probe in
+      probe.master.name != survey.own.name && survey.settings.masters.contains(probe.master)
+    }
+    guard !others.isEmpty else { return [] }
+    let names = others.map(\.master.name).joined(separator: ", ")
+    return ["The cluster goes on without \(names), and without any writes that had not reached this master."]
+      + others.filter(\.isStopped).map {
+        "The machine \($0.master.name) is up. If it still has its data, start tern.service there instead."
+      }
+  }
+}

@@ -1,0 +1,201 @@
+internal import FoundationEssentials
+internal import Glibc
+internal import Host
+internal import KubeClient
+internal import KubeObject
+internal import MachineBackup
+internal import MachineCertificates
+internal import MachineService
+internal import MachineSetup
+internal import MachineStanding
+package import MachineState
+internal import Timing
+
+/// `tern recover`: makes this master the only one of its cluster, with the data that it has.
+///
+/// It makes a backup from the member's files, and restores that in place. Unlike `--force-new-cluster`, a restore
+/// raises the revision, which clients need if they have seen writes that this master lacks.
+package struct MachineRecovery: Sendable {
+  package struct Options: Sendable {
+    package var force = false
+    /// A snapshot to go on from, in place of the member's data.
+    package var snapshot: String?
+
+    package init() {}
+  }
+
+  /// The property names are the keys of `--output json`.
+  package struct Report: Encodable, Sendable {
+    package var removedMasters: [String]
+    package var warnings: [String]
+    /// The backup from which the cluster goes on. Absent from a dry run.
+    package var backup: String?
+    package var notes: [String] = []
+  }
+
+  private let machine: Machine
+  private let user: ServiceUser
+  private let options: Options
+  private var layout: MachineLayout { machine.layout }
+  private var dataDirectory: String { layout.dataDirectory(ofMember: machine.configuration.name) }
+
+  package init(on machine: Machine, options: Options) throws {
+    guard geteuid() == 0 else { throw CommandFailure("`tern recover` needs root. Use sudo.", status: .usage) }
+    self.machine = machine
+    self.options = options
+    user = try ServiceUser.find()
+  }
+
+  /// Changes nothing. Throws if the recovery would be refused.
+  package func preview() async throws -> Report {
+    let record = try unfinished()
+    if let record, record.isRestored, options.snapshot == nil { return report(record.settings, warnings: []) }
+    let check = try await check(resuming: record)
+    let loss = options.snapshot.map { ["The cluster goes back to \($0), and loses all later writes."] } ?? []
+    return report(check.survey.settings, warnings: loss + check.warnings)
+  }
+
+  package func run() async throws -> Report {
+    if let process = DirectoryLock.holder(of: layout.setupLockDirectory) {
+      throw CommandFailure("process \(process) is setting up or resetting this machine", status: .busy)
+    }
+    let lock = try DirectoryLock(layout.setupLockDirectory)
+    defer { withExtendedLifetime(lock) {} }
+    let found = try unfinished()
+    var record: RecoveryRecord
+    if let found, options.snapshot == nil {
+      if !found.isRestored { _ = try await check(resuming: found) }
+      record = found
+    } else {
+      record = try await save(try await check(resuming: found))
+      try record.write(to: layout)
+    }
+    do {
+      if !record.isRestored {
+        try await restore(record)
+        record.isRestored = true
+        try record.write(to: layout)
+      }
+      return try await start(record)
+    } catch {
+      throw CommandFailure(
+        "\(error.explanation)\nThe data is safe in \(record.backup). Cure that, and run `tern recover` again."
+      )
+    }
+  }
+
+  private func unfinished() throws -> RecoveryRecord? {
+    try RecoveryRecord.unfinished(layout, settings: try? ownSettings())
+  }
+
+  private func ownSettings() throws -> ClusterSettings {
+    try user.accessingFiles { try ClusterSettings.load(layout) }
+  }
+
+  private func report(_ old: ClusterSettings, warnings: [String]) -> Report {
+    Report(
+      removedMasters: old.masters.map(\.name).filter { $0 != machine.configuration.name }, warnings: warnings)
+  }
+
+  private func check(resuming record: RecoveryRecord?) async throws -> RecoveryCheck {
+    let settings = try record?.settings ?? ownSettings()
+    var check = RecoveryCheck(survey: try await MasterSurvey.take(machine, settings: settings))
+    check.force = options.force || (record != nil && options.snapshot == nil)
+    check.replacesData = options.snapshot != nil
+    if let refusal = check.refusal { throw CommandFailure(refusal + " Nothing was changed.") }
+    return check
+  }
+
+  /// Stops the service, so that the backup has every write. If it fails, the service runs as it did before.
+  private func save(_ check: RecoveryCheck) async throws -> RecoveryRecord {
+    let time = Timestamp.now().text.filter { $0 != "-" && $0 != ":" }
+    let path = "\(layout.stateDirectory)/recovery-\(time).backup"
+    let wasActive = await MachineUnit.isActive()
+    StandardError.print("Stopping \(MachineLayout.unit)")
+    try await MachineUnit.stop()
+    do {
+      if let process = DirectoryLock.holder(of: dataDirectory) {
+        throw CommandFailure("process \(process) still runs the member. Stop it.", status: .busy)
+      }
+      StandardError.print("Saving the data")
+      let backup = try await makeBackup(at: path)
+      if let refusal = check.refusal(atRevision: backup.revision) { throw CommandFailure(refusal) }
+      if options.snapshot != nil || backup.logProblem != nil {
+        try await keepData(at: "\(layout.stateDirectory)/before-recovery-\(time)")
+      }
+      return RecoveryRecord(backup: path, settings: check.survey.settings)
+    } catch {
+      unlink(path)
+      if wasActive { try? await MachineUnit.enable() }
+      throw CommandFailure("\(error.explanation)\nNothing was changed.")
+    }
+  }
+
+  private func makeBackup(at path: String) async throws -> BackupCreation.Report {
+    let creation = BackupCreation(on: machine, as: user, passphrase: nil)
+    let other =
+      "Recover on another master if one has its data. Otherwise pass --snapshot with the newest file of "
+      + "\(layout.snapshotDirectory), or restore a newer backup with `tern init --restore`."
+    if let snapshot = options.snapshot { return try await creation.run(to: path, snapshot: snapshot) }
+    let report: BackupCreation.Report?
+    do { report = try await creation.runFromDisk(to: path) } catch {
+      throw CommandFailure("\(error.explanation)\n\(other)")
+    }
+    guard let report else { throw CommandFailure("this master has no data of the cluster. \(other)") }
+    guard report.logProblem == nil || options.force else {
+      throw CommandFailure(
+        "without its log, this master lacks the writes of up to its last 30 s. If the log is on a disk of its own, "
+          + "mount that. Otherwise recover on another master, or pass --force.")
+    }
+    return report
+  }
+
+  /// Keeps the data that the recovery does not go on from: as a backup or, if it cannot be read, as it is.
+  private func keepData(at path: String) async throws {
+    do {
+      let creation = BackupCreation(on: machine, as: user, passphrase: nil)
+      if options.snapshot != nil, try await creation.runFromDisk(to: path + ".backup")?.logProblem == nil {
+        return
+      }
+    } catch {
+      StandardError.print("warning: \(error.explanation)")
+    }
+    // One level down, where neither `tern init` nor `tern reset` takes it for the data of a member.
+    try user.accessingFiles {
+      try DurableFile.createDirectory(path)
+      try FileManager.default.copyItem(atPath: dataDirectory, toPath: path + "/" + machine.configuration.name)
+    }
+    sync()
+    StandardError.print("The member's files are kept in \(path)")
+  }
+
+  private func restore(_ record: RecoveryRecord) async throws {
+    StandardError.print("Restoring the store with this master as its only member")
+    let backup = try ClusterBackup(file: record.backup, passphrase: nil)
+    var settings = record.settings
+    settings.masters = [machine.asMaster]
+    settings.recovery = max(settings.recovery, Exclusion.read(layout)?.recovery ?? 0)
+    try MasterFiles.write(settings, for: machine, as: user)
+    try await backup.replaceStore(for: machine, as: user)
+    try Exclusion.remove(layout)
+  }
+
+  private func start(_ record: RecoveryRecord) async throws -> Report {
+    StandardError.print("Starting \(MachineLayout.unit), and waiting for the API server")
+    try await MachineUnit.enable()
+    let own = [machine.asMaster]
+    try await retry(upTo: .seconds(300)) {
+      _ = try await machine.withAPI(on: own) { try await $0.raw("GET", "/readyz") }
+    }
+    var report = report(record.settings, warnings: [])
+    for name in report.removedMasters {
+      await MasterMembership.deleteNode(name, through: own, from: machine)
+    }
+    if let command = try? await MachineCertificates.unfinishedRotation(machine) {
+      report.notes.append("A rotation of the CAs had begun. Complete it with `\(command)`.")
+    }
+    report.backup = record.backup
+    try RecoveryRecord.remove(layout)
+    return report
+  }
+}

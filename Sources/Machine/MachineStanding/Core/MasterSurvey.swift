@@ -1,0 +1,98 @@
+package import MachineState
+
+/// What a master has learned of its cluster without relying on a quorum.
+///
+/// A recovery gives the store a new cluster ID, so the old members cannot join it. But two old masters of three are
+/// still a quorum of the old store. So each recovery also raises `ClusterSettings.recovery`, and a master that finds a
+/// higher value at another's address takes itself out of service. For example, `a` is recovered while `b` and `c` are
+/// off. When `b` boots, it asks `a` and `c`, learns of the recovery from `a`, and starts no role. If it cannot reach
+/// `a`, it cannot tell a recovery from a failure of `a`, so it starts, and keeps asking.
+package struct MasterSurvey: Sendable {
+  package enum Standing: Equatable, Sendable {
+    case member
+    /// The cluster was recovered or restored without this master, and goes on with these settings.
+    case superseded(ClusterSettings)
+    case removed(ClusterSettings)
+    /// See `Machine.isClone`. A node can be one too.
+    case clone
+  }
+
+  package var own: ClusterSettings.Master
+  /// This master's copy.
+  package var settings: ClusterSettings
+  package var probes: [MemberProbe]
+  /// Whether a link of this machine has `own.address`.
+  package var hasAddress = true
+  package var isClone = false
+  /// A master that is joining is no member yet.
+  package var isJoining = false
+  /// The settings of the cluster that this master has earlier found to go on without it.
+  package var exclusion: ClusterSettings?
+
+  package init(own: ClusterSettings.Master, settings: ClusterSettings, probes: [MemberProbe]) {
+    self.own = own
+    self.settings = settings
+    self.probes = probes
+  }
+
+  package var standing: Standing {
+    if isClone { return .clone }
+    if let successor { return .superseded(successor.content.settings) }
+    if let exclusion {
+      return exclusion.recovery > settings.recovery ? .superseded(exclusion) : .removed(exclusion)
+    }
+    // A member has no name until it has started.
+    let without = holders.first { $0.content.members?.contains { $0 == own.name || $0.isEmpty } == false }
+    guard let without, !isJoining else { return .member }
+    return .removed(without.content.settings)
+  }
+
+  package var ownProbe: MemberProbe? { probes.first { $0.master == own } }
+
+  /// A running master of a later recovery.
+  package var successor: (name: String, content: MemberProbe.Content)? {
+    contents.first { $0.content.settings.recovery > settings.recovery && $0.name != own.name }
+  }
+
+  /// The running members that have this cluster's data, the one with the highest revision first.
+  package var holders: [(name: String, content: MemberProbe.Content)] {
+    contents.filter { $0.content.settings.recovery >= settings.recovery }
+      .sorted { ($1.content.revision, $0.name) < ($0.content.revision, $1.name) }
+  }
+
+  package var quorum: Int { settings.masters.count / 2 + 1 }
+
+  private var contents: [(name: String, content: MemberProbe.Content)] {
+    probes.compactMap { probe in probe.content.map { (probe.master.name, $0) } }
+      .filter { $0.content.settings.name == settings.name }
+  }
+}
+
+extension MasterSurvey.Standing {
+  /// Why this machine must not serve, as a clause. Nil for a member.
+  package var problem: String? {
+    switch self {
+    case .member: nil
+    case .superseded(let settings):
+      "the cluster was recovered without this master, and goes on with "
+        + settings.masters.map(\.name).joined(separator: ", ")
+    case .removed: "this master has been removed from its cluster"
+    case .clone:
+      "this machine is a clone of another, which runs under the same name at the configured address"
+    }
+  }
+
+  package var remedy: String {
+    let join = "Then join it with the command that `tern token create --master` prints on a master."
+    return switch self {
+    case .member: ""
+    case .superseded:
+      "Run `tern reset`, which first saves a backup of this master's data, with any writes that the cluster "
+        + "lacks. " + join
+    case .removed: "Run `tern reset`. " + join
+    case .clone:
+      "Run `tern reset` here, which leaves the original and the cluster alone. Give this machine a host name of "
+        + "its own before it joins."
+    }
+  }
+}

@@ -1,0 +1,69 @@
+internal import Host
+package import MachineState
+
+/// Keeps a clone out of service, and a master that has found that its cluster goes on without it.
+///
+/// The file has that cluster's `ClusterSettings`. It lasts until a reset or a recovery, so the master stays out also
+/// while it cannot reach the others.
+package enum Exclusion {
+  private static let interval = Duration.seconds(5)
+  /// A master that is down delays the start of the others by this much.
+  private static let startTimeout = Duration.seconds(2)
+
+  private static func file(_ layout: MachineLayout) -> String { layout.nodeDirectory + "/exclusion.json" }
+
+  package static func read(_ layout: MachineLayout) -> ClusterSettings? {
+    try? ClusterSettings.parse(SmallFile.read(file(layout), limit: 1 << 20))
+  }
+
+  package static func remove(_ layout: MachineLayout) throws {
+    try DurableFile.remove(file(layout))
+    try DurableFile.syncDirectory(of: file(layout))
+  }
+
+  /// Throws if this machine must start no role, with a status after which systemd does not restart it.
+  package static func checkStart(of machine: Machine) async throws {
+    if try RecoveryRecord.read(machine.layout)?.isRestored == false {
+      throw CommandFailure("`tern recover` was interrupted. Run it again.", status: .configuration)
+    }
+    let standing = await recordStanding(of: machine, timeout: startTimeout)
+    guard let problem = standing.problem else { return }
+    throw CommandFailure("\(problem). \(standing.remedy)", status: .configuration)
+  }
+
+  /// Returns true as soon as this machine must stop its roles, and false when the task is cancelled.
+  package static func wait(on machine: Machine) async -> Bool {
+    while (try? await Task.sleep(for: interval)) != nil {
+      if await recordStanding(of: machine, timeout: interval) != .member { return true }
+    }
+    return false
+  }
+
+  private static func recordStanding(of machine: Machine, timeout: Duration) async -> MasterSurvey.Standing {
+    let standing = await standing(of: machine, timeout: timeout)
+    switch standing {
+    case .superseded(let others), .removed(let others):
+      // On a full disk, the next start finds it out again.
+      try? SmallFile.replace(file(machine.layout), with: others.encoded(), mode: 0o600)
+    case .member, .clone: break
+    }
+    return standing
+  }
+
+  /// Changes nothing. In doubt, the machine is a member.
+  package static func standing(of machine: Machine, timeout: Duration = .seconds(2)) async
+    -> MasterSurvey.Standing
+  {
+    guard machine.isMaster else { return await machine.isClone() ? .clone : .member }
+    let layout = machine.layout
+    guard let settings = try? ServiceUser.find().accessingFiles({ try ClusterSettings.load(layout) }) else {
+      return .member
+    }
+    var survey = MasterSurvey(own: machine.asMaster, settings: settings, probes: [])
+    survey.exclusion = read(layout)
+    guard survey.exclusion == nil else { return survey.standing }
+    let taken = try? await MasterSurvey.take(
+      machine, settings: settings, checksQuorum: false, timeout: timeout)
+    return taken?.standing ?? .member
+  }
+}

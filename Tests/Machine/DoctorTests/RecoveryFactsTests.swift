@@ -1,0 +1,47 @@
+import KubeObject
+import MachineStanding
+import MachineState
+import Testing
+
+@testable import Doctor
+
+/// The doctor runs on the first master.
+@Suite struct RecoveryFactsTests {
+  private static let settings = ClusterSettings(
+    name: "x",
+    masters: ["a", "b", "c"].enumerated().map { .init(name: $1, address: IPAddress("10.0.0.1\($0)")!) })
+  private let serving = MemberProbe.State.serving(.init(settings: settings, revision: 5))
+
+  private func facts(_ states: MemberProbe.State...) -> RecoveryFacts {
+    let masters = Self.settings.masters
+    return RecoveryFacts(
+      survey: MasterSurvey(
+        own: masters[0], settings: Self.settings, probes: zip(masters, states).map { MemberProbe($0, $1) }),
+      snapshot: "/it's/a.db")
+  }
+
+  @Test func `a survivor is told to recover, and nobody else`() {
+    #expect(facts(serving, .silent, .empty).cureWithoutQuorum.command == "tern recover --yes")
+    #expect(facts(.empty, serving, .silent).cureWithoutQuorum.command == nil)
+    #expect(facts(.empty, serving, .silent).cureWithoutQuorum.remedy.hasSuffix("`tern recover` on b."))
+  }
+
+  @Test func `no command gives up a master that may still have its data`() {
+    #expect(facts(serving, .stopped, .silent).cureWithoutQuorum.command == nil)
+    #expect(facts(serving, serving, .silent).cureWithoutQuorum.command == nil)
+    #expect(facts(.empty, .empty, .silent).cureWithoutQuorum.command == nil)
+    #expect(facts(serving, .stopped, .silent).removal(of: ["b", "c"]) == "tern member remove c")
+  }
+
+  @Test func `a snapshot is the last resort`() {
+    #expect(
+      facts(.empty, .empty, .empty).cureWithoutQuorum.command
+        == #"tern recover --yes --snapshot '/it'\''s/a.db'"#)
+  }
+
+  @Test func `a removal that has stopped halfway is completed`() {
+    let facts = facts(.serving(.init(settings: Self.settings, revision: 5, members: ["a", "b"])))
+
+    #expect(facts.leftovers.map(\.command) == ["tern member remove c"])
+  }
+}

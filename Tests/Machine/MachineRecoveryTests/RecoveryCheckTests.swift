@@ -1,0 +1,71 @@
+import KubeObject
+import MachineStanding
+import MachineState
+import Testing
+
+@testable import MachineRecovery
+
+/// The recovery runs on the first master.
+@Suite struct RecoveryCheckTests {
+  private static let masters = ["a", "b", "c", "d", "e"].enumerated().map {
+    ClusterSettings.Master(name: $1, address: IPAddress("10.0.0.1\($0)")!)
+  }
+
+  private func check(_ states: MemberProbe.State..., force: Bool = false) -> RecoveryCheck {
+    let masters = Array(Self.masters.prefix(states.count))
+    let survey = MasterSurvey(
+      own: masters[0], settings: ClusterSettings(name: "x", masters: masters),
+      probes: zip(masters, states).map { MemberProbe($0, $1) })
+    return RecoveryCheck(survey: survey, force: force)
+  }
+
+  private func serving(revision: Int64 = 5, hasQuorum: Bool = false, recovery: Int = 0) -> MemberProbe.State {
+    var settings = ClusterSettings(name: "x", masters: Self.masters)
+    settings.recovery = recovery
+    return .serving(.init(settings: settings, revision: revision, members: hasQuorum ? ["a", "b"] : nil))
+  }
+
+  @Test func `the only survivor goes on, whether it runs or not`() {
+    #expect(check(serving(), .silent, .empty).refusal == nil)
+    #expect(check(.stopped, .silent, .silent).refusal == nil)
+  }
+
+  @Test func `not even --force overrides a quorum or an earlier recovery`() {
+    #expect(
+      check(.stopped, serving(hasQuorum: true), serving(), force: true).refusal?.contains("quorum") == true)
+    #expect(check(.stopped, serving(recovery: 1), .silent, force: true).refusal?.contains("already") == true)
+  }
+
+  @Test func `a majority that only has to be started is not given up`() {
+    #expect(check(.stopped, serving(), .silent).refusal?.contains("systemctl start") == true)
+    #expect(check(.stopped).refusal != nil)
+    #expect(check(.stopped, serving(), .silent, force: true).refusal == nil)
+  }
+
+  @Test func `a master that refuses this one may have a quorum`() {
+    #expect(check(.stopped, .refusing("expired"), .silent).refusal?.contains("expired") == true)
+  }
+
+  @Test func `of two survivors, the one with the newer data goes on`() {
+    let check = check(serving(), serving(revision: 9), .silent, .silent, .silent)
+
+    #expect(check.refusal == nil)
+    #expect(check.refusal(atRevision: 8)?.hasPrefix("b has newer data") == true)
+    #expect(check.refusal(atRevision: 9) == nil)
+  }
+
+  @Test func `a clone is refused, and a master that was left behind needs --force`() {
+    var (clone, behind) = (check(.silent, .silent, force: true), check(.stopped, .silent))
+    clone.survey.isClone = true
+    behind.survey.exclusion = behind.survey.settings
+
+    #expect(clone.refusal?.contains("clone") == true)
+    #expect(behind.refusal?.contains("out of date") == true)
+    behind.force = true
+    #expect(behind.refusal == nil)
+  }
+
+  @Test func `a machine that is up is named before it is left out`() {
+    #expect(check(serving(), .stopped, .silent).warnings.last?.hasPrefix("The machine b is up") == true)
+  }
+}

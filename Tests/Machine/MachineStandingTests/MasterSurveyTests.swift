@@ -1,0 +1,87 @@
+import KubeObject
+import MachineState
+import Testing
+
+@testable import MachineStanding
+
+private let masters = ["a", "b", "c"].enumerated().map {
+  ClusterSettings.Master(name: $1, address: IPAddress("10.0.0.1\($0)")!)
+}
+
+/// As `c` sees its cluster.
+@Suite struct MasterSurveyTests {
+  private var survey = MasterSurvey(
+    own: masters[2], settings: ClusterSettings(name: "x", masters: masters), probes: [])
+  private var ofA = ClusterSettings(name: "x", masters: [masters[0]])
+
+  private mutating func hearFromA(members: [String]? = nil) {
+    survey.probes = [MemberProbe(masters[0], .serving(.init(settings: ofA, revision: 5, members: members)))]
+  }
+
+  @Test mutating func `a later recovery supersedes a master, also without a quorum there`() {
+    ofA.recovery = 7
+    hearFromA()
+
+    #expect(survey.standing == .superseded(ofA))
+  }
+
+  @Test mutating func `an old master that still runs cannot turn out one of the recovered cluster`() {
+    survey.settings.recovery = 7
+    hearFromA(members: ["a", "b"])
+
+    #expect(survey.standing == .member)
+    #expect(survey.holders.isEmpty)
+  }
+
+  @Test mutating func `another cluster at a master's address does not count`() {
+    (ofA.name, ofA.recovery) = ("y", 7)
+    hearFromA(members: ["a"])
+
+    #expect(survey.standing == .member)
+  }
+
+  @Test(
+    arguments: [
+      (["a", "b"], false, true), (["a", "b"], true, false), (nil, false, false), (["a", ""], false, false),
+      (["a", "c"], false, false),
+    ] as [([String]?, Bool, Bool)])
+  mutating func `only a quorum can say that a master is removed`(
+    members: [String]?, isJoining: Bool, isRemoved: Bool
+  ) {
+    survey.isJoining = isJoining
+    hearFromA(members: members)
+
+    #expect(survey.standing == (isRemoved ? .removed(ofA) : .member))
+  }
+
+  @Test mutating func `a master stays out while nobody responds`() {
+    survey.exclusion = ofA
+    #expect(survey.standing == .removed(ofA))
+
+    ofA.recovery = 7
+    survey.exclusion = ofA
+    #expect(survey.standing == .superseded(ofA))
+  }
+}
+
+@Suite struct RecoveryRecordTests {
+  /// As 0.4.0 writes it.
+  private static let stored = """
+    {"version": 1, "backup": "/var/lib/tern/recovery-20270101T000000Z.backup", "restored": true,
+     "settings": {"name": "x", "masters": [{"name": "a", "address": "10.0.0.10"}], "recovery": 1798761600,
+                  "podNetwork": "10.244.0.0/16", "serviceNetwork": "10.96.0.0/12"}}
+    """
+
+  @Test func `a stored record is read`() throws {
+    let record = try #require(RecoveryRecord.parse(Array(Self.stored.utf8)))
+
+    #expect(record.isRestored && record.backup.hasSuffix("Z.backup"))
+    #expect(record.settings.recovery == 1_798_761_600 && record.settings.masters == [masters[0]])
+    #expect(try ClusterSettings.parse(record.settings.encoded()) == record.settings)
+  }
+
+  @Test(arguments: ["", "{}", stored.replacing(#""version": 1"#, with: #""version": 2"#)])
+  func `anything else is refused`(text: String) {
+    #expect(RecoveryRecord.parse(Array(text.utf8)) == nil)
+  }
+}
