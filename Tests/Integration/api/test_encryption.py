@@ -3,6 +3,7 @@
 import re
 import signal
 import subprocess
+import threading
 import uuid
 
 import pytest
@@ -126,6 +127,28 @@ def test_keys_are_rotated_without_a_restart_and_a_missing_key_hides_nothing(tmp_
 
 KMS = b"k8s:enc:kms:v2:vault:"
 SECRETS = f"{CORE}/secrets"
+
+
+@pytest.mark.slow
+def test_a_read_waits_for_a_kms_plugin_that_restarts(tmp_path):
+    with Plugin(tmp_path, f"@tern-test-{uuid.uuid4()}") as plugin:
+        plugin.start()
+        configure(tmp_path / "keys", {"secrets": [plugin.provider(timeout="60s")]})
+        options = ["--no-controllers", f"--encryption-provider-config={tmp_path}/keys"]
+        with Kube(replicas=1, options=options) as kube:
+            server = kube.replicas[0]
+            created = Client(server).create(SECRETS, "a", stringData={"mark": MARK})
+            plugin.kill()
+            server.kill()
+            server.start()
+            eventually(lambda: Client(server).send("GET", "/livez")["code"] == 200, ignoring=(OSError,))
+            restart = threading.Timer(1, plugin.start)
+            restart.start()
+
+            try:
+                assert Client(server).read(f"{SECRETS}/a") == created
+            finally:
+                restart.join()
 
 
 @pytest.mark.slow

@@ -12,8 +12,10 @@ protocol KMSPlugin: Sendable {
   func close()
 }
 
-/// A plugin behind a Unix socket. A call fails at once if nothing listens there.
+/// A plugin behind a Unix socket. While nothing listens there, a call waits, so a restart of the plugin fails none.
 struct SocketPlugin: KMSPlugin {
+  private static let reconnectPause = Duration.milliseconds(50)
+
   private let settings: KMSSettings
   private let channel: GRPCChannel
   private let metrics: KMSMetrics
@@ -50,11 +52,20 @@ struct SocketPlugin: KMSPlugin {
       metrics.recordCall(
         path, to: settings.name, code: Self.name(code), nanoseconds: Clocks.monotonicNanoseconds() - start)
     }
-    do {
-      return try await channel.call(path, request, timeout: settings.timeout)
-    } catch {
-      code = error.code
-      throw KMSFailure("\(method) failed with \(Self.name(code)): \(KMSFailure.quoted(error.message))")
+    let deadline = ContinuousClock.now + settings.timeout
+    while true {
+      do {
+        return try await channel.call(path, request, timeout: max(deadline - .now, .milliseconds(1)))
+      } catch {
+        // The last attempt needs time too, or its timeout would hide that the plugin is absent.
+        if error.isUnprocessed, deadline - .now > Self.reconnectPause * 2,
+          (try? await Task.sleep(for: Self.reconnectPause)) != nil
+        {
+          continue
+        }
+        code = error.code
+        throw KMSFailure("\(method) failed with \(Self.name(code)): \(KMSFailure.quoted(error.message))")
+      }
     }
   }
 

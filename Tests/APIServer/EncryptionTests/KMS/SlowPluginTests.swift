@@ -30,7 +30,7 @@ private struct OneObjectStore: ObjectStore {
   }
 }
 
-private func configuration(name: String = "vault", socket: String, timeout: String = "3s") throws
+private func configuration(name: String = "vault", socket: String, timeout: String = "200ms") throws
   -> EncryptionConfiguration
 {
   let text = """
