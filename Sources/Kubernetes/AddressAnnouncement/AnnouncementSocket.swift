@@ -49,6 +49,17 @@ package final class AnnouncementSocket: Sendable {
 
   deinit { close(descriptor) }
 
+  /// The link's hardware address at this moment, or nil if the link is gone.
+  package var hardwareAddress: [UInt8]? {
+    // A `sockaddr_ll`, which ends with the length of the address and eight bytes for it.
+    var bytes = [UInt8](repeating: 0, count: 20)
+    var size = socklen_t(bytes.count)
+    let status = bytes.withUnsafeMutableBytes {
+      getsockname(descriptor, $0.baseAddress?.assumingMemoryBound(to: sockaddr.self), &size)
+    }
+    return status == 0 && bytes[11] == 6 ? Array(bytes[12..<18]) : nil
+  }
+
   package func send(_ announcement: Announcement) throws(SystemFailure) {
     guard transmit(announcement) else { throw SystemFailure("announce \(announcement.address.text)") }
   }

@@ -39,8 +39,9 @@ package enum MachineIdentity {
     guard let found = source(toward: host) else { return nil }
     let present = (try? InterfaceAddresses().list()) ?? []
     guard present.contains(where: { $0.bytes == found.bytes && $0.isTransient }) else { return found }
-    // IPv6 reaches an address of its own from that address, but the next one in the subnet from a lasting one.
+    // The machine reaches that address from itself, but its neighbors from a lasting one. The first may be a broadcast.
     return source(toward: IPAddress(found.family, found.number ^ 1).text)
+      ?? source(toward: IPAddress(found.family, found.number ^ 2).text)
   }
 
   /// An address of the other family on the same link. One with a network comes before one without, which may be a

@@ -17,7 +17,7 @@ final class AddressKeeper: ChannelInboundHandler {
   typealias InboundIn = AddressedEnvelope<ByteBuffer>
 
   /// Milliseconds between the rounds of tickles. They go on until a frozen holder's address has expired, because
-  /// the clients on its own machine reach the new holder only then.
+  /// the pods on its machine reach the new holder only then.
   private static let ticklePauses = [0, 50, 100, 200, 300, 850, 1500, 2500]
 
   /// Only the holder sends more, with its clients.
@@ -40,6 +40,8 @@ final class AddressKeeper: ChannelInboundHandler {
   private var nextDigestsAt = Duration.zero
   /// The last two neighbors that have responded. Each round of probes asks them again.
   private var liveNeighbors: [IPAddress] = []
+  /// The link's, at the last tick.
+  private var hardwareAddress: [UInt8]
   private var storeFailure: (since: Duration, isReported: Bool)?
   /// Set while this balancer's connections are being reset, which precedes the removal of the address.
   private var releasing: EventLoopFuture<Void>?
@@ -55,6 +57,7 @@ final class AddressKeeper: ChannelInboundHandler {
     self.logger = logger
     self.completion = completion
     (port, electionPort) = (options.port, options.electionPort)
+    hardwareAddress = link.hardwareAddress
     loop = completion.futureResult.eventLoop
     store = RecordStore(options.store, address: link.address, on: loop)
     election = AddressElection(
@@ -129,6 +132,8 @@ final class AddressKeeper: ChannelInboundHandler {
     }
     handle(.servers(isAnyReady: balancer.hasReadyServer))
     handle(.tick)
+    let previous = exchange(&hardwareAddress, with: link.hardwareAddress)
+    if previous != hardwareAddress, election.isHolding, completion != nil { link.announce() }
   }
 
   private func carryOut(_ output: AddressElection.Output) {

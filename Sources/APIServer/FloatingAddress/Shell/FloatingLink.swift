@@ -38,8 +38,9 @@ package struct FloatingLink: Sendable {
         status: .configuration)
     }
     (self.address, self.own, self.subnet, name) = (address, own, subnet, link.name)
-    // With the link's prefix an IPv4 address is secondary, and so never the source of this machine's connections.
-    entry = .init(bytes: address.bytes, prefix: address.isIPv6 ? 128 : neighbor.prefix, interface: link.index)
+    // With the link's prefix it would be a secondary address. systemd-networkd removes the machine's own while the link
+    // has no carrier, and the kernel would then make this one the subnet's primary address, without any route.
+    entry = .init(bytes: address.bytes, prefix: address.family.bits, interface: link.index)
     announcement = Announcement(
       address: address, linkIndex: Int32(link.index), hardwareAddress: hardwareAddress)
     do {
@@ -99,10 +100,17 @@ package struct FloatingLink: Sendable {
   func release() throws(NetlinkError) { try InterfaceAddresses().remove(entry) }
 
   /// Packets may be lost anyway, so a failure, as on a link that is down, is not reported.
-  func announce() { try? socket.send(announcement) }
+  func announce() {
+    var current = announcement
+    current.hardwareAddress = hardwareAddress
+    try? socket.send(current)
+  }
+
+  /// It can change at any time, as that of a bond does when another of its links takes over.
+  var hardwareAddress: [UInt8] { socket.hardwareAddress ?? announcement.hardwareAddress }
 
   func solicit(_ target: IPAddress) {
-    try? socket.send(Solicitation(target: target, sender: own, hardwareAddress: announcement.hardwareAddress))
+    try? socket.send(Solicitation(target: target, sender: own, hardwareAddress: hardwareAddress))
   }
 
   /// A few of the machines that the kernel remembers, such as the router and the nodes, and of the clients on the link.
@@ -121,6 +129,7 @@ package struct FloatingLink: Sendable {
 
   /// What other machines have said since the last call.
   func receive() -> [AddressClaim] {
-    socket.receiveClaims().filter { $0.hardwareAddress != announcement.hardwareAddress }
+    let ownHardwareAddress = hardwareAddress
+    return socket.receiveClaims().filter { $0.hardwareAddress != ownHardwareAddress }
   }
 }
