@@ -4,11 +4,13 @@ import Configuration
 import FailureDetection
 import FloatingAddress
 import Glibc
+import HTTP
 import Host
 import LoadBalancer
 import Logging
 import NIOCore
 import NIOPosix
+import PKI
 
 struct BalanceCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
@@ -53,6 +55,14 @@ struct BalanceCommand: AsyncParsableCommand {
       then only new connections avoid a server. (default: --failure-timeout if given, otherwise 2s)
       """, valueName: "duration"))
   var resetTimeout: DurationArgument?
+
+  @Option(
+    help: ArgumentHelp(
+      """
+      The API servers' key of the same flag, sa.key in their --cert-dir. With it, they learn each client's \
+      address for their audit log and rate limits. It is reloaded when it changes.
+      """, valueName: "file"), completion: .file())
+  var serviceAccountSigningKeyFile: String?
 
   @OptionGroup(title: "Floating address") var floating: FloatingOptions
 
@@ -110,6 +120,8 @@ struct BalanceCommand: AsyncParsableCommand {
     logger.info("serving", metadata: ["address": "\(address)"])
     let reloading = Task { await followServersFile(from: targets, balancer, logger) }
     defer { reloading.cancel() }
+    let signing = Task { await followSigningKey(balancer, logger) }
+    defer { signing.cancel() }
     let probing = Task {
       await balancer.probe(bounds: bounds) { server, isReady in
         logger.notice(
@@ -123,7 +135,7 @@ struct BalanceCommand: AsyncParsableCommand {
       }
       Signals.watch(signals) { _ in
         Task {
-          await balancer.drain(socket)
+          await balancer.drain(socket, servesOwnMachine: true)
           keeping.cancel()
         }
       }
@@ -151,6 +163,24 @@ struct BalanceCommand: AsyncParsableCommand {
     }
     guard !targets.isEmpty else { throw failure("at least one server is required") }
     return targets
+  }
+
+  /// The balancer serves also without the key, which the first API server may not have made yet.
+  private func followSigningKey(_ balancer: LoadBalancer, _ logger: Logger) async {
+    guard let file = serviceAccountSigningKeyFile else { return }
+    var (present, lastProblem): ([UInt8]?, String?) = (nil, nil)
+    repeat {
+      do {
+        let pem = try SmallFile.read(file, limit: 1 << 16)
+        if pem != present { balancer.signProxyHeaders(with: ProxyHeader.Key(try PrivateKey(pem: pem))) }
+        (present, lastProblem) = (pem, nil)
+      } catch {
+        if lastProblem != "\(error)" {
+          logger.error("cannot use \(file), so the API servers may not see the clients' addresses: \(error)")
+        }
+        lastProblem = "\(error)"
+      }
+    } while (try? await Task.sleep(for: .seconds(2))) != nil
   }
 
   private func followServersFile(

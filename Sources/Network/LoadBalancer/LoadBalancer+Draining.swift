@@ -19,11 +19,15 @@ extension LoadBalancer {
 
   /// Prepares the handover of a floating address. New clients of `socket` get no response, so they try again and
   /// reach the next holder. Returns when no connection is left, or after `handoverTimeout`.
-  package func drain(_ socket: any Channel) async {
+  ///
+  /// A client on this machine has the floating address as its source, and cannot try again once that is gone. With
+  /// `servesOwnMachine` it is served to the end.
+  package func drain(_ socket: any Channel, servesOwnMachine: Bool = false) async {
     // The byte has TCP's flags: SYN alone, or with the two that ask for ECN (RFC 3168, section 6.1.1).
-    let filter: [SocketFilter.Instruction] = [
+    let ignoring: [SocketFilter.Instruction] = [
       .loadByte(at: 13), .skip(1, unless: 0x02), .drop, .skip(1, unless: 0xC2), .drop, .accept,
     ]
+    let filter = (servesOwnMachine ? Self.acceptingOwnMachine(socket.localAddress) : []) + ignoring
     _ = try? await socket.eventLoop.submit {
       try socket.pipeline.syncOperations.withUnsafeTransportIfAvailable(of: NIOBSDSocket.Handle.self) {
         SocketFilter.attach(filter, to: $0)
@@ -35,6 +39,17 @@ extension LoadBalancer {
       .now() < start + (isBusy ? Self.handoverTimeout.busy : Self.handoverTimeout.idle)
         && state.withLock { !$0.clients.isEmpty }
     }
+  }
+
+  /// The beginning of a filter, which accepts a packet whose source is its destination.
+  private static func acceptingOwnMachine(_ address: SocketAddress?) -> [SocketFilter.Instruction] {
+    // `SKF_NET_OFF`, where the IP header begins. Of an IPv6 address, the last word is compared.
+    let header = UInt32(bitPattern: -0x10_0000)
+    let (source, destination): (UInt32, UInt32) = address?.protocol == .inet6 ? (20, 36) : (12, 16)
+    return [
+      .loadWord(at: header + source), .copyToIndex, .loadWord(at: header + destination), .skipUnlessIndex(1),
+      .accept,
+    ]
   }
 
   /// Drains the connections of one server, or of all. `continues` is asked after each round, and is told whether a

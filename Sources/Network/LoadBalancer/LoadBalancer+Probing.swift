@@ -55,6 +55,7 @@ extension LoadBalancer {
           while !Task.isCancelled {
             let health = await probe.run(respondsToPings: monitor.responds(peer))
             guard !Task.isCancelled else { return }
+            self.state.withLock { $0.readsProxyHeader[index] = probe.readsProxyHeader }
             // A firewall may have begun to drop the pings.
             if health == .ready || health == .notReady { monitor.recordProgress(of: peer) }
             self.update(index, changed) { $0.probed(index, health) }

@@ -1,5 +1,6 @@
 internal import FailureDetection
 internal import Glibc
+package import HTTP
 internal import Host
 package import NIOCore
 internal import NIOPosix
@@ -57,6 +58,8 @@ package final class LoadBalancer: Sendable {
     var draining: Set<Int> = []
     /// With the index in the pool of each of its peers.
     var pings: (monitor: PeerMonitor, indices: [Int])?
+    var readsProxyHeader: [Int: Bool] = [:]
+    var proxyKey: ProxyHeader.Key?
     var clients: [ObjectIdentifier: any Channel] = [:]
     var observer: (@Sendable (SocketAddress, _ isOpen: Bool) -> Void)?
   }
@@ -119,6 +122,9 @@ package final class LoadBalancer: Sendable {
       state.pool.list(Set(servers.compactMap(state.servers.firstIndex)))
     }
   }
+
+  /// From now on, the servers that offer it are told each client's address.
+  package func signProxyHeaders(with key: ProxyHeader.Key) { state.withLock { $0.proxyKey = key } }
 
   func server(_ index: Int) -> Server { state.withLock { $0.servers[index] } }
 
@@ -196,6 +202,16 @@ package final class LoadBalancer: Sendable {
     upstream.closeFuture.whenComplete { _ in self.state.withLock { $0.connections[index]?[key] = nil } }
   }
 
+  /// It is sent together with the client's first bytes.
+  private func writeProxyHeader(of client: any Channel, to upstream: any Channel, _ index: Int) {
+    guard let key = state.withLock({ $0.readsProxyHeader[index] == true ? $0.proxyKey : nil }),
+      let source = client.remoteAddress, let destination = client.localAddress,
+      let sender = upstream.localAddress,
+      let header = ProxyHeader.encode(client: source, destination: destination, sender: sender, key: key)
+    else { return }
+    upstream.write(ByteBuffer(bytes: header), promise: nil)
+  }
+
   /// On the loop of both.
   private func join(_ client: any Channel, _ upstream: any Channel, _ index: Int) {
     let (key, loop) = (ObjectIdentifier(upstream), client.eventLoop)
@@ -223,6 +239,7 @@ package final class LoadBalancer: Sendable {
         if relay.value != nil { GracefulClose.begin(on: other) }
       }
     }
+    writeProxyHeader(of: client, to: upstream, index)
     let slot = connectionLimit.slot(of: client)
     let attached: Void? = try? relay.value?.attach(upstream) { token in
       // A server sends nothing before it has a complete ClientHello. Until then, the connection may be evicted.

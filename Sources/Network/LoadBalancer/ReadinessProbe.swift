@@ -15,6 +15,8 @@ struct ReadinessProbe {
   private let client: WebClient
   private var lastDuration = Duration.zero
   private var hasTimedOut = false
+  /// Whether the server has offered to read a `ProxyHeader`. Once it is down it may come back as another program.
+  private(set) var readsProxyHeader = false
 
   init(_ server: LoadBalancer.Server, client: WebClient) {
     self.server = server
@@ -48,13 +50,14 @@ struct ReadinessProbe {
   }
 
   /// Returns nil if no response has come in time.
-  private func health(within timeout: Duration) async -> ServerPool.Health? {
+  private mutating func health(within timeout: Duration) async -> ServerPool.Health? {
     var request = WebClientRequest(
       host: server.host, port: server.port, path: "/readyz", timeout: TimeAmount(timeout))
     request.extraHandshakeTime = TimeAmount(timeout - Self.timeouts.initial)
     do {
       let response = try await client.send(request)
       defer { response.body.abandon() }
+      readsProxyHeader = response.headers[ProxyHeader.offer] != nil
       // A server that refuses anonymous requests responds with 401 or 403, and is alive.
       guard response.status >= 500 else { return .ready }
       let body = try? await withTimeout(timeout, throwing: WebError.timeout) {
@@ -63,6 +66,7 @@ struct ReadinessProbe {
       return String(decoding: body ?? [], as: UTF8.self).contains("[-]shutdown ") ? .stopping : .notReady
     } catch WebError.connect(let failure) where failure.cause == .refused {
       // It has closed its port to finish its requests, or has exited, which ends its connections anyway.
+      readsProxyHeader = false
       return .stopping
     } catch WebError.timeout {
       return nil

@@ -169,6 +169,51 @@ def test_a_holder_that_is_cut_off_is_replaced_and_its_idle_clients_are_reset(hos
 
 @pytest.mark.real_nodes
 @pytest.mark.slow
+def test_the_holder_outlasts_the_return_of_its_own_address_and_a_new_mac_address(hosts):
+    balancers = Balancers(hosts, IPV4)
+    balancers.start()
+    holder = balancers.settled_holder()
+    own, mac = f"{MASTERS[holder]}/24 dev eth0", "02:00:00:00:00:99"
+
+    # This is what systemd-networkd does when the carrier is lost and returns.
+    hosts.run([holder], "echo 1 >/proc/sys/net/ipv4/conf/eth0/promote_secondaries")
+    hosts.run([holder], f"ip address del {own}; ip address add {own}")
+
+    assert f"src {MASTERS[holder]} " in balancers.ip(holder, "route", "get", "10.0.0.1")
+    balancers.connect().close()
+    holder = balancers.settled_holder()
+
+    hosts.run([holder], f"echo 1 >/proc/sys/net/ipv4/conf/eth0/arp_notify; ip link set eth0 address {mac}")
+
+    # Nobody uses this entry, so only an announcement changes it.
+    neighbor = ["nsenter", f"--target={hosts.switch.pid}", "--net", "ip", "neighbor"]
+    hosts.configure(hosts.switch.pid, f"neighbor replace {IPV4} dev br0 lladdr 02:00:00:00:00:01 nud stale")
+    eventually(
+        lambda: mac in subprocess.check_output([*neighbor, "show", IPV4], text=True, env=hosts.environment),
+        30,
+    )
+    balancers.connect().close()
+
+
+@pytest.mark.real_nodes
+@pytest.mark.slow
+def test_a_holder_that_stops_serves_its_own_machine_to_the_end(hosts):
+    balancers = Balancers(hosts, IPV4)
+    balancers.start()
+    holder = balancers.settled_holder()
+    # A connection that never ends its handshake keeps the handover going for 2.5 s.
+    with network_of(hosts.switch.pid):
+        idle = socket.create_connection((IPV4, 8443))
+    request = f"curl --silent --insecure --max-time 20 --write-out '%{{http_code}}' https://{IPV4}:8443/"
+
+    with idle:
+        status = hosts.run([holder], f"kill $(cat /run/tern-balancer.pid); sleep 0.3; {request}")
+
+    assert status == "200"
+
+
+@pytest.mark.real_nodes
+@pytest.mark.slow
 @pytest.mark.parametrize("signal", ["TERM", "KILL", "STOP"])
 def test_a_holder_whose_process_ends_or_freezes_loses_the_address(hosts, signal):
     balancers = Balancers(hosts, IPV4)

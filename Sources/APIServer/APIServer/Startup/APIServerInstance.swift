@@ -59,10 +59,12 @@ package enum APIServerInstance {
         "too many connections; closing idle ones or refusing new ones", metadata: ["limit": "\(limit)"])
     }
     let server = try await WebServer.start(
-      host: options.host, port: options.port, group: group, tls: tls, limits: limits
-    ) {
-      await pipeline.respond($0)
-    }
+      host: options.host, port: options.port, group: group, tls: tls, limits: limits,
+      proxyKey: { ProxyHeader.Key(controller.current.accountKeys.value.signing) },
+      handler: { request in
+        guard request.path == "/readyz" else { return await pipeline.respond(request) }
+        return ProxyHeader.offering(in: await pipeline.respond(request))
+      })
     let phase = Mutex(Phase.starting)
     let pings = await PingResponder.start(on: [server.address], logger: logger) {
       [fitness = components.fitness] in

@@ -17,6 +17,7 @@ final class ProtocolChooser: ChannelInboundHandler, RemovableChannelHandler {
   private let executor: LoopTaskExecutor
   private let handler: WebServer.Handler
   private var certificates: [[UInt8]] = []
+  private var proxiedClient: SocketAddress?
   private var unread = ByteBuffer()
   private var isChosen = false
   private var drain: WebDrain?
@@ -60,6 +61,7 @@ final class ProtocolChooser: ChannelInboundHandler, RemovableChannelHandler {
       if !found.applicationProtocol.isEmpty {
         choose(context, isHTTP2: found.applicationProtocol == "h2")
       }
+    case let client as ProxiedClient: proxiedClient = client.address
     case WebDrain.announce:
       // For the client the handshake may be done, and its request on the way.
       drain = .announce
@@ -88,7 +90,7 @@ final class ProtocolChooser: ChannelInboundHandler, RemovableChannelHandler {
     guard !isChosen else { return }
     isChosen = true
     timer?.cancel()
-    let remote = context.channel.remoteAddress
+    let remote = proxiedClient ?? context.channel.remoteAddress
     let info = ServerConnectionInfo(
       deadlines: Deadlines(context.eventLoop), executor: executor, handler: handler, limits: limits,
       account: BufferAccount(budget, channel: context.channel), slot: slot, secure: secure,

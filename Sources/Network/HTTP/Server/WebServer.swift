@@ -55,6 +55,15 @@ package struct WebServer: Sendable {
     host: String, port: Int, group: any EventLoopGroup, tls: TLSServerContext?, limits: Limits = Limits(),
     handler: @escaping Handler
   ) async throws -> WebServer {
+    try await start(
+      host: host, port: port, group: group, tls: tls, limits: limits, proxyKey: nil, handler: handler)
+  }
+
+  /// With `proxyKey`, a request has the address that an authentic `ProxyHeader` gives for its connection.
+  package static func start(
+    host: String, port: Int, group: any EventLoopGroup, tls: TLSServerContext?, limits: Limits,
+    proxyKey: (@Sendable () -> ProxyHeader.Key)?, handler: @escaping Handler
+  ) async throws -> WebServer {
     let connections = OpenConnections()
     let connectionLimit = ConnectionLimit(maximum: limits.maxConnections, onFull: limits.onConnectionLimit)
     let budget = BufferBudget(limits)
@@ -77,6 +86,7 @@ package struct WebServer: Sendable {
         channel.eventLoop.makeCompletedFuture {
           let pipeline = channel.pipeline.syncOperations
           let (drain, key) = (ConnectionDrain(), ObjectIdentifier(channel))
+          if let proxyKey { try pipeline.addHandler(ProxyHeaderReader(key: proxyKey)) }
           if let tls {
             try pipeline.addHandler(ConnectionTokenReader { connections.name(key, by: $0) })
             try pipeline.addHandler(TLSHandler(server: tls))
