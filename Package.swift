@@ -160,8 +160,8 @@ let moduleTable = """
     Host KubeAccess KubeDiscovery KubeObject KubePatch KubeSchema KubeStorage Logging MasterJoin Metrics
     NIOCore NIOPosix PKI PodSecurity Primitives Printers Registry ResourceMetrics ServiceAllocation Strategies
     TLS Timing ValidationCore WatchCache WebhookClient
-  Sources/APIServer/Admission: Bytes Catalog ComponentConfig Host KubeAccess KubeHelpers KubeObject KubeSchema
-    KubeTypes PKI Quotas ValidationCore
+  Sources/APIServer/Admission: Bytes Catalog ComponentConfig Host HostNetworking KubeAccess KubeHelpers
+    KubeObject KubeSchema KubeTypes PKI Quotas ValidationCore
   Sources/APIServer/AdmissionExpressions: CEL KubeAccess KubeCEL KubeObject ValidationCore
   Sources/APIServer/AdmissionPolicies: Admission AdmissionExpressions CEL Catalog CustomResources KubeAccess
     KubeCEL KubeObject KubePatch KubeSchema Metrics ValidationCore ValidationRules
@@ -222,7 +222,7 @@ let moduleTable = """
   Sources/Commands/KubeCommands: APICredentials APILoadGenerator APIServer Admission ArgumentParser Audit
     BatchControllers BootstrapTokens CloudController ClusterControl CommandSupport ComponentHost
     ComponentSupport Configuration ControllerRuntime ControllerSet CoreControllers Dashboard EtcdClient
-    ExternalAccess FailureDetection FloatingAddress Host HostNetworking Images JoinTokens KubeAccess
+    ExternalAccess FailureDetection FloatingAddress HTTP Host HostNetworking Images JoinTokens KubeAccess
     KubeClient KubeObject LoadBalancer LocalCluster LocalMasters LocalNodes Logging MachineCertificates
     MachineFailover MachineState NIOCore NIOPosix NetworkControllers NodeControllers NodeSupervisor PKI
     PolicyControllers Primitives Reporting Scheduler StorageControllers StoreAdministration StoreCertificates
@@ -310,12 +310,12 @@ let moduleTable = """
   Sources/Machine/MachineRecovery: Host KubeClient KubeObject MachineBackup MachineCertificates MachineService
     MachineSetup MachineStanding MachineState Timing
   Sources/Machine/MachineReset: CRI ContainerRuntime HTTP2 Host KubeClient KubeObject KubeProxy Logging
-    MachineBackup MachineCertificates MachineSetup MachineStanding MachineState NIOCore NIOPosix Netlink
-    NetworkPolicies NodeNetwork NodeSupervisor PodEnvironment Programs ProtobufRPC
+    MachineBackup MachineCertificates MachineSetup MachineStanding MachineState NFTables NIOCore NIOPosix
+    Netlink NetworkPolicies NodeNetwork NodeSupervisor PodEnvironment Programs ProtobufRPC
   Sources/Machine/MachineService: APICredentials BootstrapTokens ClusterRoles ComponentHost Configuration
     EtcdClient Host HostNetworking KubeClient KubeObject KubeSchema KubeTypes Logging MachineCertificates
-    MachineStanding MachineState MachineUpgrade Netlink PKI Primitives Programs ScrapeTargets Supervision
-    Timing
+    MachineStanding MachineState MachineUpgrade NFTables Netlink PKI Primitives Programs ScrapeTargets
+    Supervision Timing
   Sources/Machine/MachineSetup: BootstrapTokens Bytes CloudController Configuration Doctor EtcdAPI EtcdClient
     Host HostNetworking JoinTokens KubeClient KubeObject KubeSchema KubeTypes Logging MachineBackup
     MachineCertificates MachineIdentity MachineService MachineState MachineUpgrade MemberTable Monitoring
@@ -329,7 +329,8 @@ let moduleTable = """
   Sources/Network/Certificates: Host PKI
   Sources/Network/ConnectionReset: NIOCore RawPackets
   Sources/Network/FailureDetection: CScheduling Host Logging NIOCore NIOPosix Sockets Timing
-  Sources/Network/HTTP: Bytes COpenSSL CZlib DequeModule HTTP2 Host NIOCore NIOPosix Primitives Sockets TLS
+  Sources/Network/HTTP: Bytes COpenSSL CZlib DequeModule HTTP2 Host NIOCore NIOPosix PKI Primitives Sockets
+    TLS
   Sources/Network/HTTP2: Bytes CZlib DequeModule NIOCore NIOHTTP1 NIOPosix Primitives Sockets TLS
   Sources/Network/LoadBalancer: FailureDetection HTTP Host NIOCore NIOPosix Netlink Sockets TLS Timing
   Sources/Network/Netlink: NIOCore NIOPosix Primitives
@@ -548,12 +549,12 @@ let moduleTable = """
   Tests/Machine/ImagesTests: Images KubeObject PKI
   Tests/Machine/MachineAdoptionTests: Host KubeClient KubeObject MachineAdoption MachineState
   Tests/Machine/MachineBackupTests: Bytes Host KubeObject MachineBackup MachineState SnapshotFile TestSupport
-  Tests/Machine/MachineCertificatesTests: Host KubeClient KubeObject Logging MachineCertificates MachineState
-    PKI StoreCertificates TestSupport
+  Tests/Machine/MachineCertificatesTests: Bytes Host KubeClient KubeObject Logging MachineCertificates
+    MachineState PKI StoreCertificates TestSupport
   Tests/Machine/MachineRecoveryTests: KubeObject MachineRecovery MachineStanding MachineState
   Tests/Machine/MachineResetTests: MachineReset MachineState
   Tests/Machine/MachineServiceTests: Configuration HTTP Host KubeClient KubeObject KubeTypes Logging
-    MachineService MachineState NIOCore NIOPosix TestSupport
+    MachineService MachineState NFTables NIOCore NIOPosix TestSupport
   Tests/Machine/MachineSetupTests: Host KubeClient KubeObject MachineSetup MachineState
   Tests/Machine/MachineStandingTests: KubeObject MachineStanding MachineState
   Tests/Machine/MachineUpgradeTests: KubeObject MachineUpgrade

@@ -18,7 +18,8 @@ package struct AdmissionChain: AdmissionSteps {
     package var validatingWebhooks: (any DynamicAdmission)?
     /// Unless the server feeds it, NodeRestriction reads all Nodes for each new address.
     package var nodes = NodeAddresses()
-    package var disabled: Set<AdmissionPluginName> = [.alwaysPullImages]
+    package var disabled: Set<AdmissionPluginName> = [.alwaysPullImages, .denyServiceExternalIPs]
+    package var endpoint: ControlPlaneEndpoint?
     package var equivalents: @Sendable (ServedResource) -> [ServedResource] = { _ in [] }
     package var catchUp: @Sendable (GroupResource, Int64) async -> Void = { _, _ in }
 
@@ -68,13 +69,16 @@ package struct AdmissionChain: AdmissionSteps {
       (.clusterTrustBundleAttest, ClusterTrustBundleAttest(signers: signers)),
       (.certificateSubjectRestriction, CertificateSubjectRestriction()),
       (.defaultIngressClass, DefaultIngressClass(reader: reader)),
+      (.denyServiceExternalIPs, DenyServiceExternalIPs()),
       (.podTopologyLabels, PodTopologyLabels(reader: reader)),
       (.podResizeValidator, PodResize(reader: reader)),
     ]
-    // Upstream makes these checks in its strategies, so they cannot be disabled.
+    // Upstream makes these checks in its strategies, or not at all, so they cannot be disabled.
     let fixed: [(any AdmissionPlugin)?] = [
       AdminAccess(reader: reader), ClaimStatusAuthorization(authorizer: authorizer),
       extensions.parameterAccess, UnenforcedPolicyWarning(reader: reader, nodes: extensions.nodes),
+      KubernetesServiceAccess(authorizer: authorizer),
+      ControlPlaneAddresses(reader: reader, endpoint: extensions.endpoint),
     ]
     let all = enabled(named) + fixed.compactMap { $0 }
     general = all.filter { $0.resources == nil }

@@ -55,6 +55,7 @@ extension GroupResource {
   static let namespaces = core("namespaces")
   static let serviceAccounts = core("serviceaccounts")
   static let services = core("services")
+  static let endpoints = core("endpoints")
   static let quotas = core("resourcequotas")
   static let claims = core("persistentvolumeclaims")
   static let signingRequests = GroupResource(

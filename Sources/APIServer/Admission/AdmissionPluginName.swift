@@ -18,6 +18,7 @@ package enum AdmissionPluginName: String, CaseIterable, Sendable {
   case clusterTrustBundleAttest = "ClusterTrustBundleAttest"
   case certificateSubjectRestriction = "CertificateSubjectRestriction"
   case defaultIngressClass = "DefaultIngressClass"
+  case denyServiceExternalIPs = "DenyServiceExternalIPs"
   case podTopologyLabels = "PodTopologyLabels"
   case podResizeValidator = "PodResizeValidator"
   case mutatingAdmissionPolicy = "MutatingAdmissionPolicy"

@@ -13,6 +13,8 @@ struct NodeIsolation {
   private static let reservedAnnotations = [
     "tern.dev/machine-state", "tern.dev/pod-cidr-fence", "tern.dev/restart-request",
   ]
+  /// Upgrades, the doctor and the rotation of the CAs leave out a Node with it.
+  private static let simulatedLabel = "tern.dev/simulated"
   /// A cloud controller manager copies these addresses into the status.
   private static let providedAddresses = "alpha.kubernetes.io/provided-node-ip"
   private static let serviceRanges = GroupResource(group: "networking.k8s.io", resource: "servicecidrs")
@@ -96,6 +98,12 @@ struct NodeIsolation {
     if let key = reservedAnnotations.first(where: { new.annotations[$0] != old.annotations[$0] }) {
       return "modify the annotation \(key)"
     }
+    if let value = new.labels[simulatedLabel], value != old.labels[simulatedLabel] {
+      return "set the label \(simulatedLabel)"
+    }
+    // Upgrades and rotations wait for every Node, so an administrator must be able to delete it.
+    let finalizers = Set(old.strings(at: "metadata", "finalizers"))
+    if !new.strings(at: "metadata", "finalizers").allSatisfy(finalizers.contains) { return "add finalizers" }
     // The garbage collector would delete the Node with its owner, and the node would register without its taints.
     if old.isNull, !new.array(at: "metadata", "ownerReferences").isEmpty { return "set ownerReferences" }
     if old.bool(at: "spec", "unschedulable"), !new.bool(at: "spec", "unschedulable") {

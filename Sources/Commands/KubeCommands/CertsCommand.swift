@@ -18,7 +18,8 @@ struct CertsCommand: AsyncParsableCommand {
     discussion: """
       On a machine of `tern init` or `tern join`, run it as root. It lists the machine's certificates and \
       kubeconfigs, which renew themselves, and exits with 1 if one is unreadable or has expired. On a master, \
-      --san, --user and --revoke concern the store, and a revocation reaches all masters.
+      --san, --user and --revoke concern the store, and a revocation reaches all masters. For kubectl, see \
+      `tern kubeconfig`.
 
       Elsewhere, or with --config, --directory or a ./cluster.conf, it works on the certificates of a store:
 
@@ -99,7 +100,8 @@ struct CertsCommand: AsyncParsableCommand {
   private static func consequences(of rotating: [ClusterCA]) -> [String] {
     guard !rotating.isEmpty else { return [] }
     let kubernetes = [
-      "users' kubeconfigs with a certificate of the old CA no longer work. Copy admin.conf again.",
+      "users' kubeconfigs with a certificate of the old CA no longer work. Copy admin.conf again, and "
+        + "make the others with `tern kubeconfig`.",
       "--ca-hash has changed. Get new join commands from `tern token create`.",
     ]
     let store = [

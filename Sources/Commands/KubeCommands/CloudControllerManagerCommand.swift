@@ -2,7 +2,9 @@ import ArgumentParser
 import CloudController
 import CommandSupport
 import ComponentSupport
+import Configuration
 import ControllerRuntime
+import KubeObject
 
 struct CloudControllerManagerCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
@@ -22,14 +24,25 @@ struct CloudControllerManagerCommand: AsyncParsableCommand {
         + "Without them, Services are left alone.", valueName: "ranges"))
   var loadBalancerPool: [String] = []
 
+  @Option(
+    help: ArgumentHelp(
+      "Address of the API. No Service gets it, even if it is in the pool.", valueName: "host:port"))
+  var controlPlaneEndpoint: String?
+
   @OptionGroup(title: "Connection") var connection: ConnectionOptions
   @OptionGroup(title: "Leader election") var election: ElectionOptions
   @OptionGroup(title: "Health, metrics and log") var serving: ServingOptions
 
   func run() async throws {
-    let pool: AddressPool
+    var pool: AddressPool
     do { pool = try AddressPool(loadBalancerPool.joined(separator: ",")) } catch {
       throw ValidationError("--load-balancer-pool: \(error)")
+    }
+    if let controlPlaneEndpoint {
+      guard let endpoint = Address(url: controlPlaneEndpoint) else {
+        throw ValidationError("--control-plane-endpoint: expected host:port, not '\(controlPlaneEndpoint)'")
+      }
+      if let address = IPAddress(endpoint.host) { pool = pool.excluding(address) }
     }
     let process = try ComponentProcess(
       name: "cloud-controller-manager", connection: connection, election: election, serving: serving,

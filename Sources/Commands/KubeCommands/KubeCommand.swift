@@ -16,6 +16,7 @@ package enum KubeCommand {
   package static let cloudControllerManager: any ParsableCommand.Type = CloudControllerManagerCommand.self
   package static let token: any ParsableCommand.Type = TokenCommand.self
   package static let certs: any ParsableCommand.Type = CertsCommand.self
+  package static let kubeconfig: any ParsableCommand.Type = KubeconfigCommand.self
   package static let credentials: any ParsableCommand.Type = CredentialsCommand.self
   package static let balance: any ParsableCommand.Type = BalanceCommand.self
   package static let benchAPI: any ParsableCommand.Type = BenchAPICommand.self

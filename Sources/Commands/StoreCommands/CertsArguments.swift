@@ -38,7 +38,9 @@ package struct CertsArguments: ParsableArguments {
 
   @Option(
     help: ArgumentHelp(
-      "Create users/NAME.crt, a client certificate for this user. Repeatable.", valueName: "name"))
+      "Create users/NAME.crt, a client certificate for the store. Repeatable.",
+      discussion: "It gives full access to all data, unless the store's users and roles are enabled.",
+      valueName: "name"))
   package var user: [String] = []
 
   @Flag(help: "Renew all certificates now. Their keys stay the same.")
@@ -93,6 +95,11 @@ package struct CertsArguments: ParsableArguments {
     options.createsRevocationList = newCrl
     options.rotation = rotateCa
     let report = try CertificateIssuer.update(path, for: cluster, options: options)
+    if !user.isEmpty, output == .text {
+      StandardError.print(
+        "warning: a certificate of --user gives full access to all data, unless the store's users and roles are enabled"
+      )
+    }
     try output.print(
       report, text: "Certificates in \(path):\n\n\(report.text)\(advice(rotateCa, cluster, path))")
   }

@@ -26,7 +26,9 @@ struct Tern: RootCommand {
         name: "Local cluster", subcommands: [KubeCommand.up, KubeCommand.down, KubeCommand.nodeMachine]),
       CommandGroup(
         name: "Machine",
-        subcommands: MachineCommands.all + [KubeCommand.token, KubeCommand.certs, KubeCommand.image]),
+        subcommands: MachineCommands.all + [
+          KubeCommand.token, KubeCommand.certs, KubeCommand.kubeconfig, KubeCommand.image,
+        ]),
       CommandGroup(
         name: "Monitoring", subcommands: [KubeCommand.status, KubeCommand.top, KubeCommand.dashboard]),
       CommandGroup(

@@ -114,6 +114,7 @@ package struct ClusterRoles: Sendable {
     switch kind {
     case .floating(let store, let file):
       store.flags + commandLine(["listen": address]) + ["--floating", "--servers-file=\(file)"]
+        + ["--service-account-signing-key-file=\(credentials)/sa.key"]
     case .single(let servers, let timeout, let claim):
       commandLine([
         "listen": address, "servers": servers.joined(separator: ","), "claim": claim,
@@ -135,7 +136,12 @@ package struct ClusterRoles: Sendable {
     return switch role {
     case .scheduler: client + lease
     case .controllerManager: client + lease + controllerManager
-    case .cloudControllerManager: client + commandLine(["load-balancer-pool": loadBalancerPool])
+    case .cloudControllerManager:
+      client
+        + commandLine([
+          "load-balancer-pool": loadBalancerPool,
+          "control-plane-endpoint": loadBalancerPool == nil ? nil : endpoint,
+        ])
     }
   }
 

@@ -9,6 +9,7 @@ internal import MachineBackup
 internal import MachineCertificates
 internal import MachineSetup
 package import MachineState
+internal import NFTables
 internal import Netlink
 internal import NetworkPolicies
 internal import NodeNetwork
@@ -100,6 +101,9 @@ package struct MachineReset: Sendable {
       try await PodNetworkRemoval.run(stateDirectory: paths.networkState)
     case .removeRules(let keepsNetworkFile):
       try ProxyProcess.cleanUp()
+      if let socket = try? NetlinkSocket(.netfilter) {
+        try KernelTable(.reservedPorts, socket: socket).delete()
+      }
       try await PolicyEnforcer(stateDirectory: paths.networkState).removeAll()
       // The run directory never has a CNI configuration.
       let directory = keepsNetworkFile ? layout.runDirectory : paths.networkDirectory

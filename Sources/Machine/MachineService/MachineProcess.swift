@@ -40,6 +40,7 @@ package enum MachineProcess {
     version: String
   ) async {
     await withDiscardingTaskGroup { group in
+      group.addTask { await PortReservation.run(machine) }
       group.addTask { await ClusterInfoWatch(machine: machine, inbox: inbox).run() }
       group.addTask { await UpgradeAgent.run(machine, version: version) { inbox.send(.replace) } }
       group.addTask { await DerivedFiles(machine: machine, user: user).keep(inbox) }

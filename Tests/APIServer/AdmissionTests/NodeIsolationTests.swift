@@ -43,6 +43,8 @@ struct NodeIsolationTests {
   @Test(arguments: [
     ("metadata: {annotations: {tern.dev/machine-state: removed}}", "tern.dev/machine-state"),
     ("metadata: {annotations: {tern.dev/restart-request: a}}", "tern.dev/restart-request"),
+    ("metadata: {labels: {tern.dev/simulated: 'true'}}", "tern.dev/simulated"),
+    ("metadata: {finalizers: [example.com/stay]}", "finalizers"),
     ("metadata: {ownerReferences: [{name: a}]}", "ownerReferences"),
     ("spec: {podCIDRs: [0.0.0.0/1]}", "podCIDRs"),
     ("metadata: {annotations: {alpha.kubernetes.io/provided-node-ip: 127.0.0.1}}", "cannot reach"),

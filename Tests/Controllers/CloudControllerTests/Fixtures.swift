@@ -7,8 +7,10 @@ import KubeTypes
 extension InMemoryCluster {
   /// Runs with the role of the cloud controller manager.
   @discardableResult
-  func startCloud(_ name: String = "cloud", pool: String) throws -> HostedProcess {
-    let reconcilers = CloudControllerSet.all(LinuxHostProvider(pool: try AddressPool(pool)))
+  func startCloud(_ name: String = "cloud", pool: String, api: String? = nil) throws -> HostedProcess {
+    var pool = try AddressPool(pool)
+    if let address = api.flatMap({ IPAddress($0) }) { pool = pool.excluding(address) }
+    let reconcilers = CloudControllerSet.all(LinuxHostProvider(pool: pool))
     return start(name, as: .cloudControllerManager) { ControllerManager(reconcilers: reconcilers, seed: 1) }
   }
 

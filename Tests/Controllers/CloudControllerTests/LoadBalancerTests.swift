@@ -56,6 +56,27 @@ import Testing
     #expect(["a", "taken", "outside"].map(addresses) == [["192.0.2.3"], ["192.0.2.4"], []])
   }
 
+  @Test func `no Service gets or keeps the address of the API or of an API server`() throws {
+    let cluster = try InMemoryCluster()
+    try cluster.addHost(1)
+    try cluster.startCloud(pool: "192.0.2.10-192.0.2.12", api: "192.0.2.10")
+    try cluster.addService("asks", "loadBalancerIP: 192.0.2.10")
+    for name in ["a", "b", "c"] { try cluster.addService(name) }
+    func given() throws -> [String] {
+      try cluster.settle()
+      return cluster.list(Service.self).flatMap(\.loadBalancerAddresses).map(\.text).sorted()
+    }
+    #expect(try given() == ["192.0.2.11", "192.0.2.12"])
+
+    try cluster.apply(
+      """
+      {apiVersion: discovery.k8s.io/v1, kind: EndpointSlice, metadata: {name: kubernetes}, addressType: IPv4,
+      endpoints: [{addresses: [192.0.2.11]}]}
+      """)
+
+    #expect(try given() == ["192.0.2.12"])
+  }
+
   @Test func `a Service with a class, or of another type, has nothing of ours`() throws {
     try cluster.addService("classy", "loadBalancerClass: example.com/other")
     try cluster.addService("a")

@@ -192,10 +192,34 @@ import Testing
       nodes: [node("a", issue.digest), node("b", trust.digest), node("c", "waits")],
       rootCAs: [["metadata": ["namespace": "web"], "data": ["ca.crt": .string(old)]]])
 
-    #expect(late == ["node b", "node c \"waits\"", "kube-root-ca.crt in web"])
+    #expect(late == .init(required: ["node b", "node c \"waits\""], optional: ["kube-root-ca.crt in web"]))
+    #expect(
+      issue.laggards(nodes: [], rootCAs: [["metadata": ["namespace": "kube-system"]]]).required.count == 1)
     let info = try issue.updating([:], isRotating: true)
     #expect(PublishedBundle(clusterInfo: info)?.digest == issue.digest)
     #expect(try PublishedBundle(clusterInfo: issue.updating(info, isRotating: false)) == nil)
+  }
+
+  @Test func `a pod is optional only on a ready node that has done its own part of this step`() throws {
+    let bundles = try rotation().map { try PublishedBundle(of: $0.files) }
+    func isOptional(_ confirmed: PublishedBundle, ready: JSONValue) -> Bool {
+      var node: JSONValue = ["status": ["conditions": [["type": "Ready", "status": ready]]]]
+      node.set(
+        "metadata", "annotations", "tern.dev/ca-bundle", to: .string(confirmed.confirmation(except: "/a")))
+      let late = bundles[1].laggards(nodes: [node], rootCAs: [])
+      return late.required.isEmpty && late.optional.count == 1
+    }
+
+    #expect(isOptional(bundles[1], ready: "True"))
+    #expect(!isOptional(bundles[1], ready: "Unknown") && !isOptional(bundles[0], ready: "True"))
+  }
+
+  @Test func `the CA of another cluster is no earlier bundle`() throws {
+    let bundles = try rotation().map { try PublishedBundle(of: $0.files) }
+
+    #expect(bundles[0].supersedes(record.files.bundle(of: .kubernetes)))
+    #expect(bundles[2].supersedes(bundles[1].certificates) && !bundles[1].supersedes(bundles[0].certificates))
+    #expect(!bundles[0].supersedes(record.files.bundle(of: .store)) && !bundles[0].supersedes([]))
   }
 }
 

@@ -42,7 +42,10 @@ import Testing
       --enable-bootstrap-token-auth=true --authorize-node-components --enable-resource-metrics
       --master-join-dir=\(state) --shutdown-delay-duration=3s
       """,
-      "balance \(store) --listen=10.0.0.10:8443 --floating --servers-file=\(state)/api-servers",
+      """
+      balance \(store) --listen=10.0.0.10:8443 --floating --servers-file=\(state)/api-servers
+      --service-account-signing-key-file=\(keys)/sa.key
+      """,
       "scheduler --kubeconfig=\(keys)/scheduler.conf \(client) --instance-lease",
       """
       controller-manager --kubeconfig=\(keys)/controller-manager.conf \(client) --instance-lease
@@ -54,7 +57,7 @@ import Testing
       """,
       """
       cloud-controller-manager --kubeconfig=\(keys)/cloud-controller-manager.conf \(client)
-      --load-balancer-pool=10.0.0.192/27
+      --load-balancer-pool=10.0.0.192/27 --control-plane-endpoint=10.0.0.10:8443
       """,
       """
       node --state-dir=/var/lib/tern-node --node-ip=10.0.0.11 --kubelet-arg=--require-node-ip=true

@@ -64,6 +64,7 @@ import Testing
     #expect(
       roles.component(.cloudControllerManager, instance, kubeconfig: "k").sorted()
         == words(
-          listener, "--kubeconfig=k --instance-name=i --load-balancer-pool=\(plan.list(\.loadBalancers))"))
+          listener, "--kubeconfig=k --instance-name=i --load-balancer-pool=\(plan.list(\.loadBalancers))",
+          "--control-plane-endpoint=e"))
   }
 }

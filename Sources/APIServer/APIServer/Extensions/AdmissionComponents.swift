@@ -12,6 +12,7 @@ internal import TLS
 package struct AdmissionOptions: Sendable {
   package var disabledPlugins = AdmissionChain.Extensions().disabled
   package var configuration = AdmissionConfiguration()
+  package var endpoint: ControlPlaneEndpoint?
 }
 
 /// The admission chain of a server.
@@ -45,6 +46,7 @@ final class AdmissionComponents: ServerExtension {
 
     var extensions = AdmissionChain.Extensions()
     extensions.disabled = options.disabledPlugins
+    extensions.endpoint = options.endpoint
     nodes =
       extensions.disabled.contains(.nodeRestriction)
       ? nil : (context.informer(GroupResource(group: "", resource: "nodes")), extensions.nodes)

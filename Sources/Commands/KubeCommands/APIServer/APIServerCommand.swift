@@ -1,5 +1,6 @@
 import APICredentials
 import APIServer
+import Admission
 import ArgumentParser
 import CommandSupport
 import ComponentHost
@@ -86,7 +87,7 @@ struct APIServerCommand: AsyncParsableCommand {
     help: ArgumentHelp(
       """
       Address of a load balancer in front of the API servers, for the certificate and kubeconfig in \
-      --cert-dir.
+      --cert-dir. No Service may take it.
       """, valueName: "host:port"))
   var controlPlaneEndpoint: String?
 
@@ -356,6 +357,9 @@ struct APIServerCommand: AsyncParsableCommand {
     try addNodeOptions(to: &options)
     try access.apply(to: &options)
     try admission.apply(to: &options)
+    if let endpoint = controlPlaneEndpoint.flatMap({ Address(url: $0) }), let ip = IPAddress(endpoint.host) {
+      options.admission.endpoint = ControlPlaneEndpoint(address: ip, port: endpoint.port)
+    }
     try aggregation.apply(to: &options)
     try flowControl.apply(to: &options)
     try encryption.apply(to: &options)

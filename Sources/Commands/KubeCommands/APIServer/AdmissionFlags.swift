@@ -6,7 +6,7 @@ import ArgumentParser
 struct AdmissionFlags: ParsableArguments {
   /// kube-apiserver's other plugins. To disable one of them changes nothing.
   private static let unsupported: Set<String> = [
-    "AlwaysAdmit", "AlwaysDeny", "DenyServiceExternalIPs", "EventRateLimit",
+    "AlwaysAdmit", "AlwaysDeny", "EventRateLimit",
     "ExtendedResourceToleration", "ImagePolicyWebhook", "JobValidation", "LimitPodHardAntiAffinityTopology",
     "NamespaceAutoProvision", "NamespaceExists", "NodeDeclaredFeatureValidator",
     "OwnerReferencesPermissionEnforcement", "PodGroupProtection", "PodGroupWorkloadExists", "PodNodeSelector",
@@ -16,7 +16,7 @@ struct AdmissionFlags: ParsableArguments {
 
   @Option(
     help: ArgumentHelp(
-      "Admission plugins to enable, separated by commas. All but AlwaysPullImages are enabled by default: \(supported).",
+      "Admission plugins to enable, separated by commas. All but AlwaysPullImages and DenyServiceExternalIPs are enabled by default: \(supported).",
       valueName: "names"))
   var enableAdmissionPlugins: [String] = []
 

@@ -8,6 +8,16 @@ package struct AddressPool: Sendable {
   }
 
   private var ranges: [ClosedRange<IPAddress>] = []
+  private var excluded: Set<IPAddress> = []
+
+  /// Returns the pool without this address, which is the API's.
+  package func excluding(_ address: IPAddress) -> AddressPool {
+    var pool = self
+    pool.excluded.insert(address.unmapped)
+    return pool
+  }
+
+  func excludes(_ address: IPAddress) -> Bool { excluded.contains(address) }
 
   /// Parses comma-separated CIDRs, `FIRST-LAST` ranges and single addresses.
   package init(_ text: String) throws(Invalid) {

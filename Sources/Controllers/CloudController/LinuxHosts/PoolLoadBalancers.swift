@@ -21,6 +21,9 @@ struct PoolLoadBalancers: LoadBalancerProvider {
     return isComplete ? ["all"] : ["all", "waiting"]
   }
 
+  /// The EndpointSlice of the API servers. It also has the masters that have no Node.
+  private static let apiServers = ObjectKey(namespace: "default", name: "kubernetes")
+
   private let pool: AddressPool
   private let nodesByListedAddress: CacheIndex<Node>
   private let nodesByReservedAddress: CacheIndex<Node>
@@ -58,8 +61,13 @@ struct PoolLoadBalancers: LoadBalancerProvider {
       let mayRelease = listsAny && old?.status.addresses != new?.status.addresses
       return mayRelease ? cache.keys(Self.services, "waiting") : []
     }
-    watches.watch(EndpointSlice.self) { old, new, cache in
-      [old, new].compactMap { $0.flatMap(HolderChoice.service) }.filter {
+    watches.watch(EndpointSlice.self) { [pool] old, new, cache in
+      if (new ?? old)?.key == Self.apiServers,
+        Self.addresses(in: old).symmetricDifference(Self.addresses(in: new)).contains(where: pool.contains)
+      {
+        return cache.keys(Self.services, "all")
+      }
+      return [old, new].compactMap { $0.flatMap(HolderChoice.service) }.filter {
         cache.get(Service.self, $0)?.spec.externalTrafficPolicy == "Local"
       }
     }
@@ -134,6 +142,10 @@ struct PoolLoadBalancers: LoadBalancerProvider {
     return status
   }
 
+  private static func addresses(in slice: EndpointSlice?) -> Set<IPAddress> {
+    Set((slice?.endpoints ?? []).flatMap(\.addresses).compactMap { IPAddress($0) })
+  }
+
   /// One for each family of the Service that the pool has.
   private func allocations(for service: Service, in cache: Cache) -> [Allocation] {
     let all = service.spec.ipFamilies.compactMap(IPAddress.Family.init)
@@ -158,11 +170,14 @@ struct PoolLoadBalancers: LoadBalancerProvider {
   private func allocation(
     of family: IPAddress.Family, requested: IPAddress?, for service: Service, in cache: Cache
   ) -> Allocation {
+    let servers = Self.addresses(in: cache.get(EndpointSlice.self, Self.apiServers))
+    func isControlPlanes(_ address: IPAddress) -> Bool { pool.excludes(address) || servers.contains(address) }
     func isWanted(_ address: IPAddress) -> Bool {
       address.family == family && pool.contains(address) && (requested ?? address) == address
+        && !isControlPlanes(address)
     }
     func isUnclaimed(_ address: IPAddress) -> Bool {
-      cache.get(IPAddressObject.self, name: address.text) == nil
+      cache.get(IPAddressObject.self, name: address.text) == nil && !isControlPlanes(address)
     }
     let usable = cache.list(AddressClaim.byService, service.key.description).compactMap(AddressClaim.init)
       .filter { $0.isUsable(by: service) }.map(\.address).filter(isWanted)

@@ -39,7 +39,9 @@ struct CARotation {
 
   private var machine: Machine { sharing.machine }
 
-  func run(_ requested: [ClusterCA]) async throws {
+  /// Returns warnings.
+  func run(_ requested: [ClusterCA]) async throws -> [String] {
+    var patience = RotationPatience(timeout: wait.timeout)
     try await begin(requested)
     var confirmed = try await sharing.withStore(sharing.requireRecord)
     while let rotation = confirmed.record.rotation {
@@ -51,7 +53,8 @@ struct CARotation {
         }
         // Nodes are told only now, because they need the masters to accept and to issue their certificates.
         guard late.isEmpty, confirmed.record.rotation?.cas.contains(.kubernetes) == true else { return late }
-        return try await lateNodes(PublishedBundle(of: confirmed.record.files))
+        let laggards = try await lateNodes(PublishedBundle(of: confirmed.record.files))
+        return patience.awaited(of: laggards, at: Clocks.uptime)
       }
       try await Task.sleep(for: Self.reloadTime)
       // It waits for nobody, but tries again while the cluster does not respond.
@@ -63,6 +66,10 @@ struct CARotation {
         }
         return []
       }
+    }
+    return patience.skipped.map {
+      "the rotation has gone on without \($0). Pods that lack the new CA may lose the API: delete such a pod or "
+        + "ConfigMap, so that it is made again."
     }
   }
 
@@ -105,7 +112,7 @@ struct CARotation {
     return try record.beginningRotation(to: next, crossCertificate: cross)
   }
 
-  private func lateNodes(_ bundle: PublishedBundle) async throws -> [String] {
+  private func lateNodes(_ bundle: PublishedBundle) async throws -> PublishedBundle.Laggards {
     try await update(ClusterInfo.namespace, ClusterInfo.name) { try bundle.updating($0, isRotating: true) }
     return try await machine.withAPI { client in
       let nodes = try await client.raw("GET", RequestText.path(.nodes, namespace: ""))

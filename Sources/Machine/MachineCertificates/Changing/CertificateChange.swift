@@ -14,6 +14,11 @@ package struct CertificateChange: Sendable {
   /// For each wait for other machines.
   package var timeout = Duration.seconds(600)
 
+  private static let storeUserWarning =
+    "a certificate of --user is for the store, not for kubectl. It gives full access to all of the cluster's data, "
+    + "past RBAC, and so to root on every machine. For a colleague, use `tern kubeconfig`, and take this one back "
+    + "with `tern certs --revoke FILE`."
+
   package init() {}
 
   /// Returns warnings.
@@ -37,7 +42,8 @@ package struct CertificateChange: Sendable {
     let sharing = CASharing(machine: machine, user: try .find())
     let wait = ConfirmationWait(timeout: timeout, progress: progress)
     if !revoking.isEmpty { try await checkCanRevoke(sharing) }
-    let warnings = try await issue(sharing)
+    var warnings = try await issue(sharing)
+    if !users.isEmpty { warnings.append(Self.storeUserWarning) }
     if !revoking.isEmpty {
       try await wait.run(advice: "The revocation stands, and each master takes it when it reaches the store.")
       {
@@ -47,7 +53,7 @@ package struct CertificateChange: Sendable {
       }
       progress("All masters have the revocation.")
     }
-    if !rotating.isEmpty { try await CARotation(sharing: sharing, wait: wait).run(rotating) }
+    if !rotating.isEmpty { warnings += try await CARotation(sharing: sharing, wait: wait).run(rotating) }
     let hint =
       "--san names only this member of the store. The API gets names from `tern settings --api-names`."
     return warnings + (extraHosts.isEmpty ? [] : [hint])

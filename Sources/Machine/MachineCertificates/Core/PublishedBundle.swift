@@ -9,8 +9,17 @@ internal import PKI
 ///
 /// Invariant: it is not empty, and the first CA is the one that issues.
 struct PublishedBundle: Sendable {
-  /// On each Node: the `digest` that the machine has reached, or else what it is waiting for.
+  /// Descriptions of what lacks the bundle.
+  struct Laggards: Equatable {
+    /// The cluster would break if the rotation went on without these.
+    var required: [String] = []
+    /// Only the pods concerned would.
+    var optional: [String] = []
+  }
+
+  /// On each Node: the machine's `confirmation`, or else what it is waiting for.
   static let annotation = "tern.dev/ca-bundle"
+  private static let exception = " except "
   private static let key = "tern.dev.ca-rotation"
   private static let signatureKey = key + ".signature"
 
@@ -64,22 +73,48 @@ struct PublishedBundle: Sendable {
     return info
   }
 
+  /// Whether a pod's file has the bundle of an earlier step. That has a CA in common with this one, which the file of a
+  /// pod that belongs to another cluster has not.
+  func supersedes(_ other: [Certificate]) -> Bool {
+    !other.isEquivalent(to: certificates)
+      && other.contains { old in certificates.contains { $0.der == old.der } }
+  }
+
+  /// The annotation of a machine that has done its own part, with the file of a pod that lacks the bundle.
+  func confirmation(except file: String?) -> String { digest + (file.map { Self.exception + $0 } ?? "") }
+
   /// Describes each of these Nodes that has not confirmed the bundle, and those of these ConfigMaps that lack it.
-  func laggards(nodes: [JSONValue], rootCAs: [JSONValue]) -> [String] {
+  func laggards(nodes: [JSONValue], rootCAs: [JSONValue]) -> Laggards {
+    // A node writes the text, so none of its control characters may reach a terminal.
+    func quoted(_ text: some StringProtocol) -> String { String(text.prefix(200)).debugDescription }
     let digest = digest
-    let lateNodes = nodes.compactMap { node -> String? in
+    var late = Laggards()
+    for node in nodes {
       let state = node.string(at: "metadata", "annotations", Self.annotation)
-      guard state != digest else { return nil }
-      // A node writes the text, so none of its control characters may reach a terminal.
-      let reason =
-        state.isEmpty || state.hasPrefix("sha256:") ? "" : " \(String(state.prefix(200)).debugDescription)"
-      return "node \(node.name)\(reason)"
+      if state.hasPrefix(digest + Self.exception) {
+        let file = state.dropFirst(digest.count + Self.exception.count)
+        let text = "a pod on node \(node.name) with the previous bundle in \(quoted(file))"
+        // Without its kubelet, no pod there gets the bundle.
+        let isReady = node.array(at: "status", "conditions").contains {
+          $0["type"] == "Ready" && $0["status"] == "True"
+        }
+        if isReady { late.optional.append(text) } else { late.required.append(text) }
+      } else if state != digest {
+        let reason = state.isEmpty || state.hasPrefix("sha256:") ? "" : " " + quoted(state)
+        late.required.append("node \(node.name)\(reason)")
+      }
     }
-    let lateNamespaces = rootCAs.filter {
+    let namespaces = rootCAs.filter {
       (try? Certificate.all(pem: $0.string(at: "data", "ca.crt").utf8))?.isEquivalent(to: certificates)
         != true
+    }.map(\.namespace)
+    // No tenant writes this one, so it shows whether the controller manager publishes the bundle at all.
+    if namespaces.contains("kube-system") {
+      late.required.append("kube-root-ca.crt in kube-system")
+    } else if let first = namespaces.first {
+      let more = namespaces.count > 1 ? " and \(namespaces.count - 1) more namespaces" : ""
+      late.optional.append("kube-root-ca.crt in \(first)\(more)")
     }
-    let more = lateNamespaces.count > 1 ? " and \(lateNamespaces.count - 1) more namespaces" : ""
-    return lateNodes + lateNamespaces.prefix(1).map { "kube-root-ca.crt in \($0.namespace)\(more)" }
+    return late
   }
 }

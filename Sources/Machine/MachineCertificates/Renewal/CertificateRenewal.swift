@@ -18,7 +18,7 @@ package enum CertificateRenewal {
 
   /// How far a machine is with the step of a rotation that cluster-info announces.
   package enum RotationState: Sendable {
-    case noRotation, waiting, confirmed
+    case noRotation, waiting, waitingForPods, confirmed
   }
 
   /// Does this machine's part of that step, as far as it can be done now. `clusterInfo` is from a verified server.
@@ -26,7 +26,7 @@ package enum CertificateRenewal {
     -> RotationState
   {
     guard let bundle = PublishedBundle(clusterInfo: clusterInfo) else { return .noRotation }
-    return try await NodeCertificates(machine: machine).follow(bundle) ? .confirmed : .waiting
+    return try await NodeCertificates(machine: machine).follow(bundle)
   }
 
   /// It looks at the wall clock each time, because that may jump.

@@ -16,8 +16,8 @@ struct NodeCertificates: Sendable {
   private var name: String { machine.configuration.name }
 
   /// Takes the bundle and gets certificates from its issuer, unless this is a master, whose files come from the
-  /// store. Then it confirms the bundle on the Node, or says there what is missing. Returns whether it has confirmed.
-  func follow(_ bundle: PublishedBundle) async throws -> Bool {
+  /// store. Then it confirms the bundle on the Node, or says there what is missing.
+  func follow(_ bundle: PublishedBundle) async throws -> CertificateRenewal.RotationState {
     if !machine.isMaster {
       let present = try SmallFile.read(state.caFile)
       if present != bundle.certificates.pem {
@@ -31,15 +31,15 @@ struct NodeCertificates: Sendable {
         try await report("is waiting for a certificate for \(file); see kubectl get csr")
         let pair = try await place(order)
         // The signer may not have the new key yet.
-        guard pair.leaf.isIssued(by: bundle.issuer) else { return false }
+        guard pair.leaf.isIssued(by: bundle.issuer) else { return .waiting }
         try pair.store(at: file)
       }
     }
     let outdated = podBundles().first { file in
-      (try? Certificate.all(pem: SmallFile.read(file)))?.isEquivalent(to: bundle.certificates) == false
+      bundle.supersedes((try? Certificate.all(pem: SmallFile.read(file, limit: 1 << 16))) ?? [])
     }
-    try await report(outdated.map { "has a pod with the previous bundle in \($0)" } ?? bundle.digest)
-    return outdated == nil
+    try await report(bundle.confirmation(except: outdated))
+    return outdated == nil ? .confirmed : .waitingForPods
   }
 
   func renew() async throws {
@@ -73,7 +73,7 @@ struct NodeCertificates: Sendable {
     }
   }
 
-  /// The copies of kube-root-ca.crt that pods have beside their tokens.
+  /// The CAs that pods have beside their tokens. Most are copies of kube-root-ca.crt, but a pod can put anything there.
   private func podBundles() -> [String] {
     let flag = "--root-dir="
     let given = machine.configuration.arguments[.node]?.compactMap { word in

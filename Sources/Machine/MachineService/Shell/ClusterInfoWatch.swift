@@ -35,6 +35,7 @@ struct ClusterInfoWatch: Sendable {
         case .waiting:
           // Each attempt may create a CertificateSigningRequest, and a rotation can rest for any length of time.
           if waits > Self.promptAttempts { try await Task.sleep(for: .seconds(60)) }
+        case .waitingForPods: break
         case .confirmed:
           // A Node that is created again lacks the confirmation.
           let node = try await ObjectSelection(.nodes, name: machine.configuration.name, client)
