@@ -38,6 +38,7 @@ package enum FloatingAddress {
     try link.removeLeftover()
     // It has a thread of its own, so that a holder that is busy with clients is not taken for dead.
     let loop = MultiThreadedEventLoopGroup(numberOfThreads: 1).next()
+    loop.joinHeartbeat()
     let completion = loop.makePromise(of: Void.self)
     var logger = logger
     logger[metadataKey: "address"] = "\(link.address.text)"

@@ -80,8 +80,13 @@ int tern_spawn_dependent(const char *path, char *const *arguments, tern_dependen
   for (int number = 1; number < NSIG; number++) signal(number, SIG_DFL);
   sigemptyset(&all);
   sigprocmask(SIG_SETMASK, &all, NULL);
-  if (syscall(SYS_close_range, 3, ~0U, 0) != 0) {
-    for (int descriptor = 3; descriptor < 1024; descriptor++) close(descriptor);
+  int first_closed = 3;
+  // dup2 leaves FD_CLOEXEC set if the pipe has that number already.
+  if (settings.heartbeat_pipe >= 0 && dup2(settings.heartbeat_pipe, 3) == 3 && fcntl(3, F_SETFD, 0) == 0) {
+    first_closed = 4;
+  }
+  if (syscall(SYS_close_range, first_closed, ~0U, 0) != 0) {
+    for (int descriptor = first_closed; descriptor < 1024; descriptor++) close(descriptor);
   }
   execv(path, arguments);
   fail("tern: cannot run the program again. Check that its user may execute it\n");

@@ -1,8 +1,9 @@
 internal import Glibc
+internal import Host
 
 /// Keeps components running as child processes. This has the loop, and a conforming type the decisions.
 ///
-/// Each turn of the loop waits, reports the exits, calls `inspect`, and starts the components that are due.
+/// Each turn of the loop waits, reports the exits, kills what hangs, calls `inspect`, and starts the components that are due.
 package protocol Supervisor {
   associatedtype Component: RawRepresentable<String> & Equatable
 
@@ -21,24 +22,32 @@ package protocol Supervisor {
   var input: Int32? { get }
   /// SIGUSR1 has come.
   mutating func notified()
+  /// The component was killed because it hung. Its exit follows.
+  mutating func hung(_ component: Component)
 }
 
 extension Supervisor {
   package var nextInspection: Duration? { nil }
   package var input: Int32? { nil }
   package mutating func notified() {}
+  package mutating func hung(_ component: Component) {}
 
   /// Blocks the calling thread, to which the children's lives are tied, and leaves them running. Returns SIGTERM or
   /// SIGINT if that has ended the loop, and nil if `inspect` has.
   package mutating func supervise() -> Int32? {
+    // A supervisor may have one of its own.
+    let pulse = Heartbeat.process?.makePulse()
     while true {
-      let deadline = [children.schedule.nextStart, nextInspection].compactMap(\.self).min()
-      let signals = children.wait(until: deadline, orFor: input)
+      pulse?.beat()
+      let nextBeat = pulse.map { _ in Clocks.uptime + Heartbeat.interval }
+      let deadlines = [children.schedule.nextStart, children.nextCheck, nextInspection, nextBeat]
+      let signals = children.wait(until: deadlines.compactMap(\.self).min(), orFor: input)
       if signals.contains(SIGUSR1) { notified() }
       if let request = signals.first(where: asksToStop) { return request }
       for exit in children.reap() { handle(exit) }
+      for component in children.killHanging() { hung(component) }
       guard inspect() else { return nil }
-      for component in children.schedule.due(at: children.now) { start(component) }
+      for component in children.schedule.due(at: Clocks.uptime) { start(component) }
     }
   }
 }

@@ -23,6 +23,7 @@ extension RootCommand {
   package static func runSubcommand(arguments: [String]? = nil, first: @Sendable () async throws -> Bool)
     async
   {
+    Heartbeat.start()
     do {
       if try await first() { return }
       try UnknownSubcommand.check(arguments ?? Array(CommandLine.arguments.dropFirst()), of: self)

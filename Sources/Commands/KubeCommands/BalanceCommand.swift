@@ -11,6 +11,7 @@ import Logging
 import NIOCore
 import NIOPosix
 import PKI
+import Sockets
 
 struct BalanceCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
@@ -103,6 +104,7 @@ struct BalanceCommand: AsyncParsableCommand {
       label: "tern.balance", name: "balancer", LogConfiguration(level: .info, format: .text))
     let election = try floating.prepare(address, bounds: bounds, logger: logger)
     let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
+    group.joinHeartbeat()
     var limits = LoadBalancer.Limits()
     limits.onConnectionLimit = { [limit = limits.maxConnections] in
       logger.warning(

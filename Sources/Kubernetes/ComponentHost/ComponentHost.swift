@@ -7,6 +7,7 @@ package import Logging
 internal import Metrics
 package import NIOCore
 internal import NIOPosix
+internal import Sockets
 package import TLS
 
 /// Runs any `Component` against API servers: watches, requests, events, leader election, health and metrics.
@@ -95,6 +96,7 @@ package struct ComponentHost: Sendable {
 
   private func run<Hosted: Component>(_ component: Hosted, lifetime: Lifetime<Hosted>) async throws {
     let threads = MultiThreadedEventLoopGroup(numberOfThreads: 2)
+    threads.joinHeartbeat()
     let (work, control) = (ComponentExecutor(threads.next()), ComponentExecutor(threads.next()))
     do {
       try await run(component, on: work, control: control, lifetime: lifetime)

@@ -5,9 +5,16 @@ package import KubeTypes
 package enum NodeNetworkKey {
   /// Written by `tern node-network`: the pod ranges that it has set up. Only nodes whose pods use them have it.
   package static let configuredRanges = "tern.dev/configured-pod-cidrs"
-  /// Written by `tern node-network`: the two parts of its `NetworkReport`.
+  /// Written by `tern node-network`: two parts of its `NetworkReport`.
   package static let mode = "tern.dev/network-mode"
   package static let linkNetworks = "tern.dev/link-networks"
+  /// Written by `tern node-network`: `enforced` while NetworkPolicies hold. `tern node` removes it if that process fails.
+  package static let policies = "tern.dev/network-policies"
+  /// Written by `tern node-network`: the addresses that pods still have from a range that is no longer the Node's. The
+  /// kubelet gives those pods new sandboxes.
+  package static let staleAddresses = "tern.dev/stale-pod-ips"
+  /// Written by `tern node-network`: the UDP port of its tunnel, unless that is the default.
+  package static let vxlanPort = "tern.dev/vxlan-port"
   /// Written by the cloud controller manager: the node's addresses to which its pod ranges are routed.
   package static let nextHops = "tern.dev/route-via"
   /// A label with the port on which the node runs `tern dns`.
@@ -22,6 +29,14 @@ extension Node {
   package var podRanges: [CIDR] {
     let spec = spec
     return (spec.podCIDRs.isEmpty ? [spec.podCIDR] : spec.podCIDRs).compactMap { CIDR($0) }
+  }
+
+  /// The addresses whose pods need new sandboxes. None is in the Node's ranges, so a new sandbox is never among them.
+  package var stalePodAddresses: Set<IPAddress> {
+    guard let text = annotations[NodeNetworkKey.staleAddresses], case let ranges = podRanges, !ranges.isEmpty
+    else { return [] }
+    let listed = text.split(separator: ",").compactMap { IPAddress($0) }
+    return Set(listed.filter { address in !ranges.contains { $0.contains(address) } })
   }
 
   /// The internal addresses, and then the external ones. Those that other machines cannot reach are left out.

@@ -21,6 +21,7 @@ internal import NodeVolumes
 internal import PluginRegistration
 internal import PodEnvironment
 internal import Primitives
+internal import Sockets
 
 /// A kubelet on a real machine: its core, connected to the API servers, the container runtime, the pods' files
 /// and its own HTTPS API.
@@ -133,6 +134,7 @@ package struct KubeletProcess: Sendable {
     for (resource, amount) in podLimits { runtimeSettings.allocatable[resource] = amount }
     // Pods decide how many probes there are and how much they return, so those stay off the thread of the Lease.
     let runtimeLoop = MultiThreadedEventLoopGroup(numberOfThreads: 1).next()
+    for loop in [runtimeLoop, deviceLoop, sources, serving] { loop.joinHeartbeat() }
     let runtime = ContainerRuntime(
       runtimeSettings, environment: environment, devicePlugins: devices, on: runtimeLoop, logger: logger,
       deliver: deliver)

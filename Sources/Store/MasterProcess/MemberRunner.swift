@@ -12,6 +12,7 @@ import Metrics
 import NIOCore
 import NIOPosix
 import Raft
+import Sockets
 import TLS
 
 /// Runs one member until the task is cancelled. Then it transfers leadership, stops serving, closes its store
@@ -54,6 +55,7 @@ func runMember(
     SnapshotScheduler($0, member: member, registry: registry, logger: logger)
   }
   let group = MultiThreadedEventLoopGroup(numberOfThreads: clientLoops)
+  group.joinHeartbeat()
   for loop in group.makeIterator() { loop.execute { SignalStack.install() } }
   let server: EtcdServer
   do {

@@ -15,17 +15,21 @@ private struct ScriptSupervisor: Supervisor {
   let scripts: [Script: String]
   let directory: String
   var isDone: (ScriptSupervisor) -> Bool = { _ in false }
+  var hangTimeouts: [Script: Duration] = [:]
+  var hanging: [Script] = []
   var exits: [ChildProcess.Termination] = []
 
-  var nextInspection: Duration? { children.now + .milliseconds(10) }
+  var nextInspection: Duration? { Clocks.uptime + .milliseconds(10) }
 
   mutating func start(_ script: Script) {
     var options = ChildOptions()
     options.program = "/bin/sh"
+    options.hangTimeout = hangTimeouts[script]
     children.start(script, arguments: ["-c", "cd \(directory); " + scripts[script]!], options: options)
   }
 
   mutating func handle(_ exit: ChildProcesses<Script>.Exit) { exits.append(exit.termination) }
+  mutating func hung(_ script: Script) { hanging.append(script) }
   func inspect() -> Bool { !isDone(self) }
   func has(_ file: String) -> Bool { access(directory + "/" + file, F_OK) == 0 }
 }
@@ -75,6 +79,46 @@ private struct ScriptSupervisor: Supervisor {
     let request = supervisor.supervise()
 
     #expect(request == nil && supervisor.exits == [.code(3), .code(3)] && !supervisor.has("first.pid"))
+  }
+
+  @Test func `a child that falls silent is killed, and one that sends heartbeats is not`() {
+    var supervisor = supervisor([
+      .first: "echo >&3; exec sleep 3600", .second: "while echo >&3; do sleep 0.1; done",
+    ])
+    supervisor.hangTimeouts = [.first: .seconds(1), .second: .seconds(2)]
+    supervisor.isDone = { !$0.exits.isEmpty }
+
+    _ = supervisor.supervise()
+
+    #expect(supervisor.hanging == [.first] && supervisor.exits == [.init(waitStatus: SIGKILL)])
+    let isResponsive = supervisor.children.isResponsive(.second)
+    #expect(isResponsive)
+    _ = stop(&supervisor, timeout: .zero, isAsked: true)
+  }
+
+  @Test func `a process is silent while one of its pulses is`() throws {
+    let pipe = try #require(HeartbeatPipe())
+    let heartbeat = Heartbeat(descriptor: pipe.writeEnd)
+    let lively = heartbeat.makePulse()
+    var stuck: Heartbeat.Pulse? = heartbeat.makePulse()
+
+    lively.beat()
+    stuck?.beat()
+    #expect(pipe.drain())
+    lively.beat()
+    lively.beat()
+    #expect(!pipe.drain())
+    stuck = nil
+    lively.beat()
+
+    #expect(pipe.drain())
+  }
+
+  @Test func `a wait of more than 24 days is cut to what poll takes`() {
+    let timeouts = [.seconds(-1), .microseconds(1), .seconds(25 * 86_400)].map(
+      ChildProcesses<Script>.pollTimeout)
+
+    #expect(timeouts == [0, 1, .max])
   }
 
   @Test func `a request to stop ends the loop before anything is started`() {

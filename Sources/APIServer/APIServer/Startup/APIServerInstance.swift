@@ -11,6 +11,7 @@ internal import NIOCore
 internal import NIOPosix
 package import PKI
 internal import ServiceAllocation
+internal import Sockets
 internal import Synchronization
 internal import TLS
 internal import WatchCache
@@ -41,6 +42,7 @@ package enum APIServerInstance {
     let storeTLS =
       options.storeTLS == TLSFiles() ? nil : try ClientTLS(.init(files: options.storeTLS), logger: logger)
     let group = MultiThreadedEventLoopGroup(numberOfThreads: options.threads)
+    group.joinHeartbeat()
     let stores = ConnectedStore.all(options, tls: storeTLS, group: group, logger: logger)
     let components = try ServerComponents(
       ServerContext(options, stores: stores, group: group, logger: logger), credentials)

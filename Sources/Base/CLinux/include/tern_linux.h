@@ -15,6 +15,8 @@ int tern_setns(int descriptor, int type);
 
 typedef struct {
   int death_signal;
+  // The child gets it as descriptor 3. Negative for none.
+  int heartbeat_pipe;
   // The fields below apply only with this. The child then can gain no privileges, and its files are private.
   _Bool is_confined;
   unsigned user, group;
@@ -25,5 +27,5 @@ typedef struct {
 } tern_dependent;
 
 // Runs a program as a child that gets the signal when the calling thread ends. It has a session of its own, default
-// signal handling, and only the standard streams. A child that cannot run the program exits with 127.
+// signal handling, and only the standard streams and that pipe. A child that cannot run the program exits with 127.
 int tern_spawn_dependent(const char *path, char *const *arguments, tern_dependent settings);

@@ -5,7 +5,7 @@ internal import MachineState
 internal import Supervision
 internal import Synchronization
 
-/// Runs the roles of a machine as child processes, and restarts each that exits.
+/// Runs the roles of a machine as child processes, and restarts each that exits or hangs.
 struct MachineSupervisor: Supervisor {
   enum Ending {
     case stop
@@ -147,6 +147,7 @@ struct MachineSupervisor: Supervisor {
 
   private func options(of role: Role) -> ChildOptions {
     var options = ChildOptions()
+    options.hangTimeout = ChildOptions.usualHangTimeout
     guard role != .node, let user else { return options }
     options.user = (user.user, user.group)
     options.keepsNetworkCapabilities = role == .balance

@@ -81,11 +81,13 @@ package final class DNSServer: @unchecked Sendable {
   private func serve(_ scrapes: inout MetricsListeners?) async throws {
     var addresses: [IPAddress] = []
     var seconds = 0
+    let pulse = Heartbeat.process?.makePulse()
     for await effect in link.effects {
       let isSynced = await link.read { server, _ in server.isSynced }
       switch effect {
       case .listen(let wanted): addresses = wanted
       case .tick:
+        pulse?.beat()
         handover.tick()
         if handover.isExpired { return }
         if !isSynced, waitsForSync { stopWaitingForSync(after: seconds) }

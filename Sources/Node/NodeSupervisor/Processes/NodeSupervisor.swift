@@ -9,14 +9,17 @@ package import Supervision
 /// So that they can resolve names meanwhile, the DNS server gets only SIGHUP, and serves until the next one replaces it.
 package struct NodeSupervisor: Supervisor {
   private static let stopTimeout = Duration.seconds(10)
+  /// Pods cannot resolve names meanwhile, and a restart costs little.
+  private static let dnsHangTimeout = Duration.seconds(5)
+  /// The delay before a start when a component has exited three times in a row.
+  private static let crashLoopDelay = Duration.milliseconds(400)
 
   private let plan: NodePlan
   private let runDirectory: String
   private let logger: Logger
   package var children: ChildProcesses<NodeComponent>
-  private var dnsWatchdog = Watchdog()
   private var dnsHealth = DNSHealth()
-  private let dnsCondition: DNSConditionReporter
+  private let reporter: NodeReporter
   /// The component that has rejected its command line.
   private var rejecting: NodeComponent?
 
@@ -28,7 +31,7 @@ package struct NodeSupervisor: Supervisor {
     let signals = Signals.pipe([SIGTERM, SIGINT, SIGCHLD, SIGUSR1])
     Signals.ignoreBrokenPipes()
     children = ChildProcesses(plan.components, signals: signals, runDirectory: runDirectory, logger: logger)
-    dnsCondition = DNSConditionReporter(plan, logger: logger)
+    reporter = NodeReporter(plan, logger: logger)
   }
 
   /// With no other component, the DNS server is what the user means to stop.
@@ -37,9 +40,12 @@ package struct NodeSupervisor: Supervisor {
   /// Blocks the calling thread, to which the children's lives are tied. Throws if a component rejects its command
   /// line, because a restart cannot cure that.
   package mutating func run() throws(CommandFailure) {
-    let reporting = Task { [dnsCondition] in await dnsCondition.run() }
+    let reporting = Task { [reporter] in await reporter.run() }
+    if plan.components.contains(.kubelet), !plan.components.contains(.nodeNetwork) {
+      reporter.withdrawEnforcement()
+    }
     // SIGINT comes from a terminal, and no restart follows it.
-    if supervise() == SIGTERM, leavesDNSRunning, dnsWatchdog.isResponsive { children.abandon(.dns) }
+    if supervise() == SIGTERM, leavesDNSRunning, children.isResponsive(.dns) { children.abandon(.dns) }
     reporting.cancel()
     children.stop([plan.components], timeout: Self.stopTimeout)
     guard let rejecting else { return }
@@ -52,9 +58,9 @@ package struct NodeSupervisor: Supervisor {
     var words = plan.arguments(of: component)
     if component == .dns {
       words.insert(contentsOf: ["--supervisor=\(getpid())", "--run-dir=\(runDirectory)/dns"], at: 1)
-      dnsWatchdog.processStarted()
     }
     var options = ChildOptions()
+    options.hangTimeout = component == .dns ? Self.dnsHangTimeout : ChildOptions.usualHangTimeout
     if component == .dns, leavesDNSRunning { options.deathSignal = SIGHUP }
     if !children.start(component, arguments: words, options: options), component == .dns {
       dnsHealth.failed()
@@ -67,27 +73,20 @@ package struct NodeSupervisor: Supervisor {
       return
     }
     if exit.component == .dns { dnsHealth.failed() }
+    if exit.component == .nodeNetwork, exit.delay >= Self.crashLoopDelay { reporter.withdrawEnforcement() }
     logger.warning("\(exit.component.rawValue) \(exit.termination); starting it again in \(exit.delay)")
   }
 
-  /// The DNS server's heartbeat.
-  package mutating func notified() {
-    dnsWatchdog.heartbeat()
-    dnsHealth.heartbeat()
+  package func hung(_ component: NodeComponent) {
+    if component == .nodeNetwork { reporter.withdrawEnforcement() }
   }
 
-  package var nextInspection: Duration? {
-    children.schedule.process(of: .dns).map { _ in dnsWatchdog.nextCheck }
-  }
+  /// The DNS server has served for another second.
+  package mutating func notified() { dnsHealth.heartbeat() }
 
   package mutating func inspect() -> Bool {
     guard rejecting == nil else { return false }
-    if let process = children.schedule.process(of: .dns), dnsWatchdog.check(at: children.now) {
-      logger.error(
-        "dns hangs, so this node's pods cannot resolve names; killing it", metadata: ["pid": "\(process)"])
-      kill(process, SIGKILL)
-    }
-    dnsCondition.report(dnsHealth)
+    reporter.report(dnsHealth)
     return true
   }
 }

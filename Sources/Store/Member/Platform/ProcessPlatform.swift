@@ -5,6 +5,7 @@ package import Logging
 package import NIOCore
 internal import NIOPosix
 package import Raft
+internal import Sockets
 package import WriteAheadLog
 
 /// The threads, sockets, disk and clock of this process.
@@ -24,6 +25,7 @@ package final class ProcessPlatform: Platform {
     self.peerTLS = peerTLS
     network = SocketNetwork(tls: peerTLS, logger: logger)
     eventLoop = group.next()
+    group.joinHeartbeat()
     eventLoop.execute {
       SignalStack.install()
       // This thread sends heartbeats, so it asks to be scheduled promptly. On a busy machine it could

@@ -94,10 +94,11 @@ private struct NodeServices: Supervisor {
 
   mutating func start(_ service: Service) {
     guard canStart(service), let command = commands[service] else {
-      return children.schedule.postpone(service, until: children.now + .milliseconds(20))
+      return children.schedule.postpone(service, until: Clocks.uptime + .milliseconds(20))
     }
     var options = ChildOptions()
     options.program = command[0]
+    if [.node, .balancer].contains(service) { options.hangTimeout = ChildOptions.usualHangTimeout }
     children.start(service, arguments: Array(command.dropFirst()), options: options)
     started.insert(service)
   }
