@@ -2,6 +2,7 @@ import ArgumentParser
 import ComponentSupport
 import Host
 import HostNetworking
+import KubeObject
 import NetworkPolicies
 import NodeNetwork
 
@@ -12,7 +13,7 @@ struct NodeNetworkCommand: AsyncParsableCommand {
     discussion: """
       It writes the CNI configuration for the Node's pod CIDRs, keeps routes to the other nodes' pod CIDRs, and \
       masquerades pod traffic that leaves the cluster. Nodes on other links are reached through VXLAN, on UDP port \
-      8472. It enforces NetworkPolicies, unless the mode is external. It needs root, ip, bridge and nft. \
+      8472 by default. It enforces NetworkPolicies, unless the mode is external. It needs root, ip, bridge and nft. \
       What it has set up stays in place when it stops, but LoadBalancer addresses expire after a minute. \
       It has a health port only with --secure-port.
       """)
@@ -39,6 +40,9 @@ struct NodeNetworkCommand: AsyncParsableCommand {
   @Option(help: ArgumentHelp(NetworkMode.help, valueName: "mode"))
   var networkMode = NetworkMode.auto
 
+  @Option(help: VXLANPort.help)
+  var vxlanPort: VXLANPort?
+
   @Flag(help: "Remove the routes, tunnels, addresses, nftables tables and CNI configuration, and exit.")
   var cleanup = false
 
@@ -55,13 +59,17 @@ struct NodeNetworkCommand: AsyncParsableCommand {
       throw CommandFailure("\(error)")
     }
     let (nodeName, enforces) = (try node.nodeName(), networkMode != .external)
+    let ranges = try node.clusterRanges()
     let agent = NodeNetworkAgent(
-      nodeName: nodeName, clusterRanges: try node.clusterRanges(), mode: networkMode)
+      nodeName: nodeName, clusterRanges: ranges, mode: networkMode,
+      vxlanPort: try vxlanPort?.checked() ?? Overlay.port)
     let process = try ComponentProcess(
       name: "node-network", connection: connection, election: nil, serving: serving, defaultPort: 0)
     try await process.run(agent) { link in
       try await withThrowingDiscardingTaskGroup { group in
-        if enforces { group.addTask { await enforcer.run(beside: link, nodeName: nodeName) } }
+        if enforces {
+          group.addTask { await enforcer.run(beside: link, nodeName: nodeName) }
+        }
         try await configurator.run(link)
       }
     }

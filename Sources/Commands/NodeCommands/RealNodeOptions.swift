@@ -73,6 +73,9 @@ struct RealNodeOptions: ParsableArguments {
   @Option(help: ArgumentHelp(NetworkMode.help + " --join finds the cluster's.", valueName: "mode"))
   var networkMode: NetworkMode?
 
+  @Option(help: VXLANPort.help)
+  var vxlanPort: VXLANPort?
+
   @Option(
     help: ArgumentHelp(
       "CA bundle of the kubelet's clients. After --join, the cluster's CA.", valueName: "file"),
@@ -122,7 +125,7 @@ struct RealNodeOptions: ParsableArguments {
       join, token, caHash, bootstrapKubeconfig, certDir, hostnameOverride, nodeIP, clusterDNS, clusterDomain,
       clusterCidr, clientCAFile, cloudProvider, containerRuntimeEndpoint,
     ]
-    return joinOnly || networkMode != nil || values.contains { $0 != nil }
+    return joinOnly || networkMode != nil || vxlanPort != nil || values.contains { $0 != nil }
       || [without, kubeletArg, proxyArg, dnsArg, nodeNetworkArg, registryMirror, httpRegistry].contains {
         !$0.isEmpty
       }
@@ -150,6 +153,7 @@ struct RealNodeOptions: ParsableArguments {
     plan.clusterDomain = clusterDomain
     plan.clusterCIDR = clusterCidr
     plan.networkMode = networkMode
+    plan.vxlanPort = try vxlanPort?.checked()
     plan.bootstrapKubeconfig = bootstrapKubeconfig
     plan.certificateDirectory = certDir
     plan.clientCAFile = clientCAFile
@@ -173,6 +177,9 @@ struct RealNodeOptions: ParsableArguments {
     let registries = try RegistryHosts(mirrors: registryMirror, httpRegistries: httpRegistry)
     guard registries.isEmpty || !joinOnly else {
       throw ValidationError("--registry-mirror and --http-registry belong to the command that runs the node")
+    }
+    guard vxlanPort == nil || !joinOnly else {
+      throw ValidationError("--vxlan-port belongs to the command that runs the node")
     }
     let state = NodeState(directory: stateDir)
     let joining = try clusterJoin(state, logger)

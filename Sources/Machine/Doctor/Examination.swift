@@ -39,9 +39,10 @@ package enum Examination {
     let nodes = await observer.nodes()
     var outline = await known
     outline.machines = nodes.nodes.flatMap(\.addresses)
+    if let own = nodes.nodes.first(where: { $0.name == nodes.ownName }) { outline.vxlanPort = own.vxlanPort }
     let cluster = outline
     async let network = Preflight.examineNetwork(configuration, layout: machine.layout, cluster: cluster)
-    async let overlay = OverlayObserver.observe(nodes.nodes)
+    async let overlay = OverlayObserver.observe(nodes.nodes, port: cluster.vxlanPort)
     let servers = settings?.apiServers ?? (try? machine.kubeconfig().servers) ?? []
     let peers = Peer.all(
       of: configuration, cluster: ClusterOutline(settings), servers: servers, nodes: nodes.nodes)

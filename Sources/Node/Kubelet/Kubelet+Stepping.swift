@@ -101,6 +101,7 @@ extension Kubelet {
       mayStart: entry.references.isComplete && entry.predecessors.isEmpty && runtime?.runtimeProblem == nil
         && devices.mayStart(podUID: entry.worker.pod.uid),
       networkProblem: runtime?.networkProblem, podCIDRs: podCIDRs,
+      staleAddresses: registration.staleAddresses,
       runtimeHandler: entry.references.runtimeHandler, assignsDevices: settings.capabilities.assignsDevices)
   }
 

@@ -36,6 +36,8 @@ package struct Kubelet: Sendable {
   package enum Input: Sendable {
     /// The Node, or nil if the API has none. Nothing is registered before the first of these.
     case node(Node?)
+    /// In place of `node(nil)`, if that is the result of a list and not of a deletion.
+    case nodeNotListed
     /// All pods that are bound to the node. A kubelet without an API server is given an empty list once.
     case pods([Pod])
     case podChanged(Pod)
@@ -155,6 +157,9 @@ package struct Kubelet: Sendable {
     now = time.now
     switch input {
     case .node(let node): observe(node, at: time, &effects)
+    case .nodeNotListed:
+      registration.noteLoss(&effects)
+      observe(nil as Node?, at: time, &effects)
     case .pods(let pods): observe(all: pods, at: time, &effects)
     case .podChanged(let pod): observe(pod, at: time, &effects)
     case .podRemoved(let uid):
@@ -218,8 +223,9 @@ package struct Kubelet: Sendable {
   // MARK: - Observing
 
   private mutating func observe(_ node: Node?, at time: ComponentTime, _ effects: inout KubeletEffects) {
-    let formerUID = registration.node?.uid
+    let (formerUID, formerlyStale) = (registration.node?.uid, registration.staleAddresses)
     registration.observe(node, &effects)
+    if !registration.staleAddresses.isSubset(of: formerlyStale) { stepAll(at: time, &effects) { _, _ in } }
     recoverDeviceResources(from: node, at: time)
     guard let node else { return lease.stop() }
     guard node.uid != formerUID else { return }

@@ -109,7 +109,7 @@ package struct KubeletComponent: HostedComponent {
 
   private static func nodeInput(_ update: WatchUpdate) -> Kubelet.Input? {
     switch update {
-    case .replace(let objects, _): .node(objects.first.map { Node($0) })
+    case .replace(let objects, _): objects.first.map { .node(Node($0)) } ?? .nodeNotListed
     case .put(let object): .node(Node(object))
     case .remove: .node(nil)
     default: nil

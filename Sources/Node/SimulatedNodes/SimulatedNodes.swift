@@ -139,7 +139,9 @@ package struct SimulatedNodes: Component {
       for node in objects.map({ Node($0) }) {
         if let index = nodeIndexes[node.name] { listed[index] = node }
       }
-      for (index, node) in listed.enumerated() { deliver(.node(node), to: index, at: time) }
+      for (index, node) in listed.enumerated() {
+        deliver(node.map { .node($0) } ?? .nodeNotListed, to: index, at: time)
+      }
       if !hasListedNodes, hasListedPods { outputs.append(.synchronize(Self.podWatch)) }
       hasListedNodes = true
     case .put(let object):

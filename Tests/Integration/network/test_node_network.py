@@ -252,6 +252,15 @@ def test_a_deleted_route_returns_and_a_stale_one_goes(network):
     assert "10.9.0.0/24" in node.run("ip", "route")
 
 
+@needs_root
+def test_ip_forwarding_is_turned_on_again(network):
+    node, file = network.nodes[0], "/proc/sys/net/ipv4/ip_forward"
+
+    node.run("sh", "-c", f"echo 0 >{file}")
+
+    eventually(lambda: node.run("cat", file).strip() == "1", 20, "it is repaired")
+
+
 def namespace_of(network, host):
     namespace = Namespace(existing=host.namespace)
     network.stack.callback(os.close, namespace.descriptor)

@@ -9,6 +9,7 @@ import Testing
     var address: String
     var range: String
     var mode = NetworkMode.auto
+    var port = Overlay.port
 
     var network: CIDR { CIDR(address)! }
     var host: HostNetwork {
@@ -19,6 +20,7 @@ import Testing
       var desired = DesiredNetwork(
         nodeAddresses: [network.address], podRanges: [CIDR(range)!],
         clusterRanges: [CIDR("10.244.0.0/16")!, CIDR("fd00::/16")!], mode: mode, nextHops: [network.address])
+      desired.vxlanPort = port
       for other in others {
         desired.routes.append(PodRoute(destination: CIDR(other.range)!, nextHop: other.network.address))
         desired.reports[CIDR(other.range)!] = PathChoice(for: [], of: other.desired(), on: other.host).report
@@ -41,6 +43,42 @@ import Testing
 
   private func podMTU(_ plan: NetworkPlan) throws -> Int? {
     try JSONValue.parse(try #require(plan.cniConfiguration))["plugins"]?[0]?["mtu"]?.int
+  }
+
+  @Test func `another port replaces the device and its guards, and a node that lacks it is named`() throws {
+    let host = own.host(for: own.desired(with: far))
+    var (own, far) = (own, far)
+
+    own.port = 4789
+    let halfway = NetworkPlan(own.desired(with: far), on: host)
+    far.port = 4789
+    let plan = NetworkPlan(own.desired(with: far), on: host)
+
+    #expect(halfway.problems.count == 1 && halfway.problems[0].contains("--vxlan-port 8472"))
+    #expect(halfway.ruleset?.script.contains("udp dport 8472 drop") == true)
+    #expect(
+      plan.tunnelCommands[0] == "link delete tern-vxlan4" && plan.tunnelCommands[1].contains("dstport 4789"))
+    let script = try #require(plan.ruleset?.script)
+    #expect(script.contains("udp dport 4789 drop") && !script.contains("8472") && plan.report?.port == 4789)
+  }
+
+  @Test(arguments: [(53, false), (1053, false), (4789, true), (65536, false)])
+  func `the tunnel cannot take a port that is privileged or in use`(port: Int, isAllowed: Bool) {
+    #expect((Overlay.objection(toPort: port) == nil) == isAllowed)
+  }
+
+  @Test func `the pods of a former range are named, and its gateway goes once another node has it`() {
+    var host = own.host
+    host.links.append(.init(name: "cni0", index: 3, mtu: 1500, networks: [CIDR("10.244.2.1/24")!]))
+    host.reservedAddresses = AddressReservations.addresses(among: ["10.244.1.2", "10.244.2.5", "lock"])
+    let removal = "address delete 10.244.2.1/24 dev cni0"
+
+    let (alone, contested) = (
+      NetworkPlan(own.desired(), on: host), NetworkPlan(own.desired(with: near), on: host)
+    )
+
+    #expect(alone.staleAddresses.map(\.text) == ["10.244.2.5"])
+    #expect(!alone.commands.contains(removal) && contested.commands.contains(removal))
   }
 
   @Test func `nodes on one link get no tunnel and no rule for it`() throws {

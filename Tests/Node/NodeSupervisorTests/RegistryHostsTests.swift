@@ -22,6 +22,24 @@ import Testing
     #expect(throws: (any Error).self) { try RegistryHosts(mirrors: [text]) }
   }
 
+  @Test(arguments: [
+    ("/etc/a:/etc/b", "use_local_image_pull = false", true),
+    ("/etc/a:/etc/b", "use_local_image_pull = true", false),
+    ("/etc/a:/etc/b", "", false), ("/etc/a", "use_local_image_pull = false", false),
+  ])
+  func `a containerd whose transfer service gets two directories is told to name one`(
+    path: String, setting: String, isTold: Bool
+  ) {
+    var runtime = InstalledRuntime(name: "containerd", version: "v2.2.1", info: [:])
+    let table = "plugins.'io.containerd.cri.v1.images'"
+
+    runtime.read(
+      dump: "  [\(table)]\n    \(setting)\n    [\(table).registry]\n      config_path = '\(path)'\n")
+
+    #expect(
+      RegistryHosts.problem(with: runtime)?.contains(#"config_path = "/etc/a""#) == (isTold ? true : nil))
+  }
+
   @Test(arguments: [("", true), ("/etc/a:/etc/b", false)])
   func `a containerd that reads no directory is told to`(path: String, isTold: Bool) {
     let runtime = InstalledRuntime(

@@ -11,6 +11,7 @@ struct ClusterOutline: Sendable {
   var floatingAddress: IPAddress?
   var externalEndpoint: ServerAddress?
   var networkMode = NetworkMode.auto
+  var vxlanPort = Overlay.port
   /// The addresses of the other machines that are known, of both families.
   var machines: [IPAddress] = []
 

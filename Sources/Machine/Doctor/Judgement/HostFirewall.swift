@@ -36,7 +36,7 @@ struct PortOpening: Sendable, Equatable {
     }
     if cluster.networkMode != .external {
       let peers = (cluster.networkMode == .vxlan ? links.map(\.text) : []) + distant.map(\.text)
-      openings += peers.map { opening($0, "udp", Overlay.port) }
+      openings += peers.map { opening($0, "udp", cluster.vxlanPort) }
     }
     guard machine.kind == .master else { return openings }
     let (api, client) = (MachineLayout.apiServerPort, MachineLayout.storeClientPort)

@@ -1,4 +1,5 @@
 internal import Host
+internal import HostNetworking
 internal import KubeObject
 internal import MachineState
 internal import MachineUpgrade
@@ -16,6 +17,7 @@ struct NodeFacts: Sendable {
     /// All its internal addresses.
     var addresses: [IPAddress] = []
     var podRanges: [CIDR] = []
+    var vxlanPort = Overlay.port
   }
 
   var ownName: String
@@ -100,6 +102,7 @@ extension NodeFacts.Node {
     addresses = entries.prefix(2).compactMap { IPAddress($0.string(at: "address")) }
     address = addresses.first
     podRanges = node.strings(at: "spec", "podCIDRs").compactMap { CIDR($0) }
+    vxlanPort = Overlay.port(reported: node.annotations[NodeNetworkKey.vxlanPort]?.string)
     let port = node["status"]?["daemonEndpoints"]?["kubeletEndpoint"]?["Port"]?.int
     if let port, (1...65535).contains(port) { kubeletPort = port }
     let ready = node.array(at: "status", "conditions").first { $0.string(at: "type") == "Ready" }

@@ -4,6 +4,7 @@ internal import HostNetworking
 struct OverlayFacts: Sendable {
   /// Each is the far end of a tunnel.
   var peers: [Peer]
+  var port = Overlay.port
 
   var findings: [Finding] {
     guard !peers.isEmpty else { return [] }
@@ -15,7 +16,7 @@ struct OverlayFacts: Sendable {
           .warning, "overlay",
           "\(peer.title) does not respond to ICMP through VXLAN, so its pods may be cut off",
           remedy:
-            "Allow UDP port \(Overlay.port) between the two machines, in their firewalls and on the way.")
+            "Allow UDP port \(port) between the two machines, in their firewalls and on the way.")
       case .onlySmall(let mtu):
         Finding(
           .warning, "overlay",

@@ -5,7 +5,7 @@ enum OverlayObserver {
   private static let maxPeers = 32
 
   /// Probes the ready nodes to whose pods this machine has a route through the overlay.
-  static func observe(_ nodes: [NodeFacts.Node]) async -> OverlayFacts {
+  static func observe(_ nodes: [NodeFacts.Node], port: Int) async -> OverlayFacts {
     let routes = await NetworkObserver.ip([
       "route", "show", "table", "all", "protocol", NetworkObserver.podRouteProtocol,
     ])
@@ -19,6 +19,6 @@ enum OverlayObserver {
         Peer(name: node.name, host: $0.network.text, ports: [])
       }
     }
-    return OverlayFacts(peers: await PeerObserver.observe(Array(peers.prefix(maxPeers))))
+    return OverlayFacts(peers: await PeerObserver.observe(Array(peers.prefix(maxPeers))), port: port)
   }
 }

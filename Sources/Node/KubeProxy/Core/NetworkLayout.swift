@@ -13,11 +13,12 @@ struct NetworkLayout: Equatable, Sendable {
   /// Nil for all local addresses.
   var nodePortRanges: [CIDR]?
   var serviceRanges: [CIDR] = []
+  var vxlanPort = Overlay.port
 
   /// Whether a UDP datagram to this place may enter another node's tunnel. That takes whatever comes from a node's
   /// address, so a proxy in user space must send none.
   func mayBeTunnel(_ destination: Destination) -> Bool {
-    destination.port == Overlay.port && !podRanges.contains { $0.contains(destination.address) }
+    destination.port == vxlanPort && !podRanges.contains { $0.contains(destination.address) }
   }
 }
 
@@ -30,6 +31,7 @@ extension NetworkLayout {
     masqueradesAll = settings.masqueradesAll
     masqueradeMark = 1 << settings.masqueradeBit
     self.serviceRanges = serviceRanges
+    vxlanPort = node.vxlanPort
     switch settings.nodePortAddresses {
     case .all: nodePortRanges = nil
     case .primary: nodePortRanges = node.addresses.map { CIDR(host: $0) }

@@ -1,5 +1,6 @@
 internal import ControllerRuntime
 internal import DeviceAllocation
+internal import HostNetworking
 internal import KubeClient
 internal import KubeObject
 internal import KubeSchema
@@ -7,7 +8,8 @@ internal import KubeTypes
 
 /// Creates the Node, and keeps the kubelet's part of it up to date.
 ///
-/// As with upstream's kubelet, a node that is deleted stays away until the kubelet is restarted.
+/// As with upstream's kubelet, a node that is deleted stays away until the kubelet is restarted. One that is gone
+/// without a deletion, as after a restore of an older backup, is registered again at once.
 struct NodeRegistration: Sendable {
   /// Tells the resources of device plugins from those that others have added, also if the checkpoint is lost.
   static let deviceAnnotation = "tern.dev/device-plugin-resources"
@@ -18,6 +20,8 @@ struct NodeRegistration: Sendable {
   /// Nil while the API has none.
   private(set) var node: Node?
   private(set) var podCIDRs: [CIDR] = []
+  /// Pods with these addresses cannot be reached, since the Node has got another range.
+  private(set) var staleAddresses: Set<IPAddress> = []
   private(set) var hasCreatedNode = false
   var health = NodeHealth()
   /// By the resources of device plugins.
@@ -50,11 +54,19 @@ struct NodeRegistration: Sendable {
     if health.outageStart != nil || addressRetry != nil { markDirty(&effects) }
   }
 
+  /// Precedes `observe` if a list lacks the Node.
+  mutating func noteLoss(_ effects: inout KubeletEffects) {
+    guard node.take() != nil else { return }
+    wasRegistered = false
+    effects.logs.append(
+      (.warning, "the API no longer has the Node, as after a restore, so it is registered again"))
+  }
+
   mutating func observe(_ new: Node?, _ effects: inout KubeletEffects) {
     if new == nil, node != nil {
       effects.logs.append((.warning, "the Node has been deleted; restart this process to register it again"))
     }
-    (node, hasObservedNode) = (new, true)
+    (node, hasObservedNode, staleAddresses) = (new, true, new?.stalePodAddresses ?? [])
     if let spec = new?.spec {
       wasRegistered = true
       podCIDRs = (spec.podCIDRs.isEmpty ? [spec.podCIDR] : spec.podCIDRs).compactMap { CIDR($0) }

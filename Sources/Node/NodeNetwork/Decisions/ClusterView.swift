@@ -15,6 +15,7 @@ struct ClusterView: Equatable, Sendable {
     var nextHops: [IPAddress]
     var configuredRanges: String?
     var report: NetworkReport?
+    var staleAddresses: String?
 
     init(_ node: Node) {
       uid = node.uid
@@ -24,6 +25,7 @@ struct ClusterView: Equatable, Sendable {
       nextHops = [node.nextHop(for: .v4), node.nextHop(for: .v6)].compactMap { $0 }
       configuredRanges = node.annotations[NodeNetworkKey.configuredRanges]
       report = node.networkReport
+      staleAddresses = node.annotations[NodeNetworkKey.staleAddresses]
     }
   }
 

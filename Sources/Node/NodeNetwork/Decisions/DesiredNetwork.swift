@@ -13,6 +13,7 @@ package struct DesiredNetwork: Equatable, Sendable {
   /// No two have the same host address and port.
   var portMappings: [PortMapping] = []
   var mode = NetworkMode.auto
+  var vxlanPort = Overlay.port
   /// The addresses to which other nodes send the packets for this node's pods.
   var nextHops: [IPAddress] = []
   /// By the destination of a route, what its node has reported.

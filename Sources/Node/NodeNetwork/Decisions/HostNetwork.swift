@@ -39,6 +39,8 @@ struct HostNetwork: Equatable, Sendable {
   var tunnels: [IPAddress.Family: TunnelDevice] = [:]
   /// The content of our CNI file, if there is one.
   var cniConfiguration: JSONValue?
+  /// The addresses that our CNI network has given to pods.
+  var reservedAddresses: [IPAddress] = []
 
   /// The link on whose network the address is, or else the link of the node's own address.
   func link(for address: IPAddress, nodeAddresses: [IPAddress]) -> Link? {

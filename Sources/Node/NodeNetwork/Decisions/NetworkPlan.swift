@@ -2,7 +2,8 @@ internal import AddressAnnouncement
 internal import HostNetworking
 internal import KubeObject
 
-/// The changes that make a host's network the desired one. It touches only routes and addresses with our marks.
+/// The changes that make a host's network the desired one. It touches only routes and addresses with our marks,
+/// and those of the pods' bridge.
 struct NetworkPlan: Equatable, Sendable {
   /// Lines for `ip -batch` and for `bridge -batch` that set up the tunnels. They need `ruleset`, which guards them.
   private(set) var tunnelCommands: [String] = []
@@ -20,7 +21,12 @@ struct NetworkPlan: Equatable, Sendable {
   private(set) var announcements: [Announcement] = []
   /// How this host would announce each address that it holds afterwards.
   private(set) var holdings: [Announcement] = []
+  /// The addresses that pods still have from a former range of the Node.
+  private(set) var staleAddresses: [IPAddress] = []
   private(set) var problems: [String] = []
+
+  /// They go into an annotation. The next pass reports further ones.
+  static let maxStaleAddresses = 512
 
   init(_ desired: DesiredNetwork, on host: HostNetwork, announcing announced: [IPAddress] = []) {
     let held = planAddresses(desired, on: host, announcing: Set(announced))
@@ -44,6 +50,7 @@ struct NetworkPlan: Equatable, Sendable {
       let json = CNIConfiguration.json(podRanges: ranges, mtu: mtu, present: present)
       // An add-on that watches the file would respond to a change of its layout.
       if json != present { cniConfiguration = json.pretty() }
+      planFormerRanges(desired, routes: routes, on: host)
     }
     removesCNIConfiguration = desired.mode == .external
     let forwarded = desired.mode == .external ? desired.clusterRanges : desired.podRanges
@@ -60,6 +67,20 @@ struct NetworkPlan: Equatable, Sendable {
           hold(address, on: link, announcing: false)
         }
       }
+    }
+  }
+
+  /// A Node that is registered again may get another range, and its former one may go to another node.
+  private mutating func planFormerRanges(_ desired: DesiredNetwork, routes: [PodRoute], on host: HostNetwork)
+  {
+    func isFormer(_ address: IPAddress) -> Bool { !desired.podRanges.contains { $0.contains(address) } }
+    staleAddresses = Array(host.reservedAddresses.filter(isFormer).sorted().prefix(Self.maxStaleAddresses))
+    // The bridge's own route would take that node's traffic. The plugin replaces only an IPv4 gateway, and only for a
+    // new pod.
+    let bridge = CNIConfiguration.bridgeName
+    for gateway in host.links.first(where: { $0.name == bridge })?.networks ?? []
+    where isFormer(gateway.address) && routes.contains(where: { $0.destination == gateway.canonical }) {
+      commands.append("address delete \(gateway.address.text)/\(gateway.prefix) dev \(bridge)")
     }
   }
 
@@ -83,11 +104,12 @@ struct NetworkPlan: Equatable, Sendable {
   {
     [IPAddress.Family.v4, .v6].compactMap { family in
       guard let tunnel = paths.tunnels[family] else {
-        return host.tunnels[family] == nil ? nil : OverlayRules(family: family)
+        return host.tunnels[family].map { OverlayRules(family: family, udpPort: $0.identity.port) }
       }
       return OverlayRules(
         family: family, local: tunnel.identity.local, peers: Set(tunnel.endpoints.values).sorted(),
-        nodes: Set(routes.map(\.nextHop).filter { $0.family == family }).sorted())
+        nodes: Set(routes.map(\.nextHop).filter { $0.family == family }).sorted(),
+        udpPort: tunnel.identity.port)
     }
   }
 

@@ -26,6 +26,7 @@ package struct NodeNetworkAgent: HostedComponent {
     package var isPodNetworkReady: Bool
     package var problems: [String]
     var report: NetworkReport?
+    var staleAddresses: [IPAddress] = []
 
     package init(isPodNetworkReady: Bool, problems: [String] = []) {
       self.isPodNetworkReady = isPodNetworkReady
@@ -49,6 +50,7 @@ package struct NodeNetworkAgent: HostedComponent {
   private let nodeName: String
   private let clusterRanges: [CIDR]
   private let mode: NetworkMode
+  private let vxlanPort: Int
   private var view = ClusterView()
   private var own: ClusterView.Member?
   private var unsynced: Set = [nodes, services, pods]
@@ -67,11 +69,16 @@ package struct NodeNetworkAgent: HostedComponent {
   private var configuredRanges: [CIDR]?
   /// The report of that pass.
   private var networkReport: NetworkReport?
+  /// Those that it has found, in the form of their annotation.
+  private var staleAddresses: String?
   private var isReporting = false
   private var reportAt: Duration?
 
   /// Without `clusterRanges`, the pod network is the ranges of all nodes.
-  package init(nodeName: String, clusterRanges: [CIDR] = [], mode: NetworkMode = .auto) {
+  package init(
+    nodeName: String, clusterRanges: [CIDR] = [], mode: NetworkMode = .auto, vxlanPort: Int = Overlay.port
+  ) {
+    self.vxlanPort = vxlanPort
     self.nodeName = nodeName
     self.mode = mode
     self.clusterRanges = clusterRanges.map(\.canonical)
@@ -156,7 +163,15 @@ package struct NodeNetworkAgent: HostedComponent {
     }
     if announcementsLeft.values.contains(where: { $0 > 0 }) { schedule(at: time.uptime + .seconds(1)) }
     var outputs = Self.log(outcome.problems, replacing: &hostProblems)
-    if pass.network != nil, outcome.isPodNetworkReady { networkReport = outcome.report }
+    if pass.network != nil, outcome.isPodNetworkReady {
+      networkReport = outcome.report
+      let stale =
+        outcome.staleAddresses.isEmpty ? nil : outcome.staleAddresses.map(\.text).joined(separator: ",")
+      if exchange(&staleAddresses, with: stale) == nil, stale != nil {
+        outputs.append(
+          .log(.warning, "pods have addresses of a former range of the Node, so they are restarted"))
+      }
+    }
     if let network = pass.network, outcome.isPodNetworkReady, configuredRanges != network.podRanges {
       configuredRanges = network.podRanges
       let message =
@@ -190,6 +205,7 @@ package struct NodeNetworkAgent: HostedComponent {
     var (network, problems) = view.desiredNetwork(
       of: nodeName, own: own, clusterRanges: clusterRanges, mode: mode)
     network.heldAddresses.removeAll { pass.yielded.contains($0.address) }
+    network.vxlanPort = vxlanPort
     pass.network = network
     var outputs = Self.log(problems, replacing: &rangeProblems)
     var before = exchange(&announcementsLeft, with: [:])
@@ -211,7 +227,9 @@ package struct NodeNetworkAgent: HostedComponent {
     guard !isReporting, let node = view.nodes[nodeName], let configuredRanges else { return [] }
     // Another plugin may ignore the Node's ranges, so nobody is to rely on them.
     let ranges = mode == .external ? nil : configuredRanges.commaSeparated
-    guard node.configuredRanges != ranges || node.report != networkReport else { return [] }
+    guard
+      node.configuredRanges != ranges || node.report != networkReport || node.staleAddresses != staleAddresses
+    else { return [] }
     isReporting = true
     // Looks again later, in case the ranges change while the request is in flight.
     reportAt = notBefore + .seconds(1)
@@ -220,6 +238,8 @@ package struct NodeNetworkAgent: HostedComponent {
       NodeNetworkKey.mode: networkReport.map { JSONValue.string($0.mode.rawValue) } ?? .null,
       NodeNetworkKey.linkNetworks: networkReport.map { JSONValue.string($0.networks.commaSeparated) }
         ?? .null,
+      NodeNetworkKey.vxlanPort: vxlanPort == Overlay.port ? .null : .string("\(vxlanPort)"),
+      NodeNetworkKey.staleAddresses: staleAddresses.map(JSONValue.string) ?? .null,
     ]
     let patch: JSONValue = ["metadata": ["annotations": annotations]]
     return [

@@ -15,9 +15,10 @@ struct OverlayRules: Equatable, Sendable {
   var peers: [IPAddress] = []
   /// All other nodes. A pod that forges its source could also pose as a peer toward those on this link.
   var nodes: [IPAddress] = []
+  var udpPort = Overlay.port
 
   private var ip: String { family == .v4 ? "ip" : "ip6" }
-  private var port: String { "udp dport \(Overlay.port)" }
+  private var port: String { "udp dport \(udpPort)" }
   private var device: String { "\"\(Overlay.device(family))\"" }
   private var bridge: String { "\"\(CNIConfiguration.bridgeName)\"" }
 

@@ -19,7 +19,7 @@ struct PathChoice: Equatable, Sendable {
     for link in desired.nextHops.compactMap({ host.link(withOneOf: [$0]) }) {
       networks += link.attachedNetworks.filter { !networks.contains($0) }
     }
-    report = NetworkReport(mode: desired.mode, networks: networks)
+    report = NetworkReport(mode: desired.mode, networks: networks, port: desired.vxlanPort)
     let attached = host.links.flatMap(\.attachedNetworks)
     for route in routes {
       guard let peer = desired.reports[route.destination] else {
@@ -35,6 +35,10 @@ struct PathChoice: Equatable, Sendable {
       else { continue }
       if report.mode == .auto, peer.mode == .auto, report.isOnLink(route.nextHop), peer.isOnLink(local) {
         self.routes.append(route)
+      } else if peer.port != report.port {
+        refuse(
+          route,
+          "its node has --vxlan-port \(peer.port), and this one \(report.port). Give all nodes the same")
       } else {
         tunnel(route, from: local, of: desired, on: host)
       }
@@ -62,7 +66,8 @@ struct PathChoice: Equatable, Sendable {
     if tunnels[family] == nil {
       // The host-local plugin gives the first address of a range to no pod.
       tunnels[family] = TunnelDevice(
-        identity: .init(local: local, hardwareAddress: ownHardware), mtu: link.mtu - Overlay.overhead(family),
+        identity: .init(local: local, hardwareAddress: ownHardware, port: desired.vxlanPort),
+        mtu: link.mtu - Overlay.overhead(family),
         addresses: [own.network])
     }
     let gateway = TunnelDevice.gateway(of: route.destination)

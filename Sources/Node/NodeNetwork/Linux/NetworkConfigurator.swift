@@ -22,6 +22,7 @@ package actor NetworkConfigurator {
   private let cniDirectory: String
   /// Nil until the node has a pod range.
   private var forwarding: ForwardingRules?
+  private var forwardedFamilies: [IPAddress.Family] = []
   private var loadedRuleset: Ruleset?
   private var announcer = Announcer()
   private var plugins: PluginLinks?
@@ -49,6 +50,12 @@ package actor NetworkConfigurator {
       if loadedRuleset?.differsFromKernel == true {
         loadedRuleset = nil
         let message = "another program has changed the table \(Ruleset.tableName), so it is replaced"
+        link.send { $0.hostChanged(at: $1) + [.log(.warning, message)] }
+      }
+      // A pass that cannot turn it on again is repeated with a backoff.
+      if forwardedFamilies.contains(where: { Self.forwardingSysctl($0).value == 0 }) {
+        forwardedFamilies = []
+        let message = "another program has turned IP forwarding off, so it is turned on again"
         link.send { $0.hostChanged(at: $1) + [.log(.warning, message)] }
       }
       for (isFailure, message) in plugins?.update() ?? [] {
@@ -113,7 +120,7 @@ package actor NetworkConfigurator {
       forwarding = ForwardingRules(podRanges: ranges)
     }
     var outcome = NodeNetworkAgent.Outcome(isPodNetworkReady: true, problems: plan.problems)
-    outcome.report = plan.report
+    (outcome.report, outcome.staleAddresses) = (plan.report, plan.staleAddresses)
     do {
       try await load(plan.ruleset)
       outcome.problems += await Self.setUpTunnels(plan)
@@ -125,6 +132,7 @@ package actor NetworkConfigurator {
     for family in plan.forwardedFamilies {
       do { try Self.enableForwarding(family, on: host) } catch { outcome.problems.append("\(error)") }
     }
+    forwardedFamilies = plan.forwardedFamilies.filter { Self.forwardingSysctl($0).value == 1 }
     if plan.removesCNIConfiguration, unlink(cniPath) != 0, errno != ENOENT {
       outcome.problems.append("\(SystemFailure("remove \(cniPath)"))")
     }
@@ -142,6 +150,8 @@ package actor NetworkConfigurator {
   private func readHost() async throws -> HostNetwork {
     var host = try await HostNetwork.read()
     host.cniConfiguration = try? JSONValue.parse(SmallFile.read(cniPath, limit: 1 << 20))
+    let reservations = (try? Directories.names(in: AddressReservations.directory)) ?? []
+    host.reservedAddresses = AddressReservations.addresses(among: reservations)
     return host
   }
 
@@ -151,7 +161,7 @@ package actor NetworkConfigurator {
     for (program, commands) in [(ip, plan.tunnelCommands), (Program("bridge"), plan.endpointCommands)] {
       do { try await run(commands, with: program) } catch {
         problems.append(
-          "cannot set up the overlay, which needs the kernel module vxlan and UDP port \(Overlay.port): \(error)"
+          "cannot set up the overlay, which needs the kernel module vxlan and UDP port \(plan.report?.port ?? Overlay.port): \(error)"
         )
       }
     }
@@ -180,10 +190,14 @@ package actor NetworkConfigurator {
     loadedRuleset = ruleset
   }
 
+  private static func forwardingSysctl(_ family: IPAddress.Family) -> NetworkSysctl {
+    NetworkSysctl(family == .v4 ? "ipv4/ip_forward" : "ipv6/conf/all/forwarding")
+  }
+
   /// The bridge plugin does this too, but a node forwards Service traffic before it has a pod. The setting belongs
   /// to the network namespace.
   private static func enableForwarding(_ family: IPAddress.Family, on host: HostNetwork) throws {
-    let forwarding = NetworkSysctl(family == .v4 ? "ipv4/ip_forward" : "ipv6/conf/all/forwarding")
+    let forwarding = forwardingSysctl(family)
     if family == .v6, forwarding.value == 0 {
       // A router ignores advertisements unless this is 2, so the machine would lose its default route.
       for link in host.links where link.name != CNIConfiguration.bridgeName {

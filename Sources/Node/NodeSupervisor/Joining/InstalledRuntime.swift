@@ -23,6 +23,8 @@ package struct InstalledRuntime: Sendable, Equatable {
   package var networkDirectory: String?
   /// The first directory in which it looks for the `hosts.toml` of registries.
   package var registryDirectory: String?
+  /// Its `config_path` names several directories, which it takes for one that does not exist (containerd#12808).
+  var misreadsRegistryPath = false
   /// Whether it gives sandboxes a negative OOM score, for which it needs CAP_SYS_RESOURCE.
   var lowersOOMScores = false
 
@@ -75,10 +77,20 @@ package struct InstalledRuntime: Sendable, Equatable {
     }
     // containerd 2 has dropped it from its status. Only the machine's own containerd uses the default file.
     if sandboxImage == nil, Self.path(of: endpoint) == Self.path(of: Self.containerdEndpoint) {
-      let dump = (try? await Program("containerd").run(["config", "dump"])) ?? ""
-      sandboxImage = Self.sandboxImage(inDump: dump)
-      registryDirectory = Self.firstDirectory(of: Self.value("config_path", of: "registry", inDump: dump))
+      read(dump: (try? await Program("containerd").run(["config", "dump"])) ?? "")
     }
+  }
+
+  /// Takes the output of `containerd config dump`.
+  mutating func read(dump: String) {
+    sandboxImage = Self.sandboxImage(inDump: dump)
+    let paths = Self.value("config_path", of: "registry", inDump: dump)
+    registryDirectory = Self.firstDirectory(of: paths)
+    // Since 2.1, which has brought this key, pulls go through the transfer service unless it is true.
+    let usesTransferService = dump.split(separator: "\n").contains {
+      $0.split(separator: " ") == ["use_local_image_pull", "=", "false"]
+    }
+    misreadsRegistryPath = usesTransferService && paths?.contains(":") == true
   }
 
   private static func firstDirectory(of paths: String?) -> String? {

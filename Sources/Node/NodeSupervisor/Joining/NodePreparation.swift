@@ -9,6 +9,7 @@ internal import Programs
 /// What a node adapts on its machine, and to it, at each start.
 package enum NodePreparation {
   private static let bridgeSettings = "/proc/sys/net/bridge"
+  private static let resultsDirectory = "/var/lib/cni/results"
   /// Has the name servers behind the stub of systemd-resolved.
   private static let resolvedFile = "/run/systemd/resolve/resolv.conf"
 
@@ -23,7 +24,12 @@ package enum NodePreparation {
       plan.podResolvConf = resolvedFile
     }
     guard plan.components.contains(.nodeNetwork) else { return }
-    removeEmptyResults(in: "/var/lib/cni/results")
+    removeEmptyResults(in: resultsDirectory)
+    if plan.components.contains(.kubelet), case let freed = LeakedAddresses.free(results: resultsDirectory),
+      !freed.isEmpty
+    {
+      logger.info("freed \(freed.count) addresses that pods had before the boot")
+    }
     do {
       try await filterBridges()
     } catch {

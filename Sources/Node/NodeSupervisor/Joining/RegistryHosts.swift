@@ -71,10 +71,14 @@ package struct RegistryHosts: Sendable, Equatable {
         "--registry-mirror and --http-registry have no effect on \(runtime.name): put the registries into "
         + "/etc/containers/registries.conf instead"
     }
-    guard runtime.registryDirectory == nil else { return nil }
+    guard runtime.registryDirectory == nil || runtime.misreadsRegistryPath else { return nil }
     let plugin = runtime.version.trimmingPrefix("v").hasPrefix("1.") ? "grpc.v1.cri" : "cri.v1.images"
-    return "--registry-mirror and --http-registry have no effect, because containerd reads no directory of "
-      + "registries: set config_path = \"\(defaultDirectory)\" under [plugins.\"io.containerd.\(plugin)\".registry] "
+    let cause =
+      runtime.misreadsRegistryPath
+      ? "takes the several directories of its config_path for one" : "reads no directory of registries"
+    return
+      "--registry-mirror and --http-registry have no effect, because containerd \(cause): set config_path = "
+      + "\"\(runtime.registryDirectory ?? defaultDirectory)\" under [plugins.\"io.containerd.\(plugin)\".registry] "
       + "in /etc/containerd/config.toml, and restart containerd"
   }
 

@@ -21,6 +21,7 @@ package struct NodePlan: Sendable {
   package var clusterCIDR: String?
   /// Nil means that of the cluster which the node has joined, and otherwise `auto`.
   package var networkMode: NetworkMode?
+  package var vxlanPort: Int?
   package var bootstrapKubeconfig: String?
   package var certificateDirectory: String?
   package var clientCAFile: String?
@@ -54,7 +55,7 @@ package struct NodePlan: Sendable {
     case .nodeNetwork:
       flags += [
         ("cluster-cidr", clusterCIDR), ("cni-conf-dir", networkDirectory), ("cni-bin-dir", pluginDirectory),
-        ("network-mode", networkMode?.rawValue),
+        ("network-mode", networkMode?.rawValue), ("vxlan-port", vxlanPort.map { "\($0)" }),
       ]
     case .dns: flags += [("cluster-cidr", clusterCIDR), ("cluster-domain", clusterDomain)]
     }

@@ -1,3 +1,4 @@
+internal import HostNetworking
 internal import KubeObject
 internal import KubeTypes
 
@@ -9,11 +10,13 @@ struct NodeInfo: Equatable, Sendable {
   var addresses: [IPAddress] = []
   /// Whether load balancers should send traffic here (KEP-3836).
   var isEligible = false
+  var vxlanPort = Overlay.port
 }
 
 extension NodeInfo {
   init(_ node: Node) {
     zone = node.labels["topology.kubernetes.io/zone"] ?? ""
+    vxlanPort = node.vxlanPort
     podRanges = node.spec.podCIDRs.compactMap { CIDR($0) }
     let all = ["InternalIP", "ExternalIP"].flatMap { type in
       node.status.addresses.filter { $0.type == type }.compactMap { IPAddress($0.address) }

@@ -1,0 +1,75 @@
+"""Roles that hang are replaced, and a node whose Node was lost returns. The tests share a cluster."""
+
+import json
+import re
+
+import pytest
+
+from machine_cluster import MachineCluster
+from polling import eventually
+
+pytestmark = [pytest.mark.slow, pytest.mark.real_nodes, pytest.mark.timeout(900)]
+
+MASTER, NODE = "master-1", "node-1"
+
+
+@pytest.fixture(scope="module")
+def cluster():
+    with MachineCluster(masters=1) as cluster:
+        cluster.hosts.run([MASTER], "tern backup cluster.backup")
+        cluster.add_node(NODE)
+        yield cluster
+
+
+def until(condition):
+    """Commands fail, and files are missing, while a role restarts."""
+    return eventually(condition, 150, interval=0.5, ignoring=(AssertionError, OSError, KeyError))
+
+
+def get(cluster, name):
+    return json.loads(cluster.kubectl(f"get {name} --output json"))
+
+
+def test_roles_that_hang_are_replaced_and_no_other(cluster):
+    files = {
+        MASTER: ["/run/tern-machine/scheduler.pid", "/run/tern-machine/node.pid"],
+        NODE: ["/run/tern/node-network.pid", "/run/tern/kubelet.pid"],
+    }
+
+    def processes():
+        return {cluster.hosts.path(host, file).read_text() + host for host in files for file in files[host]}
+
+    before = until(processes)
+
+    for host, paths in files.items():
+        cluster.hosts.run([host], f"kill -STOP $(cat {' '.join(paths)})")
+
+    until(lambda: processes().isdisjoint(before))
+    logs = "".join(cluster.hosts.path(host, "/var/log/tern.log").read_text() for host in files)
+    assert sorted(re.findall(r"(\S+) hangs, so", logs)) == ["kubelet", "node", "node-network", "scheduler"]
+    until(lambda: get(cluster, f"node/{NODE}")["metadata"]["annotations"]["tern.dev/network-policies"])
+
+
+def test_pods_can_be_reached_after_their_node_was_deleted_and_got_another_range(cluster):
+    spec = json.dumps({"spec": {"nodeName": NODE, "terminationGracePeriodSeconds": 1}})
+    until(lambda: cluster.kubectl(f"run web --image=localhost/tern-demo --overrides='{spec}'"))
+
+    def reached():
+        address = get(cluster, "pod/web")["status"]["podIP"]
+        cluster.hosts.run([MASTER], f"curl -sf -m2 http://{address}:8080")
+        return address
+
+    old = until(reached)
+
+    cluster.kubectl(f"delete node {NODE}")
+    cluster.hosts.run([NODE], "systemctl restart tern")
+
+    until(lambda: reached() != old)
+
+
+def test_a_node_that_is_newer_than_the_backup_returns_after_a_restore(cluster):
+    cluster.hosts.run([MASTER], "tern reset --yes")
+
+    cluster.hosts.run([MASTER], "tern init --restore cluster.backup")
+
+    until(lambda: NODE in cluster.ready_nodes())
