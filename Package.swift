@@ -158,8 +158,8 @@ let moduleTable = """
     BootstrapTokens Bytes Catalog Certificates ComponentConfig ComponentMetrics ConversionWebhooks Conversions
     CustomResources Encryption EtcdClient ExternalAccess FailureDetection Fencing FlowControl Forwarding HTTP
     Host KubeAccess KubeDiscovery KubeObject KubePatch KubeSchema KubeStorage Logging MasterJoin Metrics
-    NIOCore NIOPosix PKI PodSecurity Primitives Printers Registry ResourceMetrics ServiceAllocation Strategies
-    TLS Timing ValidationCore WatchCache WebhookClient
+    NIOCore NIOPosix PKI PodSecurity Primitives Printers Registry ResourceMetrics ServiceAllocation Sockets
+    Strategies TLS Timing ValidationCore WatchCache WebhookClient
   Sources/APIServer/Admission: Bytes Catalog ComponentConfig Host HostNetworking KubeAccess KubeHelpers
     KubeObject KubeSchema KubeTypes PKI Quotas ValidationCore
   Sources/APIServer/AdmissionExpressions: CEL KubeAccess KubeCEL KubeObject ValidationCore
@@ -225,8 +225,8 @@ let moduleTable = """
     ExternalAccess FailureDetection FloatingAddress HTTP Host HostNetworking Images JoinTokens KubeAccess
     KubeClient KubeObject LoadBalancer LocalCluster LocalMasters LocalNodes Logging MachineCertificates
     MachineFailover MachineState NIOCore NIOPosix NetworkControllers NodeControllers NodeSupervisor PKI
-    PolicyControllers Primitives Reporting Scheduler StorageControllers StoreAdministration StoreCertificates
-    StoreCommands TLS TimeZones Top WorkloadControllers
+    PolicyControllers Primitives Reporting Scheduler Sockets StorageControllers StoreAdministration
+    StoreCertificates StoreCommands TLS TimeZones Top WorkloadControllers
   Sources/Commands/MachineCommands: ArgumentParser BootstrapTokens CBuildInfo CloudController CommandSupport
     ComponentSupport Configuration Doctor Host HostNetworking KubeClient KubeCommands KubeObject Logging
     MachineAdoption MachineBackup MachineIdentity MachineRecovery MachineReset MachineService MachineSetup
@@ -272,7 +272,7 @@ let moduleTable = """
   Sources/Kubernetes/CELCost: CEL
   Sources/Kubernetes/ComponentConfig: KubeObject KubeTypes
   Sources/Kubernetes/ComponentHost: Bytes ComponentMetrics ControllerRuntime DequeModule Fencing HTTP Host
-    KubeClient KubeObject KubeSchema KubeTypes Logging Metrics NIOCore NIOPosix PKI TLS Timing
+    KubeClient KubeObject KubeSchema KubeTypes Logging Metrics NIOCore NIOPosix PKI Sockets TLS Timing
   Sources/Kubernetes/ComponentMetrics: Metrics Primitives
   Sources/Kubernetes/ControllerRuntime: Bytes DequeModule KubeClient KubeHelpers KubeObject KubeSchema
     KubeTypes Metrics PlantedBugs Primitives Timing
@@ -338,7 +338,7 @@ let moduleTable = """
   Sources/Network/ProtobufRPC: HTTP2 NIOCore SwiftProtobuf
   Sources/Network/RawPackets: Primitives
   Sources/Network/SPDY:
-  Sources/Network/Sockets: NIOCore NIOPosix Primitives
+  Sources/Network/Sockets: Host NIOCore NIOPosix Primitives
   Sources/Network/TLS: COpenSSL Certificates Host Logging NIOCore NIOPosix PKI
   Sources/Node/CRI: HTTP2 NIOCore ProtobufRPC SwiftProtobuf
   Sources/Node/CSI: HTTP2 NIOCore ProtobufRPC SwiftProtobuf
@@ -357,12 +357,12 @@ let moduleTable = """
   Sources/Node/KubeProxy: Bytes ComponentHost ComponentMetrics ConnectionReset ControllerRuntime HTTP Host
     HostNetworking KubeObject KubeSchema KubeTypes LoadBalancer Logging Metrics NFTables NIOCore NIOPosix
     Netlink Primitives Programs Sockets Timing
-  Sources/Node/Kubelet: ComponentMetrics ControllerRuntime DequeModule DeviceAllocation KubeClient KubeHelpers
-    KubeObject KubeSchema KubeTypes Metrics PlantedBugs Timing
+  Sources/Node/Kubelet: ComponentMetrics ControllerRuntime DequeModule DeviceAllocation HostNetworking
+    KubeClient KubeHelpers KubeObject KubeSchema KubeTypes Metrics PlantedBugs Timing
   Sources/Node/KubeletHost: CLinux ComponentConfig ComponentHost ContainerRuntime ContainerStatistics
     ControllerRuntime CredentialProviders DeviceAllocation DevicePlugins HTTP Host KubeClient KubeObject
     KubeTypes Kubelet KubeletServer Logging MachineIdentity Metrics NIOCore NIOPosix NodeCredentials
-    NodeVolumes PluginRegistration PodEnvironment Primitives RemoteCommand TLS
+    NodeVolumes PluginRegistration PodEnvironment Primitives RemoteCommand Sockets TLS
   Sources/Node/KubeletServer: ComponentMetrics ContainerStatistics HTTP Host Inotify KubeClient KubeObject
     KubeTypes Kubelet Logging Metrics NIOCore NIOPosix PKI RemoteCommand SystemPackage TLS Timing
   Sources/Node/MachineIdentity: Host KubeObject NIOCore Netlink
@@ -414,7 +414,7 @@ let moduleTable = """
   Sources/Store/LMDB: CLMDB
   Sources/Store/MasterProcess: Authentication CCrash Configuration EtcdFlags EtcdServer Failpoints
     FailureDetection HTTP2 Host Keyspace LMDB Logging Member MemberTable Metrics NIOCore NIOPosix PKI
-    Primitives Raft SnapshotFile TLS
+    Primitives Raft SnapshotFile Sockets TLS
   Sources/Store/Member: Auth Bytes CScheduling Configuration DequeModule Failpoints Host Keyspace Logging
     MemberTable Metrics Monitoring NIOCore NIOPosix PlantedBugs Primitives Raft Reconfiguration Sockets TLS
     Timing WriteAheadLog
@@ -568,7 +568,7 @@ let moduleTable = """
   Tests/Network/NetlinkTests: Netlink
   Tests/Network/PKITests: PKI
   Tests/Network/SPDYTests: SPDY
-  Tests/Network/SocketsTests: NIOCore NIOEmbedded NIOPosix Sockets
+  Tests/Network/SocketsTests: Host NIOCore NIOEmbedded NIOPosix Sockets
   Tests/Network/TLSTests: Host Logging NIOCore NIOEmbedded PKI TLS
   Tests/Node/ClusterDNSTests: Bytes ClusterDNS ControllerRuntime KubeObject KubeTypes Metrics
   Tests/Node/ContainerRuntimeTests: CRI ContainerRuntime ContainerStatistics CredentialProviders HTTP HTTP2
@@ -593,7 +593,7 @@ let moduleTable = """
     NodeCredentials PKI TLS TestSupport
   Tests/Node/NodeNetworkTests: AddressAnnouncement ControllerRuntime HostNetworking KubeObject KubeTypes
     NodeNetwork RawPackets
-  Tests/Node/NodeSupervisorTests: BootstrapTokens KubeClient KubeObject NodeSupervisor PKI
+  Tests/Node/NodeSupervisorTests: BootstrapTokens Host KubeClient KubeObject NodeSupervisor PKI
   Tests/Node/NodeVolumesTests: CLinux HTTP2 Host KubeClient KubeObject KubeTypes Logging NIOCore NIOPosix
     NodeVolumes Programs VolumeManager
   Tests/Node/PluginRegistrationTests: NIOCore NIOPosix PluginRegistration TestSupport

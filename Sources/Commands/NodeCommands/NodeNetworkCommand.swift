@@ -68,7 +68,7 @@ struct NodeNetworkCommand: AsyncParsableCommand {
     try await process.run(agent) { link in
       try await withThrowingDiscardingTaskGroup { group in
         if enforces {
-          group.addTask { await enforcer.run(beside: link, nodeName: nodeName) }
+          group.addTask { await enforcer.run(beside: link, nodeName: nodeName, clusterRanges: ranges) }
         }
         try await configurator.run(link)
       }

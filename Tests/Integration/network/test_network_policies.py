@@ -7,6 +7,7 @@ import contextlib
 import itertools
 import json
 import os
+import signal
 import socket
 import struct
 
@@ -71,6 +72,7 @@ class Shop:
 
     def __init__(self, net):
         self.net = net
+        self.edits = 0
         net.api.create("/api/v1/namespaces", "shop")
         self.web, self.client, self.other = (self.start(app) for app in ("web", "client", "other"))
         create_pod(net.api, "shop", "remote", {}, REMOTE)
@@ -282,6 +284,78 @@ def test_creating_a_policy_warns_while_a_proxy_forwards_in_user_space(shop):
     net.until(lambda: not shop.warnings(), "the proxy is gone")
 
 
+def test_policies_outlast_a_reset_of_the_bridge_sysctls_even_without_the_process(shop):
+    net = shop.net
+    files = [f"/proc/sys/net/bridge/bridge-nf-call-{name}" for name in ("iptables", "ip6tables")]
+
+    net.agent.process.send_signal(signal.SIGSTOP)
+    try:
+        for name in ("iptables", "ip6tables"):
+            net.node.set(f"bridge/bridge-nf-call-{name}", 0)
+        assert shop.is_in_force()
+    finally:
+        net.agent.process.send_signal(signal.SIGCONT)
+
+    net.until(lambda: net.node.run("cat", *files).split() == ["1", "1"], "the sysctls are set again")
+
+
+def test_no_datagram_is_lost_while_a_selector_that_admits_its_sender_changes(shop):
+    net, target = shop.net, shop.start("edited")
+
+    def spec(number):
+        expression = {"key": "name", "operator": "NotIn", "values": [f"other-{number}"]}
+        return {"ingress": [{"from": [{"podSelector": {"matchExpressions": [expression]}}]}]}
+
+    def rules():
+        return net.node.run("nft", "list", "map", "inet", "tern-policy", "ingress-ipv4")
+
+    def arrives():
+        return passes(net.remote, target.network, target.addresses[0], forged=REMOTE[0])
+
+    shop.create("edited", **spec(0))
+    net.until(lambda: f"{target.addresses[0]} :" in rules() and arrives(), "the policy is in force")
+    with net.remote.socket(REMOTE[0], "UDP") as client, target.network.socket("", "UDP") as inbox:
+        client.bind((REMOTE[0], 0))
+        inbox.bind(("", PORT))
+        inbox.settimeout(10)
+
+        def send_some():
+            for _ in range(200):
+                client.sendto(b"x", (target.addresses[0], PORT))
+                assert inbox.recv(10) == b"x"
+            return True
+
+        for number in range(1, 4):
+            before = rules()
+            net.api.done("PATCH", f"{policies_path('shop')}/edited", {"spec": spec(number)})
+            net.until(lambda before=before: send_some() and rules() != before, "the change is in force")
+            send_some()
+
+
+@pytest.mark.parametrize(
+    "edit",
+    [
+        "flush map inet tern-policy ingress-ipv4",
+        "insert rule inet tern-policy entry accept",
+        "add table inet tern-policy { flags dormant; }",
+        'add element bridge tern-policy open-ports { "veth1" }',
+    ],
+)
+def test_an_edit_of_the_tables_is_undone_and_nothing_else_replaces_them(shop, edit):
+    net, message = shop.net, "another program has changed the tables"
+    before = net.agent.log.read_text().count(message)
+    assert before == shop.edits
+
+    net.node.run("nft", edit)
+
+    shop.edits += 1
+    net.until(lambda: net.agent.log.read_text().count(message) > before, "the edit is noticed")
+    net.until(shop.is_in_force, "the tables are restored")
+    net.until(
+        lambda: '"veth1"' not in net.node.run("nft", "list set bridge tern-policy open-ports"), "both are"
+    )
+
+
 def test_policies_outlast_the_process_the_api_a_flush_and_a_boot(shop):
     net, server = shop.net, shop.net.kube.replicas[0]
 
@@ -296,6 +370,9 @@ def test_policies_outlast_the_process_the_api_a_flush_and_a_boot(shop):
     server.kill()
     restart_agent()
     assert shop.is_in_force()
+
+    net.node.run("nft", "flush", "ruleset")
+    net.until(lambda: not shop.reaches(shop.other, shop.web), "pods are cut off after a flush")
 
     net.agent.kill()
     net.node.run("nft", "flush", "ruleset")

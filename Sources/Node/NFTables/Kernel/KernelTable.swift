@@ -5,10 +5,12 @@ package import Netlink
 /// starts no process. The numbers are those of `linux/netfilter/nf_tables.h`.
 package struct KernelTable {
   private enum Request: UInt16 {
+    case getTable = 1
     case deleteTable = 2
     case deleteChain = 5
     case getRule = 7
     case deleteRule = 8
+    case getSet = 10
     case deleteSet = 11
     case newElement = 12
     case getElement = 13
@@ -19,6 +21,9 @@ package struct KernelTable {
   private enum Attribute {
     /// Every kind of object has its table's name here.
     static let table: UInt16 = 1
+    static let tableFlags: UInt16 = 2
+    static let expressions: UInt16 = 4
+    static let setFlags: UInt16 = 3
     static let setOfElements: UInt16 = 2
     static let elements: UInt16 = 3
     static let chainOfRule: UInt16 = 2
@@ -91,6 +96,53 @@ package struct KernelTable {
     return found
   }
 
+  /// Whether the table has been switched off with `flags dormant`.
+  package func isDormant() throws(NetlinkError) -> Bool {
+    var flags: UInt32 = 0
+    try socket.dump(message(.getTable)) { table in
+      guard table.netfilterAttributes.text(Attribute.table) == name.name else { return }
+      flags = table.netfilterAttributes.bigEndian(Attribute.tableFlags) ?? 0
+    }
+    return flags & 1 != 0
+  }
+
+  /// The number of rules of each chain that has any, and their hash for a `TableDigest`.
+  package func rules() throws(NetlinkError) -> [String: (count: Int, hash: Int)] {
+    var chains: [String: (count: Int, hash: Int)] = [:]
+    try socket.dump(message(.getRule)) { rule in
+      guard let chain = rule.netfilterAttributes.text(Attribute.chainOfRule) else { return }
+      var (summary, hasher) = (chains[chain] ?? (count: 0, hash: 0), Hasher())
+      hasher.combine(summary.hash)
+      rule.netfilterAttributes[Attribute.expressions]?.withUnsafeBytes { hasher.combine(bytes: $0) }
+      summary = (summary.count + 1, hasher.finalize())
+      chains[chain] = summary
+    }
+    return chains
+  }
+
+  /// Reads the whole table, but for the sets that are part of a rule, and those that packets fill.
+  package func digest() throws(NetlinkError) -> TableDigest {
+    var (digest, sets) = (TableDigest(), [String]())
+    digest.chains = try rules().mapValues(\.hash)
+    let (anonymous, dynamic): (UInt32, UInt32) = (0x1, 0x20)
+    try socket.dump(message(.getSet)) { set in
+      let flags: UInt32 = set.netfilterAttributes.bigEndian(Attribute.setFlags) ?? 0
+      guard flags & (anonymous | dynamic) == 0, let name = set.netfilterAttributes.text(Attribute.setName)
+      else { return }
+      sets.append(name)
+    }
+    for set in sets {
+      // The kernel may repeat elements while it resizes a set.
+      var hashes: Set<Int> = []
+      try forEachItem(of: set) { key, element in
+        let chain = element.nested(Attribute.data).nested(Attribute.verdict).text(Attribute.verdictChain)
+        hashes.insert(TableDigest.hash(key: key, chain: chain))
+      }
+      digest.add(hashes.reduce(0, &+), to: set)
+    }
+    return digest
+  }
+
   /// The number of commits to all tables of this network namespace, or nil if the kernel does not tell.
   package func generation() -> UInt32? {
     let request = NetlinkMessage(
@@ -120,6 +172,12 @@ package struct KernelTable {
   package func forEachElement(
     of set: String, _ body: (_ key: ArraySlice<UInt8>, _ millisecondsLeft: UInt64?) -> Void
   ) throws(NetlinkError) {
+    try forEachItem(of: set) { key, element in body(key, element.bigEndian(Attribute.expiration)) }
+  }
+
+  private func forEachItem(
+    of set: String, _ body: (_ key: ArraySlice<UInt8>, _ element: NetlinkAttributes) -> Void
+  ) throws(NetlinkError) {
     var request = message(.getElement)
     request.add(Attribute.setOfElements, text: set)
     do {
@@ -127,7 +185,7 @@ package struct KernelTable {
         for item in message.netfilterAttributes.nested(Attribute.elements) {
           let element = NetlinkAttributes(item.value)
           guard let key = element.nested(Attribute.key)[Attribute.value] else { continue }
-          body(key, element.bigEndian(Attribute.expiration))
+          body(key, element)
         }
       }
     } catch {
@@ -187,7 +245,7 @@ package struct KernelTable {
   }
 
   /// Each part of a concatenation fills whole registers of four bytes.
-  private static func bytes(_ fields: [SetElement.Field]) -> [UInt8] {
+  static func bytes(_ fields: [SetElement.Field]) -> [UInt8] {
     fields.flatMap { field -> [UInt8] in
       switch field {
       case .address(let address): address.bytes

@@ -9,7 +9,7 @@ internal import NFTables
 /// Inputs only mark what is outdated. `prepare` and then `takeUpdate` do the work.
 struct Enforcement: Sendable {
   private enum Watch {
-    case localPods, namespaces, nameService
+    case localPods, namespaces, nameService, apiService
   }
 
   private let nodeName: String
@@ -19,12 +19,15 @@ struct Enforcement: Sendable {
   private var pods: [String: [String: LocalPod]] = [:]
   private var attachments: [PodAttachment] = []
   private var families: [IPAddress.Family] = []
-  private var nameService = PolicyCompiler.NameService()
+  private var services = ClusterServices()
   /// For the namespaces that have both policies, and pods or attachments on this node.
   private var plans: [String: NamespacePlan] = [:]
   private var outdated: Set<String> = []
   private var needsPlacing = true
   private var peers: PeerIndex
+  private var profileSwitch = ProfileSwitch()
+  /// `peers` has groups for the profiles in force that no plan has.
+  private var hasFormerGroups = false
   /// Of the groups that existed once all else was listed, those that have not been complete yet. Later ones do not
   /// count, or a namespace that keeps changing its selectors would hold up the node's first update for ever.
   private var awaitedGroups: Set<PeerIndex.GroupID>?
@@ -39,8 +42,10 @@ struct Enforcement: Sendable {
   var knowsPeers: Bool { awaitedGroups?.isEmpty == true }
   /// Whether `prepare` has more to do without a further input.
   var hasWork: Bool { peers.canRebuild }
-  /// Whether the last update has left members for the next.
-  var hasBacklog: Bool { peers.hasChanges }
+  /// Whether the last update has left members, or the removal of sets, for the next.
+  var hasBacklog: Bool { peers.hasChanges || (needsPlacing && deadline == nil) }
+  /// When an update is due without a further input.
+  var deadline: Duration? { profileSwitch.deadline }
 
   mutating func start(_ counter: inout SubscriptionCounter) -> [ComponentOutput] {
     [subscribe(.localPods, Subscription(Pod.resource, fieldSelector: "spec.nodeName=\(nodeName)"), &counter)]
@@ -78,12 +83,16 @@ struct Enforcement: Sendable {
     case .localPods:
       pods.flatMap { namespace, pods in pods.keys.map { ObjectKey(namespace: namespace, name: $0) } }
     case .namespaces: peers.namespaceLabels.keys.map { ObjectKey(name: $0) }
-    case .nameService: [PolicyCompiler.NameService.key]
+    case .nameService: [ClusterServices.dnsKey]
+    case .apiService: [ClusterServices.apiKey]
     }
   }
 
   private mutating func set(_ key: ObjectKey, to object: PackedObject?, _ watch: Watch) {
-    let oldNameService = nameService
+    let oldServices = services
+    var clusterIPs: [IPAddress] {
+      object.map { Service($0).spec.clusterIPs.compactMap { IPAddress($0) } } ?? []
+    }
     switch watch {
     case .localPods:
       let pod = object.flatMap { LocalPod(Pod($0)) }
@@ -95,19 +104,20 @@ struct Enforcement: Sendable {
     case .namespaces:
       let labels = object.map { Unstructured($0).labels.dictionary }
       peers.setNamespace(key.name, labels: labels)
-      if key.name == PolicyCompiler.NameService.key.namespace { nameService.namespaceLabels = labels ?? [:] }
-    case .nameService:
-      nameService.addresses = object.map { Service($0).spec.clusterIPs.compactMap { IPAddress($0) } } ?? []
+      if key.name == ClusterServices.dnsKey.namespace { services.dnsNamespaceLabels = labels ?? [:] }
+    case .nameService: services.dnsAddresses = clusterIPs
+    case .apiService: services.apiAddresses = clusterIPs
     }
-    if nameService != oldNameService { outdated.formUnion(plans.keys) }
+    if services != oldServices { outdated.formUnion(plans.keys) }
   }
 
   // MARK: Steps
 
   mutating func prepare(
     _ directory: inout PolicyDirectory, attachments: [PodAttachment], families: [IPAddress.Family],
-    _ counter: inout SubscriptionCounter
+    podNetworks: [CIDR], _ counter: inout SubscriptionCounter
   ) -> [ComponentOutput] {
+    if exchange(&services.podNetworks, with: podNetworks) != podNetworks { outdated.formUnion(plans.keys) }
     if exchange(&self.families, with: families) != families { outdated.formUnion(plans.keys) }
     let attached = Set(attachments.map(\.pod.namespace))
     if attachments != self.attachments {
@@ -120,10 +130,13 @@ struct Enforcement: Sendable {
       outputs += compile(namespace, isLocal ? directory.policies(in: namespace) : ([], true))
     }
     if !plans.isEmpty, watches.count == 1 {
-      let key = PolicyCompiler.NameService.key
-      let service = Subscription(
-        Service.resource, namespace: key.namespace, fieldSelector: "metadata.name=\(key.name)")
-      outputs.append(subscribe(.nameService, service, &counter))
+      for (watch, key) in [
+        (Watch.nameService, ClusterServices.dnsKey), (.apiService, ClusterServices.apiKey),
+      ] {
+        let service = Subscription(
+          Service.resource, namespace: key.namespace, fieldSelector: "metadata.name=\(key.name)")
+        outputs.append(subscribe(watch, service, &counter))
+      }
       outputs.append(subscribe(.namespaces, Subscription(Namespace.resource, onlyMetadata: true), &counter))
     }
     if needsPlacing { updatePeers() }
@@ -146,7 +159,7 @@ struct Enforcement: Sendable {
       found.isComplete
       ? PolicyCompiler.compile(
         found.policies, for: (pods[namespace] ?? [:]).mapValues(\.record), families: families,
-        nameService: nameService)
+        services: services)
       : NamespacePlan(overflow: last)
     plans[namespace] = plan
     guard let policy = plan.overflow, policy.subject != old?.overflow?.subject else { return [] }
@@ -162,6 +175,9 @@ struct Enforcement: Sendable {
     for (namespace, plan) in plans {
       for selector in plan.selectors { owners[selector, default: []].insert(namespace) }
     }
+    let plannedCount = owners.count
+    owners.merge(profileSwitch.selectors) { $0.union($1) }
+    hasFormerGroups = owners.count > plannedCount
     peers.setSelectors(owners)
     var local: [String: [String: PodRecord]] = [:]
     for attachment in attachments {
@@ -178,25 +194,46 @@ struct Enforcement: Sendable {
     return attachment.uid.isEmpty || attachment.uid == pod?.sandboxUID ? pod : nil
   }
 
+  /// There have been no tables until now.
+  mutating func notePodsAreOpen() { profileSwitch.assumeOpen(attachments) }
+
   /// With `isReplacement`, the ruleset is a new one.
-  mutating func takeUpdate(for ruleset: inout PolicyRuleset, isReplacement: Bool) -> PolicyUpdate {
+  mutating func takeUpdate(for ruleset: inout PolicyRuleset, isReplacement: Bool, at now: Duration)
+    -> PolicyUpdate
+  {
     var update = PolicyUpdate(tables: isReplacement ? ruleset.tables : nil)
-    if exchange(&needsPlacing, with: false) || isReplacement {
-      var profiles = [Profile(direction: .ingress), Profile(direction: .egress)]
-      let closed: [Direction: Int] = [.ingress: 0, .egress: 1]
-      var offsets: [String: Int] = [:]
-      for (namespace, plan) in plans.sorted(by: { $0.key < $1.key }) {
-        offsets[namespace] = profiles.count
-        profiles += plan.profiles
-      }
-      let placements = attachments.map { attachment -> PolicyRuleset.Placement in
-        guard let offset = offsets[attachment.pod.namespace] else { return (attachment, [:]) }
-        return (attachment, isolations(of: attachment)?.mapValues { offset + $0.profile } ?? closed)
-      }
-      ruleset.place(placements, profiles: profiles, ids: peers.ids, into: &update)
+    let changes = isReplacement ? peers.takeAll() : peers.takeChanges()
+    if unlisted.isEmpty { peers.noteLoadedGroups() }
+    if needsPlacing || isReplacement {
+      place(in: &ruleset, &update, at: now)
+      // The groups of former profiles go with the update after the one that ends their use.
+      needsPlacing = deadline != nil || hasFormerGroups
     }
-    ruleset.add(isReplacement ? peers.takeAll() : peers.takeChanges(), to: &update)
+    ruleset.add(changes, to: &update)
     return update
+  }
+
+  private mutating func place(in ruleset: inout PolicyRuleset, _ update: inout PolicyUpdate, at now: Duration)
+  {
+    let closed: ProfileSwitch.Profiles = [
+      .ingress: Profile(direction: .ingress), .egress: Profile(direction: .egress),
+    ]
+    var wanted: [PodAttachment: ProfileSwitch.Profiles] = [:]
+    for attachment in attachments {
+      wanted[attachment] =
+        plans[attachment.pod.namespace].map { plan in
+          isolations(of: attachment)?.mapValues { plan.profiles[$0.profile] } ?? closed
+        } ?? [:]
+    }
+    let granted = profileSwitch.advance(to: wanted, at: now) { [peers, unlisted] profile in
+      // An egress rule may turn out to allow the DNS or the API.
+      (unlisted.isEmpty || profile.direction == .ingress)
+        && profile.allowances.compactMap(\.peers).allSatisfy(peers.hasLoaded)
+    }
+    let planned = plans.sorted { $0.key < $1.key }.flatMap(\.value.profiles)
+    ruleset.place(
+      attachments.map { ($0, granted[$0] ?? closed) },
+      profiles: Direction.allCases.compactMap { closed[$0] } + planned, ids: peers.ids, into: &update)
   }
 
   private func isolations(of attachment: PodAttachment) -> [Direction: NamespacePlan.Isolation]? {

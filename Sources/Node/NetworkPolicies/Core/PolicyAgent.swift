@@ -14,13 +14,15 @@ struct PolicyAgent: HostedComponent {
   enum Effect: Sendable {
     /// From now on the process calls `attachmentsChanged`. It needs no `finished`.
     case followAttachments
+    /// Cuts off all pods. It needs no `finished`, but `closureFailed` if it fails.
+    case close
     case update(PolicyUpdate)
     case removeTables
   }
 
   enum Outcome: Sendable {
     case done
-    /// The tables are loaded, but some traffic does not pass them.
+    /// The tables are loaded, but may not be after a boot.
     case incomplete(String)
     case failed(String)
   }
@@ -34,10 +36,13 @@ struct PolicyAgent: HostedComponent {
     case damaged
   }
 
-  static let annotation = "tern.dev/network-policies"
+  static let annotation = NodeNetworkKey.policies
+  /// While an effect takes longer, the rules no longer follow the cluster.
+  static let effectPatience = Duration.seconds(30)
   private static let backoff = Backoff(initial: .milliseconds(50), maximum: .seconds(10))
 
   private let nodeName: String
+  private let clusterRanges: [CIDR]
   private let limits: PeerIndex.Limits
   private var counter = SubscriptionCounter()
   private let policyWatch: SubscriptionID
@@ -55,6 +60,8 @@ struct PolicyAgent: HostedComponent {
   private var effects: [Effect] = []
   /// Whether the effect in progress, if there is one, replaces or removes the tables.
   private var inProgressIsWhole: Bool?
+  /// When that effect is overdue. Nil once it is.
+  private var effectDeadline: Duration?
   private var isDue = false
   private var notBefore = Duration.zero
   private var failures = 0
@@ -62,11 +69,15 @@ struct PolicyAgent: HostedComponent {
   private var isEffective: Bool?
   private var watches: WatchHealth
   private var hasUserspaceProxy = false
+  /// The families whose packets cross the bridge unseen.
+  private var unfiltered: Set<IPAddress.Family> = []
   /// When the annotation may be written again. Nil while a request is in flight.
   private var reportAt: Duration? = .zero
 
-  init(nodeName: String, limits: PeerIndex.Limits = PeerIndex.Limits()) {
+  /// Without `clusterRanges`, the Node's own stand for the pod network.
+  init(nodeName: String, clusterRanges: [CIDR] = [], limits: PeerIndex.Limits = PeerIndex.Limits()) {
     self.nodeName = nodeName
+    self.clusterRanges = clusterRanges
     self.limits = limits
     var counter = SubscriptionCounter()
     (policyWatch, nodeWatch) = (counter.next(), counter.next())
@@ -75,8 +86,12 @@ struct PolicyAgent: HostedComponent {
   }
 
   var deadline: Duration? {
-    [isDue && inProgressIsWhole == nil ? notBefore : nil, report == nil ? nil : reportAt, watches.deadline]
-      .compactMap { $0 }.min()
+    [stepTime, effectDeadline, report == nil ? nil : reportAt, watches.deadline].compactMap { $0 }.min()
+  }
+
+  private var stepTime: Duration? {
+    guard inProgressIsWhole == nil else { return nil }
+    return isDue ? notBefore : enforcement?.deadline.map { max($0, notBefore) }
   }
 
   mutating func takeEffects() -> [Effect] { exchange(&effects, with: []) }
@@ -107,7 +122,13 @@ struct PolicyAgent: HostedComponent {
         .log(status.code == 403 ? .warning : .debug, "cannot annotate node \(nodeName): \(status.message)")
       ]
     case .timer:
-      var outputs = isDue && inProgressIsWhole == nil && notBefore <= time.uptime ? step() : []
+      var outputs = stepTime.map { $0 <= time.uptime } == true ? step(at: time.uptime) : []
+      if let deadline = effectDeadline, deadline <= time.uptime {
+        effectDeadline = nil
+        let seconds = Self.effectPatience.components.seconds
+        outputs.append(
+          .log(.warning, "an update of the rules of NetworkPolicies has not ended after \(seconds) s"))
+      }
       if watches.expire(at: time.uptime) {
         let message =
           "NetworkPolicies are no longer kept current on node \(nodeName): a watch has been broken for "
@@ -136,11 +157,34 @@ struct PolicyAgent: HostedComponent {
     return [.log(.warning, message)]
   }
 
-  /// Another program has flushed or deleted a table.
+  /// Takes the families for which br_netfilter cannot be switched on.
+  mutating func foundUnfilteredBridge(for families: Set<IPAddress.Family>) -> [ComponentOutput] {
+    guard exchange(&unfiltered, with: families) != families, !families.isEmpty else { return [] }
+    let names = families.map { "net.bridge.bridge-nf-call-\($0.header)tables" }.sorted()
+    let message =
+      "NetworkPolicies cannot hold between this node's pods, because \(names.joined(separator: " and ")) "
+      + "cannot be set to 1. Load the kernel module br_netfilter"
+    return [.log(.error, message)]
+  }
+
+  /// Another program has changed a table.
   mutating func tablesWereLost() -> [ComponentOutput] {
-    guard case .loaded = tables else { return [] }
-    (tables, isDue) = (.damaged, true)
-    return [.log(.warning, "another program has changed the tables tern-policy, so they are replaced")]
+    let cause = "another program has changed the tables tern-policy"
+    switch tables {
+    case .loaded:
+      (tables, isDue) = (.damaged, true)
+      return [.log(.warning, "\(cause), so they are replaced")]
+    case .inherited:
+      effects.append(.close)
+      return [.log(.warning, "\(cause), so pods are cut off until the NetworkPolicies are known")]
+    case .absent, .damaged:
+      return []
+    }
+  }
+
+  mutating func closureFailed(_ problem: String) -> [ComponentOutput] {
+    if case .inherited = tables { isEffective = false }
+    return [.log(.error, "pods are open until the NetworkPolicies are known: \(problem)")]
   }
 
   /// Reports one of them for each pod and direction.
@@ -152,7 +196,7 @@ struct PolicyAgent: HostedComponent {
 
   mutating func finished(_ outcome: Outcome, at time: ComponentTime) -> [ComponentOutput] {
     guard let isWhole = inProgressIsWhole.take() else { preconditionFailure("no effect is in progress") }
-    isDue = true
+    (isDue, effectDeadline) = (true, nil)
     switch outcome {
     case .done:
       failures = 0
@@ -188,9 +232,17 @@ struct PolicyAgent: HostedComponent {
     if let ranges = node?.podRanges, !ranges.isEmpty { podRanges = ranges }
   }
 
+  /// Whether the tables, even if they are right, are bypassed or do not follow the cluster.
+  private var isImpaired: Bool {
+    watches.hasFailures || hasUserspaceProxy || (inProgressIsWhole != nil && effectDeadline == nil)
+      || unfiltered.contains { family in
+        podRanges.isEmpty || podRanges.contains { $0.address.family == family }
+      }
+  }
+
   /// The request that corrects the Node's annotation, if that is wrong.
   private var report: APIRequest? {
-    guard let node, let isEnforced = watches.hasFailures || hasUserspaceProxy ? false : isEffective,
+    guard let node, let isEnforced = isImpaired ? false : isEffective,
       isEnforced != (node.annotations[Self.annotation] == "enforced")
     else { return nil }
     let patch: JSONValue = ["metadata": ["annotations": [Self.annotation: isEnforced ? "enforced" : .null]]]
@@ -199,7 +251,7 @@ struct PolicyAgent: HostedComponent {
 
   // MARK: Steps
 
-  private mutating func step() -> [ComponentOutput] {
+  private mutating func step(at now: Duration) -> [ComponentOutput] {
     isDue = false
     defer {
       let (own, current) = ([policyWatch, nodeWatch], self.enforcement)
@@ -207,7 +259,7 @@ struct PolicyAgent: HostedComponent {
     }
     guard hasListedPolicies else { return [] }
     guard !directory.isEmpty else {
-      if case .absent = tables {} else { begin(.removeTables, isWhole: true) }
+      if case .absent = tables {} else { begin(.removeTables, isWhole: true, at: now) }
       tables = .absent
       return enforcement.take()?.subscriptions.map { .unsubscribe($0) } ?? []
     }
@@ -220,7 +272,8 @@ struct PolicyAgent: HostedComponent {
     guard enforcement.knowsLocalPods, let attachments, !podRanges.isEmpty else { return [] }
     let layout = PolicyTables(podRanges: podRanges)
     let outputs = enforcement.prepare(
-      &directory, attachments: attachments.current(in: podRanges), families: layout.families, &counter)
+      &directory, attachments: attachments.current(in: podRanges), families: layout.families,
+      podNetworks: clusterRanges.isEmpty ? podRanges : clusterRanges, &counter)
     isDue = enforcement.hasWork
     if case .inherited = tables, !enforcement.knowsPeers { return outputs }
 
@@ -228,15 +281,16 @@ struct PolicyAgent: HostedComponent {
     if case .loaded(let loaded) = tables, loaded.tables == layout {
       (ruleset, isReplacement) = (loaded, false)
     }
-    let update = enforcement.takeUpdate(for: &ruleset, isReplacement: isReplacement)
+    if case .absent = tables { enforcement.notePodsAreOpen() }
+    let update = enforcement.takeUpdate(for: &ruleset, isReplacement: isReplacement, at: now)
     (tables, isDue) = (.loaded(ruleset), isDue || enforcement.hasBacklog)
-    if !update.isEmpty { begin(.update(update), isWhole: isReplacement) }
+    if !update.isEmpty { begin(.update(update), isWhole: isReplacement, at: now) }
     guard isReplacement else { return outputs }
     return outputs + [.log(.info, "loading the rules of NetworkPolicies")] + enforcement.unattachedPods
   }
 
-  private mutating func begin(_ effect: Effect, isWhole: Bool) {
+  private mutating func begin(_ effect: Effect, isWhole: Bool, at now: Duration) {
     effects.append(effect)
-    inProgressIsWhole = isWhole
+    (inProgressIsWhole, effectDeadline) = (isWhole, now + Self.effectPatience)
   }
 }

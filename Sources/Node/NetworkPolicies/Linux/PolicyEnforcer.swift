@@ -2,7 +2,7 @@ package import ComponentHost
 package import ControllerRuntime
 internal import Glibc
 internal import Host
-internal import KubeObject
+package import KubeObject
 internal import NFTables
 internal import NIOCore
 internal import Netlink
@@ -35,33 +35,37 @@ package struct PolicyEnforcer: Sendable {
   }
 
   /// Shares the connections of the process's component. It runs until it is cancelled, and leaves the tables in force.
-  package func run(beside host: ComponentLink<some HostedComponent>, nodeName: String) async {
-    await host.runSibling(PolicyAgent(nodeName: nodeName)) { link in
+  package func run(beside host: ComponentLink<some HostedComponent>, nodeName: String, clusterRanges: [CIDR])
+    async
+  {
+    await host.runSibling(PolicyAgent(nodeName: nodeName, clusterRanges: clusterRanges)) { link in
       // The watches are on the component's thread, and must not wait for a large update.
       await withTaskExecutorPreference(globalConcurrentExecutor) { await carryOutEffects(of: link) }
     }
   }
 
   private func carryOutEffects(of link: ComponentLink<PolicyAgent>) async {
-    do {
-      if hasMarker { try await kernel.closeUnlessLoaded() }
-    } catch {
-      link.send { _, _ in [.log(.error, "pods are open until the NetworkPolicies are known: \(error)")] }
-    }
+    var bridge = BridgeFiltering()
+    let unfiltered = await bridge.restore().unfiltered
+    link.send { agent, _ in agent.foundUnfilteredBridge(for: unfiltered) }
+    if await !kernel.adoptTables(), hasMarker { await close(for: link) }
     await withDiscardingTaskGroup { group in
       group.addTask { await followProxy(for: link) }
+      group.addTask { [bridge] in await poll(bridge, for: link) }
       for await effect in link.effects {
         let outcome: PolicyAgent.Outcome
         do {
           switch effect {
           case .followAttachments:
             group.addTask { await followAttachments(for: link) }
-            group.addTask { await poll(for: link) }
+            continue
+          case .close:
+            await close(for: link)
             continue
           case .update(let update): outcome = try await apply(update)
           case .removeTables:
             try await removeAll()
-            outcome = NetworkSysctl(Self.bridgeSetting(.v4)).value == nil ? Self.unfilteredBridge : .done
+            outcome = .done
           }
         } catch {
           if !Task.isCancelled { link.send { $0.finished(.failed("\(error)"), at: $1) } }
@@ -72,25 +76,18 @@ package struct PolicyEnforcer: Sendable {
     }
   }
 
-  private static let unfilteredBridge = PolicyAgent.Outcome.incomplete(
-    "NetworkPolicies cannot hold between this node's pods without net.bridge.bridge-nf-call-iptables and "
-      + "-ip6tables. Load the kernel module br_netfilter, and restart this process")
-
-  private static func bridgeSetting(_ family: IPAddress.Family) -> String {
-    "bridge/bridge-nf-call-\(family.header)tables"
+  private func close(for link: ComponentLink<PolicyAgent>) async {
+    do { try await kernel.close() } catch {
+      if !Task.isCancelled { link.send { agent, _ in agent.closureFailed("\(error)") } }
+    }
   }
 
   private func apply(_ update: PolicyUpdate) async throws -> PolicyAgent.Outcome {
     try await kernel.apply(update)
-    guard let tables = update.tables else { return .done }
-    do {
-      for family in tables.families { try NetworkSysctl(Self.bridgeSetting(family)).set(to: 1) }
-    } catch {
-      return Self.unfilteredBridge
-    }
     do {
       if !hasMarker { try DurableFile.write([], to: markerPath) }
     } catch {
+      guard update.tables != nil else { return .done }
       return .incomplete("after a boot, pods may start before NetworkPolicies are in force: \(error)")
     }
     return .done
@@ -116,8 +113,21 @@ package struct PolicyEnforcer: Sendable {
   }
 
   /// The tables are polled, because the notifications of nftables would also bring each change of the proxy's table.
-  private func poll(for link: ComponentLink<PolicyAgent>) async {
+  private func poll(_ bridge: BridgeFiltering, for link: ComponentLink<PolicyAgent>) async {
+    var bridge = bridge
+    let pulse = Heartbeat.process?.makePulse()
     while (try? await Task.sleep(for: Self.pollInterval)) != nil {
+      pulse?.beat()
+      let (restored, unfiltered) = await bridge.restore()
+      link.send { agent, _ in
+        agent.foundUnfilteredBridge(for: unfiltered)
+          + restored.map {
+            .log(
+              .warning,
+              "another program has reset net.bridge.\(BridgeFiltering.sysctlName($0)), so it is set to 1 again"
+            )
+          }
+      }
       if await kernel.hasLostRules { link.send { agent, _ in agent.tablesWereLost() } }
       let drops = await kernel.takeDrops()
       if !drops.isEmpty { link.send { agent, _ in agent.dropped(drops) } }

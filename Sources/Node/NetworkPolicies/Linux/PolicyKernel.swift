@@ -1,3 +1,4 @@
+internal import Host
 internal import KubeObject
 internal import NFTables
 internal import Netlink
@@ -5,11 +6,30 @@ internal import Programs
 
 /// The two tables in the kernel. The program nft loads them and adds chains, and everything else goes by netlink.
 actor PolicyKernel {
+  /// What the tables must hold.
+  private enum Content {
+    /// There are none, or they are being replaced.
+    case unknown
+    /// The closure has only one of them.
+    case closed(TableDigest)
+    case complete(filter: TableDigest, guardian: TableDigest)
+  }
+
+  private struct Interference: Error, CustomStringConvertible {
+    let description = "another program has changed the tables while they were loaded"
+  }
+
   private static let nft = Program("nft")
+  /// After reading the tables, it waits this many times as long before it does so again.
+  private static let restFactor = 50
 
   private var socket: NetlinkSocket?
-  /// False while the tables are being replaced.
-  private var isLoaded = false
+  private var content = Content.unknown
+  /// While nft runs, the tables may be ahead of `content`.
+  private var isUpdating = false
+  /// The kernel's count of commits when the tables were last found right.
+  private var verifiedGeneration: UInt32?
+  private var nextVerification = Duration.zero
   /// Before Linux 6.2 a chain stays in use for a moment after its last element is gone.
   private var unused: [(chains: [String], sets: [String])] = []
   /// Addresses that have left their port, and whose flows the next holder must not inherit.
@@ -22,20 +42,56 @@ actor PolicyKernel {
     return try table(name)
   }
 
-  private func hasRules(_ name: TableName) -> Bool {
-    (try? table(name).hasRules(in: PolicyTables.entryChain)) ?? false
+  private func isInForce(_ name: TableName) -> Bool {
+    (try? table(name).hasRules(in: PolicyTables.entryChain) && !table(name).isDormant()) ?? false
   }
 
-  var hasLostRules: Bool { isLoaded && !(hasRules(PolicyTables.filter) && hasRules(PolicyTables.guardian)) }
+  /// Whether another program has changed the tables. A flush shows at once. For smaller changes they are read
+  /// whole, but only after a commit to any table, and in at most a fiftieth of the time.
+  var hasLostRules: Bool {
+    let expected: [(name: TableName, digest: TableDigest)] =
+      switch content {
+      case .unknown: []
+      case .closed(let filter): [(PolicyTables.filter, filter)]
+      case .complete(let filter, let guardian):
+        [(PolicyTables.filter, filter), (PolicyTables.guardian, guardian)]
+      }
+    guard !expected.isEmpty else { return false }
+    guard expected.allSatisfy({ isInForce($0.name) }) else { return true }
+    let (start, generation) = (Clocks.uptime, try? table(PolicyTables.filter).generation())
+    guard !isUpdating, start >= nextVerification, generation == nil || generation != verifiedGeneration
+    else { return false }
+    defer { nextVerification = start + (Clocks.uptime - start) * Self.restFactor }
+    // A listing can miss elements while the kernel resizes their set, so a difference must show twice.
+    let isIntact = expected.allSatisfy { name, digest in
+      (1...2).contains { _ in (try? table(name).digest()) == digest }
+    }
+    if isIntact { verifiedGeneration = generation }
+    return !isIntact
+  }
 
-  /// Cuts off all pods, unless an earlier process has left its tables.
-  func closeUnlessLoaded() async throws {
-    guard !hasRules(PolicyTables.filter) else { return }
+  /// Takes the tables of an earlier process as they are. Returns false unless both are in force.
+  func adoptTables() -> Bool {
+    guard isInForce(PolicyTables.filter), isInForce(PolicyTables.guardian) else { return false }
+    if let filter = try? table(PolicyTables.filter).digest(),
+      let guardian = try? table(PolicyTables.guardian).digest()
+    {
+      content = .complete(filter: filter, guardian: guardian)
+    }
+    return true
+  }
+
+  /// Cuts off all pods. After a failure, `hasLostRules` is true.
+  func close() async throws {
+    content = .unknown
+    var digest = TableDigest()
+    defer { content = .closed(digest) }
     try await Self.nft.run(["-f", "-"], input: Array(PolicyTables.closureScript.utf8))
+    digest = try table(PolicyTables.filter).digest()
   }
 
   func removeTables() throws {
-    isLoaded = false
+    content = .unknown
     // A kernel without netfilter has no table.
     guard let filter = try? table(PolicyTables.filter) else { return }
     try filter.delete()
@@ -43,27 +99,72 @@ actor PolicyKernel {
   }
 
   func apply(_ update: PolicyUpdate) async throws {
-    let (filter, guardian) = (try table(PolicyTables.filter), try table(PolicyTables.guardian))
-    let bound = Self.bindings(among: update.guardian.added)
-    if update.tables != nil {
-      (isLoaded, unused) = (false, [])
-      // Addresses may have changed hands while no process ran.
-      for (address, port) in try Self.bindings(in: guardian) where bound[address] != port {
-        released.insert(address)
+    isUpdating = true
+    defer { isUpdating = false }
+    do {
+      if let tables = update.tables {
+        try await replace(tables, by: update)
+      } else {
+        try await change(by: update)
       }
-      try deleteInheritedFlows(of: Set(bound.keys))
+    } catch {
+      // A replacement follows.
+      content = .unknown
+      throw error
     }
-    if let script = update.script {
-      try await Self.nft.run(["-f", "-"], input: Array(script.utf8), timeout: .seconds(120))
+  }
+
+  private func replace(_ tables: PolicyTables, by update: PolicyUpdate) async throws {
+    (content, unused) = (.unknown, [])
+    let bound = Self.bindings(among: update.guardian.added)
+    // Addresses may have changed hands while no process ran.
+    for (address, port) in try Self.bindings(in: table(PolicyTables.guardian)) where bound[address] != port {
+      released.insert(address)
     }
-    guard update.tables == nil else { return isLoaded = true }
+    try deleteInheritedFlows(of: Set(bound.keys))
+    try await runScript(of: update)
+    var (filter, guardian) = (TableDigest(), TableDigest())
+    try record(tables.filterChains + update.newChains, of: PolicyTables.filter, in: &filter)
+    try record(tables.guardianChains, of: PolicyTables.guardian, in: &guardian)
+    filter.change(removing: [], adding: update.filter.added)
+    guardian.change(removing: [], adding: update.guardian.added)
+    content = .complete(filter: filter, guardian: guardian)
+  }
+
+  private func change(by update: PolicyUpdate) async throws {
+    guard case .complete(var filterDigest, var guardianDigest) = content else {
+      preconditionFailure("only tables that were loaded are changed")
+    }
+    try await runScript(of: update)
+    try record(update.newChains, of: PolicyTables.filter, in: &filterDigest)
+    let (filter, guardian) = (try table(PolicyTables.filter), try table(PolicyTables.guardian))
     try guardian.change(removing: update.guardian.removed, adding: [])
     released.formUnion(Self.bindings(among: update.guardian.removed).keys)
     try filter.change(removing: update.filter.removed, adding: update.filter.added)
-    try deleteInheritedFlows(of: Set(bound.keys))
+    try deleteInheritedFlows(of: Set(Self.bindings(among: update.guardian.added).keys))
     try guardian.change(removing: [], adding: update.guardian.added)
+    filterDigest.change(removing: update.filter.removed, adding: update.filter.added)
+    guardianDigest.change(removing: update.guardian.removed, adding: update.guardian.added)
     unused = (unused + [(update.unusedChains, update.unusedSets)]).filter {
-      (try? filter.delete(chains: $0.chains, sets: $0.sets)) == nil
+      guard (try? filter.delete(chains: $0.chains, sets: $0.sets)) != nil else { return true }
+      filterDigest.delete(chains: $0.chains, sets: $0.sets)
+      return false
+    }
+    content = .complete(filter: filterDigest, guardian: guardianDigest)
+  }
+
+  private func runScript(of update: PolicyUpdate) async throws {
+    guard let script = update.script else { return }
+    try await Self.nft.run(["-f", "-"], input: Array(script.utf8), timeout: .seconds(120))
+  }
+
+  /// Only the kernel knows what nft has made of the rules.
+  private func record(_ chains: [Chain], of name: TableName, in digest: inout TableDigest) throws {
+    guard !chains.isEmpty else { return }
+    let found = try table(name).rules()
+    for chain in chains {
+      guard found[chain.name]?.count == chain.rules.count else { throw Interference() }
+      digest.chains[chain.name] = found[chain.name]?.hash
     }
   }
 
@@ -86,7 +187,7 @@ actor PolicyKernel {
 
   /// The drops that the kernel has recorded since the last call. It records each again after 10 s.
   func takeDrops() -> [DroppedConnection] {
-    guard isLoaded, let filter = try? table(PolicyTables.filter) else { return [] }
+    guard case .complete = content, let filter = try? table(PolicyTables.filter) else { return [] }
     var drops: Set<DroppedConnection> = []
     for direction in Direction.allCases {
       for family in IPAddress.Family.all {

@@ -9,7 +9,7 @@ private let fromClients =
   "podSelector: {matchLabels: {app: web}}, ingress: [{from: [{podSelector: {matchLabels: {app: client}}}]}]"
 
 /// The local pod web, at 10.0.1.2, admits the remote pod client, at 10.0.2.3.
-private func guardedServer(limits: PeerIndex.Limits = PeerIndex.Limits()) throws -> PolicyHarness {
+func guardedServer(limits: PeerIndex.Limits = PeerIndex.Limits()) throws -> PolicyHarness {
   var harness = try PolicyHarness(limits: limits)
   try harness.addPod("web", 2, labels: "app: web")
   try harness.addPod("client", 3, labels: "app: client", isLocal: false)
@@ -244,27 +244,46 @@ private func guardedServer(limits: PeerIndex.Limits = PeerIndex.Limits()) throws
         + "for ingress by NetworkPolicy web, and no rule allows it")
   }
 
-  @Test(arguments: [
-    (
-      "to: [{namespaceSelector: {matchLabels: {n: system}}, podSelector: {matchLabels: {k8s-app: kube-dns}}}]",
-      true
-    ),
-    ("ports: [{protocol: UDP, port: 53}]", true), ("ports: [{protocol: UDP, port: dns}]", true),
-    ("ports: [{protocol: TCP, port: 53}]", false), ("to: [{podSelector: {}}]", false),
-  ])
-  func `the name service counts as a pod of CoreDNS`(rule: String, isAllowed: Bool) throws {
+  @Test func `a bridge that is not filtered shows on the Node for as long as that lasts`() throws {
     var harness = try guardedServer()
-    harness.put("namespaces", try yaml("metadata: {name: kube-system, labels: {n: system}}"))
-    harness.put(
-      "services",
-      try yaml("{metadata: {namespace: kube-system, name: kube-dns}, spec: {clusterIPs: [10.96.0.10]}}"))
 
-    try harness.addPolicy("out", "podSelector: {}, policyTypes: [Egress], egress: [{\(rule)}]")
+    let outputs = harness.agent.foundUnfilteredBridge(for: [.v6])
+    harness.settle()
+    #expect(outputs.count == 1 && harness.reports == ["enforced", .null])
+    _ = harness.agent.foundUnfilteredBridge(for: [])
     harness.settle()
 
-    let rule =
-      "meta nfproto ipv4 meta l4proto udp ct original proto-dst 53 ct original ip daddr 10.96.0.10 return"
-    #expect(harness.updates.flatMap(\.newChains).contains { $0.rules.contains(rule) } == isAllowed)
+    #expect(harness.reports == ["enforced", .null, "enforced"])
+  }
+
+  @Test func `an update that hangs shows on the Node until it ends`() throws {
+    var harness = try guardedServer()
+    harness.hangsInUpdates = true
+
+    try harness.addPod("client", 3, isLocal: false)
+    harness.settle()
+    #expect(harness.reports == ["enforced", .null] && harness.time.uptime >= PolicyAgent.effectPatience)
+    _ = harness.agent.finished(.done, at: harness.time)
+    harness.settle()
+
+    #expect(harness.reports == ["enforced", .null, "enforced"])
+  }
+
+  @Test func `inherited tables that are lost during an outage give way to a closure`() throws {
+    var harness = try guardedServer()
+    harness.silent = ["networkpolicies"]
+    harness.restart()
+    harness.settle()
+
+    harness.loseTables()
+    #expect(harness.closures == 1 && harness.updates.count == 1)
+    _ = harness.agent.closureFailed("no nft")
+    harness.settle()
+    #expect(harness.reports == ["enforced", .null])
+    harness.silent = []
+    harness.settle()
+
+    #expect(harness.reports == ["enforced", .null, "enforced"] && harness.updates.last?.tables != nil)
   }
 
   @Test func `a cached result gives the port and the addresses`() throws {

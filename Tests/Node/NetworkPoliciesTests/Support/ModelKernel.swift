@@ -9,6 +9,8 @@ struct Connection {
   var destination: IPAddress
   var transport = "tcp"
   var port = 80
+  /// The address and port that the client has dialed, if it goes through a Service.
+  var service: (address: IPAddress, port: Int)?
 }
 
 /// Takes updates as strictly as the kernel does, and judges connections by the text of the profiles' rules.
@@ -56,17 +58,20 @@ struct ModelKernel {
     }
   }
 
-  /// A literal set becomes one word. No connection is translated here, so `ct original` changes nothing.
+  /// A literal set becomes one word. What is matched before the translation has the first word `original`.
   private static func words(of rule: String) -> [String] {
     rule.replacing(", ", with: ",").replacing("{ ", with: "").replacing(" }", with: "")
-      .replacing("ct original proto-dst", with: "th dport").replacing("ct original ", with: "")
+      .replacing("ct original proto-dst", with: "original dport")
+      .replacing("ct original ip6", with: "original").replacing("ct original ip", with: "original")
       .split(separator: " ").map(String.init)
   }
 
   private func matches(_ rule: ArraySlice<String>, _ connection: Connection) -> Bool {
     guard rule.count > 1 else { return true }
     let words = Array(rule)
-    let address = words[1] == "saddr" ? connection.source : connection.destination
+    let (destination, port) =
+      (words[0] == "original" ? connection.service : nil) ?? (connection.destination, connection.port)
+    let address = words[1] == "saddr" ? connection.source : destination
     func has(_ set: String, _ key: [SetElement.Field]) -> Bool {
       elements[SetElement(set: String(set.dropFirst()), key: key)] != nil
     }
@@ -85,7 +90,7 @@ struct ModelKernel {
       switch words[1] {
       case "nfproto": words[2] == address.family.suffix
       case "l4proto": words[2] == connection.transport
-      case "dport": covers(connection.port) { Int($0) }
+      case "dport": covers(port) { Int($0) }
       default:
         words[2].hasPrefix("@") ? has(words[2], [.address(address)]) : covers(address) { IPAddress($0) }
       }

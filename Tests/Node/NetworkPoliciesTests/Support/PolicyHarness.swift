@@ -12,6 +12,8 @@ func yaml(_ text: String) throws -> JSONValue { try YAML.parse(Array(text.utf8))
 
 /// An agent on the node `node`, between a model of the API's watches and a model of the kernel.
 struct PolicyHarness {
+  private static let podNetworks = ["10.0.0.0/16", "fd00::/16"].compactMap { CIDR($0) }
+
   var agent: PolicyAgent
   var kernel = ModelKernel()
   var attachments: [PodAttachment] = [] {
@@ -20,6 +22,11 @@ struct PolicyHarness {
   /// The resources whose lists get no response. A label selector stands for the lists that have it.
   var silent: Set<String> = []
   var failsUpdates = false
+  /// An update gets no result.
+  var hangsInUpdates = false
+  /// It is called after each update.
+  var checkKernel: (ModelKernel) -> Void = { _ in }
+  private(set) var closures = 0
   private(set) var objects: [String: [ObjectKey: JSONValue]] = [:]
   private(set) var subscriptions: [SubscriptionID: Subscription] = [:]
   private(set) var updates: [PolicyUpdate] = []
@@ -39,7 +46,7 @@ struct PolicyHarness {
 
   init(limits: PeerIndex.Limits = PeerIndex.Limits()) throws {
     self.limits = limits
-    agent = PolicyAgent(nodeName: "node", limits: limits)
+    agent = PolicyAgent(nodeName: "node", clusterRanges: Self.podNetworks, limits: limits)
     put("nodes", try yaml("{metadata: {name: node}, spec: {podCIDRs: [10.0.1.0/24, 'fd00:1::/64']}}"))
     restart()
   }
@@ -47,7 +54,7 @@ struct PolicyHarness {
   /// Starts another process over the same kernel.
   mutating func restart() {
     (agent, subscriptions, unlisted, followsAttachments) = (
-      PolicyAgent(nodeName: "node", limits: limits), [:], [], false
+      PolicyAgent(nodeName: "node", clusterRanges: Self.podNetworks, limits: limits), [:], [], false
     )
     send(.started)
   }
@@ -98,6 +105,11 @@ struct PolicyHarness {
 
   mutating func wait(_ duration: Duration) { uptime += duration }
 
+  mutating func loseTables() {
+    carryOut(agent.tablesWereLost())
+    for effect in agent.takeEffects() { carryOut(effect) }
+  }
+
   mutating func report(_ drop: DroppedConnection) { carryOut(agent.dropped([drop])) }
 
   private mutating func list(_ id: SubscriptionID) {
@@ -124,11 +136,14 @@ struct PolicyHarness {
     case .followAttachments:
       followsAttachments = true
       return agent.attachmentsChanged(to: attachments)
+    case .close: return closures += 1
+    case .update where hangsInUpdates: return
     case .removeTables: kernel = ModelKernel()
     case .update where failsUpdates: return carryOut(agent.finished(.failed("refused"), at: time))
     case .update(let update):
       updates.append(update)
       kernel.apply(update)
+      checkKernel(kernel)
     }
     carryOut(agent.finished(.done, at: time))
   }

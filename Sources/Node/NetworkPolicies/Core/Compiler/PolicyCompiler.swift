@@ -8,21 +8,6 @@ internal import NFTables
 /// multiplied out by family, peer and protocol. A rule from two selectors to TCP 80, TCP 443 and UDP 53 becomes four
 /// allowances on an IPv4 node. What exceeds the budget is left out, which denies it.
 struct PolicyCompiler {
-  /// Tern's name servers are no pods, but policies are written for those of CoreDNS. So the Service `kube-dns` counts
-  /// as such a pod.
-  struct NameService: Equatable, Sendable {
-    static let key = ObjectKey(namespace: "kube-system", name: "kube-dns")
-    fileprivate static let port: UInt16 = 53
-    fileprivate static let pod = PodRecord(
-      labels: ["k8s-app": "kube-dns"],
-      ports: [
-        NamedPort(name: "dns", transport: .udp): port, NamedPort(name: "dns-tcp", transport: .tcp): port,
-      ])
-
-    var addresses: [IPAddress] = []
-    var namespaceLabels: [String: String] = [:]
-  }
-
   /// What one namespace may cost a node. A rule counts 10, and 1 for each of its ranges. A selector of peers counts
   /// 20, and 10 for each of its terms, because changes of pods are matched against it.
   static let budget = 20_000
@@ -34,7 +19,7 @@ struct PolicyCompiler {
   }
 
   private let families: [IPAddress.Family]
-  private let nameService: NameService
+  private let services: ClusterServices
   private var plan = NamespacePlan()
   private var indexes: [ProfileKey: Int] = [:]
   private var allowances: [Allowance] = []
@@ -42,9 +27,9 @@ struct PolicyCompiler {
 
   static func compile(
     _ policies: [Policy], for pods: [String: PodRecord], families: [IPAddress.Family],
-    nameService: NameService
+    services: ClusterServices
   ) -> NamespacePlan {
-    var compiler = PolicyCompiler(families: families, nameService: nameService)
+    var compiler = PolicyCompiler(families: families, services: services)
     for (name, pod) in pods.sorted(by: { $0.key < $1.key }) {
       let selecting = policies.filter { pod.matches($0.pods) }
       var isolations: [Direction: NamespacePlan.Isolation] = [:]
@@ -57,9 +42,9 @@ struct PolicyCompiler {
     return compiler.plan
   }
 
-  private init(families: [IPAddress.Family], nameService: NameService) {
+  private init(families: [IPAddress.Family], services: ClusterServices) {
     self.families = families
-    self.nameService = nameService
+    self.services = services
   }
 
   private mutating func isolate(_ pod: PodRecord, _ direction: Direction, _ policies: [Policy])
@@ -114,35 +99,13 @@ struct PolicyCompiler {
         add(allowance)
       }
     }
-    if direction == .egress { addNameService(ifAllowedBy: rule, family) }
-  }
-
-  private mutating func addNameService(ifAllowedBy rule: Policy.Rule, _ family: IPAddress.Family) {
-    guard let address = nameService.addresses.first(where: { $0.family == family }) else { return }
-    let isSelected = rule.selectors.contains { selector in
-      guard NameService.pod.matches(selector.pods) else { return false }
-      switch selector.namespaces {
-      case .named(let name): return name == NameService.key.namespace
-      case .matching(let namespaces): return namespaces.matches { nameService.namespaceLabels[$0] }
-      }
-    }
-    guard rule.admitsAllPeers || isSelected || rule.blocks[family]?.contains(address.number) == true else {
-      return
-    }
-    let port = NameService.port
-    for transport in [TransportProtocol.udp, .tcp]
-    where rule.admitsAllPorts || rule.ports[transport]?.contains(port) == true
-      || rule.namedPorts.contains(where: { $0.transport == transport && NameService.pod.ports[$0] != nil })
-    {
-      add(
-        Allowance(
-          family: family, addresses: Intervals([address.number...address.number]), transport: transport,
-          ports: Intervals([port...port]), isBeforeTranslation: true))
-    }
+    guard direction == .egress else { return }
+    for allowance in services.allowances(for: rule, family) { add(allowance) }
   }
 
   private mutating func add(_ allowance: Allowance) {
     left -= 10 + (allowance.addresses?.ranges.count ?? 0) + (allowance.ports?.ranges.count ?? 0)
+    left -= allowance.endpoints?.ranges.count ?? 0
     if let peers = allowance.peers, !plan.selectors.contains(peers) { left -= 20 + 10 * peers.termCount }
     guard left >= 0 else { return }
     if let peers = allowance.peers { plan.selectors.insert(peers) }

@@ -11,12 +11,21 @@ struct Allowance: Hashable, Sendable {
   var ports: Intervals<UInt16>?
   /// The addresses and ports are those of a Service, and not those of its endpoint.
   var isBeforeTranslation = false
+  /// The addresses to which that Service may lead.
+  var endpoints: Intervals<UInt128>?
 }
 
 /// All that an isolated pod may do in one direction, and one chain in the kernel. Pods with equal profiles share it.
 struct Profile: Hashable, Sendable {
   var direction: Direction
   var allowances: [Allowance] = []
+
+  /// Each placement hashes the profile of every pod, so the hash leaves out the middle of a long one.
+  func hash(into hasher: inout Hasher) {
+    hasher.combine(direction)
+    hasher.combine(allowances.count)
+    for allowance in allowances.prefix(4) + allowances.suffix(4) { hasher.combine(allowance) }
+  }
 }
 
 /// What the policies of one namespace mean for its pods on this node.

@@ -18,6 +18,8 @@ struct Intervals<Bound: FixedWidthInteger & Sendable>: Hashable, Sendable {
 
   func contains(_ value: Bound) -> Bool { ranges.contains { $0.contains(value) } }
 
+  func covers(_ range: ClosedRange<Bound>) -> Bool { gaps(in: range).isEmpty }
+
   /// The parts of `whole` that are not in this set.
   func gaps(in whole: ClosedRange<Bound>) -> [ClosedRange<Bound>] {
     var gaps: [ClosedRange<Bound>] = []

@@ -2,7 +2,7 @@ internal import KubeObject
 
 /// A sandbox on the node's bridge. The runtime records it before it starts a container, so it is known earlier than
 /// the address in the pod's status, and without an API server.
-struct PodAttachment: Equatable, Sendable {
+struct PodAttachment: Hashable, Sendable {
   var pod: ObjectKey
   /// Empty if the runtime does not tell.
   var uid: String

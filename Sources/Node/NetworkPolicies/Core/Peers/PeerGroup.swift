@@ -21,6 +21,8 @@ struct PeerGroup: Sendable {
   var awaitsFeeds = true
   /// The members are to be computed anew.
   var isStale = true
+  /// All its members have been given to the kernel once.
+  var hasBeenLoaded = false
   /// A member was left out for lack of room.
   var isTruncated = false
   /// For a moment, two pods can have the same address. Invariant: no count is 0.

@@ -59,6 +59,10 @@ struct PeerIndex: Sendable {
     groups.values.contains { $0.isTruncated && $0.owners.contains(owner) }
   }
 
+  func hasLoaded(_ selector: PeerSelector) -> Bool {
+    ids[selector].flatMap { groups[$0] }?.hasBeenLoaded == true
+  }
+
   // MARK: Inputs
 
   /// Takes each selector with the namespaces whose policies have it.
@@ -241,6 +245,14 @@ struct PeerIndex: Sendable {
       groups[id]?.pending = left
     }
     return changes
+  }
+
+  /// Follows `takeChanges` or `takeAll`, once the namespaces are known.
+  mutating func noteLoadedGroups() {
+    let loaded = groups.filter { _, group in
+      !group.hasBeenLoaded && !group.isStale && !group.awaitsFeeds && group.pending.isEmpty
+    }.map(\.key)
+    for id in loaded { groups[id]?.hasBeenLoaded = true }
   }
 
   /// Returns every member, for sets that start empty.

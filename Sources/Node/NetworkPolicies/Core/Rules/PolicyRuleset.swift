@@ -3,8 +3,8 @@ internal import NFTables
 
 /// Knows what the tables hold, and turns what they should hold into an update.
 struct PolicyRuleset: Sendable {
-  /// An attachment with an index into the profiles for each direction in which it is isolated.
-  typealias Placement = (attachment: PodAttachment, profiles: [Direction: Int])
+  /// An attachment with its profile for each direction in which it is isolated.
+  typealias Placement = (attachment: PodAttachment, profiles: [Direction: Profile])
 
   let tables: PolicyTables
   private var chains: [Profile: String] = [:]
@@ -16,8 +16,8 @@ struct PolicyRuleset: Sendable {
 
   init(_ tables: PolicyTables) { self.tables = tables }
 
-  /// A profile gets its chain even without a placement, so that a pod that is starting needs only elements.
-  /// `ids` has exactly the selectors of these profiles.
+  /// Each of `profiles` gets its chain even without a placement, so that a pod that is starting needs only elements.
+  /// `ids` has the selectors of all profiles.
   mutating func place(
     _ placements: [Placement], profiles: [Profile], ids: [PeerSelector: PeerIndex.GroupID],
     into update: inout PolicyUpdate
@@ -31,12 +31,9 @@ struct PolicyRuleset: Sendable {
     update.unusedSets = oldGroups.subtracting(groups).sorted().flatMap { id in families.map { $0.peers(id) } }
 
     var oldChains = exchange(&chains, with: [:])
-    var names: [String] = []
-    for profile in profiles {
-      let name =
-        chains[profile] ?? oldChains.removeValue(forKey: profile) ?? addChain(profile, ids, to: &update)
+    for profile in profiles + placements.flatMap(\.profiles.values) where chains[profile] == nil {
+      let name = oldChains.removeValue(forKey: profile) ?? addChain(profile, ids, to: &update)
       chains[profile] = name
-      names.append(name)
     }
     update.unusedChains = oldChains.values.sorted()
 
@@ -45,12 +42,13 @@ struct PolicyRuleset: Sendable {
       let port = SetElement.Field.interface(attachment.port)
       guardian.insert(SetElement(set: PolicyTables.ports, key: [port]))
       if profiles[.ingress] == nil { guardian.insert(SetElement(set: PolicyTables.openPorts, key: [port])) }
+      let names = profiles.compactMapValues { chains[$0] }
       for address in attachment.addresses {
         let (family, field) = (address.family, SetElement.Field.address(address))
         guardian.insert(SetElement(set: family.bindings, key: [port, field]))
         filter.insert(SetElement(set: family.hairpins, key: [field, field]))
-        for (direction, index) in profiles {
-          filter.insert(SetElement(set: family.profiles(direction), key: [field], value: .jump(names[index])))
+        for (direction, name) in names {
+          filter.insert(SetElement(set: family.profiles(direction), key: [field], value: .jump(name)))
         }
       }
     }
@@ -109,6 +107,10 @@ struct PolicyRuleset: Sendable {
     }
     if let addresses = allowance.addresses {
       matches.append("\(peer) \(addresses.literal { IPAddress(family, $0).text })")
+    }
+    if let endpoints = allowance.endpoints {
+      matches.append(
+        "\(family.header) \(direction.peerField) \(endpoints.literal { IPAddress(family, $0).text })")
     }
     if let selector = allowance.peers {
       guard let id = ids[selector] else { preconditionFailure("a profile's selector has no group") }

@@ -14,7 +14,8 @@ struct PolicyTables: Equatable, Sendable {
   static let ports = "ports"
   /// The ports of pods that no policy isolates for ingress.
   static let openPorts = "open-ports"
-  private static let bridge = #""cni0""#
+  static let bridgeName = "cni0"
+  private static let bridge = "\"\(bridgeName)\""
   private static let neighborDiscovery = "icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert }"
 
   /// Cuts off all pods, after a boot and until the policies are known again.
