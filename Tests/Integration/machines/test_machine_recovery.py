@@ -101,3 +101,20 @@ def test_a_removed_master_leaves_no_trace(cluster):
     assert "has been removed" in errors(cluster, "master-2")["membership"]["problem"]
     hosts.run(["master-2"], "tern reset --yes")
     cluster.add_master("master-2")
+
+
+def test_an_only_master_that_has_lost_its_data_goes_on_from_its_first_snapshots():
+    with MachineCluster(masters=1, floating=False) as cluster:
+        hosts = cluster.hosts
+        cluster.kubectl("create configmap kept")
+        hosts.run(["master-1"], "systemctl stop tern; tern backup stopped; grep -q default/kept stopped")
+        assert "systemctl start tern" in cluster.refusal("master-1", "tern recover --yes")
+        hosts.run(["master-1"], "rm -r /var/lib/tern/master-1; systemctl start tern")
+
+        command = eventually(lambda: errors(cluster, "master-1")["quorum"].get("command"), 60)
+        assert "no data" in cluster.refusal("master-1", "tern recover --yes")
+        hosts.run(["master-1"], command)
+
+        status = f"tern snapshot status --output json {command.split()[-1]} 2>progress"
+        assert json.loads(hosts.run(["master-1"], status))["keys"] > 50
+        eventually(lambda: cluster.ready_nodes() == ["master-1"], 120, "the master is a ready node")
