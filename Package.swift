@@ -318,8 +318,8 @@ let moduleTable = """
     Supervision Timing
   Sources/Machine/MachineSetup: BootstrapTokens Bytes CloudController Configuration Doctor EtcdAPI EtcdClient
     Host HostNetworking JoinTokens KubeClient KubeObject KubeSchema KubeTypes Logging MachineBackup
-    MachineCertificates MachineIdentity MachineService MachineState MachineUpgrade MemberTable Monitoring
-    NIOCore Netlink NodeSupervisor PKI Primitives Programs StoreAdministration SwiftProtobuf Timing
+    MachineCertificates MachineIdentity MachineService MachineStanding MachineState MachineUpgrade MemberTable
+    Monitoring NIOCore Netlink NodeSupervisor PKI Primitives Programs StoreAdministration SwiftProtobuf Timing
   Sources/Machine/MachineStanding: EtcdAPI EtcdClient HTTP2 Host KubeClient KubeObject MachineState
     MemberTable NIOCore Netlink Sockets StoreAdministration SwiftProtobuf Timing
   Sources/Machine/MachineState: Bytes CFileUser ComponentConfig EtcdAPI EtcdClient Host HostNetworking

@@ -134,6 +134,15 @@ private func failure(_ body: () throws -> Any) -> String {
     #expect(outcome(given: ["10.244.1.1"], local: ["10.244.1.1"]).contains("pod network"))
   }
 
+  @Test func `an argument that would keep the old address is named`() {
+    var adopted = present
+    adopted.arguments[.node] = ["--node-ip=10.0.0.11,fd00::11"]
+    let choice = MoveChoice(local: [ip("10.0.0.41")], routed: [ip("10.0.0.41")])
+
+    #expect(
+      failure { try choice.applied(to: adopted, settings: nil) { _ in nil } }.contains("--node-ip=10.0.0.11"))
+  }
+
   @Test func `a lost address of the other family is replaced too`() throws {
     var dual = present
     dual.secondaryAddress = ip("fd00::11")

@@ -38,6 +38,15 @@ struct MoveChoice: Sendable {
           "the link of \(address.text) has no address of the other family. Give both with --node-ip.")
       }
     }
+    // They would override the generated flags. An adopted machine may have such ones.
+    let gone = present.addresses.filter { !moved.addresses.contains($0) }
+    let stale = present.arguments.values.joined().sorted().first { word in
+      word.split { "=,".contains($0) }.contains { IPAddress($0).map(gone.contains) == true }
+    }
+    if let stale {
+      throw usage(
+        "the arguments in machine.yaml have the old address, in \(stale). Change or remove that first.")
+    }
     guard let settings, address != present.address else { return moved }
     if settings.servedAddresses.contains(address) {
       throw usage("\(address.text) is the API's floating address. Give this machine another.")

@@ -111,6 +111,9 @@ struct SetupPlan: Sendable {
     }
     let present = "this machine is already the \(stored.kind) \(stored.name)"
     let remedy = "Nothing was changed. `tern reset` takes it out of its cluster."
+    guard stored.address == configuration.address else {
+      throw CommandFailure("\(present). `tern move` gives it another address, and keeps its data. \(remedy)")
+    }
     guard operation.isJoin, stored == configuration else { throw CommandFailure("\(present). \(remedy)") }
     guard found.pins.contains(where: pins.contains) else {
       throw CommandFailure("\(present) of a cluster with another CA. \(remedy)")

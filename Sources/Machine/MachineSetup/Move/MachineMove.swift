@@ -8,6 +8,7 @@ internal import KubeTypes
 package import Logging
 internal import MachineIdentity
 internal import MachineService
+internal import MachineStanding
 package import MachineState
 internal import Netlink
 internal import Timing
@@ -90,9 +91,7 @@ package struct MachineMove: Sendable {
       given: addresses, local: local.filter(\.isGlobalUnicast),
       routed: (routed + [MachineIdentity.defaultAddress]).compactMap(\.self))
     let moved = try choice.applied(to: present, settings: settings, counterpart: MachineIdentity.counterpart)
-    if !local.contains(present.address),
-      await MoveObserver(machine: machine).findsNamesake(at: present.address)
-    {
+    if await machine.isClone() {
       throw CommandFailure(
         "\(present.name) still runs at \(present.address.text), so this machine is a copy of it. Nothing was changed. "
           + "See `tern doctor`.")

@@ -12,7 +12,6 @@ internal import Timing
 /// Finds out who is at an address. Only a server with a certificate of the cluster counts.
 struct MoveObserver: Sendable {
   private static let timeoutSeconds: Int64 = 3
-  private static let kubeletPort = 10250
 
   let machine: Machine
 
@@ -38,32 +37,23 @@ struct MoveObserver: Sendable {
   /// Those that are API servers of this cluster, in their order.
   func responding(_ servers: [ServerAddress]) async -> [ServerAddress] {
     await withTaskGroup(of: ServerAddress?.self) { group in
-      for server in servers { group.addTask { await responds(server, as: nil) ? server : nil } }
+      for server in servers { group.addTask { await responds(server) ? server : nil } }
       let found = await group.reduce(into: Set<ServerAddress?>()) { $0.insert($1) }
       return servers.filter { found.contains($0) }
     }
   }
 
-  /// Whether a machine of this one's name runs at the address.
-  func findsNamesake(at address: IPAddress) async -> Bool {
-    let name = machine.configuration.name
-    async let hasKubelet = responds(ServerAddress(host: address.text, port: Self.kubeletPort), as: name)
-    let member = machine.isMaster ? try? await master(at: address) : nil
-    return await hasKubelet || member?.name == name
-  }
-
-  private func responds(_ server: ServerAddress, as name: String?) async -> Bool {
+  private func responds(_ server: ServerAddress) async -> Bool {
     do {
       var config = try KubeConfig.load(path: machine.layout.nodeKubeconfig)
-      (config.servers, config.serverName, config.usesEnvironmentProxy) = ([server], name, false)
-      let path = name == nil ? "/version" : "/healthz"
+      (config.servers, config.usesEnvironmentProxy) = ([server], false)
       try await withTimeout(.seconds(Self.timeoutSeconds), throwing: CancellationError()) { [config] in
-        _ = try await config.withClient { try await $0.raw("GET", path) }
+        _ = try await config.withClient { try await $0.raw("GET", "/version") }
       }
       return true
     } catch {
       // A refusal has come through a verified connection too.
-      return (error as? APIStatus).map { [401, 403, 404].contains($0.code) } ?? false
+      return (error as? APIStatus).map { [401, 403].contains($0.code) } ?? false
     }
   }
 }
