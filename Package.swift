@@ -36,11 +36,11 @@ let unoptimized: Set<String> = [
   "CredentialProviders", "Dashboard", "DeviceAllocation", "DevicePlugins", "Doctor", "EtcdFlags", "Images",
   "JoinTokens", "KubeCommands", "KubeletHost", "LocalCluster", "LocalMasters", "LocalNodes",
   "MachineAdoption", "MachineBackup", "MachineCertificates", "MachineCommands", "MachineFailover",
-  "MachineIdentity", "MachineRecovery", "MachineReset", "MachineStanding", "MachineService", "MachineSetup", "MachineState", "MachineUpgrade",
-  "MasterJoin", "NodeCommands", "NodeCredentials", "NodeSupervisor", "NodeVolumes", "PluginRegistration",
-  "Reporting", "ScrapeTargets", "SimulateCommands", "SimulationRunner", "StoreAdministration",
-  "StoreCertificates", "StoreCommands", "StoreSimulateCommands", "Supervision", "Top", "tern", "tern-masters",
-  "tern-store",
+  "MachineIdentity", "MachineRecovery", "MachineReset", "MachineService", "MachineSetup", "MachineStanding",
+  "MachineState", "MachineUpgrade", "MasterJoin", "NodeCommands", "NodeCredentials", "NodeSupervisor",
+  "NodeVolumes", "PluginRegistration", "Reporting", "ScrapeTargets", "SimulateCommands", "SimulationRunner",
+  "StoreAdministration", "StoreCertificates", "StoreCommands", "StoreSimulateCommands", "Supervision", "Top",
+  "tern", "tern-masters", "tern-store",
 ]
 
 func swiftSettings(of name: String) -> [SwiftSetting] {
