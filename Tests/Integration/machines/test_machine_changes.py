@@ -8,7 +8,7 @@ import pytest
 from machine_cluster import MachineCluster
 from polling import eventually
 from steady_clients import Credentials, HTTP1Writer
-from steady_requests import ADMIN_KUBECONFIG, deploy_service, failures, running
+from steady_requests import ADMIN_KUBECONFIG, deploy_service, failures, running, steady_requests
 
 pytestmark = [pytest.mark.slow, pytest.mark.real_nodes, pytest.mark.timeout(900)]
 
@@ -179,3 +179,21 @@ class TestThreeMasters:
         three.hosts.run(["master-2"], cure(three, "master-2"))
 
         wait_until_whole(three)
+
+    def test_flags_reach_all_masters_or_none(self, three):
+        flags = "--set-flag apiserver:--audit-policy-file=/etc/tern/audit.yaml"
+        flags += " --set-flag apiserver:--audit-log-path=/var/log/tern/audit.log"
+        policy = "{apiVersion: audit.k8s.io/v1, kind: Policy, rules: [{level: Metadata, verbs: [get]}]}"
+        three.hosts.run([FIRST], f"echo '{policy}' >/etc/tern/audit.yaml")
+        assert "Nothing was changed" in three.refusal(
+            FIRST, "tern settings --set-flag scheduler:--no-such-flag"
+        )
+
+        output = three.refusal(FIRST, f"tern settings {flags}")
+
+        assert "failed on master-" in output and f"Going back on {FIRST}" in output, output
+        assert not any("--audit" in command_line(three, host, "apiserver") for host in three.masters)
+        three.hosts.run(three.masters, f"echo '{policy}' >/etc/tern/audit.yaml")
+        with steady_requests(three.hosts, [FIRST]):
+            assert len(settings(three, flags)["flags"]["apiserver"]) == 2
+        three.hosts.run(three.masters, "test -s /var/log/tern/audit.log")

@@ -1,4 +1,4 @@
-"""Roles that hang are replaced, and a node whose Node was lost returns. The tests share a cluster."""
+"""Roles that hang or keep exiting, lost Nodes, and a new port for the tunnel. The tests share a cluster."""
 
 import json
 import re
@@ -30,6 +30,11 @@ def get(cluster, name):
     return json.loads(cluster.kubectl(f"get {name} --output json"))
 
 
+def overlay_severities(cluster):
+    report = json.loads(cluster.hosts.run([MASTER], "tern doctor --output json || true"))
+    return [each["severity"] for each in report["findings"] if each["check"] == "overlay"]
+
+
 def test_roles_that_hang_are_replaced_and_no_other(cluster):
     files = {
         MASTER: ["/run/tern-machine/scheduler.pid", "/run/tern-machine/node.pid"],
@@ -48,6 +53,21 @@ def test_roles_that_hang_are_replaced_and_no_other(cluster):
     logs = "".join(cluster.hosts.path(host, "/var/log/tern.log").read_text() for host in files)
     assert sorted(re.findall(r"(\S+) hangs, so", logs)) == ["kubelet", "node", "node-network", "scheduler"]
     until(lambda: get(cluster, f"node/{NODE}")["metadata"]["annotations"]["tern.dev/network-policies"])
+
+
+def test_a_node_does_not_claim_policies_while_their_process_keeps_exiting(cluster):
+    def claims():
+        return "tern.dev/network-policies" in get(cluster, f"node/{NODE}")["metadata"]["annotations"]
+
+    def kill_and_ask():
+        cluster.hosts.run([NODE], "kill -KILL $(cat /run/tern/node-network.pid) || true")
+        return claims()
+
+    until(claims)
+
+    until(lambda: not kill_and_ask())
+
+    until(claims)
 
 
 def test_pods_can_be_reached_after_their_node_was_deleted_and_got_another_range(cluster):
@@ -73,3 +93,12 @@ def test_a_node_that_is_newer_than_the_backup_returns_after_a_restore(cluster):
     cluster.hosts.run([MASTER], "tern init --restore cluster.backup")
 
     until(lambda: NODE in cluster.ready_nodes())
+
+
+def test_the_tunnel_works_on_another_port(cluster):
+    arguments = "arguments: {node: [--network-mode=vxlan, --vxlan-port=4789]}"
+
+    cluster.hosts.run([MASTER, NODE], f"echo '{arguments}' >>/etc/tern/machine.yaml; systemctl restart tern")
+
+    until(lambda: "dstport 4789" in cluster.hosts.run([MASTER], "ip -details link show tern-vxlan4"))
+    until(lambda: overlay_severities(cluster) == ["ok"])
