@@ -36,7 +36,7 @@ let unoptimized: Set<String> = [
   "CredentialProviders", "Dashboard", "DeviceAllocation", "DevicePlugins", "Doctor", "EtcdFlags", "Images",
   "JoinTokens", "KubeCommands", "KubeletHost", "LocalCluster", "LocalMasters", "LocalNodes",
   "MachineAdoption", "MachineBackup", "MachineCertificates", "MachineCommands", "MachineFailover",
-  "MachineIdentity", "MachineRecovery", "MachineReset", "MachineService", "MachineSetup", "MachineStanding",
+  "MachineIdentity", "MachineRecovery", "MachineReset", "MachineService", "MachineSetup", "MachineMembership",
   "MachineState", "MachineUpgrade", "MasterJoin", "NodeCommands", "NodeCredentials", "NodeSupervisor",
   "NodeVolumes", "PluginRegistration", "Reporting", "ScrapeTargets", "SimulateCommands", "SimulationRunner",
   "StoreAdministration", "StoreCertificates", "StoreCommands", "StoreSimulateCommands", "Supervision", "Top",
@@ -295,7 +295,7 @@ let moduleTable = """
   Sources/Kubernetes/TimeZones: Host KubeObject Primitives
   Sources/Machine/ClusterRoles: ComponentHost
   Sources/Machine/Doctor: AddressAnnouncement Configuration EtcdAPI EtcdClient HTTP Host HostNetworking
-    KubeClient KubeObject MachineBackup MachineCertificates MachineService MachineStanding MachineState
+    KubeClient KubeObject MachineBackup MachineCertificates MachineMembership MachineService MachineState
     MachineUpgrade NIOCore NIOPosix Netlink NodeSupervisor Programs Reporting StoreAdministration TLS Timing
   Sources/Machine/Images: Host KubeObject PKI Primitives Programs
   Sources/Machine/JoinTokens: BootstrapTokens Host HostNetworking KubeAccess KubeClient KubeObject KubeSchema
@@ -303,25 +303,26 @@ let moduleTable = """
   Sources/Machine/MachineAdoption: Configuration EtcdAPI EtcdClient Host KubeClient KubeObject KubeSchema
     KubeTypes Logging MachineCertificates MachineService MachineState MachineUpgrade NodeSupervisor Programs
   Sources/Machine/MachineBackup: Backup Bytes CSodium Configuration EtcdAPI EtcdClient Host KubeClient
-    KubeObject MachineStanding MachineState Reporting SnapshotFile
+    KubeObject MachineMembership MachineState Reporting SnapshotFile
   Sources/Machine/MachineCertificates: APICredentials BootstrapTokens Bytes CCiphers Certificates EtcdAPI
     EtcdClient Host HostNetworking KubeClient KubeObject KubeSchema Logging MachineState NodeCredentials
     NodeSupervisor PKI Reporting StoreCertificates Timing
-  Sources/Machine/MachineRecovery: Host KubeClient KubeObject MachineBackup MachineCertificates MachineService
-    MachineSetup MachineStanding MachineState Timing
+  Sources/Machine/MachineMembership: EtcdAPI EtcdClient HTTP2 Host KubeClient KubeObject MachineState
+    MemberTable NIOCore Netlink Sockets StoreAdministration SwiftProtobuf Timing
+  Sources/Machine/MachineRecovery: Host KubeClient KubeObject MachineBackup MachineCertificates
+    MachineMembership MachineService MachineSetup MachineState Timing
   Sources/Machine/MachineReset: CRI ContainerRuntime HTTP2 Host KubeClient KubeObject KubeProxy Logging
-    MachineBackup MachineCertificates MachineSetup MachineStanding MachineState NFTables NIOCore NIOPosix
+    MachineBackup MachineCertificates MachineMembership MachineSetup MachineState NFTables NIOCore NIOPosix
     Netlink NetworkPolicies NodeNetwork NodeSupervisor PodEnvironment Programs ProtobufRPC
   Sources/Machine/MachineService: APICredentials BootstrapTokens ClusterRoles ComponentHost Configuration
     EtcdClient Host HostNetworking KubeClient KubeObject KubeSchema KubeTypes Logging MachineCertificates
-    MachineStanding MachineState MachineUpgrade NFTables Netlink PKI Primitives Programs ScrapeTargets
+    MachineMembership MachineState MachineUpgrade NFTables Netlink PKI Primitives Programs ScrapeTargets
     Supervision Timing
   Sources/Machine/MachineSetup: BootstrapTokens Bytes CloudController Configuration Doctor EtcdAPI EtcdClient
     Host HostNetworking JoinTokens KubeClient KubeObject KubeSchema KubeTypes Logging MachineBackup
-    MachineCertificates MachineIdentity MachineService MachineStanding MachineState MachineUpgrade MemberTable
-    Monitoring NIOCore Netlink NodeSupervisor PKI Primitives Programs StoreAdministration SwiftProtobuf Timing
-  Sources/Machine/MachineStanding: EtcdAPI EtcdClient HTTP2 Host KubeClient KubeObject MachineState
-    MemberTable NIOCore Netlink Sockets StoreAdministration SwiftProtobuf Timing
+    MachineCertificates MachineIdentity MachineMembership MachineService MachineState MachineUpgrade
+    MemberTable Monitoring NIOCore Netlink NodeSupervisor PKI Primitives Programs StoreAdministration
+    SwiftProtobuf Timing
   Sources/Machine/MachineState: Bytes CFileUser ComponentConfig EtcdAPI EtcdClient Host HostNetworking
     KubeClient KubeObject Logging MasterJoin NIOPosix SwiftProtobuf TLS
   Sources/Machine/MachineUpgrade: Backup EtcdAPI EtcdClient Host KubeClient KubeObject KubeSchema KubeTypes
@@ -545,18 +546,18 @@ let moduleTable = """
   Tests/Kubernetes/RemoteCommandTests: HTTP NIOCore NIOPosix RemoteCommand SPDY
   Tests/Kubernetes/StringFormatsTests: StringFormats
   Tests/Kubernetes/TimeZonesTests: Cron KubeObject TimeZones
-  Tests/Machine/DoctorTests: Doctor KubeClient KubeObject MachineStanding MachineState
+  Tests/Machine/DoctorTests: Doctor KubeClient KubeObject MachineMembership MachineState
   Tests/Machine/ImagesTests: Images KubeObject PKI
   Tests/Machine/MachineAdoptionTests: Host KubeClient KubeObject MachineAdoption MachineState
   Tests/Machine/MachineBackupTests: Bytes Host KubeObject MachineBackup MachineState SnapshotFile TestSupport
   Tests/Machine/MachineCertificatesTests: Bytes Host KubeClient KubeObject Logging MachineCertificates
     MachineState PKI StoreCertificates TestSupport
-  Tests/Machine/MachineRecoveryTests: KubeObject MachineRecovery MachineStanding MachineState
+  Tests/Machine/MachineMembershipTests: KubeObject MachineMembership MachineState
+  Tests/Machine/MachineRecoveryTests: KubeObject MachineMembership MachineRecovery MachineState
   Tests/Machine/MachineResetTests: MachineReset MachineState
   Tests/Machine/MachineServiceTests: Configuration HTTP Host KubeClient KubeObject KubeTypes Logging
     MachineService MachineState NFTables NIOCore NIOPosix TestSupport
   Tests/Machine/MachineSetupTests: Host KubeClient KubeObject MachineSetup MachineState
-  Tests/Machine/MachineStandingTests: KubeObject MachineStanding MachineState
   Tests/Machine/MachineUpgradeTests: KubeObject MachineUpgrade
   Tests/Network/CertificatesTests: Certificates Host PKI
   Tests/Network/ConnectionResetTests: ConnectionReset NIOCore RawPackets

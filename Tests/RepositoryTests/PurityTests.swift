@@ -32,7 +32,7 @@ import Testing
     "Machine/MachineService/Core",
     "Tools/MachineFailover/Core", "Machine/MachineCertificates/Core", "Machine/MachineSetup/Core",
     "Machine/Doctor/Judgement", "Machine/MachineUpgrade/Core",
-    "Machine/MachineAdoption/Core", "Machine/MachineRecovery/Core", "Machine/MachineStanding/Core",
+    "Machine/MachineAdoption/Core", "Machine/MachineRecovery/Core", "Machine/MachineMembership/Core",
     "Machine/MachineBackup/Format", "Machine/MachineReset/Core",
   ]
 

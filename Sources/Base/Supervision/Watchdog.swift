@@ -12,14 +12,14 @@
 /// With a timeout of 45 s, a deadlock is thus ended after 45 s, and an endless loop after 225 s of CPU time. A thread
 /// that gets 1% of a CPU has six hours.
 struct Watchdog {
-  private static let maxPatience = 16.0
+  private static let maxTimeoutFactor = 16.0
   private static let stableHeartbeats = 600
   private static let busyWeight = 0.2
 
   /// In seconds.
   private let timeout: Double
-  /// The factor of the timeout. It doubles with each process that may only have been slow.
-  private var patience = 1.0
+  /// It doubles with each process that may only have been slow.
+  private var timeoutFactor = 1.0
   private var silence = 0.0
   private var heartbeats = 0
   private var earlier = ThreadStates()
@@ -34,15 +34,15 @@ struct Watchdog {
   mutating func heartbeat() {
     (silence, earlier) = (0, ThreadStates())
     heartbeats += 1
-    if heartbeats == Self.stableHeartbeats { patience = 1 }
+    if heartbeats == Self.stableHeartbeats { timeoutFactor = 1 }
   }
 
   /// A check that has found none. Returns whether the process must be killed.
   mutating func missedHeartbeat(_ states: ThreadStates) -> Bool {
     silence += weight(of: states)
     earlier = states
-    guard silence > timeout * patience else { return false }
-    if !states.has(.stopped) { patience = min(2 * patience, Self.maxPatience) }
+    guard silence > timeout * timeoutFactor else { return false }
+    if !states.has(.stopped) { timeoutFactor = min(2 * timeoutFactor, Self.maxTimeoutFactor) }
     processStarted()
     return true
   }

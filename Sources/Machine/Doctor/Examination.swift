@@ -1,8 +1,8 @@
 internal import Host
 internal import KubeClient
 internal import KubeObject
+internal import MachineMembership
 internal import MachineService
-internal import MachineStanding
 package import MachineState
 
 /// All checks of a machine that has joined. They change nothing, and end within seconds even if the cluster is down.
@@ -16,7 +16,7 @@ package enum Examination {
     } catch {
       return [Finding(.error, "membership", "the record of a recovery cannot be read", remedy: "\(error)")]
     }
-    if let finding = RecoveryFacts.finding(on: await Exclusion.standing(of: machine)) { return [finding] }
+    if let finding = RecoveryFacts.finding(on: await Exclusion.state(of: machine)) { return [finding] }
     return await examineMember(machine)
   }
 

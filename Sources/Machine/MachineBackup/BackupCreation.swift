@@ -3,7 +3,7 @@ internal import Glibc
 internal import Host
 internal import KubeClient
 internal import KubeObject
-internal import MachineStanding
+internal import MachineMembership
 package import MachineState
 internal import Reporting
 internal import SnapshotFile

@@ -5,9 +5,9 @@ internal import KubeClient
 internal import KubeObject
 internal import MachineBackup
 internal import MachineCertificates
+internal import MachineMembership
 internal import MachineService
 internal import MachineSetup
-internal import MachineStanding
 package import MachineState
 internal import Timing
 

@@ -2,7 +2,7 @@ internal import Glibc
 internal import Host
 internal import Logging
 internal import MachineCertificates
-internal import MachineStanding
+internal import MachineMembership
 package import MachineState
 internal import MachineUpgrade
 internal import Primitives

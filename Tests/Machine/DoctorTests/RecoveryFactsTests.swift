@@ -1,5 +1,5 @@
 import KubeObject
-import MachineStanding
+import MachineMembership
 import MachineState
 import Testing
 

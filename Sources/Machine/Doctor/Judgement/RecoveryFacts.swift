@@ -1,5 +1,5 @@
 internal import KubeObject
-internal import MachineStanding
+internal import MachineMembership
 internal import MachineState
 
 /// Chooses the way back for a store that lacks masters.
@@ -11,9 +11,9 @@ struct RecoveryFacts: Sendable {
   var snapshot: String?
 
   /// The only finding of a machine that must not serve, because any other cure would lead astray.
-  static func finding(on standing: MasterSurvey.Standing) -> Finding? {
-    standing.problem.map {
-      Finding(.error, "membership", $0, remedy: standing.remedy, command: "tern reset --yes")
+  static func finding(on membership: MembershipState) -> Finding? {
+    membership.problem.map {
+      Finding(.error, "membership", $0, remedy: membership.remedy, command: "tern reset --yes")
     }
   }
 

@@ -8,8 +8,8 @@ internal import KubeClient
 internal import KubeObject
 internal import MachineBackup
 internal import MachineCertificates
+internal import MachineMembership
 internal import MachineService
-internal import MachineStanding
 internal import MachineState
 internal import NIOCore
 internal import NodeSupervisor

@@ -41,7 +41,7 @@ struct CARotation {
 
   /// Returns warnings.
   func run(_ requested: [ClusterCA]) async throws -> [String] {
-    var patience = RotationPatience(timeout: wait.timeout)
+    var podTimeout = RotationTimeout(timeout: wait.timeout)
     try await begin(requested)
     var confirmed = try await sharing.withStore(sharing.requireRecord)
     while let rotation = confirmed.record.rotation {
@@ -54,7 +54,7 @@ struct CARotation {
         // Nodes are told only now, because they need the masters to accept and to issue their certificates.
         guard late.isEmpty, confirmed.record.rotation?.cas.contains(.kubernetes) == true else { return late }
         let laggards = try await lateNodes(PublishedBundle(of: confirmed.record.files))
-        return patience.awaited(of: laggards, at: Clocks.uptime)
+        return podTimeout.awaited(of: laggards, at: Clocks.uptime)
       }
       try await Task.sleep(for: Self.reloadTime)
       // It waits for nobody, but tries again while the cluster does not respond.
@@ -67,7 +67,7 @@ struct CARotation {
         return []
       }
     }
-    return patience.skipped.map {
+    return podTimeout.skipped.map {
       "the rotation has gone on without \($0). Pods that lack the new CA may lose the API: delete such a pod or "
         + "ConfigMap, so that it is made again."
     }

@@ -1,5 +1,5 @@
 internal import KubeObject
-internal import MachineStanding
+internal import MachineMembership
 internal import MachineState
 
 /// Decides whether a master may go on as the only one of its cluster.
@@ -13,8 +13,8 @@ struct RecoveryCheck {
 
   /// Why it must not begin, in whole sentences.
   var refusal: String? {
-    if survey.standing == .clone, let problem = survey.standing.problem {
-      return "\(problem). \(survey.standing.remedy)"
+    if survey.membership == .clone, let problem = survey.membership.problem {
+      return "\(problem). \(survey.membership.remedy)"
     }
     if let (name, _) = survey.successor {
       return "the cluster has already been recovered, and runs on \(name). `tern doctor` says how to join it."

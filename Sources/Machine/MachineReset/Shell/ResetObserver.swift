@@ -6,8 +6,8 @@ internal import KubeObject
 internal import Logging
 internal import MachineBackup
 internal import MachineCertificates
+internal import MachineMembership
 internal import MachineSetup
-internal import MachineStanding
 internal import MachineState
 internal import NodeSupervisor
 internal import PodEnvironment
@@ -127,7 +127,7 @@ struct ResetObserver: Sendable {
 
   private func membership(of machine: Machine, _ copy: ClusterSettings) async -> ResetFacts.Membership {
     let name = machine.configuration.name
-    switch await Exclusion.standing(of: machine) {
+    switch await Exclusion.state(of: machine) {
     case .clone: return .outside
     case .superseded: return .superseded
     case .removed where Exclusion.read(layout) != nil: return .outside

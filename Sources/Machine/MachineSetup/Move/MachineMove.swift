@@ -7,8 +7,8 @@ internal import KubeSchema
 internal import KubeTypes
 package import Logging
 internal import MachineIdentity
+internal import MachineMembership
 internal import MachineService
-internal import MachineStanding
 package import MachineState
 internal import Netlink
 internal import Timing

@@ -38,7 +38,7 @@ struct PolicyAgent: HostedComponent {
 
   static let annotation = NodeNetworkKey.policies
   /// While an effect takes longer, the rules no longer follow the cluster.
-  static let effectPatience = Duration.seconds(30)
+  static let effectTimeout = Duration.seconds(30)
   private static let backoff = Backoff(initial: .milliseconds(50), maximum: .seconds(10))
 
   private let nodeName: String
@@ -125,14 +125,14 @@ struct PolicyAgent: HostedComponent {
       var outputs = stepTime.map { $0 <= time.uptime } == true ? step(at: time.uptime) : []
       if let deadline = effectDeadline, deadline <= time.uptime {
         effectDeadline = nil
-        let seconds = Self.effectPatience.components.seconds
+        let seconds = Self.effectTimeout.components.seconds
         outputs.append(
           .log(.warning, "an update of the rules of NetworkPolicies has not ended after \(seconds) s"))
       }
       if watches.expire(at: time.uptime) {
         let message =
           "NetworkPolicies are no longer kept current on node \(nodeName): a watch has been broken for "
-          + "\(WatchHealth.patience.components.seconds) s while that of the Node works. See the API server's log"
+          + "\(WatchHealth.timeout.components.seconds) s while that of the Node works. See the API server's log"
         outputs.append(.log(.warning, message))
       }
       if let report, let reportAt, reportAt <= time.uptime {
@@ -291,6 +291,6 @@ struct PolicyAgent: HostedComponent {
 
   private mutating func begin(_ effect: Effect, isWhole: Bool, at now: Duration) {
     effects.append(effect)
-    (inProgressIsWhole, effectDeadline) = (isWhole, now + Self.effectPatience)
+    (inProgressIsWhole, effectDeadline) = (isWhole, now + Self.effectTimeout)
   }
 }

@@ -7,7 +7,7 @@ internal import KubeObject
 /// node, and its status code does not tell. So it counts only if it lasts while the `reference` works.
 struct WatchHealth: Sendable {
   /// A watch pauses for up to 30 s between two attempts.
-  static let patience = Duration.seconds(40)
+  static let timeout = Duration.seconds(40)
 
   private let reference: SubscriptionID
   /// They have not worked since.
@@ -21,7 +21,7 @@ struct WatchHealth: Sendable {
 
   /// When `expire` has work.
   var deadline: Duration? {
-    brokenSince[reference] == nil ? brokenSince.values.min().map { $0 + Self.patience } : nil
+    brokenSince[reference] == nil ? brokenSince.values.min().map { $0 + Self.timeout } : nil
   }
 
   mutating func note(_ update: WatchUpdate, of id: SubscriptionID, at now: Duration) {
@@ -40,7 +40,7 @@ struct WatchHealth: Sendable {
   mutating func expire(at now: Duration) -> Bool {
     guard let deadline, deadline <= now else { return false }
     let isFirst = failed.isEmpty
-    for (id, since) in brokenSince where since + Self.patience <= now {
+    for (id, since) in brokenSince where since + Self.timeout <= now {
       brokenSince[id] = nil
       failed.insert(id)
     }

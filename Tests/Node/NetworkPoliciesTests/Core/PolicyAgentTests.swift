@@ -160,7 +160,7 @@ func guardedServer(limits: PeerIndex.Limits = PeerIndex.Limits()) throws -> Poli
     var harness = try guardedServer()
     harness.send(.disconnected(APIStatus(code: code, reason: "", message: "broken")), to: resource)
 
-    harness.wait(WatchHealth.patience - .seconds(1))
+    harness.wait(WatchHealth.timeout - .seconds(1))
     harness.settle(steps: 1)
     #expect(harness.reports == ["enforced"])
     harness.settle()
@@ -262,7 +262,7 @@ func guardedServer(limits: PeerIndex.Limits = PeerIndex.Limits()) throws -> Poli
 
     try harness.addPod("client", 3, isLocal: false)
     harness.settle()
-    #expect(harness.reports == ["enforced", .null] && harness.time.uptime >= PolicyAgent.effectPatience)
+    #expect(harness.reports == ["enforced", .null] && harness.time.uptime >= PolicyAgent.effectTimeout)
     _ = harness.agent.finished(.done, at: harness.time)
     harness.settle()
 

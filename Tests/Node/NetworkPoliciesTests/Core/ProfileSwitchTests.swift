@@ -24,7 +24,7 @@ import Testing
     }
     harness.settle()
 
-    #expect(harness.allows("10.0.2.4", "10.0.1.2") && harness.time.uptime < ProfileSwitch.patience)
+    #expect(harness.allows("10.0.2.4", "10.0.1.2") && harness.time.uptime < ProfileSwitch.timeout)
     #expect(harness.kernel.sets.count == 2 && harness.watched.count { $0.hasPrefix("pods/a") } == 1)
   }
 
@@ -40,7 +40,7 @@ import Testing
       "web", "podSelector: {}, ingress: [{from: [{namespaceSelector: {matchLabels: {n: a}}}]}]")
     harness.settle()
 
-    #expect(!harness.allows("10.0.2.9", "10.0.1.2") && harness.time.uptime < ProfileSwitch.patience)
+    #expect(!harness.allows("10.0.2.9", "10.0.1.2") && harness.time.uptime < ProfileSwitch.timeout)
   }
 
   @Test func `peers that cannot be listed delay a change only briefly, and a new pod not at all`() throws {
@@ -53,6 +53,6 @@ import Testing
     #expect(harness.allows("10.0.2.3", "10.0.1.2") && !harness.allows("10.0.2.3", "10.0.1.5"))
     harness.settle()
 
-    #expect(!harness.allows("10.0.2.3", "10.0.1.2") && harness.time.uptime == ProfileSwitch.patience)
+    #expect(!harness.allows("10.0.2.3", "10.0.1.2") && harness.time.uptime == ProfileSwitch.timeout)
   }
 }

@@ -4,12 +4,12 @@ internal import KubeObject
 ///
 /// The sets of a new selector are empty until its pods have been listed. A pod that got the new profile at once would
 /// drop peers that both profiles admit. So it keeps the old one until the new one is ready, but at most for
-/// `patience`, since the change may also forbid something. A new pod has nothing to lose, and never waits.
+/// `timeout`, since the change may also forbid something. A new pod has nothing to lose, and never waits.
 struct ProfileSwitch: Sendable {
   /// A pod is open in a direction without an entry.
   typealias Profiles = [Direction: Profile]
 
-  static let patience = Duration.seconds(5)
+  static let timeout = Duration.seconds(5)
 
   private var current: [PodAttachment: Profiles] = [:]
   /// Of the pods that wait.
@@ -42,7 +42,7 @@ struct ProfileSwitch: Sendable {
     let (old, oldDeadlines) = (current, deadlines)
     (current, deadlines) = (wanted, [:])
     for (attachment, profiles) in wanted {
-      let deadline = oldDeadlines[attachment] ?? now + Self.patience
+      let deadline = oldDeadlines[attachment] ?? now + Self.timeout
       guard let former = old[attachment], now < deadline else { continue }
       for (direction, profile) in profiles where profile != former[direction] && !isReady(profile) {
         current[attachment]?[direction] = former[direction]

@@ -13,7 +13,7 @@ internal import SwiftProtobuf
 
 extension MasterSurvey {
   /// Asks all masters of `settings` at once, and ends within seconds. Without `checksQuorum` it asks for
-  /// no more than `standing` needs. Throws if this master's client certificate cannot be read.
+  /// no more than `membership` needs. Throws if this master's client certificate cannot be read.
   package static func take(
     _ machine: Machine, settings: ClusterSettings, checksQuorum: Bool = true, timeout: Duration = .seconds(3)
   ) async throws -> MasterSurvey {

@@ -2,7 +2,7 @@ import KubeObject
 import MachineState
 import Testing
 
-@testable import MachineStanding
+@testable import MachineMembership
 
 private let masters = ["a", "b", "c"].enumerated().map {
   ClusterSettings.Master(name: $1, address: IPAddress("10.0.0.1\($0)")!)
@@ -22,14 +22,14 @@ private let masters = ["a", "b", "c"].enumerated().map {
     ofA.recovery = 7
     hearFromA()
 
-    #expect(survey.standing == .superseded(ofA))
+    #expect(survey.membership == .superseded(ofA))
   }
 
   @Test mutating func `an old master that still runs cannot turn out one of the recovered cluster`() {
     survey.settings.recovery = 7
     hearFromA(members: ["a", "b"])
 
-    #expect(survey.standing == .member)
+    #expect(survey.membership == .member)
     #expect(survey.holders.isEmpty)
   }
 
@@ -37,7 +37,7 @@ private let masters = ["a", "b", "c"].enumerated().map {
     (ofA.name, ofA.recovery) = ("y", 7)
     hearFromA(members: ["a"])
 
-    #expect(survey.standing == .member)
+    #expect(survey.membership == .member)
   }
 
   @Test(
@@ -51,16 +51,16 @@ private let masters = ["a", "b", "c"].enumerated().map {
     survey.isJoining = isJoining
     hearFromA(members: members)
 
-    #expect(survey.standing == (isRemoved ? .removed(ofA) : .member))
+    #expect(survey.membership == (isRemoved ? .removed(ofA) : .member))
   }
 
   @Test mutating func `a master stays out while nobody responds`() {
     survey.exclusion = ofA
-    #expect(survey.standing == .removed(ofA))
+    #expect(survey.membership == .removed(ofA))
 
     ofA.recovery = 7
     survey.exclusion = ofA
-    #expect(survey.standing == .superseded(ofA))
+    #expect(survey.membership == .superseded(ofA))
   }
 }
 

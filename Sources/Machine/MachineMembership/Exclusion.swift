@@ -26,33 +26,33 @@ package enum Exclusion {
     if try RecoveryRecord.read(machine.layout)?.isRestored == false {
       throw CommandFailure("`tern recover` was interrupted. Run it again.", status: .configuration)
     }
-    let standing = await recordStanding(of: machine, timeout: startTimeout)
-    guard let problem = standing.problem else { return }
-    throw CommandFailure("\(problem). \(standing.remedy)", status: .configuration)
+    let membership = await recordState(of: machine, timeout: startTimeout)
+    guard let problem = membership.problem else { return }
+    throw CommandFailure("\(problem). \(membership.remedy)", status: .configuration)
   }
 
   /// Returns true as soon as this machine must stop its roles, and false when the task is cancelled.
   package static func wait(on machine: Machine) async -> Bool {
     while (try? await Task.sleep(for: interval)) != nil {
-      if await recordStanding(of: machine, timeout: interval) != .member { return true }
+      if await recordState(of: machine, timeout: interval) != .member { return true }
     }
     return false
   }
 
-  private static func recordStanding(of machine: Machine, timeout: Duration) async -> MasterSurvey.Standing {
-    let standing = await standing(of: machine, timeout: timeout)
-    switch standing {
+  private static func recordState(of machine: Machine, timeout: Duration) async -> MembershipState {
+    let membership = await state(of: machine, timeout: timeout)
+    switch membership {
     case .superseded(let others), .removed(let others):
       // On a full disk, the next start finds it out again.
       try? SmallFile.replace(file(machine.layout), with: others.encoded(), mode: 0o600)
     case .member, .clone: break
     }
-    return standing
+    return membership
   }
 
   /// Changes nothing. In doubt, the machine is a member.
-  package static func standing(of machine: Machine, timeout: Duration = .seconds(2)) async
-    -> MasterSurvey.Standing
+  package static func state(of machine: Machine, timeout: Duration = .seconds(2)) async
+    -> MembershipState
   {
     guard machine.isMaster else { return await machine.isClone() ? .clone : .member }
     let layout = machine.layout
@@ -61,9 +61,9 @@ package enum Exclusion {
     }
     var survey = MasterSurvey(own: machine.asMaster, settings: settings, probes: [])
     survey.exclusion = read(layout)
-    guard survey.exclusion == nil else { return survey.standing }
+    guard survey.exclusion == nil else { return survey.membership }
     let taken = try? await MasterSurvey.take(
       machine, settings: settings, checksQuorum: false, timeout: timeout)
-    return taken?.standing ?? .member
+    return taken?.membership ?? .member
   }
 }

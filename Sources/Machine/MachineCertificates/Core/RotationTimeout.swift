@@ -2,7 +2,7 @@
 ///
 /// The time counts only while nothing else is late. Once it is used up, later steps do not wait for them again: only
 /// the first step gives them a CA that they need.
-struct RotationPatience: Sendable {
+struct RotationTimeout: Sendable {
   private let limit: Duration
   private var waitingSince: Duration?
   /// What the rotation has gone on without.

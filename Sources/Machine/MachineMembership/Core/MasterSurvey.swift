@@ -8,15 +8,6 @@ package import MachineState
 /// off. When `b` boots, it asks `a` and `c`, learns of the recovery from `a`, and starts no role. If it cannot reach
 /// `a`, it cannot tell a recovery from a failure of `a`, so it starts, and keeps asking.
 package struct MasterSurvey: Sendable {
-  package enum Standing: Equatable, Sendable {
-    case member
-    /// The cluster was recovered or restored without this master, and goes on with these settings.
-    case superseded(ClusterSettings)
-    case removed(ClusterSettings)
-    /// See `Machine.isClone`. A node can be one too.
-    case clone
-  }
-
   package var own: ClusterSettings.Master
   /// This master's copy.
   package var settings: ClusterSettings
@@ -35,7 +26,7 @@ package struct MasterSurvey: Sendable {
     self.probes = probes
   }
 
-  package var standing: Standing {
+  package var membership: MembershipState {
     if isClone { return .clone }
     if let successor { return .superseded(successor.content.settings) }
     if let exclusion {
@@ -65,34 +56,5 @@ package struct MasterSurvey: Sendable {
   private var contents: [(name: String, content: MemberProbe.Content)] {
     probes.compactMap { probe in probe.content.map { (probe.master.name, $0) } }
       .filter { $0.content.settings.name == settings.name }
-  }
-}
-
-extension MasterSurvey.Standing {
-  /// Why this machine must not serve, as a clause. Nil for a member.
-  package var problem: String? {
-    switch self {
-    case .member: nil
-    case .superseded(let settings):
-      "the cluster was recovered without this master, and goes on with "
-        + settings.masters.map(\.name).joined(separator: ", ")
-    case .removed: "this master has been removed from its cluster"
-    case .clone:
-      "this machine is a clone of another, which runs under the same name at the configured address"
-    }
-  }
-
-  package var remedy: String {
-    let join = "Then join it with the command that `tern token create --master` prints on a master."
-    return switch self {
-    case .member: ""
-    case .superseded:
-      "Run `tern reset`, which first saves a backup of this master's data, with any writes that the cluster "
-        + "lacks. " + join
-    case .removed: "Run `tern reset`. " + join
-    case .clone:
-      "Run `tern reset` here, which leaves the original and the cluster alone. Give this machine a host name of "
-        + "its own before it joins."
-    }
   }
 }

@@ -1,0 +1,38 @@
+package import MachineState
+
+/// Whether a machine still belongs to the cluster that its files name.
+package enum MembershipState: Equatable, Sendable {
+  case member
+  /// The cluster was recovered or restored without this master, and goes on with these settings.
+  case superseded(ClusterSettings)
+  case removed(ClusterSettings)
+  /// See `Machine.isClone`. A node can be one too.
+  case clone
+
+  /// Why this machine must not serve, as a clause. Nil for a member.
+  package var problem: String? {
+    switch self {
+    case .member: nil
+    case .superseded(let settings):
+      "the cluster was recovered without this master, and goes on with "
+        + settings.masters.map(\.name).joined(separator: ", ")
+    case .removed: "this master has been removed from its cluster"
+    case .clone:
+      "this machine is a clone of another, which runs under the same name at the configured address"
+    }
+  }
+
+  package var remedy: String {
+    let join = "Then join it with the command that `tern token create --master` prints on a master."
+    return switch self {
+    case .member: ""
+    case .superseded:
+      "Run `tern reset`, which first saves a backup of this master's data, with any writes that the cluster "
+        + "lacks. " + join
+    case .removed: "Run `tern reset`. " + join
+    case .clone:
+      "Run `tern reset` here, which leaves the original and the cluster alone. Give this machine a host name of "
+        + "its own before it joins."
+    }
+  }
+}
