@@ -38,9 +38,9 @@ package enum SnapshotSave {
     }
     throw CommandFailure(
       """
-      No snapshot was saved. A snapshot needs a running cluster with a quorum: check it with `tern status`. \
+      No snapshot was saved. A snapshot needs a running cluster with a quorum: check it with \(ProgramName.quoting("status")). \
       If the quorum is lost for good, go on from a surviving member: with `tern recover` in a cluster of \
-      `tern init`, and otherwise with `tern master --force-new-cluster`.
+      `tern init`, and otherwise with \(ProgramName.quoting("master --force-new-cluster")).
       """)
   }
 

@@ -59,7 +59,7 @@ package enum EtcdMaster {
     throw CommandFailure(
       """
       \(directory) has no data of its own, but \(directory)/\(nested) holds a member's; nothing was changed. \
-      If `tern snapshot restore` wrote it, empty \(directory) and restore again with --name and \
+      If \(ProgramName.quoting("snapshot restore")) wrote it, empty \(directory) and restore again with --name and \
       --initial-cluster. Otherwise correct --data-dir, or move \(nested) elsewhere to start empty.
       """, status: .configuration)
   }

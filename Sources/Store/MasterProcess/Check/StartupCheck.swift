@@ -30,7 +30,7 @@ enum StartupCheck {
       throw CommandFailure(
         """
         the data in \(directory) may be corrupt and could not be verified: the integrity check \
-        \(outcome.termination) \(outcome.output). Run `tern check data` for details. To start without \
+        \(outcome.termination) \(outcome.output). Run \(ProgramName.quoting("check data")) for details. To start without \
         the check, remove \(directory)/\(Suspicion.fileName).
         """)
     }

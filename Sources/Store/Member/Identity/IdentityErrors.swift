@@ -1,3 +1,4 @@
+internal import Host
 internal import Raft
 
 /// A member whose data directory is not the one that its peers know.
@@ -39,7 +40,7 @@ package struct RemovedMember: Error, CustomStringConvertible {
   package var description: String {
     """
     member \(name) (ID \(id)) has been permanently removed from the cluster, and its data directory cannot be \
-    used again. To bring this machine back, add it with `tern member add` and start it with an empty directory.
+    used again. To bring this machine back, add it with \(ProgramName.quoting("member add")) and start it with an empty directory.
     """
   }
 }

@@ -47,7 +47,7 @@ package struct RestoredData {
   static func checkComplete(_ directory: String) throws {
     guard access(RestoredData(directory: directory).marker, F_OK) == 0 else { return }
     throw RecoveryError(
-      "\(directory) contains an incomplete restore. Run `tern snapshot restore` again, with the same options."
+      "\(directory) contains an incomplete restore. Run \(ProgramName.quoting("snapshot restore")) again, with the same options."
     )
   }
 

@@ -1,4 +1,5 @@
 internal import Configuration
+internal import Host
 internal import Logging
 internal import MemberTable
 internal import Raft
@@ -171,7 +172,7 @@ struct CorruptionWithoutQuorum: Error, CustomStringConvertible {
     """
     \(cause). The cluster has too few members to recover from: the other members must form a majority \
     without this one. Nothing was changed. Keep a copy of the data directory and check the disk. Then \
-    restore the cluster from a snapshot with `tern snapshot restore`.
+    restore the cluster from a snapshot with \(ProgramName.quoting("snapshot restore")).
     """
   }
 }

@@ -1,4 +1,5 @@
 internal import Configuration
+internal import Host
 internal import Logging
 internal import MemberTable
 internal import NIOCore
@@ -204,7 +205,7 @@ package final class PeerInquiry: @unchecked Sendable {
       this member's data is corrupt; waiting for \(needed) peers to confirm that they have the cluster's \
       data before quarantining it and recovering from them. Nothing was changed. Start the other \
       members. If their data is corrupt too, undo the common cause, such as a new version of Tern or a \
-      restored backup. If `tern check data` then finds the data intact, delete the file named damage in \
+      restored backup. If \(ProgramName.quoting("check data")) then finds the data intact, delete the file named damage in \
       \(options.dataDirectory), if it exists, and restart
       """,
       metadata: ["damage": "\(corruption.cause)", "others": "\(heard.joined(separator: ", "))"])
