@@ -109,3 +109,33 @@ private let start = ContinuousClock.now
     #expect(taken == [false, true])
   }
 }
+
+@Suite struct ChoiceOfPingedServers {
+  @Test("given a balancer before three masters that respond to pings, then clients spread over the masters")
+  func mastersComeFirst() {
+    let picks = (0..<3).map {
+      ServerChoice(count: 4, start: 0, stays: false, offset: $0).pickPinged([1, 2, 3], start, except: [])
+    }
+
+    #expect(picks == [1, 2, 3])
+  }
+
+  @Test("given a preferred server that responds to pings, or none that does, then the usual order holds")
+  func usualOrder() {
+    let choice = ServerChoice(count: 3, start: 0, stays: false, offset: 1)
+
+    #expect(choice.pickPinged([0, 1, 2], start, except: []) == nil)
+    #expect(choice.pickPinged([], start, except: []) == nil)
+  }
+
+  @Test("given masters that fail one by one, then the next is taken, and the balancer after the last")
+  func balancerComesLast() {
+    var choice = ServerChoice(count: 3, start: 0, stays: false)
+
+    choice.failed(1, start)
+
+    #expect(choice.pickPinged([1, 2], start, except: []) == 2)
+    #expect(choice.pickPinged([1, 2], start, except: [2]) == nil && choice.pick(start, except: [2]) == 0)
+    #expect(choice.pickPinged([1, 2], start + .seconds(1), except: []) == 1)
+  }
+}

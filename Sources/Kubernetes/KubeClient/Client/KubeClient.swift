@@ -51,7 +51,8 @@ package struct KubeClient: Sendable {
   ) throws(KubeConfigError) {
     let count = config.servers.count
     let choice = ServerChoice(
-      count: count, start: options.spreads ? Int.random(in: 0..<count) : 0, stays: options.spreads)
+      count: count, start: options.spreads ? Int.random(in: 0..<count) : 0, stays: options.spreads,
+      offset: Int.random(in: 0..<1 << 16))
     transport = try Transport(
       config, group: group, choice: choice, pingAfter: options.pingAfter,
       bucket: options.limit.map { TokenBucket(rate: $0.rate, burst: $0.burst) },

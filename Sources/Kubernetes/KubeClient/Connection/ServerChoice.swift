@@ -18,9 +18,12 @@ struct ServerChoice: Sendable {
   private var first: Int
   /// Stays with the server that it changed over to, instead of going back to `first` when that lives again.
   private let stays: Bool
+  private let offset: Int
 
-  /// `start` is the preferred server; with `stays` it is one among equals.
-  init(count: Int, start: Int, stays: Bool) {
+  /// `start` is the preferred server; with `stays` it is one among equals. A random `offset` spreads the clients over
+  /// the servers that respond to pings.
+  init(count: Int, start: Int, stays: Bool, offset: Int = 0) {
+    self.offset = offset
     health = Array(repeating: Health(), count: max(count, 1))
     first = start % health.count
     self.stays = stays
@@ -40,6 +43,14 @@ struct ServerChoice: Sendable {
       if best.map({ until < $0.until }) ?? true { best = (index, until) }
     }
     return best?.index ?? first
+  }
+
+  /// Returns a server that responds to pings, if the preferred one has never done so. That is a balancer: behind it, a
+  /// client would wait for the cut when a master is lost, whereas its own pings let it leave after 200 ms.
+  func pickPinged(_ pinged: [Int], _ now: ContinuousClock.Instant, except: Set<Int>) -> Int? {
+    guard !pinged.contains(first) else { return nil }
+    return pinged.indices.lazy.map { pinged[($0 + offset) % pinged.count] }
+      .first { !except.contains($0) && health[$0].avoidedUntil.map { $0 <= now } ?? true }
   }
 
   /// It grows until the server responds, so that a slow path connects after all. There is none while another

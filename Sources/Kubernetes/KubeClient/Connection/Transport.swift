@@ -38,6 +38,8 @@ final class Transport: Sendable {
   private static let materialPeriod = Duration.seconds(10)
   /// A host that doesn't answer is left after this; upstream has 30 seconds and one server.
   private static let connectTimeout = TimeAmount.seconds(5)
+  /// How long the first requests wait for the first pings' responses, since a watch stays where it begins.
+  private static let discoveryTime = Duration.milliseconds(100)
 
   let config: KubeConfig
   private let group: any EventLoopGroup
@@ -46,6 +48,7 @@ final class Transport: Sendable {
   private let state: Mutex<State>
   private let startingWatches = CollectionLimit()
   private let monitor: PeerMonitor?
+  private let createdAt = ContinuousClock.now
 
   init(
     _ config: KubeConfig, group: any EventLoopGroup, choice: ServerChoice, pingAfter: Duration,
@@ -134,12 +137,15 @@ final class Transport: Sendable {
     var hasRenewed = false
     while true {
       if call.traffic == .requests { try await throttle() }
+      let pinged = await pingedServers()
       let now = ContinuousClock.now
       let (index, web, awaitedFile) = state.withLock { state in
         if state.material.awaitedFile != nil || now - state.materialCheckedAt >= Self.materialPeriod {
           renewMaterial(&state, now)
         }
-        let index = state.choice.pick(now, except: attempts.tried, lastResorts: state.failed)
+        let index =
+          state.choice.pickPinged(pinged, now, except: attempts.tried.union(state.failed))
+          ?? state.choice.pick(now, except: attempts.tried, lastResorts: state.failed)
         return (index, state.web, state.material.awaitedFile)
       }
       if let awaitedFile { throw .notSent("waiting for the client certificate \(awaitedFile) to be issued") }
@@ -183,6 +189,15 @@ final class Transport: Sendable {
         do { try await Task.sleep(for: .seconds(seconds)) } catch { throw APIStatus.cancelled }
       }
     }
+  }
+
+  /// Returns the servers that have ever responded to a ping.
+  private func pingedServers() async -> [Int] {
+    guard let monitor else { return [] }
+    while monitor.timeout(of: 0) == nil, .now < createdAt + Self.discoveryTime, !Task.isCancelled {
+      try? await Task.sleep(for: Self.discoveryTime / 10)
+    }
+    return config.servers.indices.filter { monitor.timeout(of: $0) != nil }
   }
 
   private func attempt(
