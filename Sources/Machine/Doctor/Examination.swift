@@ -16,11 +16,14 @@ package enum Examination {
     } catch {
       return [Finding(.error, "membership", "the record of a recovery cannot be read", remedy: "\(error)")]
     }
-    if let finding = RecoveryFacts.finding(on: await Exclusion.state(of: machine)) { return [finding] }
-    return await examineMember(machine)
+    var survey: MasterSurvey?
+    if let settings { survey = try? await MasterSurvey.take(machine, settings: settings) }
+    let membership = if let survey { survey.membership } else { await Exclusion.state(of: machine) }
+    if let finding = RecoveryFacts.finding(on: membership) { return [finding] }
+    return await examineMember(machine, masters: survey)
   }
 
-  private static func examineMember(_ machine: Machine) async -> [Finding] {
+  private static func examineMember(_ machine: Machine, masters: MasterSurvey?) async -> [Finding] {
     let configuration = machine.configuration
     var findings: [Finding] = []
     var copy: ClusterSettings?
@@ -33,7 +36,7 @@ package enum Examination {
     // Nothing else can work then, and the other cures would lead astray.
     guard addresses.findings.isEmpty else { return findings + addresses.findings }
     async let service = observer.service()
-    async let store = examineStore(observer)
+    async let store = examineStore(observer, masters: masters)
     async let system = SystemObserver.observe(configuration, layout: machine.layout)
     async let known = observer.outline()
     let nodes = await observer.nodes()
@@ -58,9 +61,9 @@ package enum Examination {
     return findings + nodes.findings
   }
 
-  private static func examineStore(_ observer: ClusterObserver) async -> [Finding] {
+  private static func examineStore(_ observer: ClusterObserver, masters: MasterSurvey?) async -> [Finding] {
     guard let settings = observer.settings else { return [] }
-    do { return try await observer.store(settings).findings } catch {
+    do { return try await observer.store(settings, masters: masters).findings } catch {
       return [
         Finding(.error, "quorum", "cannot ask the store: \(error)", remedy: "Cure the certificates first.")
       ]

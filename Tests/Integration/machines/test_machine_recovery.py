@@ -53,7 +53,9 @@ def test_a_survivor_goes_on_and_the_old_master_takes_itself_out_of_service(clust
     with separated(cluster, "master-1"):
         report = hosts.run(["master-1"], "tern backup saved --output json 2>progress || cat progress")
         assert '"disk"' in report
-        assert errors(cluster, "master-1")["quorum"]["command"] == "tern recover --yes"
+        finding = errors(cluster, "master-1")["quorum"]
+        assert "command" not in finding
+        assert finding["ifLost"] == {"masters": ["master-2"], "command": "tern recover --yes"}
 
         interrupted = hosts.start("master-1", "echo $$ >recover.pid; exec tern recover --yes")
         record = hosts.path("master-1", "/var/lib/tern-node/recovery.json")

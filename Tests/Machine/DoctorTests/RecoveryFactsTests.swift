@@ -21,7 +21,7 @@ import Testing
   }
 
   @Test func `a survivor is told to recover, and nobody else`() {
-    #expect(facts(serving, .silent, .empty).cureWithoutQuorum.command == "tern recover --yes")
+    #expect(facts(serving, .empty, .empty).cureWithoutQuorum.command == "tern recover --yes")
     #expect(facts(.empty, serving, .silent).cureWithoutQuorum.command == nil)
     #expect(facts(.empty, serving, .silent).cureWithoutQuorum.remedy.hasSuffix("`tern recover` on b."))
   }
@@ -30,7 +30,17 @@ import Testing
     #expect(facts(serving, .stopped, .silent).cureWithoutQuorum.command == nil)
     #expect(facts(serving, serving, .silent).cureWithoutQuorum.command == nil)
     #expect(facts(.empty, .empty, .silent).cureWithoutQuorum.command == nil)
-    #expect(facts(serving, .stopped, .silent).removal(of: ["b", "c"]) == "tern member remove c")
+  }
+
+  @Test func `silent masters may be beyond a partition, so giving them up is a person's decision`() {
+    let cure = facts(serving, .silent, .silent).cureWithoutQuorum
+
+    #expect(cure.command == nil && cure.ifLost == .init(masters: ["b", "c"], command: "tern recover --yes"))
+    #expect(facts(serving, .silent, .empty).cureWithoutQuorum.ifLost?.masters == ["b"])
+    #expect(facts(serving, .stopped, .silent).cureWithoutQuorum.ifLost == nil)
+    #expect(
+      facts(serving, .stopped, .silent).removal(of: ["b", "c"])
+        == .init(masters: ["c"], command: "tern member remove c"))
   }
 
   @Test func `a snapshot is the last resort`() {

@@ -8,6 +8,13 @@ package struct Finding: Sendable, Equatable, Encodable {
     case error
   }
 
+  /// A cure that gives up masters. Silent ones may be serving beyond a partition, so only a person can tell.
+  package struct LossCure: Sendable, Equatable, Encodable {
+    package let masters: [String]
+    /// Like `Finding.command`, but only to be run if all of `masters` are lost for good.
+    package let command: String
+  }
+
   package let severity: Severity
   /// One word, such as `clock`, which is also the row in docs/operate/troubleshooting.md.
   package let check: String
@@ -18,15 +25,18 @@ package struct Finding: Sendable, Equatable, Encodable {
   /// The cure as a line for `sh`, to be run as root on this machine. It asks nothing. Nil if the cure needs a
   /// person's decision, or another machine.
   package let command: String?
+  package let ifLost: LossCure?
 
   package init(
-    _ severity: Severity, _ check: String, _ problem: String, remedy: String = "", command: String? = nil
+    _ severity: Severity, _ check: String, _ problem: String, remedy: String = "", command: String? = nil,
+    ifLost: LossCure? = nil
   ) {
     self.severity = severity
     self.check = check
     self.problem = problem
     self.remedy = remedy
     self.command = command
+    self.ifLost = ifLost
   }
 }
 

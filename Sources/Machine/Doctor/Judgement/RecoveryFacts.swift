@@ -4,8 +4,15 @@ internal import MachineState
 
 /// Chooses the way back for a store that lacks masters.
 ///
-/// Invariant: a finding has a command only if no other way is known to keep more data.
+/// Invariant: a finding has a command only if no other way is known to keep more data. A silent master may have
+/// more, so a cure that gives it up is offered only as `ifLost`.
 struct RecoveryFacts: Sendable {
+  struct Cure {
+    var remedy: String
+    var command: String?
+    var ifLost: Finding.LossCure?
+  }
+
   var survey: MasterSurvey
   /// The path of this master's newest scheduled snapshot.
   var snapshot: String?
@@ -21,39 +28,42 @@ struct RecoveryFacts: Sendable {
     .error, "membership", "a recovery is not finished",
     remedy: "Unless it is running, complete it:\ntern recover", command: "tern recover --yes")
 
-  var cureWithoutQuorum: (remedy: String, command: String?) {
+  var cureWithoutQuorum: Cure {
     let (holders, own) = (survey.holders.map(\.name), survey.own.name)
     let stopped = survey.probes.filter(\.isStopped).map(\.master.name)
     let start = "Start the masters that are down, and run `tern doctor` on each."
     guard holders.count < survey.quorum else {
-      return ("Enough masters have the data. Check the paths between them, with `tern doctor` on each.", nil)
+      return Cure(
+        remedy: "Enough masters have the data. Check the paths between them, with `tern doctor` on each.")
     }
     guard let best = holders.first else {
       guard survey.probes.allSatisfy(\.isEmpty) else {
-        return (
-          start + " If too few can run, `tern recover` goes on from the data or a snapshot of one.", nil
-        )
+        return Cure(
+          remedy: start + " If too few can run, `tern recover` goes on from the data or a snapshot of one.")
       }
       let remedy =
         "No master has the data. If a disk is missing, mount it. Otherwise go back to the newest snapshot of any "
         + "master with `tern recover --snapshot FILE`, or to a newer backup with `tern init --restore`."
-      return (remedy, snapshot.map { "tern recover --yes --snapshot " + $0.quotedForShell })
+      return Cure(
+        remedy: remedy, command: snapshot.map { "tern recover --yes --snapshot " + $0.quotedForShell })
     }
     guard best == own else {
-      return (start + " If they are lost for good, run `tern recover` on \(best).", nil)
+      return Cure(remedy: start + " If they are lost for good, run `tern recover` on \(best).")
     }
+    let remedy = start + " If they are lost for good, go on from this master's data:\ntern recover"
     // A machine that is up may still have its data, and with it writes that this one lacks.
-    let mayReturn = holders.count + stopped.count >= survey.quorum
-    return (
-      start + " If they are lost for good, go on from this master's data:\ntern recover",
-      mayReturn ? nil : "tern recover --yes"
-    )
+    guard holders.count + stopped.count < survey.quorum else { return Cure(remedy: remedy) }
+    let (silent, command) = (survey.probes.filter(\.isSilent).map(\.master.name), "tern recover --yes")
+    return silent.isEmpty
+      ? Cure(remedy: remedy, command: command)
+      : Cure(remedy: remedy, ifLost: .init(masters: silent, command: command))
   }
 
-  /// The command that removes those of these masters whose machines do not respond.
-  func removal(of names: [String]) -> String? {
-    let gone = survey.probes.filter { $0.isSilent && names.contains($0.master.name) }
-    return gone.isEmpty ? nil : gone.map { "tern member remove " + $0.master.name }.joined(separator: " && ")
+  /// Removes those of these masters whose machines do not respond.
+  func removal(of names: [String]) -> Finding.LossCure? {
+    let gone = survey.probes.filter(\.isSilent).map(\.master.name).filter(names.contains)
+    let command = gone.map { "tern member remove " + $0 }.joined(separator: " && ")
+    return gone.isEmpty ? nil : .init(masters: gone, command: command)
   }
 
   /// Masters whose members were removed by another tool, or by a command that was interrupted.

@@ -57,7 +57,8 @@ struct StoreFacts: Sendable {
         Finding(
           .error, check,
           "the store has no quorum" + (silent.isEmpty ? "" : ", and no response from \(silent.listed)"),
-          remedy: cure?.remedy ?? "Run `tern doctor` on each master.", command: cure?.command)
+          remedy: cure?.remedy ?? "Run `tern doctor` on each master.", command: cure?.command,
+          ifLost: cure?.ifLost)
       ]
     }
     let voters = members.filter { !$0.isLearner }
@@ -70,7 +71,7 @@ struct StoreFacts: Sendable {
           "no response from \(silent.listed), so the store now tolerates \(Self.failures(spare))",
           remedy:
             "Start that master. If it is gone for good, replace it with `tern join --master`, or remove it:\n"
-            + "tern member remove NAME", command: recovery?.removal(of: silent)))
+            + "tern member remove NAME", ifLost: recovery?.removal(of: silent)))
     }
     for member in members where member.isLearner {
       findings.append(

@@ -73,8 +73,7 @@ struct ClusterObserver {
   }
 
   /// Throws if the master's client certificate cannot be read.
-  func store(_ settings: ClusterSettings) async throws -> StoreFacts {
-    async let masters = MasterSurvey.take(machine, settings: settings)
+  func store(_ settings: ClusterSettings, masters: MasterSurvey?) async throws -> StoreFacts {
     let survey = await ClusterSurvey.take(try machine.store(on: settings.masters), timeout: .seconds(3))
     let members = survey.members.enumerated().map { index, member in
       let response = try? member.response.get()
@@ -90,7 +89,7 @@ struct ClusterObserver {
     }
     var facts = StoreFacts(now: .now(), hasQuorum: StatusReport(survey).hasQuorum, members: members)
     facts.snapshots = snapshots()
-    facts.recovery = RecoveryFacts(survey: try await masters, snapshot: facts.snapshots?.newestFile)
+    facts.recovery = masters.map { RecoveryFacts(survey: $0, snapshot: facts.snapshots?.newestFile) }
     guard facts.hasQuorum else { return facts }
     let backup = try? await withTimeout(Self.timeout, throwing: CancellationError()) {
       try await machine.withStore { try await LastBackup.read(from: $0) }.map { .made($0.time) }
@@ -111,7 +110,7 @@ struct ClusterObserver {
       (schedule.directory.hasPrefix("/") ? "" : machine.layout.stateDirectory + "/") + schedule.directory
     let files = SystemObserver.entries(of: directory).compactMap { name -> (time: Timestamp, path: String)? in
       var status = stat()
-      // A store at its first revision is empty.
+      // Releases before 0.4.0 also saved a store at its first revision, which is empty.
       guard name.hasPrefix(machine.configuration.name + "-"), name.hasSuffix(".db"),
         !name.hasSuffix("-r1.db"),
         stat("\(directory)/\(name)", &status) == 0
