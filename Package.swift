@@ -308,7 +308,7 @@ let moduleTable = """
     EtcdClient Host HostNetworking KubeClient KubeObject KubeSchema Logging MachineState NodeCredentials
     NodeSupervisor PKI Reporting StoreCertificates Timing
   Sources/Machine/MachineMembership: EtcdAPI EtcdClient HTTP2 Host KubeClient KubeObject MachineState
-    MemberTable NIOCore Netlink Sockets StoreAdministration SwiftProtobuf Timing
+    MemberTable NIOCore Sockets StoreAdministration SwiftProtobuf Timing
   Sources/Machine/MachineRecovery: Host KubeClient KubeObject MachineBackup MachineCertificates
     MachineMembership MachineService MachineSetup MachineState Timing
   Sources/Machine/MachineReset: CRI ContainerRuntime HTTP2 Host KubeClient KubeObject KubeProxy Logging
@@ -319,12 +319,11 @@ let moduleTable = """
     MachineMembership MachineState MachineUpgrade NFTables Netlink PKI Primitives Programs ScrapeTargets
     Supervision Timing
   Sources/Machine/MachineSetup: BootstrapTokens Bytes CloudController Configuration Doctor EtcdAPI EtcdClient
-    Host HostNetworking JoinTokens KubeClient KubeObject KubeSchema KubeTypes Logging MachineBackup
-    MachineCertificates MachineIdentity MachineMembership MachineService MachineState MachineUpgrade
-    MemberTable Monitoring NIOCore Netlink NodeSupervisor PKI Primitives Programs StoreAdministration
-    SwiftProtobuf Timing
+    FailureDetection Host HostNetworking JoinTokens KubeClient KubeObject KubeSchema KubeTypes Logging
+    MachineBackup MachineCertificates MachineIdentity MachineMembership MachineService MachineState
+    MachineUpgrade MemberTable Monitoring NIOCore NodeSupervisor PKI Primitives Programs SwiftProtobuf Timing
   Sources/Machine/MachineState: Bytes CFileUser ComponentConfig EtcdAPI EtcdClient Host HostNetworking
-    KubeClient KubeObject Logging MasterJoin NIOPosix SwiftProtobuf TLS
+    KubeClient KubeObject Logging MasterJoin NIOPosix Netlink SwiftProtobuf TLS
   Sources/Machine/MachineUpgrade: Backup EtcdAPI EtcdClient Host KubeClient KubeObject KubeSchema KubeTypes
     Logging MachineState NIOCore NIOPosix Programs Reporting StoreAdministration Timing
   Sources/Network/Certificates: Host PKI

@@ -108,7 +108,7 @@ package struct MachineRecovery: Sendable {
 
   /// Stops the service, so that the backup has every write. If it fails, the service runs as it did before.
   private func save(_ check: RecoveryCheck) async throws -> RecoveryRecord {
-    let time = Timestamp.now().text.filter { $0 != "-" && $0 != ":" }
+    let time = Timestamp.now().fileNameText
     let path = "\(layout.stateDirectory)/recovery-\(time).backup"
     let wasActive = await MachineUnit.isActive()
     StandardError.print("Stopping \(MachineLayout.unit)")

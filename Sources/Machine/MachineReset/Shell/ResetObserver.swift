@@ -63,8 +63,7 @@ struct ResetObserver: Sendable {
     let hasData = machine.map { members.contains($0.configuration.name) } ?? false
     facts.hasStrandedData = hasData && !facts.has(layout.settingsFile)
     if hasData, mayHaveLastCopy(facts.membership) {
-      let time = Timestamp.now().text.filter { $0 != "-" && $0 != ":" }
-      facts.backupFile = "\(layout.stateDirectory)/before-reset-\(time).backup"
+      facts.backupFile = "\(layout.stateDirectory)/before-reset-\(Timestamp.now().fileNameText).backup"
     }
     if facts.hasRunNode { facts.runtime = await runtime() }
     return facts

@@ -10,7 +10,7 @@ internal import MachineIdentity
 internal import MachineMembership
 internal import MachineService
 package import MachineState
-internal import Netlink
+internal import Synchronization
 internal import Timing
 
 /// `tern move`: makes a machine follow a change of its own address, of the masters' addresses, or of both.
@@ -111,26 +111,19 @@ package struct MachineMove: Sendable {
     try result.get()
   }
 
-  private func search(near machine: Machine) async throws -> [IPAddress] {
-    try await masters + BlockingThread.run { LinkSearch.apiServers(near: machine.configuration.address) }
-  }
-
   // MARK: - A node
 
   private func moveNode(_ machine: Machine, hasMoved: Bool) async throws {
-    let observer = MoveObserver(machine: machine)
+    var search = MasterSearch(machine: machine, hints: masters)
     var config = try machine.kubeconfig()
     var found: [ServerAddress] = []
-    if await observer.responding(config.servers).isEmpty {
+    if await search.responding(config.servers).isEmpty {
       StandardError.print("Looking for the masters")
-      found =
-        (try? await retry(upTo: Self.searchTime) {
-          let candidates = Set(try await search(near: machine)).sorted()
-          let servers = await observer.responding(
-            candidates.map { ServerAddress(host: $0.text, port: MachineLayout.apiServerPort) })
-          guard !servers.isEmpty else { throw CancellationError() }
-          return servers
-        }) ?? []
+      let deadline = ContinuousClock.now + Self.searchTime
+      while found.isEmpty, !search.isExhausted || .now < deadline {
+        found = try await search.apiServers()
+        search.failures += 1
+      }
       guard !found.isEmpty else {
         if hasMoved { try await restart(machine) {} }
         throw CommandFailure(
@@ -150,7 +143,7 @@ package struct MachineMove: Sendable {
   // MARK: - A master
 
   private func moveMaster(_ machine: Machine, hasMoved: Bool, _ report: inout Report) async throws {
-    let (user, own, observer) = (try ServiceUser.find(), machine.asMaster, MoveObserver(machine: machine))
+    let (user, own) = (try ServiceUser.find(), machine.asMaster)
     if hasMoved {
       try await restart(machine) {}
     } else {
@@ -159,10 +152,13 @@ package struct MachineMove: Sendable {
     StandardError.print("Waiting for the store")
     let start = ContinuousClock.now
     var (told, lastMajority) = (Set<ClusterSettings.Master>(), start)
+    var search = MasterSearch(machine: machine, hints: masters)
+    // The reads run beside the search. Without a quorum they hang, and with a slow one they must not be cut short.
+    let latest = Mutex<ClusterSettings?>(nil)
+    async let _: Void = Self.keepReadingSettings(of: machine) { read in latest.withLock { $0 = read } }
     while true {
-      let stored = try? await withTimeout(.seconds(2), throwing: CancellationError()) {
-        try await machine.withStore(on: [own]) { try await SettingsStore($0).read() }
-      }
+      try await Task.sleep(for: .milliseconds(500))
+      let stored = latest.withLock { $0 }
       if let stored, stored.masters.contains(own) {
         report.notes += Self.notes(
           on: try await changeAPIAddress(machine) ?? stored, machine, hasMoved: hasMoved)
@@ -170,9 +166,10 @@ package struct MachineMove: Sendable {
       }
       let copy = try user.accessingFiles { try ClusterSettings.load(layout) }
       let others = copy.masters.filter { $0.name != own.name }
-      let candidates = others.isEmpty ? [] : try await search(near: machine) + others.map(\.address)
-      let found = await observer.masters(at: candidates).filter { others.map(\.name).contains($0.name) }
-      if stored == nil, !Set(found).subtracting(others).isSubset(of: told) {
+      let responding = others.isEmpty ? [] : try await search.masters(known: others.map(\.address))
+      let found = responding.filter { others.map(\.name).contains($0.name) }
+      let isServing = latest.withLock { $0 != nil }
+      if !isServing, !Set(found).subtracting(others).isSubset(of: told) {
         told.formUnion(found)
         for master in found { StandardError.print("  Found \(master.name) at \(master.address.text)") }
         try await restart(machine) {
@@ -182,8 +179,9 @@ package struct MachineMove: Sendable {
           }
         }
       }
-      if stored != nil || Set(found.map(\.name)).count + 1 > copy.masters.count / 2 { lastMajority = .now }
-      guard .now - lastMajority < Self.searchTime else {
+      let hasMajority = isServing || Set(found.map(\.name)).count + 1 > copy.masters.count / 2
+      (lastMajority, search.failures) = hasMajority ? (.now, 0) : (lastMajority, search.failures + 1)
+      guard !search.isExhausted || .now - lastMajority < Self.searchTime else {
         let silent = others.map(\.name).filter { !found.map(\.name).contains($0) }
         report.isComplete = false
         report.notes.append(
@@ -198,8 +196,16 @@ package struct MachineMove: Sendable {
         throw CommandFailure(
           "this master's member does not serve. See `journalctl -u tern` and `tern doctor`.")
       }
-      try await Task.sleep(for: .milliseconds(500))
     }
+  }
+
+  /// Reports the result of each read from the machine's own member, until the task is cancelled.
+  private static func keepReadingSettings(of machine: Machine, report: @Sendable (ClusterSettings?) -> Void)
+    async
+  {
+    repeat {
+      report(try? await machine.withStore(on: [machine.asMaster]) { try await SettingsStore($0).read() })
+    } while (try? await Task.sleep(for: .milliseconds(500))) != nil
   }
 
   private func changeAPIAddress(_ machine: Machine) async throws -> ClusterSettings? {
@@ -210,7 +216,7 @@ package struct MachineMove: Sendable {
   }
 
   private static func notes(on settings: ClusterSettings, _ machine: Machine, hasMoved: Bool) -> [String] {
-    if let floating = settings.floatingAddress, let link = machine.link, !link.contains(floating) {
+    if let floating = settings.floatingAddress, let link = machine.network, !link.contains(floating) {
       return [
         "The API's address \(floating.text) is not in \(link.text). Choose another with `tern settings --address`."
       ]
@@ -241,14 +247,5 @@ package struct MachineMove: Sendable {
       let ready = node.status.conditions.first { $0.type == "Ready" }
       guard ready?.status == .true else { throw CommandFailure(ready?.message ?? "it has no status yet") }
     }
-  }
-}
-
-extension Machine {
-  /// The network of its address. Nil if no link has that.
-  var link: CIDR? {
-    let address = configuration.address
-    return (try? InterfaceAddresses().list())?.first { $0.bytes == address.bytes }
-      .flatMap { CIDR(address: address, prefix: $0.prefix) }
   }
 }

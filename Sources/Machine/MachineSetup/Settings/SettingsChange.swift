@@ -59,7 +59,7 @@ package struct SettingsChange: Sendable {
   /// Checks all of the request, and makes the changes that take one step.
   private func begin(_ store: EtcdClient) async throws -> ClusterSettings {
     let settings = try await update(store) { settings in
-      settings = try request.begun(on: settings, link: machine.link)
+      settings = try request.begun(on: settings, link: machine.network)
       let flags = try request.flags(after: settings.flags)
       for role in flags.roles(differingFrom: settings.flags) {
         let generated = GeneratedConfiguration.flags(
@@ -79,7 +79,7 @@ package struct SettingsChange: Sendable {
   private func changeEndpoint(from before: ClusterSettings, _ store: EtcdClient) async throws
     -> ClusterSettings
   {
-    let prepared = try await update(store) { $0 = request.prepared($0, link: machine.link) }
+    let prepared = try await update(store) { $0 = request.prepared($0, link: machine.network) }
     if let endpoint = request.switched(prepared).endpoint {
       do {
         try await awaitCertificates(with: [endpoint.host], prepared)

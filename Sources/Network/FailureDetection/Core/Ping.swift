@@ -3,7 +3,7 @@ import NIOCore
 /// A datagram of the ping protocol: "tern", the version, the kind, the pace in milliseconds, and the token.
 ///
 /// A response is no longer than its request and is never responded to, so forged senders gain nothing.
-struct Ping: Hashable {
+package struct Ping: Hashable {
   struct Response: Hashable {
     var condition = ServerCondition.fit
     /// The time that the server asks its clients to leave between pings.
@@ -19,7 +19,10 @@ struct Ping: Hashable {
   /// Nil in a request.
   var response: Response?
 
-  init(token: UInt64, response: Response? = nil) {
+  /// A request.
+  package init(token: UInt64) { self.token = token }
+
+  init(token: UInt64, response: Response?) {
     self.token = token
     self.response = response
   }
@@ -35,6 +38,13 @@ struct Ping: Hashable {
     let kind = response?.condition.rawValue ?? 0
     let pace = UInt16(clamping: Int((response?.pace ?? .zero) / .milliseconds(1)))
     return Self.encode(kind: kind, pace: pace, token: token)
+  }
+
+  package var bytes: [UInt8] { Array(encoded.readableBytesView) }
+
+  /// Whether the datagram is a response to this request.
+  package func matches(response bytes: [UInt8]) -> Bool {
+    Ping(decoding: ByteBuffer(bytes: bytes)).map { $0.token == token && $0.response != nil } ?? false
   }
 
   static func decode(_ datagram: ByteBuffer) -> (kind: UInt8, pace: UInt16, token: UInt64)? {

@@ -1,0 +1,57 @@
+internal import Host
+internal import KubeClient
+internal import KubeObject
+internal import MachineMembership
+internal import MachineState
+
+/// Looks for masters on the machine's link and at given addresses, in rounds.
+///
+/// A round that finds too few doubles the timeout of the next, so a slow master is found as surely as a quick one.
+struct MasterSearch: Sendable {
+  private static let timeouts: [Duration] = [.seconds(3), .seconds(6), .seconds(12)]
+
+  let machine: Machine
+  /// Where masters may be, apart from this machine's link.
+  let hints: [IPAddress]
+  /// Rounds in a row that have found too few.
+  var failures = 0
+
+  var isExhausted: Bool { failures >= Self.timeouts.count }
+  private var timeout: Duration { Self.timeouts[min(failures, Self.timeouts.count - 1)] }
+
+  /// The members that respond, also at the `known` addresses.
+  func masters(known: [IPAddress]) async throws -> [ClusterSettings.Master] {
+    let addresses = try await candidates().union(known)
+    return await withTaskGroup(of: ClusterSettings.Master?.self) { group in
+      for address in addresses {
+        group.addTask {
+          await machine.nameOfMember(at: address, timeout: timeout).map { .init(name: $0, address: address) }
+        }
+      }
+      return await group.reduce(into: []) { if let master = $1 { $0.append(master) } }
+        .sorted { $0.name < $1.name }
+    }
+  }
+
+  func apiServers() async throws -> [ServerAddress] {
+    await responding(
+      try await candidates().sorted().map { ServerAddress(host: $0.text, port: MachineLayout.apiServerPort) })
+  }
+
+  /// Those that are API servers of this cluster, in their order.
+  func responding(_ servers: [ServerAddress]) async -> [ServerAddress] {
+    await withTaskGroup(of: ServerAddress?.self) { group in
+      for server in servers {
+        group.addTask {
+          await machine.hasClusterCertificate(server, path: "/version", timeout: timeout) ? server : nil
+        }
+      }
+      let found = await group.reduce(into: Set<ServerAddress?>()) { $0.insert($1) }
+      return servers.filter { found.contains($0) }
+    }
+  }
+
+  private func candidates() async throws -> Set<IPAddress> {
+    Set(try await hints + BlockingThread.run { LinkSearch.apiServers(near: machine, for: timeout / 4) })
+  }
+}
