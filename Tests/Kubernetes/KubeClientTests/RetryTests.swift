@@ -128,6 +128,24 @@ private let start = ContinuousClock.now
     #expect(choice.pickPinged([], start, except: []) == nil)
   }
 
+  @Test(
+    "given one master that responds to pings, then the balancer stays, since no witness could fail the master"
+  )
+  func loneMaster() {
+    #expect(ServerChoice(count: 2, start: 0, stays: false).pickPinged([1], start, except: []) == nil)
+  }
+
+  @Test("given a master that responds to pings and drops TCP, then it is not tried again for ten minutes")
+  func droppedConnections() {
+    var choice = ServerChoice(count: 3, start: 0, stays: false)
+
+    choice.handshakeTimedOut(1, despite: .zero)
+    choice.failed(1, start)
+
+    #expect(choice.pickPinged([1, 2], start + .seconds(600), except: []) == 2)
+    #expect(choice.pickPinged([1, 2], start + .seconds(601), except: []) == 1)
+  }
+
   @Test("given masters that fail one by one, then the next is taken, and the balancer after the last")
   func balancerComesLast() {
     var choice = ServerChoice(count: 3, start: 0, stays: false)

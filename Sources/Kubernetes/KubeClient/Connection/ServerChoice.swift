@@ -45,12 +45,16 @@ struct ServerChoice: Sendable {
     return best?.index ?? first
   }
 
-  /// Returns a server that responds to pings, if the preferred one has never done so. That is a balancer: behind it, a
-  /// client would wait for the cut when a master is lost, whereas its own pings let it leave after 200 ms.
+  /// Returns a server that responds to pings, if the preferred one does not. That is a balancer: behind it, a client
+  /// would wait for the cut when a master is lost, whereas its own pings let it leave after 200 ms. It takes two such
+  /// servers, because pings fail one only while another responds.
   func pickPinged(_ pinged: [Int], _ now: ContinuousClock.Instant, except: Set<Int>) -> Int? {
-    guard !pinged.contains(first) else { return nil }
-    return pinged.indices.lazy.map { pinged[($0 + offset) % pinged.count] }
-      .first { !except.contains($0) && health[$0].avoidedUntil.map { $0 <= now } ?? true }
+    guard pinged.count >= 2, !pinged.contains(first) else { return nil }
+    return pinged.indices.lazy.map { pinged[($0 + offset) % pinged.count] }.first { index in
+      // A firewall may pass the pings and drop TCP, and each new try would then cost a request its connect timeout.
+      let rest: Duration = health[index].extraHandshakeTime > .zero ? .seconds(600) : .zero
+      return !except.contains(index) && health[index].avoidedUntil.map { $0 + rest <= now } ?? true
+    }
   }
 
   /// It grows until the server responds, so that a slow path connects after all. There is none while another

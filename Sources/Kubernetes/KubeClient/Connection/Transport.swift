@@ -143,8 +143,10 @@ final class Transport: Sendable {
         if state.material.awaitedFile != nil || now - state.materialCheckedAt >= Self.materialPeriod {
           renewMaterial(&state, now)
         }
+        // After a failure that the pings do not explain, the path through a balancer is the better bet.
+        let direct = attempts.tried.isSubset(of: state.failed) ? pinged : []
         let index =
-          state.choice.pickPinged(pinged, now, except: attempts.tried.union(state.failed))
+          state.choice.pickPinged(direct, now, except: state.failed)
           ?? state.choice.pick(now, except: attempts.tried, lastResorts: state.failed)
         return (index, state.web, state.material.awaitedFile)
       }
@@ -191,13 +193,13 @@ final class Transport: Sendable {
     }
   }
 
-  /// Returns the servers that have ever responded to a ping.
+  /// Returns the servers that respond to pings.
   private func pingedServers() async -> [Int] {
     guard let monitor else { return [] }
     while monitor.timeout(of: 0) == nil, .now < createdAt + Self.discoveryTime, !Task.isCancelled {
       try? await Task.sleep(for: Self.discoveryTime / 10)
     }
-    return config.servers.indices.filter { monitor.timeout(of: $0) != nil }
+    return config.servers.indices.filter(monitor.responds)
   }
 
   private func attempt(

@@ -121,7 +121,7 @@ package struct MachineMove: Sendable {
       StandardError.print("Looking for the masters")
       let deadline = ContinuousClock.now + Self.searchTime
       while found.isEmpty, !search.isExhausted || .now < deadline {
-        found = try await search.apiServers()
+        found = try await search.apiServers(known: config.servers)
         search.failures += 1
       }
       guard !found.isEmpty else {

@@ -33,9 +33,12 @@ struct MasterSearch: Sendable {
     }
   }
 
-  func apiServers() async throws -> [ServerAddress] {
-    await responding(
-      try await candidates().sorted().map { ServerAddress(host: $0.text, port: MachineLayout.apiServerPort) })
+  /// The API servers that respond, also among the `known` ones.
+  func apiServers(known: [ServerAddress]) async throws -> [ServerAddress] {
+    let found = try await candidates().sorted().map {
+      ServerAddress(host: $0.text, port: MachineLayout.apiServerPort)
+    }
+    return await responding(known + found.filter { !known.contains($0) })
   }
 
   /// Those that are API servers of this cluster, in their order.

@@ -248,6 +248,8 @@ struct SetupRunner {
       let cause = await MasterAdmission.explainNodeToken(token, servers: servers, pins: pins)
       throw CommandFailure(cause ?? error.description.replacing("--hostname-override", with: "--name"))
     }
+    // If this fails, the service does it later.
+    if !machine.isMaster { try? await machine.learnServers() }
   }
 
   private mutating func confirmMembership() async throws {
