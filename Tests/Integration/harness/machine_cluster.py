@@ -91,6 +91,12 @@ class MachineCluster:
             if name in group:
                 group.remove(name)
 
+    def renumber(self, host: str, address: str) -> None:
+        """As a new lease of DHCP does, under the running service."""
+        script = f"ip address flush dev eth0; ip address add {address}/24 dev eth0"
+        self.hosts.run([host], f"{script}; ip route add default via 10.0.0.1")
+        self.hosts.addresses[host] = address
+
     def kubectl(self, arguments: str, stdin: str | None = None, on: str | None = None) -> str:
         """Runs on the first master. A shell reads `arguments`. It has to succeed."""
         document = "" if stdin is None else f" <<'END_OF_INPUT'\n{stdin}\nEND_OF_INPUT"

@@ -19,15 +19,6 @@ def until(condition, what=""):
     return eventually(condition, 90, what, interval=0.5, ignoring=(AssertionError, OSError))
 
 
-def renumber(cluster, host, address):
-    """As a new lease of DHCP does, under the running service."""
-    script = (
-        f"ip address flush dev eth0; ip address add {address}/24 dev eth0; ip route add default via 10.0.0.1"
-    )
-    cluster.hosts.run([host], script)
-    cluster.hosts.addresses[host] = address
-
-
 def errors(cluster, host):
     report = json.loads(cluster.hosts.run([host], "tern doctor --output json 2>/dev/null || true"))
     return [finding for finding in report["findings"] if finding["severity"] == "error"]
@@ -95,7 +86,7 @@ def three():
 
 class TestMasterAndNode:
     def test_a_node_with_another_address_is_not_ready_until_it_has_moved(self, pair):
-        renumber(pair, "node-1", "10.0.0.51")
+        pair.renumber("node-1", "10.0.0.51")
         pair.hosts.run(["node-1"], "systemctl restart tern")
 
         until(lambda: "no link has the node's address 10.0.0.21" in pair.kubectl("describe node node-1"))
@@ -106,7 +97,7 @@ class TestMasterAndNode:
         wait_until_the_pod_serves(pair)
 
     def test_the_only_master_moves_and_its_node_finds_it(self, pair):
-        renumber(pair, FIRST, "10.0.0.41")
+        pair.renumber(FIRST, "10.0.0.41")
 
         for host in (FIRST, "node-1"):
             pair.hosts.run([host], cure(pair, host))
@@ -174,11 +165,22 @@ class TestLoneMaster:
 
 class TestThreeMasters:
     def test_one_master_moves(self, three):
-        renumber(three, "master-2", "10.0.0.42")
+        three.renumber("master-2", "10.0.0.42")
 
         three.hosts.run(["master-2"], cure(three, "master-2"))
 
         wait_until_whole(three)
+
+    def test_all_masters_move_and_one_gets_the_address_of_another(self, three):
+        addresses = {FIRST: "10.0.0.61", "master-2": "10.0.0.11", "master-3": "10.0.0.63"}
+        for host, address in addresses.items():
+            three.renumber(host, address)
+
+        outputs = [three.hosts.run([host], cure(three, host)) for host in three.masters]
+
+        assert ["no quorum yet" in output for output in outputs] == [True, False, False], outputs
+        wait_until_whole(three)
+        assert {each["name"]: each["address"] for each in settings(three)["masters"]} == addresses
 
     def test_flags_reach_all_masters_or_none(self, three):
         flags = "--set-flag apiserver:--audit-policy-file=/etc/tern/audit.yaml"

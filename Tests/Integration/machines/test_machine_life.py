@@ -1,4 +1,4 @@
-"""A join, an upgrade, a backup, a reset and a restore on two machines. The slow tests have each in depth."""
+"""A join, an upgrade, a backup, a restore, a move and a recovery. The slow tests have each in depth."""
 
 import json
 from pathlib import Path
@@ -51,3 +51,17 @@ def test_a_node_joins_both_are_upgraded_and_the_master_is_reset_and_restored(tmp
         assert cluster.kubectl("get secret kept --template '{{.data.word | base64decode}}'") == "swordfish"
         assert "after-the-backup" not in cluster.kubectl("get configmaps")
     newer.unlink()
+
+
+def test_a_lone_master_gains_a_name_moves_and_is_recovered():
+    with MachineCluster(masters=1, floating=False) as cluster:
+        hosts = cluster.hosts
+        cluster.kubectl("create configmap kept")
+
+        hosts.run(["master-1"], "tern settings --api-names api.example.com")
+        cluster.renumber("master-1", "10.0.0.41")
+        hosts.run(["master-1"], "tern move", timeout=600)
+        hosts.run(["master-1"], "systemctl stop tern; tern recover --yes --force", timeout=600)
+
+        assert "kept" in cluster.kubectl("--tls-server-name api.example.com get configmaps")
+        assert "10.0.0.41" in cluster.kubectl("get nodes --output wide")
