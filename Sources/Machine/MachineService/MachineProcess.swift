@@ -32,7 +32,9 @@ package enum MachineProcess {
         plan, user: user, signals: signals, inbox: inbox, logger: machine.logger)
       return supervisor.run()
     }
-    if ending == .replace { try executeInstalledProgram() }
+    guard ending == .replace else { return }
+    await Exclusion.deleteOwnNode(of: machine)
+    try executeInstalledProgram()
   }
 
   private static func keepCurrent(

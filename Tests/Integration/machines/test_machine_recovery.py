@@ -38,71 +38,72 @@ def revision(cluster):
     return int(listing["metadata"]["resourceVersion"])
 
 
-@pytest.fixture(scope="module")
+@pytest.fixture(scope="class")
 def cluster():
     with MachineCluster(masters=2, floating=False) as cluster:
         yield cluster
 
 
-def test_a_survivor_goes_on_and_the_old_master_takes_itself_out_of_service(cluster):
-    hosts = cluster.hosts
-    assert "has a quorum" in cluster.refusal("master-1", "tern recover --yes --force")
-    cluster.kubectl("create secret generic kept --from-literal word=swordfish")
-    last_revision = revision(cluster)
+class TestTwoMasters:
+    def test_a_survivor_goes_on_and_the_old_master_takes_itself_out_of_service(self, cluster):
+        hosts = cluster.hosts
+        assert "has a quorum" in cluster.refusal("master-1", "tern recover --yes --force")
+        cluster.kubectl("create secret generic kept --from-literal word=swordfish")
+        last_revision = revision(cluster)
 
-    with separated(cluster, "master-1"):
-        report = hosts.run(["master-1"], "tern backup saved --output json 2>progress || cat progress")
-        assert '"disk"' in report
-        finding = errors(cluster, "master-1")["quorum"]
-        assert "command" not in finding
-        assert finding["ifLost"] == {"masters": ["master-2"], "command": "tern recover --yes"}
+        with separated(cluster, "master-1"):
+            report = hosts.run(["master-1"], "tern backup saved --output json 2>progress || cat progress")
+            assert '"disk"' in report
+            finding = errors(cluster, "master-1")["quorum"]
+            assert "command" not in finding
+            assert finding["ifLost"] == {"masters": ["master-2"], "command": "tern recover --yes"}
 
-        interrupted = hosts.start("master-1", "echo $$ >recover.pid; exec tern recover --yes")
-        record = hosts.path("master-1", "/var/lib/tern-node/recovery.json")
-        eventually(lambda: record.exists() or interrupted.poll() is not None, 240)
-        assert interrupted.poll() is None, interrupted.communicate()[0]
-        hosts.run(["master-1"], "kill -KILL $(cat recover.pid)")
-        interrupted.communicate()
-        hosts.run(["master-1"], errors(cluster, "master-1")["membership"]["command"])
+            interrupted = hosts.start("master-1", "echo $$ >recover.pid; exec tern recover --yes")
+            record = hosts.path("master-1", "/var/lib/tern-node/recovery.json")
+            eventually(lambda: record.exists() or interrupted.poll() is not None, 240)
+            assert interrupted.poll() is None, interrupted.communicate()[0]
+            hosts.run(["master-1"], "kill -KILL $(cat recover.pid)")
+            interrupted.communicate()
+            hosts.run(["master-1"], errors(cluster, "master-1")["membership"]["command"])
 
-    assert cluster.kubectl("get secret kept --template '{{.data.word | base64decode}}'") == "swordfish"
-    assert revision(cluster) > last_revision
-    wait_until_stopped(cluster, "master-2")
-    assert "already been recovered" in cluster.refusal("master-2", "tern recover --yes --force")
-    with separated(cluster, "master-1"):
-        assert "recovered without this master" in cluster.refusal("master-2", "timeout 60 tern machine")
-    assert cluster.kubectl("get nodes --output name") == "node/master-1\n"
+        assert cluster.kubectl("get secret kept --template '{{.data.word | base64decode}}'") == "swordfish"
+        assert revision(cluster) > last_revision
+        wait_until_stopped(cluster, "master-2")
+        assert "already been recovered" in cluster.refusal("master-2", "tern recover --yes --force")
+        with separated(cluster, "master-1"):
+            assert "recovered without this master" in cluster.refusal("master-2", "timeout 60 tern machine")
+        assert cluster.kubectl("get nodes --output name") == "node/master-1\n"
 
-    hosts.run(["master-2"], errors(cluster, "master-2")["membership"]["command"])
-    hosts.run(["master-2"], "grep -q secrets/default/kept /var/lib/tern/before-reset-*.backup")
-    cluster.add_master("master-2")
-    assert "kept" in cluster.kubectl("get secrets", on="master-2")
+        hosts.run(["master-2"], errors(cluster, "master-2")["membership"]["command"])
+        hosts.run(["master-2"], "grep -q secrets/default/kept /var/lib/tern/before-reset-*.backup")
+        cluster.add_master("master-2")
+        assert "kept" in cluster.kubectl("get secrets", on="master-2")
 
+    def test_a_clone_does_not_start_and_its_reset_leaves_the_original_alone(self, cluster):
+        hosts = cluster.hosts
+        cluster.add_host("node-9")
+        files = "--exclude=var/lib/tern/master-2 --exclude=var/lib/tern/snapshots etc/tern var/lib/tern*"
+        hosts.run(["node-9"], f"ssh master-2 'cd /; tar -c {files}' | tar -C / -x")
 
-def test_a_clone_does_not_start_and_its_reset_leaves_the_original_alone(cluster):
-    hosts = cluster.hosts
-    cluster.add_host("node-9")
-    files = "--exclude=var/lib/tern/master-2 --exclude=var/lib/tern/snapshots etc/tern var/lib/tern*"
-    hosts.run(["node-9"], f"ssh master-2 'cd /; tar -c {files}' | tar -C / -x")
+        assert "is a clone" in cluster.refusal("node-9", "timeout 60 tern machine")
+        hosts.run(["node-9"], errors(cluster, "node-9")["membership"]["command"])
 
-    assert "is a clone" in cluster.refusal("node-9", "timeout 60 tern machine")
-    hosts.run(["node-9"], errors(cluster, "node-9")["membership"]["command"])
+        assert "master-2" in hosts.run(["master-1"], "tern member list")
+        assert "node/master-2" in cluster.kubectl("get nodes --output name")
 
-    assert "master-2" in hosts.run(["master-1"], "tern member list")
-    assert "node/master-2" in cluster.kubectl("get nodes --output name")
+    def test_a_removed_master_leaves_no_trace(self, cluster):
+        hosts = cluster.hosts
 
+        report = hosts.run(
+            ["master-1"], "tern member remove master-2 --output json 2>progress || cat progress"
+        )
 
-def test_a_removed_master_leaves_no_trace(cluster):
-    hosts = cluster.hosts
-
-    report = hosts.run(["master-1"], "tern member remove master-2 --output json 2>progress || cat progress")
-
-    assert [member["name"] for member in json.loads(report)["members"]] == ["master-1"]
-    assert "master-2" not in hosts.run(["master-1"], "tern settings; kubectl get nodes")
-    wait_until_stopped(cluster, "master-2")
-    assert "has been removed" in errors(cluster, "master-2")["membership"]["problem"]
-    hosts.run(["master-2"], "tern reset --yes")
-    cluster.add_master("master-2")
+        assert [member["name"] for member in json.loads(report)["members"]] == ["master-1"]
+        assert "master-2" not in hosts.run(["master-1"], "tern settings; kubectl get nodes")
+        wait_until_stopped(cluster, "master-2")
+        assert "has been removed" in errors(cluster, "master-2")["membership"]["problem"]
+        hosts.run(["master-2"], "tern reset --yes")
+        cluster.add_master("master-2")
 
 
 def test_an_only_master_that_has_lost_its_data_goes_on_from_its_first_snapshots():
