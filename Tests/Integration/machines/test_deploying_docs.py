@@ -11,7 +11,7 @@ from cluster import ROOT, tern_binary
 from deploying_guide import MASTERS, NODES, deploy
 from namespace_hosts import Hosts
 
-pytestmark = [pytest.mark.slow, pytest.mark.real_nodes]
+pytestmark = [pytest.mark.slow, pytest.mark.real_nodes, pytest.mark.timeout(900)]
 
 
 def repeated(command):
