@@ -60,7 +60,7 @@ struct Mutation: Sendable {
       return try JSONPatch.apply(json, to: object)
     } catch {
       // A `test` is how a patch makes itself conditional.
-      guard error.message.hasSuffix("test failed") else {
+      guard error.fault == .testFailed else {
         throw Failure(message: "JSON Patch: \(error.message)")
       }
       return object

@@ -56,7 +56,7 @@ package enum JSONPatch {
     case "test":
       let expected = operation["value"] ?? .null
       guard (find(path, in: document) ?? .null) == expected else {
-        throw .unfitting("testing value \(path) failed: test failed")
+        throw PatchError(fault: .testFailed, message: "testing value \(path) failed: test failed")
       }
     default: throw .malformed("Unexpected kind: \(kind)")
     }

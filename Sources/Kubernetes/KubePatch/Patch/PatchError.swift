@@ -8,6 +8,8 @@ package struct PatchError: Error, Sendable, CustomStringConvertible {
     case malformed
     /// It doesn't fit the object: 422.
     case unfitting
+    /// A `test` operation of a JSON patch has found another value: 422.
+    case testFailed
     /// It asks for too much: 413.
     case tooLarge
   }
@@ -25,7 +27,7 @@ package struct PatchError: Error, Sendable, CustomStringConvertible {
     switch fault {
     case .malformed: .badRequest(message)
     case .tooLarge: .requestEntityTooLarge(message)
-    case .unfitting:
+    case .unfitting, .testFailed:
       APIStatus(
         code: 422, reason: "Invalid",
         message: "the server rejected our request due to an error in our request",
