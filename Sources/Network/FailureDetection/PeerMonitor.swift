@@ -16,12 +16,17 @@ package final class PeerMonitor: Sendable {
     }
   }
 
+  private struct Observer {
+    let onVerdict: @Sendable (Int, PeerVerdict) -> Void
+    let onFirstResponse: @Sendable (Int) -> Void
+  }
+
   private struct State {
     var liveness: PeerLiveness
     var addresses: [SocketAddress?]
     var sockets: [NIOBSDSocket.ProtocolFamily: EventLoopFuture<DatagramSender>] = [:]
     var timer: Scheduled<Void>?
-    var observers: [Int: @Sendable (Int, PeerVerdict) -> Void] = [:]
+    var observers: [Int: Observer] = [:]
     var lastObserver = 0
   }
 
@@ -70,6 +75,12 @@ package final class PeerMonitor: Sendable {
   /// The servers that have failed and not recovered.
   package var failed: Set<Int> { state.withLock { Set(peers.indices.lazy.filter($0.liveness.hasFailed)) } }
 
+  /// The servers that have ever responded.
+  package var known: Set<Int> {
+    let liveness = state.withLock { $0.liveness }
+    return Set(peers.indices.filter { liveness.detector($0).isKnown })
+  }
+
   /// In the order of `peers`.
   package var verdicts: [PeerVerdict] { state.withLock { peers.indices.map($0.liveness.verdict) } }
 
@@ -100,12 +111,15 @@ package final class PeerMonitor: Sendable {
     return detector.isKnown ? detector.timeout(at: PingSocket.uptime) : nil
   }
 
-  /// `observer` runs on the thread of the pings, so it must not block. The result is for `removeObserver`.
+  /// The closures run on the thread of the pings, so they must not block. The result is for `removeObserver`.
   @discardableResult
-  package func observeVerdicts(_ observer: @escaping @Sendable (_ index: Int, PeerVerdict) -> Void) -> Int {
+  package func observeVerdicts(
+    _ onVerdict: @escaping @Sendable (_ index: Int, PeerVerdict) -> Void,
+    onFirstResponse: @escaping @Sendable (_ index: Int) -> Void = { _ in }
+  ) -> Int {
     state.withLock { state in
       state.lastObserver += 1
-      state.observers[state.lastObserver] = observer
+      state.observers[state.lastObserver] = Observer(onVerdict: onVerdict, onFirstResponse: onFirstResponse)
       return state.lastObserver
     }
   }
@@ -119,7 +133,8 @@ package final class PeerMonitor: Sendable {
     for output in outputs {
       switch output {
       case .ping(let index): ping(index)
-      case .verdict(let index, let verdict): for observer in observers.values { observer(index, verdict) }
+      case .verdict(let index, let verdict):
+        for observer in observers.values { observer.onVerdict(index, verdict) }
       }
     }
     onTick()
@@ -157,11 +172,13 @@ package final class PeerMonitor: Sendable {
       let index = Int(exactly: ping.token &- firstToken),
       index < peers.count
     else { return }
-    let hasMoved = state.withLock { state in
+    let (hasMoved, observers) = state.withLock { state in
+      let observers = state.liveness.detector(index).isKnown ? [:] : state.observers
       let before = state.liveness.deadline
       state.liveness.receive(response, from: index, at: PingSocket.uptime)
-      return state.liveness.deadline != before
+      return (state.liveness.deadline != before, observers)
     }
+    for observer in observers.values { observer.onFirstResponse(index) }
     if hasMoved { scheduleTick() }
   }
 

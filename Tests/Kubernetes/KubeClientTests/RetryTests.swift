@@ -26,14 +26,14 @@ private let start = ContinuousClock.now
   func slowHandshakes() {
     var choice = ServerChoice(count: 2, start: 0, stays: false)
     choice.failed(0, start)
-    choice.handshakeTimedOut(0, despite: .zero)
+    choice.handshakeTimedOut(0, start, despite: .zero)
     #expect(choice.extraHandshakeTime(0) == .zero)
 
     choice.failed(1, start)
 
     for seconds in [5, 10, 20, 25, 25] {
       #expect(choice.extraHandshakeTime(0) == .seconds(seconds))
-      choice.handshakeTimedOut(0, despite: .seconds(seconds))
+      choice.handshakeTimedOut(0, start, despite: .seconds(seconds))
     }
   }
 
@@ -83,9 +83,10 @@ private let start = ContinuousClock.now
   func lastResort() {
     var choice = ServerChoice(count: 3, start: 0, stays: false)
     choice.failed(1, start)
-    #expect(choice.pick(start, lastResorts: [0]) == 2)
-    #expect(choice.pick(start, except: [2], lastResorts: [0]) == 1)
-    #expect(choice.pick(start, except: [1, 2], lastResorts: [0]) == 0)
+    choice.failingPings = [0]
+    #expect(choice.pick(start) == 2)
+    #expect(choice.pick(start, except: [2]) == 1)
+    #expect(choice.pick(start, except: [1, 2]) == 0)
   }
 
   @Test("given servers that are equal, when a client changed over, then it stays")
@@ -107,53 +108,5 @@ private let start = ContinuousClock.now
     #expect(bucket.reserve(start) == .milliseconds(200))
     let taken = [250, 301].map { bucket.take(start + .milliseconds($0)) }
     #expect(taken == [false, true])
-  }
-}
-
-@Suite struct ChoiceOfPingedServers {
-  @Test("given a balancer before three masters that respond to pings, then clients spread over the masters")
-  func mastersComeFirst() {
-    let picks = (0..<3).map {
-      ServerChoice(count: 4, start: 0, stays: false, offset: $0).pickPinged([1, 2, 3], start, except: [])
-    }
-
-    #expect(picks == [1, 2, 3])
-  }
-
-  @Test("given a preferred server that responds to pings, or none that does, then the usual order holds")
-  func usualOrder() {
-    let choice = ServerChoice(count: 3, start: 0, stays: false, offset: 1)
-
-    #expect(choice.pickPinged([0, 1, 2], start, except: []) == nil)
-    #expect(choice.pickPinged([], start, except: []) == nil)
-  }
-
-  @Test(
-    "given one master that responds to pings, then the balancer stays, since no witness could fail the master"
-  )
-  func loneMaster() {
-    #expect(ServerChoice(count: 2, start: 0, stays: false).pickPinged([1], start, except: []) == nil)
-  }
-
-  @Test("given a master that responds to pings and drops TCP, then it is not tried again for ten minutes")
-  func droppedConnections() {
-    var choice = ServerChoice(count: 3, start: 0, stays: false)
-
-    choice.handshakeTimedOut(1, despite: .zero)
-    choice.failed(1, start)
-
-    #expect(choice.pickPinged([1, 2], start + .seconds(600), except: []) == 2)
-    #expect(choice.pickPinged([1, 2], start + .seconds(601), except: []) == 1)
-  }
-
-  @Test("given masters that fail one by one, then the next is taken, and the balancer after the last")
-  func balancerComesLast() {
-    var choice = ServerChoice(count: 3, start: 0, stays: false)
-
-    choice.failed(1, start)
-
-    #expect(choice.pickPinged([1, 2], start, except: []) == 2)
-    #expect(choice.pickPinged([1, 2], start, except: [2]) == nil && choice.pick(start, except: [2]) == 0)
-    #expect(choice.pickPinged([1, 2], start + .seconds(1), except: []) == 1)
   }
 }

@@ -65,6 +65,35 @@ struct SilentServerTests {
     for server in [paused, healthy] { await server.drain(deadline: .now()) }
   }
 
+  @Test(
+    "given a balancer before two masters, when those begin to respond to pings, then requests go to them",
+    .timeLimit(.minutes(1)))
+  func balancer() async throws {
+    var listeners: [WebServer] = []
+    for number: UInt8 in 0..<3 {
+      listeners.append(
+        try await WebServer.start(host: "127.0.0.1", port: 0, group: serverGroup, tls: tls) { _ in
+          .full(status: 200, headers: [:], body: [number])
+        })
+    }
+    let servers = listeners.map { ServerAddress(host: "127.0.0.1", port: $0.port) }
+    var options = KubeClient.Options()
+    options.monitorsServers = true
+    let client = try KubeClient(
+      KubeConfig(
+        server: servers[0], more: [servers[1], servers[2]],
+        trust: .caBundle(.bytes(Array(certificate.pem.utf8)))), group: clientGroup, options: options)
+    #expect(try await client.raw("GET", "/").body == [0])
+
+    let pings = await PingResponder.start(
+      on: [listeners[1].address, listeners[2].address], logger: Logger(label: "test"))
+
+    try await eventually { try await client.raw("GET", "/").body != [0] }
+    client.close()
+    await pings.stop()
+    for server in listeners { await server.drain(deadline: .now()) }
+  }
+
   /// The first server takes requests and responds to none. Its clients wait an hour, unless pings tell them to leave.
   @Test(
     "given requests that wait, when pings fail, then a read moves on, and a write's outcome is unknown",

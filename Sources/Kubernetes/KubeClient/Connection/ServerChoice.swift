@@ -7,12 +7,28 @@ struct ServerChoice: Sendable {
     var failures = 0
     var avoidedUntil: ContinuousClock.Instant?
     var extraHandshakeTime = Duration.zero
+    var handshakeTimedOutAt: ContinuousClock.Instant?
+  }
+
+  /// The best first.
+  private enum Rank: Comparable {
+    case direct(position: Int)
+    case available(position: Int)
+    case avoided(until: ContinuousClock.Instant, position: Int)
+    case failingPings(avoidedUntil: ContinuousClock.Instant, position: Int)
+    case tried
   }
 
   private static let backoff = Backoff(initial: .seconds(1), maximum: .seconds(60))
   /// Together with the connect timeout, client-go's 30 s.
   private static let handshakeBackoff = Backoff(initial: .seconds(5), maximum: .seconds(25))
+  /// A firewall may pass the pings and drop TCP, so each new try of the direct path can cost a connect timeout.
+  private static let directRetryInterval = Duration.seconds(600)
 
+  /// The servers that have ever responded to a ping. A balancer never does.
+  var pinged: Set<Int> = []
+  /// The servers that get no new requests, by the verdict of the pings.
+  var failingPings: Set<Int> = []
   private var health: [Health]
   /// Where the search begins.
   private var first: Int
@@ -29,32 +45,35 @@ struct ServerChoice: Sendable {
     self.stays = stays
   }
 
-  /// The first that isn't avoided, or else the one whose time is up soonest; none of `tried` while there are
-  /// others. One of `lastResorts` is taken only when all others have been tried.
-  func pick(_ now: ContinuousClock.Instant, except tried: Set<Int> = [], lastResorts: Set<Int> = []) -> Int {
-    if !lastResorts.isEmpty, tried.union(lastResorts).count < health.count {
-      return pick(now, except: tried.union(lastResorts))
-    }
-    var best: (index: Int, until: ContinuousClock.Instant)?
-    for step in health.indices {
-      let index = (first + step) % health.count
+  /// Returns the server with the best `Rank`. `tried` are those that have already had this request.
+  func pick(_ now: ContinuousClock.Instant, except tried: Set<Int> = []) -> Int {
+    let direct = directCount(tried: tried)
+    var (best, directPosition) = ((index: first, rank: Rank.tried), offset)
+    for position in health.indices {
+      let index = (first + position) % health.count
       guard !tried.contains(index) else { continue }
-      guard let until = health[index].avoidedUntil, until > now else { return index }
-      if best.map({ until < $0.until }) ?? true { best = (index, until) }
+      let until = max(health[index].avoidedUntil ?? now, now)
+      var rank = until > now ? Rank.avoided(until: until, position: position) : .available(position: position)
+      if failingPings.contains(index) {
+        rank = .failingPings(avoidedUntil: until, position: position)
+      } else if direct > 0, pinged.contains(index) {
+        let retryAt = health[index].handshakeTimedOutAt.map { $0 + Self.directRetryInterval } ?? now
+        if max(until, retryAt) <= now { rank = .direct(position: directPosition % direct) }
+        directPosition += 1
+      }
+      if rank < best.rank { best = (index, rank) }
     }
-    return best?.index ?? first
+    return best.index
   }
 
-  /// Returns a server that responds to pings, if the preferred one does not. That is a balancer: behind it, a client
-  /// would wait for the cut when a master is lost, whereas its own pings let it leave after 200 ms. It takes two such
-  /// servers, because pings fail one only while another responds.
-  func pickPinged(_ pinged: [Int], _ now: ContinuousClock.Instant, except: Set<Int>) -> Int? {
-    guard pinged.count >= 2, !pinged.contains(first) else { return nil }
-    return pinged.indices.lazy.map { pinged[($0 + offset) % pinged.count] }.first { index in
-      // A firewall may pass the pings and drop TCP, and each new try would then cost a request its connect timeout.
-      let rest: Duration = health[index].extraHandshakeTime > .zero ? .seconds(600) : .zero
-      return !except.contains(index) && health[index].avoidedUntil.map { $0 + rest <= now } ?? true
-    }
+  /// How many servers come before the preferred one, because that is a balancer. Behind it, a client would wait for
+  /// the cut when a master is lost, whereas its own pings let it leave after 200 ms.
+  private func directCount(tried: Set<Int>) -> Int {
+    // After a failure that the pings do not explain, the path through the balancer is the better bet.
+    guard !pinged.contains(first), tried.isSubset(of: failingPings) else { return 0 }
+    let count = pinged.count { !failingPings.contains($0) }
+    // Pings fail a server only while another responds.
+    return count >= 2 ? count : 0
   }
 
   /// It grows until the server responds, so that a slow path connects after all. There is none while another
@@ -64,7 +83,8 @@ struct ServerChoice: Sendable {
   }
 
   /// `extraTime` is what the handshake had, so all the requests that have waited for it count as one.
-  mutating func handshakeTimedOut(_ index: Int, despite extraTime: Duration) {
+  mutating func handshakeTimedOut(_ index: Int, _ now: ContinuousClock.Instant, despite extraTime: Duration) {
+    health[index].handshakeTimedOutAt = now
     health[index].extraHandshakeTime = Self.handshakeBackoff.delay(after: extraTime)
   }
 

@@ -26,8 +26,6 @@ final class Transport: Sendable {
     var web: WebClient
     /// The client from before the last renewal of the certificate. It may still have watches.
     var retired: WebClient?
-    /// The servers that get no new requests, by the verdict of the pings.
-    var failed: Set<Int> = []
     var material: TLSMaterial
     var materialCheckedAt: ContinuousClock.Instant
     var bucket: TokenBucket?
@@ -65,8 +63,13 @@ final class Transport: Sendable {
         materialCheckedAt: .now, bucket: bucket))
     monitor = monitorsServers ? Self.monitor(of: config) : nil
     state.withLock { state in
-      state.observer = monitor?.observeVerdicts { [weak self] in self?.follow($1, on: $0) }
-      state.failed = monitor?.failed ?? []
+      state.observer = monitor?.observeVerdicts { [weak self] in
+        self?.follow($1, on: $0)
+      } onFirstResponse: { [weak self] index in
+        _ = self?.state.withLock { $0.choice.pinged.insert(index) }
+      }
+      state.choice.failingPings = monitor?.failed ?? []
+      state.choice.pinged = monitor?.known ?? []
     }
   }
 
@@ -89,7 +92,13 @@ final class Transport: Sendable {
   }
 
   func follow(_ verdict: PeerVerdict, on index: Int) {
-    state.withLock { $0.failed = verdict == .use ? $0.failed.subtracting([index]) : $0.failed.union([index]) }
+    state.withLock {
+      if verdict == .use {
+        _ = $0.choice.failingPings.remove(index)
+      } else {
+        _ = $0.choice.failingPings.insert(index)
+      }
+    }
     let server = config.servers[index]
     for web in clients {
       switch verdict {
@@ -135,20 +144,15 @@ final class Transport: Sendable {
       servers: config.servers.count, changesNothing: call.method == "GET" || call.method == "HEAD")
     var usedToken = call.headers["authorization"] == nil ? token?.current() : nil
     var hasRenewed = false
+    if monitor != nil { await awaitFirstPings() }
     while true {
       if call.traffic == .requests { try await throttle() }
-      let pinged = await pingedServers()
       let now = ContinuousClock.now
       let (index, web, awaitedFile) = state.withLock { state in
         if state.material.awaitedFile != nil || now - state.materialCheckedAt >= Self.materialPeriod {
           renewMaterial(&state, now)
         }
-        // After a failure that the pings do not explain, the path through a balancer is the better bet.
-        let direct = attempts.tried.isSubset(of: state.failed) ? pinged : []
-        let index =
-          state.choice.pickPinged(direct, now, except: state.failed)
-          ?? state.choice.pick(now, except: attempts.tried, lastResorts: state.failed)
-        return (index, state.web, state.material.awaitedFile)
+        return (state.choice.pick(now, except: attempts.tried), state.web, state.material.awaitedFile)
       }
       if let awaitedFile { throw .notSent("waiting for the client certificate \(awaitedFile) to be issued") }
       let (result, outcome) = await attempt(call, index, web, usedToken)
@@ -193,13 +197,10 @@ final class Transport: Sendable {
     }
   }
 
-  /// Returns the servers that respond to pings.
-  private func pingedServers() async -> [Int] {
-    guard let monitor else { return [] }
-    while monitor.timeout(of: 0) == nil, .now < createdAt + Self.discoveryTime, !Task.isCancelled {
-      try? await Task.sleep(for: Self.discoveryTime / 10)
+  private func awaitFirstPings() async {
+    while .now < createdAt + Self.discoveryTime, !state.withLock({ $0.choice.pinged.contains(0) }) {
+      do { try await Task.sleep(for: Self.discoveryTime / 10) } catch { return }
     }
-    return config.servers.indices.filter(monitor.responds)
   }
 
   private func attempt(
@@ -236,7 +237,7 @@ final class Transport: Sendable {
       case .connect, .tls: return (.failure(error), .unsent)
       case .timeout where wasSent: return (.failure(error), .timedOut)
       case .timeout:
-        state.withLock { $0.choice.handshakeTimedOut(index, despite: extraTime) }
+        state.withLock { $0.choice.handshakeTimedOut(index, .now, despite: extraTime) }
         return (.failure(error), .unsent)
       default: return (.failure(error), wasSent ? .brokenOff : .refused)
       }
