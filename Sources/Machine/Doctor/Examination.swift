@@ -8,7 +8,12 @@ package import MachineState
 /// All checks of a machine that has joined. They change nothing, and end within seconds even if the cluster is down.
 package enum Examination {
   package static func run(_ machine: Machine) async -> [Finding] {
-    let settings = machine.isMaster ? try? ClusterSettings.load(machine.layout) : nil
+    var findings: [Finding] = []
+    var settings: ClusterSettings?
+    do { settings = machine.isMaster ? try ClusterSettings.load(machine.layout) : nil } catch {
+      let remedy = "If `tern init` or `tern join` was interrupted, run it again."
+      findings.append(Finding(.error, "service", "\(error)", remedy: remedy))
+    }
     do {
       guard try RecoveryRecord.unfinished(machine.layout, settings: settings) == nil else {
         return [RecoveryFacts.interruption]
@@ -17,24 +22,23 @@ package enum Examination {
       return [Finding(.error, "membership", "the record of a recovery cannot be read", remedy: "\(error)")]
     }
     var survey: MasterSurvey?
-    if let settings { survey = try? await MasterSurvey.take(machine, settings: settings) }
+    // A master that is excluded or has moved gets one finding, for which the quorum does not matter.
+    if let settings, machine.hasAddress, Exclusion.read(machine.layout) == nil {
+      survey = try? await MasterSurvey.take(machine, settings: settings)
+    }
     let membership = if let survey { survey.membership } else { await Exclusion.state(of: machine) }
     if let finding = RecoveryFacts.finding(on: membership) { return [finding] }
-    return await examineMember(machine, masters: survey)
+    return await findings + examineMember(machine, settings: settings, masters: survey)
   }
 
-  private static func examineMember(_ machine: Machine, masters: MasterSurvey?) async -> [Finding] {
+  private static func examineMember(
+    _ machine: Machine, settings: ClusterSettings?, masters: MasterSurvey?
+  ) async -> [Finding] {
     let configuration = machine.configuration
-    var findings: [Finding] = []
-    var copy: ClusterSettings?
-    do { copy = machine.isMaster ? try ClusterSettings.load(machine.layout) : nil } catch {
-      let remedy = "If `tern init` or `tern join` was interrupted, run it again."
-      findings.append(Finding(.error, "service", "\(error)", remedy: remedy))
-    }
-    let (settings, observer) = (copy, ClusterObserver(machine: machine, settings: copy))
+    let observer = ClusterObserver(machine: machine, settings: settings)
     var addresses = AddressFacts(configuration: configuration, local: OwnerFiles.localAddresses())
     // Nothing else can work then, and the other cures would lead astray.
-    guard addresses.findings.isEmpty else { return findings + addresses.findings }
+    guard addresses.findings.isEmpty else { return addresses.findings }
     async let service = observer.service()
     async let store = examineStore(observer, masters: masters)
     async let system = SystemObserver.observe(configuration, layout: machine.layout)
@@ -54,7 +58,7 @@ package enum Examination {
     addresses.hasLostMasters =
       !machine.isMaster && nodes.failure != nil && !servers.isEmpty
       && !paths.peers.contains { $0.ports.contains { $0.connection == .accepted } }
-    findings += addresses.findings
+    var findings = addresses.findings
     findings += await system.findings + network + paths.findings
     findings += await overlay.findings
     findings += await service.findings + store

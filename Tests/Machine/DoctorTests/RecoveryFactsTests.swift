@@ -43,6 +43,13 @@ import Testing
         == .init(masters: ["c"], command: "tern member remove c"))
   }
 
+  @Test(arguments: [MemberProbe.State.empty, .silent, .refusing("expired")])
+  func `a master that refuses this one is never given up`(third: MemberProbe.State) {
+    let cure = facts(serving, .refusing("expired"), third).cureWithoutQuorum
+
+    #expect(cure.command == nil && cure.ifLost == nil && cure.remedy.contains("refuse this one: b"))
+  }
+
   @Test func `a snapshot is the last resort`() {
     #expect(
       facts(.empty, .empty, .empty).cureWithoutQuorum.command

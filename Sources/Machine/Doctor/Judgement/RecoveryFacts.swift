@@ -36,6 +36,12 @@ struct RecoveryFacts: Sendable {
       return Cure(
         remedy: "Enough masters have the data. Check the paths between them, with `tern doctor` on each.")
     }
+    let refusing = survey.probes.filter(\.isRefusing).map(\.master.name)
+    guard refusing.isEmpty else {
+      return Cure(
+        remedy: "These masters run, and may have the data and a quorum, but refuse this one: "
+          + "\(refusing.joined(separator: ", ")). Run `tern doctor` there, and compare the clocks.")
+    }
     guard let best = holders.first else {
       guard survey.probes.allSatisfy(\.isEmpty) else {
         return Cure(
