@@ -34,8 +34,7 @@ package struct MachineMove: Sendable {
     }
   }
 
-  /// Other masters may be running the command at the same moment, and are then down for a few seconds.
-  private static let searchTime = Duration.seconds(15)
+  private static let interval = Duration.milliseconds(500)
   private static let timeout = Duration.seconds(180)
 
   /// Empty to find them.
@@ -119,11 +118,10 @@ package struct MachineMove: Sendable {
     var found: [ServerAddress] = []
     if await search.responding(config.servers).isEmpty {
       StandardError.print("Looking for the masters")
-      let deadline = ContinuousClock.now + Self.searchTime
-      while found.isEmpty, !search.isExhausted || .now < deadline {
+      repeat {
+        try await Task.sleep(for: Self.interval)
         found = try await search.apiServers(known: config.servers)
-        search.failures += 1
-      }
+      } while found.isEmpty && search.continues(hasFoundEnough: false)
       guard !found.isEmpty else {
         if hasMoved { try await restart(machine) {} }
         throw CommandFailure(
@@ -132,9 +130,11 @@ package struct MachineMove: Sendable {
         )
       }
     }
+    // Known masters that were only slow are no reason for a restart.
+    found.removeAll(where: config.servers.contains)
     guard hasMoved || !found.isEmpty else { return try await Retry.systemd { try await MachineUnit.start() } }
     // The service takes the others out once the masters have published their list.
-    config.servers = found + config.servers.filter { !found.contains($0) }
+    config.servers = found + config.servers
     try await restart(machine) {
       try SmallFile.replace(layout.nodeKubeconfig, with: config.fileContents(user: "node"), mode: 0o600)
     }
@@ -151,13 +151,13 @@ package struct MachineMove: Sendable {
     }
     StandardError.print("Waiting for the store")
     let start = ContinuousClock.now
-    var (told, lastMajority) = (Set<ClusterSettings.Master>(), start)
+    var told = Set<ClusterSettings.Master>()
     var search = MasterSearch(machine: machine, hints: masters)
     // The reads run beside the search. Without a quorum they hang, and with a slow one they must not be cut short.
     let latest = Mutex<ClusterSettings?>(nil)
     async let _: Void = Self.keepReadingSettings(of: machine) { read in latest.withLock { $0 = read } }
     while true {
-      try await Task.sleep(for: .milliseconds(500))
+      try await Task.sleep(for: Self.interval)
       let stored = latest.withLock { $0 }
       if let stored, stored.masters.contains(own) {
         report.notes += Self.notes(
@@ -180,8 +180,7 @@ package struct MachineMove: Sendable {
         }
       }
       let hasMajority = isServing || Set(found.map(\.name)).count + 1 > copy.masters.count / 2
-      (lastMajority, search.failures) = hasMajority ? (.now, 0) : (lastMajority, search.failures + 1)
-      guard !search.isExhausted || .now - lastMajority < Self.searchTime else {
+      guard search.continues(hasFoundEnough: hasMajority) else {
         let silent = others.map(\.name).filter { !found.map(\.name).contains($0) }
         report.isComplete = false
         report.notes.append(
@@ -205,7 +204,7 @@ package struct MachineMove: Sendable {
   {
     repeat {
       report(try? await machine.withStore(on: [machine.asMaster]) { try await SettingsStore($0).read() })
-    } while (try? await Task.sleep(for: .milliseconds(500))) != nil
+    } while (try? await Task.sleep(for: Self.interval)) != nil
   }
 
   private func changeAPIAddress(_ machine: Machine) async throws -> ClusterSettings? {

@@ -6,17 +6,30 @@ internal import MachineState
 
 /// Looks for masters on the machine's link and at given addresses, in rounds.
 ///
-/// A round that finds too few doubles the timeout of the next, so a slow master is found as surely as a quick one.
+/// A round that finds too few doubles the timeout of the next, so that a master that needs up to 12 s is found.
 struct MasterSearch: Sendable {
   private static let timeouts: [Duration] = [.seconds(3), .seconds(6), .seconds(12)]
+  /// Other masters may be moving at the same moment, and are then down for a few seconds.
+  private static let minimumTime = Duration.seconds(15)
 
   let machine: Machine
   /// Where masters may be, apart from this machine's link.
   let hints: [IPAddress]
   /// Rounds in a row that have found too few.
-  var failures = 0
+  private var failures = 0
+  private var failingSince = ContinuousClock.now
 
-  var isExhausted: Bool { failures >= Self.timeouts.count }
+  init(machine: Machine, hints: [IPAddress]) {
+    self.machine = machine
+    self.hints = hints
+  }
+
+  /// Records a round's result, and returns whether another round is worth it.
+  mutating func continues(hasFoundEnough: Bool) -> Bool {
+    (failures, failingSince) = hasFoundEnough ? (0, .now) : (failures + 1, failingSince)
+    return failures < Self.timeouts.count || .now - failingSince < Self.minimumTime
+  }
+
   private var timeout: Duration { Self.timeouts[min(failures, Self.timeouts.count - 1)] }
 
   /// The members that respond, also at the `known` addresses.
