@@ -1,0 +1,35 @@
+internal import BootstrapTokens
+internal import Host
+internal import KubeClient
+internal import KubeObject
+internal import KubeSchema
+internal import Logging
+package import MachineState
+
+extension Machine {
+  /// For a node that has just joined: its components should start with all masters, and a join command may be older
+  /// than some of them.
+  package func learnServers() async throws {
+    let path = RequestText.path(.configMaps, namespace: ClusterInfo.namespace, name: ClusterInfo.name)
+    _ = try await followServers(in: withAPI { try await $0.raw("GET", path).json() })
+  }
+
+  /// Writes the published servers to the node's kubeconfig, and returns its list. Nil if none of them responds.
+  func followServers(in info: JSONValue) async throws -> [ServerAddress]? {
+    var config = try kubeconfig()
+    let servers = ServerLists.following(ServerLists.servers(in: info), from: config.servers)
+    if servers != config.servers {
+      config.servers = servers
+      // A restored store lists the lost masters until the new one has published itself.
+      guard (try? await config.withClient { try await $0.raw("GET", "/version") }) != nil else {
+        return nil
+      }
+      let contents = try config.fileContents(user: "node")
+      try SmallFile.replace(layout.nodeKubeconfig, with: contents, mode: 0o600)
+      logger.info(
+        "the API servers have changed",
+        metadata: ["servers": "\(servers.map(\.description).joined(separator: ","))"])
+    }
+    return servers
+  }
+}
