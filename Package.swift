@@ -308,7 +308,7 @@ let moduleTable = """
     EtcdClient Host HostNetworking KubeClient KubeObject KubeSchema Logging MachineState NodeCredentials
     NodeSupervisor PKI Reporting StoreCertificates Timing
   Sources/Machine/MachineMembership: EtcdAPI EtcdClient HTTP2 Host KubeClient KubeObject KubeSchema KubeTypes
-    Logging MachineState MemberTable NIOCore Sockets StoreAdministration SwiftProtobuf Timing
+    MachineState MemberTable NIOCore Sockets StoreAdministration SwiftProtobuf Timing
   Sources/Machine/MachineRecovery: Host KubeClient KubeObject MachineBackup MachineCertificates
     MachineMembership MachineService MachineSetup MachineState Timing
   Sources/Machine/MachineReset: CRI ContainerRuntime HTTP2 Host KubeClient KubeObject KubeProxy Logging

@@ -6,7 +6,8 @@ package import MachineState
 /// The file has that cluster's `ClusterSettings`. It lasts until a reset or a recovery, so the master stays out also
 /// while it cannot reach the others.
 package enum Exclusion {
-  private static let interval = Duration.seconds(5)
+  /// Each is also the timeout of its surveys. The first finds a successor soon, and the second finds a slow one.
+  private static let intervals: [Duration] = [.seconds(5), .seconds(60)]
   /// A master that is down delays the start of the others by this much.
   private static let startTimeout = Duration.seconds(2)
 
@@ -31,12 +32,27 @@ package enum Exclusion {
     throw CommandFailure("\(problem). \(membership.remedy)", status: .configuration)
   }
 
-  /// Returns true as soon as this machine must stop its roles, and false when the task is cancelled.
-  package static func wait(on machine: Machine) async -> Bool {
-    while (try? await Task.sleep(for: interval)) != nil {
-      if await recordState(of: machine, timeout: interval) != .member { return true }
+  /// Calls `stop` when this machine must stop its roles, possibly twice.
+  package static func watch(_ machine: Machine, stop: @escaping @Sendable () -> Void) async {
+    await withDiscardingTaskGroup { group in
+      for interval in intervals {
+        group.addTask {
+          while (try? await Task.sleep(for: interval)) != nil {
+            if await recordState(of: machine, timeout: interval) != .member { return stop() }
+          }
+        }
+      }
     }
-    return false
+  }
+
+  /// Call it when the roles have stopped. Until then the kubelet of an excluded master still has a valid certificate,
+  /// and registers its Node again if the cluster has deleted it.
+  package static func deleteOwnNode(of machine: Machine) async {
+    let (name, address) = (machine.configuration.name, machine.configuration.address)
+    guard let masters = read(machine.layout)?.masters, !masters.contains(where: { $0.name == name }) else {
+      return
+    }
+    await machine.deleteNode(name, ifAt: address, through: masters)
   }
 
   private static func recordState(of machine: Machine, timeout: Duration) async -> MembershipState {

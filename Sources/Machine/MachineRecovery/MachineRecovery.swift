@@ -108,7 +108,7 @@ package struct MachineRecovery: Sendable {
 
   /// Stops the service, so that the backup has every write. If it fails, the service runs as it did before.
   private func save(_ check: RecoveryCheck) async throws -> RecoveryRecord {
-    let time = Timestamp.now().fileNameText
+    let time = CurrentTime.forFileName()
     let path = "\(layout.stateDirectory)/recovery-\(time).backup"
     let wasActive = await MachineUnit.isActive()
     StandardError.print("Stopping \(MachineLayout.unit)")
@@ -189,7 +189,7 @@ package struct MachineRecovery: Sendable {
     }
     var report = report(record.settings, warnings: [])
     for name in report.removedMasters {
-      await MasterMembership.deleteNode(name, through: own, from: machine)
+      await machine.deleteNode(name, through: own)
     }
     if let command = try? await MachineCertificates.unfinishedRotation(machine) {
       report.notes.append("A rotation of the CAs had begun. Complete it with `\(command)`.")

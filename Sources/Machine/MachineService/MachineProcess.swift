@@ -47,7 +47,7 @@ package enum MachineProcess {
       group.addTask { await UpgradeAgent.run(machine, version: version) { inbox.send(.replace) } }
       group.addTask { await DerivedFiles(machine: machine, user: user).keep(inbox) }
       // The new start stops at the check.
-      group.addTask { if await Exclusion.wait(on: machine) { inbox.send(.replace) } }
+      group.addTask { await Exclusion.watch(machine) { inbox.send(.replace) } }
       guard let user else { return }
       group.addTask { await CertificateRenewal.run(machine) }
       await MasterUpkeep(machine: machine, user: user, inbox: inbox).run(from: plan)

@@ -6,7 +6,7 @@ import Testing
   private let retention = SnapshotRetention(member: "a", keep: 2)
 
   private func name(hour: Int, revision: Int64) -> String {
-    retention.name(rfc3339: "2026-01-31T0\(hour):00:00.000Z", revision: revision)
+    retention.name(time: "20260131T0\(hour)0000.000Z", revision: revision)
   }
 
   private func expired(_ names: [String]) throws -> [String] {

@@ -9,6 +9,9 @@ package enum CurrentTime {
       + "\(clock(parts, milliseconds))Z"
   }
 
+  /// The basic format of ISO 8601, such as `20260102T030405.000Z`, which sorts by age.
+  package static func forFileName() -> String { rfc3339().filter { $0 != "-" && $0 != ":" } }
+
   /// The local time of day, as `12:00:00.000`.
   package static func localTimeOfDay() -> String {
     let (parts, milliseconds) = parts(using: localtime_r)

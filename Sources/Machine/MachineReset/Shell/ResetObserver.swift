@@ -63,7 +63,7 @@ struct ResetObserver: Sendable {
     let hasData = machine.map { members.contains($0.configuration.name) } ?? false
     facts.hasStrandedData = hasData && !facts.has(layout.settingsFile)
     if hasData, mayHaveLastCopy(facts.membership) {
-      facts.backupFile = "\(layout.stateDirectory)/before-reset-\(Timestamp.now().fileNameText).backup"
+      facts.backupFile = "\(layout.stateDirectory)/before-reset-\(CurrentTime.forFileName()).backup"
     }
     if facts.hasRunNode { facts.runtime = await runtime() }
     return facts

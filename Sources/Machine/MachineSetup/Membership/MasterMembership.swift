@@ -4,6 +4,7 @@ internal import Host
 internal import KubeClient
 internal import KubeObject
 internal import KubeSchema
+internal import MachineMembership
 internal import MachineService
 package import MachineState
 internal import MachineUpgrade
@@ -75,7 +76,7 @@ package enum MasterMembership {
   static func forget(_ name: String, through masters: [ClusterSettings.Master], from machine: Machine)
     async throws
   {
-    await deleteNode(name, through: masters, from: machine)
+    await machine.deleteNode(name, through: masters)
     try await changeMasters(through: masters, from: machine) { $0.filter { $0.name != name } }
   }
 
@@ -90,24 +91,6 @@ package enum MasterMembership {
         guard !settings.masters.isEmpty else { throw CommandFailure("the cluster would have no master") }
         return settings
       }
-    }
-  }
-
-  /// Only warns of a failure: a webhook that is down must not keep a master from being replaced.
-  package static func deleteNode(
-    _ name: String, through masters: [ClusterSettings.Master], from machine: Machine
-  )
-    async
-  {
-    do {
-      let path = RequestText.path(.nodes, namespace: "", name: name)
-      try await Retry.run("an API server", timeout: .seconds(20)) {
-        do {
-          _ = try await machine.withAPI(on: masters) { try await $0.raw("DELETE", path) }
-        } catch let status as APIStatus where status.isNotFound {}
-      }
-    } catch {
-      StandardError.print("warning: the Node \(name) is left, so run `kubectl delete node \(name)`: \(error)")
     }
   }
 }

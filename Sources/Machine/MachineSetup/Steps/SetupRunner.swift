@@ -11,6 +11,7 @@ internal import KubeTypes
 internal import MachineBackup
 internal import MachineCertificates
 internal import MachineIdentity
+internal import MachineMembership
 internal import MachineService
 internal import MachineState
 internal import NodeSupervisor
@@ -103,7 +104,7 @@ struct SetupRunner {
       // This machine's kubelet has taken over the Node of its name, and new masters may have joined already.
       let present = try knownSettings().masters
       for old in backup?.settings.masters ?? [] where !present.contains(where: { $0.name == old.name }) {
-        await MasterMembership.deleteNode(old.name, through: [machine.asMaster], from: machine)
+        await machine.deleteNode(old.name, through: [machine.asMaster])
       }
       if let command = try? await MachineCertificates.unfinishedRotation(machine) {
         report.notes.append("The backup is from a rotation of the CAs. Complete that with `\(command)`.")

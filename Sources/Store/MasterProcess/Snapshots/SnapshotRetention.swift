@@ -11,8 +11,8 @@ struct SnapshotRetention {
   let member: String
   let keep: Int
 
-  func name(rfc3339 time: String, revision: Int64) -> String {
-    "\(member)-\(time.filter { $0 != "-" && $0 != ":" })-r\(revision).db"
+  func name(time: String, revision: Int64) -> String {
+    "\(member)-\(time)-r\(revision).db"
   }
 
   /// Returns nil for any file that is not a scheduled snapshot of this member.

@@ -121,7 +121,7 @@ final class SnapshotScheduler: Sendable {
     let stream = try member.keyspace.store.snapshotStream(compacting: true)
     defer { stream.cancel() }
     let revision = stream.position.revision
-    let name = retention.name(rfc3339: CurrentTime.rfc3339(), revision: revision)
+    let name = retention.name(time: CurrentTime.forFileName(), revision: revision)
     let file = try PartialFile(path: path(name))
     defer { file.close() }
     let checksum = SnapshotChecksum()
