@@ -18,7 +18,7 @@ package final class PeerMonitor: Sendable {
 
   private struct Observer {
     let onVerdict: @Sendable (Int, PeerVerdict) -> Void
-    let onFirstResponse: @Sendable (Int) -> Void
+    let onResponding: @Sendable (Set<Int>) -> Void
   }
 
   private struct State {
@@ -28,6 +28,7 @@ package final class PeerMonitor: Sendable {
     var timer: Scheduled<Void>?
     var observers: [Int: Observer] = [:]
     var lastObserver = 0
+    var responding: Set<Int> = []
   }
 
   private struct Shared {
@@ -75,12 +76,6 @@ package final class PeerMonitor: Sendable {
   /// The servers that have failed and not recovered.
   package var failed: Set<Int> { state.withLock { Set(peers.indices.lazy.filter($0.liveness.hasFailed)) } }
 
-  /// The servers that have ever responded.
-  package var known: Set<Int> {
-    let liveness = state.withLock { $0.liveness }
-    return Set(peers.indices.filter { liveness.detector($0).isKnown })
-  }
-
   /// In the order of `peers`.
   package var verdicts: [PeerVerdict] { state.withLock { peers.indices.map($0.liveness.verdict) } }
 
@@ -95,11 +90,8 @@ package final class PeerMonitor: Sendable {
   /// Postpones the cut of a server from which data has arrived. It takes a lock.
   package func recordProgress(of index: Int) { state.withLock { $0.liveness.recordProgress(of: index) } }
 
-  /// Whether the server has responded to pings, and is not suspected.
-  package func responds(_ index: Int) -> Bool {
-    let detector = state.withLock { $0.liveness.detector(index) }
-    return detector.isKnown && !detector.isSuspected
-  }
+  /// The servers that have responded to pings, and are not suspected. Unlike a verdict, this needs no witness.
+  package var responding: Set<Int> { state.withLock { $0.responding } }
 
   package var suspectedCount: Int {
     state.withLock { state in peers.indices.count { state.liveness.detector($0).isSuspected } }
@@ -115,11 +107,11 @@ package final class PeerMonitor: Sendable {
   @discardableResult
   package func observeVerdicts(
     _ onVerdict: @escaping @Sendable (_ index: Int, PeerVerdict) -> Void,
-    onFirstResponse: @escaping @Sendable (_ index: Int) -> Void = { _ in }
+    onResponding: @escaping @Sendable (Set<Int>) -> Void = { _ in }
   ) -> Int {
     state.withLock { state in
       state.lastObserver += 1
-      state.observers[state.lastObserver] = Observer(onVerdict: onVerdict, onFirstResponse: onFirstResponse)
+      state.observers[state.lastObserver] = Observer(onVerdict: onVerdict, onResponding: onResponding)
       return state.lastObserver
     }
   }
@@ -130,6 +122,7 @@ package final class PeerMonitor: Sendable {
 
   private func tick() {
     let (outputs, observers) = state.withLock { ($0.liveness.tick(at: PingSocket.uptime), $0.observers) }
+    updateResponding()
     for output in outputs {
       switch output {
       case .ping(let index): ping(index)
@@ -172,14 +165,26 @@ package final class PeerMonitor: Sendable {
       let index = Int(exactly: ping.token &- firstToken),
       index < peers.count
     else { return }
-    let (hasMoved, observers) = state.withLock { state in
-      let observers = state.liveness.detector(index).isKnown ? [:] : state.observers
+    let hasMoved = state.withLock { state in
       let before = state.liveness.deadline
       state.liveness.receive(response, from: index, at: PingSocket.uptime)
-      return (state.liveness.deadline != before, observers)
+      return state.liveness.deadline != before
     }
-    for observer in observers.values { observer.onFirstResponse(index) }
+    updateResponding()
     if hasMoved { scheduleTick() }
+  }
+
+  private func updateResponding() {
+    let (responding, observers) = state.withLock { state in
+      let before = state.responding
+      for index in peers.indices {
+        let detector = state.liveness.detector(index)
+        guard before.contains(index) != (detector.isKnown && !detector.isSuspected) else { continue }
+        state.responding.formSymmetricDifference([index])
+      }
+      return (state.responding, state.responding == before ? [:] : state.observers)
+    }
+    for observer in observers.values { observer.onResponding(responding) }
   }
 
   private func keepResolving(_ index: Int) {

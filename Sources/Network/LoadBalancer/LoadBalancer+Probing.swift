@@ -53,7 +53,7 @@ extension LoadBalancer {
         tasks.addTask {
           var probe = ReadinessProbe(self.server(index), client: client)
           while !Task.isCancelled {
-            let health = await probe.run(respondsToPings: monitor.responds(peer))
+            let health = await probe.run(respondsToPings: monitor.responding.contains(peer))
             guard !Task.isCancelled else { return }
             self.state.withLock { $0.readsProxyHeader[index] = probe.readsProxyHeader }
             // A firewall may have begun to drop the pings.

@@ -8,7 +8,7 @@ import Testing
 
   private func choice(pinged: Set<Int>, offset: Int = 0) -> ServerChoice {
     var choice = ServerChoice(count: 4, start: 0, stays: false, offset: offset)
-    choice.pinged = pinged
+    choice.responding = pinged
     return choice
   }
 
@@ -23,6 +23,7 @@ import Testing
 
   @Test func `a preferred master is left only by a verdict`() {
     var choice = choice(pinged: [0, 1, 2], offset: 1)
+    choice.responding = [1, 2]
     #expect(choice.pick(start) == 0)
 
     choice.failingPings = [0]
@@ -36,6 +37,14 @@ import Testing
     two.failingPings = [1]
 
     #expect([choice(pinged: []), choice(pinged: [1]), two].map { $0.pick(start) } == [0, 0, 0])
+  }
+
+  @Test func `when all direct paths fail at once, the balancer is taken without a verdict`() {
+    var choice = choice(pinged: [1, 2, 3])
+
+    choice.responding = []
+
+    #expect(choice.pick(start) == 0)
   }
 
   @Test func `a master that responds to pings and drops TCP is not tried again for ten minutes`() {

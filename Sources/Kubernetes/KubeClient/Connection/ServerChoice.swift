@@ -26,7 +26,9 @@ struct ServerChoice: Sendable {
   private static let directRetryInterval = Duration.seconds(600)
 
   /// The servers that have ever responded to a ping. A balancer never does.
-  var pinged: Set<Int> = []
+  private(set) var pinged: Set<Int> = []
+  /// The servers that respond to pings now.
+  var responding: Set<Int> = [] { didSet { pinged.formUnion(responding) } }
   /// The servers that get no new requests, by the verdict of the pings.
   var failingPings: Set<Int> = []
   private var health: [Health]
@@ -56,7 +58,7 @@ struct ServerChoice: Sendable {
       var rank = until > now ? Rank.avoided(until: until, position: position) : .available(position: position)
       if failingPings.contains(index) {
         rank = .failingPings(avoidedUntil: until, position: position)
-      } else if direct > 0, pinged.contains(index) {
+      } else if direct > 0, responding.contains(index) {
         let retryAt = health[index].handshakeTimedOutAt.map { $0 + Self.directRetryInterval } ?? now
         if max(until, retryAt) <= now { rank = .direct(position: directPosition % direct) }
         directPosition += 1
@@ -71,7 +73,7 @@ struct ServerChoice: Sendable {
   private func directCount(tried: Set<Int>) -> Int {
     // After a failure that the pings do not explain, the path through the balancer is the better bet.
     guard !pinged.contains(first), tried.isSubset(of: failingPings) else { return 0 }
-    let count = pinged.count { !failingPings.contains($0) }
+    let count = responding.count { !failingPings.contains($0) }
     // Pings fail a server only while another responds.
     return count >= 2 ? count : 0
   }

@@ -65,11 +65,11 @@ final class Transport: Sendable {
     state.withLock { state in
       state.observer = monitor?.observeVerdicts { [weak self] in
         self?.follow($1, on: $0)
-      } onFirstResponse: { [weak self] index in
-        _ = self?.state.withLock { $0.choice.pinged.insert(index) }
+      } onResponding: { [weak self] servers in
+        self?.state.withLock { $0.choice.responding = servers }
       }
       state.choice.failingPings = monitor?.failed ?? []
-      state.choice.pinged = monitor?.known ?? []
+      state.choice.responding = monitor?.responding ?? []
     }
   }
 
