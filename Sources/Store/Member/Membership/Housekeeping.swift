@@ -60,13 +60,14 @@ struct Housekeeping {
   ) -> MemberTableChange? {
     guard let record = table.member(holding: id.rawValue) else { return nil }
     let (clientURLs, peerURLs) = (own.clientURLs.map(\.description), own.peerURLs.map(\.description))
-    if includesPeerURLs, !hasPublishedPeerURLs, Set(record.peerURLs) != Set(peerURLs),
+    if !includesPeerURLs || Set(record.peerURLs) == Set(peerURLs) { hasPublishedPeerURLs = true }
+    // The change is invalid for as long as the table lists these URLs for another member that has moved.
+    if !hasPublishedPeerURLs,
       let change = Self.ifValid(
         .publish(id: record.id, name: own.name, clientURLs: clientURLs, peerURLs: peerURLs), in: table)
     {
       return change
     }
-    hasPublishedPeerURLs = true
     guard record.name != own.name || record.clientURLs != clientURLs else { return nil }
     return Self.ifValid(
       .publish(id: record.id, name: own.name, clientURLs: clientURLs, peerURLs: nil), in: table)
