@@ -1,3 +1,5 @@
+internal import Encryption
+internal import Host
 internal import MachineService
 package import MachineState
 
@@ -21,9 +23,24 @@ package enum ConfigurationCheck {
         "\(OwnerFiles.location(of: role, argument: culprit, layout)): \(role.rawValue): \(problem)")
     }
     let remedy = "The service uses what last worked. Correct the file, and then:\nsystemctl restart tern"
-    return mistakes.map {
+    let findings = mistakes.map {
       Finding(.error, "configuration", $0.hasSuffix(".") ? String($0.dropLast()) : $0, remedy: remedy)
     }
-    .orPassed("configuration", "the files in /etc/tern have no mistake")
+    return (findings + (settings == nil ? [] : encryption(layout.encryptionFile)))
+      .orPassed("configuration", "the files in /etc/tern have no mistake")
+  }
+
+  /// The service does not fall back on an earlier version of this file, which may lack a key that is in use.
+  private static func encryption(_ path: String) -> [Finding] {
+    do {
+      let bytes = try ServiceUser.find().accessingFiles { try SmallFile.readIfPresent(path) }
+      // A flag may name another file.
+      if let bytes { _ = try EncryptionConfiguration(parsing: bytes) }
+      return []
+    } catch {
+      let remedy =
+        "The API server cannot start with it. Correct it, or copy it from another master, and drop no key."
+      return [Finding(.error, "configuration", "\(path): \(error)", remedy: remedy)]
+    }
   }
 }

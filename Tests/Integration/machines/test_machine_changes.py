@@ -138,6 +138,17 @@ class TestLoneMaster:
         until(lambda: "10.0.0.10/" not in lone.hosts.run([FIRST], "ip address"))
         until(lambda: lone.kubectl("get --raw /readyz") == "ok")
 
+    def test_a_mistake_in_the_encryption_file_is_named_while_the_server_runs_on(self, lone):
+        file = lone.hosts.path(FIRST, "/var/lib/tern/encryption.yaml")
+        text = file.read_text()
+
+        file.write_text(text.replace("providers:", "provider:"))
+
+        (problem,) = (each["problem"] for each in errors(lone, FIRST) if each["check"] == "configuration")
+        assert problem.startswith("/var/lib/tern/encryption.yaml: ") and "provider" in problem
+        lone.kubectl("create secret generic written")
+        file.write_text(text)
+
     def test_corrupt_files_and_mistakes_stop_nothing(self, lone):
         lone.hosts.run([FIRST], "echo 'arguments: {apiserver: [--no-such-flag]}' >>/etc/tern/machine.yaml")
         lone.hosts.path(FIRST, "/etc/tern/store.conf").write_text('\nrepiar = "manual"\n')
@@ -181,6 +192,7 @@ class TestThreeMasters:
         assert ["no quorum yet" in output for output in outputs] == [True, False, False], outputs
         wait_until_whole(three)
         assert {each["name"]: each["address"] for each in settings(three)["masters"]} == addresses
+        until(lambda: "10.0.0.42" not in three.hosts.run([FIRST], "tern member list"))
 
     def test_flags_reach_all_masters_or_none(self, three):
         flags = "--set-flag apiserver:--audit-policy-file=/etc/tern/audit.yaml"

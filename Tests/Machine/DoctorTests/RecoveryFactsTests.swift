@@ -37,9 +37,9 @@ import Testing
 
     #expect(cure.command == nil && cure.ifLost == .init(masters: ["b", "c"], command: "tern recover --yes"))
     #expect(facts(serving, .silent, .empty).cureWithoutQuorum.ifLost?.masters == ["b"])
-    #expect(facts(serving, .stopped, .silent).cureWithoutQuorum.ifLost == nil)
+    #expect(facts(serving, .stopped, .silent).cureWithoutQuorum.ifLost?.masters == ["b", "c"])
     #expect(
-      facts(serving, .stopped, .silent).removal(of: ["b", "c"])
+      facts(.stopped, serving, .stopped).removal(of: ["a", "b", "c"])
         == .init(masters: ["c"], command: "tern member remove c"))
   }
 
@@ -50,9 +50,10 @@ import Testing
     #expect(cure.command == nil && cure.ifLost == nil && cure.remedy.contains("refuse this one: b"))
   }
 
-  @Test func `a snapshot is the last resort`() {
+  @Test func `a snapshot is the last resort, and among several masters a person picks the newest`() {
+    #expect(facts(.empty, .empty, .empty).cureWithoutQuorum.command == nil)
     #expect(
-      facts(.empty, .empty, .empty).cureWithoutQuorum.command
+      facts(.empty).cureWithoutQuorum.command
         == #"tern recover --yes --snapshot '/it'\''s/a.db'"#)
   }
 

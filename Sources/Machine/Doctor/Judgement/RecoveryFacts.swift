@@ -4,7 +4,7 @@ internal import MachineState
 
 /// Chooses the way back for a store that lacks masters.
 ///
-/// Invariant: a finding has a command only if no other way is known to keep more data. A silent master may have
+/// Invariant: a finding has a command only if no other way is known to keep more data. A master that is down may have
 /// more, so a cure that gives it up is offered only as `ifLost`.
 struct RecoveryFacts: Sendable {
   struct Cure {
@@ -30,13 +30,12 @@ struct RecoveryFacts: Sendable {
 
   var cureWithoutQuorum: Cure {
     let (holders, own) = (survey.holders.map(\.name), survey.own.name)
-    let stopped = survey.probes.filter(\.isStopped).map(\.master.name)
     let start = "Start the masters that are down, and run `tern doctor` on each."
     guard holders.count < survey.quorum else {
       return Cure(
         remedy: "Enough masters have the data. Check the paths between them, with `tern doctor` on each.")
     }
-    let refusing = survey.probes.filter(\.isRefusing).map(\.master.name)
+    let refusing = survey.probes.filter(\.isRefusing).map(\.master.name).filter { $0 != own }
     guard refusing.isEmpty else {
       return Cure(
         remedy: "These masters run, and may have the data and a quorum, but refuse this one: "
@@ -50,6 +49,8 @@ struct RecoveryFacts: Sendable {
       let remedy =
         "No master has the data. If a disk is missing, mount it. Otherwise go back to the newest snapshot of any "
         + "master with `tern recover --snapshot FILE`, or to a newer backup with `tern init --restore`."
+      // Another master's snapshot may be newer.
+      let snapshot = survey.probes.count == 1 ? snapshot : nil
       return Cure(
         remedy: remedy, command: snapshot.map { "tern recover --yes --snapshot " + $0.quotedForShell })
     }
@@ -57,17 +58,20 @@ struct RecoveryFacts: Sendable {
       return Cure(remedy: start + " If they are lost for good, run `tern recover` on \(best).")
     }
     let remedy = start + " If they are lost for good, go on from this master's data:\ntern recover"
-    // A machine that is up may still have its data, and with it writes that this one lacks.
-    guard holders.count + stopped.count < survey.quorum else { return Cure(remedy: remedy) }
-    let (silent, command) = (survey.probes.filter(\.isSilent).map(\.master.name), "tern recover --yes")
-    return silent.isEmpty
+    let command = "tern recover --yes"
+    return down.isEmpty
       ? Cure(remedy: remedy, command: command)
-      : Cure(remedy: remedy, ifLost: .init(masters: silent, command: command))
+      : Cure(remedy: remedy, ifLost: .init(masters: down, command: command))
   }
 
-  /// Removes those of these masters whose machines do not respond.
+  /// The other masters whose members do not respond. A machine that is up may have been installed anew.
+  private var down: [String] {
+    survey.probes.filter { $0.isSilent || $0.isStopped }.map(\.master.name).filter { $0 != survey.own.name }
+  }
+
+  /// Removes those of these masters that are down.
   func removal(of names: [String]) -> Finding.LossCure? {
-    let gone = survey.probes.filter(\.isSilent).map(\.master.name).filter(names.contains)
+    let gone = down.filter(names.contains)
     let command = gone.map { "tern member remove " + $0 }.joined(separator: " && ")
     return gone.isEmpty ? nil : .init(masters: gone, command: command)
   }
