@@ -27,21 +27,28 @@ package enum Exclusion {
     if try RecoveryRecord.read(machine.layout)?.isRestored == false {
       throw CommandFailure("`tern recover` was interrupted. Run it again.", status: .configuration)
     }
-    let membership = await recordState(of: machine, timeout: startTimeout)
+    let membership = await state(of: machine, timeout: startTimeout)
+    record(membership, machine.layout)
     guard let problem = membership.problem else { return }
     throw CommandFailure("\(problem). \(membership.remedy)", status: .configuration)
   }
 
-  /// Calls `stop` when this machine must stop its roles, possibly twice.
-  package static func watch(_ machine: Machine, stop: @escaping @Sendable () -> Void) async {
-    await withDiscardingTaskGroup { group in
+  /// Calls `stop` when this machine must stop its roles.
+  package static func watch(_ machine: Machine, stop: @Sendable () -> Void) async {
+    await withTaskGroup(of: MembershipState.self) { group in
       for interval in intervals {
         group.addTask {
-          while (try? await Task.sleep(for: interval)) != nil {
-            if await recordState(of: machine, timeout: interval) != .member { return stop() }
+          var membership = MembershipState.member
+          while membership == .member, (try? await Task.sleep(for: interval)) != nil {
+            membership = await state(of: machine, timeout: interval)
           }
+          return membership
         }
       }
+      guard let membership = await group.next(), membership != .member else { return }
+      group.cancelAll()
+      record(membership, machine.layout)
+      stop()
     }
   }
 
@@ -55,15 +62,13 @@ package enum Exclusion {
     await machine.deleteNode(name, ifAt: address, through: masters)
   }
 
-  private static func recordState(of machine: Machine, timeout: Duration) async -> MembershipState {
-    let membership = await state(of: machine, timeout: timeout)
+  private static func record(_ membership: MembershipState, _ layout: MachineLayout) {
     switch membership {
     case .superseded(let others), .removed(let others):
       // On a full disk, the next start finds it out again.
-      try? SmallFile.replace(file(machine.layout), with: others.encoded(), mode: 0o600)
+      try? SmallFile.replace(file(layout), with: others.encoded(), mode: 0o600)
     case .member, .clone: break
     }
-    return membership
   }
 
   /// Changes nothing. In doubt, the machine is a member.

@@ -25,7 +25,7 @@ extension Machine {
             _ = try await client.raw(
               "DELETE", path, body: DeleteOptions(uid: node.metadata.uid).json.encoded())
           }
-        } catch let status as APIStatus where status.isNotFound {}
+        } catch let status as APIStatus where status.isNotFound || status.isConflict {}
       }
     } catch {
       StandardError.print(

@@ -24,6 +24,8 @@ package enum MachineProcess {
     DerivedFiles(machine: machine, user: user).restoreCopies()
     let plan = MachinePlan(machine, settings: try user.map { try prepareMaster(machine, as: $0) })
     try await Exclusion.checkStart(of: machine)
+    // On a full disk, a later start does it.
+    try? machine.recordHardware()
     let inbox = MachineSupervisor.Inbox()
     let upkeep = Task { await keepCurrent(machine, plan, user, inbox, version: version) }
     defer { upkeep.cancel() }

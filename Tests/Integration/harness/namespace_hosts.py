@@ -40,7 +40,8 @@ for tool in apt ssh sudo systemctl; do
 done
 mount -t overlay -o lowerdir=/etc,upperdir=/run/etc/upper,workdir=/run/etc/work overlay /etc
 [ -d /usr/lib/cni ] || mount -t overlay -o "lowerdir=$UNPACKED/lib:/usr/lib" overlay /usr/lib
-rm -f /etc/resolv.conf /etc/cni/net.d/*
+rm -f /etc/resolv.conf /etc/machine-id /etc/cni/net.d/*
+tr -d - </proc/sys/kernel/random/uuid >/etc/machine-id
 touch /etc/resolv.conf
 mount --bind lib /var/lib
 mount --bind log /var/log

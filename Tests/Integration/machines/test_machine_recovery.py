@@ -91,6 +91,13 @@ class TestTwoMasters:
         assert "master-2" in hosts.run(["master-1"], "tern member list")
         assert "node/master-2" in cluster.kubectl("get nodes --output name")
 
+    def test_a_clone_with_the_originals_address_is_known_by_its_machine_id(self, cluster):
+        cluster.hosts.run(["master-2"], "echo 0123456789abcdef0123456789abcdef >/etc/machine-id")
+
+        assert "may be a clone" in cluster.refusal("master-2", "tern reset --yes")
+
+        assert "master-2" in cluster.hosts.run(["master-1"], "tern member list")
+
     def test_a_removed_master_leaves_no_trace(self, cluster):
         hosts = cluster.hosts
 

@@ -81,6 +81,13 @@ import Testing
     #expect(!plan.steps.contains(.leaveMasters(name: "a")) && !plan.steps.contains(.retireNode(name: "a")))
   }
 
+  @Test mutating func `a master on other hardware is not reset unasked, and leaves the cluster alone`() {
+    facts.membership = .masterOnOtherHardware(name: "a")
+
+    #expect(plan.refusals.contains { $0.contains("tern member remove a") })
+    #expect(!plan.steps.contains(.leaveMasters(name: "a")) && !plan.steps.contains(.retireNode(name: "a")))
+  }
+
   @Test mutating func `what may be the last copy is saved before anything is deleted, and stays`() {
     (facts.membership, facts.backupFile) = (.superseded, "/var/lib/tern/x.backup")
 

@@ -12,8 +12,10 @@ struct ResetFacts: Sendable {
     case master(name: String, refusal: String?)
     /// `mayHaveBackup` is false only if the store has said that there is none.
     case lastMaster(cluster: String, mayHaveBackup: Bool, isServing: Bool = true)
-    /// It lacks its address, so it may be a clone, whose original is the member or the Node of this name.
+    /// It lacks its address, or is a node on other hardware. So it may be a clone, whose original has this name.
     case displaced(name: String, isMaster: Bool)
+    /// A master that has its address, and may be a clone all the same. See `Machine.isOnOtherHardware`.
+    case masterOnOtherHardware(name: String)
     /// A recovery has left it behind.
     case superseded
     case masterWithoutQuorum(name: String, problem: String)

@@ -66,6 +66,11 @@ struct ResetPlan: Equatable, Sendable {
       remains.append(
         "The \(isMaster ? "master" : "Node") \(name), of which this machine may be a clone. If it is none, run `"
           + (isMaster ? "tern member remove \(name)` on a master." : "kubectl delete node \(name)`."))
+    case .masterOnOtherHardware(let name):
+      needForce(
+        "this machine's UUID or machine ID has changed, so it may be a clone, whose reset must leave \(name) in the "
+          + "cluster. If it is the original, first run `tern member remove \(name)`", options)
+      remains.append(Self.remainingMember(name))
     case .node(let name, nil): nodeName = name
     case .node(let name, let problem?):
       needForce("the cluster does not respond: \(problem)", options)

@@ -73,7 +73,7 @@ struct ResetObserver: Sendable {
   /// hope of a repair.
   private func mayHaveLastCopy(_ membership: ResetFacts.Membership) -> Bool {
     switch membership {
-    case .superseded, .masterWithoutQuorum: true
+    case .superseded, .masterWithoutQuorum, .masterOnOtherHardware: true
     case .lastMaster(_, _, let isServing): !isServing
     case .outside, .node, .master, .displaced, .unmanagedMaster: false
     }
@@ -112,7 +112,9 @@ struct ResetObserver: Sendable {
     guard (try? NodeState(directory: layout.nodeDirectory).complete(&plan)) != nil, let name = plan.nodeName
     else { return .outside }
     if await machine?.isClone() == true { return .outside }
-    guard machine?.hasAddress != false else { return .displaced(name: name, isMaster: false) }
+    if let machine, !machine.hasAddress || machine.isOnOtherHardware {
+      return .displaced(name: name, isMaster: false)
+    }
     do {
       let node = try await withAPI { try await $0.raw("GET", "/api/v1/nodes/" + name).json() }
       if isAnotherMachine(node) { return .outside }
@@ -151,6 +153,9 @@ struct ResetObserver: Sendable {
       guard machine.hasAddress else { return .displaced(name: name, isMaster: true) }
       guard masters.map(\.name) != [name] else {
         return .lastMaster(cluster: copy.name, mayHaveBackup: backup != nil)
+      }
+      if machine.isOnOtherHardware {
+        return masters.contains { $0.name == name } ? .masterOnOtherHardware(name: name) : .outside
       }
       return .master(name: name, refusal: try await MasterMembership.refusal(toRemove: name, from: machine))
     } catch {
