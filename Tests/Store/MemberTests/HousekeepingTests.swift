@@ -1,0 +1,34 @@
+import Configuration
+import MemberTable
+import Raft
+import Testing
+
+@testable import Member
+
+@Suite struct HousekeepingTests {
+  private let ids: [UInt64] = [0x1111_1111_1111_1111, 0x2222_2222_2222_2222]
+
+  private func table(_ hosts: String...) throws -> MemberTable {
+    var table = MemberTable()
+    let records = zip(ids, hosts).map {
+      MemberRecord(id: $0, name: "m\($0)", peerURLs: ["http://\($1):2380"], isInitial: true)
+    }
+    try table.apply(.bootstrap(records))
+    return table
+  }
+
+  @Test func `a member at the old address of another publishes it when it is free, and only once`() throws {
+    let (id, name) = (ids[0], "m\(ids[0])")
+    let own = MemberConfiguration(
+      name: name, listenClientURLs: [], listenPeerURLs: [MemberURL(Address(host: "b", port: 2380))])
+    var housekeeping = Housekeeping()
+    let tables = try [table("a", "b"), table("a", "c"), table("b", "c"), table("updated", "c")]
+
+    let changes = tables.map {
+      housekeeping.publication(of: own, as: MemberID(id), in: $0, includesPeerURLs: true)
+    }
+
+    let expected = MemberTableChange.publish(id: id, name: name, clientURLs: [], peerURLs: ["http://b:2380"])
+    #expect(changes == [nil, expected, nil, nil])
+  }
+}
