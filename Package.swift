@@ -9,6 +9,14 @@ let fuzzed: [SwiftSetting] =
   fuzzing == nil
   ? [] : [.unsafeFlags(["-sanitize=fuzzer,address", "-assert-config", "Debug", "-enable-testing"])]
 
+/// The fuzzer links these only because its decoders' modules import them, so it spares the compiler's time on them.
+let unfuzzed: Set<String> = [
+  "Backup", "ComponentHost", "ContainerStatistics", "ControllerRuntime", "DeviceAllocation", "EtcdClient",
+  "FailureDetection", "KubeClient", "KubeHelpers", "KubeTypes", "Kubelet", "MachineMembership",
+  "MachineState",
+  "MasterProcess", "Netlink", "StoreAdministration", "TLS",
+]
+
 /// Settings of our modules alone come by the environment: as arguments of `swift build` they would have all
 /// dependencies compiled anew.
 func settings(if variable: String, _ settings: SwiftSetting...) -> [SwiftSetting] {
@@ -20,7 +28,7 @@ let faulty = settings(if: "TERN_FAULTS", .define("PLANTED_BUGS"), .define("FAILP
 let spotless = settings(if: "TERN_WARNINGS_AS_ERRORS", .unsafeFlags(["-warnings-as-errors"]))
 
 let strict: [SwiftSetting] =
-  fuzzed + faulty + spotless + [
+  faulty + spotless + [
     .enableUpcomingFeature("ExistentialAny"),
     .enableUpcomingFeature("InternalImportsByDefault"),
     .enableUpcomingFeature("MemberImportVisibility"),
@@ -46,7 +54,8 @@ let unoptimized: Set<String> = [
 func swiftSettings(of name: String) -> [SwiftSetting] {
   // It models a disk sector by sector, which is ten times as fast when optimized.
   if name == "CrashImages" { return strict + [.unsafeFlags(["-O"], .when(configuration: .debug))] }
-  guard unoptimized.contains(name), fuzzing == nil else { return strict }
+  if fuzzing != nil { return strict + (unfuzzed.contains(name) ? [.unsafeFlags(["-Onone"])] : fuzzed) }
+  guard unoptimized.contains(name) else { return strict }
   return strict + [.unsafeFlags(["-Onone", "-assert-config", "Release"], .when(configuration: .release))]
 }
 
@@ -117,7 +126,8 @@ func fuzzTarget(_ dependencies: [Target.Dependency]) -> Target {
   }
   return .executableTarget(
     name: "fuzz", dependencies: dependencies, path: "Tests/Fuzz", exclude: ["Tests", "Corpus"],
-    swiftSettings: strict, linkerSettings: [.unsafeFlags(["-sanitize=address", fuzzing, "-lstdc++"])])
+    swiftSettings: strict + fuzzed,
+    linkerSettings: [.unsafeFlags(["-sanitize=address", fuzzing, "-lstdc++"])])
 }
 
 func cLibrary(_ path: String, links: [LinkerSetting] = [], exclude: [String] = []) -> Target {
@@ -294,9 +304,10 @@ let moduleTable = """
   Sources/Kubernetes/StringFormats: KubeObject Regex
   Sources/Kubernetes/TimeZones: Host KubeObject Primitives
   Sources/Machine/ClusterRoles: ComponentHost
-  Sources/Machine/Doctor: AddressAnnouncement Configuration EtcdAPI EtcdClient HTTP Host HostNetworking
-    KubeClient KubeObject MachineBackup MachineCertificates MachineMembership MachineService MachineState
-    MachineUpgrade NIOCore NIOPosix Netlink NodeSupervisor Programs Reporting StoreAdministration TLS Timing
+  Sources/Machine/Doctor: AddressAnnouncement Configuration Encryption EtcdAPI EtcdClient HTTP Host
+    HostNetworking KubeClient KubeObject MachineBackup MachineCertificates MachineMembership MachineService
+    MachineState MachineUpgrade NIOCore NIOPosix Netlink NodeSupervisor Programs Reporting StoreAdministration
+    TLS Timing
   Sources/Machine/Images: Host KubeObject PKI Primitives Programs
   Sources/Machine/JoinTokens: BootstrapTokens Host HostNetworking KubeAccess KubeClient KubeObject KubeSchema
     KubeTypes MasterJoin NodeSupervisor PKI
