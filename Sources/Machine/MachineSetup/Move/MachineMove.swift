@@ -92,7 +92,7 @@ package struct MachineMove: Sendable {
     let moved = try choice.applied(to: present, settings: settings, counterpart: MachineIdentity.counterpart)
     if await machine.isClone() {
       throw CommandFailure(
-        "\(present.name) still runs at \(present.address.text), so this machine is a copy of it. Nothing was changed. "
+        "\(present.name) was found running at \(present.address.text), so this machine is a copy of it. Nothing was changed. "
           + "See `tern doctor`.")
     }
     return moved
@@ -179,13 +179,17 @@ package struct MachineMove: Sendable {
           }
         }
       }
-      let hasMajority = isServing || Set(found.map(\.name)).count + 1 > copy.masters.count / 2
+      let running = Set(found.map(\.name) + [own.name])
+      let survey =
+        isServing || running.count <= copy.masters.count / 2
+        ? nil : try? await MasterSurvey.take(machine, settings: copy)
+      // A member that has lost its data does not vote.
+      let empty = survey?.probes.filter(\.isEmpty).map(\.master.name) ?? []
+      let hasMajority = isServing || running.subtracting(empty).count > copy.masters.count / 2
       guard search.continues(hasFoundEnough: hasMajority) else {
-        let silent = others.map(\.name).filter { !found.map(\.name).contains($0) }
+        let silent = others.map(\.name).filter { !running.contains($0) }
         report.isComplete = false
-        report.notes.append(
-          "The store has no quorum yet. Start \(silent.joined(separator: ", ")), or run `tern move` there. A master "
-            + "on another link needs `--masters \(own.address.text)`.")
+        report.notes.append(Self.missingQuorum(silent: silent, empty: empty, own: own))
         if apiAddress != nil {
           report.notes.append("--address needs the quorum, so give it to the last master.")
         }
@@ -196,6 +200,20 @@ package struct MachineMove: Sendable {
           "this master's member does not serve. See `journalctl -u tern` and `tern doctor`.")
       }
     }
+  }
+
+  private static func missingQuorum(silent: [String], empty: [String], own: ClusterSettings.Master) -> String
+  {
+    var text = "The store has no quorum yet."
+    if !silent.isEmpty {
+      text +=
+        " Start \(silent.joined(separator: ", ")), or run `tern move` there. A master on another link needs "
+        + "`--masters \(own.address.text)`."
+    }
+    if !empty.isEmpty {
+      text += " The data is missing on \(empty.joined(separator: ", ")); see `tern doctor`."
+    }
+    return text
   }
 
   /// Reports the result of each read from the machine's own member, until the task is cancelled.
