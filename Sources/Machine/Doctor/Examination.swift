@@ -37,6 +37,7 @@ package enum Examination {
     let configuration = machine.configuration
     let observer = ClusterObserver(machine: machine, settings: settings)
     var addresses = AddressFacts(configuration: configuration, local: OwnerFiles.localAddresses())
+    addresses.isOnOtherHardware = machine.isOnOtherHardware
     // Nothing else can work then, and the other cures would lead astray.
     guard addresses.findings.isEmpty else { return addresses.findings }
     async let service = observer.service()

@@ -28,7 +28,7 @@ package enum Exclusion {
       throw CommandFailure("`tern recover` was interrupted. Run it again.", status: .configuration)
     }
     let membership = await state(of: machine, timeout: startTimeout)
-    record(membership, machine.layout)
+    record(membership, on: machine)
     guard let problem = membership.problem else { return }
     throw CommandFailure("\(problem). \(membership.remedy)", status: .configuration)
   }
@@ -47,7 +47,7 @@ package enum Exclusion {
       }
       guard let membership = await group.next(), membership != .member else { return }
       group.cancelAll()
-      record(membership, machine.layout)
+      record(membership, on: machine)
       stop()
     }
   }
@@ -62,12 +62,12 @@ package enum Exclusion {
     await machine.deleteNode(name, ifAt: address, through: masters)
   }
 
-  private static func record(_ membership: MembershipState, _ layout: MachineLayout) {
+  private static func record(_ membership: MembershipState, on machine: Machine) {
     switch membership {
     case .superseded(let others), .removed(let others):
       // On a full disk, the next start finds it out again.
-      try? SmallFile.replace(file(layout), with: others.encoded(), mode: 0o600)
-    case .member, .clone: break
+      try? SmallFile.replace(file(machine.layout), with: others.encoded(), mode: 0o600)
+    case .member, .clone: try? machine.recordClone(membership == .clone)
     }
   }
 

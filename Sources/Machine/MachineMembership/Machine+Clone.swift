@@ -1,3 +1,4 @@
+internal import Host
 internal import KubeClient
 internal import KubeObject
 package import MachineState
@@ -7,10 +8,25 @@ extension Machine {
   private static let timeout = Duration.seconds(5)
   private static let kubeletPort = 10250
 
-  /// Whether another machine runs under this one's name, at its configured address. A machine that has only moved
-  /// finds nobody there, or someone with another name. So does a clone whose original is off.
+  private var cloneFile: String { layout.lastGoodDirectory + "/clone" }
+
+  /// A clone stays one while its original is down, or `tern move` would let it take that one's place. Only the
+  /// original's address lets it do so.
   package func isClone() async -> Bool {
     guard !hasAddress else { return false }
+    if (try? SmallFile.read(cloneFile)) != nil { return true }
+    return await originalResponds()
+  }
+
+  func recordClone(_ isClone: Bool) throws {
+    guard isClone else { return try DurableFile.remove(cloneFile) }
+    try DurableFile.createDirectory(layout.lastGoodDirectory)
+    try SmallFile.replace(cloneFile, with: [])
+  }
+
+  /// Whether another machine runs under this one's name, at its configured address. A machine that has only moved
+  /// finds nobody there, or someone with another name. So does a clone whose original is off.
+  package func originalResponds() async -> Bool {
     let (name, address) = (configuration.name, configuration.address)
     let kubelet = ServerAddress(host: address.text, port: Self.kubeletPort)
     async let hasKubelet = hasClusterCertificate(kubelet, for: name, path: "/healthz", timeout: Self.timeout)

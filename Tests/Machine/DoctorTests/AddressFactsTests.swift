@@ -19,6 +19,12 @@ import Testing
     #expect(facts.findings.map(\.command) == [nil])
   }
 
+  @Test mutating func `a machine that may be a clone gets no command to take its original's place`() {
+    (facts.local, facts.isOnOtherHardware) = ([Self.new], true)
+
+    #expect(facts.findings.map(\.command) == [nil] && facts.findings[0].remedy.contains("tern reset"))
+  }
+
   @Test mutating func `a node that has lost its masters, or whose Node has another address, has an error`() {
     facts.registered = [Self.new]
     #expect(facts.findings.map(\.severity) == [.error])

@@ -10,12 +10,20 @@ struct AddressFacts: Sendable {
   var registered: [IPAddress]?
   /// On a node: none of its API servers accepts a connection.
   var hasLostMasters = false
+  var isOnOtherHardware = false
 
   private static let command = "tern move"
 
   var findings: [Finding] {
     let check = "address"
     if let lost = configuration.addresses.first(where: { !local.contains($0) }) {
+      guard !isOnOtherHardware else {
+        return [
+          Finding(
+            .error, check, "this machine lacks its address \(lost.text), and has another UUID or machine ID",
+            remedy: "If it is a clone, run `tern reset`. If no other machine has its name:\n" + Self.command)
+        ]
+      }
       let hasAnother = local.contains { $0.family == lost.family && $0.isGlobalUnicast }
       return [
         Finding(

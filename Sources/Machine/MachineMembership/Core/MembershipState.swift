@@ -18,7 +18,7 @@ package enum MembershipState: Equatable, Sendable {
         + settings.masters.map(\.name).joined(separator: ", ")
     case .removed: "this master has been removed from its cluster"
     case .clone:
-      "this machine is a clone of another, which runs under the same name at the configured address"
+      "this machine is a clone of another, which was found under the same name at the configured address"
     }
   }
 
@@ -32,7 +32,7 @@ package enum MembershipState: Equatable, Sendable {
     case .removed: "Run `tern reset`. " + join
     case .clone:
       "Run `tern reset` here, which leaves the original and the cluster alone. Give this machine a host name of "
-        + "its own before it joins."
+        + "its own before it joins. To replace an original that is lost for good, give it that one's address instead."
     }
   }
 }

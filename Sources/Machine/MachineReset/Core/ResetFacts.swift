@@ -16,7 +16,7 @@ struct ResetFacts: Sendable {
     case displaced(name: String, isMaster: Bool)
     /// A master that has its address, and may be a clone all the same. See `Machine.isOnOtherHardware`.
     case masterOnOtherHardware(name: String)
-    /// A recovery has left it behind.
+    /// A recovery has left it behind, or it is a clone whose original does not respond.
     case superseded
     case masterWithoutQuorum(name: String, problem: String)
     /// It has a member's data, but no configuration that says how to reach the others.

@@ -129,7 +129,8 @@ struct ResetObserver: Sendable {
   private func membership(of machine: Machine, _ copy: ClusterSettings) async -> ResetFacts.Membership {
     let name = machine.configuration.name
     switch await Exclusion.state(of: machine) {
-    case .clone: return .outside
+    // Without its original, it may have the last copy of the data.
+    case .clone: return await machine.originalResponds() ? .outside : .superseded
     case .superseded: return .superseded
     case .removed where Exclusion.read(layout) != nil: return .outside
     case .removed, .member: break
