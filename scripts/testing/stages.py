@@ -245,12 +245,11 @@ def test_deep() -> list[Stage]:
     # As `make build` does, so that neither recompiles the other's objects. All other builds have folders of
     # their own.
     release = [["scripts/build"], ["scripts/build", "crash-images"]]
-    tsan = ["scripts/build-apart", ".build/tsan", "--sanitize=thread", "--product", "tern-store"]
     benchmarks = ["swift", "build", "--package-path", "Benchmarks", "--target", "Micro"]
     builds = {
         "release": release,
         "build-faults": [["scripts/build-faults", "tern-store"]],
-        "build-tsan": [tsan],
+        "build-tsan": [["scripts/sanitize", "build"]],
         "benchmarks": [benchmarks],
         "build-fuzz": [["scripts/fuzz", "--list"]],
         # The upgrade tests among the slow ones start from it.
