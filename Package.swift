@@ -318,8 +318,8 @@ let moduleTable = """
   Sources/Machine/MachineCertificates: APICredentials BootstrapTokens Bytes CCiphers Certificates EtcdAPI
     EtcdClient Host HostNetworking KubeClient KubeObject KubeSchema Logging MachineState NodeCredentials
     NodeSupervisor PKI Reporting StoreCertificates Timing
-  Sources/Machine/MachineMembership: EtcdAPI EtcdClient HTTP2 Host KubeClient KubeObject KubeSchema KubeTypes
-    MachineState MemberTable NIOCore Sockets StoreAdministration SwiftProtobuf Timing
+  Sources/Machine/MachineMembership: EtcdAPI EtcdClient FailureDetection HTTP2 Host KubeClient KubeObject
+    KubeSchema KubeTypes MachineState MemberTable NIOCore Sockets StoreAdministration SwiftProtobuf Timing
   Sources/Machine/MachineRecovery: Host KubeClient KubeObject MachineBackup MachineCertificates
     MachineMembership MachineService MachineSetup MachineState Timing
   Sources/Machine/MachineReset: CRI ContainerRuntime HTTP2 Host KubeClient KubeObject KubeProxy Logging
@@ -330,9 +330,9 @@ let moduleTable = """
     MachineMembership MachineState MachineUpgrade NFTables Netlink PKI Primitives Programs ScrapeTargets
     Supervision Timing
   Sources/Machine/MachineSetup: BootstrapTokens Bytes CloudController Configuration Doctor EtcdAPI EtcdClient
-    FailureDetection Host HostNetworking JoinTokens KubeClient KubeObject KubeSchema KubeTypes Logging
-    MachineBackup MachineCertificates MachineIdentity MachineMembership MachineService MachineState
-    MachineUpgrade MemberTable Monitoring NIOCore NodeSupervisor PKI Primitives Programs SwiftProtobuf Timing
+    Host HostNetworking JoinTokens KubeClient KubeObject KubeSchema KubeTypes Logging MachineBackup
+    MachineCertificates MachineIdentity MachineMembership MachineService MachineState MachineUpgrade
+    MemberTable Monitoring NIOCore NodeSupervisor PKI Primitives Programs SwiftProtobuf Timing
   Sources/Machine/MachineState: Bytes CFileUser ComponentConfig EtcdAPI EtcdClient Host HostNetworking
     KubeClient KubeObject Logging MasterJoin NIOPosix Netlink SwiftProtobuf TLS
   Sources/Machine/MachineUpgrade: Backup EtcdAPI EtcdClient Host KubeClient KubeObject KubeSchema KubeTypes

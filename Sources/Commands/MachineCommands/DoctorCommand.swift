@@ -18,7 +18,8 @@ struct DoctorCommand: AsyncParsableCommand {
     discussion: """
       It checks the runtime, the kernel, disks, ports, firewalls, the paths to the other machines, clocks, \
       certificates, the service, the nodes and their versions, and on a master also the quorum, alarms, backups \
-      and snapshots. It changes nothing, and contacts only the cluster's machines. It needs root.
+      and snapshots. It changes nothing, and needs root. It contacts only the cluster's machines, but a master \
+      without a quorum also searches its link for masters that have moved.
 
       On a machine that belongs to no cluster, it runs the checks of `tern init` or, with --node, of `tern join`.
 

@@ -50,6 +50,14 @@ import Testing
     #expect(cure.command == nil && cure.ifLost == nil && cure.remedy.contains("refuse this one: b"))
   }
 
+  @Test func `a silent master that is found at another address is followed, and not given up`() {
+    var facts = facts(serving, .silent, .silent)
+
+    facts.found = [.init(name: "b", address: IPAddress("10.0.0.40")!)]
+
+    #expect(facts.cureWithoutQuorum.command == "tern move" && facts.cureWithoutQuorum.ifLost == nil)
+  }
+
   @Test func `a snapshot is the last resort, and among several masters a person picks the newest`() {
     #expect(facts(.empty, .empty, .empty).cureWithoutQuorum.command == nil)
     #expect(

@@ -16,6 +16,8 @@ struct RecoveryFacts: Sendable {
   var survey: MasterSurvey
   /// The path of this master's newest scheduled snapshot.
   var snapshot: String?
+  /// The members that a search of this machine's link has found. It is made only without a quorum.
+  var found: [ClusterSettings.Master] = []
 
   /// The only finding of a machine that must not serve, because any other cure would lead astray.
   static func finding(on membership: MembershipState) -> Finding? {
@@ -31,6 +33,11 @@ struct RecoveryFacts: Sendable {
   var cureWithoutQuorum: Cure {
     let (holders, own) = (survey.holders.map(\.name), survey.own.name)
     let start = "Start the masters that are down, and run `tern doctor` on each."
+    let moved = found.filter { down.contains($0.name) && !survey.settings.masters.contains($0) }
+    guard moved.isEmpty else {
+      let places = moved.map { "\($0.name) is at \($0.address.text)" }.listed
+      return Cure(remedy: "Masters have moved: \(places). Follow them:\ntern move", command: "tern move")
+    }
     guard holders.count < survey.quorum else {
       return Cure(
         remedy: "Enough masters have the data. Check the paths between them, with `tern doctor` on each.")
@@ -65,7 +72,7 @@ struct RecoveryFacts: Sendable {
   }
 
   /// The other masters whose members do not respond. A machine that is up may have been installed anew.
-  private var down: [String] {
+  var down: [String] {
     survey.probes.filter { $0.isSilent || $0.isStopped }.map(\.master.name).filter { $0 != survey.own.name }
   }
 

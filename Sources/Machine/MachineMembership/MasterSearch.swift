@@ -1,13 +1,12 @@
 internal import Host
-internal import KubeClient
-internal import KubeObject
-internal import MachineMembership
-internal import MachineState
+package import KubeClient
+package import KubeObject
+package import MachineState
 
 /// Looks for masters on the machine's link and at given addresses, in rounds.
 ///
 /// A round that finds too few doubles the timeout of the next, so that a master that needs up to 12 s is found.
-struct MasterSearch: Sendable {
+package struct MasterSearch: Sendable {
   private static let timeouts: [Duration] = [.seconds(3), .seconds(6), .seconds(12)]
   /// Other masters may be moving at the same moment, and are then down for a few seconds.
   private static let minimumTime = Duration.seconds(15)
@@ -19,13 +18,13 @@ struct MasterSearch: Sendable {
   private var failures = 0
   private var failingSince = ContinuousClock.now
 
-  init(machine: Machine, hints: [IPAddress]) {
+  package init(machine: Machine, hints: [IPAddress]) {
     self.machine = machine
     self.hints = hints
   }
 
   /// Records a round's result, and returns whether another round is worth it.
-  mutating func continues(hasFoundEnough: Bool) -> Bool {
+  package mutating func continues(hasFoundEnough: Bool) -> Bool {
     (failures, failingSince) = hasFoundEnough ? (0, .now) : (failures + 1, failingSince)
     return failures < Self.timeouts.count || .now - failingSince < Self.minimumTime
   }
@@ -33,7 +32,7 @@ struct MasterSearch: Sendable {
   private var timeout: Duration { Self.timeouts[min(failures, Self.timeouts.count - 1)] }
 
   /// The members that respond, also at the `known` addresses.
-  func masters(known: [IPAddress]) async throws -> [ClusterSettings.Master] {
+  package func masters(known: [IPAddress]) async throws -> [ClusterSettings.Master] {
     let addresses = try await candidates().union(known)
     return await withTaskGroup(of: ClusterSettings.Master?.self) { group in
       for address in addresses {
@@ -47,7 +46,7 @@ struct MasterSearch: Sendable {
   }
 
   /// The API servers that respond, also among the `known` ones.
-  func apiServers(known: [ServerAddress]) async throws -> [ServerAddress] {
+  package func apiServers(known: [ServerAddress]) async throws -> [ServerAddress] {
     let found = try await candidates().sorted().map {
       ServerAddress(host: $0.text, port: MachineLayout.apiServerPort)
     }
@@ -55,7 +54,7 @@ struct MasterSearch: Sendable {
   }
 
   /// Those that are API servers of this cluster, in their order.
-  func responding(_ servers: [ServerAddress]) async -> [ServerAddress] {
+  package func responding(_ servers: [ServerAddress]) async -> [ServerAddress] {
     await withTaskGroup(of: ServerAddress?.self) { group in
       for server in servers {
         group.addTask {
