@@ -6,6 +6,7 @@ The CPU is emulated: /dev/kvm can exist and still be useless, as in a machine th
 import contextlib
 import json
 import os
+import socket
 import subprocess
 from collections.abc import Iterator
 from pathlib import Path
@@ -32,6 +33,7 @@ class Guest:
         self.directory = directory
         self.inside = ["nsenter", f"--target={switch}", "--net"]
         self.kernel_arguments = KERNEL_ARGUMENTS
+        self.server = f"{ADDRESS}:6443"
         self.process: subprocess.Popen[bytes] | None = None
 
     def power_on(self) -> None:
@@ -43,8 +45,9 @@ class Guest:
         disk = "-drive file=disk.qcow2,if=none,id=d -device nvme,drive=d,serial=d"
         network = "-netdev tap,id=n,ifname=tap0,script=no,downscript=no -device virtio-net-pci,netdev=n"
         console = "-chardev file,id=c,path=console.log,append=on -serial chardev:c"
+        monitor = "-qmp unix:qmp,server=on,wait=off"
         kernel = ["-kernel", str(IMAGES / "vmlinuz"), "-append", self.kernel_arguments]
-        options = f"{machine} {clock} {disk} {network} {console}".split()
+        options = f"{machine} {clock} {disk} {network} {console} {monitor}".split()
         command = ["setpriv", "--pdeathsig=KILL", "qemu-system-x86_64", *options, *kernel]
         self.process = subprocess.Popen([*self.inside, *command], cwd=self.directory)
         self.await_boot()
@@ -60,6 +63,39 @@ class Guest:
         self.ssh("systemctl reboot")
         self.disconnect()
         self.await_boot(after=boot)
+
+    def control(self, command: str, arguments: dict[str, Any]) -> None:
+        """Runs a command of the QEMU Machine Protocol. It has to succeed."""
+        with socket.socket(socket.AF_UNIX) as monitor, monitor.makefile() as lines:
+            monitor.settimeout(PATIENCE)
+            # The whole path may be too long for a socket.
+            with contextlib.chdir(self.directory):
+                monitor.connect("qmp")
+            responses = (each for each in map(json.loads, lines) if each.keys() & {"return", "error"})
+            for request in {"execute": "qmp_capabilities"}, {"execute": command, "arguments": arguments}:
+                monitor.sendall(json.dumps(request).encode())
+                response = next(responses)
+                assert "return" in response, f"{request}: {response}"
+
+    def attach_disk(self, name: str) -> None:
+        """Plugs in the file NAME.img as /dev/disk/by-id/virtio-NAME, until the power is lost."""
+        self.control("blockdev-add", {"driver": "file", "filename": f"{name}.img", "node-name": name})
+        self.control("device_add", {"driver": "virtio-blk-pci", "drive": name, "serial": name})
+        self.run(f"udevadm wait /dev/disk/by-id/virtio-{name}")
+
+    def resize_disk(self, name: str, size: int) -> None:
+        self.control("block_resize", {"node-name": name, "size": size})
+
+    @contextlib.contextmanager
+    def without_carrier(self) -> Iterator[None]:
+        self.control("set_link", {"name": "n", "up": False})
+        try:
+            yield
+        finally:
+            self.control("set_link", {"name": "n", "up": True})
+
+    def console(self) -> str:
+        return (self.directory / "console.log").read_text(errors="replace")
 
     def await_boot(self, after: str = "") -> str:
         def new_boot() -> str:
@@ -100,7 +136,7 @@ class Guest:
 
     def kubectl(self, *words: str, manifest: str | None = None) -> str:
         """It runs outside the guest, with the file `kubeconfig` of the guest's directory."""
-        connection = [f"--kubeconfig={self.directory}/kubeconfig", f"--server=https://{ADDRESS}:6443"]
+        connection = [f"--kubeconfig={self.directory}/kubeconfig", f"--server=https://{self.server}"]
         command = [*self.inside, KUBECTL, *connection, f"--cache-dir={self.directory}/cache", *words]
         done = subprocess.run(command, input=manifest, capture_output=True, text=True, timeout=PATIENCE)
         assert done.returncode == 0, f"kubectl {words}: {done.stderr}"

@@ -2,13 +2,11 @@
 
 import json
 import os
-import subprocess
 
 import pytest
 
-from cluster import ROOT
-from guest import IMAGES, PATIENCE, new_guest
-from polling import eventually
+from guest import IMAGES, new_guest
+from guest_cluster import SYSTEMD_DRIVER, create, install, instance, pods, ready_pod, wait_for
 
 # Each pod records how it was stopped. After SIGTERM it takes a moment, which a kill would cut short.
 DEPLOYMENT = """
@@ -30,57 +28,14 @@ spec:
         resources: {requests: {cpu: 200m, memory: 32Mi}, limits: {cpu: 500m, memory: 64Mi}}
         volumeMounts: [{name: record, mountPath: /srv}]
 """
-SYSTEMD_DRIVER = """
-cat >>/etc/containerd/config.toml <<END
-[plugins."io.containerd.grpc.v1.cri".containerd.runtimes.runc]
-  runtime_type = "io.containerd.runc.v2"
-  options = { SystemdCgroup = true }
-END
-systemctl restart containerd
-"""
 # By the name of the disk: the start of what the node reports as its runtime.
 RUNTIMES = {"containerd-1": "containerd://1", "containerd-2": "containerd://2", "crio": "cri-o://"}
 SCOPE_PREFIXES = {"containerd": "cri-containerd", "cri-o": "crio"}
-CREDENTIALS = "/var/lib/tern/kubernetes/"
 BURSTABLE = "/sys/fs/cgroup/kubepods.slice/kubepods-burstable.slice"
 
 
-@pytest.fixture(scope="module")
-def deb(tmp_path_factory):
-    dist = tmp_path_factory.mktemp("dist")
-    subprocess.run([ROOT / "scripts/package"], env={**os.environ, "DIST": str(dist)}, check=True)
-    return next(dist.glob("*.deb"))
-
-
-def wait_for(condition, what):
-    return eventually(condition, PATIENCE, what, interval=2, ignoring=(AssertionError,))
-
-
-def pods(guest, app):
-    return guest.get(f"/api/v1/namespaces/default/pods?labelSelector=app%3D{app}")["items"]
-
-
-def container(pod):
-    return pod["status"].get("containerStatuses", [{}])[0]
-
-
-def ready_pod(guest, app, replacing=None):
-    def find():
-        ready = (pod for pod in pods(guest, app) if container(pod).get("ready"))
-        return next((p for p in ready if not replacing or instance(p) != instance(replacing)), None)
-
-    pod = wait_for(find, f"a pod of {app} is ready")
-    fetch = f"busybox wget -qO- http://{pod['status']['podIP']}:8080"
-    wait_for(lambda: guest.run(fetch).strip() == pod["metadata"]["name"], "it serves")
-    return pod
-
-
-def instance(pod):
-    return container(pod)["containerID"]
-
-
 def deploy(guest, app):
-    guest.kubectl("create", "--validate=false", "-f", "-", manifest=DEPLOYMENT.replace("APP", app))
+    create(guest, DEPLOYMENT.replace("APP", app))
     return ready_pod(guest, app)
 
 
@@ -90,19 +45,6 @@ def slice_of(pod):
 
 def limits(guest, cgroup):
     return guest.run(f"cd {cgroup}; cat cpu.weight cpu.max memory.max").splitlines()
-
-
-def fetch_kubeconfig(guest):
-    """It names its certificates by their paths in the guest."""
-    for name in ("ca.crt", "admin.crt", "admin.key"):
-        (guest.directory / name).write_text(guest.run(f"cat {CREDENTIALS}{name}"))
-    (guest.directory / "kubeconfig").write_text(guest.run("cat .kube/config").replace(CREDENTIALS, ""))
-
-
-def install(guest, deb):
-    guest.upload(deb, "/root/tern.deb")
-    guest.run("dpkg -i tern.deb; tern init")
-    fetch_kubeconfig(guest)
 
 
 def change_driver(guest):

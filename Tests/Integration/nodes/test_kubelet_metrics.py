@@ -4,6 +4,7 @@ import re
 
 import pytest
 
+from metric_series import parse_series
 from real_nodes import DEMO, wait_for
 
 pytestmark = pytest.mark.real_nodes
@@ -41,18 +42,7 @@ def cluster(real_cluster):
 
 
 def scrape(cluster, page):
-    """A function from a name and some labels to the labels and values of the matching series."""
-    lines = [line for line in cluster.get(f"{NODE}/{page}").splitlines() if not line.startswith("#")]
-    parsed = [re.fullmatch(r"(\w+)(?:\{(.*)\})? (\S+)( \d+)?", line).groups() for line in lines]
-    assert len({each[:2] for each in parsed}) == len(parsed), "a series appears twice"
-    series = [
-        (name, dict(re.findall(r'(\w+)="(.*?)"', text or "")), value) for name, text, value, _ in parsed
-    ]
-    return lambda wanted, **selector: [
-        (labels, float(value))
-        for name, labels, value in series
-        if name == wanted and selector.items() <= labels.items()
-    ]
+    return parse_series(cluster.get(f"{NODE}/{page}"))
 
 
 def kernel_counters(cluster, cgroup):
