@@ -26,16 +26,20 @@ package enum ConfigurationCheck {
     let findings = mistakes.map {
       Finding(.error, "configuration", $0.hasSuffix(".") ? String($0.dropLast()) : $0, remedy: remedy)
     }
-    return (findings + (settings == nil ? [] : encryption(layout.encryptionFile)))
+    let flags =
+      GeneratedConfiguration.flags(of: .apiserver, configuration, settings: settings, layout: layout)
+      + (configuration.arguments[.apiserver] ?? [])
+    let usesOwnFile = flags.last { $0.prefix { $0 != "=" } == "--encryption-provider-config" }?.hasSuffix(
+      layout.encryptionFile)
+    return (findings + (usesOwnFile == true ? encryption(layout.encryptionFile) : []))
       .orPassed("configuration", "the files in /etc/tern have no mistake")
   }
 
   /// The service does not fall back on an earlier version of this file, which may lack a key that is in use.
   private static func encryption(_ path: String) -> [Finding] {
     do {
-      let bytes = try ServiceUser.find().accessingFiles { try SmallFile.readIfPresent(path) }
-      // A flag may name another file.
-      if let bytes { _ = try EncryptionConfiguration(parsing: bytes) }
+      let bytes = try ServiceUser.find().accessingFiles { try SmallFile.read(path) }
+      _ = try EncryptionConfiguration(parsing: bytes)
       return []
     } catch {
       let remedy =

@@ -27,6 +27,9 @@ package enum Examination {
       survey = try? await MasterSurvey.take(machine, settings: settings)
     }
     let membership = if let survey { survey.membership } else { await Exclusion.state(of: machine) }
+    if membership == .clone, await !machine.originalResponds() {
+      return [RecoveryFacts.cloneWithoutOriginal(record: machine.cloneFile)]
+    }
     if let finding = RecoveryFacts.finding(on: membership) { return [finding] }
     return await findings + examineMember(machine, settings: settings, masters: survey)
   }

@@ -67,7 +67,8 @@ package enum Exclusion {
     case .superseded(let others), .removed(let others):
       // On a full disk, the next start finds it out again.
       try? SmallFile.replace(file(machine.layout), with: others.encoded(), mode: 0o600)
-    case .member, .clone: try? machine.recordClone(membership == .clone)
+    case .clone: try? machine.recordClone(true)
+    case .member: if machine.hasAddress { try? machine.recordClone(false) }
     }
   }
 

@@ -8,10 +8,9 @@ extension Machine {
   private static let timeout = Duration.seconds(5)
   private static let kubeletPort = 10250
 
-  private var cloneFile: String { layout.lastGoodDirectory + "/clone" }
+  package var cloneFile: String { layout.lastGoodDirectory + "/clone" }
 
-  /// A clone stays one while its original is down, or `tern move` would let it take that one's place. Only the
-  /// original's address lets it do so.
+  /// A clone stays one while its original is down, or `tern move` would let it take that one's place.
   package func isClone() async -> Bool {
     guard !hasAddress else { return false }
     if (try? SmallFile.read(cloneFile)) != nil { return true }

@@ -13,9 +13,8 @@ extension Machine {
   /// Whether the service has first run under other identifiers.
   package var isOnOtherHardware: Bool { ![[], Self.hardware].contains(recordedHardware) }
 
-  /// Keeps an earlier record.
-  package func recordHardware() throws {
-    guard recordedHardware.isEmpty else { return }
+  package func recordHardware(replacing: Bool = false) throws {
+    guard replacing || recordedHardware.isEmpty else { return }
     try DurableFile.createDirectory(layout.lastGoodDirectory)
     try SmallFile.replace(hardwareFile, with: Self.hardware, mode: 0o600)
   }

@@ -14,6 +14,8 @@ extension Machine {
     _ name: String, ifAt address: IPAddress? = nil, through masters: [ClusterSettings.Master]
   ) async {
     let path = RequestText.path(.nodes, namespace: "", name: name)
+    // A later attempt must not delete the Node of a successor.
+    var firstUID: String?
     do {
       try await retry(upTo: .seconds(20)) {
         do {
@@ -22,8 +24,10 @@ extension Machine {
             guard
               address == nil || node.status.addresses.contains(where: { IPAddress($0.address) == address })
             else { return }
+            let uid = firstUID ?? node.metadata.uid
+            firstUID = uid
             _ = try await client.raw(
-              "DELETE", path, body: DeleteOptions(uid: node.metadata.uid).json.encoded())
+              "DELETE", path, body: DeleteOptions(uid: uid).json.encoded())
           }
         } catch let status as APIStatus where status.isNotFound || status.isConflict {}
       }

@@ -31,10 +31,24 @@ package struct MasterSearch: Sendable {
 
   private var timeout: Duration { Self.timeouts[min(failures, Self.timeouts.count - 1)] }
 
-  /// The members that respond, also at the `known` addresses.
-  package func masters(known: [IPAddress]) async throws -> [ClusterSettings.Master] {
-    let addresses = try await candidates().union(known)
-    return await withTaskGroup(of: ClusterSettings.Master?.self) { group in
+  /// The members that respond, also at the addresses of `settings`.
+  ///
+  /// A trial restore on the same link has the cluster's CA, and may have a master's name. A master that followed it would
+  /// take it for its successor, and stop. So one of a later recovery counts only at an address that was known or given.
+  package func masters(of settings: ClusterSettings) async throws -> [ClusterSettings.Master] {
+    let known = settings.masters.map(\.address) + hints
+    let found = await members(at: try await candidates().union(known))
+    var strangers = settings
+    strangers.masters = found.filter { !known.contains($0.address) }
+    let probes = try await MasterSurvey.take(
+      machine, settings: strangers, checksQuorum: false, timeout: timeout
+    ).probes
+    let own = probes.filter { $0.isEmpty || $0.content?.settings.recovery == settings.recovery }.map(\.master)
+    return found.filter { known.contains($0.address) || own.contains($0) }
+  }
+
+  private func members(at addresses: Set<IPAddress>) async -> [ClusterSettings.Master] {
+    await withTaskGroup(of: ClusterSettings.Master?.self) { group in
       for address in addresses {
         group.addTask {
           await machine.nameOfMember(at: address, timeout: timeout).map { .init(name: $0, address: address) }

@@ -97,6 +97,18 @@ class MachineCluster:
         self.hosts.run([host], f"{script}; ip route add default via 10.0.0.1")
         self.hosts.addresses[host] = address
 
+    def add_clone(self, name: str, original: str, address: str | None = None) -> None:
+        """It lacks the member's data, which cannot be copied while the member runs."""
+        self.add_host(name, address)
+        files = f"--exclude=var/lib/tern/{original} --exclude=var/lib/tern/snapshots etc/tern var/lib/tern*"
+        self.hosts.run([name], f"ssh {original} 'cd /; tar -c {files}' | tar -C / -x")
+
+    def errors(self, host: str) -> list[dict[str, Any]]:
+        """The findings of `tern doctor` that are errors."""
+        output = self.hosts.run([host], "tern doctor --output json 2>doctor.log || true")
+        assert output, self.hosts.run([host], "cat doctor.log")
+        return [each for each in json.loads(output)["findings"] if each["severity"] == "error"]
+
     def kubectl(self, arguments: str, stdin: str | None = None, on: str | None = None) -> str:
         """Runs on the first master. A shell reads `arguments`. It has to succeed."""
         document = "" if stdin is None else f" <<'END_OF_INPUT'\n{stdin}\nEND_OF_INPUT"

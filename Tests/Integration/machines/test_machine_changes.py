@@ -19,13 +19,8 @@ def until(condition, what=""):
     return eventually(condition, 90, what, interval=0.5, ignoring=(AssertionError, OSError))
 
 
-def errors(cluster, host):
-    report = json.loads(cluster.hosts.run([host], "tern doctor --output json 2>/dev/null || true"))
-    return [finding for finding in report["findings"] if finding["severity"] == "error"]
-
-
 def cure(cluster, host):
-    (command,) = {finding["command"] for finding in errors(cluster, host) if "command" in finding}
+    (command,) = {finding["command"] for finding in cluster.errors(host) if "command" in finding}
     return command
 
 
@@ -144,7 +139,7 @@ class TestLoneMaster:
 
         file.write_text(text.replace("providers:", "provider:"))
 
-        (problem,) = (each["problem"] for each in errors(lone, FIRST) if each["check"] == "configuration")
+        (problem,) = (each["problem"] for each in lone.errors(FIRST) if each["check"] == "configuration")
         assert problem.startswith("/var/lib/tern/encryption.yaml: ") and "provider" in problem
         lone.kubectl("create secret generic written")
         file.write_text(text)
@@ -153,7 +148,7 @@ class TestLoneMaster:
         lone.hosts.run([FIRST], "echo 'arguments: {apiserver: [--no-such-flag]}' >>/etc/tern/machine.yaml")
         lone.hosts.path(FIRST, "/etc/tern/store.conf").write_text('\nrepiar = "manual"\n')
         places = [
-            each["problem"].split()[0] for each in errors(lone, FIRST) if each["check"] == "configuration"
+            each["problem"].split()[0] for each in lone.errors(FIRST) if each["check"] == "configuration"
         ]
         assert places == ["/etc/tern/store.conf:2:", "/etc/tern/machine.yaml:4:"]
 

@@ -13,8 +13,7 @@ pytestmark = [pytest.mark.real_nodes, pytest.mark.slow, pytest.mark.timeout(900)
 
 def errors(cluster, host):
     """The doctor's, by their check."""
-    report = json.loads(cluster.hosts.run([host], "tern doctor --output json || true"))
-    return {each["check"]: each for each in report["findings"] if each["severity"] == "error"}
+    return {each["check"]: each for each in cluster.errors(host)}
 
 
 def wait_until_stopped(cluster, host):
@@ -81,22 +80,26 @@ class TestTwoMasters:
 
     def test_a_clone_does_not_start_and_its_reset_leaves_the_original_alone(self, cluster):
         hosts = cluster.hosts
-        cluster.add_host("node-9")
-        files = "--exclude=var/lib/tern/master-2 --exclude=var/lib/tern/snapshots etc/tern var/lib/tern*"
-        hosts.run(["node-9"], f"ssh master-2 'cd /; tar -c {files}' | tar -C / -x")
+        cluster.add_clone("node-9", "master-2")
 
         assert "is a clone" in cluster.refusal("node-9", "timeout 60 tern machine")
+        with separated(cluster, "node-9"):
+            assert "command" not in errors(cluster, "node-9")["clone"]
+            assert "is a copy" in cluster.refusal("node-9", "tern move")
         hosts.run(["node-9"], errors(cluster, "node-9")["membership"]["command"])
 
         assert "master-2" in hosts.run(["master-1"], "tern member list")
         assert "node/master-2" in cluster.kubectl("get nodes --output name")
 
     def test_a_clone_with_the_originals_address_is_known_by_its_machine_id(self, cluster):
-        cluster.hosts.run(["master-2"], "echo 0123456789abcdef0123456789abcdef >/etc/machine-id")
+        file = cluster.hosts.path("master-2", "/etc/machine-id")
+        original = file.read_text()
+        file.write_text("0123456789abcdef" * 2)
 
         assert "may be a clone" in cluster.refusal("master-2", "tern reset --yes")
 
         assert "master-2" in cluster.hosts.run(["master-1"], "tern member list")
+        file.write_text(original)
 
     def test_a_removed_master_leaves_no_trace(self, cluster):
         hosts = cluster.hosts
@@ -111,6 +114,21 @@ class TestTwoMasters:
         assert "has been removed" in errors(cluster, "master-2")["membership"]["problem"]
         hosts.run(["master-2"], "tern reset --yes")
         cluster.add_master("master-2")
+
+
+def test_a_survivor_does_not_follow_a_trial_restore_that_has_the_name_of_a_lost_master():
+    with MachineCluster(masters=2, floating=False) as cluster:
+        hosts = cluster.hosts
+        hosts.run(["master-1"], "tern backup saved")
+        cluster.destroy("master-2")
+        cluster.add_host("master-2", "10.0.0.42")
+        with separated(cluster, "master-1"):
+            hosts.run(["master-2"], "ssh master-1 cat saved >saved; tern init --restore saved", timeout=600)
+
+        assert "no quorum yet" in hosts.run(["master-1"], "tern move")
+
+        finding = errors(cluster, "master-1")["quorum"]
+        assert "command" not in finding and finding["ifLost"]["command"] == "tern recover --yes"
 
 
 def test_an_only_master_that_has_lost_its_data_goes_on_from_its_first_snapshots():

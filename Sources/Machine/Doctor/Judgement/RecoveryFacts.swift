@@ -26,6 +26,14 @@ struct RecoveryFacts: Sendable {
     }
   }
 
+  /// It may have the last copy of the data, so a person decides.
+  static func cloneWithoutOriginal(record: String) -> Finding {
+    Finding(
+      .error, "clone", "this machine is a clone, and its original does not respond",
+      remedy: "If the original still exists, run `tern reset` here. If it is lost for good, take its place:\n"
+        + "rm \(record) && tern move")
+  }
+
   static let interruption = Finding(
     .error, "membership", "a recovery is not finished",
     remedy: "Unless it is running, complete it:\ntern recover", command: "tern recover --yes")

@@ -92,7 +92,7 @@ struct ClusterObserver {
     facts.recovery = masters.map { RecoveryFacts(survey: $0, snapshot: facts.snapshots?.newestFile) }
     guard facts.hasQuorum else {
       if facts.recovery?.down.isEmpty == false {
-        let found = try? await MasterSearch(machine: machine, hints: []).masters(known: [])
+        let found = try? await MasterSearch(machine: machine, hints: []).masters(of: settings)
         facts.recovery?.found = found ?? []
       }
       return facts

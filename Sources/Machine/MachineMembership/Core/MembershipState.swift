@@ -32,7 +32,7 @@ package enum MembershipState: Equatable, Sendable {
     case .removed: "Run `tern reset`. " + join
     case .clone:
       "Run `tern reset` here, which leaves the original and the cluster alone. Give this machine a host name of "
-        + "its own before it joins. To replace an original that is lost for good, give it that one's address instead."
+        + "its own before it joins. If the original is lost, see `tern doctor` first."
     }
   }
 }

@@ -76,6 +76,8 @@ package struct MachineMove: Sendable {
     } else {
       try await moveNode(machine, hasMoved: hasMoved)
     }
+    // Its owner has said that it is the original.
+    if hasMoved { try machine.recordHardware(replacing: true) }
     if report.isComplete { try await awaitNode(machine) }
     return report
   }
@@ -166,7 +168,7 @@ package struct MachineMove: Sendable {
       }
       let copy = try user.accessingFiles { try ClusterSettings.load(layout) }
       let others = copy.masters.filter { $0.name != own.name }
-      let responding = others.isEmpty ? [] : try await search.masters(known: others.map(\.address))
+      let responding = others.isEmpty ? [] : try await search.masters(of: copy)
       let found = responding.filter { others.map(\.name).contains($0.name) }
       let isServing = latest.withLock { $0 != nil }
       if !isServing, !Set(found).subtracting(others).isSubset(of: told) {
