@@ -10,7 +10,7 @@ from runner import Result, Stage, select
 
 # These change what a stage covers, so a pass counts only for the same values.
 EXTENT_VARIABLES = (
-    "CLUSTER_SEEDS CRASH_IMAGES FIRST_SEED FUZZ_SECONDS LEAK_SECONDS ROUNDS SEEDS "
+    "ACCIDENT_SEEDS CLUSTER_SEEDS CRASH_IMAGES FIRST_SEED FUZZ_SECONDS LEAK_SECONDS ROUNDS SEEDS "
     "TERN_ROUNDS TERN_SECONDS TERN_SUT"
 ).split()
 
