@@ -63,7 +63,7 @@ let package = Package(
     .target(
       name: "CZlib", path: "Sources/Network/CZlib",
       linkerSettings: [.linkedLibrary("z"), .linkedLibrary("isal")]),
-    library("Network/Sockets", ["Primitives", nio, nioPosix]),
+    library("Network/Sockets", ["Host", "Primitives", nio, nioPosix]),
     library(
       "Network/HTTP2",
       ["Bytes", "CZlib", "Primitives", "Sockets", "TLS", nio, nioHTTP1, nioPosix, collections],
