@@ -15,7 +15,8 @@ internal import Reconfiguration
 /// they do not count it as having data.
 ///
 /// A peer may have moved while this member was down. So after a round without success, a peer with data is
-/// asked for its member table. That adds only addresses: who counts is decided by this member's own list.
+/// asked for its member table. That adds addresses, and drops members that were removed meanwhile: after a
+/// change from five voters to three, the two peers that are left must be enough.
 ///
 /// `@unchecked Sendable`: all state is confined to the platform's event loop.
 package final class PeerInquiry: @unchecked Sendable {
@@ -42,8 +43,8 @@ package final class PeerInquiry: @unchecked Sendable {
   private let corruption: PendingQuarantine
   private let platform: any Platform
   private let directory: MemberDirectory
-  private let peers: [MemberRecord]
-  private let needed: Int
+  private var peers: [MemberRecord]
+  private var needed: Int
   private let clusterID: UInt64
   private var responses: [MemberSlot: Response] = [:]
   private var connections: [any PeerConnection] = []
@@ -97,6 +98,10 @@ package final class PeerInquiry: @unchecked Sendable {
   private func ask() {
     round += 1
     responses = [:]
+    if peers.contains(where: { peersTable.wasRemoved($0.id) }), peersTable.leaving.isEmpty {
+      peers.removeAll { peersTable.wasRemoved($0.id) }
+      needed = min(needed, peersTable.members.count { !$0.isLearner } / 2 + 1)
+    }
     // TCP, TLS and the hello take a round trip each.
     timer = platform.eventLoop.scheduleTask(in: roundTrip * 3) { self.endRound() }
     for peer in peers { ask(peer) }
