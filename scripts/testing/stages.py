@@ -54,6 +54,8 @@ SHORT_NEMESIS = (
     "test_power_cuts",
     "(test_fault and (nobody or killed or closed))",
 )
+# A spoiled election, and a corrupt member with removed peers. test_simulate.py describes them.
+REGRESSION_SEEDS = ("46833538202762", "46833538202809")
 
 # A further build folder begins as a copy of the dependencies in .build.
 RESOLVE = Stage("resolve", [["swift", "package", "resolve"]], is_build=True)
@@ -221,13 +223,14 @@ def test(arguments: Sequence[str]) -> list[Stage]:
 def short_fault_tests(arguments: Sequence[str]) -> list[Stage]:
     """The short forms of the deep tests, on the debug build, which has failpoints and planted bugs."""
     simulate = [DEBUG_TERN, "simulate", "--first", "1", "--seeds", "30"]
+    regressions = [[DEBUG_TERN, "simulate", "--seed", seed] for seed in REGRESSION_SEEDS]
     crash_images = [".build/debug/crash-images", "--images", "3000"]
     failpoints = ["scripts/failpoints", "-k", " or ".join(SHORT_FAILPOINTS), *arguments]
     nemesis = ["scripts/nemesis", "-m", "not slow", "-k", " or ".join(SHORT_NEMESIS), *arguments]
     planted = ["scripts/planted-controllers"]
     return [
         Stage("planted-controllers", [planted], {"TERN": DEBUG_TERN}, is_idle=True, needs=DEBUG_NEEDS),
-        Stage("simulate-short", [simulate], is_idle=True, needs=DEBUG_NEEDS),
+        Stage("simulate-short", [simulate, *regressions], is_idle=True, needs=DEBUG_NEEDS),
         Stage("crash-images", [crash_images], is_idle=True, needs=["build-programs"]),
         pytest_stage("failpoints", failpoints, DEBUG_NEEDS, TERN=DEBUG_TERN),
         pytest_stage("nemesis", nemesis, DEBUG_NEEDS, TERN=DEBUG_TERN),

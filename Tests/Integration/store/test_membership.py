@@ -115,6 +115,29 @@ def test_a_change_that_would_lose_the_quorum_is_refused(cluster):
         assert done.returncode == 1 and "would endanger the quorum" in done.stderr, done.stderr
 
 
+def test_a_corrupt_member_recovers_although_a_peer_was_replaced_while_it_was_down(cluster):
+    first, replaced, corrupt = cluster.members
+    cluster.etcdctl()("put", "before", "the corruption")
+    # A member can be added only while all run, so the disk of `corrupt` goes back to before that.
+    corrupt.stop()
+    earlier = shutil.copytree(corrupt.data, cluster.directory / "earlier")
+    corrupt.start()
+    cluster.wait_healthy()
+    join(new_member(cluster, "d"))
+    remove(replaced)
+    corrupt.stop()
+    shutil.rmtree(corrupt.data)
+    earlier.rename(corrupt.data)
+    (corrupt.data / "identity").write_bytes(b"garbage")
+
+    corrupt.start()
+
+    eventually(lambda: list(corrupt.data.glob("damaged-*")), 60, corrupt.log_tail)
+    cluster.wait_healthy()
+    eventually(lambda: roles(cluster, first) == dict.fromkeys("acd", "voter"))
+    assert cluster.etcdctl(corrupt)("get", "before", "--print-value-only") == ["the corruption"]
+
+
 def test_a_member_moves_to_another_peer_address(cluster):
     member = next(member for member in cluster.members if not member.is_leader())
     old, (member.peer,) = member.peer, free_ports(1)

@@ -27,14 +27,21 @@ extension Member.Options {
       ?? configuration.clusterID
   }
 
+  typealias Voters = (directory: MemberDirectory, peers: [MemberRecord], quorum: Int)
+
+  var storedTable: TableCopy {
+    let clusterID = storedClusterID
+    return TableCopy.read(in: dataDirectory).flatMap { $0.clusterID == clusterID ? $0 : nil }
+      ?? TableCopy(clusterID: clusterID)
+  }
+
   /// The other voters and the size of a quorum, as far as they can be told without the keyspace.
-  var storedVoters: (directory: MemberDirectory, peers: [MemberRecord], quorum: Int) {
-    let cached = TableCopy.read(in: dataDirectory).flatMap {
-      $0.clusterID == storedClusterID ? $0.table : nil
-    }
+  var storedVoters: Voters { voters(in: storedTable.table) }
+
+  func voters(in table: MemberTable) -> Voters {
     let slot = (try? readIdentity())?.slot
     let directory = MemberDirectory(
-      table: cached ?? MemberTable(), configuration: configuration, own: member,
+      table: table, configuration: configuration, own: member,
       ownSlot: (slot ?? configuration.slot(of: member)).initialID)
     let voters = directory.records.filter { !$0.isLearner && !$0.isUnstarted }
     let peers = voters.filter { record in
@@ -172,7 +179,8 @@ struct CorruptionWithoutQuorum: Error, CustomStringConvertible {
     """
     \(cause). The cluster has too few members to recover from: the other members must form a majority \
     without this one. Nothing was changed. Keep a copy of the data directory and check the disk. Then \
-    restore the cluster from a snapshot with \(ProgramName.quoting("snapshot restore")).
+    go on from an intact member with --force-new-cluster or, if there is none, from a snapshot with \
+    \(ProgramName.quoting("snapshot restore")). On a master of `tern init`, `tern recover` does both.
     """
   }
 }

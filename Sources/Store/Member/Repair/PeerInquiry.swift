@@ -15,8 +15,8 @@ internal import Reconfiguration
 /// they do not count it as having data.
 ///
 /// A peer may have moved while this member was down. So after a round without success, a peer with data is
-/// asked for its member table. That adds addresses, and drops members that were removed meanwhile: after a
-/// change from five voters to three, the two peers that are left must be enough.
+/// asked for its member table. That adds addresses. If it is newer than this member's own, it also decides who
+/// counts: after a change from five voters to three, two peers are enough, and one may be a new member.
 ///
 /// `@unchecked Sendable`: all state is confined to the platform's event loop.
 package final class PeerInquiry: @unchecked Sendable {
@@ -42,13 +42,13 @@ package final class PeerInquiry: @unchecked Sendable {
   private let options: Member.Options
   private let corruption: PendingQuarantine
   private let platform: any Platform
-  private let directory: MemberDirectory
-  private var peers: [MemberRecord]
-  private var needed: Int
+  private var voters: Member.Options.Voters
+  /// The log index of the table that `voters` comes from.
+  private var tableIndex: LogIndex
   private let clusterID: UInt64
   private var responses: [MemberSlot: Response] = [:]
   private var connections: [any PeerConnection] = []
-  private var peersTable = MemberTable()
+  private var peersTable: TableCopy?
   /// Responses from an earlier round are ignored, because their senders may have stopped since.
   private var round = 0
   private var timer: Scheduled<Void>?
@@ -60,13 +60,15 @@ package final class PeerInquiry: @unchecked Sendable {
     self.options = options
     self.corruption = corruption
     self.platform = platform
-    let stored = options.storedVoters
-    (directory, needed) = (stored.directory, stored.quorum)
-    // A learner or an unstarted member may have become a voter since the list was stored. It counts only if
-    // its own response says so.
-    let candidates = stored.directory.records.filter { $0.isLearner || $0.isUnstarted }
-    peers = stored.peers + candidates.filter { $0.name != options.member.name }
-    clusterID = options.storedClusterID
+    let stored = options.storedTable
+    (voters, tableIndex, clusterID) = (options.voters(in: stored.table), stored.index, stored.clusterID)
+  }
+
+  /// A learner or an unstarted member may have become a voter since the table was stored. It counts only if
+  /// its own response says so.
+  private var peers: [MemberRecord] {
+    voters.peers
+      + voters.directory.records.filter { ($0.isLearner || $0.isUnstarted) && $0.name != options.member.name }
   }
 
   /// Calls `completion` once, on the event loop: with true when enough peers have the data, or with false if
@@ -98,9 +100,11 @@ package final class PeerInquiry: @unchecked Sendable {
   private func ask() {
     round += 1
     responses = [:]
-    if peers.contains(where: { peersTable.wasRemoved($0.id) }), peersTable.leaving.isEmpty {
-      peers.removeAll { peersTable.wasRemoved($0.id) }
-      needed = min(needed, peersTable.members.count { !$0.isLearner } / 2 + 1)
+    // Members that are leaving still vote, so the quorum of such a table is not in force yet.
+    if let copy = peersTable, copy.clusterID == clusterID, copy.index > tableIndex, !copy.table.isEmpty,
+      copy.table.leaving.isEmpty
+    {
+      (voters, tableIndex) = (options.voters(in: copy.table), copy.index)
     }
     // TCP, TLS and the hello take a round trip each.
     timer = platform.eventLoop.scheduleTask(in: roundTrip * 3) { self.endRound() }
@@ -109,8 +113,8 @@ package final class PeerInquiry: @unchecked Sendable {
 
   private func ask(_ peer: MemberRecord) {
     let (round, slot) = (round, MemberSlot(initialID: MemberID(peer.id)))
-    let announced = peersTable.member(holding: peer.id)?.peerURLs ?? []
-    let targets = directory.targets(of: slot.initialID, announced: announced)
+    let announced = peersTable?.table.member(holding: peer.id)?.peerURLs ?? []
+    let targets = voters.directory.targets(of: slot.initialID, announced: announced)
     guard !targets.isEmpty else { return record(.silent, from: slot, in: round) }
     // `round` grows by two for each attempt, so this tries the peer's URLs in turn.
     let target = targets[round / 2 % targets.count]
@@ -126,7 +130,7 @@ package final class PeerInquiry: @unchecked Sendable {
     var hello = hello(to: ownID, .consensus)
     hello.offerVersion4()
     send(hello, to: target) { [weak self] frame in
-      if case .welcomeVersion4(.redirected(_, let copy)) = frame { self?.peersTable = copy.table }
+      if case .welcomeVersion4(.redirected(_, let copy)) = frame { self?.peersTable = copy }
     }
   }
 
@@ -171,7 +175,7 @@ package final class PeerInquiry: @unchecked Sendable {
   private func record(_ response: Response, from slot: MemberSlot, in round: Int) {
     guard round == self.round, completion != nil, responses[slot] == nil else { return }
     responses[slot] = response
-    if holders.count >= needed {
+    if holders.count >= voters.quorum {
       finish(true)
     } else if responses.count == peers.count {
       endRound()
@@ -196,7 +200,8 @@ package final class PeerInquiry: @unchecked Sendable {
     // Late responses to this round are ignored from here on.
     round += 1
     closeAll()
-    if let holder = holders.first { askForTable(at: holder) }
+    // In turn, because one may be cut off from the others, and have an old table.
+    if !holders.isEmpty { askForTable(at: holders[round / 2 % holders.count]) }
     timer = platform.eventLoop.scheduleTask(in: Self.pause) { self.ask() }
   }
 
@@ -204,10 +209,10 @@ package final class PeerInquiry: @unchecked Sendable {
     let now = platform.eventLoop.now
     guard nextReminder.map({ now >= $0 }) ?? true else { return }
     nextReminder = now + Self.reminder
-    let heard = peers.map { "\(directory.name(of: MemberID($0.id))) \(response(of: $0))" }
+    let heard = peers.map { "\(voters.directory.name(of: MemberID($0.id))) \(response(of: $0))" }
     options.logger.error(
       """
-      this member's data is corrupt; waiting for \(needed) peers to confirm that they have the cluster's \
+      this member's data is corrupt; waiting for \(voters.quorum) peers to confirm that they have the cluster's \
       data before quarantining it and recovering from them. Nothing was changed. Start the other \
       members. If their data is corrupt too, undo the common cause, such as a new version of Tern or a \
       restored backup. If \(ProgramName.quoting("check data")) then finds the data intact, delete the file named damage in \
