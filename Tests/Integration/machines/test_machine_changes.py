@@ -189,6 +189,23 @@ class TestThreeMasters:
         assert {each["name"]: each["address"] for each in settings(three)["masters"]} == addresses
         until(lambda: "10.0.0.42" not in three.hosts.run([FIRST], "tern member list"))
 
+    def test_two_masters_swap_their_addresses(self, three):
+        hosts, pair = three.hosts, ["master-2", "master-3"]
+        for host, address in zip(pair, [hosts.addresses[host] for host in reversed(pair)], strict=True):
+            three.renumber(host, address)
+
+        for process in [hosts.start(host, "tern move") for host in pair]:
+            output = process.communicate(timeout=400)[0]
+            assert process.returncode == 0, output
+
+        def peer_urls():
+            members = json.loads(hosts.run([FIRST], "tern member list --output json"))["members"]
+            return {member["name"]: member["peerURLs"] for member in members}
+
+        wait_until_whole(three)
+        expected = {host: [f"https://{hosts.addresses[host]}:2380"] for host in three.masters}
+        until(lambda: peer_urls() == expected)
+
     def test_flags_reach_all_masters_or_none(self, three):
         flags = "--set-flag apiserver:--audit-policy-file=/etc/tern/audit.yaml"
         flags += " --set-flag apiserver:--audit-log-path=/var/log/tern/audit.log"

@@ -31,4 +31,19 @@ import Testing
     let expected = MemberTableChange.publish(id: id, name: name, clientURLs: [], peerURLs: ["http://b:2380"])
     #expect(changes == [nil, expected, nil, nil])
   }
+
+  @Test func `members that have swapped their addresses both publish them`() throws {
+    var (table, members) = (try table("a", "b"), [Housekeeping(), Housekeeping()])
+
+    for at in [0, 1, 0, 1] {
+      let host = ["b", "a"][at]
+      let own = MemberConfiguration(
+        name: "m\(ids[at])", listenClientURLs: [MemberURL(Address(host: host, port: 2379))],
+        listenPeerURLs: [MemberURL(Address(host: host, port: 2380))])
+      let change = members[at].publication(of: own, as: MemberID(ids[at]), in: table, includesPeerURLs: true)
+      try table.apply(try #require(change))
+    }
+
+    #expect(table.members.map(\.peerURLs) == [["http://b:2380"], ["http://a:2380"]])
+  }
 }

@@ -62,15 +62,30 @@ struct Housekeeping {
     let (clientURLs, peerURLs) = (own.clientURLs.map(\.description), own.peerURLs.map(\.description))
     if !includesPeerURLs || Set(record.peerURLs) == Set(peerURLs) { hasPublishedPeerURLs = true }
     // The change is invalid for as long as the table lists these URLs for another member that has moved.
-    if !hasPublishedPeerURLs,
-      let change = Self.ifValid(
-        .publish(id: record.id, name: own.name, clientURLs: clientURLs, peerURLs: peerURLs), in: table)
-    {
-      return change
+    for urls in hasPublishedPeerURLs ? [] : [peerURLs, Self.interimURLs(of: own, record, in: table)] {
+      let change = MemberTableChange.publish(
+        id: record.id, name: own.name, clientURLs: clientURLs, peerURLs: urls)
+      if Self.ifValid(change, in: table) != nil { return change }
     }
     guard record.name != own.name || record.clientURLs != clientURLs else { return nil }
     return Self.ifValid(
       .publish(id: record.id, name: own.name, clientURLs: clientURLs, peerURLs: nil), in: table)
+  }
+
+  /// Members that have swapped addresses would wait for each other for ever. So a member that has left a host, at which
+  /// another now serves clients, frees its URLs for a placeholder. Peers still reach it where it has announced itself.
+  /// The result is empty otherwise.
+  private static func interimURLs(of own: MemberConfiguration, _ record: MemberRecord, in table: MemberTable)
+    -> [String]
+  {
+    func hosts(_ urls: [String]) -> Set<String> { Set(urls.compactMap { MemberURL($0)?.address.host }) }
+    let left = hosts(record.peerURLs).subtracting(own.peerURLs.map(\.address.host))
+    let isWanted = table.members.contains {
+      $0.id != record.id && !hosts($0.clientURLs).isDisjoint(with: left)
+    }
+    guard isWanted, let url = own.peerURLs.first else { return [] }
+    let discardPort = 9
+    return [MemberURL(Address(host: url.address.host, port: discardPort), usesTLS: url.usesTLS).description]
   }
 
   private static func ifValid(_ change: MemberTableChange, in table: MemberTable) -> MemberTableChange? {
