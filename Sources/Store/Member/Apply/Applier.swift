@@ -111,7 +111,7 @@ package final class Applier: Sendable {
             }
             // Batches end at the same indexes on all members, so that the monitor can compare their hashes.
             let count = Int(ClusterMonitor.sampleStride - (first.index - 1) % ClusterMonitor.sampleStride)
-            try apply(Array(rest.prefix(count)))
+            try WorkerWatch().run { try apply(Array(rest.prefix(count))) }
             rest = rest.dropFirst(count)
           }
         case .install(let path, let descriptor, let completion):

@@ -54,7 +54,7 @@ final class LogWriter: Sendable {
       logger: logger, clock: platform.eventLoop, onDurable: onDurable)
     worker = platform.startWorker("log-writer") { jobs in
       do throws(LogError) {
-        return try writing.write(jobs)
+        return try WorkerWatch().run { () throws(LogError) in try writing.write(jobs) }
       } catch {
         onFailure(error)
         return nil
