@@ -10,7 +10,8 @@ extension ConsensusLoop {
     the cluster was started twice, and its members hold two different histories: a member was restored again or \
     lost its data, and then formed a majority with members that had never met it. The two sides ignore each \
     other, and nothing was changed. Stop all members and keep copies of their data. Then restart the member \
-    whose data you want with --force-new-cluster, and let the others join with empty data directories
+    whose data you want with --force-new-cluster, and let the others join with empty data directories. On a \
+    master of `tern init`, run `tern recover` instead
     """
 
   /// Whether the cluster was recovered or runs under etcd's flags. Release 0.1.0 can do neither.

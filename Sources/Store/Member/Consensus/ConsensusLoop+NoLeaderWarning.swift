@@ -120,7 +120,8 @@ extension ConsensusLoop {
       no leader, and none can be elected: a majority of members do not have the cluster's data. Stop \
       them and put their data directories back; quarantined data is in damaged-TIME inside each data \
       directory. If the data is permanently lost, keep a copy of what remains. Then restart a surviving \
-      member with --force-new-cluster, or restore a snapshot with `tern snapshot restore`
+      member with --force-new-cluster, or restore a snapshot with `tern snapshot restore`. On a master of \
+      `tern init`, `tern recover` does both
       """
   }
 }

@@ -135,7 +135,8 @@ struct HandshakeRules {
       ? """
       cluster ID mismatch: the peer is in cluster \(String(identity.clusterID, radix: 16)), not \
       \(String(hello.clusterID, radix: 16)), because one of the two was restored or forced to start a new \
-      cluster. A member with an empty data directory joins the recovered cluster by itself
+      cluster. A member with an empty data directory joins the recovered cluster by itself; keep a copy of \
+      its data
       """ : "cluster ID mismatch: check the cluster name in cluster.conf"
     if isVersion4, ownState.isMember, !hello.membershipState.isMember, !table.isEmpty {
       return .refuse(.redirected(reason: reason, view.known))

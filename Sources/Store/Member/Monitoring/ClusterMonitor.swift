@@ -129,8 +129,9 @@ final class ClusterMonitor: MemberMonitor, @unchecked Sendable {
         Alarm(member: 0, kind: .corrupt),
         """
         the members' data differs at \(point), and no majority agrees. Writes are refused, and nothing was \
-        changed. Restore a snapshot, or recover from the member that you trust with --force-new-cluster \
-        and then run `etcdctl alarm disarm`
+        changed. Stop the members, and recover from the one that you trust with --force-new-cluster, or \
+        with `tern recover` on a master of `tern init`. Then run `etcdctl alarm disarm`. If you trust \
+        none, restore a snapshot
         """)
     case .disarm(let peer):
       member.proposeAsSystem(.alarm(.deactivate, Alarm(member: peer, kind: .corrupt)))
