@@ -82,10 +82,17 @@ import Testing
   }
 
   @Test mutating func `a master on other hardware is not reset unasked, and leaves the cluster alone`() {
-    facts.membership = .masterOnOtherHardware(name: "a")
+    facts.membership = .masterOnOtherHardware(name: "a", refusal: nil)
 
     #expect(plan.refusals.contains { $0.contains("tern member remove a") })
     #expect(!plan.steps.contains(.leaveMasters(name: "a")) && !plan.steps.contains(.retireNode(name: "a")))
+  }
+
+  @Test mutating func `not even --force resets a master on other hardware that the quorum needs`() {
+    facts.membership = .masterOnOtherHardware(name: "a", refusal: "cannot remove a")
+    options.force = true
+
+    #expect(plan.refusals == ["cannot remove a"])
   }
 
   @Test mutating func `what may be the last copy is saved before anything is deleted, and stays`() {

@@ -15,9 +15,11 @@ struct ResetFacts: Sendable {
     /// It lacks its address, or is a node on other hardware. So it may be a clone, whose original has this name.
     case displaced(name: String, isMaster: Bool)
     /// A master that has its address, and may be a clone all the same. See `Machine.isOnOtherHardware`.
-    case masterOnOtherHardware(name: String)
-    /// A recovery has left it behind, or it is a clone whose original does not respond.
+    case masterOnOtherHardware(name: String, refusal: String?)
+    /// A recovery has left it behind.
     case superseded
+    /// A master's clone whose original does not respond.
+    case cloneWithoutOriginal
     case masterWithoutQuorum(name: String, problem: String)
     /// It has a member's data, but no configuration that says how to reach the others.
     case unmanagedMaster(member: String)

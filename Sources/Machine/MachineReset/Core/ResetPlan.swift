@@ -61,16 +61,14 @@ struct ResetPlan: Equatable, Sendable {
       warnings.append(
         "\(layout.settingsFile) is missing. Unless a reset was interrupted, this may destroy the last copy of the "
           + "cluster's data. `systemctl restart tern` and `tern doctor` may keep it.")
-    case .superseded: break
-    case .displaced(let name, let isMaster):
-      remains.append(
-        "The \(isMaster ? "master" : "Node") \(name), of which this machine may be a clone. If it is none, run `"
-          + (isMaster ? "tern member remove \(name)` on a master." : "kubectl delete node \(name)`."))
-    case .masterOnOtherHardware(let name):
+    case .superseded, .cloneWithoutOriginal: break
+    case .displaced(let name, let isMaster): remains.append(Self.remainingOriginal(name, isMaster: isMaster))
+    case .masterOnOtherHardware(let name, let refusal):
+      refusals += [refusal].compactMap(\.self)
       needForce(
         "this machine's UUID or machine ID has changed, so it may be a clone, whose reset must leave \(name) in the "
           + "cluster. If it is the original, first run `tern member remove \(name)`", options)
-      remains.append(Self.remainingMember(name))
+      remains.append(Self.remainingOriginal(name, isMaster: true))
     case .node(let name, nil): nodeName = name
     case .node(let name, let problem?):
       needForce("the cluster does not respond: \(problem)", options)
@@ -212,6 +210,11 @@ struct ResetPlan: Equatable, Sendable {
 
   static func remainingNode(_ name: String) -> String {
     "The Node \(name). Run `kubectl delete node \(name)` as an administrator."
+  }
+
+  private static func remainingOriginal(_ name: String, isMaster: Bool) -> String {
+    "The \(isMaster ? "master" : "Node") \(name), of which this machine may be a clone. If it is none, run `"
+      + (isMaster ? "tern member remove \(name)` on a master." : "kubectl delete node \(name)`.")
   }
 
   private static func remainingMember(_ name: String) -> String {

@@ -73,7 +73,7 @@ struct ResetObserver: Sendable {
   /// hope of a repair.
   private func mayHaveLastCopy(_ membership: ResetFacts.Membership) -> Bool {
     switch membership {
-    case .superseded, .masterWithoutQuorum, .masterOnOtherHardware: true
+    case .superseded, .cloneWithoutOriginal, .masterWithoutQuorum, .masterOnOtherHardware: true
     case .lastMaster(_, _, let isServing): !isServing
     case .outside, .node, .master, .displaced, .unmanagedMaster: false
     }
@@ -129,8 +129,7 @@ struct ResetObserver: Sendable {
   private func membership(of machine: Machine, _ copy: ClusterSettings) async -> ResetFacts.Membership {
     let name = machine.configuration.name
     switch await Exclusion.state(of: machine) {
-    // Without its original, it may have the last copy of the data.
-    case .clone: return await machine.originalResponds() ? .outside : .superseded
+    case .clone: return await machine.originalResponds() ? .outside : .cloneWithoutOriginal
     case .superseded: return .superseded
     case .removed where Exclusion.read(layout) != nil: return .outside
     case .removed, .member: break
@@ -155,10 +154,11 @@ struct ResetObserver: Sendable {
       guard masters.map(\.name) != [name] else {
         return .lastMaster(cluster: copy.name, mayHaveBackup: backup != nil)
       }
-      if machine.isOnOtherHardware {
-        return masters.contains { $0.name == name } ? .masterOnOtherHardware(name: name) : .outside
-      }
-      return .master(name: name, refusal: try await MasterMembership.refusal(toRemove: name, from: machine))
+      let mayBeClone = machine.isOnOtherHardware
+      if mayBeClone, !masters.contains(where: { $0.name == name }) { return .outside }
+      let refusal = try await MasterMembership.refusal(toRemove: name, from: machine)
+      return mayBeClone
+        ? .masterOnOtherHardware(name: name, refusal: refusal) : .master(name: name, refusal: refusal)
     } catch {
       guard copy.masters.map(\.name) != [name] else {
         return .lastMaster(cluster: copy.name, mayHaveBackup: true, isServing: false)
