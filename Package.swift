@@ -637,7 +637,7 @@ let moduleTable = """
   Tests/Store/EtcdSnapshotTests: Bytes EtcdSnapshot Keyspace
   Tests/Store/KeyspaceTests: Auth Bytes Keyspace LMDB MemberTable
   Tests/Store/LMDBTests: LMDB
-  Tests/Store/MasterProcessTests: MasterProcess
+  Tests/Store/MasterProcessTests: Host MasterProcess
   Tests/Store/MemberTableTests: Bytes MemberTable
   Tests/Store/MemberTests: Auth Bytes Configuration Host Keyspace Logging Member MemberTable Metrics
     Monitoring NIOCore NIOEmbedded NIOPosix Raft Sockets TestSupport WriteAheadLog

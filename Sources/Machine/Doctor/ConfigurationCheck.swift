@@ -12,10 +12,12 @@ package enum ConfigurationCheck {
     let (layout, configuration) = (machine.layout, machine.configuration)
     let settings = machine.isMaster ? try? ClusterSettings.load(layout) : nil
     var mistakes = [mistake].compactMap(\.self) + OwnerFiles.mistakes(on: machine, settings: settings)
+    func flags(of role: MachineConfiguration.Role) -> [String] {
+      GeneratedConfiguration.flags(of: role, configuration, settings: settings, layout: layout)
+        + (configuration.arguments[role] ?? [])
+    }
     for role in MachineConfiguration.Role.allCases where settings != nil || !machine.isMaster {
-      let generated = GeneratedConfiguration.flags(
-        of: role, configuration, settings: settings, layout: layout)
-      guard let own = configuration.arguments[role], let problem = check(role, generated + own) else {
+      guard let own = configuration.arguments[role], let problem = check(role, flags(of: role)) else {
         continue
       }
       let culprit = own.first { $0.hasPrefix("-") && problem.contains($0.prefix { $0 != "=" }) }
@@ -26,10 +28,9 @@ package enum ConfigurationCheck {
     let findings = mistakes.map {
       Finding(.error, "configuration", $0.hasSuffix(".") ? String($0.dropLast()) : $0, remedy: remedy)
     }
-    let flags =
-      GeneratedConfiguration.flags(of: .apiserver, configuration, settings: settings, layout: layout)
-      + (configuration.arguments[.apiserver] ?? [])
-    let usesOwnFile = flags.last { $0.prefix { $0 != "=" } == "--encryption-provider-config" }?.hasSuffix(
+    let usesOwnFile = flags(of: .apiserver).last {
+      $0.prefix { $0 != "=" } == "--encryption-provider-config"
+    }?.hasSuffix(
       layout.encryptionFile)
     return (findings + (usesOwnFile == true ? encryption(layout.encryptionFile) : []))
       .orPassed("configuration", "the files in /etc/tern have no mistake")

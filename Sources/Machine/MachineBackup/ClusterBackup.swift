@@ -90,6 +90,7 @@ package struct ClusterBackup: Sendable {
     var settings = try ClusterSettings.load(layout)
     // The time orders the restores of old backups, which know nothing of each other.
     settings.recovery = max(settings.recovery + 1, Int(now.seconds))
+    if !replacing { settings.predecessors = [] }
     restore.addedKeys = [(SettingsStore.key, settings.encoded())]
     if replacing {
       try Self.vacate(layout.dataDirectory(ofMember: name))

@@ -8,7 +8,7 @@ package import MachineState
 package enum Exclusion {
   /// Each is also the timeout of its surveys. The first finds a successor soon, and the second finds a slow one.
   private static let intervals: [Duration] = [.seconds(5), .seconds(60)]
-  /// A master that is down delays the start of the others by this much.
+  /// A master that is down delays the start of the others by about this much.
   private static let startTimeout = Duration.seconds(2)
 
   private static func file(_ layout: MachineLayout) -> String { layout.nodeDirectory + "/exclusion.json" }
@@ -36,7 +36,7 @@ package enum Exclusion {
   /// Calls `stop` when this machine must stop its roles.
   package static func watch(_ machine: Machine, stop: @Sendable () -> Void) async {
     await withTaskGroup(of: MembershipState.self) { group in
-      for interval in intervals {
+      for interval in intervals.prefix(machine.isMaster ? 2 : 1) {
         group.addTask {
           var membership = MembershipState.member
           while membership == .member, (try? await Task.sleep(for: interval)) != nil {

@@ -2,61 +2,67 @@ internal import Host
 package import KubeClient
 package import KubeObject
 package import MachineState
+internal import NIOCore
+internal import Sockets
 
 /// Looks for masters on the machine's link and at given addresses, in rounds.
 ///
 /// A round that finds too few doubles the timeout of the next, so that a master that needs up to 12 s is found.
 package struct MasterSearch: Sendable {
-  private static let timeouts: [Duration] = [.seconds(3), .seconds(6), .seconds(12)]
+  private static let rounds = 3
   /// Other masters may be moving at the same moment, and are then down for a few seconds.
   private static let minimumTime = Duration.seconds(15)
 
   let machine: Machine
   /// Where masters may be, apart from this machine's link.
   let hints: [IPAddress]
+  private let firstTimeout: Duration
   /// Rounds in a row that have found too few.
   private var failures = 0
   private var failingSince = ContinuousClock.now
 
-  package init(machine: Machine, hints: [IPAddress]) {
+  package init(machine: Machine, hints: [IPAddress], timeout: Duration = .seconds(3)) {
     self.machine = machine
     self.hints = hints
+    firstTimeout = timeout
   }
 
   /// Records a round's result, and returns whether another round is worth it.
   package mutating func continues(hasFoundEnough: Bool) -> Bool {
     (failures, failingSince) = hasFoundEnough ? (0, .now) : (failures + 1, failingSince)
-    return failures < Self.timeouts.count || .now - failingSince < Self.minimumTime
+    return failures < Self.rounds || .now - failingSince < Self.minimumTime
   }
 
-  private var timeout: Duration { Self.timeouts[min(failures, Self.timeouts.count - 1)] }
+  private var timeout: Duration { firstTimeout * (1 << min(failures, Self.rounds - 1)) }
 
   /// The members that respond, also at the addresses of `settings`.
   ///
-  /// A trial restore on the same link has the cluster's CA, and may have a master's name. A master that followed it would
-  /// take it for its successor, and stop. So one of a later recovery counts only at an address that was known or given.
-  package func masters(of settings: ClusterSettings) async throws -> [ClusterSettings.Master] {
-    let known = settings.masters.map(\.address) + hints
-    let found = await members(at: try await candidates().union(known))
-    var strangers = settings
-    strangers.masters = found.filter { !known.contains($0.address) }
-    let probes = try await MasterSurvey.take(
-      machine, settings: strangers, checksQuorum: false, timeout: timeout
-    ).probes
-    let own = probes.filter { $0.isEmpty || $0.content?.settings.recovery == settings.recovery }.map(\.master)
-    return found.filter { known.contains($0.address) || own.contains($0) }
+  /// A master that followed a trial restore would take it for its successor, and stop. So one of a later recovery counts
+  /// only at an address that was known or given.
+  package func masters(of settings: ClusterSettings) async throws -> [MemberProbe] {
+    let known = settings.masters.map(\.address) + hints + [machine.configuration.address]
+    return try await members(at: candidates().union(known))
+      .filter { known.contains($0.master.address) || $0.mayBelong(to: settings) }
   }
 
-  private func members(at addresses: Set<IPAddress>) async -> [ClusterSettings.Master] {
-    await withTaskGroup(of: ClusterSettings.Master?.self) { group in
-      for address in addresses {
-        group.addTask {
-          await machine.nameOfMember(at: address, timeout: timeout).map { .init(name: $0, address: address) }
-        }
-      }
-      return await group.reduce(into: []) { if let master = $1 { $0.append(master) } }
-        .sorted { $0.name < $1.name }
+  /// The members on the link that have a certificate of the cluster, and none of these addresses.
+  func strangers(besides known: [IPAddress]) async throws -> [MemberProbe] {
+    try await members(at: candidates().subtracting(known))
+  }
+
+  private func members(at addresses: Set<IPAddress>) async -> [MemberProbe] {
+    await withTaskGroup(of: MemberProbe?.self) { group in
+      for address in addresses { group.addTask { await member(at: address) } }
+      return await group.reduce(into: []) { if let probe = $1 { $0.append(probe) } }
+        .sorted { $0.master.name < $1.master.name }
     }
+  }
+
+  private func member(at address: IPAddress) async -> MemberProbe? {
+    guard let name = await machine.nameOfMember(at: address, timeout: timeout) else { return nil }
+    let master = ClusterSettings.Master(name: name, address: address)
+    guard let store = try? machine.store(on: [master]) else { return nil }
+    return MemberProbe(master, await MasterSurvey.probe(store, timeout: TimeAmount(timeout)) { _ in false })
   }
 
   /// The API servers that respond, also among the `known` ones.
@@ -81,6 +87,8 @@ package struct MasterSearch: Sendable {
   }
 
   private func candidates() async throws -> Set<IPAddress> {
-    Set(try await hints + BlockingThread.run { LinkSearch.apiServers(near: machine, for: timeout / 4) })
+    // It holds a thread, and cannot be cancelled.
+    let duration = min(timeout / 4, .seconds(3))
+    return Set(try await hints + BlockingThread.run { LinkSearch.apiServers(near: machine, for: duration) })
   }
 }

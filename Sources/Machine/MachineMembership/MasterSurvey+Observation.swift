@@ -12,7 +12,7 @@ internal import StoreAdministration
 internal import SwiftProtobuf
 
 extension MasterSurvey {
-  /// Asks all masters of `settings` at once, and ends within seconds. Without `checksQuorum` it asks for
+  /// Asks all masters of `settings` at once, and searches the link if one is missing. Without `checksQuorum` it asks for
   /// no more than `membership` needs. Throws if this master's client certificate cannot be read.
   package static func take(
     _ machine: Machine, settings: ClusterSettings, checksQuorum: Bool = true, timeout: Duration = .seconds(3)
@@ -28,7 +28,7 @@ extension MasterSurvey {
       masters.append(master)
     }
     if !checksQuorum { masters.removeFirst() }
-    let name = survey.own.name
+    let (name, known) = (survey.own.name, masters.map(\.address) + [survey.own.address])
     survey.probes = try await withThrowingTaskGroup(of: MemberProbe.self) { group in
       for master in masters {
         let store = try machine.store(on: [master])
@@ -41,10 +41,14 @@ extension MasterSurvey {
       }
       return try await group.reduce(into: []) { $0.append($1) }.sorted { $0.master.name < $1.master.name }
     }
+    if survey.membership == .member, !survey.missing.isEmpty {
+      let search = MasterSearch(machine: machine, hints: [], timeout: timeout)
+      for probe in try await search.strangers(besides: known) { survey.add(stranger: probe) }
+    }
     return survey
   }
 
-  private static func probe(
+  static func probe(
     _ store: StoreAccess, timeout: TimeAmount, listsMembers: @Sendable (ClusterSettings) -> Bool
   ) async -> MemberProbe.State {
     let result = await ClusterSurvey.withClient(store, timeout) {

@@ -174,7 +174,11 @@ package struct MachineRecovery: Sendable {
     let backup = try ClusterBackup(file: record.backup, passphrase: nil)
     var settings = record.settings
     settings.masters = [machine.asMaster]
-    settings.recovery = max(settings.recovery, Exclusion.read(layout)?.recovery ?? 0)
+    if let exclusion = Exclusion.read(layout) {
+      settings.recovery = max(settings.recovery, exclusion.recovery)
+    } else {
+      settings.predecessors.append(settings.recovery)
+    }
     try MasterFiles.write(settings, for: machine, as: user)
     try await backup.replaceStore(for: machine, as: user)
     try Exclusion.remove(layout)

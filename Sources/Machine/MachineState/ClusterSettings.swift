@@ -54,6 +54,8 @@ package struct ClusterSettings: Sendable, Equatable {
   package var rollout: FlagRollout?
   /// Grows with each recovery or restore, by which the masters of before learn of it. It is 0 before the first.
   package var recovery = 0
+  /// The values of `recovery` whose masters `tern recover` has given up. A restore has none, since it may be a trial.
+  package var predecessors: [Int] = []
   /// The fields of a later release, which an update by this one must keep.
   private var unknownFields: JSONValue = [:]
 
@@ -105,6 +107,8 @@ package struct ClusterSettings: Sendable, Equatable {
     return settings
   }
 
+  package var quorum: Int { masters.count / 2 + 1 }
+
   /// Reads the master's copy.
   package static func load(_ layout: MachineLayout) throws(CommandFailure) -> ClusterSettings {
     do {
@@ -144,6 +148,9 @@ package struct ClusterSettings: Sendable, Equatable {
     settings.flags = try SharedFlags(root["flags"])
     settings.rollout = try FlagRollout(root["rollout"])
     settings.recovery = try root["recovery"].integer(in: 0...(1 << 52)) ?? 0
+    settings.predecessors = try root["predecessors"].elements().map {
+      try $0.required($0.integer(in: 0...(1 << 52)))
+    }
     let known = settings.fields
     for (key, field) in try root.members() where !known.contains(where: { $0.key == key }) {
       settings.unknownFields[key] = field.value
@@ -171,6 +178,7 @@ package struct ClusterSettings: Sendable, Equatable {
       ("networkMode", chosenNetworkMode.map { .string($0.rawValue) }),
       ("loadBalancerPool", loadBalancerPool.map(JSONValue.string)),
       ("recovery", recovery == 0 ? nil : .integer(Int64(recovery))),
+      ("predecessors", predecessors.isEmpty ? nil : .array(predecessors.map { .integer(Int64($0)) })),
       ("podsOnMasters", .string(podsOnMasters.rawValue)),
       ("certificateLifetime", .string("\(certificateLifetime.components.seconds)s")),
       ("changingAddresses", Self.list(changingAddresses.map(\.text))), ("apiNames", Self.list(apiNames)),

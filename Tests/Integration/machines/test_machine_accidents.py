@@ -19,7 +19,8 @@ from polling import eventually
 pytestmark = [pytest.mark.real_nodes, pytest.mark.slow, pytest.mark.timeout(1800)]
 
 # 7: all move, and two lose their data. 12: a clone's original is down. 23: an old majority returns.
-SEEDS = [int(seed) for seed in (os.environ.get("ACCIDENT_SEEDS") or "7 12 23").split()]
+# 53: it returns after the survivor has moved.
+SEEDS = [int(seed) for seed in (os.environ.get("ACCIDENT_SEEDS") or "7 12 23 53").split()]
 MASTERS = ["master-1", "master-2", "master-3"]
 
 

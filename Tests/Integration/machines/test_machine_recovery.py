@@ -91,6 +91,20 @@ class TestTwoMasters:
         assert "master-2" in hosts.run(["master-1"], "tern member list")
         assert "node/master-2" in cluster.kubectl("get nodes --output name")
 
+    def test_the_reset_of_a_clone_saves_its_data_if_the_original_does_not_respond(self, cluster):
+        hosts = cluster.hosts
+        cluster.add_clone("node-8", "master-2")
+        hosts.run(["master-2"], "systemctl stop tern; tar -C / -cSf data.tar var/lib/tern/master-2")
+        hosts.run(["master-2"], "systemctl start tern")
+        hosts.run(["node-8"], "ssh master-2 cat data.tar | tar -C / -x")
+        eventually(lambda: not errors(cluster, "master-2"), 120, "the original is healthy")
+        assert "is a clone" in cluster.refusal("node-8", "timeout 60 tern machine")
+
+        with separated(cluster, "node-8"):
+            hosts.run(["node-8"], "tern reset --yes")
+
+        hosts.run(["node-8"], "grep -q secrets/default/kept /var/lib/tern/before-reset-*.backup")
+
     def test_a_clone_with_the_originals_address_is_known_by_its_machine_id(self, cluster):
         file = cluster.hosts.path("master-2", "/etc/machine-id")
         original = file.read_text()
@@ -129,6 +143,22 @@ def test_a_survivor_does_not_follow_a_trial_restore_that_has_the_name_of_a_lost_
 
         finding = errors(cluster, "master-1")["quorum"]
         assert "command" not in finding and finding["ifLost"]["command"] == "tern recover --yes"
+
+
+def test_a_node_that_finds_its_master_and_a_trial_restore_asks_which_to_follow():
+    with MachineCluster(masters=1, nodes=1, floating=False) as cluster:
+        hosts = cluster.hosts
+        hosts.run(["master-1"], "tern backup saved")
+        cluster.add_host("master-2", "10.0.0.42")
+        with separated(cluster, "master-1"):
+            hosts.run(["master-2"], "ssh master-1 cat saved >saved; tern init --restore saved", timeout=600)
+        cluster.renumber("master-1", "10.0.0.43")
+        hosts.run(["master-1"], "tern move")
+
+        assert "different copies" in cluster.refusal("node-1", "tern move")
+        hosts.run(["node-1"], "tern move --masters 10.0.0.43")
+
+        assert hosts.run(["node-1"], "grep -rlF 10.0.0.42 /var/lib/tern-node || true") == ""
 
 
 def test_an_only_master_that_has_lost_its_data_goes_on_from_its_first_snapshots():

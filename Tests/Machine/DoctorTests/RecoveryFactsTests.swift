@@ -38,9 +38,13 @@ import Testing
     #expect(cure.command == nil && cure.ifLost == .init(masters: ["b", "c"], command: "tern recover --yes"))
     #expect(facts(serving, .silent, .empty).cureWithoutQuorum.ifLost?.masters == ["b"])
     #expect(facts(serving, .stopped, .silent).cureWithoutQuorum.ifLost?.masters == ["b", "c"])
-    #expect(
-      facts(.stopped, serving, .stopped).removal(of: ["a", "b", "c"])
-        == .init(masters: ["c"], command: "tern member remove c"))
+  }
+
+  @Test func `each master that is down has a removal of its own`() {
+    let cures = ["b", "c"].map { facts(serving, .stopped, .silent).removal(of: $0) }
+
+    #expect(cures == ["b", "c"].map { Finding.LossCure(masters: [$0], command: "tern member remove " + $0) })
+    #expect(["a", "b"].allSatisfy { facts(.stopped, serving, .stopped).removal(of: $0) == nil })
   }
 
   @Test(arguments: [MemberProbe.State.empty, .silent, .refusing("expired")])
@@ -53,7 +57,7 @@ import Testing
   @Test func `a silent master that is found at another address is followed, and not given up`() {
     var facts = facts(serving, .silent, .silent)
 
-    facts.found = [.init(name: "b", address: IPAddress("10.0.0.40")!)]
+    facts.survey.moved = [.init(name: "b", address: IPAddress("10.0.0.40")!)]
 
     #expect(facts.cureWithoutQuorum.command == "tern move" && facts.cureWithoutQuorum.ifLost == nil)
   }

@@ -18,6 +18,21 @@ private let masters = ["a", "b", "c"].enumerated().map {
     survey.probes = [MemberProbe(masters[0], .serving(.init(settings: ofA, revision: 5, members: members)))]
   }
 
+  @Test(arguments: [[], [5], [0], [0, 5]])
+  mutating func `a member at an unknown address supersedes only the masters that it has given up`(
+    predecessors: [Int]
+  ) throws {
+    survey.probes = [MemberProbe(masters[0], .silent)]
+    var later = survey.settings
+    (later.recovery, later.predecessors) = (7, predecessors)
+    let content = MemberProbe.Content(settings: try .parse(later.encoded()), revision: 1)
+
+    survey.add(stranger: MemberProbe(.init(name: "a", address: IPAddress("10.0.0.40")!), .serving(content)))
+
+    #expect(survey.membership == (predecessors.contains(0) ? .superseded(later) : .member))
+    #expect(survey.moved.isEmpty)
+  }
+
   @Test mutating func `a later recovery supersedes a master, also without a quorum there`() {
     ofA.recovery = 7
     hearFromA()

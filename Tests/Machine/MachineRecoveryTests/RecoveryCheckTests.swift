@@ -30,6 +30,14 @@ import Testing
     #expect(check(.stopped, .silent, .silent).refusal == nil)
   }
 
+  @Test func `a master that has moved is not given up unasked`() {
+    var check = check(serving(), .silent, .silent)
+
+    check.survey.add(stranger: MemberProbe(.init(name: "b", address: IPAddress("10.0.0.40")!), serving()))
+
+    #expect(check.refusal?.contains("`tern move`") == true)
+  }
+
   @Test func `not even --force overrides a quorum or an earlier recovery`() {
     #expect(
       check(.stopped, serving(hasQuorum: true), serving(), force: true).refusal?.contains("quorum") == true)

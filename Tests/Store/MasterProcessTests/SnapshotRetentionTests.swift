@@ -1,3 +1,4 @@
+import Host
 import Testing
 
 @testable import MasterProcess
@@ -16,6 +17,10 @@ import Testing
 
   @Test func `a name has the member, the time and the revision`() {
     #expect(name(hour: 1, revision: 42) == "a-20260131T010000.000Z-r42.db")
+  }
+
+  @Test func `a snapshot with the clock's time is recognized`() {
+    #expect(retention.snapshot(named: retention.name(time: CurrentTime.forFileName(), revision: 7)) != nil)
   }
 
   @Test func `the oldest beyond the limit expire`() throws {

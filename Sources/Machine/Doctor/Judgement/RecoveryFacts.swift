@@ -16,8 +16,6 @@ struct RecoveryFacts: Sendable {
   var survey: MasterSurvey
   /// The path of this master's newest scheduled snapshot.
   var snapshot: String?
-  /// The members that a search of this machine's link has found. It is made only without a quorum.
-  var found: [ClusterSettings.Master] = []
 
   /// The only finding of a machine that must not serve, because any other cure would lead astray.
   static func finding(on membership: MembershipState) -> Finding? {
@@ -41,7 +39,7 @@ struct RecoveryFacts: Sendable {
   var cureWithoutQuorum: Cure {
     let (holders, own) = (survey.holders.map(\.name), survey.own.name)
     let start = "Start the masters that are down, and run `tern doctor` on each."
-    let moved = found.filter { down.contains($0.name) && !survey.settings.masters.contains($0) }
+    let moved = survey.moved.filter { down.contains($0.name) }
     guard moved.isEmpty else {
       let places = moved.map { "\($0.name) is at \($0.address.text)" }.listed
       return Cure(remedy: "Masters have moved: \(places). Follow them:\ntern move", command: "tern move")
@@ -54,7 +52,7 @@ struct RecoveryFacts: Sendable {
     guard refusing.isEmpty else {
       return Cure(
         remedy: "These masters run, and may have the data and a quorum, but refuse this one: "
-          + "\(refusing.joined(separator: ", ")). Run `tern doctor` there, and compare the clocks.")
+          + "\(refusing.listed). Run `tern doctor` there, and compare the clocks.")
     }
     guard let best = holders.first else {
       guard survey.probes.allSatisfy(\.isEmpty) else {
@@ -84,11 +82,9 @@ struct RecoveryFacts: Sendable {
     survey.probes.filter { $0.isSilent || $0.isStopped }.map(\.master.name).filter { $0 != survey.own.name }
   }
 
-  /// Removes those of these masters that are down.
-  func removal(of names: [String]) -> Finding.LossCure? {
-    let gone = down.filter(names.contains)
-    let command = gone.map { "tern member remove " + $0 }.joined(separator: " && ")
-    return gone.isEmpty ? nil : .init(masters: gone, command: command)
+  /// Nil unless the master is down.
+  func removal(of name: String) -> Finding.LossCure? {
+    down.contains(name) ? .init(masters: [name], command: "tern member remove " + name) : nil
   }
 
   /// Masters whose members were removed by another tool, or by a command that was interrupted.

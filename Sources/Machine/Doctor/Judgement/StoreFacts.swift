@@ -69,15 +69,16 @@ struct StoreFacts: Sendable {
     }
     let voters = members.filter { !$0.isLearner }
     var findings: [Finding] = []
-    if !silent.isEmpty {
-      let spare = max(voters.count(where: \.responds) - voters.count / 2 - 1, 0)
+    let spare = max(voters.count(where: \.responds) - voters.count / 2 - 1, 0)
+    // One finding each, because one may be lost for good while another returns.
+    for name in silent {
       findings.append(
         Finding(
           .error, check,
-          "no response from \(silent.listed), so the store now tolerates \(Self.failures(spare))",
+          "no response from \(name), so the store now tolerates \(Self.failures(spare))",
           remedy:
             "Start that master. If it is gone for good, replace it with `tern join --master`, or remove it:\n"
-            + "tern member remove NAME", ifLost: recovery?.removal(of: silent)))
+            + "tern member remove NAME", ifLost: recovery?.removal(of: name)))
     }
     for member in members where member.isLearner {
       findings.append(

@@ -90,13 +90,7 @@ struct ClusterObserver {
     var facts = StoreFacts(now: .now(), hasQuorum: StatusReport(survey).hasQuorum, members: members)
     facts.snapshots = snapshots()
     facts.recovery = masters.map { RecoveryFacts(survey: $0, snapshot: facts.snapshots?.newestFile) }
-    guard facts.hasQuorum else {
-      if facts.recovery?.down.isEmpty == false {
-        let found = try? await MasterSearch(machine: machine, hints: []).masters(of: settings)
-        facts.recovery?.found = found ?? []
-      }
-      return facts
-    }
+    guard facts.hasQuorum else { return facts }
     let backup = try? await withTimeout(Self.timeout, throwing: CancellationError()) {
       try await machine.withStore { try await LastBackup.read(from: $0) }.map { .made($0.time) }
         ?? StoreFacts.Backup.never

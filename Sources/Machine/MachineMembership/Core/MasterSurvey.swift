@@ -6,12 +6,15 @@ package import MachineState
 /// still a quorum of the old store. So each recovery also raises `ClusterSettings.recovery`, and a master that finds a
 /// higher value at another's address takes itself out of service. For example, `a` is recovered while `b` and `c` are
 /// off. When `b` boots, it asks `a` and `c`, learns of the recovery from `a`, and starts no role. If it cannot reach
-/// `a`, it cannot tell a recovery from a failure of `a`, so it starts, and keeps asking.
+/// `a`, it cannot tell a recovery from a failure of `a`, so it starts, and keeps asking. Since `a` may have moved, it
+/// then also asks whoever is on its link.
 package struct MasterSurvey: Sendable {
   package var own: ClusterSettings.Master
   /// This master's copy.
   package var settings: ClusterSettings
   package var probes: [MemberProbe]
+  /// Members of this cluster that were found on the link, at addresses that the settings lack.
+  package var moved: [ClusterSettings.Master] = []
   /// Whether a link of this machine has `own.address`.
   package var hasAddress = true
   package var isClone = false
@@ -38,6 +41,20 @@ package struct MasterSurvey: Sendable {
     return .removed(without.content.settings)
   }
 
+  /// Takes in what a member at an unknown address has said. It is a successor only if it is a missing master, and has
+  /// given up this one. A trial restore has a later `recovery` too, and must stop nobody.
+  package mutating func add(stranger probe: MemberProbe) {
+    guard missing.contains(probe.master.name) else { return }
+    if probe.content?.settings.predecessors.contains(settings.recovery) == true {
+      probes.append(probe)
+    } else if probe.mayBelong(to: settings) {
+      moved.append(probe.master)
+    }
+  }
+
+  /// The other masters that do not serve at their known addresses.
+  var missing: [String] { probes.filter { $0.content == nil }.map(\.master.name).filter { $0 != own.name } }
+
   package var ownProbe: MemberProbe? { probes.first { $0.master == own } }
 
   /// A running master of a later recovery.
@@ -51,7 +68,7 @@ package struct MasterSurvey: Sendable {
       .sorted { ($1.content.revision, $0.name) < ($0.content.revision, $1.name) }
   }
 
-  package var quorum: Int { settings.masters.count / 2 + 1 }
+  package var quorum: Int { settings.quorum }
 
   private var contents: [(name: String, content: MemberProbe.Content)] {
     probes.compactMap { probe in probe.content.map { (probe.master.name, $0) } }

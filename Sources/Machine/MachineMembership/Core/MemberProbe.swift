@@ -34,6 +34,11 @@ package struct MemberProbe: Sendable {
     self.state = state
   }
 
+  /// A trial restore has the cluster's CA and may have a master's name, but it has another `recovery`.
+  func mayBelong(to settings: ClusterSettings) -> Bool {
+    isEmpty || content?.settings.recovery == settings.recovery
+  }
+
   package var content: Content? { if case .serving(let content) = state { content } else { nil } }
   package var isSilent: Bool { if case .silent = state { true } else { false } }
   package var isStopped: Bool { if case .stopped = state { true } else { false } }

@@ -40,6 +40,10 @@ struct RecoveryCheck {
       return "\(probe.master.name) is running, and may have a quorum, but refuses this master: \(reason). "
         + "Run `tern doctor` on both."
     }
+    if let master = survey.moved.first {
+      return
+        "\(master.name) has moved to \(master.address.text), and may have the data. Run `tern move` first."
+    }
     guard !replacesData, survey.ownProbe?.isEmpty != true else { return nil }
     let others = survey.holders.map(\.name).filter { $0 != survey.own.name }
     guard others.count + 1 >= survey.quorum else { return nil }

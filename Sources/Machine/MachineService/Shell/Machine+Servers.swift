@@ -1,17 +1,30 @@
 internal import BootstrapTokens
 internal import Host
-internal import KubeClient
+package import KubeClient
 internal import KubeObject
 internal import KubeSchema
 internal import Logging
 package import MachineState
+internal import Timing
 
 extension Machine {
   /// For a node that has just joined: its components should start with all masters, and a join command may be older
   /// than some of them.
   package func learnServers() async throws {
+    _ = try await followServers(in: withAPI { try await Self.clusterInfo($0) })
+  }
+
+  package func publishedServers(asking server: ServerAddress) async throws -> [ServerAddress] {
+    var config = try kubeconfig()
+    config.servers = [server]
+    return try await withTimeout(.seconds(10), throwing: CancellationError()) { [config] in
+      ServerLists.servers(in: try await config.withClient { try await Self.clusterInfo($0) })
+    }
+  }
+
+  private static func clusterInfo(_ client: KubeClient) async throws -> JSONValue {
     let path = RequestText.path(.configMaps, namespace: ClusterInfo.namespace, name: ClusterInfo.name)
-    _ = try await followServers(in: withAPI { try await $0.raw("GET", path).json() })
+    return try await client.raw("GET", path).json()
   }
 
   /// Writes the published servers to the node's kubeconfig, and returns its list. Nil if none of them responds.

@@ -79,6 +79,7 @@ struct SetupPlan: Sendable {
     var storedSettings = found.settings
     storedSettings?.masters = settings?.masters ?? []
     storedSettings?.recovery = settings?.recovery ?? 0
+    storedSettings?.predecessors = settings?.predecessors ?? []
     guard stored == configuration || mayChange, operation.isJoin || storedSettings == settings else {
       throw CommandFailure("\(begun), with other flags. \(remedy)")
     }

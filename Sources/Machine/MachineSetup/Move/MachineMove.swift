@@ -36,6 +36,8 @@ package struct MachineMove: Sendable {
 
   private static let interval = Duration.milliseconds(500)
   private static let timeout = Duration.seconds(180)
+  /// How long the kubelet has to report a new address before the old one is taken from its Node.
+  private static let releaseDelay = Duration.seconds(15)
 
   /// Empty to find them.
   package var addresses: [IPAddress] = []
@@ -115,15 +117,11 @@ package struct MachineMove: Sendable {
   // MARK: - A node
 
   private func moveNode(_ machine: Machine, hasMoved: Bool) async throws {
-    var search = MasterSearch(machine: machine, hints: masters)
     var config = try machine.kubeconfig()
     var found: [ServerAddress] = []
-    if await search.responding(config.servers).isEmpty {
+    if await MasterSearch(machine: machine, hints: masters).responding(config.servers).isEmpty {
       StandardError.print("Looking for the masters")
-      repeat {
-        try await Task.sleep(for: Self.interval)
-        found = try await search.apiServers(known: config.servers)
-      } while found.isEmpty && search.continues(hasFoundEnough: false)
+      found = try await findServers(for: machine, known: config.servers)
       guard !found.isEmpty else {
         if hasMoved { try await restart(machine) {} }
         throw CommandFailure(
@@ -140,6 +138,27 @@ package struct MachineMove: Sendable {
     try await restart(machine) {
       try SmallFile.replace(layout.nodeKubeconfig, with: config.fileContents(user: "node"), mode: 0o600)
     }
+  }
+
+  /// A trial restore has the cluster's certificates too. So servers that are neither known nor given count only if
+  /// none was given, and if they all publish the same list of servers.
+  private func findServers(for machine: Machine, known: [ServerAddress]) async throws -> [ServerAddress] {
+    var search = MasterSearch(machine: machine, hints: masters)
+    var strangers: [ServerAddress] = []
+    repeat {
+      try await Task.sleep(for: Self.interval)
+      let found = try await search.apiServers(known: known)
+      let trusted = found.filter { known.contains($0) || masters.map(\.text).contains($0.host) }
+      guard trusted.isEmpty else { return trusted }
+      strangers = masters.isEmpty ? found : []
+      var lists = Set<[ServerAddress]?>()
+      for server in strangers { lists.insert(try? await machine.publishedServers(asking: server)) }
+      if lists.count == 1, strangers.count == 1 || !lists.contains(nil) { return strangers }
+    } while search.continues(hasFoundEnough: false)
+    guard !strangers.isEmpty else { return [] }
+    throw CommandFailure(
+      "the masters at \(strangers.map(\.host).joined(separator: ", ")) have no quorum, or belong to different copies of "
+        + "the cluster, as after a trial restore. Nothing was changed. Name the right ones with --masters.")
   }
 
   // MARK: - A master
@@ -168,8 +187,8 @@ package struct MachineMove: Sendable {
       }
       let copy = try user.accessingFiles { try ClusterSettings.load(layout) }
       let others = copy.masters.filter { $0.name != own.name }
-      let responding = others.isEmpty ? [] : try await search.masters(of: copy)
-      let found = responding.filter { others.map(\.name).contains($0.name) }
+      let responding = try await search.masters(of: copy)
+      let found = responding.map(\.master).filter { others.map(\.name).contains($0.name) }
       let isServing = latest.withLock { $0 != nil }
       if !isServing, !Set(found).subtracting(others).isSubset(of: told) {
         told.formUnion(found)
@@ -182,12 +201,11 @@ package struct MachineMove: Sendable {
         }
       }
       let running = Set(found.map(\.name) + [own.name])
-      let survey =
-        isServing || running.count <= copy.masters.count / 2
-        ? nil : try? await MasterSurvey.take(machine, settings: copy)
       // A member that has lost its data does not vote.
-      let empty = survey?.probes.filter(\.isEmpty).map(\.master.name) ?? []
-      let hasMajority = isServing || running.subtracting(empty).count > copy.masters.count / 2
+      let empty = responding.filter(\.isEmpty).map(\.master.name).filter { name in
+        !responding.contains { $0.master.name == name && $0.content != nil }
+      }
+      let hasMajority = isServing || running.subtracting(empty).count >= copy.quorum
       guard search.continues(hasFoundEnough: hasMajority) else {
         let silent = others.map(\.name).filter { !running.contains($0) }
         report.isComplete = false
@@ -253,14 +271,24 @@ package struct MachineMove: Sendable {
     StandardError.print("Waiting for the node to be ready")
     let configuration = machine.configuration
     let path = RequestText.path(.nodes, namespace: "", name: configuration.name)
+    let (servers, start) = (machine.isMaster ? [machine.asMaster] : nil, ContinuousClock.now)
     try await Retry.run("the node", timeout: Self.timeout) {
-      let node = Node(
-        try await machine.withAPI(on: machine.isMaster ? [machine.asMaster] : nil) {
-          if machine.isMaster { _ = try await $0.raw("GET", "/readyz") }
-          return try await $0.raw("GET", path).json()
-        })
+      let object = try await machine.withAPI(on: servers) {
+        if machine.isMaster { _ = try await $0.raw("GET", "/readyz") }
+        return try await $0.raw("GET", path).json()
+      }
+      let node = Node(object)
       let reported = node.status.addresses.compactMap { IPAddress($0.address) }
       if let missing = configuration.addresses.first(where: { !reported.contains($0) }) {
+        // A Node keeps its old address while a ready one has the new, so two that have swapped would wait for ever.
+        if .now - start > Self.releaseDelay, !Set(reported).isSubset(of: configuration.addresses) {
+          let version = JSONValue.string(object.string(at: "metadata", "resourceVersion"))
+          let patch: JSONValue = ["metadata": ["resourceVersion": version], "status": ["addresses": .null]]
+          _ = try await machine.withAPI(on: servers) {
+            try await $0.raw(
+              "PATCH", path + "/status", body: patch.encoded(), contentType: PatchType.merge.rawValue)
+          }
+        }
         throw CommandFailure("its Node does not have \(missing.text), which may still be another Node's")
       }
       let ready = node.status.conditions.first { $0.type == "Ready" }
