@@ -176,7 +176,8 @@ extension Raft {
     change(term: term, vote: nil)
     if case .follower(let follower) = state {
       becomeFollower(of: nil, until: follower.deadline)
-    } else if case .leader(let leader) = state, leader.transfer == nil {
+    } else if case .leader(let leader) = state, leader.transfer == nil, !isBlocked, !slowMembers.contains(id)
+    {
       // A leader that resumes from a pause can spoil an election, because the voters that hear it again ignore the
       // candidate. They would all wait for a whole timeout, so it campaigns early unless a successor is heard.
       becomeFollower(of: nil, until: min(electionDeadline(), now.advanced(by: electionTimeout / 4)))
