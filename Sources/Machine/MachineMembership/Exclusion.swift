@@ -54,11 +54,9 @@ package enum Exclusion {
 
   /// Call it when the roles have stopped. Until then the kubelet of an excluded master still has a valid certificate,
   /// and registers its Node again if the cluster has deleted it.
-  package static func deleteOwnNode(of machine: Machine) async {
+  package static func deleteOwnNode(of machine: Machine, through masters: [ClusterSettings.Master]) async {
     let (name, address) = (machine.configuration.name, machine.configuration.address)
-    guard let masters = read(machine.layout)?.masters, !masters.contains(where: { $0.name == name }) else {
-      return
-    }
+    guard !masters.contains(where: { $0.name == name }) else { return }
     await machine.deleteNode(name, ifAt: address, through: masters)
   }
 

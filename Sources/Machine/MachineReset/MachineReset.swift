@@ -7,6 +7,7 @@ internal import KubeProxy
 package import Logging
 internal import MachineBackup
 internal import MachineCertificates
+internal import MachineMembership
 internal import MachineSetup
 package import MachineState
 internal import NFTables
@@ -86,6 +87,9 @@ package struct MachineReset: Sendable {
       }
     case .retireNode(let name):
       if !(await retireNode(name)) { remains.append(ResetPlan.remainingNode(name)) }
+    case .deleteOwnNode(let masters):
+      guard let machine = observer.machine else { preconditionFailure("a master has a configuration") }
+      await Exclusion.deleteOwnNode(of: machine, through: masters)
     case .removePods:
       try await observer.pods.remove()
     case .removeCgroups:

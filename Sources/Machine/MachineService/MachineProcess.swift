@@ -34,8 +34,10 @@ package enum MachineProcess {
         plan, user: user, signals: signals, inbox: inbox, logger: machine.logger)
       return supervisor.run()
     }
+    if let cluster = Exclusion.read(machine.layout) {
+      await Exclusion.deleteOwnNode(of: machine, through: cluster.masters)
+    }
     guard ending == .replace else { return }
-    await Exclusion.deleteOwnNode(of: machine)
     try executeInstalledProgram()
   }
 

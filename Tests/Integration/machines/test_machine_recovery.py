@@ -73,7 +73,12 @@ class TestTwoMasters:
             assert "recovered without this master" in cluster.refusal("master-2", "timeout 60 tern machine")
         assert cluster.kubectl("get nodes --output name") == "node/master-1\n"
 
+        # As if its kubelet had registered just before the reset.
+        status = {"addresses": [{"type": "InternalIP", "address": hosts.addresses["master-2"]}]}
+        node = {"apiVersion": "v1", "kind": "Node", "metadata": {"name": "master-2"}, "status": status}
+        cluster.kubectl("create -f -", json.dumps(node))
         hosts.run(["master-2"], errors(cluster, "master-2")["membership"]["command"])
+        assert cluster.kubectl("get nodes --output name") == "node/master-1\n"
         hosts.run(["master-2"], "grep -q secrets/default/kept /var/lib/tern/before-reset-*.backup")
         cluster.add_master("master-2")
         assert "kept" in cluster.kubectl("get secrets", on="master-2")

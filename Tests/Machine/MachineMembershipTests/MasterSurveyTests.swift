@@ -80,6 +80,15 @@ private let masters = ["a", "b", "c"].enumerated().map {
 }
 
 @Suite struct RecoveryRecordTests {
+  @Test func `the stored settings of a second recovery name its predecessors`() throws {
+    let stored = """
+      {"name": "x", "masters": [{"name": "a", "address": "10.0.0.10"}], "recovery": 9, "predecessors": [0, 7],
+       "podNetwork": "10.244.0.0/16", "serviceNetwork": "10.96.0.0/12"}
+      """
+
+    #expect(try ClusterSettings.parse(Array(stored.utf8)).predecessors == [0, 7])
+  }
+
   /// As 0.4.0 writes it.
   private static let stored = """
     {"version": 1, "backup": "/var/lib/tern/recovery-20270101T000000Z.backup", "restored": true,

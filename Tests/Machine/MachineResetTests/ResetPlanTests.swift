@@ -96,9 +96,10 @@ import Testing
   }
 
   @Test mutating func `what may be the last copy is saved before anything is deleted, and stays`() {
-    (facts.membership, facts.backupFile) = (.superseded, "/var/lib/tern/x.backup")
+    (facts.membership, facts.backupFile) = (.superseded(by: []), "/var/lib/tern/x.backup")
 
     #expect(plan.steps[1] == .saveData(file: "/var/lib/tern/x.backup", isRequired: true))
+    #expect(plan.steps[2] == .deleteOwnNode(through: []))
     let kept = ["volumes", "snapshots", "x.backup", "lost+found"]
     #expect(plan.steps.contains(.clear(directory: "/var/lib/tern", keeping: kept)))
 

@@ -17,7 +17,7 @@ struct ResetFacts: Sendable {
     /// A master that has its address, and may be a clone all the same. See `Machine.isOnOtherHardware`.
     case masterOnOtherHardware(name: String, refusal: String?)
     /// A recovery has left it behind.
-    case superseded
+    case superseded(by: [ClusterSettings.Master])
     /// A master's clone whose original does not respond.
     case cloneWithoutOriginal
     case masterWithoutQuorum(name: String, problem: String)

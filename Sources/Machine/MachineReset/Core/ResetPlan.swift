@@ -24,6 +24,8 @@ struct ResetPlan: Equatable, Sendable {
     case saveData(file: String, isRequired: Bool)
     /// After the stop, because a running kubelet would undo it.
     case retireNode(name: String)
+    /// Its kubelet may have registered with the recovered cluster before the service has noticed the recovery.
+    case deleteOwnNode(through: [ClusterSettings.Master])
     case removePods(count: Int)
     case removeCgroups
     case removeAddress(IPAddress)
@@ -104,6 +106,7 @@ struct ResetPlan: Equatable, Sendable {
       steps.append(.saveData(file: file, isRequired: !options.force))
     }
     if let nodeName { steps.append(.retireNode(name: nodeName)) }
+    if case .superseded(let masters) = facts.membership { steps.append(.deleteOwnNode(through: masters)) }
     // Without these, the next reset knows that the machine has left.
     for file in [layout.settingsFile, paths.joinFile] where facts.has(file) {
       steps.append(.removeFile(file))
@@ -230,6 +233,7 @@ extension ResetPlan.Step: CustomStringConvertible {
       units.isEmpty ? "stop Tern's processes" : "stop and disable " + units.joined(separator: ", ")
     case .saveData(let file, _): "save the member's data and the cluster's keys in \(file)"
     case .retireNode(let name): "take the Node \(name) out of service"
+    case .deleteOwnNode: "delete this machine's Node, if the recovered cluster has it"
     case .removePods(let count):
       "stop and remove the kubelet's containers, in \(count) \(count == 1 ? "sandbox" : "sandboxes")"
     case .removeCgroups: "remove the pods' cgroups"
