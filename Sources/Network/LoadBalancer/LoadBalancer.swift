@@ -67,6 +67,8 @@ package final class LoadBalancer: Sendable {
   /// `IP_TRANSPARENT`, for both families. A socket can bind to an address that the machine lacks, and send from it.
   private static let transparent = NIOBSDSocket.Option(rawValue: 19)
   private static let connectTimeout: TimeAmount = .seconds(2)
+  /// Half of the time that client-go allows for a TLS handshake.
+  private static let probeWait: TimeAmount = .seconds(5)
 
   let group: any EventLoopGroup
   private let handshakeTimeout: TimeAmount
@@ -164,7 +166,7 @@ package final class LoadBalancer: Sendable {
     }
   }
 
-  private func carry(_ client: any Channel, tried: Set<Int>) {
+  private func carry(_ client: any Channel, tried: Set<Int>, mayAwaitProbe: Bool = true) {
     let choice = state.withLock { state in
       state.pool.choose(at: .now(), tried: tried).map { ($0, state.evictions[$0, default: 0]) }
     }
@@ -182,13 +184,33 @@ package final class LoadBalancer: Sendable {
       .connect(host: server.host, port: server.port)
       .whenComplete { result in
         switch result {
+        case .success(let upstream) where mayAwaitProbe && self.awaitsProbe(index):
+          upstream.close(promise: nil)
+          self.carry(client, afterProbeOf: index, deadline: .now() + Self.probeWait)
         case .success(let upstream): self.join(client, upstream, index)
         case .failure:
           guard self.state.withLock({ $0.clients[ObjectIdentifier(client)] != nil }) else { return }
           self.state.withLock { $0.pool.refused(index, at: .now()) }
-          self.carry(client, tried: tried.union([index]))
+          self.carry(client, tried: tried.union([index]), mayAwaitProbe: mayAwaitProbe)
         }
       }
+  }
+
+  private func awaitsProbe(_ index: Int) -> Bool {
+    state.withLock { $0.proxyKey != nil && $0.readsProxyHeader[index] == nil }
+  }
+
+  /// A server that has just started has not yet said whether it reads a `ProxyHeader`. Without one, it would take all
+  /// requests of the connection for this machine's.
+  private func carry(_ client: any Channel, afterProbeOf index: Int, deadline: NIODeadline) {
+    guard client.isActive else { return }
+    let hasFailed = state.withLock { !$0.pool.isHealthy(index) && $0.pool.isServing(at: .now()) }
+    guard awaitsProbe(index), !hasFailed, NIODeadline.now() < deadline else {
+      return carry(client, tried: [], mayAwaitProbe: false)
+    }
+    client.eventLoop.scheduleTask(in: .milliseconds(50)) {
+      self.carry(client, afterProbeOf: index, deadline: deadline)
+    }
   }
 
   /// If the server fails while the connection is being opened, its client gets another server at once. It may have

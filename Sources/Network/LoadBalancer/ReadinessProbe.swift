@@ -15,8 +15,9 @@ struct ReadinessProbe {
   private let client: WebClient
   private var lastDuration = Duration.zero
   private var hasTimedOut = false
-  /// Whether the server has offered to read a `ProxyHeader`. Once it is down it may come back as another program.
-  private(set) var readsProxyHeader = false
+  /// Whether the server has offered to read a `ProxyHeader`. Nil while it is down, since it may come back as another
+  /// program.
+  private(set) var readsProxyHeader: Bool?
 
   init(_ server: LoadBalancer.Server, client: WebClient) {
     self.server = server
@@ -66,7 +67,7 @@ struct ReadinessProbe {
       return String(decoding: body ?? [], as: UTF8.self).contains("[-]shutdown ") ? .stopping : .notReady
     } catch WebError.connect(let failure) where failure.cause == .refused {
       // It has closed its port to finish its requests, or has exited, which ends its connections anyway.
-      readsProxyHeader = false
+      readsProxyHeader = nil
       return .stopping
     } catch WebError.timeout {
       return nil

@@ -98,6 +98,17 @@ def test_the_audit_log_has_the_address_of_a_client_of_the_floating_address(clust
     assert json.loads(event)["sourceIPs"] == ["192.0.2.1", "10.0.0.21"]
 
 
+def test_the_audit_log_has_the_address_of_the_first_client_of_a_new_server(cluster):
+    cluster.hosts.run([MASTER], "pkill -KILL -f 'tern [a]piserver'")
+    request = "curl -skf --max-time 20 --user-agent earliest https://10.0.0.10:8443/version"
+
+    cluster.hosts.run([NODE], f"until {request}; do sleep 0.02; done")
+
+    event = until(lambda: cluster.hosts.run([MASTER], "grep -m 1 earliest /var/lib/tern/audit.log"))
+    assert json.loads(event)["sourceIPs"] == ["10.0.0.21"]
+    until(lambda: cluster.ready_nodes() == [MASTER, NODE])
+
+
 def test_no_pod_or_configmap_blocks_a_rotation(cluster):
     hosts = cluster.hosts
     hosts.run([MASTER], f"""{ANN} patch configmap kube-root-ca.crt --patch '{{"immutable": true}}'""")
