@@ -35,6 +35,7 @@ package enum Exclusion {
 
   /// Calls `stop` when this machine must stop its roles.
   package static func watch(_ machine: Machine, stop: @Sendable () -> Void) async {
+    async let _: Void = Rehearsals.watch(machine)
     await withTaskGroup(of: MembershipState.self) { group in
       for interval in intervals.prefix(machine.isMaster ? 2 : 1) {
         group.addTask {
@@ -56,6 +57,8 @@ package enum Exclusion {
   /// and registers its Node again if the cluster has deleted it.
   package static func deleteOwnNode(of machine: Machine, through masters: [ClusterSettings.Master]) async {
     let (name, address) = (machine.configuration.name, machine.configuration.address)
+    // Otherwise a replacement may have this machine's name and address by now.
+    guard machine.hasAddress, !machine.isOnOtherHardware else { return }
     guard !masters.contains(where: { $0.name == name }) else { return }
     await machine.deleteNode(name, ifAt: address, through: masters)
   }

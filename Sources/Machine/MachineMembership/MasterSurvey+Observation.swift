@@ -42,6 +42,7 @@ extension MasterSurvey {
       return try await group.reduce(into: []) { $0.append($1) }.sorted { $0.master.name < $1.master.name }
     }
     if survey.membership == .member, !survey.missing.isEmpty {
+      survey.rehearsals = Rehearsals.read(machine.layout)
       let search = MasterSearch(machine: machine, hints: [], timeout: timeout)
       for probe in try await search.strangers(besides: known) { survey.add(stranger: probe) }
     }

@@ -37,6 +37,16 @@ def revision(cluster):
     return int(listing["metadata"]["resourceVersion"])
 
 
+def add_clone_with_data(cluster, name):
+    """Of master-2."""
+    hosts = cluster.hosts
+    cluster.add_clone(name, "master-2")
+    hosts.run(["master-2"], "systemctl stop tern; tar -C / -cSf data.tar var/lib/tern/master-2")
+    hosts.run(["master-2"], "systemctl start tern")
+    hosts.run([name], "ssh master-2 cat data.tar | tar -C / -x")
+    eventually(lambda: not errors(cluster, "master-2"), 120, "the original is healthy")
+
+
 @pytest.fixture(scope="class")
 def cluster():
     with MachineCluster(masters=2, floating=False) as cluster:
@@ -98,11 +108,7 @@ class TestTwoMasters:
 
     def test_the_reset_of_a_clone_saves_its_data_if_the_original_does_not_respond(self, cluster):
         hosts = cluster.hosts
-        cluster.add_clone("node-8", "master-2")
-        hosts.run(["master-2"], "systemctl stop tern; tar -C / -cSf data.tar var/lib/tern/master-2")
-        hosts.run(["master-2"], "systemctl start tern")
-        hosts.run(["node-8"], "ssh master-2 cat data.tar | tar -C / -x")
-        eventually(lambda: not errors(cluster, "master-2"), 120, "the original is healthy")
+        add_clone_with_data(cluster, "node-8")
         assert "is a clone" in cluster.refusal("node-8", "timeout 60 tern machine")
 
         with separated(cluster, "node-8"):
@@ -148,6 +154,22 @@ def test_a_survivor_does_not_follow_a_trial_restore_that_has_the_name_of_a_lost_
 
         finding = errors(cluster, "master-1")["quorum"]
         assert "command" not in finding and finding["ifLost"]["command"] == "tern recover --yes"
+
+
+def test_a_recovery_that_was_rehearsed_on_a_copy_stops_nobody_when_the_original_is_down():
+    with MachineCluster(masters=2, floating=False) as cluster:
+        hosts = cluster.hosts
+        add_clone_with_data(cluster, "node-8")
+        with separated(cluster, "node-8"):
+            hosts.run(["node-8"], "tern move; tern recover --yes", timeout=600)
+        records = hosts.path("master-1", "/var/lib/tern-node/rehearsals")
+        eventually(lambda: list(records.glob("*")), 120, "master-1 has seen both")
+
+        hosts.run(["master-2"], "systemctl stop tern")
+
+        assert "quorum" in errors(cluster, "master-1")
+        hosts.run(["master-2"], "systemctl start tern")
+        eventually(lambda: not errors(cluster, "master-1"), 120, "the cluster is healthy")
 
 
 def test_a_node_that_finds_its_master_and_a_trial_restore_asks_which_to_follow():

@@ -33,6 +33,21 @@ private let masters = ["a", "b", "c"].enumerated().map {
     #expect(survey.moved.isEmpty)
   }
 
+  @Test mutating func `a recovery of a copy is recognized while its original serves, and stops nobody later`()
+  {
+    var copy = ofA
+    (copy.recovery, copy.predecessors) = (7, [0])
+    #expect(!survey.isRehearsal(copy))
+    hearFromA()
+    #expect(survey.isRehearsal(copy))
+
+    (survey.probes, survey.rehearsals) = ([MemberProbe(masters[0], .silent)], [7])
+    let stranger = ClusterSettings.Master(name: "a", address: IPAddress("10.0.0.40")!)
+    survey.add(stranger: MemberProbe(stranger, .serving(.init(settings: copy, revision: 1))))
+
+    #expect(survey.membership == .member)
+  }
+
   @Test mutating func `a later recovery supersedes a master, also without a quorum there`() {
     ofA.recovery = 7
     hearFromA()

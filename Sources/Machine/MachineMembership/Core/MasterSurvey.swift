@@ -22,6 +22,8 @@ package struct MasterSurvey: Sendable {
   package var isJoining = false
   /// The settings of the cluster that this master has earlier found to go on without it.
   package var exclusion: ClusterSettings?
+  /// See `Rehearsals`.
+  var rehearsals: Set<Int> = []
 
   package init(own: ClusterSettings.Master, settings: ClusterSettings, probes: [MemberProbe]) {
     self.own = own
@@ -45,11 +47,19 @@ package struct MasterSurvey: Sendable {
   /// given up this one. A trial restore has a later `recovery` too, and must stop nobody.
   package mutating func add(stranger probe: MemberProbe) {
     guard missing.contains(probe.master.name) else { return }
-    if probe.content?.settings.predecessors.contains(settings.recovery) == true {
-      probes.append(probe)
+    if let claim = probe.content?.settings, claim.predecessors.contains(settings.recovery) {
+      if !isRehearsal(claim) { probes.append(probe) }
     } else if probe.mayBelong(to: settings) {
       moved.append(probe.master)
     }
+  }
+
+  /// A recovered cluster lists its survivor first. If that master still serves the old data, a copy of it was recovered.
+  func isRehearsal(_ recovered: ClusterSettings) -> Bool {
+    rehearsals.contains(recovered.recovery)
+      || contents.contains {
+        $0.name == recovered.masters.first?.name && $0.content.settings.recovery == settings.recovery
+      }
   }
 
   /// The other masters that do not serve at their known addresses.

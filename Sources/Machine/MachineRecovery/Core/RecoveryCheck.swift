@@ -42,7 +42,7 @@ struct RecoveryCheck {
     }
     if let master = survey.moved.first {
       return
-        "\(master.name) has moved to \(master.address.text), and may have the data. Run `tern move` first."
+        "\(master.name) has moved to \(master.address.text). Run `tern move` first."
     }
     guard !replacesData, survey.ownProbe?.isEmpty != true else { return nil }
     let others = survey.holders.map(\.name).filter { $0 != survey.own.name }

@@ -281,7 +281,8 @@ package struct MachineMove: Sendable {
       let reported = node.status.addresses.compactMap { IPAddress($0.address) }
       if let missing = configuration.addresses.first(where: { !reported.contains($0) }) {
         // A Node keeps its old address while a ready one has the new, so two that have swapped would wait for ever.
-        if .now - start > Self.releaseDelay, !Set(reported).isSubset(of: configuration.addresses) {
+        let isGone = reported.first.map { !OwnerFiles.localAddresses().contains($0) } ?? false
+        if .now - start > Self.releaseDelay, isGone {
           let version = JSONValue.string(object.string(at: "metadata", "resourceVersion"))
           let patch: JSONValue = ["metadata": ["resourceVersion": version], "status": ["addresses": .null]]
           _ = try await machine.withAPI(on: servers) {
