@@ -106,7 +106,7 @@ package final class LoadBalancer: Sendable {
         balancer.admit(client)
         return client.eventLoop.makeCompletedFuture {
           try client.pipeline.syncOperations.addHandler(RelayHandler.clientSide())
-          balancer.carry(client, tried: [])
+          balancer.carry(client, tried: [], probeDeadline: .now() + probeWait)
         }
       }
       .bind(host: host, port: port)
@@ -166,7 +166,7 @@ package final class LoadBalancer: Sendable {
     }
   }
 
-  private func carry(_ client: any Channel, tried: Set<Int>, mayAwaitProbe: Bool = true) {
+  private func carry(_ client: any Channel, tried: Set<Int>, probeDeadline: NIODeadline = .distantPast) {
     let choice = state.withLock { state in
       state.pool.choose(at: .now(), tried: tried).map { ($0, state.evictions[$0, default: 0]) }
     }
@@ -184,14 +184,14 @@ package final class LoadBalancer: Sendable {
       .connect(host: server.host, port: server.port)
       .whenComplete { result in
         switch result {
-        case .success(let upstream) where mayAwaitProbe && self.awaitsProbe(index):
+        case .success(let upstream) where NIODeadline.now() < probeDeadline && self.awaitsProbe(index):
           upstream.close(promise: nil)
-          self.carry(client, afterProbeOf: index, deadline: .now() + Self.probeWait)
+          self.carryLater(client, deadline: probeDeadline)
         case .success(let upstream): self.join(client, upstream, index)
         case .failure:
           guard self.state.withLock({ $0.clients[ObjectIdentifier(client)] != nil }) else { return }
           self.state.withLock { $0.pool.refused(index, at: .now()) }
-          self.carry(client, tried: tried.union([index]), mayAwaitProbe: mayAwaitProbe)
+          self.carry(client, tried: tried.union([index]), probeDeadline: probeDeadline)
         }
       }
   }
@@ -202,14 +202,9 @@ package final class LoadBalancer: Sendable {
 
   /// A server that has just started has not yet said whether it reads a `ProxyHeader`. Without one, it would take all
   /// requests of the connection for this machine's.
-  private func carry(_ client: any Channel, afterProbeOf index: Int, deadline: NIODeadline) {
-    guard client.isActive else { return }
-    let hasFailed = state.withLock { !$0.pool.isHealthy(index) && $0.pool.isServing(at: .now()) }
-    guard awaitsProbe(index), !hasFailed, NIODeadline.now() < deadline else {
-      return carry(client, tried: [], mayAwaitProbe: false)
-    }
-    client.eventLoop.scheduleTask(in: .milliseconds(50)) {
-      self.carry(client, afterProbeOf: index, deadline: deadline)
+  private func carryLater(_ client: any Channel, deadline: NIODeadline) {
+    client.eventLoop.scheduleTask(in: .milliseconds(200)) {
+      if client.isActive { self.carry(client, tried: [], probeDeadline: deadline) }
     }
   }
 
