@@ -6,7 +6,6 @@ Each kind of volume has a pod of its own, so that a pod that waits for one canno
 import json
 import re
 import subprocess
-import time
 
 import pytest
 
@@ -213,14 +212,14 @@ def flap_link(guest, running):
     wait_for(lambda: f"inet {FLOATING}/32" in guest.console(), "the floating address is renewed")
     routes = guest.run("ip route")
 
-    def removals():
-        return len(re.findall(f"Deleted .* inet {ADDRESS}/24", guest.console()))
+    def removals(address):
+        return len(re.findall(f"Deleted .* inet {address}/", guest.console()))
 
     # The floating address lives for seconds, so it outlasts a short gap without being renewed.
-    for count, seconds in enumerate([0, 0, 30], start=1):
+    for lost in ADDRESS, ADDRESS, FLOATING:
+        before = removals(lost)
         with guest.without_carrier():
-            eventually(lambda count=count: removals() == count, PATIENCE, "networkd has removed the address")
-            time.sleep(seconds)
+            eventually(lambda lost=lost, before=before: removals(lost) > before, PATIENCE, f"{lost} is gone")
 
         wait_for(lambda: guest.kubectl("get", "--raw", "/readyz") == "ok", "the floating address responds")
         assert guest.run("ip route") == routes
