@@ -1,7 +1,9 @@
 """`tern init` and `tern join`, on hosts that are namespaces."""
 
 import base64
+import contextlib
 import json
+import os
 import re
 import signal
 import subprocess
@@ -172,6 +174,17 @@ def test_five_commands_give_a_cluster_that_serves_behind_a_webhook(tmp_path, rec
         assert "already the master master-1" in refusal(hosts, "master-1", init[1])
 
 
+def kill_command(hosts, host):
+    """Without a shell on the host, which on a busy machine starts only after several more steps."""
+    pid = int(hosts.path(host, "/run/command.pid").read_text())
+    with contextlib.suppress(FileNotFoundError, ProcessLookupError):
+        process = os.open(hosts.path(host, f"/proc/{pid}"), os.O_DIRECTORY)
+        try:
+            signal.pidfd_send_signal(process, signal.SIGKILL)
+        finally:
+            os.close(process)
+
+
 def kill_at_each_step(hosts, host, command):
     """Kills the command at each line of progress that is new, and returns the output of the run that ends."""
     seen = set()
@@ -184,9 +197,11 @@ def kill_at_each_step(hosts, host, command):
                 break
             if re.match(r" *[A-Z]\w+(ing|ed) ", line) and line not in seen:
                 seen.add(line)
-                hosts.run([host], "kill -KILL $(cat /run/command.pid) || true")
+                kill_command(hosts, host)
                 break
-        output = "".join(lines) + process.communicate(timeout=600)[0]
+        # Not `communicate`, which drops what the loop has buffered.
+        with process:
+            output = "".join(lines) + process.stdout.read()
         if "This machine is" in output:
             assert len(seen) >= 5, seen
             return output

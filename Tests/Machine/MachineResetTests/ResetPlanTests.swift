@@ -104,7 +104,7 @@ import Testing
     #expect(plan.steps.contains(.clear(directory: "/var/lib/tern", keeping: kept)))
 
     options.deletesSnapshots = true
-    #expect(plan.steps[1] == .removeFile("/var/lib/tern/cluster.json"))
+    #expect(plan.steps[1...2] == [.deleteOwnNode(through: []), .removeFile("/var/lib/tern/cluster.json")])
   }
 
   @Test mutating func `data without its settings is not deleted in silence`() {
