@@ -6,7 +6,7 @@ import Synchronization
 /// Each thread or loop that must stay responsive holds a `Pulse`, and beats it every `interval`. When all have beaten,
 /// a byte goes into the supervisor's pipe. So one that is stuck silences the whole process.
 package final class Heartbeat: Sendable {
-  /// It counts for as long as it exists.
+  /// It counts for as long as it exists, unless it is suspended.
   package final class Pulse: Sendable {
     private let heartbeat: Heartbeat
 
@@ -15,7 +15,10 @@ package final class Heartbeat: Sendable {
       heartbeat.hasBeaten.withLock { $0[ObjectIdentifier(self)] = false }
     }
 
-    deinit { heartbeat.hasBeaten.withLock { $0[ObjectIdentifier(self)] = nil } }
+    deinit { suspend() }
+
+    /// It does not count until its next beat.
+    package func suspend() { heartbeat.hasBeaten.withLock { $0[ObjectIdentifier(self)] = nil } }
 
     package func beat() { heartbeat.note(ObjectIdentifier(self)) }
   }

@@ -81,6 +81,7 @@ package final class Applier: Sendable {
     private let feeds: WatchFeeds
     private let platform: any Platform
     private let sinks: Sinks
+    private let watch = WorkerWatch()
     weak var owner: Applier?
     /// Nothing is applied any more.
     var hasStopped = false
@@ -111,7 +112,7 @@ package final class Applier: Sendable {
             }
             // Batches end at the same indexes on all members, so that the monitor can compare their hashes.
             let count = Int(ClusterMonitor.sampleStride - (first.index - 1) % ClusterMonitor.sampleStride)
-            try WorkerWatch().run { try apply(Array(rest.prefix(count))) }
+            try watch.run { try apply(Array(rest.prefix(count))) }
             rest = rest.dropFirst(count)
           }
         case .install(let path, let descriptor, let completion):

@@ -52,9 +52,10 @@ final class LogWriter: Sendable {
     let writing = Writing(
       isStopping: isStopping, log: log, hardState: hardState, spares: spares, timing: timing,
       logger: logger, clock: platform.eventLoop, onDurable: onDurable)
+    let watch = WorkerWatch()
     worker = platform.startWorker("log-writer") { jobs in
       do throws(LogError) {
-        return try WorkerWatch().run { () throws(LogError) in try writing.write(jobs) }
+        return try watch.run { () throws(LogError) in try writing.write(jobs) }
       } catch {
         onFailure(error)
         return nil
