@@ -166,11 +166,18 @@ package final class LoadBalancer: Sendable {
     }
   }
 
-  private func carry(_ client: any Channel, tried: Set<Int>, probeDeadline: NIODeadline = .distantPast) {
+  /// The servers in `listening` have accepted a connection for this client, and get no other until they are probed.
+  private func carry(
+    _ client: any Channel, tried: Set<Int>, listening: Set<Int> = [],
+    probeDeadline: NIODeadline = .distantPast
+  ) {
     let choice = state.withLock { state in
       state.pool.choose(at: .now(), tried: tried).map { ($0, state.evictions[$0, default: 0]) }
     }
     guard let (index, evictions) = choice else { return client.close(promise: nil) }
+    if listening.contains(index), awaitsProbe(index, until: probeDeadline) {
+      return carryLater(client, listening: listening, deadline: probeDeadline)
+    }
     let server = server(index)
     ClientBootstrap(group: client.eventLoop)
       .connectTimeout(Self.connectTimeout)
@@ -184,27 +191,27 @@ package final class LoadBalancer: Sendable {
       .connect(host: server.host, port: server.port)
       .whenComplete { result in
         switch result {
-        case .success(let upstream) where NIODeadline.now() < probeDeadline && self.awaitsProbe(index):
+        case .success(let upstream) where self.awaitsProbe(index, until: probeDeadline):
           upstream.close(promise: nil)
-          self.carryLater(client, deadline: probeDeadline)
+          self.carryLater(client, listening: listening.union([index]), deadline: probeDeadline)
         case .success(let upstream): self.join(client, upstream, index)
         case .failure:
           guard self.state.withLock({ $0.clients[ObjectIdentifier(client)] != nil }) else { return }
           self.state.withLock { $0.pool.refused(index, at: .now()) }
-          self.carry(client, tried: tried.union([index]), probeDeadline: probeDeadline)
+          self.carry(client, tried: tried.union([index]), listening: listening, probeDeadline: probeDeadline)
         }
       }
   }
 
-  private func awaitsProbe(_ index: Int) -> Bool {
-    state.withLock { $0.proxyKey != nil && $0.readsProxyHeader[index] == nil }
+  private func awaitsProbe(_ index: Int, until deadline: NIODeadline) -> Bool {
+    NIODeadline.now() < deadline && state.withLock { $0.proxyKey != nil && $0.readsProxyHeader[index] == nil }
   }
 
   /// A server that has just started has not yet said whether it reads a `ProxyHeader`. Without one, it would take all
   /// requests of the connection for this machine's.
-  private func carryLater(_ client: any Channel, deadline: NIODeadline) {
+  private func carryLater(_ client: any Channel, listening: Set<Int>, deadline: NIODeadline) {
     client.eventLoop.scheduleTask(in: .milliseconds(200)) {
-      if client.isActive { self.carry(client, tried: [], probeDeadline: deadline) }
+      if client.isActive { self.carry(client, tried: [], listening: listening, probeDeadline: deadline) }
     }
   }
 
