@@ -110,7 +110,7 @@ package struct MachineRecovery: Sendable {
   private func save(_ check: RecoveryCheck) async throws -> RecoveryRecord {
     let time = CurrentTime.forFileName()
     let path = "\(layout.stateDirectory)/recovery-\(time).backup"
-    let wasActive = await MachineUnit.isActive()
+    let wasActive = try await MachineUnit.isActive()
     StandardError.print("Stopping \(MachineLayout.unit)")
     try await MachineUnit.stop()
     do {

@@ -23,7 +23,15 @@ package enum MachineUnit {
     try await Program("systemctl").run(["stop", MachineLayout.unit], timeout: .seconds(180))
   }
 
-  package static func isActive() async -> Bool {
-    (try? await Program("systemctl").run(["is-active", "--quiet", MachineLayout.unit])) != nil
+  /// Throws if systemd does not say, as on a machine that is overloaded.
+  package static func isActive() async throws -> Bool {
+    do throws(Program.Failure) {
+      try await Program("systemctl").run(["is-active", "--quiet", MachineLayout.unit])
+      return true
+    } catch {
+      // "Not active" and "no such unit" in systemctl(1).
+      guard error.exitCode == 3 || error.exitCode == 4 else { throw error }
+      return false
+    }
   }
 }

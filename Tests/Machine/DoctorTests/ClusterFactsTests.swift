@@ -16,6 +16,12 @@ private func days(_ count: Int64) -> Timestamp { now.adding(seconds: count * 864
     #expect(findings[0].problem.hasSuffix(text))
   }
 
+  @Test func `a service whose state is unknown is not reported as stopped`() {
+    let findings = ServiceFacts(now: now, isActive: nil).findings
+
+    #expect(findings.map(\.severity) == [.warning])
+  }
+
   @Test(
     arguments: [
       (200, 80, []), (119, -1, []), (50, -70, ["warning"]), (-1, -121, ["error"]), (3000, nil, []),

@@ -12,7 +12,8 @@ struct ServiceFacts: Sendable {
   }
 
   var now: Timestamp
-  var isActive: Bool
+  /// Nil if systemd has not said.
+  var isActive: Bool?
   var stoppedRoles: [String] = []
   var certificates: [Certificate] = []
 
@@ -22,6 +23,11 @@ struct ServiceFacts: Sendable {
   var findings: [Finding] { [service] + expiry }
 
   private var service: Finding {
+    guard let isActive else {
+      return Finding(
+        .warning, "service", "systemd does not say whether tern.service is running",
+        remedy: "The machine may be overloaded. Ask again:\nsystemctl status tern")
+    }
     guard isActive else {
       return Finding(
         .error, "service", "tern.service is not running",

@@ -28,7 +28,7 @@ struct ClusterObserver {
     let roles = settings.map { settings in
       MachineConfiguration.Role.allCases.filter { $0 != .balance || settings.floatingAddress != nil }
     }
-    var facts = ServiceFacts(now: .now(), isActive: await MachineUnit.isActive())
+    var facts = ServiceFacts(now: .now(), isActive: try? await MachineUnit.isActive())
     facts.stoppedRoles = (roles ?? [.node]).map(\.rawValue).filter { role in
       let file = SystemObserver.text("\(machine.layout.runDirectory)/\(role).pid")
       return Int32(file.prefix { $0 != "\n" }).map { !SystemObserver.exists("/proc/\($0)") } ?? true

@@ -24,7 +24,7 @@ package enum MasterMembership {
         let (view, others) = try await check(removalOf: name, &observer)
         // A master that stops hands its address, its clients and its Leases over, for which it needs its member.
         var stopsFirst = name == machine.configuration.name && view.hasQuorum(without: name)
-        if stopsFirst { stopsFirst = await MachineUnit.isActive() }
+        if stopsFirst { stopsFirst = try await MachineUnit.isActive() }
         do {
           if stopsFirst { try await MachineUnit.stop() }
           try await Retry.run("the removal of \(name)", timeout: .seconds(30)) {

@@ -34,7 +34,7 @@ struct StoreJoin {
   /// A machine that has a member already asks nobody, because the store may have no quorum until that member runs.
   mutating func becomeMember() async throws {
     _ = try await run { $0.memberID == nil }
-    guard await !MachineUnit.isActive() else { return }
+    guard try await !MachineUnit.isActive() else { return }
     try MasterFiles.write(observer.settings.including(admission.own), for: machine, as: user)
   }
 
