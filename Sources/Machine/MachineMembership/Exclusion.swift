@@ -6,7 +6,8 @@ package import MachineState
 /// The file has that cluster's `ClusterSettings`. It lasts until a reset or a recovery, so the master stays out also
 /// while it cannot reach the others.
 package enum Exclusion {
-  /// Each is also the timeout of its surveys. The first finds a successor soon, and the second finds a slow one.
+  /// Each is also the timeout of its surveys. The first finds a successor soon. The second finds a slow one, and
+  /// looks for `Rehearsals` while no master is missing.
   private static let intervals: [Duration] = [.seconds(5), .seconds(60)]
   /// A master that is down delays the start of the others by about this much.
   private static let startTimeout = Duration.seconds(2)
@@ -35,13 +36,16 @@ package enum Exclusion {
 
   /// Calls `stop` when this machine must stop its roles.
   package static func watch(_ machine: Machine, stop: @Sendable () -> Void) async {
-    async let _: Void = Rehearsals.watch(machine)
     await withTaskGroup(of: MembershipState.self) { group in
       for interval in intervals.prefix(machine.isMaster ? 2 : 1) {
         group.addTask {
           var membership = MembershipState.member
           while membership == .member, (try? await Task.sleep(for: interval)) != nil {
-            membership = await state(of: machine, timeout: interval)
+            let found = await observe(machine, timeout: interval, seeksRehearsals: interval == intervals.last)
+            // On a full disk, a later survey finds them again.
+            try? Rehearsals.record(found.rehearsals, machine.layout)
+            // A probe that was cancelled looks like one of a silent master.
+            if !Task.isCancelled { membership = found.membership }
           }
           return membership
         }
@@ -77,16 +81,24 @@ package enum Exclusion {
   package static func state(of machine: Machine, timeout: Duration = .seconds(2)) async
     -> MembershipState
   {
-    guard machine.isMaster else { return await machine.isClone() ? .clone : .member }
+    await observe(machine, timeout: timeout, seeksRehearsals: false).membership
+  }
+
+  private static func observe(_ machine: Machine, timeout: Duration, seeksRehearsals: Bool) async
+    -> (membership: MembershipState, rehearsals: Set<Int>)
+  {
+    guard machine.isMaster else { return (await machine.isClone() ? .clone : .member, []) }
     let layout = machine.layout
     guard let settings = try? ServiceUser.find().accessingFiles({ try ClusterSettings.load(layout) }) else {
-      return .member
+      return (.member, [])
     }
     var survey = MasterSurvey(own: machine.asMaster, settings: settings, probes: [])
     survey.exclusion = read(layout)
-    guard survey.exclusion == nil else { return survey.membership }
+    guard survey.exclusion == nil else { return (survey.membership, []) }
     let taken = try? await MasterSurvey.take(
-      machine, settings: settings, checksQuorum: false, timeout: timeout)
-    return taken?.membership ?? .member
+      machine, settings: settings, checksQuorum: false,
+      seeksRehearsals: seeksRehearsals && settings.masters.count > 1, timeout: timeout, searchTimeout: timeout
+    )
+    return (taken?.membership ?? .member, taken?.rehearsals ?? [])
   }
 }

@@ -14,10 +14,9 @@ extension Machine {
   package func nameOfMember(at address: IPAddress, timeout: Duration) async -> String? {
     guard let store = try? store(on: [.init(name: "", address: address)]) else { return nil }
     let result = await ClusterSurvey.withClient(store, TimeAmount(timeout)) { client throws(CallFailure) in
-      try await client.memberList()
+      try await client.memberName()
     }
-    guard let list = try? result.get() else { return nil }
-    return list.members.first { MemberTable.isSameSlot($0.id, list.header.memberID) }?.name
+    return try? result.get()
   }
 
   /// Whether an API server or a kubelet responds with a certificate for `name`, by default for its host.
@@ -36,5 +35,13 @@ extension Machine {
       // A refusal has come through a verified connection too.
       return (error as? APIStatus).map { [401, 403, 404].contains($0.code) } ?? false
     }
+  }
+}
+
+extension EtcdClient {
+  /// The name of the member that responds.
+  func memberName() async throws(CallFailure) -> String? {
+    let list = try await memberList()
+    return list.members.first { MemberTable.isSameSlot($0.id, list.header.memberID) }?.name
   }
 }

@@ -2,13 +2,13 @@ internal import Host
 package import KubeClient
 package import KubeObject
 package import MachineState
-internal import NIOCore
-internal import Sockets
 
 /// Looks for masters on the machine's link and at given addresses, in rounds.
 ///
-/// A round that finds too few doubles the timeout of the next, so that a master that needs up to 12 s is found.
+/// A round that finds too few doubles the timeout of the next, up to `longestTimeout`.
 package struct MasterSearch: Sendable {
+  /// For a search whose miss would give a master up.
+  package static let longestTimeout = Duration.seconds(12)
   private static let rounds = 3
   /// Other masters may be moving at the same moment, and are then down for a few seconds.
   private static let minimumTime = Duration.seconds(15)
@@ -33,13 +33,17 @@ package struct MasterSearch: Sendable {
     return failures < Self.rounds || .now - failingSince < Self.minimumTime
   }
 
-  private var timeout: Duration { firstTimeout * (1 << min(failures, Self.rounds - 1)) }
+  private var timeout: Duration {
+    let doubled: Duration = firstTimeout * (1 << min(failures, Self.rounds - 1))
+    return max(firstTimeout, min(doubled, Self.longestTimeout))
+  }
 
   /// The members that respond, also at the addresses of `settings`.
   ///
   /// A master that followed a trial restore would take it for its successor, and stop. So one of a later recovery counts
   /// only at an address that was known or given.
   package func masters(of settings: ClusterSettings) async throws -> [MemberProbe] {
+    guard settings.masters.count > 1 else { return await members(at: [machine.configuration.address]) }
     let known = settings.masters.map(\.address) + hints + [machine.configuration.address]
     return try await members(at: candidates().union(known))
       .filter { known.contains($0.master.address) || $0.mayBelong(to: settings) }
@@ -52,17 +56,12 @@ package struct MasterSearch: Sendable {
 
   private func members(at addresses: Set<IPAddress>) async -> [MemberProbe] {
     await withTaskGroup(of: MemberProbe?.self) { group in
-      for address in addresses { group.addTask { await member(at: address) } }
+      for address in addresses {
+        group.addTask { await MasterSurvey.identify(address, from: machine, timeout: timeout) }
+      }
       return await group.reduce(into: []) { if let probe = $1 { $0.append(probe) } }
         .sorted { $0.master.name < $1.master.name }
     }
-  }
-
-  private func member(at address: IPAddress) async -> MemberProbe? {
-    guard let name = await machine.nameOfMember(at: address, timeout: timeout) else { return nil }
-    let master = ClusterSettings.Master(name: name, address: address)
-    guard let store = try? machine.store(on: [master]) else { return nil }
-    return MemberProbe(master, await MasterSurvey.probe(store, timeout: TimeAmount(timeout)) { _ in false })
   }
 
   /// The API servers that respond, also among the `known` ones.
@@ -88,7 +87,7 @@ package struct MasterSearch: Sendable {
 
   private func candidates() async throws -> Set<IPAddress> {
     // It holds a thread, and cannot be cancelled.
-    let duration = min(timeout / 4, .seconds(3))
+    let duration = timeout / 4
     return Set(try await hints + BlockingThread.run { LinkSearch.apiServers(near: machine, for: duration) })
   }
 }

@@ -12,10 +12,14 @@ internal import StoreAdministration
 internal import SwiftProtobuf
 
 extension MasterSurvey {
-  /// Asks all masters of `settings` at once, and searches the link if one is missing. Without `checksQuorum` it asks for
-  /// no more than `membership` needs. Throws if this master's client certificate cannot be read.
+  /// How long a master has to refute a recovery in its name. Taking a slow one for gone would stop the cluster.
+  private static let originalTimeout = TimeAmount.seconds(60)
+
+  /// Asks all masters of `settings` at once, and searches the link if one is missing or with `seeksRehearsals`. Without
+  /// `checksQuorum` it asks for no more than `membership` needs. Throws if this master's client certificate cannot be read.
   package static func take(
-    _ machine: Machine, settings: ClusterSettings, checksQuorum: Bool = true, timeout: Duration = .seconds(3)
+    _ machine: Machine, settings: ClusterSettings, checksQuorum: Bool = true, seeksRehearsals: Bool = false,
+    timeout: Duration = .seconds(3), searchTimeout: Duration = MasterSearch.longestTimeout
   ) async throws -> MasterSurvey {
     var survey = MasterSurvey(own: machine.asMaster, settings: settings, probes: [])
     survey.hasAddress = machine.hasAddress
@@ -41,19 +45,49 @@ extension MasterSurvey {
       }
       return try await group.reduce(into: []) { $0.append($1) }.sorted { $0.master.name < $1.master.name }
     }
-    if survey.membership == .member, !survey.missing.isEmpty {
-      survey.rehearsals = Rehearsals.read(machine.layout)
-      let search = MasterSearch(machine: machine, hints: [], timeout: timeout)
-      for probe in try await search.strangers(besides: known) { survey.add(stranger: probe) }
+    guard survey.membership == .member, seeksRehearsals || !survey.missing.isEmpty else { return survey }
+    survey.rehearsals = Rehearsals.read(machine.layout)
+    let search = MasterSearch(machine: machine, hints: [], timeout: searchTimeout)
+    var originals: [ClusterSettings.Master: MemberProbe] = [:]
+    for stranger in try await search.strangers(besides: known) {
+      let master = survey.original(of: stranger)
+      // Its first probe may have been too short, or older than the recovery.
+      if let master, originals[master] == nil {
+        let store = try machine.store(on: [master])
+        let state = await probe(store, timeout: originalTimeout) { _ in false }
+        originals[master] = MemberProbe(master, state)
+      }
+      survey.add(stranger: stranger, original: master.flatMap { originals[$0] })
     }
     return survey
   }
 
-  static func probe(
+  /// Nil unless a member with a certificate of the cluster tells its name.
+  static func identify(_ address: IPAddress, from machine: Machine, timeout: Duration) async -> MemberProbe? {
+    guard let store = try? machine.store(on: [.init(name: "", address: address)]) else { return nil }
+    let result = await ClusterSurvey.withClient(store, TimeAmount(timeout)) {
+      client throws(CallFailure) -> MemberProbe? in
+      guard let name = try await client.memberName() else { return nil }
+      let state = await readState(client) { _ in false }
+      return MemberProbe(ClusterSettings.Master(name: name, address: address), state)
+    }
+    return try? result.get()
+  }
+
+  private static func probe(
     _ store: StoreAccess, timeout: TimeAmount, listsMembers: @Sendable (ClusterSettings) -> Bool
   ) async -> MemberProbe.State {
     let result = await ClusterSurvey.withClient(store, timeout) {
       client throws(CallFailure) -> MemberProbe.State in
+      await readState(client, listsMembers: listsMembers)
+    }
+    return (try? result.get()) ?? .silent
+  }
+
+  private static func readState(_ client: EtcdClient, listsMembers: @Sendable (ClusterSettings) -> Bool) async
+    -> MemberProbe.State
+  {
+    do throws(CallFailure) {
       let response = try await client.range(
         .with { ($0.key, $0.serializable) = (Data(SettingsStore.key.utf8), true) })
       guard let stored = response.kvs.first else { return .empty }
@@ -67,13 +101,10 @@ extension MasterSurvey {
         content.members = list?.members.map(\.name)
       }
       return .serving(content)
-    }
-    switch result {
-    case .success(let state): return state
-    case .failure(let failure):
-      if failure.status.connectionFailure == .refused { return .stopped }
-      let isSilent = [.unavailable, .deadlineExceeded, .cancelled].contains(failure.status.code)
-      return isSilent ? .silent : .refusing("\(failure)")
+    } catch {
+      if error.status.connectionFailure == .refused { return .stopped }
+      let isSilent = [.unavailable, .deadlineExceeded, .cancelled].contains(error.status.code)
+      return isSilent ? .silent : .refusing("\(error)")
     }
   }
 }

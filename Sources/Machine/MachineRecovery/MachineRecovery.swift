@@ -99,7 +99,9 @@ package struct MachineRecovery: Sendable {
 
   private func check(resuming record: RecoveryRecord?) async throws -> RecoveryCheck {
     let settings = try record?.settings ?? ownSettings()
-    var check = RecoveryCheck(survey: try await MasterSurvey.take(machine, settings: settings))
+    let survey = try await MasterSurvey.take(
+      machine, settings: settings, timeout: MasterSearch.longestTimeout)
+    var check = RecoveryCheck(survey: survey)
     check.force = options.force || (record != nil && options.snapshot == nil)
     check.replacesData = options.snapshot != nil
     if let refusal = check.refusal { throw CommandFailure(refusal + " Nothing was changed.") }

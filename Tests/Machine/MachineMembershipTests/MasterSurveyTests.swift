@@ -1,3 +1,4 @@
+import Foundation
 import KubeObject
 import MachineState
 import Testing
@@ -33,19 +34,26 @@ private let masters = ["a", "b", "c"].enumerated().map {
     #expect(survey.moved.isEmpty)
   }
 
-  @Test mutating func `a recovery of a copy is recognized while its original serves, and stops nobody later`()
-  {
+  @Test(arguments: [false, true])
+  mutating func `a recovery of a copy is recognized while its original serves, and stops nobody later`(
+    missesFirstProbe: Bool
+  ) {
     var copy = ofA
     (copy.recovery, copy.predecessors) = (7, [0])
-    #expect(!survey.isRehearsal(copy))
-    hearFromA()
-    #expect(survey.isRehearsal(copy))
+    let stranger = MemberProbe(
+      .init(name: "a", address: IPAddress("10.0.0.40")!), .serving(.init(settings: copy, revision: 1)))
+    let original = MemberProbe(masters[0], .serving(.init(settings: ofA, revision: 5)))
+    survey.probes = [missesFirstProbe ? MemberProbe(masters[0], .silent) : original]
+    #expect(survey.original(of: stranger) == masters[0])
 
-    (survey.probes, survey.rehearsals) = ([MemberProbe(masters[0], .silent)], [7])
-    let stranger = ClusterSettings.Master(name: "a", address: IPAddress("10.0.0.40")!)
-    survey.add(stranger: MemberProbe(stranger, .serving(.init(settings: copy, revision: 1))))
-
+    survey.add(stranger: stranger, original: original)
+    #expect(survey.rehearsals == [7])
     #expect(survey.membership == .member)
+
+    survey.probes = [MemberProbe(masters[0], .silent)]
+    survey.add(stranger: stranger)
+    #expect(survey.original(of: stranger) == nil)
+    #expect(survey.membership == .member && survey.moved.isEmpty)
   }
 
   @Test mutating func `a later recovery supersedes a master, also without a quorum there`() {
@@ -91,6 +99,21 @@ private let masters = ["a", "b", "c"].enumerated().map {
     ofA.recovery = 7
     survey.exclusion = ofA
     #expect(survey.membership == .superseded(ofA))
+  }
+}
+
+@Suite struct RehearsalsTests {
+  @Test func `a stored folder is read and extended`() throws {
+    let layout = MachineLayout(root: NSTemporaryDirectory() + "tern-rehearsals-" + UUID().uuidString)
+    defer { try? FileManager.default.removeItem(atPath: layout.root) }
+    // As 0.4.0 writes it, with a file that is no record.
+    let folder = layout.root + "/var/lib/tern-node/rehearsals"
+    try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
+    for name in ["1798761600", "5.tmp"] { try Data().write(to: URL(filePath: "\(folder)/\(name)")) }
+
+    try Rehearsals.record([7], layout)
+
+    #expect(Rehearsals.read(layout) == [7, 1_798_761_600])
   }
 }
 

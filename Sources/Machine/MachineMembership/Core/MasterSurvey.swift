@@ -45,21 +45,36 @@ package struct MasterSurvey: Sendable {
 
   /// Takes in what a member at an unknown address has said. It is a successor only if it is a missing master, and has
   /// given up this one. A trial restore has a later `recovery` too, and must stop nobody.
-  package mutating func add(stranger probe: MemberProbe) {
-    guard missing.contains(probe.master.name) else { return }
-    if let claim = probe.content?.settings, claim.predecessors.contains(settings.recovery) {
-      if !isRehearsal(claim) { probes.append(probe) }
-    } else if probe.mayBelong(to: settings) {
-      moved.append(probe.master)
+  ///
+  /// `original` is what `original(of:)` has said afterwards. If it still serves the old data, a copy of it was recovered.
+  mutating func add(stranger probe: MemberProbe, original: MemberProbe? = nil) {
+    let isMissing = missing.contains(probe.master.name)
+    guard let claim = claim(of: probe) else {
+      if isMissing, probe.mayBelong(to: settings) { moved.append(probe.master) }
+      return
+    }
+    if let served = original?.content?.settings, served.name == settings.name,
+      served.recovery == settings.recovery
+    {
+      rehearsals.insert(claim.recovery)
+    } else if isMissing {
+      probes.append(probe)
     }
   }
 
-  /// A recovered cluster lists its survivor first. If that master still serves the old data, a copy of it was recovered.
-  func isRehearsal(_ recovered: ClusterSettings) -> Bool {
-    rehearsals.contains(recovered.recovery)
-      || contents.contains {
-        $0.name == recovered.masters.first?.name && $0.content.settings.recovery == settings.recovery
-      }
+  /// The master, at its known address, on which a stranger claims that this cluster was recovered.
+  func original(of stranger: MemberProbe) -> ClusterSettings.Master? {
+    // A recovered cluster lists its survivor first.
+    let survivor = claim(of: stranger)?.masters.first?.name
+    return settings.masters.first { $0.name == survivor }
+  }
+
+  /// The stranger's settings, if they are of a recovery of this cluster that is not known to be a rehearsal.
+  private func claim(of stranger: MemberProbe) -> ClusterSettings? {
+    guard let claimed = stranger.content?.settings, claimed.predecessors.contains(settings.recovery),
+      !rehearsals.contains(claimed.recovery)
+    else { return nil }
+    return claimed
   }
 
   /// The other masters that do not serve at their known addresses.
