@@ -28,7 +28,8 @@ struct MoveCommand: AsyncParsableCommand {
 
   @Option(
     help: ArgumentHelp(
-      "Comma-separated new addresses of masters that are on another link, or behind a firewall that drops broadcasts.",
+      "Comma-separated new addresses of masters that are on another link, or behind a firewall that drops broadcasts. "
+        + "A node then follows only these and the masters that it knows.",
       valueName: "addresses"),
     transform: { try $0.split(separator: ",").map { try SetupOptions.address(String($0)) } })
   var masters: [IPAddress]?

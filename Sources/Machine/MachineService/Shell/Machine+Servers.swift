@@ -17,7 +17,7 @@ extension Machine {
   package func publishedServers(asking server: ServerAddress) async throws -> [ServerAddress] {
     var config = try kubeconfig()
     config.servers = [server]
-    return try await withTimeout(.seconds(10), throwing: CancellationError()) { [config] in
+    return try await withTimeout(.seconds(20), throwing: CancellationError()) { [config] in
       ServerLists.servers(in: try await config.withClient { try await Self.clusterInfo($0) })
     }
   }

@@ -143,22 +143,31 @@ package struct MachineMove: Sendable {
   /// A trial restore has the cluster's certificates too. So servers that are neither known nor given count only if
   /// none was given, and if they all publish the same list of servers.
   private func findServers(for machine: Machine, known: [ServerAddress]) async throws -> [ServerAddress] {
-    var search = MasterSearch(machine: machine, hints: masters)
-    var strangers: [ServerAddress] = []
+    // A shorter round could find a fast trial restore, and miss the real masters.
+    var search = MasterSearch(machine: machine, hints: masters, timeout: MasterSearch.longestTimeout)
+    var doubt: String?
     repeat {
       try await Task.sleep(for: Self.interval)
       let found = try await search.apiServers(known: known)
       let trusted = found.filter { known.contains($0) || masters.map(\.text).contains($0.host) }
       guard trusted.isEmpty else { return trusted }
-      strangers = masters.isEmpty ? found : []
-      var lists = Set<[ServerAddress]?>()
-      for server in strangers { lists.insert(try? await machine.publishedServers(asking: server)) }
-      if lists.count == 1, strangers.count == 1 || !lists.contains(nil) { return strangers }
+      let strangers = masters.isEmpty ? found : []
+      doubt = strangers.count > 1 ? await Self.agreement(of: strangers, machine).doubt : nil
+      if !strangers.isEmpty, doubt == nil { return strangers }
     } while search.continues(hasFoundEnough: false)
-    guard !strangers.isEmpty else { return [] }
-    throw CommandFailure(
-      "the masters at \(strangers.map(\.host).joined(separator: ", ")) have no quorum, or belong to different copies of "
-        + "the cluster, as after a trial restore. Nothing was changed. Name the right ones with --masters.")
+    guard let doubt else { return [] }
+    throw CommandFailure("\(doubt). Nothing was changed. Name the right masters with --masters.")
+  }
+
+  private static func agreement(of servers: [ServerAddress], _ machine: Machine) async -> ServerAgreement {
+    await withTaskGroup(of: (ServerAddress, [ServerAddress]?).self) { group in
+      for server in servers {
+        group.addTask { (server, try? await machine.publishedServers(asking: server)) }
+      }
+      var result = ServerAgreement(servers: servers)
+      for await (server, list) in group { result.lists[server] = list }
+      return result
+    }
   }
 
   // MARK: - A master
