@@ -60,11 +60,15 @@ package enum Exclusion {
   /// Call it when the roles have stopped. Until then the kubelet of an excluded master still has a valid certificate,
   /// and registers its Node again if the cluster has deleted it.
   package static func deleteOwnNode(of machine: Machine, through masters: [ClusterSettings.Master]) async {
-    let (name, address) = (machine.configuration.name, machine.configuration.address)
-    // Otherwise a replacement may have this machine's name and address by now.
-    guard machine.hasAddress, !machine.isOnOtherHardware else { return }
-    guard !masters.contains(where: { $0.name == name }) else { return }
-    await machine.deleteNode(name, ifAt: address, through: masters)
+    guard ownsNode(machine, among: masters) else { return }
+    await machine.deleteNode(
+      machine.configuration.name, ifAt: machine.configuration.address, through: masters)
+  }
+
+  /// False if a replacement may have this machine's name and address by now.
+  package static func ownsNode(_ machine: Machine, among masters: [ClusterSettings.Master]) -> Bool {
+    machine.hasAddress && !machine.isOnOtherHardware
+      && !masters.contains { $0.name == machine.configuration.name }
   }
 
   private static func record(_ membership: MembershipState, on machine: Machine) {

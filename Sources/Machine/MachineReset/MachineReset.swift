@@ -89,7 +89,8 @@ package struct MachineReset: Sendable {
       if !(await retireNode(name)) { remains.append(ResetPlan.remainingNode(name)) }
     case .deleteOwnNode(let masters):
       guard let machine = observer.machine else { preconditionFailure("a master has a configuration") }
-      await Exclusion.deleteOwnNode(of: machine, through: masters)
+      await machine.deleteNode(
+        machine.configuration.name, ifAt: machine.configuration.address, through: masters)
     case .removePods:
       try await observer.pods.remove()
     case .removeCgroups:

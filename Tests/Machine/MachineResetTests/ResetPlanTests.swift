@@ -96,7 +96,7 @@ import Testing
   }
 
   @Test mutating func `what may be the last copy is saved before anything is deleted, and stays`() {
-    (facts.membership, facts.backupFile) = (.superseded(by: []), "/var/lib/tern/x.backup")
+    (facts.membership, facts.backupFile) = (.superseded(by: [], ownsNode: true), "/var/lib/tern/x.backup")
 
     #expect(plan.steps[1] == .saveData(file: "/var/lib/tern/x.backup", isRequired: true))
     #expect(plan.steps[2] == .deleteOwnNode(through: []))
@@ -105,6 +105,12 @@ import Testing
 
     options.deletesSnapshots = true
     #expect(plan.steps[1...2] == [.deleteOwnNode(through: []), .removeFile("/var/lib/tern/cluster.json")])
+  }
+
+  @Test mutating func `a Node that may belong to a replacement stays`() {
+    facts.membership = .superseded(by: [], ownsNode: false)
+
+    #expect(!plan.steps.contains(.deleteOwnNode(through: [])))
   }
 
   @Test mutating func `data without its settings is not deleted in silence`() {

@@ -16,8 +16,8 @@ struct ResetFacts: Sendable {
     case displaced(name: String, isMaster: Bool)
     /// A master that has its address, and may be a clone all the same. See `Machine.isOnOtherHardware`.
     case masterOnOtherHardware(name: String, refusal: String?)
-    /// A recovery has left it behind.
-    case superseded(by: [ClusterSettings.Master])
+    /// A recovery has left it behind. See `Exclusion.ownsNode`.
+    case superseded(by: [ClusterSettings.Master], ownsNode: Bool)
     /// A master's clone whose original does not respond.
     case cloneWithoutOriginal
     case masterWithoutQuorum(name: String, problem: String)

@@ -106,7 +106,9 @@ struct ResetPlan: Equatable, Sendable {
       steps.append(.saveData(file: file, isRequired: !options.force))
     }
     if let nodeName { steps.append(.retireNode(name: nodeName)) }
-    if case .superseded(let masters) = facts.membership { steps.append(.deleteOwnNode(through: masters)) }
+    if case .superseded(let masters, true) = facts.membership {
+      steps.append(.deleteOwnNode(through: masters))
+    }
     // Without these, the next reset knows that the machine has left.
     for file in [layout.settingsFile, paths.joinFile] where facts.has(file) {
       steps.append(.removeFile(file))

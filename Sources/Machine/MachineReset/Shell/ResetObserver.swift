@@ -130,7 +130,8 @@ struct ResetObserver: Sendable {
     let name = machine.configuration.name
     switch await Exclusion.state(of: machine) {
     case .clone: return await machine.originalResponds() ? .outside : .cloneWithoutOriginal
-    case .superseded(let cluster): return .superseded(by: cluster.masters)
+    case .superseded(let cluster):
+      return .superseded(by: cluster.masters, ownsNode: Exclusion.ownsNode(machine, among: cluster.masters))
     case .removed where Exclusion.read(layout) != nil: return .outside
     case .removed, .member: break
     }
