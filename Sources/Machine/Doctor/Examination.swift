@@ -27,7 +27,7 @@ package enum Examination {
       survey = try? await MasterSurvey.take(machine, settings: settings)
     }
     let membership = if let survey { survey.membership } else { await Exclusion.state(of: machine) }
-    if membership == .clone, await !machine.originalResponds() {
+    if membership == .clone, await machine.lacksOriginal() {
       return [RecoveryFacts.cloneWithoutOriginal(record: machine.cloneFile)]
     }
     if let finding = RecoveryFacts.finding(on: membership) { return [finding] }

@@ -10,11 +10,19 @@ extension Machine {
 
   package var cloneFile: String { layout.lastGoodDirectory + "/clone" }
 
+  private var isRecordedClone: Bool { (try? SmallFile.read(cloneFile)) != nil }
+
   /// A clone stays one while its original is down, or `tern move` would let it take that one's place.
   package func isClone() async -> Bool {
     guard !hasAddress else { return false }
-    if (try? SmallFile.read(cloneFile)) != nil { return true }
+    if isRecordedClone { return true }
     return await originalResponds()
+  }
+
+  /// For a machine of which `isClone` has just held. Without a record, that has already heard from the original.
+  package func lacksOriginal() async -> Bool {
+    guard isRecordedClone else { return false }
+    return await !originalResponds()
   }
 
   func recordClone(_ isClone: Bool) throws {
@@ -25,7 +33,7 @@ extension Machine {
 
   /// Whether another machine runs under this one's name, at its configured address. A machine that has only moved
   /// finds nobody there, or someone with another name. So does a clone whose original is off.
-  package func originalResponds() async -> Bool {
+  private func originalResponds() async -> Bool {
     let (name, address) = (configuration.name, configuration.address)
     let kubelet = ServerAddress(host: address.text, port: Self.kubeletPort)
     async let hasKubelet = hasClusterCertificate(kubelet, for: name, path: "/healthz", timeout: Self.timeout)

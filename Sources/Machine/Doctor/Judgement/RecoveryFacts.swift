@@ -48,7 +48,7 @@ struct RecoveryFacts: Sendable {
       return Cure(
         remedy: "Enough masters have the data. Check the paths between them, with `tern doctor` on each.")
     }
-    let refusing = survey.probes.filter(\.isRefusing).map(\.master.name).filter { $0 != own }
+    let refusing = survey.refusals.map(\.name)
     guard refusing.isEmpty else {
       return Cure(
         remedy: "These masters run, and may have the data and a quorum, but refuse this one: "

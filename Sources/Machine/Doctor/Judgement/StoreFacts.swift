@@ -1,6 +1,4 @@
 internal import KubeObject
-internal import MachineMembership
-internal import MachineState
 
 /// The store, as a master sees it.
 struct StoreFacts: Sendable {
@@ -54,10 +52,6 @@ struct StoreFacts: Sendable {
     let check = "quorum"
     let silent = members.filter { !$0.responds }.map(\.name)
     guard hasQuorum else {
-      // Without a quorum, the member list keeps the old addresses of masters that have moved.
-      let running =
-        recovery?.survey.probes.filter { $0.isEmpty || $0.content != nil }.map(\.master.name) ?? []
-      let silent = silent.filter { !running.contains($0) }
       let cure = recovery?.cureWithoutQuorum
       return [
         Finding(

@@ -75,19 +75,23 @@ struct ClusterObserver {
   /// Throws if the master's client certificate cannot be read.
   func store(_ settings: ClusterSettings, masters: MasterSurvey?) async throws -> StoreFacts {
     let survey = await ClusterSurvey.take(try machine.store(on: settings.masters), timeout: .seconds(3))
+    let hasQuorum = StatusReport(survey).hasQuorum
+    // Without a quorum, the member list keeps the old addresses of masters that have moved.
+    let running: [String] = hasQuorum ? [] : masters?.running ?? []
     let members = survey.members.enumerated().map { index, member in
       let response = try? member.response.get()
       // Without a member list the survey has the endpoints, in their order. A member that never ran has no name.
       let fallback =
         member.id == 0 && index < settings.masters.count ? settings.masters[index].name : "a new member"
+      let name = member.name.isEmpty ? fallback : member.name
       return StoreFacts.Member(
-        name: member.name.isEmpty ? fallback : member.name, responds: response != nil,
+        name: name, responds: response != nil || running.contains(name),
         isLearner: member.isLearner,
         alarms: (response?.errors ?? []).compactMap {
           $0.split(separator: "alarm:").dropFirst().first.map(String.init)
         })
     }
-    var facts = StoreFacts(now: .now(), hasQuorum: StatusReport(survey).hasQuorum, members: members)
+    var facts = StoreFacts(now: .now(), hasQuorum: hasQuorum, members: members)
     facts.snapshots = snapshots()
     facts.recovery = masters.map { RecoveryFacts(survey: $0, snapshot: facts.snapshots?.newestFile) }
     guard facts.hasQuorum else { return facts }

@@ -80,6 +80,17 @@ package struct MasterSurvey: Sendable {
   /// The other masters that do not serve at their known addresses.
   var missing: [String] { probes.filter { $0.content == nil }.map(\.master.name).filter { $0 != own.name } }
 
+  /// The masters whose members serve this one, with or without data.
+  package var running: [String] { probes.filter { $0.isEmpty || $0.content != nil }.map(\.master.name) }
+
+  /// The other members that run and refuse this master. They may have the data and a quorum.
+  package var refusals: [(name: String, reason: String)] {
+    probes.compactMap { probe in
+      guard probe.master != own, case .refusing(let reason) = probe.state else { return nil }
+      return (probe.master.name, reason)
+    }
+  }
+
   package var ownProbe: MemberProbe? { probes.first { $0.master == own } }
 
   /// A running master of a later recovery.

@@ -42,6 +42,5 @@ package struct MemberProbe: Sendable {
   package var content: Content? { if case .serving(let content) = state { content } else { nil } }
   package var isSilent: Bool { if case .silent = state { true } else { false } }
   package var isStopped: Bool { if case .stopped = state { true } else { false } }
-  package var isRefusing: Bool { if case .refusing = state { true } else { false } }
   package var isEmpty: Bool { if case .empty = state { true } else { false } }
 }

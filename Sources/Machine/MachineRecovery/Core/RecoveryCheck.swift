@@ -35,9 +35,8 @@ struct RecoveryCheck {
       return "the cluster has gone on without this master, on \(names), so the data here is out of date. "
         + "Recover on one of those if it survives."
     }
-    for probe in survey.probes where probe.master != survey.own {
-      guard case .refusing(let reason) = probe.state else { continue }
-      return "\(probe.master.name) is running, and may have a quorum, but refuses this master: \(reason). "
+    if let (name, reason) = survey.refusals.first {
+      return "\(name) is running, and may have a quorum, but refuses this master: \(reason). "
         + "Run `tern doctor` on both."
     }
     if let master = survey.moved.first {

@@ -129,7 +129,7 @@ struct ResetObserver: Sendable {
   private func membership(of machine: Machine, _ copy: ClusterSettings) async -> ResetFacts.Membership {
     let name = machine.configuration.name
     switch await Exclusion.state(of: machine) {
-    case .clone: return await machine.originalResponds() ? .outside : .cloneWithoutOriginal
+    case .clone: return await machine.lacksOriginal() ? .cloneWithoutOriginal : .outside
     case .superseded(let cluster):
       return .superseded(by: cluster.masters, ownsNode: Exclusion.ownsNode(machine, among: cluster.masters))
     case .removed where Exclusion.read(layout) != nil: return .outside
