@@ -6,6 +6,7 @@ Each kind of volume has a pod of its own, so that a pod that waits for one canno
 import json
 import re
 import subprocess
+import time
 
 import pytest
 
@@ -15,6 +16,8 @@ from metric_series import parse_series
 from polling import eventually
 
 FLOATING = "10.0.0.10"
+# In seconds, as `InterfaceAddresses.Address.floatingLifetime`.
+FLOATING_LIFETIME = 3
 MIB = 1 << 20
 DEVICE = "/dev/disk/by-id/virtio-device"
 # By the name of the app, which is also that of its claim and its volume.
@@ -211,15 +214,23 @@ def flap_link(guest, running):
     guest.run("systemd-run sh -c 'exec ip -4 -color=never -oneline monitor address >/dev/console'")
     wait_for(lambda: f"inet {FLOATING}/32" in guest.console(), "the floating address is renewed")
     routes = guest.run("ip route")
+    own, floating = f"{ADDRESS}/24", f"{FLOATING}/32"
 
     def removals(address):
-        return len(re.findall(f"Deleted .* inet {address}/", guest.console()))
+        return len(re.findall(f"Deleted .* inet {address}", guest.console()))
+
+    def outlast_floating_address(before):
+        # Its removal alone may come early, and need not be its expiry.
+        end = time.monotonic() + FLOATING_LIFETIME
+        eventually(lambda: time.monotonic() > end and removals(floating) > before, PATIENCE, "it has expired")
 
     # The floating address lives for seconds, so it outlasts a short gap without being renewed.
-    for lost in ADDRESS, ADDRESS, FLOATING:
-        before = removals(lost)
+    for count, is_long in enumerate([False, False, True], start=1):
+        before = removals(floating)
         with guest.without_carrier():
-            eventually(lambda lost=lost, before=before: removals(lost) > before, PATIENCE, f"{lost} is gone")
+            eventually(lambda count=count: removals(own) == count, PATIENCE, f"networkd has removed {own}")
+            if is_long:
+                outlast_floating_address(before)
 
         wait_for(lambda: guest.kubectl("get", "--raw", "/readyz") == "ok", "the floating address responds")
         assert guest.run("ip route") == routes
