@@ -54,8 +54,12 @@ SHORT_NEMESIS = (
     "test_power_cuts",
     "(test_fault and (nobody or killed or closed))",
 )
-# A spoiled election, and a corrupt member with removed peers. test_simulate.py describes them.
-REGRESSION_SEEDS = ("46833538202762", "46833538202809")
+REGRESSION_SEEDS = (
+    # A leader resumes during an election. The voters hear it and ignore the candidate, whose term deposes it.
+    "46833538202762",
+    # A corrupt member's list still has five voters, of which three are left.
+    "46833538202809",
+)
 
 # A further build folder begins as a copy of the dependencies in .build.
 RESOLVE = Stage("resolve", [["swift", "package", "resolve"]], is_build=True)

@@ -49,18 +49,6 @@ def test_no_member_is_lost_for_good_while_the_outgoing_voters_need_it():
     assert run.returncode == 0, run.stdout + run.stderr
 
 
-def test_a_leader_that_resumes_during_an_election_does_not_cost_another_timeout():
-    """In this seed the voters hear it again and ignore the candidate, whose term then deposes it."""
-    run = simulate("--seed", "46833538202762")
-    assert run.returncode == 0, run.stdout + run.stderr
-
-
-def test_a_corrupt_member_does_not_wait_for_peers_that_were_removed():
-    """In this seed its list still has five voters, of which three are left."""
-    run = simulate("--seed", "46833538202809")
-    assert run.returncode == 0, run.stdout + run.stderr
-
-
 def situations(*arguments):
     """Runs worlds in which all must go well, and tells what none of them came to."""
     run = simulate("--first", "1", "--members", "3", "--output", "json", *arguments)
