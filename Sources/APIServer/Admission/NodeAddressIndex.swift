@@ -42,6 +42,11 @@ struct NodeAddressIndex: Sendable {
     if new.usesRanges { rangeUsers += 1 }
   }
 
+  /// Whether a ready node other than `node` has this address itself.
+  func isHeld(_ address: IPAddress, besides node: String) -> Bool {
+    byAddress[address]?.contains { $0 != node } ?? false
+  }
+
   /// Returns another node with which `node` would collide if it had this address itself.
   func rival(of node: String, forOwnAddress address: IPAddress) -> String? {
     (Array(byAddress[address] ?? []) + rangeOwners(of: address)).filter { $0 != node }.min()

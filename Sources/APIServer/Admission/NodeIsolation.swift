@@ -47,7 +47,11 @@ struct NodeIsolation {
     if kept.count < reported.count {
       // With a cloud provider, a kubelet reports addresses only while the list is empty.
       if Self.parsed(kept.map { $0.string(at: "address") }).isEmpty {
-        kept = old.array(at: "status", "addresses")
+        // Two machines that have swapped their addresses would wait for each other for ever if both kept the old one.
+        let awaitsNode = try await nodes.read(orLoadFrom: reader) { [node] index in
+          added.contains { index.isHeld($0, besides: node) }
+        }
+        kept = awaitsNode ? [] : old.array(at: "status", "addresses")
       }
       new.update("status") { $0["addresses"] = kept.isEmpty ? .none : .array(kept) }
     }

@@ -67,7 +67,7 @@ struct NodeIsolationTests {
   }
 
   @Test(arguments: [
-    ("192.0.2.2", false), ("10.244.2.7", false), ("10.96.0.9", false), ("192.0.2.3", true),
+    ("10.244.2.7", false), ("10.96.0.9", false), ("192.0.2.3", true),
     ("192.0.2.99", true), ("172.17.0.1", true),
   ])
   func `a node can move only to an address that is free, and its status is stored anyway`(
@@ -109,6 +109,21 @@ struct NodeIsolationTests {
     }
 
     #expect(stored == [false, true])
+  }
+
+  @Test func `a node that waits for the address of another gives up its own, so that two can swap`()
+    async throws
+  {
+    var (old, new) = try (Self.object(Self.status("192.0.2.1")), Self.object(Self.status("192.0.2.2")))
+    old.set("status", "conditions", to: [["type": "Ready", "status": "False"]])
+    new.set("status", "conditions", to: [["type": "Ready", "status": "True"]])
+
+    let waiting = try await cluster.write(new, .nodes, old: old, subresource: "status", by: kubelet)
+    cluster.objects.put(.nodes, try Self.object(Self.status("192.0.2.1"), "n2"))
+    let moved = try await cluster.write(new, .nodes, old: waiting, subresource: "status", by: kubelet)
+
+    #expect(Self.addresses(of: waiting).isEmpty && waiting.holds("Ready"))
+    #expect(Self.addresses(of: moved) == ["192.0.2.2"])
   }
 
   @Test func `a node that has cleared its addresses gets no loopback or cluster IP`() async throws {

@@ -36,8 +36,6 @@ package struct MachineMove: Sendable {
 
   private static let interval = Duration.milliseconds(500)
   private static let timeout = Duration.seconds(180)
-  /// How long the kubelet has to report a new address before the old one is taken from its Node.
-  private static let releaseDelay = Duration.seconds(15)
 
   /// Empty to find them.
   package var addresses: [IPAddress] = []
@@ -280,7 +278,7 @@ package struct MachineMove: Sendable {
     StandardError.print("Waiting for the node to be ready")
     let configuration = machine.configuration
     let path = RequestText.path(.nodes, namespace: "", name: configuration.name)
-    let (servers, start) = (machine.isMaster ? [machine.asMaster] : nil, ContinuousClock.now)
+    let servers = machine.isMaster ? [machine.asMaster] : nil
     try await Retry.run("the node", timeout: Self.timeout) {
       let object = try await machine.withAPI(on: servers) {
         if machine.isMaster { _ = try await $0.raw("GET", "/readyz") }
@@ -289,16 +287,6 @@ package struct MachineMove: Sendable {
       let node = Node(object)
       let reported = node.status.addresses.compactMap { IPAddress($0.address) }
       if let missing = configuration.addresses.first(where: { !reported.contains($0) }) {
-        // A Node keeps its old address while a ready one has the new, so two that have swapped would wait for ever.
-        let isGone = reported.first.map { !OwnerFiles.localAddresses().contains($0) } ?? false
-        if .now - start > Self.releaseDelay, isGone {
-          let version = JSONValue.string(object.string(at: "metadata", "resourceVersion"))
-          let patch: JSONValue = ["metadata": ["resourceVersion": version], "status": ["addresses": .null]]
-          _ = try await machine.withAPI(on: servers) {
-            try await $0.raw(
-              "PATCH", path + "/status", body: patch.encoded(), contentType: PatchType.merge.rawValue)
-          }
-        }
         throw CommandFailure("its Node does not have \(missing.text), which may still be another Node's")
       }
       let ready = node.status.conditions.first { $0.type == "Ready" }
