@@ -15,6 +15,8 @@ struct NodeIsolation {
   ]
   /// Upgrades, the doctor and the rotation of the CAs leave out a Node with it.
   private static let simulatedLabel = "tern.dev/simulated"
+  /// The controller manager writes it.
+  private static let silentLabel = "tern.dev/silent"
   /// A cloud controller manager copies these addresses into the status.
   private static let providedAddresses = "alpha.kubernetes.io/provided-node-ip"
   private static let serviceRanges = GroupResource(group: "networking.k8s.io", resource: "servicecidrs")
@@ -105,6 +107,7 @@ struct NodeIsolation {
     if let value = new.labels[simulatedLabel], value != old.labels[simulatedLabel] {
       return "set the label \(simulatedLabel)"
     }
+    if new.labels[silentLabel] != old.labels[silentLabel] { return "modify the label \(silentLabel)" }
     // Upgrades and rotations wait for every Node, so an administrator must be able to delete it.
     let finalizers = Set(old.strings(at: "metadata", "finalizers"))
     if !new.strings(at: "metadata", "finalizers").allSatisfy(finalizers.contains) { return "add finalizers" }

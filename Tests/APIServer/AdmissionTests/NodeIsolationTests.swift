@@ -44,6 +44,7 @@ struct NodeIsolationTests {
     ("metadata: {annotations: {tern.dev/machine-state: removed}}", "tern.dev/machine-state"),
     ("metadata: {annotations: {tern.dev/restart-request: a}}", "tern.dev/restart-request"),
     ("metadata: {labels: {tern.dev/simulated: 'true'}}", "tern.dev/simulated"),
+    ("metadata: {labels: {tern.dev/silent: 'true'}}", "tern.dev/silent"),
     ("metadata: {finalizers: [example.com/stay]}", "finalizers"),
     ("metadata: {ownerReferences: [{name: a}]}", "ownerReferences"),
     ("spec: {podCIDRs: [0.0.0.0/1]}", "podCIDRs"),
@@ -57,6 +58,17 @@ struct NodeIsolationTests {
     #expect(await cluster.refusal(node, .nodes, old: bare, by: kubelet).contains(reason))
     #expect(await cluster.refusal(node, .nodes, old: bare) == "")
     #expect(await cluster.refusal(node, .nodes, old: node, by: kubelet) == "")
+  }
+
+  @Test(arguments: ["", "metadata: {labels: {tern.dev/silent: 'false'}}"])
+  func `a node cannot remove or change the label that calls it silent`(fields: String) async throws {
+    let (old, new) = try (Self.object("metadata: {labels: {tern.dev/silent: 'true'}}"), Self.object(fields))
+
+    for subresource in ["", "status"] {
+      let refusal = await cluster.refusal(new, .nodes, old: old, subresource: subresource, by: kubelet)
+      #expect(refusal.hasSuffix("modify the label tern.dev/silent"))
+    }
+    #expect(await cluster.refusal(new, .nodes, old: old) == "")
   }
 
   @Test func `a node can cordon itself, but not uncordon itself`() async throws {
