@@ -36,7 +36,7 @@ def checkout():
             (root / "Sources" / module).mkdir(parents=True)
             (root / "Sources" / module / "File.swift").write_text(f"import {imported}".ljust(1000))
         shutil.copytree(ROOT / "scripts/testing", root / "scripts/testing")
-        for script in ("build", "swift-build", "build-jobs", "build-progress", "commit"):
+        for script in ("build", "build-jobs", "build-progress", "commit"):
             shutil.copy(ROOT / "scripts" / script, root / "scripts")
         for script, text in (("setup", "#!/bin/sh\n"), ("swift", SWIFT)):
             (root / "scripts" / script).write_text(text)

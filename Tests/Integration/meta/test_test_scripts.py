@@ -292,7 +292,7 @@ def test_a_pass_with_changed_files_counts_for_no_commit(tmp_path):
 
 def test_a_warning_is_refused_only_on_request_and_also_after_an_earlier_build(tmp_path):
     (tmp_path / "scripts").mkdir()
-    for name in ("build-debug", "build-apart", "build-jobs", "commit", "swift-build", "whole-module.flags"):
+    for name in ("build-debug", "build-apart", "build-jobs", "commit", "whole-module.flags"):
         shutil.copy(ROOT / "scripts" / name, tmp_path / "scripts")
     source, swift = tmp_path / "Sources/A.swift", tmp_path / "swift"
     source.parent.mkdir()
