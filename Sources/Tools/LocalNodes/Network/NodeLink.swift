@@ -62,6 +62,16 @@ struct NodeLink {
     try Executable.ip([neighbor] + routes)
   }
 
+  /// Makes this node the last choice as the way to Services, as if it had just started. A node that is cut off
+  /// keeps its veth, so the kernel would not take the next route by itself.
+  func demoteServiceRoutes() throws(CommandFailure) {
+    for stack in plan.stacks {
+      // It may have none.
+      try? Executable.ip(["route delete \(stack.services.text) dev \(name)"])
+      try routeServices(of: stack, includingPods: false)
+    }
+  }
+
   static func remove(_ name: String) throws(CommandFailure) {
     guard NodeBridge.linkExists(name) else { return }
     do {

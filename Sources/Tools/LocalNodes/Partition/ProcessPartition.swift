@@ -3,12 +3,10 @@ package import Host
 
 /// Drops the packets between some processes and everything else, without a reset, as if their cable were pulled.
 ///
-/// Invariant: the rules last only as long as a child `nft` that reads commands from this process, so they are
-/// gone however this process ends. After a crash the processes stay in a cgroup that has no effect.
+/// Invariant: the rules end with their `NFTSession`. After a crash the processes stay in a cgroup that has
+/// no effect.
 package final class ProcessPartition {
-  private let input: Pipe
-  private let output: Pipe
-  private var nft: Int32?
+  private let nft: NFTSession
   private var activation = ""
   /// The directory of the cgroup into which each process has been moved. It is a child of the process's own.
   private var cgroups: [Int32: String] = [:]
@@ -26,33 +24,24 @@ package final class ProcessPartition {
 
   /// Prepares the partition, which takes much longer than `begin`.
   package init(of processes: [Int32], name: String) throws(CommandFailure) {
-    input = try Pipe()
-    output = try Pipe()
-    // Under that home directory it saves no history.
-    nft = try Executable("nft").start(
-      ["--interactive"], files: [input.readEnd, output.writeEnd, output.writeEnd],
-      environment: ["HOME=/dev/null"])
-    output.closeWriteEnd()
+    nft = try NFTSession()
     var matched: Set<PartitionRules.Cgroup> = []
     for process in processes { matched.insert(try move(process, into: name)) }
     // The mark leaves the low bits alone, which proxies use, and differs from that of another cluster's test.
     let rules = PartitionRules(
       table: name, mark: 0x7000_0000 | UInt32(getpid() & 0xfff) << 16,
       sockets: processes.flatMap(ProcessSocket.all(of:)), cgroups: Array(matched))
-    for command in rules.preparation { try send(command) }
+    for command in rules.preparation { try nft.send(command) }
     activation = rules.activation
   }
 
   deinit { end() }
 
   /// Packets are being dropped when this returns.
-  package func begin() throws(CommandFailure) { try send(activation) }
+  package func begin() throws(CommandFailure) { try nft.send(activation) }
 
   package func end() {
-    input.closeWriteEnd()
-    if let nft = exchange(&nft, with: nil) {
-      while waitpid(nft, nil, 0) < 0, errno == EINTR {}
-    }
+    nft.end()
     for cgroup in Set(exchange(&cgroups, with: [:]).values) {
       for process in SystemFile.words(cgroup + "/cgroup.procs") {
         try? SystemFile.write(process, to: cgroup + "/../cgroup.procs")
@@ -75,22 +64,5 @@ package final class ProcessPartition {
     try SystemFile.write("\(process)", to: directory + "/cgroup.procs")
     return PartitionRules.Cgroup(
       path: String(directory.dropFirst(CgroupHierarchy.root.count + 1)), level: names.count)
-  }
-
-  /// nft prints nothing on success, so the output of a second command shows that the first has been carried out.
-  private func send(_ command: String) throws(CommandFailure) {
-    let text = command + "\ndescribe meta mark\n"
-    try check(Int32(clamping: write(input.writeEnd, text, text.utf8.count)), "write to nft")
-    var response = ""
-    var buffer = [UInt8](repeating: 0, count: 4096)
-    while !response.contains("datatype mark") {
-      let count = read(output.readEnd, &buffer, buffer.count)
-      if count < 0, errno == EINTR { continue }
-      guard count > 0 else { throw CommandFailure("nft has exited: \(response)") }
-      response += String(decoding: buffer[..<count], as: UTF8.self)
-    }
-    if let error = response.split(separator: "\n").first(where: { $0.contains("Error") }) {
-      throw CommandFailure("`nft \(command)` failed: \(error)")
-    }
   }
 }
