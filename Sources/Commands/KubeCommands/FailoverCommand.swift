@@ -1,12 +1,13 @@
 import ArgumentParser
 import ClusterControl
 import CommandSupport
+import Configuration
 import Glibc
 import Host
 import MachineFailover
 import StoreCommands
 
-/// `tern failover`: the store's test, or with `--machine` that of the whole control plane.
+/// `tern failover`: the store's test, that of the control plane (`--machine`), or that of a node (`--node`).
 struct FailoverCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "failover", abstract: FailoverArguments.abstract,
@@ -20,6 +21,11 @@ struct FailoverCommand: AsyncParsableCommand {
       the fault. Then the master is restored, also after Ctrl-C.
 
       A partition needs root, nft and cgroup v2. Without them, `--mode all` leaves it out and says so.
+
+      With --node, each round starts a LoadBalancer Service with a pod on each node, and cuts the node that holds \
+      its address off the network. It reports the failed requests, and the times until the traffic, the address \
+      and the pods have moved. Then the node is restored, also after Ctrl-C. It needs root and three real nodes, \
+      and exits with 1 if something did not move.
       """)
 
   enum Victim: String, CaseIterable, ExpressibleByArgument {
@@ -31,12 +37,23 @@ struct FailoverCommand: AsyncParsableCommand {
   @Flag(help: "Take a whole master away, and measure the Kubernetes API too. JSON is then one object.")
   var machine = false
 
+  @Flag(help: "Cut a real node off, and measure requests to a Service. JSON is then one object.")
+  var node = false
+
   @Option(
     help:
       "Master to take away: that of the store's leader (the default), or each in turn. Requires --machine.")
   var victim: Victim?
 
   func validate() throws {
+    if node {
+      guard !machine, victim == nil, arguments.mode == .all, !arguments.hasStoreFlags else {
+        throw ValidationError(
+          "--machine, --victim, --mode, --peer-etcd, --only-etcd, --etcd and --save-logs do not apply to --node"
+        )
+      }
+      return
+    }
     guard machine else {
       guard victim == nil else { throw ValidationError("--victim requires --machine") }
       return try arguments.validateForStore()
@@ -48,6 +65,7 @@ struct FailoverCommand: AsyncParsableCommand {
   }
 
   func run() async throws {
+    if node { return try await runForNode() }
     guard machine else { return try await arguments.runForStore() }
     let interruption = MachineRun.Interruption()
     Signals.ignoreBrokenPipes()
@@ -66,6 +84,24 @@ struct FailoverCommand: AsyncParsableCommand {
         selection, store: arguments.store.access(toLocal: selection), settings: settings,
         interruption: interruption, log: arguments.progress
       ).run()
+    } catch {
+      throw error as? CommandFailure ?? CommandFailure("\(error)")
+    }
+    try arguments.output.print(report, text: "\n" + report.text)
+    if !report.hasPassed { throw ExitCode.failure }
+  }
+
+  private func runForNode() async throws {
+    let selection = arguments.cluster.selection
+    let directory = selection.dataDirectory(of: try selection.load())
+    let (rounds, log) = (arguments.rounds, arguments.progress)
+    Signals.ignoreBrokenPipes()
+    let signals = Signals.pipe([SIGTERM, SIGINT, SIGHUP])
+    let task = Task { try await NodeRun(dataDirectory: directory, log: log).run(rounds: rounds) }
+    Signals.watch(signals) { _ in task.cancel() }
+    let report: NodeReport
+    do {
+      report = try await task.value
     } catch {
       throw error as? CommandFailure ?? CommandFailure("\(error)")
     }

@@ -8,7 +8,7 @@ extension MachineReport {
       [("fault", .left), ("probe", .left)]
         + ["rounds", "gap median", "max", "failed requests", "unrecovered"].map { ($0, .right) })
     for summary in summaries {
-      let gaps = [summary.median, summary.max].map { $0.map(milliseconds) ?? "-" }
+      let gaps = [summary.median, summary.max].map { $0.map(Milliseconds.text) ?? "-" }
       // A watch makes no request for each event.
       let failures =
         summary.probe == .watchEvents
@@ -38,9 +38,8 @@ extension MachineReport.Round {
       guard let gap = probe.gap else {
         return "\(kind.title) DID NOT RECOVER (\(probe.lastError ?? "no response"))"
       }
-      return "\(kind.title) \(milliseconds(gap))" + (probe.failures > 0 ? " (\(probe.failures) failed)" : "")
+      return "\(kind.title) \(Milliseconds.text(gap))"
+        + (probe.failures > 0 ? " (\(probe.failures) failed)" : "")
     }.joined(separator: ", ")
   }
 }
-
-private func milliseconds(_ value: Double) -> String { "\(Text.grouped(Int(value.rounded()))) ms" }

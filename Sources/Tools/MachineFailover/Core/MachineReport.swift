@@ -73,7 +73,7 @@ package struct MachineReport: Encodable, Sendable {
 extension MachineReport.Measurement {
   init(_ meter: GapMeter) {
     self.init(
-      gap: meter.gap.map { ($0 / .microseconds(1)).rounded() / 1000 }, requests: meter.requests,
+      gap: meter.gap.map(Milliseconds.of), requests: meter.requests,
       failures: meter.failures, lastError: meter.failures > 0 ? meter.lastError : nil)
   }
 }
@@ -83,7 +83,7 @@ extension MachineReport.Summary {
     let gaps = measurements.compactMap(\.gap).sorted()
     self.init(
       fault: fault, probe: probe, rounds: measurements.count, unrecovered: measurements.count - gaps.count,
-      median: gaps.isEmpty ? nil : (gaps[(gaps.count - 1) / 2] + gaps[gaps.count / 2]) / 2, max: gaps.last,
+      median: Milliseconds.median(of: gaps), max: gaps.last,
       requests: measurements.map(\.requests).reduce(0, +), failures: measurements.map(\.failures).reduce(0, +)
     )
   }

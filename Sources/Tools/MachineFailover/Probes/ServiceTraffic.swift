@@ -9,7 +9,6 @@ import Timing
 /// Requests from this machine to the cluster IP of a Service with two pods. It needs real nodes.
 struct ServiceTraffic: Sendable {
   private static let replicas = 2
-  private static let timeout = Duration.seconds(1)
 
   private let address: String
 
@@ -21,30 +20,33 @@ struct ServiceTraffic: Sendable {
       at: "spec", "clusterIP")
     try await retry("reach the Service \(namespace.name)/web at \(address)") { [self] in
       var pods: Set<[UInt8]> = []
-      for _ in 0..<20 { pods.insert(try await fetch()) }
+      for _ in 0..<20 { pods.insert(try await Self.fetch(address, port: 80)) }
       guard pods.count == Self.replicas else { throw CommandFailure("only one of its pods responds") }
     }
   }
 
   func start() -> Probe {
     let probe = Probe(clients: 1)
-    probe.keepTrying(client: 0, pause: .milliseconds(20)) { _ = try await fetch() }
+    probe.keepTrying(client: 0, pause: .milliseconds(20)) { _ = try await Self.fetch(address, port: 80) }
     return probe
   }
 
   /// Returns the name of the pod. Each request has a new connection, for which the proxy's rules choose the pod.
-  private func fetch() async throws -> [UInt8] {
-    let client = WebClient(group: MultiThreadedEventLoopGroup.singleton, options: WebClient.Options())
+  static func fetch(_ host: String, port: Int) async throws -> [UInt8] {
+    var options = WebClient.Options()
+    // An attempt to connect outlives its request, so those to a silent node would gather.
+    options.connectTimeout = TimeAmount(TrafficMeter.requestTimeout)
+    let client = WebClient(group: MultiThreadedEventLoopGroup.singleton, options: options)
     defer { client.close() }
-    return try await withTimeout(Self.timeout, throwing: WebError.timeout) {
+    return try await withTimeout(TrafficMeter.requestTimeout, throwing: WebError.timeout) {
       let response = try await client.send(
-        WebClientRequest(host: address, port: 80, secure: false, path: "/"))
+        WebClientRequest(host: host, port: port, secure: false, path: "/"))
       guard response.status == 200 else { throw CommandFailure("status \(response.status)") }
       return try await response.body.collect(upTo: 1024)
     }
   }
 
-  private static let service: JSONValue = [
+  static let service: JSONValue = [
     "metadata": ["name": "web"],
     "spec": ["selector": ["probe": "service"], "ports": [["port": 80, "targetPort": 8080]]],
   ]
@@ -53,7 +55,7 @@ struct ServiceTraffic: Sendable {
     "name": "web", "image": .string(BuiltInImages.demo), "imagePullPolicy": "Never",
   ]
 
-  private static let deployment: JSONValue = [
+  static let deployment: JSONValue = [
     "metadata": ["name": "web"],
     "spec": [
       "replicas": .number(JSONNumber(replicas)), "selector": ["matchLabels": ["probe": "service"]],
