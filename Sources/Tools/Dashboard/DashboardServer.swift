@@ -57,6 +57,7 @@ package struct DashboardServer: Sendable {
       let processes = ProcessControl(list, directory: upDirectory, logger: logger)
       controls = ClusterControls(
         processes: processes, machines: MachineControl(list, processes: processes, kubeconfig: kubeconfig),
+        nodes: NodeControl(dataDirectory: upDirectory.dataDirectory, logger: logger),
         load: LoadControl(store: store))
       for entry in list.entries where entry.kind == .apiserver {
         apiServers += entry.addresses.map {

@@ -132,6 +132,16 @@ def test_the_dashboard_takes_a_machine_away_and_shows_when_api_writes_resumed(up
     eventually(lambda: "tern-failover" not in up.kubectl("get", "namespaces"))
 
 
+@pytest.mark.failover
+@pytest.mark.slow
+def test_a_simulated_node_cannot_be_lost(up):
+    done = up.run(up.masters.binary, "failover", "--node")
+    status, body = Dashboard(up.welcome).request("POST", "/api/nodes/lose")
+
+    assert done.returncode == 78 and "needs real nodes" in done.stderr
+    assert status == 409 and "needs real nodes" in body
+
+
 @pytest.mark.parametrize(
     ("arguments", "message"),
     [
@@ -139,6 +149,8 @@ def test_the_dashboard_takes_a_machine_away_and_shows_when_api_writes_resumed(up
         (["--victim=each"], "requires --machine"),
         (["--machine", "--mode=term"], "do not apply to --machine"),
         (["--machine"], "needs a cluster that outlives a master"),
+        (["--node", "--machine"], "do not apply to --node"),
+        (["--node"], "no cluster of `tern up` is running"),
     ],
 )
 def test_what_cannot_be_done_is_refused(arguments, message):

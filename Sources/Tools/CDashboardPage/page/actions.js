@@ -1,9 +1,10 @@
-// The buttons for processes and the write load. The server offers them only under `tern up`.
+// The buttons for processes, the loss of a node and the write load. The server offers them only under `tern up`.
 
 import { badge, button, h, render } from "./dom.js";
-import { count } from "./format.js";
+import { clock, count, duration, integer } from "./format.js";
 
 const VERBS = { kill: "Kill", pause: "Pause", resume: "Resume", restart: "Restart" };
+const NODE_PROBES = { traffic: "Traffic", address: "Address", pods: "Pods" };
 
 /** What the server offers in one state. `perform(path, description)` carries out an action. */
 export class Controls {
@@ -11,6 +12,7 @@ export class Controls {
     this.processes = control?.processes ?? [];
     this.machines = control?.machines ?? [];
     this.outages = control?.outages ?? [];
+    this.nodeLoss = control?.nodeLoss;
     this.load = control?.load;
     this.perform = perform;
   }
@@ -50,6 +52,22 @@ export class Controls {
     });
   }
 
+  showNodeLoss() {
+    if (!this.nodeLoss) return render("node-loss");
+    const { isRunning, round } = this.nodeLoss;
+    const text = "Lose a node";
+    const status = round
+      ? `${round.node} was cut off at ${clock(Date.parse(round.began))}`
+      : isRunning && "Starting a Service with a pod on each node…";
+    render("node-loss", h("div", { class: "group" },
+      h("div", { class: "heading" },
+        button(text, { isEnabled: !isRunning, onclick: () => this.perform("nodes/lose", text) }),
+        h("span", { class: "muted" }, status)),
+      round && h("ul", {}, Object.entries(NODE_PROBES).map(([kind, title]) =>
+        probeRow(title, round.probes[kind], isRunning))),
+      problem(null, this.nodeLoss.problem)));
+  }
+
   showLoad() {
     const { load } = this;
     if (!load) return render("load");
@@ -60,6 +78,14 @@ export class Controls {
       load.problem ? failure : load.isRunning && progress,
       button(text, { key: "load", class: "primary", onclick: () => this.perform(`load/${action}`, text) }));
   }
+}
+
+function probeRow(title, { gap, requests, failures }, isRunning) {
+  const unmoved = isRunning ? badge("warning", "not moved yet") : badge("bad", "did not move");
+  return h("li", { class: "move" },
+    h("strong", {}, title),
+    gap === undefined ? unmoved : badge("good", `moved after ${duration(gap)}`),
+    requests > 0 && h("span", {}, `${integer(failures)} of ${count(requests, "request")} failed`));
 }
 
 /** The state of a process that is not running normally. */

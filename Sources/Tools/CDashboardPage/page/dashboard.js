@@ -82,8 +82,8 @@ function noteActivity() {
 }
 
 /** A change of roles or readiness counts as activity, because more usually follows. */
-function noteHealth({ store, kubernetes }) {
-  const health = [store?.masters.map(({ role }) => role), kubernetes?.totals];
+function noteHealth({ store, kubernetes, control }) {
+  const health = [store?.masters.map(({ role }) => role), kubernetes?.totals, control?.nodeLoss];
   if (!isEqual(health, lastHealth)) noteActivity();
   lastHealth = health;
 }
@@ -97,6 +97,7 @@ function show({ now, store, kubernetes, control }) {
   }
   const controls = new Controls(control, perform);
   controls.showLoad();
+  controls.showNodeLoss();
   render("summary", store && storeSummary(store), kubernetes && kubernetesSummary(kubernetes));
   if (store) showStore(store, controls);
   if (kubernetes) showKubernetes(kubernetes, controls, turnPage);

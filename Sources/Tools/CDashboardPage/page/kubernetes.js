@@ -141,11 +141,13 @@ function nodeList(view, controls) {
 
 function nodeCard(node, controls) {
   const process = controls.process(node.name, "node");
-  const attributes = { class: node.ready ? "card" : "card unreachable", "aria-label": `Node ${node.name}` };
+  const style = node.ready && !node.silence ? "card" : "card unreachable";
+  const attributes = { class: style, "aria-label": `Node ${node.name}` };
   return h("li", { key: node.name, "data-node": node.name, ...attributes },
     h("div", { class: "heading" },
       h("h3", {}, node.name),
       node.ready ? badge("good", "ready") : badge("bad", "not ready"),
+      node.silence && badge(node.silence === "lost" ? "bad" : "warning", `silent: ${node.silence}`),
       node.unschedulable && badge("warning", "cordoned"),
       processBadge(process)),
     controls.buttons(process),

@@ -2,13 +2,14 @@
 struct ClusterControls: Sendable {
   let processes: ProcessControl
   let machines: MachineControl
+  let nodes: NodeControl
   let load: LoadControl
 
   func view() -> ControlView {
     let processes = processes.view()
     return ControlView(
       processes: processes, machines: machines.view(of: processes), outages: machines.outages,
-      load: load.view())
+      nodeLoss: nodes.view, load: load.view())
   }
 
   /// Returns when the task is cancelled or the cluster is gone.
@@ -16,5 +17,6 @@ struct ClusterControls: Sendable {
     await processes.run()
     machines.shutdown()
     await load.shutdown()
+    await nodes.shutdown()
   }
 }

@@ -1,4 +1,5 @@
 import ClusterControl
+import MachineFailover
 
 enum ProcessAction: String, Encodable {
   case kill, pause, resume
@@ -62,6 +63,14 @@ struct ControlView: Encodable {
     var problem: String?
   }
 
+  /// The last time that a node was cut off.
+  struct NodeLoss: Encodable {
+    var isRunning = false
+    /// Absent until the node is cut off.
+    var round: NodeReport.Round?
+    var problem: String?
+  }
+
   struct Load: Encodable {
     var isRunning: Bool
     var rate: Int
@@ -77,5 +86,6 @@ struct ControlView: Encodable {
   var machines: [Machine]
   /// The oldest comes first.
   var outages: [Outage]
+  var nodeLoss: NodeLoss
   var load: Load
 }

@@ -20,7 +20,7 @@ final class RequestHandler: Sendable {
       switch route {
       case .file: files.take(now)
       case .state: state.take(now)
-      case .process, .machine, .load: actions.take(now)
+      case .process, .machine, .loseNode, .load: actions.take(now)
       }
     }
   }
@@ -59,6 +59,8 @@ final class RequestHandler: Sendable {
       try control().processes.perform(action, on: name)
     case .machine(let name, let action):
       try control().machines.perform(action, on: name)
+    case .loseNode:
+      try control().nodes.loseNode()
     case .load(let action):
       try control().load.perform(action)
     }

@@ -7,6 +7,7 @@ enum Route: Equatable {
   case state(NodeQuery)
   case process(name: String, ProcessAction)
   case machine(name: String, MachineAction)
+  case loseNode
   case load(LoadAction)
 
   init(method: String, path: String, query: String?) throws(Refusal) {
@@ -23,6 +24,8 @@ enum Route: Equatable {
       let action = MachineAction(rawValue: parts[3])
     {
       self = .machine(name: QueryItems.decoded(parts[2].utf8, plusIsSpace: false), action)
+    } else if parts == ["api", "nodes", "lose"] {
+      self = .loseNode
     } else if parts.count == 3, parts.starts(with: ["api", "load"]),
       let action = LoadAction(rawValue: parts[2])
     {
@@ -36,7 +39,7 @@ enum Route: Equatable {
   private var method: String {
     switch self {
     case .file, .state: "GET"
-    case .process, .machine, .load: "POST"
+    case .process, .machine, .loseNode, .load: "POST"
     }
   }
 

@@ -37,8 +37,8 @@ struct KubeModel: Sendable {
     let rows = page.nodes.map { node in
       let summary = pods.summary(ofNode: node.name, recent: recent)
       return KubeView.Node(
-        name: node.name, ready: node.isReady, unschedulable: node.isUnschedulable, message: node.message,
-        podCount: summary.count, readyPodCount: summary.ready, pods: summary.shown)
+        name: node.name, ready: node.isReady, unschedulable: node.isUnschedulable, silence: node.silence,
+        message: node.message, podCount: summary.count, readyPodCount: summary.ready, pods: summary.shown)
     }
     let unscheduled = pods.summary(ofNode: "", recent: recent)
     let problems = connectivity.problems

@@ -1,3 +1,4 @@
+import HostNetworking
 internal import KubeTypes
 import Primitives
 
@@ -5,6 +6,7 @@ struct NodeRecord: Sendable {
   let name: String
   let isReady: Bool
   let isUnschedulable: Bool
+  let silence: String?
   /// Why it is not ready.
   let message: String?
   /// When it joined, changed its readiness, or was one end of a move.
@@ -19,6 +21,7 @@ struct NodeRecord: Sendable {
     name = node.name.cut(to: TextLimit.name)
     isReady = ready?.status == ConditionStatus.true
     isUnschedulable = node.spec.unschedulable
+    silence = node.silence?.rawValue
     message = isReady ? nil : (ready?.message ?? "it has not reported its status").cut(to: TextLimit.message)
     digits = name.reversed().prefix { $0.isNumber }.count
     stem = String(name.dropLast(digits))
@@ -64,13 +67,14 @@ struct NodeTable: Sendable {
 
   mutating func markChanged(_ name: String, at now: Int64) { records[name]?.changedAt = now }
 
-  /// Nodes that are not ready come first, then those that changed after `recent`.
+  /// Nodes that are not ready or silent come first, then those that changed after `recent`.
   func page(_ query: NodeQuery, recent: Int64) -> (nodes: [NodeRecord], matching: Int) {
     var ranks: [[String]] = [[], [], []]
     let filter = Array(query.filter.utf8)
     for name in order where filter.isEmpty || Self.contains(name, filter) {
       guard let node = records[name] else { continue }
-      ranks[!node.isReady ? 0 : (node.changedAt ?? .min) > recent ? 1 : 2].append(name)
+      let hasProblem = !node.isReady || node.silence != nil
+      ranks[hasProblem ? 0 : (node.changedAt ?? .min) > recent ? 1 : 2].append(name)
     }
     let matching = Array(ranks.joined())
     return (matching.dropFirst(query.offset).prefix(query.limit).compactMap { records[$0] }, matching.count)

@@ -93,6 +93,8 @@ package struct KubeView: Codable, Equatable, Sendable {
     package var name: String
     package var ready: Bool
     package var unschedulable: Bool
+    /// `avoided` or `lost`, if other nodes find it silent.
+    package var silence: String?
     /// Why it is not ready.
     package var message: String?
     package var podCount: Int
@@ -149,7 +151,7 @@ package struct KubeView: Codable, Equatable, Sendable {
   package var components: [Component]
   package var totals: Totals
   package var nodePage: NodePage
-  /// Those that are not ready come first, then those that changed within the last minute.
+  /// Those that are not ready or silent come first, then those that changed within the last minute.
   package var nodes: [Node]
   /// At most `maxPodsPerNode` of the pods without a node.
   package var unscheduled: [Pod]

@@ -16,12 +16,14 @@ import Testing
       try Route(method: "POST", path: "/api/machines/a/take-away", query: nil)
         == .machine(name: "a", .takeAway))
     #expect(try Route(method: "POST", path: "/api/load/stop", query: nil) == .load(.stop))
+    #expect(try Route(method: "POST", path: "/api/nodes/lose", query: nil) == .loseNode)
   }
 
   @Test(arguments: [
     ("GET", "/api/processes/a/kill", "", 405), ("GET", "/api/load/start", "", 405), ("POST", "/", "", 405),
     ("POST", "/api/processes/a/erase", "", 404), ("GET", "/../page/index.html", "", 404),
     ("GET", "/api/machines/a/bring-back", "", 405), ("POST", "/api/machines/a/kill", "", 404),
+    ("GET", "/api/nodes/lose", "", 405),
     ("GET", "/api/state", "offset=-1", 400), ("GET", "/api/state", "limit=99999999999999999999", 400),
   ])
   func `anything else is refused`(method: String, path: String, query: String, status: Int) {

@@ -54,6 +54,16 @@ import Testing
     #expect(cluster.view.nodes.map(\.name) == ["n-10", "n-1", "n-2", "n-9"])
   }
 
+  @Test func `a silent node comes first, although it is ready`() {
+    var cluster = Cluster(nodes: [node("a"), node("b")])
+    var silent = node("b")
+    silent.set("metadata", "labels", to: ["tern.dev/silent": "avoided"])
+
+    cluster.put(.nodes, silent)
+
+    #expect(cluster.view.nodes.map(\.silence) == ["avoided", nil])
+  }
+
   @Test func `a node whose name comes in two encodings can be removed`() {
     var cluster = Cluster(nodes: [node("\u{e9}1"), node("\u{e9}2")])
 
