@@ -68,6 +68,12 @@ struct InitCommand: AsyncParsableCommand {
   var certificateLifetime: DurationArgument?
 
   @Option(
+    help: ArgumentHelp(
+      "How long pods stay on a node that has failed, unless they have their own toleration. Defaults to 30s.",
+      valueName: "duration"), transform: Self.delay)
+  var evictionDelay: EvictionDelay?
+
+  @Option(
     help: ArgumentHelp("Rebuild the cluster of this file of `tern backup`.", valueName: "file"),
     completion: .file())
   var restore: String?
@@ -85,6 +91,13 @@ struct InitCommand: AsyncParsableCommand {
       }
       return range
     }
+  }
+
+  static func delay(_ text: String) throws -> EvictionDelay {
+    guard let argument = DurationArgument(argument: text), let delay = EvictionDelay(argument.duration) else {
+      throw ValidationError("expected whole seconds from 0s to 24h, such as 30s or 5m")
+    }
+    return delay
   }
 
   static func externalEndpoint(_ text: String) throws -> ServerAddress {
@@ -107,6 +120,7 @@ struct InitCommand: AsyncParsableCommand {
     choice.secondaryPodNetwork = podNetwork?.dropFirst().first
     choice.secondaryServiceNetwork = serviceNetwork?.dropFirst().first
     choice.networkMode = networkMode
+    choice.evictionDelay = evictionDelay
     (choice.podsOnMasters, choice.certificateLifetime) = (podsOnMasters, certificateLifetime?.duration)
     try await options.run(
       restore.map { .restore(choice, file: $0, passphraseFile: passphraseFile) } ?? .create(choice))

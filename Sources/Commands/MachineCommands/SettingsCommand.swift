@@ -57,6 +57,12 @@ struct SettingsCommand: AsyncParsableCommand {
 
   @Option(
     help: ArgumentHelp(
+      "How long new pods stay on a node that has failed, such as 30s or 5m. It sets two flags of the API servers.",
+      valueName: "duration"), transform: InitCommand.delay)
+  var evictionDelay: EvictionDelay?
+
+  @Option(
+    help: ArgumentHelp(
       "Give a server on all masters a flag, in place of any of that name. May be repeated.",
       discussion: "For example, apiserver:--audit-log-maxage=30. The roles are \(Self.roles).",
       valueName: "role:flag"), transform: Self.flag)
@@ -93,6 +99,7 @@ struct SettingsCommand: AsyncParsableCommand {
       throw ValidationError("--load-balancer-pool: \(error)")
     }
     request.loadBalancerPool = loadBalancerPool
+    request.evictionDelay = evictionDelay
     request.endpoint = try chosenEndpoint()
     request.apiNames = try apiNames.map(Self.names)
     (request.dropsOldAddress, request.addedFlags, request.removedFlags) = (dropOldAddress, setFlag, unsetFlag)

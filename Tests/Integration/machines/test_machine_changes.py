@@ -60,7 +60,7 @@ def wait_until_the_pod_serves(cluster):
 @pytest.fixture(scope="class")
 def pair():
     """A master without a floating address, and a node with a pod."""
-    with MachineCluster(masters=1, nodes=1, floating=False) as cluster:
+    with MachineCluster(masters=1, nodes=1, init_flags="--eviction-delay 5m", floating=False) as cluster:
         until(lambda: "control-plane" in cluster.kubectl(f"get node {FIRST} -o jsonpath='{{.spec.taints}}'"))
         cluster.service = deploy_service(cluster.hosts, FIRST)
         cluster.container = container(cluster)
@@ -221,5 +221,5 @@ class TestThreeMasters:
         assert not any("--audit" in command_line(three, host, "apiserver") for host in three.masters)
         three.hosts.run(three.masters, f"echo '{policy}' >/etc/tern/audit.yaml")
         with steady_requests(three.hosts, [FIRST]):
-            assert len(settings(three, flags)["flags"]["apiserver"]) == 2
+            assert sum("--audit" in flag for flag in settings(three, flags)["flags"]["apiserver"]) == 2
         three.hosts.run(three.masters, "test -s /var/log/tern/audit.log")

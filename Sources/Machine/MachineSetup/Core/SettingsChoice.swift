@@ -17,6 +17,7 @@ package struct SettingsChoice: Sendable {
   package var loadBalancerPool: String?
   package var podsOnMasters: ClusterSettings.PodsOnMasters?
   package var certificateLifetime: Duration?
+  package var evictionDelay: EvictionDelay?
 
   package init() {}
 
@@ -37,6 +38,8 @@ package struct SettingsChoice: Sendable {
     settings.podsOnMasters = podsOnMasters ?? base.podsOnMasters
     settings.certificateLifetime =
       certificateLifetime.map { .seconds($0.components.seconds) } ?? base.certificateLifetime
+    let delay = evictionDelay ?? (base.masters.isEmpty ? EvictionDelay.ofNewClusters : nil)
+    delay?.apply(to: &settings.flags)
     if let problem = problem(of: settings) { throw CommandFailure(problem, status: .usage) }
     return settings
   }

@@ -53,6 +53,7 @@ package struct SettingsRequest: Sendable {
   package var apiNames: [String]?
   package var endpoint: Endpoint?
   package var dropsOldAddress = false
+  package var evictionDelay: EvictionDelay?
   package var addedFlags: [Flag] = []
   package var removedFlags: [Flag] = []
 
@@ -131,6 +132,7 @@ package struct SettingsRequest: Sendable {
   /// An added flag takes the place of those of its name.
   func flags(after present: SharedFlags) throws(CommandFailure) -> SharedFlags {
     var flags = present
+    evictionDelay?.apply(to: &flags)
     if let flag = addedFlags.first(where: { Self.wiring.contains($0.name) }) {
       throw CommandFailure(
         "\(flag.name) cannot be shared, because each master derives it from its address or from the settings",

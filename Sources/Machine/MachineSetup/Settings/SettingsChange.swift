@@ -31,7 +31,7 @@ package struct SettingsChange: Sendable {
   /// Returns the settings afterwards. It can be run again after an interruption.
   package func run() async throws -> ClusterSettings {
     try await machine.withStore { store in
-      let hasFlags = !(request.addedFlags + request.removedFlags).isEmpty
+      let hasFlags = !(request.addedFlags + request.removedFlags).isEmpty || request.evictionDelay != nil
       guard hasFlags || request.endpoint != nil else { return try await begin(store) }
       // An upgrade or a removal must not take down a second master meanwhile.
       return try await UpgradeLock.holding(as: "`tern settings` on \(machine.configuration.name)", in: store)
