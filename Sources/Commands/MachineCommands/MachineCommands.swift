@@ -4,7 +4,8 @@ package import ArgumentParser
 package enum MachineCommands {
   /// In the order of `tern --help`.
   package static let all: [any ParsableCommand.Type] = [
-    InitCommand.self, JoinCommand.self, UpgradeCommand.self, BackupCommand.self, RecoverCommand.self,
+    InitCommand.self, JoinCommand.self, UpgradeCommand.self, DrainCommand.self, UndrainCommand.self,
+    BackupCommand.self, RecoverCommand.self,
     ResetCommand.self, DoctorCommand.self, SettingsCommand.self, MoveCommand.self, AdoptCommand.self,
     MachineCommand.self,
   ]

@@ -43,11 +43,11 @@ package enum Examination {
     addresses.isOnOtherHardware = machine.isOnOtherHardware
     // Nothing else can work then, and the other cures would lead astray.
     guard addresses.findings.isEmpty else { return addresses.findings }
-    async let service = observer.service()
+    async let service = examineService(observer)
     async let store = examineStore(observer, masters: masters)
     async let system = SystemObserver.observe(configuration, layout: machine.layout)
     async let known = observer.outline()
-    let nodes = await observer.nodes()
+    let nodes = await examineNodes(observer)
     var outline = await known
     outline.machines = nodes.nodes.flatMap(\.addresses)
     if let own = nodes.nodes.first(where: { $0.name == nodes.ownName }) { outline.vxlanPort = own.vxlanPort }
@@ -55,8 +55,11 @@ package enum Examination {
     async let network = Preflight.examineNetwork(configuration, layout: machine.layout, cluster: cluster)
     async let overlay = OverlayObserver.observe(nodes.nodes, port: cluster.vxlanPort)
     let servers = settings?.apiServers ?? (try? machine.kubeconfig().servers) ?? []
+    // A drained machine may be off, and its API server is.
+    let drained = Set(nodes.nodes.filter { $0.drain == .drained }.map(\.name))
     let peers = Peer.all(
-      of: configuration, cluster: ClusterOutline(settings), servers: servers, nodes: nodes.nodes)
+      of: configuration, cluster: ClusterOutline(settings), servers: servers, nodes: nodes.nodes
+    ).filter { !drained.contains($0.name) }
     let paths = PeerFacts(ownAddress: configuration.address, peers: await PeerObserver.observe(peers))
     addresses.registered = nodes.nodes.first { $0.name == configuration.name }?.addresses
     addresses.hasLostMasters =
@@ -67,6 +70,23 @@ package enum Examination {
     findings += await overlay.findings
     findings += await service.findings + store
     return findings + nodes.findings
+  }
+
+  private static func examineService(_ observer: ClusterObserver) async -> ServiceFacts {
+    var facts = await observer.service()
+    facts.isDrained = observer.settings?.drains[observer.machine.configuration.name] != nil
+    let expected: [String] = facts.isDrained ? DrainState.stoppedRoles.map(\.rawValue) : []
+    facts.stoppedRoles.removeAll { expected.contains($0) }
+    return facts
+  }
+
+  /// A master's servers stay stopped after `kubectl uncordon`.
+  private static func examineNodes(_ observer: ClusterObserver) async -> NodeFacts {
+    var facts = await observer.nodes()
+    for (index, node) in facts.nodes.enumerated() {
+      facts.nodes[index].drain = observer.settings?.drains[node.name] ?? node.drain
+    }
+    return facts
   }
 
   private static func examineStore(_ observer: ClusterObserver, masters: MasterSurvey?) async -> [Finding] {

@@ -30,7 +30,11 @@ package struct ClusterSettings: Sendable, Equatable {
   /// The `cluster` of the store's configuration.
   package var name: String
   /// In the order in which they have joined. Never empty.
-  package var masters: [Master]
+  package var masters: [Master] { didSet { limitDrains() } }
+  /// By name, the masters that are to stop `DrainState.stoppedRoles`, or have done so.
+  ///
+  /// Invariant: they are fewer than a quorum, so while the store works, a master that serves the API is up.
+  package private(set) var drains: [String: DrainState] = [:]
   /// The address that moves among the masters.
   package var floatingAddress: IPAddress?
   /// A load balancer that someone else runs in front of the API servers.
@@ -109,6 +113,25 @@ package struct ClusterSettings: Sendable, Equatable {
 
   package var quorum: Int { masters.count / 2 + 1 }
 
+  /// Does nothing if too many masters are drained already.
+  package mutating func beginDrain(of name: String) {
+    guard drains[name] == nil, drains.count + 1 < quorum else { return }
+    drains[name] = .draining
+    limitDrains()
+  }
+
+  package mutating func confirmDrain(of name: String) {
+    if drains[name] != nil { drains[name] = .drained }
+  }
+
+  package mutating func endDrain(of name: String) { drains[name] = nil }
+
+  private mutating func limitDrains() {
+    let names: [String] = masters.map(\.name).filter { drains[$0] != nil }
+    let kept = Set(names.prefix(quorum - 1))
+    drains = drains.filter { kept.contains($0.key) }
+  }
+
   /// Reads the master's copy.
   package static func load(_ layout: MachineLayout) throws(CommandFailure) -> ClusterSettings {
     do {
@@ -151,6 +174,10 @@ package struct ClusterSettings: Sendable, Equatable {
     settings.predecessors = try root["predecessors"].elements().map {
       try $0.required($0.integer(in: 0...(1 << 52)))
     }
+    for (name, state) in try root["drains"].members() {
+      settings.drains[name] = try state.parsed("draining or drained") { DrainState(rawValue: $0) }
+    }
+    settings.limitDrains()
     let known = settings.fields
     for (key, field) in try root.members() where !known.contains(where: { $0.key == key }) {
       settings.unknownFields[key] = field.value
@@ -182,8 +209,14 @@ package struct ClusterSettings: Sendable, Equatable {
       ("podsOnMasters", .string(podsOnMasters.rawValue)),
       ("certificateLifetime", .string("\(certificateLifetime.components.seconds)s")),
       ("changingAddresses", Self.list(changingAddresses.map(\.text))), ("apiNames", Self.list(apiNames)),
-      ("flags", flags.json), ("rollout", rollout?.json),
+      ("flags", flags.json), ("rollout", rollout?.json), ("drains", drainsJSON),
     ]
+  }
+
+  private var drainsJSON: JSONValue? {
+    var json: JSONValue = [:]
+    for (name, state) in drains.sorted(by: { $0.key < $1.key }) { json[name] = .string(state.rawValue) }
+    return drains.isEmpty ? nil : json
   }
 
   private static func list(_ texts: [String]) -> JSONValue? {

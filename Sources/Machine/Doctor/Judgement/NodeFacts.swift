@@ -18,6 +18,7 @@ struct NodeFacts: Sendable {
     var addresses: [IPAddress] = []
     var podRanges: [CIDR] = []
     var vxlanPort = Overlay.port
+    var drain: DrainState?
   }
 
   var ownName: String
@@ -30,7 +31,7 @@ struct NodeFacts: Sendable {
   private static let namesShown = 5
 
   var findings: [Finding] {
-    guard let failure else { return [Finding(.ok, "api", "it responds")] + readiness + versions }
+    guard let failure else { return [Finding(.ok, "api", "it responds")] + readiness + drains + versions }
     return [
       Finding(
         .error, "api", "cannot list the nodes: \(failure)",
@@ -52,7 +53,7 @@ struct NodeFacts: Sendable {
           .error, "nodes", "this machine's node is not ready: \(cause)",
           remedy: "Cure the other errors first. `journalctl -u tern` has the kubelet's log."))
     }
-    let others = nodes.filter { $0.name != ownName && $0.unreadiness != nil }
+    let others = nodes.filter { $0.name != ownName && $0.unreadiness != nil && $0.drain != .drained }
     if !others.isEmpty {
       findings.append(
         Finding(
@@ -62,7 +63,17 @@ struct NodeFacts: Sendable {
             + "with `tern member remove`."))
     }
     let simulated = simulatedCount == 0 ? "" : ", apart from \(simulatedCount) labeled as simulated"
-    return findings.orPassed("nodes", "\(nodes.count) of \(nodes.count) are ready" + simulated)
+    let ready = nodes.filter { $0.unreadiness == nil }
+    return findings.orPassed("nodes", "\(ready.count) of \(nodes.count) are ready" + simulated)
+  }
+
+  private var drains: [Finding] {
+    nodes.filter { $0.drain != nil }.map { node in
+      Finding(
+        .warning, "drain",
+        node.drain == .drained ? "\(node.name) is drained" : "\(node.name) is partly drained",
+        remedy: "When its maintenance is over, run this on a master:\ntern undrain \(node.name)")
+    }
   }
 
   private var versions: [Finding] {
@@ -101,6 +112,7 @@ extension NodeFacts.Node {
     let entries = node.array(at: "status", "addresses").filter { $0.string(at: "type") == "InternalIP" }
     addresses = entries.prefix(2).compactMap { IPAddress($0.string(at: "address")) }
     address = addresses.first
+    drain = DrainState(node: node)
     podRanges = node.strings(at: "spec", "podCIDRs").compactMap { CIDR($0) }
     vxlanPort = Overlay.port(reported: node.annotations[NodeNetworkKey.vxlanPort]?.string)
     let port = node["status"]?["daemonEndpoints"]?["kubeletEndpoint"]?["Port"]?.int

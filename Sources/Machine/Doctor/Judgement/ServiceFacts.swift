@@ -16,6 +16,7 @@ struct ServiceFacts: Sendable {
   var isActive: Bool?
   var stoppedRoles: [String] = []
   var certificates: [Certificate] = []
+  var isDrained = false
 
   /// A CA is rotated by hand, which needs some notice.
   private static let caNotice: Int64 = 180 * 86400
@@ -41,7 +42,7 @@ struct ServiceFacts: Sendable {
           "The service keeps starting each role that exits. Its log has the cause:\njournalctl -u tern -n 100"
       )
     }
-    return Finding(.ok, "service", "tern.service runs all roles")
+    return Finding(.ok, "service", "tern.service runs all roles" + (isDrained ? " of a drained master" : ""))
   }
 
   private var expiry: [Finding] {

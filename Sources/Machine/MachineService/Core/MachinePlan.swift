@@ -28,6 +28,13 @@ struct MachinePlan: Sendable {
   var certificateArguments: [Role: [String]] = [:]
   /// Those of the cluster that this master's servers get.
   var sharedFlags = SharedFlags()
+  /// In the first step of a drain, the other servers still need the API server for their handover.
+  var keepsAPIServer = false
+
+  var isDrained: Bool { settings?.drains[configuration.name] != nil }
+  var stoppedRoles: [Role] {
+    isDrained ? DrainState.stoppedRoles.filter { $0 != .apiserver || !keepsAPIServer } : []
+  }
 
   var roles: [Role] {
     guard let settings else { return [.node] }
@@ -45,7 +52,8 @@ struct MachinePlan: Sendable {
   }
 
   func runs(_ process: RoleProcess) -> Bool {
-    process.role == .balance ? address(of: process) != nil : roles.contains(process.role)
+    guard !stoppedRoles.contains(process.role) else { return false }
+    return process.role == .balance ? address(of: process) != nil : roles.contains(process.role)
   }
 
   /// The processes that must stop, start or restart when this plan follows `old`.
@@ -57,7 +65,8 @@ struct MachinePlan: Sendable {
       switch process.role {
       case .balance, .cloudControllerManager:
         runs(process) != old.runs(process) || arguments(of: process) != old.arguments(of: process)
-      default: sharedFlags[process.role] != old.sharedFlags[process.role]
+      default:
+        runs(process) != old.runs(process) || sharedFlags[process.role] != old.sharedFlags[process.role]
       }
     }
   }

@@ -73,7 +73,7 @@ struct FlagTrial {
           missing = "\(process.rawValue) has not restarted"
         }
       }
-      if missing == nil, roles.contains(.apiserver) { missing = await apiServerProblem() }
+      if missing == nil, roles.contains(.apiserver), !plan.isDrained { missing = await apiServerProblem() }
       readySince = missing == nil ? readySince ?? .now : nil
       if let readySince, !roles.contains(.apiserver) || .now - readySince >= Self.probeTime { return nil }
       if let missing, .now >= deadline { return "after \(Self.timeout.components.seconds) s, \(missing)" }

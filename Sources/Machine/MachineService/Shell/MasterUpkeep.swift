@@ -55,7 +55,8 @@ struct MasterUpkeep: Sendable {
           hasClaimedAddress = true
           plan = try await apply(settings, after: plan)
           publishing?.cancel()
-          publishing = Task { await publish(settings) }
+          if !plan.isDrained { publishing = Task { await publish(settings) } }
+          try await ServerHandover(machine: machine, inbox: inbox).confirm(in: settings, store: client)
           try await FlagTrial(machine: machine, inbox: inbox).takeTurn(
             in: settings, plan: plan, store: client)
         }
@@ -66,10 +67,12 @@ struct MasterUpkeep: Sendable {
   private func apply(_ settings: ClusterSettings, after old: MachinePlan) async throws -> MachinePlan {
     // The cluster exists, so from now on a member without data must wait for the others.
     try MasterFiles.write(settings, for: machine, as: user) { _ in false }
+    let beginsDrain = settings.drains[own.name] != nil && !old.isDrained
     if let previous = old.settings,
-      (previous.apiHosts, previous.endpoint) != (settings.apiHosts, settings.endpoint)
+      beginsDrain || (previous.apiHosts, previous.endpoint) != (settings.apiHosts, settings.endpoint)
     {
-      // A balancer must not serve an address before the certificate has it.
+      // A balancer must not serve an address before the certificate has it. This also puts all masters into the node's
+      // kubeconfig, as a drain needs it.
       do {
         _ = try await BlockingThread.run {
           try MachineCertificates.follow(settings, after: previous, on: machine, as: user)
@@ -79,6 +82,7 @@ struct MasterUpkeep: Sendable {
       }
     }
     let plan = MachinePlan(machine, settings: settings)
+    if beginsDrain { await ServerHandover(machine: machine, inbox: inbox).prepare(for: plan) }
     inbox.send(.follow(plan))
     if settings != old.settings { machine.logger.info("the cluster's settings have changed") }
     return plan

@@ -156,6 +156,7 @@ extension ClusterSettings {
   func including(_ master: Master) -> ClusterSettings {
     var settings = self
     settings.masters = masters.filter { $0.name != master.name && $0.address != master.address } + [master]
+    settings.endDrain(of: master.name)
     return settings
   }
 }

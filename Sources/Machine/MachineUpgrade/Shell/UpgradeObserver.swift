@@ -95,6 +95,9 @@ package struct UpgradeObserver: Sendable {
     do { try await checkAPIServer(of: master) } catch {
       state.apiServerProblem = error.explanation.split(separator: "\n")
         .filter { !$0.hasPrefix("[+]") }.joined(separator: "; ")
+      if (try? ClusterSettings.load(machine.layout))?.drains[master.name] != nil {
+        state.apiServerProblem = "the master is drained until `tern undrain \(master.name)`"
+      }
     }
     return state
   }

@@ -1,0 +1,175 @@
+internal import EtcdClient
+internal import Host
+internal import HostNetworking
+internal import KubeClient
+internal import KubeObject
+internal import KubeTypes
+package import MachineState
+internal import MachineUpgrade
+
+/// `tern drain` and `tern undrain`. All progress is on the Node and in the settings, so either can be run again.
+package struct MachineDrain {
+  /// For nodes, balancers and the scheduler to act on what has been written.
+  private static let settlingTime = Duration.seconds(3)
+  /// For what may never leave the machine: an address that no other node can hold, or the volume of a DaemonSet.
+  private static let patience = Duration.seconds(30)
+
+  private let machine: Machine
+  private let name: String
+  private let timeout: Duration
+
+  /// `machine` runs the command, and is also its target unless there is a `name`.
+  package init(of name: String?, on machine: Machine, timeout: Duration) {
+    self.machine = machine
+    self.name = name ?? machine.configuration.name
+    self.timeout = timeout
+  }
+
+  package func drain(isForced: Bool) async throws -> DrainReport {
+    try await connect(as: "`tern drain \(name)`") { node, master in
+      var report = DrainReport(name: name, drained: true)
+      report.warnings = try await observe(node, master).objections
+      try check(report.warnings, isForced: isForced, state: "Nothing was changed.")
+      let deadline = DrainDeadline(
+        after: timeout, remedy: "Run the command again to go on, or `tern undrain \(name)` to go back.")
+      StandardError.print("Cordoning \(name)")
+      try await node.mark(.draining)
+      try await Task.sleep(for: Self.settlingTime)
+      try await moveWorkloads(node, deadline, isForced: isForced, into: &report)
+      if let master {
+        // Another master may have failed while the pods moved.
+        let plan = try await observe(node, master)
+        try check([plan.quorumObjection].compactMap(\.self), isForced: isForced, state: "It stays cordoned.")
+        report.warnings += try await handOver(master, node, to: plan.successors.first, deadline)
+      }
+      try await Task.sleep(for: Self.settlingTime)
+      if try await !node.read().isReady {
+        report.warnings.append("its node is not ready, so its pods may not have stopped")
+      }
+      try await node.mark(.drained)
+      return report
+    }
+  }
+
+  package func undrain() async throws -> DrainReport {
+    guard machine.isMaster else {
+      throw CommandFailure("a node may not lift a cordon. Run `tern undrain \(name)` on a master.")
+    }
+    return try await connect(as: "`tern undrain \(name)`") { node, master in
+      let deadline = DrainDeadline(
+        after: timeout, remedy: "Start \(name) or run `tern doctor` there, and then run this command again.")
+      if let master {
+        // This needs only the store, so it also helps when the other API servers have failed.
+        try await master.settings { $0.endDrain(of: name) }
+        try await deadline.run("Starting the servers of \(name)") {
+          await master.problem(of: master.target) == nil ? [] : ["its member or its API server is not ready"]
+        }
+        try await Task.sleep(for: Self.settlingTime)
+      }
+      // A wrong name fails at once.
+      _ = try await node.read()
+      try await deadline.run("Uncordoning \(name)") {
+        guard try await node.read().isReady else { return ["its node is not ready"] }
+        try await node.mark(nil)
+        return []
+      }
+      return DrainReport(name: name, drained: false)
+    }
+  }
+
+  /// `body` gets a `MasterDrain` if the target is a master.
+  private func connect(as command: String, _ body: (NodeDrain, MasterDrain?) async throws -> DrainReport)
+    async throws -> DrainReport
+  {
+    guard machine.isMaster || name == machine.configuration.name else {
+      throw CommandFailure("a node has no rights over other machines. Run \(command) there or on a master.")
+    }
+    do {
+      return try await machine.withAPI { client in
+        let node = NodeDrain(name: name, client: client)
+        guard machine.isMaster else { return try await body(node, nil) }
+        return try await machine.withStore { store in
+          let masters = try await SettingsStore(store).read()?.masters ?? []
+          guard let target = masters.first(where: { $0.name == name }) else {
+            return try await body(node, nil)
+          }
+          // Otherwise two commands could each find that the quorum does not need their master.
+          return try await UpgradeLock.holding(as: "\(command) on \(machine.configuration.name)", in: store) {
+            _ in
+            try await body(node, MasterDrain(machine: machine, target: target, store: store))
+          }
+        }
+      }
+    } catch let status as APIStatus {
+      throw CommandFailure(
+        status.isNotFound
+          ? "the cluster has no node \(name). `kubectl get nodes` lists the names."
+          : "cannot use the API: \(status.message). See `tern doctor`, and then run this command again.")
+    } catch let failure as CallFailure {
+      throw CommandFailure("the store has no quorum, or cannot be reached: \(failure). See `tern status`.")
+    }
+  }
+
+  private func observe(_ node: NodeDrain, _ master: MasterDrain?) async throws -> DrainPlan {
+    var plan = try await DrainPlan(name: node.read().name, nodes: node.allNodes(), pods: node.pods())
+    guard let master else { return plan }
+    let settings = try await master.settings()
+    plan.settings = settings
+    for other in settings.masters where other.name != name {
+      if await master.problem(of: other) == nil { plan.workingMasters.append(other.name) }
+    }
+    return plan
+  }
+
+  private func check(_ objections: [String], isForced: Bool, state: String) throws {
+    guard !objections.isEmpty, !isForced else { return }
+    throw CommandFailure(
+      "cannot drain \(name):\n  \(objections.joined(separator: "\n  "))\n\(state) To accept that, add --force."
+    )
+  }
+
+  private func moveWorkloads(
+    _ node: NodeDrain, _ deadline: DrainDeadline, isForced: Bool, into report: inout DrainReport
+  ) async throws {
+    // They are chosen once, because the replacement of a pod that tolerates the cordon may come here again.
+    let pods = try await observe(node, nil).podsToEvict
+    try await deadline.run("Evicting its pods") { try await node.evict(Set(pods.map(\.uid))) }
+    report.evictedPods = pods.map(\.key.description)
+    // With `externalTrafficPolicy: Local`, an address can only follow the pods.
+    report.warnings += try await deadline.run(
+      "Moving its LoadBalancer addresses", patience: isForced ? Self.patience : nil
+    ) {
+      try await node.heldServices().map { "no other node has taken the address of Service \($0)" }
+    }
+    // No other node can attach a volume until the kubelet has reported it as released.
+    report.warnings += try await deadline.run("Releasing its volumes", patience: Self.patience) {
+      try await node.read().status.volumesInUse.map { "volume \($0) is still in use" }
+    }
+  }
+
+  /// Returns warnings.
+  private func handOver(
+    _ master: MasterDrain, _ node: NodeDrain, to successor: ClusterSettings.Master?, _ deadline: DrainDeadline
+  ) async throws -> [String] {
+    guard let successor else { return ["no other master can take over"] }
+    let settings = try await master.settings { $0.beginDrain(of: name) }
+    guard settings.drains[name] != nil else {
+      return ["its servers keep running, because too many masters are drained"]
+    }
+    try await deadline.run(
+      "Handing over the API's address, the Leases, its clients and the store's leadership"
+    ) {
+      // A machine that is off has nothing to hand over.
+      if try await !node.read().isReady, await !master.memberResponds() { return [] }
+      guard try await master.settings().drains[name] == .drained else {
+        return ["tern.service on \(name) has not stopped its servers yet"]
+      }
+      try await master.transferLeadership(to: successor)
+      return []
+    }
+    guard settings.endpoint == nil else { return [] }
+    return [
+      "kubeconfigs that name \(master.target.apiServer) need `--server \(successor.apiServer)` meanwhile"
+    ]
+  }
+}
