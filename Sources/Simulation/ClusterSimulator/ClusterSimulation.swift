@@ -20,7 +20,12 @@ package final class ClusterSimulation {
 
   /// - echo: gets each line of the story as it happens.
   package static func run(_ scenario: Scenario, echo: ((String) -> Void)? = nil) throws -> SeedOutcome {
-    try ClusterSimulation(scenario, echo: echo).run()
+    let silence =
+      try scenario.workloads.contains(.silence) ? SilenceSimulation(scenario, echo: echo).run() : nil
+    if let silence, silence.violation != nil { return silence }
+    var outcome = try ClusterSimulation(scenario, echo: echo).run()
+    outcome.fingerprint ^= silence?.fingerprint ?? 0
+    return outcome
   }
 
   private init(_ scenario: Scenario, echo: ((String) -> Void)?) throws {

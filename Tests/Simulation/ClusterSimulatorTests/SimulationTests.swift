@@ -21,6 +21,17 @@ import Testing
     #expect(outcomes[0].fingerprint != outcomes[1].fingerprint)
   }
 
+  @Test func `silent nodes keep their invariants, and their run replays`() throws {
+    let scenario = small.scenario(seed: 2)
+
+    let first = try SilenceSimulation(scenario, echo: nil).run()
+    let second = try SilenceSimulation(scenario, echo: nil).run()
+
+    #expect(first.violation?.description == nil)
+    #expect(first.writes > 0)
+    #expect(first.fingerprint == second.fingerprint)
+  }
+
   @Test func `the seeds select every workload and every fault`() {
     let scenarios = (1...50).map { Scenario(seed: $0) }
 

@@ -49,7 +49,7 @@ final class Nemesis {
     return max(end - cluster.uptime, .zero) + .milliseconds(200)
   }
 
-  private static var healthyNetwork: NetworkConditions {
+  static var healthyNetwork: NetworkConditions {
     var network = NetworkConditions()
     network.maxDelay = .milliseconds(5)
     return network

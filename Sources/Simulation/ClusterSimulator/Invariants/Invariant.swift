@@ -24,6 +24,12 @@ package enum Invariant: String, CaseIterable, Sendable {
   case undisturbed
   case gracePeriod = "grace-period"
   case mounts
+  // Of the workload `silence`.
+  case witnesses
+  case briefPause = "brief-pause"
+  case massSilence = "mass-silence"
+  case lastEndpoints = "last-endpoints"
+  case silentNode = "silent-node"
   // At rest.
   case leftovers
   case convergence

@@ -36,6 +36,8 @@ package struct PlantedBugHint: Sendable {
       case .allocatorForgetsPendingCIDR: Self([.node], [.staleWatch])
       case .binderIgnoresClaimRef: Self([.volume], [])
       case .blamesNodesForOutage: Self([], [.outage], seed: 9)
+      case .believesOneNeighbor, .ignoresMassSilence, .cutsAtFirstSuspicion, .avoidsLastEndpoints:
+        Self([.silence], [])
       case .schedulerForgetsAssumedPod, .schedulerLeaksDeletedPod: Self([.priority], [.delay])
       }
   }

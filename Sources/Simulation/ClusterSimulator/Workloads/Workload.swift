@@ -30,6 +30,8 @@ package enum WorkloadKind: String, CaseIterable, Sendable {
   case csi
   /// Clients of several API servers, in a simulation of their own. See `APIHistoryCheck`.
   case api
+  /// Nodes that ping their neighbors, in a simulation of their own. See `SilenceSimulation`.
+  case silence
 
   func make(in world: World) -> (any Workload)? {
     switch self {
@@ -48,7 +50,7 @@ package enum WorkloadKind: String, CaseIterable, Sendable {
     case .pod: PodWorkload(world)
     case .staticPod: StaticPodWorkload(world)
     case .csi: CSIWorkload(world)
-    case .api: nil
+    case .api, .silence: nil
     }
   }
 }

@@ -1,0 +1,180 @@
+internal import Bytes
+internal import InMemoryCluster
+internal import KubeObject
+internal import KubeTypes
+
+/// Runs the workload `silence`. It has its own cluster, clock and random numbers, so the rest of a seed's run is the
+/// same with and without it, and needs no pings.
+///
+/// Invariant: each incident begins at rest, so every label is due to the present one.
+final class SilenceSimulation {
+  private enum Incident: CaseIterable {
+    case powerLoss, massPowerLoss, pause, packetLoss, partition, oneWayPartition, lie
+  }
+
+  private static let controlPlaneFaults: [ClusterFault] = [
+    .delay, .lostRequest, .lostResponse, .overload, .staleWatch, .brokenWatch, .crash, .outage,
+  ]
+
+  private let scenario: Scenario
+  private let world: SilenceWorld
+  private var random: SplitMix64
+  private var injected: [ClusterFault: Int] = [:]
+  /// Whether the control plane has no faults in this incident. Only then do time limits apply.
+  private var isCalm = true
+
+  init(_ scenario: Scenario, echo: ((String) -> Void)?) throws {
+    var random = SplitMix64(seed: ~scenario.seed)
+    // In a large ring, a mass silence hides nodes from all live ones, so that fewer than half are in doubt.
+    let count = 3 + Int(scenario.seed % 5)
+    let nodes: [String] = (1...count).map { "node-\($0)" }.shuffled(using: &random)
+    world = try SilenceWorld(nodes: nodes, seed: random.next(), echo: echo)
+    self.scenario = scenario
+    self.random = random
+  }
+
+  private var cluster: InMemoryCluster { world.cluster }
+
+  func run() throws -> SeedOutcome {
+    var incidents: [Incident] = []
+    for _ in 0..<max(scenario.seconds / 60, 1) { incidents += Incident.allCases.shuffled(using: &random) }
+    do {
+      try awaitRest()
+      for incident in incidents.prefix(max(scenario.maxFaults, 0)) {
+        world.network.forgetSilences()
+        disturbControlPlane()
+        try play(incident)
+        try heal()
+        try awaitRest()
+      }
+      let writes = cluster.writes.count
+      // Longer than the back-off of a patch.
+      try cluster.advance(by: .seconds(6))
+      if let write = cluster.writes.dropFirst(writes).first {
+        world.violate(.rest, "`\(write)` was sent at rest")
+      }
+    } catch let failure as ClusterFailure {
+      world.violate(.liveness, failure.description)
+    }
+    return SeedOutcome(
+      seed: scenario.seed, simulatedSeconds: cluster.uptime / .seconds(1), requests: cluster.writes.count,
+      writes: cluster.writes.flatMap(\.changes).count, faults: injected, reached: [],
+      fingerprint: world.story.fingerprint, violation: world.violation,
+      story: world.violation == nil ? [] : world.story.lines(about: ""))
+  }
+
+  private func play(_ incident: Incident) throws {
+    let nodes = world.nodes.shuffled(using: &random)
+    let side = Array(nodes.prefix(random.number(in: 1...(nodes.count / 2))))
+    switch incident {
+    case .powerLoss:
+      let node = world.nodes[0]
+      powerOff([node])
+      // A round of pings, and the longest timeout that earlier incidents can have led to.
+      try expect(.silentNode, after: 1.5, silent: node, label: "avoided")
+      try expect(.silentNode, after: 1.5, silent: node, label: "lost")
+      world.story.note("fault: the watches of the other nodes restart")
+      for other in nodes where other != node { cluster.process(other)?.restart() }
+      try expect(.silentNode, after: 2, silent: node, label: "lost")
+    case .massPowerLoss:
+      powerOff(Array(nodes.prefix((nodes.count + 1) / 2)))
+      // Reports arrive one by one, so the first may lead to a label.
+      for _ in 0..<2 { try expect(.massSilence, after: 1.5) }
+    case .pause:
+      let period = min(random.duration(seconds: 0.2...2.5), SilenceWorld.briefPause)
+      world.story.note("fault: \(nodes[0]) is paused for \(period.text)")
+      cluster.process(nodes[0])?.pause()
+      world.network.drops = { _, target in target == nodes[0] }
+      try cluster.advance(by: period)
+    case .packetLoss:
+      world.story.note("fault: \(nodes[0]) loses a fifth of its packets")
+      world.network.makeLossy(nodes[0])
+      try cluster.advance(by: .seconds(4))
+    case .partition:
+      world.story.note("fault: \(side) and the other nodes cannot ping each other")
+      world.network.drops = { sender, target in side.contains(sender) != side.contains(target) }
+      guard side.count == 1 else { return try cluster.advance(by: .seconds(3)) }
+      try expect(.silentNode, after: 3, silent: side[0], label: "lost")
+    case .oneWayPartition:
+      world.story.note("fault: \(side) can ping the other nodes, but cannot be pinged by them")
+      world.network.drops = { sender, target in !side.contains(sender) && side.contains(target) }
+      try expect(.witnesses, after: 3)
+    case .lie:
+      cluster.process(nodes[0])?.kill()
+      for count in [1, nodes.count - 1] {
+        let report = nodes[1...count].map { "\($0)=lost" }.joined(separator: ",")
+        world.story.note("fault: \(nodes[0]) falsely reports \(report)")
+        try cluster.update(Node.self, nodes[0]) {
+          $0.metadata.annotations[SilenceWorld.reportAnnotation] = report
+        }
+        try cluster.advance(by: .seconds(1))
+      }
+    }
+  }
+
+  private func powerOff(_ nodes: [String]) {
+    world.story.note("fault: the power of \(nodes) fails")
+    for node in nodes { cluster.process(node)?.kill() }
+    world.network.drops = { _, target in nodes.contains(target) }
+  }
+
+  private func expect(
+    _ invariant: Invariant, after seconds: Double, silent: String? = nil, label: String? = nil
+  ) throws {
+    try cluster.advance(by: .seconds(seconds))
+    if isCalm, let problem = world.deviation(silent: silent, label: label) {
+      world.violate(invariant, problem)
+    }
+  }
+
+  /// In some incidents, gives each process one of the scenario's faults.
+  private func disturbControlPlane() {
+    let faults = Self.controlPlaneFaults.filter(scenario.faults.contains)
+    isCalm = faults.isEmpty || random.chance(0.6)
+    guard !isCalm else { return }
+    for process in world.processes {
+      let (fault, period) = (random.pick(faults), random.duration(seconds: 0.2...2))
+      world.story.note("fault: \(fault.rawValue) at \(process.name)")
+      injected[fault, default: 0] += 1
+      switch fault {
+      case .delay: process.network.maxDelay = .milliseconds(400)
+      case .lostRequest: process.network.requestLoss = 0.2
+      case .lostResponse: process.network.responseLoss = 0.3
+      case .overload: process.network.refusal = 0.3
+      case .staleWatch: process.delayWatches(by: period, for: .seconds(6))
+      case .brokenWatch: process.breakWatches(for: period, relists: random.chance(0.5))
+      case .outage: cluster.stopControlPlane(for: period)
+      case .crash:
+        cluster.schedule(after: period) { if process.isRunning, !process.isPaused { process.restart() } }
+      default: preconditionFailure("\(fault) is no fault of the control plane")
+      }
+    }
+  }
+
+  private func heal() throws {
+    world.story.note("all nodes are well again")
+    world.network.heal()
+    for process in world.processes {
+      if process.isRunning { process.resume() } else { process.restart() }
+    }
+    // The control plane's faults also meet the withdrawal of the reports.
+    if !isCalm { try cluster.advance(by: .seconds(2)) }
+  }
+
+  private func awaitRest() throws {
+    for process in world.processes { process.network = Nemesis.healthyNetwork }
+    // A new watch needs 2 s to know its neighbors. After faults, a cache may be 2 s behind, and a controller may
+    // wait 5 s for a write that was lost.
+    let quietPeriod: Duration = isCalm ? .seconds(3) : .seconds(8)
+    let began = cluster.uptime
+    for _ in 0..<60 {
+      try cluster.advance(by: .milliseconds(500))
+      let lastWrite: Duration = max(began, cluster.writes.last?.uptime ?? began)
+      if cluster.uptime - lastWrite >= quietPeriod, world.leftover == nil { return }
+    }
+    guard let leftover = world.leftover else {
+      return world.violate(.rest, "all nodes are well, but writes go on")
+    }
+    world.violate(.leftovers, leftover)
+  }
+}

@@ -1,0 +1,121 @@
+internal import ControllerRuntime
+internal import ControllerSet
+internal import InMemoryCluster
+internal import KubeObject
+internal import KubeTypes
+internal import NodeLiveness
+
+/// The cluster of the workload `silence`, and its checks. They use nothing of the components' code.
+///
+/// Each node has one pod, which is always ready. The Service `spread` selects all, and `single` that of the first node.
+final class SilenceWorld {
+  /// The longest pause that must not reset a connection.
+  static let briefPause = Duration.milliseconds(1500)
+  static let reportAnnotation = "tern.dev/neighbors"
+  private static let label = "tern.dev/silent"
+
+  let cluster: InMemoryCluster
+  let story: Story
+  let nodes: [String]
+  let network: PingNetwork
+  /// The watch of each node has the node's name.
+  private(set) var processes: [HostedProcess] = []
+  private(set) var violation: Violation?
+
+  init(nodes: [String], seed: UInt64, echo: ((String) -> Void)?) throws {
+    let network = PingNetwork(nodes, seed: ~seed)
+    self.nodes = nodes
+    self.network = network
+    cluster = try InMemoryCluster(seed: seed)
+    story = Story(cluster, echo: echo)
+    try createObjects()
+    processes.append(cluster.start(AllControllers.all().filter { $0.name == "endpointslice-controller" }))
+    for name in ["silence-a", "silence-b", "silence-c"] {
+      processes.append(cluster.start(name, as: .controllerManager) { NodeSilenceController() })
+    }
+    for node in nodes {
+      processes.append(cluster.start(node, as: .node(node)) { ConnectedNeighborWatch(node, network) })
+    }
+    cluster.onRequest = { [unowned self] record in
+      story.record(record, isDeposed: false)
+      for change in record.changes { check(change) }
+    }
+  }
+
+  private func createObjects() throws {
+    // The binding of `TernPolicy` by which a node watches all Nodes.
+    try cluster.apply(
+      """
+      {apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRoleBinding, metadata: {name: node-proxier}, \
+      roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: 'system:node-proxier'}, \
+      subjects: [{apiGroup: rbac.authorization.k8s.io, kind: Group, name: 'system:nodes'}]}
+      """)
+    for node in nodes {
+      try cluster.addNode(node)
+      try cluster.apply(
+        """
+        {apiVersion: v1, kind: Pod, metadata: {name: web-\(node), labels: {app: web, node: \(node)}}, \
+        spec: {nodeName: \(node), containers: [{name: main, image: v1}]}}
+        """)
+      try cluster.setReady("web-\(node)")
+    }
+    for (name, selector) in [("spread", "app: web"), ("single", "node: \(nodes[0])")] {
+      try cluster.apply(
+        """
+        {apiVersion: v1, kind: Service, metadata: {name: \(name)}, \
+        spec: {selector: {\(selector)}, ports: [{port: 80}]}}
+        """)
+    }
+  }
+
+  func violate(_ invariant: Invariant, _ message: String) {
+    guard violation == nil else { return }
+    violation = Violation(invariant, message)
+    story.close()
+    cluster.fail(message)
+  }
+
+  /// These hold however stale a cache is, because the network remembers all of the present incident.
+  private func check(_ change: ObjectWrite) {
+    if let node = change.views(Node.self)?.new, let label = node.labels[Self.label] {
+      let silences = network.longestSilences(of: node.name)
+      if silences.count < 2 {
+        violate(.witnesses, "\(node.name) is \(label), but no two nodes have missed it")
+      } else if label == "lost", silences.count(where: { $0 > Self.briefPause }) < 2 {
+        violate(.briefPause, "\(node.name) is lost after silences of only \(silences.sorted().map(\.text))")
+      }
+    }
+    if let slices = change.views(EndpointSlice.self), let old = slices.old,
+      slices.new.map(Self.readyNodes)?.isEmpty ?? true
+    {
+      violate(.lastEndpoints, "EndpointSlice \(old.name) has lost its last ready endpoint")
+    }
+  }
+
+  private static func readyNodes(in slice: EndpointSlice) -> [String] {
+    slice.endpoints.filter { $0.conditions.ready == true }.compactMap(\.nodeName)
+  }
+
+  /// Returns how the objects differ from a state in which only `silent` has the label, and all others get traffic.
+  func deviation(silent: String? = nil, label: String? = nil) -> String? {
+    for node in cluster.list(Node.self) {
+      let (found, wanted) = (node.labels[Self.label], node.name == silent ? label : nil)
+      if found != wanted {
+        return "\(node.name) is \(found ?? "in use"), and should be \(wanted ?? "in use")"
+      }
+    }
+    let slices = cluster.list(EndpointSlice.self, labels: ["kubernetes.io/service-name": "spread"])
+    let ready: [String] = slices.flatMap(Self.readyNodes).sorted()
+    let wanted: [String] = nodes.filter { $0 != silent }.sorted()
+    return ready == wanted ? nil : "Service spread has ready endpoints on \(ready), not on \(wanted)"
+  }
+
+  /// What is left of an incident.
+  var leftover: String? {
+    for node in cluster.list(Node.self) where node.annotations[Self.reportAnnotation] != "" {
+      return "the report of \(node.name) is \(node.annotations[Self.reportAnnotation] ?? "missing")"
+    }
+    let slice = cluster.list(EndpointSlice.self).first { $0.annotations["tern.dev/avoided-endpoints"] != nil }
+    return deviation() ?? slice.map { "EndpointSlice \($0.name) still names avoided endpoints" }
+  }
+}
