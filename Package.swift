@@ -43,7 +43,8 @@ let unoptimized: Set<String> = [
   "ClusterRoles", "CommandSupport", "ComponentConfig", "ComponentSupport", "Configuration", "Console",
   "CredentialProviders", "Dashboard", "DeviceAllocation", "DevicePlugins", "Doctor", "EtcdFlags", "Images",
   "JoinTokens", "KubeCommands", "KubeletHost", "LocalCluster", "LocalMasters", "LocalNodes",
-  "MachineAdoption", "MachineBackup", "MachineCertificates", "MachineCommands", "MachineFailover",
+  "MachineAdoption", "MachineBackup", "MachineCertificates", "MachineCommands", "MachineDrain",
+  "MachineFailover",
   "MachineIdentity", "MachineRecovery", "MachineReset", "MachineService", "MachineSetup", "MachineMembership",
   "MachineState", "MachineUpgrade", "MasterJoin", "NodeCommands", "NodeCredentials", "NodeSupervisor",
   "NodeVolumes", "PluginRegistration", "Reporting", "ScrapeTargets", "SimulateCommands", "SimulationRunner",
@@ -213,8 +214,8 @@ let moduleTable = """
   Sources/APIServer/ValidationCore: Bytes KubeObject KubePatch KubeSchema
   Sources/APIServer/ValidationRules: CEL CELCost KubeCEL KubeObject StringFormats
   Sources/APIServer/WatchCache: DequeModule KubeStorage NIOCore PlantedBugs Primitives Timing
-  Sources/APIServer/WebhookClient: Bytes HTTP KubeAccess KubeClient KubeObject KubeSchema NIOCore Primitives
-    Timing
+  Sources/APIServer/WebhookClient: Bytes HTTP HostNetworking KubeAccess KubeClient KubeObject KubeSchema
+    NIOCore Primitives Timing
   Sources/APIServer/WorkloadStrategies: Cron KubeObject KubePatch KubeSchema Regex TimeZones ValidationCore
   Sources/Base/Bytes: CChecksum
   Sources/Base/Failpoints:
@@ -234,13 +235,13 @@ let moduleTable = """
     ComponentSupport Configuration ControllerRuntime ControllerSet CoreControllers Dashboard EtcdClient
     ExternalAccess FailureDetection FloatingAddress HTTP Host HostNetworking Images JoinTokens KubeAccess
     KubeClient KubeObject LoadBalancer LocalCluster LocalMasters LocalNodes Logging MachineCertificates
-    MachineFailover MachineState NIOCore NIOPosix NetworkControllers NodeControllers NodeSupervisor PKI
-    PolicyControllers Primitives Reporting Scheduler Sockets StorageControllers StoreAdministration
-    StoreCertificates StoreCommands TLS TimeZones Top WorkloadControllers
+    MachineFailover MachineState NIOCore NIOPosix NetworkControllers NodeControllers NodeLiveness
+    NodeSupervisor PKI PolicyControllers Primitives Reporting Scheduler Sockets StorageControllers
+    StoreAdministration StoreCertificates StoreCommands TLS TimeZones Top WorkloadControllers
   Sources/Commands/MachineCommands: ArgumentParser BootstrapTokens CBuildInfo CloudController CommandSupport
     ComponentSupport Configuration Doctor Host HostNetworking KubeClient KubeCommands KubeObject Logging
-    MachineAdoption MachineBackup MachineIdentity MachineRecovery MachineReset MachineService MachineSetup
-    MachineState MachineUpgrade NodeCommands NodeSupervisor StoreAdministration StoreCommands
+    MachineAdoption MachineBackup MachineDrain MachineIdentity MachineRecovery MachineReset MachineService
+    MachineSetup MachineState MachineUpgrade NodeCommands NodeSupervisor StoreAdministration StoreCommands
   Sources/Commands/NodeCommands: ArgumentParser BootstrapTokens ClusterDNS CommandSupport ComponentConfig
     ComponentHost ComponentSupport Configuration Host HostNetworking Images KubeClient KubeObject KubeProxy
     KubeSchema KubeTypes KubeletHost Logging MachineIdentity NetworkPolicies NodeCredentials NodeNetwork
@@ -282,7 +283,8 @@ let moduleTable = """
   Sources/Kubernetes/CELCost: CEL
   Sources/Kubernetes/ComponentConfig: KubeObject KubeTypes
   Sources/Kubernetes/ComponentHost: Bytes ComponentMetrics ControllerRuntime DequeModule Fencing HTTP Host
-    KubeClient KubeObject KubeSchema KubeTypes Logging Metrics NIOCore NIOPosix PKI Sockets TLS Timing
+    HostNetworking KubeClient KubeObject KubeSchema KubeTypes Logging Metrics NIOCore NIOPosix PKI Sockets TLS
+    Timing
   Sources/Kubernetes/ComponentMetrics: Metrics Primitives
   Sources/Kubernetes/ControllerRuntime: Bytes DequeModule KubeClient KubeHelpers KubeObject KubeSchema
     KubeTypes Metrics PlantedBugs Primitives Timing
@@ -297,6 +299,8 @@ let moduleTable = """
   Sources/Kubernetes/KubePatch: KubeObject KubeSchema Primitives
   Sources/Kubernetes/KubeSchema:
   Sources/Kubernetes/KubeTypes: Bytes KubeObject KubeSchema
+  Sources/Kubernetes/NodeLiveness: Bytes ControllerRuntime FailureDetection HostNetworking KubeClient
+    KubeObject KubeTypes PlantedBugs Primitives Timing
   Sources/Kubernetes/Quotas: KubeHelpers KubeObject KubeSchema KubeTypes
   Sources/Kubernetes/Regex: CRE2
   Sources/Kubernetes/RemoteCommand: HTTP KubeObject SPDY
@@ -318,6 +322,8 @@ let moduleTable = """
   Sources/Machine/MachineCertificates: APICredentials BootstrapTokens Bytes CCiphers Certificates EtcdAPI
     EtcdClient Host HostNetworking KubeClient KubeObject KubeSchema Logging MachineState NodeCredentials
     NodeSupervisor PKI Reporting StoreCertificates Timing
+  Sources/Machine/MachineDrain: EtcdAPI EtcdClient Host HostNetworking KubeClient KubeHelpers KubeObject
+    KubeSchema KubeTypes MachineState MachineUpgrade NIOCore StoreAdministration
   Sources/Machine/MachineMembership: EtcdAPI EtcdClient FailureDetection HTTP2 Host KubeClient KubeObject
     KubeSchema KubeTypes MachineState MemberTable NIOCore Sockets StoreAdministration SwiftProtobuf Timing
   Sources/Machine/MachineRecovery: Host KubeClient KubeObject MachineBackup MachineCertificates
@@ -383,7 +389,7 @@ let moduleTable = """
   Sources/Node/NodeCredentials: Certificates Host KubeClient KubeObject KubeSchema KubeTypes Logging Metrics
     NIOCore PKI TLS Timing
   Sources/Node/NodeNetwork: AddressAnnouncement ComponentHost ControllerRuntime Host HostNetworking KubeClient
-    KubeObject KubeSchema KubeTypes NIOCore Netlink Primitives Programs RawPackets Timing
+    KubeObject KubeSchema KubeTypes NIOCore Netlink NodeLiveness Primitives Programs RawPackets Timing
   Sources/Node/NodeSupervisor: BootstrapTokens CRI HTTP2 Host HostNetworking KubeClient KubeObject KubeSchema
     KubeTypes Logging MachineIdentity NIOCore NIOPosix NodeCredentials PKI Primitives Programs ProtobufRPC
     Supervision Timing
@@ -400,7 +406,7 @@ let moduleTable = """
   Sources/Simulation/Checkers: HeapModule Primitives
   Sources/Simulation/ClusterSimulator: APISimulator Bytes Checkers ControllerRuntime ControllerSet Fencing
     Host InMemoryCluster KubeClient KubeHelpers KubeObject KubeSchema KubeTypes Kubelet NodeControllers
-    PlantedBugs Reporting Scheduler SimulatedNodes VolumeManager
+    NodeLiveness PlantedBugs Reporting Scheduler SimulatedNodes VolumeManager
   Sources/Simulation/InMemoryCluster: Admission Bytes Catalog ControllerRuntime DequeModule Fencing HeapModule
     KubeAccess KubeClient KubeDiscovery KubeObject KubePatch KubeSchema KubeStorage KubeTypes Registry
     ServiceAllocation
@@ -442,12 +448,12 @@ let moduleTable = """
   Sources/Tools/ClusterControl: Configuration Host Primitives Reporting
   Sources/Tools/Console: Host
   Sources/Tools/Dashboard: CDashboardPage COpenSSL ClusterControl ComponentHost Configuration EtcdClient HTTP
-    Host KubeClient KubeMonitor LoadGenerator Logging MachineFailover NIOCore NIOPosix PKI Reporting
-    StoreMonitor
+    Host KubeClient KubeMonitor KubeObject LoadGenerator Logging MachineFailover NIOCore NIOPosix PKI
+    Reporting StoreMonitor
   Sources/Tools/FailoverTest: ClusterControl Configuration EtcdAPI EtcdClient HTTP2 Host NIOCore NIOPosix
     Reporting StoreAdministration SwiftProtobuf
-  Sources/Tools/KubeMonitor: ComponentHost ControllerRuntime KubeClient KubeHelpers KubeObject KubeTypes
-    NIOCore Primitives
+  Sources/Tools/KubeMonitor: ComponentHost ControllerRuntime HostNetworking KubeClient KubeHelpers KubeObject
+    KubeTypes NIOCore Primitives
   Sources/Tools/LoadGenerator: Bytes EtcdAPI EtcdClient HTTP2 Histogram Host NIOCore NIOPosix Reporting
     SwiftProtobuf
   Sources/Tools/LocalCluster: APICredentials Certificates ClusterControl ClusterRoles ComponentHost
@@ -458,8 +464,8 @@ let moduleTable = """
   Sources/Tools/LocalNodes: CLinux Configuration Host Images KubeObject Logging Netlink PKI Primitives
     Supervision
   Sources/Tools/MachineFailover: APICredentials ClusterControl ComponentHost Configuration ControllerRuntime
-    EtcdAPI EtcdClient FailoverTest HTTP Host Images KubeClient KubeObject KubeSchema KubeTypes LocalNodes
-    NIOCore NIOPosix Reporting SwiftProtobuf Timing
+    EtcdAPI EtcdClient FailoverTest HTTP Host HostNetworking Images KubeClient KubeObject KubeSchema KubeTypes
+    LocalNodes NIOCore NIOPosix Reporting SwiftProtobuf Timing
   Sources/Tools/StoreMonitor: Bytes EtcdAPI EtcdClient HTTP2 Host Monitoring NIOCore Sockets SwiftProtobuf
   Sources/Tools/Top: Console EtcdClient Host Reporting StoreMonitor
   Tests/APIServer/APICredentialsTests: APICredentials Bytes Host PKI TLS
@@ -562,6 +568,7 @@ let moduleTable = """
   Tests/Machine/MachineBackupTests: Bytes Host KubeObject MachineBackup MachineState SnapshotFile TestSupport
   Tests/Machine/MachineCertificatesTests: Bytes Host KubeClient KubeObject Logging MachineCertificates
     MachineState PKI StoreCertificates TestSupport
+  Tests/Machine/MachineDrainTests: KubeObject KubeTypes MachineDrain MachineState
   Tests/Machine/MachineMembershipTests: KubeObject MachineMembership MachineState
   Tests/Machine/MachineRecoveryTests: KubeObject MachineMembership MachineRecovery MachineState
   Tests/Machine/MachineResetTests: MachineReset MachineState

@@ -25,7 +25,7 @@ import Testing
     "Controllers", "Node/Kubelet", "Node/SimulatedNodes", "Node/KubeProxy/Core",
     "Node/VolumeManager", "Node/DeviceAllocation", "Node/ContainerStatistics/Core",
     "Node/NFTables/Model", "Node/NetworkPolicies/Core",
-    "Node/ClusterDNS/Wire", "Node/ClusterDNS/Zone", "Node/NodeNetwork/Decisions",
+    "Node/ClusterDNS/Wire", "Node/ClusterDNS/Zone", "Node/NodeNetwork/Decisions", "Kubernetes/NodeLiveness",
     "Node/ContainerRuntime/Configuration", "Node/PodEnvironment/Volumes", "Node/PodEnvironment/Containers",
     "Node/PodEnvironment/Network", "Node/PodEnvironment/Credentials", "Network/SPDY",
     "Tools/StoreMonitor/Model", "Tools/KubeMonitor/Model", "Tools/KubeMonitor/View", "Tools/Top/Screen",
@@ -33,7 +33,7 @@ import Testing
     "Tools/MachineFailover/Core", "Machine/MachineCertificates/Core", "Machine/MachineSetup/Core",
     "Machine/Doctor/Judgement", "Machine/MachineUpgrade/Core",
     "Machine/MachineAdoption/Core", "Machine/MachineRecovery/Core", "Machine/MachineMembership/Core",
-    "Machine/MachineBackup/Format", "Machine/MachineReset/Core",
+    "Machine/MachineBackup/Format", "Machine/MachineReset/Core", "Machine/MachineDrain/Core",
   ]
 
   private static let forbidden = [

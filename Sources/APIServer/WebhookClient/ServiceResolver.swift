@@ -1,3 +1,4 @@
+internal import HostNetworking
 package import KubeAccess
 package import KubeObject
 internal import KubeSchema
@@ -38,8 +39,10 @@ package protocol EndpointSliceReader: ObjectReader {
 /// masters run no service proxy.
 package struct EndpointResolver: ServiceResolver {
   private static let services = GroupResource(group: "", resource: "services")
+  private static let nodes = GroupResource(group: "", resource: "nodes")
   private static let slices = GroupResource(group: "discovery.k8s.io", resource: "endpointslices")
   private static let serviceLabel = "kubernetes.io/service-name"
+  private static let maxNodeLookups = 4
 
   private let reader: any ObjectReader
 
@@ -57,9 +60,24 @@ package struct EndpointResolver: ServiceResolver {
       throw WebhookError(error.message)
     }
     guard let service else { throw WebhookError("service \(goQuoted(reference.name)) not found") }
-    guard let chosen = try Self.addresses(of: service, port: reference.port, slices: slices).randomElement()
-    else { throw WebhookError("no endpoints available for service \(goQuoted(reference.name))") }
-    return chosen
+    let addresses = try Self.addresses(of: service, port: reference.port, slices: slices).shuffled()
+    guard let last = addresses.last else {
+      throw WebhookError("no endpoints available for service \(goQuoted(reference.name))")
+    }
+    for address in addresses.dropLast().prefix(Self.maxNodeLookups) {
+      guard await isOnSilentNode(address.host, slices: slices) else { return address }
+    }
+    return last
+  }
+
+  /// The slices will say so too, but the write that changes them may itself have to pass this webhook.
+  private func isOnSilentNode(_ host: String, slices: [JSONValue]) async -> Bool {
+    let endpoints = slices.lazy.flatMap { $0.array(at: "endpoints") }
+    guard
+      let name = endpoints.first(where: { $0.strings(at: "addresses").first == host })?["nodeName"]?.string,
+      let node = try? await reader.object(Self.nodes, namespace: "", name: name, isNewest: false)
+    else { return false }
+    return node.labels[NodeSilence.label] != nil
   }
 
   private func slices(of service: ServiceReference) async throws(APIStatus) -> [JSONValue] {

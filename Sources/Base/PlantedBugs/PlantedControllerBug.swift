@@ -47,6 +47,16 @@ public enum PlantedControllerBug: String, CaseIterable, ClusterBugSwitch {
   /// Time in which the control plane was away counts as silence of the nodes.
   case blamesNodesForOutage = "blames-nodes-for-outage"
 
+  // Silent nodes.
+  /// One neighbor's report is enough to avoid a node.
+  case believesOneNeighbor = "believes-one-neighbor"
+  /// Nodes are avoided however many fall silent together.
+  case ignoresMassSilence = "ignores-mass-silence"
+  /// A neighbor is reported as lost as soon as it is suspected.
+  case cutsAtFirstSuspicion = "cuts-at-first-suspicion"
+  /// The endpoints on a silent node stop being ready although the Service has no others.
+  case avoidsLastEndpoints = "avoids-last-endpoints"
+
   // The scheduler.
   /// A pod takes no resources of its node until the cache shows its binding.
   case schedulerForgetsAssumedPod = "scheduler-forgets-assumed-pod"

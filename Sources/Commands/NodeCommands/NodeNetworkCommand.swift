@@ -13,7 +13,8 @@ struct NodeNetworkCommand: AsyncParsableCommand {
     discussion: """
       It writes the CNI configuration for the Node's pod CIDRs, keeps routes to the other nodes' pod CIDRs, and \
       masquerades pod traffic that leaves the cluster. Nodes on other links are reached through VXLAN, on UDP port \
-      8472 by default. It enforces NetworkPolicies, unless the mode is external. It needs root, ip, bridge and nft. \
+      8472 by default. Unless the mode is external, it enforces NetworkPolicies, and pings up to four other nodes to \
+      report their loss. It needs root, ip, bridge and nft. \
       What it has set up stays in place when it stops, but LoadBalancer addresses expire after a minute. \
       It has a health port only with --secure-port.
       """)

@@ -39,14 +39,14 @@ final class ComponentDriver<Hosted: Component>: @unchecked Sendable {
 
   init(
     _ component: Hosted, clients: ComponentClients, executor: ComponentExecutor, leadership: Leadership?,
-    logger: Logger
+    logger: Logger, tokens: ServiceAccountTokens? = nil
   ) {
     self.component = component
     self.clients = clients
     self.executor = executor
     self.leadership = leadership
     self.logger = logger
-    sender = RequestSender(clients, executor: executor)
+    sender = RequestSender(clients, executor: executor, tokens: tokens)
   }
 
   var droppedEventCount: Int { events.droppedCount }
@@ -97,10 +97,10 @@ final class ComponentDriver<Hosted: Component>: @unchecked Sendable {
     clients.close()
   }
 
-  /// A driver for another component, on this one's thread and connections. End it with `detach`.
+  /// A driver for another component, on this one's thread and connections. It always leads. End it with `detach`.
   func sibling<Other: Component>(_ component: Other) -> ComponentDriver<Other> {
     ComponentDriver<Other>(
-      component, clients: clients, executor: executor, leadership: leadership, logger: logger)
+      component, clients: clients, executor: executor, leadership: nil, logger: logger, tokens: sender.tokens)
   }
 
   /// Stops a sibling, and leaves the connections open.

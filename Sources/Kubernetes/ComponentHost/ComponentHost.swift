@@ -27,6 +27,8 @@ package struct ComponentHost: Sendable {
     package var serviceAccounts: [String] = []
     /// Nil if the component always leads.
     package var election: LeaderElection.Settings?
+    /// A second component, which also works while this process stands by.
+    package var unelected: (any Component)?
     package var serving: Serving?
 
     package init(name: String, config: KubeConfig) {
@@ -132,6 +134,8 @@ package struct ComponentHost: Sendable {
       driver.start()
       driver.prepareTokens(of: options.serviceAccounts)
     }
+    var stopUnelected: (@Sendable () async -> Void)?
+    if let unelected = options.unelected { stopUnelected = await Self.start(unelected, beside: driver) }
     if let election, let leadership {
       await control.run {
         election.afterInputs = { state in
@@ -145,12 +149,22 @@ package struct ComponentHost: Sendable {
     var failure: (any Error)?
     do { try await body() } catch { failure = error is CancellationError ? nil : error }
 
+    await stopUnelected?()
     await work.run { await driver.stop(waitingUpTo: Self.drainTime) }
     if let election { await control.run { await Self.resign(election) } }
     await work.run { await driver.close(waitingUpTo: Self.drainTime) }
     controlClients.close()
     await server?.drain(deadline: .now() + .milliseconds(100))
     if let failure { throw failure }
+  }
+
+  /// Returns what stops it.
+  private static func start(_ component: some Component, beside driver: ComponentDriver<some Component>) async
+    -> @Sendable () async -> Void
+  {
+    let sibling = driver.sibling(component)
+    await driver.executor.run { sibling.start() }
+    return { await sibling.executor.run { await sibling.detach() } }
   }
 
   private static func resign(_ election: ComponentDriver<LeaderElection>) async {

@@ -67,7 +67,7 @@ package struct ClusterRoles: Sendable {
   package var hasRealNodes = true
   /// An external CA keeps its key elsewhere, and then signs nothing for kubelets.
   package var hasCAKey = true
-  /// Nodes join with tokens and request their certificates. `tern up` issues those itself.
+  /// Nodes join with tokens and request their certificates, and each master is one. `tern up` issues those itself.
   package var nodesJoin = true
   /// Each scheduler and manager has a Lease, by which the tools see it from another machine.
   package var hasInstanceLeases = true
@@ -153,6 +153,7 @@ package struct ClusterRoles: Sendable {
       "cluster-cidr": podNetworks,
       "service-cluster-ip-range": reservesServiceNetworks ? serviceNetworks : nil,
       "cluster-dns": clusterDNS, "node-eviction-rate": nodeEvictionRate.map { "\($0)" },
+      "replace-silent-leader": nodesJoin ? "true" : nil,
     ])
     return flags + (nodesJoin ? ["--approve-kubelet-serving-certificates"] : [])
       + (hasRealNodes ? ["--enable-local-path-provisioner"] : [])

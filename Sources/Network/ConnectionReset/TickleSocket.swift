@@ -46,15 +46,6 @@ package final class TickleSocket: Sendable {
   }
 
   private func send(_ tickle: TickleACK) -> Bool {
-    // A `sockaddr_in` or `sockaddr_in6` without a port, which only selects the route.
-    var address = withUnsafeBytes(of: sa_family_t(isIPv6 ? AF_INET6 : AF_INET)) { Array($0) }
-    address += repeatElement(0, count: isIPv6 ? 6 : 2)
-    address += tickle.connection.client.address
-    address += repeatElement(0, count: isIPv6 ? 4 : 8)
-    let packet = tickle.packet
-    return address.withUnsafeBytes {
-      let target = $0.baseAddress?.assumingMemoryBound(to: sockaddr.self)
-      return sendto(descriptor, packet, packet.count, 0, target, socklen_t($0.count)) == packet.count
-    }
+    RawSocket.send(tickle.packet, to: tickle.connection.client.address, through: descriptor)
   }
 }

@@ -28,7 +28,6 @@ package final class PeerMonitor: Sendable {
     var timer: Scheduled<Void>?
     var observers: [Int: Observer] = [:]
     var lastObserver = 0
-    var responding: Set<Int> = []
   }
 
   private struct Shared {
@@ -91,7 +90,7 @@ package final class PeerMonitor: Sendable {
   package func recordProgress(of index: Int) { state.withLock { $0.liveness.recordProgress(of: index) } }
 
   /// The servers that have responded to pings, and are not suspected. Unlike a verdict, this needs no witness.
-  package var responding: Set<Int> { state.withLock { $0.responding } }
+  package var responding: Set<Int> { state.withLock { $0.liveness.responding } }
 
   package var suspectedCount: Int {
     state.withLock { state in peers.indices.count { state.liveness.detector($0).isSuspected } }
@@ -121,13 +120,11 @@ package final class PeerMonitor: Sendable {
   // MARK: On the thread of the pings
 
   private func tick() {
-    let (outputs, observers) = state.withLock { ($0.liveness.tick(at: PingSocket.uptime), $0.observers) }
-    updateResponding()
-    for output in outputs {
+    for output in update({ $0.tick(at: PingSocket.uptime) }) {
       switch output {
       case .ping(let index): ping(index)
       case .verdict(let index, let verdict):
-        for observer in observers.values { observer.onVerdict(index, verdict) }
+        for observer in state.withLock({ $0.observers.values }) { observer.onVerdict(index, verdict) }
       }
     }
     onTick()
@@ -165,26 +162,23 @@ package final class PeerMonitor: Sendable {
       let index = Int(exactly: ping.token &- firstToken),
       index < peers.count
     else { return }
-    let hasMoved = state.withLock { state in
-      let before = state.liveness.deadline
-      state.liveness.receive(response, from: index, at: PingSocket.uptime)
-      return state.liveness.deadline != before
+    let hasMoved = update { liveness in
+      let before = liveness.deadline
+      liveness.receive(response, from: index, at: PingSocket.uptime)
+      return liveness.deadline != before
     }
-    updateResponding()
     if hasMoved { scheduleTick() }
   }
 
-  private func updateResponding() {
-    let (responding, observers) = state.withLock { state in
-      let before = state.responding
-      for index in peers.indices {
-        let detector = state.liveness.detector(index)
-        guard before.contains(index) != (detector.isKnown && !detector.isSuspected) else { continue }
-        state.responding.formSymmetricDifference([index])
-      }
-      return (state.responding, state.responding == before ? [:] : state.observers)
+  /// Tells the observers if other servers respond afterwards.
+  private func update<Value: Sendable>(_ change: (inout PeerLiveness) -> Value) -> Value {
+    let (value, responding, observers) = state.withLock { state in
+      let before = state.liveness.responding
+      let value = change(&state.liveness)
+      return (value, state.liveness.responding, state.liveness.responding == before ? [:] : state.observers)
     }
     for observer in observers.values { observer.onResponding(responding) }
+    return value
   }
 
   private func keepResolving(_ index: Int) {

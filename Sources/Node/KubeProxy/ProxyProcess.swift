@@ -38,6 +38,7 @@ package struct ProxyProcess: Sendable {
     // A kernel without netfilter has no table.
     guard let socket = try? NetlinkSocket(.netfilter) else { return }
     try KernelTable(socket: socket).delete()
+    try KernelTable(ResetTable.name, socket: socket).delete()
   }
 
   /// Runs until the task is cancelled.
@@ -140,6 +141,9 @@ package struct ProxyProcess: Sendable {
     if let lost = update.lostConnections {
       let (count, endpoints) = (await forwarder.reset(lost), lost.endpoints.sorted().map(\.description))
       logger.info("reset \(count) connections to failed API servers: \(endpoints.joined(separator: ", "))")
+    }
+    if let lost = update.lostServers, case let count = await forwarder.reset(lost), count > 0 {
+      logger.info("reset \(count) connections to pods on lost nodes")
     }
     let applied = Clocks.monotonicNanoseconds()
     forwarder.delete(update.staleFlows)

@@ -12,6 +12,7 @@ protocol ServiceForwarder: AnyObject {
 
   /// Makes the clients of these connections give them up. Returns how many there were.
   func reset(_ lost: LostConnections) async -> Int
+  func reset(_ lost: LostServers) async -> Int
 
   /// Releases what the process holds. Rules in the kernel stay in force.
   func stop() async

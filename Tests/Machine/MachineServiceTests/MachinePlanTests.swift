@@ -52,7 +52,8 @@ import Testing
       --use-service-account-credentials=true --service-account-private-key-file=\(keys)/sa.key
       --root-ca-file=\(keys)/ca.crt --cluster-signing-cert-file=\(keys)/ca.crt
       --cluster-signing-key-file=\(keys)/ca.key --allocate-node-cidrs=true --cluster-cidr=10.244.0.0/16
-      --service-cluster-ip-range=10.96.0.0/12 --cluster-dns=10.96.0.10 --approve-kubelet-serving-certificates
+      --service-cluster-ip-range=10.96.0.0/12 --cluster-dns=10.96.0.10 --replace-silent-leader=true
+      --approve-kubelet-serving-certificates
       --enable-local-path-provisioner
       """,
       """

@@ -10,6 +10,7 @@ import KubeClient
 import KubeObject
 import Logging
 import NetworkControllers
+import NodeLiveness
 import PolicyControllers
 import StorageControllers
 import TLS
@@ -44,6 +45,15 @@ struct ControllerManagerCommand: AsyncParsableCommand {
     help: ArgumentHelp(
       "Send each controller's requests as its own service account. Off by default.", valueName: "true|false"))
   var useServiceAccountCredentials: BooleanArgument?
+
+  @Option(
+    defaultAsFlag: true, parsing: .next,
+    help: ArgumentHelp(
+      """
+      Take the Lease before it expires if the Node with the leader's --instance-name is silent. All API servers must \
+      be Tern's, which refuse a former leader's writes. Off by default.
+      """, valueName: "true|false"))
+  var replaceSilentLeader: BooleanArgument?
 
   @Option(
     help: ArgumentHelp("Only MaxUnavailableStatefulSet=true|false is supported.", valueName: "gates"))
@@ -119,6 +129,7 @@ struct ControllerManagerCommand: AsyncParsableCommand {
 
   func validate() throws {
     try useServiceAccountCredentials?.validate("--use-service-account-credentials")
+    try replaceSilentLeader?.validate("--replace-silent-leader")
     try enableDynamicProvisioning?.validate("--enable-dynamic-provisioning")
     try disableForceDetachOnTimeout?.validate("--disable-force-detach-on-timeout")
   }
@@ -142,6 +153,8 @@ struct ControllerManagerCommand: AsyncParsableCommand {
     if useServiceAccountCredentials?.isTrue == true {
       process.options.serviceAccounts = reconcilers.map(\.serviceAccount).filter { !$0.isEmpty }
     }
+    if selection.includes("node-lifecycle-controller") { process.options.unelected = NodeSilenceController() }
+    process.options.election?.replacesSilentHolder = replaceSilentLeader?.isTrue == true
     if let holder = process.options.election?.identity {
       process.options.election?.annotations[StandInManager.controllersAnnotation] = StandInManager.annotation(
         holder: holder, controllers: reconcilers.map(\.name))

@@ -14,6 +14,8 @@ enum HolderChoice {
 
   /// Why a node holds an address only if no other can, from the stronger reason to the weaker.
   private enum Drawback: String, CaseIterable {
+    /// A move breaks connections, so it waits for the cut, like that of the API's address.
+    case lost
     /// A node is drained before it is stopped, and only while it runs can it hand an address over without a gap.
     case cordoned
     /// The loss of a master that runs no pods should fail no request to a Service.
@@ -21,6 +23,7 @@ enum HolderChoice {
 
     func applies(to node: Node) -> Bool {
       switch self {
+      case .lost: node.silence == .lost
       case .cordoned: node.spec.unschedulable
       case .controlPlane: node.spec.taints.contains { $0.key == WellKnownKey.controlPlane }
       }
@@ -131,8 +134,10 @@ enum HolderChoice {
 
   /// Like the proxy, it falls back on endpoints that still serve while they terminate.
   private static func withEndpoints(_ nodes: [String], of service: Service, in cache: Cache) -> [String] {
-    let endpoints = cache.list(slicesByService, service.key.description).flatMap(\.endpoints)
-    let ready = Set(endpoints.filter { $0.conditions.ready ?? true }.compactMap(\.nodeName))
+    let slices = cache.list(slicesByService, service.key.description)
+    let (endpoints, avoided) = (slices.flatMap(\.endpoints), Set(slices.flatMap(\.avoidedAddresses)))
+    let ready = Set(
+      endpoints.filter { $0.conditions.ready != false || $0.isAmong(avoided) }.compactMap(\.nodeName))
     if nodes.contains(where: ready.contains) { return nodes.filter(ready.contains) }
     let draining = endpoints.filter { $0.conditions.terminating == true && $0.conditions.serving == true }
     return nodes.filter(Set(draining.compactMap(\.nodeName)).contains)

@@ -1,4 +1,5 @@
 internal import ControllerRuntime
+internal import HostNetworking
 internal import KubeObject
 internal import KubeTypes
 
@@ -57,7 +58,7 @@ struct EndpointSliceController: Reconciler {
 
   private mutating func nodeChanged(from old: Node?, to new: Node?, in cache: Cache) -> [ObjectKey] {
     var services: Set<ObjectKey> = []
-    if old == nil || new == nil || old?.zone != new?.zone {
+    if old == nil || new == nil || old?.zone != new?.zone || (old?.silence == nil) != (new?.silence == nil) {
       for pod in cache.pods(onNode: (new ?? old)?.name ?? "") { services.formUnion(tracker.touch(pod)) }
     }
     // Nobody has relied on the shares since they were last dropped.
@@ -99,7 +100,7 @@ struct EndpointSliceController: Reconciler {
     packing.reuseObsoleteSlices()
     assignProportionalHints(in: &packing.drafts, of: service, cache: cache, plan: &plan)
 
-    let writes = writes(packing, deleting: foreign, of: service)
+    let writes = writes(packing, deleting: foreign, of: service, in: scope)
     guard !writes.isEmpty else { return plan }
     let failure = FailureEvent(
       service.object, reason: "FailedToUpdateEndpointSlices",
@@ -121,11 +122,14 @@ struct EndpointSliceController: Reconciler {
     let key = service.key
     if service.hinting != .proportional, let changes = tracker.changes(of: key) {
       tracker.track(key)
-      return SliceScope(service, changes: changes, slices: slices, index: index, cache: cache)
+      let part = SliceScope(service, changes: changes, slices: slices, index: index, cache: cache)
+      if part.silentNodes.isEmpty { return part }
     }
     let scope = SliceScope(service, slices: slices, cache: cache)
     // Proportional hints depend on all endpoints, so such a Service is always read whole.
-    if scope.desired.values.reduce(0, { $0 + $1.count }) > ServiceTracker.smallService {
+    if scope.silentNodes.isEmpty,
+      scope.desired.values.reduce(0, { $0 + $1.count }) > ServiceTracker.smallService
+    {
       tracker.track(key)
     } else {
       tracker.forget(key)
@@ -134,7 +138,8 @@ struct EndpointSliceController: Reconciler {
   }
 
   private mutating func writes(
-    _ packing: SlicePacking, deleting foreign: [EndpointSlice], of service: SelectingService
+    _ packing: SlicePacking, deleting foreign: [EndpointSlice], of service: SelectingService,
+    in scope: SliceScope
   ) -> SliceWrites {
     var labels = service.inheritedLabels
     labels[NetworkLabel.serviceName] = service.key.name
@@ -142,9 +147,12 @@ struct EndpointSliceController: Reconciler {
     let triggerTime = tracker.takeTriggerTime(of: service.key)
     return SliceWrites(packing, owner: service.object, deleting: foreign) { slice in
       slice.labels == labels
-    } decorate: { metadata in
-      metadata.labels = labels
-      metadata.annotations[NetworkAnnotation.triggerTime] = triggerTime
+        && slice.annotations[NodeSilence.endpointsAnnotation] == scope.avoidedEndpoints(in: slice)
+    } decorate: { slice in
+      let avoided = scope.avoidedEndpoints(in: slice)
+      slice.metadata.labels = labels
+      slice.metadata.annotations[NetworkAnnotation.triggerTime] = triggerTime
+      slice.metadata.annotations[NodeSilence.endpointsAnnotation] = avoided
     }
   }
 

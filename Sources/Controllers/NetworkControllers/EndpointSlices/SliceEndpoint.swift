@@ -56,6 +56,9 @@ extension SliceEndpoint {
       hints: Hints(zones: hints?.forZones.map(\.name) ?? [], nodes: hints?.forNodes.map(\.name) ?? []))
   }
 
+  /// Ingress controllers differ in which of the two conditions they read.
+  mutating func avoid() { (isReady, isServing, hints) = (false, false, Hints()) }
+
   var view: Endpoint {
     .with { endpoint in
       endpoint.addresses = addresses

@@ -1,6 +1,8 @@
 internal import ControllerRuntime
+internal import HostNetworking
 internal import KubeObject
 internal import KubeTypes
+internal import PlantedBugs
 
 /// The slices of a Service that one reconciliation looks at, and the endpoints that belong in them. After changes
 /// of a few pods these are a few slices, however large the Service is.
@@ -17,11 +19,15 @@ struct SliceScope {
   private(set) var desired: [SliceGroup: [SliceEndpoint]] = [:]
   /// The pods that are left out because their node does not exist.
   private(set) var podsWithoutNode: [Pod] = []
+  /// The silent nodes that have a ready endpoint. Only the whole Service tells whether those can be avoided.
+  private(set) var silentNodes: Set<String?> = []
+  private var avoided: Set<String> = []
 
   /// The whole Service.
   init(_ service: SelectingService, slices: [EndpointSlice], cache: Cache) {
     (self.service, self.cache, self.slices) = (service, cache, slices)
     for pod in service.pods(in: cache) { add(pod, families: service.sliceFamilies) }
+    if !silentNodes.isEmpty { avoidSilentNodes() }
   }
 
   /// The part of the Service that these changes affect.
@@ -56,6 +62,26 @@ struct SliceScope {
     }
   }
 
+  /// The value of `NodeSilence.endpointsAnnotation` for a slice.
+  func avoidedEndpoints(in slice: EndpointSlice) -> String? {
+    guard !avoided.isEmpty else { return nil }
+    let addresses = slice.endpoints.flatMap(\.addresses).filter(avoided.contains)
+    return addresses.isEmpty ? nil : addresses.joined(separator: ",")
+  }
+
+  /// The last endpoints of a port stay, because a node that has only paused is better than none.
+  private mutating func avoidSilentNodes() {
+    for (group, endpoints) in desired {
+      let ready = endpoints.indices.filter { endpoints[$0].isReady == true }
+      let silent = ready.filter { silentNodes.contains(endpoints[$0].nodeName) }
+      guard silent.count < ready.count || PlantedControllerBug.avoidsLastEndpoints.isPlanted else { continue }
+      for index in silent {
+        desired[group]?[index].avoid()
+        avoided.formUnion(endpoints[index].addresses)
+      }
+    }
+  }
+
   private mutating func add(_ pod: Pod, families: [IPAddress.Family]) {
     let addresses = pod.endpointAddresses.filter { families.contains($0.family) }
     guard !addresses.isEmpty else { return }
@@ -64,6 +90,9 @@ struct SliceScope {
     let ports = service.ports(of: pod, resolved: &resolvedPorts)
     for address in addresses {
       var endpoint = SliceEndpoint(pod, at: address, in: node?.zone, of: service)
+      if endpoint.isReady == true, !service.publishesNotReadyAddresses, node?.silence != nil {
+        silentNodes.insert(endpoint.nodeName)
+      }
       endpoint.hints = service.hinting.hints(for: endpoint)
       desired[SliceGroup(addressType: address.family.rawValue, ports: ports), default: []].append(endpoint)
     }

@@ -18,7 +18,7 @@ struct SliceWrites {
   ///   - decorate: Sets the labels and annotations of a slice that is written.
   init(
     _ packing: SlicePacking, owner: some ResourceView, deleting foreign: [EndpointSlice] = [],
-    isCurrent: (EndpointSlice) -> Bool, decorate: (inout ObjectMeta) -> Void
+    isCurrent: (EndpointSlice) -> Bool, decorate: (inout EndpointSlice) -> Void
   ) {
     for draft in packing.drafts {
       if let stored = draft.stored, !draft.isChanged, isCurrent(stored.slice) { continue }
@@ -29,7 +29,7 @@ struct SliceWrites {
       slice.addressType = draft.group.addressType
       slice.endpoints = draft.endpoints.map(\.view)
       if draft.stored?.group != draft.group { slice.ports = draft.group.ports.map(\.slicePort) }
-      decorate(&slice.metadata)
+      decorate(&slice)
       let pods = Set(draft.endpoints.compactMap(\.target?.name))
       affectedSlices.append(
         (slice.name, pods.symmetricDifference(draft.stored?.endpoints.compactMap(\.target?.name) ?? [])))

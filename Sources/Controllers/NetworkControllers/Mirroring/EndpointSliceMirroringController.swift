@@ -47,9 +47,9 @@ struct EndpointSliceMirroringController: Reconciler {
     annotations[NetworkAnnotation.lastApplied] = nil
     let writes = SliceWrites(packing, owner: endpoints) { slice in
       slice.labels == labels && slice.annotations == annotations && slice.isOwned(by: endpoints.uid)
-    } decorate: { metadata in
-      metadata.labels = labels
-      metadata.annotations = annotations
+    } decorate: { slice in
+      slice.metadata.labels = labels
+      slice.metadata.annotations = annotations
     }
     writes.send(in: &plan)
     reportSkippedAddresses(mirrored, of: endpoints, in: &plan)

@@ -30,6 +30,9 @@ package struct LeaderElection: Component {
     package var retryPeriod = Duration.milliseconds(500)
     /// Written to the Lease while this process holds it.
     package var annotations: [String: String] = [:]
+    /// Takes the Lease before it expires if its holder's node is silent. The holder may then still believe that it leads,
+    /// so only the fence keeps its writes out, which kube-apiserver ignores.
+    package var replacesSilentHolder = false
 
     package init(lease: ObjectKey, identity: String) {
       self.lease = lease
@@ -47,7 +50,7 @@ package struct LeaderElection: Component {
   private struct Claim: Sendable {
     var renewTime: String
     var sentAt: Duration
-    /// If this claim is stored, nobody else takes the Lease before this uptime.
+    /// If this claim is stored, the Lease does not expire before this uptime.
     var validUntil: Duration
   }
 
@@ -74,6 +77,7 @@ package struct LeaderElection: Component {
   private var seenSpec: LeaseSpec?
   /// When another holder's Lease expires.
   private var freeAt = Duration.zero
+  private var silent = SilentInstances()
   private var nextAttemptAt = Duration.zero
   /// The last few claims, by which one is recognised in the Lease even if its response was lost.
   private var claims: [Claim] = []
@@ -106,7 +110,9 @@ package struct LeaderElection: Component {
   private var requestTime: Duration? {
     guard unansweredCount < Self.maxUnanswered, attempts.count < Self.maxAttempts else { return nil }
     guard isKnown, !isHolder else { return nextAttemptAt }
-    return isResigning ? nil : max(nextAttemptAt, freeAt)
+    guard !isResigning else { return nil }
+    let wouldDoBetter = silent.contains(seenSpec?.holderIdentity) && !silent.contains(settings.identity)
+    return wouldDoBetter ? nextAttemptAt : max(nextAttemptAt, freeAt)
   }
 
   package mutating func handle(_ input: ComponentInput, at time: ComponentTime) -> [ComponentOutput] {
@@ -120,6 +126,10 @@ package struct LeaderElection: Component {
         Lease.resource, namespace: settings.lease.namespace,
         fieldSelector: "metadata.name=\(settings.lease.name)")
       outputs.append(.subscribe(SubscriptionID(1), selection))
+      if settings.replacesSilentHolder {
+        outputs.append(.subscribe(SilentInstances.id, SilentInstances.subscription))
+      }
+    case .watch(SilentInstances.id, let update): silent.apply(update)
     case .watch(_, .put(let object)): outputs += observeIfNewer(Lease(object), at: time.uptime)
     case .watch(_, .replace(let objects, _)):
       for object in objects { outputs += observeIfNewer(Lease(object), at: time.uptime) }

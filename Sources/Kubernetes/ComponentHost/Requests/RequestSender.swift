@@ -36,10 +36,10 @@ final class RequestSender: @unchecked Sendable {
   /// No request starts while this returns true. Call `startPending` afterwards.
   var isSuspended: () -> Bool = { false }
 
-  init(_ clients: ComponentClients, executor: ComponentExecutor) {
+  init(_ clients: ComponentClients, executor: ComponentExecutor, tokens: ServiceAccountTokens? = nil) {
     self.clients = clients
     self.executor = executor
-    tokens = ServiceAccountTokens(client: clients.requests, executor: executor)
+    self.tokens = tokens ?? ServiceAccountTokens(client: clients.requests, executor: executor)
   }
 
   var inFlight: Int { others.inFlight + renewals.inFlight }

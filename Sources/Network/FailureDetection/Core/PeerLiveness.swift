@@ -26,7 +26,7 @@ package struct PeerLiveness: Sendable {
     package init(isUrgent: Bool = false) { self.isUrgent = isUrgent }
   }
 
-  enum Output: Hashable {
+  package enum Output: Hashable {
     case ping(Int)
     case verdict(Int, PeerVerdict)
   }
@@ -60,21 +60,30 @@ package struct PeerLiveness: Sendable {
   private var nextRoundAt = Duration.zero
   /// When the last silence or pause ended. It counts for all servers, since one may share this client's machine.
   private var returnedAt: Duration?
+  /// The servers that have responded, and are not suspected. Unlike a verdict, this needs no witness.
+  package private(set) var responding: Set<Int> = []
 
-  init(count: Int, settings: Settings, jitter: Double = 1) {
+  package init(count: Int, settings: Settings, jitter: Double = 1) {
     self.settings = settings
     self.jitter = jitter
     peers = Array(repeating: Peer(detector: FailureDetector(bounds: settings.bounds)), count: count)
   }
 
+  /// Changes the group. Each server of the new one is given by its former index, or nil if it is new.
+  package mutating func regroup(as formerIndexes: [Int?]) {
+    let unknown = Peer(detector: FailureDetector(bounds: settings.bounds))
+    peers = formerIndexes.map { index in index.map { peers[$0] } ?? unknown }
+    responding = Set(formerIndexes.indices.filter { formerIndexes[$0].map(responding.contains) == true })
+  }
+
   /// When `tick` is due.
-  var deadline: Duration {
+  package var deadline: Duration {
     peers.contains(where: \.detector.isWaiting) ? lastTickAt + FailureDetector.step : nextRoundAt
   }
 
   func hasFailed(_ index: Int) -> Bool { peers[index].verdict != .use }
-  func verdict(_ index: Int) -> PeerVerdict { peers[index].verdict }
-  func detector(_ index: Int) -> FailureDetector { peers[index].detector }
+  package func verdict(_ index: Int) -> PeerVerdict { peers[index].verdict }
+  package func detector(_ index: Int) -> FailureDetector { peers[index].detector }
 
   func longestHealth(at now: Duration) -> Duration {
     now - (peers.filter(\.detector.isPunctual).compactMap(\.healthySince).min() ?? now)
@@ -87,7 +96,7 @@ package struct PeerLiveness: Sendable {
       ? Self.sharedUnfitness.patience : Self.unfitTime
   }
 
-  mutating func tick(at now: Duration) -> [Output] {
+  package mutating func tick(at now: Duration) -> [Output] {
     if lastTickAt > .zero, now - deadline >= Self.settlingTime { returnedAt = now }
     let isRound = now >= nextRoundAt
     if isRound {
@@ -97,7 +106,10 @@ package struct PeerLiveness: Sendable {
     for index in peers.indices {
       peers[index].detector.wait(now - lastTickAt, at: now)
       let peer = peers[index]
-      if peer.detector.isSuspected { peers[index].healthySince = nil }
+      if peer.detector.isSuspected {
+        peers[index].healthySince = nil
+        responding.remove(index)
+      }
       let isDue = peer.detector.isKnown || peer.lastPingAt.map { $0 + Self.discoveryInterval <= now } ?? true
       // Rounds may be a minute apart, and a paused server must be heard before it is cut.
       let isRepeated = peer.detector.isWaiting && now - (peer.lastPingAt ?? now) >= PingPace.minimum / 2
@@ -112,7 +124,13 @@ package struct PeerLiveness: Sendable {
 
   mutating func recordProgress(of index: Int) { peers[index].detector.recordProgress() }
 
+  /// For a response that says nothing but that the server is there.
+  package mutating func receiveEcho(from index: Int, at now: Duration) {
+    receive(Ping.Response(condition: .fit, pace: .zero), from: index, at: now)
+  }
+
   mutating func receive(_ response: Ping.Response, from index: Int, at now: Duration) {
+    responding.insert(index)
     if peers[index].detector.isSuspected { returnedAt = now }
     peers[index].detector.recordResponse(at: now)
     if response.condition == .unfit { peers[index].lastUnfitAt = now }

@@ -1,3 +1,4 @@
+internal import HostNetworking
 internal import KubeObject
 internal import KubeTypes
 internal import Primitives
@@ -37,11 +38,14 @@ struct ServiceDirectory: Sendable {
     let name: String
     /// Only the ready ones, and all of one family.
     let hosts: [Host]
+    /// Also those on a silent node. They keep their own names, for which no other endpoint can stand in.
+    let namedHosts: [Host]
     let ports: [Port]
     let hostsByName: [String: [Host]]
 
-    init(name: String, hosts: [Host], ports: [Port]) {
-      (self.name, self.hosts, self.ports) = (name, hosts, ports)
+    init(name: String, hosts: [Host], avoided: Set<IPAddress>, ports: [Port]) {
+      (self.name, namedHosts, self.ports) = (name, hosts, ports)
+      self.hosts = avoided.isEmpty ? hosts : hosts.filter { !avoided.contains($0.address) }
       hostsByName = Dictionary(grouping: hosts.filter { $0.hostname != nil }, by: \.label)
     }
   }
@@ -67,7 +71,7 @@ struct ServiceDirectory: Sendable {
     let keys = (slicesByAddress[address] ?? []).filter { wanted == nil || serviceBySlice[$0] == wanted }
     return keys.sorted().prefix(Self.namesPerAddress).compactMap { key in
       guard let service = serviceBySlice[key],
-        let host = slices(of: service)[position(of: key.name, in: service)].hosts.first(where: {
+        let host = slices(of: service)[position(of: key.name, in: service)].namedHosts.first(where: {
           $0.address == address
         })
       else { return nil }
@@ -113,8 +117,11 @@ struct ServiceDirectory: Sendable {
     let service = ObjectKey(namespace: key.namespace, name: name)
     // The EndpointSlice controller has already applied `publishNotReadyAddresses`.
     var hosts: [Host] = []
+    let avoided = slice.avoidedAddresses
     for endpoint in slice.endpoints
-    where (endpoint.conditions.ready ?? true) && hosts.count < Self.hostsPerSlice {
+    where (endpoint.conditions.ready != false || endpoint.isAmong(avoided))
+      && hosts.count < Self.hostsPerSlice
+    {
       hosts += endpoint.addresses.compactMap { IPAddress($0) }.map {
         Host(address: $0, hostname: endpoint.hostname)
       }
@@ -122,7 +129,8 @@ struct ServiceDirectory: Sendable {
     let ports = slice.ports.compactMap { Self.port($0.name ?? "", $0.protocol ?? "", $0.port ?? 0) }
     let index = position(of: key.name, in: service)
     serviceBySlice[key] = service
-    slicesByService[service, default: []].insert(Slice(name: key.name, hosts: hosts, ports: ports), at: index)
+    slicesByService[service, default: []].insert(
+      Slice(name: key.name, hosts: hosts, avoided: avoided, ports: ports), at: index)
     for host in hosts { slicesByAddress[host.address, default: []].insert(key) }
   }
 
@@ -131,7 +139,7 @@ struct ServiceDirectory: Sendable {
     let index = position(of: key.name, in: service)
     let old = slicesByService[service]?.remove(at: index)
     if slicesByService[service]?.isEmpty == true { slicesByService[service] = nil }
-    for host in old?.hosts ?? [] {
+    for host in old?.namedHosts ?? [] {
       slicesByAddress[host.address]?.remove(key)
       if slicesByAddress[host.address]?.isEmpty == true { slicesByAddress[host.address] = nil }
     }

@@ -86,7 +86,7 @@ struct ZoneSnapshot: Sendable {
         ($0.name, $0.protocol, $0.port) = (port.name, port.transport.uppercased(), Int(port.number))
       }
     }
-    object.endpoints = slice.hosts.map { host in
+    object.endpoints = slice.namedHosts.map { host in
       Endpoint.with { ($0.addresses, $0.hostname) = ([host.address.text], host.hostname) }
     }
     return object

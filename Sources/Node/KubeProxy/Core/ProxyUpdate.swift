@@ -9,6 +9,7 @@ struct ProxyUpdate: Equatable, Sendable {
   var staleFlows = StaleFlows()
   /// To be reset after the changes are in force.
   var lostConnections: LostConnections?
+  var lostServers: LostServers?
   /// The Service of each health check node port, or nil if they are the same as before.
   var healthCheckPorts: [UInt16: ObjectKey]?
   /// Nothing is changed. The outcome only says whether a replacement with these routes would be accepted.

@@ -11,7 +11,7 @@ internal import Timing
 /// Nothing is programmed until all watches are synced, so the rules of a former process stay in force until then.
 struct ServiceProxy: HostedComponent {
   enum Watch: Int, CaseIterable {
-    case services, slices, node, serviceCIDRs
+    case services, slices, node, serviceCIDRs, lostNodes
 
     var id: SubscriptionID { SubscriptionID(rawValue) }
   }
@@ -41,7 +41,7 @@ struct ServiceProxy: HostedComponent {
   private var directory: ServiceDirectory
   private(set) var node = NodeInfo()
   private var serviceRanges: [String: [CIDR]] = [:]
-  private var unsynced = Set(Watch.allCases)
+  private var unsynced = Set(Watch.allCases).subtracting([.lostNodes])
 
   private var limiter: ServiceLimiter
   /// What is in `table` for each Service, because removing that is work too.
@@ -50,6 +50,7 @@ struct ServiceProxy: HostedComponent {
   private(set) var healthChecks: [ObjectKey: HealthCheck] = [:]
   private var staleFlows = StaleFlows()
   private var failedServers = FailedServers()
+  private var lostNodes: LostNodes
   private var isDeletingFlows = false
   private var nextFlowSearch = Duration.zero
   private var layout = NetworkLayout()
@@ -72,6 +73,7 @@ struct ServiceProxy: HostedComponent {
   init(_ settings: ServiceProxySettings) {
     self.settings = settings
     directory = ServiceDirectory(nodeName: settings.nodeName)
+    lostNodes = LostNodes(ownName: settings.nodeName)
     limiter = ServiceLimiter(settings)
     refused = RefusedServices(nodeName: settings.nodeName)
   }
@@ -187,6 +189,7 @@ struct ServiceProxy: HostedComponent {
     case .slices: Subscription(EndpointSlice.resource, labelSelector: "!service.kubernetes.io/headless")
     case .node: Subscription(Node.resource, fieldSelector: "metadata.name=\(settings.nodeName)")
     case .serviceCIDRs: Subscription(ServiceCIDR.resource)
+    case .lostNodes: Subscription(Node.resource, labelSelector: LostNodes.selector)
     }
   }
 
@@ -214,6 +217,7 @@ struct ServiceProxy: HostedComponent {
     case .slices:
       directory.replaceSlices(objects.lazy.map { EndpointSlice($0) })
       for object in objects { failedServers.note(EndpointSlice(object)) }
+    case .lostNodes: lostNodes.replace(objects.map { Node($0) })
     case .node, .serviceCIDRs:
       if watch == .node { node.isEligible = false } else { serviceRanges = [:] }
       for object in objects { put(object, of: watch) }
@@ -234,6 +238,7 @@ struct ServiceProxy: HostedComponent {
       let new = NodeInfo(Node(object))
       if new.zone != node.zone || new.addresses != node.addresses { directory.markAllChanged() }
       node = new
+    case .lostNodes: lostNodes.put(Node(object))
     case .serviceCIDRs:
       let range = ServiceCIDR(object)
       serviceRanges[range.name] = range.spec.cidrs.compactMap { CIDR($0) }
@@ -251,6 +256,7 @@ struct ServiceProxy: HostedComponent {
     // The pods of a deleted Node may still run, and keep their routes.
     case .node: node.isEligible = false
     case .serviceCIDRs: serviceRanges[ServiceCIDR(object).name] = nil
+    case .lostNodes: lostNodes.remove(Node(object).name)
     }
   }
 
@@ -270,7 +276,7 @@ struct ServiceProxy: HostedComponent {
       return [trial(of: [(key, routes)])]
     }
     isDeletingFlows = nextFlowSearch <= uptime
-    let isDue = replaces || (isDeletingFlows && !staleFlows.isEmpty)
+    let isDue = replaces || lostNodes.isWaiting || (isDeletingFlows && !staleFlows.isEmpty)
     guard isDue || !directory.changed.isEmpty || failedServers.isWaiting else { return [] }
 
     let portsChanged = exchange(&hasFoundCulprits, with: false) ? false : reconcileChangedServices()
@@ -280,7 +286,10 @@ struct ServiceProxy: HostedComponent {
       latency.discardReconciled()
       return []
     }
-    for change in update.changes { staleFlows.note(change) }
+    for change in update.changes {
+      staleFlows.note(change)
+      lostNodes.note(change)
+    }
     if replaces {
       (layout, needsReplacement) = (current, false)
       update = ProxyUpdate(layout: current, changes: table.all)
@@ -291,6 +300,7 @@ struct ServiceProxy: HostedComponent {
     }
     if isDeletingFlows { update.staleFlows = staleFlows }
     update.lostConnections = lost
+    update.lostServers = lostNodes.take(table: table)
     phase = .applying
     pendingSince = pendingSince ?? uptime
     return [update]

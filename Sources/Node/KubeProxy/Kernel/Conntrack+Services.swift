@@ -7,6 +7,9 @@ extension Conntrack {
   private static let filterByProtocol: UInt32 = 1 << 3
   private static let filterByDestinationPort: UInt32 = 1 << 5
   private static let hasSeenReply: UInt32 = 1 << 1
+  private static let protocolInfo: UInt16 = 4
+  /// ESTABLISHED, FIN_WAIT and CLOSE_WAIT.
+  private static let openStates: ClosedRange<UInt8> = 3...5
 
   /// Returns how many flows were deleted.
   func delete(_ stale: StaleFlows) throws(NetlinkError) -> Int {
@@ -51,6 +54,25 @@ extension Conntrack {
     }
     try perform(deletions)
     return connections
+  }
+
+  /// The TCP connections to these servers on which a client may be waiting.
+  func openFlows(to lost: LostServers) throws(NetlinkError) -> [ResetTable.Flow] {
+    var flows: [ResetTable.Flow] = []
+    for family in [IPAddress.Family.v4, .v6] {
+      try socket.dump(Self.listRequest(family)) { message in
+        let flow = message.netfilterAttributes
+        guard flows.count < ResetTable.maxFlows,
+          let state = flow.nested(Self.protocolInfo).nested(1)[1]?.first, Self.openStates.contains(state),
+          let client = Self.end(of: flow.nested(Attribute.original), .tcp, source: true),
+          let target = Self.end(of: flow.nested(Attribute.original), .tcp, source: false),
+          let server = Self.end(of: flow.nested(Attribute.reply), .tcp, source: true),
+          lost.contains(server, isThroughService: target != server)
+        else { return }
+        flows.append(ResetTable.Flow(client: client, target: target, server: server))
+      }
+    }
+    return flows
   }
 
   /// Linux ignores the protocol before 5.8, and the status before 5.15.

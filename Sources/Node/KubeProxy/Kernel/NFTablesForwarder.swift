@@ -22,6 +22,7 @@ final class NFTablesForwarder: ServiceForwarder {
   private var monitor: NetlinkMonitor?
   /// Those of one update are deleted together, because the kernel visits every chain at each commit.
   private var unusedChains: [[String]] = []
+  private var resetTableRemoval: Task<Void, any Error>?
 
   /// `onLoss` is called when another program may have deleted something from the table.
   init(
@@ -84,14 +85,43 @@ final class NFTablesForwarder: ServiceForwarder {
     do {
       let connections = try Conntrack(socket: table.socket).delete(lost).compactMap(Self.connection)
       metrics.deletedFlows.add(connections.count)
-      for isIPv6 in Set(connections.map(\.isIPv6)) {
-        let socket = try TickleSocket(isIPv6: isIPv6)
-        Task.detached { await NFTablesForwarder.tickle(connections, through: socket) }
-      }
+      try Self.startTickling(connections)
       return connections.count
     } catch {
-      logger.warning("cannot reset connections, so clients wait for their own timeouts: \(error)")
-      return 0
+      return logFailedReset(error)
+    }
+  }
+
+  /// A client may have connected to the pod itself, or the Service may have no other, so no live endpoint can respond.
+  func reset(_ lost: LostServers) async -> Int {
+    do {
+      let flows = try Conntrack(socket: table.socket).openFlows(to: lost)
+      guard !flows.isEmpty else { return 0 }
+      resetTableRemoval?.cancel()
+      _ = await resetTableRemoval?.result
+      defer { resetTableRemoval = Task.detached { try await NFTablesForwarder.removeResetTable() } }
+      try await Self.nft.run(["-f", "-"], input: Array(ResetTable.script(adding: flows).utf8))
+      try Self.startTickling(flows.compactMap { Self.connection(client: $0.client, server: $0.target) })
+      return flows.count
+    } catch {
+      return logFailedReset(error)
+    }
+  }
+
+  private static func removeResetTable() async throws {
+    try await Task.sleep(for: .seconds(ResetTable.lifetimeSeconds))
+    try KernelTable(ResetTable.name, socket: NetlinkSocket(.netfilter)).delete()
+  }
+
+  private func logFailedReset(_ error: any Error) -> Int {
+    logger.warning("cannot reset connections, so clients wait for their own timeouts: \(error)")
+    return 0
+  }
+
+  private static func startTickling(_ connections: [TCPConnection]) throws {
+    for isIPv6 in Set(connections.map(\.isIPv6)) {
+      let socket = try TickleSocket(isIPv6: isIPv6)
+      Task.detached { await NFTablesForwarder.tickle(connections, through: socket) }
     }
   }
 

@@ -63,10 +63,14 @@ final class UserspaceForwarder: ServiceForwarder, @unchecked Sendable {
 
   /// A connection that was still being opened goes to the next endpoint.
   func reset(_ lost: LostConnections) async -> Int {
+    await close { lost.frontends.contains($0) && lost.endpoints.contains($1) }
+  }
+
+  func reset(_ lost: LostServers) async -> Int { await close { lost.contains($1) } }
+
+  private func close(where isLost: @escaping @Sendable (Frontend, Destination) -> Bool) async -> Int {
     let closing = loop.submit {
-      let found = self.upstreams.values.filter {
-        lost.frontends.contains($0.from) && lost.endpoints.contains($0.to)
-      }
+      let found = self.upstreams.values.filter { isLost($0.from, $0.to) }
       for upstream in found { upstream.channel.close(promise: nil) }
       return found.count
     }

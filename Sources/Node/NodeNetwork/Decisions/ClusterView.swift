@@ -85,6 +85,7 @@ struct ClusterView: Equatable, Sendable {
         } else if let hop, !network.nodeAddresses.contains(hop) {
           network.routes.append(PodRoute(destination: range, nextHop: hop))
           network.reports[range] = node.report
+          network.nodeNames[range] = other
           if node.report == nil, node.configuredRanges != nil { network.directOnly.insert(range) }
         }
       }

@@ -18,6 +18,8 @@ package struct DesiredNetwork: Equatable, Sendable {
   var nextHops: [IPAddress] = []
   /// By the destination of a route, what its node has reported.
   var reports: [CIDR: NetworkReport] = [:]
+  /// By the destination of a route, the name of its node.
+  var nodeNames: [CIDR: String] = [:]
   /// The destinations whose nodes run a release without the overlay.
   var directOnly: Set<CIDR> = []
 }

@@ -17,6 +17,8 @@ struct NetworkPlan: Equatable, Sendable {
   private(set) var removesCNIConfiguration = false
   /// Nil while it is unknown what is desired.
   private(set) var report: NetworkReport?
+  /// By the name of each other node, where its kernel responds at the end of the path to its pods. Nil like `report`.
+  private(set) var pingAddresses: [String: IPAddress]?
   private(set) var forwardedFamilies: [IPAddress.Family] = []
   private(set) var announcements: [Announcement] = []
   /// How this host would announce each address that it holds afterwards.
@@ -34,6 +36,12 @@ struct NetworkPlan: Equatable, Sendable {
     let paths = PathChoice(for: routes, of: desired, on: host)
     (report, problems) = (paths.report, problems + paths.problems)
     planPaths(paths, on: host)
+    let ends = paths.routes.compactMap { route in
+      desired.nodeNames[route.destination].map {
+        ($0, route.isTunneled ? route.destination.network : route.nextHop)
+      }
+    }
+    pingAddresses = Dictionary(ends) { first, _ in first }
     // While the Node is missing, its pods may still run and need their masquerading.
     if !desired.podRanges.isEmpty || !held.isEmpty || desired.mode == .external {
       let others = desired.clusterRanges.isEmpty ? routes.map(\.destination) : desired.clusterRanges

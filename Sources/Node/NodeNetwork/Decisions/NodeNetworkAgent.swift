@@ -4,6 +4,7 @@ internal import KubeClient
 package import KubeObject
 internal import KubeSchema
 internal import KubeTypes
+internal import NodeLiveness
 internal import Timing
 
 /// Decides when a node's network is brought in line with the API, and reports on the Node that it is set up.
@@ -27,6 +28,8 @@ package struct NodeNetworkAgent: HostedComponent {
     package var problems: [String]
     var report: NetworkReport?
     var staleAddresses: [IPAddress] = []
+    /// Nil if the pass has not planned any routes.
+    var pingAddresses: [String: IPAddress]?
 
     package init(isPodNetworkReady: Bool, problems: [String] = []) {
       self.isPodNetworkReady = isPodNetworkReady
@@ -34,9 +37,10 @@ package struct NodeNetworkAgent: HostedComponent {
     }
   }
 
-  private static let nodes = SubscriptionID(0)
+  private static let nodes = NeighborWatch.subscription
   private static let services = SubscriptionID(1)
   private static let pods = SubscriptionID(2)
+  private static let reportRequest = RequestID(0)
   private static let resyncPeriod = Duration.seconds(60)
   /// The resync period of a node that may hold addresses. Each resync renews and announces them.
   private static let renewalPeriod = Duration.seconds(10)
@@ -73,6 +77,8 @@ package struct NodeNetworkAgent: HostedComponent {
   private var staleAddresses: String?
   private var isReporting = false
   private var reportAt: Duration?
+  /// It shares the watch of the Nodes.
+  var neighbors: NeighborWatch
 
   /// Without `clusterRanges`, the pod network is the ranges of all nodes.
   package init(
@@ -82,6 +88,8 @@ package struct NodeNetworkAgent: HostedComponent {
     self.nodeName = nodeName
     self.mode = mode
     self.clusterRanges = clusterRanges.map(\.canonical)
+    // The path to another plugin's pods is unknown.
+    neighbors = NeighborWatch(nodeName: nodeName, isEnabled: mode != .external)
   }
 
   package var deadline: Duration? {
@@ -121,7 +129,9 @@ package struct NodeNetworkAgent: HostedComponent {
       if unsynced.isEmpty, hasChanged || !wasSynced { schedule(at: time.uptime) }
       if unsynced.isEmpty, !wasSynced { resyncAt = time.uptime }
       own = view.nodes[nodeName] ?? own
-      return []
+      return id == Self.nodes ? neighbors.handle(input, at: time) : []
+    case .response(let id, _) where id != Self.reportRequest:
+      return neighbors.handle(input, at: time)
     case .response(_, let response):
       isReporting = false
       guard case .failure(let status) = response else { return [] }
@@ -155,6 +165,7 @@ package struct NodeNetworkAgent: HostedComponent {
   package mutating func finished(_ outcome: Outcome, at time: ComponentTime) -> [ComponentOutput] {
     guard let pass = inProgress.take() else { preconditionFailure("no pass is in progress") }
     notBefore = time.uptime + Self.minimumInterval
+    if let addresses = outcome.pingAddresses { neighbors.setAddresses(addresses) }
     if outcome.problems.isEmpty {
       backoff = .zero
     } else {
@@ -243,7 +254,8 @@ package struct NodeNetworkAgent: HostedComponent {
     ]
     let patch: JSONValue = ["metadata": ["annotations": annotations]]
     return [
-      .send(RequestID(0), .patch(Node.resource, ObjectKey(name: nodeName), uid: node.uid, .merge, patch))
+      .send(
+        Self.reportRequest, .patch(Node.resource, ObjectKey(name: nodeName), uid: node.uid, .merge, patch))
     ]
   }
 

@@ -37,6 +37,7 @@ package actor NetworkConfigurator {
 
   /// Runs until it is cancelled, and leaves everything in place.
   package func run(_ link: ComponentLink<NodeNetworkAgent>) async throws {
+    NeighborPinger(link).tick()
     try await withThrowingDiscardingTaskGroup { group in
       group.addTask { try await KernelNotices.watch(on: link.loop) { link.send { $0.hostChanged(at: $1) } } }
       group.addTask { await self.carryOutPasses(of: link) }
@@ -121,6 +122,7 @@ package actor NetworkConfigurator {
     }
     var outcome = NodeNetworkAgent.Outcome(isPodNetworkReady: true, problems: plan.problems)
     (outcome.report, outcome.staleAddresses) = (plan.report, plan.staleAddresses)
+    outcome.pingAddresses = plan.pingAddresses
     do {
       try await load(plan.ruleset)
       outcome.problems += await Self.setUpTunnels(plan)

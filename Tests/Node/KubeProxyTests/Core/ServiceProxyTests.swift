@@ -7,7 +7,7 @@ import Testing
 @testable import KubeProxy
 
 @Suite struct ServiceProxyTests {
-  @Test(arguments: ServiceProxy.Watch.allCases)
+  @Test(arguments: ServiceProxy.Watch.allCases.filter { $0 != .lostNodes })
   func `nothing is programmed until every watch is synced`(last: ServiceProxy.Watch) throws {
     var harness = try ProxyHarness(synced: false)
     for watch in ServiceProxy.Watch.allCases where watch != last {

@@ -1,0 +1,32 @@
+package import KubeObject
+package import KubeTypes
+
+/// The verdict of a node's neighbors that its kernel does not respond. It moves traffic, and evicts nothing.
+package enum NodeSilence: String, Sendable {
+  /// New connections go elsewhere, which costs nothing if the node has only paused.
+  case avoided
+  /// Open connections are reset too, and the node's LoadBalancer addresses move.
+  case lost
+
+  /// A label of the Node, so that a watch can select the silent ones. The controller managers write it.
+  package static let label = "tern.dev/silent"
+  /// An annotation of an EndpointSlice: the addresses that would be ready if their nodes were not silent.
+  package static let endpointsAnnotation = "tern.dev/avoided-endpoints"
+}
+
+extension Node {
+  package var silence: NodeSilence? { labels[NodeSilence.label].flatMap(NodeSilence.init) }
+}
+
+extension EndpointSlice {
+  package var avoidedAddresses: Set<IPAddress> {
+    guard let text = annotations[NodeSilence.endpointsAnnotation] else { return [] }
+    return Set(text.split(separator: ",").compactMap { IPAddress($0) })
+  }
+}
+
+extension Endpoint {
+  package func isAmong(_ set: Set<IPAddress>) -> Bool {
+    !set.isEmpty && addresses.first.flatMap { IPAddress($0) }.map(set.contains) == true
+  }
+}

@@ -1,0 +1,128 @@
+package import ControllerRuntime
+internal import FailureDetection
+package import KubeObject
+internal import KubeTypes
+internal import PlantedBugs
+
+/// Decides when a node pings its neighbors, and keeps its `NeighborReport`. `PeerLiveness` judges the responses, so a
+/// node is avoided and cut by the same rules as an API server.
+///
+/// The host calls `tick` at `nextTick`. Responses wait in their sockets until then, so they wake nobody.
+package struct NeighborWatch: Component {
+  private struct Neighbor: Equatable {
+    var name: String
+    var address: IPAddress?
+  }
+
+  package static let subscription = SubscriptionID(0)
+  /// Longer than a neighbor takes to withdraw its report after a pause, and shorter than the time until the cut.
+  private static let refutationDelay = Duration.seconds(1)
+
+  private let nodeName: String
+  private let isEnabled: Bool
+  private var neighborhood = Neighborhood()
+  private var addresses: [String: IPAddress] = [:]
+  /// Invariant: in the order of the peers of `liveness`.
+  private var neighbors: [Neighbor] = []
+  private var liveness = PeerLiveness(count: 0, settings: PeerLiveness.Settings())
+  /// Since when each neighbor has both called this node silent and responded to it.
+  private var disputes: [String: Duration] = [:]
+  private var patches = NodePatches()
+  private var lastTick = Duration.zero
+
+  /// One that is not enabled only removes the report of a former process.
+  package init(nodeName: String, isEnabled: Bool = true) {
+    self.nodeName = nodeName
+    self.isEnabled = isEnabled
+  }
+
+  /// All timed work is done in `tick`.
+  package var deadline: Duration? { nil }
+
+  package var nextTick: Duration {
+    let next = neighbors.isEmpty ? lastTick + .seconds(1) : liveness.deadline
+    return min(next, patches.deadline ?? next)
+  }
+
+  /// The addresses that may be pinged.
+  package var targets: [IPAddress] { neighbors.compactMap(\.address) }
+
+  /// By the name of each other node, an address of its kernel that is reached like its pods.
+  package mutating func setAddresses(_ addresses: [String: IPAddress]) {
+    self.addresses = addresses
+    regroup()
+  }
+
+  package mutating func handle(_ input: ComponentInput, at time: ComponentTime) -> [ComponentOutput] {
+    switch input {
+    case .started:
+      return [.subscribe(Self.subscription, Subscription(Node.resource))]
+    case .watch(_, let update):
+      neighborhood.apply(update)
+      regroup()
+      return []
+    case .response(let id, let response):
+      return patches.receive(response, to: id, at: time.uptime)
+    case .timer, .becameLeader, .lostLeadership:
+      return []
+    }
+  }
+
+  /// `responders` are the addresses that have responded since the last call.
+  package mutating func tick(responders: [IPAddress], at uptime: Duration)
+    -> (pings: [IPAddress], outputs: [ComponentOutput])
+  {
+    lastTick = uptime
+    for index in neighbors.indices where neighbors[index].address.map(responders.contains) == true {
+      liveness.receiveEcho(from: index, at: uptime)
+    }
+    var pings: [IPAddress] = []
+    for case .ping(let index) in liveness.deadline <= uptime ? liveness.tick(at: uptime) : [] {
+      if let address = neighbors[index].address { pings.append(address) }
+    }
+    let report = isEnabled ? report(at: uptime) : nil
+    guard let own = neighborhood.nodes[nodeName], own.report != report else {
+      return (pings, patches.send([:], at: uptime))
+    }
+    let patch = NodePatches.Patch(
+      resourceVersion: own.resourceVersion, field: .annotations, key: NeighborReport.annotation,
+      value: report?.text)
+    return (pings, patches.send([nodeName: patch], at: uptime))
+  }
+
+  private mutating func regroup() {
+    let names = isEnabled ? neighborhood.ring.neighbors(of: nodeName) : []
+    let new = names.map { Neighbor(name: $0, address: addresses[$0]) }
+    guard new != neighbors else { return }
+    liveness.regroup(as: new.map(neighbors.firstIndex))
+    neighbors = new
+  }
+
+  private mutating func report(at uptime: Duration) -> NeighborReport {
+    var report = NeighborReport()
+    let earlier = exchange(&disputes, with: [:])
+    for (index, neighbor) in neighbors.enumerated() {
+      let name = neighbor.name
+      let stored = neighborhood.finding(of: nodeName, on: name)
+      // A restart of this process must not bring a silent node back.
+      var finding = liveness.detector(index).isKnown ? Self.finding(for: liveness.verdict(index)) : stored
+      // The neighbor's process may have stopped with a stale report, or a firewall here may drop its pings.
+      if liveness.responding.contains(index), neighborhood.nodes[name]?.report?.callsSilent(nodeName) == true
+      {
+        let since = earlier[name] ?? uptime
+        disputes[name] = since
+        if stored == .heard || uptime - since >= Self.refutationDelay { finding = .heard }
+      }
+      report.findings[name] = finding
+    }
+    return report
+  }
+
+  private static func finding(for verdict: PeerVerdict) -> NeighborReport.Finding? {
+    switch verdict {
+    case .use: nil
+    case .avoid, .drain: PlantedControllerBug.cutsAtFirstSuspicion.isPlanted ? .lost : .avoided
+    case .cut: .lost
+    }
+  }
+}

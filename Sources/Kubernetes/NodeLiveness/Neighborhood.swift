@@ -1,0 +1,99 @@
+package import ControllerRuntime
+package import HostNetworking
+internal import KubeObject
+internal import KubeTypes
+internal import PlantedBugs
+
+/// What the Nodes say of each other, and the verdicts that follow.
+package struct Neighborhood: Sendable {
+  struct Entry: Sendable {
+    var resourceVersion: String
+    var report: NeighborReport?
+    var silence: NodeSilence?
+    /// Its Lease has expired. It leaves the ring, so that its neighbors get live ones.
+    var isUnreachable: Bool
+    var isExempt: Bool
+
+    init(_ node: Node) {
+      let annotations = node.annotations
+      (resourceVersion, silence) = (node.resourceVersion, node.silence)
+      report = annotations[NeighborReport.annotation].map(NeighborReport.init)
+      isUnreachable = node.status.conditions.contains { $0.type == "Ready" && $0.status == .unknown }
+      isExempt = annotations[Neighborhood.watchedAnnotation] == "false"
+    }
+
+    var isMember: Bool { report != nil && !isUnreachable && !isExempt }
+  }
+
+  /// With the value `false`, an administrator leaves a Node to its Lease alone.
+  package static let watchedAnnotation = "tern.dev/watched"
+
+  private(set) var nodes: [String: Entry] = [:]
+  package private(set) var ring = NeighborRing()
+  /// The members whose reports are not empty.
+  private var reporters: Set<String> = []
+  /// The nodes that have the label, apart from the unreachable ones. Those keep it, or their endpoints would be ready
+  /// again until their pods are marked.
+  private(set) var labeled: Set<String> = []
+
+  package init() {}
+
+  /// Takes an update of a watch of all Nodes.
+  package mutating func apply(_ update: WatchUpdate) {
+    switch update {
+    case .replace(let objects, _):
+      self = Neighborhood()
+      for object in objects { apply(.put(object)) }
+    case .put(let object): set(Entry(Node(object)), for: Node(object).name)
+    case .remove(let object): set(nil, for: Node(object).name)
+    case .bookmark, .synchronized, .connected, .disconnected: break
+    }
+  }
+
+  private mutating func set(_ entry: Entry?, for name: String) {
+    nodes[name] = entry
+    ring.set(name, isMember: entry?.isMember == true)
+    reporters.remove(name)
+    labeled.remove(name)
+    guard let entry else { return }
+    if entry.isMember, entry.report != NeighborReport() { reporters.insert(name) }
+    if entry.silence != nil, !entry.isUnreachable { labeled.insert(name) }
+  }
+
+  /// The members that are to be avoided or are lost.
+  ///
+  /// A node is a *suspect* if two neighbors call it silent and it has refuted neither (SWIM; Das et al., 2002). The word
+  /// of a suspect does not count, since it may be the one that is cut off (Lifeguard; Dadgar et al., 2018). Suppose that
+  /// a firewall parts a and b from c, d and e, and all still reach the API. Then all five are suspects, and nothing
+  /// changes. If a and b lose power instead, only they are suspects, and the other three agree on them.
+  ///
+  /// If half of the members are in doubt, there is no verdict: the cause is likelier in the network, and the rest may
+  /// not bear the load.
+  package var verdicts: [String: NodeSilence] {
+    let needed = PlantedControllerBug.believesOneNeighbor.isPlanted ? 1 : 2
+    var accusers: [String: Set<String>] = [:]
+    for reporter in reporters {
+      for name in ring.neighbors(of: reporter)
+      where nodes[reporter]?.report?.callsSilent(name) == true && finding(of: name, on: reporter) != .heard {
+        accusers[name, default: []].insert(reporter)
+      }
+    }
+    let suspects = Set(accusers.filter { $0.value.count >= needed }.keys)
+    let doubted = accusers.count { suspects.contains($0.key) || !$0.value.isSubset(of: suspects) }
+    guard doubted * 2 < ring.count || PlantedControllerBug.ignoresMassSilence.isPlanted else { return [:] }
+    var verdicts: [String: NodeSilence] = [:]
+    for name in suspects {
+      let trusted = ring.neighbors(of: name).filter { !suspects.contains($0) }
+      let witnesses = trusted.filter(accusers[name, default: []].contains)
+      guard witnesses.count >= needed else { continue }
+      // The cut also breaks the connections of nodes that still reach it, so it needs a majority.
+      let votes = witnesses.count { finding(of: $0, on: name) == .lost }
+      verdicts[name] = votes >= needed && votes * 2 > trusted.count ? .lost : .avoided
+    }
+    return verdicts
+  }
+
+  func finding(of reporter: String, on name: String) -> NeighborReport.Finding? {
+    nodes[reporter]?.report?.findings[name]
+  }
+}

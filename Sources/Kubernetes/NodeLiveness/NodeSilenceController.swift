@@ -1,0 +1,66 @@
+package import ControllerRuntime
+internal import HostNetworking
+internal import KubeObject
+internal import KubeTypes
+
+/// Labels the Nodes that their neighbors find silent, and removes the label when they respond.
+///
+/// It runs in every controller manager, without an election, because the leader may be on the silent node. Instances do
+/// not fight: reports and labels come through one ordered watch, and each write names the version that it has seen. So
+/// whoever overwrites a label knows every report that led to it.
+package struct NodeSilenceController: Component {
+  package static let serviceAccount = "node-controller"
+
+  private var neighborhood = Neighborhood()
+  private var patches = NodePatches(serviceAccount: serviceAccount)
+  private var hasChanges = false
+
+  package init() {}
+
+  package var deadline: Duration? { hasChanges ? .zero : patches.deadline }
+
+  package mutating func handle(_ input: ComponentInput, at time: ComponentTime) -> [ComponentOutput] {
+    switch input {
+    case .started:
+      return [.subscribe(SubscriptionID(0), Subscription(Node.resource))]
+    case .watch(_, let update):
+      neighborhood.apply(update)
+      hasChanges = true
+      return []
+    case .response(let id, let response):
+      let warnings = patches.receive(response, to: id, at: time.uptime)
+      guard case .success(let body) = response else { return warnings }
+      return Self.announce(Node(body))
+    case .timer:
+      hasChanges = false
+      return patches.send(wantedPatches, at: time.uptime)
+    case .becameLeader, .lostLeadership:
+      return []
+    }
+  }
+
+  private var wantedPatches: [String: NodePatches.Patch] {
+    let verdicts = neighborhood.verdicts
+    var wanted: [String: NodePatches.Patch] = [:]
+    for name in neighborhood.labeled.union(verdicts.keys) {
+      guard let node = neighborhood.nodes[name], node.silence != verdicts[name] else { continue }
+      wanted[name] = NodePatches.Patch(
+        resourceVersion: node.resourceVersion, field: .labels, key: NodeSilence.label,
+        value: verdicts[name]?.rawValue)
+    }
+    return wanted
+  }
+
+  private static func announce(_ node: Node) -> [ComponentOutput] {
+    let (reason, change) =
+      switch node.silence {
+      case .avoided: ("NodeAvoided", "has missed its neighbors' pings, so new connections avoid it")
+      case .lost: ("NodeLost", "stays silent, so its connections are reset and its addresses move")
+      case nil: ("NodeNotAvoided", "is no longer avoided")
+      }
+    let event = RecordedEvent(
+      node, node.silence == nil ? .normal : .warning, reason: reason, message: "Node \(node.name) \(change)",
+      source: serviceAccount)
+    return [.event(event), .log(node.silence == nil ? .info : .warning, "node \(node.name) \(change)")]
+  }
+}

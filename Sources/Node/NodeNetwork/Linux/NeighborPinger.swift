@@ -1,0 +1,38 @@
+internal import ComponentHost
+internal import ControllerRuntime
+internal import KubeObject
+internal import NIOCore
+internal import NodeLiveness
+
+/// Sends the pings of the agent's `NeighborWatch`, until the agent stops.
+///
+/// `@unchecked Sendable`: the state belongs to the loop of `link`.
+final class NeighborPinger: @unchecked Sendable {
+  private let link: ComponentLink<NodeNetworkAgent>
+  private var sockets: [EchoSocket] = []
+  private var hasWarned = false
+
+  init(_ link: ComponentLink<NodeNetworkAgent>) { self.link = link }
+
+  func tick() {
+    link.send { [self] agent, time in
+      let targets = agent.neighbors.targets
+      sockets.removeAll { !targets.contains($0.target) }
+      let responders = sockets.compactMap { $0.takeResponses() ? $0.target : nil }
+      let (pings, outputs) = agent.neighbors.tick(responders: responders, at: time.uptime)
+      link.loop.scheduleTask(in: TimeAmount(agent.neighbors.nextTick - time.uptime)) { self.tick() }
+      return outputs + pings.compactMap(ping)
+    }
+  }
+
+  private func ping(_ target: IPAddress) -> ComponentOutput? {
+    do {
+      if !sockets.contains(where: { $0.target == target }) { sockets.append(try EchoSocket(to: target)) }
+      sockets.first { $0.target == target }?.send()
+      return nil
+    } catch {
+      guard !exchange(&hasWarned, with: true) else { return nil }
+      return .log(.warning, "the loss of a neighbor may be noticed only by its Lease: \(error)")
+    }
+  }
+}
