@@ -255,6 +255,48 @@ import Testing
     }
   }
 
+  /// Labels the node, and returns the holder of the Service `a` afterwards.
+  private func holderAfterLabeling(_ node: String, _ value: String) throws -> String? {
+    try cluster.patch(Node.self, node, "metadata: {labels: {tern.dev/silent: \(value)}}")
+    try cluster.settle()
+    return service("a").addressHolder
+  }
+
+  @Test func `an address leaves a silent node at the cut, even for a cordoned one`() throws {
+    try cluster.patch(Node.self, "node-2", "spec: {unschedulable: true}")
+    try cluster.addService("a")
+    try cluster.settle()
+
+    let holders = try ["avoided", "lost"].map { try holderAfterLabeling("node-1", $0) }
+
+    #expect(holders == ["node-1", "node-2"])
+  }
+
+  @Test(arguments: [true, false])
+  func `with the policy Local an address moves at the cut, if another node has an endpoint`(hasOther: Bool)
+    throws
+  {
+    try cluster.patch(Node.self, "node-2", "spec: {unschedulable: true}")
+    try cluster.addService("a", "externalTrafficPolicy: Local")
+    try cluster.apply(
+      """
+      apiVersion: discovery.k8s.io/v1
+      kind: EndpointSlice
+      metadata:
+        name: a
+        labels: {kubernetes.io/service-name: a}
+        annotations: {tern.dev/avoided-endpoints: 10.244.1.5}
+      addressType: IPv4
+      endpoints:
+      - {addresses: [10.244.1.5], nodeName: node-1, conditions: {ready: false}}
+      - {addresses: [10.244.2.5], nodeName: node-2, conditions: {ready: \(hasOther)}}
+      """)
+
+    let holders = try ["avoided", "lost"].map { try holderAfterLabeling("node-1", $0) }
+
+    #expect(holders == ["node-1", hasOther ? "node-2" : "node-1"])
+  }
+
   @Test func `a deleted claim is made again for the same address`() throws {
     try cluster.addService("a")
     try cluster.settle()

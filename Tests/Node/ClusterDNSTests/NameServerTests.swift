@@ -105,6 +105,35 @@ import Testing
     #expect(response.code == .noError && response.flags.contains(.authoritative))
   }
 
+  private static let answersWhileAvoided: [(String, RecordType, String)] = [
+    ("db.shop.svc", .a, "10.244.1.2"), ("_sql._tcp.db.shop.svc", .srv, "db-0.db.shop:5432"),
+    ("db-1.db.shop.svc", .a, "10.244.2.2"), ("2.2.244.10.in-addr.arpa.", .ptr, "db-1.db.shop"),
+    ("db-2.db.shop.svc", .a, ""),
+  ]
+
+  @Test(arguments: answersWhileAvoided)
+  mutating func `an avoided endpoint keeps only its own name`(
+    name: String, type: RecordType, expected: String
+  ) throws {
+    let slices = """
+      - metadata:
+          name: db-1
+          namespace: shop
+          labels: {kubernetes.io/service-name: db}
+          annotations: {tern.dev/avoided-endpoints: "10.244.2.2,malformed"}
+        ports: [{name: sql, port: 5432, protocol: TCP}]
+        endpoints:
+        - {addresses: [10.244.1.2], hostname: db-0}
+        - {addresses: [10.244.2.2], hostname: db-1, conditions: {ready: false}}
+        - {addresses: [10.244.2.3], hostname: db-2, conditions: {ready: false}}
+      """
+    server = try Self.server(syncing: [Self.nodes, Self.services, slices])
+
+    let records = try response(to: Self.query(name, type))?.answers
+
+    #expect(Self.text(records) == expected)
+  }
+
   @Test(arguments: [
     "other.shop.svc", "empty.shop.svc", "db-2.db.shop.svc", "_http._udp.web.shop.svc", "x.out.shop.svc",
     "other.svc",

@@ -117,6 +117,31 @@ import Testing
     #expect(paths.flatMap(\.routes).map(\.isTunneled) == [!isShared, !isShared])
   }
 
+  @Test func `a node is pinged over the path to its pods, and not at all without one`() {
+    let unrouted = Machine(address: "198.51.100.14/24", range: "10.244.4.0/24", port: 4789)
+    var desired = own.desired(with: near, far, unrouted)
+    desired.nodeNames = [
+      CIDR(near.range)!: "near", CIDR(far.range)!: "far", CIDR(unrouted.range)!: "unrouted",
+    ]
+
+    let plan = NetworkPlan(desired, on: own.host)
+
+    #expect(plan.pingAddresses?.mapValues(\.text) == ["near": "192.0.2.12", "far": "10.244.3.0"])
+    #expect(NetworkPlan(renewing: own.host, except: []).pingAddresses == nil)
+  }
+
+  @Test func `over IPv6 the ping goes to the address of the other node's tunnel`() {
+    let one = Machine(address: "2001:db8:1::1/64", range: "fd00:0:0:1::/64")
+    let other = Machine(address: "2001:db8:2::1/64", range: "fd00:0:0:2::/64")
+    var desired = one.desired(with: other)
+    desired.nodeNames = [CIDR(other.range)!: "other"]
+
+    let target = NetworkPlan(desired, on: one.host).pingAddresses?["other"]
+
+    #expect(target?.text == "fd00:0:0:2::")
+    #expect(target == other.host(for: other.desired(with: one)).tunnels[.v6]?.addresses.first)
+  }
+
   @Test func `an address without a network is on the link of its routes`() {
     var host = Machine(address: "192.0.2.11/32", range: own.range).host
     host.links[0].routedNetworks = [CIDR("192.0.2.0/24")!, CIDR("0.0.0.0/1")!, CIDR("fe80::/64")!]

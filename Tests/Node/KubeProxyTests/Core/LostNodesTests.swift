@@ -1,0 +1,101 @@
+import ControllerRuntime
+import KubeObject
+import KubeTypes
+import Testing
+
+@testable import KubeProxy
+
+@Suite struct LostNodesTests {
+  private var harness: ProxyHarness
+
+  init() throws {
+    harness = try ProxyHarness(services: [service()], slices: [slice("1")])
+    harness.change(.replace([], resourceVersion: "1"), .lostNodes)
+  }
+
+  /// It has the endpoints 4 to 7.
+  private static func node(_ name: String = "other") throws -> PackedObject {
+    try object(
+      """
+      metadata: {name: \(name), labels: {tern.dev/silent: lost}}
+      spec: {podCIDRs: [10.244.0.4/30]}
+      status: {addresses: [{type: InternalIP, address: 192.168.0.2}]}
+      """)
+  }
+
+  private static func server(_ address: String) throws -> Destination {
+    Destination(address: try ip(address), port: 8080)
+  }
+
+  @Test mutating func `connections to its pods are reset, and to the node only those through a Service`()
+    throws
+  {
+    let (pod, host, other) = try (
+      Self.server("10.244.0.5"), Self.server("192.168.0.2"), Self.server("10.244.0.2")
+    )
+
+    let update = harness.change(.put(try Self.node()), .lostNodes)
+
+    let lost = try #require(update?.lostServers)
+    #expect([pod, host, other].filter { lost.contains($0, isThroughService: true) } == [pod, host])
+    #expect([pod, host, other].filter { lost.contains($0, isThroughService: false) } == [pod])
+  }
+
+  @Test mutating func `each loss resets connections once`() throws {
+    let node = try Self.node()
+    let updates: [WatchUpdate] = [
+      .put(node), .put(node), .replace([node], resourceVersion: "2"), .remove(node), .put(node),
+    ]
+
+    let resets = updates.map { harness.change($0, .lostNodes)?.lostServers != nil }
+
+    #expect(resets == [true, false, false, false, true])
+  }
+
+  @Test mutating func `nothing is reset for a loss before the start, or for the proxy's own node`() throws {
+    harness = try ProxyHarness()
+
+    let earlier = harness.change(.replace([try Self.node()], resourceVersion: "1"), .lostNodes)
+    let own = harness.change(.put(try Self.node("node")), .lostNodes)
+
+    #expect(earlier == nil && own == nil)
+  }
+
+  @Test mutating func `a node that returns before the next update keeps its connections`() throws {
+    harness.deliver(.put(try Self.node()), to: .lostNodes)
+
+    let update = harness.change(.remove(try Self.node()), .lostNodes)
+
+    #expect(update == nil)
+  }
+
+  @Test(arguments: [false, true])
+  mutating func `a last endpoint is reset only if it is replaced while its node is lost`(returns: Bool) throws
+  {
+    let last = try Self.server("10.244.0.5")
+    harness.change(.put(try slice("5")), .slices)
+    let atLoss = harness.change(.put(try Self.node()), .lostNodes)?.lostServers
+
+    if returns { harness.change(.remove(try Self.node()), .lostNodes) }
+    let later = harness.change(.put(try slice("1")), .slices)?.lostServers
+
+    #expect(atLoss?.contains(last) == false)
+    #expect(later?.contains(last) == (returns ? nil : true))
+  }
+
+  @Test mutating func `a node goes on using its own avoided endpoints for the policy Local`() throws {
+    let unready = "conditions: {ready: false, serving: false}"
+    var endpoints = EndpointSlice(
+      try slice(
+        "1, nodeName: third", "2, nodeName: node, \(unready)", "3, nodeName: node, \(unready)",
+        "4, nodeName: other, \(unready)"))
+    endpoints.metadata.annotations["tern.dev/avoided-endpoints"] = "10.244.0.2,10.244.0.4"
+
+    harness.change(.put(try service("web", "internalTrafficPolicy: Local")), .services)
+    harness.change(.put(endpoints.packed), .slices)
+
+    let route = try #require(harness.routes["10.96.0.1:80/tcp"])
+    #expect(route.endpoints.numbers == [2])
+    #expect(route.servingEndpoints.numbers == [1, 2])
+  }
+}
