@@ -505,7 +505,8 @@ let moduleTable = """
   Tests/APIServer/ValidationRulesTests: CEL KubeObject ValidationRules
   Tests/APIServer/WatchCacheTests: Bytes DequeModule EtcdClient KubeStorage NIOCore NIOPosix TestSupport
     WatchCache
-  Tests/APIServer/WebhookClientTests: HTTP KubeClient KubeObject NIOCore NIOPosix WebhookClient
+  Tests/APIServer/WebhookClientTests: HTTP KubeAccess KubeClient KubeObject KubeSchema NIOCore NIOPosix
+    WebhookClient
   Tests/APIServer/WorkloadStrategiesTests: KubeObject KubeSchema ValidationCore WorkloadStrategies
   Tests/Base/BytesTests: Bytes
   Tests/Base/HostTests: Host Logging
@@ -558,6 +559,7 @@ let moduleTable = """
   Tests/Kubernetes/KubePatchTests: KubeObject KubePatch KubeSchema
   Tests/Kubernetes/KubeSchemaTests: KubeSchema
   Tests/Kubernetes/KubeTypesTests: KubeObject KubeSchema KubeTypes
+  Tests/Kubernetes/NodeLivenessTests: ControllerRuntime HostNetworking KubeObject KubeTypes NodeLiveness
   Tests/Kubernetes/RegexTests: Regex
   Tests/Kubernetes/RemoteCommandTests: HTTP NIOCore NIOPosix RemoteCommand SPDY
   Tests/Kubernetes/StringFormatsTests: StringFormats

@@ -15,13 +15,18 @@ package enum NodeSilence: String, Sendable {
 }
 
 extension Node {
-  package var silence: NodeSilence? { labels[NodeSilence.label].flatMap(NodeSilence.init) }
+  package var silence: NodeSilence? {
+    labels[NodeSilence.label].map { NodeSilence(rawValue: $0) ?? .avoided }
+  }
 }
 
 extension EndpointSlice {
   package var avoidedAddresses: Set<IPAddress> {
     guard let text = annotations[NodeSilence.endpointsAnnotation] else { return [] }
-    return Set(text.split(separator: ",").compactMap { IPAddress($0) })
+    // Another controller manager may have made them ready again, and kept the annotation.
+    let ready = endpoints.filter { $0.conditions.ready != false }.flatMap(\.addresses)
+    return Set(text.split(separator: ",").compactMap { IPAddress($0) }).subtracting(
+      ready.compactMap { IPAddress($0) })
   }
 }
 

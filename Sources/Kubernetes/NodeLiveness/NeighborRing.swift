@@ -29,6 +29,12 @@ package struct NeighborRing: Sendable {
     return Set([-2, -1, 1, 2].map { places[(index + $0 + count) % count].name }).sorted()
   }
 
+  /// All other members, in the order in which they follow this one.
+  func members(after name: String) -> some Collection<String> {
+    let index = find(name).index
+    return places.indices.dropFirst().lazy.map { places[(index + $0) % count].name }
+  }
+
   private func find(_ name: String) -> (Place, index: Int, isPresent: Bool) {
     let place: Place = (SplitMix64.mixed(FNV1a.hash64(name.utf8)), name)
     let index = places.partitioningIndex { $0 >= place }

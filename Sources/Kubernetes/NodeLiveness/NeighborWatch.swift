@@ -17,6 +17,8 @@ package struct NeighborWatch: Component {
   package static let subscription = SubscriptionID(0)
   /// Longer than a neighbor takes to withdraw its report after a pause, and shorter than the time until the cut.
   private static let refutationDelay = Duration.seconds(1)
+  /// After an outage of the whole network, the last node to return gets this long although it was silent all the time.
+  private static let minimumAvoidance = Duration.milliseconds(1500)
 
   private let nodeName: String
   private let isEnabled: Bool
@@ -27,6 +29,7 @@ package struct NeighborWatch: Component {
   private var liveness = PeerLiveness(count: 0, settings: PeerLiveness.Settings())
   /// Since when each neighbor has both called this node silent and responded to it.
   private var disputes: [String: Duration] = [:]
+  private var avoidedSince: [String: Duration] = [:]
   private var patches = NodePatches()
   private var lastTick = Duration.zero
 
@@ -101,11 +104,18 @@ package struct NeighborWatch: Component {
   private mutating func report(at uptime: Duration) -> NeighborReport {
     var report = NeighborReport()
     let earlier = exchange(&disputes, with: [:])
+    let avoided = exchange(&avoidedSince, with: [:])
     for (index, neighbor) in neighbors.enumerated() {
       let name = neighbor.name
       let stored = neighborhood.finding(of: nodeName, on: name)
       // A restart of this process must not bring a silent node back.
-      var finding = liveness.detector(index).isKnown ? Self.finding(for: liveness.verdict(index)) : stored
+      var finding = liveness.detector(index).isKnown ? nil : stored
+      if liveness.verdict(index) != .use {
+        let since = avoided[name] ?? uptime
+        avoidedSince[name] = since
+        let isLost = liveness.verdict(index) == .cut && uptime - since >= Self.minimumAvoidance
+        finding = isLost || PlantedControllerBug.cutsAtFirstSuspicion.isPlanted ? .lost : .avoided
+      }
       // The neighbor's process may have stopped with a stale report, or a firewall here may drop its pings.
       if liveness.responding.contains(index), neighborhood.nodes[name]?.report?.callsSilent(nodeName) == true
       {
@@ -116,13 +126,5 @@ package struct NeighborWatch: Component {
       report.findings[name] = finding
     }
     return report
-  }
-
-  private static func finding(for verdict: PeerVerdict) -> NeighborReport.Finding? {
-    switch verdict {
-    case .use: nil
-    case .avoid, .drain: PlantedControllerBug.cutsAtFirstSuspicion.isPlanted ? .lost : .avoided
-    case .cut: .lost
-    }
   }
 }

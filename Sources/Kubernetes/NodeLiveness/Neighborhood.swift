@@ -68,7 +68,7 @@ package struct Neighborhood: Sendable {
   /// changes. If a and b lose power instead, only they are suspects, and the other three agree on them.
   ///
   /// If half of the members are in doubt, there is no verdict: the cause is likelier in the network, and the rest may
-  /// not bear the load.
+  /// not bear the load. Only a node that was lost before stays so.
   package var verdicts: [String: NodeSilence] {
     let needed = PlantedControllerBug.believesOneNeighbor.isPlanted ? 1 : 2
     var accusers: [String: Set<String>] = [:]
@@ -79,10 +79,10 @@ package struct Neighborhood: Sendable {
       }
     }
     let suspects = Set(accusers.filter { $0.value.count >= needed }.keys)
-    let doubted = accusers.count { suspects.contains($0.key) || !$0.value.isSubset(of: suspects) }
-    guard doubted * 2 < ring.count || PlantedControllerBug.ignoresMassSilence.isPlanted else { return [:] }
+    let doubted = membersInDoubt(accusers: accusers, suspects: suspects).count
+    let isMassSilence = doubted * 2 >= ring.count && !PlantedControllerBug.ignoresMassSilence.isPlanted
     var verdicts: [String: NodeSilence] = [:]
-    for name in suspects {
+    for name in suspects where !isMassSilence || nodes[name]?.silence == .lost {
       let trusted = ring.neighbors(of: name).filter { !suspects.contains($0) }
       let witnesses = trusted.filter(accusers[name, default: []].contains)
       guard witnesses.count >= needed else { continue }
@@ -91,6 +91,20 @@ package struct Neighborhood: Sendable {
       verdicts[name] = votes >= needed && votes * 2 > trusted.count ? .lost : .avoided
     }
     return verdicts
+  }
+
+  /// Of many silent nodes in a row, only the two at either end have a live neighbor. So after two in a row, all count up
+  /// to the next node that reports, as the live one at the other end must.
+  private func membersInDoubt(accusers: [String: Set<String>], suspects: Set<String>) -> Set<String> {
+    var doubted = suspects.union(accusers.filter { !$0.value.isSubset(of: suspects) }.keys)
+    for reporter in reporters.subtracting(suspects) {
+      let following = ring.members(after: reporter)
+      guard following.first.map(suspects.contains) == true,
+        following.prefix(2).allSatisfy({ accusers[$0]?.contains(reporter) == true })
+      else { continue }
+      doubted.formUnion(following.dropFirst(2).prefix { !reporters.contains($0) })
+    }
+    return doubted
   }
 
   func finding(of reporter: String, on name: String) -> NeighborReport.Finding? {

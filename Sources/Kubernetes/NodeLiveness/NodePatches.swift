@@ -30,10 +30,12 @@ struct NodePatches: Sendable {
   private struct Pending {
     var patch: Patch
     var dueAt = Duration.zero
-    var delay = Duration.zero
+    var copies = 0
   }
 
   private static let backoff = Backoff(initial: .milliseconds(100), maximum: .seconds(5))
+  /// So many copies are sent before the backoff begins. They outlast an election of the store.
+  private static let quickCopies = 6
   private static let maxInFlight = 64
 
   private let serviceAccount: String?
@@ -54,8 +56,10 @@ struct NodePatches: Sendable {
     for (name, patch) in wanted.sorted(by: { $0.key < $1.key }) {
       var entry = before[name].flatMap { $0.patch == patch ? $0 : nil } ?? Pending(patch: patch)
       if entry.dueAt <= uptime, inFlight.count < Self.maxInFlight {
-        entry.delay = Self.backoff.delay(after: entry.delay)
-        entry.dueAt = uptime + entry.delay
+        entry.copies += 1
+        // An empty report is what each node begins with, and is never urgent.
+        let failures = patch.value == "" ? entry.copies + 2 : max(entry.copies - Self.quickCopies, 1)
+        entry.dueAt = uptime + Self.backoff.delay(afterFailures: failures)
         lastID += 1
         inFlight[RequestID(lastID)] = (name, patch)
         outputs.append(.send(RequestID(lastID), patch.request(for: name), serviceAccount: serviceAccount))

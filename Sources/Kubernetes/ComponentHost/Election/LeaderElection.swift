@@ -78,6 +78,8 @@ package struct LeaderElection: Component {
   /// When another holder's Lease expires.
   private var freeAt = Duration.zero
   private var silent = SilentInstances()
+  /// A leader that was replaced waits, or two whose watches disagree on who is silent would fight without a pause.
+  private var mayReplaceAt = Duration.zero
   private var nextAttemptAt = Duration.zero
   /// The last few claims, by which one is recognised in the Lease even if its response was lost.
   private var claims: [Claim] = []
@@ -112,7 +114,7 @@ package struct LeaderElection: Component {
     guard isKnown, !isHolder else { return nextAttemptAt }
     guard !isResigning else { return nil }
     let wouldDoBetter = silent.contains(seenSpec?.holderIdentity) && !silent.contains(settings.identity)
-    return wouldDoBetter ? nextAttemptAt : max(nextAttemptAt, freeAt)
+    return max(nextAttemptAt, wouldDoBetter ? min(mayReplaceAt, freeAt) : freeAt)
   }
 
   package mutating func handle(_ input: ComponentInput, at time: ComponentTime) -> [ComponentOutput] {
@@ -241,6 +243,7 @@ package struct LeaderElection: Component {
     if isHolder { return confirm(lease, isNew: spec != before, at: now) }
     timing = RenewalTiming(settings)
     let wasLeading = leadsUntil.take() != nil
+    if wasLeading { mayReplaceAt = now + .seconds(settings.leaseDurationSeconds) }
     if spec != before {
       freeAt = holder.isEmpty ? now : now + .seconds(max(spec.leaseDurationSeconds ?? 0, 0))
     }

@@ -278,7 +278,9 @@ package struct MachineMove: Sendable {
     StandardError.print("Waiting for the node to be ready")
     let configuration = machine.configuration
     let path = RequestText.path(.nodes, namespace: "", name: configuration.name)
-    let servers = machine.isMaster ? [machine.asMaster] : nil
+    // A drained master runs no API server.
+    let isDrained = (try? ClusterSettings.load(machine.layout))?.drains[configuration.name] != nil
+    let servers = machine.isMaster && !isDrained ? [machine.asMaster] : nil
     try await Retry.run("the node", timeout: Self.timeout) {
       let object = try await machine.withAPI(on: servers) {
         if machine.isMaster { _ = try await $0.raw("GET", "/readyz") }

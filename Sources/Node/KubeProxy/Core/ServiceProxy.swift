@@ -127,6 +127,7 @@ struct ServiceProxy: HostedComponent {
     uptime = time.uptime
     needsReplacement = true
     failedServers.updateEnded(hasSucceeded: false)
+    lostNodes.updateFailed()
     backOff()
   }
 

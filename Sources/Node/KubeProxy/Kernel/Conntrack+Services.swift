@@ -67,9 +67,10 @@ extension Conntrack {
           let client = Self.end(of: flow.nested(Attribute.original), .tcp, source: true),
           let target = Self.end(of: flow.nested(Attribute.original), .tcp, source: false),
           let server = Self.end(of: flow.nested(Attribute.reply), .tcp, source: true),
-          lost.contains(server, isThroughService: target != server)
+          case let frontend = Frontend(address: target.address, transport: .tcp, port: target.port),
+          lost.contains(server, through: target == server ? nil : frontend)
         else { return }
-        flows.append(ResetTable.Flow(client: client, target: target, server: server))
+        flows.append((client, target))
       }
     }
     return flows

@@ -101,7 +101,7 @@ final class NFTablesForwarder: ServiceForwarder {
       _ = await resetTableRemoval?.result
       defer { resetTableRemoval = Task.detached { try await NFTablesForwarder.removeResetTable() } }
       try await Self.nft.run(["-f", "-"], input: Array(ResetTable.script(adding: flows).utf8))
-      try Self.startTickling(flows.compactMap { Self.connection(client: $0.client, server: $0.target) })
+      try Self.startTickling(flows.compactMap(Self.connection))
       return flows.count
     } catch {
       return logFailedReset(error)

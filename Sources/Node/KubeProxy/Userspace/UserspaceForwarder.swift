@@ -66,7 +66,7 @@ final class UserspaceForwarder: ServiceForwarder, @unchecked Sendable {
     await close { lost.frontends.contains($0) && lost.endpoints.contains($1) }
   }
 
-  func reset(_ lost: LostServers) async -> Int { await close { lost.contains($1) } }
+  func reset(_ lost: LostServers) async -> Int { await close { lost.contains($1, through: $0) } }
 
   private func close(where isLost: @escaping @Sendable (Frontend, Destination) -> Bool) async -> Int {
     let closing = loop.submit {

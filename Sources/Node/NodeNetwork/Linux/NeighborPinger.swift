@@ -9,7 +9,7 @@ internal import NodeLiveness
 /// `@unchecked Sendable`: the state belongs to the loop of `link`.
 final class NeighborPinger: @unchecked Sendable {
   private let link: ComponentLink<NodeNetworkAgent>
-  private var sockets: [EchoSocket] = []
+  private var probes: [KernelProbe] = []
   private var hasWarned = false
 
   init(_ link: ComponentLink<NodeNetworkAgent>) { self.link = link }
@@ -17,8 +17,8 @@ final class NeighborPinger: @unchecked Sendable {
   func tick() {
     link.send { [self] agent, time in
       let targets = agent.neighbors.targets
-      sockets.removeAll { !targets.contains($0.target) }
-      let responders = sockets.compactMap { $0.takeResponses() ? $0.target : nil }
+      probes.removeAll { !targets.contains($0.target) }
+      let responders = probes.compactMap { $0.takeResponses() ? $0.target : nil }
       let (pings, outputs) = agent.neighbors.tick(responders: responders, at: time.uptime)
       link.loop.scheduleTask(in: TimeAmount(agent.neighbors.nextTick - time.uptime)) { self.tick() }
       return outputs + pings.compactMap(ping)
@@ -27,8 +27,8 @@ final class NeighborPinger: @unchecked Sendable {
 
   private func ping(_ target: IPAddress) -> ComponentOutput? {
     do {
-      if !sockets.contains(where: { $0.target == target }) { sockets.append(try EchoSocket(to: target)) }
-      sockets.first { $0.target == target }?.send()
+      if !probes.contains(where: { $0.target == target }) { probes.append(try KernelProbe(to: target)) }
+      probes.first { $0.target == target }?.send()
       return nil
     } catch {
       guard !exchange(&hasWarned, with: true) else { return nil }

@@ -25,8 +25,7 @@ final class SilenceSimulation {
 
   init(_ scenario: Scenario, echo: ((String) -> Void)?) throws {
     var random = SplitMix64(seed: ~scenario.seed)
-    // In a large ring, a mass silence hides nodes from all live ones, so that fewer than half are in doubt.
-    let count = 3 + Int(scenario.seed % 5)
+    let count = 3 + Int(scenario.seed % 13)
     let nodes: [String] = (1...count).map { "node-\($0)" }.shuffled(using: &random)
     world = try SilenceWorld(nodes: nodes, seed: random.next(), echo: echo)
     self.scenario = scenario

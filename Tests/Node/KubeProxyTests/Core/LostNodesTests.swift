@@ -1,11 +1,14 @@
 import ControllerRuntime
 import KubeObject
 import KubeTypes
+import NFTables
 import Testing
 
 @testable import KubeProxy
 
 @Suite struct LostNodesTests {
+  private static let web = Frontend(address: IPAddress("10.96.0.1")!, transport: .tcp, port: 80)
+
   private var harness: ProxyHarness
 
   init() throws {
@@ -37,8 +40,8 @@ import Testing
     let update = harness.change(.put(try Self.node()), .lostNodes)
 
     let lost = try #require(update?.lostServers)
-    #expect([pod, host, other].filter { lost.contains($0, isThroughService: true) } == [pod, host])
-    #expect([pod, host, other].filter { lost.contains($0, isThroughService: false) } == [pod])
+    #expect([pod, host, other].filter { lost.contains($0, through: Self.web) } == [pod, host])
+    #expect([pod, host, other].filter { lost.contains($0, through: nil) } == [pod])
   }
 
   @Test mutating func `each loss resets connections once`() throws {
@@ -79,8 +82,11 @@ import Testing
     if returns { harness.change(.remove(try Self.node()), .lostNodes) }
     let later = harness.change(.put(try slice("1")), .slices)?.lostServers
 
-    #expect(atLoss?.contains(last) == false)
-    #expect(later?.contains(last) == (returns ? nil : true))
+    #expect(atLoss?.contains(last, through: Self.web) == false)
+    #expect(atLoss?.contains(last, through: nil) == false)
+    #expect(
+      atLoss?.contains(last, through: Frontend(address: Self.web.address, transport: .tcp, port: 81)) == true)
+    #expect(later?.contains(last, through: Self.web) == (returns ? nil : true))
   }
 
   @Test mutating func `a node goes on using its own avoided endpoints for the policy Local`() throws {

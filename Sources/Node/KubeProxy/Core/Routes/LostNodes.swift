@@ -2,78 +2,80 @@ internal import HostNetworking
 internal import KubeObject
 internal import KubeTypes
 
-/// The servers on lost nodes, whose clients are to give up their connections.
-struct LostServers: Equatable, Sendable {
-  var podRanges: [CIDR] = []
-  /// Of the connections to a node itself, only those through a Service count.
-  var nodeAddresses: Set<IPAddress> = []
-  /// The last endpoints of their Services. A new connection would only go there again.
-  var spared: Set<Destination> = []
-  /// Endpoints that were spared, and have left their Services since.
-  var removed: Set<Destination> = []
-
-  func contains(_ server: Destination, isThroughService: Bool = true) -> Bool {
-    if podRanges.contains(where: { $0.contains(server.address) }) { return !spared.contains(server) }
-    if isThroughService, nodeAddresses.contains(server.address) { return !spared.contains(server) }
-    return removed.contains(server)
-  }
-}
-
 /// Decides when the connections to a lost node are reset: once, when it gets the label.
 struct LostNodes: Sendable {
   static let selector = "\(NodeSilence.label)=\(NodeSilence.lost.rawValue)"
 
   private let ownName: String
-  /// Nil until the first list. The nodes in that one were lost before this process began.
-  private var names: Set<String>?
-  private var waiting: [String: LostServers] = [:]
-  /// With the names of their nodes.
-  private var spared: [Destination: String] = [:]
+  private var nodes: [String: LostServers] = [:]
+  /// Those of `nodes` that no update has reset yet.
+  private var waiting: Set<String> = []
+  private var spared: [Destination: Set<Frontend>] = [:]
   private var removed: Set<Destination> = []
+  private var inFlight: (nodes: Set<String>, removed: Set<Destination>) = ([], [])
 
   init(ownName: String) { self.ownName = ownName }
 
   var isWaiting: Bool { !waiting.isEmpty || !removed.isEmpty }
 
-  mutating func replace(_ nodes: [Node]) {
-    let listed = Set(nodes.map(\.name))
-    guard let known = names else { return names = listed }
-    for name in known.subtracting(listed) { remove(name) }
-    for node in nodes { put(node) }
+  /// A list resets nothing, because its labels may be old, as after a restore.
+  mutating func replace(_ listed: [Node]) {
+    for name in Set(nodes.keys).subtracting(listed.map(\.name)) { remove(name) }
+    let before = waiting
+    for node in listed { put(node) }
+    waiting = before
   }
 
   mutating func put(_ node: Node) {
-    guard node.name != ownName, node.silence == .lost, names?.insert(node.name).inserted == true else {
-      return
-    }
-    waiting[node.name] = LostServers(podRanges: node.podRanges, nodeAddresses: Set(node.ipAddresses))
+    guard node.name != ownName, node.silence == .lost, nodes[node.name] == nil else { return }
+    nodes[node.name] = LostServers(podRanges: node.podRanges, nodeAddresses: Set(node.ipAddresses))
+    waiting.insert(node.name)
   }
 
   mutating func remove(_ name: String) {
-    names?.remove(name)
-    waiting[name] = nil
-    spared = spared.filter { $0.value != name }
+    guard let node = nodes.removeValue(forKey: name) else { return }
+    waiting.remove(name)
+    inFlight.nodes.remove(name)
+    spared = spared.filter { !node.isOnLostNode($0.key.address) }
+    removed = removed.filter { !node.isOnLostNode($0.address) }
   }
 
   mutating func note(_ change: RouteChange) {
-    guard !spared.isEmpty, let old = change.old else { return }
-    for server in Set(old.servingEndpoints).subtracting(change.new?.servingEndpoints ?? [])
-    where spared.removeValue(forKey: server) != nil {
+    guard !spared.isEmpty else { return }
+    for server in Self.servers(of: change.old).subtracting(Self.servers(of: change.new))
+    where spared[server]?.remove(change.frontend) != nil {
+      if spared[server]?.isEmpty == true { spared[server] = nil }
       removed.insert(server)
     }
   }
 
   /// What to reset once the table is in force.
   mutating func take(table: RouteTable) -> LostServers? {
+    inFlight = (waiting, removed)
     guard isWaiting else { return nil }
-    var all = LostServers(removed: exchange(&removed, with: []))
-    let serving = waiting.isEmpty ? [] : Set(table.all.flatMap { $0.new?.servingEndpoints ?? [] })
-    for (name, node) in exchange(&waiting, with: [:]).sorted(by: { $0.key < $1.key }) {
-      all.podRanges += node.podRanges
-      all.nodeAddresses.formUnion(node.nodeAddresses)
-      for server in serving where node.contains(server) { spared[server] = name }
+    var lost = LostServers(removed: exchange(&removed, with: []))
+    for node in exchange(&waiting, with: []).sorted().compactMap({ nodes[$0] }) {
+      lost.podRanges += node.podRanges
+      lost.nodeAddresses.formUnion(node.nodeAddresses)
     }
-    all.spared = Set(spared.keys)
-    return all
+    for route in inFlight.nodes.isEmpty ? [] : table.all {
+      for server in Self.servers(of: route.new) where lost.isOnLostNode(server.address) {
+        spared[server, default: []].insert(route.frontend)
+      }
+    }
+    lost.spared = spared
+    return lost
+  }
+
+  mutating func updateFailed() {
+    waiting.formUnion(inFlight.nodes)
+    removed.formUnion(inFlight.removed)
+  }
+
+  /// Those that get new connections.
+  private static func servers(of route: Route?) -> Set<Destination> {
+    guard let route else { return [] }
+    guard case .externalLocal(let inside) = route.kind else { return Set(route.endpoints) }
+    return Set(route.endpoints + inside)
   }
 }

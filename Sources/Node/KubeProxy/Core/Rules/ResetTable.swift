@@ -6,13 +6,8 @@ internal import NFTables
 /// It names each connection, and its elements expire. So it harms no new connection if the server returns, even if the
 /// proxy dies before it has removed the table.
 enum ResetTable {
-  struct Flow: Equatable, Sendable {
-    var client: Destination
-    /// Where the client sends.
-    var target: Destination
-    /// Where its packets go.
-    var server: Destination
-  }
+  /// A connection as its client sees it.
+  typealias Flow = (client: Destination, server: Destination)
 
   static let name = TableName(.inet, "tern-reset")
   static let maxFlows = 50_000
@@ -33,10 +28,10 @@ enum ResetTable {
       guard !elements.isEmpty else { continue }
       lines.append("add element \(table) flows-\(schema.name) { \(elements.joined(separator: ", ")) }")
     }
-    // Here the destination is already translated, and the source is not yet.
-    for hook in ["forward", "output"] {
+    // Before address translation, which the reset for a bridged packet would bypass. That needs Linux 5.9.
+    for hook in ["prerouting", "output"] {
       lines += [
-        "add chain \(table) \(hook) { type filter hook \(hook) priority -10; }",
+        "add chain \(table) \(hook) { type filter hook \(hook) priority -150; }",
         "flush chain \(table) \(hook)",
       ]
       lines += TableSchema.all.map {

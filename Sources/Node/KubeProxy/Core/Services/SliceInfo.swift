@@ -23,7 +23,7 @@ struct SliceInfo: Equatable, Sendable {
     /// Whether the node hints name this node, or nil if there are none.
     var isHintedForNode: Bool?
     var location: Location
-    /// Otherwise it is terminating or avoided, and gets new connections only if no endpoint is ready (KEP-1669).
+    /// Otherwise it is terminating, and gets new connections only if no endpoint is ready (KEP-1669).
     var isReady: Bool
   }
 
@@ -49,11 +49,10 @@ struct SliceInfo: Equatable, Sendable {
     let avoided = slice.avoidedAddresses
     members = slice.endpoints.compactMap { endpoint in
       let conditions = endpoint.conditions
-      let isReady = conditions.ready ?? true
-      let isDraining = !isReady && conditions.serving != false && conditions.terminating == true
       // This node reaches its own pods, whoever else does not.
-      let isAvoidedHere = endpoint.isAmong(avoided) && endpoint.nodeName == nodeName
-      guard isReady || isDraining || isAvoidedHere,
+      let isReady = conditions.ready != false || (endpoint.isAmong(avoided) && endpoint.nodeName == nodeName)
+      let isDraining = !isReady && conditions.serving != false && conditions.terminating == true
+      guard isReady || isDraining,
         let address = endpoint.addresses.first.flatMap({ IPAddress($0) }),
         address.family == family
       else { return nil }
