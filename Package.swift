@@ -47,7 +47,8 @@ let unoptimized: Set<String> = [
   "MachineFailover",
   "MachineIdentity", "MachineRecovery", "MachineReset", "MachineService", "MachineSetup", "MachineMembership",
   "MachineState", "MachineUpgrade", "MasterJoin", "NodeCommands", "NodeCredentials", "NodeSupervisor",
-  "NodeVolumes", "PluginRegistration", "Reporting", "ScrapeTargets", "SimulateCommands", "SimulationRunner",
+  "NodeVolumes", "NodeWatchdog", "PluginRegistration", "Reporting", "ScrapeTargets", "SimulateCommands",
+  "SimulationRunner",
   "StoreAdministration", "StoreCertificates", "StoreCommands", "StoreSimulateCommands", "Supervision", "Top",
   "tern", "tern-masters", "tern-store",
 ]
@@ -241,7 +242,8 @@ let moduleTable = """
   Sources/Commands/MachineCommands: ArgumentParser BootstrapTokens CBuildInfo CloudController CommandSupport
     ComponentSupport Configuration Doctor Host HostNetworking KubeClient KubeCommands KubeObject Logging
     MachineAdoption MachineBackup MachineDrain MachineIdentity MachineRecovery MachineReset MachineService
-    MachineSetup MachineState MachineUpgrade NodeCommands NodeSupervisor StoreAdministration StoreCommands
+    MachineSetup MachineState MachineUpgrade NodeCommands NodeSupervisor NodeWatchdog SelfFencing
+    StoreAdministration StoreCommands
   Sources/Commands/NodeCommands: ArgumentParser BootstrapTokens ClusterDNS CommandSupport ComponentConfig
     ComponentHost ComponentSupport Configuration Host HostNetworking Images KubeClient KubeObject KubeProxy
     KubeSchema KubeTypes KubeletHost Logging MachineIdentity NetworkPolicies NodeCredentials NodeNetwork
@@ -268,7 +270,7 @@ let moduleTable = """
   Sources/Controllers/NetworkControllers: ControllerRuntime HostNetworking KubeClient KubeHelpers KubeObject
     KubeTypes PlantedBugs
   Sources/Controllers/NodeControllers: ControllerRuntime KubeClient KubeHelpers KubeObject KubeTypes
-    PlantedBugs
+    PlantedBugs SelfFencing
   Sources/Controllers/PolicyControllers: ControllerRuntime KubeClient KubeHelpers KubeObject KubeSchema
     KubeTypes PlantedBugs Quotas
   Sources/Controllers/Scheduler: Bytes ComponentConfig ComponentMetrics ControllerRuntime HeapModule
@@ -305,6 +307,8 @@ let moduleTable = """
   Sources/Kubernetes/Regex: CRE2
   Sources/Kubernetes/RemoteCommand: HTTP KubeObject SPDY
   Sources/Kubernetes/ScrapeTargets: KubeClient KubeObject
+  Sources/Kubernetes/SelfFencing: Bytes ControllerRuntime HostNetworking KubeClient KubeHelpers KubeObject
+    KubeTypes NodeLiveness Primitives
   Sources/Kubernetes/StringFormats: KubeObject Regex
   Sources/Kubernetes/TimeZones: Host KubeObject Primitives
   Sources/Machine/ClusterRoles: ComponentHost
@@ -330,7 +334,7 @@ let moduleTable = """
     MachineMembership MachineService MachineSetup MachineState Timing
   Sources/Machine/MachineReset: CRI ContainerRuntime HTTP2 Host KubeClient KubeObject KubeProxy Logging
     MachineBackup MachineCertificates MachineMembership MachineSetup MachineState NFTables NIOCore NIOPosix
-    Netlink NetworkPolicies NodeNetwork NodeSupervisor PodEnvironment Programs ProtobufRPC
+    Netlink NetworkPolicies NodeNetwork NodeSupervisor NodeWatchdog PodEnvironment Programs ProtobufRPC
   Sources/Machine/MachineService: APICredentials BootstrapTokens ClusterRoles ComponentHost Configuration
     EtcdClient Host HostNetworking KubeClient KubeObject KubeSchema KubeTypes Logging MachineCertificates
     MachineMembership MachineState MachineUpgrade NFTables Netlink PKI Primitives Programs ScrapeTargets
@@ -375,7 +379,7 @@ let moduleTable = """
     HostNetworking KubeObject KubeSchema KubeTypes LoadBalancer Logging Metrics NFTables NIOCore NIOPosix
     Netlink Primitives Programs Sockets Timing
   Sources/Node/Kubelet: ComponentMetrics ControllerRuntime DequeModule DeviceAllocation HostNetworking
-    KubeClient KubeHelpers KubeObject KubeSchema KubeTypes Metrics PlantedBugs Timing
+    KubeClient KubeHelpers KubeObject KubeSchema KubeTypes Metrics PlantedBugs SelfFencing Timing
   Sources/Node/KubeletHost: CLinux ComponentConfig ComponentHost ContainerRuntime ContainerStatistics
     ControllerRuntime CredentialProviders DeviceAllocation DevicePlugins HTTP Host KubeClient KubeObject
     KubeTypes Kubelet KubeletServer Logging MachineIdentity Metrics NIOCore NIOPosix NodeCredentials
@@ -389,12 +393,15 @@ let moduleTable = """
   Sources/Node/NodeCredentials: Certificates Host KubeClient KubeObject KubeSchema KubeTypes Logging Metrics
     NIOCore PKI TLS Timing
   Sources/Node/NodeNetwork: AddressAnnouncement ComponentHost ControllerRuntime Host HostNetworking KubeClient
-    KubeObject KubeSchema KubeTypes NIOCore Netlink NodeLiveness Primitives Programs RawPackets Timing
+    KubeObject KubeSchema KubeTypes NIOCore Netlink NodeLiveness NodeWatchdog Primitives Programs RawPackets
+    SelfFencing Timing
   Sources/Node/NodeSupervisor: BootstrapTokens CRI HTTP2 Host HostNetworking KubeClient KubeObject KubeSchema
     KubeTypes Logging MachineIdentity NIOCore NIOPosix NodeCredentials PKI Primitives Programs ProtobufRPC
     Supervision Timing
   Sources/Node/NodeVolumes: CLinux CSI ComponentHost ControllerRuntime HTTP2 Host KubeClient KubeObject
     KubeSchema KubeTypes Logging Metrics NIOCore PKI PluginRegistration Programs SwiftProtobuf VolumeManager
+  Sources/Node/NodeWatchdog: Host KubeClient KubeObject KubeTypes Logging NIOCore NIOPosix Netlink RawPackets
+    SelfFencing Timing
   Sources/Node/PluginRegistration: HTTP2 Inotify Logging NIOCore ProtobufRPC SwiftProtobuf Timing
   Sources/Node/PodEnvironment: Bytes CLinux ComponentHost ControllerRuntime Host KubeClient KubeHelpers
     KubeObject KubeSchema KubeTypes Logging NIOCore PKI Primitives Timing VolumeManager
@@ -562,6 +569,7 @@ let moduleTable = """
   Tests/Kubernetes/NodeLivenessTests: ControllerRuntime HostNetworking KubeObject KubeTypes NodeLiveness
   Tests/Kubernetes/RegexTests: Regex
   Tests/Kubernetes/RemoteCommandTests: HTTP NIOCore NIOPosix RemoteCommand SPDY
+  Tests/Kubernetes/SelfFencingTests: ControllerRuntime KubeObject KubeTypes Primitives SelfFencing
   Tests/Kubernetes/StringFormatsTests: StringFormats
   Tests/Kubernetes/TimeZonesTests: Cron KubeObject TimeZones
   Tests/Machine/DoctorTests: Doctor KubeClient KubeObject MachineMembership MachineState
@@ -606,7 +614,7 @@ let moduleTable = """
   Tests/Node/KubeletServerTests: ContainerStatistics HTTP KubeClient KubeObject KubeTypes Kubelet
     KubeletServer Logging NIOCore NIOPosix PKI RemoteCommand TLS
   Tests/Node/KubeletTests: ControllerRuntime DeviceAllocation InMemoryCluster KubeClient KubeHelpers
-    KubeObject KubeSchema KubeTypes Kubelet
+    KubeObject KubeSchema KubeTypes Kubelet SelfFencing
   Tests/Node/NetworkPoliciesTests: Bytes ControllerRuntime KubeObject KubeSchema KubeTypes NFTables
     NetworkPolicies
   Tests/Node/NodeCredentialsTests: HTTP Host KubeClient KubeObject KubeTypes Logging NIOCore NIOPosix

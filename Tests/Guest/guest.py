@@ -33,21 +33,21 @@ class Guest:
         self.directory = directory
         self.inside = ["nsenter", f"--target={switch}", "--net"]
         self.kernel_arguments = KERNEL_ARGUMENTS
+        # While the CPU is busy, the guest's clock counts 2 ns an instruction. So it is like a slow real
+        # machine, however much slower the emulator is, and whatever else the host runs.
+        self.options = "-icount shift=1"
         self.server = f"{ADDRESS}:6443"
         self.process: subprocess.Popen[bytes] | None = None
 
     def power_on(self) -> None:
         # With two CPUs, the emulator races with the kernel's code patching.
         machine = "-accel tcg -cpu Nehalem -smp 1 -m 2048 -nodefaults -display none -device virtio-rng-pci"
-        # While the CPU is busy, the guest's clock counts 2 ns an instruction. So it is like a slow real
-        # machine, however much slower the emulator is, and whatever else the host runs.
-        clock = "-icount shift=1"
         disk = "-drive file=disk.qcow2,if=none,id=d -device nvme,drive=d,serial=d"
         network = "-netdev tap,id=n,ifname=tap0,script=no,downscript=no -device virtio-net-pci,netdev=n"
         console = "-chardev file,id=c,path=console.log,append=on -serial chardev:c"
         monitor = "-qmp unix:qmp,server=on,wait=off"
         kernel = ["-kernel", str(IMAGES / "vmlinuz"), "-append", self.kernel_arguments]
-        options = f"{machine} {clock} {disk} {network} {console} {monitor}".split()
+        options = f"{machine} {self.options} {disk} {network} {console} {monitor}".split()
         command = ["setpriv", "--pdeathsig=KILL", "qemu-system-x86_64", *options, *kernel]
         self.process = subprocess.Popen([*self.inside, *command], cwd=self.directory)
         self.await_boot()
@@ -148,18 +148,23 @@ class Guest:
 
 @contextlib.contextmanager
 def new_guest(image: str, directory: Path) -> Iterator[Guest]:
+    with Hosts({}) as hosts, guest_on(hosts, image, directory) as guest:
+        yield guest
+
+
+@contextlib.contextmanager
+def guest_on(hosts: Hosts, image: str, directory: Path) -> Iterator[Guest]:
     """It is not powered on yet. Its disk records only what differs from the image."""
     backing = ["-b", str(IMAGES / f"{image}.img"), "-F", "raw"]
     subprocess.run(
         ["qemu-img", "create", "-q", "-f", "qcow2", *backing, directory / "disk.qcow2"], check=True
     )
-    with Hosts({}) as hosts:
-        hosts.configure(hosts.switch.pid, "tuntap add tap0 mode tap", "link set tap0 master br0 up")
-        guest = Guest(directory, hosts.switch.pid)
-        try:
-            yield guest
-        except BaseException:
-            print(guest.ssh("journalctl --no-pager --lines 150").stdout)
-            raise
-        finally:
-            guest.lose_power()
+    hosts.configure(hosts.switch.pid, "tuntap add tap0 mode tap", "link set tap0 master br0 up")
+    guest = Guest(directory, hosts.switch.pid)
+    try:
+        yield guest
+    except BaseException:
+        print(guest.ssh("journalctl --no-pager --lines 150").stdout)
+        raise
+    finally:
+        guest.lose_power()

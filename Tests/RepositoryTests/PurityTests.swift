@@ -29,7 +29,7 @@ import Testing
     "Node/ContainerRuntime/Configuration", "Node/PodEnvironment/Volumes", "Node/PodEnvironment/Containers",
     "Node/PodEnvironment/Network", "Node/PodEnvironment/Credentials", "Network/SPDY",
     "Tools/StoreMonitor/Model", "Tools/KubeMonitor/Model", "Tools/KubeMonitor/View", "Tools/Top/Screen",
-    "Machine/MachineService/Core",
+    "Machine/MachineService/Core", "Kubernetes/SelfFencing",
     "Tools/MachineFailover/Core", "Machine/MachineCertificates/Core", "Machine/MachineSetup/Core",
     "Machine/Doctor/Judgement", "Machine/MachineUpgrade/Core",
     "Machine/MachineAdoption/Core", "Machine/MachineRecovery/Core", "Machine/MachineMembership/Core",

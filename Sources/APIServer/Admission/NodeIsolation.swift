@@ -9,9 +9,10 @@ internal import KubeSchema
 /// Only changes are judged, so what an administrator or an earlier release has stored never blocks a kubelet.
 struct NodeIsolation {
   /// Controllers delete a Node by the first, and order the allocation of pod ranges by the second. The third restarts
-  /// the machine, and whoever has a node's token can get the credentials of a master's Node.
+  /// the machine, and whoever has a node's token can get the credentials of a master's Node. The fourth starts fencing.
   private static let reservedAnnotations = [
     "tern.dev/machine-state", "tern.dev/pod-cidr-fence", "tern.dev/restart-request",
+    "tern.dev/fencing-request",
   ]
   /// Upgrades, the doctor and the rotation of the CAs leave out a Node with it.
   private static let simulatedLabel = "tern.dev/simulated"

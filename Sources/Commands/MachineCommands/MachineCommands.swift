@@ -7,7 +7,7 @@ package enum MachineCommands {
     InitCommand.self, JoinCommand.self, UpgradeCommand.self, DrainCommand.self, UndrainCommand.self,
     BackupCommand.self, RecoverCommand.self,
     ResetCommand.self, DoctorCommand.self, SettingsCommand.self, MoveCommand.self, AdoptCommand.self,
-    MachineCommand.self,
+    MachineCommand.self, WatchdogCommand.self,
   ]
 
   package static let member: any ParsableCommand.Type = MachineMemberCommand.self

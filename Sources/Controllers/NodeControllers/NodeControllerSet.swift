@@ -1,5 +1,6 @@
 package import ControllerRuntime
 package import KubeObject
+internal import SelfFencing
 
 /// The controllers that look after nodes.
 package enum NodeControllerSet {
@@ -51,7 +52,7 @@ package enum NodeControllerSet {
     precondition(settings.problem == nil, "the settings of the node controllers were not validated")
     return [
       NodeLifecycleController(settings), TaintEvictionController(settings), NodeIPAMController(settings),
-      NodeTTLController(),
+      NodeTTLController(), NodeFencingController(),
     ]
   }
 }

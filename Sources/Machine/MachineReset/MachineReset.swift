@@ -15,6 +15,7 @@ internal import Netlink
 internal import NetworkPolicies
 internal import NodeNetwork
 internal import NodeSupervisor
+internal import NodeWatchdog
 internal import PodEnvironment
 internal import Programs
 
@@ -75,6 +76,11 @@ package struct MachineReset: Sendable {
   private func carryOut(_ step: ResetPlan.Step, remains: inout [String]) async throws {
     let layout = observer.layout
     switch step {
+    case .stopWatchdog:
+      try await Program("systemctl").run(
+        ["disable", "--now", ResetPlan.watchdogUnit], timeout: .seconds(200))
+      guard access(layout.root + WatchdogDevice.marker, F_OK) == 0 else { return }
+      throw CommandFailure("the watchdog stays armed until an API server responds, or the machine reboots")
     case .leaveMasters(let name):
       guard let machine = observer.machine else { preconditionFailure("a master has a configuration") }
       try await MasterMembership.remove(name, from: machine)

@@ -3,6 +3,7 @@ internal import DeviceAllocation
 internal import KubeHelpers
 internal import KubeObject
 internal import KubeTypes
+internal import SelfFencing
 
 extension Kubelet {
   /// Applies a change to a pod's entry, lets its worker take the next step, and passes on what follows.
@@ -99,7 +100,8 @@ extension Kubelet {
     let runtime = registration.health.runtime
     return PodWorker.StartConditions(
       mayStart: entry.references.isComplete && entry.predecessors.isEmpty && runtime?.runtimeProblem == nil
-        && devices.mayStart(podUID: entry.worker.pod.uid),
+        && devices.mayStart(podUID: entry.worker.pod.uid)
+        && (entry.isStatic || bootGate.mayStart(entry.worker.pod)),
       networkProblem: runtime?.networkProblem, podCIDRs: podCIDRs,
       staleAddresses: registration.staleAddresses,
       runtimeHandler: entry.references.runtimeHandler, assignsDevices: settings.capabilities.assignsDevices)

@@ -5,6 +5,7 @@ internal import KubeHelpers
 package import KubeObject
 internal import KubeSchema
 package import KubeTypes
+internal import SelfFencing
 
 /// The decisions of one node's kubelet, without I/O. Its host watches the node and its pods, carries out
 /// `RuntimeCall`s, sends requests and keeps timers.
@@ -113,6 +114,7 @@ package struct Kubelet: Sendable {
   let settings: Settings
   var registration: NodeRegistration
   private var lease: NodeLease
+  private(set) var bootGate: BootGate
   var admission = PodAdmission()
   var devices = DeviceManager()
   var pressure = NodePressure()
@@ -137,6 +139,7 @@ package struct Kubelet: Sendable {
   package init(_ description: NodeDescription, settings: Settings) {
     self.settings = settings
     registration = NodeRegistration(description)
+    bootGate = BootGate(bootID: description.info.bootID)
     lease = NodeLease(duration: settings.leaseDuration, phase: settings.leasePhase)
   }
 
@@ -199,6 +202,13 @@ package struct Kubelet: Sendable {
       while exchange(&needsReview, with: false) { review(at: time, &effects) }
       advanceShutdown(at: time, &effects)
     } while applyDeviceOutputs(at: time, &effects)
+    let isWithheld = bootGate.withholdsStatus {
+      guard hasListedPods else { return nil }
+      return entries.values.filter { !$0.isStatic && !$0.worker.isRemoved }.map(\.worker.pod)
+    }
+    if exchange(&registration.withholdsStatus, with: isWithheld), !isWithheld {
+      registration.markDirty(&effects)
+    }
   }
 
   /// The request of a task from `KubeletEffects.readyTasks`, if it has one. Its response must be delivered.
@@ -225,7 +235,11 @@ package struct Kubelet: Sendable {
   private mutating func observe(_ node: Node?, at time: ComponentTime, _ effects: inout KubeletEffects) {
     let (formerUID, formerlyStale) = (registration.node?.uid, registration.staleAddresses)
     registration.observe(node, &effects)
-    if !registration.staleAddresses.isSubset(of: formerlyStale) { stepAll(at: time, &effects) { _, _ in } }
+    let formerGate = bootGate
+    if let node { bootGate.observe(node) }
+    if bootGate != formerGate || !registration.staleAddresses.isSubset(of: formerlyStale) {
+      stepAll(at: time, &effects) { _, _ in }
+    }
     recoverDeviceResources(from: node, at: time)
     guard let node else { return lease.stop() }
     guard node.uid != formerUID else { return }

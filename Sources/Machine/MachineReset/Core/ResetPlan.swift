@@ -17,6 +17,8 @@ package struct ResetOptions: Sendable {
 /// that was interrupted is therefore completed by the next.
 struct ResetPlan: Equatable, Sendable {
   enum Step: Equatable, Sendable {
+    /// It comes first, because the promise is withdrawn through the API.
+    case stopWatchdog
     case leaveMasters(name: String)
     /// Also the processes that run without a unit, and the DNS server, which outlives its node.
     case stop(units: [String])
@@ -40,6 +42,8 @@ struct ResetPlan: Equatable, Sendable {
     case clear(directory: String, keeping: [String])
   }
 
+  static let watchdogUnit = "tern-watchdog.service"
+
   private(set) var steps: [Step] = []
   /// Why it must not be carried out.
   private(set) var refusals: [String] = []
@@ -48,6 +52,7 @@ struct ResetPlan: Equatable, Sendable {
   private(set) var remains: [String] = []
 
   init(_ facts: ResetFacts, options: ResetOptions) {
+    if facts.units.contains(Self.watchdogUnit) { steps.append(.stopWatchdog) }
     leaveCluster(facts, options)
     if let address = facts.floatingAddress { steps.append(.removeAddress(address)) }
     if facts.hasRunNode { removeNode(facts, options) }
@@ -100,7 +105,7 @@ struct ResetPlan: Equatable, Sendable {
       remains.append(Self.remainingMember(name))
     }
     if !facts.units.isEmpty || facts.has(layout.runDirectory) || facts.has(paths.nodeRunDirectory) {
-      steps.append(.stop(units: facts.units))
+      steps.append(.stop(units: facts.units.filter { $0 != Self.watchdogUnit }))
     }
     if let file = facts.backupFile, !options.deletesSnapshots {
       steps.append(.saveData(file: file, isRequired: !options.force))
@@ -230,6 +235,7 @@ struct ResetPlan: Equatable, Sendable {
 extension ResetPlan.Step: CustomStringConvertible {
   var description: String {
     switch self {
+    case .stopWatchdog: "stop and disable \(ResetPlan.watchdogUnit)"
     case .leaveMasters(let name): "remove the master \(name) from the cluster"
     case .stop(let units):
       units.isEmpty ? "stop Tern's processes" : "stop and disable " + units.joined(separator: ", ")

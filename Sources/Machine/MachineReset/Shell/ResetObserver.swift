@@ -10,6 +10,7 @@ internal import MachineMembership
 internal import MachineSetup
 internal import MachineState
 internal import NodeSupervisor
+internal import NodeWatchdog
 internal import PodEnvironment
 internal import Programs
 
@@ -82,11 +83,12 @@ struct ResetObserver: Sendable {
   private func units() async -> [String] {
     let separate = Self.separateUnits + members.map { "master@" + $0 }
     let wanted = (try? FileTree.names(in: layout.root + "/etc/systemd/system/multi-user.target.wants")) ?? []
-    let candidates = [MachineLayout.unit] + separate.map { "tern-\($0).service" }
+    let candidates = [ResetPlan.watchdogUnit, MachineLayout.unit] + separate.map { "tern-\($0).service" }
     var found: [String] = []
     for unit in candidates + wanted.filter({ $0.hasPrefix("tern-master@") && !candidates.contains($0) }) {
       let isActive = (try? await Program("systemctl").run(["is-active", "--quiet", unit])) != nil
-      if isActive || wanted.contains(unit) { found.append(unit) }
+      let isArmed = unit == ResetPlan.watchdogUnit && access(layout.root + WatchdogDevice.marker, F_OK) == 0
+      if isActive || isArmed || wanted.contains(unit) { found.append(unit) }
     }
     return found
   }

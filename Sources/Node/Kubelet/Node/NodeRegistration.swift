@@ -24,6 +24,8 @@ struct NodeRegistration: Sendable {
   private(set) var staleAddresses: Set<IPAddress> = []
   private(set) var hasCreatedNode = false
   var health = NodeHealth()
+  /// See `BootGate`.
+  var withholdsStatus = false
   /// By the resources of device plugins.
   var deviceAmounts: [String: DeviceManager.Amount] = [:]
   /// Nothing is written before the API has said whether it has the Node.
@@ -97,7 +99,7 @@ struct NodeRegistration: Sendable {
           node, .merge, ["metadata": ["labels": labels.fieldJSON, "annotations": annotations.fieldJSON]])
       }
     }
-    guard health.runtime != nil else { return nil }
+    guard health.runtime != nil, !withholdsStatus else { return nil }
     let status = status(of: node, volumesInUse: volumesInUse, at: time)
     // The annotation is written with the status, so the Node never offers a plugin's resource without it.
     let names = deviceAmounts.keys.sorted().prefix(Self.maxAnnotatedResources)

@@ -5,6 +5,7 @@ package import KubeObject
 internal import KubeSchema
 internal import KubeTypes
 internal import NodeLiveness
+internal import SelfFencing
 internal import Timing
 
 /// Decides when a node's network is brought in line with the API, and reports on the Node that it is set up.
@@ -41,6 +42,7 @@ package struct NodeNetworkAgent: HostedComponent {
   private static let services = SubscriptionID(1)
   private static let pods = SubscriptionID(2)
   private static let reportRequest = RequestID(0)
+  static let witnessRequest = RequestID(-1)
   private static let resyncPeriod = Duration.seconds(60)
   /// The resync period of a node that may hold addresses. Each resync renews and announces them.
   private static let renewalPeriod = Duration.seconds(10)
@@ -77,8 +79,9 @@ package struct NodeNetworkAgent: HostedComponent {
   private var staleAddresses: String?
   private var isReporting = false
   private var reportAt: Duration?
-  /// It shares the watch of the Nodes.
+  /// These share the watch of the Nodes.
   var neighbors: NeighborWatch
+  var witness: FencingWitness
 
   /// Without `clusterRanges`, the pod network is the ranges of all nodes.
   package init(
@@ -90,6 +93,7 @@ package struct NodeNetworkAgent: HostedComponent {
     self.clusterRanges = clusterRanges.map(\.canonical)
     // The path to another plugin's pods is unknown.
     neighbors = NeighborWatch(nodeName: nodeName, isEnabled: mode != .external)
+    witness = FencingWitness(nodeName: nodeName)
   }
 
   package var deadline: Duration? {
@@ -129,7 +133,12 @@ package struct NodeNetworkAgent: HostedComponent {
       if unsynced.isEmpty, hasChanged || !wasSynced { schedule(at: time.uptime) }
       if unsynced.isEmpty, !wasSynced { resyncAt = time.uptime }
       own = view.nodes[nodeName] ?? own
+      if id == Self.nodes { witness.apply(update) }
       return id == Self.nodes ? neighbors.handle(input, at: time) : []
+    case .response(let id, let response) where id == Self.witnessRequest:
+      witness.finishWrite()
+      guard case .failure(let status) = response else { return [] }
+      return [.log(status.code == 403 ? .warning : .debug, "cannot report as a witness: \(status.message)")]
     case .response(let id, _) where id != Self.reportRequest:
       return neighbors.handle(input, at: time)
     case .response(_, let response):

@@ -3,13 +3,16 @@ internal import ControllerRuntime
 internal import KubeObject
 internal import NIOCore
 internal import NodeLiveness
+internal import NodeWatchdog
+internal import SelfFencing
 
-/// Sends the pings of the agent's `NeighborWatch`, until the agent stops.
+/// Sends the pings of the agent's `NeighborWatch` and listens for its `FencingWitness`, until the agent stops.
 ///
 /// `@unchecked Sendable`: the state belongs to the loop of `link`.
 final class NeighborPinger: @unchecked Sendable {
   private let link: ComponentLink<NodeNetworkAgent>
   private var probes: [KernelProbe] = []
+  private var listener = WitnessListener()
   private var hasWarned = false
 
   init(_ link: ComponentLink<NodeNetworkAgent>) { self.link = link }
@@ -21,8 +24,17 @@ final class NeighborPinger: @unchecked Sendable {
       let responders = probes.compactMap { $0.takeResponses() ? $0.target : nil }
       let (pings, outputs) = agent.neighbors.tick(responders: responders, at: time.uptime)
       link.loop.scheduleTask(in: TimeAmount(agent.neighbors.nextTick - time.uptime)) { self.tick() }
-      return outputs + pings.compactMap(ping)
+      let reports = listen(for: &agent.witness, at: time.uptime)
+      return outputs + pings.compactMap(ping) + reports
     }
+  }
+
+  /// `uptime` is from before the sockets are read, so a pause in between cannot pass for silence.
+  private func listen(for witness: inout FencingWitness, at uptime: Duration) -> [ComponentOutput] {
+    let quiet = listener.takeQuiet(among: witness.duties)
+    let nonce = quiet.isEmpty ? 0 : UInt64.random(in: .min ... .max)
+    guard let request = witness.tick(quiet: quiet, nonce: nonce, at: uptime) else { return [] }
+    return [.send(NodeNetworkAgent.witnessRequest, request)]
   }
 
   private func ping(_ target: IPAddress) -> ComponentOutput? {
