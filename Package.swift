@@ -569,7 +569,7 @@ let moduleTable = """
   Tests/Kubernetes/NodeLivenessTests: ControllerRuntime HostNetworking KubeObject KubeTypes NodeLiveness
   Tests/Kubernetes/RegexTests: Regex
   Tests/Kubernetes/RemoteCommandTests: HTTP NIOCore NIOPosix RemoteCommand SPDY
-  Tests/Kubernetes/SelfFencingTests: ControllerRuntime KubeObject KubeTypes Primitives SelfFencing
+  Tests/Kubernetes/SelfFencingTests: Bytes ControllerRuntime KubeObject KubeTypes Primitives SelfFencing
   Tests/Kubernetes/StringFormatsTests: StringFormats
   Tests/Kubernetes/TimeZonesTests: Cron KubeObject TimeZones
   Tests/Machine/DoctorTests: Doctor KubeClient KubeObject MachineMembership MachineState

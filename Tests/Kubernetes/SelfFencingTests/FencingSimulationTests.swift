@@ -1,3 +1,4 @@
+import Bytes
 import ControllerRuntime
 import KubeObject
 import KubeTypes
