@@ -1,8 +1,8 @@
 import KubeObject
-import MachineMembership
 import MachineState
 import Testing
 
+@testable import MachineMembership
 @testable import MachineRecovery
 
 /// The recovery runs on the first master.
