@@ -13,7 +13,8 @@ struct MachineCommand: AsyncParsableCommand {
       runs the member, the API server, the balancer, the scheduler and the managers as the user tern. On every \
       machine it runs `tern node`. A role that exits is started again, and the others are not disturbed.
 
-      On SIGTERM it stops the roles in order. Containers keep running.
+      On SIGTERM it stops the roles in order. Containers keep running, but the pods are evicted if it stays \
+      stopped for longer than the node's Lease plus the eviction delay.
       """)
 
   @OptionGroup var log: LoggingOptions

@@ -28,7 +28,13 @@ package struct MachineDrain {
   package func drain(isForced: Bool) async throws -> DrainReport {
     try await connect(as: "`tern drain \(name)`") { node, master in
       var report = DrainReport(name: name, drained: true)
-      report.warnings = try await observe(node, master).objections
+      let found = try await observe(node, master)
+      guard !found.isOutdatedMaster else {
+        throw CommandFailure(
+          "cannot drain \(name): a master must run 0.4.0 or later for that. Nothing was changed. "
+            + "Run `tern upgrade` first, or move only its pods with `kubectl drain`.")
+      }
+      report.warnings = found.objections
       try check(report.warnings, isForced: isForced, state: "Nothing was changed.")
       let deadline = DrainDeadline(
         after: timeout, remedy: "Run the command again to go on, or `tern undrain \(name)` to go back.")

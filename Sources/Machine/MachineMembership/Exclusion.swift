@@ -6,10 +6,13 @@ package import MachineState
 /// The file has that cluster's `ClusterSettings`. It lasts until a reset or a recovery, so the master stays out also
 /// while it cannot reach the others.
 package enum Exclusion {
-  /// Each is also the timeout of its surveys. The first finds a successor soon. The second finds a slow one, and
+  /// Each is also the timeout of its probes. The first finds a successor soon. The second finds a slow one, and
   /// looks for `Rehearsals` while no master is missing.
+  ///
+  /// Any survey that finds a recovery in a master's name gives that master 60 s more to refute it
+  /// (`MasterSurvey.originalTimeout`), so a silent one delays the verdict by that much.
   private static let intervals: [Duration] = [.seconds(5), .seconds(60)]
-  /// A master that is down delays the start of the others by about this much.
+  /// A master that is down delays the start of the others by about this much, or by those 60 s as well.
   private static let startTimeout = Duration.seconds(2)
 
   private static func file(_ layout: MachineLayout) -> String { layout.nodeDirectory + "/exclusion.json" }

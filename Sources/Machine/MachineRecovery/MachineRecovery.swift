@@ -193,6 +193,7 @@ package struct MachineRecovery: Sendable {
     try await retry(upTo: .seconds(300)) {
       _ = try await machine.withAPI(on: own) { try await $0.raw("GET", "/readyz") }
     }
+    await machine.updateRestoredNodes()
     var report = report(record.settings, warnings: [])
     for name in report.removedMasters {
       await machine.deleteNode(name, through: own)

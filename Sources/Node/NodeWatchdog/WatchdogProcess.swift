@@ -11,6 +11,7 @@ package final class WatchdogProcess {
   private static let reviewPeriod = Duration.seconds(30)
   /// MCL_CURRENT, MCL_FUTURE and MCL_ONFAULT: every page that was once used stays in memory.
   private static let lockingFlags: Int32 = 7
+  private static let outOfServiceTaint = "node.kubernetes.io/out-of-service"
 
   private let nodeName: String
   private let devicePath: String
@@ -123,7 +124,9 @@ package final class WatchdogProcess {
       let isReviewDue = nextReview <= Clocks.uptime
       if isReviewDue { nextReview = Clocks.uptime + Self.reviewPeriod }
       do {
-        if isStarving || isReviewDue || !state.isSettled { try await synchronize(feeder) }
+        if isStarving || isReviewDue || !state.isSettled {
+          try await synchronize(feeder, isStarving: isStarving)
+        }
         if isReviewDue, feeder.state.isSettled { try await reviewWitnesses(of: feeder) }
       } catch {
         let outlook =
@@ -135,9 +138,16 @@ package final class WatchdogProcess {
     }
   }
 
-  private func synchronize(_ feeder: WatchdogFeeder) async throws {
+  private func synchronize(_ feeder: WatchdogFeeder, isStarving: Bool) async throws {
     let (challenge, promise) = (feeder.state.challenge, feeder.state.promise)
     let node = try await client.node(nodeName)
+    // No evidence can come now. The withdrawal and the taint are conditional writes, so only one follows this read.
+    if isStarving, let node, node.annotations[FencingKey.request] != nil,
+      !node.spec.taints.contains(where: { $0.key == Self.outOfServiceTaint })
+    {
+      feeder.keeper.withLock { $0.withdraw() }
+      report(.warning, "fencing is requested and no witness responds, so the promise is withdrawn")
+    }
     let update = feeder.keeper.withLock { $0.observe(node, challenge: challenge) }
     if let update { try await client.update(update) }
     guard feeder.state.isSettled else { return }

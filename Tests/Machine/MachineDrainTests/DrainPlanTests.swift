@@ -70,4 +70,15 @@ private func healthyPlan(masters count: Int) -> DrainPlan {
 
     #expect(plan.objections == ["no other node takes pod a/web"])
   }
+
+  @Test(arguments: [("0.3.0 (commit a)", true), ("0.4.0", false), ("0.30.0", false)])
+  func `only a master needs a release that knows drains`(version: String, isOutdated: Bool) {
+    var plan = healthyPlan(masters: 3)
+
+    plan.nodes[0].metadata.annotations["tern.dev/running-version"] = version
+
+    #expect(plan.isOutdatedMaster == isOutdated)
+    plan.settings = nil
+    #expect(!plan.isOutdatedMaster)
+  }
 }

@@ -199,7 +199,7 @@ import Testing
   @Test(arguments: ["plugins/kubernetes.io/csi/d/1/globalmount", "pods/u/volumes/kubernetes.io~csi/pv/mount"])
   mutating func `a master with CSI volumes has to be drained, and a node is warned`(path: String) {
     facts.mountPoints = ["/var/lib/kubelet/" + path]
-    #expect(plan.refusals.map { $0.contains("`kubectl drain a`") } == [true])
+    #expect(plan.refusals.map { $0.contains("`tern drain a`") } == [true])
 
     options.force = true
     #expect(plan.refusals == [] && plan.warnings.count == 1)

@@ -35,4 +35,16 @@ import Testing
   ) {
     #expect(ServerLists.needsRestart(running: servers(running), current: servers(current)) == restarts)
   }
+
+  @Test func `a drained server does not count until its mark has gone`() throws {
+    let all = servers([1, 2, 3])
+
+    let marked = try #require(ServerLists.marking(drained: servers([1]), in: [:]))
+    let cleared = try #require(ServerLists.marking(drained: [], in: marked))
+
+    #expect(ServerLists.serving(all, in: marked) == servers([2, 3]))
+    #expect(ServerLists.serving(all, in: cleared) == all)
+    #expect(ServerLists.marking(drained: servers([1]), in: marked) == nil)
+    #expect(ServerLists.marking(drained: [], in: [:]) == nil)
+  }
 }

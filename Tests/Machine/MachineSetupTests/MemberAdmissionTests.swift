@@ -112,4 +112,13 @@ extension MemberAdmission.Step {
     #expect(view(member(1), member(2)).objection(toRemoving: "master-1") == nil)
     #expect(view(member(1), member(2, isLearner: true)).objection(toRemoving: "master-1") != nil)
   }
+
+  @Test func `a removal does not rely on a drained master`() {
+    var cluster = view(member(1), member(2), member(3))
+
+    cluster.drained = ["master-3"]
+
+    #expect(cluster.objection(toRemoving: "master-2")?.hasSuffix("`tern undrain master-3` first") == true)
+    #expect(cluster.objection(toRemoving: "master-3") == nil)
+  }
 }

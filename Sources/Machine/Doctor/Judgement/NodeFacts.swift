@@ -19,6 +19,9 @@ struct NodeFacts: Sendable {
     var podRanges: [CIDR] = []
     var vxlanPort = Overlay.port
     var drain: DrainState?
+    var isSilent = false
+    /// Whether it has a fencing promise for its present boot.
+    var hasPromise = false
   }
 
   var ownName: String
@@ -27,11 +30,16 @@ struct NodeFacts: Sendable {
   var simulatedCount = 0
   /// Why they could not be listed.
   var failure: String?
+  /// Of tern-watchdog.service on this machine.
+  var isWatchdogEnabled = false
 
   private static let namesShown = 5
 
   var findings: [Finding] {
-    guard let failure else { return [Finding(.ok, "api", "it responds")] + readiness + drains + versions }
+    guard let failure else {
+      let checks: [[Finding]] = [readiness, drains, fencing, versions]
+      return [Finding(.ok, "api", "it responds")] + checks.flatMap(\.self)
+    }
     return [
       Finding(
         .error, "api", "cannot list the nodes: \(failure)",
@@ -62,6 +70,14 @@ struct NodeFacts: Sendable {
             "Run `tern doctor` there. If the machine is gone, remove it with `kubectl delete node`, or a master "
             + "with `tern member remove`."))
     }
+    let silent = nodes.filter { $0.isSilent && $0.unreadiness == nil }
+    if !silent.isEmpty {
+      findings.append(
+        Finding(
+          .warning, "nodes", "ready, but silent to other nodes and so avoided: \(Self.names(of: silent))",
+          remedy: "If that lasts, allow pings between the nodes, or leave the node to its Lease:\n"
+            + "kubectl annotate node NAME tern.dev/watched=false"))
+    }
     let simulated = simulatedCount == 0 ? "" : ", apart from \(simulatedCount) labeled as simulated"
     let ready = nodes.filter { $0.unreadiness == nil }
     return findings.orPassed("nodes", "\(ready.count) of \(nodes.count) are ready" + simulated)
@@ -74,6 +90,16 @@ struct NodeFacts: Sendable {
         node.drain == .drained ? "\(node.name) is drained" : "\(node.name) is partly drained",
         remedy: "When its maintenance is over, run this on a master:\ntern undrain \(node.name)")
     }
+  }
+
+  private var fencing: [Finding] {
+    guard isWatchdogEnabled, let own = nodes.first(where: { $0.name == ownName }) else { return [] }
+    guard !own.hasPromise else { return [Finding(.ok, "fencing", "this node fences itself")] }
+    return [
+      Finding(
+        .warning, "fencing", "tern-watchdog is enabled, but this node has not promised to fence itself",
+        remedy: "Start the unit if it is stopped. Otherwise `journalctl -u tern-watchdog` says why.")
+    ]
   }
 
   private var versions: [Finding] {
@@ -113,6 +139,9 @@ extension NodeFacts.Node {
     addresses = entries.prefix(2).compactMap { IPAddress($0.string(at: "address")) }
     address = addresses.first
     drain = DrainState(node: node)
+    isSilent = node.labels[NodeSilence.label] != nil
+    let promise = node.string(at: "metadata", "annotations", "tern.dev/fencing-promise").split(separator: " ")
+    hasPromise = promise.count > 1 && String(promise[1]) == node.string(at: "status", "nodeInfo", "bootID")
     podRanges = node.strings(at: "spec", "podCIDRs").compactMap { CIDR($0) }
     vxlanPort = Overlay.port(reported: node.annotations[NodeNetworkKey.vxlanPort]?.string)
     let port = node["status"]?["daemonEndpoints"]?["kubeletEndpoint"]?["Port"]?.int

@@ -41,6 +41,8 @@ struct ClusterObserver {
 
   func nodes() async -> NodeFacts {
     var facts = NodeFacts(ownName: machine.configuration.name)
+    facts.isWatchdogEnabled = SystemObserver.exists(
+      machine.layout.root + "/etc/systemd/system/multi-user.target.wants/tern-watchdog.service")
     do {
       let list = try await get("/api/v1/nodes")
       facts.nodes = list.array(at: "items").compactMap(NodeFacts.Node.init)

@@ -3,6 +3,7 @@ internal import KubeHelpers
 internal import KubeObject
 internal import KubeTypes
 internal import MachineState
+internal import MachineUpgrade
 
 /// What a drain of one machine moves, and what speaks against it.
 struct DrainPlan {
@@ -26,6 +27,12 @@ struct DrainPlan {
     guard let settings else { return [] }
     let drained = nodes.filter { DrainState(node: $0.json) != nil }.map(\.name) + Array(settings.drains.keys)
     return settings.masters.filter { workingMasters.contains($0.name) && !drained.contains($0.name) }
+  }
+
+  /// Such a master would stop its servers only after its upgrade. No release before 0.3.0 has `tern machine`.
+  var isOutdatedMaster: Bool {
+    guard settings != nil, let node = nodes.first(where: { $0.name == name }) else { return false }
+    return UpgradeAnnotations(node: node.json).running?.hasPrefix("0.3.") == true
   }
 
   var objections: [String] { [quorumObjection].compactMap(\.self) + podObjections }

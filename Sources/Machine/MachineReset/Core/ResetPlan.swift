@@ -153,7 +153,7 @@ struct ResetPlan: Equatable, Sendable {
     }
     guard hasVolumes else { return }
     if case .master(let name, _) = facts.membership {
-      needForce("CSI volumes are in use here, until `kubectl drain \(name)` has moved their pods", options)
+      needForce("CSI volumes are in use here, until `tern drain \(name)` has moved their pods", options)
     }
     warnings.append(
       "CSI volumes are unmounted without their drivers, whose sessions and mapped devices stay until a reboot. "

@@ -50,7 +50,8 @@ struct ClusterInfoWatch: Sendable {
   /// Returns the servers that the node's components know afterwards, or nil if none of the published ones responds.
   private func followServers(in info: JSONValue, running: [ServerAddress]) async throws -> [ServerAddress]? {
     guard let servers = try await machine.followServers(in: info) else { return nil }
-    guard ServerLists.needsRestart(running: running, current: servers) else { return running }
+    let serving = ServerLists.serving(servers, in: info)
+    guard ServerLists.needsRestart(running: running, current: serving) else { return running }
     machine.logger.notice("restarting the node's components, so that they know the present API servers")
     inbox.send(.restart(.node))
     return servers

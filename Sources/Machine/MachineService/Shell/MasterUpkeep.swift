@@ -143,9 +143,10 @@ struct MasterUpkeep: Sendable {
   {
     let (namespace, name) = (ClusterInfo.namespace, ClusterInfo.name)
     let selection = try await ObjectSelection(.configMaps, namespace: namespace, name: name, client)
-    if let info = try selection.items.first.flatMap({
-      try ServerLists.publishing(settings.apiServers, in: $0)
-    }) {
+    guard let present = selection.items.first else { return selection }
+    let listing = try ServerLists.publishing(settings.apiServers, in: present)
+    let drained = settings.masters.filter { settings.drains[$0.name] != nil }.map(\.apiServer)
+    if let info = ServerLists.marking(drained: drained, in: listing ?? present) ?? listing {
       _ = try await client.raw(
         "PUT", RequestText.path(.configMaps, namespace: namespace, name: name), body: info.encoded())
     }

@@ -26,6 +26,8 @@ struct MembershipView: Sendable {
   var members: [Member]
   /// Read before `members`, so a master that is no member has been removed.
   var masters: [ClusterSettings.Master]
+  /// The names of the drained masters, which may be switched off at any time.
+  var drained: Set<String> = []
 
   var voters: [Member] { members.filter { !$0.isLearner } }
 
@@ -38,7 +40,10 @@ struct MembershipView: Sendable {
   func objection(toRemoving name: String) -> String? {
     let rest = voters.filter { $0.name != name }
     guard !rest.isEmpty else { return "it is the only master" }
-    guard rest.count(where: \.isUp) <= rest.count / 2 else { return nil }
+    guard rest.count(where: { $0.isUp && !drained.contains($0.name) }) <= rest.count / 2 else { return nil }
+    if let other = rest.first(where: { drained.contains($0.name) })?.name {
+      return "the other masters would have no quorum while \(other) is off. Run `tern undrain \(other)` first"
+    }
     let down = rest.filter { !$0.isUp }.map(\.label).joined(separator: ", ")
     return "the other masters would have no quorum. Start or remove those that are down first: \(down)"
   }

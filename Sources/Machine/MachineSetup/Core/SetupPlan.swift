@@ -16,7 +16,7 @@ struct SetupFacts: Sendable {
 enum SetupStep: Sendable, Equatable {
   case checkMachine, record, requestKeys, requestCertificate, writeConfiguration, issueCertificates
   case restoreStore, startService, restartService, storeSettings, joinStore, becomeVoter, confirmMembership
-  case awaitAPI, deleteOldMasters, createTokens, awaitNode, writeKubeconfig
+  case awaitAPI, updateNodes, deleteOldMasters, createTokens, awaitNode, writeKubeconfig
 
   /// A member can start only when the store has added it, and be promoted only when it runs.
   static let admission: [SetupStep] = [.joinStore, .startService, .becomeVoter]
@@ -38,6 +38,7 @@ enum SetupStep: Sendable, Equatable {
     case .becomeVoter: "Becoming a voter of the store"
     case .confirmMembership: "Checking that this machine is still a master"
     case .awaitAPI: "Waiting for the API server"
+    case .updateNodes: "Updating the restored Nodes"
     case .deleteOldMasters: "Deleting the Nodes of the old masters"
     case .createTokens: "Creating the join tokens"
     case .awaitNode: "Waiting for the node to be ready"
@@ -98,7 +99,8 @@ struct SetupPlan: Sendable {
     return switch operation {
     case .create: [first, files, start, [.createTokens], last].flatMap(\.self)
     case .restore:
-      [first, files, [.restoreStore], start, [.deleteOldMasters, .createTokens], last].flatMap(\.self)
+      [first, files, [.restoreStore], start, [.updateNodes, .deleteOldMasters, .createTokens], last]
+        .flatMap(\.self)
     case .joinMaster: [first, [.requestKeys], files, SetupStep.admission, [.awaitAPI], last].flatMap(\.self)
     case .joinNode: first + [.requestCertificate, .writeConfiguration, .startService, .awaitNode]
     }

@@ -58,7 +58,7 @@ struct MembershipObserver: Sendable {
     }
     let up = settings.masters.filter { master in members.contains { $0.name == master.name && $0.isUp } }
     reachable = up.isEmpty ? settings.masters : up
-    return MembershipView(members: members, masters: settings.masters)
+    return MembershipView(members: members, masters: settings.masters, drained: Set(settings.drains.keys))
   }
 
   /// A member that this machine cannot reach is alive all the same if another member is connected to it.

@@ -100,6 +100,7 @@ struct SetupRunner {
           throw CommandFailure("the API server responds, but is not ready" + cause)
         }
       }
+    case .updateNodes: await machine.updateRestoredNodes()
     case .deleteOldMasters:
       // This machine's kubelet has taken over the Node of its name, and new masters may have joined already.
       let present = try knownSettings().masters

@@ -60,7 +60,11 @@ package struct ClusterUpgrade {
   private static func masters(in store: EtcdClient) async throws -> [ClusterSettings.Master] {
     let (masters, members): ([ClusterSettings.Master], [String])
     do {
-      masters = try await SettingsStore(store).read()?.masters ?? []
+      let settings = try await SettingsStore(store).read()
+      if let name = settings?.drains.keys.min() {
+        throw CommandFailure("the master \(name) is drained. Run `tern undrain \(name)` first.")
+      }
+      masters = settings?.masters ?? []
       members = try await store.memberList().members.map(\.name)
     } catch let failure as CallFailure {
       throw CommandFailure("the store has no quorum, or cannot be reached: \(failure). See `tern status`.")

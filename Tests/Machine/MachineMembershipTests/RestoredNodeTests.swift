@@ -1,0 +1,29 @@
+import KubeObject
+import Testing
+
+@testable import MachineMembership
+
+@Suite struct RestoredNodeTests {
+  private func patch(forCordoned name: String, with key: String) -> JSONValue? {
+    var node: JSONValue = ["spec": ["unschedulable": true]]
+    node.set("metadata", "name", to: .string(name))
+    node.set("metadata", "annotations", key, to: "drained")
+    return RestoredNode.patch(for: node, master: "m1")
+  }
+
+  @Test(arguments: ["tern.dev/fencing-promise", "tern.dev/fencing-request", "tern.dev/fencing-witness"])
+  func `a node loses its fencing annotations, and keeps its spec`(key: String) throws {
+    let found = try #require(patch(forCordoned: "n1", with: key))
+
+    #expect(found.annotations[key]?.isNull == true)
+    #expect(found["spec"] == nil)
+  }
+
+  @Test func `only the master is uncordoned, and only after a drain`() throws {
+    let found = try #require(patch(forCordoned: "m1", with: "tern.dev/drain"))
+
+    #expect(found.optionalBool(at: "spec", "unschedulable") == false)
+    #expect(patch(forCordoned: "n1", with: "tern.dev/drain") == nil)
+    #expect(patch(forCordoned: "m1", with: "other") == nil)
+  }
+}
