@@ -28,7 +28,7 @@ spec:
     spec:
       tolerations: [{key: node-role.kubernetes.io/control-plane}]
       terminationGracePeriodSeconds: 1
-      containers: [{name: web, image: localhost/tern-demo}]
+      containers: [{name: web, image: localhost/tern-demo, imagePullPolicy: IfNotPresent}]
 """
 
 

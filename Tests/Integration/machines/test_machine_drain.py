@@ -57,7 +57,9 @@ def tern(cluster, host, arguments):
 
 
 def roles(cluster, host):
-    return sorted(file.stem for file in cluster.hosts.path(host, "/run/tern-machine").glob("*.pid"))
+    files = cluster.hosts.path(host, "/run/tern-machine").glob("*.pid")
+    # tern.pid is the supervisor's own.
+    return sorted({file.stem for file in files} - {"tern"})
 
 
 def delays(pod):

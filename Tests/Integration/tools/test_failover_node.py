@@ -58,7 +58,7 @@ def test_traffic_address_and_pods_move_in_each_round(three_nodes):
 
 
 def test_the_dashboard_loses_a_node_and_shows_its_silence(three_nodes):
-    dashboard = Dashboard(three_nodes.up())
+    dashboard = Dashboard(three_nodes.output(three_nodes.binary, "status"))
 
     def lost():
         nodes = dashboard.state()["kubernetes"]["nodes"]

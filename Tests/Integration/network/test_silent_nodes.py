@@ -1,0 +1,135 @@
+"""Traffic leaves a node that falls silent.
+
+Nodes' Leases last five minutes, so only pings can explain what happens.
+"""
+
+import socket
+import time
+
+import pytest
+
+import echo_service
+import node_faults
+from echo_application import FLAGS, Application
+from echo_service import ask, connect
+from polling import eventually
+from routed_cluster import RoutedCluster
+
+pytestmark = [pytest.mark.real_nodes, pytest.mark.timeout(900)]
+
+# node-2 is reached through the tunnel.
+ADDRESSES = {"master-1": "10.0.0.11", "node-1": "10.0.0.21", "node-2": "10.0.1.22"}
+
+
+@pytest.fixture(scope="module")
+def shared():
+    with RoutedCluster(ADDRESSES, FLAGS) as cluster:
+        setting = "arguments: {node: [--kubelet-arg=--node-lease-duration=300s]}"
+        cluster.hosts.run(cluster.nodes, f"echo '{setting}' >>/etc/tern/machine.yaml; systemctl restart tern")
+        yield Application(cluster)
+
+
+@pytest.fixture
+def app(shared):
+    shared.wait_until_calm()
+    return shared
+
+
+@pytest.mark.parametrize("victim", ["node-1", "node-2"])
+def test_traffic_leaves_a_silent_node_and_its_connections_are_reset(app, victim):
+    pod, lost_ip = app.pods["master-1"], app.pods[victim].addresses[0]
+    idle = [
+        app.reach(network, address, victim)
+        for network in (pod.network, app.cluster.networks["master-1"])
+        for address in (app.cluster_ip, lost_ip)
+    ]
+    if app.holder() != victim:
+        idle.append(app.reach(app.outside, app.public_ip, victim))
+    (survivor,) = set(app.cluster.nodes) - {victim}
+    unaffected = app.reach(pod.network, app.cluster_ip, survivor)
+    flow = app.reach(pod.network, app.cluster_ip, victim, socket.SOCK_DGRAM)
+
+    with app.hosts.cut_off(victim):
+        for client in idle:
+            client.settimeout(30)
+            with pytest.raises(ConnectionResetError):
+                client.recv(1)
+
+        assert app.silent() == {victim: "lost"} and victim in app.cluster.ready_nodes()
+        assert ask(unaffected) == survivor
+        eventually(lambda: ask(flow, 1), 30, "the UDP flow has moved", ignoring=(TimeoutError,))
+        for _ in range(30):
+            with connect(pod.network, app.cluster_ip) as client:
+                assert ask(client) != victim
+        names = app.cluster.kubectl(f"exec {pod.name} -- nslookup -type=a headless.default.svc.cluster.local")
+        assert lost_ip not in names.split() and pod.addresses[0] in names.split()
+
+
+def test_the_address_of_a_silent_holder_moves(app):
+    app.cluster.kubectl("cordon master-1")
+    eventually(lambda: app.holder() == "node-1", 30, "node-1 holds the address")
+    app.cluster.kubectl("uncordon master-1")
+    app.reach(app.outside, app.public_ip, "node-2")
+
+    with app.hosts.cut_off("node-1"):
+        app.reach(app.outside, app.public_ip, "node-2")
+
+        assert app.holder() == "master-1"
+
+
+@pytest.mark.slow
+def test_the_last_endpoint_of_a_service_keeps_its_connections(app):
+    app.cluster.kubectl(f"label pod {app.pods['node-1'].name} single=pod")
+    app.cluster.kubectl("create --validate=false -f -", stdin=echo_service.manifest("single", "single: pod"))
+    address = app.cluster.get("service single")["spec"]["clusterIP"]
+    client = app.reach(app.pods["master-1"].network, address, "node-1")
+
+    with app.hosts.cut_off("node-1"):
+        eventually(lambda: app.silent() == {"node-1": "lost"}, 30, "node-1 is lost")
+        with pytest.raises(TimeoutError):
+            ask(client, 2)
+
+    client.settimeout(60)
+    assert client.recv(100) == b"node-1"
+    app.cluster.kubectl("delete service single")
+
+
+@pytest.mark.slow
+def test_one_nodes_word_takes_nobody_out(app):
+    with node_faults.dropping(app.hosts, "node-2", f"ip saddr {ADDRESSES['node-1']}"):
+        eventually(lambda: app.reports()["node-2"] == "node-1=lost", 30, "node-2 reports node-1")
+
+        assert app.silent() == {}
+
+
+@pytest.mark.slow
+def test_a_node_without_icmp_stays_in_use_and_its_loss_is_noticed(app):
+    client = app.reach(app.pods["node-2"].network, app.cluster_ip, "node-1")
+
+    with node_faults.dropping(app.hosts, "node-1", "meta l4proto icmp"):
+        time.sleep(3)
+
+        assert app.silent() == {} and ask(client) == "node-1"
+        with app.hosts.cut_off("node-1"):
+            eventually(lambda: app.silent() == {"node-1": "lost"}, 30, "node-1 is lost")
+
+
+@pytest.mark.slow
+def test_a_node_whose_firewall_drops_all_pings_refutes_its_neighbors(app):
+    with node_faults.dropping(app.hosts, "node-1", "icmp type echo-request drop; tcp dport 10250", "input"):
+        eventually(lambda: app.reports()["node-1"] == "master-1=heard,node-2=heard", 30, "node-1 refutes")
+
+        eventually(lambda: not app.silent(), 30, "no node is avoided")
+        app.reach(app.pods["node-2"].network, app.cluster_ip, "node-1")
+
+
+@pytest.mark.slow
+def test_losing_all_masters_changes_no_traffic_between_nodes(app):
+    client = app.reach(app.pods["node-1"].network, app.cluster_ip, "node-2")
+
+    with app.hosts.cut_off("master-1"):
+        time.sleep(5)
+        app.reach(app.pods["node-1"].network, app.cluster_ip, "node-2")
+
+    app.wait_until_calm()
+    assert ask(client) == "node-2"
