@@ -102,6 +102,7 @@ def wait_until_quiet(probers: dict[str, Prober]) -> None:
 
 def play_round(application: Application, number: int) -> dict[str, float]:
     machines = application.machines
+    polling.eventually(application.is_whole, 180, "all machines are in use", ignoring=(AssertionError,))
     victim = choose_victim(machines, number)
     with application.probed(victim) as probers:
         wait_until_quiet(probers)
@@ -110,20 +111,21 @@ def play_round(application: Application, number: int) -> dict[str, float]:
             wait_until_quiet(probers)
             gaps = {row: max([fault, *each.failures]) - fault for row, each in probers.items()}
     print(f"round {number + 1}, {victim}:", *(f"{gap:.2f}" for gap in gaps.values()), file=sys.stderr)
-    polling.eventually(application.is_whole, 180, f"{victim} is back", ignoring=(AssertionError,))
     return gaps
 
 
 def measure(system: str, rounds: int) -> Gaps:
     gaps: Gaps = {}
     flags = f"--address 10.0.0.10 --pods-on-masters always {POOL_FLAG}"
-    with routed_cluster.RoutedCluster(SYSTEMS[system][1], flags) as machines:
-        if system == "upstream":
-            use_upstream(machines)
-        application = Application(machines)
-        for number in range(rounds):
-            for row, gap in play_round(application, number).items():
-                gaps.setdefault(row, []).append(gap)
+    # Upstream's clients back off for minutes after a long outage, which would count against the next round.
+    for numbers in [[each] for each in range(rounds)] if system == "upstream" else [list(range(rounds))]:
+        with routed_cluster.RoutedCluster(SYSTEMS[system][1], flags) as machines:
+            if system == "upstream":
+                use_upstream(machines)
+            application = Application(machines)
+            for number in numbers:
+                for row, gap in play_round(application, number).items():
+                    gaps.setdefault(row, []).append(gap)
     return gaps
 
 
