@@ -203,6 +203,7 @@ package struct MachineRecovery: Sendable {
     }
     report.backup = record.backup
     try RecoveryRecord.remove(layout)
+    await machine.awaitFloatingAddress(of: record.settings)
     return report
   }
 }

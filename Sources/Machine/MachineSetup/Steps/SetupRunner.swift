@@ -113,6 +113,7 @@ struct SetupRunner {
     case .createTokens: try await createTokens()
     case .awaitNode: try await awaitNode()
     case .writeKubeconfig:
+      await machine.awaitFloatingAddress(of: try knownSettings())
       let (path, note) = UserKubeconfig.install(on: machine, owner: user)
       report.kubeconfig = path
       report.notes.append(note)
