@@ -37,6 +37,29 @@ package enum YAML {
     try read(bytes, limits, isStrict: true).value
   }
 
+  /// One document of a stream.
+  package struct LocatedDocument: Sendable {
+    package var value: JSONValue
+    package var line = 1
+    /// The lines of the items of its top-level sequences, such as the `items` of a List. They may be unknown.
+    package var itemLines: [Int] = []
+  }
+
+  /// Reads all documents that are not empty, and throws at a repeated key. The limits are for all together.
+  package static func documents(_ bytes: [UInt8], limits: JSONLimits) throws(YAMLError) -> [LocatedDocument] {
+    let text = try utf8(bytes)
+    guard text.count <= limits.maxBytes, directiveBytes(text) <= maxDirectiveBytes else {
+      throw YAMLError(message: "the text is too large, or has too many %TAG directives")
+    }
+    do {
+      return try text.withUnsafeBufferPointer { text throws(YAMLError) in try YAMLReader.readAll(text, limits) }
+    } catch {
+      // Only libyaml knows lines, but it does not take all JSON.
+      guard let tree = try? JSONTape(text, limits: limits).root.tree(), tree.duplicates.isEmpty else { throw error }
+      return [LocatedDocument(value: withResolvedNumbers(tree.value))]
+    }
+  }
+
   /// Whether an error may show this key of a file with secrets. In `{secret:BASE64}` the secret is part of the key.
   package static func isFieldName(_ key: String) -> Bool {
     key.utf8.count < 32 && key.count(where: \.isUppercase) < 4

@@ -34,6 +34,7 @@ struct YAMLReader {
   /// The sum of the depths of all nodes so far.
   private var totalDepth = 0
   private var line = 1
+  private var itemLines: [Int] = []
   private var duplicateKeys: [String] = []
 
   private init(_ parser: UnsafeMutablePointer<yaml_parser_t>, _ limits: JSONLimits, isStrict: Bool) {
@@ -46,7 +47,34 @@ struct YAMLReader {
   static func read(_ text: UnsafeBufferPointer<UInt8>, _ limits: JSONLimits, isStrict: Bool) throws(YAMLError)
     -> YAML.Document
   {
-    guard let start = text.baseAddress else { return YAML.Document(value: .null) }
+    var document = YAML.Document(value: .null)
+    try withReader(of: text, limits, isStrict: isStrict) { reader throws(YAMLError) in
+      document.value = try isStrict ? reader.onlyDocument() : reader.node(reader.next(), depth: 0)?.value ?? .null
+      if !isStrict { document.duplicateKeys = reader.duplicateKeys }
+    }
+    return document
+  }
+
+  static func readAll(_ text: UnsafeBufferPointer<UInt8>, _ limits: JSONLimits) throws(YAMLError)
+    -> [YAML.LocatedDocument]
+  {
+    var documents: [YAML.LocatedDocument] = []
+    try withReader(of: text, limits, isStrict: true) { reader throws(YAMLError) in
+      while case let event = try reader.next(), case let line = reader.line,
+        let value = try reader.node(event, depth: 0)?.value
+      {
+        if !value.isNull { documents.append(.init(value: value, line: line, itemLines: reader.itemLines)) }
+        (reader.itemLines, reader.totalDepth) = ([], 0)
+      }
+    }
+    return documents
+  }
+
+  private static func withReader(
+    of text: UnsafeBufferPointer<UInt8>, _ limits: JSONLimits, isStrict: Bool,
+    _ body: (inout YAMLReader) throws(YAMLError) -> Void
+  ) throws(YAMLError) {
+    guard let start = text.baseAddress else { return }
     let parser = UnsafeMutablePointer<yaml_parser_t>.allocate(capacity: 1)
     defer { parser.deallocate() }
     guard yaml_parser_initialize(parser) == 1 else { throw YAMLError(message: "yaml: out of memory") }
@@ -55,9 +83,7 @@ struct YAMLReader {
     // The only one in which `YAML.document` can count directives.
     yaml_parser_set_encoding(parser, YAML_UTF8_ENCODING)
     var reader = YAMLReader(parser, limits, isStrict: isStrict)
-    if isStrict { return YAML.Document(value: try reader.onlyDocument()) }
-    let value = try reader.node(try reader.next(), depth: 0)?.value ?? .null
-    return YAML.Document(value: value, duplicateKeys: reader.duplicateKeys)
+    try body(&reader)
   }
 
   private mutating func onlyDocument() throws(YAMLError) -> JSONValue {
@@ -153,7 +179,8 @@ struct YAMLReader {
   private mutating func sequence(_ depth: Int) throws(YAMLError) -> Node {
     var items: [JSONValue] = []
     var height = 0
-    while let item = try node(try next(), depth: depth + 1) {
+    while case let event = try next(), case let start = line, let item = try node(event, depth: depth + 1) {
+      if depth == 1 { itemLines.append(start) }
       items.append(item.value)
       height = max(height, item.height)
     }
