@@ -21,8 +21,13 @@ struct CloudControllerManagerCommand: AsyncParsableCommand {
   @Option(
     help: ArgumentHelp(
       "Comma-separated addresses for Services of type LoadBalancer, each a CIDR, FIRST-LAST or one address. "
-        + "Without them, Services are left alone.", valueName: "ranges"))
+        + "Without them or --node-load-balancers, Services are left alone.", valueName: "ranges"))
   var loadBalancerPool: [String] = []
+
+  @Option(
+    help: ArgumentHelp(
+      "Whether Services of type LoadBalancer get the nodes' own addresses while there is no pool.", valueName: "bool"))
+  var nodeLoadBalancers = false
 
   @Option(
     help: ArgumentHelp(
@@ -47,7 +52,7 @@ struct CloudControllerManagerCommand: AsyncParsableCommand {
     let process = try ComponentProcess(
       name: "cloud-controller-manager", connection: connection, election: election, serving: serving,
       defaultPort: 10258)
-    let reconcilers = CloudControllerSet.all(LinuxHostProvider(pool: pool))
+    let reconcilers = CloudControllerSet.all(LinuxHostProvider(pool: pool, usesNodeAddresses: nodeLoadBalancers))
     try await process.run(ControllerManager(reconcilers: reconcilers, seed: ComponentProcess.seed))
   }
 }

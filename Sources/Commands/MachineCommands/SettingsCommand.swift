@@ -36,6 +36,11 @@ struct SettingsCommand: AsyncParsableCommand {
 
   @Option(
     help: ArgumentHelp(
+      "Whether Services of type LoadBalancer get the nodes' own addresses while there is no pool.", valueName: "bool"))
+  var nodeLoadBalancers: Bool?
+
+  @Option(
+    help: ArgumentHelp(
       "The API's floating address: an unused one on the masters' link. An empty value means none.",
       valueName: "address"))
   var address: String?
@@ -99,6 +104,7 @@ struct SettingsCommand: AsyncParsableCommand {
       throw ValidationError("--load-balancer-pool: \(error)")
     }
     request.loadBalancerPool = loadBalancerPool
+    request.nodeLoadBalancers = nodeLoadBalancers
     request.evictionDelay = evictionDelay
     request.endpoint = try chosenEndpoint()
     request.apiNames = try apiNames.map(Self.names)

@@ -60,6 +60,7 @@ package struct ClusterRoles: Sendable {
   /// The address of the DNS Service.
   package var clusterDNS: String?
   package var loadBalancerPool: String?
+  package var nodeLoadBalancers = false
 
   // MARK: - Options. The defaults are those of machines.
 
@@ -140,6 +141,7 @@ package struct ClusterRoles: Sendable {
       client
         + commandLine([
           "load-balancer-pool": loadBalancerPool,
+          "node-load-balancers": nodeLoadBalancers && loadBalancerPool == nil ? "true" : nil,
           "control-plane-endpoint": loadBalancerPool == nil ? nil : endpoint,
         ])
     }

@@ -47,6 +47,8 @@ package struct ClusterSettings: Sendable, Equatable {
   package var networkMode = NetworkMode.auto
   /// The value of `--load-balancer-pool`.
   package var loadBalancerPool: String?
+  /// Whether Services get the nodes' own addresses while there is no pool. `tern init` turns it on.
+  package var nodeLoadBalancers = false
   package var podsOnMasters = PodsOnMasters.auto
   /// Of all certificates but the CAs'.
   package var certificateLifetime = Duration.seconds(365 * 86400)
@@ -161,6 +163,7 @@ package struct ClusterSettings: Sendable, Equatable {
     settings.networkMode =
       try root["networkMode"].parsed("auto, vxlan or external", NetworkMode.init) ?? .auto
     settings.loadBalancerPool = try root["loadBalancerPool"].string()
+    settings.nodeLoadBalancers = try root["nodeLoadBalancers"].bool() ?? false
     settings.podsOnMasters =
       try root["podsOnMasters"].parsed("auto, always or never", PodsOnMasters.init) ?? .auto
     settings.certificateLifetime = try root["certificateLifetime"].duration() ?? settings.certificateLifetime
@@ -204,6 +207,7 @@ package struct ClusterSettings: Sendable, Equatable {
       ("secondaryServiceNetwork", secondaryServiceNetwork.map { .string($0.text) }),
       ("networkMode", chosenNetworkMode.map { .string($0.rawValue) }),
       ("loadBalancerPool", loadBalancerPool.map(JSONValue.string)),
+      ("nodeLoadBalancers", nodeLoadBalancers ? .bool(true) : nil),
       ("recovery", recovery == 0 ? nil : .integer(Int64(recovery))),
       ("predecessors", predecessors.isEmpty ? nil : .array(predecessors.map { .integer(Int64($0)) })),
       ("podsOnMasters", .string(podsOnMasters.rawValue)),

@@ -20,6 +20,10 @@ package struct MachineLayout: Sendable, Equatable {
   package var configurationFile: String { root + "/etc/tern/machine.yaml" }
   /// Further keys and sections for a master's `cluster.conf`. Only the machine's owner writes it.
   package var storeAdditionsFile: String { root + "/etc/tern/store.conf" }
+  /// The manifests that a master's owner wants applied.
+  package var addonDirectory: String { root + "/etc/tern/addons" }
+  /// What the service has last found in `addonDirectory`.
+  package var addonStateFile: String { nodeDirectory + "/addons.json" }
   /// Process IDs and locks. It is gone after a reboot.
   package var runDirectory: String { root + "/run/tern-machine" }
   /// `init`, `join` and `reset` lock it, so that only one of them runs.

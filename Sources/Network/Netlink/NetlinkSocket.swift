@@ -15,6 +15,7 @@ package struct NetlinkError: Error, Equatable, CustomStringConvertible {
 package final class NetlinkSocket {
   package enum Family: Int32, Sendable {
     case route = 0
+    case socketDiagnostics = 4
     case netfilter = 12
   }
 

@@ -49,7 +49,13 @@ package struct ProxyProcess: Sendable {
     var settings = settings
     // There each frontend has a socket, and costs at least five entries.
     if mode == .userspace { settings.maxNamespaceEntries = min(settings.maxNamespaceEntries, descriptors) }
-    try await host.run(ServiceProxy(settings)) { link in
+    if mode == .nftables { settings.matchesSockets = await ListeningSockets.canBeMatched() }
+    var proxy = ServiceProxy(settings)
+    // In user space the proxy would bind the ports itself, and keep a later program from starting.
+    if mode == .nftables, let sockets = try? ListeningSockets.all() { proxy.observe(listeners: sockets, at: .zero) }
+    try await host.run(proxy) { link in
+      let polling = mode == .nftables ? Task { try await Self.followListeners(link) } : nil
+      defer { polling?.cancel() }
       let endpoints = ProxyEndpoints(link: link, metrics: metrics, mode: mode)
       let servers = [
         try await listen(healthAddress, flag: "--healthz-bind-address", endpoints, endpoints.health),
@@ -71,6 +77,18 @@ package struct ProxyProcess: Sendable {
       await forwarder.stop()
       await serving
       for server in servers { await server?.drain(deadline: .now()) }
+    }
+  }
+
+  private static func followListeners(_ link: ComponentLink<ServiceProxy>) async throws {
+    while true {
+      if let sockets = try? ListeningSockets.all() {
+        link.send { proxy, time in
+          proxy.observe(listeners: sockets, at: time.uptime)
+          return []
+        }
+      }
+      try await Task.sleep(for: ListeningSockets.pollInterval)
     }
   }
 

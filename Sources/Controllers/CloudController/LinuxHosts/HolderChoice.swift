@@ -6,8 +6,7 @@ internal import KubeTypes
 
 /// Chooses the node that answers for a Service's addresses.
 enum HolderChoice {
-  private static let excludedLabel = "node.kubernetes.io/exclude-from-external-load-balancers"
-  private static let serviceLabel = "kubernetes.io/service-name"
+  private  static let serviceLabel = "kubernetes.io/service-name"
 
   /// By the name of a family, the nodes that can hold an address of it.
   static let eligibleNodes = CacheIndex<Node>("load-balancer-families") { families(of: $0) }
@@ -71,7 +70,7 @@ enum HolderChoice {
   }
 
   static func families(of node: Node) -> [String] {
-    guard node.isReady, !node.isDeleting, node.labels[excludedLabel] == nil,
+    guard node.isReady, !node.isDeleting, node.labels[AddressHolder.excludedLabel] == nil,
       node.annotations[NodeNetworkKey.configuredRanges] != nil || node.annotations[NodeNetworkKey.mode] != nil
     else { return [] }
     return nextHops(of: node).map(\.family.rawValue)
@@ -87,6 +86,15 @@ enum HolderChoice {
       candidates = candidates.filter(names.contains)
     }
     for address in addresses { candidates = onLink(candidates, of: address, in: cache) }
+    candidates = preferred(candidates, for: service, in: cache)
+    if let present = service.addressHolder, candidates.contains(present) { return present }
+    // Rendezvous hashing spreads Services over the nodes, and gives every leader the same answer.
+    return candidates.map { (score: hash("\(service.key) \($0)"), name: $0) }.max { $0 < $1 }?.name
+  }
+
+  /// Those of the nodes that can serve the Service, and have the least drawbacks.
+  static func preferred(_ nodes: [String], for service: Service, in cache: Cache) -> [String] {
+    var candidates = nodes
     if service.spec.externalTrafficPolicy == "Local" {
       candidates = withEndpoints(candidates, of: service, in: cache)
     }
@@ -94,9 +102,7 @@ enum HolderChoice {
       let avoided = Set(cache.keys(nodesByDrawback, drawback.rawValue).map(\.name))
       if !candidates.allSatisfy(avoided.contains) { candidates.removeAll(where: avoided.contains) }
     }
-    if let present = service.addressHolder, candidates.contains(present) { return present }
-    // Rendezvous hashing spreads Services over the nodes, and gives every leader the same answer.
-    return candidates.map { (score: hash("\(service.key) \($0)"), name: $0) }.max { $0 < $1 }?.name
+    return candidates
   }
 
   /// Announcements do not cross a router. An address that is on the link of none of these nodes may be

@@ -12,11 +12,16 @@ package struct LinuxHostProvider: CloudProvider {
   static let machineState = "tern.dev/machine-state"
 
   private let pool: AddressPool
+  private let usesNodeAddresses: Bool
 
-  package init(pool: AddressPool) { self.pool = pool }
+  /// `usesNodeAddresses` counts only if the pool is empty.
+  package init(pool: AddressPool, usesNodeAddresses: Bool = false) {
+    (self.pool, self.usesNodeAddresses) = (pool, usesNodeAddresses)
+  }
 
   package var loadBalancers: (any LoadBalancerProvider)? {
-    pool.isEmpty ? nil : PoolLoadBalancers(pool: pool)
+    guard pool.isEmpty else { return PoolLoadBalancers(pool: pool) }
+    return usesNodeAddresses ? NodeLoadBalancers() : nil
   }
 
   package func machine(of node: Node) -> Machine? {

@@ -117,11 +117,7 @@ struct PoolLoadBalancers: LoadBalancerProvider {
   func removeLoadBalancer(of service: Service, in context: ReconcileContext, plan: inout Plan)
     -> ServiceStatus?
   {
-    // What has a class now was written by the controller of that class.
-    service.status.with {
-      if service.spec.loadBalancerClass == nil { $0.loadBalancer.ingress = [] }
-      $0.conditions.removeAll { $0.type == AddressHolder.conditionType }
-    }
+    service.statusWithoutAddresses
   }
 
   private static func status(
@@ -134,11 +130,7 @@ struct PoolLoadBalancers: LoadBalancerProvider {
         $0.ipMode = "VIP"
       }
     }
-    let old = status.conditions.first { $0.type == condition.type }
-    if old?.status != condition.status || old?.message != condition.message {
-      status.conditions.removeAll { $0.type == condition.type }
-      status.conditions.append(condition.with { $0.lastTransitionTime = now })
-    }
+    status.set(condition, at: now)
     return status
   }
 
@@ -182,7 +174,7 @@ struct PoolLoadBalancers: LoadBalancerProvider {
     let usable = cache.list(AddressClaim.byService, service.key.description).compactMap(AddressClaim.init)
       .filter { $0.isUsable(by: service) }.map(\.address).filter(isWanted)
     // An address that clients know is kept, also if its claim was deleted or another controller had assigned it.
-    for address in service.loadBalancerAddresses where isWanted(address) {
+    for address in service.loadBalancerAddresses where isWanted(address) && service.sharedPorts.isEmpty {
       if usable.contains(address) { return .usable(address) }
       if isUnclaimed(address) { return .free(address) }
     }

@@ -136,6 +136,7 @@ struct MachinePlan: Sendable {
     roles.serviceNetworks = settings.serviceNetworks.commaSeparated
     roles.clusterDNS = settings.clusterDNS.text
     roles.loadBalancerPool = settings.loadBalancerPool
+    roles.nodeLoadBalancers = settings.nodeLoadBalancers
     roles.encryptionFile = layout.encryptionFile
     roles.masterJoinDirectory = layout.stateDirectory
     // Balancers probe once a second, and leave a server after two probes.

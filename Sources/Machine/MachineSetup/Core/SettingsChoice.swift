@@ -35,6 +35,7 @@ package struct SettingsChoice: Sendable {
     chooseRanges(for: &settings, isNew: base.masters.isEmpty)
     settings.networkMode = networkMode ?? base.networkMode
     settings.loadBalancerPool = loadBalancerPool ?? base.loadBalancerPool
+    if base.masters.isEmpty { settings.nodeLoadBalancers = true }
     settings.podsOnMasters = podsOnMasters ?? base.podsOnMasters
     settings.certificateLifetime =
       certificateLifetime.map { .seconds($0.components.seconds) } ?? base.certificateLifetime

@@ -44,12 +44,13 @@ package struct SettingsRequest: Sendable {
     "--cluster-dns", "--control-plane-endpoint", "--election-port", "--etcd-cafile", "--etcd-certfile",
     "--etcd-keyfile", "--etcd-prefix", "--etcd-servers", "--instance-name", "--kubeconfig", "--listen",
     "--load-balancer-pool", "--master", "--master-join-dir", "--secure-port", "--servers", "--servers-file",
-    "--service-cluster-ip-range",
+    "--service-cluster-ip-range", "--node-load-balancers",
   ]
 
   package var podsOnMasters: ClusterSettings.PodsOnMasters?
   /// Empty for none.
   package var loadBalancerPool: String?
+  package var nodeLoadBalancers: Bool?
   package var apiNames: [String]?
   package var endpoint: Endpoint?
   package var dropsOldAddress = false
@@ -65,6 +66,7 @@ package struct SettingsRequest: Sendable {
     var settings = present
     settings.podsOnMasters = podsOnMasters ?? settings.podsOnMasters
     if let loadBalancerPool { settings.loadBalancerPool = loadBalancerPool.isEmpty ? nil : loadBalancerPool }
+    settings.nodeLoadBalancers = nodeLoadBalancers ?? settings.nodeLoadBalancers
     settings.apiNames = apiNames ?? settings.apiNames
     if dropsOldAddress { settings.changingAddresses = [] }
     let result = switched(prepared(settings, link: link))

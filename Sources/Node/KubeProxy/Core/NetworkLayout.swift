@@ -14,6 +14,7 @@ struct NetworkLayout: Equatable, Sendable {
   var nodePortRanges: [CIDR]?
   var serviceRanges: [CIDR] = []
   var vxlanPort = Overlay.port
+  var matchesSockets = false
 
   /// Whether a UDP datagram to this place may enter another node's tunnel. That takes whatever comes from a node's
   /// address, so a proxy in user space must send none.
@@ -32,6 +33,7 @@ extension NetworkLayout {
     masqueradeMark = 1 << settings.masqueradeBit
     self.serviceRanges = serviceRanges
     vxlanPort = node.vxlanPort
+    matchesSockets = settings.matchesSockets
     switch settings.nodePortAddresses {
     case .all: nodePortRanges = nil
     case .primary: nodePortRanges = node.addresses.map { CIDR(host: $0) }

@@ -60,6 +60,7 @@ struct ServiceProxy: HostedComponent {
   /// Invariant: `table` does not change during a search.
   private var search: CulpritSearch?
   private var refused: RefusedServices
+  private var programs: ProgramPorts
   /// The replacement after a search takes no further change, or a stream of refused Services could starve it.
   private var hasFoundCulprits = false
 
@@ -76,10 +77,11 @@ struct ServiceProxy: HostedComponent {
     lostNodes = LostNodes(ownName: settings.nodeName)
     limiter = ServiceLimiter(settings)
     refused = RefusedServices(nodeName: settings.nodeName)
+    programs = ProgramPorts(nodeName: settings.nodeName)
   }
 
   var deadline: Duration? {
-    guard limiter.reports.isEmpty, refused.reports.isEmpty else { return uptime }
+    guard limiter.reports.isEmpty, refused.reports.isEmpty, programs.reports.isEmpty else { return uptime }
     if case .backingOff(let until) = phase { return until }
     guard phase == .idle, unsynced.isEmpty else { return nil }
     guard directory.changed.isEmpty else { return uptime }
@@ -102,11 +104,16 @@ struct ServiceProxy: HostedComponent {
       if let watch = Watch(rawValue: id.rawValue) { return handle(update, of: watch) }
     case .timer:
       if case .backingOff(let until) = phase, until <= uptime { phase = .idle }
-      return limiter.takeReports() + refused.takeReports()
+      return limiter.takeReports() + refused.takeReports() + programs.takeReports()
     case .response, .becameLeader, .lostLeadership:
       break
     }
     return []
+  }
+
+  /// The machine's programs listen on these sockets now.
+  mutating func observe(listeners: [Frontend], at uptime: Duration) {
+    for key in programs.observe(listeners, at: uptime) { directory.changed.insert(key) }
   }
 
   /// The last update is in force. `flowSearch` is how long it took to delete its stale flows.
@@ -237,7 +244,7 @@ struct ServiceProxy: HostedComponent {
       failedServers.note(slice)
     case .node:
       let new = NodeInfo(Node(object))
-      if new.zone != node.zone || new.addresses != node.addresses { directory.markAllChanged() }
+      if new.zone != node.zone || new.addresses != node.addresses || new.sharedAddresses != node.sharedAddresses { directory.markAllChanged() }
       node = new
     case .lostNodes: lostNodes.put(Node(object))
     case .serviceCIDRs:
@@ -355,6 +362,7 @@ struct ServiceProxy: HostedComponent {
     guard let size, let service = directory.services[key] else {
       leaveOut(key)
       refused.remove(key)
+      programs.remove(key)
       return work
     }
     let served = limiter.admit(size, of: key, uid: service.uid, unreadSlices: unread)
@@ -362,7 +370,8 @@ struct ServiceProxy: HostedComponent {
     if served[.endpoints] < size[.endpoints] {
       subset = EndpointSelection.Subset(count: served[.endpoints], seed: FNV1a.hash64(settings.nodeName.utf8))
     }
-    let routes = service.reduced(to: served).routes(of: key, slices: slices, node: node, subset: subset)
+    let wanted = service.reduced(to: served).routes(of: key, slices: slices, node: node, subset: subset)
+    let routes = programs.admit(wanted, of: key, uid: service.uid)
     guard !refused.holdBack(routes, of: key) else { return work + served.cost }
     table.set(routes, of: key)
     healthChecks[key] = HealthCheck(service, slices: slices)

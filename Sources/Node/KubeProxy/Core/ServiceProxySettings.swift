@@ -28,6 +28,8 @@ package struct ServiceProxySettings: Sendable {
   /// The limits of `ServiceSize.cost`, for one Service and for those of one namespace together.
   package var maxServiceEntries = defaultServiceEntries
   package var maxNamespaceEntries = defaultNamespaceEntries
+  /// Whether the kernel has nftables' expression `socket`.
+  var matchesSockets = false
 
   package init(nodeName: String) { self.nodeName = nodeName }
 }

@@ -24,6 +24,8 @@ struct ServiceSize: Equatable, Sendable {
   private var counts: [Dimension: Int]
   /// Cluster IPs and node ports.
   private let fixedFrontends: Int
+  /// The node's own addresses, if the Service has ports on them.
+  private let sharedAddresses: Int
   private let endpointCost: Double
 
   init(_ service: ServiceInfo, slices: [SliceInfo]) {
@@ -37,6 +39,7 @@ struct ServiceSize: Equatable, Sendable {
       .endpoints: endpoints.values.max() ?? 0,
     ]
     fixedFrontends = service.clusterIPs.count * (service.ports.contains { $0.nodePort != nil } ? 2 : 1)
+    sharedAddresses = service.ports.contains(where: \.isShared) ? service.clusterIPs.count : 0
     // With affinity an endpoint has three rules. The policy `Local` has a second list of endpoints.
     let listCost = service.affinitySeconds == nil ? 1 : 3 * Self.ruleCost
     endpointCost = service.isExternalLocal ? 2 * listCost : listCost
@@ -48,8 +51,9 @@ struct ServiceSize: Equatable, Sendable {
   var cost: Int {
     guard self[.ports] > 0 else { return 0 }
     let (ports, ranges) = (Double(self[.ports]), Double(self[.sourceRanges]))
-    let guarded = ranges > 0 ? self[.loadBalancerIPs] : 0
-    let addresses = fixedFrontends + self[.externalIPs] + self[.loadBalancerIPs] + guarded
+    let balancers = self[.loadBalancerIPs] + sharedAddresses
+    let guarded = ranges > 0 ? balancers : 0
+    let addresses = fixedFrontends + self[.externalIPs] + balancers + guarded
     let frontendCost = Self.ruleCost + Double(self[.endpoints]) * endpointCost
     // The ports of an address share a chain of ranges, but the kernel validates it for each.
     let rangeCost = Double(guarded) * ranges * (Self.ruleCost + ports / 16)

@@ -62,6 +62,8 @@ struct Route: Equatable, Sendable {
   var servingEndpoints: [Destination] = []
   /// False if the cluster has not given the frontend to this Service, as with an external IP.
   var isAllocated = true
+  /// The address is the node's own, and a program that listens on the port comes first.
+  var yieldsToPrograms = false
   /// The Service's namespace, whose share its connections take in user space.
   var namespace = ""
 }

@@ -28,13 +28,17 @@ extension NetworkLayout {
     let hairpins = TableSchema.all.map {
       "ct status dnat \($0.ip) saddr . \($0.ip) daddr @\($0.hairpins) masquerade fully-random"
     }
+    // Any socket matches. So a program gets its port with the first packet, and also while no proxy runs.
+    let programs = (matchesSockets ? TableSchema.all : []).map {
+      "\($0.verdictKey(nodePorts: false)) @\($0.sharedPorts) socket transparent <= 1 accept"
+    }
     return [
       Chain(name: TableSchema.refuseChain, rules: ["meta l4proto tcp reject with tcp reset", "reject"])
     ]
       + TableSchema.all.map { Chain(name: "node-ports-\($0.name)", rules: lookups($0, nodePorts: true)) }
       + [
         Chain(name: TableSchema.dispatchChain, rules: TableSchema.all.flatMap(dispatchRules)),
-        Chain(name: "prerouting", hook: "nat hook prerouting priority -101", rules: [dispatch]),
+        Chain(name: "prerouting", hook: "nat hook prerouting priority -101", rules: programs + [dispatch]),
         Chain(name: "output", hook: "nat hook output priority -101", rules: [dispatch]),
         Chain(name: "postrouting", hook: "nat hook postrouting priority 100", rules: [masquerade] + hairpins),
         Chain(name: LoopbackGuard.name, hook: LoopbackGuard.hook, rules: LoopbackGuard.rules),

@@ -112,6 +112,7 @@ struct Ruleset: Sendable {
     let address: [SetElement.Field] = frontend.isNodePort ? [] : [.address(frontend.address)]
     let key = address + [.transport(frontend.transport), .port(frontend.port)]
     var elements: [SetElement] = []
+    if route.yieldsToPrograms { elements.append(SetElement(set: schema.sharedPorts, key: key)) }
     if let chain = rangeChains[SourceRanges(address: frontend.address, ranges: route.sourceRanges)] {
       elements.append(SetElement(set: schema.sourceRanges, key: key, value: .jump(chain)))
     }

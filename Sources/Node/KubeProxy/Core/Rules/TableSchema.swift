@@ -19,6 +19,7 @@ struct TableSchema: Hashable, Sendable {
 
   var clusterIPs: String { "cluster-ips-\(name)" }
   var hairpins: String { "hairpins-\(name)" }
+  var sharedPorts: String { "shared-ports-\(name)" }
   var affinity: String { "affinity-\(name)" }
   var sourceRanges: String { "source-ranges-\(name)" }
 
@@ -52,6 +53,7 @@ struct TableSchema: Hashable, Sendable {
     var lines = [
       "set \(clusterIPs) { type \(address); }",
       "set \(hairpins) { type \(address) . \(address); }",
+      "set \(sharedPorts) { type \(address) . inet_proto . inet_service; }",
       "set \(affinity) { typeof \(affinityKey(tag: 0)); flags dynamic, timeout; }",
       "map \(sourceRanges) { type \(address) . inet_proto . inet_service : verdict; }",
     ]

@@ -10,6 +10,8 @@ struct NodeInfo: Equatable, Sendable {
   var addresses: [IPAddress] = []
   /// Whether load balancers should send traffic here (KEP-3836).
   var isEligible = false
+  /// Those on which it serves the load balancers that have no address of their own.
+  var sharedAddresses: [IPAddress] = []
   var vxlanPort = Overlay.port
 }
 
@@ -22,6 +24,7 @@ extension NodeInfo {
       node.status.addresses.filter { $0.type == type }.compactMap { IPAddress($0.address) }
     }
     addresses = [IPAddress.Family.v4, .v6].compactMap { family in all.first { $0.family == family } }
+    if node.labels[AddressHolder.excludedLabel] == nil { sharedAddresses = addresses.filter(\.isRoutable) }
     isEligible = !node.isDeleting && !node.spec.taints.contains { $0.key == "ToBeDeletedByClusterAutoscaler" }
   }
 }

@@ -51,6 +51,12 @@ extension ServiceInfo {
         routes.append((frontend(address, nodePort), guarded))
       }
     }
+    for address in node.sharedAddresses where port.isShared && address.family == family {
+      var shared = outer
+      shared.sourceRanges = allowedSources(of: address, node: node)
+      shared.yieldsToPrograms = true
+      routes.append((frontend(address, port.port), shared))
+    }
     for address in externalIPs where address.family == family {
       var chosen = outer
       chosen.isAllocated = false

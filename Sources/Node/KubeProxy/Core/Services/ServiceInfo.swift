@@ -1,3 +1,4 @@
+internal import HostNetworking
 internal import KubeObject
 internal import KubeTypes
 internal import NFTables
@@ -9,6 +10,8 @@ struct ServiceInfo: Equatable, Sendable {
     var transport: TransportProtocol
     var port: UInt16
     var nodePort: UInt16?
+    /// Whether the Service has this port on the nodes' own addresses.
+    var isShared = false
   }
 
   private static let defaultAffinitySeconds = 10_800
@@ -34,10 +37,12 @@ struct ServiceInfo: Equatable, Sendable {
     let addresses = Self.usable(spec.clusterIPs.isEmpty ? [spec.clusterIP] : spec.clusterIPs)
     clusterIPs = [IPAddress.Family.v4, .v6].compactMap { family in addresses.first { $0.family == family } }
     guard spec.type != "ExternalName", !clusterIPs.isEmpty else { return nil }
+    let shared = Set(service.sharedPorts.map { "\($0.port)/\($0.protocol)" })
     ports = spec.ports.compactMap { port in
       guard let transport = TransportProtocol(field: port.protocol), let number = UInt16(port: port.port)
       else { return nil }
-      return Port(name: port.name, transport: transport, port: number, nodePort: UInt16(port: port.nodePort))
+      return Port(name: port.name, transport: transport, port: number, nodePort: UInt16(port: port.nodePort),
+ isShared: !shared.isEmpty && shared.contains("\(number)/\(transport.name.uppercased())"))
     }
     externalIPs = Self.usable(spec.externalIPs)
     // A load balancer in the mode `Proxy` must see its traffic, also that of pods (KEP-1860).

@@ -1,0 +1,58 @@
+internal import ControllerRuntime
+internal import KubeObject
+internal import NFTables
+
+/// Keeps load balancers on the node's own addresses away from the ports of the machine's programs.
+struct ProgramPorts: Sendable {
+  /// A program that restarts does not lose its clients to a Service meanwhile.
+  private static let memory = Duration.seconds(30)
+
+  private let nodeName: String
+  /// When each socket was last seen. Nil while that is unknown, and every port counts as a program's.
+  private var listeners: [Frontend: Duration]?
+  private var services: [ObjectKey: (wanted: [Frontend], withheld: [Frontend])] = [:]
+  private(set) var reports: [ComponentOutput] = []
+
+  init(nodeName: String) { self.nodeName = nodeName }
+
+  mutating func takeReports() -> [ComponentOutput] { exchange(&reports, with: []) }
+
+  /// Returns the Services whose routes change.
+  mutating func observe(_ sockets: [Frontend], at uptime: Duration) -> [ObjectKey] {
+    listeners = (listeners ?? [:]).filter { uptime - $0.value < Self.memory }
+    for socket in sockets { listeners?[socket] = uptime }
+    return services.filter { $0.value.wanted.filter(isTaken) != $0.value.withheld }.keys.sorted()
+  }
+
+  mutating func remove(_ service: ObjectKey) { services[service] = nil }
+
+  /// Returns the routes that take no program's port, and reports the others once.
+  mutating func admit(_ routes: [(Frontend, Route)], of service: ObjectKey, uid: String) -> [(Frontend, Route)] {
+    let known = services.removeValue(forKey: service)?.withheld ?? []
+    let wanted = routes.filter(\.1.yieldsToPrograms).map(\.0)
+    guard !wanted.isEmpty else { return routes }
+    let withheld = wanted.filter(isTaken)
+    services[service] = (wanted, withheld)
+    if !withheld.allSatisfy(known.contains) {
+      let cause =
+        listeners == nil
+        ? "that needs the proxy mode nftables, and the kernel modules tcp_diag and udp_diag"
+        : "a program of the machine listens there. Stop it, or choose another port"
+      let places = withheld.prefix(8).map(\.description).joined(separator: ", ")
+      let message = "Node \(nodeName) does not serve Service \(service) on \(places): \(cause)"
+      let subject = RecordedEvent.Subject(apiVersion: "v1", kind: "Service", key: service, uid: uid)
+      var event = RecordedEvent(subject, .warning, reason: "PortInUse", message: message, source: "kube-proxy")
+      event.host = nodeName
+      reports += [.log(.warning, message), .event(event)]
+    }
+    return routes.filter { !$0.1.yieldsToPrograms || !isTaken($0.0) }
+  }
+
+  /// A socket on `::` usually takes IPv4 too.
+  private func isTaken(_ frontend: Frontend) -> Bool {
+    guard let listeners else { return true }
+    return [frontend.address, IPAddress(frontend.address.family, 0), IPAddress(.v6, 0)].contains {
+      listeners[Frontend(address: $0, transport: frontend.transport, port: frontend.port)] != nil
+    }
+  }
+}

@@ -1,0 +1,40 @@
+internal import Glibc
+internal import KubeObject
+internal import NFTables
+internal import Netlink
+internal import Programs
+
+/// The sockets of this network namespace that wait for clients. Unlike /proc, sock_diag(7) visits no TCP connection.
+enum ListeningSockets {
+  static let pollInterval = Duration.seconds(2)
+
+  private static let byFamily: UInt16 = 20
+  /// `TCP_LISTEN`, and `TCP_CLOSE`, which a UDP socket has unless it is connected.
+  private static let states: [(TransportProtocol, UInt32)] = [(.tcp, 1 << 10), (.udp, 1 << 7)]
+
+  static func all() throws -> [Frontend] {
+    let socket = try NetlinkSocket(.socketDiagnostics)
+    var found: [Frontend] = []
+    for (family, number) in [(IPAddress.Family.v4, AF_INET), (.v6, AF_INET6)] {
+      for (transport, mask) in states {
+        // A `struct inet_diag_req_v2`. Each response is a `struct inet_diag_msg`.
+        var header: [UInt8] = [UInt8(number), transport.rawValue, 0, 0]
+        header += withUnsafeBytes(of: mask) { Array($0) } + [UInt8](repeating: 0, count: 48)
+        try socket.dump(NetlinkMessage(type: byFamily, header: header)) { message in
+          let bytes = message.payload
+          guard bytes.count >= 24 else { return }
+          let address = IPAddress(family, bytes[8...].prefix(family.bits / 8).reduce(0) { $0 << 8 | UInt128($1) })
+          let port = UInt16(bytes[4]) << 8 | UInt16(bytes[5])
+          found.append(Frontend(address: address.unmapped, transport: transport, port: port))
+        }
+      }
+    }
+    return found
+  }
+
+  /// Whether rules can look for them, which needs the module nft_socket.
+  static func canBeMatched() async -> Bool {
+    let script = TableTransaction().replacementScript(NetworkLayout(matchesSockets: true), affinity: [])
+    return (try? await Program("nft").run(["--check", "-f", "-"], input: Array(script.utf8))) != nil
+  }
+}
