@@ -11,7 +11,7 @@ internal import PlantedBugs
 package struct NeighborWatch: Component {
   private struct Neighbor: Equatable {
     var name: String
-    var address: IPAddress?
+    var addresses: [IPAddress]
   }
 
   package static let subscription = SubscriptionID(0)
@@ -23,13 +23,15 @@ package struct NeighborWatch: Component {
   private let nodeName: String
   private let isEnabled: Bool
   private var neighborhood = Neighborhood()
-  private var addresses: [String: IPAddress] = [:]
+  private var addresses: [String: [IPAddress]] = [:]
   /// Invariant: in the order of the peers of `liveness`.
   private var neighbors: [Neighbor] = []
   private var liveness = PeerLiveness(count: 0, settings: PeerLiveness.Settings())
   /// Since when each neighbor has both called this node silent and responded to it.
   private var disputes: [String: Duration] = [:]
   private var avoidedSince: [String: Duration] = [:]
+  /// Those that a former process has reported as avoided, and that have not responded since.
+  private var inherited: Set<String> = []
   private var patches = NodePatches()
   private var lastTick = Duration.zero
 
@@ -48,10 +50,11 @@ package struct NeighborWatch: Component {
   }
 
   /// The addresses that may be pinged.
-  package var targets: [IPAddress] { neighbors.compactMap(\.address) }
+  package var targets: [IPAddress] { neighbors.flatMap(\.addresses) }
 
-  /// By the name of each other node, an address of its kernel that is reached like its pods.
-  package mutating func setAddresses(_ addresses: [String: IPAddress]) {
+  /// By the name of each other node, an address of its kernel in each IP family, which is reached like its pods. A verdict
+  /// affects both families, so a response in either counts. At rest only the first is pinged.
+  package mutating func setAddresses(_ addresses: [String: [IPAddress]]) {
     self.addresses = addresses
     regroup()
   }
@@ -61,8 +64,7 @@ package struct NeighborWatch: Component {
     case .started:
       return [.subscribe(Self.subscription, Subscription(Node.resource))]
     case .watch(_, let update):
-      neighborhood.apply(update)
-      regroup()
+      if neighborhood.apply(update) { regroup() }
       return []
     case .response(let id, let response):
       return patches.receive(response, to: id, at: time.uptime)
@@ -76,12 +78,21 @@ package struct NeighborWatch: Component {
     -> (pings: [IPAddress], outputs: [ComponentOutput])
   {
     lastTick = uptime
-    for index in neighbors.indices where neighbors[index].address.map(responders.contains) == true {
-      liveness.receiveEcho(from: index, at: uptime)
+    for (index, neighbor) in neighbors.enumerated() where !neighbor.addresses.isEmpty {
+      if neighbor.addresses.contains(where: responders.contains) {
+        inherited.remove(neighbor.name)
+        liveness.receiveEcho(from: index, at: uptime)
+      } else if !liveness.detector(index).isKnown,
+        neighborhood.finding(of: nodeName, on: neighbor.name) == .avoided
+      {
+        // The report proves that it once responded, so its silence counts towards the cut from now on.
+        inherited.insert(neighbor.name)
+        liveness.receiveEcho(from: index, at: uptime)
+      }
     }
     var pings: [IPAddress] = []
     for case .ping(let index) in liveness.deadline <= uptime ? liveness.tick(at: uptime) : [] {
-      if let address = neighbors[index].address { pings.append(address) }
+      pings += neighbors[index].addresses.prefix(liveness.detector(index).isPunctual ? 1 : 2)
     }
     let report = isEnabled ? report(at: uptime) : nil
     guard let own = neighborhood.nodes[nodeName], own.report != report else {
@@ -95,10 +106,11 @@ package struct NeighborWatch: Component {
 
   private mutating func regroup() {
     let names = isEnabled ? neighborhood.ring.neighbors(of: nodeName) : []
-    let new = names.map { Neighbor(name: $0, address: addresses[$0]) }
+    let new = names.map { Neighbor(name: $0, addresses: addresses[$0] ?? []) }
     guard new != neighbors else { return }
     liveness.regroup(as: new.map(neighbors.firstIndex))
     neighbors = new
+    inherited.formIntersection(names)
   }
 
   private mutating func report(at uptime: Duration) -> NeighborReport {
@@ -108,8 +120,9 @@ package struct NeighborWatch: Component {
     for (index, neighbor) in neighbors.enumerated() {
       let name = neighbor.name
       let stored = neighborhood.finding(of: nodeName, on: name)
+      let hasResponded = liveness.detector(index).isKnown && !inherited.contains(name)
       // A restart of this process must not bring a silent node back.
-      var finding = liveness.detector(index).isKnown ? nil : stored
+      var finding = hasResponded ? nil : stored
       if liveness.verdict(index) != .use {
         let since = avoided[name] ?? uptime
         avoidedSince[name] = since
@@ -117,7 +130,7 @@ package struct NeighborWatch: Component {
         finding = isLost || PlantedControllerBug.cutsAtFirstSuspicion.isPlanted ? .lost : .avoided
       }
       // The neighbor's process may have stopped with a stale report, or a firewall here may drop its pings.
-      if liveness.responding.contains(index), neighborhood.nodes[name]?.report?.callsSilent(nodeName) == true
+      if hasResponded, liveness.responding.contains(index), neighborhood.nodes[name]?.report?.callsSilent(nodeName) == true
       {
         let since = earlier[name] ?? uptime
         disputes[name] = since

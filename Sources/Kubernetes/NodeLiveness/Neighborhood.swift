@@ -38,16 +38,20 @@ package struct Neighborhood: Sendable {
 
   package init() {}
 
-  /// Takes an update of a watch of all Nodes.
-  package mutating func apply(_ update: WatchUpdate) {
+  /// Takes an update of a watch of all Nodes, and returns whether the ring may have changed.
+  @discardableResult
+  package mutating func apply(_ update: WatchUpdate) -> Bool {
+    let count = ring.count
     switch update {
     case .replace(let objects, _):
       self = Neighborhood()
       for object in objects { apply(.put(object)) }
+      return true
     case .put(let object): set(Entry(Node(object)), for: Node(object).name)
     case .remove(let object): set(nil, for: Node(object).name)
     case .bookmark, .synchronized, .connected, .disconnected: break
     }
+    return ring.count != count
   }
 
   private mutating func set(_ entry: Entry?, for name: String) {
@@ -105,6 +109,15 @@ package struct Neighborhood: Sendable {
       doubted.formUnion(following.dropFirst(2).prefix { !reporters.contains($0) })
     }
     return doubted
+  }
+
+  /// Whether no other node is labeled or reported, and this member refutes no report.
+  func isOnlyConcern(_ name: String) -> Bool {
+    guard labeled == [name], nodes[name]?.isMember == true else { return false }
+    return reporters.allSatisfy { reporter in
+      let findings = nodes[reporter]?.report?.findings ?? [:]
+      return findings.allSatisfy { reporter == name ? $0.value != .heard : $0.key == name }
+    }
   }
 
   func finding(of reporter: String, on name: String) -> NeighborReport.Finding? {

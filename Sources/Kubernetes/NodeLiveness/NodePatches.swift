@@ -41,7 +41,6 @@ struct NodePatches: Sendable {
   private let serviceAccount: String?
   private var pending: [String: Pending] = [:]
   private var inFlight: [RequestID: (node: String, patch: Patch)] = [:]
-  /// IDs begin at 1, which leaves 0 to a component that embeds this one.
   private var lastID = 0
   private var isRefused = false
 

@@ -7,17 +7,20 @@ internal import KubeTypes
 ///
 /// It runs in every controller manager, without an election, because the leader may be on the silent node. Instances do
 /// not fight: reports and labels come through one ordered watch, and each write names the version that it has seen. So
-/// whoever overwrites a label knows every report that led to it.
+/// whoever overwrites a label knows every report that led to it. `FlapDamping` may differ between instances, so it only
+/// delays the removal of a label, and never sets one.
 package struct NodeSilenceController: Component {
   package static let serviceAccount = "node-controller"
 
   private var neighborhood = Neighborhood()
   private var patches = NodePatches(serviceAccount: serviceAccount)
   private var hasChanges = false
+  private var damping = FlapDamping()
+  private var heldUntil: Duration?
 
   package init() {}
 
-  package var deadline: Duration? { hasChanges ? .zero : patches.deadline }
+  package var deadline: Duration? { hasChanges ? .zero : [patches.deadline, heldUntil].compactMap(\.self).min() }
 
   package mutating func handle(_ input: ComponentInput, at time: ComponentTime) -> [ComponentOutput] {
     switch input {
@@ -33,14 +36,19 @@ package struct NodeSilenceController: Component {
       return Self.announce(Node(body))
     case .timer:
       hasChanges = false
-      return patches.send(wantedPatches, at: time.uptime)
+      let wanted = wantedPatches(at: time.uptime)
+      return patches.send(wanted, at: time.uptime)
     case .becameLeader, .lostLeadership:
       return []
     }
   }
 
-  private var wantedPatches: [String: NodePatches.Patch] {
-    let verdicts = neighborhood.verdicts
+  private mutating func wantedPatches(at uptime: Duration) -> [String: NodePatches.Patch] {
+    var verdicts = neighborhood.verdicts
+    // If another node is in trouble, this one may have the only endpoints that work.
+    let held = damping.update(silent: Set(verdicts.keys), at: uptime).first { neighborhood.isOnlyConcern($0.key) }
+    heldUntil = held?.value
+    if let held { verdicts[held.key] = .avoided }
     var wanted: [String: NodePatches.Patch] = [:]
     for name in neighborhood.labeled.union(verdicts.keys) {
       guard let node = neighborhood.nodes[name], node.silence != verdicts[name] else { continue }

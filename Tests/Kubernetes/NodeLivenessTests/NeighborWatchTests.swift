@@ -7,13 +7,14 @@ import Testing
 /// The watch of node a beside b and c, on a virtual clock. Its patches are stored at once.
 private final class WatchHarness {
   var silent: Set<String>
+  var brokenFamily: IPAddress.Family?
   /// The reports that it has written. Nil is a removal.
   private(set) var reports: [String?] = []
   private(set) var pingCount = 0
   private var watch: NeighborWatch
   private var time = ComponentTime(now: Timestamp(seconds: 0), uptime: .seconds(100))
   private var responders: [IPAddress] = []
-  private let addresses = ["b": IPAddress("192.0.2.2")!, "c": IPAddress("fd00::3")!]
+  private let addresses = ["b": [IPAddress("192.0.2.2")!], "c": [IPAddress("fd00::3")!, IPAddress("192.0.2.3")!]]
 
   /// Runs for two seconds, after which the neighbors that respond are known to be healthy.
   init(stored: String? = "", reportOfB: String = "", silent: Set<String> = [], isEnabled: Bool = true) {
@@ -42,7 +43,8 @@ private final class WatchHarness {
     time.uptime = max(time.uptime, watch.nextTick)
     let (pings, outputs) = watch.tick(responders: responders, at: time.uptime)
     pingCount += pings.count
-    responders = addresses.filter { pings.contains($0.value) && !silent.contains($0.key) }.map(\.value)
+    responders = addresses.filter { !silent.contains($0.key) }.flatMap(\.value)
+      .filter { pings.contains($0) && $0.family != brokenFamily }
     for case .send(let id, let request, _) in outputs {
       let report = request.body?.optionalString(at: "metadata", "annotations", "tern.dev/neighbors")
       reports.append(report)
@@ -122,6 +124,27 @@ private final class WatchHarness {
     harness.run(for: .seconds(2))
 
     #expect(harness.reports == [""])
+  }
+
+  @Test(arguments: [true, false])
+  func `a restart between avoiding and cutting only delays the cut`(staysSilent: Bool) {
+    let harness = WatchHarness(stored: "c=avoided", silent: staysSilent ? ["c"] : [])
+
+    harness.run(for: .seconds(1))
+
+    #expect(harness.reports == [staysSilent ? "c=lost" : ""])
+  }
+
+  @Test func `a neighbor is silent only if it is so in both IP families`() {
+    let harness = WatchHarness()
+
+    harness.brokenFamily = .v6
+    harness.run(for: .seconds(5))
+    #expect(harness.reports.isEmpty)
+
+    harness.silent = ["c"]
+    harness.run(for: .seconds(3))
+    #expect(harness.reports == ["c=avoided", "c=lost"])
   }
 
   @Test func `a new neighbor does not delay the finding on another`() {

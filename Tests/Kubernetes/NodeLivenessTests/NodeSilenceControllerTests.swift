@@ -5,7 +5,7 @@ import NodeLiveness
 import Testing
 
 @Suite struct NodeSilenceControllerTests {
-  private let time = ComponentTime(now: Timestamp(seconds: 0), uptime: .seconds(1))
+  private var time = ComponentTime(now: Timestamp(seconds: 0), uptime: .seconds(1))
   private var controller = NodeSilenceController()
 
   /// Lists the node beside two that have this report, and returns the labels that are written.
@@ -40,6 +40,35 @@ import Testing
     let withdrawn = writes(for: node("c", report: nil, label: "lost"), reported: "c=lost")
 
     #expect(unreachable.isEmpty && withdrawn == ["c removed"])
+  }
+
+  /// Node c is lost and returns. Returns what is then written.
+  private mutating func flap() -> [String] {
+    _ = writes(for: node("c", label: "lost"), reported: "c=lost")
+    return writes(for: node("c", label: "lost"), reported: "")
+  }
+
+  @Test mutating func `a flapping node stays avoided for longer each time, until it has been calm`() {
+    let returns = (1...4).map { _ in flap() }
+    let held = writes(for: node("c", label: "avoided"), reported: "")
+    #expect(returns == [["c removed"], ["c removed"], ["c avoided"], ["c avoided"]])
+    #expect(held.isEmpty && controller.deadline == time.uptime + .seconds(4))
+
+    time.uptime += .seconds(4)
+    let released = writes(for: node("c", label: "avoided"), reported: "")
+    time.uptime += .seconds(10)
+    let afresh = flap()
+
+    #expect(released == ["c removed"] && afresh == ["c removed"])
+  }
+
+  @Test mutating func `a hold ends when another node is reported, and does not restore the label`() {
+    for _ in 1...3 { _ = flap() }
+
+    let released = writes(for: node("c", label: "avoided"), reported: "b=avoided")
+    let later = writes(for: node("c"), reported: "")
+
+    #expect(released == ["c removed"] && later.isEmpty)
   }
 
   @Test(arguments: [true, false])

@@ -126,7 +126,7 @@ import Testing
 
     let plan = NetworkPlan(desired, on: own.host)
 
-    #expect(plan.pingAddresses?.mapValues(\.text) == ["near": "192.0.2.12", "far": "10.244.3.0"])
+    #expect(plan.pingAddresses?.mapValues { $0.map(\.text) } == ["near": ["192.0.2.12"], "far": ["10.244.3.0"]])
     #expect(NetworkPlan(renewing: own.host, except: []).pingAddresses == nil)
   }
 
@@ -136,7 +136,7 @@ import Testing
     var desired = one.desired(with: other)
     desired.nodeNames = [CIDR(other.range)!: "other"]
 
-    let target = NetworkPlan(desired, on: one.host).pingAddresses?["other"]
+    let target = NetworkPlan(desired, on: one.host).pingAddresses?["other"]?.first
 
     #expect(target?.text == "fd00:0:0:2::")
     #expect(target == other.host(for: other.desired(with: one)).tunnels[.v6]?.addresses.first)

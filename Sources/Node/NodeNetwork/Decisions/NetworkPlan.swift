@@ -18,7 +18,7 @@ struct NetworkPlan: Equatable, Sendable {
   /// Nil while it is unknown what is desired.
   private(set) var report: NetworkReport?
   /// By the name of each other node, where its kernel responds at the end of the path to its pods. Nil like `report`.
-  private(set) var pingAddresses: [String: IPAddress]?
+  private(set) var pingAddresses: [String: [IPAddress]]?
   private(set) var forwardedFamilies: [IPAddress.Family] = []
   private(set) var announcements: [Announcement] = []
   /// How this host would announce each address that it holds afterwards.
@@ -38,10 +38,10 @@ struct NetworkPlan: Equatable, Sendable {
     planPaths(paths, on: host)
     let ends = paths.routes.compactMap { route in
       desired.nodeNames[route.destination].map {
-        ($0, route.isTunneled ? route.destination.network : route.nextHop)
+        ($0, [route.isTunneled ? route.destination.network : route.nextHop])
       }
     }
-    pingAddresses = Dictionary(ends) { first, _ in first }
+    pingAddresses = Dictionary(ends, uniquingKeysWith: +)
     // While the Node is missing, its pods may still run and need their masquerading.
     if !desired.podRanges.isEmpty || !held.isEmpty || desired.mode == .external {
       let others = desired.clusterRanges.isEmpty ? routes.map(\.destination) : desired.clusterRanges

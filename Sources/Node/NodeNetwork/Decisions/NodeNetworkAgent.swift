@@ -30,7 +30,7 @@ package struct NodeNetworkAgent: HostedComponent {
     var report: NetworkReport?
     var staleAddresses: [IPAddress] = []
     /// Nil if the pass has not planned any routes.
-    var pingAddresses: [String: IPAddress]?
+    var pingAddresses: [String: [IPAddress]]?
 
     package init(isPodNetworkReady: Bool, problems: [String] = []) {
       self.isPodNetworkReady = isPodNetworkReady
@@ -41,8 +41,6 @@ package struct NodeNetworkAgent: HostedComponent {
   private static let nodes = NeighborWatch.subscription
   private static let services = SubscriptionID(1)
   private static let pods = SubscriptionID(2)
-  private static let reportRequest = RequestID(0)
-  static let witnessRequest = RequestID(-1)
   private static let resyncPeriod = Duration.seconds(60)
   /// The resync period of a node that may hold addresses. Each resync renews and announces them.
   private static let renewalPeriod = Duration.seconds(10)
@@ -133,26 +131,34 @@ package struct NodeNetworkAgent: HostedComponent {
       if unsynced.isEmpty, hasChanged || !wasSynced { schedule(at: time.uptime) }
       if unsynced.isEmpty, !wasSynced { resyncAt = time.uptime }
       own = view.nodes[nodeName] ?? own
-      if id == Self.nodes { witness.apply(update) }
-      return id == Self.nodes ? neighbors.handle(input, at: time) : []
-    case .response(let id, let response) where id == Self.witnessRequest:
+      guard id == Self.nodes else { return [] }
+      witness.apply(update)
+      return Requester.neighbors.tag(neighbors.handle(input, at: time))
+    case .response(let id, let response):
+      return receive(response, to: id, at: time)
+    case .timer:
+      guard let deadline, deadline <= time.uptime else { return [] }
+      return passAt <= time.uptime ? startPass(at: time.uptime) : report()
+    case .becameLeader, .lostLeadership:
+      return []
+    }
+  }
+
+  private mutating func receive(_ response: APIResponse, to id: RequestID, at time: ComponentTime) -> [ComponentOutput] {
+    switch Requester.origin(of: id) {
+    case (.neighbors, let id):
+      return Requester.neighbors.tag(neighbors.handle(.response(id, response), at: time))
+    case (.witness, _):
       witness.finishWrite()
       guard case .failure(let status) = response else { return [] }
       return [.log(status.code == 403 ? .warning : .debug, "cannot report as a witness: \(status.message)")]
-    case .response(let id, _) where id != Self.reportRequest:
-      return neighbors.handle(input, at: time)
-    case .response(_, let response):
+    case (.agent, _):
       isReporting = false
       guard case .failure(let status) = response else { return [] }
       reportAt = time.uptime + .seconds(1)
       return [
         .log(status.code == 403 ? .warning : .debug, "cannot annotate node \(nodeName): \(status.message)")
       ]
-    case .timer:
-      guard let deadline, deadline <= time.uptime else { return [] }
-      return passAt <= time.uptime ? startPass(at: time.uptime) : report()
-    case .becameLeader, .lostLeadership:
-      return []
     }
   }
 
@@ -262,10 +268,8 @@ package struct NodeNetworkAgent: HostedComponent {
       NodeNetworkKey.staleAddresses: staleAddresses.map(JSONValue.string) ?? .null,
     ]
     let patch: JSONValue = ["metadata": ["annotations": annotations]]
-    return [
-      .send(
-        Self.reportRequest, .patch(Node.resource, ObjectKey(name: nodeName), uid: node.uid, .merge, patch))
-    ]
+    let request = APIRequest.patch(Node.resource, ObjectKey(name: nodeName), uid: node.uid, .merge, patch)
+    return Requester.agent.tag([.send(RequestID(0), request)])
   }
 
   /// A problem that lasts is logged once.

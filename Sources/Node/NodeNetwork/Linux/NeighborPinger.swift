@@ -25,7 +25,7 @@ final class NeighborPinger: @unchecked Sendable {
       let (pings, outputs) = agent.neighbors.tick(responders: responders, at: time.uptime)
       link.loop.scheduleTask(in: TimeAmount(agent.neighbors.nextTick - time.uptime)) { self.tick() }
       let reports = listen(for: &agent.witness, at: time.uptime)
-      return outputs + pings.compactMap(ping) + reports
+      return Requester.neighbors.tag(outputs) + pings.compactMap(ping) + Requester.witness.tag(reports)
     }
   }
 
@@ -34,7 +34,7 @@ final class NeighborPinger: @unchecked Sendable {
     let quiet = listener.takeQuiet(among: witness.duties)
     let nonce = quiet.isEmpty ? 0 : UInt64.random(in: .min ... .max)
     guard let request = witness.tick(quiet: quiet, nonce: nonce, at: uptime) else { return [] }
-    return [.send(NodeNetworkAgent.witnessRequest, request)]
+    return [.send(RequestID(0), request)]
   }
 
   private func ping(_ target: IPAddress) -> ComponentOutput? {

@@ -15,7 +15,7 @@ struct ConnectedNeighborWatch: Component {
     self.node = node
     self.network = network
     watch = NeighborWatch(nodeName: node)
-    watch.setAddresses(network.addresses)
+    watch.setAddresses(network.addresses.mapValues { [$0] })
   }
 
   mutating func handle(_ input: ComponentInput, at time: ComponentTime) -> [ComponentOutput] {
