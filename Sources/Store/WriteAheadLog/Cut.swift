@@ -29,7 +29,8 @@ extension WriteAheadLog {
       return unused.sorted { $0.header.sequence < $1.header.sequence }
     }
     do throws(LogError) {
-      try supply.recycle(unused.map { SegmentSupply.Spare(name: $0.name, file: $0.file) })
+      try supply.recycle(
+        unused.map { SegmentSupply.Spare(name: $0.name, file: $0.file, bytes: $0.header.segmentBytes) })
     } catch {
       throw poison(error)
     }

@@ -3,8 +3,10 @@
 /// Invariant, checked by `WriteAheadLog.open`: `blockBytes` is a power of two of at least 512, `segmentBytes`
 /// a multiple of it and at least four blocks.
 package struct LogOptions: Sendable {
-  /// A segment file's size, header included. A change applies to segments made from then on.
+  /// The largest size of a segment file, header included. A change applies to segments made from then on.
   package var segmentBytes: Int
+  /// The size at which segments start, unless `segmentBytes` is less. See `SegmentSizing`.
+  package var firstSegmentBytes = 4 << 20
   /// Every batch starts on a multiple of this, so that writing one never touches a block which an earlier,
   /// durable one lies in. 4096 because it is the page cache's unit and the physical sector of today's disks:
   /// a smaller block saves no I/O (the whole page is written back anyway), makes the kernel read a page of a

@@ -13,8 +13,7 @@ extension WriteAheadLog {
     storage: any LogStorage, options: LogOptions
   ) throws(LogError) -> (log: WriteAheadLog, recovered: RecoveredLog) {
     try options.check()
-    let supply = SegmentSupply(
-      storage: storage, segmentBytes: options.segmentBytes, wanted: options.spareSegments)
+    let supply = SegmentSupply(storage: storage, options: options)
     var sequences: [UInt64] = []
     for name in try storage.list().sorted() {
       if let sequence = Segment.sequence(name) {
@@ -40,10 +39,11 @@ extension WriteAheadLog {
   private static func create(
     _ storage: any LogStorage, _ supply: SegmentSupply, _ options: LogOptions
   ) throws(LogError) -> (log: WriteAheadLog, recovered: RecoveredLog) {
+    let spare = try supply.take(atLeast: 0)
     let header = SegmentHeader(
-      logID: nonce(options, 0), sequence: 1, nonce: nonce(options, 1), segmentBytes: options.segmentBytes,
+      logID: nonce(options, 0), sequence: 1, nonce: nonce(options, 1), segmentBytes: spare.bytes,
       blockBytes: options.blockBytes, firstBatch: 1, previousChecksum: 0, state: LogState())
-    let segment = try makeSegment(header, supply, storage)
+    let segment = try makeSegment(header, spare, storage)
     var shared = SharedLog()
     shared.segments[1] = segment
     let log = WriteAheadLog(
@@ -149,7 +149,8 @@ extension WriteAheadLog {
     var leftovers: [SegmentSupply.Spare] = []
     for sequence in sequences {
       let name = Segment.name(sequence)
-      leftovers.append(SegmentSupply.Spare(name: name, file: try storage.open(name)))
+      let file = try storage.open(name)
+      leftovers.append(SegmentSupply.Spare(name: name, file: file, bytes: try file.count))
     }
     return leftovers
   }

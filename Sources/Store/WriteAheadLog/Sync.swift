@@ -41,7 +41,7 @@ extension WriteAheadLog {
     guard var segment = writer.active else { throw .closed }
     let length = Recovery.padded(batch.range.count, options.blockBytes)
     if writer.isFull || length > segment.header.endOfBatches - writer.offset {
-      segment = try startSegment()
+      segment = try startSegment(forBatchOf: length)
     }
     let offset = writer.offset
     assert(offset % options.blockBytes == 0 && offset + length <= segment.header.endOfBatches)
@@ -86,16 +86,20 @@ extension WriteAheadLog {
 
   /// Puts a ready file to use as the next segment: its header is durable before its name says what it is. The
   /// segment before says that it is there before anything that matters is written to it.
-  private func startSegment() throws(LogError) -> Segment {
+  private func startSegment(forBatchOf length: Int) throws(LogError) -> Segment {
     guard let previous = writer.active else { throw .closed }
     let state = shared.withLock { $0.state }
-    let header = SegmentHeader(
-      logID: previous.header.logID, sequence: previous.header.sequence + 1,
-      nonce: Self.nonce(options, previous.header.sequence + 1), segmentBytes: options.segmentBytes,
-      blockBytes: options.blockBytes, firstBatch: writer.nextBatch, previousChecksum: writer.previousChecksum,
-      state: state)
+    supply.filled(
+      bytes: writer.offset, batches: Int(clamping: writer.nextBatch &- previous.header.firstBatch),
+      logBytes: sizeInUse)
     do throws(LogError) {
-      let segment = try Self.makeSegment(header, supply, storage)
+      let spare = try supply.take(atLeast: length + 2 * options.blockBytes)
+      let header = SegmentHeader(
+        logID: previous.header.logID, sequence: previous.header.sequence + 1,
+        nonce: Self.nonce(options, previous.header.sequence + 1), segmentBytes: spare.bytes,
+        blockBytes: options.blockBytes, firstBatch: writer.nextBatch,
+        previousChecksum: writer.previousChecksum, state: state)
+      let segment = try Self.makeSegment(header, spare, storage)
       try Self.end(previous, at: writer.offset, nextBatch: writer.nextBatch)
       shared.withLock { $0.segments[header.sequence] = segment }
       writer.active = segment
@@ -135,9 +139,8 @@ extension WriteAheadLog {
   }
 
   static func makeSegment(
-    _ header: SegmentHeader, _ supply: SegmentSupply, _ storage: any LogStorage
+    _ header: SegmentHeader, _ spare: SegmentSupply.Spare, _ storage: any LogStorage
   ) throws(LogError) -> Segment {
-    let spare = try supply.take()
     var block = header.encoded
     block.append(contentsOf: repeatElement(0, count: header.blockBytes - block.count))
     try block.withRawBytes { (block) throws(LogError) in try spare.file.write(block, at: 0) }

@@ -40,7 +40,7 @@ package final class WriteAheadLog: @unchecked Sendable {
   package var needsSpare: Bool { supply.needsSpare }
 
   /// Bytes of all segments, spares too. Any thread.
-  package var sizeOnDisk: Int { sizeInUse + supply.readyCount * options.segmentBytes }
+  package var sizeOnDisk: Int { sizeInUse + supply.readyBytes }
 
   /// Bytes of the segments that hold entries. Spares must not shorten what the log retains. Any thread.
   package var sizeInUse: Int {

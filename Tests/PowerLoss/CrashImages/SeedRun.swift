@@ -116,6 +116,7 @@ final class SeedRun {
     logOptions = LogOptions(
       segmentBytes: blockBytes * (8 << random.below(2)), blockBytes: blockBytes,
       batchBytes: [1024, 8192][random.below(2)], spareSegments: random.below(3), tailBytes: 4096)
+    if seed % 2 == 1 { logOptions.firstSegmentBytes = 4 * blockBytes }
   }
 
   deinit { Tree.remove(directory) }

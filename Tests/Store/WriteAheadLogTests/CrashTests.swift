@@ -22,7 +22,11 @@ private struct CrashRun {
     blockBytes = [512, 1024][random.below(2)]
   }
 
-  mutating func options() -> LogOptions { .tiny(seed: random.next(), blockBytes: blockBytes) }
+  mutating func options() -> LogOptions {
+    var options = LogOptions.tiny(seed: random.next(), blockBytes: blockBytes)
+    if random.chance(0.5) { options.firstSegmentBytes = 2048 }
+    return options
+  }
 
   mutating func say(_ change: LogModel.Change) {
     unsynced.append(change)

@@ -70,6 +70,7 @@ final class SimulatedPlatform: Platform, @unchecked Sendable {
   ) throws(LogError) -> (log: WriteAheadLog, recovered: RecoveredLog) {
     var options = options
     options.seed = logSeed
+    options.firstSegmentBytes = max(options.segmentBytes / 2, 32 << 10)
     let opened = try WriteAheadLog.open(storage: disk.log, options: options)
     recovered = opened.recovered
     return opened

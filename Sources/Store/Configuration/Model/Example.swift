@@ -211,10 +211,10 @@ extension ClusterConfiguration {
     max-message-bytes = "1MiB"
     # Maximum size of the changes held in memory since the last checkpoint.
     delta-bytes = "64MiB"
-    # Size of a write-ahead log (WAL) segment file. Segments are preallocated and reused.
+    # Maximum size of a write-ahead log (WAL) segment file. Segments start at 4 MiB and grow with the load.
     log-segment-bytes = "64MiB"
     # How much of the log before the last checkpoint is retained for lagging followers; the first limit reached
-    # applies. A follower that is further behind receives a snapshot.
+    # applies, and a small store retains less. A follower that is further behind receives a snapshot.
     log-keep-bytes = "256MiB"
     log-keep-entries = 100000
     # Size of the chunks in which snapshots are sent.

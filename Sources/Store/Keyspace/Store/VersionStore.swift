@@ -37,6 +37,7 @@ package final class VersionStore: @unchecked Sendable {
     var activeBytes = 0
     var isActiveDue = false
     var frozenBytes = 0
+    var checkpointBytes = 0
     var compactedBefore: Int64
     var system: SystemState
     var checkpointLevel: FeatureLevel
@@ -158,6 +159,8 @@ package final class VersionStore: @unchecked Sendable {
     published.withLock { $0.compactedBefore < $0.checkpoint.compactRevision }
   }
 
+  /// The size of the file after the last checkpoint since it was opened. Unlike `sizes`, it waits for no write.
+  package var checkpointBytes: Int { published.withLock { $0.checkpointBytes } }
   /// Bytes in memory that no checkpoint holds yet.
   package var deltaBytes: Int { published.withLock { $0.activeBytes + $0.frozenBytes } }
   /// Whether the active generation is due for a checkpoint, or the file has another level's format.
@@ -169,7 +172,9 @@ package final class VersionStore: @unchecked Sendable {
 
   /// To be called with `lock` held.
   func publish() {
+    let checkpointBytes = core.environment.usedSize
     published.withLock {
+      $0.checkpointBytes = checkpointBytes
       $0.position = core.position
       $0.checkpoint = meta.position
       $0.compactedBefore = meta.compactedBefore.main

@@ -46,13 +46,10 @@ extension ConsensusLoop {
     parts.logWriter.submit(.cut(cut))
   }
 
-  /// Returns how many entries the limits on count and bytes allow, going by the log's mean entry size.
   private func entriesToKeep(lastIndex: LogIndex, firstIndex: LogIndex) -> UInt64 {
-    let limits = parts.configuration.limits
-    let count = lastIndex >= firstIndex ? lastIndex - firstIndex + 1 : 0
-    let bytes = max(1, UInt64(parts.logSize()))
-    let byBytes = UInt64(max(0, limits.logKeepBytes)) * max(1, count) / bytes
-    return min(UInt64(max(0, limits.logKeepEntries)), byBytes)
+    LogRetention.entries(
+      of: lastIndex >= firstIndex ? lastIndex - firstIndex + 1 : 0, logBytes: parts.logSize(),
+      keyspaceBytes: parts.keyspace.store.checkpointBytes, limits: parts.configuration.limits)
   }
 
   /// The entries after a snapshot in transit must be kept, or its receiver would need another snapshot at

@@ -12,10 +12,12 @@ package enum SpareStep: Sendable {
   case allocate
 }
 
-/// Files ready to become segments: of the right size, their blocks allocated and normally written once, so that
+/// Files ready to become segments: their blocks allocated and normally written once, so that
 /// overwriting them needs no metadata to reach the disk. Used by the writer and by whoever makes spares.
 final class SegmentSupply: Sendable {
   private struct State {
+    var sizing: SegmentSizing
+    /// Oldest first, so that spares of an earlier size get used up.
     var ready: [Spare] = []
     var nextNumber: UInt64 = 1
   }
@@ -23,46 +25,60 @@ final class SegmentSupply: Sendable {
   struct Spare: Sendable {
     var name: String
     var file: any LogFile
+    var bytes: Int
   }
 
   private let storage: any LogStorage
-  private let segmentBytes: Int
   private let wanted: Int
-  private let state = Mutex(State())
+  private let state: Mutex<State>
   private static let pieceBytes = 1 << 20
   static let temporarySuffix = ".tmp"
 
-  init(storage: any LogStorage, segmentBytes: Int, wanted: Int) {
+  init(storage: any LogStorage, options: LogOptions) {
     self.storage = storage
-    self.segmentBytes = segmentBytes
-    self.wanted = wanted
+    wanted = options.spareSegments
+    state = Mutex(State(sizing: SegmentSizing(options)))
   }
 
   var readyCount: Int { state.withLock { $0.ready.count } }
+  var readyBytes: Int { state.withLock { $0.ready.reduce(0) { $0 + $1.bytes } } }
   var needsSpare: Bool { readyCount < wanted }
+  private var sizing: SegmentSizing { state.withLock { $0.sizing } }
 
-  /// A ready file, or one made now.
-  func take() throws(LogError) -> Spare {
-    if let ready = state.withLock({ $0.ready.popLast() }) { return ready }
-    return try make(.logWithoutSpare) { _ in .fill }
+  /// See `SegmentSizing.filled`.
+  func filled(bytes: Int, batches: Int, logBytes: Int) {
+    state.withLock { $0.sizing.filled(bytes: bytes, batches: batches, logBytes: logBytes) }
+  }
+
+  /// A ready file of at least `bytes`, or one made now. Smaller ones are removed, so that they get replaced.
+  func take(atLeast bytes: Int) throws(LogError) -> Spare {
+    while let ready = state.withLock({ $0.ready.isEmpty ? nil : $0.ready.removeFirst() }) {
+      if ready.bytes >= bytes { return ready }
+      try storage.remove(ready.name)
+    }
+    let size = max(bytes, sizing.next)
+    // Writes wait for this.
+    let step: SpareStep = size > sizing.smallest ? .allocate : .fill
+    return try make(size, .logWithoutSpare) { _ in step }
   }
 
   func prepare(next: (Int) -> SpareStep) throws(LogError) -> Bool {
     guard needsSpare else { return false }
-    let spare = try make(.logBeforeSpare, next: next)
+    let spare = try make(sizing.next, .logBeforeSpare, next: next)
     state.withLock { $0.ready.append(spare) }
     return true
   }
 
-  /// Takes in a spare that a former life of the log left; removes one of another size.
+  /// Takes in a spare that a former life of the log left; removes one of an unusable size.
   func adopt(_ name: String) throws(LogError) {
     let file = try storage.open(name)
-    guard let number = Self.number(name), try file.count == segmentBytes, needsSpare else {
+    let bytes = try file.count
+    guard let number = Self.number(name), sizing.admits(bytes), needsSpare else {
       return try storage.remove(name)
     }
     state.withLock {
       $0.nextNumber = max($0.nextNumber, number &+ 1)
-      $0.ready.append(Spare(name: name, file: file))
+      $0.ready.append(Spare(name: name, file: file, bytes: bytes))
     }
   }
 
@@ -76,11 +92,11 @@ final class SegmentSupply: Sendable {
     var recycled: [Spare] = []
     var missing = 2 * wanted - readyCount
     for segment in segments {
-      if missing > 0, try segment.file.count == segmentBytes {
+      if missing > 0, sizing.recycles(segment.bytes), try segment.file.count == segment.bytes {
         let name = nextName()
         try storage.rename(segment.name, to: name)
         Failpoints.reach(.logSegmentRecycled)
-        recycled.append(Spare(name: name, file: segment.file))
+        recycled.append(Spare(name: name, file: segment.file, bytes: segment.bytes))
         missing -= 1
       } else {
         try storage.remove(segment.name)
@@ -108,7 +124,9 @@ final class SegmentSupply: Sendable {
 
   /// Synced piece by piece, so that the log's own syncs do not queue up behind a whole segment.
   /// - point: the caller's own, because a failure ends the writer and only delays who works ahead of it.
-  private func make(_ point: Failpoint, next: (Int) -> SpareStep) throws(LogError) -> Spare {
+  private func make(
+    _ segmentBytes: Int, _ point: Failpoint, next: (Int) -> SpareStep
+  ) throws(LogError) -> Spare {
     let name = nextName()
     let temporary = name + Self.temporarySuffix
     do throws(LogError) {
@@ -132,7 +150,7 @@ final class SegmentSupply: Sendable {
       try storage.rename(temporary, to: name)
       Failpoints.reach(.logSpareRenamed)
       try storage.syncDirectory()
-      return Spare(name: name, file: file)
+      return Spare(name: name, file: file, bytes: segmentBytes)
     } catch {
       // What is left of it only takes room; the first error is the one that matters.
       try? storage.remove(temporary)

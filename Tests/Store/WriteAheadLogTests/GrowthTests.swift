@@ -1,0 +1,41 @@
+import Raft
+import Testing
+
+@testable import WriteAheadLog
+
+@Suite struct `A log that grows with its use` {
+  @Test(arguments: [(4, 16, 4), (4, 128, 32), (16, 32, 16), (1024, 4, 8), (1024, 32, 64), (1024, 900, 64)])
+  func `sizes segments by its batches and its length`(batchKiB: Int, logMiB: Int, segmentMiB: Int) {
+    var sizing = SegmentSizing(LogOptions())
+
+    sizing.filled(bytes: 4 << 20, batches: 4096 / batchKiB, logBytes: logMiB << 20)
+
+    #expect(sizing.next == segmentMiB << 20)
+  }
+
+  @Test func `gives up its large segments after a burst`() {
+    var sizing = SegmentSizing(LogOptions())
+    sizing.filled(bytes: 64 << 20, batches: 64, logBytes: 256 << 20)
+    #expect(sizing.recycles(64 << 20) && !sizing.recycles(4 << 20))
+
+    sizing.filled(bytes: 64 << 20, batches: 16_384, logBytes: 64 << 20)
+
+    #expect(!sizing.recycles(64 << 20))
+  }
+
+  @Test func `starts small, takes an entry larger than its spares, and opens with one fixed size`() throws {
+    let disk = CrashDisk()
+    var options = LogOptions.tiny()
+    options.firstSegmentBytes = 2048
+    let (log, _) = try WriteAheadLog.open(storage: disk, options: options)
+    while try log.prepareSpare() {}
+    #expect(log.sizeOnDisk == 3 * 2048)
+    let entries = [entry(1), entry(2, .init(repeating: 7, count: 6000)), entry(3)]
+
+    try log.append(hardState: nil, entries: entries, commit: 0)
+    try log.sync()
+
+    let (reopened, _) = try WriteAheadLog.open(storage: disk.afterKill(), options: .tiny(seed: 2))
+    #expect(try reopened.read(from: 1, through: 3, maxBytes: .max) == entries)
+  }
+}
