@@ -28,6 +28,20 @@ extension WriteAheadLog {
     Failpoints.reach(.logMarked)
   }
 
+  /// Writes only the proof of `mark`, in one block instead of two. That protects the last batch as well, but
+  /// saves no commit hint, so `needsMark` stays true.
+  package func prove() throws(LogError) {
+    try checkUsable()
+    guard needsMark, let segment = writer.active else { return }
+    do throws(LogError) {
+      try Self.write(.proof, number: writer.nextBatch, in: segment, at: segment.header.endOfBatches)
+      try LogError.reach(.logBeforeSync, "fdatasync", segment.name)
+      try segment.file.sync()
+    } catch {
+      throw poison(error)
+    }
+  }
+
   func writePending() throws(LogError) {
     guard !writer.pending.isEmpty else { return }
     while writer.written < writer.pending.count {

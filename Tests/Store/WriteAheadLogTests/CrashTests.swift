@@ -49,7 +49,7 @@ private struct CrashRun {
       case 15:
         try log.sync()
         synced()
-        try log.mark()
+        if random.chance(0.5) { try log.mark() } else { try log.prove() }
       case 16..<18: try cut(log)
       case 18 where random.chance(0.2):
         let position = LogPosition(

@@ -86,6 +86,27 @@ import WriteAheadLog
     #expect(try log.read(from: 1, through: 1, maxBytes: .max) == [entry(1)])
   }
 
+  @Test(arguments: 1...16)
+  func `finds a corrupt last batch by its proof alone`(batches: Int) throws {
+    let disk = CrashDisk()
+    let (log, _) = try WriteAheadLog.open(storage: disk, options: .tiny())
+    for index in 1...LogIndex(batches) {
+      try log.append(hardState: nil, entries: [entry(index)], commit: 0)
+      try log.sync()
+      try log.prove()
+    }
+    let (_, intact) = try WriteAheadLog.open(storage: disk.afterKill(), options: .tiny(seed: 2))
+    #expect(intact.last.index == LogIndex(batches) && intact.droppedTail == nil)
+
+    // A segment holds 14 batches.
+    let file = try disk.open(try #require(try disk.list().filter { $0.hasSuffix(".log") }.max()))
+    try [UInt8](repeating: 0, count: 512).withUnsafeBytes {
+      try file.write($0, at: ((batches - 1) % 14 + 1) * 512)
+    }
+
+    #expect(throws: LogError.self) { try WriteAheadLog.open(storage: disk.afterKill(), options: .tiny()) }
+  }
+
   @Test func `refuses options that make no sense`() {
     for (segment, block) in [(0, 512), (8192, 500), (8192, 256), (1024, 512), (8000, 512), (-1, -1)] {
       #expect(throws: LogError.self) {

@@ -83,6 +83,9 @@ final class LogWriter: Sendable {
     private let logger: Logger
     private let clock: any EventLoop
     private var markDelay = MarkDelay()
+    private var trickle = WriteTrickle()
+    /// The log's count of batches at its last proof without a mark.
+    private var provenBatches: UInt64?
     /// The last hard state that was written, which a reset must not lose.
     private var hardState: HardState
     private let onDurable: @Sendable (PersistTicket) -> Void
@@ -132,6 +135,12 @@ final class LogWriter: Sendable {
     }
 
     private func mark() throws(LogError) -> WorkerPause? {
+      if trickle.pause(at: clock.now) {
+        let batches = log.metrics.syncs
+        if provenBatches != batches { try log.prove() }
+        provenBatches = batches
+        return WorkerPause(milliseconds: WriteTrickle.endMilliseconds + 100, endsWithJob: true)
+      }
       do throws(LogError) {
         try log.mark()
       } catch .outOfSpace {
