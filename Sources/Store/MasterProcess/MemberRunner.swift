@@ -76,6 +76,9 @@ func runMember(
       "metrics": "\(list(own.listenMetricsURLs))",
     ])
   let scheduling = Task { await scheduler?.run() }
+  let defragmenter = DefragmentationScheduler(
+    configuration: configuration.defragmentation, member: member, eventLoop: group.next(), logger: logger)
+  let defragmenting = Task { await defragmenter.run() }
   if launch.waitsForLeader { await announceReadiness(of: member, own, logger) }
   if !Task.isCancelled { ServiceManager.notify(.ready, logger: logger) }
   for await _ in leaving.stream {}
@@ -84,6 +87,7 @@ func runMember(
     Failpoints.reach(.stopBegun)
     ServiceManager.notify(.stopping, logger: logger)
     scheduling.cancel()
+    defragmenting.cancel()
     member.keyspace.store.cancelDefragmentation()
     snapshots.cancel()
     // The only voter has no successor to wait for.
@@ -101,6 +105,7 @@ func runMember(
   }
   await Task.detached {
     await scheduling.value
+    await defragmenting.value
     await member.stop()
     try? await group.shutdownGracefully()
   }.value

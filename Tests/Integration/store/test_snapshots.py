@@ -18,7 +18,7 @@ from backups import destroy, run_snapshot, snapshot
 from cluster import DATA, Cluster
 from etcdctl import Etcdctl
 from load import OPTIONS, Load, wait_for_progress
-from polling import eventually
+from polling import WaitTimeoutError, eventually
 
 pytestmark = pytest.mark.tern
 
@@ -26,6 +26,8 @@ pytestmark = pytest.mark.tern
 # put kept=new, put leased=yes with a lease of a year, compaction at revision 3, and a restart.
 RELEASED = DATA / "snapshot-17090a3.db.xz"
 MIB = 1 << 20
+# The lease that a member holds while it defragments itself.
+TURN = int.from_bytes(b"terndfrg", "big")
 
 
 @pytest.fixture
@@ -85,6 +87,41 @@ def test_defrag_returns_the_space_under_load_and_snapshots_hold_only_live_pages(
     member.start()
     cluster.wait_healthy()
     load.check()
+
+
+@pytest.mark.parametrize("enabled", ["true", pytest.param("false", marks=pytest.mark.slow)])
+def test_members_start_small_and_defragment_themselves_in_their_turn(enabled):
+    config = f'[defragmentation]\nenabled = {enabled}\nmin-free-bytes = "1MiB"\ndelay = "1s"'
+    with Cluster(config=config) as cluster, cluster.leader().channel() as channel:
+        member, leases = cluster.leader(), rpc_pb2_grpc.LeaseStub(channel)
+        ctl = Etcdctl(member.endpoint)
+
+        def sizes():
+            return [(each.data / "keyspace/data.mdb").stat().st_size for each in cluster.members]
+
+        assert [file.stat().st_size for file in member.data.glob("log/*.log")] == [4 * MIB]
+        leases.LeaseGrant(rpc_pb2.LeaseGrantRequest(ID=TURN, TTL=600), timeout=30)
+        fill(member, 3)
+        for each in cluster.members:
+            # This makes a checkpoint, as does the compaction below.
+            Etcdctl(each.endpoint)("snapshot", "save", str(cluster.directory / "s.db"), timeout=60)
+        ctl("del", "--prefix", "big/")
+        for each in cluster.members:
+            revision = ctl.json("put", "kept", "yes")["header"]["revision"]
+            Etcdctl(each.endpoint)("compaction", "--physical", str(revision))
+        index = status(member)["raftIndex"]
+        if enabled == "true":
+            eventually(lambda: status(member)["raftIndex"] >= index + 6, what="requests for the turn")
+        assert min(sizes()) > 3 * MIB
+
+        leases.LeaseRevoke(rpc_pb2.LeaseRevokeRequest(ID=TURN), timeout=30)
+
+        if enabled == "true":
+            eventually(lambda: max(sizes()) < MIB, what=sizes)
+        else:
+            with pytest.raises(WaitTimeoutError):
+                eventually(lambda: min(sizes()) < MIB, 4)
+        assert ctl.json("get", "kept")["kvs"][0]["mod_revision"] == revision == ctl.revision()
 
 
 def test_save_goes_on_to_the_next_endpoint_and_keeps_the_old_file_if_all_fail(cluster, single):

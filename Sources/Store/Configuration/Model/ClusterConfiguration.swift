@@ -32,6 +32,7 @@ package struct ClusterConfiguration: Hashable, Sendable {
   /// The size of the keyspace at which writes are refused with NOSPACE; nil for no quota.
   package var quotaBytes: Int?
   package var autoCompaction: AutoCompaction?
+  package var defragmentation = DefragmentationConfiguration()
   /// How often an idle watch that asked for progress notifications gets one; nil for the server's default.
   package var progressNotifyInterval: Duration?
   /// The silence after which a gRPC client is pinged, and the time that it has to respond. Only etcd's flags set them.

@@ -184,6 +184,13 @@ extension ClusterConfiguration {
     # The history to retain: a time or, with keep-revisions = 100000 instead, a number of revisions.
     #keep = "1h"
 
+    # Members return unused space to the file system, one at a time. The values shown are the defaults.
+    #[defragmentation]
+    #enabled = true
+    # At least this much and half of the keyspace's file must have been free throughout the delay.
+    #min-free-bytes = "64MiB"
+    #delay = "15m"
+
     # Members log to standard error.
     [log]
     # Minimum log level: trace, debug, info, notice, warning, error or critical.

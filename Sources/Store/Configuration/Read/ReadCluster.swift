@@ -73,6 +73,7 @@ struct ClusterReader {
     if let table = root.table("compaction", &findings) {
       configuration.autoCompaction = compaction(table, &findings)
     }
+    configuration.defragmentation = defragmentation(root.section("defragmentation", &findings), &findings)
     if var limits = root.table("limits", &findings) {
       configuration.limits = LimitsReader.read(&limits, &findings)
       configuration.quotaBytes = limits.size("quota-bytes", within: (64 << 10)...(1 << 50), &findings)
@@ -120,6 +121,20 @@ struct ClusterReader {
     }
     table.reportUnknownKeys(&findings)
     return time.map { .periodic($0) } ?? revisions.map { .revision(Int64($0)) }
+  }
+
+  private func defragmentation(
+    _ table: TableReader, _ findings: inout Findings
+  ) -> DefragmentationConfiguration {
+    var table = table
+    var result = DefragmentationConfiguration()
+    result.isEnabled = table.boolean("enabled", &findings) ?? true
+    if let bytes = table.size("min-free-bytes", within: (1 << 20)...(1 << 50), &findings) {
+      result.minFreeBytes = bytes
+    }
+    if let delay = table.duration("delay", from: "1s", to: "720h", &findings) { result.delay = delay }
+    table.reportUnknownKeys(&findings)
+    return result
   }
 
   private func snapshots(_ table: TableReader, _ findings: inout Findings) -> SnapshotConfiguration {

@@ -45,6 +45,8 @@ package struct EtcdSettings: Sendable {
     configuration.gateway.allowedHosts = values.list(.hostWhitelist)
     configuration.quotaBytes = values.quotaBytes
     configuration.autoCompaction = try values.autoCompaction()
+    // As with etcd, this is left to the operator: no flag could turn it off.
+    configuration.defragmentation.isEnabled = false
     let shortest = Duration.milliseconds(100)
     configuration.progressNotifyInterval = values.duration(.watchProgressNotifyInterval).map {
       max($0, shortest)
