@@ -74,7 +74,7 @@ final class SeedRun {
   private let live: String
   private let imageDirectory: String
   private let history: History
-  private let logOptions: LogOptions
+  private var logOptions: LogOptions
   private var random: SeededGenerator
   private(set) var tally = Tally()
   private let imageLimit: Int
