@@ -12,7 +12,7 @@ import os
 import pathlib
 import statistics
 import sys
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from typing import Any
 
 import clusters
@@ -79,14 +79,18 @@ class Side:
     round: int = 0
 
     @contextlib.contextmanager
-    def cluster(self, count: int = 3, relay: Callable[[int], int] | None = None) -> Iterator[Cluster]:
-        """A new, healthy cluster, which is deleted afterwards."""
+    def cluster(
+        self, count: int = 3, relay: Callable[[int], int] | None = None, wrapper: Sequence[str] = ()
+    ) -> Iterator[Cluster]:
+        """A new, healthy cluster, which is deleted afterwards. `wrapper` goes before each command."""
         with clusters.scratch(DATA, self.given.keep) as directory:
             cluster: Cluster = (
                 clusters.etcd(*self.etcd, directory, count=count, relay=relay)
                 if self.etcd
                 else clusters.tern(self.tern, directory, count=count, relay=relay)
             )
+            for member in cluster.members:
+                member.command[:0] = wrapper
             kill = clusters.end_with(cluster)
             try:
                 cluster.start()

@@ -42,7 +42,7 @@ LOADS = {
         "puts, 64 clients",
         "--conns=8 --clients=64 put --key-size=32 --key-space-size=100000 --val-size=256",
         8_000,
-        {RATE: 3, CPU: 0.25},
+        {RATE: 3.5, CPU: 0.2},
     ),
     "put-large": Load(
         "puts of 8 KiB, 200 clients",

@@ -6,6 +6,7 @@
 import asyncio
 import collections
 import contextlib
+import math
 import multiprocessing
 import selectors
 import socket
@@ -21,8 +22,9 @@ class End(asyncio.Protocol):
     transport: asyncio.Transport
     other: "End"
 
-    def __init__(self, delay: float) -> None:
-        self.delay = delay
+    def __init__(self, delay: float, rate: float) -> None:
+        self.delay, self.rate = delay, rate
+        self.busy_until = 0.0
         # The timers only count: this queue keeps the order. None closes the connection.
         self.waiting: collections.deque[bytes | None] = collections.deque()
 
@@ -30,8 +32,10 @@ class End(asyncio.Protocol):
         self.transport = cast(asyncio.Transport, transport)
 
     def data_received(self, data: bytes | None) -> None:
+        loop = asyncio.get_running_loop()
         self.waiting.append(data)
-        asyncio.get_running_loop().call_later(self.delay, self.deliver)
+        self.busy_until = max(self.busy_until, loop.time()) + len(data or b"") / self.rate
+        loop.call_at(self.busy_until + self.delay, self.deliver)
 
     def connection_lost(self, _: Exception | None) -> None:
         self.data_received(None)
@@ -49,7 +53,7 @@ class End(asyncio.Protocol):
         self.other.transport.resume_reading()
 
 
-async def accept(listener: socket.socket, target: int, delay: float) -> None:
+async def accept(listener: socket.socket, target: int, delay: float, rate: float) -> None:
     loop = asyncio.get_running_loop()
 
     async def attach(end: End, connection: socket.socket) -> None:
@@ -63,30 +67,31 @@ async def accept(listener: socket.socket, target: int, delay: float) -> None:
         except OSError:
             incoming.close()
             continue
-        near, far = End(delay), End(delay)
+        near, far = End(delay, rate), End(delay, rate)
         near.other, far.other = far, near
         # Together, so that both have a transport before either receives anything.
         await asyncio.gather(attach(near, incoming), attach(far, outgoing))
 
 
-def serve(listener: socket.socket, target: int, delay: float) -> None:
+def serve(listener: socket.socket, target: int, delay: float, rate: float) -> None:
     die_with_parent()
     listener.setblocking(False)
     # epoll's timeouts are whole milliseconds, and select's are not.
     loop = asyncio.SelectorEventLoop(selectors.SelectSelector())
     with contextlib.suppress(KeyboardInterrupt):
-        loop.run_until_complete(accept(listener, target, delay))
+        loop.run_until_complete(accept(listener, target, delay, rate))
 
 
 @contextlib.contextmanager
-def relays(delay: float) -> Iterator[Callable[[int], int]]:
-    """Yields a function that starts a relay to a port and returns its own. `delay` is seconds each way."""
+def relays(delay: float, rate: float = math.inf) -> Iterator[Callable[[int], int]]:
+    """Yields a function that starts a relay to a port and returns its own. `delay` is seconds each way,
+    and `rate` is bytes a second for each direction of a connection."""
     processes = []
 
     def start(target: int) -> int:
         with socket.create_server(("127.0.0.1", 0)) as listener:
             process = multiprocessing.get_context("fork").Process(
-                target=serve, args=(listener, target, delay)
+                target=serve, args=(listener, target, delay, rate)
             )
             process.start()
             processes.append(process)
