@@ -44,12 +44,13 @@ uint32_t tern_crc32c_portable(uint32_t crc, const void *bytes, size_t length) {
 #define HAS_INSTRUCTION __builtin_cpu_supports("sse4.2")
 #define ADD_WORD _mm_crc32_u64
 #define ADD_BYTE _mm_crc32_u8
-#elif defined(__aarch64__) && defined(__ARM_FEATURE_CRC32)
-#include <arm_acle.h>
-#define INSTRUCTION
-#define HAS_INSTRUCTION 1
-#define ADD_WORD(sum, word) __crc32cd((uint32_t)(sum), word)
-#define ADD_BYTE __crc32cb
+#elif defined(__aarch64__)
+// The instructions are optional in ARMv8.0, so the kernel is asked.
+#include <sys/auxv.h>
+#define INSTRUCTION __attribute__((target("crc")))
+#define HAS_INSTRUCTION (getauxval(AT_HWCAP) & HWCAP_CRC32)
+#define ADD_WORD(sum, word) __builtin_arm_crc32cd((uint32_t)(sum), word)
+#define ADD_BYTE __builtin_arm_crc32cb
 #endif
 
 #ifdef INSTRUCTION

@@ -29,7 +29,7 @@ package struct CertificateReport: Encodable, Sendable {
       var text = [CChar](repeating: 0, count: 32)
       gmtime_r(&seconds, &parts)
       let count = strftime(&text, text.count, "%Y-%m-%dT%H:%M:%SZ", &parts)
-      expires = String(decoding: text.prefix(count).map(UInt8.init(bitPattern:)), as: UTF8.self)
+      expires = String(decoding: text.prefix(count).map(UInt8.init(truncatingIfNeeded:)), as: UTF8.self)
     }
   }
 

@@ -41,7 +41,7 @@ struct AddressCheck: Sendable {
       var text = [CChar](repeating: 0, count: Int(NI_MAXHOST))
       guard getnameinfo(entry.ai_addr, entry.ai_addrlen, &text, socklen_t(text.count), nil, 0, flags) == 0
       else { return nil }
-      let bytes = text.prefix { $0 != 0 }.map(UInt8.init(bitPattern:))
+      let bytes = text.prefix { $0 != 0 }.map(UInt8.init(truncatingIfNeeded:))
       return String(decoding: bytes, as: UTF8.self).lowercased()
     }
   }

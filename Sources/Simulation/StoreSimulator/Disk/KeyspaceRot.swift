@@ -27,7 +27,8 @@ struct KeyspaceRot {
   /// unused rest.
   private static let metaPlaces = [16..<20, 24..<32, 144..<152, 152..<pageSize]
   private static let freeListRoot = 16 + 24 + 40
-  private static let pageSize = 4096
+  /// What LMDB chooses for a new file.
+  private static let pageSize = min(Int(getpagesize()), 32 << 10)
   private static let noPage = Int.max
 
   private let bytes: [UInt8]

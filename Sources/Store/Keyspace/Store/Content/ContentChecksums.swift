@@ -1,4 +1,5 @@
 internal import Bytes
+internal import Glibc
 internal import LMDB
 
 /// The kinds of records in a keyspace's file, in the order in which a scan takes them. Only the position, which
@@ -93,6 +94,8 @@ final class ContentTally {
   /// An estimate of the pages that were changed since `WritePacer` last reset it, for records in key order.
   var changedBytes = 0
   private var lastPage: UInt = 0
+  /// What LMDB chooses for a new file. A file from another machine may differ, which only skews the estimate.
+  private let pageBytes = min(Int(getpagesize()), 32 << 10)
 
   init(_ checksums: ContentChecksums, scan: ContentScan?, defragmentation: Defragmentation? = nil) {
     self.defragmentation = defragmentation
@@ -103,14 +106,14 @@ final class ContentTally {
   /// A record that was appended to its database.
   func appended(_ record: UnsafeRawBufferPointer, under key: UnsafeRawBufferPointer, to part: ContentPart) {
     // A record of more than half a page gets pages of its own.
-    changedBytes += record.count > 2048 ? max(record.count, 4096) : key.count + record.count
+    changedBytes += record.count > pageBytes / 2 ? max(record.count, pageBytes) : key.count + record.count
     added(record, under: key, to: part)
   }
 
   /// Counts the page that `bytes` lie in, unless the last change was there too.
   private func changedPage(of bytes: UnsafeRawBufferPointer) {
-    let page = ContentScan.pageNumber(bytes)
-    if exchange(&lastPage, with: page) != page { changedBytes += 4096 }
+    let page = UInt(bitPattern: bytes.baseAddress) >> pageBytes.trailingZeroBitCount
+    if exchange(&lastPage, with: page) != page { changedBytes += pageBytes }
   }
 
   /// A record that was not there before.
@@ -163,7 +166,7 @@ final class ContentTally {
     try withBytes(key) { (key) throws(LMDBError) -> Int? in
       guard let old = try transaction.get(key, from: databases[part]) else { return nil }
       // Pages that a record has to itself are freed without being written.
-      if old.count <= 2048 { changedPage(of: old) }
+      if old.count <= pageBytes / 2 { changedPage(of: old) }
       removed(old, under: key, from: part)
       try transaction.delete(key, from: databases[part])
       return old.count
