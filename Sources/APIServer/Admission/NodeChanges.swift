@@ -5,14 +5,6 @@ internal import KubeSchema
 /// What a kubelet may write into its Node: nothing by which it could draw pods to itself that aren't meant
 /// for it.
 enum NodeChanges {
-  private static let restricted = "node-restriction.kubernetes.io"
-  private static let known: Set<String> = [
-    "kubernetes.io/hostname", "topology.kubernetes.io/zone", "topology.kubernetes.io/region",
-    "failure-domain.beta.kubernetes.io/zone", "failure-domain.beta.kubernetes.io/region",
-    "beta.kubernetes.io/instance-type", "node.kubernetes.io/instance-type", "kubernetes.io/os",
-    "kubernetes.io/arch", "beta.kubernetes.io/os", "beta.kubernetes.io/arch",
-  ]
-
   /// Why the request is refused; nil where it isn't.
   static func obstacle(_ object: JSONValue, _ request: AdmissionRequest, _ node: String) -> String? {
     let who = "node \(goQuoted(node))"
@@ -51,16 +43,7 @@ enum NodeChanges {
   private static func forbidden(_ new: JSONObject, _ old: JSONObject) -> String {
     var changed = new.filter { old[$0.key] != $0.value }.map(\.key)
     changed += old.keys.filter { new[$0] == nil }
-    return changed.filter { !isKubelets($0) }.map { ExactText($0) }.sorted().map(\.text).joined(
+    return changed.filter { !KubeletLabels.allows($0) }.map { ExactText($0) }.sorted().map(\.text).joined(
       separator: ", ")
-  }
-
-  private static func isKubelets(_ label: String) -> Bool {
-    let parts = label.split(separator: "/", maxSplits: 1, omittingEmptySubsequences: false)
-    let domain = parts.count == 2 ? String(parts[0]) : ""
-    func isIn(_ other: String) -> Bool { domain == other || domain.hasSuffix("." + other) }
-    if isIn(restricted) { return false }
-    guard isIn("kubernetes.io") || isIn("k8s.io") else { return true }
-    return known.contains(label) || isIn("kubelet.kubernetes.io") || isIn("node.kubernetes.io")
   }
 }

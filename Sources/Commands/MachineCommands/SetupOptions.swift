@@ -25,6 +25,15 @@ struct SetupOptions: ParsableArguments {
       "Socket of the container runtime. Defaults to containerd's or CRI-O's.", valueName: "url"))
   var containerRuntimeEndpoint: String?
 
+  @Option(
+    help: ArgumentHelp("Labels for the Node, as KEY=VALUE,KEY=VALUE. Can be repeated.", valueName: "labels"))
+  var nodeLabels: [String] = []
+
+  @Option(
+    help: ArgumentHelp(
+      "Taints for the new Node, as KEY[=VALUE]:EFFECT, comma-separated. Can be repeated.", valueName: "taints"))
+  var nodeTaints: [String] = []
+
   @Flag(help: "Check the machine and list the steps, and change nothing.")
   var dryRun = false
 
@@ -53,6 +62,7 @@ struct SetupOptions: ParsableArguments {
       logger: Logger(label: "tern.setup", name: "setup", LogConfiguration(level: .warning, format: .text)))
     (setup.name, setup.address, setup.secondaryAddress) = (name, nodeIP?.first, nodeIP?.dropFirst().first)
     (setup.runtimeEndpoint, setup.isDryRun) = (containerRuntimeEndpoint, dryRun)
+    setup.labelsAndTaints = try LabelsAndTaints(labels: nodeLabels, taints: nodeTaints)
     try await setup.run(goal) { try output.print($0, text: $0.text) }
   }
 }

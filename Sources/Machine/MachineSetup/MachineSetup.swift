@@ -38,6 +38,7 @@ package struct MachineSetup: Sendable {
   package var address: IPAddress?
   package var secondaryAddress: IPAddress?
   package var runtimeEndpoint: String?
+  package var labelsAndTaints = LabelsAndTaints()
   package var isDryRun = false
   private let layout: MachineLayout
   private let logger: Logger
@@ -109,6 +110,7 @@ package struct MachineSetup: Sendable {
           status: .usage)
       }
       if found.configuration == nil { plan.configuration.arguments = backup.arguments }
+      labelsAndTaints.apply(to: &plan.configuration)
       plan.backupTime = backup.time.text
       return (plan, backup)
     }
@@ -144,6 +146,7 @@ package struct MachineSetup: Sendable {
     configuration.secondaryAddress =
       secondaryAddress ?? (stored?.address == address ? stored?.secondaryAddress : nil)
     configuration.runtimeEndpoint = runtimeEndpoint ?? stored?.runtimeEndpoint
+    labelsAndTaints.apply(to: &configuration)
     return configuration
   }
 }

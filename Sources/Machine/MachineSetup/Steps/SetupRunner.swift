@@ -117,6 +117,11 @@ struct SetupRunner {
       let (path, note) = UserKubeconfig.install(on: machine, owner: user)
       report.kubeconfig = path
       report.notes.append(note)
+      if Program("kubectl").path == nil, Program("/usr/local/bin/kubectl").path == nil {
+        report.notes.append(
+          "kubectl is not on root's PATH, and a distribution's may be too old. To get it, follow\n"
+            + "  https://kubernetes.io/docs/tasks/tools/install-kubectl-linux/")
+      }
     }
   }
 
