@@ -1,4 +1,5 @@
 import ArgumentParser
+import CBuildInfo
 import CommandSupport
 import ComponentSupport
 import Doctor
@@ -37,12 +38,33 @@ struct DoctorCommand: AsyncParsableCommand {
   @Option(help: ArgumentHelp("Output format. JSON is one object on standard output.", valueName: "format"))
   var output = OutputFormat.text
 
+  @Option(
+    defaultAsFlag: "tern-bundle.txt",
+    help: ArgumentHelp(
+      "Write the findings, settings and recent log to a new file for a bug report, without keys, tokens or "
+        + "Secrets. Exits with 0 once it is written.", valueName: "file"), completion: .file())
+  var bundle: String? = nil
+
   func run() async throws {
     let servers = try servers.map { try JoinFlags.servers($0, flag: "--servers") } ?? []
     guard geteuid() == 0 else { throw CommandFailure("the checks need root. Use sudo.", status: .unreadable) }
+    if let bundle { return try await writeBundle(to: bundle, servers: servers) }
     let diagnosis = Diagnosis(try await findings(servers: servers))
     try output.print(diagnosis, text: diagnosis.text)
     guard diagnosis.errors == 0 else { throw ExitCode.failure }
+  }
+
+  private func writeBundle(to path: String, servers: [ServerAddress]) async throws {
+    var diagnosis = ""
+    do { diagnosis = Diagnosis(try await findings(servers: servers)).text } catch let error as CommandFailure {
+      diagnosis = "the checks could not run: \(error)"
+    }
+    let text = await SupportBundle.text(
+      version: TernVersion.text(commit: String(cString: tern_build_commit())), diagnosis: diagnosis,
+      layout: MachineLayout())
+    try SupportBundle.write(text, to: path)
+    try output.print(
+      ["bundle": path], text: "Wrote \(path). It has names and addresses, so read it before you pass it on.")
   }
 
   private func findings(servers: [ServerAddress]) async throws -> [Finding] {
