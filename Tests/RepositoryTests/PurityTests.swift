@@ -31,7 +31,7 @@ import Testing
     "Tools/StoreMonitor/Model", "Tools/KubeMonitor/Model", "Tools/KubeMonitor/View", "Tools/Top/Screen",
     "Machine/MachineService/Core", "Kubernetes/SelfFencing",
     "Tools/MachineFailover/Core", "Machine/MachineCertificates/Core", "Machine/MachineSetup/Core",
-    "Machine/Doctor/Judgement", "Machine/MachineUpgrade/Core",
+    "Machine/Doctor/Judgement", "Machine/MachineUpgrade/Core", "Machine/Addons/Core",
     "Machine/MachineAdoption/Core", "Machine/MachineRecovery/Core", "Machine/MachineMembership/Core",
     "Machine/MachineBackup/Format", "Machine/MachineReset/Core", "Machine/MachineDrain/Core",
   ]

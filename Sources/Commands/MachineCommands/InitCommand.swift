@@ -1,6 +1,8 @@
+import Addons
 import ArgumentParser
 import CommandSupport
 import ComponentSupport
+import Host
 import HostNetworking
 import KubeClient
 import KubeObject
@@ -51,8 +53,11 @@ struct InitCommand: AsyncParsableCommand {
   @Option(
     help: ArgumentHelp(
       "Comma-separated addresses on the nodes' link for Services of type LoadBalancer, each a CIDR, FIRST-LAST "
-        + "or one address.", valueName: "ranges"))
+        + "or one address. Without them, Services get the nodes' own addresses.", valueName: "ranges"))
   var loadBalancerPool: String?
+
+  @Flag(help: "Install Traefik on ports 80 and 443, as an add-on in /etc/tern/addons.")
+  var ingress = false
 
   @Option(
     defaultAsFlag: ClusterSettings.PodsOnMasters.always,
@@ -124,5 +129,6 @@ struct InitCommand: AsyncParsableCommand {
     (choice.podsOnMasters, choice.certificateLifetime) = (podsOnMasters, certificateLifetime?.duration)
     try await options.run(
       restore.map { .restore(choice, file: $0, passphraseFile: passphraseFile) } ?? .create(choice))
+    if ingress, !options.dryRun { StandardError.print(try "\n" + IngressAddon.install(MachineLayout())) }
   }
 }

@@ -46,6 +46,7 @@ package enum Examination {
     async let service = examineService(observer)
     async let store = examineStore(observer, masters: masters)
     async let system = SystemObserver.observe(configuration, layout: machine.layout)
+    async let addons = AddonObserver.observe(machine)
     async let known = observer.outline()
     let nodes = await examineNodes(observer)
     var outline = await known
@@ -68,6 +69,7 @@ package enum Examination {
     var findings = addresses.findings
     findings += await system.findings + network + paths.findings
     findings += await overlay.findings
+    findings += await addons.findings
     findings += await service.findings + store
     return findings + nodes.findings
   }

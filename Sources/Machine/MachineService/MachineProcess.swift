@@ -54,6 +54,8 @@ package enum MachineProcess {
       group.addTask { await Exclusion.watch(machine) { inbox.send(.replace) } }
       guard let user else { return }
       group.addTask { await CertificateRenewal.run(machine) }
+      group.addTask { await AddonUpkeep.publish(machine) }
+      group.addTask { await AddonUpkeep.apply(machine) }
       await MasterUpkeep(machine: machine, user: user, inbox: inbox).run(from: plan)
     }
   }

@@ -30,8 +30,8 @@ struct ObjectSelection: Sendable {
   /// Changes of the other objects no longer count.
   mutating func narrow(to name: String) { options.fieldSelector = "metadata.name=" + name }
 
-  /// Returns at the first change of any of them, or after 10 to 20 minutes.
-  static func waitForChange(_ selections: [ObjectSelection], _ client: KubeClient) async throws {
+  /// Returns at the first change of any of them, or after `limit`, by default 10 to 20 minutes.
+  static func waitForChange(_ selections: [ObjectSelection], _ client: KubeClient, atMost limit: Duration? = nil) async throws {
     try await withThrowingTaskGroup(of: Void.self) { group in
       for selection in selections {
         group.addTask {
@@ -40,7 +40,7 @@ struct ObjectSelection: Sendable {
           _ = try await events.next()
         }
       }
-      group.addTask { try await Task.sleep(for: .seconds(Int.random(in: 600...1200))) }
+      group.addTask { try await Task.sleep(for: limit ?? .seconds(Int.random(in: 600...1200))) }
       defer { group.cancelAll() }
       try await group.next()
     }

@@ -1,0 +1,75 @@
+internal import Glibc
+internal import Host
+internal import Primitives
+
+/// The manifests in a folder and its subfolders, at one moment. It is equal to an earlier one if none has changed.
+package struct AddonFolder: Sendable, Equatable {
+  private static let maxEntries = 10_000
+  /// `F_SETSIG` and `F_SETLEASE` of fcntl(2).
+  private static let (setSignal, setLease): (Int32, Int32) = (10, 1024)
+
+  private let directory: String
+  /// What changes with each file's content.
+  private(set) var stamps: [String: Result<[Int], AddonProblem>] = [:]
+  private var entries = 0
+
+  /// Fails if the folder is missing.
+  package init?(_ directory: String) {
+    guard access(directory, F_OK) == 0 else { return nil }
+    self.directory = directory
+    scan("", within: [])
+  }
+
+  package static func == (one: Self, other: Self) -> Bool { one.stamps == other.stamps }
+
+  func read(_ name: String) -> Result<Manifest, AddonProblem> {
+    Result { () throws(AddonProblem) in
+      _ = try stamps[name]?.get()
+      let bytes: [UInt8]
+      do { bytes = try SmallFile.read("\(directory)/\(name)", limit: Manifest.limits.maxBytes) } catch {
+        throw AddonProblem(message: "cannot be read: \(error.cause)")
+      }
+      return try Manifest(bytes)
+    }
+  }
+
+  private mutating func scan(_ name: String, within parents: [[Int]]) {
+    let path = "\(directory)/\(name)"
+    var status = stat()
+    entries += 1
+    guard entries <= Self.maxEntries else { return refuse("", "has over \(Self.maxEntries) entries") }
+    // A dangling link of any name may have led to a folder of manifests.
+    guard stat(path, &status) == 0 else { return refuse(name, "cannot be read: \(errnoText(errno))") }
+    let identity = [Int(truncatingIfNeeded: status.st_dev), Int(truncatingIfNeeded: status.st_ino)]
+    if status.st_mode & S_IFMT == S_IFDIR {
+      guard !parents.contains(identity) else { return }
+      do {
+        for child in try Directories.names(in: path) where !child.hasPrefix(".") && child != "__MACOSX" {
+          scan(name.isEmpty ? child : "\(name)/\(child)", within: parents + [identity])
+        }
+      } catch {
+        refuse(name, "cannot be read: \(error.cause)")
+      }
+    } else if Manifest.isManifest(String(name.split(separator: "/").last ?? "")) {
+      guard status.st_mode & S_IFMT == S_IFREG else { return refuse(name, "is not a regular file") }
+      guard status.st_mode & S_IWOTH == 0 else { return refuse(name, "every user can write it; run chmod o-w") }
+      guard !Self.hasWriter(path) else { return refuse(name, "a program is still writing it") }
+      stamps[name] = .success(identity + [status.st_size, status.st_ctim.tv_sec, status.st_ctim.tv_nsec])
+    }
+  }
+
+  private mutating func refuse(_ name: String, _ message: String) { stamps[name] = .failure(AddonProblem(message: message)) }
+
+  /// A stalled download can end between two objects. The kernel grants no read lease while a file is open for writing.
+  private static func hasWriter(_ path: String) -> Bool {
+    let file = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK)
+    guard file >= 0 else { return false }
+    defer { close(file) }
+    // Network file systems refuse leases for other reasons too. Like overlays, they have the major number 0.
+    var status = stat()
+    guard fstat(file, &status) == 0, status.st_dev & 0xFFF00 != 0 else { return false }
+    // A writer that comes meanwhile causes a signal. The default one would end this process.
+    guard fcntl(file, setSignal, SIGURG) == 0 else { return false }
+    return fcntl(file, setLease, F_RDLCK) != 0 && errno == EAGAIN
+  }
+}
