@@ -256,6 +256,8 @@ struct RealNodeOptions: ParsableArguments {
   /// Without them the node still works, if its runtime pulls a sandbox image from a registry.
   private func loadImages(into runtime: InstalledRuntime, _ logger: Logger) async {
     let store = ImageStore(endpoint: containerRuntimeEndpoint ?? ImageStore.defaultEndpoint)
+    await ImageFolder.importAll(
+      into: runtime.name == "cri-o" ? nil : store, record: stateDir + "/imported-images", logger: logger)
     do {
       guard runtime.name != "cri-o" else {
         return try await ContainersStorage.installBuiltInImages(sandboxImage: runtime.sandboxImage)
