@@ -52,7 +52,9 @@ package struct ProxyProcess: Sendable {
     if mode == .nftables { settings.matchesSockets = await ListeningSockets.canBeMatched() }
     var proxy = ServiceProxy(settings)
     // In user space the proxy would bind the ports itself, and keep a later program from starting.
-    if mode == .nftables, let sockets = try? ListeningSockets.all() { proxy.observe(listeners: sockets, at: .zero) }
+    if mode == .nftables, let sockets = try? ListeningSockets.all() {
+      proxy.observe(listeners: sockets, at: .zero)
+    }
     try await host.run(proxy) { link in
       let polling = mode == .nftables ? Task { try await Self.followListeners(link) } : nil
       defer { polling?.cancel() }
@@ -160,10 +162,10 @@ package struct ProxyProcess: Sendable {
       let (count, endpoints) = (await forwarder.reset(lost), lost.endpoints.sorted().map(\.description))
       logger.info("reset \(count) connections to failed API servers: \(endpoints.joined(separator: ", "))")
     }
+    let applied = Clocks.monotonicNanoseconds()
     if let lost = update.lostServers, case let count = await forwarder.reset(lost), count > 0 {
       logger.info("reset \(count) connections to pods on lost nodes")
     }
-    let applied = Clocks.monotonicNanoseconds()
     forwarder.delete(update.staleFlows)
     let end = Clocks.monotonicNanoseconds()
     let elapsed = end - start

@@ -34,7 +34,7 @@ struct ServiceProxy: HostedComponent {
   private static let repairBackoff = Backoff(initial: .milliseconds(200), maximum: .seconds(5))
   /// An update takes no further Service once it has this many entries, so that others' changes come in between.
   private static let entriesPerUpdate = 5000
-  /// After a search for stale flows that has taken longer than this, the next waits four times as long as it took.
+  /// After a search of the conntrack table that has taken longer than this, the next waits four times as long as it took.
   private static let slowFlowSearch = Duration.milliseconds(250)
 
   private let settings: ServiceProxySettings
@@ -85,8 +85,10 @@ struct ServiceProxy: HostedComponent {
     if case .backingOff(let until) = phase { return until }
     guard phase == .idle, unsynced.isEmpty else { return nil }
     guard directory.changed.isEmpty else { return uptime }
-    return [staleFlows.isEmpty ? nil : nextFlowSearch, refused.deadline].compactMap(\.self).min()
+    return [needsFlowSearch ? nextFlowSearch : nil, refused.deadline].compactMap(\.self).min()
   }
+
+  private var needsFlowSearch: Bool { !staleFlows.isEmpty || lostNodes.isWaiting }
 
   func isHealthy(at uptime: Duration) -> Bool {
     pendingSince.map { uptime - $0 < Self.healthTimeout } ?? true
@@ -116,13 +118,14 @@ struct ServiceProxy: HostedComponent {
     for key in programs.observe(listeners, at: uptime) { directory.changed.insert(key) }
   }
 
-  /// The last update is in force. `flowSearch` is how long it took to delete its stale flows.
+  /// The last update is in force. `flowSearch` is how long it took to reset connections and delete stale flows.
   mutating func updateSucceeded(at time: ComponentTime, flowSearch: Duration = .zero) {
     uptime = time.uptime
     lastUpdated = time.now
     latency.updateSucceeded(at: time.now)
     if isDeletingFlows { staleFlows = StaleFlows() }
     failedServers.updateEnded(hasSucceeded: true)
+    lostNodes.updateEnded(hasSucceeded: true)
     if flowSearch > Self.slowFlowSearch { nextFlowSearch = uptime + flowSearch * 4 }
     pendingSince = nil
     phase = .idle
@@ -134,7 +137,7 @@ struct ServiceProxy: HostedComponent {
     uptime = time.uptime
     needsReplacement = true
     failedServers.updateEnded(hasSucceeded: false)
-    lostNodes.updateFailed()
+    lostNodes.updateEnded(hasSucceeded: false)
     backOff()
   }
 
@@ -194,7 +197,7 @@ struct ServiceProxy: HostedComponent {
   private func subscription(_ watch: Watch) -> Subscription {
     switch watch {
     case .services: Subscription(Service.resource, labelSelector: Self.proxyNameSelector)
-    case .slices: Subscription(EndpointSlice.resource, labelSelector: "!service.kubernetes.io/headless")
+    case .slices: Subscription(EndpointSlice.resource)
     case .node: Subscription(Node.resource, fieldSelector: "metadata.name=\(settings.nodeName)")
     case .serviceCIDRs: Subscription(ServiceCIDR.resource)
     case .lostNodes: Subscription(Node.resource, labelSelector: LostNodes.selector)
@@ -224,6 +227,7 @@ struct ServiceProxy: HostedComponent {
     case .services: directory.replaceServices(objects.lazy.map { Service($0) })
     case .slices:
       directory.replaceSlices(objects.lazy.map { EndpointSlice($0) })
+      lostNodes.replaceSlices(objects.lazy.map { EndpointSlice($0) })
       for object in objects { failedServers.note(EndpointSlice(object)) }
     case .lostNodes: lostNodes.replace(objects.map { Node($0) })
     case .node, .serviceCIDRs:
@@ -242,9 +246,14 @@ struct ServiceProxy: HostedComponent {
       let slice = EndpointSlice(object)
       if let service = directory.put(slice) { latency.note(slice, of: service) }
       failedServers.note(slice)
+      lostNodes.note(slice)
     case .node:
       let new = NodeInfo(Node(object))
-      if new.zone != node.zone || new.addresses != node.addresses || new.sharedAddresses != node.sharedAddresses { directory.markAllChanged() }
+      if new.zone != node.zone || new.addresses != node.addresses
+        || new.sharedAddresses != node.sharedAddresses
+      {
+        directory.markAllChanged()
+      }
       node = new
     case .lostNodes: lostNodes.put(Node(object))
     case .serviceCIDRs:
@@ -261,6 +270,7 @@ struct ServiceProxy: HostedComponent {
     case .slices:
       changeCounts.slices += 1
       directory.removeSlice(EndpointSlice(object).key)
+      lostNodes.note(EndpointSlice(object), isRemoved: true)
     // The pods of a deleted Node may still run, and keep their routes.
     case .node: node.isEligible = false
     case .serviceCIDRs: serviceRanges[ServiceCIDR(object).name] = nil
@@ -284,7 +294,7 @@ struct ServiceProxy: HostedComponent {
       return [trial(of: [(key, routes)])]
     }
     isDeletingFlows = nextFlowSearch <= uptime
-    let isDue = replaces || lostNodes.isWaiting || (isDeletingFlows && !staleFlows.isEmpty)
+    let isDue = replaces || (isDeletingFlows && needsFlowSearch)
     guard isDue || !directory.changed.isEmpty || failedServers.isWaiting else { return [] }
 
     let portsChanged = exchange(&hasFoundCulprits, with: false) ? false : reconcileChangedServices()
@@ -306,9 +316,10 @@ struct ServiceProxy: HostedComponent {
     if replaces || portsChanged {
       update.healthCheckPorts = Dictionary(healthChecks.map { ($1.port, $0) }, uniquingKeysWith: min)
     }
-    if isDeletingFlows { update.staleFlows = staleFlows }
+    if isDeletingFlows {
+      (update.staleFlows, update.lostServers) = (staleFlows, lostNodes.take(table: table))
+    }
     update.lostConnections = lost
-    update.lostServers = lostNodes.take(table: table)
     phase = .applying
     pendingSince = pendingSince ?? uptime
     return [update]

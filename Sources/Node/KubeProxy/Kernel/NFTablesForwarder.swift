@@ -80,7 +80,7 @@ final class NFTablesForwarder: ServiceForwarder {
   }
 
   /// Without its conntrack entry, the next packet of a connection gets a live endpoint, which responds with a reset.
-  /// A tickle makes an idle client send one.
+  /// A tickle makes an idle client send one. Unlike `ResetTable`, this starts no program and works before Linux 5.9.
   func reset(_ lost: LostConnections) -> Int {
     do {
       let connections = try Conntrack(socket: table.socket).delete(lost).compactMap(Self.connection)

@@ -89,6 +89,34 @@ import Testing
     #expect(later?.contains(last, through: Self.web) == (returns ? nil : true))
   }
 
+  @Test mutating func `a headless Service's last pod is spared until the Service has another`() throws {
+    func headless(_ object: PackedObject) -> WatchUpdate {
+      .put(EndpointSlice(object).with { $0.metadata.labels["service.kubernetes.io/headless"] = "" }.packed)
+    }
+    let (last, peer) = try (Self.server("10.244.0.5"), Self.server("10.244.0.6"))
+    harness.change(headless(try slice("5", of: "single")), .slices)
+    harness.change(headless(try slice("2", "6", of: "pair")), .slices)
+
+    let atLoss = harness.change(.put(try Self.node()), .lostNodes)?.lostServers
+    let unchanged = harness.change(headless(try slice("5", of: "single")), .slices)
+    let later = harness.change(headless(try slice("3", "5", of: "single")), .slices)?.lostServers
+
+    #expect([last, peer].map { atLoss?.contains($0, through: nil) } == [false, true])
+    #expect(unchanged == nil && later?.contains(last, through: nil) == true)
+  }
+
+  @Test mutating func `a reset waits after a slow search of the flows`() throws {
+    harness.deliver(.put(try Self.node("first")), to: .lostNodes)
+    harness.settle(flowSearch: .seconds(1))
+
+    let early = harness.change(.put(try Self.node()), .lostNodes)
+    #expect(early == nil && harness.proxy.deadline == .seconds(4))
+
+    harness.uptime = .seconds(4)
+    let due = harness.change(.connected, .lostNodes)
+    #expect(due?.lostServers != nil)
+  }
+
   @Test mutating func `a node goes on using its own avoided endpoints for the policy Local`() throws {
     let unready = "conditions: {ready: false, serving: false}"
     var endpoints = EndpointSlice(

@@ -12,6 +12,9 @@ struct LostNodes: Sendable {
   private var waiting: Set<String> = []
   private var spared: [Destination: Set<Frontend>] = [:]
   private var removed: Set<Destination> = []
+  private var headless = HeadlessPods()
+  /// The spared pods of each headless Service.
+  private var lastPods: [ObjectKey: Set<IPAddress>] = [:]
   private var inFlight: (nodes: Set<String>, removed: Set<Destination>) = ([], [])
 
   init(ownName: String) { self.ownName = ownName }
@@ -38,6 +41,7 @@ struct LostNodes: Sendable {
     inFlight.nodes.remove(name)
     spared = spared.filter { !node.isOnLostNode($0.key.address) }
     removed = removed.filter { !node.isOnLostNode($0.address) }
+    for service in lastPods.keys { reviewLastPods(of: service) }
   }
 
   mutating func note(_ change: RouteChange) {
@@ -47,6 +51,32 @@ struct LostNodes: Sendable {
       if spared[server]?.isEmpty == true { spared[server] = nil }
       removed.insert(server)
     }
+  }
+
+  mutating func replaceSlices(_ slices: some Sequence<EndpointSlice>) {
+    headless = HeadlessPods()
+    for slice in slices { headless.put(slice) }
+    for service in lastPods.keys { reviewLastPods(of: service) }
+  }
+
+  mutating func note(_ slice: EndpointSlice, isRemoved: Bool = false) {
+    if isRemoved { headless.remove(slice.key) } else { headless.put(slice) }
+    guard !lastPods.isEmpty, let name = slice.labels[ServiceDirectory.ownerLabel] else { return }
+    reviewLastPods(of: ObjectKey(namespace: slice.key.namespace, name: name))
+  }
+
+  /// A pod that is no longer spared makes its node wait for another reset.
+  private mutating func reviewLastPods(of service: ObjectKey) {
+    guard let before = lastPods[service] else { return }
+    lastPods[service] = findLastPods(of: service)
+    let released = before.subtracting(lastPods[service] ?? [])
+    waiting.formUnion(nodes.filter { released.contains(where: $0.value.isOnLostNode) }.keys)
+  }
+
+  private func findLastPods(of service: ObjectKey) -> Set<IPAddress>? {
+    let addresses = headless.addresses(of: service)
+    let areLost = addresses.allSatisfy { address in nodes.values.contains { $0.isOnLostNode(address) } }
+    return areLost && !addresses.isEmpty ? Set(addresses) : nil
   }
 
   /// What to reset once the table is in force.
@@ -63,13 +93,18 @@ struct LostNodes: Sendable {
         spared[server, default: []].insert(route.frontend)
       }
     }
-    lost.spared = spared
+    for service in inFlight.nodes.isEmpty ? [] : headless.keys {
+      lastPods[service] = findLastPods(of: service)
+    }
+    (lost.spared, lost.lastPods) = (spared, Set(lastPods.values.joined()))
     return lost
   }
 
-  mutating func updateFailed() {
-    waiting.formUnion(inFlight.nodes)
-    removed.formUnion(inFlight.removed)
+  mutating func updateEnded(hasSucceeded: Bool) {
+    let ended = exchange(&inFlight, with: ([], []))
+    guard !hasSucceeded else { return }
+    waiting.formUnion(ended.nodes)
+    removed.formUnion(ended.removed)
   }
 
   /// Those that get new connections.

@@ -10,6 +10,8 @@ struct LostServers: Equatable, Sendable {
   var removed: Set<Destination> = []
   /// The frontends that still lead to each server, for lack of another. A new connection would only go there again.
   var spared: [Destination: Set<Frontend>] = [:]
+  /// The last pods of headless Services, which are spared for the same reason.
+  var lastPods: Set<IPAddress> = []
 
   func isOnLostNode(_ address: IPAddress) -> Bool {
     nodeAddresses.contains(address) || podRanges.contains { $0.contains(address) }
@@ -18,7 +20,10 @@ struct LostServers: Equatable, Sendable {
   /// `frontend` is nil for a connection that bypasses Services.
   func contains(_ server: Destination, through frontend: Frontend?) -> Bool {
     guard isOnLostNode(server.address) || removed.contains(server) else { return false }
-    guard let frontend else { return spared[server] == nil && !nodeAddresses.contains(server.address) }
+    guard let frontend else {
+      return spared[server] == nil && !lastPods.contains(server.address)
+        && !nodeAddresses.contains(server.address)
+    }
     return spared[server, default: []].isDisjoint(with: [frontend, frontend.asNodePort])
   }
 }

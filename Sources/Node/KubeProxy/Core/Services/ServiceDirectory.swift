@@ -5,7 +5,7 @@ internal import KubeTypes
 ///
 /// Invariant: `sliceOwners` names the list of `slices` that has each slice, and no list is empty.
 struct ServiceDirectory: Sendable {
-  private static let ownerLabel = "kubernetes.io/service-name"
+  static let ownerLabel = "kubernetes.io/service-name"
 
   private(set) var services: [ObjectKey: ServiceInfo] = [:]
   private var slices: [ObjectKey: [String: SliceInfo]] = [:]
@@ -47,7 +47,7 @@ struct ServiceDirectory: Sendable {
   @discardableResult
   mutating func put(_ slice: EndpointSlice) -> ObjectKey? {
     let key = slice.key
-    guard let ownerName = slice.labels[Self.ownerLabel] else {
+    guard !slice.isHeadless, let ownerName = slice.labels[Self.ownerLabel] else {
       removeSlice(key)
       return nil
     }
