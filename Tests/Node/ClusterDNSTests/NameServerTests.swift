@@ -134,6 +134,17 @@ import Testing
     #expect(Self.text(records) == expected)
   }
 
+  @Test func `only the lists of a headless Service's endpoints expire after a second`() throws {
+    let queries = [
+      Self.query("db.shop.svc"), Self.query("_sql._tcp.db.shop.svc", .srv), Self.query("db-0.db.shop.svc"),
+      Self.query("web.shop.svc"),
+    ]
+
+    let lifetimes = try queries.map { try response(to: $0)?.answers.first?.ttl }
+
+    #expect(lifetimes == [1, 1, 5, 5])
+  }
+
   @Test(arguments: [
     "other.shop.svc", "empty.shop.svc", "db-2.db.shop.svc", "_http._udp.web.shop.svc", "x.out.shop.svc",
     "other.svc",

@@ -7,6 +7,7 @@ struct ClusterZone: Sendable {
     var records: [Record.Content] = []
     /// The addresses of SRV targets.
     var glue: [Record] = []
+    var ttl = ClusterZone.ttl
   }
 
   /// What a query wants. A Service may have far more records than fit a response, and only those are made.
@@ -28,6 +29,8 @@ struct ClusterZone: Sendable {
 
   /// Short, because clients that cache keep sending to a pod that has gone. CoreDNS has the same default.
   static let ttl: UInt32 = 5
+  /// For the list of a headless Service's endpoints, which leaves out a silent node within a second.
+  private static let endpointsTTL: UInt32 = 1
 
   let domain: DomainName
   var directory = ServiceDirectory()
@@ -92,7 +95,10 @@ struct ClusterZone: Sendable {
       let slices = entry.addresses.isEmpty ? directory.slices(of: key).filter { !$0.hosts.isEmpty } : []
       let addresses = entry.addresses + Self.addresses(of: slices.map(\.hosts), for: demand)
       contents.records += addresses.map(Record.Content.address)
-      if !slices.isEmpty { return contents }
+      if !slices.isEmpty {
+        contents.ttl = Self.endpointsTTL
+        return contents
+      }
     case (1, false):
       let unnamed = Self.address(named: words[0]).map { directory.endpoints(at: $0, of: key) } ?? []
       var groups = directory.slices(of: key).compactMap { $0.hostsByName[words[0]] }
@@ -148,6 +154,7 @@ struct ClusterZone: Sendable {
       add(service, entry.addresses, entry.ports.filter(isWanted))
       return contents
     }
+    contents.ttl = Self.endpointsTTL
     for slice in directory.slices(of: key) where contents.records.count < limit {
       let ports = slice.ports.filter(isWanted)
       for host in slice.hosts.prefix(ports.isEmpty ? 0 : limit) where contents.records.count < limit {

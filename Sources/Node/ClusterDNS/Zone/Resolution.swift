@@ -75,7 +75,7 @@ enum Resolution: Sendable {
         response.authorities = [zone.authority]
         return (response, nil)
       }
-      let records = contents.records.map { Record(name: name, ttl: ClusterZone.ttl, content: $0) }
+      let records = contents.records.map { Record(name: name, ttl: contents.ttl, content: $0) }
       if case .alias(let target) = contents.records.first, type != .cname, type != .any {
         response.answers += records
         name = target
