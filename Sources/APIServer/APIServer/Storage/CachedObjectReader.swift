@@ -62,6 +62,12 @@ struct CachedObjectReader: ObjectReader {
     return try await objects(resource, namespace: namespace, isNewest: false)
   }
 
+  func label(_ key: String, of resource: GroupResource, named name: String) async -> String? {
+    guard let handler = handlers.current.handler(resource) else { return nil }
+    let scope = ObjectScope(handler.served, namespace: "", name: name)
+    return try? await handler.cache.get(Array(scope.key.utf8), version: .any).object?.attributes?.labels[key]
+  }
+
   /// Returns nil unless the results of reads are worth keeping.
   private static func version(of handler: ResourceHandler, _ resource: GroupResource) -> RecentReads.Version?
   {
