@@ -21,6 +21,8 @@ import webhook_server  # type: ignore[import-not-found]
 
 TRAEFIK = executables.ROOT / ".build-tools/traefik/bin/traefik"
 INGRESS_PORT, WEBHOOK_PORT = 8000, 9443
+# Makes Traefik send requests to the cluster IP, instead of choosing among the endpoints.
+NATIVE_LB = "traefik.ingress.kubernetes.io/service.nativelb=true"
 
 
 class Prober(threading.Thread):
@@ -63,7 +65,9 @@ class Application:
         text = hosts.path("master-1", machine_cluster.ADMIN_KUBECONFIG).read_text()
         self.kubeconfig.write_text(re.sub(r"https://[\d.:]+", f"https://{SERVICE_IP}", text))
         machines.kubectl("create service loadbalancer web --tcp=80:8080")
-        machines.kubectl("create ingress web --rule='/*=web:80'")
+        machines.kubectl("expose service web --name=native --port=80 --target-port=8080")
+        machines.kubectl(f"annotate service native {NATIVE_LB}")
+        machines.kubectl("create ingress web --rule='/*=web:80' --rule='localhost/*=native:80'")
         machines.kubectl("wait service/web --for=condition=tern.dev/AddressHeld --timeout=2m")
         self.start_webhook()
 
@@ -157,7 +161,11 @@ class Application:
         with contextlib.ExitStack() as stack:
             if TRAEFIK.exists():
                 stack.enter_context(self.traefik(pod.network))
-                paths["Through Traefik"] = (pod.network, Prober(Server("127.0.0.1", INGRESS_PORT)))
+                for row, host in (
+                    ("Through Traefik", "127.0.0.1"),
+                    ("Through Traefik with nativeLB", "localhost"),
+                ):
+                    paths[row] = (pod.network, Prober(Server(host, INGRESS_PORT)))
             for network, prober in paths.values():
                 with network.entered():
                     prober.start()

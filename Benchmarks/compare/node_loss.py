@@ -29,6 +29,8 @@ SYSTEMS = {
 }
 # In seconds. A path has recovered once no request that began within this time has failed.
 QUIET = 4
+# In seconds. An outage that lasts longer is reported with this length.
+LONGEST_OUTAGE = 180
 STORE = (
     "etcdctl --cacert /var/lib/tern/certs/ca.crt --cert /var/lib/tern/certs/client.crt "
     "--key /var/lib/tern/certs/client.key"
@@ -97,7 +99,7 @@ def wait_until_quiet(probers: dict[str, Prober]) -> None:
         since = time.monotonic() - QUIET
         return {row: each.error for row, each in probers.items() if max([began, *each.failures]) > since}
 
-    polling.eventually(lambda: not failing(), 180, lambda: f"requests succeed: {failing()}")
+    polling.eventually(lambda: not failing(), LONGEST_OUTAGE, lambda: f"requests succeed: {failing()}")
 
 
 def play_round(application: Application, number: int) -> dict[str, float]:
@@ -108,7 +110,10 @@ def play_round(application: Application, number: int) -> dict[str, float]:
         wait_until_quiet(probers)
         fault = time.monotonic()
         with machines.hosts.cut_off(victim):
-            wait_until_quiet(probers)
+            try:
+                wait_until_quiet(probers)
+            except polling.WaitTimeoutError as error:
+                print(f"round {number + 1} is cut short, and gives lower bounds: {error}", file=sys.stderr)
             gaps = {row: max([fault, *each.failures]) - fault for row, each in probers.items()}
     print(f"round {number + 1}, {victim}:", *(f"{gap:.2f}" for gap in gaps.values()), file=sys.stderr)
     return gaps
@@ -131,7 +136,7 @@ def measure(system: str, rounds: int) -> Gaps:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--rounds", type=int, default=20, help="upstream's are at most four")
+    parser.add_argument("--rounds", type=int, default=20, help="upstream gets half as many, at most four")
     parser.add_argument("--quick", action="store_const", const=2, dest="rounds", help="two rounds")
     parser.add_argument("--only", nargs="+", choices=SYSTEMS, default=list(SYSTEMS))
     arguments = parser.parse_args()
@@ -140,16 +145,14 @@ def main() -> None:
         return
     if not application_paths.TRAEFIK.exists():
         print("Traefik's row is left out; `scripts/setup bench` installs it with micromamba", file=sys.stderr)
-    columns = {}
+    columns, upstream_rounds = {}, min((arguments.rounds + 1) // 2, 4)
     for system in arguments.only:
         title = SYSTEMS[system][0]
         if system == "upstream" and not os.path.exists(f"{PROGRAMS}/kubelet"):
             print(f"{title}: skipped, because {PROGRAMS} has no kubelet", file=sys.stderr)
             continue
         print(title, file=sys.stderr)
-        columns[title] = measure(
-            system, min(arguments.rounds, 4) if system == "upstream" else arguments.rounds
-        )
+        columns[title] = measure(system, upstream_rounds if system == "upstream" else arguments.rounds)
     print_table(columns)
 
 
