@@ -130,7 +130,8 @@ package struct NeighborWatch: Component {
         finding = isLost || PlantedControllerBug.cutsAtFirstSuspicion.isPlanted ? .lost : .avoided
       }
       // The neighbor's process may have stopped with a stale report, or a firewall here may drop its pings.
-      if hasResponded, liveness.responding.contains(index), neighborhood.nodes[name]?.report?.callsSilent(nodeName) == true
+      if hasResponded, liveness.responding.contains(index),
+        neighborhood.nodes[name]?.report?.callsSilent(nodeName) == true
       {
         let since = earlier[name] ?? uptime
         disputes[name] = since

@@ -20,7 +20,9 @@ package struct NodeSilenceController: Component {
 
   package init() {}
 
-  package var deadline: Duration? { hasChanges ? .zero : [patches.deadline, heldUntil].compactMap(\.self).min() }
+  package var deadline: Duration? {
+    hasChanges ? .zero : [patches.deadline, heldUntil].compactMap(\.self).min()
+  }
 
   package mutating func handle(_ input: ComponentInput, at time: ComponentTime) -> [ComponentOutput] {
     switch input {
@@ -46,7 +48,9 @@ package struct NodeSilenceController: Component {
   private mutating func wantedPatches(at uptime: Duration) -> [String: NodePatches.Patch] {
     var verdicts = neighborhood.verdicts
     // If another node is in trouble, this one may have the only endpoints that work.
-    let held = damping.update(silent: Set(verdicts.keys), at: uptime).first { neighborhood.isOnlyConcern($0.key) }
+    let held = damping.update(silent: Set(verdicts.keys), at: uptime).first {
+      neighborhood.isOnlyConcern($0.key)
+    }
     heldUntil = held?.value
     if let held { verdicts[held.key] = .avoided }
     var wanted: [String: NodePatches.Patch] = [:]

@@ -77,11 +77,35 @@ def test_the_address_of_a_silent_holder_moves(app):
         assert app.holder() == "master-1"
 
 
+def test_a_pause_breaks_no_connection(app):
+    network, addresses = app.pods["node-1"].network, (app.cluster_ip, app.pods["node-2"].addresses[0])
+
+    def connect_and_pause():
+        """A busy machine can stretch the pause until the cut is right. Such an attempt is repeated."""
+        app.wait_until_calm()
+        clients = [app.reach(network, address, "node-2") for address in addresses]
+        began = time.monotonic()
+        node_faults.pause(app.hosts, "node-2")
+        return time.monotonic() - began < 1.8 and clients
+
+    clients = eventually(connect_and_pause, 120, "a pause ends in time")
+
+    app.wait_until_calm()
+    assert [ask(client) for client in clients] == ["node-2", "node-2"]
+
+
 @pytest.mark.slow
-def test_the_last_endpoint_of_a_service_keeps_its_connections(app):
-    app.cluster.kubectl(f"label pod {app.pods['node-1'].name} single=pod")
-    app.cluster.kubectl("create --validate=false -f -", stdin=echo_service.manifest("single", "single: pod"))
-    address = app.cluster.get("service single")["spec"]["clusterIP"]
+@pytest.mark.parametrize("headless", [False, True])
+def test_the_last_endpoint_of_a_service_keeps_its_connections(app, headless):
+    app.cluster.kubectl(f"label --overwrite pod {app.pods['node-1'].name} single=pod")
+    manifest = echo_service.manifest("single", "single: pod", "clusterIP: None" if headless else "")
+    app.cluster.kubectl("create --validate=false -f -", stdin=manifest)
+    pod_ip, slices = (
+        app.pods["node-1"].addresses[0],
+        "get endpointslices -l kubernetes.io/service-name=single",
+    )
+    eventually(lambda: pod_ip in app.cluster.kubectl(slices), 30, "the Service has its endpoint")
+    address = pod_ip if headless else app.cluster.get("service single")["spec"]["clusterIP"]
     client = app.reach(app.pods["master-1"].network, address, "node-1")
 
     with app.hosts.cut_off("node-1"):
@@ -102,7 +126,6 @@ def test_one_nodes_word_takes_nobody_out(app):
         assert app.silent() == {}
 
 
-@pytest.mark.slow
 def test_a_node_without_icmp_stays_in_use_and_its_loss_is_noticed(app):
     client = app.reach(app.pods["node-2"].network, app.cluster_ip, "node-1")
 
@@ -123,7 +146,6 @@ def test_a_node_whose_firewall_drops_all_pings_refutes_its_neighbors(app):
         app.reach(app.pods["node-2"].network, app.cluster_ip, "node-1")
 
 
-@pytest.mark.slow
 def test_losing_all_masters_changes_no_traffic_between_nodes(app):
     client = app.reach(app.pods["node-1"].network, app.cluster_ip, "node-2")
 

@@ -14,7 +14,9 @@ private final class WatchHarness {
   private var watch: NeighborWatch
   private var time = ComponentTime(now: Timestamp(seconds: 0), uptime: .seconds(100))
   private var responders: [IPAddress] = []
-  private let addresses = ["b": [IPAddress("192.0.2.2")!], "c": [IPAddress("fd00::3")!, IPAddress("192.0.2.3")!]]
+  private let addresses = [
+    "b": [IPAddress("192.0.2.2")!], "c": [IPAddress("fd00::3")!, IPAddress("192.0.2.3")!],
+  ]
 
   /// Runs for two seconds, after which the neighbors that respond are known to be healthy.
   init(stored: String? = "", reportOfB: String = "", silent: Set<String> = [], isEnabled: Bool = true) {

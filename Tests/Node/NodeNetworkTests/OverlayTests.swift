@@ -126,7 +126,8 @@ import Testing
 
     let plan = NetworkPlan(desired, on: own.host)
 
-    #expect(plan.pingAddresses?.mapValues { $0.map(\.text) } == ["near": ["192.0.2.12"], "far": ["10.244.3.0"]])
+    #expect(
+      plan.pingAddresses?.mapValues { $0.map(\.text) } == ["near": ["192.0.2.12"], "far": ["10.244.3.0"]])
     #expect(NetworkPlan(renewing: own.host, except: []).pingAddresses == nil)
   }
 

@@ -10,6 +10,7 @@ internal import KubeTypes
 final class SilenceSimulation {
   private enum Incident: CaseIterable {
     case powerLoss, massPowerLoss, pause, packetLoss, partition, oneWayPartition, lie
+    case witnessRestart, flapping, leaseExpiry, ringChange, silentLeader
   }
 
   private static let controlPlaneFaults: [ClusterFault] = [
@@ -77,8 +78,19 @@ final class SilenceSimulation {
       try expect(.silentNode, after: 2, silent: node, label: "lost")
     case .massPowerLoss:
       powerOff(Array(nodes.prefix((nodes.count + 1) / 2)))
-      // Reports arrive one by one, so the first may lead to a label.
+      world.isMassSilence = isCalm
       for _ in 0..<2 { try expect(.massSilence, after: 1.5) }
+      world.isMassSilence = false
+    case .witnessRestart:
+      powerOff([nodes[0]])
+      try expect(.silentNode, after: 1.5, silent: nodes[0], label: "avoided")
+      world.story.note("fault: the watches of the other nodes restart before the cut")
+      for other in nodes.dropFirst() { cluster.process(other)?.restart() }
+      try expect(.silentNode, after: 4, silent: nodes[0], label: "lost")
+    case .flapping: try flap(nodes[0])
+    case .leaseExpiry: try expireLease(of: nodes[0], thenLose: nodes[1])
+    case .ringChange: try lose(nodes[0], whileJoining: nodes[1])
+    case .silentLeader: try silenceLeader()
     case .pause:
       let period = min(random.duration(seconds: 0.2...2.5), SilenceWorld.briefPause)
       world.story.note("fault: \(nodes[0]) is paused for \(period.text)")
@@ -90,8 +102,7 @@ final class SilenceSimulation {
       world.network.makeLossy(nodes[0])
       try cluster.advance(by: .seconds(4))
     case .partition:
-      world.story.note("fault: \(side) and the other nodes cannot ping each other")
-      world.network.drops = { sender, target in side.contains(sender) != side.contains(target) }
+      partition(side)
       guard side.count == 1 else { return try cluster.advance(by: .seconds(3)) }
       try expect(.silentNode, after: 3, silent: side[0], label: "lost")
     case .oneWayPartition:
@@ -111,6 +122,66 @@ final class SilenceSimulation {
     }
   }
 
+  private func flap(_ node: String) throws {
+    for _ in 0..<4 {
+      partition([node])
+      try cluster.advance(by: .milliseconds(1800))
+      world.network.heal()
+      try cluster.advance(by: .milliseconds(1200))
+    }
+    try expect(.silentNode, after: 1, silent: node, label: "avoided")
+  }
+
+  /// The first keeps its label outside the ring, so the second is a single loss among the rest.
+  private func expireLease(of first: String, thenLose second: String) throws {
+    powerOff([first])
+    try expect(.silentNode, after: 3, silent: first, label: "lost")
+    world.story.note("the Lease of \(first) expires")
+    try world.setLease(of: first, isExpired: true)
+    try expect(.silentNode, after: 2, silent: first, label: "lost")
+    if world.nodes.count > 3 {
+      powerOff([first, second])
+      try expect(.silentNode, after: 3, silent: first, second, label: "lost")
+    }
+    try world.setLease(of: first, isExpired: false)
+  }
+
+  /// The node that joins has never heard the lost one, and may take the place of a witness.
+  private func lose(_ node: String, whileJoining other: String) throws {
+    guard world.nodes.count > 3 else { return }
+    world.story.note("\(other) leaves the ring")
+    try cluster.update(Node.self, other) { $0.metadata.annotations["tern.dev/watched"] = "false" }
+    try expect(.witnesses, after: 2)
+    powerOff([node])
+    try cluster.advance(by: random.duration(seconds: 0.1...2.5))
+    world.story.note("\(other) joins the ring")
+    try cluster.update(Node.self, other) { $0.metadata.annotations["tern.dev/watched"] = nil }
+    try expect(.silentNode, after: 3, silent: node, label: "lost")
+  }
+
+  /// The leader still reaches the API and renews its Lease, so only the early takeover can replace it.
+  private func silenceLeader() throws {
+    for candidate in world.candidates {
+      candidate.restart()
+      try cluster.advance(by: .milliseconds(300))
+    }
+    partition([world.nodes[0]])
+    try expect(.silentNode, after: 3, silent: world.nodes[0], label: "lost")
+    let lease = cluster.get(Lease.self, SilenceWorld.lease)
+    let (holder, changes) = (lease?.spec.holderIdentity ?? "nobody", lease?.spec.leaseTransitions ?? 0)
+    if isCalm, changes != 1 || holder.hasPrefix(world.nodes[0] + "_") {
+      world.violate(
+        .silentNode, "\(holder) leads after \(changes) changes, where one standby should take over")
+    }
+    for candidate in world.candidates { candidate.kill() }
+    if let lease { try cluster.delete(Lease.self, lease.name, in: lease.key.namespace) }
+  }
+
+  private func partition(_ side: [String]) {
+    world.story.note("fault: \(side) and the other nodes cannot ping each other")
+    world.network.drops = { sender, target in side.contains(sender) != side.contains(target) }
+  }
+
   private func powerOff(_ nodes: [String]) {
     world.story.note("fault: the power of \(nodes) fails")
     for node in nodes { cluster.process(node)?.kill() }
@@ -118,7 +189,7 @@ final class SilenceSimulation {
   }
 
   private func expect(
-    _ invariant: Invariant, after seconds: Double, silent: String? = nil, label: String? = nil
+    _ invariant: Invariant, after seconds: Double, silent: String..., label: String? = nil
   ) throws {
     try cluster.advance(by: .seconds(seconds))
     if isCalm, let problem = world.deviation(silent: silent, label: label) {
@@ -166,7 +237,8 @@ final class SilenceSimulation {
     // wait 5 s for a write that was lost.
     let quietPeriod: Duration = isCalm ? .seconds(3) : .seconds(8)
     let began = cluster.uptime
-    for _ in 0..<60 {
+    // The limit also covers the 16 s for which a flapping node stays avoided.
+    for _ in 0..<92 {
       try cluster.advance(by: .milliseconds(500))
       let lastWrite: Duration = max(began, cluster.writes.last?.uptime ?? began)
       if cluster.uptime - lastWrite >= quietPeriod, world.leftover == nil { return }

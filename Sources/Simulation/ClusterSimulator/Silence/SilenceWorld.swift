@@ -1,3 +1,4 @@
+internal import ComponentHost
 internal import ControllerRuntime
 internal import ControllerSet
 internal import InMemoryCluster
@@ -13,6 +14,7 @@ final class SilenceWorld {
   static let briefPause = Duration.milliseconds(1500)
   static let reportAnnotation = "tern.dev/neighbors"
   private static let label = "tern.dev/silent"
+  static let lease = ObjectKey(namespace: "kube-system", name: "kube-controller-manager")
 
   let cluster: InMemoryCluster
   let story: Story
@@ -20,7 +22,11 @@ final class SilenceWorld {
   let network: PingNetwork
   /// The watch of each node has the node's name.
   private(set) var processes: [HostedProcess] = []
+  /// They compete for `lease` on the first three nodes. They run only during one incident, since renewals never rest.
+  private(set) var candidates: [HostedProcess] = []
   private(set) var violation: Violation?
+  /// Half of the nodes have lost power together, and the control plane has no fault.
+  var isMassSilence = false
 
   init(nodes: [String], seed: UInt64, echo: ((String) -> Void)?) throws {
     let network = PingNetwork(nodes, seed: ~seed)
@@ -35,6 +41,13 @@ final class SilenceWorld {
     }
     for node in nodes {
       processes.append(cluster.start(node, as: .node(node)) { ConnectedNeighborWatch(node, network) })
+    }
+    for node in nodes.prefix(3) {
+      var settings = LeaderElection.Settings(lease: Self.lease, identity: "\(node)_1_run")
+      settings.replacesSilentHolder = true
+      candidates.append(
+        cluster.start("candidate-\(node)", as: .controllerManager) { LeaderElection(settings) })
+      candidates.last?.kill()
     }
     cluster.onRequest = { [unowned self] record in
       story.record(record, isDeposed: false)
@@ -68,6 +81,13 @@ final class SilenceWorld {
     }
   }
 
+  /// Does to a Node what the node lifecycle controller does when its Lease expires, or its kubelet when it returns.
+  func setLease(of node: String, isExpired: Bool) throws {
+    try cluster.update(Node.self, node, subresource: "status") {
+      $0.status.conditions = [.with { ($0.type, $0.status) = ("Ready", isExpired ? .unknown : .true) }]
+    }
+  }
+
   func violate(_ invariant: Invariant, _ message: String) {
     guard violation == nil else { return }
     violation = Violation(invariant, message)
@@ -83,6 +103,12 @@ final class SilenceWorld {
         violate(.witnesses, "\(node.name) is \(label), but no two nodes have missed it")
       } else if label == "lost", silences.count(where: { $0 > Self.briefPause }) < 2 {
         violate(.briefPause, "\(node.name) is lost after silences of only \(silences.sorted().map(\.text))")
+      } else if isMassSilence {
+        // The first reports cannot be told from those of a single loss, so a minority may be avoided until the rest come.
+        let count = cluster.list(Node.self).count { $0.labels[Self.label] != nil }
+        if label == "lost" || count * 2 >= nodes.count {
+          violate(.massSilence, "\(node.name) is \(label), and \(count) of \(nodes.count) nodes are labeled")
+        }
       }
     }
     if let slices = change.views(EndpointSlice.self), let old = slices.old,
@@ -96,17 +122,17 @@ final class SilenceWorld {
     slice.endpoints.filter { $0.conditions.ready == true }.compactMap(\.nodeName)
   }
 
-  /// Returns how the objects differ from a state in which only `silent` has the label, and all others get traffic.
-  func deviation(silent: String? = nil, label: String? = nil) -> String? {
+  /// Returns how the objects differ from a state in which only the `silent` have the label, and all others get traffic.
+  func deviation(silent: [String] = [], label: String? = nil) -> String? {
     for node in cluster.list(Node.self) {
-      let (found, wanted) = (node.labels[Self.label], node.name == silent ? label : nil)
+      let (found, wanted) = (node.labels[Self.label], silent.contains(node.name) ? label : nil)
       if found != wanted {
         return "\(node.name) is \(found ?? "in use"), and should be \(wanted ?? "in use")"
       }
     }
     let slices = cluster.list(EndpointSlice.self, labels: ["kubernetes.io/service-name": "spread"])
     let ready: [String] = slices.flatMap(Self.readyNodes).sorted()
-    let wanted: [String] = nodes.filter { $0 != silent }.sorted()
+    let wanted: [String] = nodes.filter { !silent.contains($0) }.sorted()
     return ready == wanted ? nil : "Service spread has ready endpoints on \(ready), not on \(wanted)"
   }
 
