@@ -3,6 +3,8 @@ package struct RaftConfiguration: Sendable {
   package var id: MemberID
   /// How often a leader sends heartbeats, whether or not it has entries to send.
   package var heartbeatInterval: UInt64
+  /// What a leader adds to that interval while all its peers have all its entries.
+  package var idleHeartbeatDelay: UInt64
   /// How long a follower trusts a silent leader. It campaigns one to two timeouts after the leader's last
   /// message.
   package var electionTimeout: UInt64
@@ -39,6 +41,7 @@ package struct RaftConfiguration: Sendable {
   package init(
     id: MemberID,
     heartbeatInterval: UInt64 = 30_000_000,
+    idleHeartbeatDelay: UInt64 = 0,
     electionTimeout: UInt64 = 150_000_000,
     maxElectionTimeout: UInt64? = nil,
     suspicionStagger: UInt64 = 5_000_000,
@@ -55,13 +58,14 @@ package struct RaftConfiguration: Sendable {
     seed: UInt64
   ) {
     precondition(
-      heartbeatInterval > 0 && heartbeatInterval < electionTimeout,
+      heartbeatInterval > 0 && heartbeatInterval + idleHeartbeatDelay < electionTimeout,
       "the heartbeat interval must be positive and shorter than the election timeout")
     precondition(
       maxInflightMessages > 0 && maxInflightBytes > 0 && maxMessageBytes > 0,
       "in-flight and message size limits must be positive")
     self.id = id
     self.heartbeatInterval = heartbeatInterval
+    self.idleHeartbeatDelay = idleHeartbeatDelay
     self.electionTimeout = electionTimeout
     self.maxElectionTimeout = maxElectionTimeout
     self.suspicionStagger = suspicionStagger

@@ -23,7 +23,7 @@ extension ConsensusLoop {
     let (now, progress) = (now.nanoseconds, core.raft.progress)
     for peer in progress {
       // Any other leader would have to send the same data, so a full link is no reason for a transfer.
-      let silence = now - min(now, peer.lastHeard.nanoseconds)
+      let silence = now - min(now, peer.lastHeard.nanoseconds + idleHeartbeatDelay)
       let isBusy = link(to: peer.id)?.backlog.explains(silence: .nanoseconds(Int64(silence))) == true
       delays?.record(isBusy ? 0 : silence, for: .silence(peer.id.rawValue))
     }

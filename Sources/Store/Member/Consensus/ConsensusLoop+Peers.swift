@@ -108,6 +108,7 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
     return RaftConfiguration(
       id: myself,
       heartbeatInterval: configuration.timing.heartbeatInterval.nanoseconds,
+      idleHeartbeatDelay: idleHeartbeatDelay,
       electionTimeout: configuration.timing.electionTimeout.nanoseconds,
       maxElectionTimeout: configuration.timing.longestElectionTimeout.nanoseconds,
       maxBatchDelay: 10_000_000,
@@ -119,6 +120,12 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
       priorities: view.directory.priorities,
       slotMask: ClusterConfiguration.slotMask,
       seed: parts.seed ^ myself.rawValue)
+  }
+
+  /// Heartbeats are most of an idle member's work. An interval that the operator has set stays as it is.
+  var idleHeartbeatDelay: UInt64 {
+    let timing = parts.configuration.timing
+    return timing.isAdaptive ? timing.heartbeatInterval.nanoseconds : 0
   }
 
   // MARK: What links and the listener report

@@ -9,7 +9,10 @@ extension Raft {
     if !isSoleVoter, isBlocked || hasSlowerDisk(leader) { return stepDown(handingOver: true) }
     measureFollowers(of: leader)
     sendHeartbeats()
-    let next = now.advanced(by: configuration.heartbeatInterval)
+    // With no append under way, a heartbeat has no loss to reveal. It only has to precede the election timeout.
+    let isIdle = leader.peers.allSatisfy { $0.match == log.lastIndex }
+    let next = now.advanced(
+      by: configuration.heartbeatInterval + (isIdle ? configuration.idleHeartbeatDelay : 0))
     state.leader?.heartbeatDeadline = next
   }
 

@@ -43,6 +43,7 @@ struct Scenario {
   var time: UInt64 = 1_000_000_000
   var seed: UInt64 = 1
   var maxElectionTimeout: UInt64?
+  var idleHeartbeatDelay: UInt64 = 0
   var maxBatchDelay: UInt64 = 0
   var maxCachedBytes = 1 << 20
   var requests: [UInt64: String] = [:]
@@ -63,7 +64,8 @@ struct Scenario {
     seed += 1
     return Raft(
       configuration: RaftConfiguration(
-        id: id(name), heartbeatInterval: 20_000_000, electionTimeout: 100_000_000,
+        id: id(name), heartbeatInterval: 20_000_000, idleHeartbeatDelay: idleHeartbeatDelay,
+        electionTimeout: 100_000_000,
         maxElectionTimeout: maxElectionTimeout, maxBatchDelay: maxBatchDelay,
         maxInflightMessages: 4, maxUncommittedBytes: 64, maxEntryBytes: 32, maxCachedBytes: maxCachedBytes,
         seed: seed),
