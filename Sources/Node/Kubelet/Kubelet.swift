@@ -187,7 +187,7 @@ package struct Kubelet: Sendable {
     case .response(.node, let response): registration.receive(response, at: time.uptime, &effects)
     case .response(.pod(let uid), let response): receive(response, forPod: uid, at: time, &effects)
     case .response(.mirrorPod(let key), let response): receive(response, forMirror: key, at: time, &effects)
-    case .timer(.lease): lease.wake(at: time.uptime, &effects)
+    case .timer(.lease): lease.wake(at: time, &effects)
     case .timer(.node):
       registration.wake(at: time.uptime, &effects)
       devices.handle(.timer, at: time.uptime)

@@ -49,7 +49,7 @@ package struct LeaderElection: Component {
 
   private struct Claim: Sendable {
     var renewTime: String
-    var sentAt: Duration
+    var sent: ComponentTime
     /// If this claim is stored, the Lease does not expire before this uptime.
     var validUntil: Duration
   }
@@ -189,7 +189,7 @@ package struct LeaderElection: Component {
     for (key, value) in settings.annotations.sorted(by: <) { lease.metadata.annotations[key] = value }
     let until = time.uptime + settings.renewDeadline + .seconds(timing.extraSeconds)
     claims = claims.suffix(Self.maxClaims - 1)
-    claims.append(Claim(renewTime: time.now.microText, sentAt: time.uptime, validUntil: until))
+    claims.append(Claim(renewTime: time.now.microText, sent: time, validUntil: until))
     // A claim that shortens the Lease binds from now on, because it may be stored without our knowledge.
     leadsUntil = leadsUntil.map { min($0, until) }
     return lease
@@ -263,12 +263,15 @@ package struct LeaderElection: Component {
     }
     let claim = claims[index]
     claims.removeFirst(index)
-    if isNew { timing.record(latency: now - claim.sentAt) }
+    if isNew { timing.record(latency: now - claim.sent.uptime) }
     // Any later claim may yet replace this one.
     let until = claims.reduce(claim.validUntil) { min($0, $1.validUntil) }
     // Otherwise the next claim is due at once, with a longer duration or for another term.
     guard until > now, !isOver(stored) else { return [] }
-    nextAttemptAt = claim.sentAt + timing.interval(within: until - claim.sentAt)
+    let interval = timing.interval(within: until - claim.sent.uptime)
+    // Slow writes need the whole pause.
+    nextAttemptAt =
+      interval > settings.retryPeriod ? claim.sent.uptime + interval : claim.sent.renewalTime(after: interval)
     leadsUntil = until
     let wasSuspended = exchange(&isSuspended, with: false)
     guard stored != fence else {

@@ -44,10 +44,10 @@ struct NodeLease: Sendable {
 
   mutating func stop() { dueTime = nil }
 
-  mutating func wake(at uptime: Duration, _ effects: inout KubeletEffects) {
-    guard let dueTime, dueTime <= uptime else { return }
+  mutating func wake(at time: ComponentTime, _ effects: inout KubeletEffects) {
+    guard let dueTime, dueTime <= time.uptime else { return }
     effects.readyTasks.append(.lease)
-    schedule(at: uptime + interval, &effects)
+    schedule(at: time.renewalTime(after: interval), &effects)
   }
 
   mutating func takeRequest(for node: Node, at time: ComponentTime) -> APIRequest? {
