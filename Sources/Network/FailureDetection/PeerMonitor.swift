@@ -56,11 +56,7 @@ package final class PeerMonitor: Sendable {
     PingSocket.loop.execute { [weak self] in self?.tick() }
   }
 
-  deinit {
-    for socket in state.withLock({ $0.sockets.values }) {
-      socket.whenSuccess { $0.channel.close(promise: nil) }
-    }
-  }
+  deinit { forEachSocket { $0.channel.close(promise: nil) } }
 
   /// The one monitor of this process for these servers, with the default settings.
   package static func shared(_ peers: [Peer]) -> PeerMonitor {
@@ -120,6 +116,8 @@ package final class PeerMonitor: Sendable {
   // MARK: On the thread of the pings
 
   private func tick() {
+    let wasIdle = state.withLock { $0.liveness.isIdle }
+    if wasIdle { forEachSocket { self.receiveWaiting(from: $0) } }
     for output in update({ $0.tick(at: PingSocket.uptime) }) {
       switch output {
       case .ping(let index): ping(index)
@@ -127,8 +125,23 @@ package final class PeerMonitor: Sendable {
         for observer in state.withLock({ $0.observers.values }) { observer.onVerdict(index, verdict) }
       }
     }
+    if state.withLock({ $0.liveness.isIdle }) != wasIdle {
+      forEachSocket { try? $0.channel.syncOptions?.setOption(.autoRead, value: wasIdle) }
+    }
     onTick()
     scheduleTick()
+  }
+
+  private func forEachSocket(_ body: @escaping @Sendable (DatagramSender) -> Void) {
+    for socket in state.withLock({ $0.sockets.values }) { socket.whenSuccess(body) }
+  }
+
+  /// If a flood hides a response, the client is no longer idle, and the channel reads the rest.
+  private func receiveWaiting(from socket: DatagramSender) {
+    for _ in 0..<peers.count * 4 {
+      guard let datagram = socket.takeDatagram(maxBytes: 64) else { return }
+      receive(datagram)
+    }
   }
 
   private func scheduleTick() {

@@ -24,4 +24,13 @@ package struct DatagramSender: Sendable {
       address.withSockAddr { sendto(descriptor, bytes.baseAddress, bytes.count, 0, $0, socklen_t($1)) }
     }
   }
+
+  /// Returns a datagram that has arrived, cut to `maxBytes`. It is for a channel whose `autoRead` is off.
+  package func takeDatagram(maxBytes: Int) -> ByteBuffer? {
+    guard let descriptor, channel.isActive else { return nil }
+    return withUnsafeTemporaryAllocation(byteCount: maxBytes, alignment: 1) { bytes in
+      let count = recv(descriptor, bytes.baseAddress, maxBytes, Int32(MSG_DONTWAIT))
+      return count < 0 ? nil : ByteBuffer(bytes: UnsafeRawBufferPointer(rebasing: bytes[..<count]))
+    }
+  }
 }

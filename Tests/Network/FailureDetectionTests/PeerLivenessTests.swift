@@ -88,6 +88,18 @@ struct PeerLivenessTests {
     }
   }
 
+  @Test("Beside healthy servers a client wakes once a round, and at each step when a response is missing")
+  func idleness() {
+    var network = Network.settled
+    network.servers[1].isSilent = true
+
+    network.run(for: 1)
+    #expect(network.liveness.isIdle && network.liveness.deadline == .milliseconds(2100))
+
+    network.run(for: 100)
+    #expect(!network.liveness.isIdle && network.liveness.deadline == .milliseconds(2125))
+  }
+
   @Test("Pauses make a server avoided, and never cut", arguments: [450, 1000, 1500, 1800], [true, false])
   func pauses(length: Int, isUrgent: Bool) {
     var network = Network(isUrgent: isUrgent)

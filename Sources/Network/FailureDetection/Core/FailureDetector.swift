@@ -93,10 +93,10 @@ package struct FailureDetector: Sendable {
   /// Records a sign of life other than a response, such as data on a connection. It does not end a suspicion.
   package mutating func recordProgress() { stall = .zero }
 
-  /// Records that `elapsed` has passed without a response.
-  package mutating func wait(_ elapsed: Duration, at now: Duration) {
-    let counted = min(elapsed, Self.step)
-    if isWaiting { stall += min(elapsed, Self.step + Self.maxLateness) }
+  /// Records that `elapsed` has passed without a response, in a step that was meant to take `planned`.
+  package mutating func wait(_ elapsed: Duration, planned: Duration = step, at now: Duration) {
+    let counted = min(elapsed, planned)
+    if isWaiting { stall += min(elapsed, planned + Self.maxLateness) }
     switch state {
     case .awaiting(let before):
       let (silence, timeout) = (before + counted, timeout(at: now))

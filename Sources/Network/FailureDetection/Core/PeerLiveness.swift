@@ -11,6 +11,10 @@ internal import Timing
 /// A server that has failed is at least avoided until it has been healthy for half a second. Every step to a harsher
 /// verdict needs a witness.
 ///
+/// While all are healthy, a client whose rounds are at most half a timeout apart is *idle*: it wakes only for the next
+/// round, and need not read the responses before. If one is missing then, the other half of the timeout has two pings
+/// in each step. So a server is suspected at the same time, and after as many pings.
+///
 /// Invariant: two verdicts in a row on one server differ, and the first is not `.use`.
 package struct PeerLiveness: Sendable {
   package struct Settings: Sendable, Hashable {
@@ -40,6 +44,12 @@ package struct PeerLiveness: Sendable {
     var lastUnfitAt: Duration?
     var pace = Duration.zero
     var verdict = PeerVerdict.use
+    /// The pings that were left out while the client was idle.
+    var owedPings = 0
+
+    func isHealthy(at now: Duration) -> Bool {
+      detector.isPunctual && healthySince.map { $0 + PeerLiveness.settlingTime <= now } ?? false
+    }
   }
 
   private static let settlingTime = Duration.milliseconds(500)
@@ -62,6 +72,8 @@ package struct PeerLiveness: Sendable {
   private var returnedAt: Duration?
   /// The servers that have responded, and are not suspected. Unlike a verdict, this needs no witness.
   package private(set) var responding: Set<Int> = []
+  /// Whether responses may wait until just before the next tick.
+  private(set) var isIdle = false
 
   package init(count: Int, settings: Settings, jitter: Double = 1) {
     self.settings = settings
@@ -78,7 +90,7 @@ package struct PeerLiveness: Sendable {
 
   /// When `tick` is due.
   package var deadline: Duration {
-    peers.contains(where: \.detector.isWaiting) ? lastTickAt + FailureDetector.step : nextRoundAt
+    !isIdle && peers.contains(where: \.detector.isWaiting) ? lastTickAt + FailureDetector.step : nextRoundAt
   }
 
   func hasFailed(_ index: Int) -> Bool { peers[index].verdict != .use }
@@ -98,13 +110,17 @@ package struct PeerLiveness: Sendable {
 
   package mutating func tick(at now: Duration) -> [Output] {
     if lastTickAt > .zero, now - deadline >= Self.settlingTime { returnedAt = now }
+    let step = isIdle ? nextRoundAt - lastTickAt : FailureDetector.step
     let isRound = now >= nextRoundAt
     if isRound {
       nextRoundAt = interval > PingPace.minimum ? now + interval * jitter : now.nextMultiple(of: interval)
     }
     var outputs: [Output] = []
     for index in peers.indices {
-      peers[index].detector.wait(now - lastTickAt, at: now)
+      peers[index].detector.wait(now - lastTickAt, planned: step, at: now)
+      if isIdle, peers[index].detector.isWaiting {
+        peers[index].owedPings = Int((step / FailureDetector.step).rounded()) - 1
+      }
       let peer = peers[index]
       if peer.detector.isSuspected {
         peers[index].healthySince = nil
@@ -117,8 +133,12 @@ package struct PeerLiveness: Sendable {
       peers[index].detector.recordRequest()
       peers[index].lastPingAt = now
       outputs.append(.ping(index))
+      guard peer.owedPings > 0 else { continue }
+      peers[index].owedPings -= 1
+      outputs.append(.ping(index))
     }
     lastTickAt = now
+    isIdle = isRound && interval * 2 <= settings.bounds.minimum && peers.allSatisfy { $0.isHealthy(at: now) }
     return outputs + judge(at: now)
   }
 
@@ -133,6 +153,7 @@ package struct PeerLiveness: Sendable {
     responding.insert(index)
     if peers[index].detector.isSuspected { returnedAt = now }
     peers[index].detector.recordResponse(at: now)
+    peers[index].owedPings = 0
     if response.condition == .unfit { peers[index].lastUnfitAt = now }
     peers[index].pace = min(response.pace, PingPace.maximum)
     peers[index].healthySince = response.condition == .fit ? peers[index].healthySince ?? now : nil
@@ -148,13 +169,10 @@ package struct PeerLiveness: Sendable {
   }
 
   private mutating func judge(at now: Duration) -> [Output] {
-    let isHealthy = { (peer: Peer) in
-      peer.detector.isPunctual && peer.healthySince.map { $0 + Self.settlingTime <= now } ?? false
-    }
-    let hasWitness = !settings.needsWitness || peers.contains(where: isHealthy)
+    let hasWitness = !settings.needsWitness || peers.contains { $0.isHealthy(at: now) }
     var outputs: [Output] = []
     for (index, peer) in peers.enumerated() {
-      let verdict = isHealthy(peer) ? .use : self.verdict(on: index, at: now)
+      let verdict = peer.isHealthy(at: now) ? .use : self.verdict(on: index, at: now)
       guard verdict < peer.verdict || (verdict > peer.verdict && hasWitness) else { continue }
       peers[index].verdict = verdict
       outputs.append(.verdict(index, verdict))
