@@ -12,6 +12,7 @@ import NIOCore
 import NIOPosix
 import PKI
 import Sockets
+import Timing
 
 struct BalanceCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
@@ -182,7 +183,7 @@ struct BalanceCommand: AsyncParsableCommand {
         }
         lastProblem = "\(error)"
       }
-    } while (try? await Task.sleep(for: .seconds(2))) != nil
+    } while await Task.nextRound(of: .seconds(2))
   }
 
   private func followServersFile(
@@ -192,7 +193,7 @@ struct BalanceCommand: AsyncParsableCommand {
   {
     var present = first
     var lastProblem: String?
-    while serversFile != nil, (try? await Task.sleep(for: .seconds(1))) != nil {
+    while serversFile != nil, await Task.nextRound(of: .seconds(1)) {
       do {
         let targets = try readServers()
         lastProblem = nil

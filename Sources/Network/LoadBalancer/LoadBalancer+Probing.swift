@@ -7,7 +7,7 @@ internal import Timing
 
 /// Observing the servers, and carrying out the verdicts of `ServerPool`.
 extension LoadBalancer {
-  private static let probeInterval: TimeAmount = .seconds(1)
+  private static let probeInterval = Duration.seconds(1)
 
   /// Pings each server and asks it whether it is ready, again and again, until the task is cancelled.
   /// - changed: hears of each server that falls silent or comes back.
@@ -46,7 +46,6 @@ extension LoadBalancer {
       monitor.removeObserver(observer)
       state.withLock { $0.pings = nil }
     }
-    let pause = UInt64(Self.probeInterval.nanoseconds)
     // Each server has its own task, so that a silent one delays no other's probes.
     await withTaskGroup(of: Void.self) { tasks in
       for (peer, index) in indices.enumerated() {
@@ -59,12 +58,12 @@ extension LoadBalancer {
             // A firewall may have begun to drop the pings.
             if health == .ready || health == .notReady { monitor.recordProgress(of: peer) }
             self.update(index, changed) { $0.probed(index, health) }
-            try? await Task.sleep(nanoseconds: pause)
+            await Task.nextRound(of: Self.probeInterval)
           }
         }
       }
       while !Task.isCancelled, state.withLock({ $0.pool.inUse }) == indices {
-        try? await Task.sleep(nanoseconds: pause)
+        await Task.nextRound(of: Self.probeInterval)
       }
       tasks.cancelAll()
     }

@@ -1,5 +1,6 @@
 internal import Host
 package import NIOCore
+internal import Timing
 
 extension EventLoopGroup {
   /// Lets the supervisor notice when one of these loops hangs, until they are shut down. Without a supervisor it does
@@ -19,6 +20,6 @@ extension EventLoop {
   /// Only the scheduled task holds the pulse, so that ends with the loop.
   fileprivate func keepBeating(_ pulse: Heartbeat.Pulse) {
     pulse.beat()
-    scheduleTask(in: TimeAmount(Heartbeat.interval)) { self.keepBeating(pulse) }
+    scheduleTask(in: TimeAmount(Heartbeat.interval.untilNextRound)) { self.keepBeating(pulse) }
   }
 }

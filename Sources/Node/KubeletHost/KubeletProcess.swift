@@ -22,6 +22,7 @@ internal import PluginRegistration
 internal import PodEnvironment
 internal import Primitives
 internal import Sockets
+internal import Timing
 
 /// A kubelet on a real machine: its core, connected to the API servers, the container runtime, the pods' files
 /// and its own HTTPS API.
@@ -208,7 +209,7 @@ package struct KubeletProcess: Sendable {
     }
     defer { lock.release() }
     while !lock.isRequested {
-      guard (try? await Task.sleep(for: .seconds(1))) != nil else { return }
+      guard await Task.nextRound(of: .seconds(1)) else { return }
     }
     deliver(.shutdown)
     while (try? await Task.sleep(for: .milliseconds(100))) != nil {
@@ -246,7 +247,7 @@ package struct KubeletProcess: Sendable {
       for problem in scan.problems { logger.error("\(problem)") }
       for warning in scan.warnings { logger.warning("\(warning)") }
       if let pods = scan.pods { deliver(.staticPods(pods)) }
-      try? await Task.sleep(for: Self.manifestPeriod)
+      await Task.nextRound(of: Self.manifestPeriod)
     }
   }
 

@@ -7,6 +7,7 @@ internal import Logging
 internal import PKI
 internal import Synchronization
 internal import TLS
+internal import Timing
 
 /// Keeps a running server's credentials current: it renews those of `--cert-dir`, reloads files that have
 /// changed into the components that use them, and warns of certificates that it cannot renew.
@@ -18,7 +19,6 @@ final class CredentialsController: Sendable {
   private let latest: Mutex<ServerCredentials>
 
   private static let pollInterval = Duration.seconds(1)
-  private static let pollsPerRenewal = 10
   /// Seconds after which a warning that still holds is logged again.
   private static let warningInterval: Int64 = 3600
 
@@ -39,8 +39,10 @@ final class CredentialsController: Sendable {
   func run() async {
     var warned: [String: Int64] = [:]
     var polls = 0
+    // A renewal reads and verifies every certificate, and those of a year leave it 60 days.
+    let pollsPerRenewal = options.certificateDirectory?.lifetime == nil ? 60 : 10
     while !Task.isCancelled {
-      if reload() || polls.isMultiple(of: Self.pollsPerRenewal) {
+      if reload() || polls.isMultiple(of: pollsPerRenewal) {
         let now = SystemClock.now().seconds
         warned = warned.filter { now - $0.value < Self.warningInterval }
         for warning in renew(now: now) + current.warnings(options, now: now) where warned[warning] == nil {
@@ -49,7 +51,7 @@ final class CredentialsController: Sendable {
         }
       }
       polls += 1
-      try? await Task.sleep(for: Self.pollInterval)
+      await Task.nextRound(of: Self.pollInterval)
     }
   }
 
@@ -64,7 +66,7 @@ final class CredentialsController: Sendable {
         while !Task.isCancelled, current.rootCABundle == bundle,
           current.accountKeys.value.signing.isIdentical(to: key)
         {
-          try? await Task.sleep(for: Self.pollInterval)
+          await Task.nextRound(of: Self.pollInterval)
         }
         group.cancelAll()
       }

@@ -4,6 +4,7 @@ internal import Logging
 internal import Metrics
 internal import Synchronization
 internal import TLS
+internal import Timing
 
 /// How objects are encrypted in the store.
 package struct EncryptionOptions: Sendable {
@@ -54,14 +55,14 @@ final class EncryptionComponents: ServerExtension {
       if let failure, failure != logged { context.logger.error("\(failure)") }
       if failure == nil, logged != nil { context.logger.notice("the KMS providers are healthy again") }
       logged = failure
-    } while (try? await Task.sleep(for: .milliseconds(500))) != nil
+    } while await Task.nextRound(of: .milliseconds(500))
   }
 
   /// A file that adds a KMS provider waits until that is healthy, since writes would fail until then.
   private func followFile() async {
     var file = file
     var waiting: (configuration: EncryptionConfiguration, isLogged: Bool)?
-    while (try? await Task.sleep(for: .seconds(1))) != nil {
+    while await Task.nextRound(of: .seconds(1)) {
       do {
         _ = try file.poll { waiting = ($0, false) }
       } catch {

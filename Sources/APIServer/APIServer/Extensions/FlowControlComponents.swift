@@ -7,6 +7,7 @@ internal import Metrics
 internal import Registry
 internal import Strategies
 internal import Synchronization
+internal import Timing
 
 /// How many requests are served at once.
 package struct FlowControlOptions: Sendable {
@@ -112,7 +113,7 @@ final class FlowControlComponents: ServerExtension {
         }
       }
       for second in 1... {
-        guard (try? await Task.sleep(for: .seconds(1))) != nil else { break }
+        guard await Task.nextRound(of: .seconds(1)) else { break }
         controller.adjust()
         // This retries the writes that failed.
         if second.isMultiple(of: 10) { changed.yield() }

@@ -52,22 +52,35 @@ final class HealthChecks: Sendable {
 
   private static let informerSync = "informer-sync"
 
-  private let checks = Mutex([
-    Check("ping", .life) { nil }, Check("log", .life) { nil }, Check("shutdown", .readiness) { nil },
-  ])
+  private struct Checks {
+    var added = [
+      Check("ping", .life) { nil }, Check("log", .life) { nil }, Check("shutdown", .readiness) { nil },
+    ]
+    /// Derived from `added`, and kept because every balancer asks each second.
+    var byEndpoint: [Endpoint: [Check]] = [:]
+  }
+
+  private let checks = Mutex(Checks())
   private let results = HealthResults()
 
   /// Replaces the check of the same name, if there is one.
   func add(_ check: Check) {
     checks.withLock { checks in
-      checks.removeAll { $0.name == check.name }
-      checks.append(check)
+      checks = Checks(added: checks.added.filter { $0.name != check.name } + [check])
+    }
+  }
+
+  private func checks(of endpoint: Endpoint) -> [Check] {
+    checks.withLock { checks in
+      let list = checks.byEndpoint[endpoint] ?? Self.checks(of: endpoint, among: checks.added)
+      checks.byEndpoint[endpoint] = list
+      return list
     }
   }
 
   /// The checks of an endpoint, with those that Kubernetes has under further names.
-  private func checks(of endpoint: Endpoint) -> [Check] {
-    var all = checks.withLock { $0 }
+  private static func checks(of endpoint: Endpoint, among added: [Check]) -> [Check] {
+    var all = added
     let aliases = UpstreamChecks.aliases(of: all)
     guard endpoint != .livez else {
       return all.filter { $0.name != "shutdown" && !$0.name.hasPrefix(Self.informerSync) } + aliases

@@ -120,7 +120,7 @@ struct PostStartHooks: Sendable {
     if let failure { throw failure }
   }
 
-  private static let policyWriters = 8
+  private static let policyWriters = 64
 
   private func tryWriting(_ wanted: JSONValue, _ resource: GroupResource) async -> APIStatus? {
     do throws(APIStatus) {

@@ -1,5 +1,6 @@
 import Glibc
 import Synchronization
+import Timing
 
 /// Tells the supervisor of this process that none of its threads hangs.
 ///
@@ -47,7 +48,7 @@ package final class Heartbeat: Sendable {
   package static func start() {
     guard let pulse = process?.makePulse() else { return }
     Task.detached {
-      repeat { pulse.beat() } while (try? await Task.sleep(for: interval)) != nil
+      repeat { pulse.beat() } while await Task.nextRound(of: interval)
     }
   }
 

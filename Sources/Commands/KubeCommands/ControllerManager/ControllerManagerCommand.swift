@@ -15,6 +15,7 @@ import PolicyControllers
 import StorageControllers
 import TLS
 import TimeZones
+import Timing
 import WorkloadControllers
 
 struct ControllerManagerCommand: AsyncParsableCommand {
@@ -191,7 +192,7 @@ struct ControllerManagerCommand: AsyncParsableCommand {
     async -> Reload?
   {
     var files = files
-    while (try? await Task.sleep(for: .seconds(1))) != nil {
+    while await Task.nextRound(of: .seconds(1)) {
       do {
         guard try files?.poll(apply: { _ in }) == true, let files else { continue }
         let settings = try signing.settings()

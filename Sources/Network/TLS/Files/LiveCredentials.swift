@@ -3,6 +3,7 @@ internal import Logging
 internal import NIOCore
 internal import PKI
 internal import Synchronization
+internal import Timing
 
 /// A context that is built from `TLSFiles`, and built again when they change, for as long as this object lives.
 ///
@@ -54,7 +55,7 @@ final class LiveCredentials<Context: Sendable>: Sendable {
     sources = Mutex(read)
     guard files != TLSFiles() else { return }
     Task.detached { [weak self] in
-      while self?.poll() != nil { try? await Task.sleep(for: .milliseconds(250)) }
+      while self?.poll() != nil { await Task.nextRound(of: .milliseconds(250)) }
     }
   }
 

@@ -6,6 +6,7 @@ package import KubeObject
 internal import NFTables
 internal import NIOCore
 internal import Netlink
+internal import Timing
 
 /// Enforces NetworkPolicies on this node: it carries out the effects of a `PolicyAgent`.
 package struct PolicyEnforcer: Sendable {
@@ -109,14 +110,14 @@ package struct PolicyEnforcer: Sendable {
       if let isPresent = UserspaceProxy.isPresent, exchange(&known, with: isPresent) != isPresent {
         link.send { agent, _ in agent.foundUserspaceProxy(isPresent) }
       }
-    } while (try? await Task.sleep(for: Self.proxyInterval)) != nil
+    } while await Task.nextRound(of: Self.proxyInterval)
   }
 
   /// The tables are polled, because the notifications of nftables would also bring each change of the proxy's table.
   private func poll(_ bridge: BridgeFiltering, for link: ComponentLink<PolicyAgent>) async {
     var bridge = bridge
     let pulse = Heartbeat.process?.makePulse()
-    while (try? await Task.sleep(for: Self.pollInterval)) != nil {
+    while await Task.nextRound(of: Self.pollInterval) {
       pulse?.beat()
       let (restored, unfiltered) = await bridge.restore()
       link.send { agent, _ in

@@ -8,6 +8,7 @@ internal import NIOCore
 internal import Netlink
 internal import Programs
 internal import RawPackets
+internal import Timing
 
 /// Carries out the passes of a `NodeNetworkAgent` on this host.
 package actor NetworkConfigurator {
@@ -47,7 +48,7 @@ package actor NetworkConfigurator {
   }
 
   private func poll(for link: ComponentLink<NodeNetworkAgent>) async {
-    while (try? await Task.sleep(for: Self.pollInterval)) != nil {
+    while await Task.nextRound(of: Self.pollInterval) {
       if loadedRuleset?.differsFromKernel == true {
         loadedRuleset = nil
         let message = "another program has changed the table \(Ruleset.tableName), so it is replaced"
@@ -72,7 +73,7 @@ package actor NetworkConfigurator {
     var attempted: ForwardingRules?
     var applied: ForwardingRules?
     var due = ContinuousClock.now
-    while (try? await Task.sleep(for: Self.pollInterval)) != nil {
+    while await Task.nextRound(of: Self.pollInterval) {
       guard let rules = forwarding, rules != attempted || due <= .now else { continue }
       attempted = rules
       do {

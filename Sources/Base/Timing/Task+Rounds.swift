@@ -1,0 +1,22 @@
+internal import Glibc
+
+extension Duration {
+  /// The time until the next round of periodic work with this period, which is at least half of it.
+  ///
+  /// An idle process spends most of its CPU time on waking up. Rounds begin at multiples of their period on the
+  /// monotonic clock, so all such work of a machine shares its wake-ups.
+  package var untilNextRound: Duration {
+    var time = timespec()
+    clock_gettime(CLOCK_MONOTONIC, &time)
+    let now = Duration.seconds(time.tv_sec) + .nanoseconds(time.tv_nsec)
+    return (now + self / 2).nextMultiple(of: self) - now
+  }
+}
+
+extension Task<Never, Never> {
+  /// Sleeps for `period.untilNextRound`. Returns false if the task is cancelled.
+  @discardableResult
+  package static func nextRound(of period: Duration) async -> Bool {
+    (try? await sleep(for: period.untilNextRound)) != nil
+  }
+}
