@@ -216,13 +216,13 @@ package final class MachineRun {
       interruption.isRequested || probes.values.allSatisfy { $0.meter.gap != nil }
     }
     // A success after the master is back would not show that the cluster can do without it.
-    let gaps = probes.mapValues { MachineReport.Measurement($0.meter).gap }
+    let gaps = probes.mapValues { ProbeMeasurement($0.meter).gap }
     let isInterrupted = interruption.isRequested
     if isInterrupted { log("interrupted; restoring \(machine.master.name)") }
     try await machine.restore(after: fault)
     _ = try await waitForHealth()
     guard !isInterrupted else { return nil }
-    var measurements = probes.mapValues { MachineReport.Measurement($0.meter) }
+    var measurements = probes.mapValues { ProbeMeasurement($0.meter) }
     for (kind, gap) in gaps { measurements[kind]?.gap = gap }
     return MachineReport.Round(
       fault: fault, began: began, machine: machine.master.name, processes: names, leaders: leaders,

@@ -118,7 +118,7 @@ package struct NodeRun: Sendable {
     for stream in streams.values { stream.faultBegan(at: start) }
     try partition.begin()
     log("  cut off \(victim.name), which holds \(service.address)")
-    var pods = NodeReport.Measurement()
+    var pods = ProbeMeasurement()
     while !result.hasRecovered, Clocks.uptime - start < Self.timeout + service.evictionDelay {
       try await Task.sleep(for: .milliseconds(200))
       do {
@@ -128,7 +128,7 @@ package struct NodeRun: Sendable {
       } catch {
         pods.lastError = error.explanation
       }
-      result.probes = streams.mapValues { NodeReport.Measurement($0.meter) }
+      result.probes = streams.mapValues { ProbeMeasurement($0.meter) }
       result.probes[.pods] = pods
       observe(result)
     }
@@ -137,12 +137,12 @@ package struct NodeRun: Sendable {
 
   /// A cancelled task only begins the deletion, which the cluster completes.
   private func cleanUp(_ namespace: ProbeNamespace) async {
-    // A task of its own is not cancelled.
-    _ = await Task { try? await namespace.request("DELETE", "/api/v1/namespaces/\(namespace.name)") }.value
     do {
       try await namespace.delete()
     } catch {
-      if !Task.isCancelled { log("warning: \(error)") }
+      guard Task.isCancelled else { return log("warning: \(error)") }
+      // A task of its own is not cancelled.
+      _ = await Task { try? await namespace.request("DELETE", "/api/v1/namespaces/\(namespace.name)") }.value
     }
   }
 }

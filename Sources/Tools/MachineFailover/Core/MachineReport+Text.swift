@@ -4,18 +4,11 @@ extension MachineReport {
   private static let lossesShown = 10
 
   package var text: String {
-    var table = Table(
-      [("fault", .left), ("probe", .left)]
-        + ["rounds", "gap median", "max", "failed requests", "unrecovered"].map { ($0, .right) })
+    var table = Summary.table(labels: ["fault", "probe"], median: "gap median")
     for summary in summaries {
-      let gaps = [summary.median, summary.max].map { $0.map(Milliseconds.text) ?? "-" }
       // A watch makes no request for each event.
-      let failures =
-        summary.probe == .watchEvents
-        ? "\(summary.failures)" : "\(Text.grouped(summary.failures)) of \(Text.grouped(summary.requests))"
-      table.add(
-        [summary.fault.title, summary.probe.title, "\(summary.rounds)"] + gaps
-          + [failures, "\(summary.unrecovered)"])
+      let cells = summary.cells(failed: summary.probe == .watchEvents ? "\(summary.failures)" : nil)
+      table.add([summary.fault?.title ?? "", summary.probe.title] + cells)
     }
     var lines = [table.text(), ""]
     for (name, reason) in notMeasured.sorted(by: { $0.key < $1.key }) {
@@ -35,11 +28,7 @@ extension MachineReport.Round {
   var text: String {
     ProbeKind.allCases.compactMap { kind -> String? in
       guard let probe = probes[kind] else { return nil }
-      guard let gap = probe.gap else {
-        return "\(kind.title) DID NOT RECOVER (\(probe.lastError ?? "no response"))"
-      }
-      return "\(kind.title) \(Milliseconds.text(gap))"
-        + (probe.failures > 0 ? " (\(probe.failures) failed)" : "")
+      return kind.title + " " + (probe.text ?? "DID NOT RECOVER (\(probe.lastError ?? "no response"))")
     }.joined(separator: ", ")
   }
 }

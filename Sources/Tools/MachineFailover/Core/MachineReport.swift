@@ -1,13 +1,6 @@
 /// What `tern failover --machine --output json` writes. Fields are only ever added. Times are milliseconds.
 package struct MachineReport: Encodable, Sendable {
-  struct Measurement: Encodable, Sendable {
-    /// Absent if a client did not recover in time.
-    var gap: Double?
-    /// Both count from the fault until the master is back and the cluster is healthy.
-    var requests: Int
-    var failures: Int
-    var lastError: String?
-  }
+  typealias Summary = ProbeSummary<ProbeKind>
 
   struct Round: Encodable, Sendable {
     var fault: MachineFault
@@ -17,19 +10,7 @@ package struct MachineReport: Encodable, Sendable {
     var processes: [String]
     /// Those of `processes` that led the store or held the Lease of an election.
     var leaders: [String]
-    var probes: [ProbeKind: Measurement]
-  }
-
-  struct Summary: Encodable, Equatable, Sendable {
-    var fault: MachineFault
-    var probe: ProbeKind
-    var rounds: Int
-    /// The rounds without a gap. The median and the maximum are those of the others.
-    var unrecovered: Int
-    var median: Double?
-    var max: Double?
-    var requests: Int
-    var failures: Int
+    var probes: [ProbeKind: ProbeMeasurement]
   }
 
   struct Writes: Encodable, Sendable {
@@ -59,7 +40,7 @@ package struct MachineReport: Encodable, Sendable {
     summaries = MachineFault.allCases.flatMap { fault in
       ProbeKind.allCases.compactMap { probe -> Summary? in
         let measurements = rounds.filter { $0.fault == fault }.compactMap { $0.probes[probe] }
-        return measurements.isEmpty ? nil : Summary(fault, probe, measurements)
+        return measurements.isEmpty ? nil : Summary(probe, fault: fault, of: measurements)
       }
     }
   }
@@ -67,24 +48,5 @@ package struct MachineReport: Encodable, Sendable {
   /// No acknowledged write was lost, and every probe recovered in every round.
   package var hasPassed: Bool {
     storeWrites.lost.isEmpty && apiWrites.lost.isEmpty && summaries.allSatisfy { $0.unrecovered == 0 }
-  }
-}
-
-extension MachineReport.Measurement {
-  init(_ meter: GapMeter) {
-    self.init(
-      gap: meter.gap.map(Milliseconds.of), requests: meter.requests,
-      failures: meter.failures, lastError: meter.failures > 0 ? meter.lastError : nil)
-  }
-}
-
-extension MachineReport.Summary {
-  fileprivate init(_ fault: MachineFault, _ probe: ProbeKind, _ measurements: [MachineReport.Measurement]) {
-    let gaps = measurements.compactMap(\.gap).sorted()
-    self.init(
-      fault: fault, probe: probe, rounds: measurements.count, unrecovered: measurements.count - gaps.count,
-      median: Milliseconds.median(of: gaps), max: gaps.last,
-      requests: measurements.map(\.requests).reduce(0, +), failures: measurements.map(\.failures).reduce(0, +)
-    )
   }
 }

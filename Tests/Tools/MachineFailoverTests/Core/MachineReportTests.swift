@@ -7,7 +7,7 @@ import Testing
   private func round(_ fault: MachineFault, gap: Double?) -> MachineReport.Round {
     MachineReport.Round(
       fault: fault, began: "", machine: "a", processes: ["a"], leaders: [],
-      probes: [.apiWrites: MachineReport.Measurement(gap: gap, requests: 10, failures: 1, lastError: "reset")]
+      probes: [.apiWrites: ProbeMeasurement(gap: gap, requests: 10, failures: 1, lastError: "reset")]
     )
   }
 

@@ -7,9 +7,9 @@ import Testing
     NodeReport.Round(
       node: "node-1", began: "",
       probes: [
-        .traffic: NodeReport.Measurement(gap: traffic, requests: 100, failures: 3, lastError: "reset"),
-        .address: NodeReport.Measurement(gap: 800, requests: 100, failures: 20),
-        .pods: NodeReport.Measurement(gap: 900),
+        .traffic: ProbeMeasurement(gap: traffic, requests: 100, failures: 3, lastError: "reset"),
+        .address: ProbeMeasurement(gap: 800, requests: 100, failures: 20),
+        .pods: ProbeMeasurement(gap: 900),
       ])
   }
 
