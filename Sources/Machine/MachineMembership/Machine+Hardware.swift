@@ -4,7 +4,7 @@ package import MachineState
 /// A clone that has kept its original's address cannot ask for that original. But a hypervisor gives it another UUID, or
 /// its owner another machine ID. A disk in a new computer looks the same, so this never keeps a machine from serving.
 extension Machine {
-  private static let identifierFiles = ["/sys/class/dmi/id/product_uuid", "/etc/machine-id"]
+  private static let identifierFiles = [HostIdentifierFile.systemUUID, HostIdentifierFile.machineID]
 
   private var hardwareFile: String { layout.lastGoodDirectory + "/hardware" }
   private var recordedHardware: [UInt8] { (try? SmallFile.read(hardwareFile)) ?? [] }

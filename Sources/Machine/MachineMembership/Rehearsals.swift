@@ -16,7 +16,8 @@ enum Rehearsals {
   }
 
   static func record(_ recoveries: Set<Int>, _ layout: MachineLayout) throws {
-    for recovery in recoveries where !read(layout).contains(recovery) {
+    guard !recoveries.isEmpty else { return }
+    for recovery in recoveries.subtracting(read(layout)) {
       try DurableFile.createDirectory(directory(layout))
       try SmallFile.replace("\(directory(layout))/\(recovery)", with: [])
     }

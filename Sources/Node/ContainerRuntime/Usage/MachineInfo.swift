@@ -1,5 +1,6 @@
 internal import CLinux
 internal import Glibc
+internal import Host
 package import KubeObject
 package import KubeTypes
 internal import Kubelet
@@ -36,9 +37,9 @@ package struct MachineInfo: Sendable {
 
   /// They stay the same until the next boot, so they are read once.
   static let identifiers: (machine: String, system: String, boot: String) = {
-    let machine = Files.text("/etc/machine-id") ?? Files.text("/var/lib/dbus/machine-id") ?? ""
-    let system = Files.text("/sys/class/dmi/id/product_uuid") ?? machine
-    return (machine, system, Files.text("/proc/sys/kernel/random/boot_id") ?? "")
+    let machine = Files.text(HostIdentifierFile.machineID) ?? Files.text("/var/lib/dbus/machine-id") ?? ""
+    let system = Files.text(HostIdentifierFile.systemUUID) ?? machine
+    return (machine, system, Files.text(HostIdentifierFile.bootID) ?? "")
   }()
 
   static func cores() -> Int { max(1, sysconf(Int32(_SC_NPROCESSORS_ONLN))) }
