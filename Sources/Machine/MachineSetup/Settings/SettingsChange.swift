@@ -2,10 +2,10 @@ internal import EtcdClient
 internal import Host
 internal import KubeClient
 internal import KubeObject
+internal import MachineMembership
 internal import MachineService
 package import MachineState
 internal import MachineUpgrade
-internal import Timing
 
 /// `tern settings`: carries out a `SettingsRequest`, and waits until the masters have followed.
 package struct SettingsChange: Sendable {
@@ -113,16 +113,15 @@ package struct SettingsChange: Sendable {
     guard !hosts.isEmpty else { return }
     StandardError.print("Waiting for the API servers' certificates")
     for master in settings.masters {
-      guard (try? await get("/version", from: master.apiServer)) != nil else {
+      guard (try? await machine.awaitAPI(at: master.apiServer, path: "/version", upTo: .zero)) != nil else {
         StandardError.print("  warning: \(master.name) does not respond. It follows when it returns.")
         continue
       }
       for host in hosts {
         let name = host.hasPrefix("*.") ? "any" + host.dropFirst() : host
         do {
-          try await retry(upTo: Self.servingTimeout) {
-            try await get("/version", from: master.apiServer, as: name)
-          }
+          try await machine.awaitAPI(
+            at: master.apiServer, as: name, path: "/version", upTo: Self.servingTimeout)
         } catch {
           throw CommandFailure(
             "the certificate of \(master.name) does not have \(host): \(error.explanation). See `journalctl -u tern` there."
@@ -134,7 +133,7 @@ package struct SettingsChange: Sendable {
 
   private func awaitResponse(of endpoint: ServerAddress) async throws {
     StandardError.print("Waiting for the API at \(endpoint)")
-    do { try await retry(upTo: .seconds(30)) { try await get("/readyz", from: endpoint) } } catch {
+    do { try await machine.awaitAPI(at: endpoint) } catch {
       let advice =
         if case .external = request.endpoint {
           "It must forward to the masters' port \(MachineLayout.apiServerPort). If only masters cannot reach it, add --force."
@@ -142,14 +141,6 @@ package struct SettingsChange: Sendable {
           "`journalctl -u tern` says whether another machine has the address."
         }
       throw CommandFailure("\(endpoint) does not serve the API: \(error.explanation). \(advice)")
-    }
-  }
-
-  private func get(_ path: String, from server: ServerAddress, as name: String? = nil) async throws {
-    var config = try machine.kubeconfig()
-    (config.servers, config.serverName) = ([server], name)
-    try await withTimeout(.seconds(5), throwing: CommandFailure("no response within 5 s")) { [config] in
-      _ = try await config.withClient { try await $0.raw("GET", path) }
     }
   }
 
