@@ -1,4 +1,5 @@
 internal import Catalog
+internal import HostNetworking
 internal import KubeAccess
 internal import KubeObject
 internal import KubeSchema
@@ -11,13 +12,10 @@ struct NodeIsolation {
   /// Controllers delete a Node by the first, and order the allocation of pod ranges by the second. The third restarts
   /// the machine, and whoever has a node's token can get the credentials of a master's Node. The fourth starts fencing.
   private static let reservedAnnotations = [
-    "tern.dev/machine-state", "tern.dev/pod-cidr-fence", "tern.dev/restart-request",
-    "tern.dev/fencing-request",
+    "tern.dev/machine-state", "tern.dev/pod-cidr-fence", "tern.dev/restart-request", FencingKey.request,
   ]
   /// Upgrades, the doctor and the rotation of the CAs leave out a Node with it.
   private static let simulatedLabel = "tern.dev/simulated"
-  /// The controller manager writes it.
-  private static let silentLabel = "tern.dev/silent"
   /// A cloud controller manager copies these addresses into the status.
   private static let providedAddresses = "alpha.kubernetes.io/provided-node-ip"
   private static let serviceRanges = GroupResource(group: "networking.k8s.io", resource: "servicecidrs")
@@ -108,7 +106,9 @@ struct NodeIsolation {
     if let value = new.labels[simulatedLabel], value != old.labels[simulatedLabel] {
       return "set the label \(simulatedLabel)"
     }
-    if new.labels[silentLabel] != old.labels[silentLabel] { return "modify the label \(silentLabel)" }
+    if new.labels[NodeSilence.label] != old.labels[NodeSilence.label] {
+      return "modify the label \(NodeSilence.label)"
+    }
     // Upgrades and rotations wait for every Node, so an administrator must be able to delete it.
     let finalizers = Set(old.strings(at: "metadata", "finalizers"))
     if !new.strings(at: "metadata", "finalizers").allSatisfy(finalizers.contains) { return "add finalizers" }

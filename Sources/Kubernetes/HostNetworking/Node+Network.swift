@@ -26,6 +26,11 @@ package enum NodeNetworkKey {
 extension Node {
   package var isReady: Bool { status.conditions.contains { $0.type == "Ready" && $0.status == .true } }
 
+  /// Whether its Lease has expired.
+  package var isUnreachable: Bool {
+    status.conditions.contains { $0.type == "Ready" && $0.status == .unknown }
+  }
+
   package var podRanges: [CIDR] {
     let spec = spec
     return (spec.podCIDRs.isEmpty ? [spec.podCIDR] : spec.podCIDRs).compactMap { CIDR($0) }

@@ -18,7 +18,7 @@ package struct Neighborhood: Sendable {
       let annotations = node.annotations
       (resourceVersion, silence) = (node.resourceVersion, node.silence)
       report = annotations[NeighborReport.annotation].map(NeighborReport.init)
-      isUnreachable = node.status.conditions.contains { $0.type == "Ready" && $0.status == .unknown }
+      isUnreachable = node.isUnreachable
       isExempt = annotations[Neighborhood.watchedAnnotation] == "false"
     }
 

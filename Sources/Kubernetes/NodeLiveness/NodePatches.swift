@@ -1,4 +1,4 @@
-internal import ControllerRuntime
+package import ControllerRuntime
 internal import KubeClient
 internal import KubeObject
 internal import KubeTypes
@@ -8,9 +8,9 @@ internal import Timing
 ///
 /// The API server or a webhook may be on the very machine that is silent, so a patch is repeated without waiting for its
 /// response. It names the resource version, so only one copy succeeds, and a late one undoes nothing.
-struct NodePatches: Sendable {
-  struct Patch: Equatable, Sendable {
-    enum Field: String {
+package struct NodePatches: Sendable {
+  package struct Patch: Equatable, Sendable {
+    package enum Field: String, Sendable {
       case labels, annotations
     }
 
@@ -19,6 +19,10 @@ struct NodePatches: Sendable {
     var key: String
     /// Nil removes the key.
     var value: String?
+
+    package init(resourceVersion: String, field: Field, key: String, value: String?) {
+      (self.resourceVersion, self.field, self.key, self.value) = (resourceVersion, field, key, value)
+    }
 
     fileprivate func request(for name: String) -> APIRequest {
       let values: JSONValue = [key: value.map(JSONValue.string) ?? .null]
@@ -44,12 +48,12 @@ struct NodePatches: Sendable {
   private var lastID = 0
   private var isRefused = false
 
-  init(serviceAccount: String? = nil) { self.serviceAccount = serviceAccount }
+  package init(serviceAccount: String? = nil) { self.serviceAccount = serviceAccount }
 
   var deadline: Duration? { inFlight.count < Self.maxInFlight ? pending.values.lazy.map(\.dueAt).min() : nil }
 
   /// Replaces all that is wanted, and returns the requests that are due.
-  mutating func send(_ wanted: [String: Patch], at uptime: Duration) -> [ComponentOutput] {
+  package mutating func send(_ wanted: [String: Patch], at uptime: Duration) -> [ComponentOutput] {
     let before = exchange(&pending, with: [:])
     var outputs: [ComponentOutput] = []
     for (name, patch) in wanted.sorted(by: { $0.key < $1.key }) {
@@ -69,7 +73,9 @@ struct NodePatches: Sendable {
   }
 
   /// Returns a warning if the patch is the first in a row to be refused.
-  mutating func receive(_ response: APIResponse, to id: RequestID, at uptime: Duration) -> [ComponentOutput] {
+  package mutating func receive(_ response: APIResponse, to id: RequestID, at uptime: Duration)
+    -> [ComponentOutput]
+  {
     guard let (name, patch) = inFlight.removeValue(forKey: id) else { return [] }
     if case .failure(let status) = response, !status.isConflict {
       guard [400, 403, 422].contains(status.code), !exchange(&isRefused, with: true) else { return [] }

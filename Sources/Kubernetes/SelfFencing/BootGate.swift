@@ -1,3 +1,4 @@
+internal import HostNetworking
 package import KubeTypes
 
 /// Keeps a kubelet from starting pods that the fencing of its former boot may move elsewhere.

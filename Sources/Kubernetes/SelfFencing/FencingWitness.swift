@@ -1,7 +1,8 @@
 package import ControllerRuntime
-internal import KubeClient
+internal import HostNetworking
 package import KubeObject
 internal import KubeTypes
+internal import NodeLiveness
 
 /// Attests that no ping comes from the nodes that have a fencing request and name this one as a witness.
 package struct FencingWitness: Sendable {
@@ -28,8 +29,9 @@ package struct FencingWitness: Sendable {
   private var requests: [String: (duty: Duty, promise: FencingPromise)] = [:]
   private var reports: [String: String] = [:]
   private var windows: [Duty: Window] = [:]
-  private var isWriting = false
-  private var nextWrite = Duration.zero
+  /// Of this node's own Node.
+  private var resourceVersion: String?
+  private var patches = NodePatches()
 
   package init(nodeName: String) { self.nodeName = nodeName }
 
@@ -41,10 +43,11 @@ package struct FencingWitness: Sendable {
   package mutating func apply(_ update: WatchUpdate) {
     switch update {
     case .replace(let objects, _):
-      (requests, reports) = ([:], [:])
+      (requests, reports, resourceVersion) = ([:], [:], nil)
       for object in objects { apply(.put(object)) }
     case .put(let object):
       let node = Node(object)
+      if node.name == nodeName { resourceVersion = node.resourceVersion }
       reports[node.name] = node.annotations[FencingKey.report]
       requests[node.name] = nil
       guard let request = node.fencingRequest, let promise = node.fencingPromise,
@@ -52,6 +55,7 @@ package struct FencingWitness: Sendable {
       else { return }
       requests[node.name] = (Duty(request: request, promiseID: promise.id, address: own.address), promise)
     case .remove(let object):
+      if Node(object).name == nodeName { resourceVersion = nil }
       reports[Node(object).name] = nil
       requests[Node(object).name] = nil
     case .bookmark, .synchronized, .connected, .disconnected: break
@@ -59,8 +63,8 @@ package struct FencingWitness: Sendable {
   }
 
   /// `quiet` are the duties for which the host has listened from the last call until `uptime`, and heard nothing.
-  /// `nonce` never repeats, also not after a restart. The response to the request must lead to `finishWrite`.
-  package mutating func tick(quiet: Set<Duty>, nonce: UInt64, at uptime: Duration) -> APIRequest? {
+  /// `nonce` never repeats, also not after a restart.
+  package mutating func tick(quiet: Set<Duty>, nonce: UInt64, at uptime: Duration) -> [ComponentOutput] {
     let earlier = exchange(&windows, with: [:])
     var report = WitnessReport(nil)
     for (duty, promise) in requests.values where quiet.contains(duty) {
@@ -76,13 +80,15 @@ package struct FencingWitness: Sendable {
       let isComplete = uptime - window.roundStart >= promise.silenceNeeded
       report.entries[duty.request] = WitnessReport.Entry(window: window.id, round: isComplete ? round : nil)
     }
-    guard report.text != reports[nodeName], !isWriting, nextWrite <= uptime else { return nil }
-    (isWriting, nextWrite) = (true, uptime + .seconds(1))
-    // A report states facts about the past, so a late write does no harm.
-    let annotations: JSONValue = [FencingKey.report: report.text.map(JSONValue.string) ?? .null]
-    let patch: JSONValue = ["metadata": ["annotations": annotations]]
-    return APIRequest.patch(Node.resource, ObjectKey(name: nodeName), uid: "", .merge, patch)
+    guard let resourceVersion, report.text != reports[nodeName] else { return patches.send([:], at: uptime) }
+    let patch = NodePatches.Patch(
+      resourceVersion: resourceVersion, field: .annotations, key: FencingKey.report, value: report.text)
+    return patches.send([nodeName: patch], at: uptime)
   }
 
-  package mutating func finishWrite() { isWriting = false }
+  package mutating func receive(_ response: APIResponse, to id: RequestID, at uptime: Duration)
+    -> [ComponentOutput]
+  {
+    patches.receive(response, to: id, at: uptime)
+  }
 }

@@ -1,14 +1,15 @@
 package import ControllerRuntime
+internal import HostNetworking
 package import KubeObject
 internal import KubeTypes
 
 /// Sets the out-of-service taint (KEP-2268) on a Node whose watchdog must have reset it, and removes it when the node is
 /// back. It has no state and measures no time. Each write is conditional on the Node's resource version.
 package struct NodeFencingController: Reconciler {
-  private static let unreachable = CacheIndex<Node>("fencing.unreachable") { $0.hasExpired ? [""] : [] }
+  private static let unreachable = CacheIndex<Node>("fencing.unreachable") { $0.isUnreachable ? [""] : [] }
   private static let involved = CacheIndex<Node>("fencing.involved") { node in
     if node.annotations[FencingKey.request] != nil || node.fencingTaint != nil { return [""] }
-    return node.fencingPromise != nil && node.hasExpired ? [""] : []
+    return node.fencingPromise != nil && node.isUnreachable ? [""] : []
   }
 
   package let name = "node-fencing-controller"
@@ -30,7 +31,7 @@ package struct NodeFencingController: Reconciler {
     guard var node = cache.get(Node.self, key) else { return plan }
     if let taint = node.fencingTaint { return Self.restore(node, from: taint, in: cache) }
     // When half are unreachable, the cause is likelier in the network, and the rest may not bear the load.
-    guard let promise = node.fencingPromise, node.hasExpired,
+    guard let promise = node.fencingPromise, node.isUnreachable,
       cache.count(Self.unreachable, "") * 2 < cache.count(Node.self),
       !node.spec.taints.contains(where: { $0.key == FencingKey.taint })
     else {
@@ -86,12 +87,5 @@ package struct NodeFencingController: Reconciler {
     let event = SuccessEvent(node, type, reason: reason, message: "Node \(node.name) \(change)")
     plan.send(.update(node), onSuccess: event)
     return plan
-  }
-}
-
-extension Node {
-  /// Whether its Lease has.
-  fileprivate var hasExpired: Bool {
-    status.conditions.contains { $0.type == "Ready" && $0.status == .unknown }
   }
 }

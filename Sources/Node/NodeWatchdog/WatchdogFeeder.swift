@@ -1,4 +1,5 @@
 internal import Glibc
+internal import KubeTypes
 internal import SelfFencing
 internal import Synchronization
 
@@ -6,18 +7,24 @@ internal import Synchronization
 final class WatchdogFeeder: Sendable {
   private static let periodMicroseconds: UInt32 = 500_000
 
-  /// The task that talks to the API shares it. Only `run` calls `didFeed`, and no system call is made under the lock.
-  let keeper: Mutex<PromiseKeeper>
+  /// The tasks that talk to the API share it. Only `run` calls `didFeed`, and no system call is made under the lock.
+  private let shared: Mutex<PromiseState>
   private let device: WatchdogDevice
   private let sockets: [FencingSocket]
 
-  init(_ keeper: PromiseKeeper, device: WatchdogDevice, sockets: [FencingSocket]) {
-    self.keeper = Mutex(keeper)
+  init(_ state: PromiseState, device: WatchdogDevice, sockets: [FencingSocket]) {
+    shared = Mutex(state)
     self.device = device
     self.sockets = sockets
   }
 
-  var state: PromiseKeeper { keeper.withLock { $0 } }
+  var state: PromiseState { shared.withLock { $0 } }
+
+  func withdraw() { shared.withLock { $0.withdraw() } }
+
+  func observe(_ node: Node?, challenge: UInt64) -> Node? {
+    shared.withLock { $0.observe(node, challenge: challenge) }
+  }
 
   /// Blocks until the promise is released.
   func run() {
@@ -30,11 +37,11 @@ final class WatchdogFeeder: Sendable {
       for socket in sockets { socket.ping(challenge) }
       usleep(Self.periodMicroseconds)
       for socket in sockets where socket.takeReply(to: challenge) {
-        keeper.withLock { $0.confirm(challenge) }
+        shared.withLock { $0.confirm(challenge) }
       }
       guard state.mayFeed else { continue }
       device.feed()
-      keeper.withLock { $0.didFeed() }
+      shared.withLock { $0.didFeed() }
     }
   }
 }

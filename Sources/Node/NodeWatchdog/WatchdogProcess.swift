@@ -1,5 +1,6 @@
 internal import Glibc
 internal import Host
+internal import HostNetworking
 internal import KubeObject
 internal import KubeTypes
 package import Logging
@@ -7,11 +8,10 @@ internal import SelfFencing
 internal import Synchronization
 
 /// `tern watchdog`: makes one promise after another. Between them the watchdog is disarmed.
-package final class WatchdogProcess {
+package final class WatchdogProcess: Sendable {
   private static let reviewPeriod = Duration.seconds(30)
   /// MCL_CURRENT, MCL_FUTURE and MCL_ONFAULT: every page that was once used stays in memory.
   private static let lockingFlags: Int32 = 7
-  private static let outOfServiceTaint = "node.kubernetes.io/out-of-service"
 
   private let nodeName: String
   private let devicePath: String
@@ -21,8 +21,11 @@ package final class WatchdogProcess {
   private let client: WatchdogClient
   /// Unlike with a `Daemon`, a second signal does not end the process, since that would reset the machine.
   private let signals = Signals.pipe([SIGTERM, SIGINT, SIGHUP])
-  private var isStopping = false
-  private var lastMessage = ""
+  private let hasSignal = Atomic(false)
+  /// Of all tasks, which log outside the lock.
+  private let lastMessage = Mutex("")
+
+  private var isStopping: Bool { hasSignal.load(ordering: .relaxed) }
 
   /// `timeout` is in seconds.
   package init(
@@ -44,17 +47,31 @@ package final class WatchdogProcess {
     if mlockall(Self.lockingFlags) != 0 {
       logger.warning("cannot lock this process's memory, so a shortage of memory may reset the machine")
     }
-    let bootID = try SmallFile.readText("/proc/sys/kernel/random/boot_id").filter { !$0.isWhitespace }
+    let bootID = try SmallFile.readText(HostIdentifierFile.bootID).filter { !$0.isWhitespace }
     var nextAttempt = Duration.zero
     while !isStopping {
       if nextAttempt <= Clocks.uptime {
-        if let (node, witnesses) = await prepare(bootID: bootID) {
+        if let (node, witnesses) = await unlessStopped({ await self.prepare(bootID: bootID) }) {
           try await promise(on: node, witnesses: witnesses)
         } else {
           nextAttempt = Clocks.uptime + .seconds(10)
         }
       }
       if !isStopping { await pause() }
+    }
+  }
+
+  /// A signal cancels `body`.
+  private func unlessStopped<Value: Sendable>(_ body: @escaping @Sendable () async -> Value?) async -> Value?
+  {
+    await withTaskGroup(of: Value?.self) { group in
+      group.addTask(operation: body)
+      group.addTask {
+        while !self.isStopping, !Task.isCancelled { await self.pause() }
+        return nil
+      }
+      defer { group.cancelAll() }
+      return await group.next() ?? nil
     }
   }
 
@@ -74,12 +91,14 @@ package final class WatchdogProcess {
           "it needs two other nodes that are ready, run Tern's pod network and respond to pings"
             + (allowsOnlyMasters ? "" : ". One must be no master; see --allow-only-masters"))
       }
-      guard let node = try await client.node(nodeName), node.status.nodeInfo.bootID == bootID else {
-        return nil
+      while let node = try await client.node(nodeName), node.status.nodeInfo.bootID == bootID {
+        guard let announcement = PromiseState.announcement(on: node) else { return (node, witnesses) }
+        try await client.update(announcement)
+        try await Task.sleep(for: .milliseconds(500))
       }
-      return (node, witnesses)
+      return nil
     } catch {
-      report(.warning, "this node does not fence itself: \(error.explanation)")
+      if !Task.isCancelled { report(.warning, "this node does not fence itself: \(error.explanation)") }
       return nil
     }
   }
@@ -104,9 +123,9 @@ package final class WatchdogProcess {
     let device = try WatchdogDevice.arm(devicePath, timeout: timeout)
     let promise = FencingPromise(
       id: id, bootID: node.status.nodeInfo.bootID, timeout: device.timeout, witnesses: witnesses)
-    let feeder = WatchdogFeeder(PromiseKeeper(promise, on: node), device: device, sockets: sockets)
+    let feeder = WatchdogFeeder(PromiseState(promise, on: node), device: device, sockets: sockets)
     let feeding = Task {
-      do { try await BlockingThread.run { feeder.run() } } catch { feeder.keeper.withLock { $0.withdraw() } }
+      do { try await BlockingThread.run { feeder.run() } } catch { feeder.withdraw() }
     }
     await keep(feeder)
     await feeding.value
@@ -114,46 +133,68 @@ package final class WatchdogProcess {
     report(.info, "no promise is stored, and the watchdog is disarmed")
   }
 
+  /// Writes and reviews have tasks of their own, so that they never delay a read whose evidence the watchdog needs.
   private func keep(_ feeder: WatchdogFeeder) async {
-    var nextReview = Clocks.uptime + Self.reviewPeriod
+    let (updates, writer) = AsyncStream.makeStream(of: Node.self, bufferingPolicy: .bufferingNewest(1))
+    async let _: Void = write(updates)
+    async let _: Void = keepReviewingWitnesses(of: feeder)
+    var nextRead = Clocks.uptime + Self.reviewPeriod
     var lastChallenge: UInt64?
     while true {
-      if isStopping { feeder.keeper.withLock { $0.withdraw() } }
+      if isStopping { feeder.withdraw() }
       let state = feeder.state
       let isStarving = exchange(&lastChallenge, with: state.challenge) == state.challenge
-      let isReviewDue = nextReview <= Clocks.uptime
-      if isReviewDue { nextReview = Clocks.uptime + Self.reviewPeriod }
-      do {
-        if isStarving || isReviewDue || !state.isSettled {
-          try await synchronize(feeder, isStarving: isStarving)
+      if isStarving || nextRead <= Clocks.uptime || !state.isSettled {
+        nextRead = Clocks.uptime + Self.reviewPeriod
+        do {
+          if let update = try await readNode(for: feeder, isStarving: isStarving) { writer.yield(update) }
+        } catch {
+          warn(error.explanation, isStarving: isStarving)
         }
-        if isReviewDue, feeder.state.isSettled { try await reviewWitnesses(of: feeder) }
-      } catch {
-        let outlook =
-          isStarving ? "no witness responds, so the machine may be reset" : "the watchdog stays armed"
-        report(.warning, "cannot check or change the promise; \(outlook): \(error.explanation)")
       }
       if feeder.state.isReleased { return }
       await pause()
     }
   }
 
-  private func synchronize(_ feeder: WatchdogFeeder, isStarving: Bool) async throws {
+  private func write(_ updates: AsyncStream<Node>) async {
+    for await update in updates where !Task.isCancelled {
+      do { try await client.update(update) } catch { warn(error.explanation) }
+    }
+  }
+
+  private func warn(_ cause: String, isStarving: Bool = false) {
+    guard !Task.isCancelled else { return }
+    let outlook = isStarving ? "no witness responds, so the machine may be reset" : "the watchdog stays armed"
+    report(.warning, "cannot check or change the promise; \(outlook): \(cause)")
+  }
+
+  /// Returns the update to send.
+  private func readNode(for feeder: WatchdogFeeder, isStarving: Bool) async throws -> Node? {
     let (challenge, promise) = (feeder.state.challenge, feeder.state.promise)
-    let node = try await client.node(nodeName)
+    let node = try await client.node(nodeName) {
+      self.warn("no API server has responded yet", isStarving: feeder.state.challenge == challenge)
+    }
     // No evidence can come now. The withdrawal and the taint are conditional writes, so only one follows this read.
     if isStarving, let node, node.annotations[FencingKey.request] != nil,
-      !node.spec.taints.contains(where: { $0.key == Self.outOfServiceTaint })
+      !node.spec.taints.contains(where: { $0.key == FencingKey.taint })
     {
-      feeder.keeper.withLock { $0.withdraw() }
+      feeder.withdraw()
       report(.warning, "fencing is requested and no witness responds, so the promise is withdrawn")
     }
-    let update = feeder.keeper.withLock { $0.observe(node, challenge: challenge) }
-    if let update { try await client.update(update) }
-    guard feeder.state.isSettled else { return }
+    let update = feeder.observe(node, challenge: challenge)
+    guard feeder.state.isSettled else { return update }
     let names = promise.witnesses.map(\.name).joined(separator: ", ")
     report(
       .info, "this node resets itself \(promise.timeout) s after it has lost the API and all of \(names)")
+    return update
+  }
+
+  private func keepReviewingWitnesses(of feeder: WatchdogFeeder) async {
+    while (try? await Task.sleep(for: Self.reviewPeriod)) != nil {
+      guard feeder.state.isSettled else { continue }
+      do { try await reviewWitnesses(of: feeder) } catch { warn(error.explanation) }
+    }
   }
 
   private func reviewWitnesses(of feeder: WatchdogFeeder) async throws {
@@ -164,18 +205,19 @@ package final class WatchdogProcess {
     }
     guard try await chooseWitnesses(among: nodes) != witnesses else { return }
     report(.info, "a witness is lost or has changed, so the promise is withdrawn")
-    feeder.keeper.withLock { $0.withdraw() }
+    feeder.withdraw()
   }
 
   private func pause() async {
     try? await Task.sleep(for: .seconds(1))
     guard !Signals.drain(signals).isEmpty else { return }
-    isStopping = true
+    hasSignal.store(true, ordering: .relaxed)
     report(.notice, "stopping as soon as no promise is stored")
   }
 
   /// A state that lasts is logged once.
   private func report(_ level: Logger.Level, _ message: String) {
-    if exchange(&lastMessage, with: message) != message { logger.log(level: level, "\(message)") }
+    let previous = lastMessage.withLock { exchange(&$0, with: message) }
+    if previous != message { logger.log(level: level, "\(message)") }
   }
 }

@@ -1,9 +1,12 @@
+import HostNetworking
 import KubeObject
 import KubeTypes
 import SelfFencing
 import Testing
 
 @Suite struct FencingPromiseTests {
+  private let announced = Fixtures.node("a", .true, [FencingKey.promise: "pending"])
+
   @Test(arguments: [
     "", "7 1 5 b=::2", "7 1 5 b=::2 b=::3", "7 1 5 b=::2 c=::3 d", "7 1 0 b=::2 c=::3",
     "7 1 9223372036854775807 b=::2 c=::3",
@@ -30,30 +33,43 @@ import Testing
   }
 
   @Test func `neither an old response nor a Node with a request is evidence`() {
-    var keeper = PromiseKeeper(Fixtures.promise(), on: Fixtures.node("a"))
-    keeper.confirm(0)
-    keeper.didFeed()
+    var state = PromiseState(Fixtures.promise(), on: announced)
+    state.confirm(0)
+    state.didFeed()
 
-    keeper.confirm(0)
-    _ = keeper.observe(Fixtures.node("a"), challenge: 0)
-    _ = keeper.observe(Fixtures.node("a", .true, [FencingKey.request: "7-1"]), challenge: 1)
-    #expect(!keeper.mayFeed)
+    state.confirm(0)
+    _ = state.observe(Fixtures.node("a"), challenge: 0)
+    _ = state.observe(Fixtures.node("a", .true, [FencingKey.request: "7-1"]), challenge: 1)
+    #expect(!state.mayFeed)
 
-    _ = keeper.observe(Fixtures.node("a"), challenge: 1)
-    #expect(keeper.mayFeed)
+    _ = state.observe(Fixtures.node("a"), challenge: 1)
+    #expect(state.mayFeed)
+  }
+
+  @Test func `the next boot starts no pod while the write of a promise can still commit`() throws {
+    let base = try #require(PromiseState.announcement(on: Fixtures.node("a")))
+    var state = PromiseState(Fixtures.promise(), on: base)
+    let delayed = state.observe(base, challenge: 0)
+
+    var gate = BootGate(bootID: "2")
+    gate.observe(base)
+
+    #expect(base == announced && base.fencingPromise == nil)
+    #expect(delayed?.resourceVersion == base.resourceVersion)
+    #expect(!gate.mayStart(Pod()))
   }
 
   @Test func `a promise binds for as long as its write can succeed`() {
-    var node = Fixtures.node("a")
-    var keeper = PromiseKeeper(Fixtures.promise(), on: node)
-    _ = keeper.observe(node, challenge: 0)
+    var node = announced
+    var state = PromiseState(Fixtures.promise(), on: node)
+    _ = state.observe(node, challenge: 0)
 
-    keeper.withdraw()
-    _ = keeper.observe(node, challenge: 0)
-    #expect(!keeper.isReleased)
+    state.withdraw()
+    _ = state.observe(node, challenge: 0)
+    #expect(!state.isReleased)
 
     node.metadata.resourceVersion = "2"
-    _ = keeper.observe(node, challenge: 0)
-    #expect(keeper.isReleased)
+    _ = state.observe(node, challenge: 0)
+    #expect(state.isReleased)
   }
 }

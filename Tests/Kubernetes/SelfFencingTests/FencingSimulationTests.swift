@@ -1,5 +1,7 @@
 import Bytes
 import ControllerRuntime
+import HostNetworking
+import KubeClient
 import KubeObject
 import KubeTypes
 import Primitives
@@ -67,7 +69,7 @@ private final class World {
   private var cachePosition = 0
   private var witnesses = World.names.map { Witness(state: FencingWitness(nodeName: $0)) }
   /// Nil with a `resetTime` if the process has died.
-  private var keeper: PromiseKeeper?
+  private var state: PromiseState?
   private var resetTime: Int?
 
   init(seed: UInt64, isHarmless: Bool) {
@@ -114,12 +116,12 @@ private final class World {
     for index in 0..<2 where random.chance(0.004) {
       witnesses[index] = Witness(state: FencingWitness(nodeName: Self.names[index]))
     }
-    if random.chance(0.005) { keeper?.withdraw() }
+    if random.chance(0.005) { state?.withdraw() }
     if !isHarmless, random.chance(0.002) { crash() }
   }
 
   private func crash() {
-    if keeper.take() != nil { resetTime = now + Self.timeout }
+    if state.take() != nil { resetTime = now + Self.timeout }
   }
 
   private func later(isPrompt: Bool = false, _ event: @escaping () -> Void) {
@@ -150,7 +152,7 @@ private final class World {
     for _ in 0..<steps {
       now += 1
       for event in events.removeValue(forKey: now) ?? [] { event() }
-      if resetTime == now { (boot, keeper, resetTime) = (boot + 1, nil, nil) }
+      if resetTime == now { (boot, state, resetTime) = (boot + 1, nil, nil) }
       stepKubelet()
       if !has(.api) { stepPromise() }
       if !has(.feederPause) { stepFeeder() }
@@ -168,31 +170,32 @@ private final class World {
   }
 
   private func stepPromise() {
-    if keeper?.isReleased == true { (keeper, resetTime) = (nil, nil) }
+    if state?.isReleased == true { (state, resetTime) = (nil, nil) }
     if resetTime == nil, own.status.nodeInfo.bootID == "\(boot)" {
-      keeper = PromiseKeeper(Fixtures.promise(id: random.next(), bootID: "\(boot)"), on: own)
+      if let announcement = PromiseState.announcement(on: own) { return send(announcement) }
+      state = PromiseState(Fixtures.promise(id: random.next(), bootID: "\(boot)"), on: own)
       resetTime = now + Self.timeout
     }
-    guard let asking = keeper else { return }
+    guard let asking = state else { return }
     let read = own
     later { [self] in
-      guard keeper?.promise == asking.promise else { return }
-      if let update = keeper?.observe(read, challenge: asking.challenge) { send(update) }
+      guard state?.promise == asking.promise else { return }
+      if let update = state?.observe(read, challenge: asking.challenge) { send(update) }
     }
   }
 
   private func stepFeeder() {
-    if keeper?.mayFeed == true {
+    if state?.mayFeed == true {
       resetTime = now + Self.timeout
-      keeper?.didFeed()
+      state?.didFeed()
     }
-    guard let asking = keeper else { return }
+    guard let asking = state else { return }
     for index in 0..<2 where !has(.pings(index)) {
       // The witness's kernel responds whatever its process does.
       later(isPrompt: isHarmless) { [self] in
         witnesses[index].quiet = witnesses[index].quiet.filter { $0.promiseID != asking.promise.id }
         later(isPrompt: isHarmless) { [self] in
-          if keeper?.promise == asking.promise { keeper?.confirm(asking.challenge) }
+          if state?.promise == asking.promise { state?.confirm(asking.challenge) }
         }
       }
     }
@@ -204,16 +207,23 @@ private final class World {
       witness.state.apply(.put(history[witness.position].packed))
       witness.position += 1
     }
-    let quiet = witness.quiet
-    let request = witness.state.tick(
-      quiet: quiet, nonce: random.next(), at: .milliseconds(now * 500 + index * 77_000))
-    // As after a timeout, so that writes overtake each other.
-    witness.state.finishWrite()
+    let (quiet, uptime) = (witness.quiet, Duration.milliseconds(now * 500 + index * 77_000))
+    var patch: JSONValue?
+    for case .send(let id, let request, _) in witness.state.tick(
+      quiet: quiet, nonce: random.next(), at: uptime)
+    {
+      patch = request.body
+      // So that writes overtake each other.
+      let timeout = APIStatus(code: 504, reason: "Timeout", message: "")
+      _ = witness.state.receive(.failure(timeout), to: id, at: uptime)
+    }
     witness.quiet = Set(witness.state.duties)
     witnesses[index] = witness
-    guard let patch = request?.body else { return }
+    guard let patch else { return }
     later { [self] in
-      var node = Fixtures.node(World.names[index])
+      guard var node = nodes[World.names[index]],
+        node.resourceVersion == patch.string(at: "metadata", "resourceVersion")
+      else { return }
       node.metadata.annotations[FencingKey.report] = patch.optionalString(
         at: "metadata", "annotations", FencingKey.report)
       commit(node)

@@ -1,4 +1,5 @@
 import ControllerRuntime
+import HostNetworking
 import KubeObject
 import KubeTypes
 import SelfFencing

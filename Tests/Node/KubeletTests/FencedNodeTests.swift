@@ -1,3 +1,4 @@
+import HostNetworking
 import InMemoryCluster
 import KubeObject
 import KubeTypes

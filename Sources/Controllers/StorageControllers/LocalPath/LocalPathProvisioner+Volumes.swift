@@ -1,4 +1,5 @@
 internal import ControllerRuntime
+internal import HostNetworking
 internal import KubeHelpers
 internal import KubeObject
 internal import KubeTypes
@@ -53,9 +54,7 @@ extension LocalPathProvisioner {
       job: .create, claimNamespace: claim.namespace, volumeName: volumeName, nodeName: nodeName,
       parent: settings.localPathDirectory)
     // Otherwise the claims in the queue of a dead node would time out one after another.
-    if cache.get(Pod.self, helper.key) == nil,
-      node.status.conditions.contains(where: { $0.type == "Ready" && $0.status == .unknown })
-    {
+    if cache.get(Pod.self, helper.key) == nil, node.isUnreachable {
       return .reschedule(claim, problem: "node \(nodeName) is unreachable")
     }
     return .create(helper, claim, storageClass, hostname: hostname)

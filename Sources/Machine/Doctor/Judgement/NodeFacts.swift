@@ -140,7 +140,7 @@ extension NodeFacts.Node {
     address = addresses.first
     drain = DrainState(node: node)
     isSilent = node.labels[NodeSilence.label] != nil
-    let promise = node.string(at: "metadata", "annotations", "tern.dev/fencing-promise").split(separator: " ")
+    let promise = node.string(at: "metadata", "annotations", FencingKey.promise).split(separator: " ")
     hasPromise = promise.count > 1 && String(promise[1]) == node.string(at: "status", "nodeInfo", "bootID")
     podRanges = node.strings(at: "spec", "podCIDRs").compactMap { CIDR($0) }
     vxlanPort = Overlay.port(reported: node.annotations[NodeNetworkKey.vxlanPort]?.string)

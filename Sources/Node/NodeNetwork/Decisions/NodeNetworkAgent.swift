@@ -144,14 +144,14 @@ package struct NodeNetworkAgent: HostedComponent {
     }
   }
 
-  private mutating func receive(_ response: APIResponse, to id: RequestID, at time: ComponentTime) -> [ComponentOutput] {
+  private mutating func receive(_ response: APIResponse, to id: RequestID, at time: ComponentTime)
+    -> [ComponentOutput]
+  {
     switch Requester.origin(of: id) {
     case (.neighbors, let id):
       return Requester.neighbors.tag(neighbors.handle(.response(id, response), at: time))
-    case (.witness, _):
-      witness.finishWrite()
-      guard case .failure(let status) = response else { return [] }
-      return [.log(status.code == 403 ? .warning : .debug, "cannot report as a witness: \(status.message)")]
+    case (.witness, let id):
+      return Requester.witness.tag(witness.receive(response, to: id, at: time.uptime))
     case (.agent, _):
       isReporting = false
       guard case .failure(let status) = response else { return [] }

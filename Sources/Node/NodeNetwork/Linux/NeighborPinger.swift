@@ -33,8 +33,7 @@ final class NeighborPinger: @unchecked Sendable {
   private func listen(for witness: inout FencingWitness, at uptime: Duration) -> [ComponentOutput] {
     let quiet = listener.takeQuiet(among: witness.duties)
     let nonce = quiet.isEmpty ? 0 : UInt64.random(in: .min ... .max)
-    guard let request = witness.tick(quiet: quiet, nonce: nonce, at: uptime) else { return [] }
-    return [.send(RequestID(0), request)]
+    return witness.tick(quiet: quiet, nonce: nonce, at: uptime)
   }
 
   private func ping(_ target: IPAddress) -> ComponentOutput? {

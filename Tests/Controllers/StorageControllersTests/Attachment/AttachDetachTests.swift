@@ -1,16 +1,22 @@
+import BatchControllers
 import ControllerRuntime
+import HostNetworking
 import InMemoryCluster
 import KubeHelpers
 import KubeObject
 import KubeTypes
+import NodeControllers
+import StorageControllers
 import Testing
 
 struct AttachDetachTests {
   private static let uniqueName = "kubernetes.io/csi/example.com^h"
   let cluster: InMemoryCluster
 
-  init() throws {
-    cluster = try .withStorageControllers()
+  init() throws { try self.init(.withStorageControllers()) }
+
+  private init(_ cluster: InMemoryCluster) throws {
+    self.cluster = cluster
     for name in ["n1", "n2"] {
       try cluster.addNode(name)
       try cluster.update(Node.self, name) {
@@ -144,6 +150,37 @@ struct AttachDetachTests {
     }
     try cluster.settle()
     #expect(attachedNodes == ["n2"])
+  }
+
+  @Test func aVolumeLeavesASelfFencingNodeOnceAllWitnessesHaveAttestedItsSilence() throws {
+    let names = ["node-fencing-controller", "taint-eviction-controller", "pod-garbage-collector-controller"]
+    let others = (NodeControllerSet.all() + BatchControllerSet.all()).filter { names.contains($0.name) }
+    let test = try Self(InMemoryCluster(controllers: StorageControllerSet.all() + others))
+    let cluster = test.cluster
+    try cluster.addNode("n3")
+    try test.startPod()
+    try test.attachAndMount()
+    try cluster.addPod("second", claim: "c", on: "n2")
+    try cluster.update(Node.self, "n1") {
+      $0.metadata.annotations[FencingKey.promise] = "7 boot 5 n2=192.0.2.2 n3=192.0.2.3"
+    }
+    try cluster.update(Node.self, "n1", subresource: "status") {
+      $0.status.nodeInfo.bootID = "boot"
+      $0.status.conditions[0].status = .unknown
+    }
+    try cluster.settle()
+    let request = try #require(cluster.get(Node.self, "n1")?.annotations[FencingKey.request])
+
+    for window in 2...3 {
+      #expect(test.attachedNodes == ["n1"])
+      try cluster.update(Node.self, "n\(window)") {
+        $0.metadata.annotations[FencingKey.report] = "\(request):\(window):2+3"
+      }
+      try cluster.advance(by: .seconds(20))
+    }
+
+    #expect(cluster.get(Pod.self, "first") == nil)
+    #expect(test.attachedNodes == ["n2"] && test.listed(on: "n1") == [])
   }
 
   @Test func attachmentsOfOthersAreLeftAlone() throws {

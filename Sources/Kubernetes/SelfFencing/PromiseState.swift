@@ -1,3 +1,4 @@
+internal import HostNetworking
 package import KubeTypes
 
 /// Decides when the watchdog is fed, and takes one promise from its first write to its withdrawal. The watchdog is armed
@@ -5,7 +6,10 @@ package import KubeTypes
 ///
 /// Invariant: each feeding has evidence that was requested after the previous one had ended. So at most one follows the
 /// last evidence, however long the process pauses, and no clock is needed.
-package struct PromiseKeeper: Sendable {
+package struct PromiseState: Sendable {
+  /// The annotation's value between an announcement and its promise.
+  private static let placeholder = "pending"
+
   package let promise: FencingPromise
   /// Read it before a ping or a read of the Node is sent, and pass it back with the response.
   package private(set) var challenge: UInt64 = 0
@@ -17,7 +21,17 @@ package struct PromiseKeeper: Sendable {
   /// Every write of the promise is conditional on this resource version.
   private let baseVersion: String
 
+  /// Returns the update that must be stored before a promise can be made, or nil if it is.
+  ///
+  /// The write of a promise may commit after its boot has ended. The version that it is conditional on therefore has the
+  /// annotation already, so that the `BootGate` of the next boot starts no pod while that write can succeed.
+  package static func announcement(on node: Node) -> Node? {
+    guard node.annotations[FencingKey.promise] == nil else { return nil }
+    return node.with { $0.metadata.annotations[FencingKey.promise] = placeholder }
+  }
+
   package init(_ promise: FencingPromise, on node: Node) {
+    precondition(Self.announcement(on: node) == nil, "the promise was not announced")
     self.promise = promise
     baseVersion = node.resourceVersion
   }
