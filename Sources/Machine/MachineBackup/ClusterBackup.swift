@@ -4,6 +4,7 @@ internal import FoundationEssentials
 package import Host
 internal import KubeClient
 package import KubeObject
+internal import MachineMembership
 package import MachineState
 internal import SnapshotFile
 
@@ -87,6 +88,7 @@ package struct ClusterBackup: Sendable {
       from: try SnapshotStatus.verify(snapshot.partialPath).revision, now: now)
     restore.token = now.microText
     restore.removedPrefixes = Self.droppedPrefixes
+    restore.editedPrefixes = [(RestoredNode.keyPrefix, RestoredNode.withoutFencing)]
     var settings = try ClusterSettings.load(layout)
     // The time orders the restores of old backups, which know nothing of each other.
     settings.recovery = max(settings.recovery + 1, Int(now.seconds))

@@ -1,4 +1,5 @@
 internal import Host
+internal import HostNetworking
 internal import KubeClient
 internal import KubeObject
 internal import KubeSchema
@@ -6,7 +7,8 @@ package import MachineState
 internal import Timing
 
 extension Machine {
-  /// Applies `RestoredNode`. Call it as soon as the API is up, since a restored promise can lead to a taint 20 s later.
+  /// Applies `RestoredNode.patch`. Call it as soon as the API is up: Nodes that the owner has encrypted, or moved with
+  /// `--etcd-prefix`, still have their promises, which can lead to a taint 20 s later.
   ///
   /// Only warns of a failure: a webhook that is down must not keep the cluster from coming back.
   package func updateRestoredNodes() async {
@@ -23,11 +25,12 @@ extension Machine {
         }
       }
     } catch {
-      let removals = RestoredNode.fencingKeys.map { $0 + "-" }.joined(separator: " ")
+      let removals = FencingKey.annotations.map { $0 + "-" }.joined(separator: " ")
       StandardError.print(
         """
         warning: cannot update the restored Nodes: \(error.explanation)
-        If this master was drained, run `tern undrain`. If nodes fence themselves, run this at once:
+        If this master was drained, run `tern undrain`. If nodes fence themselves, and you encrypt Nodes or \
+        have set --etcd-prefix, run this at once:
           kubectl annotate nodes --all \(removals)
         """)
     }

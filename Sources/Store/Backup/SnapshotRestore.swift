@@ -40,6 +40,8 @@ package struct SnapshotRestore {
   /// The restored store lacks the keys with these prefixes, and then gets `addedKeys`.
   package var removedPrefixes: [String] = []
   package var addedKeys: [(key: String, value: [UInt8])] = []
+  /// Each value under a prefix is replaced with the result of its `edit`, unless that is nil.
+  package var editedPrefixes: [(prefix: String, edit: ([UInt8]) throws -> [UInt8]?)] = []
 
   /// Restores the members of a cluster.conf: the one named, or else all.
   package init(path: String, cluster selection: ClusterSelection, member name: String?) throws(CommandFailure)
@@ -164,14 +166,24 @@ package struct SnapshotRestore {
 
   /// No client sees the keys as they were, because this precedes the member's first start.
   private func editKeyspace(in directory: String) throws {
-    let removals = removedPrefixes.map { prefix in
+    guard !removedPrefixes.isEmpty || !addedKeys.isEmpty || !editedPrefixes.isEmpty else { return }
+    func range(_ prefix: String) -> KeyRange {
       // UTF-8 has no byte 0xFF.
-      let range = KeyRange(start: Array(prefix.utf8), end: .before(Array(prefix.utf8) + [0xFF]))
-      return Command.delete(DeleteRequest(range: range))
+      KeyRange(start: Array(prefix.utf8), end: .before(Array(prefix.utf8) + [0xFF]))
     }
-    let commands = removals + addedKeys.map { .put(PutRequest(key: Array($0.key.utf8), value: $0.value)) }
-    guard !commands.isEmpty else { return }
     let store = try VersionStore.open(directory: directory)
+    var commands: [Command] = []
+    for (prefix, edit) in editedPrefixes {
+      for stored in try Keyspace(store: store).range(RangeQuery(range: range(prefix))).result.keyValues {
+        guard let value = try edit(stored.value) else { continue }
+        var put = PutRequest(key: stored.key, value: value)
+        put.lease = stored.lease
+        commands.append(.put(put))
+      }
+    }
+    commands += removedPrefixes.map { .delete(DeleteRequest(range: range($0))) }
+    commands += addedKeys.map { .put(PutRequest(key: Array($0.key.utf8), value: $0.value)) }
+    guard !commands.isEmpty else { return }
     let position = store.position
     let entries = try zip(1..., commands).map {
       CommittedEntry(

@@ -1,4 +1,5 @@
 import KubeObject
+import KubeSchema
 import Testing
 
 @testable import MachineMembership
@@ -17,6 +18,25 @@ import Testing
 
     #expect(found.annotations[key]?.isNull == true)
     #expect(found["spec"] == nil)
+  }
+
+  @Test(arguments: [true, false])
+  func `a stored Node loses its promise and nothing else`(isProtobuf: Bool) throws {
+    let kind = GroupVersionKind(apiVersion: "v1", kind: "Node")
+    let type = try #require(Schema.shared.type(of: kind))
+    func stored(_ annotations: JSONValue) throws -> [UInt8] {
+      let node: JSONValue = [
+        "metadata": ["name": "n1", "annotations": annotations], "spec": ["podCIDR": "a"],
+      ]
+      return isProtobuf ? try Protobuf.envelope(node, kind: kind, type: type) : node.encoded()
+    }
+    let clean = try stored(["other": "kept"])
+
+    let edited = try RestoredNode.withoutFencing(stored(["other": "kept", "tern.dev/fencing-promise": "7"]))
+
+    #expect(edited == clean)
+    #expect(try RestoredNode.withoutFencing(clean) == nil)
+    #expect(try RestoredNode.withoutFencing(Array("k8s:enc:secretbox:v1:key:".utf8)) == nil)
   }
 
   @Test func `only the master is uncordoned, and only after a drain`() throws {
