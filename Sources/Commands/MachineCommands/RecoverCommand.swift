@@ -17,6 +17,8 @@ struct RecoverCommand: AsyncParsableCommand {
       Containers keep running. If it is interrupted, run it again.
 
       An old master that returns stops its service as soon as it reaches this one. Reset it, and join it again.
+
+      \(DurationArgument.help)
       """)
 
   @Flag(help: "Do not ask. It is required without a terminal.")
@@ -34,12 +36,24 @@ struct RecoverCommand: AsyncParsableCommand {
   @Flag(help: "Go on although another way might keep more data. It never overrides a quorum.")
   var force = false
 
+  @Option(
+    help: ArgumentHelp(
+      "Time that other masters have to respond, also at a new address. Raise it if one may only be slow.",
+      valueName: "duration"))
+  var timeout: DurationArgument = 12
+
   @Option(help: ArgumentHelp("Output format.", valueName: "format"))
   var output = OutputFormat.text
 
+  func validate() throws {
+    guard (12...600).contains(timeout.seconds) else {
+      throw ValidationError("--timeout must be from 12s to 10m")
+    }
+  }
+
   func run() async throws {
     var options = MachineRecovery.Options()
-    (options.force, options.snapshot) = (force, snapshot)
+    (options.force, options.snapshot, options.timeout) = (force, snapshot, timeout.duration)
     let logger = Logger(
       label: "tern.recover", name: "recover", LogConfiguration(level: .error, format: .text))
     let machine = try Machine.load(.master, logger: logger)

@@ -20,6 +20,8 @@ package struct MachineRecovery: Sendable {
     package var force = false
     /// A snapshot to go on from, in place of the member's data.
     package var snapshot: String?
+    /// How long the other masters have to respond before they are given up.
+    package var timeout = MasterSearch.longestTimeout
 
     package init() {}
   }
@@ -100,7 +102,7 @@ package struct MachineRecovery: Sendable {
   private func check(resuming record: RecoveryRecord?) async throws -> RecoveryCheck {
     let settings = try record?.settings ?? ownSettings()
     let survey = try await MasterSurvey.take(
-      machine, settings: settings, timeout: MasterSearch.longestTimeout)
+      machine, settings: settings, timeout: options.timeout, searchTimeout: options.timeout)
     var check = RecoveryCheck(survey: survey)
     check.force = options.force || (record != nil && options.snapshot == nil)
     check.replacesData = options.snapshot != nil
