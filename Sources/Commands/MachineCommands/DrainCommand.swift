@@ -24,8 +24,8 @@ struct DrainCommand: AsyncParsableCommand {
 
   @Flag(
     help: """
-      Go on although the quorum needs this master, a pod would not be replaced, or an address cannot move. \
-      Disruption budgets still apply.
+      Go on although the quorum needs this master, a pod would not be replaced, or an address or a volume \
+      cannot move. Disruption budgets still apply.
       """)
   var force = false
 

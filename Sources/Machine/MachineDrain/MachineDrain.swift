@@ -11,7 +11,7 @@ internal import MachineUpgrade
 package struct MachineDrain {
   /// For nodes, balancers and the scheduler to act on what has been written.
   private static let settlingTime = Duration.seconds(3)
-  /// For what may never leave the machine: an address that no other node can hold, or the volume of a DaemonSet.
+  /// With `--force`, for an address that no other node can hold, or a volume whose unmount hangs.
   private static let patience = Duration.seconds(30)
 
   private let machine: Machine
@@ -147,10 +147,15 @@ package struct MachineDrain {
     ) {
       try await node.heldServices().map { "no other node has taken the address of Service \($0)" }
     }
-    // No other node can attach a volume until the kubelet has reported it as released.
-    report.warnings += try await deadline.run("Releasing its volumes", patience: Self.patience) {
-      try await node.read().status.volumesInUse.map { "volume \($0) is still in use" }
+    var lasting: [String] = []
+    report.warnings += try await deadline.run(
+      "Releasing its volumes", patience: isForced ? Self.patience : nil
+    ) {
+      let release = try await node.volumeRelease()
+      lasting = release.warnings
+      return release.obstacles
     }
+    report.warnings += lasting.map(\.escapingControlCharacters)
   }
 
   /// Returns warnings.
@@ -168,7 +173,9 @@ package struct MachineDrain {
       // A machine that is off has nothing to hand over.
       if try await !node.read().isReady, await !master.memberResponds() { return [] }
       guard try await master.settings().drains[name] == .drained else {
-        return ["tern.service on \(name) has not stopped its servers yet"]
+        return [
+          "tern.service on \(name) has not stopped its servers yet; its log names the one that it waits for"
+        ]
       }
       try await master.transferLeadership(to: successor)
       return []

@@ -1,5 +1,6 @@
 internal import HostNetworking
 internal import KubeClient
+internal import KubeHelpers
 internal import KubeObject
 internal import KubeSchema
 internal import KubeTypes
@@ -23,6 +24,31 @@ struct NodeDrain {
   /// The Services whose LoadBalancer addresses it holds.
   func heldServices() async throws -> [ObjectKey] {
     try await list(.services).map { Service($0) }.filter { $0.addressHolder == name }.map(\.key)
+  }
+
+  func volumeRelease() async throws -> VolumeRelease {
+    let node = try await read()
+    guard !node.status.volumesInUse.isEmpty else { return VolumeRelease(node, staying: []) }
+    var staying: [PersistentVolume] = []
+    for pod in try await pods() where !pod.isTerminal && !pod.isDeleting {
+      for claim in pod.claimNames {
+        if let volume = try await volume(ofClaim: claim, in: pod.namespace) { staying.append(volume) }
+      }
+    }
+    return VolumeRelease(node, staying: staying)
+  }
+
+  /// Nil unless the claim exists and is bound.
+  private func volume(ofClaim claim: String, in namespace: String) async throws -> PersistentVolume? {
+    do {
+      let claimPath = RequestText.path(PersistentVolumeClaim.resource, namespace: namespace, name: claim)
+      let volume = try await client.raw("GET", claimPath).json().string(at: "spec", "volumeName")
+      guard !volume.isEmpty else { return nil }
+      let volumePath = RequestText.path(PersistentVolume.resource, namespace: "", name: volume)
+      return PersistentVolume(try await client.raw("GET", volumePath).json())
+    } catch  where error.isNotFound {
+      return nil
+    }
   }
 
   /// Cordons the Node or, with nil, uncordons it.

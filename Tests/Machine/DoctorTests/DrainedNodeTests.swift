@@ -1,9 +1,21 @@
+import KubeObject
 import MachineState
 import Testing
 
 @testable import Doctor
 
 @Suite struct DrainedNodeTests {
+  @Test func `a drained master that is off is an error only without a quorum`() {
+    let members = ["a", "b", "c"].map { StoreFacts.Member(name: $0, responds: $0 != "b") }
+    var facts = StoreFacts(now: Timestamp(seconds: 0), hasQuorum: true, members: members, drained: ["b"])
+
+    #expect(facts.findings.faults == ["warning quorum"])
+    #expect(facts.findings[0].problem == "b is drained and off, so the store now tolerates no failure")
+
+    facts.hasQuorum = false
+    #expect(facts.findings.faults == ["error quorum"])
+  }
+
   @Test func `a drained machine that is off is reported as drained, and not as broken`() {
     let off = NodeFacts.Node(name: "b", unreadiness: "it is silent", drain: .drained)
 

@@ -31,6 +31,8 @@ struct StoreFacts: Sendable {
   /// Nil unless a rotation of the CAs is under way.
   var rotationCommand: String?
   var recovery: RecoveryFacts?
+  /// The masters that may be switched off, because their drain is complete.
+  var drained: Set<String> = []
 
   private static let oldBackup: Int64 = 7 * 86400
 
@@ -65,7 +67,7 @@ struct StoreFacts: Sendable {
     var findings: [Finding] = []
     let spare = max(voters.count(where: \.responds) - voters.count / 2 - 1, 0)
     // One finding each, because one may be lost for good while another returns.
-    for name in silent {
+    for name in silent where !drained.contains(name) {
       findings.append(
         Finding(
           .error, check,
@@ -73,6 +75,12 @@ struct StoreFacts: Sendable {
           remedy:
             "Start that master. If it is gone for good, replace it with `tern join --master`, or remove it:\n"
             + "tern member remove NAME", ifLost: recovery?.removal(of: name)))
+    }
+    for name in silent where drained.contains(name) {
+      findings.append(
+        Finding(
+          .warning, check, "\(name) is drained and off, so the store now tolerates \(Self.failures(spare))",
+          remedy: "Start it before you take another master out of use.", ifLost: recovery?.removal(of: name)))
     }
     for member in members where member.isLearner {
       findings.append(

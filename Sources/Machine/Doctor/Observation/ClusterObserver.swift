@@ -94,6 +94,7 @@ struct ClusterObserver {
         })
     }
     var facts = StoreFacts(now: .now(), hasQuorum: hasQuorum, members: members)
+    facts.drained = Set(settings.drains.filter { $0.value == .drained }.keys)
     facts.snapshots = snapshots()
     facts.recovery = masters.map { RecoveryFacts(survey: $0, snapshot: facts.snapshots?.newestFile) }
     guard facts.hasQuorum else { return facts }

@@ -53,10 +53,11 @@ struct MasterUpkeep: Sendable {
             continue
           }
           hasClaimedAddress = true
-          plan = try await apply(settings, after: plan)
+          let handover = ServerHandover(machine: machine, inbox: inbox, store: client)
+          plan = try await apply(settings, after: plan, handover: handover)
           publishing?.cancel()
           if !plan.isDrained { publishing = Task { await publish(settings) } }
-          try await ServerHandover(machine: machine, inbox: inbox).confirm(in: settings, store: client)
+          try await handover.confirm(in: settings)
           try await FlagTrial(machine: machine, inbox: inbox).takeTurn(
             in: settings, plan: plan, store: client)
         }
@@ -64,7 +65,9 @@ struct MasterUpkeep: Sendable {
     }
   }
 
-  private func apply(_ settings: ClusterSettings, after old: MachinePlan) async throws -> MachinePlan {
+  private func apply(_ settings: ClusterSettings, after old: MachinePlan, handover: ServerHandover)
+    async throws -> MachinePlan
+  {
     // The cluster exists, so from now on a member without data must wait for the others.
     try MasterFiles.write(settings, for: machine, as: user) { _ in false }
     let beginsDrain = settings.drains[own.name] != nil && !old.isDrained
@@ -82,7 +85,7 @@ struct MasterUpkeep: Sendable {
       }
     }
     let plan = MachinePlan(machine, settings: settings)
-    if beginsDrain { await ServerHandover(machine: machine, inbox: inbox).prepare(for: plan) }
+    if beginsDrain { try await handover.prepare(for: plan) }
     inbox.send(.follow(plan))
     if settings != old.settings { machine.logger.info("the cluster's settings have changed") }
     return plan

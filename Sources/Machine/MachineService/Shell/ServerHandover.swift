@@ -2,29 +2,28 @@ internal import EtcdClient
 internal import Host
 internal import Logging
 internal import MachineState
-internal import Timing
 
 /// A master's part in `tern drain`. Each server hands its address, Lease or clients over when it stops.
+///
+/// It waits for as long as they need, since the command has the timeout. It throws if the drain is undone meanwhile.
 struct ServerHandover {
-  /// The API server may need 33 s to stop.
-  private static let timeout = Duration.seconds(40)
-
   let machine: Machine
   let inbox: MachineSupervisor.Inbox
+  let store: EtcdClient
 
   /// Stops what `plan` stops, apart from the API server, which the others need for their handover.
-  func prepare(for plan: MachinePlan) async {
+  func prepare(for plan: MachinePlan) async throws {
     machine.logger.notice("this master is drained, so its servers stop until `tern undrain`")
     var first = plan
     first.keepsAPIServer = true
     inbox.send(.follow(first))
     // If they have started when this was the only master, the node's components know no other API server.
     inbox.send(.restart(.node))
-    try? await waitForExit(of: first.stoppedRoles)
+    try await waitForExit(of: first.stoppedRoles)
   }
 
   /// Tells the command when all have stopped. Returns at once unless the settings ask for that.
-  func confirm(in settings: ClusterSettings, store: EtcdClient) async throws {
+  func confirm(in settings: ClusterSettings) async throws {
     let name = machine.configuration.name
     guard settings.drains[name] == .draining else { return }
     try await waitForExit(of: DrainState.stoppedRoles)
@@ -36,12 +35,24 @@ struct ServerHandover {
   }
 
   private func waitForExit(of roles: [Role]) async throws {
-    try await retry(upTo: Self.timeout) {
-      for process in RoleProcess.all where roles.contains(process.role) {
-        guard inbox.status(of: process)?.since == nil else {
-          throw CommandFailure("\(process.rawValue) has not stopped")
+    for process in RoleProcess.all where roles.contains(process.role) {
+      guard try await !hasExited(process) else { continue }
+      machine.logger.notice("the drain waits for \(process.rawValue) to stop")
+      while try await !hasExited(process) {
+        guard let settings = try? await SettingsStore(store).read() else { continue }
+        guard settings.drains[machine.configuration.name] != nil else {
+          throw CommandFailure("the drain was undone before \(process.rawValue) had stopped")
         }
       }
     }
+  }
+
+  /// Waits up to a second for that.
+  private func hasExited(_ process: RoleProcess) async throws -> Bool {
+    for _ in 0..<10 {
+      if inbox.status(of: process)?.since == nil { return true }
+      try await Task.sleep(for: .milliseconds(100))
+    }
+    return false
   }
 }
