@@ -101,7 +101,7 @@ bench: build
 	done
 	PATH="$(CURDIR)/.build-tools/kubernetes/bin:$$PATH" python3 Benchmarks/compare/apiserver.py $(filter --quick --keep,$(ARGS))
 	PATH="$(CURDIR)/.build-tools/kubernetes/bin:$$PATH" .build-venv/bin/python Benchmarks/compare/workloads.py $(filter --quick,$(ARGS))
-	for part in extensions fairness nodes scrape footprint services policies overlay machine_loss node_loss slowness idle_nodes; do \
+	for part in extensions object_counts fairness nodes scrape footprint services policies overlay machine_loss node_loss slowness idle_nodes; do \
 	  PATH="$(CURDIR)/.build-tools/kubernetes/bin:$$PATH" .build-venv/bin/python Benchmarks/compare/$$part.py $(filter --quick,$(ARGS)) || exit; \
 	done
 	PATH="$(CURDIR)/.build-tools/usr/bin:$$PATH" python3 Benchmarks/compare/hops.py $(filter --quick --keep,$(ARGS))

@@ -75,6 +75,8 @@ CASES = [
     ("JSON: variables", PODS, JSON, lambda n: pod("new", env=named(n))),
     ("JSON: volumes and mounts", PODS, JSON, lambda n: pod(
         "new", named(n), volumeMounts=[{**it, "mountPath": "/" + it["name"]} for it in named(n)])),
+    ("JSON: node ports", "/api/v1/namespaces/default/services", JSON, lambda n: {"metadata": {"name": "new"}, "spec": {
+        "type": "NodePort", "ports": [{"name": f"p{i}", "port": i + 1} for i in range(n)]}}),
     ("YAML: members", MAPS, YAML, lambda n: HEAD + "data:\n" + lines(n, "  k#: v\n")),
     ("YAML: anchors and aliases", MAPS, YAML, lambda n: HEAD + "data:\n" + lines(n, "  k#: &a# v\n  l#: *a#\n")),
     ("YAML: depth behind quoted brackets", MAPS, YAML, lambda n: "a: " + '["]",' * n * 10),
