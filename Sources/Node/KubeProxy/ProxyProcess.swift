@@ -53,7 +53,7 @@ package struct ProxyProcess: Sendable {
     var proxy = ServiceProxy(settings)
     // In user space the proxy would bind the ports itself, and keep a later program from starting.
     if mode == .nftables, let sockets = try? ListeningSockets.all() {
-      proxy.observe(listeners: sockets, at: .zero)
+      proxy.observe(listeners: sockets, at: Clocks.uptime)
     }
     try await host.run(proxy) { link in
       let polling = mode == .nftables ? Task { try await Self.followListeners(link) } : nil

@@ -12,21 +12,23 @@ package struct AddonFolder: Sendable, Equatable {
   /// What changes with each file's content.
   private(set) var stamps: [String: Result<[Int], AddonProblem>] = [:]
   private var entries = 0
+  let inode: UInt
 
   /// Fails if the folder is missing.
   package init?(_ directory: String) {
-    guard access(directory, F_OK) == 0 else { return nil }
-    self.directory = directory
+    var status = stat()
+    guard stat(directory, &status) == 0 else { return nil }
+    (self.directory, inode) = (directory, status.st_ino)
     scan("", within: [])
   }
 
-  package static func == (one: Self, other: Self) -> Bool { one.stamps == other.stamps }
+  package static func == (one: Self, other: Self) -> Bool { one.stamps == other.stamps && one.inode == other.inode }
 
   func read(_ name: String) -> Result<Manifest, AddonProblem> {
     Result { () throws(AddonProblem) in
       _ = try stamps[name]?.get()
       let bytes: [UInt8]
-      do { bytes = try SmallFile.read("\(directory)/\(name)", limit: Manifest.limits.maxBytes) } catch {
+      do throws(FileError) { bytes = try SmallFile.read("\(directory)/\(name)", limit: Manifest.limits.maxBytes) } catch {
         throw AddonProblem(message: "cannot be read: \(error.cause)")
       }
       return try Manifest(bytes)

@@ -10,6 +10,8 @@ package struct AddonPublisher: Sendable {
   /// The content of `MachineLayout.addonStateFile`. If it is lost, nothing is pruned that should not be.
   package struct State: Sendable, Equatable, Codable {
     var known: Set<String> = []
+    /// Of the folder that had them.
+    var inode: UInt?
     /// Each with its file and line.
     package var problems: [String] = []
 
@@ -41,7 +43,8 @@ package struct AddonPublisher: Sendable {
       (folder, unchangedScans, files) = (found, 0, nil)
       return
     }
-    guard let found else { return try save(State()) }
+    // An empty folder in the place of another is a disk that is not mounted, and counts as missing.
+    guard let found, !found.stamps.isEmpty || found.inode == state.inode else { return try save(State()) }
     if files == nil {
       files = try await BlockingThread.run {
         let files = Dictionary(uniqueKeysWithValues: found.stamps.keys.map { ($0, found.read($0)) })
@@ -78,7 +81,7 @@ package struct AddonPublisher: Sendable {
         }
       }
       let texts = problems.map { $1.text(in: "\(machine.layout.addonDirectory)/\($0)") }
-      try save(State(known: plan.known, problems: texts.sorted()))
+      try save(State(known: plan.known, inode: plan.known.isEmpty ? nil : folder?.inode, problems: texts.sorted()))
     }
   }
 
