@@ -13,7 +13,7 @@ struct FuzzTarget: Sendable {
     .peerFrames, .messages, .membership, .raft, .snapshot, .commands, .records, .clusterConf, .history, json,
     yaml, kubeTexts, kubeProtobuf, patches, .http1Server, .webSocket, .jwt, .grpcGzip, .dns, .spdy,
     .containerLog, .etcdFlags, .etcdDatabase, .systemState, .hashReport, .jsonSplitter, .revocationList,
-    .tokens, .cel, .regex, .memberDiagnostics, .certificate, .certificateChains, .backupHeader, .gzipWriter,
+    .tokens, .cel, .regex, .memberDiagnostics, .certificate, .certificateChains, .backupHeader, .gzipWriter, .addon,
   ]
 
   static func named(_ name: String) -> FuzzTarget? { all.first { $0.name == name } }

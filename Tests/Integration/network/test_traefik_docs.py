@@ -1,20 +1,18 @@
-"""The commands for Ingress and Gateway API in docs/use/exposing-applications.md work as written.
+"""docs/start/https.md, and Ingress and Gateway API in docs/use/exposing-applications.md, work as written.
 
 The image is made of conda-forge's program, and the Gateway API's CRDs are those of the reference data.
 """
 
-import gzip
-import json
 import os
 import re
+import shutil
 from pathlib import Path
 
 import pytest
 
 from cluster import ROOT
-from kube import KUBECTL
+from namespace_hosts import Hosts
 from node_images import Image
-from real_nodes import RealCluster
 
 TRAEFIK = ROOT / ".build-tools/traefik/bin/traefik"
 GATEWAY_API = (
@@ -31,24 +29,54 @@ def traefik_image():
     return Image([], {"traefik": program, loader: Path(loader).read_bytes()}, Entrypoint=["/traefik"])
 
 
-@pytest.mark.skipif(
-    not TRAEFIK.exists() or not GATEWAY_API.exists(), reason=f"needs {TRAEFIK} and {GATEWAY_API}"
-)
-def test_traefik_serves_an_ingress_and_a_gateway():
+def blocks(text):
+    return re.findall(r"```sh\n(.*?)```", text, re.DOTALL)
+
+
+@pytest.fixture(scope="module")
+def machine():
+    """One host with one address and no way out, after the commands of the page. Also yields their output."""
+    if not TRAEFIK.exists():
+        pytest.skip(f"needs {TRAEFIK}")
+    page = (ROOT / "docs/start/https.md").read_text()
+    (name,) = re.findall(r"`(docker.io/library/traefik:\S+)`", page)
+    script = blocks(page)[0]
+    assert len(re.sub(r"<<'END'.*?\nEND", "", script, flags=re.DOTALL).splitlines()) <= 5
+    with Hosts({"vm": "10.0.0.11"}) as hosts:
+        hosts.path("vm", "/var/lib/tern-images").mkdir()
+        hosts.path("vm", "/var/lib/tern-images/traefik.tar").write_bytes(traefik_image().oci_archive(name))
+        yield hosts, hosts.run(["vm"], script, timeout=500)
+
+
+def pod_of(hosts, application):
+    return hosts.run(["vm"], f"kubectl get pods -l app={application} -o jsonpath={{.items[0].metadata.name}}")
+
+
+def test_the_package_leads_to_an_application_over_https(machine):
+    hosts, output = machine
+
+    assert output.split()[-1] == pod_of(hosts, "site")
+
+
+def test_an_ingress_gets_the_owners_certificate(machine):
+    hosts, _ = machine
+    create = "openssl req -x509 -newkey rsa:2048 -nodes -keyout key.pem -out chain.pem -subj /CN=site"
+    hosts.run(["vm"], f"{create} -addext subjectAltName=DNS:www.example.com")
+
+    hosts.run(["vm"], blocks((ROOT / "docs/start/https.md").read_text())[1])
+
+    curl = "curl -sf --retry 8 --retry-all-errors --cacert chain.pem --resolve www.example.com:443:10.0.0.11"
+    assert hosts.run(["vm"], f"{curl} https://www.example.com").split() == [pod_of(hosts, "site")]
+
+
+@pytest.mark.skipif(not GATEWAY_API.exists(), reason=f"needs {GATEWAY_API}")
+def test_traefik_serves_an_ingress_and_a_gateway(machine):
+    hosts, _ = machine
     page = (ROOT / "docs/use/exposing-applications.md").read_text()
-    section = page.split("\n## Ingress and Gateway API\n")[1].split("\n## ")[0]
-    script = "".join(re.findall(r"```sh\n(.*?)```", section, re.DOTALL))
-    (name,) = re.findall(r"image: (\S*traefik\S*)", script)
-    items = json.loads(gzip.decompress(GATEWAY_API.read_bytes()))["items"]
-    crds = [item for item in items if item["kind"] == "CustomResourceDefinition"]
-    with RealCluster(nodes=1, settings='lease-duration = "40s"') as cluster:
-        cluster.import_image(name, traefik_image())
-        cluster.kubectl(
-            "create", "-f", "-", input=json.dumps({"apiVersion": "v1", "kind": "List", "items": crds})
-        )
-        cluster.kubectl("wait", "crd", "--all", "--for=condition=Established")
+    install, download, use = blocks(page.split("\n## Ingress and Gateway API\n")[1].split("\n## ")[0])
+    assert download.strip() in machine[1]
+    shutil.copy(GATEWAY_API, hosts.path("vm", "/etc/tern/addons"))
 
-        output = cluster.output("sh", "-ec", f'kubectl() {{ {KUBECTL} "$@"; }}\n{script}', timeout=400)
+    output = hosts.run(["vm"], install + use, timeout=400)
 
-        (pod,) = cluster.get("pods")["items"]
-        assert output.split()[-2:] == [pod["metadata"]["name"]] * 2
+    assert output.split()[-2:] == [pod_of(hosts, "web")] * 2

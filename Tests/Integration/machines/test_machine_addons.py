@@ -1,0 +1,217 @@
+"""Add-ons from a folder, images from a folder, and load balancers on the nodes' own addresses."""
+
+import gzip
+import json
+import os
+import shutil
+import socket
+
+import pytest
+
+from cluster import ROOT
+from machine_cluster import MachineCluster
+from namespace_hosts import network_of
+from node_images import Image
+from polling import eventually
+
+pytestmark = [pytest.mark.real_nodes, pytest.mark.timeout(900)]
+
+FIRST, FOLDER = "master-1", "/etc/tern/addons"
+SAMPLES = ROOT / (os.environ.get("TERN_REFERENCE_DATA") or "../shared") / "samples/addons"
+WEB = """
+apiVersion: v1
+kind: Pod
+metadata: {name: web, labels: {app: web}}
+spec: {containers: [{name: web, image: localhost/tern-demo}]}
+"""
+WIDGETS = """
+apiVersion: example.com/v1
+kind: Widget
+metadata: {name: first, namespace: widgets}
+---
+apiVersion: v1
+kind: Namespace
+metadata: {name: widgets}
+---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata: {name: widgets.example.com}
+spec:
+  group: example.com
+  scope: Namespaced
+  names: {kind: Widget, plural: widgets}
+  versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}]
+"""
+
+
+@pytest.fixture(scope="class")
+def cluster():
+    with MachineCluster(floating=False) as cluster:
+        save(cluster, "web.yaml", (WEB + balancer("web", 80)).replace("\n", "\r\n"), encoding="utf-16")
+        yield cluster
+
+
+def until(condition):
+    return eventually(condition, 180, interval=0.5, ignoring=(AssertionError, OSError))
+
+
+def save(cluster, name, text, on=FIRST, encoding="utf-8"):
+    cluster.hosts.path(on, FOLDER).mkdir(exist_ok=True)
+    path = cluster.hosts.path(on, f"{FOLDER}/{name}")
+    path.write_bytes(text.encode(encoding))
+    return path
+
+
+def document(kind, name, **fields):
+    return "---\n" + json.dumps({"apiVersion": "v1", "kind": kind, "metadata": {"name": name}, **fields}) + "\n"
+
+
+def balancer(name, port):
+    ports = [{"port": port, "targetPort": 8080}]
+    return document("Service", name, spec={"type": "LoadBalancer", "selector": {"app": "web"}, "ports": ports})
+
+
+def config_map(name, word="saved"):
+    return document("ConfigMap", name, data={"word": word})
+
+
+def field(cluster, name, path="metadata.uid"):
+    return cluster.kubectl(f"get {name} --ignore-not-found --output jsonpath={{.{path}}}")
+
+
+def addons(cluster):
+    output = cluster.hosts.run(cluster.masters[:1], "tern addon list --output json 2>list.log")
+    return {each["name"]: each for each in json.loads(output)["addons"]}
+
+
+def connect(cluster, host, port):
+    """From outside the machines."""
+    with network_of(cluster.hosts.switch.pid):
+        return socket.create_connection((cluster.hosts.addresses[host], port), timeout=3)
+
+
+def is_served(cluster, host, port):
+    with connect(cluster, host, port) as connection, connection.makefile("rb") as response:
+        connection.sendall(b"GET / HTTP/1.0\r\n\r\n")
+        return response.read().split()[-1:] == [b"web"]
+
+
+class TestOneMachine:
+    def test_a_file_becomes_an_application_on_the_machines_address(self, cluster):
+        until(lambda: is_served(cluster, FIRST, 80))
+
+        assert field(cluster, "service/web", "status.loadBalancer.ingress[0].ip") == "10.0.0.11"
+
+    @pytest.mark.slow
+    def test_a_service_gets_no_port_that_is_taken(self, cluster):
+        until(lambda: is_served(cluster, FIRST, 80))
+
+        cluster.kubectl("create -f -", balancer("second", 80) + balancer("api", 6443))
+
+        until(lambda: "belongs to the Service default/web" in cluster.kubectl("events --for service/second"))
+        until(lambda: "is reserved" in cluster.kubectl("events --for service/api"))
+        for name in ("second", "api"):
+            assert field(cluster, f"service/{name}", "status.loadBalancer.ingress") == ""
+
+    @pytest.mark.slow
+    def test_crds_come_first_and_go_last_and_data_stays(self, cluster):
+        path = save(cluster, "widgets.yml", WIDGETS)
+        until(lambda: field(cluster, "widget/first -n widgets"))
+        cluster.kubectl("create -f -", document("Widget", "mine", apiVersion="example.com/v1"))
+
+        path.unlink()
+
+        until(lambda: "its objects would go with it" in str(addons(cluster)))
+        assert not field(cluster, "widget/first -n widgets")
+        cluster.kubectl("delete widget mine")
+        until(lambda: "widgets.yml" not in addons(cluster) and not field(cluster, "crd/widgets.example.com"))
+        assert field(cluster, "namespace/widgets", "status.phase") == "Active"
+
+    @pytest.mark.slow
+    def test_a_broken_file_prunes_nothing_and_an_object_moves_unharmed(self, cluster):
+        old = save(cluster, "old.yaml", config_map("moves") + config_map("goes"))
+        uid = until(lambda: field(cluster, "configmap/goes") and field(cluster, "configmap/moves"))
+        for name in (".new.yaml.swp", "new.yaml~"):
+            save(cluster, name, "[")
+
+        save(cluster, "new.source", config_map("moves") + "--- {kind: ]\n")
+        cluster.hosts.run([FIRST], f"ln -s new.source {FOLDER}/new.yaml")
+        old.unlink()
+
+        until(lambda: f"{FOLDER}/new.yaml:3: " in str(cluster.errors(FIRST)))
+        assert f"{FOLDER}/new.yaml:3: " in cluster.hosts.run([FIRST], "cat /var/log/tern.log")
+        # Two repairs take longer than pruning would.
+        for _ in range(2):
+            cluster.kubectl("""patch configmap goes --patch '{"data": {"word": "drifted"}}'""")
+            until(lambda: field(cluster, "configmap/goes", "data.word") == "saved")
+
+        save(cluster, "new.source", config_map("moves"))
+
+        until(lambda: "old.yaml" not in addons(cluster))
+        assert (field(cluster, "configmap/moves"), field(cluster, "configmap/goes")) == (uid, "")
+        assert [each for each in cluster.errors(FIRST) if each["check"] == "addons"] == []
+
+    @pytest.mark.slow
+    def test_archives_are_imported_at_the_start_despite_a_broken_one(self, cluster):
+        folder = cluster.hosts.path(FIRST, "/var/lib/tern-images")
+        folder.mkdir()
+        (folder / "a.tar").write_text("cut off")
+        (folder / "b.tar").write_bytes(Image().docker_archive("localhost/offline:1"))
+
+        cluster.hosts.run([FIRST], "systemctl restart tern")
+
+        until(lambda: "localhost/offline:1" in cluster.hosts.run([FIRST], "tern image list"))
+        assert "a.tar is not a tar archive" in cluster.hosts.run([FIRST], "cat /var/log/tern.log")
+
+    @pytest.mark.slow
+    @pytest.mark.skipif(not SAMPLES.exists(), reason=f"needs {SAMPLES}")
+    def test_the_large_crds_of_real_add_ons_are_applied(self, cluster):
+        names = ["cert-manager.json", "cloudnative-pg.json", "istio.json"]
+        for name in names:
+            items = json.loads(gzip.decompress((SAMPLES / f"{name}.gz").read_bytes()))["items"]
+            crds = [item for item in items if item["kind"] == "CustomResourceDefinition"]
+            save(cluster, name, json.dumps({"kind": "List", "items": crds}, indent="\t"))
+
+        until(lambda: all(addons(cluster).get(name, {}).get("state") == "applied" for name in names))
+
+        assert field(cluster, "crd/certificates.cert-manager.io")
+
+
+@pytest.mark.slow
+def test_a_later_program_gets_its_port_on_its_own_node():
+    with MachineCluster(nodes=1) as cluster:
+        save(cluster, "web.yaml", WEB + balancer("web", 80))
+        until(lambda: is_served(cluster, FIRST, 80) and is_served(cluster, "node-1", 80))
+
+        with network_of(cluster.hosts.processes["node-1"]):
+            program = socket.create_server(("", 80))
+        program.settimeout(10)
+
+        with program, connect(cluster, "node-1", 80) as client, program.accept()[0] as accepted:
+            assert accepted.getpeername() == client.getsockname()
+            until(lambda: "Node node-1 does not serve" in cluster.kubectl("events --for service/web"))
+            assert is_served(cluster, FIRST, 80)
+        until(lambda: is_served(cluster, "node-1", 80))
+
+
+@pytest.mark.slow
+def test_an_add_on_outlives_its_master_until_it_is_removed():
+    with MachineCluster(masters=3) as cluster:
+        save(cluster, "key.yaml", document("Secret", "key", stringData={"word": "swordfish"}))
+        save(cluster, "other.yaml", config_map("other"), on="master-2")
+        until(lambda: field(cluster, "secret/key") and field(cluster, "configmap/other"))
+
+        cluster.destroy(FIRST)
+        shutil.rmtree(cluster.hosts.path("master-2", FOLDER))
+
+        until(lambda: cluster.kubectl("delete secret key --request-timeout=5s --wait=false"))
+        until(lambda: field(cluster, "secret/key"))
+        shown = json.loads(cluster.hosts.run(["master-2"], "tern addon show key.yaml"))
+        assert shown["items"][0]["data"] == {"word": "c3dvcmRmaXNo"}
+        assert "--force" in cluster.refusal("master-2", "tern addon remove key.yaml")
+
+        cluster.hosts.run(["master-2"], "tern addon remove key.yaml --force")
+
+        until(lambda: list(addons(cluster)) == ["other.yaml"])
+        assert not field(cluster, "secret/key")
+        assert field(cluster, "configmap/other")

@@ -1,0 +1,113 @@
+import KubeClient
+import KubeObject
+import Testing
+
+@testable import Addons
+
+@Suite final class PlanTests {
+  private var records: [AddonRecord] = []
+  private var known: [String: Set<String>] = [:]
+  private var masters = ["one", "two"]
+  private let discovery: Discovery
+
+  init() throws {
+    let text = """
+      items:
+      - versions:
+        - version: v1
+          resources:
+          - {resource: configmaps, scope: Namespaced, responseKind: {kind: ConfigMap}}
+          - {resource: namespaces, scope: Cluster, responseKind: {kind: Namespace}}
+      """
+    discovery = Discovery([try YAML.parse(Array(text.utf8))])
+  }
+
+  private var plan: ApplicationPlan { ApplicationPlan(records, discovery: discovery) }
+  private var applied: [String] { plan.applies.map(\.entry.object.name) }
+  private var pruned: [String] { plan.prunes.map(\.reference.name) }
+
+  @discardableResult
+  private func publish(_ files: [String: String]?, on master: String = "one", isQuiet: Bool = true) -> PublicationPlan {
+    let view = FolderView(master: master, files: files?.mapValues(parsed), known: known[master] ?? [], isQuiet: isQuiet)
+    let plan = PublicationPlan(view, records: records, masters: masters)
+    known[master] = plan.known
+    for record in plan.writes { records = records.filter { $0.name != record.name } + [record] }
+    return plan
+  }
+
+  @Test func `an object is pruned once the folder is quiet, unless it has moved`() {
+    publish(["x": configMaps("a", "b")])
+    let moved = ["y": configMaps("a, namespace: default")]
+
+    publish(moved, isQuiet: false)
+    #expect(pruned == [])
+    publish(moved)
+
+    #expect(applied == ["a"] && pruned == ["b"])
+  }
+
+  @Test(arguments: ["", "a: [", "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: a"])
+  func `a broken file holds back all pruning, but no addition`(text: String) {
+    publish(["x": configMaps("ab"), "y": configMaps("c")])
+
+    let problems = publish(["x": text, "z": configMaps("d")]).problems
+    #expect(problems["x"]?.line != nil)
+    #expect(applied == ["ab", "c", "d"] && pruned == [])
+
+    publish(["x": configMaps("ab"), "z": configMaps("d")])
+    #expect(pruned == ["c"])
+  }
+
+  @Test func `neither another master nor a lost folder removes an add-on`() {
+    publish(["x": configMaps("a")])
+
+    publish([:], on: "two")
+    publish(nil)
+    publish([:])
+
+    #expect(applied == ["a"] && pruned == [])
+  }
+
+  @Test func `the later of two files counts until it is deleted`() {
+    publish(["x": configMaps("a")])
+    publish(["x": configMaps("b")], on: "two")
+    #expect(publish(["x": configMaps("a")]).writes.isEmpty && applied == ["b"])
+
+    publish([:], on: "two")
+    publish(["x": configMaps("a")])
+
+    #expect(applied == ["a"] && pruned == ["b"])
+  }
+
+  @Test func `the copy of a master that has left keeps nothing`() {
+    for master in masters { publish(["x": configMaps("a")], on: master) }
+    masters = ["one"]
+
+    publish([:])
+
+    #expect(applied == [] && pruned == ["a"])
+  }
+
+  @Test func `namespaces come first, and conflicts and unknown kinds are named`() {
+    let rest = """
+      --- {apiVersion: v1, kind: Namespace, metadata: {name: team}}
+      --- {apiVersion: x/v1, kind: X, metadata: {name: x}}
+      --- {apiVersion: x/v1, kind: X, metadata: {name: z, annotations: {tern.dev/optional: 'true'}}}
+      """
+
+    publish(["x": configMaps("a"), "y": configMaps("a, labels: {b: c}") + rest])
+
+    #expect(plan.applies.map(\.path) == ["/api/v1/namespaces/team", "/api/v1/namespaces/default/configmaps/a"])
+    #expect(plan.problems["y"]?.compactMap(\.line) == [2, 6])
+  }
+
+  @Test(arguments: [
+    ("Pod", "managedFields: [{manager: tern-addons}]", true), ("Pod", "managedFields: [{manager: helm}]", false),
+    ("Pod", "annotations: {tern.dev/prune: 'false'}", false), ("Namespace", "", false),
+    ("Namespace", "annotations: {tern.dev/prune: 'true'}", true),
+  ])
+  func `data and the objects of others are kept`(kind: String, metadata: String, isPruned: Bool) throws {
+    let live = try YAML.parse(Array("{apiVersion: v1, kind: \(kind), metadata: {\(metadata)}}".utf8))
+    #expect(ApplicationPlan.mayPrune(live) == isPruned)
+  }
+}
