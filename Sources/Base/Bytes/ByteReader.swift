@@ -92,7 +92,9 @@ public struct ByteReader: Sendable {
   @inlinable public mutating func raw(_ length: Int) throws(ByteReaderError) -> [UInt8] {
     guard length >= 0, remaining >= length else { throw .truncated(needed: length, available: remaining) }
     defer { position += length }
-    return Array(bytes[position..<position + length])
+    let range = position..<position + length
+    // A slice would retain the array, which other threads share.
+    return bytes.withUnsafeBufferPointer { Array(UnsafeBufferPointer(rebasing: $0[range])) }
   }
 
   @inlinable public mutating func rest() -> [UInt8] {

@@ -38,17 +38,20 @@ final class BatchWorker<Job: Sendable>: Worker, @unchecked Sendable {
 
   private func run(_ handler: Handler) {
     var pause: WorkerPause?
+    // The two arrays take turns, because a new one costs an allocation and a lookup of its generic type.
+    var batch: [Job] = []
     while true {
-      let (batch, isLast) = lock.withLock {
+      let isLast = lock.withLock {
         isPausing = pause?.endsWithJob == false
         if let pause, !isStopping, isPausing || jobs.isEmpty { lock.wait(milliseconds: pause.milliseconds) }
         isPausing = false
         while pause == nil && jobs.isEmpty && !isStopping { lock.wait() }
-        defer { jobs = [] }
-        return (jobs, isStopping)
+        swap(&jobs, &batch)
+        return isStopping
       }
       if batch.isEmpty && pause == nil { return }
       pause = handler.handle(batch)
+      batch.removeAll(keepingCapacity: true)
       if isLast { pause = nil }
     }
   }

@@ -15,10 +15,25 @@ struct KeyTree {
     var slot: Int
   }
 
+  /// A search compares four bytes of each key that lie in the leaf, since the key itself is a cache miss away
+  /// ("poor man's normalized keys").
+  private struct Leaf {
+    /// How many leading bytes are equal in all keys that could belong here; 0 in the first and the last leaf.
+    var shared = 0
+    var slots: ContiguousArray<(digits: UInt32, number: Int32)> = []
+
+    /// The four bytes after the shared ones, padded with zeros. Where these differ, they order keys.
+    static func digits(of key: UnsafeRawBufferPointer, after shared: Int) -> UInt32 {
+      var digits: UInt32 = 0
+      for at in shared..<shared + 4 { digits = digits << 8 | UInt32(at < key.count ? key[at] : 0) }
+      return digits
+    }
+  }
+
   private static let capacity = 128
 
   /// Keys are named by their numbers in `table`. No leaf is empty.
-  private var leaves: ContiguousArray<ContiguousArray<Int32>> = []
+  private var leaves: ContiguousArray<Leaf> = []
   private var firsts: ContiguousArray<Int32> = []
   private(set) var table = KeyTable()
 
@@ -32,7 +47,14 @@ struct KeyTree {
 
   /// The slot of the first entry of `leaf` that is not before `key`.
   private func slot(for key: [UInt8], in leaf: Int) -> Int {
-    leaves[leaf].partitioningIndex { table.compare(Int($0), key) >= 0 }
+    let digits = digits(of: key, in: leaf)
+    return leaves[leaf].slots.partitioningIndex {
+      $0.digits == digits ? table.compare(Int($0.number), key) >= 0 : $0.digits > digits
+    }
+  }
+
+  private func digits(of key: [UInt8], in leaf: Int) -> UInt32 {
+    key.withUnsafeBytes { Leaf.digits(of: $0, after: leaves[leaf].shared) }
   }
 
   /// The newest version of `key`; -1: it is not here.
@@ -56,26 +78,41 @@ struct KeyTree {
   /// `key` is in no leaf yet.
   private mutating func insert(_ key: [UInt8], number: Int32) {
     if leaves.isEmpty {
-      leaves.append([])
+      leaves.append(Leaf())
       firsts.append(number)
     }
     let at = leaf(for: key)
     let slot = slot(for: key, in: at)
-    leaves[at].insert(number, at: slot)
+    let digits = digits(of: key, in: at)
+    leaves[at].slots.insert((digits, number), at: slot)
     if slot == 0 { firsts[at] = number }
-    if leaves[at].count >= KeyTree.capacity { split(at, insertedAt: slot) }
+    if leaves[at].slots.count >= KeyTree.capacity { split(at, insertedAt: slot) }
   }
 
   /// Keys that arrive in order leave full leaves behind.
   private mutating func split(_ at: Int, insertedAt slot: Int) {
-    let count = leaves[at].count
+    let count = leaves[at].slots.count
     let cut = at == leaves.count - 1 && slot == count - 1 ? slot : count / 2
-    var right = ContiguousArray<Int32>()
-    right.reserveCapacity(KeyTree.capacity)
-    right.append(contentsOf: leaves[at][cut...])
-    leaves[at].removeSubrange(cut...)
-    firsts.insert(right[0], at: at + 1)
+    var right = Leaf(shared: leaves[at].shared)
+    right.slots.reserveCapacity(KeyTree.capacity)
+    right.slots.append(contentsOf: leaves[at].slots[cut...])
+    leaves[at].slots.removeSubrange(cut...)
+    firsts.insert(right.slots[0].number, at: at + 1)
     leaves.insert(right, at: at + 1)
+    updateShared(at)
+    updateShared(at + 1)
+  }
+
+  /// Every key between two others begins with what those have in common.
+  private mutating func updateShared(_ at: Int) {
+    guard at > 0, at + 1 < leaves.count else { return }
+    let shared = zip(table.key(Int(firsts[at])), table.key(Int(firsts[at + 1]))).prefix { $0 == $1 }.count
+    guard shared != leaves[at].shared else { return }
+    leaves[at].shared = shared
+    for slot in leaves[at].slots.indices {
+      let number = Int(leaves[at].slots[slot].number)
+      leaves[at].slots[slot].digits = table.withKey(number) { Leaf.digits(of: $0, after: shared) }
+    }
   }
 
   // MARK: Order
@@ -85,7 +122,7 @@ struct KeyTree {
     if leaves.isEmpty { return Place(leaf: 0, slot: 0) }
     let leaf = leaf(for: key)
     let slot = slot(for: key, in: leaf)
-    return slot < leaves[leaf].count ? Place(leaf: leaf, slot: slot) : Place(leaf: leaf + 1, slot: 0)
+    return slot < leaves[leaf].slots.count ? Place(leaf: leaf, slot: slot) : Place(leaf: leaf + 1, slot: 0)
   }
 
   var start: Place { Place(leaf: 0, slot: 0) }
@@ -93,12 +130,12 @@ struct KeyTree {
   /// Returns nil at the end.
   func entry(_ place: Place) -> Entry? {
     guard place.leaf < leaves.count else { return nil }
-    let number = Int(leaves[place.leaf][place.slot])
+    let number = Int(leaves[place.leaf].slots[place.slot].number)
     return Entry(key: table.key(number), head: table.entries[number].head)
   }
 
   func advance(_ place: inout Place) {
     place.slot += 1
-    if place.slot >= leaves[place.leaf].count { place = Place(leaf: place.leaf + 1, slot: 0) }
+    if place.slot >= leaves[place.leaf].slots.count { place = Place(leaf: place.leaf + 1, slot: 0) }
   }
 }
