@@ -54,16 +54,20 @@ def wait_until_whole(cluster):
 def wait_until_the_pod_serves(cluster):
     until(lambda: cluster.kubectl("exec deployment/steady -- timeout 5 wget -qO- http://steady"))
     until(lambda: cluster.hosts.run([FIRST], "curl -sf --max-time 3 http://" + cluster.service[0]))
+    until(lambda: "NoExecute" not in cluster.kubectl("get node node-1 -o jsonpath='{.spec.taints}'"))
     assert container(cluster) == cluster.container
+    assert cluster.kubectl("get pods -o jsonpath='{.items[*].metadata.deletionTimestamp}'") == ""
 
 
 @pytest.fixture(scope="class")
 def pair():
-    """A master without a floating address, and a node with a pod."""
-    with MachineCluster(masters=1, nodes=1, init_flags="--eviction-delay 5m", floating=False) as cluster:
+    """A master without a floating address, and a node with a pod of the default eviction delay."""
+    with MachineCluster(masters=1, nodes=1, floating=False) as cluster:
         until(lambda: "control-plane" in cluster.kubectl(f"get node {FIRST} -o jsonpath='{{.spec.taints}}'"))
         cluster.service = deploy_service(cluster.hosts, FIRST)
         cluster.container = container(cluster)
+        delays = cluster.kubectl("get pods -o jsonpath='{.items[*].spec.tolerations[*].tolerationSeconds}'")
+        assert delays == "30 30"
         yield cluster
 
 
@@ -93,9 +97,10 @@ class TestMasterAndNode:
 
     def test_the_only_master_moves_and_its_node_finds_it(self, pair):
         pair.renumber(FIRST, "10.0.0.41")
+        cures = {host: cure(pair, host) for host in (FIRST, "node-1")}
 
-        for host in (FIRST, "node-1"):
-            pair.hosts.run([host], cure(pair, host))
+        for host, command in cures.items():
+            pair.hosts.run([host], command)
 
         wait_until_whole(pair)
         wait_until_the_pod_serves(pair)
@@ -221,5 +226,10 @@ class TestThreeMasters:
         assert not any("--audit" in command_line(three, host, "apiserver") for host in three.masters)
         three.hosts.run(three.masters, f"echo '{policy}' >/etc/tern/audit.yaml")
         with steady_requests(three.hosts, [FIRST]):
-            assert sum("--audit" in flag for flag in settings(three, flags)["flags"]["apiserver"]) == 2
+            assert settings(three, flags)["flags"]["apiserver"] == [
+                "--default-not-ready-toleration-seconds=30",
+                "--default-unreachable-toleration-seconds=30",
+                "--audit-policy-file=/etc/tern/audit.yaml",
+                "--audit-log-path=/var/log/tern/audit.log",
+            ]
         three.hosts.run(three.masters, "test -s /var/log/tern/audit.log")

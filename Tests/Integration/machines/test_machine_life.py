@@ -19,6 +19,24 @@ TRACES = r"""
     cat /proc/[0-9]*/comm 2>&- | grep 'tern\|shim\|httpd' || true
     find /etc/tern/machine.yaml /var/lib/tern-node /var/lib/tern/kubernetes 2>&- || true
 """
+# The API cannot remove the annotation, so only an edit of the restored store can.
+LASTING_PROMISE = """
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata: {name: promise}
+spec:
+  matchConstraints:
+    resourceRules: [{apiGroups: [""], apiVersions: [v1], operations: [UPDATE], resources: [nodes]}]
+  validations:
+  - expression: >
+      'tern.dev/fencing-promise' in object.metadata.annotations
+      || !('tern.dev/fencing-promise' in oldObject.metadata.annotations)
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata: {name: promise}
+spec: {policyName: promise, validationActions: [Deny]}
+"""
 
 
 def reported(cluster, key):
@@ -61,7 +79,10 @@ def test_a_lone_master_gains_a_name_moves_and_is_recovered():
         hosts.run(["master-1"], "tern settings --api-names api.example.com")
         cluster.renumber("master-1", "10.0.0.41")
         hosts.run(["master-1"], "tern move", timeout=600)
+        cluster.kubectl("annotate node master-1 tern.dev/fencing-promise=old tern.dev/other=kept")
+        cluster.kubectl("create -f -", LASTING_PROMISE)
         hosts.run(["master-1"], "systemctl stop tern; tern recover --yes --force", timeout=600)
 
         assert "kept" in cluster.kubectl("--tls-server-name api.example.com get configmaps")
         assert "10.0.0.41" in cluster.kubectl("get nodes --output wide")
+        assert reported(cluster, "fencing-promise") + reported(cluster, "other") == [None, "kept"]

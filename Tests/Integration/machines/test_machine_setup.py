@@ -125,6 +125,19 @@ def tokens_of(command):
     return re.search(r"--token (\S+)", command)[1]
 
 
+def drain_the_first_master(hosts):
+    """test_machine_drain.py has this in depth, on a cluster of its own."""
+    api_server = hosts.path("master-1", "/run/tern-machine/apiserver.pid")
+    cordoned = "kubectl get nodes --field-selector spec.unschedulable=true --output name"
+
+    assert "master-1 is drained, and can be switched off" in hosts.run(["master-1"], "tern drain")
+
+    assert not api_server.exists()
+    assert hosts.run(["master-1"], cordoned).split() == ["node/master-1"]
+    hosts.run(["master-2"], "tern undrain master-1")
+    assert api_server.exists() and hosts.run(["master-1"], cordoned) == ""
+
+
 def test_five_commands_give_a_cluster_that_serves_behind_a_webhook(tmp_path, record_property):
     install, init, join_masters, join_nodes, workload = documented_blocks()
     with Hosts({name: address_of(name) for name in MASTERS + NODES}) as hosts:
@@ -172,6 +185,7 @@ def test_five_commands_give_a_cluster_that_serves_behind_a_webhook(tmp_path, rec
         search = f"grep -rlF -e {' -e '.join(secrets)} /etc/tern /var/lib/tern /var/lib/tern-node /var/log"
         assert hosts.run(MASTERS + NODES, f"{search} 2>/dev/null || true") == ""
         assert "already the master master-1" in refusal(hosts, "master-1", init[1])
+        drain_the_first_master(hosts)
 
 
 def kill_command(hosts, host):

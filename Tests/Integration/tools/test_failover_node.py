@@ -11,7 +11,6 @@ from real_nodes import wait_for
 
 pytestmark = [
     pytest.mark.tern,
-    pytest.mark.slow,
     pytest.mark.real_nodes,
     pytest.mark.skipif(real_nodes.obstacle() is not None, reason="real nodes need root"),
     pytest.mark.timeout(600),
@@ -44,6 +43,20 @@ def assert_moved(probes):
     assert 0 < probes["address"]["failures"] < probes["address"]["requests"]
 
 
+def test_one_round_with_a_short_lease():
+    with real_nodes.RealCluster(nodes=3, settings='lease-duration = "6s"\neviction-delay = "1s"') as cluster:
+        command = [cluster.binary, "failover", "--node", "--output=json", "--rounds=1"]
+
+        report = json.loads(cluster.output(*command, timeout=300))
+
+        summaries = {each["probe"]: each for each in report["summaries"]}
+        assert [(each["rounds"], each["unrecovered"]) for each in summaries.values()] == [(1, 0)] * 3
+        assert 0 < summaries["address"]["failures"] < summaries["address"]["requests"]
+        assert has_no_probes(cluster)
+        wait_restored(cluster)
+
+
+@pytest.mark.slow
 def test_traffic_address_and_pods_move_in_each_round(three_nodes):
     command = [three_nodes.binary, "failover", "--node", "--output=json", "--rounds=2"]
 
@@ -57,6 +70,7 @@ def test_traffic_address_and_pods_move_in_each_round(three_nodes):
     wait_restored(three_nodes)
 
 
+@pytest.mark.slow
 def test_the_dashboard_loses_a_node_and_shows_its_silence(three_nodes):
     dashboard = Dashboard(three_nodes.output(three_nodes.binary, "status"))
 
@@ -76,6 +90,7 @@ def test_the_dashboard_loses_a_node_and_shows_its_silence(three_nodes):
     wait_restored(three_nodes)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("ending", [signal.SIGINT, signal.SIGKILL])
 def test_the_node_comes_back_however_the_command_ends(three_nodes, ending):
     script = 'echo $$; exec "$0" failover --node'
@@ -97,6 +112,7 @@ def test_the_node_comes_back_however_the_command_ends(three_nodes, ending):
     wait_for(lambda: has_no_probes(three_nodes))
 
 
+@pytest.mark.slow
 def test_two_nodes_are_refused(three_nodes):
     three_nodes.kill("node-3")
     try:
