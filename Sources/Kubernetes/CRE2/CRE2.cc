@@ -11,12 +11,21 @@ static re2::StringPiece view(const uint8_t *bytes, size_t length) {
   return re2::StringPiece(bytes ? reinterpret_cast<const char *>(bytes) : "", length);
 }
 
-tern_re2 *tern_re2_new(const uint8_t *pattern, size_t length, int64_t max_memory) {
+static tern_re2 *compile(re2::StringPiece pattern, int64_t max_memory, RE2::Options::Encoding encoding) {
   RE2::Options options;
+  options.set_encoding(encoding);
   options.set_log_errors(false);
   options.set_never_capture(true);
   options.set_max_mem(max_memory);
-  return new tern_re2(view(pattern, length), options);
+  return new tern_re2(pattern, options);
+}
+
+tern_re2 *tern_re2_new(const uint8_t *pattern, size_t length, int64_t max_memory) {
+  return compile(view(pattern, length), max_memory, RE2::Options::EncodingUTF8);
+}
+
+tern_re2 *tern_re2_new_latin1(const uint8_t *pattern, size_t length, int64_t max_memory) {
+  return compile(view(pattern, length), max_memory, RE2::Options::EncodingLatin1);
 }
 
 void tern_re2_free(tern_re2 *expression) { delete expression; }

@@ -36,6 +36,11 @@ struct PatternSize {
   var atoms: Int { min(total.atoms, Self.maxInstructions) }
   var optionals: Int { min(total.optionals, Self.ceiling) }
 
+  /// Whether Unicode classes make the program large, yet far smaller than the largest that RE2 can build.
+  var isWorthDeferring: Bool {
+    unicodeClasses > 0 && atoms <= 10_000 && (10_000...4_000_000).contains(total.instructions)
+  }
+
   var compileWork: Int {
     250 + 25 * min(total.instructions, Self.maxInstructions) + 6000 * unicodeClasses + optionals * optionals
       / 8

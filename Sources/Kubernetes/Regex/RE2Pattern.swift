@@ -5,6 +5,7 @@ struct RE2Pattern {
   private(set) var bytes: [UInt8] = []
   /// Whether the pattern has `\B`, which RE2 also finds between the bytes of one character.
   private(set) var hasNonBoundary = false
+  private(set) var hasFlags = false
   private(set) var size = PatternSize()
   private(set) var isBalanced = true
   private var rest: ArraySlice<UInt8>
@@ -137,6 +138,7 @@ struct RE2Pattern {
     if isAt("(?<") || isAt("(?P<") {
       try namedGroup()
     } else if isAt("(?") {
+      if !isAt("(?:") { hasFlags = true }
       copy(2 + rest.dropFirst(2).prefix { "imsU-".utf8.contains($0) }.count)
       let isGroup = !isAt(")")
       copy(1)

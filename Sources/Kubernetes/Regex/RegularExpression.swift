@@ -44,6 +44,20 @@ package final class RegularExpression: @unchecked Sendable {
     (atoms, readsAhead) = (pattern.size.atoms, pattern.size.readsAhead)
   }
 
+  /// An expression that is right only for ASCII texts. Fails for a pattern that Latin-1 could give another meaning.
+  init?(forASCII pattern: RE2Pattern) {
+    guard !pattern.hasFlags, pattern.bytes.allSatisfy({ $0 < 0x80 }) else { return nil }
+    let compiled: OpaquePointer = tern_re2_new_latin1(
+      pattern.bytes, pattern.bytes.count, Int64(Self.usualMemory))
+    guard tern_re2_get_status(compiled) == tern_re2_ok else {
+      tern_re2_free(compiled)
+      return nil
+    }
+    self.compiled = compiled
+    mayMatchInsideCharacter = false
+    (atoms, readsAhead) = (pattern.size.atoms, pattern.size.readsAhead)
+  }
+
   /// Parses a pattern without building its program, which can take a thousand times as long.
   package static func syntaxError(in text: String) -> RegexError? {
     do {

@@ -274,7 +274,9 @@ def test_a_large_object_is_handled_off_the_event_loops(kube, client):
 
 
 def test_patterns_are_compiled_off_the_event_loops(kube, client):
-    schema = {"type": "object", "properties": {"text": {"type": "string", "pattern": r"^\p{L}{1,300}$"}}}
+    # Checking a default that is not ASCII takes the pattern's whole program.
+    text = {"type": "string", "pattern": r"^\p{L}{1,300}$", "default": "größe"}
+    schema = {"type": "object", "properties": {"text": text}}
     spec = {
         "group": "example.com",
         "scope": "Cluster",

@@ -17,7 +17,7 @@ final class SchemaConstraints: Sendable {
 
   struct PatternRule: Sendable {
     let text: String
-    let pattern: Result<RegularExpression, RegexError>
+    let pattern: Result<SchemaPattern, RegexError>
   }
 
   let minimum: Bound?

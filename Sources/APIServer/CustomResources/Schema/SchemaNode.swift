@@ -111,13 +111,13 @@ final class SchemaNode: Sendable {
 
 /// Patterns that are read once, however often a definition has them.
 struct RegexCache {
-  private var known: [String: Result<RegularExpression, RegexError>] = [:]
+  private var known: [String: Result<SchemaPattern, RegexError>] = [:]
 
-  mutating func pattern(_ text: String) -> Result<RegularExpression, RegexError> {
+  mutating func pattern(_ text: String) -> Result<SchemaPattern, RegexError> {
     if let there = known[text] { return there }
-    let result: Result<RegularExpression, RegexError>
+    let result: Result<SchemaPattern, RegexError>
     do throws(RegexError) {
-      result = .success(try RegularExpression(text, limit: .schema))
+      result = .success(try SchemaPattern(text))
     } catch {
       result = .failure(error)
     }

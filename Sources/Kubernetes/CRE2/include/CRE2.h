@@ -31,6 +31,8 @@ typedef enum {
 // Compiles a UTF-8 pattern. The result must be freed even if its status is an error.
 // `max_memory` bounds the program and the caches that matching builds.
 tern_re2 *tern_re2_new(const uint8_t *pattern, size_t length, int64_t max_memory);
+// The same for a pattern and texts in Latin-1, where a class is a few byte ranges.
+tern_re2 *tern_re2_new_latin1(const uint8_t *pattern, size_t length, int64_t max_memory);
 void tern_re2_free(tern_re2 *expression);
 
 tern_re2_status tern_re2_get_status(const tern_re2 *expression);

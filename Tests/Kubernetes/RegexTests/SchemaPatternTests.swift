@@ -1,0 +1,30 @@
+import Testing
+
+@testable import Regex
+
+@Suite struct SchemaPatternTests {
+  @Test func `a long run of Unicode classes needs no large program for ASCII texts`() throws {
+    let pattern = try SchemaPattern(#"^[\p{L}\p{N}\p{P} ]{1,1000}$"#)
+
+    let results = ["Note 1.", "1+1", String(repeating: "a", count: 1001)].map(pattern.matches)
+
+    #expect(results == [true, false, false] && !pattern.hasWholeProgram)
+  }
+
+  @Test(arguments: [
+    #"^\pL{1,10}$"#, #"^\PL{1,10}$"#, #"(?i)^\p{Lu}{1,10}$"#, #"^é?\pL{1,10}$"#, #"^[\x{141}\pN]{1,10}$"#,
+  ])
+  func `a deferred pattern matches as the whole program does`(_ source: String) throws {
+    let (pattern, whole) = (try SchemaPattern(source), try RegularExpression(source))
+    #expect(!pattern.hasWholeProgram)
+
+    for text in ["", "size", "SIZE", "12", "größe", "é", "Ł1", "€"] {
+      #expect(pattern.matches(text) == whole.matches(text), "\(text)")
+    }
+  }
+
+  @Test(arguments: [#"\pL{100}("#, #"\p{Nope}{100}"#, #"(\pL{40}){40}"#, #"\pL{100}[z-a]"#])
+  func `a mistake is found at once`(_ source: String) {
+    #expect(throws: RegexError.self) { try SchemaPattern(source) }
+  }
+}
