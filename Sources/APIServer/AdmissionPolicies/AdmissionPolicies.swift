@@ -29,6 +29,11 @@ package final class AdmissionPolicies: DynamicAdmission {
     var validating = PolicySet<Validations>()
     var mutating = PolicySet<Mutations>()
     var unsynced = Set(PolicyResource.allCases)
+
+    /// Nil until all four resources are synced.
+    var inForce: InForce? {
+      unsynced.isEmpty ? InForce(validating: validating.bound, mutating: mutating.bound) : nil
+    }
   }
 
   private struct InForce {
@@ -38,10 +43,8 @@ package final class AdmissionPolicies: DynamicAdmission {
 
   package let metrics = PolicyMetrics()
   private let environment: Environment
-  /// Only the informers take this lock, and they compile while they hold it.
+  /// Requests take this lock, so nothing is compiled under it. Each resource has one writer, its informer.
   private let objects = Mutex(Objects())
-  /// Nil until all four resources are synced.
-  private let inForce = Mutex<InForce?>(nil)
   private let active = Atomic(true)
 
   package init(_ environment: Environment) { self.environment = environment }
@@ -51,32 +54,30 @@ package final class AdmissionPolicies: DynamicAdmission {
   /// Takes in an object as it is now. It is nil if it was deleted.
   package func apply(_ resource: PolicyResource, name: String, _ object: JSONValue?) {
     let spec = object?.value(at: "spec")
-    change { objects in
-      switch resource {
-      case .validatingPolicies: Self.update(&objects.validating.policies[name], name, spec)
-      case .mutatingPolicies: Self.update(&objects.mutating.policies[name], name, spec)
-      case .validatingBindings:
-        objects.validating.bindings[name] = spec.map { PolicyBinding(name: name, spec: $0) }
-      case .mutatingBindings:
-        objects.mutating.bindings[name] = spec.map { PolicyBinding(name: name, spec: $0) }
-      }
+    switch resource {
+    case .validatingPolicies:
+      guard objects.withLock({ $0.validating.policies[name] })?.spec != spec else { return }
+      let policy = spec.map { AdmissionPolicy<Validations>(name: name, spec: $0) }
+      change { $0.validating.setPolicy(name, policy) }
+    case .mutatingPolicies:
+      guard objects.withLock({ $0.mutating.policies[name] })?.spec != spec else { return }
+      let policy = spec.map { AdmissionPolicy<Mutations>(name: name, spec: $0) }
+      change { $0.mutating.setPolicy(name, policy) }
+    case .validatingBindings:
+      let binding = spec.map { PolicyBinding(name: name, spec: $0) }
+      change { $0.validating.setBinding(name, binding) }
+    case .mutatingBindings:
+      let binding = spec.map { PolicyBinding(name: name, spec: $0) }
+      change { $0.mutating.setBinding(name, binding) }
     }
   }
 
   package func markSynced(_ resource: PolicyResource) { change { $0.unsynced.remove(resource) } }
 
-  private static func update<Rules>(
-    _ policy: inout AdmissionPolicy<Rules>?, _ name: String, _ spec: JSONValue?
-  ) {
-    if policy?.spec != spec { policy = spec.map { AdmissionPolicy(name: name, spec: $0) } }
-  }
-
   private func change(_ body: (inout Objects) -> Void) {
     objects.withLock { objects in
       body(&objects)
-      guard objects.unsynced.isEmpty else { return }
-      let new = InForce(validating: objects.validating.bound, mutating: objects.mutating.bound)
-      inForce.withLock { $0 = new }
+      guard let new = objects.inForce else { return }
       active.store(!new.validating.isEmpty || !new.mutating.isEmpty, ordering: .relaxed)
     }
   }
@@ -105,7 +106,7 @@ package final class AdmissionPolicies: DynamicAdmission {
     if isReview, request.scope.served.custom == nil { return nil }
     if name.group == PolicyResource.group, PolicyResource(rawValue: name.resource) != nil { return nil }
     for _ in 0..<500 {
-      if let policies = inForce.withLock({ $0 }), environment.knowsAllKinds() { return policies }
+      if let policies = objects.withLock({ $0.inForce }), environment.knowsAllKinds() { return policies }
       guard (try? await Task.sleep(for: .milliseconds(10))) != nil else { break }
     }
     throw .serviceUnavailable("the admission policies have not been read from the store yet", retryAfter: 1)

@@ -5,8 +5,14 @@ internal import Synchronization
 package final class WebhookSet: Sendable {
   private struct State {
     var configurations: [String: [Webhook]] = [:]
-    var ordered: [Webhook] = []
+    /// Nil after a change. A request goes through all webhooks anyway, so the next one orders them.
+    var ordered: [Webhook]?
     var hasSynced = false
+
+    mutating func inForce() -> [Webhook]? {
+      if hasSynced, ordered == nil { ordered = configurations.sorted { $0.key < $1.key }.flatMap(\.value) }
+      return ordered
+    }
   }
 
   private let credentials: WebhookCredentials
@@ -22,7 +28,7 @@ package final class WebhookSet: Sendable {
     let webhooks = configuration?.array(at: "webhooks").enumerated().map {
       Webhook($1, index: $0, configuration: name, credentials: credentials)
     }
-    change { $0.configurations[name] = webhooks }
+    change { $0.configurations[name] = webhooks?.isEmpty == false ? webhooks : nil }
   }
 
   package func markSynced() { change { $0.hasSynced = true } }
@@ -30,7 +36,7 @@ package final class WebhookSet: Sendable {
   /// Just after the start of the server this waits for the configurations, so that no write evades them.
   func current() async throws(APIStatus) -> [Webhook] {
     for _ in 0..<500 {
-      if let webhooks = state.withLock({ $0.hasSynced ? $0.ordered : nil }) { return webhooks }
+      if let webhooks = state.withLock({ $0.inForce() }) { return webhooks }
       guard (try? await Task.sleep(for: .milliseconds(10))) != nil else { break }
     }
     throw .serviceUnavailable("the admission webhooks have not synced yet, please try again", retryAfter: 1)
@@ -39,8 +45,8 @@ package final class WebhookSet: Sendable {
   private func change(_ body: (inout State) -> Void) {
     state.withLock { state in
       body(&state)
-      state.ordered = state.configurations.sorted { $0.key < $1.key }.flatMap(\.value)
-      isKnownEmpty.store(state.hasSynced && state.ordered.isEmpty, ordering: .releasing)
+      state.ordered = nil
+      isKnownEmpty.store(state.hasSynced && state.configurations.isEmpty, ordering: .releasing)
     }
   }
 }
