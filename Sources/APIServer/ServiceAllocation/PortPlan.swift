@@ -4,7 +4,7 @@ internal import Strategies
 /// The node ports that a service gets.
 struct PortPlan: Sendable {
   /// By their places in `spec.ports`.
-  var numbers: [(place: Int, port: Int64)] = []
+  var numbers: [Int: Int64] = [:]
   var healthCheck: Int64?
   /// What was free before.
   var taken: [Int] = []
@@ -23,7 +23,8 @@ struct PortPicker {
   var ports: PortBitmap
   let isDryRun: Bool
   let random: @Sendable () -> UInt64
-  private(set) var taken: [Int] = []
+  private(set) var taken: Set<Int> = []
+  private var highest: Int?
 
   init(_ ports: PortBitmap, isDryRun: Bool, random: @escaping @Sendable () -> UInt64) {
     self.ports = ports
@@ -42,14 +43,19 @@ struct PortPicker {
       }
       guard ports.take(port) else { throw .taken }
     }
-    taken.append(port)
+    record(port)
   }
 
   mutating func takeAny() throws(PortRefusal) -> Int64 {
-    let port = isDryRun ? (taken.max() ?? 32768) + 1 : ports.takeAny(random: random())
+    let port = isDryRun ? (highest ?? 32768) + 1 : ports.takeAny(random: random())
     guard let port else { throw .full }
-    taken.append(port)
+    record(port)
     return Int64(port)
+  }
+
+  private mutating func record(_ port: Int) {
+    taken.insert(port)
+    highest = max(highest ?? port, port)
   }
 }
 
@@ -82,7 +88,7 @@ struct RequestedPorts: Sendable {
     var plan = PortPlan()
     if let held { try change(&plan, &picker, held) } else { try create(&plan, &picker) }
     if healthCheck.isNeeded, !neededHealthCheck { plan.healthCheck = try takeHealthCheck(&picker) }
-    plan.taken = picker.taken
+    plan.taken = picker.taken.sorted()
     return plan
   }
 
@@ -100,25 +106,28 @@ struct RequestedPorts: Sendable {
   /// Ports of one number, TCP and UDP, share a node port.
   private func create(_ plan: inout PortPlan, _ picker: inout PortPicker) throws(APIStatus) {
     var given: [Int64: Int64] = [:]
+    var firstWanted: [Int64: Int64] = [:]
+    for request in requests where firstWanted[request.port] == nil {
+      firstWanted[request.port] = request.wanted
+    }
     for request in requests {
       if let shared = given[request.port] {
         if let wanted = request.wanted, wanted != shared {
           try take(wanted, request, &picker)
         } else {
-          plan.numbers.append((request.index, shared))
+          plan.numbers[request.index] = shared
         }
         continue
       }
-      let sibling = requests.first { $0.port == request.port && $0.wanted != nil }
       let number: Int64
-      if let wanted = sibling?.wanted {
+      if let wanted = firstWanted[request.port] {
         try take(wanted, request, &picker)
         number = wanted
       } else {
         number = try takeAny(&picker)
       }
       given[request.port] = number
-      plan.numbers.append((request.index, number))
+      plan.numbers[request.index] = number
     }
   }
 
@@ -127,10 +136,10 @@ struct RequestedPorts: Sendable {
   ) throws(APIStatus) {
     for request in requests {
       guard let wanted = request.wanted else {
-        plan.numbers.append((request.index, try takeAny(&picker)))
+        plan.numbers[request.index] = try takeAny(&picker)
         continue
       }
-      if !held.contains(wanted), !picker.taken.contains(where: { Int64($0) == wanted }) {
+      if !held.contains(wanted), !picker.taken.contains(Int(wanted)) {
         try take(wanted, request, &picker)
       }
     }

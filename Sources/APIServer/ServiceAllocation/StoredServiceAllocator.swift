@@ -187,7 +187,7 @@ package final class StoredServiceAllocator: ServiceAllocator {
       }
     }
     if !isDryRun { claim.takenPorts = plan.taken }
-    for (place, port) in plan.numbers { ServiceAllocation.write(nodePort: port, at: place, into: &service) }
+    ServiceAllocation.write(nodePorts: plan.numbers, into: &service)
     if let port = plan.healthCheck {
       service.set("spec", "healthCheckNodePort", to: .number(JSONNumber(Int(port))))
     }

@@ -163,12 +163,12 @@ package enum ServiceAllocation {
     }
   }
 
-  /// Writes a node port given out into the port at its place.
-  package static func write(nodePort: Int64, at place: Int, into service: inout JSONValue) {
+  /// Writes allocated node ports, by their places in `spec.ports`.
+  package static func write(nodePorts: [Int: Int64], into service: inout JSONValue) {
     service.updateIfPresent("spec") { spec in
       var index = 0
       spec.updateEach("ports") { port in
-        if index == place { port["nodePort"] = .integer(nodePort) }
+        if let nodePort = nodePorts[index] { port["nodePort"] = .integer(nodePort) }
         index += 1
       }
     }
