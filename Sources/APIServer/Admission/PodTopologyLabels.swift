@@ -14,12 +14,10 @@ struct PodTopologyLabels: AdmissionPlugin {
     guard request.isCreation || request.scope.subresource == "binding" else { return }
     let name =
       object.kind == "Binding" ? object.string(at: "target", "name") : object.string(at: "spec", "nodeName")
-    guard !name.isEmpty,
-      let node = try await reader.object(.nodes, namespace: "", name: name, isNewest: false)
-    else { return }
-    let labels = node.labels
+    guard !name.isEmpty else { return }
+    let labels = try await reader.labels(.nodes, name: name)
     for key in ["topology.kubernetes.io/zone", "topology.kubernetes.io/region"] {
-      if let value = labels[key] { object.set("metadata", "labels", key, to: value) }
+      if let value = labels[key] { object.set("metadata", "labels", key, to: .string(value)) }
     }
   }
 }

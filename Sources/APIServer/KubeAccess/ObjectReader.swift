@@ -12,4 +12,18 @@ package protocol ObjectReader: Sendable {
 
   /// Of a namespace, or of all when it is empty; from this replica's cache.
   func objects(_ resource: GroupResource, namespace: String) async throws(APIStatus) -> [JSONValue]
+
+  /// The labels of a cluster-scoped object in this server's cache, or none if it is not there.
+  func labels(_ resource: GroupResource, name: String) async throws(APIStatus) -> [String: String]
+}
+
+extension ObjectReader {
+  package func labels(_ resource: GroupResource, name: String) async throws(APIStatus) -> [String: String] {
+    guard let object = try await object(resource, namespace: "", name: name, isNewest: false) else {
+      return [:]
+    }
+    var labels: [String: String] = [:]
+    for (key, value) in object.labels { labels[key] = value.string }
+    return labels
+  }
 }

@@ -68,6 +68,19 @@ struct CachedObjectReader: ObjectReader {
     return try? await handler.cache.get(Array(scope.key.utf8), version: .any).object?.attributes?.labels[key]
   }
 
+  /// Decodes none of the rest, which for a Node has its images and managed fields.
+  func labels(_ resource: GroupResource, name: String) async throws(APIStatus) -> [String: String] {
+    guard let handler = handlers.current.handler(resource) else { return [:] }
+    let key = Array(ObjectScope(handler.served, name: name).key.utf8)
+    do throws(CacheFailure) {
+      guard let found = try await handler.cache.get(key, version: .any).object else { return [:] }
+      if found.valueCount > RequestWork.inlineBytes { await RequestWork.offload() }
+      return found.attributes?.labels ?? [:]
+    } catch {
+      throw error.status
+    }
+  }
+
   /// Returns nil unless the results of reads are worth keeping.
   private static func version(of handler: ResourceHandler, _ resource: GroupResource) -> RecentReads.Version?
   {
