@@ -25,8 +25,9 @@ extension Kubelet.Entry {
     return PodStatusReport(worker, now: now).status(hostIPs: node.addresses)
   }
 
-  private func nextRequest(on node: NodeDescription, canAdmit: Bool, now: Timestamp) -> (Request, APIRequest)?
-  {
+  private mutating func nextRequest(on node: NodeDescription, canAdmit: Bool, now: Timestamp) -> (
+    Request, APIRequest
+  )? {
     let pod = worker.pod
     guard !worker.isRemoved else { return nil }
     if isStatic { return references.nextRequest.map { (.reference, $0) } }
@@ -37,7 +38,12 @@ extension Kubelet.Entry {
     guard worker.runtime != nil else { return nil }
     let other = requestBesideStatus
     if let other, isStatusFutile || (!worker.hasEnded && references.problem == nil) { return other }
+    if let sent = sentStatus.take(), sent == pod.status { return other }
     if let status = status(on: node, now: now), status != pod.status {
+      // Readiness gates and init containers make a status depend on the one before it.
+      if status.phase == .running, pod.spec.readinessGates.isEmpty, pod.spec.initContainers.isEmpty {
+        sentStatus = status
+      }
       return (.status(sentVersion: pod.resourceVersion), .updateStatus(pod.with { $0.status = status }))
     }
     return other

@@ -7,8 +7,9 @@ internal import SelfFencing
 
 extension Kubelet {
   /// Applies a change to a pod's entry, lets its worker take the next step, and passes on what follows.
+  /// - Parameter mayBeEcho: The cause is a new version of the pod that may only show our own write of its status.
   mutating func step(
-    _ uid: String, at time: ComponentTime, _ effects: inout KubeletEffects,
+    _ uid: String, at time: ComponentTime, _ effects: inout KubeletEffects, mayBeEcho: Bool = false,
     _ change: (inout Entry, inout PodActions) -> Void
   ) {
     guard var entry = entries.removeValue(forKey: uid) else { return }
@@ -49,6 +50,7 @@ extension Kubelet {
       needsReview = true
       return
     }
+    if !mayBeEcho || actions.changesStatus || !actions.calls.isEmpty { entry.sentStatus = nil }
     if actions.changesStatus { noteStatusChange(&entry, at: time, &effects) }
     if let pending = entry.wakeTime, pending <= time.uptime { entry.wakeTime = nil }
     let wakeTime = actions.wakeTime.map { min($0, time.uptime + KubeletEffects.timerHorizon) }

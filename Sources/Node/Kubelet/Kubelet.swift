@@ -98,6 +98,8 @@ package struct Kubelet: Sendable {
     var isDeleted = false
     /// The API has ignored or refused the present status, so other requests no longer wait for that.
     var isStatusFutile = false
+    /// The status that was last sent, until anything happens that could change it.
+    var sentStatus: PodStatus?
     var wakeTime: Duration?
 
     init(_ pod: Pod) {
@@ -278,7 +280,7 @@ package struct Kubelet: Sendable {
     {
       admission.reserve(allocated)
     }
-    step(uid, at: time, &effects) { _, _ in }
+    step(uid, at: time, &effects, mayBeEcho: !isChanged && !pod.isDeleting) { _, _ in }
     if let node = registration.node {
       decideAdmission(of: uid, on: node, isCurrent: false, at: time, &effects)
     }

@@ -34,4 +34,18 @@ import Testing
 
     #expect(stated == [10, 16, 120, 10])
   }
+
+  @Test mutating func `a renewal names the owner only until one has succeeded`() {
+    let time = ComponentTime(now: Timestamp(seconds: 0, nanoseconds: 0), uptime: .zero)
+    let responses: [APIResponse] = [.success([:]), .failure(.noSuchPath), .success([:]), .success([:])]
+    var owners: [Int?] = []
+
+    for response in responses {
+      owners.append(
+        lease.takeRequest(for: Node(), at: time)?.body.map { Lease($0).metadata.ownerReferences.count })
+      lease.receive(response, at: .zero, &effects)
+    }
+
+    #expect(owners == [1, 0, 1, 0])
+  }
 }

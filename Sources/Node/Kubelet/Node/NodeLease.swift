@@ -27,6 +27,8 @@ struct NodeLease: Sendable {
   private var latency = Duration.zero
   private var isMissing = false
   private var isFailing = false
+  /// The successes after which the Lease surely names the present Node as its owner. Later patches leave that out.
+  private var successesUntilOwned = 1
 
   init(duration: Duration, phase: Double) {
     seconds = max(Int(duration.components.seconds), 1)
@@ -38,6 +40,7 @@ struct NodeLease: Sendable {
   /// `isNew` says that the node has just been created, so that it is unlikely to have a Lease.
   mutating func start(isNew: Bool, at uptime: Duration, _ effects: inout KubeletEffects) {
     isMissing = isNew
+    successesUntilOwned = sendTimes.count + 1
     effects.readyTasks.append(.lease)
     schedule(at: uptime + interval * (1 - phase), &effects)
   }
@@ -56,9 +59,11 @@ struct NodeLease: Sendable {
     let wait = min(max(latency, time.uptime - sendTimes[0]), Self.maxWait)
     let stated = seconds == Self.upstreamSeconds ? seconds : max(seconds, Int((wait * 2).components.seconds))
     var lease = Lease()
-    lease.metadata.ownerReferences = [
-      .with { ($0.apiVersion, $0.kind, $0.name, $0.uid) = ("v1", "Node", node.name, node.uid) }
-    ]
+    if successesUntilOwned > 0 {
+      lease.metadata.ownerReferences = [
+        .with { ($0.apiVersion, $0.kind, $0.name, $0.uid) = ("v1", "Node", node.name, node.uid) }
+      ]
+    }
     lease.spec = .with {
       ($0.holderIdentity, $0.leaseDurationSeconds, $0.renewTime) = (node.name, stated, time.now)
     }
@@ -74,8 +79,10 @@ struct NodeLease: Sendable {
     let sentAt = sendTimes.isEmpty ? uptime : sendTimes.removeFirst()
     guard case .failure(let status) = response else {
       (isMissing, isFailing, latency) = (false, false, uptime - sentAt)
+      successesUntilOwned = max(successesUntilOwned - 1, 0)
       return
     }
+    successesUntilOwned = sendTimes.count + 1
     if isMissing ? status.code == 409 : status.code == 404 {
       isMissing.toggle()
       return effects.readyTasks.append(.lease)
