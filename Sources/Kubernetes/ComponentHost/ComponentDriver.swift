@@ -59,14 +59,14 @@ final class ComponentDriver<Hosted: Component>: @unchecked Sendable {
 
   func start() {
     isRunning = true
-    sender.onResponse = { [weak self] in self?.deliver(CollectionOfOne(.response($0, $1))) }
+    sender.onResponse = { [weak self] in self?.deliver(one: .response($0, $1)) }
     sender.isSuspended = { [weak self] in self?.isSuspended ?? false }
     handle(.started, at: executor.time)
     poll()
   }
 
   /// Acts on a change of leadership, or of the component's deadline.
-  func poll() { deliver(EmptyCollection()) }
+  func poll() { deliverBatch { _ in } }
 
   func modify(_ change: (inout Hosted) -> Void) {
     change(&component)
@@ -112,13 +112,16 @@ final class ComponentDriver<Hosted: Component>: @unchecked Sendable {
 
   // MARK: Inputs
 
-  private func deliver(_ inputs: some Sequence<ComponentInput>) {
+  private func deliver(one input: ComponentInput) { deliverBatch { handle(input, at: $0) } }
+
+  /// It takes a closure, because a generic sequence would not be specialized in this generic class.
+  private func deliverBatch(_ handleInputs: (ComponentTime) -> Void) {
     executor.loop.assertInEventLoop()
     guard isRunning else { return }
     let time = executor.time
     followLeadership(at: time)
     sender.startPending()
-    for input in inputs { handle(input, at: time) }
+    handleInputs(time)
     afterInputs?(&component)
     scheduleTimer()
   }
@@ -159,7 +162,7 @@ final class ComponentDriver<Hosted: Component>: @unchecked Sendable {
   private func fireTimer() {
     timer = nil
     guard let deadline = component.deadline, deadline <= executor.uptime else { return poll() }
-    deliver(CollectionOfOne(.timer))
+    deliver(one: .timer)
   }
 
   // MARK: Outputs
@@ -192,7 +195,12 @@ final class ComponentDriver<Hosted: Component>: @unchecked Sendable {
         lastFailure = status
       }
       // The component may unsubscribe in the middle of a batch.
-      deliver(updates.lazy.prefix { _ in self.reflectors[id] != nil }.map { .watch(id, $0) })
+      deliverBatch { time in
+        for update in updates {
+          guard self.reflectors[id] != nil else { break }
+          self.handle(.watch(id, update), at: time)
+        }
+      }
     }
     reflectors.updateValue(reflector, forKey: id)?.stop()
     reflector.start()

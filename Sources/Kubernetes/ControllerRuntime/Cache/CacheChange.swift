@@ -25,15 +25,24 @@ package struct CacheChange: Sendable {
   package let newObject: PackedObject?
   /// The old and the new controller. They are read once, as many reconcilers ask for each pod.
   let controllers: [Controller]
+  /// Whether the new object has a controller.
+  let isControlled: Bool
 
   package init(resource: GroupVersionResource, key: ObjectKey, old: PackedObject?, new: PackedObject?) {
     self.resource = resource
     self.key = key
     oldObject = old
     newObject = new
-    let before = old.flatMap { Unstructured($0).controller }.map(Controller.init)
-    let after = new.flatMap { Unstructured($0).controller }.map(Controller.init)
-    controllers = (before == after ? [after] : [before, after]).compactMap { $0 }
+    let (former, current) = (
+      old.flatMap { Unstructured($0).controller }, new.flatMap { Unstructured($0).controller }
+    )
+    isControlled = current != nil
+    if let former, let current, former.isIdentical(to: current) {
+      controllers = [Controller(current)]
+    } else {
+      let (before, after) = (former.map(Controller.init), current.map(Controller.init))
+      controllers = (before == after ? [after] : [before, after]).compactMap { $0 }
+    }
   }
 
   /// For tests of `Reconciler.observe`.
@@ -58,6 +67,7 @@ package struct CacheChange: Sendable {
   }
 
   /// Both objects, or nil if the change is of another resource.
+  @_specialize(where Object == Pod)
   package func `as`<Object: ResourceView>(_ type: Object.Type) -> (old: Object?, new: Object?)? {
     resource == Object.resource ? (oldObject.map { Object($0) }, newObject.map { Object($0) }) : nil
   }

@@ -96,7 +96,8 @@ struct IndexedStore: Sendable {
     let keys = keys
     let key = keys[Int(slot)]
     // An object may have thousands of values, and the same value twice.
-    let kept = before.isEmpty || after.isEmpty ? [] : Set(before).intersection(after)
+    let areDisjoint = before.isEmpty || after.isEmpty || (before.count == 1 && after.count == 1)
+    let kept = areDisjoint ? [] : Set(before).intersection(after)
     for value in before where !kept.contains(value) {
       guard var bucket = indexes[index].buckets.removeValue(forKey: value) else { continue }
       let position = Self.position(of: key, in: bucket, keys)

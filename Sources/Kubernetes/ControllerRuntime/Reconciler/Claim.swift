@@ -104,9 +104,11 @@ extension Watches {
   package mutating func adopts<Child: ResourceView, Owner: ResourceView>(
     _ child: Child.Type, for owner: Owner.Type, selector: @escaping @Sendable (Owner) -> LabelSelector?
   ) {
-    watch(child) { old, new, cache in
-      guard let new, new.controller == nil, !new.isDeleting else { return [] }
-      if let old, old.uid == new.uid, old.controller == nil, old.labels == new.labels { return [] }
+    trigger(child) { change, cache in
+      guard !change.isControlled, let new = change.new, !new.isDeleting else { return [] }
+      if let old = change.old, old.uid == new.uid, old.controller == nil, old.labels == new.labels {
+        return []
+      }
       let labels = new.labels
       return cache.list(Owner.self, in: new.namespace).filter { selector($0)?.matches(labels) ?? false }.map(
         \.key)

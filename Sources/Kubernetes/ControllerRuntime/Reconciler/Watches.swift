@@ -40,6 +40,7 @@ package struct Watches: Sendable {
   }
 
   /// Each change queues the keys that `keys` returns for the old and the new object. The cache already shows it.
+  @_specialize(where Object == Pod)
   package mutating func watch<Object: ResourceView>(
     _ type: Object.Type, _ keys: @escaping @Sendable (_ old: Object?, _ new: Object?, Cache) -> [ObjectKey]
   ) {
@@ -86,7 +87,7 @@ package struct Watches: Sendable {
     triggers.filter { $0.resource == change.resource }.flatMap { $0.keys(change, cache) }
   }
 
-  private mutating func trigger<Object: ResourceView>(
+  mutating func trigger<Object: ResourceView>(
     _ type: Object.Type, _ keys: @escaping @Sendable (CacheChange, Cache) -> [ObjectKey]
   ) {
     read(type)

@@ -40,8 +40,8 @@ struct PackedWriter: ~Copyable {
     }
   }
 
-  mutating func write(name: String) {
-    let number = FieldNames.numbers[name] ?? FieldNames.spelledOut
+  mutating func write(name: String, number: Int? = nil) {
+    let number = number ?? FieldNames.numbers[name] ?? FieldNames.spelledOut
     if number == FieldNames.spelledOut { write(name, as: .string) }
     write(nameNumber: number)
   }

@@ -63,6 +63,8 @@ private struct ProtobufPacker: ~Copyable {
   }
 
   private static let maxDepth = 32
+  private static let apiVersionNumber = FieldNames.numbers["apiVersion"]
+  private static let kindNumber = FieldNames.numbers["kind"]
 
   private static var unsupported: CodecError { CodecError("not packed directly") }
 
@@ -84,9 +86,9 @@ private struct ProtobufPacker: ~Copyable {
   {
     // These come last, as they are rarely read.
     writer.write(kind.apiVersion, as: .string)
-    writer.write(name: "apiVersion")
+    writer.write(name: "apiVersion", number: Self.apiVersionNumber)
     writer.write(kind.kind, as: .string)
-    writer.write(name: "kind")
+    writer.write(name: "kind", number: Self.kindNumber)
     try writeFields(bytes.indices, type, depth: 0, isMetadata: false, &writer)
     writer.writeHeader(.object, length: writer.count)
   }

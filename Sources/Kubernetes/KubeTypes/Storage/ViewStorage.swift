@@ -165,6 +165,20 @@ package struct ViewStorage: Sendable {
     let json = value.fieldJSON
     set(name, json.isZero ? nil : json)
   }
+
+  @inline(never)
+  mutating func putUnlessZero(_ name: String, _ text: String) {
+    set(name, text.isEmpty ? nil : .string(text))
+  }
+
+  /// The loop needs none of the metadata that a generic `map` looks up.
+  @inline(never) @_semantics("optimize.sil.specialize.generic.never")
+  mutating func putUnlessZero(_ name: String, _ list: [some FieldValue]) {
+    var elements: [JSONValue] = []
+    elements.reserveCapacity(list.count)
+    for index in 0..<list.count { elements.append(list[index].fieldJSON) }
+    set(name, elements.isEmpty ? nil : .array(elements))
+  }
 }
 
 extension JSONValue {

@@ -1,6 +1,9 @@
 package import KubeObject
 
 /// A map of the API, such as labels or a resource list. It is read in place, and iterated in the order of its keys.
+///
+/// Other modules call the generic code, which looks up metadata for each tuple and array. `@_specialize` makes it
+/// branch to a copy for the two usual types of values.
 package struct FieldMap<Value: FieldValue>: ZeroableFieldValue {
   private var storage: ViewStorage
 
@@ -9,6 +12,16 @@ package struct FieldMap<Value: FieldValue>: ZeroableFieldValue {
   /// A later entry replaces an earlier one with the same key.
   package init(_ entries: some Sequence<(key: String, value: Value)>) {
     self.init()
+    set(Array(entries))
+  }
+
+  package init(_ entries: [(key: String, value: Value)]) {
+    self.init()
+    set(entries)
+  }
+
+  @_specialize(where Value == String) @_specialize(where Value == Quantity)
+  private mutating func set(_ entries: [(key: String, value: Value)]) {
     for (key, value) in entries.sorted(by: { ExactText($0.key) < ExactText($1.key) }) { self[key] = value }
   }
 
@@ -37,10 +50,12 @@ package struct FieldMap<Value: FieldValue>: ZeroableFieldValue {
   }
 
   /// Sets each entry of the other map.
+  @_specialize(where Value == String) @_specialize(where Value == Quantity)
   package mutating func merge(_ other: Self) {
     for (key, value) in other { self[key] = value }
   }
 
+  @_specialize(where Value == String) @_specialize(where Value == Quantity)
   package static func == (one: Self, other: Self) -> Bool {
     one.storage.isIdentical(to: other.storage)
       || one.elementsEqual(other) { exactly($0.key, $1.key) && $0.value == $1.value }
@@ -51,6 +66,7 @@ extension FieldMap: Sequence, ExpressibleByDictionaryLiteral, CustomStringConver
   package struct Iterator: IteratorProtocol {
     fileprivate var fields: IndexingIterator<[(name: String, field: ViewStorage)]>
 
+    @_specialize(where Value == String) @_specialize(where Value == Quantity)
     package mutating func next() -> (key: String, value: Value)? {
       while let (name, field) = fields.next() {
         if let value = Value(field: field) { return (name, value) }
@@ -61,8 +77,10 @@ extension FieldMap: Sequence, ExpressibleByDictionaryLiteral, CustomStringConver
 
   package func makeIterator() -> Iterator { Iterator(fields: storage.sortedFields.makeIterator()) }
 
+  @_specialize(where Value == String) @_specialize(where Value == Quantity)
   package init(dictionaryLiteral entries: (String, Value)...) {
-    self.init(entries.map { (key: $0.0, value: $0.1) })
+    self.init()
+    if !entries.isEmpty { set(entries.map { (key: $0.0, value: $0.1) }) }
   }
 
   package var description: String { fieldJSON.text }

@@ -26,6 +26,9 @@ extension View {
   package var packed: PackedObject { storage.packed }
   package var description: String { storage.json.text }
 
+  /// Whether both are packed and have the same bytes. It is much cheaper than `==`, but may miss equal values.
+  package func isIdentical(to other: Self) -> Bool { storage.isIdentical(to: other.storage) }
+
   /// Returns an empty view, as changed by the body.
   package static func with(_ body: (inout Self) throws -> Void) rethrows -> Self { try Self().with(body) }
 
