@@ -5,6 +5,9 @@ Fails where the time grows more than 20-fold: linear is 10, quadratic 100. Each 
 server. TERN in the environment names the program's file.
 """
 
+# The helpers that start the servers have no annotations.
+# mypy: allow-untyped-calls
+
 import argparse
 import contextlib
 import dataclasses

@@ -51,6 +51,10 @@ package final class Aggregator: Sendable {
     var identity: TLSIdentity?
     var services: [String: APIService] = [:]
     var remotes: [String: Remote] = [:]
+    /// The `services` that change discovery. Those of CRDs usually do not.
+    var listed: [String: APIService] = [:]
+    /// The names for which `registerLocalServices` may have something to write.
+    var due: Set<String> = []
     var apis = AggregatedAPIs.empty
     var hasSynced = false
   }
@@ -97,6 +101,10 @@ package final class Aggregator: Sendable {
     let service = object.map(APIService.init)
     change { state in
       let old = exchange(&state.services[name], with: service)
+      state.due.insert(name)
+      state.listed[name] = service.flatMap {
+        $0.target != nil || $0.priority != .standard(group: $0.group, version: $0.version) ? $0 : nil
+      }
       if old?.uid != service?.uid || old?.target != service?.target {
         state.remotes.removeValue(forKey: name)?.server.close()
         state.remotes[name] = service?.target.map { connect(name, $0, state.identity) }
@@ -110,7 +118,11 @@ package final class Aggregator: Sendable {
     changes.continuation.yield()
   }
 
-  package func catalogChanged() { changes.continuation.yield() }
+  /// Takes the names of the APIServices whose group versions have changed.
+  package func catalogChanged(services names: [String]) {
+    state.withLock { $0.due.formUnion(names) }
+    changes.continuation.yield()
+  }
 
   /// Uses a new front-proxy client certificate from the next request on.
   package func reload(identity: TLSIdentity?) {
@@ -141,10 +153,7 @@ package final class Aggregator: Sendable {
       body(&state)
       guard state.hasSynced else { return }
       isAllLocal.store(state.remotes.isEmpty, ordering: .releasing)
-      let relevant = state.services.values.filter {
-        $0.target != nil || $0.priority != .standard(group: $0.group, version: $0.version)
-      }
-      let entries = relevant.sorted { $0.name < $1.name }.map {
+      let entries = state.listed.values.sorted { $0.name < $1.name }.map {
         AggregatedAPIs.Entry(
           group: $0.group, version: $0.version, priority: $0.priority,
           remote: state.remotes[$0.name]?.documents)
@@ -210,14 +219,22 @@ package final class Aggregator: Sendable {
   package func registerLocalServices(catalog: () -> ServedCatalog?, onComplete: () -> Void) async {
     var isFirst = true
     for await _ in changes.stream {
-      guard let existing = state.withLock({ $0.hasSynced ? $0.services : nil }) else { continue }
+      // The catalog is read afterwards, so that it has the changes for which these are due.
+      guard let due = state.withLock({ $0.hasSynced ? exchange(&$0.due, with: []) : nil }) else { continue }
       if let catalog = catalog() {
-        let wanted = LocalAPIServices.wanted(for: catalog)
-        if await perform(LocalAPIServices.plan(wanted: wanted, existing: existing, isFirst: isFirst)) {
+        let existing = state.withLock { state in
+          isFirst ? state.services : due.reduce(into: [String: APIService]()) { $0[$1] = state.services[$1] }
+        }
+        let wanted = LocalAPIServices.wanted(for: catalog, among: isFirst ? nil : due)
+        let actions = LocalAPIServices.plan(wanted: wanted, existing: existing, isFirst: isFirst)
+        // A deletion is skipped while a CRD has the version, so each later change tries it again.
+        state.withLock { for case .delete(let service) in actions { $0.due.insert(service.name) } }
+        if await perform(actions) {
           isFirst = false
           onComplete()
           continue
         }
+        state.withLock { $0.due.formUnion(due) }
         try? await Task.sleep(for: .seconds(1))
       }
       try? await Task.sleep(for: .milliseconds(20))

@@ -1,4 +1,5 @@
 package import KubeSchema
+internal import Primitives
 
 /// All that is served, by group and version, each in the order in which clients prefer it. A value: a change
 /// of the custom resources makes a new one.
@@ -7,7 +8,7 @@ package struct ServedCatalog: Sendable {
     package let group: String
     package let version: String
     /// By name.
-    package let resources: [ServedResource]
+    package fileprivate(set) var resources: [ServedResource]
 
     package var apiVersion: String { group.isEmpty ? version : group + "/" + version }
 
@@ -23,45 +24,64 @@ package struct ServedCatalog: Sendable {
   package struct Group: Sendable {
     package let name: String
     /// The preferred one first; never empty.
-    package let versions: [Version]
+    package fileprivate(set) var versions: [Version]
   }
 
   /// By which two catalogs are told apart without looking through them.
   package final class Identity: Sendable {}
 
   /// The core group, whose name is empty, first.
-  package let groups: [Group]
-  package let identity = Identity()
-  private let byName: [GroupVersionResource: ServedResource]
-  private let byKind: [GroupVersionKind: ServedResource]
+  package private(set) var groups: [Group] = []
+  package private(set) var identity = Identity()
+  private var byName: [GroupVersionResource: ServedResource] = [:]
+  private var byKind: [GroupVersionKind: ServedResource] = [:]
 
   /// Where two claim a name, the built-in one has it.
   package init(builtIn: [ServedResource], custom: [ServedResource]) {
-    var byName: [GroupVersionResource: ServedResource] = [:]
-    var byKind: [GroupVersionKind: ServedResource] = [:]
-    var versions: [String: [String: [ServedResource]]] = [:]
-    for resource in builtIn + custom where byName[resource.name] == nil {
-      byName[resource.name] = resource
-      // A kind that two resources share belongs to the one that keeps objects.
-      if byKind[resource.kind] == nil || resource.isStored { byKind[resource.kind] = resource }
-      versions[resource.name.group, default: [:]][resource.name.version, default: []].append(resource)
+    for resource in builtIn + custom { insert(resource) }
+  }
+
+  /// Does nothing if the name is taken.
+  package mutating func insert(_ resource: ServedResource) {
+    let name = resource.name
+    guard byName[name] == nil else { return }
+    identity = Identity()
+    byName[name] = resource
+    // A kind that two resources share belongs to the one that keeps objects.
+    if byKind[resource.kind] == nil || resource.isStored { byKind[resource.kind] = resource }
+    let (group, version, index) = makePosition(for: name)
+    groups[group].versions[version].resources.insert(resource, at: index)
+  }
+
+  package mutating func remove(_ name: GroupVersionResource) {
+    guard let removed = byName.removeValue(forKey: name) else { return }
+    identity = Identity()
+    let (group, version, index) = makePosition(for: name)
+    groups[group].versions[version].resources.remove(at: index)
+    let rest = groups[group].versions[version].resources
+    if byKind[removed.kind] === removed { byKind[removed.kind] = rest.last { $0.kind == removed.kind } }
+    if rest.isEmpty { groups[group].versions.remove(at: version) }
+    if groups[group].versions.isEmpty { groups.remove(at: group) }
+  }
+
+  /// Returns where the resource is or belongs, after adding its group and its version if they are missing.
+  private mutating func makePosition(for name: GroupVersionResource) -> (group: Int, version: Int, index: Int)
+  {
+    let (rank, priority) = (Self.rank(name.group), VersionPriority(name.version))
+    let group = groups.partitioningIndex { Self.rank($0.name) >= rank }
+    if group == groups.count || groups[group].name != name.group {
+      groups.insert(Group(name: name.group, versions: []), at: group)
     }
-    self.byName = byName
-    self.byKind = byKind
-    groups =
-      versions.map { name, versions in
-        Group(
-          name: name,
-          versions: versions.map { version, resources in
-            Version(
-              group: name, version: version,
-              resources: resources.sorted {
-                $0.name.resource.utf8.lexicographicallyPrecedes($1.name.resource.utf8)
-              })
-          }
-          .sorted { VersionPriority($0.version) > VersionPriority($1.version) })
-      }
-      .sorted { Self.rank($0.name) < Self.rank($1.name) }
+    let known = groups[group].versions.firstIndex { $0.version == name.version }
+    let version = known ?? groups[group].versions.partitioningIndex { VersionPriority($0.version) < priority }
+    if known == nil {
+      groups[group].versions.insert(
+        Version(group: name.group, version: name.version, resources: []), at: version)
+    }
+    let index = groups[group].versions[version].resources.partitioningIndex {
+      !$0.name.resource.utf8.lexicographicallyPrecedes(name.resource.utf8)
+    }
+    return (group, version, index)
   }
 
   /// Those of a table that a cluster serves unless told otherwise: in their finished versions, or in betas

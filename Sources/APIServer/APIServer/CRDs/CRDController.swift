@@ -14,7 +14,7 @@ final class CRDController: Sendable {
   private let components: ServerComponents
   private let logger: Logger
   private let hasSynced: ReadyFlag
-  /// Invariant: `objects` and `crds` are of one state, and a group that changed is in `queue`.
+  /// Invariant: a group that has `changes` is in `queue`.
   private let known = Mutex(Known())
   private var queue: MeteredQueue { components.context.crdQueue }
 
@@ -26,10 +26,10 @@ final class CRDController: Sendable {
   }
 
   private struct Known {
-    /// By name, as stored.
-    var objects: [String: JSONValue] = [:]
-    /// Read once for each state.
-    var crds: [String: CRD] = [:]
+    /// What is still to be reconciled, by group and name. Nil stands for a deletion.
+    var changes: [String: [String: JSONValue?]] = [:]
+    /// What is still to be served. The CRDs of the first list are served together.
+    var unserved: [GroupResource: [ServedResource]] = [:]
     /// UIDs of those whose end is under way.
     var finalizing: Set<String> = []
     var hasSynced = false
@@ -55,11 +55,12 @@ final class CRDController: Sendable {
     var informer = CacheInformer(handler: handler)
     informer.onStart = { progress.markStarted(Self.resource) }
     await informer.run { _, name, object in
-      let crd = object.flatMap { try? CRD($0) }
+      let resource = Self.resource(definedBy: name)
+      let versions = servedVersions(of: object, as: resource)
       let isReady = self.known.withLock { known in
-        if let any = object ?? known.objects[name] { self.queue.add(Self.group(of: any)) }
-        known.objects[name] = object
-        known.crds[name] = crd
+        self.queue.add(resource.group)
+        known.changes[resource.group, default: [:]].updateValue(object, forKey: name)
+        known.unserved[resource] = versions
         return known.hasSynced
       }
       guard isReady else { return }
@@ -75,18 +76,22 @@ final class CRDController: Sendable {
     await reconciling
   }
 
-  private static func group(of crd: JSONValue) -> String {
-    crd.at("spec", "group")?.string ?? ""
+  /// A CRD's name is its plural and its group.
+  private static func resource(definedBy name: String) -> GroupResource {
+    let plural = name.prefix { $0 != "." }
+    return GroupResource(group: String(name[plural.endIndex...].dropFirst()), resource: String(plural))
+  }
+
+  private func servedVersions(of object: JSONValue?, as resource: GroupResource) -> [ServedResource] {
+    guard let object, object.holds("Established"), let crd = try? CRD(object) else { return [] }
+    // A status that was edited to accept another plural must not take the resource of another CRD.
+    return crd.served.map { ServedResource(crd, $0, components.context.webhooks) }
+      .filter { $0.groupResource == resource }
   }
 
   private func serve() {
-    let sorted = known.withLock { $0.crds.values }.sorted {
-      ($0.group, $0.plural) < ($1.group, $1.plural)
-    }
-    let served = sorted.flatMap { crd in
-      crd.served.map { ServedResource(crd, $0, components.context.webhooks) }
-    }
-    components.builder.serve(custom: served, in: components.handlers)
+    let changes = known.withLock { exchange(&$0.unserved, with: [:]) }
+    components.builder.serve(custom: changes, in: components.handlers)
   }
 
   /// One group after the other, each until it has worked. Finalizing a CRD takes as long as its objects
@@ -95,15 +100,20 @@ final class CRDController: Sendable {
     at changes: AsyncStream<Void>, again: AsyncStream<Void>.Continuation, _ handler: ResourceHandler
   ) async {
     await withDiscardingTaskGroup { finalizers in
+      var groups: [String: CRDGroup] = [:]
       for await _ in changes {
         var failed: [String] = []
         for group in queue.keys {
           queue.begin(group)
-          let objects = known.withLock { $0.objects.values }.filter { Self.group(of: $0) == group }
+          var crds = groups.removeValue(forKey: group) ?? CRDGroup()
+          let changed: [String: JSONValue?] = known.withLock { $0.changes.removeValue(forKey: group) ?? [:] }
+          for (name, object) in changed { crds.observe(name, object) }
+          let objects = crds.takeDue()
           for object in newlyTerminating(objects) {
             finalizers.addTask { await self.finalize(object, handler) }
           }
-          if await !reconcile(objects, handler) { failed.append(group) }
+          if await !reconcile(objects, in: &crds, handler) { failed.append(group) }
+          if !crds.isEmpty { groups[group] = crds }
         }
         guard !failed.isEmpty else { continue }
         for group in failed { queue.add(group) }
@@ -125,26 +135,26 @@ final class CRDController: Sendable {
     known.withLock { _ = $0.finalizing.remove(crd.uid) }
   }
 
-  /// Brings names and conditions of a group's CRDs up to date; false where that failed for some. In the
-  /// order in which they were stored, so that all replicas give a disputed name to the same one.
-  private func reconcile(_ group: [JSONValue], _ handler: ResourceHandler) async -> Bool {
-    var objects = group.sorted { Int64($0.resourceVersion) ?? 0 < Int64($1.resourceVersion) ?? 0 }
+  /// Brings the names and conditions of these CRDs up to date. Returns false if that failed for some.
+  private func reconcile(_ objects: [JSONValue], in group: inout CRDGroup, _ handler: ResourceHandler) async
+    -> Bool
+  {
     var isDone = true
-    for (at, object) in objects.enumerated() {
-      let others = Array(objects[..<at] + objects[(at + 1)...])
-      let wanted = CRDStatus.reconciled(object, others: others, now: SystemClock.now())
+    for object in objects {
+      let wanted = CRDStatus.reconciled(object, in: group, now: SystemClock.now())
       guard wanted["status"] != object["status"] else { continue }
       let scope = ObjectScope(handler.served, subresource: "status", name: object.name)
       let call = WriteCall(scope, options: WriteOptions(), user: .server, manager: "tern")
       do throws(APIStatus) {
-        objects[at] = try await handler.registry.guaranteedUpdate(call) { (current) throws(APIStatus) in
+        let written = try await handler.registry.guaranteedUpdate(call) {
+          [group] (current) throws(APIStatus) in
           guard let current else { throw scope.notFound() }
-          return CRDStatus.reconciled(current, others: others, now: SystemClock.now())
+          return CRDStatus.reconciled(current, in: group, now: SystemClock.now())
         }.object(handler.registry.codec)
+        group.recordWrite(written)
       } catch {
         guard error.reason != "NotFound" else { continue }
-        // It may have been written.
-        objects[at] = wanted
+        group.recordFailedWrite(wanted)
         isDone = false
         logger.warning(
           "failed to update CRD status; retrying",

@@ -46,7 +46,9 @@ final class AggregationComponents: ServerExtension {
       }
       group.addTask { [self] in await aggregator.monitorServers() }
       group.addTask { [self] in
-        for await _ in context.handlers.replacements.stream { aggregator.catalogChanged() }
+        for await names in context.handlers.replacements.stream {
+          aggregator.catalogChanged(services: names.map { $0.version + "." + $0.group })
+        }
       }
       await aggregator.registerLocalServices {
         (try? context.gate.checkKnowsPaths()).map { context.handlers.current.catalog }

@@ -45,25 +45,46 @@ final class HandlerBuilder: Sendable {
     self.makeCache = makeCache
   }
 
-  /// Outdated caches stop last, because `table` sends requests to them until its handlers are replaced.
-  func serve(custom: [ServedResource], in table: HandlerTable) {
-    let custom = custom.filter { !isBuiltIn($0) }
-    let catalog = ServedCatalog(builtIn: builtIn.map(relocated), custom: custom.map(relocated))
+  func serveBuiltIn(in table: HandlerTable) {
+    let catalog = ServedCatalog(builtIn: builtIn.map(relocated), custom: [])
     let all = catalog.groups.flatMap { $0.versions.flatMap(\.resources) }
     let stored = Dictionary(grouping: all, by: \.storagePrefix).mapValues(Self.fields)
-    let previous = caches.withLock { $0 }
     let handlers = all.map { handler($0, stored[$0.storagePrefix] ?? []) }
     table.replace(HandlerTable.State(catalog: catalog, handlers: handlers))
-    let current = caches.withLock { $0 }
-    for (prefix, known) in previous where known.specHash != current[prefix]?.specHash {
-      (known.cache as? StoreCache)?.stop()
+  }
+
+  /// Replaces the versions of these custom resources, and builds no other handler. Calls must not overlap.
+  func serve(custom changes: [GroupResource: [ServedResource]], in table: HandlerTable) {
+    let state = table.current
+    var removed: [GroupVersionResource] = []
+    var added: [ResourceHandler] = []
+    var outdated: [Known] = []
+    for (name, versions) in changes where !isBuiltIn(name) {
+      let old = (state.catalog.group(name.group)?.versions ?? []).compactMap {
+        state[GroupVersionResource(group: name.group, version: $0.version, resource: name.resource)]?.served
+      }
+      let new = versions.map(relocated).sorted {
+        VersionPriority($0.name.version) > VersionPriority($1.name.version)
+      }
+      if let former = old.first, former.custom?.specHash != new.first?.custom?.specHash,
+        let known = caches.withLock({ $0.removeValue(forKey: former.storagePrefix) })
+      {
+        outdated.append(known)
+      }
+      let fields = Self.fields(new)
+      removed += old.map(\.name)
+      added += new.map { handler($0, fields) }
     }
-    drop(except: Set(all.map(\.storagePrefix)))
+    table.replace(
+      HandlerTable.State(state, removing: removed, adding: added),
+      changing: removed + added.map(\.served.name))
+    // They stop last, because `table` sends requests to them until its handlers are replaced.
+    for known in outdated { (known.cache as? StoreCache)?.stop() }
   }
 
   /// For the server's own writes to a custom resource that need not be served; nil for one that never is.
   func uncached(custom: ServedResource) -> (served: ServedResource, registry: Registry)? {
-    guard !isBuiltIn(custom) else { return nil }
+    guard !isBuiltIn(custom.groupResource) else { return nil }
     let served = relocated(custom)
     return (
       served,
@@ -72,9 +93,7 @@ final class HandlerBuilder: Sendable {
   }
 
   /// A CRD that has a built-in resource's name gets no hold of it, in whichever version.
-  private func isBuiltIn(_ custom: ServedResource) -> Bool {
-    builtIn.contains { $0.groupResource == custom.groupResource }
-  }
+  private func isBuiltIn(_ name: GroupResource) -> Bool { builtIn.contains { $0.groupResource == name } }
 
   /// What any version of one resource can be selected by.
   private static func fields(_ versions: [ServedResource]) -> [SelectableFields.Field] {
@@ -88,17 +107,9 @@ final class HandlerBuilder: Sendable {
     return served.stored(under: storePrefix + served.storagePrefix.dropFirst("/registry".utf8.count))
   }
 
-  /// Those of resources that are no longer served end.
-  private func drop(except prefixes: Set<String>) {
-    let gone = caches.withLock { caches in
-      let gone = caches.filter { !prefixes.contains($0.key) }
-      caches = caches.filter { prefixes.contains($0.key) }
-      return gone
-    }
-    for known in gone.values { (known.cache as? StoreCache)?.stop() }
+  func stop() {
+    for known in caches.withLock({ exchange(&$0, with: [:]) }).values { (known.cache as? StoreCache)?.stop() }
   }
-
-  func stop() { drop(except: []) }
 
   private func handler(_ served: ServedResource, _ fields: [SelectableFields.Field]) -> ResourceHandler {
     let selectable = SelectableFields.of(served)

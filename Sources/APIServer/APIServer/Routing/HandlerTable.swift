@@ -36,21 +36,35 @@ final class HandlerTable: Sendable {
       self.catalog = catalog
       self.handlers = Dictionary(handlers.map { ($0.served.name, $0) }) { first, _ in first }
     }
+
+    /// All other handlers are shared with `state`.
+    init(_ state: State, removing removed: [GroupVersionResource], adding added: [ResourceHandler]) {
+      var (catalog, handlers) = (state.catalog, state.handlers)
+      for name in removed {
+        catalog.remove(name)
+        handlers[name] = nil
+      }
+      for handler in added {
+        catalog.insert(handler.served)
+        handlers[handler.served.name] = handler
+      }
+      (self.catalog, self.handlers) = (catalog, handlers)
+    }
   }
 
   /// Invariant: catalog and handlers are of one state.
   private let state: Mutex<State>
-  /// Yields after each replacement, for one consumer.
-  let replacements = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
+  /// Yields the custom resources that each replacement has changed, for one consumer.
+  let replacements = AsyncStream<[GroupVersionResource]>.makeStream()
   private let waiters = Mutex((nextID: 0, sinks: [Int: AsyncStream<Void>.Continuation]()))
 
   init(_ state: State) { self.state = Mutex(state) }
 
   var current: State { state.withLock { $0 } }
 
-  func replace(_ new: State) {
+  func replace(_ new: State, changing names: [GroupVersionResource] = []) {
     state.withLock { $0 = new }
-    replacements.continuation.yield()
+    replacements.continuation.yield(names)
     for sink in waiters.withLock({ Array($0.sinks.values) }) { sink.yield() }
   }
 

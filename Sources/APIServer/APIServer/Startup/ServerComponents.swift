@@ -52,7 +52,7 @@ final class ServerComponents: Sendable {
       nodePorts: options.nodePorts,
       environment: AllocationEnvironment(now: SystemClock.now, makeUID: SecureRandom.uuid))
     builder = HandlerBuilder(context, environment: .system(admission.steps), allocator: allocator)
-    builder.serve(custom: [], in: context.handlers)
+    builder.serveBuiltIn(in: context.handlers)
 
     var forwarding = ForwardingOptions()
     forwarding.kubeletCAs = credentials.kubeletClient.value.cas

@@ -49,8 +49,14 @@ enum LocalAPIServices {
   static let label = "kube-aggregator.kubernetes.io/automanaged"
 
   /// The built-in resource metrics get none, so that an add-on can create its own.
-  static func wanted(for catalog: ServedCatalog) -> [Wanted] {
-    catalog.groups.filter { $0.name != APIService.group }.flatMap(\.versions).compactMap { version in
+  /// - Parameter names: Of the APIServices to look at, or nil for all.
+  static func wanted(for catalog: ServedCatalog, among names: Set<String>?) -> [Wanted] {
+    let named = names?.sorted().compactMap { name in
+      let version = name.prefix { $0 != "." }
+      return catalog.version(String(name[version.endIndex...].dropFirst()), String(version))
+    }
+    let versions = named ?? catalog.groups.flatMap(\.versions)
+    return versions.filter { $0.group != APIService.group }.compactMap { version in
       let isCustom = version.resources.allSatisfy { $0.custom != nil }
       guard isCustom || APIPriority.isBuiltIn(group: version.group) else { return nil }
       return Wanted(

@@ -4,11 +4,11 @@ package import KubeObject
 /// the server says which others there are, and writes what comes out.
 package enum CRDStatus {
   /// The definition with `status.acceptedNames`, NamesAccepted and Established brought up to date, as
-  /// upstream's naming and establishing controllers do in turn. `others`: the definitions of the same group,
-  /// without this one.
-  package static func reconciled(_ crd: JSONValue, others: [JSONValue], now: Timestamp) -> JSONValue {
+  /// upstream's naming and establishing controllers do in turn.
+  package static func reconciled(_ crd: JSONValue, in group: CRDGroup, now: Timestamp) -> JSONValue {
     var result = crd
-    let accepted = Names(others: others.map { $0.value(at: "status", "acceptedNames") })
+    func isFreeResource(_ name: String) -> Bool { group.isFree(.resource(ExactText(name)), for: crd.name) }
+    func isFreeKind(_ name: String) -> Bool { group.isFree(.kind(ExactText(name)), for: crd.name) }
     let wanted = crd.value(at: "spec", "names")
     var names = crd.object(at: "status", "acceptedNames")
     var problem: (reason: String, message: String)?
@@ -21,11 +21,11 @@ package enum CRDStatus {
         problem = (reason, "\"\(name)\" is already in use")
       }
     }
-    decide("plural", "PluralConflict", accepted.isFree(resource:))
-    decide("singular", "SingularConflict", accepted.isFree(resource:))
+    decide("plural", "PluralConflict", isFreeResource)
+    decide("singular", "SingularConflict", isFreeResource)
     let own = crd.strings(at: "status", "acceptedNames", "shortNames")
     let taken = wanted.strings(at: "shortNames").filter {
-      !own.contains($0) && !accepted.isFree(resource: $0)
+      !own.contains($0) && !isFreeResource($0)
     }
     if taken.isEmpty {
       names["shortNames"] = wanted.optionalValue(at: "shortNames")
@@ -33,8 +33,8 @@ package enum CRDStatus {
       let all = taken.map { "\"\($0)\" is already in use" }
       problem = ("ShortNamesConflict", all.count == 1 ? all[0] : "[\(all.joined(separator: ", "))]")
     }
-    decide("kind", "KindConflict", accepted.isFree(kind:))
-    decide("listKind", "ListKindConflict", accepted.isFree(kind:))
+    decide("kind", "KindConflict", isFreeKind)
+    decide("listKind", "ListKindConflict", isFreeKind)
     names["categories"] = wanted.optionalValue(at: "categories")
     result.set("status", "acceptedNames", to: .object(names))
     var conditions = crd.array(at: "status", "conditions")
@@ -107,27 +107,5 @@ package enum CRDStatus {
       "reason": .string(reason), "message": .string(message),
     ]
     if let index { conditions[index] = condition } else { conditions.append(condition) }
-  }
-
-  /// The names that other definitions of a group have.
-  private struct Names {
-    private var resources: Set<ExactText> = []
-    private var kinds: Set<ExactText> = []
-
-    init(others: [JSONValue]) {
-      for names in others {
-        for name in [names.string(at: "plural"), names.string(at: "singular")]
-          + names.strings(at: "shortNames")
-        where !name.isEmpty {
-          resources.insert(ExactText(name))
-        }
-        for name in [names.string(at: "kind"), names.string(at: "listKind")] where !name.isEmpty {
-          kinds.insert(ExactText(name))
-        }
-      }
-    }
-
-    func isFree(resource: String) -> Bool { !resources.contains(ExactText(resource)) }
-    func isFree(kind: String) -> Bool { !kinds.contains(ExactText(kind)) }
   }
 }

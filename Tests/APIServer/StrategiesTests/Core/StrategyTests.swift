@@ -113,13 +113,13 @@ struct StrategyTests {
     #expect(object.at("spec", "names", "listKind") == "FooList")
     #expect(object.at("spec", "conversion", "strategy") == "None")
     #expect(object.at("status", "storedVersions") == ["v1"])
-    let free = CRDStatus.reconciled(object, others: [], now: now)
+    var group = CRDGroup()
+    let free = CRDStatus.reconciled(object, in: group, now: now)
     #expect(free.at("status", "acceptedNames") == object.at("spec", "names"))
     #expect(free.holds("Established"))
-    let taken = CRDStatus.reconciled(
-      object,
-      others: [["status": ["acceptedNames": ["plural": "bars", "shortNames": ["f"], "kind": "Bar"]]]],
-      now: now)
+    group.observe(
+      "bars", ["status": ["acceptedNames": ["plural": "bars", "shortNames": ["f"], "kind": "Bar"]]])
+    let taken = CRDStatus.reconciled(object, in: group, now: now)
     #expect(!taken.holds("Established"))
     let condition = taken.at("status", "conditions")?[0]
     #expect(condition?["reason"] == "ShortNamesConflict")
