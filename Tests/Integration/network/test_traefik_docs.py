@@ -75,6 +75,8 @@ def test_traefik_serves_an_ingress_and_a_gateway(machine):
     page = (ROOT / "docs/use/exposing-applications.md").read_text()
     install, download, use = blocks(page.split("\n## Ingress and Gateway API\n")[1].split("\n## ")[0])
     assert download.strip() in machine[1]
+    # Until the new routes are in force, the site would respond for their hosts.
+    hosts.run(["vm"], "rm /etc/tern/addons/site.yaml; kubectl wait ingress/site --for=delete --timeout=2m")
     shutil.copy(GATEWAY_API, hosts.path("vm", "/etc/tern/addons"))
 
     output = hosts.run(["vm"], install + use, timeout=400)

@@ -1,5 +1,6 @@
 internal import Glibc
 internal import Host
+internal import KubeObject
 internal import Primitives
 
 /// The manifests in a folder and its subfolders, at one moment. It is equal to an earlier one if none has changed.
