@@ -10,7 +10,10 @@ struct SnapshotCommand: AsyncParsableCommand {
     commandName: "snapshot",
     abstract: "Back up the store to a file, or restore a cluster from one.",
     discussion: "For snapshots on a schedule, add a [snapshots] section to cluster.conf.",
-    subcommands: [SnapshotSaveCommand.self, SnapshotStatusCommand.self, SnapshotRestoreCommand.self])
+    subcommands: [
+      SnapshotSaveCommand.self, SnapshotStatusCommand.self, SnapshotRestoreCommand.self,
+      SnapshotArchiveCommand.self, SnapshotListCommand.self, SnapshotFetchCommand.self,
+    ])
 }
 
 struct SnapshotStatusCommand: ParsableCommand {

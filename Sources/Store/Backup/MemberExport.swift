@@ -1,7 +1,7 @@
 import FoundationEssentials
 import Glibc
 import Host
-import Keyspace
+package import Keyspace
 import MasterProcess
 import Member
 import Raft
@@ -107,7 +107,8 @@ package struct MemberExport: Sendable {
     return nil
   }
 
-  private static func write(_ store: VersionStore, to path: String) throws -> SnapshotStatus {
+  /// Saves a keyspace as a verified snapshot file.
+  package static func write(_ store: VersionStore, to path: String) throws -> SnapshotStatus {
     _ = try store.checkpoint()
     let stream = try store.snapshotStream(compacting: true)
     defer { stream.cancel() }

@@ -44,6 +44,7 @@ func runMember(
     throw ListenError(error, role: "peer", address: list(own.listenPeerURLs))
   }
   member.metrics.register(in: registry)
+  ArchiveMetrics.register(member.keyspace, in: registry)
   registry.register("tern_log_size_in_bytes", "Total size of the WAL segments on disk.", .gauge) {
     "\(member.logSizeOnDisk)"
   }

@@ -1,0 +1,113 @@
+internal import BackupFile
+internal import DequeModule
+internal import EtcdAPI
+package import EtcdClient
+internal import FoundationEssentials
+internal import Glibc
+internal import Host
+package import Logging
+internal import ObjectStorage
+internal import PKI
+
+/// Keeps an archive of a store. It is a client in a process of its own, so nothing that it waits for holds up a member.
+///
+/// Of several archivers, the one with a lease is active. That only saves work: objects are never changed, and a
+/// restore accepts overlaps. It may be killed at any time.
+package struct Archiver: Sendable {
+  /// The manifest of a store without Kubernetes.
+  package static let emptyManifest = Array("{}".utf8)
+  private static let leaseSeconds: Int64 = 4
+
+  /// Returns what a restore needs besides the store, dated with the argument.
+  package var manifest: @Sendable (Moment) throws -> [UInt8] = { _ in emptyManifest }
+  /// Is called after each verified full backup.
+  package var onBackup: @Sendable (EtcdClient) async throws -> Void = { _ in }
+
+  let settings: ArchiveSettings
+  let archive: ArchiveStore
+  let store: StoreAccess
+  let directory: String
+  let logger: Logger
+  let problems: ProblemLog
+
+  /// The caller holds the lock of `directory`, which is for temporary files and for changes that wait.
+  package init(_ settings: ArchiveSettings, store: StoreAccess, directory: String, logger: Logger) throws {
+    self.settings = settings
+    self.store = store
+    self.directory = directory
+    self.logger = logger
+    archive = try ArchiveStore(settings)
+    problems = ProblemLog(logger: logger)
+  }
+
+  /// Throws unless the URL can be reached, and is unused or belongs to this cluster and this passphrase.
+  package func claim(_ client: EtcdClient) async throws {
+    try await archive.claim(for: ArchiveRecords(client).lineage().origin, through: directory + "/identity")
+  }
+
+  /// Runs until the task is cancelled.
+  package func run() async throws {
+    Signals.ignoreBrokenPipes()
+    var options = store.options
+    options.strategy = .sticky
+    let records = ArchiveRecords(try await EtcdClient.make(endpoints: store.endpoints, options: options))
+    defer { Task { await records.client.shutdown() } }
+    try? FileManager.default.removeItem(atPath: scratch)
+    let origin = try await problems.retrying("reach the store") { try await records.lineage().origin }
+    let spool = try SegmentSpool(directory: directory + "/spool-" + Hex.encode(origin.utf8.prefix(8)), key: archive.key)
+    try await withThrowingDiscardingTaskGroup { group in
+      group.addTask { try await upload(spool, origin: origin) }
+      while true {
+        let term = try await problems.retrying("reach the store") { try await campaign(records, spool) }
+        guard let term else {
+          try await Task.sleep(for: .seconds(1))
+          continue
+        }
+        guard term.lineage.origin == origin else {
+          throw CommandFailure("the store now has the data of another cluster, or has lost \(ArchiveLineage.key)")
+        }
+        logger.notice("archiving", metadata: ["url": "\(archive.url)", "timeline": "\(term.lineage.timeline)"])
+        await term.run()
+        logger.notice("standing by")
+      }
+    }
+  }
+
+  var scratch: String { directory + "/full-backup.tmp" }
+
+  /// Returns nil if another archiver is active.
+  private func campaign(_ records: ArchiveRecords, _ spool: SegmentSpool) async throws -> ArchiveTerm? {
+    let key = ArchiveRecords.holderKey
+    guard try await records.read(key).kvs.isEmpty else { return nil }
+    let lineage = try await records.lineage()
+    let previous = try await records.status()
+    let lease = try await records.client.leaseGrant(timeToLive: Self.leaseSeconds)
+    guard let elected = try await records.put(key, [], lease: lease.id, if: key, isAt: 0) else { return nil }
+    var status = ArchiveStatus()
+    (status.timeline, status.revision) = (lineage.timeline, elected - 1)
+    if let previous, previous.timeline == lineage.timeline { status = previous }
+    let spooled = await spool.entries.last { $0.timeline == lineage.timeline }?.last ?? 0
+    return ArchiveTerm(
+      self, records, spool, lineage: lineage, election: .init(lease: lease.id, seconds: lease.ttl, revision: elected),
+      status: status, after: max(status.revision, spooled))
+  }
+
+  /// A standby does this too, because it may hold changes that the store no longer has.
+  private func upload(_ spool: SegmentSpool, origin: String) async throws {
+    var isClaimed = false
+    while true {
+      guard let entry = await spool.entries.first else {
+        try await Task.sleep(for: ArchiveTerm.tick)
+        continue
+      }
+      try await problems.retrying("upload changes") {
+        // Whoever has deleted the file has made a gap, which the next audit of the archive finds.
+        guard access(spool.path(of: entry), F_OK) == 0 else { return }
+        if !isClaimed { try await archive.claim(for: origin, through: directory + "/identity") }
+        isClaimed = true
+        try await archive.objects.upload(file: spool.path(of: entry), as: entry.name)
+      }
+      await spool.removeFirst()
+    }
+  }
+}

@@ -1,0 +1,43 @@
+internal import Host
+
+/// A server, a bucket and a prefix. Errors never repeat the input, in which someone may have put a secret.
+struct S3Address: Equatable, Sendable {
+  var isSecure: Bool
+  /// The value of the Host header.
+  var authority: String
+  var host: String
+  var port: Int
+  var bucket: String
+  /// Empty, or ends with a slash.
+  var prefix: String
+
+  init(url: String, endpoint: String?) throws(CommandFailure) {
+    let parts = url.dropFirst("s3://".count).split(separator: "/").map(String.init)
+    guard url.hasPrefix("s3://"), let bucket = parts.first, S3Signer.escaped(bucket) == bucket,
+      !parts.contains(where: { $0 == "." || $0 == ".." || $0.contains("?") })
+    else {
+      throw CommandFailure("expected a URL of the form s3://BUCKET/PREFIX or file:///FOLDER", status: .usage)
+    }
+    self.bucket = bucket
+    prefix = parts.dropFirst().map { $0 + "/" }.joined()
+
+    let malformed = CommandFailure(
+      "the bucket needs --s3-endpoint in the form https://HOST[:PORT], such as https://s3.eu-west-1.amazonaws.com",
+      status: .usage)
+    let server = (endpoint ?? "").split(separator: "/")
+    guard server.count == 2, ["http:", "https:"].contains(server[0]),
+      server[1].allSatisfy({ $0.isASCII && ($0.isLetter || $0.isNumber || "-._:[]".contains($0)) })
+    else { throw malformed }
+    isSecure = server[0] == "https:"
+    var name = server[1]
+    let usualPort = isSecure ? 443 : 80
+    port = usualPort
+    if !name.hasSuffix("]"), let colon = name.lastIndex(of: ":") {
+      port = Int(UInt16(name[colon...].dropFirst()) ?? 0)
+      name = name[..<colon]
+    }
+    host = String(name.filter { $0 != "[" && $0 != "]" })
+    authority = String(port == usualPort ? name : server[1])
+    guard port > 0, !host.isEmpty else { throw malformed }
+  }
+}

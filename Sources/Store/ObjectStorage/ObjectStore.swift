@@ -1,0 +1,22 @@
+/// A flat set of named files. An object appears only when it is complete and durable.
+package protocol ObjectStore: Sendable {
+  /// Returns the sizes of the objects whose names begin with the prefix.
+  func list(prefix: String) async throws -> [String: Int]
+  func upload(file: String, as name: String) async throws
+  func read(_ name: String, range: Range<Int>) async throws -> [UInt8]
+  /// A missing object is no error.
+  func delete(_ name: String) async throws
+}
+
+extension ObjectStore {
+  /// What is in memory at a time. S3 wants at least 5 MiB in each part of an upload but the last.
+  static var partBytes: Int { 8 << 20 }
+
+  static func parts(of size: Int, each length: Int = partBytes) -> some Sequence<Range<Int>> {
+    stride(from: 0, to: size, by: length).lazy.map { $0..<$0 + min(length, size - $0) }
+  }
+
+  package func download(_ name: String, size: Int, to consume: ([UInt8]) throws -> Void) async throws {
+    for range in Self.parts(of: size) { try consume(await read(name, range: range)) }
+  }
+}

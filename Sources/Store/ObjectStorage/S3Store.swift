@@ -1,0 +1,141 @@
+internal import HTTP
+internal import Host
+internal import NIOCore
+internal import NIOPosix
+internal import PKI
+internal import SnapshotFile
+internal import Synchronization
+internal import TLS
+internal import Timing
+
+/// Objects under a prefix of a bucket, by path-style requests. It follows no redirect.
+final class S3Store: ObjectStore {
+  private struct Response {
+    var status: Int
+    var entityTag: String?
+    var body: [UInt8] = []
+  }
+
+  private static let attempts = 4
+  private static let backoff = Backoff(initial: .milliseconds(100), maximum: .seconds(1))
+  private static let maxParts = 10_000
+  private static let maxPages = 10_000
+  private static let leastTimeout = Duration.seconds(20)
+
+  private let address: S3Address
+  private let signer: S3Signer
+  private let client: WebClient
+  /// By method, the timeout of a first attempt. It doubles when it expires, so that no link is too slow.
+  private let timeouts = Mutex<[String: Duration]>([:])
+
+  init(_ address: S3Address, signer: S3Signer, caBundle: String?) throws {
+    self.address = address
+    self.signer = signer
+    var options = WebClient.Options()
+    if address.isSecure {
+      let roots = try caBundle.map { try Certificate.bundle(pem: Array($0.utf8)) }
+      options.tls = try TLSClientContext(trust: roots.map { .caBundle($0) } ?? .system, offersHTTP2: false)
+    }
+    (options.onlyHTTP1, options.proxies) = (true, .environment)
+    client = WebClient(group: MultiThreadedEventLoopGroup.singleton, options: options)
+  }
+
+  deinit { client.close() }
+
+  func list(prefix: String) async throws -> [String: Int] {
+    var query = ["list-type": "2", "delimiter": "/", "prefix": address.prefix + prefix]
+    var sizes: [String: Int] = [:]
+    for _ in 0..<Self.maxPages {
+      let page = try S3Document(await send("GET", nil, query).body).page()
+      for (key, size) in page.objects { sizes[String(key.dropFirst(address.prefix.count))] = size }
+      guard let next = page.next else { return sizes }
+      if query.updateValue(next, forKey: "continuation-token") == next { break }
+    }
+    throw CommandFailure("the listing of the bucket \(address.bucket) does not end")
+  }
+
+  func upload(file: String, as name: String) async throws {
+    let source = try SnapshotReader(path: file)
+    guard source.size > 2 * Self.partBytes else {
+      try await send("PUT", name, body: source.bytes(at: 0, count: source.size))
+      return
+    }
+    guard let id = S3Document(try await send("POST", name, ["uploads": ""]).body)["UploadId"] else {
+      throw CommandFailure("\(address.authority) has not started the multipart upload of \(name)")
+    }
+    do {
+      var list = "<CompleteMultipartUpload>"
+      let length = max(Self.partBytes, source.size / Self.maxParts + 1)
+      for (number, range) in zip(1..., Self.parts(of: source.size, each: length)) {
+        let part = try await send(
+          "PUT", name, ["uploadId": id, "partNumber": "\(number)"],
+          body: source.bytes(at: range.lowerBound, count: range.count))
+        list += "<Part><PartNumber>\(number)</PartNumber><ETag>\(part.entityTag ?? "")</ETag></Part>"
+      }
+      try await send("POST", name, ["uploadId": id], body: Array((list + "</CompleteMultipartUpload>").utf8))
+    } catch {
+      // The parts would take space for ever. This task may have been cancelled.
+      Task { _ = try? await send("DELETE", name, ["uploadId": id]) }
+      throw error
+    }
+  }
+
+  func read(_ name: String, range: Range<Int>) async throws -> [UInt8] {
+    try await send("GET", name, range: range).body
+  }
+
+  func delete(_ name: String) async throws { try await send("DELETE", name) }
+
+  /// Without a name, the request is for the bucket.
+  @discardableResult
+  private func send(
+    _ method: String, _ name: String?, _ query: [String: String] = [:], body: [UInt8] = [], range: Range<Int>? = nil
+  ) async throws -> Response {
+    let path = "/" + address.bucket + (name.map { "/" + address.prefix + $0 } ?? "")
+    var timeout = timeouts.withLock { $0[method] } ?? Self.leastTimeout
+    var cause = ""
+    for failures in 0..<Self.attempts {
+      try await Task.sleep(for: Self.backoff.delay(afterFailures: failures))
+      let signed = signer.sign(
+        method, authority: address.authority, path: path, query: query, body: body,
+        time: CurrentTime.forFileName().prefix(15) + "Z")
+      var request = WebClientRequest(
+        method: method, host: address.host, port: address.port, secure: address.isSecure, path: signed.target, body: body)
+      for (name, value) in signed.headers { request.headers.add(name, value) }
+      request.headers["range"] = range.map { "bytes=\($0.lowerBound)-\($0.upperBound - 1)" }
+      do {
+        let started = Clocks.uptime
+        let response = try await exchange(request, timeout: timeout)
+        timeouts.withLock { $0[method] = max(Self.leastTimeout, timeout / 2, (Clocks.uptime - started) * 2) }
+        // The completion of an upload can fail after its status was sent.
+        let hasFailed = response.status / 100 != 2 || (method == "POST" && S3Document(response.body)["Error"] != nil)
+        if !hasFailed || (method == "DELETE" && response.status == 404) { return response }
+        let document = S3Document(response.body)
+        let words = ["status \(response.status)", document["Code"], document["Message"]].compactMap { $0 }
+        cause = String(words.joined(separator: ", ").prefix(300).filter { $0 >= " " })
+        if (300..<500).contains(response.status), ![408, 429].contains(response.status) { break }
+      } catch WebError.timeout {
+        cause = "no response within \(timeout.components.seconds) s"
+        timeout *= 2
+        timeouts.withLock { $0[method] = timeout }
+      } catch WebError.connect(let error) {
+        cause = error.reason
+      } catch let error as WebError {
+        cause = "\(error)"
+      }
+    }
+    throw CommandFailure("\(method) \(address.authority)\(path) has failed: \(cause)")
+  }
+
+  private func exchange(_ request: WebClientRequest, timeout: Duration) async throws -> Response {
+    try await withTimeout(timeout, throwing: WebError.timeout) { [client] in
+      let head = try await client.send(request)
+      var response = Response(status: head.status, entityTag: head.headers["etag"])
+      while let bytes = try await head.body.next() {
+        response.body += bytes
+        guard response.body.count <= max(S3Store.partBytes, S3Document.maxBytes) else { throw WebError.bodyTooLarge }
+      }
+      return response
+    }
+  }
+}
