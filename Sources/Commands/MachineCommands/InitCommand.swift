@@ -1,4 +1,5 @@
 import Addons
+import Archive
 import ArgumentParser
 import CommandSupport
 import ComponentSupport
@@ -6,8 +7,11 @@ import Host
 import HostNetworking
 import KubeClient
 import KubeObject
+import MachineBackup
 import MachineSetup
 import MachineState
+import ObjectStorage
+import StoreCommands
 
 extension ClusterSettings.PodsOnMasters: ExpressibleByArgument {}
 
@@ -79,7 +83,7 @@ struct InitCommand: AsyncParsableCommand {
   var evictionDelay: EvictionDelay?
 
   @Option(
-    help: ArgumentHelp("Rebuild the cluster of this file of `tern backup`.", valueName: "file"),
+    help: ArgumentHelp("Rebuild the cluster from this file or URL of `tern backup`.", valueName: "file"),
     completion: .file())
   var restore: String?
 
@@ -87,6 +91,8 @@ struct InitCommand: AsyncParsableCommand {
     help: ArgumentHelp("File with the passphrase of the backup.", valueName: "file"), completion: .file())
   var passphraseFile: String?
 
+  @OptionGroup var bucket: BucketOptions
+  @OptionGroup var moment: MomentOptions
   @OptionGroup var options: SetupOptions
 
   private static func ranges(_ text: String) throws -> [CIDR] {
@@ -115,6 +121,9 @@ struct InitCommand: AsyncParsableCommand {
 
   func validate() throws {
     if passphraseFile != nil, restore == nil { throw ValidationError("--passphrase-file needs --restore") }
+    if bucket.isGiven || moment.isGiven, !StorageLocation.isURL(restore ?? "") {
+      throw ValidationError("--to, --timeline and the --s3 flags need --restore with a URL")
+    }
   }
 
   func run() async throws {
@@ -127,8 +136,16 @@ struct InitCommand: AsyncParsableCommand {
     choice.networkMode = networkMode
     choice.evictionDelay = evictionDelay
     (choice.podsOnMasters, choice.certificateLifetime) = (podsOnMasters, certificateLifetime?.duration)
-    try await options.run(
-      restore.map { .restore(choice, file: $0, passphraseFile: passphraseFile) } ?? .create(choice))
+    if let restore, StorageLocation.isURL(restore) {
+      let fetch = try moment.fetch(bucket.settings(url: restore, passphraseFile: passphraseFile))
+      try await fetch.withClusterBackup(on: MachineLayout()) {
+        try await options.run(.restore(choice, file: $0, passphraseFile: nil))
+      }
+      StandardError.print("\nA restored cluster makes no backups until you run `tern backup --schedule`.")
+    } else {
+      try await options.run(
+        restore.map { .restore(choice, file: $0, passphraseFile: passphraseFile) } ?? .create(choice))
+    }
     if ingress, !options.dryRun { StandardError.print(try "\n" + IngressAddon.install(MachineLayout())) }
   }
 }

@@ -1,4 +1,5 @@
 internal import Backup
+internal import BackupFile
 internal import Glibc
 internal import Host
 internal import KubeClient
@@ -132,7 +133,8 @@ package struct BackupCreation: Sendable {
     StandardError.print("writing and verifying \(path)")
     try await BlockingThread.run {
       try BackupWriter.write(
-        manifest, snapshot: SnapshotReader(path: snapshot.file), to: file, passphrase: passphrase)
+        manifest, snapshot: SnapshotReader(path: snapshot.file), to: file,
+        key: passphrase.map(BackupKey.init(passphrase:)))
       _ = try ClusterBackup(file: file.partialPath, passphrase: passphrase)
       try file.commit()
     }

@@ -1,4 +1,6 @@
+internal import Archive
 internal import Backup
+internal import BackupFile
 internal import Configuration
 internal import FoundationEssentials
 package import Host
@@ -11,8 +13,12 @@ internal import SnapshotFile
 /// A verified file of `tern backup`.
 package struct ClusterBackup: Sendable {
   /// Tern's own keys that a restored store has. The record of the CAs stays, so that a rotation can be completed,
-  /// and the other two are written anew. A test refuses a key under /tern/ that is neither here nor dropped.
-  static let keptKeys = ["/tern/cluster/cas", SettingsStore.key, LastBackup.key]
+  /// the next two are written anew, and the rest let the archive go on.
+  /// A test refuses a key under /tern/ that is neither here nor dropped.
+  static let keptKeys = [
+    "/tern/cluster/cas", SettingsStore.key, LastBackup.key, ArchiveRecords.lineageKey, ArchiveStatus.key,
+    BackupSchedule.key,
+  ]
   /// What belonged to the lost machines or to an operation that they had begun: the holder of the floating address,
   /// an upgrade, and the leases of the API servers. A master's token may have been used since the backup.
   ///
@@ -20,7 +26,7 @@ package struct ClusterBackup: Sendable {
   /// and epoch can stay: only their history is read, and a restore compacts that.
   static let droppedPrefixes = [
     "/tern/addresses/", "/tern/cluster/upgrade", "/tern/cluster/cas/confirmed/", "/registry/masterleases/",
-    "/registry/secrets/kube-system/master-token-",
+    "/registry/secrets/kube-system/master-token-", ArchiveRecords.holderKey,
   ]
 
   private let file: String
@@ -42,7 +48,8 @@ package struct ClusterBackup: Sendable {
     self.file = file
     self.passphrase = passphrase
     do {
-      (manifest, sha256) = try BackupReader(path: file, passphrase: passphrase).read()
+      let content = try BackupReader(path: file, passphrase: passphrase).read()
+      (manifest, sha256) = (try BackupManifest.parse(content.manifest), content.sha256)
     } catch {
       throw Self.failure(error, in: file)
     }
@@ -97,6 +104,8 @@ package struct ClusterBackup: Sendable {
     if replacing {
       try Self.vacate(layout.dataDirectory(ofMember: name))
     } else {
+      // A trial restore must not write to the archive of the cluster that still runs.
+      restore.removedPrefixes.append(BackupSchedule.key)
       let last = LastBackup(time: time, master: name, file: Directories.absolute(file))
       restore.addedKeys.append((LastBackup.key, last.encoded))
     }

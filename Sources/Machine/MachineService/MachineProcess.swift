@@ -1,6 +1,7 @@
 internal import Glibc
 internal import Host
 internal import Logging
+internal import MachineBackup
 internal import MachineCertificates
 internal import MachineMembership
 package import MachineState
@@ -34,6 +35,7 @@ package enum MachineProcess {
         plan, user: user, signals: signals, inbox: inbox, logger: machine.logger)
       return supervisor.run()
     }
+    if let user { BackupSchedule(on: machine, as: user).stopArchiver() }
     if let cluster = Exclusion.read(machine.layout) {
       await Exclusion.deleteOwnNode(of: machine, through: cluster.masters)
     }
@@ -54,6 +56,11 @@ package enum MachineProcess {
       group.addTask { await Exclusion.watch(machine) { inbox.send(.replace) } }
       guard let user else { return }
       group.addTask { await CertificateRenewal.run(machine) }
+      group.addTask {
+        await RetryLoop.run("follow the schedule of backups", logger: machine.logger) {
+          try await BackupSchedule(on: machine, as: user).supervise()
+        }
+      }
       group.addTask { await AddonUpkeep.publish(machine) }
       group.addTask { await AddonUpkeep.apply(machine) }
       await MasterUpkeep(machine: machine, user: user, inbox: inbox).run(from: plan)

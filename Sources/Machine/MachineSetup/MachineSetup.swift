@@ -1,3 +1,4 @@
+internal import BackupFile
 internal import Glibc
 internal import Host
 internal import HostNetworking

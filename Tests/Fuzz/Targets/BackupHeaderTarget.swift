@@ -1,6 +1,6 @@
 import Bytes
 
-@testable import MachineBackup
+@testable import BackupFile
 
 extension FuzzTarget {
   /// The header of a backup file. The input is also tried with its checksum, which no fuzzer would guess.

@@ -7,6 +7,7 @@ import SnapshotFile
 import TestSupport
 import Testing
 
+@testable import BackupFile
 @testable import MachineBackup
 
 @Suite final class BackupFileTests {
@@ -37,15 +38,16 @@ import Testing
     try SmallFile.replace(directory + "/snapshot", with: snapshot)
     let file = try PartialFile(path: path)
     try BackupWriter.write(
-      manifest, snapshot: SnapshotReader(path: directory + "/snapshot"), to: file, passphrase: passphrase,
-      cost: .init(passes: 1, memoryKiB: 8))
+      manifest, snapshot: SnapshotReader(path: directory + "/snapshot"), to: file,
+      key: passphrase.map { BackupKey($0, cost: .init(passes: 1, memoryKiB: 8)) })
     try file.commit()
     return try SmallFile.read(path)
   }
 
   private func read(_ path: String, passphrase: String?) throws -> (BackupManifest, snapshot: [UInt8]) {
     var snapshot: [UInt8] = []
-    return (try BackupReader(path: path, passphrase: passphrase).read { snapshot += $0 }.manifest, snapshot)
+    let json = try BackupReader(path: path, passphrase: passphrase).read { snapshot += $0 }.manifest
+    return (try BackupManifest.parse(json), snapshot)
   }
 
   private func problem(of bytes: [UInt8], passphrase: String?) throws -> BackupProblem? {

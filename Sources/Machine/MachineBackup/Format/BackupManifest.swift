@@ -1,3 +1,4 @@
+internal import BackupFile
 internal import KubeObject
 internal import MachineState
 

@@ -1,0 +1,144 @@
+package import Archive
+internal import BackupFile
+internal import EtcdAPI
+package import EtcdClient
+internal import FoundationEssentials
+internal import Glibc
+internal import Host
+internal import KubeClient
+internal import KubeObject
+package import MachineState
+internal import ObjectStorage
+
+/// The cluster's `ArchiveSettings`. They are in the store, so that every master has them, also one that joins later.
+/// They are sealed with cluster.key, so a snapshot reveals neither the passphrase nor the bucket's credentials.
+package struct BackupSchedule: Sendable {
+  /// What `tern doctor` shows.
+  package struct State: Sendable {
+    package var isScheduled: Bool
+    package var restorable: Int64
+    package var problem: String
+  }
+
+  static let key = "/tern/archive/schedule"
+
+  private let machine: Machine
+  private let user: ServiceUser
+
+  package init(on machine: Machine, as user: ServiceUser) {
+    self.machine = machine
+    self.user = user
+  }
+
+  private var directory: String { machine.layout.nodeDirectory + "/archiver" }
+  private var storeKey: Data { Data(Self.key.utf8) }
+
+  /// Nil if there is no schedule, and none was lost in a restore. `restorable` is in seconds since 1970, or 0.
+  package static func state(in client: EtcdClient) async throws -> State? {
+    let (stored, status) = (try await client.get(Data(key.utf8)), try await ArchiveRecords(client).status())
+    guard stored != nil || status != nil else { return nil }
+    return State(isScheduled: stored != nil, restorable: (status?.moment ?? 0) / 1000, problem: status?.problem ?? "")
+  }
+
+  /// The earlier schedule stays unless this master can use the URL.
+  package func set(_ settings: ArchiveSettings) async throws {
+    let sealed = try clusterKey().seal(Array(JSONEncoder().encode(settings)), label: Self.key)
+    let lock = try DirectoryLock(directory + "/trial")
+    defer { withExtendedLifetime(lock) {} }
+    try await machine.withStore { client in
+      try await archiver(settings, in: directory + "/trial").claim(client)
+      _ = try await client.put(storeKey, Data(sealed))
+    }
+  }
+
+  /// The archive stays as it is.
+  package func remove() async throws {
+    try await machine.withStore { client in
+      _ = try await client.delete(storeKey)
+      // Until it has gone, the archiver could report again.
+      for _ in 0..<150 {
+        guard try await client.get(Data(ArchiveRecords.holderKey.utf8)) != nil else { break }
+        try await Task.sleep(for: .milliseconds(200))
+      }
+      _ = try await client.delete(Data(ArchiveStatus.key.utf8))
+    }
+  }
+
+  // MARK: - In `tern machine`
+
+  /// Waits until there is a schedule, and runs `runArchiver` in a child process until that exits.
+  package func supervise() async throws {
+    try await waitForChange(from: nil)
+    stopArchiver()
+    let process = try ChildProcess.start(["backup", "--for-process=\(getpid())"], output: .descriptor(STDERR_FILENO))
+    let isClean = try await BlockingThread.run {
+      var status: Int32 = 0
+      while waitpid(process, &status, 0) < 0, errno == EINTR {}
+      return status == 0
+    }
+    if !isClean { try await Task.sleep(for: .seconds(5)) }
+  }
+
+  package func stopArchiver() {
+    if let process = DirectoryLock.holder(of: directory) { kill(process, SIGKILL) }
+  }
+
+  // MARK: - In the child process
+
+  /// Ends the process when the schedule changes or the parent has gone, without waiting for an upload.
+  package func runArchiver(parent: Int32) async throws {
+    Task {
+      while getppid() == parent { try await Task.sleep(for: .seconds(1)) }
+      _exit(0)
+    }
+    Self.resetOOMScore()
+    let lock = try DirectoryLock(directory)
+    defer { withExtendedLifetime(lock) {} }
+    guard let stored = try await machine.withStore({ try await $0.get(storeKey) }) else { return }
+    Task {
+      while (try? await waitForChange(from: stored.modRevision)) == nil { try await Task.sleep(for: .seconds(1)) }
+      _exit(0)
+    }
+    guard let json = try? clusterKey().open(Array(stored.value), label: Self.key) else {
+      throw CommandFailure("this master's cluster.key does not open the schedule of backups. Copy it from another master.")
+    }
+    try await archiver(JSONDecoder().decode(ArchiveSettings.self, from: Data(json)), in: directory).run()
+  }
+
+  /// The service is protected from the OOM killer, and its children inherit that.
+  private static func resetOOMScore() {
+    let file = open("/proc/self/oom_score_adj", O_WRONLY | O_CLOEXEC)
+    guard file >= 0 else { return }
+    _ = write(file, "0", 1)
+    close(file)
+  }
+
+  private func waitForChange(from revision: Int64?) async throws {
+    try await machine.withStore(on: [machine.asMaster]) { client in
+      for await _ in client.watch(WatchOptions(key: storeKey)) {
+        if try await client.get(storeKey)?.modRevision != revision { return }
+      }
+      throw CommandFailure("the watch of the schedule has ended")
+    }
+  }
+
+  private func clusterKey() throws -> BackupKey {
+    BackupKey(secret: try user.accessingFiles { try SmallFile.read(machine.layout.stateDirectory + "/cluster.key") })
+  }
+
+  private func archiver(_ settings: ArchiveSettings, in directory: String) throws -> Archiver {
+    let name = machine.configuration.name
+    let masters = try user.accessingFiles { try ClusterSettings.load(machine.layout) }.masters(preferring: name)
+    var archiver = try Archiver(settings, store: machine.store(on: masters), directory: directory, logger: machine.logger)
+    archiver.manifest = { time in
+      try user.accessingFiles {
+        try BackupManifest(
+          time: Timestamp(seconds: time.milliseconds / 1000), settings: ClusterSettings.load(machine.layout),
+          keys: SharedKeys(reading: machine.layout), arguments: machine.configuration.arguments
+        ).encoded()
+      }
+    }
+    archiver.onBackup = { try await LastBackup(time: .now(), master: name, file: settings.location.url).write(to: $0) }
+    return archiver
+  }
+}
