@@ -31,6 +31,7 @@ struct StoreFacts: Sendable {
   /// Nil unless a rotation of the CAs is under way.
   var rotationCommand: String?
   var recovery: RecoveryFacts?
+  var archive: ArchiveFacts?
   /// The masters that may be switched off, because their drain is complete.
   var drained: Set<String> = []
 
@@ -38,6 +39,7 @@ struct StoreFacts: Sendable {
 
   var findings: [Finding] {
     quorum + (recovery?.leftovers ?? []) + alarms + rotation + backupAge + snapshotAge
+      + archiveState
   }
 
   private var rotation: [Finding] {
@@ -115,8 +117,10 @@ struct StoreFacts: Sendable {
     }.orPassed("alarms", "none is raised")
   }
 
+  private var archiveState: [Finding] { archive.map { [$0.finding(at: now)] } ?? [] }
+
   private var backupAge: [Finding] {
-    let remedy = "Make one regularly with `tern backup`, and copy it off the masters."
+    let remedy = "Run `tern backup --schedule URL`, or copy files of `tern backup` off the masters."
     switch backup {
     case .unknown: return []
     case .never: return [Finding(.warning, "backup", "the cluster has never been backed up", remedy: remedy)]

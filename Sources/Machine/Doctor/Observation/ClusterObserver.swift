@@ -103,6 +103,11 @@ struct ClusterObserver {
         ?? StoreFacts.Backup.never
     }
     facts.backup = backup ?? .unknown
+    facts.archive = try? await withTimeout(Self.timeout, throwing: CancellationError()) {
+      try await machine.withStore { try await BackupSchedule.state(in: $0) }.map {
+        ArchiveFacts(isScheduled: $0.isScheduled, restorable: $0.restorable, problem: $0.problem)
+      }
+    }
     facts.rotationCommand = try? await withTimeout(Self.timeout, throwing: CancellationError()) {
       try await MachineCertificates.unfinishedRotation(machine)
     }
