@@ -3,7 +3,7 @@
 #                    As root its nodes run real containers; otherwise they are simulated.
 # make build         Build .build/release/tern.
 # make install       Build and install it (PREFIX=/usr/local, DESTDIR).
-# make package       Build a .deb and a tarball in dist/.
+# make package       Build a .deb, an rpm, a tarball, an image of the store and their checksums in dist/.
 #
 # make check         Lint, build and test what differs from a commit (BASE=commit). Takes minutes.
 # make test          Build, and run the unit and main integration tests (STAGES="unit integration"; STAGES=list).

@@ -1,17 +1,22 @@
-"""The .deb and the tarball run outside the checkout, without a Swift toolchain. Neither is installed."""
+"""The packages run outside the checkout, without a Swift toolchain. None is installed on this machine."""
 
 import json
 import os
 import re
+import shutil
 import subprocess
 from pathlib import Path
 
 import pytest
+import yaml
 
 from cluster import ROOT, tern_binary
 from etcdctl import Etcdctl
 from kube import KUBECTL
 from local_cluster import RELEASES, LocalCluster
+from polling import eventually
+from real_nodes import RealCluster, obstacle
+from upstream import binary
 
 pytestmark = pytest.mark.package
 
@@ -22,8 +27,12 @@ def output(*command, **options):
 
 @pytest.fixture(scope="module")
 def dist(tmp_path_factory):
+    """TERN_DIST names packages that are built already."""
     dist = tmp_path_factory.mktemp("dist")
-    output(ROOT / "scripts/package", env={**os.environ, "TERN": tern_binary(), "DIST": str(dist)})
+    if "TERN_DIST" in os.environ:
+        return shutil.copytree(os.environ["TERN_DIST"], dist, dirs_exist_ok=True)
+    settings = {"TERN": tern_binary(), "DIST": str(dist), "COMPRESSION": "1"}
+    output(ROOT / "scripts/package", env=os.environ | settings)
     return dist
 
 
@@ -48,7 +57,21 @@ def tarball_prefix(dist):
     return prefix
 
 
-@pytest.fixture(params=["deb_prefix", "tarball_prefix"])
+@pytest.fixture(scope="module")
+def rpm(dist):
+    (package,) = dist.glob("*.rpm")
+    return package
+
+
+@pytest.fixture(scope="module")
+def rpm_prefix(rpm):
+    root = rpm.parent / "rpm"
+    root.mkdir()
+    output("sh", "-c", 'rpm2archive -n - <"$0" | tar -x', rpm, cwd=root)
+    return root / "usr"
+
+
+@pytest.fixture(params=["deb_prefix", "rpm_prefix", "tarball_prefix"])
 def prefix(request):
     return request.getfixturevalue(request.param)
 
@@ -208,3 +231,93 @@ def test_the_deb_touches_only_its_own_units(deb, deb_prefix):
             # postrm removes the links of the units that can be enabled.
             if script == "prerm" or "[Install]" in unit.read_text():
                 assert unit.stem.removeprefix("tern-") in text, (script, unit)
+
+
+def test_the_checksums_cover_every_package(dist):
+    checked = re.findall(r"(\w+): OK", output("sha256sum", "--check", "SHA256SUMS", cwd=dist))
+    assert sorted(checked) == ["deb", "gz", "rpm", "tar"]
+
+
+def test_no_package_is_built_that_needs_too_new_a_glibc(tmp_path):
+    settings = {"TERN": tern_binary(), "DIST": str(tmp_path), "GLIBC": "2.33"}
+
+    done = subprocess.run([ROOT / "scripts/package"], env=os.environ | settings, capture_output=True, text=True)
+
+    assert done.returncode == 1 and "2.34 __libc_start_main" in done.stderr
+    assert not os.listdir(tmp_path)
+
+
+def test_the_rpm_neither_requires_nor_provides_what_it_bundles(rpm, rpm_prefix, tmp_path):
+    listed = output("rpm", f"--dbpath={tmp_path}", "--query", "--requires", "--provides", "--package", rpm)
+    assert "libssl.so.3" in listed and "libc.so.6(GLIBC_2.34)" in listed
+    assert [name for name in os.listdir(rpm_prefix / "lib/tern") if name in listed] == []
+
+
+@pytest.mark.skipif(os.geteuid() != 0, reason="needs root")
+def test_the_rpm_is_installed_replaced_and_removed_and_keeps_data_and_settings(rpm, tmp_path):
+    # Debian's rpm knows of no installed library, hence --nodeps.
+    script = r"""
+        mount -t tmpfs tmpfs /run
+        mount -t tmpfs tmpfs /var
+        mkdir -p /run/systemd/system /var/lib /var/tmp
+        for top in usr etc; do
+          mkdir /run/$top /run/$top.work
+          mount -t overlay -o lowerdir=/$top,upperdir=/run/$top,workdir=/run/$top.work overlay /$top
+        done
+        printf '#!/bin/sh\necho "$*" >>/run/calls; [ $1 != list-units ] || echo tern.service' >/usr/bin/systemctl
+        chmod +x /usr/bin/systemctl
+        rpm="rpm --dbpath=/var/lib/rpm --nodeps"
+        $rpm --install "$0"
+        $rpm --verify tern
+        /usr/bin/tern --version
+        test "$(stat -c '%U %a' /var/lib/tern)" = 'tern 700'
+        echo mine | tee /var/lib/tern/data >/etc/tern/master.env
+        $rpm --reinstall "$0"
+        grep mine /etc/tern/master.env
+        test "$(sort -u /run/calls)" = daemon-reload
+        $rpm --erase tern
+        grep 'stop tern.service' /run/calls
+        test ! -e /usr/bin/tern -a ! -e /usr/lib/tern -a -s /var/lib/tern/data
+    """
+    assert "  - /var/lib/tern\n" in output("unshare", "--mount", "--net", "sh", "-exc", script, rpm, cwd=tmp_path)
+
+
+def test_the_image_runs_the_pod_that_kubeadm_writes_for_etcd(dist):
+    if reason := obstacle():
+        pytest.skip(reason)
+    (image,) = dist.glob("*.oci.tar")
+    local = {"imageRepository": "localhost/tern", "imageTag": output(tern_binary(), "--version").split()[0]}
+    local["extraEnvs"] = [{"name": "ETCD_MAX_REQUEST_BYTES", "value": "10000"}]
+    with RealCluster(nodes=1) as cluster:
+        root, address = cluster.directory / "kubeadm", cluster.address("node-1")
+        root.mkdir()
+        documents = [
+            {"kind": "ClusterConfiguration", "kubernetesVersion": "v1.34.3", "etcd": {"local": local}},
+            {
+                "kind": "InitConfiguration",
+                "localAPIEndpoint": {"advertiseAddress": address},
+                "nodeRegistration": {"name": "node-1", "criSocket": "unix:///none"},
+            },
+        ]
+        api = {"apiVersion": "kubeadm.k8s.io/v1beta4"}
+        (root / "kubeadm.yaml").write_text(yaml.safe_dump_all(api | each for each in documents))
+        for phase in ("certs etcd-ca", "certs etcd-server", "certs etcd-peer", "etcd local"):
+            flags = [f"--rootfs={root}", "--config=/kubeadm.yaml"]
+            cluster.output(binary("kubeadm"), "init", "phase", *phase.split(), *flags)
+        pod = yaml.safe_load((root / "etc/kubernetes/manifests/etcd.yaml").read_text())
+        for volume in pod["spec"]["volumes"]:
+            volume["hostPath"]["path"] = f"{root}{volume['hostPath']['path']}"
+        system, pki = cluster.in_namespace("kube-system"), root / "etc/kubernetes/pki/etcd"
+        etcdctl = ["etcdctl", f"--endpoints=https://{address}:2379", f"--cacert={pki}/ca.crt"]
+        etcdctl += [f"--cert={pki}/peer.crt", f"--key={pki}/peer.key"]
+
+        cluster.tern("image", "import", image)
+        system.apply(json.dumps(pod))
+
+        system.wait_ready("etcd")
+        cluster.output(*etcdctl, "put", "greeting", "hello")
+        assert "too large" in cluster.run(*etcdctl, "put", "large", "x" * 20000).stderr
+        assert "Tern" in system.kubectl("exec", "etcd", "--", "/usr/local/bin/etcd", "--version")
+        system.kubectl("delete", "pod", "etcd")
+        system.apply(json.dumps(pod))
+        eventually(lambda: cluster.run(*etcdctl, "get", "greeting").stdout == "greeting\nhello\n", 60)
