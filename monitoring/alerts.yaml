@@ -105,6 +105,17 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "A scheduled snapshot of {{ $labels.instance }} has failed. Its log says why."
+      - alert: TernArchiveFailing
+        expr: max by (job) (tern_archive_failing{job=~".*(etcd|tern).*"}) == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The archiver of {{ $labels.job }} keeps failing. Its log and `tern doctor` say why."
+      - alert: TernArchiveStale
+        expr: time() - max by (job) (tern_archive_restorable_timestamp_seconds{job=~".*(etcd|tern).*"} > 0) > 600
+        labels: {severity: critical}
+        annotations:
+          summary: "The archive of {{ $labels.job }} lacks over 10 minutes of writes. Check the archiver and its bucket."
 
   - name: tern-resources
     rules:

@@ -78,6 +78,8 @@ SCENARIOS = {
     ],
     "TernDiskFull": [("tern_checkpoint_lacks_space{}", "0x90", "1x90")],
     "TernBackupsFailing": [("tern_snapshot_failures_total{}", "3x90", "0x40 1x50")],
+    "TernArchiveFailing": [("tern_archive_failing{}", "0x90", "1x90")],
+    "TernArchiveStale": [("tern_archive_restorable_timestamp_seconds{}", "0+60x90", "60x90")],
     "TernCertificateExpiring": [
         ("tern_tls_certificate_expiry_timestamp_seconds{}", "9000000x90", "90000x90")
     ],
