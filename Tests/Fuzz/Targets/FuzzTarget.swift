@@ -14,6 +14,7 @@ struct FuzzTarget: Sendable {
     yaml, kubeTexts, kubeProtobuf, patches, .http1Server, .webSocket, .jwt, .grpcGzip, .dns, .spdy,
     .containerLog, .etcdFlags, .etcdDatabase, .systemState, .hashReport, .jsonSplitter, .revocationList,
     .tokens, .cel, .regex, .memberDiagnostics, .certificate, .certificateChains, .backupHeader, .gzipWriter, .addon,
+    .archive, .s3Response,
   ]
 
   static func named(_ name: String) -> FuzzTarget? { all.first { $0.name == name } }
