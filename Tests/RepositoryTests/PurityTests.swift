@@ -8,6 +8,7 @@ import Testing
     "Store/Raft", "Store/Member/Consensus", "Store/Member/Apply", "Store/Member/Membership",
     "Store/Auth", "Store/MemberTable", "Store/Monitoring", "Store/Reconfiguration", "Store/EtcdFlags",
     "Store/Keyspace/System",
+    "Store/Archive/Core", "Store/BackupFile/Format", "Store/ObjectStorage/Core",
     "Store/Keyspace/Model", "Store/Keyspace/Apply", "Store/Keyspace/Lease", "Store/Keyspace/Watch",
     "Store/EtcdClient/Balancing", "Store/EtcdClient/Retrying",
     "Store/EtcdClient/Watching/WatchResumption.swift", "Store/EtcdClient/Leasing/LeaseKeeping.swift",
