@@ -96,7 +96,7 @@ bench: build
 	scripts/setup bench
 	PATH="$(CURDIR)/.build-tools/usr/bin:$$PATH" TERN="$(CURDIR)/.build/release/tern" python3 Benchmarks/compare/compare.py $(ARGS)
 	$(if $(ETCD_BENCHMARK),PATH="$(CURDIR)/.build-tools/usr/bin:$$PATH" .build-venv/bin/python Benchmarks/compare/grpc_go.py "$(ETCD_BENCHMARK)" $(filter --quick --keep,$(ARGS)))
-	for part in floor scaling watchers lists maintenance capacity distance conditions; do \
+	for part in floor scaling watchers lists archiving maintenance capacity distance conditions; do \
 	  PATH="$(CURDIR)/.build-tools/usr/bin:$$PATH" .build-venv/bin/python Benchmarks/compare/$$part.py $(filter --quick --keep,$(ARGS)) || exit; \
 	done
 	PATH="$(CURDIR)/.build-tools/kubernetes/bin:$$PATH" python3 Benchmarks/compare/apiserver.py $(filter --quick --keep,$(ARGS))
