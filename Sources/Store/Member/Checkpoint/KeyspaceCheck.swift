@@ -11,6 +11,9 @@ final class KeyspaceCheck: Sendable {
   /// The milliseconds between two steps. They limit the check to about 60 MiB/s and a twentieth of a
   /// processor.
   private static let stepPause = 4
+  /// A step preloads at most so many pieces, and none after a slow one, behind which a write may be waiting.
+  private static let piecesPerStep = 8
+  private static let slowPiece = TimeAmount.milliseconds(25)
 
   private let worker: any Worker<Void>
 
@@ -45,6 +48,7 @@ final class KeyspaceCheck: Sendable {
     private var isResting: Bool
     /// How far the file has been read into the page cache, or nil when that is over.
     private var preloaded: Int?
+    private var appliedIndex: UInt64 = 0
 
     init(_ store: VersionStore, isDone: Bool, restMilliseconds: Int, logger: Logger) {
       self.store = store
@@ -54,12 +58,19 @@ final class KeyspaceCheck: Sendable {
       self.logger = logger
     }
 
-    /// Returns the milliseconds that it took, for which a slow disk should then be left to the log.
+    /// Reads pieces until a write is applied. Returns the milliseconds that the last piece took, for which a slow
+    /// disk should then be left to the log.
     private func preload() -> Int {
-      guard let offset = preloaded else { return 0 }
-      let started = NIODeadline.now()
-      preloaded = store.preload(from: offset)
-      return Int((.now() - started).nanoseconds / 1_000_000)
+      var took = TimeAmount.zero
+      for _ in 0..<KeyspaceCheck.piecesPerStep {
+        guard let offset = preloaded else { return 0 }
+        let started = NIODeadline.now()
+        preloaded = store.preload(from: offset)
+        took = NIODeadline.now() - started
+        let index = store.position.appliedIndex
+        if exchange(&appliedIndex, with: index) != index || took > KeyspaceCheck.slowPiece { break }
+      }
+      return Int(took.nanoseconds / 1_000_000)
     }
 
     func step() -> WorkerPause? {
