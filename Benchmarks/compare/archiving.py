@@ -49,12 +49,25 @@ def cpu_microseconds(process: pathlib.Path) -> int:
 def write_rates(side: Side, clients: int) -> Rows:
     rates = {}
     for archives in (False, True) if side.round % 2 else (True, False):
-        with side.cluster() as cluster, archiver(side, cluster) if archives else contextlib.nullcontext() as process:
+        with (
+            side.cluster() as cluster,
+            archiver(side, cluster) if archives else contextlib.nullcontext() as process,
+        ):
             before = cpu_microseconds(process) if process else 0
-            report = side.load(cluster, "put", cluster.leader().endpoint, clients=clients, connections=min(clients, 100), warmup=0)
+            report = side.load(
+                cluster,
+                "put",
+                cluster.leader().endpoint,
+                clients=clients,
+                connections=min(clients, 100),
+                warmup=0,
+            )
             rates[archives] = report["operations"] / side.given.seconds
             if process:
-                yield f"{clients} clients: archiver's CPU, µs a put", (cpu_microseconds(process) - before) / report["operations"]
+                yield (
+                    f"{clients} clients: archiver's CPU, µs a put",
+                    (cpu_microseconds(process) - before) / report["operations"],
+                )
                 yield f"{clients} clients: archiver's memory, MiB", mebibytes(process, "VmRSS")
     yield f"{clients} clients: puts/s without archiving", rates[False]
     yield f"{clients} clients: with archiving, % of that", 100 * rates[True] / rates[False]
@@ -66,9 +79,21 @@ def measure(side: Side) -> Rows:
     for size in (8, 32) if side.given.quick else (32, 512):
         keys = (size << 20) // VALUE_BYTES
         with side.cluster(count=1) as cluster:
-            side.load(cluster, "put", clients=50, total=keys, keys=keys, key_distribution="sequential", value_size=VALUE_BYTES, warmup=0)
+            side.load(
+                cluster,
+                "put",
+                clients=50,
+                total=keys,
+                keys=keys,
+                key_distribution="sequential",
+                value_size=VALUE_BYTES,
+                warmup=0,
+            )
             with archiver(side, cluster) as process:
-                yield f"backup of {size} MiB of values: archiver's peak memory, MiB", mebibytes(process, "VmHWM")
+                yield (
+                    f"backup of {size} MiB of values: archiver's peak memory, MiB",
+                    mebibytes(process, "VmHWM"),
+                )
 
 
 def main() -> None:

@@ -38,7 +38,8 @@ struct BackupCommand: AsyncParsableCommand {
       valueName: "file"), completion: .file())
   var snapshot: String?
 
-  @Option(help: ArgumentHelp("From now on, back up to s3://BUCKET/PREFIX or file:///FOLDER.", valueName: "url"))
+  @Option(
+    help: ArgumentHelp("From now on, back up to s3://BUCKET/PREFIX or file:///FOLDER.", valueName: "url"))
   var schedule: String?
 
   @Flag(help: "End the schedule. Its backups stay.")
@@ -86,7 +87,8 @@ struct BackupCommand: AsyncParsableCommand {
       try await stored.remove()
       return try output.print(["scheduled": false], text: "no backups are scheduled")
     }
-    try await stored.set(intervals.applied(to: bucket.settings(url: schedule, passphraseFile: passphraseFile)))
+    try await stored.set(
+      intervals.applied(to: bucket.settings(url: schedule, passphraseFile: passphraseFile)))
     try output.print(
       ["scheduled": true],
       text: "the masters now back up to \(schedule), and `tern doctor` shows how far they are.\n"

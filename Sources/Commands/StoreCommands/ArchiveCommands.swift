@@ -19,13 +19,18 @@ struct SnapshotArchiveCommand: AsyncParsableCommand {
   @Argument(help: BucketOptions.urlHelp)
   var url: String
 
-  @Option(help: ArgumentHelp("File with the passphrase of the archive.", valueName: "file"), completion: .file())
+  @Option(
+    help: ArgumentHelp("File with the passphrase of the archive.", valueName: "file"), completion: .file())
   var passphraseFile: String
 
-  @Option(help: ArgumentHelp("For temporary files, and for changes that wait for their upload.", valueName: "dir"), completion: .directory)
+  @Option(
+    help: ArgumentHelp("For temporary files, and for changes that wait for their upload.", valueName: "dir"),
+    completion: .directory)
   var workDir = "archiver"
 
-  @Option(help: ArgumentHelp("Comma-separated host:port endpoints, instead of the configured members.", valueName: "list"))
+  @Option(
+    help: ArgumentHelp(
+      "Comma-separated host:port endpoints, instead of the configured members.", valueName: "list"))
   var endpoints: String?
 
   @OptionGroup var bucket: BucketOptions
@@ -41,7 +46,8 @@ struct SnapshotArchiveCommand: AsyncParsableCommand {
   func run() async throws {
     let archiver = try Archiver(
       schedule.applied(to: bucket.settings(url: url, passphraseFile: passphraseFile)),
-      store: store.access(endpoints: endpoints, orMembersOf: cluster), directory: workDir, logger: logging.logger(name: "archiver"))
+      store: store.access(endpoints: endpoints, orMembersOf: cluster), directory: workDir,
+      logger: logging.logger(name: "archiver"))
     let lock = try DirectoryLock(workDir)
     defer { withExtendedLifetime(lock) {} }
     // The next archiver goes on from the store's history, so a stop waits for no upload.
@@ -87,7 +93,8 @@ struct SnapshotFetchCommand: AsyncParsableCommand {
   @Argument(help: "The file to write.", completion: .file())
   var file: String
 
-  @Option(help: ArgumentHelp("File with the passphrase of the archive.", valueName: "file"), completion: .file())
+  @Option(
+    help: ArgumentHelp("File with the passphrase of the archive.", valueName: "file"), completion: .file())
   var passphraseFile: String
 
   @OptionGroup var bucket: BucketOptions
@@ -98,11 +105,15 @@ struct SnapshotFetchCommand: AsyncParsableCommand {
 
   func validate() throws {
     if file.isEmpty { throw ValidationError("the file name is empty") }
-    if file == passphraseFile { throw ValidationError("the snapshot would replace \(file). Give it another name.") }
+    if file == passphraseFile {
+      throw ValidationError("the snapshot would replace \(file). Give it another name.")
+    }
   }
 
   func run() async throws {
-    let report = try await moment.fetch(bucket.settings(url: url, passphraseFile: passphraseFile)).run(to: file).report
+    let report = try await moment.fetch(bucket.settings(url: url, passphraseFile: passphraseFile)).run(
+      to: file
+    ).report
     try output.print(report, text: report.text)
   }
 }

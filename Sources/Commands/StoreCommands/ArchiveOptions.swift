@@ -10,10 +10,14 @@ import ObjectStorage
 package struct BucketOptions: ParsableArguments {
   static let urlHelp: ArgumentHelp = "The archive: s3://BUCKET/PREFIX, or file:///FOLDER."
 
-  @Option(name: .customLong("s3-endpoint"), help: ArgumentHelp("The bucket's server, such as https://s3.eu-west-1.amazonaws.com.", valueName: "url"))
+  @Option(
+    name: .customLong("s3-endpoint"),
+    help: ArgumentHelp("The bucket's server, such as https://s3.eu-west-1.amazonaws.com.", valueName: "url"))
   var endpoint: String?
 
-  @Option(name: .customLong("s3-region"), help: ArgumentHelp("The bucket's region. Defaults to us-east-1.", valueName: "region"))
+  @Option(
+    name: .customLong("s3-region"),
+    help: ArgumentHelp("The bucket's region. Defaults to us-east-1.", valueName: "region"))
   var region: String?
 
   @Option(
@@ -25,7 +29,9 @@ package struct BucketOptions: ParsableArguments {
 
   @Option(
     name: .customLong("s3-ca-file"),
-    help: ArgumentHelp("CA bundle that verifies the bucket's server, instead of the system's.", valueName: "file"), completion: .file())
+    help: ArgumentHelp(
+      "CA bundle that verifies the bucket's server, instead of the system's.", valueName: "file"),
+    completion: .file())
   var caFile: String?
 
   package init() {}
@@ -33,7 +39,9 @@ package struct BucketOptions: ParsableArguments {
   package var isGiven: Bool { [endpoint, region, credentialsFile, caFile].contains { $0 != nil } }
 
   package func settings(url: String, passphraseFile: String?) throws -> ArchiveSettings {
-    guard let passphraseFile else { throw ValidationError("an archive is always encrypted, so it needs --passphrase-file") }
+    guard let passphraseFile else {
+      throw ValidationError("an archive is always encrypted, so it needs --passphrase-file")
+    }
     return ArchiveSettings(location: try location(url), passphrase: try Passphrase.read(from: passphraseFile))
   }
 
@@ -51,7 +59,8 @@ package struct BucketOptions: ParsableArguments {
     }
     location.credentials = S3Credentials(file: try SmallFile.readText(credentialsFile, limit: 1 << 16))
     guard location.credentials != nil else {
-      throw ValidationError("\(credentialsFile) must set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, each once")
+      throw ValidationError(
+        "\(credentialsFile) must set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, each once")
     }
     return location
   }
@@ -93,22 +102,28 @@ package struct ScheduleOptions: ParsableArguments {
 package struct MomentOptions: ParsableArguments {
   @Option(
     help: ArgumentHelp(
-      "The moment to restore, with its time zone, such as 2027-03-01T14:02+01:00. Defaults to the latest.", valueName: "time"),
+      "The moment to restore, with its time zone, such as 2027-03-01T14:02+01:00. Defaults to the latest.",
+      valueName: "time"),
     transform: Self.moment)
   var to: Moment?
 
-  @Option(help: ArgumentHelp("One of those of `tern snapshot list`. Defaults to the newest at that moment.", valueName: "number"))
+  @Option(
+    help: ArgumentHelp(
+      "One of those of `tern snapshot list`. Defaults to the newest at that moment.", valueName: "number"))
   var timeline: Int64?
 
   package init() {}
 
   package var isGiven: Bool { to != nil || timeline != nil }
 
-  package func fetch(_ settings: ArchiveSettings) throws -> ArchiveFetch { try ArchiveFetch(settings, to: to, timeline: timeline) }
+  package func fetch(_ settings: ArchiveSettings) throws -> ArchiveFetch {
+    try ArchiveFetch(settings, to: to, timeline: timeline)
+  }
 
   private static func moment(_ text: String) throws -> Moment {
     guard let moment = Moment(text) else {
-      throw ValidationError("expected a date, a time and a time zone, such as 2027-03-01T14:02+01:00 or 2027-03-01T13:02:30Z")
+      throw ValidationError(
+        "expected a date, a time and a time zone, such as 2027-03-01T14:02+01:00 or 2027-03-01T13:02:30Z")
     }
     return moment
   }

@@ -9,7 +9,8 @@ internal import SnapshotFile
 
 extension ArchiveFetch {
   /// Calls `body` with a temporary file of `tern backup`, not encrypted, that has the store and the keys of the moment.
-  package func withClusterBackup(on layout: MachineLayout, _ body: (String) async throws -> Void) async throws {
+  package func withClusterBackup(on layout: MachineLayout, _ body: (String) async throws -> Void) async throws
+  {
     guard geteuid() == 0 else { throw CommandFailure("this command needs root. Use sudo.", status: .usage) }
     try DurableFile.createDirectory(layout.nodeDirectory)
     let directory = layout.nodeDirectory + "/restore"
@@ -22,7 +23,8 @@ extension ArchiveFetch {
     let (snapshot, path) = (directory + "/snapshot", directory + "/backup")
     let fetched = try await run(to: snapshot)
     guard fetched.manifest != Archiver.emptyManifest else {
-      throw CommandFailure("this archive is of a store alone, without a cluster's keys. Use `tern snapshot fetch`.")
+      throw CommandFailure(
+        "this archive is of a store alone, without a cluster's keys. Use `tern snapshot fetch`.")
     }
     var manifest = try BackupManifest.parse(fetched.manifest)
     manifest.time = Timestamp(seconds: fetched.report.moment.milliseconds / 1000)

@@ -2,7 +2,9 @@ internal import BackupFile
 internal import SnapshotFile
 
 extension BackupWriter {
-  static func write(_ manifest: BackupManifest, snapshot: SnapshotReader, to file: PartialFile, key: BackupKey?) throws {
+  static func write(
+    _ manifest: BackupManifest, snapshot: SnapshotReader, to file: PartialFile, key: BackupKey?
+  ) throws {
     try write(manifest: manifest.encoded(), snapshot: snapshot, key: key) { try file.append($0) }
   }
 }

@@ -37,7 +37,8 @@ package struct BackupSchedule: Sendable {
   package static func state(in client: EtcdClient) async throws -> State? {
     let (stored, status) = (try await client.get(Data(key.utf8)), try await ArchiveRecords(client).status())
     guard stored != nil || status != nil else { return nil }
-    return State(isScheduled: stored != nil, restorable: (status?.moment ?? 0) / 1000, problem: status?.problem ?? "")
+    return State(
+      isScheduled: stored != nil, restorable: (status?.moment ?? 0) / 1000, problem: status?.problem ?? "")
   }
 
   /// The earlier schedule stays unless this master can use the URL.
@@ -70,7 +71,8 @@ package struct BackupSchedule: Sendable {
   package func supervise() async throws {
     try await waitForChange(from: nil)
     stopArchiver()
-    let process = try ChildProcess.start(["backup", "--for-process=\(getpid())"], output: .descriptor(STDERR_FILENO))
+    let process = try ChildProcess.start(
+      ["backup", "--for-process=\(getpid())"], output: .descriptor(STDERR_FILENO))
     let isClean = try await BlockingThread.run {
       var status: Int32 = 0
       while waitpid(process, &status, 0) < 0, errno == EINTR {}
@@ -96,11 +98,14 @@ package struct BackupSchedule: Sendable {
     defer { withExtendedLifetime(lock) {} }
     guard let stored = try await machine.withStore({ try await $0.get(storeKey) }) else { return }
     Task {
-      while (try? await waitForChange(from: stored.modRevision)) == nil { try await Task.sleep(for: .seconds(1)) }
+      while (try? await waitForChange(from: stored.modRevision)) == nil {
+        try await Task.sleep(for: .seconds(1))
+      }
       _exit(0)
     }
     guard let json = try? clusterKey().open(Array(stored.value), label: Self.key) else {
-      throw CommandFailure("this master's cluster.key does not open the schedule of backups. Copy it from another master.")
+      throw CommandFailure(
+        "this master's cluster.key does not open the schedule of backups. Copy it from another master.")
     }
     try await archiver(JSONDecoder().decode(ArchiveSettings.self, from: Data(json)), in: directory).run()
   }
@@ -123,13 +128,16 @@ package struct BackupSchedule: Sendable {
   }
 
   private func clusterKey() throws -> BackupKey {
-    BackupKey(secret: try user.accessingFiles { try SmallFile.read(machine.layout.stateDirectory + "/cluster.key") })
+    BackupKey(
+      secret: try user.accessingFiles { try SmallFile.read(machine.layout.stateDirectory + "/cluster.key") })
   }
 
   private func archiver(_ settings: ArchiveSettings, in directory: String) throws -> Archiver {
     let name = machine.configuration.name
-    let masters = try user.accessingFiles { try ClusterSettings.load(machine.layout) }.masters(preferring: name)
-    var archiver = try Archiver(settings, store: machine.store(on: masters), directory: directory, logger: machine.logger)
+    let masters = try user.accessingFiles { try ClusterSettings.load(machine.layout) }.masters(
+      preferring: name)
+    var archiver = try Archiver(
+      settings, store: machine.store(on: masters), directory: directory, logger: machine.logger)
     archiver.manifest = { time in
       try user.accessingFiles {
         try BackupManifest(
@@ -138,7 +146,9 @@ package struct BackupSchedule: Sendable {
         ).encoded()
       }
     }
-    archiver.onBackup = { try await LastBackup(time: .now(), master: name, file: settings.location.url).write(to: $0) }
+    archiver.onBackup = {
+      try await LastBackup(time: .now(), master: name, file: settings.location.url).write(to: $0)
+    }
     return archiver
   }
 }

@@ -21,7 +21,9 @@ struct ArchiveStore: Sendable {
   func claim(for origin: String, through file: String) async throws {
     guard let size = try await objects.list(prefix: Self.identity)[Self.identity] else {
       defer { try? DurableFile.remove(file) }
-      try await BlockingThread.run { try DurableFile.write(key.seal(Array(origin.utf8), label: Self.identity), to: file) }
+      try await BlockingThread.run {
+        try DurableFile.write(key.seal(Array(origin.utf8), label: Self.identity), to: file)
+      }
       return try await objects.upload(file: file, as: Self.identity)
     }
     do {
@@ -31,7 +33,8 @@ struct ArchiveStore: Sendable {
     } catch BackupProblem.wrongPassphrase {
       throw CommandFailure("\(url) has backups with another passphrase. Use that one, or choose another URL.")
     } catch is BackupProblem {
-      throw CommandFailure("the object `\(Self.identity)` in \(url) is corrupt. If the backups are this cluster's, delete it.")
+      throw CommandFailure(
+        "the object `\(Self.identity)` in \(url) is corrupt. If the backups are this cluster's, delete it.")
     }
   }
 
@@ -49,7 +52,9 @@ struct ArchiveStore: Sendable {
     defer { file.close() }
     try await objects.download(backup.name, size: backup.size) { try file.append($0[...]) }
     return try await BlockingThread.run {
-      try BackupReader(SnapshotReader(path: file.partialPath), key: key).read { try snapshot?.append($0[...]) }.manifest
+      try BackupReader(SnapshotReader(path: file.partialPath), key: key).read {
+        try snapshot?.append($0[...])
+      }.manifest
     }
   }
 }

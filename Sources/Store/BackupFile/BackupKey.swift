@@ -15,26 +15,33 @@ package final class BackupKey: Sendable {
   package convenience init(passphrase: String) { self.init(passphrase, cost: .init()) }
 
   /// Random bytes cannot be guessed, so the cheapest derivation will do.
-  package convenience init(secret: [UInt8]) { self.init(Hex.encode(secret), cost: .init(passes: 1, memoryKiB: 8)) }
+  package convenience init(secret: [UInt8]) {
+    self.init(Hex.encode(secret), cost: .init(passes: 1, memoryKiB: 8))
+  }
 
   init(_ passphrase: String, cost: BackupHeader.Encryption) {
     self.passphrase = passphrase
     parameters = .init(
-      passes: cost.passes, memoryKiB: cost.memoryKiB, salt: SecureRandom.bytes(BackupHeader.Encryption.saltBytes))
+      passes: cost.passes, memoryKiB: cost.memoryKiB,
+      salt: SecureRandom.bytes(BackupHeader.Encryption.saltBytes))
   }
 
   /// Returns a file in the format of a backup, with the label as its manifest. Neither argument may be empty.
   package func seal(_ content: [UInt8], label: String) throws -> [UInt8] {
     var sealed: [UInt8] = []
     sealed.reserveCapacity(content.count + 4096)
-    try BackupWriter.write(manifest: Array(label.utf8), snapshot: MemorySource(content), key: self) { sealed += $0 }
+    try BackupWriter.write(manifest: Array(label.utf8), snapshot: MemorySource(content), key: self) {
+      sealed += $0
+    }
     return sealed
   }
 
   /// Throws a `BackupProblem`, also if the file has another label.
   package func open(_ sealed: [UInt8], label: String) throws -> [UInt8] {
     var content: [UInt8] = []
-    guard try BackupReader(MemorySource(sealed), key: self).read({ content += $0 }).manifest == Array(label.utf8) else {
+    guard
+      try BackupReader(MemorySource(sealed), key: self).read({ content += $0 }).manifest == Array(label.utf8)
+    else {
       throw BackupProblem.invalid("it was written under another name")
     }
     return content
@@ -42,7 +49,8 @@ package final class BackupKey: Sendable {
 
   func derive(_ parameters: BackupHeader.Encryption) throws(CommandFailure) -> [UInt8] {
     guard sodium_init() >= 0 else { throw CommandFailure("cannot initialize libsodium") }
-    let wanted = BackupHeader.Encryption(passes: parameters.passes, memoryKiB: parameters.memoryKiB, salt: parameters.salt)
+    let wanted = BackupHeader.Encryption(
+      passes: parameters.passes, memoryKiB: parameters.memoryKiB, salt: parameters.salt)
     return try derived.withLock { derived throws(CommandFailure) in
       if let known = derived.last(where: { $0.parameters == wanted }) { return known.key }
       var key = [UInt8](repeating: 0, count: crypto_secretstream_xchacha20poly1305_keybytes())

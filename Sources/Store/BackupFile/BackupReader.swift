@@ -24,7 +24,8 @@ package struct BackupReader {
     do {
       return try BackupHeader.parse(start)
     } catch {
-      throw error == .notBackup && SnapshotChecksum.canEnd(fileOfLength: file.size) ? BackupProblem.plainSnapshot : error
+      throw error == .notBackup && SnapshotChecksum.canEnd(fileOfLength: file.size)
+        ? BackupProblem.plainSnapshot : error
     }
   }
 

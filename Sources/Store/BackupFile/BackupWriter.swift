@@ -4,10 +4,12 @@ internal import SnapshotFile
 /// Writes the format that `BackupHeader` describes, with one piece in memory at a time.
 package enum BackupWriter {
   package static func write(
-    manifest: [UInt8], snapshot: any ByteSource, key: BackupKey?, to output: (ArraySlice<UInt8>) throws -> Void
+    manifest: [UInt8], snapshot: any ByteSource, key: BackupKey?,
+    to output: (ArraySlice<UInt8>) throws -> Void
   ) throws {
     guard BackupHeader.manifestLimits.contains(manifest.count) else {
-      throw CommandFailure("the cluster's keys and settings are too large for a backup: \(manifest.count) bytes")
+      throw CommandFailure(
+        "the cluster's keys and settings are too large for a backup: \(manifest.count) bytes")
     }
     var header = BackupHeader(manifestBytes: manifest.count, snapshotBytes: snapshot.size)
     var stream: SecretStream?

@@ -13,7 +13,8 @@ struct SecretStream {
   }
 
   init(reading parameters: BackupHeader.Encryption, key: BackupKey) throws(CommandFailure) {
-    crypto_secretstream_xchacha20poly1305_init_pull(&state, parameters.streamHeader, try key.derive(parameters))
+    crypto_secretstream_xchacha20poly1305_init_pull(
+      &state, parameters.streamHeader, try key.derive(parameters))
   }
 
   mutating func seal(_ piece: [UInt8], header: [UInt8]) -> [UInt8] {

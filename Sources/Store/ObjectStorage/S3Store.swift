@@ -89,7 +89,8 @@ final class S3Store: ObjectStore {
   /// Without a name, the request is for the bucket.
   @discardableResult
   private func send(
-    _ method: String, _ name: String?, _ query: [String: String] = [:], body: [UInt8] = [], range: Range<Int>? = nil
+    _ method: String, _ name: String?, _ query: [String: String] = [:], body: [UInt8] = [],
+    range: Range<Int>? = nil
   ) async throws -> Response {
     let path = "/" + address.bucket + (name.map { "/" + address.prefix + $0 } ?? "")
     var timeout = timeouts.withLock { $0[method] } ?? Self.leastTimeout
@@ -100,7 +101,8 @@ final class S3Store: ObjectStore {
         method, authority: address.authority, path: path, query: query, body: body,
         time: CurrentTime.forFileName().prefix(15) + "Z")
       var request = WebClientRequest(
-        method: method, host: address.host, port: address.port, secure: address.isSecure, path: signed.target, body: body)
+        method: method, host: address.host, port: address.port, secure: address.isSecure, path: signed.target,
+        body: body)
       for (name, value) in signed.headers { request.headers.add(name, value) }
       request.headers["range"] = range.map { "bytes=\($0.lowerBound)-\($0.upperBound - 1)" }
       do {
@@ -108,7 +110,8 @@ final class S3Store: ObjectStore {
         let response = try await exchange(request, timeout: timeout)
         timeouts.withLock { $0[method] = max(Self.leastTimeout, timeout / 2, (Clocks.uptime - started) * 2) }
         // The completion of an upload can fail after its status was sent.
-        let hasFailed = response.status / 100 != 2 || (method == "POST" && S3Document(response.body)["Error"] != nil)
+        let hasFailed =
+          response.status / 100 != 2 || (method == "POST" && S3Document(response.body)["Error"] != nil)
         if !hasFailed || (method == "DELETE" && response.status == 404) { return response }
         let document = S3Document(response.body)
         let words = ["status \(response.status)", document["Code"], document["Message"]].compactMap { $0 }
@@ -133,7 +136,9 @@ final class S3Store: ObjectStore {
       var response = Response(status: head.status, entityTag: head.headers["etag"])
       while let bytes = try await head.body.next() {
         response.body += bytes
-        guard response.body.count <= max(S3Store.partBytes, S3Document.maxBytes) else { throw WebError.bodyTooLarge }
+        guard response.body.count <= max(S3Store.partBytes, S3Document.maxBytes) else {
+          throw WebError.bodyTooLarge
+        }
       }
       return response
     }

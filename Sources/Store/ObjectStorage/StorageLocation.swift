@@ -27,6 +27,7 @@ package struct StorageLocation: Codable, Equatable, Sendable {
     guard !region.isEmpty, S3Signer.escaped(region) == region else {
       throw CommandFailure("--s3-region: expected a name such as eu-west-1", status: .usage)
     }
-    return try S3Store(address, signer: S3Signer(credentials: credentials, region: region), caBundle: caBundle)
+    return try S3Store(
+      address, signer: S3Signer(credentials: credentials, region: region), caBundle: caBundle)
   }
 }

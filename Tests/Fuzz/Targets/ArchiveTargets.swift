@@ -15,7 +15,8 @@ extension FuzzTarget {
     try check(ArchiveStatus(parsing: input).revision >= 0, "a negative revision")
     let text = String(decoding: input, as: UTF8.self)
     if let entry = ArchiveEntry(name: text, size: 0) {
-      try checkEqual(ArchiveCatalog([entry]).spans.count, entry.kind == .backup ? 1 : 0, "the spans at \(entry.time)")
+      try checkEqual(
+        ArchiveCatalog([entry]).spans.count, entry.kind == .backup ? 1 : 0, "the spans at \(entry.time)")
     }
     if let moment = Moment(text), !text.hasPrefix("9999") {
       try checkEqual(Moment(moment.description), moment, "a moment that is written again")

@@ -12,7 +12,9 @@ struct ArchiveFacts: Sendable {
 
   func finding(at now: Timestamp) -> Finding {
     let lag = max(now.seconds - restorable, 0)
-    let state = restorable == 0 ? "it has no full backup yet" : "it can restore the state of \(Duration.seconds(lag).rounded) ago"
+    let state =
+      restorable == 0
+      ? "it has no full backup yet" : "it can restore the state of \(Duration.seconds(lag).rounded) ago"
     guard isScheduled else {
       return Finding(
         .warning, "archive", "backups are no longer scheduled, as after a restore",

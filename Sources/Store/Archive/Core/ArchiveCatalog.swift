@@ -32,7 +32,8 @@ package struct ArchiveCatalog: Sendable {
         continue
       }
       var span = Span(
-        timeline: backup.timeline, from: backup.time, to: backup.time, lastRevision: backup.last, backups: [backup.name])
+        timeline: backup.timeline, from: backup.time, to: backup.time, lastRevision: backup.last,
+        backups: [backup.name])
       for segment in entries(.changes, of: backup.timeline) where segment.last > span.lastRevision {
         guard segment.first <= span.lastRevision + 1 else { break }
         (span.lastRevision, span.to) = (segment.last, max(span.to, segment.time))
@@ -53,7 +54,9 @@ package struct ArchiveCatalog: Sendable {
       throw CommandFailure("no backup is that old. The first moment that can be restored is \(oldest).")
     }
     // A timeline's number is the time of its start.
-    if wanted == nil, let other = entries.last(where: { $0.timeline < timeline && $0.time.milliseconds > timeline }) {
+    if wanted == nil,
+      let other = entries.last(where: { $0.timeline < timeline && $0.time.milliseconds > timeline })
+    {
       throw CommandFailure(
         "timeline \(other.timeline) went on after timeline \(timeline) had begun, as when a cluster runs beside its "
           + "restored copy. Choose one with --timeline.")
@@ -65,11 +68,15 @@ package struct ArchiveCatalog: Sendable {
   /// that an interrupted deletion leaves none without its changes.
   func expired(after verified: ArchiveEntry, retention: Duration) -> [ArchiveEntry] {
     func isOld(_ entry: ArchiveEntry) -> Bool { verified.time - entry.time >= retention }
-    guard let base = entries(.backup, of: verified.timeline).last(where: { isOld($0) && $0.last <= verified.last })
+    guard
+      let base = entries(.backup, of: verified.timeline).last(where: { isOld($0) && $0.last <= verified.last }
+      )
     else { return [] }
     let live = Set(entries.filter { !isOld($0) }.map(\.timeline))
     let expired = entries.filter {
-      guard $0.timeline == base.timeline else { return $0.timeline < base.timeline && !live.contains($0.timeline) }
+      guard $0.timeline == base.timeline else {
+        return $0.timeline < base.timeline && !live.contains($0.timeline)
+      }
       return $0.last <= base.last && $0.time < base.time
     }
     return expired.filter { $0.kind == .backup } + expired.filter { $0.kind == .changes }

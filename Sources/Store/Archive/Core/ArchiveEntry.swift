@@ -25,7 +25,8 @@ extension ArchiveEntry {
       !numbers.contains(.max)
     else { return nil }
     self.init(
-      kind: kind, timeline: numbers[0], time: Moment(milliseconds: numbers[1]), first: numbers[2], last: numbers[3], size: size)
+      kind: kind, timeline: numbers[0], time: Moment(milliseconds: numbers[1]), first: numbers[2],
+      last: numbers[3], size: size)
     guard self.name == name else { return nil }
   }
 }

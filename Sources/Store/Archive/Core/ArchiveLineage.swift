@@ -12,7 +12,8 @@ struct ArchiveLineage: Equatable, Sendable {
 
   static func parse(_ bytes: [UInt8]) -> ArchiveLineage? {
     let words = String(decoding: bytes.prefix(1024), as: UTF8.self).split(separator: " ")
-    guard words.count >= 3, let clusterID = UInt64(words[1]), let timeline = Int64(words[2]), (0..<1 << 62).contains(timeline)
+    guard words.count >= 3, let clusterID = UInt64(words[1]), let timeline = Int64(words[2]),
+      (0..<1 << 62).contains(timeline)
     else { return nil }
     return ArchiveLineage(origin: String(words[0]), clusterID: clusterID, timeline: timeline)
   }

@@ -54,9 +54,12 @@ struct ChangeBuffer: Sendable {
     }
     guard response.clusterID == clusterID else { return .failed("the store has another cluster ID now") }
     if response.isCanceled {
-      if (1..<Int64.max).contains(response.compactRevision) { return .lost(through: max(response.compactRevision, last)) }
+      if (1..<Int64.max).contains(response.compactRevision) {
+        return .lost(through: max(response.compactRevision, last))
+      }
       // One revision was too large to be read from the history.
-      let isTooLarge = response.reason.contains("response limit") && (last..<Int64.max).contains(response.revision)
+      let isTooLarge =
+        response.reason.contains("response limit") && (last..<Int64.max).contains(response.revision)
       return isTooLarge ? .lost(through: response.revision) : .failed(response.reason)
     }
     guard response.hasEvents else { return nil }
@@ -99,7 +102,9 @@ struct ChangeBuffer: Sendable {
     return response
   }
 
-  private static func numbers(_ one: Int, _ other: Int, in message: WireReader) throws(WireError) -> (Int64, Int64) {
+  private static func numbers(_ one: Int, _ other: Int, in message: WireReader) throws(WireError) -> (
+    Int64, Int64
+  ) {
     var (reader, values) = (message, (Int64(0), Int64(0)))
     while let field = try reader.field() {
       switch field {

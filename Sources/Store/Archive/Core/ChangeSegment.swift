@@ -38,7 +38,8 @@ struct ChangeSegment: Equatable, Sendable {
     let version = try reader.fixed(UInt32.self)
     guard version == Self.version else { throw BackupProblem.unknownVersion(version) }
     for _ in 0..<(try reader.count()) {
-      segment.marks.append(try Mark(time: Moment(milliseconds: reader.fixed(Int64.self)), revision: reader.fixed(Int64.self)))
+      segment.marks.append(
+        try Mark(time: Moment(milliseconds: reader.fixed(Int64.self)), revision: reader.fixed(Int64.self)))
     }
     for _ in 0..<(try reader.count()) {
       let id = try reader.fixed(Int64.self)

@@ -18,7 +18,8 @@ package struct Moment: Hashable, Comparable, Sendable, Encodable, CustomStringCo
       rest = rest[field.endIndex...]
       return value
     }
-    guard let year = number(4), year >= 1970, let month = number(2, after: "-"), let day = number(2, after: "-"),
+    guard let year = number(4), year >= 1970, let month = number(2, after: "-"),
+      let day = number(2, after: "-"),
       let hour = number(2, after: "T "), let minute = number(2, after: ":")
     else { return nil }
     let second = number(2, after: ":")
@@ -31,7 +32,8 @@ package struct Moment: Hashable, Comparable, Sendable, Encodable, CustomStringCo
     }
     if rest != "Z" {
       let sign: Int64 = rest.first == "-" ? -1 : 1
-      guard let hours = number(2, after: "+-"), let minutes = number(2, after: ":"), rest.isEmpty, hours < 24, minutes < 60
+      guard let hours = number(2, after: "+-"), let minutes = number(2, after: ":"), rest.isEmpty, hours < 24,
+        minutes < 60
       else { return nil }
       milliseconds -= sign * Int64(hours * 60 + minutes) * 60_000
     }
@@ -40,7 +42,9 @@ package struct Moment: Hashable, Comparable, Sendable, Encodable, CustomStringCo
     (parts.tm_hour, parts.tm_min, parts.tm_sec) = (hour, minute, second ?? 0)
     milliseconds += Int64(timegm(&parts)) * 1000
     // timegm has carried over whatever was out of range.
-    guard parts.tm_mon + 1 == month, parts.tm_mday == day, parts.tm_min == minute, milliseconds >= 0 else { return nil }
+    guard parts.tm_mon + 1 == month, parts.tm_mday == day, parts.tm_min == minute, milliseconds >= 0 else {
+      return nil
+    }
   }
 
   package var description: String {
@@ -55,5 +59,7 @@ package struct Moment: Hashable, Comparable, Sendable, Encodable, CustomStringCo
 
   package static func < (left: Moment, right: Moment) -> Bool { left.milliseconds < right.milliseconds }
 
-  static func - (left: Moment, right: Moment) -> Duration { .milliseconds(left.milliseconds - right.milliseconds) }
+  static func - (left: Moment, right: Moment) -> Duration {
+    .milliseconds(left.milliseconds - right.milliseconds)
+  }
 }

@@ -29,7 +29,9 @@ struct ReplayPlan {
   /// Returns nil at the target. Throws if that cannot be reached. `accept` or `reject` must follow a segment.
   mutating func next() throws(CommandFailure) -> ArchiveEntry? {
     guard !hasArrived else { return nil }
-    while let segment = remaining.first, segment.first <= revision + 1 { candidates.append(remaining.removeFirst()) }
+    while let segment = remaining.first, segment.first <= revision + 1 {
+      candidates.append(remaining.removeFirst())
+    }
     // Of two archivers, the earlier has the marks from when the writes happened.
     candidates = candidates.filter { $0.last > revision }.sorted { $0.time > $1.time }
     if let segment = candidates.popLast() { return segment }

@@ -80,7 +80,8 @@ package struct ArchiveFetch: Sendable {
       let reached = plan.moment
       plan.accept(entry, marks: segment.marks)
       do { try replay.apply(segment, through: plan.revision) } catch {
-        throw CommandFailure("cannot apply \(entry.name): \(error)\nThe last moment before it: --to \(reached)")
+        throw CommandFailure(
+          "cannot apply \(entry.name): \(error)\nThe last moment before it: --to \(reached)")
       }
       // New keys end a segment, so they hold from its last revision on.
       if !segment.manifest.isEmpty, plan.revision == entry.last { manifest = segment.manifest }
@@ -89,8 +90,11 @@ package struct ArchiveFetch: Sendable {
       StandardError.print("applying changes: \(plan.moment)")
     }
     if let target, target - plan.moment > .seconds(3) {
-      StandardError.print("warning: no archiver could reach the store at \(target). This is the state of \(plan.moment).")
+      StandardError.print(
+        "warning: no archiver could reach the store at \(target). This is the state of \(plan.moment).")
     }
-    return (Report(snapshot: try replay.save(to: path), moment: plan.moment, timeline: base.timeline), manifest)
+    return (
+      Report(snapshot: try replay.save(to: path), moment: plan.moment, timeline: base.timeline), manifest
+    )
   }
 }

@@ -29,16 +29,20 @@ struct ChangeReplay {
       for event in events where event.kv.modRevision > start && event.kv.modRevision <= last {
         let (pair, isDeletion) = (event.kv, event.type == .delete)
         revision =
-          pair.modRevision == revision.main ? Revision(main: revision.main, sub: revision.sub + 1) : Revision(main: revision.main + 1)
+          pair.modRevision == revision.main
+          ? Revision(main: revision.main, sub: revision.sub + 1) : Revision(main: revision.main + 1)
         let key = Array(pair.key)
         guard !key.isEmpty, pair.modRevision == revision.main else { return false }
         let before = try writer.version(of: key, at: revision.main)
         let expected = ((before?.version ?? 0) + 1, before?.createRevision ?? revision.main)
-        guard isDeletion ? before != nil : (pair.version, pair.createRevision) == expected else { return false }
+        guard isDeletion ? before != nil : (pair.version, pair.createRevision) == expected else {
+          return false
+        }
         if pair.lease != 0 { try grant(pair.lease, ttl: segment.leases[pair.lease], in: &writer) }
         if let lease = before?.lease, lease != pair.lease, granted[lease] != nil { detached.insert(lease) }
         let info = VersionInfo(
-          key: key, revision: revision, createRevision: pair.createRevision, version: pair.version, lease: pair.lease,
+          key: key, revision: revision, createRevision: pair.createRevision, version: pair.version,
+          lease: pair.lease,
           valueLength: pair.value.count, isDeletion: isDeletion)
         try writer.append(info, value: Array(pair.value), replacing: before)
       }
@@ -61,7 +65,8 @@ struct ChangeReplay {
     return try MemberExport.write(store, to: path)
   }
 
-  private mutating func grant(_ id: LeaseID, ttl: Int64?, in writer: inout StoreWriter) throws(KeyspaceError) {
+  private mutating func grant(_ id: LeaseID, ttl: Int64?, in writer: inout StoreWriter) throws(KeyspaceError)
+  {
     let isKnown = try writer.lease(id) != nil
     guard !isKnown || granted[id] == true else { return }
     let seconds = ttl.map { $0 > 0 ? min($0, Apply.maxLeaseTTL) : Self.endedLeaseTTL } ?? Self.unknownLeaseTTL

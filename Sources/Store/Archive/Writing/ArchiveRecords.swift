@@ -26,10 +26,14 @@ package struct ArchiveRecords: Sendable {
 
   /// Writes only if `guardKey` was last changed at `revision`, which is 0 for a missing key. Returns the new revision.
   @discardableResult
-  func put(_ key: String, _ value: [UInt8], lease: Int64 = 0, if guardKey: String, isAt revision: Int64) async throws -> Int64? {
+  func put(_ key: String, _ value: [UInt8], lease: Int64 = 0, if guardKey: String, isAt revision: Int64)
+    async throws -> Int64?
+  {
     var request = Etcdserverpb_TxnRequest()
     request.compare = [.with { ($0.key, $0.target, $0.modRevision) = (Data(guardKey.utf8), .mod, revision) }]
-    request.success = [.with { $0.requestPut = .with { ($0.key, $0.value, $0.lease) = (Data(key.utf8), Data(value), lease) } }]
+    request.success = [
+      .with { $0.requestPut = .with { ($0.key, $0.value, $0.lease) = (Data(key.utf8), Data(value), lease) } }
+    ]
     let response = try await client.txn(request)
     return response.succeeded ? response.header.revision : nil
   }
@@ -60,7 +64,8 @@ package struct ArchiveRecords: Sendable {
     await withTaskGroup(of: (id: Int64, ttl: Int64?).self) { group in
       var (waiting, found) = (Array(leases), [Int64: Int64]())
       for _ in 0..<min(waiting.count, 64) {
-        group.addTask { [id = waiting.removeLast()] in (id, try? await client.leaseTimeToLive(id).grantedTtl) }
+        group.addTask { [id = waiting.removeLast()] in (id, try? await client.leaseTimeToLive(id).grantedTtl)
+        }
       }
       for await (id, ttl) in group {
         found[id] = ttl

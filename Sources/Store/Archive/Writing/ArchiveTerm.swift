@@ -47,7 +47,8 @@ actor ArchiveTerm {
   private var pace: Duration { min(flushInterval, .seconds(1)) }
 
   init(
-    _ archiver: Archiver, _ records: ArchiveRecords, _ spool: SegmentSpool, lineage: ArchiveLineage, election: Election,
+    _ archiver: Archiver, _ records: ArchiveRecords, _ spool: SegmentSpool, lineage: ArchiveLineage,
+    election: Election,
     status: ArchiveStatus, after revision: Int64
   ) {
     self.archiver = archiver
@@ -63,7 +64,9 @@ actor ArchiveTerm {
   /// Returns when the lease or the timeline has ended.
   func run() async {
     await withThrowingTaskGroup(of: Void.self) { group in
-      group.addTask { await self.records.client.keepAlive(lease: self.election.lease, timeToLive: self.election.seconds) }
+      group.addTask {
+        await self.records.client.keepAlive(lease: self.election.lease, timeToLive: self.election.seconds)
+      }
       group.addTask { try await self.recordMarks() }
       group.addTask { try await self.follow() }
       group.addTask { try await self.cutSegments() }
@@ -81,7 +84,8 @@ actor ArchiveTerm {
     while true {
       if let current = try? archiver.manifest(Moment(milliseconds: 0)) { manifest.current = current }
       if let response = try? await records.read(ArchiveRecords.holderKey) {
-        guard response.header.clusterID == lineage.clusterID, response.kvs.first?.lease == election.lease else { return }
+        guard response.header.clusterID == lineage.clusterID, response.kvs.first?.lease == election.lease
+        else { return }
         // Rounded up, so that the revision is not from after the mark's time.
         let time = Moment(milliseconds: Moment.now().milliseconds + 1)
         if marks.count < Self.maxMarks { marks.append(.init(time: time, revision: response.header.revision)) }
@@ -95,7 +99,9 @@ actor ArchiveTerm {
     while true {
       switch try await feed.watch(records.client) {
       case .failed(let reason):
-        if reason != lastFailure { archiver.logger.info("the watch has ended, and will be resumed: \(reason)") }
+        if reason != lastFailure {
+          archiver.logger.info("the watch has ended, and will be resumed: \(reason)")
+        }
         lastFailure = reason
         try await Task.sleep(for: Self.tick)
       case .full:
@@ -103,7 +109,8 @@ actor ArchiveTerm {
       case .lost(let revision):
         while feed.buffer.withLock({ $0.last }) > position { try await Task.sleep(for: Self.tick) }
         archiver.logger.warning(
-          "the store no longer has revisions \(position + 1) to \(revision). Unless they are archived, a full backup follows")
+          "the store no longer has revisions \(position + 1) to \(revision). Unless they are archived, a full backup follows"
+        )
         feed.buffer.withLock { $0 = ChangeBuffer(clusterID: lineage.clusterID, after: revision) }
         position = revision
         losses.count += 1
@@ -115,7 +122,8 @@ actor ArchiveTerm {
     var due = Clocks.uptime
     while true {
       let count = feed.buffer.withLock { $0.completeCount }
-      let isDue = Clocks.uptime >= due || count >= ChangeBuffer.segmentBytes || manifest.current != manifest.archived
+      let isDue =
+        Clocks.uptime >= due || count >= ChangeBuffer.segmentBytes || manifest.current != manifest.archived
       guard count > 0, isDue else {
         try await Task.sleep(for: Self.tick)
         continue
@@ -134,7 +142,9 @@ actor ArchiveTerm {
     marks.removeAll { $0.revision <= entry.last }
     // Read after the events, so that it has every key with which they are encrypted.
     if let current = try? archiver.manifest(Moment(milliseconds: 0)) { manifest.current = current }
-    if manifest.current != manifest.archived { (segment.manifest, manifest.archived) = (manifest.current, manifest.current) }
+    if manifest.current != manifest.archived {
+      (segment.manifest, manifest.archived) = (manifest.current, manifest.current)
+    }
     if knownLeases.count > Self.maxKnownLeases { knownLeases = [:] }
     let found = await records.timesToLive(of: leases.filter { knownLeases[$0, default: 0] == 0 })
     knownLeases.merge(found) { $1 }
@@ -174,13 +184,17 @@ actor ArchiveTerm {
   /// Begins another timeline if the archive is ahead of the store, as after a rollback of all members' disks.
   private func continues(_ catalog: ArchiveCatalog) async throws -> Bool {
     let revision = try await records.read(ArchiveRecords.holderKey).header.revision
-    guard catalog.entries.contains(where: { $0.timeline == lineage.timeline && $0.last > revision }) else { return true }
+    guard catalog.entries.contains(where: { $0.timeline == lineage.timeline && $0.last > revision }) else {
+      return true
+    }
     archiver.logger.warning("the store has gone back to revision \(revision), so a new timeline begins")
     _ = try await records.lineage(abandoning: lineage.timeline)
     return false
   }
 
-  private func hasNewAuth() async -> Bool { (try? await records.authState()).map { $0 != status.auth } ?? false }
+  private func hasNewAuth() async -> Bool {
+    (try? await records.authState()).map { $0 != status.auth } ?? false
+  }
 
   private func makeBackup() async throws -> Moment {
     try await problems.retrying("make a full backup", atLeastEvery: .seconds(120)) {
@@ -216,8 +230,11 @@ actor ArchiveTerm {
       status.problem = problems.text
       if Clocks.uptime >= due || (status.problem, status.auth) != (reported.problem, reported.auth) {
         let sent = status
-        let revision = try? await records.put(ArchiveStatus.key, sent.encoded, if: ArchiveRecords.holderKey, isAt: election.revision)
-        if revision != nil { (reported, due) = (sent, Clocks.uptime + min(Self.reportInterval, flushInterval * 6)) }
+        let revision = try? await records.put(
+          ArchiveStatus.key, sent.encoded, if: ArchiveRecords.holderKey, isAt: election.revision)
+        if revision != nil {
+          (reported, due) = (sent, Clocks.uptime + min(Self.reportInterval, flushInterval * 6))
+        }
       }
       try await Task.sleep(for: pace)
     }

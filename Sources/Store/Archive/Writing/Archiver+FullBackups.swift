@@ -10,9 +10,14 @@ internal import SnapshotFile
 
 extension Archiver {
   /// Verifies the records of a snapshot, uploads it in the format of `tern backup`, and reads it back.
-  func makeBackup(of lineage: ArchiveLineage, _ client: EtcdClient, freeBytes: Int) async throws -> ArchiveEntry {
-    let needed = 2 * Int(min(max(try await client.status().dbSizeInUse, 0), 1 << 50)) + SegmentSpool.reservedBytes
-    guard freeBytes >= needed else { throw CommandFailure("\(directory) needs \(needed >> 20) MiB of free space") }
+  func makeBackup(of lineage: ArchiveLineage, _ client: EtcdClient, freeBytes: Int) async throws
+    -> ArchiveEntry
+  {
+    let needed =
+      2 * Int(min(max(try await client.status().dbSizeInUse, 0), 1 << 50)) + SegmentSpool.reservedBytes
+    guard freeBytes >= needed else {
+      throw CommandFailure("\(directory) needs \(needed >> 20) MiB of free space")
+    }
     try Directories.create(scratch)
     defer { try? FileManager.default.removeItem(atPath: scratch) }
     try await archive.claim(for: lineage.origin, through: scratch + "/identity")
@@ -23,19 +28,23 @@ extension Archiver {
     let (time, file) = (Moment.now(), try PartialFile(path: scratch + "/backup"))
     defer { file.close() }
     try await BlockingThread.run {
-      try BackupWriter.write(manifest: manifest(time), snapshot: SnapshotReader(path: snapshot.file), key: archive.key) {
+      try BackupWriter.write(
+        manifest: manifest(time), snapshot: SnapshotReader(path: snapshot.file), key: archive.key
+      ) {
         try file.append($0)
       }
       try DurableFile.remove(snapshot.file)
     }
     let entry = ArchiveEntry(
-      kind: .backup, timeline: lineage.timeline, time: time, first: snapshot.revision, last: snapshot.revision, size: file.size)
+      kind: .backup, timeline: lineage.timeline, time: time, first: snapshot.revision,
+      last: snapshot.revision, size: file.size)
     do {
       try await archive.objects.upload(file: file.partialPath, as: entry.name)
       _ = try await archive.read(entry, through: scratch + "/download", snapshot: nil)
     } catch {
       try? await archive.objects.delete(entry.name)
-      throw error is BackupProblem ? CommandFailure("\(archive.url) has returned other bytes than it was sent") : error
+      throw error is BackupProblem
+        ? CommandFailure("\(archive.url) has returned other bytes than it was sent") : error
     }
     logger.notice("full backup verified", metadata: ["name": "\(entry.name)", "bytes": "\(entry.size)"])
     try? await onBackup(client)

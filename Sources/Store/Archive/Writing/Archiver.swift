@@ -54,7 +54,8 @@ package struct Archiver: Sendable {
     defer { Task { await records.client.shutdown() } }
     try? FileManager.default.removeItem(atPath: scratch)
     let origin = try await problems.retrying("reach the store") { try await records.lineage().origin }
-    let spool = try SegmentSpool(directory: directory + "/spool-" + Hex.encode(origin.utf8.prefix(8)), key: archive.key)
+    let spool = try SegmentSpool(
+      directory: directory + "/spool-" + Hex.encode(origin.utf8.prefix(8)), key: archive.key)
     try await withThrowingDiscardingTaskGroup { group in
       group.addTask { try await upload(spool, origin: origin) }
       while true {
@@ -64,9 +65,11 @@ package struct Archiver: Sendable {
           continue
         }
         guard term.lineage.origin == origin else {
-          throw CommandFailure("the store now has the data of another cluster, or has lost \(ArchiveLineage.key)")
+          throw CommandFailure(
+            "the store now has the data of another cluster, or has lost \(ArchiveLineage.key)")
         }
-        logger.notice("archiving", metadata: ["url": "\(archive.url)", "timeline": "\(term.lineage.timeline)"])
+        logger.notice(
+          "archiving", metadata: ["url": "\(archive.url)", "timeline": "\(term.lineage.timeline)"])
         await term.run()
         logger.notice("standing by")
       }
@@ -88,7 +91,8 @@ package struct Archiver: Sendable {
     if let previous, previous.timeline == lineage.timeline { status = previous }
     let spooled = await spool.entries.last { $0.timeline == lineage.timeline }?.last ?? 0
     return ArchiveTerm(
-      self, records, spool, lineage: lineage, election: .init(lease: lease.id, seconds: lease.ttl, revision: elected),
+      self, records, spool, lineage: lineage,
+      election: .init(lease: lease.id, seconds: lease.ttl, revision: elected),
       status: status, after: max(status.revision, spooled))
   }
 

@@ -14,7 +14,8 @@ final class ProblemLog: Sendable {
 
   /// Throws only if the task is cancelled. `goal` completes the sentence "cannot …".
   func retrying<Value>(
-    _ goal: String, atLeastEvery maximum: Duration = .seconds(2), isolation: isolated (any Actor)? = #isolation,
+    _ goal: String, atLeastEvery maximum: Duration = .seconds(2),
+    isolation: isolated (any Actor)? = #isolation,
     _ step: () async throws -> Value
   ) async throws -> Value {
     defer { causes.withLock { $0[goal] = nil } }

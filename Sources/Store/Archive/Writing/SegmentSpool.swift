@@ -29,6 +29,9 @@ actor SegmentSpool {
         _ = try key.open(sealed, label: name)
         entries.append(entry)
         bytes += entry.size
+      } catch BackupProblem.wrongPassphrase {
+        // It stays for a start with the right one.
+        continue
       } catch is BackupProblem {
         try DurableFile.remove(directory + "/" + name)
       }
@@ -50,10 +53,14 @@ actor SegmentSpool {
     stored.size = try await BlockingThread.run { @Sendable [key, path = path(of: entry)] in
       let file = try PartialFile(path: path)
       defer { file.close() }
-      try BackupWriter.write(manifest: Array(entry.name.utf8), snapshot: MemorySource(segment.encoded), key: key) {
+      try BackupWriter.write(
+        manifest: Array(entry.name.utf8), snapshot: MemorySource(segment.encoded), key: key
+      ) {
         try file.append($0)
       }
-      guard rename(file.partialPath, path) == 0 else { throw FileError(action: "write", path: path, errno: errno) }
+      guard rename(file.partialPath, path) == 0 else {
+        throw FileError(action: "write", path: path, errno: errno)
+      }
       return file.size
     }
     entries.append(stored)

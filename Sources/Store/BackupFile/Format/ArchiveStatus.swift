@@ -33,6 +33,7 @@ package struct ArchiveStatus: Equatable, Sendable {
 
   package var encoded: [UInt8] {
     let line = problem.prefix(2000).split(whereSeparator: \.isNewline).joined(separator: " ")
-    return Array("timeline \(timeline)\nrevision \(revision)\nmoment \(moment)\nauth \(auth)\nproblem \(line)\n".utf8)
+    return Array(
+      "timeline \(timeline)\nrevision \(revision)\nmoment \(moment)\nauth \(auth)\nproblem \(line)\n".utf8)
   }
 }

@@ -13,7 +13,9 @@ enum ArchiveMetrics {
       "tern_archive_restorable_timestamp_seconds",
       "The last moment that the archive of backups can restore, or 0 if there is none.", .gauge
     ) { "\((status()?.moment ?? 0) / 1000)" }
-    registry.register("tern_archive_failing", "1 while the archiver reports a problem, or has no full backup yet.", .gauge) {
+    registry.register(
+      "tern_archive_failing", "1 while the archiver reports a problem, or has no full backup yet.", .gauge
+    ) {
       status().map { !$0.problem.isEmpty || $0.moment == 0 } == true ? "1" : "0"
     }
   }

@@ -19,7 +19,9 @@ struct S3Document {
 
   subscript(name: String) -> String? { all(name).first }
 
-  private func all(_ name: String) -> [String] { tags.filter { $0.name == name }.map { Self.unescaped($0.text) } }
+  private func all(_ name: String) -> [String] {
+    tags.filter { $0.name == name }.map { Self.unescaped($0.text) }
+  }
 
   /// A page of ListObjectsV2, and the token of the next. Nothing incomplete passes for a short listing.
   func page() throws(CommandFailure) -> (objects: [(key: String, size: Int)], next: String?) {
@@ -35,7 +37,9 @@ struct S3Document {
     let parts = String(decoding: bytes, as: UTF8.self).split(separator: "&", omittingEmptySubsequences: false)
     return parts.dropFirst().reduce(into: String(parts.first ?? "")) { text, part in
       let name = part.prefix { $0 != ";" }
-      let code = entities[name] ?? (name.hasPrefix("#x") ? UInt32(name.dropFirst(2), radix: 16) : UInt32(name.dropFirst()))
+      let code =
+        entities[name]
+        ?? (name.hasPrefix("#x") ? UInt32(name.dropFirst(2), radix: 16) : UInt32(name.dropFirst()))
       text.unicodeScalars.append(code.flatMap { UnicodeScalar($0) } ?? "\u{FFFD}")
       text += part.dropFirst(name.count + 1)
     }

@@ -12,10 +12,13 @@ struct S3Signer: Sendable {
     let path = path.split(separator: "/").map { "/" + Self.escaped($0) }.joined()
     let query = query.sorted { $0.key < $1.key }.map { "\($0)=\(Self.escaped($1))" }.joined(separator: "&")
     let digest = Hex.encode(SHA256.hash(body))
-    var headers: [(name: String, value: String)] = [("host", authority), ("x-amz-content-sha256", digest), ("x-amz-date", time)]
+    var headers: [(name: String, value: String)] = [
+      ("host", authority), ("x-amz-content-sha256", digest), ("x-amz-date", time),
+    ]
     if let token = credentials.sessionToken { headers.append(("x-amz-security-token", token)) }
     let names = headers.map(\.name).joined(separator: ";")
-    let request = [method, path, query, headers.map { "\($0):\($1)\n" }.joined(), names, digest].joined(separator: "\n")
+    let request = [method, path, query, headers.map { "\($0):\($1)\n" }.joined(), names, digest].joined(
+      separator: "\n")
     let steps = [String(time.prefix(8)), region, "s3", "aws4_request"]
     let scope = steps.joined(separator: "/")
     let signed = "AWS4-HMAC-SHA256\n\(time)\n\(scope)\n\(Hex.encode(SHA256.hash(Array(request.utf8))))"
@@ -28,9 +31,12 @@ struct S3Signer: Sendable {
     return (query.isEmpty ? path : path + "?" + query, headers + [("authorization", authorization)])
   }
 
-  private static let unreserved = Set("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~".utf8)
+  private static let unreserved = Set(
+    "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~".utf8)
 
   static func escaped(_ text: some StringProtocol) -> String {
-    text.utf8.map { unreserved.contains($0) ? String(UnicodeScalar($0)) : "%" + Hex.encode([$0]).uppercased() }.joined()
+    text.utf8.map {
+      unreserved.contains($0) ? String(UnicodeScalar($0)) : "%" + Hex.encode([$0]).uppercased()
+    }.joined()
   }
 }

@@ -1,0 +1,261 @@
+"""`tern snapshot archive`, `list` and `fetch`, with a folder and with SeaweedFS."""
+
+import contextlib
+import datetime
+import os
+import re
+import signal
+import subprocess
+import time
+
+import pytest
+from etcd3.etcdrpc import rpc_pb2, rpc_pb2_grpc
+
+from backups import destroy, run_snapshot, snapshot
+from cluster import ROOT, Cluster
+from load import OPTIONS, Load, everything, key_values, revision, wait_for_progress
+from object_store import SECRET_KEY, WEED, SeaweedFS
+from polling import eventually
+
+pytestmark = pytest.mark.tern
+
+CONFIG = '[limits]\nlog-segment-bytes = "8MiB"'
+PASSPHRASE = "--passphrase-file=passphrase"
+FAST = "--flush-interval=100ms"
+
+
+class Archive(contextlib.ExitStack):
+    def __init__(self, cluster, *location):
+        super().__init__()
+        self.cluster, self.location, self.archivers = cluster, location, {}
+        (cluster.directory / "passphrase").write_text("correct horse\n")
+
+    def start(self, name, *flags):
+        command = [
+            self.cluster.binary,
+            "snapshot",
+            "archive",
+            *self.location,
+            PASSPHRASE,
+            f"--work-dir={name}",
+        ]
+        with open(self.cluster.directory / f"{name}.log", "w") as log:
+            self.archivers[name] = subprocess.Popen(
+                [*command, *flags], cwd=self.cluster.directory, stderr=log
+            )
+        self.callback(self.kill, name)
+
+    def kill(self, name):
+        self.archivers[name].kill()
+        self.archivers[name].wait()
+
+    def logs(self):
+        return "".join((self.cluster.directory / f"{name}.log").read_text() for name in self.archivers)
+
+    def wait(self, condition):
+        return eventually(condition, 120, self.logs, interval=0.2)
+
+    def periods(self):
+        return snapshot(self.cluster, "list", *self.location)["periods"]
+
+    def catch_up(self):
+        wanted = revision(self.cluster)
+        self.wait(lambda: any(period["lastRevision"] >= wanted for period in self.periods()[-1:]))
+
+    def metric(self, name):
+        page = self.cluster.members[0].get("/metrics", timeout=30)
+        return int(re.search(rf"^tern_archive_{name} (\d+)", page, re.MULTILINE)[1])
+
+    def moment(self):
+        """One that has all earlier writes, in another time zone than the archive's."""
+        now = time.time()
+        self.wait(lambda: self.metric("restorable_timestamp_seconds") > now)
+        return datetime.datetime.now(datetime.timezone(datetime.timedelta(hours=5.5))).isoformat()
+
+    def fetch(self, *flags):
+        return snapshot(self.cluster, "fetch", *self.location, "fetched.db", PASSPHRASE, *flags)
+
+    def refusal(self, *flags):
+        done = run_snapshot(self.cluster, "fetch", *self.location, "refused.db", PASSPHRASE, *flags)
+        assert done.returncode != 0 and not list(self.cluster.directory.glob("refused.db*"))
+        return done.stderr
+
+    def destroy(self):
+        for name in self.archivers:
+            self.kill(name)
+        destroy(member for member in self.cluster.members if member.data.exists())
+
+    def restore(self, *flags):
+        self.destroy()
+        report = self.fetch(*flags)
+        snapshot(self.cluster, "restore", "fetched.db")
+        self.cluster.start()
+        return report
+
+    def content(self):
+        """With revisions, versions and leases."""
+        return [pair for pair in key_values(self.cluster.members[0]) if not pair.key.startswith(b"/tern/")]
+
+
+@pytest.fixture
+def archive(tmp_path):
+    with Cluster(size=1, config=CONFIG) as cluster, Archive(cluster, f"file://{tmp_path}") as archive:
+        yield archive
+
+
+@pytest.fixture
+def bucket(tmp_path):
+    if not WEED.exists() or os.geteuid() != 0:
+        pytest.skip("needs SeaweedFS, which scripts/setup installs, and root for a network namespace")
+    with SeaweedFS(tmp_path / "seaweedfs") as server:
+        yield server
+
+
+def test_a_deletion_is_undone_from_a_folder_and_a_broken_archive_names_its_last_moment(archive, tmp_path):
+    ctl = archive.cluster.etcdctl()
+    ctl("put", "team/old", "swordfish")
+    archive.start("first", FAST)
+    archive.catch_up()
+    lease = ctl("lease", "grant", "5000")[0].split()[1]
+    ctl("put", "team/leased", "swordfish", f"--lease={lease}")
+    ctl("txn", stdin="\nput team/old changed\nput team/new 1\n\n\n")
+    before, moment = archive.content(), archive.moment()
+    deleted = ctl.json("del", "--prefix", "team/")["header"]["revision"]
+    archive.catch_up()
+    ctl("put", "later", "1")
+    archive.catch_up()
+
+    archive.restore(f"--to={moment}")
+
+    assert archive.content() == before and len(before) == 3
+    assert "TTL(5000s)" in ctl("lease", "timetolive", lease)[0]
+    assert not any(b"swordfish" in file.read_bytes() for file in tmp_path.iterdir())
+    segment = min(file for file in tmp_path.glob("*.changes") if int(file.stem.split("-")[3]) >= deleted)
+    segment.write_bytes(segment.read_bytes()[:-40] + bytes(40))
+    assert f"{segment.name} is damaged" in archive.refusal()
+    segment.unlink()
+    last = re.search(r"has a gap.*\n.*--to (\S+)", archive.refusal())[1]
+    assert archive.fetch(f"--to={last}")["snapshot"]["revision"] == int(segment.stem.split("-")[2]) - 1
+
+
+def test_an_archive_of_version_1_opens():
+    with contextlib.closing(Cluster(size=1)) as cluster:
+        archive = Archive(cluster, f"file://{ROOT}/Tests/Compatibility/formats/archive-1")
+
+        for flags, expected in [([], (8, 2, 2)), (["--to=2027-01-15T09:00:01.5+01:00"], (7, 3, 2))]:
+            found = archive.fetch(*flags)["snapshot"]
+            assert (found["revision"], found["keys"], found["leases"]) == expected
+        assert "time zone" in archive.refusal("--to=2027-01-15T08:00:01")
+        assert "The first moment" in archive.refusal("--to=2027-01-15T07:00Z")
+        assert "ends before" in archive.refusal("--to=2027-01-15T09:00Z")
+        (cluster.directory / "passphrase").write_text("wrong horse")
+        assert "the passphrase is wrong" in archive.refusal()
+
+
+@pytest.mark.slow
+@pytest.mark.timeout(600)
+def test_new_users_lost_history_and_a_restore_each_bring_a_backup_and_another_cluster_is_refused(
+    archive, tmp_path
+):
+    ctl = archive.cluster.etcdctl()
+    archive.start("first", FAST)
+    archive.catch_up()
+    ctl("user", "add", "alice:password")
+    archive.wait(lambda: len(archive.periods()[0]["backups"]) == 2)
+    archive.kill("first")
+    for value in "123":
+        ctl("put", "key", value)
+    ctl("compaction", str(ctl.revision()))
+    archive.start("first", FAST)
+    archive.wait(lambda: len(archive.periods()) == 2)
+
+    old = archive.restore()["timeline"]
+    assert ctl("user", "list") == ["alice"] and ctl("get", "key") == ["key", "3"]
+    archive.start("second", FAST)
+    archive.wait(lambda: len(archive.periods()) == 3)
+    assert archive.fetch()["timeline"] > old == archive.fetch(f"--timeline={old}")["timeline"]
+
+    archive.destroy()
+    names = set(tmp_path.iterdir())
+    archive.cluster.start()
+    archive.start("stranger", FAST, "--keep=1s")
+    archive.wait(lambda: "backups of another cluster" in archive.logs() and archive.metric("failing"))
+    assert set(tmp_path.iterdir()) == names
+
+
+@pytest.mark.slow
+@pytest.mark.timeout(600)
+def test_a_backup_in_many_parts_replaces_the_old_ones_and_wrong_credentials_are_named(bucket):
+    with Cluster(size=1) as cluster, Archive(cluster, "s3://bucket/a b+c", *bucket.flags) as archive:
+        archive.start("first", FAST, "--every=5s", "--keep=1s")
+        with cluster.members[0].channel(OPTIONS) as channel:
+            for number in range(20):
+                request = rpc_pb2.PutRequest(key=b"big/%d" % number, value=os.urandom(1 << 20))
+                filled = rpc_pb2_grpc.KVStub(channel).Put(request, timeout=60).header.revision
+
+        archive.wait(
+            lambda: any(int(each["backups"][0].split("-")[2]) >= filled for each in archive.periods()[:1])
+        )
+        archive.kill("first")
+
+        assert archive.fetch()["snapshot"]["sizeBytes"] > 20 << 20
+        bucket.credentials.write_text(bucket.credentials.read_text().replace(SECRET_KEY, "wrong"))
+        assert "SignatureDoesNotMatch" in archive.refusal()
+
+
+@pytest.mark.slow
+@pytest.mark.timeout(900)
+def test_no_gap_through_failovers_and_an_outage_and_at_most_10_s_are_lost_with_all_members(bucket):
+    # These fill the first page of each listing.
+    for number in range(1100):
+        bucket.put(f"tern/0-{number}", b"x")
+    with Cluster(config=CONFIG) as cluster, Archive(cluster, "s3://bucket/tern", *bucket.flags) as archive:
+        archive.start("first")
+        archive.catch_up()
+        archive.start("second")
+
+        def is_spooled(wanted):
+            files = cluster.directory.glob("second/spool-*/*.changes")
+            return any(int(file.stem.split("-")[3]) >= wanted for file in files)
+
+        with Load(cluster, clients=1) as load:
+            for _ in range(2):
+                leader = cluster.leader()
+                leader.kill()
+                wait_for_progress(load, timeout=60)
+                leader.start()
+                cluster.wait_healthy()
+            # When it wakes, it overlaps with its successor.
+            archive.archivers["first"].send_signal(signal.SIGSTOP)
+            archive.catch_up()
+            archive.archivers["first"].send_signal(signal.SIGCONT)
+            archive.wait(lambda: "standing by" in archive.logs())
+            archive.kill("first")
+
+            bucket.kill()
+            archive.wait(lambda: archive.metric("failing"))
+            wait_for_progress(load)
+            moment, then = datetime.datetime.now(datetime.UTC).isoformat(), time.monotonic_ns()
+            wait_for_progress(load)
+            compacted = revision(cluster)
+            archive.wait(lambda: is_spooled(compacted))
+            cluster.etcdctl()("compaction", str(compacted))
+            archive.kill("second")
+            archive.start("second")
+            bucket.start()
+            for _ in range(4):
+                archive.catch_up()
+            archive.wait(lambda: not archive.metric("failing"))
+            end = time.monotonic_ns()
+            archive.destroy()
+
+        assert len(archive.periods()) == 1
+        assert SECRET_KEY not in archive.logs() and "correct horse" not in archive.logs()
+        writes = [call for call in load.calls if call.wrote and call.key.startswith("own/")]
+        for flags, limit, loss in [([], end, 10e9), ([f"--to={moment}"], then, 3e9)]:
+            reached = archive.restore(*flags)["snapshot"]["revision"]
+            found = everything(cluster.members[0])
+            for call in writes:
+                assert found.get(call.key) == (call.value if call.answer.header.revision <= reached else None)
+                assert call.key in found or call.end > limit - loss
+        assert not [call.key for call in writes if call.start > then and call.key in found]

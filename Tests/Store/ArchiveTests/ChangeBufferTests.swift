@@ -1,0 +1,62 @@
+import EtcdAPI
+import SwiftProtobuf
+import Testing
+
+@testable import Archive
+
+@Suite final class ChangeBufferTests {
+  private var buffer = ChangeBuffer(clusterID: 1, after: 10)
+
+  @discardableResult
+  private func receive(_ revisions: [Int64], _ edit: (inout Etcdserverpb_WatchResponse) -> Void = { _ in })
+    throws -> ChangeBuffer.Ending?
+  {
+    var response = Etcdserverpb_WatchResponse()
+    response.header.clusterID = 1
+    response.events = revisions.map { revision in
+      .with { ($0.type, $0.kv.modRevision, $0.kv.lease) = (.delete, revision, 7) }
+    }
+    edit(&response)
+    return (try response.serializedBytes() as [UInt8]).withUnsafeBytes { buffer.receive($0) }
+  }
+
+  private func take() throws -> [Int64] {
+    let taken = buffer.take()
+    #expect(taken.leases == [7])
+    return try Etcdserverpb_WatchResponse(serializedBytes: taken.responses).events.map(\.kv.modRevision)
+  }
+
+  @Test func `a transaction in fragments is never split`() throws {
+    try receive([11, 11])
+    try receive([12]) { $0.fragment = true }
+    #expect(try take() == [11, 11])
+
+    try receive([12, 13])
+    #expect(try take() == [12, 12, 13])
+  }
+
+  @Test func `a new watch repeats what was incomplete`() throws {
+    try receive([11])
+    try receive([12, 13]) { $0.fragment = true }
+
+    #expect(buffer.resume() == 12)
+    try receive([12])
+    #expect(try take() == [11, 12])
+  }
+
+  @Test(arguments: [([10], 1), ([12], 1), ([11, 13], 1), ([11], 2)] as [([Int64], UInt64)])
+  func `events out of order or of another cluster are refused`(revisions: [Int64], cluster: UInt64) throws {
+    #expect(try receive(revisions) { $0.header.clusterID = cluster } != nil)
+    #expect(buffer.completeCount == 0 && buffer.resume() == 11)
+  }
+
+  @Test func `a compaction is reported`() throws {
+    #expect(try receive([]) { ($0.canceled, $0.compactRevision) = (true, 20) } == .lost(through: 20))
+  }
+
+  @Test func `a full buffer ends the watch and loses nothing`() throws {
+    #expect(
+      try receive([11]) { $0.cancelReason = String(repeating: "x", count: ChangeBuffer.maxBytes) } == .full)
+    #expect(buffer.resume() == 12)
+  }
+}
