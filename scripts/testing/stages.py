@@ -281,6 +281,13 @@ def test_deep() -> list[Stage]:
             TERN=RELEASE_TERN,
         ),
         Stage(
+            "counts",
+            [["Benchmarks/compare/counts.py"]],
+            {"TERN": RELEASE_TERN},
+            is_real_time=True,
+            needs=["release"],
+        ),
+        Stage(
             "leaks",
             [["scripts/sanitize", "leaks", setting("LEAK_SECONDS", 60)]],
             {"TERN_BUILT": "1"},
