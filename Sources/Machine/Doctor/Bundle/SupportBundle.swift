@@ -1,9 +1,11 @@
 internal import Glibc
 internal import Host
 internal import HostNetworking
+internal import KubeClient
 internal import KubeObject
 internal import MachineService
 package import MachineState
+internal import Primitives
 internal import Programs
 
 /// The file of `tern doctor --bundle`. It is plain text, so that its owner can read it before passing it on.
