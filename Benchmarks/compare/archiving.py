@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""What `tern snapshot archive` costs: the write rate without and with it, its CPU time, and its memory for two
-sizes of the store. The archive is a folder in /dev/shm, because a bucket has its own disk and processors."""
+"""What `tern snapshot archive` costs: the write rate without and with it, its CPU time, and its memory for
+two sizes of the store. The archive is a folder in /dev/shm, because a bucket has its own disk and CPUs."""
 
 # clusters.py has no annotations.
 # mypy: allow-untyped-calls

@@ -39,8 +39,8 @@ class SeaweedFS:
     def start(self) -> None:
         flags = f"""
             -dir=. -ip={self.address} -ip.bind={self.address} -master.peers=none -master.telemetry=false
-            -master.volumeSizeLimitMB=1024 -volume.max=100 -volume.minFreeSpace=0 -filer.localSocket=filer.sock
-            -s3 -s3.config=s3.json -s3.port.iceberg=0 -s3.localSocket=s3.sock
+            -master.volumeSizeLimitMB=1024 -volume.max=100 -volume.minFreeSpace=0
+            -s3 -s3.config=s3.json -s3.port.iceberg=0 -s3.localSocket=s3.sock -filer.localSocket=filer.sock
         """.split()
         flags += [f"-{name}={port}" for name, port in self.ports.items()]
         log = self.directory / "log"

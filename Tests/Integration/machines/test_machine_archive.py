@@ -22,7 +22,9 @@ pytestmark = [
 ENCRYPTION = "/var/lib/tern/encryption.yaml"
 WRITER = f"""
     for n in $(seq 100000); do
-      if kubectl --kubeconfig {ADMIN_KUBECONFIG} create configmap w$n; then echo w$n $(date +%s.%N) >>written; fi
+      if kubectl --kubeconfig {ADMIN_KUBECONFIG} create configmap w$n; then
+        echo w$n $(date +%s.%N) >>written
+      fi
     done >/dev/null 2>&1
 """
 
