@@ -83,7 +83,11 @@ package enum CommandCodec {
   private static func sizeHint(_ command: Command) -> Int {
     switch command {
     case .put(let put): 40 + put.key.count + put.value.count
-    case .txn: 512
+    case .txn(let txn):
+      txn.success.reduce(512) { size, operation in
+        guard case .put(let put) = operation else { return size }
+        return size + sizeHint(.put(put))
+      }
     case .asUser(_, let command): 64 + sizeHint(command)
     default: 64
     }
