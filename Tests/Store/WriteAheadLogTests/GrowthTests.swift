@@ -1,4 +1,5 @@
 import Raft
+import Synchronization
 import Testing
 
 @testable import WriteAheadLog
@@ -37,5 +38,22 @@ import Testing
 
     let (reopened, _) = try WriteAheadLog.open(storage: disk.afterKill(), options: .tiny(seed: 2))
     #expect(try reopened.read(from: 1, through: 3, maxBytes: .max) == entries)
+  }
+
+  @Test func `goes on with a small segment when a larger one does not fit`() throws {
+    let disk = CrashDisk()
+    var options = LogOptions.tiny()
+    options.firstSegmentBytes = 2048
+    let (log, _) = try WriteAheadLog.open(storage: disk, options: options)
+    disk.state.withLock { $0.space = 3000 }
+
+    // The first segment holds two batches, and the next would have twice its size.
+    for index in 1...LogIndex(3) {
+      try log.append(hardState: nil, entries: [entry(index)], commit: 0)
+      try log.sync()
+    }
+
+    #expect(log.durablePosition.index == 3)
+    #expect(log.sizeInUse == 2 * 2048)
   }
 }

@@ -56,10 +56,15 @@ final class SegmentSupply: Sendable {
       if ready.bytes >= bytes { return ready }
       try storage.remove(ready.name)
     }
-    let size = max(bytes, sizing.next)
+    let (size, least) = (max(bytes, sizing.next), max(bytes, sizing.smallest))
     // Writes wait for this.
     let step: SpareStep = size > sizing.smallest ? .allocate : .fill
-    return try make(size, .logWithoutSpare) { _ in step }
+    do throws(LogError) {
+      return try make(size, .logWithoutSpare) { _ in step }
+    } catch .outOfSpace where least < size {
+      // A cut may have freed only the space of smaller segments.
+      return try make(least, .logWithoutSpare) { _ in step }
+    }
   }
 
   func prepare(next: (Int) -> SpareStep) throws(LogError) -> Bool {
