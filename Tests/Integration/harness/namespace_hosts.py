@@ -190,20 +190,39 @@ class Hosts:
         finally:
             self.configure(self.switch.pid, f"link set {host} arp on master {bridge}")
 
+    def cut_off_for(self, host: str, seconds: float) -> None:
+        """Returns at once. The kernel ends the outage, so a busy machine cannot stretch it."""
+        rules = f"""
+            add table bridge outage-{host}
+            delete table bridge outage-{host}
+            table bridge outage-{host} {{
+                set ports {{ type ifname; timeout {round(seconds * 1000)}ms; elements = {{ "{host}" }}; }}
+                chain sent {{ type filter hook prerouting priority -300; iifname @ports drop; }}
+                chain received {{ type filter hook postrouting priority -300; oifname @ports drop; }}
+            }}
+        """
+        command = ["nsenter", f"--target={self.switch.pid}", "--net", "nft", "-f", "-"]
+        subprocess.run(command, input=rules, text=True, check=True, env=self.environment)
+
     @contextlib.contextmanager
     def paused(self, host: str) -> Iterator[None]:
         """None of its processes runs, and its kernel responds to nothing, as during a live migration."""
+        with self.cut_off(host), self.frozen(host):
+            yield
+
+    @contextlib.contextmanager
+    def frozen(self, host: str) -> Iterator[None]:
+        """None of its processes runs."""
         cgroups = {controllers: parent / cgroup_name(host) for _, controllers, parent in hierarchies()}
         if "freezer" in cgroups:
             file, frozen, thawed = cgroups["freezer"] / "freezer.state", "FROZEN", "THAWED"
         else:
             file, frozen, thawed = cgroups[""] / "cgroup.freeze", "1", "0"
-        with self.cut_off(host):
-            file.write_text(frozen)
-            try:
-                yield
-            finally:
-                file.write_text(thawed)
+        file.write_text(frozen)
+        try:
+            yield
+        finally:
+            file.write_text(thawed)
 
     def hold(self, stack: contextlib.ExitStack, command: list[str]) -> subprocess.Popen[bytes]:
         """The process ends when its input does, so also if this one is killed."""

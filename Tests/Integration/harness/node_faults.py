@@ -21,7 +21,9 @@ def dropping(hosts: Hosts, host: str, match: str, hooks: str = "prerouting postr
 
 
 def pause(hosts: Hosts, host: str) -> None:
-    with hosts.paused(host):
+    """Neighbors ping the kernel, so a late thaw does not lengthen the silence."""
+    hosts.cut_off_for(host, 1.5)
+    with hosts.frozen(host):
         time.sleep(1.5)
 
 

@@ -79,16 +79,9 @@ def test_the_address_of_a_silent_holder_moves(app):
 
 def test_a_pause_breaks_no_connection(app):
     network, addresses = app.pods["node-1"].network, (app.cluster_ip, app.pods["node-2"].addresses[0])
+    clients = [app.reach(network, address, "node-2") for address in addresses]
 
-    def connect_and_pause():
-        """A busy machine can stretch the pause until the cut is right. Such an attempt is repeated."""
-        app.wait_until_calm()
-        clients = [app.reach(network, address, "node-2") for address in addresses]
-        began = time.monotonic()
-        node_faults.pause(app.hosts, "node-2")
-        return time.monotonic() - began < 1.8 and clients
-
-    clients = eventually(connect_and_pause, 120, "a pause ends in time")
+    node_faults.pause(app.hosts, "node-2")
 
     app.wait_until_calm()
     assert [ask(client) for client in clients] == ["node-2", "node-2"]
