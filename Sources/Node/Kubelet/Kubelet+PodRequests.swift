@@ -81,7 +81,7 @@ extension Kubelet {
         entries[uid]?.gate.pause(until: time.uptime + pause, &effects)
       }
       let written = RequestGate.Outcome(
-        response, sentVersion: sentVersion,
+        response, sentVersion: sentVersion, stored: pod,
         wanted: pod.isTerminal ? nil : entries[uid]?.status(on: registration.description, now: time.now))
       let isInvalid = if case .failure(let status) = response { status.code == 422 } else { false }
       if written != .settled, !isInvalid { entries[uid]?.isStatusFutile = false }

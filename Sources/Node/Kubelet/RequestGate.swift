@@ -24,10 +24,11 @@ struct RequestGate: Sendable {
 
     /// For a write of a pod's status. The API server leaves out a pod IP while another node has it, and no event
     /// says when it is free. So a write that has changed nothing is repeated while the addresses differ.
-    init(_ response: APIResponse, sentVersion: String, wanted: @autoclosure () -> PodStatus?) {
+    /// `stored` comes from the watch, because the response has only metadata.
+    init(_ response: APIResponse, sentVersion: String, stored: Pod?, wanted: @autoclosure () -> PodStatus?) {
       self.init(response, sentVersion: sentVersion)
-      guard self == .settled, case .success(let stored) = response, let status = wanted() else { return }
-      if status.podIPs != Pod(stored).status.podIPs { self = .failed }
+      guard self == .settled, let status = wanted() else { return }
+      if status.podIPs != stored?.status.podIPs { self = .failed }
     }
   }
 

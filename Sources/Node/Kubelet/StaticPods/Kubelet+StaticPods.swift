@@ -115,7 +115,8 @@ extension Kubelet {
       let mirror = mirrors[key]?.pod
       let pod = staticPods?.first { $0.key == key && $0.uid == mirror?.mirroredUID }
       outcome = RequestGate.Outcome(
-        response, sentVersion: version, wanted: pod.flatMap { entries[$0.uid]?.worker.pod.status })
+        response, sentVersion: version, stored: mirror,
+        wanted: pod.flatMap { entries[$0.uid]?.worker.pod.status })
     case (.creation, .success): outcome = .superseded
     // The namespace may be missing, or the name be taken by a pod that this node does not see.
     case (.creation, .failure): outcome = .failed
