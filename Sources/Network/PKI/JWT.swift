@@ -83,7 +83,7 @@ package enum JWT {
       let claims = Base64.decode(parts[1], .url), let signature = Base64.decode(parts[2], .url)
     else { return nil }
     return Token(
-      header: header, claims: claims, signed: parts[0] + [UInt8(ascii: ".")] + parts[1],
+      header: header, claims: claims, signed: Array(parts[0]) + [UInt8(ascii: ".")] + Array(parts[1]),
       signature: signature)
   }
 
