@@ -176,14 +176,14 @@ let moduleTable = """
     KubeObject KubeSchema KubeTypes PKI Quotas ValidationCore
   Sources/APIServer/AdmissionExpressions: CEL KubeAccess KubeCEL KubeObject ValidationCore
   Sources/APIServer/AdmissionPolicies: Admission AdmissionExpressions CEL Catalog CustomResources KubeAccess
-    KubeCEL KubeObject KubePatch KubeSchema Metrics ValidationCore ValidationRules
+    KubeCEL KubeObject KubePatch KubeSchema Metrics Primitives ValidationCore ValidationRules
   Sources/APIServer/AdmissionWebhooks: Admission AdmissionExpressions Bytes Catalog ComponentMetrics Host
     KubeAccess KubeClient KubeObject KubePatch KubeSchema Metrics Primitives WebhookClient
   Sources/APIServer/Aggregation: Bytes Catalog Forwarding HTTP KubeAccess KubeClient KubeDiscovery KubeObject
     KubeSchema Logging Metrics NIOCore PKI TLS Timing WebhookClient
   Sources/APIServer/Audit: ComponentConfig DequeModule HTTP Host KubeAccess KubeClient KubeObject KubeSchema
     Logging Metrics NIOPosix SystemPackage TLS WebhookClient
-  Sources/APIServer/Catalog: CustomResources KubeObject KubeSchema
+  Sources/APIServer/Catalog: CustomResources KubeObject KubeSchema Primitives
   Sources/APIServer/ConversionWebhooks: Catalog CustomResources KubeObject KubeSchema KubeStorage PKI Registry
     ValidationCore WatchCache WebhookClient
   Sources/APIServer/Conversions: KubeObject KubeSchema ValidationCore
@@ -220,7 +220,7 @@ let moduleTable = """
   Sources/APIServer/WorkloadStrategies: Cron KubeObject KubePatch KubeSchema Regex TimeZones ValidationCore
   Sources/Base/Bytes: CChecksum
   Sources/Base/Failpoints:
-  Sources/Base/Host: CCrash Logging Primitives
+  Sources/Base/Host: CCrash Logging Primitives Timing
   Sources/Base/Metrics:
   Sources/Base/PlantedBugs:
   Sources/Base/Primitives:
@@ -238,21 +238,21 @@ let moduleTable = """
     KubeClient KubeObject LoadBalancer LocalCluster LocalMasters LocalNodes Logging MachineCertificates
     MachineFailover MachineState NIOCore NIOPosix NetworkControllers NodeControllers NodeLiveness
     NodeSupervisor PKI PolicyControllers Primitives Reporting Scheduler Sockets StorageControllers
-    StoreAdministration StoreCertificates StoreCommands TLS TimeZones Top WorkloadControllers
-  Sources/Commands/MachineCommands: ArgumentParser BootstrapTokens CBuildInfo CloudController CommandSupport
-    ComponentSupport Configuration Doctor Host HostNetworking KubeClient KubeCommands KubeObject Logging
-    MachineAdoption MachineBackup MachineDrain MachineIdentity MachineRecovery MachineReset MachineService
-    MachineSetup MachineState MachineUpgrade NodeCommands NodeSupervisor NodeWatchdog SelfFencing
-    StoreAdministration StoreCommands
+    StoreAdministration StoreCertificates StoreCommands TLS TimeZones Timing Top WorkloadControllers
+  Sources/Commands/MachineCommands: Addons Archive ArgumentParser BackupFile BootstrapTokens CBuildInfo
+    CloudController CommandSupport ComponentSupport Configuration Doctor Host HostNetworking KubeClient
+    KubeCommands KubeObject Logging MachineAdoption MachineBackup MachineDrain MachineIdentity MachineRecovery
+    MachineReset MachineService MachineSetup MachineState MachineUpgrade NodeCommands NodeSupervisor
+    NodeWatchdog ObjectStorage SelfFencing StoreAdministration StoreCommands
   Sources/Commands/NodeCommands: ArgumentParser BootstrapTokens ClusterDNS CommandSupport ComponentConfig
     ComponentHost ComponentSupport Configuration Host HostNetworking Images KubeClient KubeObject KubeProxy
     KubeSchema KubeTypes KubeletHost Logging MachineIdentity NetworkPolicies NodeCredentials NodeNetwork
     NodeSupervisor SimulatedNodes ValidationCore WorkloadStrategies
   Sources/Commands/SimulateCommands: ArgumentParser ClusterSimulator CommandSupport Host SimulationRunner
     StoreSimulateCommands
-  Sources/Commands/StoreCommands: ArgumentParser Backup ClusterControl CommandSupport Configuration EtcdClient
-    EtcdFlags FailoverTest Host LoadGenerator Logging MasterProcess NIOCore StoreAdministration
-    StoreCertificates
+  Sources/Commands/StoreCommands: Archive ArgumentParser Backup BackupFile ClusterControl CommandSupport
+    Configuration EtcdClient EtcdFlags FailoverTest Host LoadGenerator Logging MasterProcess NIOCore
+    ObjectStorage StoreAdministration StoreCertificates
   Sources/Commands/StoreSimulateCommands: ArgumentParser Checkers CommandSupport Host PlantedBugs
     SimulationRunner StoreCommands StoreSimulator
   Sources/Commands/tern: ArgumentParser CBuildInfo CommandSupport KubeCommands MachineCommands NodeCommands
@@ -275,8 +275,8 @@ let moduleTable = """
     KubeTypes PlantedBugs Quotas
   Sources/Controllers/Scheduler: Bytes ComponentConfig ComponentMetrics ControllerRuntime HeapModule
     KubeClient KubeHelpers KubeObject KubeSchema KubeTypes Metrics PlantedBugs Timing
-  Sources/Controllers/StorageControllers: ControllerRuntime KubeClient KubeHelpers KubeObject KubeTypes PKI
-    PlantedBugs Primitives
+  Sources/Controllers/StorageControllers: ControllerRuntime HostNetworking KubeClient KubeHelpers KubeObject
+    KubeTypes PKI PlantedBugs Primitives
   Sources/Controllers/WorkloadControllers: Bytes ControllerRuntime KubeClient KubeHelpers KubeObject
     KubeSchema KubeTypes PlantedBugs Timing
   Sources/Kubernetes/AddressAnnouncement: KubeObject Netlink RawPackets
@@ -307,40 +307,42 @@ let moduleTable = """
   Sources/Kubernetes/Regex: CRE2
   Sources/Kubernetes/RemoteCommand: HTTP KubeObject SPDY
   Sources/Kubernetes/ScrapeTargets: KubeClient KubeObject
-  Sources/Kubernetes/SelfFencing: Bytes ControllerRuntime HostNetworking KubeClient KubeHelpers KubeObject
-    KubeTypes NodeLiveness Primitives
+  Sources/Kubernetes/SelfFencing: Bytes ControllerRuntime HostNetworking KubeHelpers KubeObject KubeTypes
+    NodeLiveness Primitives
   Sources/Kubernetes/StringFormats: KubeObject Regex
   Sources/Kubernetes/TimeZones: Host KubeObject Primitives
+  Sources/Machine/Addons: Bytes HTTP Host KubeClient KubeObject KubeSchema Logging MachineState PKI Primitives
   Sources/Machine/ClusterRoles: ComponentHost
-  Sources/Machine/Doctor: AddressAnnouncement Configuration Encryption EtcdAPI EtcdClient HTTP Host
+  Sources/Machine/Doctor: Addons AddressAnnouncement Configuration Encryption EtcdAPI EtcdClient HTTP Host
     HostNetworking KubeClient KubeObject MachineBackup MachineCertificates MachineMembership MachineService
-    MachineState MachineUpgrade NIOCore NIOPosix Netlink NodeSupervisor Programs Reporting StoreAdministration
-    TLS Timing
-  Sources/Machine/Images: Host KubeObject PKI Primitives Programs
+    MachineState MachineUpgrade NIOCore NIOPosix Netlink NodeSupervisor Primitives Programs Reporting
+    StoreAdministration TLS Timing
+  Sources/Machine/Images: Host KubeObject Logging PKI Primitives Programs
   Sources/Machine/JoinTokens: BootstrapTokens Host HostNetworking KubeAccess KubeClient KubeObject KubeSchema
     KubeTypes MasterJoin NodeSupervisor PKI
   Sources/Machine/MachineAdoption: Configuration EtcdAPI EtcdClient Host KubeClient KubeObject KubeSchema
     KubeTypes Logging MachineCertificates MachineService MachineState MachineUpgrade NodeSupervisor Programs
-  Sources/Machine/MachineBackup: Backup Bytes CSodium Configuration EtcdAPI EtcdClient Host KubeClient
-    KubeObject MachineMembership MachineState Reporting SnapshotFile
+  Sources/Machine/MachineBackup: Archive Backup BackupFile Configuration EtcdAPI EtcdClient Host KubeClient
+    KubeObject MachineMembership MachineState ObjectStorage Reporting SnapshotFile
   Sources/Machine/MachineCertificates: APICredentials BootstrapTokens Bytes CCiphers Certificates EtcdAPI
     EtcdClient Host HostNetworking KubeClient KubeObject KubeSchema Logging MachineState NodeCredentials
     NodeSupervisor PKI Reporting StoreCertificates Timing
   Sources/Machine/MachineDrain: EtcdAPI EtcdClient Host HostNetworking KubeClient KubeHelpers KubeObject
     KubeSchema KubeTypes MachineState MachineUpgrade NIOCore StoreAdministration
-  Sources/Machine/MachineMembership: EtcdAPI EtcdClient FailureDetection HTTP2 Host KubeClient KubeObject
-    KubeSchema KubeTypes MachineState MemberTable NIOCore Sockets StoreAdministration SwiftProtobuf Timing
+  Sources/Machine/MachineMembership: EtcdAPI EtcdClient FailureDetection HTTP2 Host HostNetworking KubeClient
+    KubeObject KubeSchema KubeTypes MachineState MemberTable NIOCore Sockets StoreAdministration SwiftProtobuf
+    Timing
   Sources/Machine/MachineRecovery: Host KubeClient KubeObject MachineBackup MachineCertificates
     MachineMembership MachineService MachineSetup MachineState Timing
   Sources/Machine/MachineReset: CRI ContainerRuntime HTTP2 Host KubeClient KubeObject KubeProxy Logging
     MachineBackup MachineCertificates MachineMembership MachineSetup MachineState NFTables NIOCore NIOPosix
     Netlink NetworkPolicies NodeNetwork NodeSupervisor NodeWatchdog PodEnvironment Programs ProtobufRPC
-  Sources/Machine/MachineService: APICredentials BootstrapTokens ClusterRoles ComponentHost Configuration
-    EtcdClient Host HostNetworking KubeClient KubeObject KubeSchema KubeTypes Logging MachineCertificates
-    MachineMembership MachineState MachineUpgrade NFTables Netlink PKI Primitives Programs ScrapeTargets
-    Supervision Timing
-  Sources/Machine/MachineSetup: BootstrapTokens Bytes CloudController Configuration Doctor EtcdAPI EtcdClient
-    Host HostNetworking JoinTokens KubeClient KubeObject KubeSchema KubeTypes Logging MachineBackup
+  Sources/Machine/MachineService: APICredentials Addons BootstrapTokens ClusterRoles ComponentHost
+    Configuration EtcdClient Host HostNetworking KubeClient KubeObject KubeSchema KubeTypes Logging
+    MachineBackup MachineCertificates MachineMembership MachineState MachineUpgrade NFTables Netlink PKI
+    Primitives Programs ScrapeTargets Supervision Timing
+  Sources/Machine/MachineSetup: BackupFile BootstrapTokens Bytes CloudController Configuration Doctor EtcdAPI
+    EtcdClient Host HostNetworking JoinTokens KubeClient KubeObject KubeSchema KubeTypes Logging MachineBackup
     MachineCertificates MachineIdentity MachineMembership MachineService MachineState MachineUpgrade
     MemberTable Monitoring NIOCore NodeSupervisor PKI Primitives Programs SwiftProtobuf Timing
   Sources/Machine/MachineState: Bytes CFileUser ComponentConfig EtcdAPI EtcdClient Host HostNetworking
@@ -357,10 +359,10 @@ let moduleTable = """
   Sources/Network/Netlink: NIOCore NIOPosix Primitives
   Sources/Network/PKI: Bytes COpenSSL
   Sources/Network/ProtobufRPC: HTTP2 NIOCore SwiftProtobuf
-  Sources/Network/RawPackets: Primitives
+  Sources/Network/RawPackets: Netlink Primitives
   Sources/Network/SPDY:
-  Sources/Network/Sockets: Host NIOCore NIOPosix Primitives
-  Sources/Network/TLS: COpenSSL Certificates Host Logging NIOCore NIOPosix PKI
+  Sources/Network/Sockets: Host NIOCore NIOPosix Primitives Timing
+  Sources/Network/TLS: COpenSSL Certificates Host Logging NIOCore NIOPosix PKI Timing
   Sources/Node/CRI: HTTP2 NIOCore ProtobufRPC SwiftProtobuf
   Sources/Node/CSI: HTTP2 NIOCore ProtobufRPC SwiftProtobuf
   Sources/Node/ClusterDNS: ComponentHost ComponentMetrics ControllerRuntime HTTP Host HostNetworking
@@ -383,7 +385,7 @@ let moduleTable = """
   Sources/Node/KubeletHost: CLinux ComponentConfig ComponentHost ContainerRuntime ContainerStatistics
     ControllerRuntime CredentialProviders DeviceAllocation DevicePlugins HTTP Host KubeClient KubeObject
     KubeTypes Kubelet KubeletServer Logging MachineIdentity Metrics NIOCore NIOPosix NodeCredentials
-    NodeVolumes PluginRegistration PodEnvironment Primitives RemoteCommand Sockets TLS
+    NodeVolumes PluginRegistration PodEnvironment Primitives RemoteCommand Sockets TLS Timing
   Sources/Node/KubeletServer: ComponentMetrics ContainerStatistics HTTP Host Inotify KubeClient KubeObject
     KubeTypes Kubelet Logging Metrics NIOCore NIOPosix PKI RemoteCommand SystemPackage TLS Timing
   Sources/Node/MachineIdentity: Host KubeObject NIOCore Netlink
@@ -400,8 +402,8 @@ let moduleTable = """
     Supervision Timing
   Sources/Node/NodeVolumes: CLinux CSI ComponentHost ControllerRuntime HTTP2 Host KubeClient KubeObject
     KubeSchema KubeTypes Logging Metrics NIOCore PKI PluginRegistration Programs SwiftProtobuf VolumeManager
-  Sources/Node/NodeWatchdog: Host KubeClient KubeObject KubeTypes Logging NIOCore NIOPosix Netlink RawPackets
-    SelfFencing Timing
+  Sources/Node/NodeWatchdog: Host HostNetworking KubeClient KubeObject KubeTypes Logging NIOCore NIOPosix
+    Netlink RawPackets SelfFencing Timing
   Sources/Node/PluginRegistration: HTTP2 Inotify Logging NIOCore ProtobufRPC SwiftProtobuf Timing
   Sources/Node/PodEnvironment: Bytes CLinux ComponentHost ControllerRuntime Host KubeClient KubeHelpers
     KubeObject KubeSchema KubeTypes Logging NIOCore PKI Primitives Timing VolumeManager
@@ -411,9 +413,9 @@ let moduleTable = """
   Sources/Simulation/APISimulator: Admission Bytes Catalog Checkers DequeModule HeapModule KubeAccess
     KubeObject KubeSchema KubeStorage Registry WatchCache
   Sources/Simulation/Checkers: HeapModule Primitives
-  Sources/Simulation/ClusterSimulator: APISimulator Bytes Checkers ControllerRuntime ControllerSet Fencing
-    Host InMemoryCluster KubeClient KubeHelpers KubeObject KubeSchema KubeTypes Kubelet NodeControllers
-    NodeLiveness PlantedBugs Reporting Scheduler SimulatedNodes VolumeManager
+  Sources/Simulation/ClusterSimulator: APISimulator Bytes Checkers ComponentHost ControllerRuntime
+    ControllerSet Fencing Host InMemoryCluster KubeClient KubeHelpers KubeObject KubeSchema KubeTypes Kubelet
+    NodeControllers NodeLiveness PlantedBugs Reporting Scheduler SimulatedNodes VolumeManager
   Sources/Simulation/InMemoryCluster: Admission Bytes Catalog ControllerRuntime DequeModule Fencing HeapModule
     KubeAccess KubeClient KubeDiscovery KubeObject KubePatch KubeSchema KubeStorage KubeTypes Registry
     ServiceAllocation
@@ -421,10 +423,13 @@ let moduleTable = """
   Sources/Simulation/StoreSimulator: Auth Authentication Bytes Checkers Configuration EtcdAPI EtcdClient
     EtcdServer HTTP2 HeapModule Host Keyspace Logging Member MemberTable Metrics NIOCore NIOPosix PlantedBugs
     Raft SwiftProtobuf WriteAheadLog
+  Sources/Store/Archive: Backup BackupFile Bytes DequeModule EtcdAPI EtcdClient HTTP2 Host Keyspace Logging
+    NIOCore ObjectStorage PKI SnapshotFile SwiftProtobuf Timing
   Sources/Store/Auth: Bytes Primitives
   Sources/Store/Authentication: Auth Bytes CCrypt PKI SwiftProtobuf
   Sources/Store/Backup: Auth Bytes Configuration EtcdAPI EtcdClient EtcdSnapshot HTTP2 Host Keyspace
     MasterProcess Member NIOCore NIOPosix Raft Reporting SnapshotFile SwiftProtobuf WriteAheadLog
+  Sources/Store/BackupFile: Bytes CSodium Host PKI SnapshotFile
   Sources/Store/Configuration: Bytes Host Primitives TOMLKit
   Sources/Store/EtcdAPI: SwiftProtobuf
   Sources/Store/EtcdClient: Bytes EtcdAPI HTTP2 NIOCore NIOPosix Primitives SwiftProtobuf TLS Timing
@@ -436,14 +441,15 @@ let moduleTable = """
   Sources/Store/EtcdSnapshot: Auth Bytes Keyspace
   Sources/Store/Keyspace: Auth Bytes DequeModule Failpoints HeapModule LMDB MemberTable PlantedBugs Primitives
   Sources/Store/LMDB: CLMDB
-  Sources/Store/MasterProcess: Authentication CCrash Configuration EtcdFlags EtcdServer Failpoints
-    FailureDetection HTTP2 Host Keyspace LMDB Logging Member MemberTable Metrics NIOCore NIOPosix PKI
-    Primitives Raft SnapshotFile Sockets TLS
+  Sources/Store/MasterProcess: Auth Authentication BackupFile CCrash Configuration EtcdFlags EtcdServer
+    Failpoints FailureDetection HTTP2 Host Keyspace LMDB Logging Member MemberTable Metrics NIOCore NIOPosix
+    PKI Primitives Raft SnapshotFile Sockets TLS
   Sources/Store/Member: Auth Bytes CScheduling Configuration DequeModule Failpoints Host Keyspace Logging
     MemberTable Metrics Monitoring NIOCore NIOPosix PlantedBugs Primitives Raft Reconfiguration Sockets TLS
     Timing WriteAheadLog
   Sources/Store/MemberTable: Bytes
   Sources/Store/Monitoring: Bytes
+  Sources/Store/ObjectStorage: HTTP Host NIOCore NIOPosix PKI SnapshotFile TLS Timing
   Sources/Store/Raft: DequeModule PlantedBugs
   Sources/Store/Reconfiguration: Configuration MemberTable PlantedBugs Raft
   Sources/Store/SnapshotFile: COpenSSL Primitives
@@ -539,14 +545,14 @@ let moduleTable = """
     KubeObject KubeSchema KubeTypes PolicyControllers
   Tests/Controllers/SchedulerTests: Bytes ComponentConfig ControllerRuntime InMemoryCluster KubeHelpers
     KubeObject KubeTypes Metrics Scheduler
-  Tests/Controllers/StorageControllersTests: ControllerRuntime InMemoryCluster KubeHelpers KubeObject
-    KubeTypes StorageControllers
+  Tests/Controllers/StorageControllersTests: BatchControllers ControllerRuntime HostNetworking InMemoryCluster
+    KubeHelpers KubeObject KubeTypes NodeControllers StorageControllers
   Tests/Controllers/WorkloadControllersTests: ControllerRuntime InMemoryCluster KubeHelpers KubeObject
     KubeTypes WorkloadControllers
-  Tests/Fuzz: Auth Authentication Bytes CEL CELCost Checkers ClusterDNS Configuration EtcdAPI EtcdFlags
-    EtcdGateway EtcdServer EtcdSnapshot HTTP HTTP2 Keyspace KubeCEL KubeObject KubePatch KubeSchema
-    KubeletServer LMDB Logging MachineBackup Member MemberTable Monitoring NIOCore NIOEmbedded NIOPosix PKI
-    Raft Regex SPDY SwiftProtobuf WriteAheadLog
+  Tests/Fuzz: Addons Archive Auth Authentication BackupFile Bytes CEL CELCost Checkers ClusterDNS
+    Configuration EtcdAPI EtcdFlags EtcdGateway EtcdServer EtcdSnapshot HTTP HTTP2 Keyspace KubeCEL KubeObject
+    KubePatch KubeSchema KubeletServer LMDB Logging Member MemberTable Monitoring NIOCore NIOEmbedded NIOPosix
+    ObjectStorage PKI Raft Regex SPDY SwiftProtobuf WriteAheadLog
   Tests/Kubernetes/BootstrapTokensTests: BootstrapTokens KubeObject
   Tests/Kubernetes/CELCostTests: CEL CELCost KubeCEL
   Tests/Kubernetes/CELTests: CEL KubeObject
@@ -569,17 +575,20 @@ let moduleTable = """
   Tests/Kubernetes/NodeLivenessTests: ControllerRuntime HostNetworking KubeObject KubeTypes NodeLiveness
   Tests/Kubernetes/RegexTests: Regex
   Tests/Kubernetes/RemoteCommandTests: HTTP NIOCore NIOPosix RemoteCommand SPDY
-  Tests/Kubernetes/SelfFencingTests: Bytes ControllerRuntime KubeObject KubeTypes Primitives SelfFencing
+  Tests/Kubernetes/SelfFencingTests: Bytes ControllerRuntime HostNetworking KubeClient KubeObject KubeTypes
+    Primitives SelfFencing
   Tests/Kubernetes/StringFormatsTests: StringFormats
   Tests/Kubernetes/TimeZonesTests: Cron KubeObject TimeZones
+  Tests/Machine/AddonsTests: Addons Bytes HTTP KubeClient KubeObject
   Tests/Machine/DoctorTests: Doctor KubeClient KubeObject MachineMembership MachineState
   Tests/Machine/ImagesTests: Images KubeObject PKI
   Tests/Machine/MachineAdoptionTests: Host KubeClient KubeObject MachineAdoption MachineState
-  Tests/Machine/MachineBackupTests: Bytes Host KubeObject MachineBackup MachineState SnapshotFile TestSupport
+  Tests/Machine/MachineBackupTests: BackupFile Bytes Host KubeObject MachineBackup MachineState SnapshotFile
+    TestSupport
   Tests/Machine/MachineCertificatesTests: Bytes Host KubeClient KubeObject Logging MachineCertificates
     MachineState PKI StoreCertificates TestSupport
   Tests/Machine/MachineDrainTests: KubeObject KubeTypes MachineDrain MachineState
-  Tests/Machine/MachineMembershipTests: KubeObject MachineMembership MachineState
+  Tests/Machine/MachineMembershipTests: KubeObject KubeSchema MachineMembership MachineState
   Tests/Machine/MachineRecoveryTests: KubeObject MachineMembership MachineRecovery MachineState
   Tests/Machine/MachineResetTests: MachineReset MachineState
   Tests/Machine/MachineServiceTests: Configuration HTTP Host KubeClient KubeObject KubeTypes Logging
@@ -613,8 +622,8 @@ let moduleTable = """
     KubeletHost KubeletServer NodeCredentials PodEnvironment TLS
   Tests/Node/KubeletServerTests: ContainerStatistics HTTP KubeClient KubeObject KubeTypes Kubelet
     KubeletServer Logging NIOCore NIOPosix PKI RemoteCommand TLS
-  Tests/Node/KubeletTests: ControllerRuntime DeviceAllocation InMemoryCluster KubeClient KubeHelpers
-    KubeObject KubeSchema KubeTypes Kubelet SelfFencing
+  Tests/Node/KubeletTests: ControllerRuntime DeviceAllocation HostNetworking InMemoryCluster KubeClient
+    KubeHelpers KubeObject KubeSchema KubeTypes Kubelet SelfFencing
   Tests/Node/NetworkPoliciesTests: Bytes ControllerRuntime KubeObject KubeSchema KubeTypes NFTables
     NetworkPolicies
   Tests/Node/NodeCredentialsTests: HTTP Host KubeClient KubeObject KubeTypes Logging NIOCore NIOPosix
@@ -641,6 +650,7 @@ let moduleTable = """
   Tests/Simulation/SimulationRunnerTests: Host SimulationRunner
   Tests/Simulation/StoreSimulatorTests: Auth Checkers Configuration Keyspace Member MemberTable NIOCore Raft
     StoreSimulator
+  Tests/Store/ArchiveTests: Archive BackupFile EtcdAPI Host Keyspace ObjectStorage SwiftProtobuf TestSupport
   Tests/Store/AuthTests: Auth Bytes
   Tests/Store/AuthenticationTests: Auth Authentication PKI
   Tests/Store/BackupTests: Backup Configuration Host Keyspace Member Raft WriteAheadLog
@@ -654,11 +664,12 @@ let moduleTable = """
   Tests/Store/EtcdSnapshotTests: Bytes EtcdSnapshot Keyspace
   Tests/Store/KeyspaceTests: Auth Bytes Keyspace LMDB MemberTable
   Tests/Store/LMDBTests: LMDB
-  Tests/Store/MasterProcessTests: Host MasterProcess
+  Tests/Store/MasterProcessTests: Configuration Host MasterProcess
   Tests/Store/MemberTableTests: Bytes MemberTable
   Tests/Store/MemberTests: Auth Bytes Configuration Host Keyspace Logging Member MemberTable Metrics
     Monitoring NIOCore NIOEmbedded NIOPosix Raft Sockets TestSupport WriteAheadLog
   Tests/Store/MonitoringTests: Bytes Monitoring
+  Tests/Store/ObjectStorageTests: Host ObjectStorage
   Tests/Store/RaftTests: Raft TestSupport
   Tests/Store/ReconfigurationTests: Configuration MemberTable Raft Reconfiguration
   Tests/Store/SnapshotFileTests: SnapshotFile
