@@ -26,7 +26,8 @@ struct CloudControllerManagerCommand: AsyncParsableCommand {
 
   @Option(
     help: ArgumentHelp(
-      "Whether Services of type LoadBalancer get the nodes' own addresses while there is no pool.", valueName: "bool"))
+      "Whether Services of type LoadBalancer get the nodes' own addresses while there is no pool.",
+      valueName: "bool"))
   var nodeLoadBalancers = false
 
   @Option(
@@ -52,7 +53,8 @@ struct CloudControllerManagerCommand: AsyncParsableCommand {
     let process = try ComponentProcess(
       name: "cloud-controller-manager", connection: connection, election: election, serving: serving,
       defaultPort: 10258)
-    let reconcilers = CloudControllerSet.all(LinuxHostProvider(pool: pool, usesNodeAddresses: nodeLoadBalancers))
+    let reconcilers = CloudControllerSet.all(
+      LinuxHostProvider(pool: pool, usesNodeAddresses: nodeLoadBalancers))
     try await process.run(ControllerManager(reconcilers: reconcilers, seed: ComponentProcess.seed))
   }
 }

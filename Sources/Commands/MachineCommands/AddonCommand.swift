@@ -15,7 +15,8 @@ struct AddonCommand: AsyncParsableCommand {
     subcommands: [List.self, Show.self, Remove.self, Ingress.self])
 
   struct List: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "List the add-ons, with their masters and problems.")
+    static let configuration = CommandConfiguration(
+      abstract: "List the add-ons, with their masters and problems.")
 
     private struct Row: Encodable {
       var name: String
@@ -38,7 +39,8 @@ struct AddonCommand: AsyncParsableCommand {
           name: record.name, state: record.state, masters: record.masters,
           problems: record.problems.map { $0.text(in: record.name) })
       }
-      try output.print(["addons": rows], text: rows.isEmpty ? "No add-ons." : rows.map(\.text).joined(separator: "\n"))
+      try output.print(
+        ["addons": rows], text: rows.isEmpty ? "No add-ons." : rows.map(\.text).joined(separator: "\n"))
       for problem in AddonPublisher.State.load(MachineLayout()).problems {
         StandardError.print("warning: " + problem.escapingControlCharacters)
       }
@@ -46,13 +48,15 @@ struct AddonCommand: AsyncParsableCommand {
   }
 
   struct Show: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "Print the manifest that is in force, with its Secrets.")
+    static let configuration = CommandConfiguration(
+      abstract: "Print the manifest that is in force, with its Secrets.")
 
     @Argument(help: "The file's path within the folder.")
     var name: String
 
     func run() async throws {
-      StandardOutput.print(String(decoding: AddonStore.manifest(of: try await record(named: name)), as: UTF8.self))
+      StandardOutput.print(
+        String(decoding: AddonStore.manifest(of: try await record(named: name)), as: UTF8.self))
     }
   }
 
@@ -74,7 +78,8 @@ struct AddonCommand: AsyncParsableCommand {
         $0 != machine.configuration.name && record.sources[$0] != nil
       }
       if let other, !force {
-        throw CommandFailure("delete \(file) on \(other) instead. If that master or its folder is lost, add --force.")
+        throw CommandFailure(
+          "delete \(file) on \(other) instead. If that master or its folder is lost, add --force.")
       }
       try await withStore { try await $0.remove(record) }
       StandardOutput.print("The objects of \(name) are being pruned.")
@@ -89,11 +94,13 @@ struct AddonCommand: AsyncParsableCommand {
 
   private static func master() throws -> Machine {
     try Machine.load(
-      .master, logger: Logger(label: "tern.addon", name: "addon", LogConfiguration(level: .warning, format: .text)))
+      .master,
+      logger: Logger(label: "tern.addon", name: "addon", LogConfiguration(level: .warning, format: .text)))
   }
 
   private static func withStore<Value>(_ body: (AddonStore) async throws -> Value) async throws -> Value {
-    do { return try await master().withAPI { try await body(AddonStore($0)) } } catch let status as APIStatus {
+    do { return try await master().withAPI { try await body(AddonStore($0)) } } catch let status as APIStatus
+    {
       throw CommandFailure(status.message)
     }
   }

@@ -6,7 +6,8 @@ package enum MachineCommands {
   package static let all: [any ParsableCommand.Type] = [
     InitCommand.self, JoinCommand.self, UpgradeCommand.self, DrainCommand.self, UndrainCommand.self,
     BackupCommand.self, RecoverCommand.self,
-    ResetCommand.self, DoctorCommand.self, SettingsCommand.self, AddonCommand.self, MoveCommand.self, AdoptCommand.self,
+    ResetCommand.self, DoctorCommand.self, SettingsCommand.self, AddonCommand.self, MoveCommand.self,
+    AdoptCommand.self,
     MachineCommand.self, WatchdogCommand.self,
   ]
 

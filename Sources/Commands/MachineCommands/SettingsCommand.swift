@@ -36,7 +36,8 @@ struct SettingsCommand: AsyncParsableCommand {
 
   @Option(
     help: ArgumentHelp(
-      "Whether Services of type LoadBalancer get the nodes' own addresses while there is no pool.", valueName: "bool"))
+      "Whether Services of type LoadBalancer get the nodes' own addresses while there is no pool.",
+      valueName: "bool"))
   var nodeLoadBalancers: Bool?
 
   @Option(

@@ -5,7 +5,8 @@ package enum CloudControllerSet {
   package static func all(_ provider: some CloudProvider) -> [any Reconciler] {
     let common: [any Reconciler] = [
       CloudNodeController(provider: provider), CloudNodeLifecycleController(provider: provider),
-      RouteController(provider: provider), PendingServiceController(hasProvider: provider.loadBalancers != nil),
+      RouteController(provider: provider),
+      PendingServiceController(hasProvider: provider.loadBalancers != nil),
     ]
     guard let loadBalancers = provider.loadBalancers else { return common }
     return common + [ServiceController(provider: loadBalancers)] + loadBalancers.controllers

@@ -25,11 +25,15 @@ extension Service {
     return String(message.dropFirst(AddressHolder.messagePrefix.count))
   }
 
-  package var addressCondition: Condition? { status.conditions.first { $0.type == AddressHolder.conditionType } }
+  package var addressCondition: Condition? {
+    status.conditions.first { $0.type == AddressHolder.conditionType }
+  }
 
   /// The ports that the Service was given on the nodes' own addresses. Its owner can write only those of the spec.
   package var sharedPorts: [PortStatus] {
-    guard spec.type == "LoadBalancer", addressCondition?.reason == AddressHolder.sharedReason else { return [] }
+    guard spec.type == "LoadBalancer", addressCondition?.reason == AddressHolder.sharedReason else {
+      return []
+    }
     return status.loadBalancer.ingress.first?.ports ?? []
   }
 

@@ -13,8 +13,11 @@ import Testing
   init() throws {
     cluster = try InMemoryCluster()
     for number in 1...2 { try cluster.addHost(number) }
-    let reconcilers = CloudControllerSet.all(LinuxHostProvider(pool: try AddressPool(""), usesNodeAddresses: true))
-    _ = cluster.start("nodes", as: .cloudControllerManager) { ControllerManager(reconcilers: reconcilers, seed: 1) }
+    let reconcilers = CloudControllerSet.all(
+      LinuxHostProvider(pool: try AddressPool(""), usesNodeAddresses: true))
+    _ = cluster.start("nodes", as: .cloudControllerManager) {
+      ControllerManager(reconcilers: reconcilers, seed: 1)
+    }
     try cluster.addService("web")
     try cluster.settle()
   }

@@ -6,6 +6,11 @@ extension FuzzTarget {
     guard let manifest = try? Manifest(bytes) else { return }
     try check(Manifest.unpack(manifest.packed)?.isEmpty == false, "a manifest that does not open again")
   } seeds: {
-    [("secret", Array("--- {apiVersion: v1, kind: Secret, metadata: {name: a}, stringData: {b: c}}\n---\n".utf8))]
+    [
+      (
+        "secret",
+        Array("--- {apiVersion: v1, kind: Secret, metadata: {name: a}, stringData: {b: c}}\n---\n".utf8)
+      )
+    ]
   }
 }

@@ -13,7 +13,8 @@ struct FuzzTarget: Sendable {
     .peerFrames, .messages, .membership, .raft, .snapshot, .commands, .records, .clusterConf, .history, json,
     yaml, kubeTexts, kubeProtobuf, patches, .http1Server, .webSocket, .jwt, .grpcGzip, .dns, .spdy,
     .containerLog, .etcdFlags, .etcdDatabase, .systemState, .hashReport, .jsonSplitter, .revocationList,
-    .tokens, .cel, .regex, .memberDiagnostics, .certificate, .certificateChains, .backupHeader, .gzipWriter, .addon,
+    .tokens, .cel, .regex, .memberDiagnostics, .certificate, .certificateChains, .backupHeader, .gzipWriter,
+    .addon,
     .archive, .s3Response,
   ]
 

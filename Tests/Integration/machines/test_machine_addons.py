@@ -63,12 +63,16 @@ def save(cluster, name, text, on=FIRST, encoding="utf-8"):
 
 
 def document(kind, name, **fields):
-    return "---\n" + json.dumps({"apiVersion": "v1", "kind": kind, "metadata": {"name": name}, **fields}) + "\n"
+    return (
+        "---\n" + json.dumps({"apiVersion": "v1", "kind": kind, "metadata": {"name": name}, **fields}) + "\n"
+    )
 
 
 def balancer(name, port):
     ports = [{"port": port, "targetPort": 8080}]
-    return document("Service", name, spec={"type": "LoadBalancer", "selector": {"app": "web"}, "ports": ports})
+    return document(
+        "Service", name, spec={"type": "LoadBalancer", "selector": {"app": "web"}, "ports": ports}
+    )
 
 
 def config_map(name, word="saved"):

@@ -32,14 +32,17 @@ func parsed(_ text: String) -> Result<Manifest, AddonProblem> {
   }
 
   @Test func `the items of a list have their own lines, and JSON has its escapes`() throws {
-    let list = try entries("apiVersion: v1\nkind: PodList\nitems:\n- metadata: {name: a}\n- metadata: {name: b}\n")
+    let list = try entries(
+      "apiVersion: v1\nkind: PodList\nitems:\n- metadata: {name: a}\n- metadata: {name: b}\n")
     let json = try entries(#"{"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "\ud83d\ude00"}}"#)
 
     #expect(list.map { "\($0.line) \($0.reference)" } == ["4 Pod a", "5 Pod b"])
     #expect(json.map(\.object.name) == ["\u{1F600}"])
   }
 
-  @Test(arguments: ["\tdata: {}\n", "kind: Pod\n", "\0\0\0", "data: *swordfish\n", "--- {apiVersion: v1, kind: Pod}\n"])
+  @Test(arguments: [
+    "\tdata: {}\n", "kind: Pod\n", "\0\0\0", "data: *swordfish\n", "--- {apiVersion: v1, kind: Pod}\n",
+  ])
   func `a mistake is named with its line, and not quoted`(tail: String) {
     let problem = #expect(throws: AddonProblem.self) { try parsed(configMaps("a") + tail).get() }
 
@@ -53,14 +56,19 @@ func parsed(_ text: String) -> Result<Manifest, AddonProblem> {
   }
 
   @Test func `an exported Secret loses its version, and its strings become data`() throws {
-    let secret = try entries("{apiVersion: v1, kind: Secret, metadata: {name: a, resourceVersion: '7'}, stringData: {k: v}}")
-    let expected: JSONValue = ["apiVersion": "v1", "kind": "Secret", "metadata": ["name": "a"], "data": ["k": "dg=="]]
+    let secret = try entries(
+      "{apiVersion: v1, kind: Secret, metadata: {name: a, resourceVersion: '7'}, stringData: {k: v}}")
+    let expected: JSONValue = [
+      "apiVersion": "v1", "kind": "Secret", "metadata": ["name": "a"], "data": ["k": "dg=="],
+    ]
 
     #expect(secret.map(\.object) == [expected])
   }
 
   @Test func `copies of editors are no manifests`() {
-    let names = ["a.YML", "a.json.gz", "a.yaml~", "#a.yaml#", "a.yaml.swp", "~$a.yaml", "a.yaml.dpkg-old", "4913"]
+    let names = [
+      "a.YML", "a.json.gz", "a.yaml~", "#a.yaml#", "a.yaml.swp", "~$a.yaml", "a.yaml.dpkg-old", "4913",
+    ]
     #expect(names.filter(Manifest.isManifest) == ["a.YML", "a.json.gz"])
   }
 
@@ -75,7 +83,8 @@ func parsed(_ text: String) -> Result<Manifest, AddonProblem> {
          "retired": [{"apiVersion": "v1", "kind": "Pod", "namespace": "", "name": "b"}],
          "problems": [{"line": 2, "message": "no"}]}
         """
-      let objects = #"[{"line": 2, "object": {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "a"}}}]"#
+      let objects =
+        #"[{"line": 2, "object": {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "a"}}}]"#
       let packed = Base64.encode(Gzip.compress(Array(objects.utf8)) ?? [])
       return ["data": ["record": .string(Base64.encode(head.utf8)), "objects": .string(packed)]]
     }

@@ -27,8 +27,11 @@ import Testing
   private var pruned: [String] { plan.prunes.map(\.reference.name) }
 
   @discardableResult
-  private func publish(_ files: [String: String]?, on master: String = "one", isQuiet: Bool = true) -> PublicationPlan {
-    let view = FolderView(master: master, files: files?.mapValues(parsed), known: known[master] ?? [], isQuiet: isQuiet)
+  private func publish(_ files: [String: String]?, on master: String = "one", isQuiet: Bool = true)
+    -> PublicationPlan
+  {
+    let view = FolderView(
+      master: master, files: files?.mapValues(parsed), known: known[master] ?? [], isQuiet: isQuiet)
     let plan = PublicationPlan(view, records: records, masters: masters)
     known[master] = plan.known
     for record in plan.writes { records = records.filter { $0.name != record.name } + [record] }
@@ -97,12 +100,14 @@ import Testing
 
     publish(["x": configMaps("a"), "y": configMaps("a, labels: {b: c}") + rest])
 
-    #expect(plan.applies.map(\.path) == ["/api/v1/namespaces/team", "/api/v1/namespaces/default/configmaps/a"])
+    #expect(
+      plan.applies.map(\.path) == ["/api/v1/namespaces/team", "/api/v1/namespaces/default/configmaps/a"])
     #expect(plan.problems["y"]?.compactMap(\.line) == [2, 6])
   }
 
   @Test(arguments: [
-    ("Pod", "managedFields: [{manager: tern-addons}]", true), ("Pod", "managedFields: [{manager: helm}]", false),
+    ("Pod", "managedFields: [{manager: tern-addons}]", true),
+    ("Pod", "managedFields: [{manager: helm}]", false),
     ("Pod", "annotations: {tern.dev/prune: 'false'}", false), ("Namespace", "", false),
     ("Namespace", "annotations: {tern.dev/prune: 'true'}", true),
   ])

@@ -18,7 +18,9 @@ struct PendingServiceController: Reconciler {
 
   func register(_ watches: inout Watches) {
     watches.watch(Service.self) { old, new, _ in
-      guard let new, isAbandoned(new) || (Self.isPending(new) && old.map(Self.isPending) != true) else { return [] }
+      guard let new, isAbandoned(new) || (Self.isPending(new) && old.map(Self.isPending) != true) else {
+        return []
+      }
       return [new.key]
     }
   }
@@ -40,7 +42,8 @@ struct PendingServiceController: Reconciler {
     let wait = (isProvided ? Self.repeatSeconds : Self.graceSeconds) - age
     plan.requeue(after: .seconds(wait > 0 ? wait : Self.repeatSeconds))
     if wait <= 0, let cause = isProvided ? service.addressCondition?.message : Self.cause(for: service) {
-      plan.event(service, .warning, reason: "LoadBalancerPending", message: "The Service has no address: \(cause)")
+      plan.event(
+        service, .warning, reason: "LoadBalancerPending", message: "The Service has no address: \(cause)")
     }
     return plan
   }
@@ -55,6 +58,7 @@ struct PendingServiceController: Reconciler {
   }
 
   private func isAbandoned(_ service: Service) -> Bool {
-    !hasProvider && [AddressHolder.sharedReason, AddressHolder.unsharedReason].contains(service.addressCondition?.reason)
+    !hasProvider
+      && [AddressHolder.sharedReason, AddressHolder.unsharedReason].contains(service.addressCondition?.reason)
   }
 }

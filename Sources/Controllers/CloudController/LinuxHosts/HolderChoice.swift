@@ -6,7 +6,7 @@ internal import KubeTypes
 
 /// Chooses the node that answers for a Service's addresses.
 enum HolderChoice {
-  private  static let serviceLabel = "kubernetes.io/service-name"
+  private static let serviceLabel = "kubernetes.io/service-name"
 
   /// By the name of a family, the nodes that can hold an address of it.
   static let eligibleNodes = CacheIndex<Node>("load-balancer-families") { families(of: $0) }

@@ -14,14 +14,17 @@ struct NodeLoadBalancers: LoadBalancerProvider {
   private static let defaultNodePorts = 30000...32767
   /// SSH, DHCP's clients and Tern's servers keep their ports also while they are not listening.
   private static let reserved: Set = [
-    22, 68, 546, 1053, 2379, 2380, 2381, 6443, 8443, 8444, Overlay.port, 9153, 10248, 10249, 10250, 10256, 10257,
+    22, 68, 546, 1053, 2379, 2380, 2381, 6443, 8443, 8444, Overlay.port, 9153, 10248, 10249, 10250, 10256,
+    10257,
     10258, 10259,
   ]
 
   private static let byWantedPort = CacheIndex<Service>("load-balancer-wanted-port") {
     $0.wantsLoadBalancer ? ["all"] + wantedPorts(of: $0).prefix(maxPorts).map(\.label) : []
   }
-  private static let bySharedPort = CacheIndex<Service>("load-balancer-shared-port") { $0.sharedPorts.map(\.label) }
+  private static let bySharedPort = CacheIndex<Service>("load-balancer-shared-port") {
+    $0.sharedPorts.map(\.label)
+  }
   private static let byNodePort = CacheIndex<Service>("load-balancer-node-port") { nodePorts(of: $0) }
 
   /// It releases the addresses of a pool that was removed.
@@ -40,7 +43,8 @@ struct NodeLoadBalancers: LoadBalancerProvider {
     watches.watch(Node.self) { old, new, cache in
       let isSame =
         old.map(HolderChoice.families) == new.map(HolderChoice.families)
-        && old.map(HolderChoice.drawbacks) == new.map(HolderChoice.drawbacks) && old?.ipAddresses == new?.ipAddresses
+        && old.map(HolderChoice.drawbacks) == new.map(HolderChoice.drawbacks)
+        && old?.ipAddresses == new?.ipAddresses
       return isSame ? [] : cache.keys(Self.byWantedPort, "all")
     }
     watches.watch(EndpointSlice.self) { old, new, cache in
@@ -93,17 +97,23 @@ struct NodeLoadBalancers: LoadBalancerProvider {
     let first =
       wanted.count > maxPorts
       ? "over \(maxPorts) ports need a --load-balancer-pool" : wanted.compactMap(problem).first
-    return (first == nil ? wanted : wanted.filter { held.contains($0.label) && problem(of: $0) == nil }, first)
+    return (
+      first == nil ? wanted : wanted.filter { held.contains($0.label) && problem(of: $0) == nil }, first
+    )
   }
 
-  private static func objection(to port: PortStatus, for service: Service, isHeld: Bool, in cache: Cache) -> String? {
+  private static func objection(to port: PortStatus, for service: Service, isHeld: Bool, in cache: Cache)
+    -> String?
+  {
     if port.protocol == "SCTP" { return "is neither TCP nor UDP" }
     if reserved.contains(port.port) { return "is reserved for the machines and the control plane" }
     if defaultNodePorts.contains(port.port) || cache.count(byNodePort, port.label) > 0 {
       return "is reserved for node ports"
     }
     // Two Services can get a port before the cache shows either write. The older one then keeps it.
-    func rank(_ service: Service) -> (Int64, ObjectKey) { (service.metadata.creationTimestamp?.seconds ?? 0, service.key) }
+    func rank(_ service: Service) -> (Int64, ObjectKey) {
+      (service.metadata.creationTimestamp?.seconds ?? 0, service.key)
+    }
     return cache.list(bySharedPort, port.label).first { !isHeld || rank($0) < rank(service) }
       .map { "belongs to the Service \($0.key)" }
   }
@@ -113,8 +123,10 @@ struct NodeLoadBalancers: LoadBalancerProvider {
     let families = service.spec.ipFamilies.compactMap(IPAddress.Family.init)
     let addresses = families.flatMap { family in
       let nodes = cache.keys(HolderChoice.eligibleNodes, family.rawValue).map(\.name)
-      return HolderChoice.preferred(nodes, for: service, in: cache).sorted().prefix(maxAddresses / families.count)
-        .compactMap { cache.get(Node.self, name: $0)?.ipAddresses.first { $0.family == family } }
+      return HolderChoice.preferred(nodes, for: service, in: cache).sorted().prefix(
+        maxAddresses / families.count
+      )
+      .compactMap { cache.get(Node.self, name: $0)?.ipAddresses.first { $0.family == family } }
     }
     return addresses.isEmpty && !service.sharedPorts.isEmpty ? service.loadBalancerAddresses : addresses
   }

@@ -52,10 +52,13 @@ package enum YAML {
       throw YAMLError(message: "the text is too large, or has too many %TAG directives")
     }
     do {
-      return try text.withUnsafeBufferPointer { text throws(YAMLError) in try YAMLReader.readAll(text, limits) }
+      return try text.withUnsafeBufferPointer { text throws(YAMLError) in try YAMLReader.readAll(text, limits)
+      }
     } catch {
       // Only libyaml knows lines, but it does not take all JSON.
-      guard let tree = try? JSONTape(text, limits: limits).root.tree(), tree.duplicates.isEmpty else { throw error }
+      guard let tree = try? JSONTape(text, limits: limits).root.tree(), tree.duplicates.isEmpty else {
+        throw error
+      }
       return [LocatedDocument(value: withResolvedNumbers(tree.value))]
     }
   }

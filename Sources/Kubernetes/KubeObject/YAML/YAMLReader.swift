@@ -49,7 +49,8 @@ struct YAMLReader {
   {
     var document = YAML.Document(value: .null)
     try withReader(of: text, limits, isStrict: isStrict) { reader throws(YAMLError) in
-      document.value = try isStrict ? reader.onlyDocument() : reader.node(reader.next(), depth: 0)?.value ?? .null
+      document.value =
+        try isStrict ? reader.onlyDocument() : reader.node(reader.next(), depth: 0)?.value ?? .null
       if !isStrict { document.duplicateKeys = reader.duplicateKeys }
     }
     return document

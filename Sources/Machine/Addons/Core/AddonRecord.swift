@@ -1,6 +1,8 @@
 /// What the cluster keeps of an add-on, so that it needs no master's folder.
 package struct AddonRecord: Sendable, Equatable, Codable {
-  private enum CodingKeys: String, CodingKey { case version, name, digest, sources, retired, appliedDigest, problems }
+  private enum CodingKeys: String, CodingKey {
+    case version, name, digest, sources, retired, appliedDigest, problems
+  }
 
   static let currentVersion = 1
 
@@ -26,7 +28,8 @@ package struct AddonRecord: Sendable, Equatable, Codable {
   package var masters: [String] { sources.filter { $0.value == digest }.keys.sorted() }
 
   package var state: String {
-    digest.isEmpty ? "removing" : appliedDigest != digest ? "pending" : problems.isEmpty ? "applied" : "failing"
+    digest.isEmpty
+      ? "removing" : appliedDigest != digest ? "pending" : problems.isEmpty ? "applied" : "failing"
   }
 
   /// Nil removes the add-on.
@@ -34,7 +37,9 @@ package struct AddonRecord: Sendable, Equatable, Codable {
     var seen = Set(manifest?.references ?? [])
     retired = (retired + references).filter { seen.insert($0).inserted }
     if manifest?.digest != digest { problems = [] }
-    (digest, packed, references) = (manifest?.digest ?? "", manifest?.packed ?? [], manifest?.references ?? [])
+    (digest, packed, references) = (
+      manifest?.digest ?? "", manifest?.packed ?? [], manifest?.references ?? []
+    )
     if manifest == nil { sources = [:] }
   }
 }

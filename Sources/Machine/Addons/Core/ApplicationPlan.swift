@@ -22,14 +22,19 @@ struct ApplicationPlan: Sendable {
       for entry in Manifest.unpack(record.packed) ?? [] {
         let reference = entry.reference
         func refuse(_ message: String) {
-          problems[record.name, default: []].append(AddonProblem(line: entry.line, message: "\(reference): \(message)"))
+          problems[record.name, default: []].append(
+            AddonProblem(line: entry.line, message: "\(reference): \(message)"))
         }
         if let first = wanted[reference.identity(in: discovery)] {
-          if first.entry.object != entry.object { refuse("\(first.addon):\(first.entry.line) has it too, and counts") }
+          if first.entry.object != entry.object {
+            refuse("\(first.addon):\(first.entry.line) has it too, and counts")
+          }
           continue
         }
         wanted[reference.identity(in: discovery)] = (record.name, entry)
-        if discovery.resource(of: reference.type)?.kind == reference.type, let path = reference.path(in: discovery) {
+        if discovery.resource(of: reference.type)?.kind == reference.type,
+          let path = reference.path(in: discovery)
+        {
           applies.append((record.name, entry, path))
         } else if entry.object.annotations[Self.optionalAnnotation] != "true" {
           refuse("the cluster has no such kind in \(reference.apiVersion); is its CRD missing?")
@@ -39,7 +44,9 @@ struct ApplicationPlan: Sendable {
     for record in records {
       for reference in record.retired where wanted[reference.identity(in: discovery)] == nil {
         let path = reference.path(in: discovery)
-        if path != nil || discovery.stale.contains(reference.apiVersion) { prunes.append((record.name, reference, path)) }
+        if path != nil || discovery.stale.contains(reference.apiVersion) {
+          prunes.append((record.name, reference, path))
+        }
       }
     }
     applies.sort { $0.entry.reference.rank < $1.entry.reference.rank }
@@ -51,12 +58,15 @@ struct ApplicationPlan: Sendable {
     // An object with nothing but a name has no managers, and nothing to lose.
     let managers = live.array(at: "metadata", "managedFields").map { $0.string(at: "manager") }
     guard managers.isEmpty || managers.contains(fieldManager) else { return false }
-    return live.annotations[pruneAnnotation].map { $0 == "true" } ?? !(live.apiVersion == "v1" && keptKinds.contains(live.kind))
+    return live.annotations[pruneAnnotation].map { $0 == "true" }
+      ?? !(live.apiVersion == "v1" && keptKinds.contains(live.kind))
   }
 
   /// The API's messages can quote values.
   static func explanation(of status: APIStatus, for reference: ObjectReference) -> String {
-    guard reference.kind == "Secret", status.code != 404 else { return "\(reference): \(status.message.prefix(500))" }
+    guard reference.kind == "Secret", status.code != 404 else {
+      return "\(reference): \(status.message.prefix(500))"
+    }
     return "\(reference): refused with status \(status.code); `kubectl apply --dry-run=server` shows why"
   }
 }

@@ -34,18 +34,24 @@ package struct Manifest: Sendable {
   /// Whether a file of this name is read. Editors' and package managers' copies have another start or end.
   static func isManifest(_ name: String) -> Bool {
     let name = name.lowercased()
-    return !name.hasPrefix("~") && [".yaml", ".yml", ".json"].contains { name.hasSuffix($0) || name.hasSuffix($0 + ".gz") }
+    return !name.hasPrefix("~")
+      && [".yaml", ".yml", ".json"].contains { name.hasSuffix($0) || name.hasSuffix($0 + ".gz") }
   }
 
   package init(_ file: [UInt8]) throws(AddonProblem) {
-    guard let bytes = file.starts(with: [0x1F, 0x8B]) ? Gzip.expand(file, upTo: Self.limits.maxBytes) : file else {
+    guard let bytes = file.starts(with: [0x1F, 0x8B]) ? Gzip.expand(file, upTo: Self.limits.maxBytes) : file
+    else {
       throw AddonProblem(message: "the gzip data is cut off, corrupt, or over 32 MiB")
     }
     let entries = try Self.entries(of: bytes)
-    let text = JSONValue.array(entries.map { ["line": .integer(Int64($0.line)), "object": $0.object] }).encodedSorted()
-    guard entries.count <= Self.maxObjects, text.count <= Self.limits.maxBytes, let packed = Gzip.compress(text),
+    let text = JSONValue.array(entries.map { ["line": .integer(Int64($0.line)), "object": $0.object] })
+      .encodedSorted()
+    guard entries.count <= Self.maxObjects, text.count <= Self.limits.maxBytes,
+      let packed = Gzip.compress(text),
       packed.count <= Self.maxPackedBytes
-    else { throw AddonProblem(message: "it has over 1,000 objects, or over 900 KiB when compressed; split it") }
+    else {
+      throw AddonProblem(message: "it has over 1,000 objects, or over 900 KiB when compressed; split it")
+    }
     (self.packed, digest, references) = (packed, Hex.encode(SHA256.hash(text)), entries.map(\.reference))
     // The zeros are those of UTF-16.
     let isFinished = bytes.last { $0 != 0 }.map("\n\r}]".utf8.contains) == true
@@ -53,7 +59,9 @@ package struct Manifest: Sendable {
   }
 
   package static func unpack(_ packed: [UInt8]) -> [Entry]? {
-    let list = Gzip.expand(packed, upTo: limits.maxBytes).flatMap { try? JSONValue.parse($0, limits: .stored) }
+    let list = Gzip.expand(packed, upTo: limits.maxBytes).flatMap {
+      try? JSONValue.parse($0, limits: .stored)
+    }
     return list?.array?.map { Entry(line: $0["line"]?.int ?? 1, object: $0.value(at: "object")) }
   }
 
@@ -85,7 +93,8 @@ package struct Manifest: Sendable {
     // libyaml knows no line for a wrong encoding, or for the zeros that a power loss leaves.
     if bytes.first.map({ $0 < 0xFE }) == true,
       let index = bytes.split(separator: 0x0A, omittingEmptySubsequences: false).firstIndex(where: { line in
-        line.contains { $0 < 0x20 && $0 != 0x09 && $0 != 0x0D } || String(validating: line, as: UTF8.self) == nil
+        line.contains { $0 < 0x20 && $0 != 0x09 && $0 != 0x0D }
+          || String(validating: line, as: UTF8.self) == nil
       })
     {
       return AddonProblem(line: index + 1, message: "is not UTF-8 text")
@@ -99,7 +108,9 @@ package struct Manifest: Sendable {
 
   /// Leaves out what `kubectl get` adds, and what would be fought over.
   private static func applicable(_ value: JSONValue, line: Int) throws(AddonProblem) -> JSONValue {
-    for (field, text) in [("kind", value.kind), ("apiVersion", value.apiVersion), ("metadata.name", value.name)]
+    for (field, text) in [
+      ("kind", value.kind), ("apiVersion", value.apiVersion), ("metadata.name", value.name),
+    ]
     where text.isEmpty {
       throw AddonProblem(line: line, message: "the object that begins here needs a string as its \(field)")
     }
@@ -109,13 +120,15 @@ package struct Manifest: Sendable {
       object.remove("metadata", field)
     }
     if object.kind == "ClusterRole", object.hasValue(at: "aggregationRule") { object["rules"] = nil }
-    guard object.kind == "Secret", object.apiVersion == "v1", let strings = object["stringData"]?.object else {
+    guard object.kind == "Secret", object.apiVersion == "v1", let strings = object["stringData"]?.object
+    else {
       return object
     }
     // Server-side apply cannot remove a key that came by `stringData`.
     for (key, field) in strings {
       guard let text = field.isNull ? "" : field.string else {
-        throw AddonProblem(line: line, message: "a value in this Secret's stringData is no string; put it in quotes")
+        throw AddonProblem(
+          line: line, message: "a value in this Secret's stringData is no string; put it in quotes")
       }
       object.set("data", key, to: .string(Base64.encode(text.utf8)))
     }

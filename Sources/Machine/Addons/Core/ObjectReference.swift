@@ -26,7 +26,8 @@ struct ObjectReference: Hashable, Sendable, Codable, CustomStringConvertible {
     switch kind {
     case "CustomResourceDefinition": 0
     case "Namespace": 1
-    case "ServiceAccount", "Role", "ClusterRole", "RoleBinding", "ClusterRoleBinding", "ConfigMap", "Secret": 2
+    case "ServiceAccount", "Role", "ClusterRole", "RoleBinding", "ClusterRoleBinding", "ConfigMap", "Secret":
+      2
     case "MutatingWebhookConfiguration", "ValidatingWebhookConfiguration", "APIService": 4
     default: 3
     }
@@ -37,7 +38,9 @@ struct ObjectReference: Hashable, Sendable, Codable, CustomStringConvertible {
 
   /// Nil if no version of the kind is served.
   func path(in discovery: Discovery) -> String? {
-    discovery.resource(of: type).map { RequestText.path($0.resource, namespace: namespace(in: discovery), name: name) }
+    discovery.resource(of: type).map {
+      RequestText.path($0.resource, namespace: namespace(in: discovery), name: name)
+    }
   }
 
   private func namespace(in discovery: Discovery) -> String {

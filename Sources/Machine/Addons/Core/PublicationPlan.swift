@@ -34,7 +34,9 @@ struct PublicationPlan: Sendable {
         guard old.sources[folder.master] != manifest.digest || old.masters.isEmpty else { continue }
         if let line = manifest.unfinishedLine, !Set(old.references).isSubset(of: manifest.references) {
           problems[name] = AddonProblem(
-            line: line, message: "the file has lost objects, and ends within this line; if it is complete, add a line break")
+            line: line,
+            message:
+              "the file has lost objects, and ends within this line; if it is complete, add a line break")
           continue
         }
         new.sources[folder.master] = manifest.digest
@@ -46,7 +48,11 @@ struct PublicationPlan: Sendable {
         if new.sources.isEmpty { new.replace(with: nil) }
       }
       guard new != old else { continue }
-      if files[name] != nil, Set(new.retired).isSubset(of: old.retired) { writes.append(new) } else { retiring.append(new) }
+      if files[name] != nil, Set(new.retired).isSubset(of: old.retired) {
+        writes.append(new)
+      } else {
+        retiring.append(new)
+      }
     }
     if problems.isEmpty, folder.isQuiet { writes += retiring }
   }

@@ -12,7 +12,8 @@ package import MachineState
 package struct AddonApplier: Sendable {
   private static let driftInterval = Duration.seconds(30)
   private static let maxProblems = 10
-  private static let metadataOnly = "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1,application/json"
+  private static let metadataOnly =
+    "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1,application/json"
 
   private let machine: Machine
   /// By path, what was applied and the version that resulted. An object that still has it needs no write.
@@ -28,7 +29,9 @@ package struct AddonApplier: Sendable {
   package mutating func pass(over secrets: [JSONValue], _ client: KubeClient) async throws -> Duration {
     guard try await isInCharge(client) else { return Self.driftInterval }
     let records = try secrets.map(AddonStore.record)
-    if Self.digests(of: records) != digests { (digests, changedAt) = (Self.digests(of: records), Clocks.uptime) }
+    if Self.digests(of: records) != digests {
+      (digests, changedAt) = (Self.digests(of: records), Clocks.uptime)
+    }
     // A master writes the records of one change one by one, and a new CRD takes a moment to be served.
     let isSettled = Clocks.uptime - changedAt >= .seconds(2)
     let discovery = Discovery(try await client.discoveryDocuments())
@@ -56,7 +59,9 @@ package struct AddonApplier: Sendable {
       problems[record.name] = record.problems
       // Messages that differ each time must not make each pass cause the next.
       var comparable = record
-      if record.problems.map(\.line) == old.problems.map(\.line), Clocks.uptime - writtenAt < Self.driftInterval {
+      if record.problems.map(\.line) == old.problems.map(\.line),
+        Clocks.uptime - writtenAt < Self.driftInterval
+      {
         comparable.problems = old.problems
       }
       guard comparable != old else { continue }
@@ -91,18 +96,26 @@ package struct AddonApplier: Sendable {
   }
 
   /// Returns the object's resource version.
-  private static func apply(_ object: JSONValue, at path: String, unlessAt version: String?, _ client: KubeClient)
+  private static func apply(
+    _ object: JSONValue, at path: String, unlessAt version: String?, _ client: KubeClient
+  )
     async throws(APIStatus) -> String
   {
-    if let version, try await get(path, accept: metadataOnly, client)?.resourceVersion == version { return version }
+    if let version, try await get(path, accept: metadataOnly, client)?.resourceVersion == version {
+      return version
+    }
     return try await client.raw(
       "PATCH", path,
-      query: [("fieldManager", ApplicationPlan.fieldManager), ("force", "true"), ("fieldValidation", "Strict")],
+      query: [
+        ("fieldManager", ApplicationPlan.fieldManager), ("force", "true"), ("fieldValidation", "Strict"),
+      ],
       body: object.encoded(), contentType: PatchType.apply.rawValue
     ).json().resourceVersion
   }
 
-  private func prune(_ record: inout AddonRecord, _ plan: ApplicationPlan, _ discovery: Discovery, _ client: KubeClient) async {
+  private func prune(
+    _ record: inout AddonRecord, _ plan: ApplicationPlan, _ discovery: Discovery, _ client: KubeClient
+  ) async {
     record.retired = []
     for (addon, reference, path) in plan.prunes where addon == record.name {
       do {
@@ -122,14 +135,20 @@ package struct AddonApplier: Sendable {
         machine.logger.notice("pruned \(reference), which has left the add-on \(addon)")
       } catch {
         record.retired.append(reference)
-        record.problems.append(AddonProblem(message: "\(reference) is not pruned yet: \(error.explanation.prefix(500))"))
+        record.problems.append(
+          AddonProblem(message: "\(reference) is not pruned yet: \(error.explanation.prefix(500))"))
       }
     }
   }
 
-  private static func checkUnused(_ crd: JSONValue, _ discovery: Discovery, _ client: KubeClient) async throws {
-    guard let served = discovery.preferred.first(where: { "\($0.resource.resource).\($0.resource.group)" == crd.name }),
-      try await client.raw("GET", RequestText.path(served.resource, namespace: ""), query: [("limit", "1")]).json()
+  private static func checkUnused(_ crd: JSONValue, _ discovery: Discovery, _ client: KubeClient) async throws
+  {
+    guard
+      let served = discovery.preferred.first(where: {
+        "\($0.resource.resource).\($0.resource.group)" == crd.name
+      }),
+      try await client.raw("GET", RequestText.path(served.resource, namespace: ""), query: [("limit", "1")])
+        .json()
         .array(at: "items").isEmpty
     else { throw CommandFailure("its objects would go with it. Delete them, or the CRD") }
   }

@@ -23,13 +23,17 @@ package struct AddonFolder: Sendable, Equatable {
     scan("", within: [])
   }
 
-  package static func == (one: Self, other: Self) -> Bool { one.stamps == other.stamps && one.inode == other.inode }
+  package static func == (one: Self, other: Self) -> Bool {
+    one.stamps == other.stamps && one.inode == other.inode
+  }
 
   func read(_ name: String) -> Result<Manifest, AddonProblem> {
     Result { () throws(AddonProblem) in
       _ = try stamps[name]?.get()
       let bytes: [UInt8]
-      do throws(FileError) { bytes = try SmallFile.read("\(directory)/\(name)", limit: Manifest.limits.maxBytes) } catch {
+      do throws(FileError) {
+        bytes = try SmallFile.read("\(directory)/\(name)", limit: Manifest.limits.maxBytes)
+      } catch {
         throw AddonProblem(message: "cannot be read: \(error.cause)")
       }
       return try Manifest(bytes)
@@ -55,13 +59,17 @@ package struct AddonFolder: Sendable, Equatable {
       }
     } else if Manifest.isManifest(String(name.split(separator: "/").last ?? "")) {
       guard status.st_mode & S_IFMT == S_IFREG else { return refuse(name, "is not a regular file") }
-      guard status.st_mode & S_IWOTH == 0 else { return refuse(name, "every user can write it; run chmod o-w") }
+      guard status.st_mode & S_IWOTH == 0 else {
+        return refuse(name, "every user can write it; run chmod o-w")
+      }
       guard !Self.hasWriter(path) else { return refuse(name, "a program is still writing it") }
       stamps[name] = .success(identity + [status.st_size, status.st_ctim.tv_sec, status.st_ctim.tv_nsec])
     }
   }
 
-  private mutating func refuse(_ name: String, _ message: String) { stamps[name] = .failure(AddonProblem(message: message)) }
+  private mutating func refuse(_ name: String, _ message: String) {
+    stamps[name] = .failure(AddonProblem(message: message))
+  }
 
   /// A stalled download can end between two objects. The kernel grants no read lease while a file is open for writing.
   private static func hasWriter(_ path: String) -> Bool {

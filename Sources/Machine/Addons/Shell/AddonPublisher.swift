@@ -62,7 +62,8 @@ package struct AddonPublisher: Sendable {
   private mutating func publish() async throws {
     let machine = machine
     let view = FolderView(
-      master: machine.configuration.name, files: files, known: state.known, isQuiet: unchangedScans >= Self.quietScans)
+      master: machine.configuration.name, files: files, known: state.known,
+      isQuiet: unchangedScans >= Self.quietScans)
     let masters = try ClusterSettings.load(machine.layout).masters.map(\.name)
     try await machine.withAPI { client in
       var client = client
@@ -77,11 +78,13 @@ package struct AddonPublisher: Sendable {
           let verb = view.files?[record.name] == nil ? "is gone" : "has changed"
           machine.logger.info("the file of the add-on \(record.name) \(verb)")
         } catch let status as APIStatus where [400, 403, 413, 422].contains(status.code) {
-          problems[record.name] = AddonProblem(message: "the cluster cannot store it: \(status.message.prefix(300))")
+          problems[record.name] = AddonProblem(
+            message: "the cluster cannot store it: \(status.message.prefix(300))")
         }
       }
       let texts = problems.map { $1.text(in: "\(machine.layout.addonDirectory)/\($0)") }
-      try save(State(known: plan.known, inode: plan.known.isEmpty ? nil : folder?.inode, problems: texts.sorted()))
+      try save(
+        State(known: plan.known, inode: plan.known.isEmpty ? nil : folder?.inode, problems: texts.sorted()))
     }
   }
 

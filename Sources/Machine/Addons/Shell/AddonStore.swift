@@ -63,15 +63,19 @@ package struct AddonStore: Sendable {
     func field(_ key: String) -> [UInt8] { Base64.decode(secret.string(at: "data", key).utf8) ?? [] }
     let packed = field("objects")
     guard var record = try? JSONDecoder().decode(AddonRecord.self, from: Data(field("record"))),
-      record.version == AddonRecord.currentVersion, let entries = record.digest.isEmpty ? [] : Manifest.unpack(packed)
+      record.version == AddonRecord.currentVersion,
+      let entries = record.digest.isEmpty ? [] : Manifest.unpack(packed)
     else {
       throw CommandFailure(
-        "the Secret \(namespace)/\(secret.name) is corrupt, or from a later release. Deleting it deletes no other object")
+        "the Secret \(namespace)/\(secret.name) is corrupt, or from a later release. Deleting it deletes no other object"
+      )
     }
     (record.packed, record.references) = (packed, entries.map(\.reference))
     record.resourceVersion = secret.resourceVersion
     return record
   }
 
-  private static func path(_ name: String) -> String { RequestText.path(.secrets, namespace: namespace, name: name) }
+  private static func path(_ name: String) -> String {
+    RequestText.path(.secrets, namespace: namespace, name: name)
+  }
 }

@@ -16,13 +16,17 @@ struct AddonFacts: Sendable {
     }
     if let unreadableRecord { add(.error, unreadableRecord, "Until it is deleted, no add-on is applied.") }
     for problem in problems {
-      add(.error, problem, "Correct the file. Until then what was applied stays, and this folder prunes nothing.")
+      add(
+        .error, problem,
+        "Correct the file. Until then what was applied stays, and this folder prunes nothing.")
     }
     for record in records {
       let masters = record.masters.listed
       for problem in record.problems {
         let remedy = problem.line == nil ? "" : "Correct the file on \(masters), or add what it needs. "
-        add(problem.line == nil ? .warning : .error, problem.text(in: record.name), remedy + "Tern keeps trying.")
+        add(
+          problem.line == nil ? .warning : .error, problem.text(in: record.name),
+          remedy + "Tern keeps trying.")
       }
       if record.sources[master] != nil, !record.masters.isEmpty, !record.masters.contains(master) {
         add(

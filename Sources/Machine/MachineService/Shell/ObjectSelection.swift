@@ -31,7 +31,9 @@ struct ObjectSelection: Sendable {
   mutating func narrow(to name: String) { options.fieldSelector = "metadata.name=" + name }
 
   /// Returns at the first change of any of them, or after `limit`, by default 10 to 20 minutes.
-  static func waitForChange(_ selections: [ObjectSelection], _ client: KubeClient, atMost limit: Duration? = nil) async throws {
+  static func waitForChange(
+    _ selections: [ObjectSelection], _ client: KubeClient, atMost limit: Duration? = nil
+  ) async throws {
     try await withThrowingTaskGroup(of: Void.self) { group in
       for selection in selections {
         group.addTask {

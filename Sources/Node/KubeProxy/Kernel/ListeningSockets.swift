@@ -23,7 +23,8 @@ enum ListeningSockets {
         try socket.dump(NetlinkMessage(type: byFamily, header: header)) { message in
           let bytes = message.payload
           guard bytes.count >= 24 else { return }
-          let address = IPAddress(family, bytes[8...].prefix(family.bits / 8).reduce(0) { $0 << 8 | UInt128($1) })
+          let address = IPAddress(
+            family, bytes[8...].prefix(family.bits / 8).reduce(0) { $0 << 8 | UInt128($1) })
           let port = UInt16(bytes[4]) << 8 | UInt16(bytes[5])
           found.append(Frontend(address: address.unmapped, transport: transport, port: port))
         }

@@ -27,7 +27,9 @@ struct ProgramPorts: Sendable {
   mutating func remove(_ service: ObjectKey) { services[service] = nil }
 
   /// Returns the routes that take no program's port, and reports the others once.
-  mutating func admit(_ routes: [(Frontend, Route)], of service: ObjectKey, uid: String) -> [(Frontend, Route)] {
+  mutating func admit(_ routes: [(Frontend, Route)], of service: ObjectKey, uid: String) -> [(
+    Frontend, Route
+  )] {
     let known = services.removeValue(forKey: service)?.withheld ?? []
     let wanted = routes.filter(\.1.yieldsToPrograms).map(\.0)
     guard !wanted.isEmpty else { return routes }
@@ -41,7 +43,8 @@ struct ProgramPorts: Sendable {
       let places = withheld.prefix(8).map(\.description).joined(separator: ", ")
       let message = "Node \(nodeName) does not serve Service \(service) on \(places): \(cause)"
       let subject = RecordedEvent.Subject(apiVersion: "v1", kind: "Service", key: service, uid: uid)
-      var event = RecordedEvent(subject, .warning, reason: "PortInUse", message: message, source: "kube-proxy")
+      var event = RecordedEvent(
+        subject, .warning, reason: "PortInUse", message: message, source: "kube-proxy")
       event.host = nodeName
       reports += [.log(.warning, message), .event(event)]
     }

@@ -41,8 +41,9 @@ struct ServiceInfo: Equatable, Sendable {
     ports = spec.ports.compactMap { port in
       guard let transport = TransportProtocol(field: port.protocol), let number = UInt16(port: port.port)
       else { return nil }
-      return Port(name: port.name, transport: transport, port: number, nodePort: UInt16(port: port.nodePort),
- isShared: !shared.isEmpty && shared.contains("\(number)/\(transport.name.uppercased())"))
+      return Port(
+        name: port.name, transport: transport, port: number, nodePort: UInt16(port: port.nodePort),
+        isShared: !shared.isEmpty && shared.contains("\(number)/\(transport.name.uppercased())"))
     }
     externalIPs = Self.usable(spec.externalIPs)
     // A load balancer in the mode `Proxy` must see its traffic, also that of pods (KEP-1860).
