@@ -8,8 +8,9 @@ struct IndexWriter: ~Copyable {
   private var trunk: Cursor
   private var branches: Cursor
   private var nextBranch: UInt64?
-  private var key: [UInt8] = []
-  private var body = ByteWriter(capacity: 64)
+  // These have no default values, which Swift 6.2 releases twice if the initializer throws.
+  private var key: [UInt8]
+  private var body: ByteWriter
 
   init(
     _ transaction: borrowing WriteTransaction, _ databases: Databases, _ tally: ContentTally
@@ -20,6 +21,8 @@ struct IndexWriter: ~Copyable {
     self.branches = branches
     self.databases = databases
     self.tally = tally
+    key = []
+    body = ByteWriter(capacity: 64)
   }
 
   mutating func put(
