@@ -28,7 +28,9 @@ extension Raft {
     default: break
     }
     if case .heard(sender, let at, _)? = state.follower?.contact {
-      timeout.recordSilence(now.since(at), at: now)
+      // An idle leader waits longer on purpose, which says nothing about its stalls.
+      let planned = committed == log.lastIndex ? configuration.idleHeartbeatDelay : 0
+      timeout.recordSilence(max(now.since(at), planned) - planned, at: now)
     } else if let silent = silentLeader, silent.id == sender {
       timeout.recordSilence(now.since(silent.lastHeard), at: now)
       silentLeader = nil
