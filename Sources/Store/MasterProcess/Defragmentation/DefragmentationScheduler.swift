@@ -3,6 +3,7 @@ import Configuration
 import Keyspace
 import Logging
 import Member
+import Monitoring
 import NIOCore
 import NIOPosix
 
@@ -15,6 +16,7 @@ struct DefragmentationScheduler {
   /// "terndfrg" in ASCII.
   private static let lease: LeaseID = 0x7465_726E_6466_7267
   private static let leaseSeconds: Int64 = 60
+  private static let logReserveBytes = 256 << 20
   private static let timeout = TimeAmount.seconds(leaseSeconds)
 
   let configuration: DefragmentationConfiguration
@@ -32,6 +34,7 @@ struct DefragmentationScheduler {
     while (try? await Task.sleep(for: need.sampleInterval)) != nil {
       guard let sizes = try? await pool.runIfActive({ try store.sizes() }),
         need.isDue(at: started.duration(to: .now), fileBytes: sizes.file, usedBytes: sizes.inUse),
+        await isSafe(usedBytes: sizes.inUse, on: pool),
         await propose(.leaseGrant(id: Self.lease, ttl: Self.leaseSeconds))
       else { continue }
       need.attempted()
@@ -39,6 +42,13 @@ struct DefragmentationScheduler {
       if !Task.isCancelled { _ = await propose(.leaseRevoke(id: Self.lease)) }
     }
     try? await pool.shutdownGracefully()
+  }
+
+  /// The copy must neither take the log's room, nor load a disk that every commit needs.
+  private func isSafe(usedBytes: Int, on pool: NIOThreadPool) async -> Bool {
+    let (store, room) = (member.keyspace.store, 2 * usedBytes + Self.logReserveBytes)
+    guard (try? await pool.runIfActive({ store.hasFreeSpace(room) })) == true else { return false }
+    return (try? await member.diagnostics(on: eventLoop).get())?.peers.allSatisfy(\.isConnected) == true
   }
 
   private func defragment(on pool: NIOThreadPool, fileBytes: Int) async {

@@ -42,6 +42,8 @@ extension VersionStore {
     isDefragmentationCancelled.store(true, ordering: .relaxed)
   }
 
+  package func hasFreeSpace(_ bytes: Int) -> Bool { !StoreFiles.isFull(directory, below: bytes) }
+
   private func copyRecords(pause: () -> Void) throws(StoreError) {
     let (environment, databases) = environmentNow()
     let needed = try Self.liveBytes(environment, databases)
