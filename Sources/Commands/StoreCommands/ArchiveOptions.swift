@@ -12,7 +12,8 @@ package struct BucketOptions: ParsableArguments {
 
   @Option(
     name: .customLong("s3-endpoint"),
-    help: ArgumentHelp("The bucket's server, such as https://s3.eu-west-1.amazonaws.com.", valueName: "url"))
+    help: ArgumentHelp("The bucket's server. With --s3-region, it defaults to that of AWS.", valueName: "url")
+  )
   var endpoint: String?
 
   @Option(

@@ -1,3 +1,6 @@
+internal import Host
+internal import SnapshotFile
+
 /// A flat set of named files. An object appears only when it is complete and durable.
 package protocol ObjectStore: Sendable {
   /// Returns the sizes of the objects whose names begin with the prefix.
@@ -14,6 +17,17 @@ extension ObjectStore {
 
   static func parts(of size: Int, each length: Int = partBytes) -> some Sequence<Range<Int>> {
     stride(from: 0, to: size, by: length).lazy.map { $0..<$0 + min(length, size - $0) }
+  }
+
+  /// Reads an uploaded object back. Throws unless it has the bytes of the file.
+  package func verify(_ name: String, against file: String) async throws {
+    let source = try SnapshotReader(path: file)
+    for range in Self.parts(of: source.size) {
+      let stored = try await read(name, range: range)
+      guard try stored == source.bytes(at: range.lowerBound, count: range.count) else {
+        throw CommandFailure("\(name) has other bytes than were uploaded")
+      }
+    }
   }
 
   package func download(_ name: String, size: Int, to consume: ([UInt8]) throws -> Void) async throws {

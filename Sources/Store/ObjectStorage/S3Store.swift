@@ -116,6 +116,8 @@ final class S3Store: ObjectStore {
         let document = S3Document(response.body)
         let words = ["status \(response.status)", document["Code"], document["Message"]].compactMap { $0 }
         cause = String(words.joined(separator: ", ").prefix(300).filter { $0 >= " " })
+        // AWS reports a stalled upload with status 400.
+        if document["Code"] == "RequestTimeout" { continue }
         if (300..<500).contains(response.status), ![408, 429].contains(response.status) { break }
       } catch WebError.timeout {
         cause = "no response within \(timeout.components.seconds) s"

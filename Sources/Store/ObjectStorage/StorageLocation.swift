@@ -17,7 +17,7 @@ package struct StorageLocation: Codable, Equatable, Sendable {
   /// Sends no request.
   package func open() throws -> any ObjectStore {
     if url.hasPrefix("file:///") { return FolderStore(path: String(url.dropFirst("file://".count))) }
-    let address = try S3Address(url: url, endpoint: endpoint)
+    let address = try S3Address(url: url, endpoint: endpoint, region: self.region)
     guard let credentials else {
       throw CommandFailure(
         "the bucket needs credentials. Pass --s3-credentials-file, or set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.",

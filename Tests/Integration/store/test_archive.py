@@ -2,10 +2,13 @@
 
 import contextlib
 import datetime
+import http.server
 import os
 import re
 import signal
+import ssl
 import subprocess
+import threading
 import time
 
 import pytest
@@ -136,6 +139,54 @@ def test_a_deletion_is_undone_from_a_folder_and_a_broken_archive_names_its_last_
     segment.unlink()
     last = re.search(r"has a gap.*\n.*--to (\S+)", archive.refusal())[1]
     assert archive.fetch(f"--to={last}")["snapshot"]["revision"] == int(segment.stem.split("-")[2]) - 1
+
+
+@pytest.mark.slow
+@pytest.mark.timeout(600)
+def test_a_standby_replaces_an_archiver_that_alone_cannot_upload(archive, tmp_path):
+    mount = archive.cluster.directory / "mount"
+    mount.symlink_to(tmp_path)
+    with Archive(archive.cluster, f"file://{mount}") as mounted:
+        mounted.start("first", FAST)
+        mounted.wait(lambda: "full backup verified" in mounted.logs())
+        archive.start("second", FAST)
+
+        mount.unlink()
+        archive.cluster.etcdctl()("put", "key", "1")
+        written = revision(archive.cluster)
+
+        archive.catch_up()
+        archive.wait(lambda: not archive.metric("failing"))
+        assert len(archive.periods()) == 1 and archive.fetch()["snapshot"]["revision"] >= written
+
+
+def test_a_bucket_over_https_needs_a_trusted_certificate(tmp_path):
+    class Listing(http.server.BaseHTTPRequestHandler):
+        protocol_version = "HTTP/1.1"
+
+        def do_GET(self):
+            body = b"<ListBucketResult><Key>1-2-3-3.backup</Key><Size>9</Size></ListBucketResult>"
+            self.send_response(200)
+            self.send_header("Content-Length", str(len(body)))
+            self.end_headers()
+            self.wfile.write(body)
+
+    request = "openssl req -x509 -newkey rsa:2048 -nodes -keyout key -out crt -subj /CN=bucket"
+    subprocess.run([*request.split(), "-addext", "subjectAltName=IP:127.0.0.1"], cwd=tmp_path, check=True)
+    (tmp_path / "credentials").write_text("AWS_ACCESS_KEY_ID=a\nAWS_SECRET_ACCESS_KEY=b\n")
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    context.load_cert_chain(tmp_path / "crt", tmp_path / "key")
+    with contextlib.ExitStack() as stack:
+        cluster = stack.enter_context(contextlib.closing(Cluster(size=1)))
+        server = stack.enter_context(http.server.ThreadingHTTPServer(("127.0.0.1", 0), Listing))
+        server.socket = context.wrap_socket(server.socket, server_side=True)
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        stack.callback(server.shutdown)
+        command = ["list", "s3://bucket", f"--s3-endpoint=https://127.0.0.1:{server.server_port}"]
+        command.append(f"--s3-credentials-file={tmp_path}/credentials")
+
+        assert snapshot(cluster, *command, f"--s3-ca-file={tmp_path}/crt")["periods"][0]["lastRevision"] == 3
+        assert run_snapshot(cluster, *command).returncode != 0
 
 
 def test_an_archive_of_version_1_opens():

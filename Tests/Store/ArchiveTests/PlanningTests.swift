@@ -81,6 +81,15 @@ private func changes(_ first: Int64, _ last: Int64) -> ArchiveEntry {
     #expect(try forked.bases(for: nil, timeline: 0) == [backup(10)])
   }
 
+  @Test func `an old timeline does not pass for the latest when the new one has no backup`() throws {
+    var orphan = restored
+    orphan.kind = .changes
+    let catalog = ArchiveCatalog([backup(10), orphan])
+
+    #expect(throws: CommandFailure.self) { try catalog.bases(for: nil, timeline: nil) }
+    #expect(try catalog.bases(for: nil, timeline: 0) == [backup(10)])
+  }
+
   @Test(arguments: [(0, 30), (5, 20), (10, 20), (11, 10), (99, 10)] as [(Int, Int64)])
   func `retention keeps every moment of its period`(seconds: Int, oldest: Int64) {
     let all = [backup(10), backup(20), backup(30), changes(9, 18), changes(19, 28), changes(29, 38)]

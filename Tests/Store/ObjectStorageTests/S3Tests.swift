@@ -66,6 +66,22 @@ import Testing
     #expect(failure?.description.contains("secret") == false)
   }
 
+  @Test func `a region alone means AWS`() throws {
+    #expect(
+      try S3Address(url: "s3://b", endpoint: nil, region: "eu-west-1").host == "s3.eu-west-1.amazonaws.com")
+    #expect(try S3Address(url: "s3://b", endpoint: "https://h", region: "eu-west-1").host == "h")
+    #expect(throws: CommandFailure.self) { try S3Address(url: "s3://b", endpoint: nil) }
+  }
+
+  @Test func `an object with other bytes than its file is noticed`() async throws {
+    let folder = FolderStore(path: "/")
+
+    try await folder.verify(#filePath, against: #filePath)
+    await #expect(throws: CommandFailure.self) {
+      try await folder.verify("proc/self/exe", against: #filePath)
+    }
+  }
+
   @Test func `a page has its objects and the next token, and no part of it passes for a page`() throws {
     let text = """
       <?xml version="1.0"?><ListBucketResult xmlns="x"><IsTruncated>true</IsTruncated><KeyCount>1</KeyCount>

@@ -53,6 +53,11 @@ package struct ArchiveCatalog: Sendable {
     guard let timeline = early.last?.timeline else {
       throw CommandFailure("no backup is that old. The first moment that can be restored is \(oldest).")
     }
+    if wanted == nil, moment == nil, let newest = entries.last?.timeline, newest > timeline {
+      throw CommandFailure(
+        "the newest timeline, \(newest), has no full backup. For the one before it, pass --timeline \(timeline)."
+      )
+    }
     // A timeline's number is the time of its start.
     if wanted == nil,
       let other = entries.last(where: { $0.timeline < timeline && $0.time.milliseconds > timeline })

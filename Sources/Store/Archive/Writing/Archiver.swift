@@ -17,6 +17,8 @@ package struct Archiver: Sendable {
   /// The manifest of a store without Kubernetes.
   package static let emptyManifest = Array("{}".utf8)
   private static let leaseSeconds: Int64 = 4
+  /// Standbys look for it in the status.
+  private static let uploadGoal = "upload changes"
 
   /// Returns what a restore needs besides the store, dated with the argument.
   package var manifest: @Sendable (Moment) throws -> [UInt8] = { _ in emptyManifest }
@@ -58,10 +60,16 @@ package struct Archiver: Sendable {
       directory: directory + "/spool-" + Hex.encode(origin.utf8.prefix(8)), key: archive.key)
     try await withThrowingDiscardingTaskGroup { group in
       group.addTask { try await upload(spool, origin: origin) }
+      group.addTask {
+        while true {
+          try await Task.sleep(for: .seconds(5))
+          try? await replaceFailingArchiver(records, spool, origin: origin)
+        }
+      }
       while true {
         let term = try await problems.retrying("reach the store") { try await campaign(records, spool) }
         guard let term else {
-          try await Task.sleep(for: .seconds(1))
+          try await Task.sleep(for: .milliseconds(250))
           continue
         }
         guard term.lineage.origin == origin else {
@@ -82,6 +90,8 @@ package struct Archiver: Sendable {
   private func campaign(_ records: ArchiveRecords, _ spool: SegmentSpool) async throws -> ArchiveTerm? {
     let key = ArchiveRecords.holderKey
     guard try await records.read(key).kvs.isEmpty else { return nil }
+    // One that can upload should win.
+    if problems.text.contains(Self.uploadGoal) { try await Task.sleep(for: .seconds(2)) }
     let lineage = try await records.lineage()
     let previous = try await records.status()
     let lease = try await records.client.leaseGrant(timeToLive: Self.leaseSeconds)
@@ -96,6 +106,25 @@ package struct Archiver: Sendable {
       status: status, after: max(status.revision, spooled))
   }
 
+  /// Ends the term of an archiver that cannot upload, if this one can reach the archive. One whose own changes wait
+  /// does not, so a full bucket causes no endless elections.
+  private func replaceFailingArchiver(_ records: ArchiveRecords, _ spool: SegmentSpool, origin: String)
+    async throws
+  {
+    func failingLease() async throws -> Int64? {
+      guard await spool.entries.isEmpty, try await records.status()?.problem.contains(Self.uploadGoal) == true
+      else { return nil }
+      return try await records.read(ArchiveRecords.holderKey).kvs.first?.lease
+    }
+    guard let lease = try await failingLease() else { return }
+    try await archive.claim(for: origin, through: directory + "/standby-identity")
+    // After an outage for all, the active one recovers meanwhile.
+    try await Task.sleep(for: .seconds(10))
+    guard try await failingLease() == lease else { return }
+    logger.notice("the active archiver cannot upload, so another takes over")
+    _ = try await records.client.leaseRevoke(lease)
+  }
+
   /// A standby does this too, because it may hold changes that the store no longer has.
   private func upload(_ spool: SegmentSpool, origin: String) async throws {
     var isClaimed = false
@@ -104,12 +133,13 @@ package struct Archiver: Sendable {
         try await Task.sleep(for: ArchiveTerm.tick)
         continue
       }
-      try await problems.retrying("upload changes") {
+      try await problems.retrying(Self.uploadGoal) {
         // Whoever has deleted the file has made a gap, which the next audit of the archive finds.
         guard access(spool.path(of: entry), F_OK) == 0 else { return }
         if !isClaimed { try await archive.claim(for: origin, through: directory + "/identity") }
         isClaimed = true
         try await archive.objects.upload(file: spool.path(of: entry), as: entry.name)
+        try await archive.objects.verify(entry.name, against: spool.path(of: entry))
       }
       await spool.removeFirst()
     }

@@ -11,7 +11,8 @@ struct S3Address: Equatable, Sendable {
   /// Empty, or ends with a slash.
   var prefix: String
 
-  init(url: String, endpoint: String?) throws(CommandFailure) {
+  /// A region without an endpoint is one of AWS.
+  init(url: String, endpoint: String?, region: String? = nil) throws(CommandFailure) {
     let parts = url.dropFirst("s3://".count).split(separator: "/").map(String.init)
     guard url.hasPrefix("s3://"), let bucket = parts.first, S3Signer.escaped(bucket) == bucket,
       !parts.contains(where: { $0 == "." || $0 == ".." || $0.contains("?") })
@@ -22,9 +23,10 @@ struct S3Address: Equatable, Sendable {
     prefix = parts.dropFirst().map { $0 + "/" }.joined()
 
     let malformed = CommandFailure(
-      "the bucket needs --s3-endpoint in the form https://HOST[:PORT], such as https://s3.eu-west-1.amazonaws.com",
+      "the bucket needs --s3-endpoint in the form https://HOST[:PORT], or for AWS only --s3-region",
       status: .usage)
-    let server = (endpoint ?? "").split(separator: "/")
+    let amazon = region.map { "https://s3.\($0).amazonaws.com\($0.hasPrefix("cn-") ? ".cn" : "")" }
+    let server = (endpoint ?? amazon ?? "").split(separator: "/")
     guard server.count == 2, ["http:", "https:"].contains(server[0]),
       server[1].allSatisfy({ $0.isASCII && ($0.isLetter || $0.isNumber || "-._:[]".contains($0)) })
     else { throw malformed }
