@@ -56,7 +56,7 @@ package struct ProxyProcess: Sendable {
       proxy.observe(listeners: sockets, at: Clocks.uptime)
     }
     try await host.run(proxy) { link in
-      let polling = mode == .nftables ? Task { try await Self.followListeners(link) } : nil
+      var polling = mode == .nftables ? Task { try await Self.followListeners(link) } : nil
       defer { polling?.cancel() }
       let endpoints = ProxyEndpoints(link: link, metrics: metrics, mode: mode)
       let servers = [
@@ -73,6 +73,11 @@ package struct ProxyProcess: Sendable {
           await apply(update, with: forwarder, link)
         }
         guard !update.isTrial else { continue }
+        if !update.followsListeners {
+          polling.take()?.cancel()
+        } else if mode == .nftables, polling == nil {
+          polling = Task { try await Self.followListeners(link) }
+        }
         if let layout = update.layout { healthChecks.yield(.ranges(layout.nodePortRanges)) }
         if let ports = update.healthCheckPorts { healthChecks.yield(.ports(ports)) }
       }

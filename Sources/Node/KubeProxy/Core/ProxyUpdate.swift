@@ -14,6 +14,8 @@ struct ProxyUpdate: Equatable, Sendable {
   var healthCheckPorts: [UInt16: ObjectKey]?
   /// Nothing is changed. The outcome only says whether a replacement with these routes would be accepted.
   var isTrial = false
+  /// Whether the machine's sockets are to be listed from now on. Until the first update they are.
+  var followsListeners = false
 }
 
 /// What a load balancer is told about a Service with the external traffic policy `Local`.

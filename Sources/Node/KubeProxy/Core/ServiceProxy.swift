@@ -250,7 +250,7 @@ struct ServiceProxy: HostedComponent {
     case .node:
       let new = NodeInfo(Node(object))
       if new.zone != node.zone || new.addresses != node.addresses
-        || new.sharedAddresses != node.sharedAddresses
+        || new.sharedAddresses != node.sharedAddresses || new.vxlanPort != node.vxlanPort
       {
         directory.markAllChanged()
       }
@@ -300,7 +300,8 @@ struct ServiceProxy: HostedComponent {
     let portsChanged = exchange(&hasFoundCulprits, with: false) ? false : reconcileChangedServices()
     var update = ProxyUpdate(changes: table.takeChanges())
     let lost = failedServers.isWaiting ? failedServers.take(routes: table.routes(of: FailedServers.key)) : nil
-    guard isDue || portsChanged || !update.changes.isEmpty || lost != nil else {
+    let followingChanged = programs.reviewFollowing()
+    guard isDue || portsChanged || followingChanged || !update.changes.isEmpty || lost != nil else {
       latency.discardReconciled()
       return []
     }
@@ -320,6 +321,7 @@ struct ServiceProxy: HostedComponent {
       (update.staleFlows, update.lostServers) = (staleFlows, lostNodes.take(table: table))
     }
     update.lostConnections = lost
+    update.followsListeners = programs.isFollowing
     phase = .applying
     pendingSince = pendingSince ?? uptime
     return [update]

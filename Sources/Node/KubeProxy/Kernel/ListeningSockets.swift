@@ -2,7 +2,6 @@ internal import Glibc
 internal import KubeObject
 internal import NFTables
 internal import Netlink
-internal import Programs
 
 /// The sockets of this network namespace that wait for clients. Unlike /proc, sock_diag(7) visits no TCP connection.
 enum ListeningSockets {
@@ -35,7 +34,6 @@ enum ListeningSockets {
 
   /// Whether rules can look for them, which needs the module nft_socket.
   static func canBeMatched() async -> Bool {
-    let script = TableTransaction().replacementScript(NetworkLayout(matchesSockets: true), affinity: [])
-    return (try? await Program("nft").run(["--check", "-f", "-"], input: Array(script.utf8))) != nil
+    (try? await NFTablesForwarder.checkSupport(of: NetworkLayout(matchesSockets: true))) != nil
   }
 }

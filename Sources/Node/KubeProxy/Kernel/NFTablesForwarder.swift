@@ -37,8 +37,8 @@ final class NFTablesForwarder: ServiceForwarder {
   }
 
   /// Throws unless the kernel would take the table from this process. It changes nothing.
-  static func checkSupport() async throws {
-    try await check(script: TableTransaction().replacementScript(NetworkLayout(), affinity: []))
+  static func checkSupport(of layout: NetworkLayout = NetworkLayout()) async throws {
+    try await check(script: TableTransaction().replacementScript(layout, affinity: []))
   }
 
   func refusal(of layout: NetworkLayout, routes: [RouteChange]) async throws -> String? {

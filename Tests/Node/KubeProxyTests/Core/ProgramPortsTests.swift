@@ -1,5 +1,6 @@
 import ControllerRuntime
 import KubeObject
+import KubeTypes
 import NFTables
 import Testing
 
@@ -8,15 +9,16 @@ import Testing
 @Suite struct ProgramPortsTests {
   private var harness: ProxyHarness
 
+  init() throws { harness = try ProxyHarness(services: [Self.balancer()], slices: [slice("1")]) }
+
   /// The Service asks for the ports 80 and 81, and was given the first.
-  init() throws {
+  private static func balancer(_ transport: String = "TCP") throws -> PackedObject {
+    let port = "port: 80, protocol: \(transport)"
     let status = """
       {conditions: [{type: tern.dev/AddressHeld, reason: NodeAddresses}], \
-      loadBalancer: {ingress: [{ip: 192.168.0.2, ipMode: Proxy, ports: [{port: 80, protocol: TCP}]}]}}
+      loadBalancer: {ingress: [{ip: 192.168.0.2, ipMode: Proxy, ports: [{\(port)}]}]}}
       """
-    harness = try ProxyHarness(
-      services: [service(port: "port: 80}, {name: b, port: 81", "type: LoadBalancer", status: status)],
-      slices: [slice("1")])
+    return try service(port: port + "}, {name: b, port: 81", "type: LoadBalancer", status: status)
   }
 
   private var served: [String] { harness.routes.keys.filter { $0.hasPrefix("192.") } }
@@ -46,5 +48,32 @@ import Testing
 
     try listen(at: 40)
     #expect(served.count == 1)
+  }
+
+  @Test mutating func `sockets are listed only for a Service, which waits for a new list`() throws {
+    try listen()
+
+    let stop = harness.change(.put(try service(port: "port: 80}, {name: b, port: 81")), .services)
+    let start = harness.change(.put(try Self.balancer()), .services)
+    #expect(stop?.followsListeners == false && start?.followsListeners == true)
+    #expect(served == [])
+
+    try listen(at: 100)
+    #expect(served == ["192.168.0.1:80/tcp"])
+  }
+
+  @Test mutating func `the port of the tunnel is withheld although nothing listens`() throws {
+    try listen()
+    harness.change(.put(try Self.balancer("UDP")), .services)
+    #expect(served == ["192.168.0.1:80/udp"])
+    let node = try object(
+      """
+      metadata: {name: node, labels: {topology.kubernetes.io/zone: here}, annotations: {tern.dev/vxlan-port: '80'}}
+      status: {addresses: [{type: InternalIP, address: 192.168.0.1}]}
+      """)
+
+    harness.change(.put(node), .node)
+
+    #expect(served == [])
   }
 }

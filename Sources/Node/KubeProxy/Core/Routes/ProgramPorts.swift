@@ -12,6 +12,10 @@ struct ProgramPorts: Sendable {
   private var listeners: [Frontend: Duration]?
   private var services: [ObjectKey: (wanted: [Frontend], withheld: [Frontend])] = [:]
   private(set) var reports: [ComponentOutput] = []
+  /// Whether the sockets are being listed. They are at the start, so that a restart interrupts no Service.
+  private(set) var isFollowing = true
+  /// After a pause, Services wait for the next list.
+  private var isOutdated = false
 
   init(nodeName: String) { self.nodeName = nodeName }
 
@@ -19,9 +23,19 @@ struct ProgramPorts: Sendable {
 
   /// Returns the Services whose routes change.
   mutating func observe(_ sockets: [Frontend], at uptime: Duration) -> [ObjectKey] {
+    guard isFollowing else { return [] }
     listeners = (listeners ?? [:]).filter { uptime - $0.value < Self.memory }
     for socket in sockets { listeners?[socket] = uptime }
+    if exchange(&isOutdated, with: false) { return services.keys.sorted() }
     return services.filter { $0.value.wanted.filter(isTaken) != $0.value.withheld }.keys.sorted()
+  }
+
+  /// Follows the sockets only while a Service wants a port. Returns whether `isFollowing` has changed.
+  mutating func reviewFollowing() -> Bool {
+    guard isFollowing == services.isEmpty else { return false }
+    isFollowing.toggle()
+    isOutdated = listeners != nil
+    return true
   }
 
   mutating func remove(_ service: ObjectKey) { services[service] = nil }
@@ -33,6 +47,10 @@ struct ProgramPorts: Sendable {
     let known = services.removeValue(forKey: service)?.withheld ?? []
     let wanted = routes.filter(\.1.yieldsToPrograms).map(\.0)
     guard !wanted.isEmpty else { return routes }
+    guard !isOutdated else {
+      services[service] = (wanted, [])
+      return routes.filter { !$0.1.yieldsToPrograms }
+    }
     let withheld = wanted.filter(isTaken)
     services[service] = (wanted, withheld)
     if !withheld.allSatisfy(known.contains) {

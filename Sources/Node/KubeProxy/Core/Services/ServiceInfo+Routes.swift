@@ -51,7 +51,9 @@ extension ServiceInfo {
         routes.append((frontend(address, nodePort), guarded))
       }
     }
-    for address in node.sharedAddresses where port.isShared && address.family == family {
+    // The tunnel has no socket while its device is missing, and the controller knows only the default port.
+    let isTunnel = port.transport == .udp && port.port == node.vxlanPort
+    for address in node.sharedAddresses where port.isShared && !isTunnel && address.family == family {
       var shared = outer
       shared.sourceRanges = allowedSources(of: address, node: node)
       shared.yieldsToPrograms = true
