@@ -61,6 +61,18 @@ import Testing
     #expect(pruned == ["c"])
   }
 
+  @Test(arguments: ["x", "renamed"])
+  func `a file that is cut off after a bracket prunes nothing`(name: String) {
+    publish(["x": configMaps("a", "b")])
+    let text = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}"
+
+    #expect(publish([name: text]).problems[name]?.line == 3)
+    #expect(pruned == [])
+
+    publish([name: text + "\n"])
+    #expect(pruned == ["b"])
+  }
+
   @Test func `neither another master nor a lost folder removes an add-on`() {
     publish(["x": configMaps("a")])
 

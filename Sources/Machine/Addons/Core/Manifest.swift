@@ -53,8 +53,10 @@ package struct Manifest: Sendable {
       throw AddonProblem(message: "it has over 1,000 objects, or over 900 KiB when compressed; split it")
     }
     (self.packed, digest, references) = (packed, Hex.encode(SHA256.hash(text)), entries.map(\.reference))
-    // The zeros are those of UTF-16.
-    let isFinished = bytes.last { $0 != 0 }.map("\n\r}]".utf8.contains) == true
+    // The zeros are those of UTF-16. A bracket ends JSON, but may end any line of YAML.
+    let isJSON = bytes.first { (0x21..<0x80).contains($0) }.map("{[".utf8.contains) == true
+    let endings = isJSON ? "\n\r}]" : "\n\r"
+    let isFinished = bytes.last { $0 != 0 }.map(endings.utf8.contains) == true
     unfinishedLine = isFinished ? nil : bytes.count { $0 == 0x0A } + 1
   }
 

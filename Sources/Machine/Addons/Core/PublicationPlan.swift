@@ -33,10 +33,7 @@ struct PublicationPlan: Sendable {
       case .success(let manifest):
         guard old.sources[folder.master] != manifest.digest || old.masters.isEmpty else { continue }
         if let line = manifest.unfinishedLine, !Set(old.references).isSubset(of: manifest.references) {
-          problems[name] = AddonProblem(
-            line: line,
-            message:
-              "the file has lost objects, and ends within this line; if it is complete, add a line break")
+          problems[name] = Self.cutOff(at: line)
           continue
         }
         new.sources[folder.master] = manifest.digest
@@ -54,6 +51,19 @@ struct PublicationPlan: Sendable {
         retiring.append(new)
       }
     }
+    // A copy under a new name has no earlier content to compare with, but has the first objects of the old file.
+    let manifests = files.compactMapValues { try? $0.get() }
+    let present = Set(manifests.values.flatMap(\.references))
+    let leaving = Set(retiring.map(\.retired).filter { !present.isSuperset(of: $0) }.joined())
+    for (name, manifest) in manifests where !leaving.isDisjoint(with: manifest.references) {
+      if let line = manifest.unfinishedLine { problems[name] = Self.cutOff(at: line) }
+    }
     if problems.isEmpty, folder.isQuiet { writes += retiring }
+  }
+
+  private static func cutOff(at line: Int) -> AddonProblem {
+    AddonProblem(
+      line: line,
+      message: "the file has lost objects, and ends within this line; if it is complete, add a line break")
   }
 }

@@ -6,6 +6,7 @@ internal import Primitives
 /// The manifests in a folder and its subfolders, at one moment. It is equal to an earlier one if none has changed.
 package struct AddonFolder: Sendable, Equatable {
   private static let maxEntries = 10_000
+  private static let writableByAll = "every user can write it; run chmod o-w"
   /// `F_SETSIG` and `F_SETLEASE` of fcntl(2).
   private static let (setSignal, setLease): (Int32, Int32) = (10, 1024)
 
@@ -50,6 +51,8 @@ package struct AddonFolder: Sendable, Equatable {
     let identity = [Int(truncatingIfNeeded: status.st_dev), Int(truncatingIfNeeded: status.st_ino)]
     if status.st_mode & S_IFMT == S_IFDIR {
       guard !parents.contains(identity) else { return }
+      // Whoever can add a file can create any object.
+      guard status.st_mode & S_IWOTH == 0 else { return refuse(name, Self.writableByAll) }
       do {
         for child in try Directories.names(in: path) where !child.hasPrefix(".") && child != "__MACOSX" {
           scan(name.isEmpty ? child : "\(name)/\(child)", within: parents + [identity])
@@ -59,9 +62,7 @@ package struct AddonFolder: Sendable, Equatable {
       }
     } else if Manifest.isManifest(String(name.split(separator: "/").last ?? "")) {
       guard status.st_mode & S_IFMT == S_IFREG else { return refuse(name, "is not a regular file") }
-      guard status.st_mode & S_IWOTH == 0 else {
-        return refuse(name, "every user can write it; run chmod o-w")
-      }
+      guard status.st_mode & S_IWOTH == 0 else { return refuse(name, Self.writableByAll) }
       guard !Self.hasWriter(path) else { return refuse(name, "a program is still writing it") }
       stamps[name] = .success(identity + [status.st_size, status.st_ctim.tv_sec, status.st_ctim.tv_nsec])
     }
