@@ -241,7 +241,9 @@ def test_the_checksums_cover_every_package(dist):
 def test_no_package_is_built_that_needs_too_new_a_glibc(tmp_path):
     settings = {"TERN": tern_binary(), "DIST": str(tmp_path), "GLIBC": "2.33"}
 
-    done = subprocess.run([ROOT / "scripts/package"], env=os.environ | settings, capture_output=True, text=True)
+    done = subprocess.run(
+        [ROOT / "scripts/package"], env=os.environ | settings, capture_output=True, text=True
+    )
 
     assert done.returncode == 1 and "2.34 __libc_start_main" in done.stderr
     assert not os.listdir(tmp_path)
@@ -279,11 +281,13 @@ def test_the_rpm_is_installed_replaced_and_removed_and_keeps_data_and_settings(r
         grep 'stop tern.service' /run/calls
         test ! -e /usr/bin/tern -a ! -e /usr/lib/tern -a -s /var/lib/tern/data
     """
-    assert "  - /var/lib/tern\n" in output("unshare", "--mount", "--net", "sh", "-exc", script, rpm, cwd=tmp_path)
+    assert "  - /var/lib/tern\n" in output(
+        "unshare", "--mount", "--net", "sh", "-exc", script, rpm, cwd=tmp_path
+    )
 
 
 def test_the_image_runs_the_pod_that_kubeadm_writes_for_etcd(dist):
-    if reason := obstacle():
+    if reason := obstacle() or (not binary("kubeadm") and "needs kubeadm"):
         pytest.skip(reason)
     (image,) = dist.glob("*.oci.tar")
     local = {"imageRepository": "localhost/tern", "imageTag": output(tern_binary(), "--version").split()[0]}

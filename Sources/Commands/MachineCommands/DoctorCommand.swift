@@ -56,7 +56,8 @@ struct DoctorCommand: AsyncParsableCommand {
 
   private func writeBundle(to path: String, servers: [ServerAddress]) async throws {
     var diagnosis = ""
-    do { diagnosis = Diagnosis(try await findings(servers: servers)).text } catch let error as CommandFailure {
+    do { diagnosis = Diagnosis(try await findings(servers: servers)).text } catch let error as CommandFailure
+    {
       diagnosis = "the checks could not run: \(error)"
     }
     let text = await SupportBundle.text(

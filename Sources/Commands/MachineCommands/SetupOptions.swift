@@ -31,7 +31,8 @@ struct SetupOptions: ParsableArguments {
 
   @Option(
     help: ArgumentHelp(
-      "Taints for the new Node, as KEY[=VALUE]:EFFECT, comma-separated. Can be repeated.", valueName: "taints"))
+      "Taints for the new Node, as KEY[=VALUE]:EFFECT, comma-separated. Can be repeated.", valueName: "taints"
+    ))
   var nodeTaints: [String] = []
 
   @Flag(help: "Check the machine and list the steps, and change nothing.")

@@ -37,11 +37,16 @@ package struct LabelsAndTaints: Sendable {
   /// Applying it again changes nothing, so an interrupted setup recognizes its own configuration.
   package func apply(to configuration: inout MachineConfiguration) {
     // The flag overrides the one with which a master registers its own taint. The service removes that if it is unwanted.
-    let own = configuration.kind == .master && !taints.isEmpty ? [WellKnownKey.controlPlane + ":NoSchedule"] : []
+    let own =
+      configuration.kind == .master && !taints.isEmpty ? [WellKnownKey.controlPlane + ":NoSchedule"] : []
     for (flag, values) in [(Self.labelsFlag, labels), (Self.taintsFlag, taints + own)] where !values.isEmpty {
       var words = configuration.arguments[.node] ?? []
       let word = flag + values.joined(separator: ",")
-      if let index = words.lastIndex(where: { $0.hasPrefix(flag) }) { words[index] = word } else { words.append(word) }
+      if let index = words.lastIndex(where: { $0.hasPrefix(flag) }) {
+        words[index] = word
+      } else {
+        words.append(word)
+      }
       configuration.arguments[.node] = words
     }
   }
@@ -49,9 +54,12 @@ package struct LabelsAndTaints: Sendable {
   private static func problem(ofLabel label: String, seen: inout Set<String>) -> String? {
     let pair = split(label, at: "=")
     guard pair.count == 2 else { return "expected KEY=VALUE" }
-    if let problem = (NameRules.qualifiedName(pair[0]) + NameRules.labelValue(pair[1])).first { return problem }
+    if let problem = (NameRules.qualifiedName(pair[0]) + NameRules.labelValue(pair[1])).first {
+      return problem
+    }
     guard KubeletLabels.allows(pair[0]) else {
-      return "a node may not give itself this label. Leave it out, and afterwards run `kubectl label node NAME \(label)`."
+      return
+        "a node may not give itself this label. Leave it out, and afterwards run `kubectl label node NAME \(label)`."
     }
     return seen.insert(pair[0]).inserted ? nil : "its key is given twice"
   }
@@ -64,7 +72,9 @@ package struct LabelsAndTaints: Sendable {
     }
     let value = pair.count == 2 ? pair[1] : ""
     if let problem = (NameRules.qualifiedName(pair[0]) + NameRules.labelValue(value)).first { return problem }
-    guard pair[0] != WellKnownKey.controlPlane else { return "Tern sets this taint itself. See --pods-on-masters." }
+    guard pair[0] != WellKnownKey.controlPlane else {
+      return "Tern sets this taint itself. See --pods-on-masters."
+    }
     return seen.insert(pair[0] + ":" + parts[1]).inserted ? nil : "its key and effect are given twice"
   }
 

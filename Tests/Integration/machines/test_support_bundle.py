@@ -77,5 +77,5 @@ def test_nodes_have_their_labels_and_taints_and_a_masters_bundle_has_no_key():
         private = [word for word in words if re.search(r"\d", word)]
         for name, first in (("up", JOURNAL), ("down", "systemctl stop tern")):
             bundle = cluster.hosts.run(["master-1"], f"{first}; tern doctor --bundle {name}; cat {name}")
-            assert "masters: master-1 10.0.0.11" in bundle and "tern join https://" in bundle
+            assert "masters: master-1 10.0.0.11" in bundle and "tern join --master" in bundle
             assert private and [word for word in private if word in bundle] == []

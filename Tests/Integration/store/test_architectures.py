@@ -67,7 +67,9 @@ def assert_equal_hashes(cluster):
 
 def make_leader(cluster, member):
     own = client(cluster, member).json("endpoint", "status")[0]["Status"]["header"]["member_id"]
-    eventually(lambda: client(cluster, cluster.leader()).run("move-leader", f"{own:x}") and member.is_leader(), 60)
+    eventually(
+        lambda: client(cluster, cluster.leader()).run("move-leader", f"{own:x}") and member.is_leader(), 60
+    )
 
 
 def page_size(member):
@@ -94,7 +96,9 @@ def send_snapshot(cluster, source, target):
 def test_files_move_between_members_with_different_page_sizes(cluster):
     large, small, other = cluster.members
     library = cluster.directory / "pages.so"
-    subprocess.run(["clang", "-shared", "-fPIC", "-xc", "-o", library, "-"], input=LARGE_PAGES, text=True, check=True)
+    subprocess.run(
+        ["clang", "-shared", "-fPIC", "-xc", "-o", library, "-"], input=LARGE_PAGES, text=True, check=True
+    )
     large.environment = {"LD_PRELOAD": str(library)}
     cluster.start()
     native = page_size(small)

@@ -5,7 +5,8 @@ import Testing
 struct RedactionTests {
   @Test(arguments: [
     "join --token hunter2", "run --anything=hunter2", "run --anything hunter2", "args=[--a=--b=hunter2]",
-    "Authorization: Basic hunter2", "the passphrase is my hunter2", "ANY_NAME=my hunter2", "accessKey=hunter2",
+    "Authorization: Basic hunter2", "the passphrase is my hunter2", "ANY_NAME=my hunter2",
+    "accessKey=hunter2",
     "url=https://me:hunter2@host/a", "to s3://me:a/hunter2@host", "to https://host/hooks/hunter2",
     "GET /a?signature=hunter2", "proxy me:hunter2@host:3128", #"Invalid value: "a \" hunter2": too long"#,
     #"in "a": cut at "hunter2"#, "line 3: found 'hunter2'", "body {data: {a: hunter2}}",

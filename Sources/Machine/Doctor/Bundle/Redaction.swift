@@ -19,14 +19,17 @@ struct Redaction {
   }
 
   func text(_ text: String) -> String {
-    text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).map(line).joined(separator: "\n")
+    text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).map(line).joined(
+      separator: "\n")
   }
 
   /// Splits a word of a command line into what may be shown, and the value that may not.
   static func argument(_ word: String) -> (shown: String, hidden: String?) {
     // A flag may pass another on, as in `--kubelet-arg=--max-pods=200`.
     let parts = word.split(separator: "=", omittingEmptySubsequences: false)
-    let names = parts.prefix { $0.hasPrefix("--") && $0.allSatisfy { $0.isLowercase || $0.isNumber || $0 == "-" } }
+    let names = parts.prefix {
+      $0.hasPrefix("--") && $0.allSatisfy { $0.isLowercase || $0.isNumber || $0 == "-" }
+    }
     let value = parts.dropFirst(names.count).joined(separator: "=")
     let isAmount = value.count <= 5 && value.allSatisfy { $0.isNumber || ".smhKMGiB".contains($0) }
     if isAmount || value == "true" || value == "false" { return (word, nil) }
@@ -65,14 +68,16 @@ struct Redaction {
     }
     guard let start = line.indices.first(where: opens) else { return line }
     let rest = line[start...].dropFirst()
-    let tail = rest.lastIndex(of: line[start] == "{" ? "}" : line[start]).map { rest[$0...].dropFirst() } ?? ""
+    let tail =
+      rest.lastIndex(of: line[start] == "{" ? "}" : line[start]).map { rest[$0...].dropFirst() } ?? ""
     let isClosed = !tail.indices.contains(where: opens) && line.count { $0 == "\"" } % 2 == 0
     return String(line[..<start]) + mark + (isClosed ? String(tail) : "")
   }
 
   private static func word(_ word: Substring) -> String {
     if let flag = word.firstRange(of: "--"), word[flag.upperBound...].contains("=") {
-      return withoutRandomText(withoutURL(word[..<flag.lowerBound]) + argument(String(word[flag.lowerBound...])).shown)
+      return withoutRandomText(
+        withoutURL(word[..<flag.lowerBound]) + argument(String(word[flag.lowerBound...])).shown)
     }
     return withoutRandomText(withoutURL(word))
   }

@@ -64,7 +64,9 @@ package enum SupportBundle {
     if let user = getenv("SUDO_UID").flatMap({ uid_t(String(cString: $0)) }) { _ = fchown(file, user, .max) }
   }
 
-  private static func summary(_ configuration: MachineConfiguration?, _ settings: ClusterSettings?) -> [String] {
+  private static func summary(_ configuration: MachineConfiguration?, _ settings: ClusterSettings?)
+    -> [String]
+  {
     let fields: [(String, String?)] = [
       ("kind", configuration?.kind.rawValue), ("name", configuration?.name),
       ("addresses", configuration?.addresses.map(\.text).listed),

@@ -95,7 +95,8 @@ final class ConfinedFile: Sendable {
   private func target(ofLink name: String) -> String? {
     var bytes = [CChar](repeating: 0, count: Int(PATH_MAX))
     let count = readlinkat(descriptor, name, &bytes, Int(PATH_MAX))
-    return count > 0 ? String(decoding: bytes[..<count].map { UInt8(truncatingIfNeeded: $0) }, as: UTF8.self) : nil
+    return count > 0
+      ? String(decoding: bytes[..<count].map { UInt8(truncatingIfNeeded: $0) }, as: UTF8.self) : nil
   }
 
   /// By bytes, because a slash before a combining mark is no slash as a Character.

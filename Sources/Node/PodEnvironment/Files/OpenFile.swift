@@ -114,7 +114,8 @@ final class OpenFile {
   func linkTarget(of name: Name) -> String? {
     var buffer = [CChar](repeating: 0, count: 4096)
     let count = readlinkat(descriptor, name, &buffer, buffer.count)
-    return count < 0 ? nil : String(decoding: buffer[..<count].map(UInt8.init(truncatingIfNeeded:)), as: UTF8.self)
+    return count < 0
+      ? nil : String(decoding: buffer[..<count].map(UInt8.init(truncatingIfNeeded:)), as: UTF8.self)
   }
 
   /// Opens a subdirectory. If it is missing, it is created with this mode and group.
