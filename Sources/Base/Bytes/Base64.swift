@@ -28,7 +28,7 @@ package enum Base64 {
   package static func decode(_ text: some Sequence<UInt8>, _ alphabet: Alphabet = .standard) -> [UInt8]? {
     withBuffer(of: text) { text in
       var isValid = false
-      let bytes = [UInt8](unsafeUninitializedCapacity: text.count / 4 * 3 + 2) { bytes, count in
+      let bytes = [UInt8](unsafeUninitializedCapacity: maxDecodedCount(text.count)) { bytes, count in
         guard let decoded = decode(buffer: text, alphabet, into: bytes) else { return }
         (count, isValid) = (decoded, true)
       }
@@ -45,36 +45,81 @@ package enum Base64 {
   }
 
   private static func encode(buffer bytes: UnsafeBufferPointer<UInt8>, _ alphabet: Alphabet) -> [UInt8] {
-    let letters = alphabet.letters.utf8Start
-    let total = bytes.count
-    return [UInt8](unsafeUninitializedCapacity: (total + 2) / 3 * 4) { text, count in
-      var (read, written) = (0, 0)
-      while read < total {
-        var group = Int(bytes[read]) << 16
-        if read + 1 < total { group |= Int(bytes[read + 1]) << 8 }
-        if read + 2 < total { group |= Int(bytes[read + 2]) }
-        text[written] = letters[group >> 18]
-        text[written + 1] = letters[group >> 12 & 63]
-        text[written + 2] = letters[group >> 6 & 63]
-        text[written + 3] = letters[group & 63]
-        read += 3
-        written += 4
-      }
-      let unpadded = written - (read - total)
-      for index in unpadded..<written { text[index] = UInt8(ascii: "=") }
-      count = alphabet == .standard ? written : unpadded
+    [UInt8](unsafeUninitializedCapacity: maxEncodedCount(bytes.count)) { text, count in
+      count = encode(buffer: bytes, alphabet, into: text)
     }
   }
 
-  /// Returns the number of bytes. `bytes` must have room for three quarters of the text.
-  private static func decode(
+  package static func maxEncodedCount(_ bytes: Int) -> Int { (bytes + 2) / 3 * 4 }
+  package static func maxDecodedCount(_ letters: Int) -> Int { letters / 4 * 3 + 2 }
+
+  /// Returns the length of the text. `text` must have `maxEncodedCount` bytes.
+  package static func encode(
+    buffer bytes: UnsafeBufferPointer<UInt8>, _ alphabet: Alphabet,
+    into text: UnsafeMutableBufferPointer<UInt8>
+  ) -> Int {
+    precondition(text.count >= maxEncodedCount(bytes.count))
+    let letters = alphabet.letters.utf8Start
+    @inline(__always) func write(_ group: Int, at: Int) {
+      text[at] = letters[group >> 18]
+      text[at &+ 1] = letters[group >> 12 & 63]
+      text[at &+ 2] = letters[group >> 6 & 63]
+      text[at &+ 3] = letters[group & 63]
+    }
+    var (read, written) = (0, 0)
+    while bytes.count &- read >= 3 {
+      write(Int(bytes[read]) << 16 | Int(bytes[read &+ 1]) << 8 | Int(bytes[read &+ 2]), at: written)
+      read &+= 3
+      written &+= 4
+    }
+    let rest = bytes.count - read
+    if rest == 0 { return written }
+    write(Int(bytes[read]) << 16 | (rest == 2 ? Int(bytes[read + 1]) << 8 : 0), at: written)
+    for index in (rest + 1)..<4 { text[written + index] = UInt8(ascii: "=") }
+    return written + (alphabet == .standard ? 4 : rest + 1)
+  }
+
+  /// Returns `decode(text.utf8)?.count`, but of the usual text it decodes only the last group.
+  package static func byteCount(of text: String) -> Int? {
+    var text = text
+    return text.withUTF8 { text in
+      let plain = max(text.count - 1, 0) / 4 * 4
+      let all = standardValues.withUnsafeBufferPointer { values in
+        (0..<plain).reduce(0) { $0 | values[Int(text[$1])] }
+      }
+      let skipped = all == noValue ? 0 : plain
+      return decode(text.extracting(skipped...)).map { skipped / 4 * 3 + $0.count }
+    }
+  }
+
+  /// Decodes groups of four letters, up to the first that has another byte, and returns their number.
+  private static func decodeGroups(
+    _ text: UnsafeBufferPointer<UInt8>, _ values: UnsafeBufferPointer<UInt32>,
+    into bytes: UnsafeMutableBufferPointer<UInt8>
+  ) -> Int {
+    for index in 0..<text.count / 4 {
+      @inline(__always) func value(_ offset: Int) -> UInt32 { values[Int(text[index &* 4 &+ offset])] }
+      let group = value(0) << 18 | value(1) << 12 | value(2) << 6 | value(3)
+      // `noValue` sets the highest bit at each of the four places.
+      guard group < 1 << 24 else { return index }
+      bytes[index &* 3] = UInt8(truncatingIfNeeded: group >> 16)
+      bytes[index &* 3 &+ 1] = UInt8(truncatingIfNeeded: group >> 8)
+      bytes[index &* 3 &+ 2] = UInt8(truncatingIfNeeded: group)
+    }
+    return text.count / 4
+  }
+
+  /// Returns the number of bytes, or nil for invalid text. `bytes` must have `maxDecodedCount` bytes.
+  package static func decode(
     buffer text: UnsafeBufferPointer<UInt8>, _ alphabet: Alphabet,
     into bytes: UnsafeMutableBufferPointer<UInt8>
   ) -> Int? {
+    precondition(bytes.count >= maxDecodedCount(text.count))
     let values = alphabet == .standard ? standardValues : urlValues
+    let groups = values.withUnsafeBufferPointer { decodeGroups(text, $0, into: bytes) }
     var group: UInt32 = 0
-    var (letters, padding, count) = (0, 0, 0)
-    for letter in text {
+    var (letters, padding, count) = (0, 0, groups * 3)
+    for letter in text.extracting((groups * 4)...) {
       let value = values[Int(letter)]
       guard value != noValue, padding == 0 else {
         if alphabet == .standard, letter == 0x0A || letter == 0x0D { continue }

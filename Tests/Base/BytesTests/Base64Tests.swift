@@ -17,6 +17,23 @@ struct Base64Tests {
   @Test("what is no base64 is refused", arguments: ["Z", "Zg", "Zg=", "Zg==Zg==", "Z*==", "====", "Zg==="])
   func refused(_ text: String) { #expect(Base64.decode(text.utf8) == nil) }
 
+  @Test("long texts decode and count alike, whichever byte stands at whichever place")
+  func longTexts() {
+    let bytes = (0..<31).map { UInt8($0 * 8) }
+    let valid = Array(Base64.encode(bytes).utf8)
+    #expect(Base64.decode(valid) == bytes)
+    for place in valid.indices {
+      for byte in UInt8.min...UInt8.max {
+        var text = valid
+        text[place] = byte
+        // After a line end, the decoder takes one letter at a time.
+        let expected = Base64.decode([0x0A] + text)
+        #expect(Base64.decode(text) == expected)
+        #expect(Base64.byteCount(of: String(decoding: text, as: UTF8.self)) == expected?.count)
+      }
+    }
+  }
+
   @Test("the alphabet of web addresses has other letters, and no padding")
   func urls() {
     let bytes: [UInt8] = [0xFB, 0xFF, 0xFE, 0x01]

@@ -244,7 +244,7 @@ package struct SchemaReader {
       if value.string == nil { throw plain(value, "string") }
     case .bytes:
       guard let text = value.string else { throw mismatch(Self.name(of: value), "[]uint8") }
-      guard Base64.decode(text) != nil else {
+      guard Base64.byteCount(of: text) != nil else {
         throw SchemaMismatch(message: "illegal base64 data at input byte \(GoTypes.base64Fault(text))")
       }
     default: return

@@ -26,7 +26,7 @@ package struct JSONNode: Sendable {
   package var string: String? {
     switch entry.form {
     case .plainString: JSONText.plain(rawBytes)
-    case .escapedString: JSONText.unescaped(rawBytes)
+    case .escapedString: rawBytes.withUnsafeBufferPointer(JSONText.unescaped)
     default: nil
     }
   }
@@ -189,11 +189,10 @@ enum JSONText {
   static func plain(_ raw: some Collection<UInt8>) -> String { String(decoding: raw, as: UTF8.self) }
 
   /// Of a text whose escapes the scanner has checked. Halves of surrogate pairs that stand alone become U+FFFD.
-  static func unescaped<Raw: RandomAccessCollection<UInt8>>(_ raw: Raw) -> String {
-    var bytes: [UInt8] = []
-    bytes.reserveCapacity(raw.count)
+  static func unescaped(_ raw: UnsafeBufferPointer<UInt8>) -> String {
+    var bytes = TextBuffer(capacity: raw.count)
     var at = raw.startIndex
-    func unit(_ from: Raw.Index) -> UInt32? {
+    func unit(_ from: Int) -> UInt32? {
       guard let end = raw.index(from, offsetBy: 4, limitedBy: raw.endIndex) else { return nil }
       return raw[from..<end].reduce(UInt32?(0)) { sum, byte in
         guard let sum, let digit = hexDigit(byte) else { return nil }
@@ -201,6 +200,10 @@ enum JSONText {
       }
     }
     while at < raw.endIndex {
+      let end = JSONScanner.ordinaryEnd(raw, at)
+      bytes.append(contentsOf: raw.extracting(at..<end))
+      guard end < raw.endIndex else { break }
+      at = end
       let byte = raw[at]
       raw.formIndex(after: &at)
       guard byte == UInt8(ascii: "\\"), at < raw.endIndex else {
@@ -226,10 +229,10 @@ enum JSONText {
           scalar = 0x10000 + ((high - 0xD800) << 10) + (low - 0xDC00)
           at = raw.index(after, offsetBy: 4)
         }
-        bytes.append(contentsOf: Array(String(Character(Unicode.Scalar(scalar) ?? "\u{FFFD}")).utf8))
+        bytes.append(text: String(Unicode.Scalar(scalar) ?? "\u{FFFD}"))
       default: bytes.append(escaped)
       }
     }
-    return String(decoding: bytes, as: UTF8.self)
+    return bytes.string
   }
 }

@@ -95,7 +95,8 @@ struct TextBuffer: ~Copyable {
 
   @inline(never)
   private mutating func grow(by more: Int) {
-    capacity = max(capacity * 2, count + more)
+    // The few bytes that follow one large value must not copy it again.
+    capacity = max(capacity * 2, count + more + more / 8)
     let larger = UnsafeMutablePointer<UInt8>.allocate(capacity: capacity)
     larger.initialize(from: start, count: count)
     start.deallocate()

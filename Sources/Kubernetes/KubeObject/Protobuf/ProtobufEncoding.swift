@@ -132,8 +132,15 @@ private struct ProtobufEncoder {
         try message(members, inner, &bytes, depth: depth + 1)
       }
     case .bytes:
-      guard let decoded = Base64.decode(try text(value).utf8) else { throw mismatch("base64") }
-      decoded.withUnsafeBufferPointer { bytes.appendField(number, $0) }
+      let text = try text(value)
+      try bytes.appendBlock(number) { (bytes) throws(CodecError) in
+        var count: Int?
+        bytes.append(atMost: Base64.maxDecodedCount(text.utf8.count)) { target in
+          count = text.withBytes { Base64.decode(buffer: $0, .standard, into: target) }
+          return count ?? 0
+        }
+        if count == nil { throw mismatch("base64") }
+      }
     default:
       try bytes.appendBlock(number) { (bytes) throws(CodecError) in
         try special(value, type, &bytes, depth: depth)

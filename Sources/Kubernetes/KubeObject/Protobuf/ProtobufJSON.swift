@@ -251,6 +251,13 @@ private struct ProtobufJSONWriter: ~Copyable {
       text.append(UInt8(ascii: "\""))
       try SpecialParts(bytes, range).time.write(withFraction: type == .microTime, into: &text)
       text.append(UInt8(ascii: "\""))
+    case .bytes:
+      let raw = UnsafeBufferPointer(rebasing: bytes[try block(found)])
+      text.append(UInt8(ascii: "\""))
+      text.append(atMost: Base64.maxEncodedCount(raw.count)) {
+        Base64.encode(buffer: raw, .standard, into: $0)
+      }
+      text.append(UInt8(ascii: "\""))
     case .quantity: string(try SpecialParts(bytes, try block(found)).firstBlock ?? 0..<0)
     case .fieldsV1:
       guard let range = try SpecialParts(bytes, try block(found)).firstBlock else { fallthrough }

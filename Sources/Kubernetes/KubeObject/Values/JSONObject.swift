@@ -149,7 +149,9 @@ package struct JSONObject: @unchecked Sendable {
 
   /// In the byte order of the keys, as Go writes its maps.
   package func sorted() -> [(key: String, value: JSONValue)] {
-    self.map { ($0.key, $0.value) }.sorted { ExactText($0.key) < ExactText($1.key) }
+    var fields = Array(self)
+    fields.sort { ExactText($0.key) < ExactText($1.key) }
+    return fields
   }
 }
 
