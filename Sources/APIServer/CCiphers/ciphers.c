@@ -4,6 +4,7 @@
 #include <openssl/err.h>
 #include <openssl/evp.h>
 #include <openssl/rand.h>
+#include <pthread.h>
 #include <sodium.h>
 #include <stdbool.h>
 
@@ -13,12 +14,26 @@ static size_t nonce_length(tern_cipher_kind kind) {
   return kind == TERN_AES_CBC ? 16 : kind == TERN_AES_GCM ? 12 : crypto_secretbox_NONCEBYTES;
 }
 
+/// By mode and key length. With `EVP_aes_256_gcm()` and its like, OpenSSL looks the cipher up for each value.
+static EVP_CIPHER *fetched[2][3];
+
+static void fetch_ciphers(void) {
+  static const char *const names[2][3] = {
+    {"AES-128-CBC", "AES-192-CBC", "AES-256-CBC"}, {"AES-128-GCM", "AES-192-GCM", "AES-256-GCM"}};
+  for (int mode = 0; mode < 2; mode++) {
+    for (int size = 0; size < 3; size++) fetched[mode][size] = EVP_CIPHER_fetch(NULL, names[mode][size], NULL);
+  }
+  ERR_clear_error();
+}
+
 static const EVP_CIPHER *aes(tern_cipher cipher) {
+  static pthread_once_t once = PTHREAD_ONCE_INIT;
+  pthread_once(&once, fetch_ciphers);
   bool is_gcm = cipher.kind == TERN_AES_GCM;
   switch (cipher.key_length) {
-  case 16: return is_gcm ? EVP_aes_128_gcm() : EVP_aes_128_cbc();
-  case 24: return is_gcm ? EVP_aes_192_gcm() : EVP_aes_192_cbc();
-  case 32: return is_gcm ? EVP_aes_256_gcm() : EVP_aes_256_cbc();
+  case 16: return fetched[is_gcm][0];
+  case 24: return fetched[is_gcm][1];
+  case 32: return fetched[is_gcm][2];
   default: return NULL;
   }
 }

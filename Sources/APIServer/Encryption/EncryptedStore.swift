@@ -84,7 +84,9 @@ package final class EncryptedStore: ObjectStore {
     return isStale
   }
 
-  private func decryption(of object: StoredObject) async throws(StoreFailure) -> ProviderList.Decryption {
+  private nonisolated(nonsending) func decryption(of object: StoredObject) async throws(StoreFailure)
+    -> ProviderList.Decryption
+  {
     let providers = providers(of: object.key)
     guard let kms = providers.list.kmsReader(of: object.value) else {
       return providers.list.decrypt(object.value, key: object.key)
@@ -98,7 +100,7 @@ package final class EncryptedStore: ObjectStore {
     }
   }
 
-  fileprivate func decrypt(_ object: inout StoredObject) async throws(StoreFailure) {
+  fileprivate nonisolated(nonsending) func decrypt(_ object: inout StoredObject) async throws(StoreFailure) {
     switch try await decryption(of: object) {
     case .value(let plain, _): object.value = plain
     case .failure(let reason): throw Self.refusal(to: "read", object.key, reason)
@@ -144,7 +146,9 @@ package final class EncryptedStore: ObjectStore {
     return try await decrypted(outcome)
   }
 
-  private func encrypted(_ value: [UInt8], _ key: [UInt8]) async throws(StoreFailure) -> [UInt8] {
+  private nonisolated(nonsending) func encrypted(_ value: [UInt8], _ key: [UInt8]) async throws(StoreFailure)
+    -> [UInt8]
+  {
     let providers = providers(of: key)
     if let kms = providers.list.kmsWriter {
       do { return try await providers[kms].encrypt(value, key: key) } catch {
@@ -157,7 +161,9 @@ package final class EncryptedStore: ObjectStore {
     return encrypted
   }
 
-  private func decrypted(_ outcome: WriteOutcome) async throws(StoreFailure) -> WriteOutcome {
+  private nonisolated(nonsending) func decrypted(_ outcome: WriteOutcome) async throws(StoreFailure)
+    -> WriteOutcome
+  {
     guard case .conflict(let current?) = outcome else { return outcome }
     return .conflict(current: try await decryptedOrMarked(current))
   }

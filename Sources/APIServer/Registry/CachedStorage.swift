@@ -38,21 +38,29 @@ package struct CachedStorage: Storage {
   }
 
   package func create(_ key: String, _ bytes: [UInt8], ttl: Int64?) async throws(APIStatus) -> WriteOutcome {
-    try await write { () throws(StoreFailure) in
-      try await store.create(Array(key.utf8), value: bytes, ttl: ttl)
+    do throws(StoreFailure) {
+      return try await store.create(Array(key.utf8), value: bytes, ttl: ttl)
+    } catch {
+      throw error.status
     }
   }
 
   package func update(
     _ key: String, _ bytes: [UInt8], at revision: Int64, ttl: Int64?
   ) async throws(APIStatus) -> WriteOutcome {
-    try await write { () throws(StoreFailure) in
-      try await store.update(Array(key.utf8), value: bytes, at: revision, ttl: ttl)
+    do throws(StoreFailure) {
+      return try await store.update(Array(key.utf8), value: bytes, at: revision, ttl: ttl)
+    } catch {
+      throw error.status
     }
   }
 
   package func delete(_ key: String, at revision: Int64) async throws(APIStatus) -> WriteOutcome {
-    try await write { () throws(StoreFailure) in try await store.delete(Array(key.utf8), at: revision) }
+    do throws(StoreFailure) {
+      return try await store.delete(Array(key.utf8), at: revision)
+    } catch {
+      throw error.status
+    }
   }
 
   package func commit(_ write: StoreWrite, if condition: WriteCondition) async throws(APIStatus)
@@ -60,16 +68,6 @@ package struct CachedStorage: Storage {
   {
     do throws(StoreFailure) {
       return try await store.commit(write, if: condition)
-    } catch {
-      throw error.status
-    }
-  }
-
-  private func write(_ body: () async throws(StoreFailure) -> WriteOutcome) async throws(APIStatus)
-    -> WriteOutcome
-  {
-    do throws(StoreFailure) {
-      return try await body()
     } catch {
       throw error.status
     }

@@ -8,7 +8,8 @@ internal import KubeSchema
 /// what is stored carries it as it is.
 extension Registry {
   /// The object, with its managed fields brought up to what the write changes. In the working version both.
-  func updateManagedFields(_ new: JSONValue, live: JSONValue?, _ call: WriteCall) async throws(APIStatus)
+  nonisolated(nonsending) func updateManagedFields(_ new: JSONValue, live: JSONValue?, _ call: WriteCall)
+    async throws(APIStatus)
     -> JSONValue
   {
     guard environment.tracksManagedFields else { return new }

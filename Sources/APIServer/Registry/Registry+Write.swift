@@ -35,11 +35,11 @@ extension Registry {
 
   /// Makes one attempt to write what `change` returns: a creation if `stored` is nil, and otherwise an update
   /// that is conditional on the revision of `stored`.
-  func write(
+  nonisolated(nonsending) func write(
     _ call: WriteCall, at key: String, over stored: StoredObject?, _ change: ObjectChange
   ) async throws(APIStatus) -> WriteAttempt {
     if isCostlyToValidate { await RequestWork.offload() }
-    try await RequestWork.offload(ifLarge: stored?.value.count ?? 0)
+    if stored?.value.count ?? 0 > RequestWork.inlineBytes { await RequestWork.offload(for: .size) }
     try RequestWork.checkNotEnded()
     var claim: ServiceClaim?
     do throws(APIStatus) {
@@ -63,7 +63,7 @@ extension Registry {
   }
 
   /// Owns the decoded trees, so that they are freed before the store is awaited.
-  private func prepare(
+  private nonisolated(nonsending) func prepare(
     _ change: ObjectChange, of stored: StoredObject?, at key: String, _ call: WriteCall,
     _ claim: inout ServiceClaim?
   ) async throws(APIStatus) -> PreparedWrite {
@@ -80,7 +80,7 @@ extension Registry {
   /// Runs the steps of a write in kube-apiserver's order: mutate, prepare, allocate, validate, admit, encode.
   /// - old: nil for a creation.
   /// - claim: set as soon as addresses or ports are allocated, even if a later step throws.
-  private func prepareWrite(
+  private nonisolated(nonsending) func prepareWrite(
     new: inout JSONValue, old: (object: JSONValue, stored: StoredObject)?, _ call: WriteCall,
     _ claim: inout ServiceClaim?
   ) async throws(APIStatus) -> PreparedWrite {
@@ -167,7 +167,7 @@ extension Registry {
     }
   }
 
-  private func commit(
+  private nonisolated(nonsending) func commit(
     _ prepared: PreparedWrite, at key: String, over stored: StoredObject?, fence: WriteFence?
   ) async throws(APIStatus) -> WriteAttempt {
     let content: WrittenObject.Content

@@ -11,11 +11,13 @@
  * thread, free pages go back to the system only while a process keeps allocating. */
 #define COMMON_OPTIONS "thp:never,background_thread:true,max_background_threads:1"
 
-/* An older jemalloc would print a warning about this option. */
+/* An older jemalloc would print a warning about these options. */
 #if JEMALLOC_VERSION_MAJOR * 100 + JEMALLOC_VERSION_MINOR >= 503
 #define FEW_CACHED_OBJECTS ",tcache_nslots_small_max:20"
+#define MANY_CACHED_OBJECTS ",tcache_nslots_small_min:200"
 #else
 #define FEW_CACHED_OBJECTS ""
+#define MANY_CACHED_OBJECTS ""
 #endif
 
 const char *malloc_conf = COMMON_OPTIONS;
@@ -41,6 +43,9 @@ static void choose_options(int count, char **arguments, char **environment) {
     malloc_conf = COMMON_OPTIONS ",narenas:1,lg_tcache_max:8" FEW_CACHED_OBJECTS;
   } else if (is_among(arguments[1], serial_roles)) {
     malloc_conf = COMMON_OPTIONS ",narenas:1,lg_tcache_max:12";
+  } else if (strcmp(arguments[1], "apiserver") == 0) {
+    /* Requests begin and end in batches, which overflow the 20 objects that a thread keeps of the larger sizes. */
+    malloc_conf = COMMON_OPTIONS MANY_CACHED_OBJECTS;
   }
 }
 

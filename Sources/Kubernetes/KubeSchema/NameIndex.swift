@@ -2,13 +2,13 @@
 ///
 /// Each field of each object that is written is looked up here, and `Dictionary` spends most of that on SipHash. A
 /// weak hash is safe because clients cannot add names: the longest probe is fixed when the index is built.
-final class NameIndex: Sendable {
+package final class NameIndex: Sendable {
   private let names: [String]
   /// Open addressing; -1 is an empty slot. The count is a power of two, and most slots are empty.
   private let slots: [Int16]
 
   /// The names must be distinct.
-  init(_ names: [String]) {
+  package init(_ names: [String]) {
     var size = 4
     while size < names.count * 4 { size *= 2 }
     var slots = [Int16](repeating: -1, count: size)
@@ -21,7 +21,7 @@ final class NameIndex: Sendable {
     self.slots = slots
   }
 
-  subscript(_ name: String) -> Int? {
+  package subscript(_ name: String) -> Int? {
     let mask = slots.count &- 1
     var slot = Self.hash(name) & mask
     while slots[slot] >= 0 {

@@ -1,4 +1,5 @@
 internal import COpenSSL
+internal import Synchronization
 
 /// The operating system's randomness, by way of OpenSSL.
 package enum SecureRandom {
@@ -12,14 +13,29 @@ package enum SecureRandom {
     }
   }
 
+  /// Each created object needs a UUID, and a call to OpenSSL costs much the same for 16 bytes as for 1,024. The
+  /// lock keeps a byte from being given out twice.
+  private static let spare = Mutex<[UInt8]>([])
+
   /// RFC 9562, version 4, in lower case.
   package static func uuid() -> String {
-    var bytes = bytes(16)
+    var bytes = spare.withLock { spare in
+      if spare.isEmpty { spare = Self.bytes(1024) }
+      defer { spare.removeLast(16) }
+      return spare.withUnsafeBytes { $0.loadUnaligned(fromByteOffset: $0.count - 16, as: SIMD16<UInt8>.self) }
+    }
     bytes[6] = bytes[6] & 0x0f | 0x40
     bytes[8] = bytes[8] & 0x3f | 0x80
-    var text = Array(Hex.encode(bytes).utf8)
-    for index in [8, 13, 18, 23] { text.insert(UInt8(ascii: "-"), at: index) }
-    return String(decoding: text, as: UTF8.self)
+    return String(unsafeUninitializedCapacity: 36) { text in
+      text.initialize(repeating: UInt8(ascii: "-"))
+      var at = 0
+      for index in 0..<16 {
+        if at == 8 || at == 13 || at == 18 || at == 23 { at += 1 }
+        (text[at], text[at + 1]) = Hex.digits(of: bytes[index])
+        at += 2
+      }
+      return at
+    }
   }
 }
 
@@ -39,14 +55,19 @@ package enum SHA256 {
 
 package enum Hex {
   package static func encode(_ bytes: some Sequence<UInt8>) -> String {
-    let digits = Array("0123456789abcdef".utf8)
     var text: [UInt8] = []
     text.reserveCapacity(bytes.underestimatedCount * 2)
     for byte in bytes {
-      text.append(digits[Int(byte >> 4)])
-      text.append(digits[Int(byte & 15)])
+      let (high, low) = digits(of: byte)
+      text.append(high)
+      text.append(low)
     }
     return String(decoding: text, as: UTF8.self)
+  }
+
+  fileprivate static func digits(of byte: UInt8) -> (UInt8, UInt8) {
+    let all: StaticString = "0123456789abcdef"
+    return (all.utf8Start[Int(byte >> 4)], all.utf8Start[Int(byte & 15)])
   }
 }
 

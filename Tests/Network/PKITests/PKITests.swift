@@ -4,6 +4,15 @@ import Testing
 @Suite struct CertificatesAndTokens {
   private let now: Int64 = 1_800_000_000
 
+  @Test("UUIDs have the form of version 4, and differ across several draws of random bytes")
+  func uuids() {
+    let uuids = (0..<200).map { _ in SecureRandom.uuid() }
+    #expect(Set(uuids).count == 200)
+    for uuid in uuids {
+      #expect(uuid.wholeMatch(of: /[\da-f]{8}-[\da-f]{4}-4[\da-f]{3}-[89ab][\da-f]{3}-[\da-f]{12}/) != nil)
+    }
+  }
+
   @Test("given an authority, when it issues, then the chain verifies for that usage and time only")
   func chain() throws {
     let ca = try CertificateAuthority.make(commonName: "ca", notBefore: now - 10, notAfter: now + 1000)

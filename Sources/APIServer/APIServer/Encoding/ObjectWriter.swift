@@ -45,7 +45,9 @@ struct ObjectWriter: Sendable {
   }
 
   /// The same for an object that a webhook may have to convert.
-  func convertedBody(_ stored: StoredObject, key: String) async throws(APIStatus) -> [UInt8] {
+  nonisolated(nonsending) func convertedBody(_ stored: StoredObject, key: String) async throws(APIStatus)
+    -> [UInt8]
+  {
     guard callsWebhook else { return try body(stored, key: key) }
     return try body(try await codec.load(stored, key: key))
   }

@@ -11,7 +11,9 @@ struct RequestIdentity: Sendable {
   let frontProxy: RequestHeaderOptions
   let lifetimes = CertificateLifetimes()
 
-  func authenticate(_ request: WebRequest, _ info: RequestInfo) async throws(APIStatus) -> UserInfo {
+  nonisolated(nonsending) func authenticate(_ request: WebRequest, _ info: RequestInfo)
+    async throws(APIStatus) -> UserInfo
+  {
     guard request.headers[ForwardedHeaders.kubeletMark] == nil else {
       throw .badRequest("address not allowed")
     }

@@ -142,7 +142,7 @@ final class RequestPipeline: Sendable {
     metrics.terminated(RequestMetrics.Labels(counted(call.info, call.request), call.query), code: code)
   }
 
-  private func respond(
+  private nonisolated(nonsending) func respond(
     _ request: WebRequest, _ info: RequestInfo, _ query: QueryItems, _ progress: inout Progress
   ) async throws(APIStatus) -> WebResponse {
     let user = try await identify(request, info, &progress)
@@ -206,7 +206,7 @@ final class RequestPipeline: Sendable {
   }
 
   /// Returns the user that the request acts as. Its audit trail begins here, also if authentication fails.
-  private func identify(
+  private nonisolated(nonsending) func identify(
     _ request: WebRequest, _ info: RequestInfo, _ progress: inout Progress
   ) async throws(APIStatus) -> UserInfo {
     var beginTrail: ((UserInfo) -> AuditTrail?)?
@@ -250,7 +250,8 @@ final class RequestPipeline: Sendable {
     }
   }
 
-  private func route(_ call: APICall, _ attributes: RequestAttributes) async throws(APIStatus) -> WebResponse
+  private nonisolated(nonsending) func route(_ call: APICall, _ attributes: RequestAttributes)
+    async throws(APIStatus) -> WebResponse
   {
     let info = call.info
     // No authorizer is asked: a joining machine is anonymous, and no permission can replace its token.
@@ -292,7 +293,9 @@ final class RequestPipeline: Sendable {
   }
 
   /// Throws 403. The decision is annotated in `notes`.
-  private func authorize(_ attributes: RequestAttributes, notes: RequestNotes?) async throws(APIStatus) {
+  private nonisolated(nonsending) func authorize(_ attributes: RequestAttributes, notes: RequestNotes?)
+    async throws(APIStatus)
+  {
     var reason = "internal error"
     defer { notes?.annotate("authorization.k8s.io/reason", reason) }
     var decision = try await authorizer.authorize(attributes)

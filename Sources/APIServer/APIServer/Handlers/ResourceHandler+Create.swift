@@ -5,7 +5,7 @@ internal import KubeSchema
 internal import Registry
 
 extension ResourceHandler {
-  func create(_ call: APICall) async throws(APIStatus) -> WebResponse {
+  nonisolated(nonsending) func create(_ call: APICall) async throws(APIStatus) -> WebResponse {
     let format = try call.format(offer(.one))
     let options = try WriteOptions(call.query, for: .create)
     let body = try RequestDecoding.object(

@@ -5,7 +5,7 @@ internal import KubeSchema
 internal import Registry
 
 extension ResourceHandler {
-  func update(
+  nonisolated(nonsending) func update(
     _ call: APICall, subresource: String = "", mayCreate: PermissionCheck? = nil
   ) async throws(APIStatus) -> WebResponse {
     let format = try call.format(offer(.one))

@@ -59,7 +59,7 @@ final class ResourceHandler: Sendable {
       manager: options.manager(userAgent: call.userAgent), mayCreate: mayCreate)
   }
 
-  func respond(
+  nonisolated(nonsending) func respond(
     _ written: WrittenObject, _ code: Int, _ format: ResponseFormat, _ call: APICall, _ warnings: [String]
   ) async throws(APIStatus) -> WebResponse {
     let writer = try writer(format, call.query)

@@ -42,7 +42,7 @@ final class APICall: Sendable {
 
   /// The whole body. Throws 413 for one that is too long, and 400 when the client went away in its middle.
   /// It returns on a worker if decoding may take long.
-  func body() async throws(APIStatus) -> [UInt8] {
+  nonisolated(nonsending) func body() async throws(APIStatus) -> [UInt8] {
     let bytes = try await collectBody()
     try await RequestWork.offload(ifLarge: bytes.count)
     // Aliases can expand a short document to megabytes.
@@ -54,7 +54,7 @@ final class APICall: Sendable {
     return bytes
   }
 
-  private func collectBody() async throws(APIStatus) -> [UInt8] {
+  private nonisolated(nonsending) func collectBody() async throws(APIStatus) -> [UInt8] {
     do {
       let bytes = try await request.body.collect(upTo: Self.maxBodyBytes)
       recordBody?(bytes)

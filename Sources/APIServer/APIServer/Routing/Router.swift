@@ -41,7 +41,9 @@ final class Router: Sendable {
     metrics = context.metrics
   }
 
-  func respond(_ call: APICall, allows: @escaping Permission) async throws(APIStatus) -> WebResponse {
+  nonisolated(nonsending) func respond(_ call: APICall, allows: @escaping Permission) async throws(APIStatus)
+    -> WebResponse
+  {
     let info = call.info
     guard info.isResource else { return try await documents.respond(call) }
     if let route = try aggregation.route(group: info.group, version: info.version) {
@@ -60,7 +62,7 @@ final class Router: Sendable {
     return try await handlers.waitForCRD(of: name)
   }
 
-  private func respond(
+  private nonisolated(nonsending) func respond(
     _ call: APICall, _ handler: ResourceHandler, _ allows: @escaping Permission
   ) async throws(APIStatus) -> WebResponse {
     let info = call.info

@@ -3,6 +3,12 @@ internal import PKI
 internal import Synchronization
 internal import Timing
 
+#if canImport(Glibc)
+  internal import Glibc
+#else
+  internal import Musl
+#endif
+
 /// Users by the certificates whose keys they hold: the common name is theirs, organizations are their groups.
 final class ClientCertificates: Sendable {
   /// A chain is verified again after this many seconds, or sooner if a certificate in it expires.
@@ -14,6 +20,11 @@ final class ClientCertificates: Sendable {
   /// Comparing a certificate takes less time than its digest.
   private struct Leaf: Hashable {
     let der: [UInt8]
+
+    /// An array's own `==` takes one byte at a time.
+    static func == (one: Leaf, other: Leaf) -> Bool {
+      one.der.count == other.der.count && memcmp(one.der, other.der, one.der.count) == 0
+    }
 
     /// It ends with its signature, which is random enough. Only verified ones are kept.
     func hash(into hasher: inout Hasher) { der.suffix(16).withUnsafeBytes { hasher.combine(bytes: $0) } }

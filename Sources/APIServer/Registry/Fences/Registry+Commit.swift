@@ -7,7 +7,7 @@ extension Registry {
   /// Every write of a verb reaches the store here, so that none can pass its request's fence.
   /// - bytes: nil deletes the object.
   /// - revision: the one that the object must have, or 0 for a creation.
-  func transact(
+  nonisolated(nonsending) func transact(
     _ bytes: [UInt8]?, at key: String, over revision: Int64, fence: WriteFence?
   ) async throws(APIStatus) -> WriteOutcome {
     // A client that has got its 504 may have written something else since.

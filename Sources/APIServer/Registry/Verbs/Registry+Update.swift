@@ -75,7 +75,7 @@ extension Registry {
     }
   }
 
-  private func updateOnce(
+  private nonisolated(nonsending) func updateOnce(
     _ stored: StoredObject?, at key: String, _ call: WriteCall, _ change: ObjectChange
   ) async throws(APIStatus) -> WriteAttempt {
     if let stored { return try await write(call, at: key, over: stored, change) }
