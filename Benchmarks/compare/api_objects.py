@@ -21,8 +21,11 @@ POOL_SPEC = {
         "replicas": {"type": "integer", "default": 1},
         "owner": {**NAME, "pattern": "^[a-z][a-z0-9-]*$"},
         "ports": {
-            "type": "array", "maxItems": 16, "items": PORT,
-            "x-kubernetes-list-type": "map", "x-kubernetes-list-map-keys": ["name"],
+            "type": "array",
+            "maxItems": 16,
+            "items": PORT,
+            "x-kubernetes-list-type": "map",
+            "x-kubernetes-list-map-keys": ["name"],
         },
     },
     "x-kubernetes-validations": [
@@ -34,11 +37,17 @@ POOL_SPEC = {
 POOL_CRD = {
     "metadata": {"name": f"pools.{GROUP}"},
     "spec": {
-        "group": GROUP, "scope": "Namespaced", "names": {"plural": "pools", "kind": "Pool"},
-        "versions": [{
-            "name": "v1", "served": True, "storage": True,
-            "schema": {"openAPIV3Schema": {"type": "object", "properties": {"spec": POOL_SPEC}}},
-        }],
+        "group": GROUP,
+        "scope": "Namespaced",
+        "names": {"plural": "pools", "kind": "Pool"},
+        "versions": [
+            {
+                "name": "v1",
+                "served": True,
+                "storage": True,
+                "schema": {"openAPIV3Schema": {"type": "object", "properties": {"spec": POOL_SPEC}}},
+            }
+        ],
     },
 }
 
@@ -77,8 +86,15 @@ def encryption_flag(directory: pathlib.Path) -> str:
     """Has Secrets encrypted with a new key."""
     key = {"name": "bench", "secret": base64.b64encode(os.urandom(32)).decode()}
     file = directory / "encryption.json"
-    file.write_text(json.dumps({
-        "apiVersion": "apiserver.config.k8s.io/v1", "kind": "EncryptionConfiguration",
-        "resources": [{"resources": ["secrets"], "providers": [{"aesgcm": {"keys": [key]}}, {"identity": {}}]}],
-    }))
+    file.write_text(
+        json.dumps(
+            {
+                "apiVersion": "apiserver.config.k8s.io/v1",
+                "kind": "EncryptionConfiguration",
+                "resources": [
+                    {"resources": ["secrets"], "providers": [{"aesgcm": {"keys": [key]}}, {"identity": {}}]}
+                ],
+            }
+        )
+    )
     return f"--encryption-provider-config={file}"

@@ -16,6 +16,7 @@ import time
 import urllib.error
 import urllib.request
 
+import api_objects
 import clusters
 import executables
 import load
@@ -39,6 +40,7 @@ def arguments():
     parser.add_argument("--rounds", type=int, default=3, help="how often each side is measured (default 3)")
     parser.add_argument("--objects", type=int, default=100_000, help="for the memory that they take")
     parser.add_argument("--watchers", type=int, default=1000, help="how many follow the writes (default 1000)")
+    parser.add_argument("--rows", default="", metavar="TEXT,…", help="only the rows whose names have one of these texts")
     parser.add_argument("--quick", action="store_true", help="one round of 2 s, 10,000 objects: to see that it works")
     parser.add_argument("--keep", action="store_true", help="keep the servers' data and logs")
     given = parser.parse_args()
@@ -87,6 +89,14 @@ class Replica(Member):
         except OSError:
             return None
 
+    def create(self, path, body):
+        request = urllib.request.Request(
+            f"https://127.0.0.1:{self.client}{path}", json.dumps(body).encode(), {"content-type": "application/json"})
+        try:
+            urllib.request.urlopen(request, timeout=60, context=self.tls()).close()
+        except OSError as error:
+            raise Failure(f"POST {path}: {error}") from None
+
     def start(self):
         super().start()
 
@@ -106,12 +116,16 @@ class Replica(Member):
 class Bench:
     """Puts loads on the replica and notes what each server spent on them."""
 
-    def __init__(self, given, tern, masters, replica):
+    def __init__(self, given, tern, masters, replica, selection=""):
+        self.selection = selection
         self.given = given
         self.tern = tern
         self.masters = masters
         self.replica = replica
         self.rows = []
+
+    def wants(self, name):
+        return any(text in name.lower() for text in self.selection.lower().split(","))
 
     def add(self, name, value, unit, bar="", met=None, report=None):
         row = {"name": name, "value": value, "unit": unit, "bar": bar, "met": met, **(report or {})}
@@ -121,12 +135,15 @@ class Bench:
 
     def direct(self, size, spread):
         """Puts of as many bytes as a Lease has, into the store itself."""
+        name = f"puts into the store itself, {spread['clients']:,} clients"
+        if not self.wants(name):
+            return
         settle([self.masters])
         report = load.measure(
             self.tern, self.masters, "put", self.masters.endpoints(), duration=self.given.seconds, value_size=size,
             **spread)
         done = report["operationsPerSecond"]
-        self.add(f"puts into the store itself, {spread['clients']:,} clients", done, "/s", report={
+        self.add(name, done, "/s", report={
             "p50": report["latencies"][-1]["p50"], "p99": report["latencies"][-1]["p99"],
             "masters": report["serverSeconds"] / report["seconds"] / done * 1e6,
             "load": report["clientProcessorMicrosecondsPerOperation"], "report": report,
@@ -164,6 +181,8 @@ class Bench:
 
     def measure(self, name, workload, unit="/s", bar=None, target=None, **options):
         """`target` is the least ratio to kube-apiserver."""
+        if not self.wants(name):
+            return
         report = self.run(workload, **options)
         value = report["operationsPerSecond"]
         row = self.add(name, value, unit, f"≥ {bar:,}" if bar else "", value >= bar if bar else None, report)
@@ -173,9 +192,10 @@ class Bench:
 def loads(bench):
     """What is asked of any API server."""
     given = bench.given
-    time.sleep(5)
-    idle = bench.replica.memory()["VmRSS"] * MEBIBYTE / 1e6
-    bench.add("resident memory, idle", idle, "MB", "≤ 60", idle <= 60)
+    if bench.wants(name := "resident memory, idle"):
+        time.sleep(5)
+        idle = bench.replica.memory()["VmRSS"] * MEBIBYTE / 1e6
+        bench.add(name, idle, "MB", "≤ 60", idle <= 60)
     bench.measure("Lease updates, 1,000 clients", "lease", bar=8000, target=10, **CROWD)
     bench.measure("Lease updates, 64 clients", "lease")
     bench.measure("Lease updates in protobuf, 1,000 clients", "lease", target=4, encoding="protobuf", **CROWD)
@@ -183,6 +203,9 @@ def loads(bench):
     bench.measure("reads of a ConfigMap", "get")
     listed = min(given.objects, 10_000)
     bench.measure("creates of pods", "fill", target=8, objects=listed)
+    if not bench.wants("creates of pods"):
+        # Selected or not, the later rows are measured with these pods.
+        bench.run("fill", objects=listed)
     # However short the duration, one request is sent.
     bench.measure(f"the first LIST of {listed:,} pods", "list", target=4, clients=1, objects=0, duration=0.001)
     listing = {"clients": 2, "connections": 2, "objects": 0}
@@ -204,6 +227,26 @@ def pod_starts(bench: Bench) -> None:
     bench.measure("pods created, bound and started, in protobuf", "start", target=4, encoding="protobuf")
 
 
+def costly_creates(given, tern, masters, replica):
+    """These get a server and masters of their own, because encryption and large objects would change other rows."""
+    directory = replica.certificates.parent
+    bench = Bench(given, tern, masters, replica, given.rows)
+    replica.command = replica.command + [api_objects.encryption_flag(directory)]
+    replica.start()
+    replica.create(api_objects.CRDS, api_objects.POOL_CRD)
+    clusters.wait_until(lambda: "PoolList" in (replica.page(api_objects.POOLS) or ""), 60, "the CRD is not served")
+    bench.measure("creates of encrypted Secrets", "post", target=3, **api_objects.secret(directory, 1000))
+    # kube-apiserver delays creates during the first five seconds of a CRD.
+    time.sleep(5)
+    bench.measure("creates of custom resources with rules", "post", target=3, **api_objects.pool(directory))
+    # Each second leaves about 100 MB in the server's cache and in each master.
+    brief = {"clients": 8, "duration": min(bench.given.seconds, 2)}
+    for label, size in (("100 KB", 100_000), ("1 MB", 1_000_000)):
+        for kind, make in (("ConfigMaps", api_objects.config_map), ("encrypted Secrets", api_objects.secret)):
+            bench.measure(f"creates of {kind} of {label}", "post", target=3, **brief, **make(directory, size))
+    return bench.rows
+
+
 def cached_pods(replica):
     """Anonymous bytes of a replica that is begun anew, without controllers, once it has all pods in its cache; and
     the bytes that the store has of them."""
@@ -217,13 +260,8 @@ def cached_pods(replica):
     return figures
 
 
-def measure(given, tern, masters, replica):
-    bench = Bench(given, tern, masters, replica)
-    empty, _ = cached_pods(replica)
-    replica.start()
-    loads(bench)
-    for spread in (CROWD, SPREAD):
-        bench.direct(400, spread)
+def pod_memory(bench: Bench, empty: float) -> None:
+    given, replica = bench.given, bench.replica
     if given.objects > 10_000:
         bench.run("fill", objects=given.objects)
     resident = replica.memory()["VmRSS"] * MEBIBYTE / 1e6
@@ -233,12 +271,23 @@ def measure(given, tern, masters, replica):
     ratio = (full - empty) / stored
     bench.add(f"memory for each stored byte of them ({stored / 1e6:.0f} MB)", ratio, "", "≤ 1.5", ratio <= 1.5)
     replica.start()
+
+
+def measure(given, tern, masters, replica):
+    bench = Bench(given, tern, masters, replica, given.rows)
+    empty, _ = cached_pods(replica)
+    replica.start()
+    loads(bench)
+    for spread in (CROWD, SPREAD):
+        bench.direct(400, spread)
+    if bench.wants("resident memory after all that") or bench.wants("memory for each stored byte of them"):
+        pod_memory(bench, empty)
     pod_starts(bench)
     return bench.rows
 
 
 def measure_loads(given, tern, masters, replica):
-    bench = Bench(given, tern, masters, replica)
+    bench = Bench(given, tern, masters, replica, given.rows)
     replica.start()
     loads(bench)
     pod_starts(bench)
@@ -257,19 +306,22 @@ def alternate(given, tern, directory):
     for index in range(given.rounds):
         for side in sides if index % 2 == 0 else sides[::-1]:
             say(f"round {index + 1}/{given.rounds}: {side}")
-            with clusters.scratch(directory, given.keep) as data:
-                masters = clusters.tern(tern, data)
-                replica = Replica.of_tern(tern, masters, directory, port)
-                port = replica.client
-                if side != "tern":
-                    replica = replica.peer(peer, masters)
-                kill = clusters.end_with(masters, clusters.Cluster("replica", "", [replica]))
-                try:
-                    masters.start()
-                    part = measure if (index, side) == (0, "tern") else measure_loads
-                    rounds[side].append(part(given, tern, masters, replica))
-                finally:
-                    kill()
+            rounds[side].append([])
+            for part in (measure if (index, side) == (0, "tern") else measure_loads, costly_creates):
+                with clusters.scratch(directory, given.keep) as data:
+                    masters = clusters.tern(tern, data)
+                    replica = Replica.of_tern(tern, masters, directory, port)
+                    port = replica.client
+                    if side != "tern":
+                        replica = replica.peer(peer, masters)
+                    kill = clusters.end_with(masters, clusters.Cluster("replica", "", [replica]))
+                    try:
+                        masters.start()
+                        rounds[side][-1] += part(given, tern, masters, replica)
+                    finally:
+                        kill()
+            if not rounds["tern"][0]:
+                raise Failure(f"--rows {given.rows}: no row has such a name")
     return rounds, masters.version
 
 

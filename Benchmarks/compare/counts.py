@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""Counts the instructions and allocations of single operations of an optimized build with callgrind, and fails
-if they exceed those in counts.json. Unlike times, they hardly depend on the machine or its load."""
+"""Counts the instructions and allocations of single operations of an optimized build with callgrind, and
+fails if they exceed those in counts.json. Unlike times, they hardly depend on the machine or its load."""
 
 # apiserver.py, clusters.py and load.py have no annotations.
 # mypy: allow-untyped-calls
@@ -45,7 +45,13 @@ class Callgrind:
         self.output = directory / f"callgrind-{server.name}"
         self.pipes = f"--vgdb-prefix={directory}/vgdb"
         options = ["--tool=callgrind", "--instr-atstart=no", "--compress-strings=no", "--fair-sched=yes"]
-        server.command = ["valgrind", *options, self.pipes, f"--callgrind-out-file={self.output}", *server.command]
+        server.command = [
+            "valgrind",
+            *options,
+            self.pipes,
+            f"--callgrind-out-file={self.output}",
+            *server.command,
+        ]
 
     def control(self, *words: str) -> None:
         assert self.server.process
@@ -68,7 +74,10 @@ class Callgrind:
             allocations.append(sum(map(int, ALLOCATIONS.findall(text))))
         if min(allocations) == 0:
             raise Failure("callgrind saw no call of malloc: is the allocator still a shared library?")
-        return {"instructions": round(min(instructions) / operations), "allocations": round(min(allocations) / operations)}
+        return {
+            "instructions": round(min(instructions) / operations),
+            "allocations": round(min(allocations) / operations),
+        }
 
 
 def store_counts(tern: str, directory: Path) -> Counts:
@@ -112,7 +121,9 @@ class Client:
 
     def create(self, resource: str, fields: dict[str, Any], total: int) -> None:
         for number in itertools.islice(self.numbers, total):
-            self.send("POST", f"{api_objects.NAMESPACE}/{resource}", {"metadata": {"name": f"o-{number}"}, **fields})
+            self.send(
+                "POST", f"{api_objects.NAMESPACE}/{resource}", {"metadata": {"name": f"o-{number}"}, **fields}
+            )
 
 
 def api_counts(tern: str, directory: Path) -> Counts:
@@ -171,7 +182,7 @@ def main() -> None:
         RECORDED.write_text(json.dumps(recorded | {platform.machine(): counts}, indent=2) + "\n")
     elif not passes:
         raise Failure(
-            f"the marked counts are new, or have grown by more than {TOLERANCE:.0%}. If that is intended, run "
+            f"the marked counts are new, or have grown by more than {TOLERANCE:.0%}. If intended, run "
             "`Benchmarks/compare/counts.py --record` and commit counts.json"
         )
 
