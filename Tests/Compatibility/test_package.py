@@ -266,7 +266,8 @@ def test_the_rpm_is_installed_replaced_and_removed_and_keeps_data_and_settings(r
           mkdir /run/$top /run/$top.work
           mount -t overlay -o lowerdir=/$top,upperdir=/run/$top,workdir=/run/$top.work overlay /$top
         done
-        printf '#!/bin/sh\necho "$*" >>/run/calls; [ $1 != list-units ] || echo tern.service' >/usr/bin/systemctl
+        printf '#!/bin/sh\necho "$*" >>/run/calls; [ $1 != list-units ] || echo tern.service' \
+          >/usr/bin/systemctl
         chmod +x /usr/bin/systemctl
         rpm="rpm --dbpath=/var/lib/rpm --nodeps"
         $rpm --install "$0"

@@ -72,7 +72,8 @@ def test_nodes_have_their_labels_and_taints_and_a_masters_bundle_has_no_key():
 
         # As if a server had logged them all.
         files = "/var/lib/tern/*/*.key /var/lib/tern/kubernetes/admin.conf /var/lib/tern/encryption.yaml"
-        script = f"(cat {files}; echo; echo '{cluster.report['joinMaster']['command']}') | tee /var/log/tern-leak.log"
+        join = cluster.report["joinMaster"]["command"]
+        script = f"(cat {files}; echo; echo '{join}') | tee /var/log/tern-leak.log"
         words = re.findall(r"[A-Za-z0-9+/]{16,}", cluster.hosts.run(["master-1"], script))
         private = [word for word in words if re.search(r"\d", word)]
         for name, first in (("up", JOURNAL), ("down", "systemctl stop tern")):
