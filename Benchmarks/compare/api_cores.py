@@ -2,7 +2,8 @@
 """What an API server gains from a second core, and what limits its gain from 16: the share of its CPU time in
 its busiest thread and in locks. Needs perf.
 
-With fewer than four cores, the store and the load share the server's, so the gain is that of all three."""
+With fewer than four cores, the store and the load share the server's, so the gain is that of all three. The
+estimate is cautious: threads that outnumber the cores are preempted while they hold locks."""
 
 # apiserver.py and clusters.py have no annotations.
 # mypy: allow-untyped-calls

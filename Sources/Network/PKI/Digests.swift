@@ -1,5 +1,4 @@
 internal import COpenSSL
-internal import Synchronization
 
 /// The operating system's randomness, by way of OpenSSL.
 package enum SecureRandom {
@@ -13,17 +12,11 @@ package enum SecureRandom {
     }
   }
 
-  /// Each created object needs a UUID, and a call to OpenSSL costs much the same for 16 bytes as for 1,024. The
-  /// lock keeps a byte from being given out twice.
-  private static let spare = Mutex<[UInt8]>([])
-
   /// RFC 9562, version 4, in lower case.
   package static func uuid() -> String {
-    var bytes = spare.withLock { spare in
-      if spare.isEmpty { spare = Self.bytes(1024) }
-      defer { spare.removeLast(16) }
-      return spare.withUnsafeBytes { $0.loadUnaligned(fromByteOffset: $0.count - 16, as: SIMD16<UInt8>.self) }
-    }
+    // Each created object needs one. For so few bytes the kernel is cheaper than OpenSSL's generator.
+    var system = SystemRandomNumberGenerator()
+    var bytes = unsafeBitCast(SIMD2<UInt64>(system.next(), system.next()), to: SIMD16<UInt8>.self)
     bytes[6] = bytes[6] & 0x0f | 0x40
     bytes[8] = bytes[8] & 0x3f | 0x80
     return String(unsafeUninitializedCapacity: 36) { text in

@@ -4,7 +4,7 @@ import Testing
 @Suite struct CertificatesAndTokens {
   private let now: Int64 = 1_800_000_000
 
-  @Test("UUIDs have the form of version 4, and differ across several draws of random bytes")
+  @Test("UUIDs have the form of version 4, and differ")
   func uuids() {
     let uuids = (0..<200).map { _ in SecureRandom.uuid() }
     #expect(Set(uuids).count == 200)
