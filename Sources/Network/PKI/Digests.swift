@@ -14,9 +14,7 @@ package enum SecureRandom {
 
   /// RFC 9562, version 4, in lower case.
   package static func uuid() -> String {
-    // Each created object needs one. For so few bytes the kernel is cheaper than OpenSSL's generator.
-    var system = SystemRandomNumberGenerator()
-    var bytes = unsafeBitCast(SIMD2<UInt64>(system.next(), system.next()), to: SIMD16<UInt8>.self)
+    var bytes = bytes(16)
     bytes[6] = bytes[6] & 0x0f | 0x40
     bytes[8] = bytes[8] & 0x3f | 0x80
     return String(unsafeUninitializedCapacity: 36) { text in
