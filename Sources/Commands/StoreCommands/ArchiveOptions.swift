@@ -75,7 +75,7 @@ package struct ScheduleOptions: ParsableArguments {
   @Option(help: ArgumentHelp("How far back a restore can go. Defaults to 7d.", valueName: "duration"))
   var keep: DurationArgument?
 
-  @Option(help: ArgumentHelp("Time between uploads of changes. Defaults to 5s.", valueName: "duration"))
+  @Option(help: ArgumentHelp("Time between uploads of changes. Defaults to 3s.", valueName: "duration"))
   var flushInterval: DurationArgument?
 
   package init() {}

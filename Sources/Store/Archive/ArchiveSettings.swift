@@ -8,7 +8,7 @@ package struct ArchiveSettings: Codable, Equatable, Sendable {
   package var intervalSeconds: Double = 6 * 3600
   package var retentionSeconds: Double = 7 * 86400
   /// How long changes are gathered before an upload.
-  package var flushSeconds: Double = 5
+  package var flushSeconds: Double = 3
 
   package init(location: StorageLocation, passphrase: String) {
     self.location = location
