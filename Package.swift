@@ -39,7 +39,7 @@ let strict: [SwiftSetting] =
 /// Modules that set things up, or wait for other programs, and are on no path that a benchmark measures. The release
 /// build leaves them unoptimized, which takes a quarter of the compiler's time.
 let unoptimized: Set<String> = [
-  "APICredentials", "BootstrapTokens", "CSI", "Certificates", "CloudController", "ClusterControl",
+  "APICredentials", "Addons", "BootstrapTokens", "CSI", "Certificates", "CloudController", "ClusterControl",
   "ClusterRoles", "CommandSupport", "ComponentConfig", "ComponentSupport", "Configuration", "Console",
   "CredentialProviders", "Dashboard", "DeviceAllocation", "DevicePlugins", "Doctor", "EtcdFlags", "Images",
   "JoinTokens", "KubeCommands", "KubeletHost", "LocalCluster", "LocalMasters", "LocalNodes",
@@ -156,7 +156,7 @@ let cModules: [Target] = [
   cLibrary("Sources/Tools/CDashboardPage", exclude: ["page"]),
   cLibrary("Sources/Network/CZlib", links: [.linkedLibrary("z"), .linkedLibrary("isal")]),
   cLibrary("Tests/PowerLoss/CFileRecorder"),
-  .systemLibrary(name: "CSodium", path: "Sources/Machine/CSodium", providers: [.apt(["libsodium-dev"])]),
+  .systemLibrary(name: "CSodium", path: "Sources/Store/CSodium", providers: [.apt(["libsodium-dev"])]),
   .systemLibrary(name: "CLibYAML", path: "Sources/Base/CLibYAML", providers: [.apt(["libyaml-dev"])]),
   .systemLibrary(
     name: "CLMDB", path: "Sources/Store/CLMDB", pkgConfig: "lmdb", providers: [.apt(["liblmdb-dev"])]),
@@ -238,7 +238,7 @@ let moduleTable = """
     KubeClient KubeObject LoadBalancer LocalCluster LocalMasters LocalNodes Logging MachineCertificates
     MachineFailover MachineState NIOCore NIOPosix NetworkControllers NodeControllers NodeLiveness
     NodeSupervisor PKI PolicyControllers Primitives Reporting Scheduler Sockets StorageControllers
-    StoreAdministration StoreCertificates StoreCommands TLS TimeZones Timing Top WorkloadControllers
+    StoreAdministration StoreCertificates StoreCommands TLS TimeZones Top WorkloadControllers
   Sources/Commands/MachineCommands: Addons Archive ArgumentParser BackupFile BootstrapTokens CBuildInfo
     CloudController CommandSupport ComponentSupport Configuration Doctor Host HostNetworking KubeClient
     KubeCommands KubeObject Logging MachineAdoption MachineBackup MachineDrain MachineIdentity MachineRecovery
@@ -361,8 +361,8 @@ let moduleTable = """
   Sources/Network/ProtobufRPC: HTTP2 NIOCore SwiftProtobuf
   Sources/Network/RawPackets: Netlink Primitives
   Sources/Network/SPDY:
-  Sources/Network/Sockets: Host NIOCore NIOPosix Primitives Timing
-  Sources/Network/TLS: COpenSSL Certificates Host Logging NIOCore NIOPosix PKI Timing
+  Sources/Network/Sockets: Host NIOCore NIOPosix Primitives
+  Sources/Network/TLS: COpenSSL Certificates Host Logging NIOCore NIOPosix PKI
   Sources/Node/CRI: HTTP2 NIOCore ProtobufRPC SwiftProtobuf
   Sources/Node/CSI: HTTP2 NIOCore ProtobufRPC SwiftProtobuf
   Sources/Node/ClusterDNS: ComponentHost ComponentMetrics ControllerRuntime HTTP Host HostNetworking
@@ -385,7 +385,7 @@ let moduleTable = """
   Sources/Node/KubeletHost: CLinux ComponentConfig ComponentHost ContainerRuntime ContainerStatistics
     ControllerRuntime CredentialProviders DeviceAllocation DevicePlugins HTTP Host KubeClient KubeObject
     KubeTypes Kubelet KubeletServer Logging MachineIdentity Metrics NIOCore NIOPosix NodeCredentials
-    NodeVolumes PluginRegistration PodEnvironment Primitives RemoteCommand Sockets TLS Timing
+    NodeVolumes PluginRegistration PodEnvironment Primitives RemoteCommand Sockets TLS
   Sources/Node/KubeletServer: ComponentMetrics ContainerStatistics HTTP Host Inotify KubeClient KubeObject
     KubeTypes Kubelet Logging Metrics NIOCore NIOPosix PKI RemoteCommand SystemPackage TLS Timing
   Sources/Node/MachineIdentity: Host KubeObject NIOCore Netlink
@@ -442,8 +442,8 @@ let moduleTable = """
   Sources/Store/Keyspace: Auth Bytes DequeModule Failpoints HeapModule LMDB MemberTable PlantedBugs Primitives
   Sources/Store/LMDB: CLMDB
   Sources/Store/MasterProcess: Auth Authentication BackupFile CCrash Configuration EtcdFlags EtcdServer
-    Failpoints FailureDetection HTTP2 Host Keyspace LMDB Logging Member MemberTable Metrics NIOCore NIOPosix
-    PKI Primitives Raft SnapshotFile Sockets TLS
+    Failpoints FailureDetection HTTP2 Host Keyspace LMDB Logging Member MemberTable Metrics Monitoring NIOCore
+    NIOPosix PKI Primitives Raft SnapshotFile Sockets TLS
   Sources/Store/Member: Auth Bytes CScheduling Configuration DequeModule Failpoints Host Keyspace Logging
     MemberTable Metrics Monitoring NIOCore NIOPosix PlantedBugs Primitives Raft Reconfiguration Sockets TLS
     Timing WriteAheadLog

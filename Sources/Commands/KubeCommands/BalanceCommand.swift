@@ -12,7 +12,6 @@ import NIOCore
 import NIOPosix
 import PKI
 import Sockets
-import Timing
 
 struct BalanceCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

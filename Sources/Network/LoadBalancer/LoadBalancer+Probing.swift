@@ -1,5 +1,6 @@
 package import FailureDetection
 internal import HTTP
+internal import Host
 internal import NIOCore
 internal import Synchronization
 internal import TLS

@@ -1,6 +1,5 @@
 internal import Host
 package import NIOCore
-internal import Timing
 
 extension EventLoopGroup {
   /// Lets the supervisor notice when one of these loops hangs, until they are shut down. Without a supervisor it does

@@ -22,7 +22,6 @@ internal import PluginRegistration
 internal import PodEnvironment
 internal import Primitives
 internal import Sockets
-internal import Timing
 
 /// A kubelet on a real machine: its core, connected to the API servers, the container runtime, the pods' files
 /// and its own HTTPS API.

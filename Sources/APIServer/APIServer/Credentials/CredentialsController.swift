@@ -1,13 +1,13 @@
 internal import APICredentials
 internal import Aggregation
 internal import Forwarding
+internal import Host
 internal import KubeAccess
 internal import KubeObject
 internal import Logging
 internal import PKI
 internal import Synchronization
 internal import TLS
-internal import Timing
 
 /// Keeps a running server's credentials current: it renews those of `--cert-dir`, reloads files that have
 /// changed into the components that use them, and warns of certificates that it cannot renew.

@@ -1,10 +1,10 @@
 internal import APICredentials
 internal import Encryption
+internal import Host
 internal import Logging
 internal import Metrics
 internal import Synchronization
 internal import TLS
-internal import Timing
 
 /// How objects are encrypted in the store.
 package struct EncryptionOptions: Sendable {

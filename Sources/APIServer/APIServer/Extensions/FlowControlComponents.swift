@@ -1,5 +1,6 @@
 internal import Catalog
 internal import FlowControl
+internal import Host
 internal import KubeObject
 internal import KubeSchema
 internal import Logging
@@ -7,7 +8,6 @@ internal import Metrics
 internal import Registry
 internal import Strategies
 internal import Synchronization
-internal import Timing
 
 /// How many requests are served at once.
 package struct FlowControlOptions: Sendable {

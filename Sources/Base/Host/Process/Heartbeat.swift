@@ -1,6 +1,5 @@
 import Glibc
 import Synchronization
-import Timing
 
 /// Tells the supervisor of this process that none of its threads hangs.
 ///

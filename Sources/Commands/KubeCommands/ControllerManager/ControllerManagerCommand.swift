@@ -6,6 +6,7 @@ import ComponentSupport
 import ControllerRuntime
 import ControllerSet
 import CoreControllers
+import Host
 import KubeClient
 import KubeObject
 import Logging
@@ -15,7 +16,6 @@ import PolicyControllers
 import StorageControllers
 import TLS
 import TimeZones
-import Timing
 import WorkloadControllers
 
 struct ControllerManagerCommand: AsyncParsableCommand {

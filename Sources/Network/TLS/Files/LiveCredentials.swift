@@ -3,7 +3,6 @@ internal import Logging
 internal import NIOCore
 internal import PKI
 internal import Synchronization
-internal import Timing
 
 /// A context that is built from `TLSFiles`, and built again when they change, for as long as this object lives.
 ///

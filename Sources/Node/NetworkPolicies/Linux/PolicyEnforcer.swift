@@ -6,7 +6,6 @@ package import KubeObject
 internal import NFTables
 internal import NIOCore
 internal import Netlink
-internal import Timing
 
 /// Enforces NetworkPolicies on this node: it carries out the effects of a `PolicyAgent`.
 package struct PolicyEnforcer: Sendable {

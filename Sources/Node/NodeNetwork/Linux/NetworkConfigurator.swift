@@ -8,7 +8,6 @@ internal import NIOCore
 internal import Netlink
 internal import Programs
 internal import RawPackets
-internal import Timing
 
 /// Carries out the passes of a `NodeNetworkAgent` on this host.
 package actor NetworkConfigurator {

@@ -1,4 +1,4 @@
-internal import Glibc
+import Timing
 
 extension Duration {
   /// The time until the next round of periodic work with this period, which is at least half of it.
@@ -6,9 +6,7 @@ extension Duration {
   /// An idle process spends most of its CPU time on waking up. Rounds begin at multiples of their period on the
   /// monotonic clock, so all such work of a machine shares its wake-ups.
   package var untilNextRound: Duration {
-    var time = timespec()
-    clock_gettime(CLOCK_MONOTONIC, &time)
-    let now = Duration.seconds(time.tv_sec) + .nanoseconds(time.tv_nsec)
+    let now = Clocks.uptime
     return (now + self / 2).nextMultiple(of: self) - now
   }
 }
