@@ -35,14 +35,14 @@ import Testing
     (location.endpoint, location.region, location.caBundle) = ("https://s3.example", "r", "PEM")
     location.credentials = S3Credentials(
       file: "AWS_ACCESS_KEY_ID=a\nAWS_SECRET_ACCESS_KEY=s\nAWS_SESSION_TOKEN=t")
+    var settings = ArchiveSettings(location: location, passphrase: "correct horse")
+    settings.flushSeconds = 5
 
     #expect(ArchiveStatus(parsing: status).encoded == status)
     #expect(
       try ArchiveLineage.parse(SmallFile.read(folder + "lineage"))
         == .init(origin: "the-origin", clusterID: 1, timeline: 1_800_000_000_000))
-    #expect(
-      try JSONDecoder().decode(ArchiveSettings.self, from: Data(schedule))
-        == .init(location: location, passphrase: "correct horse"))
+    #expect(try JSONDecoder().decode(ArchiveSettings.self, from: Data(schedule)) == settings)
   }
 
   @Test(arguments: [
