@@ -53,7 +53,8 @@ let package = Package(
       "Store/Keyspace",
       ["Auth", "Bytes", "Failpoints", "LMDB", "MemberTable", "PlantedBugs", "Primitives", collections, heap]),
     .target(name: "CCrash", path: "Sources/Base/CCrash"),
-    library("Base/Host", ["CCrash", "Primitives", logging]),
+    library("Base/Timing", [heap]),
+    library("Base/Host", ["CCrash", "Primitives", "Timing", logging]),
     .target(
       name: "COpenSSL", path: "Sources/Network/COpenSSL",
       linkerSettings: [.linkedLibrary("ssl"), .linkedLibrary("crypto")]),
