@@ -98,6 +98,8 @@ package struct KubeletProcess: Sendable {
     try await host.run(KubeletComponent(Kubelet(node, settings: configuration.kubelet))) { link in
       try await run(link, credentials, environment, volumes, sources: sourceLoop, serving: serving.next())
     }
+    await RestartLease(node: node.name, duration: configuration.kubelet.leaseDuration)?
+      .write(with: sourceClient, logger: logger)
   }
 
   private func run(

@@ -9,10 +9,28 @@ import pytest
 import node_faults
 from echo_application import FLAGS, Application
 from echo_service import ask
+from polling import eventually
 from routed_cluster import RoutedCluster
 
 MINUTES = float(os.environ.get("HARMLESS_MINUTES", "0"))
 pytestmark = [pytest.mark.real_nodes, pytest.mark.slow, pytest.mark.timeout(900 + 60 * MINUTES)]
+
+
+def test_a_restart_that_outlasts_the_lease_keeps_the_node_and_its_address():
+    with RoutedCluster({"master-1": "10.0.0.11", "node-1": "10.0.0.21"}, FLAGS) as cluster:
+        app = Application(cluster)
+        cluster.kubectl("cordon master-1")
+        eventually(lambda: app.holder() == "node-1", 30, "node-1 holds the address")
+        cluster.kubectl("uncordon master-1")
+        client = app.reach(app.outside, app.public_ip, "node-1")
+
+        cluster.hosts.run(["node-1"], "systemctl stop tern; sleep 15")
+
+        assert "node-1" in cluster.ready_nodes()
+        assert (app.holder(), ask(client)) == ("node-1", "node-1")
+        cluster.hosts.run(["node-1"], "systemctl start tern")
+        short = "--for=jsonpath={.spec.leaseDurationSeconds}=10"
+        cluster.kubectl(f"wait lease/node-1 --namespace=kube-node-lease {short} --timeout=2m")
 
 
 def test_harmless_faults_cost_no_pod_and_no_connection():
