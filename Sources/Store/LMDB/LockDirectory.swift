@@ -31,6 +31,9 @@ struct LockDirectory {
       remove()
       return nil
     }
+    // Without this empty file, a directory that has lost its data file would look like a disk that is not mounted.
+    let marker = open(directory + "/lock.mdb", O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
+    if marker >= 0 { close(marker) }
   }
 
   func remove() {

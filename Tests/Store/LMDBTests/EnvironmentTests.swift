@@ -41,7 +41,9 @@ func bytes<R, E: Error>(
     _ = try Environment(path: directory.path, options: options).databases(["things"])
 
     #expect(access(directory.path + "/data.mdb", F_OK) == 0)
-    #expect(access(directory.path + "/lock.mdb", F_OK) != 0)
+    var marker = stat()
+    let status = stat(directory.path + "/lock.mdb", &marker)
+    #expect(status == 0 && marker.st_size == 0)
   }
 
   @Test func `what a write committed is read, what it threw away is not`() throws {
