@@ -98,15 +98,18 @@ package struct Neighborhood: Sendable {
   }
 
   /// Of many silent nodes in a row, only the two at either end have a live neighbor. So after two in a row, all count up
-  /// to the next node that reports, as the live one at the other end must.
+  /// to the next node that reports, as the live one at the other end must. A second node has to confirm one of the ends.
   private func membersInDoubt(accusers: [String: Set<String>], suspects: Set<String>) -> Set<String> {
     var doubted = suspects.union(accusers.filter { !$0.value.isSubset(of: suspects) }.keys)
     for reporter in reporters.subtracting(suspects) {
       let following = ring.members(after: reporter)
-      guard following.first.map(suspects.contains) == true,
+      guard let first = following.first,
         following.prefix(2).allSatisfy({ accusers[$0]?.contains(reporter) == true })
       else { continue }
-      doubted.formUnion(following.dropFirst(2).prefix { !reporters.contains($0) })
+      let rest = Array(following.dropFirst(2).prefix { !reporters.contains($0) })
+      let isConfirmed =
+        rest.last.flatMap { accusers[$0] }?.subtracting(suspects).contains { $0 != reporter } == true
+      if isConfirmed || suspects.contains(first) { doubted.formUnion(rest) }
     }
     return doubted
   }

@@ -32,6 +32,12 @@ import Testing
     #expect(first.fingerprint == second.fingerprint)
   }
 
+  @Test func `silent nodes in a row count as many although only their far end has two witnesses`() throws {
+    let outcome = try SilenceSimulation(Scenario(seed: 77_100_241), echo: nil).run()
+
+    #expect(outcome.violation?.description == nil)
+  }
+
   @Test func `the seeds select every workload and every fault`() {
     let scenarios = (1...50).map { Scenario(seed: $0) }
 
