@@ -18,22 +18,24 @@ struct RestartLease {
   /// The stop waits no longer for an API that may be down.
   private static let timeout = Duration.seconds(3)
 
-  private let request: APIRequest
+  private let key: ObjectKey
 
   /// Returns nil if the Lease is to stay as it is.
   init?(node: String, duration: Duration) {
     guard Self.lengthened.contains(duration) else { return nil }
-    let patch = Lease.with { $0.spec.leaseDurationSeconds = Self.seconds }
-    request = .patch(
-      Lease.resource, ObjectKey(namespace: "kube-node-lease", name: node), uid: "", .merge, patch.json)
+    key = ObjectKey(namespace: "kube-node-lease", name: node)
   }
 
   /// It also works in a task that has been cancelled.
   func write(with client: KubeClient, logger: Logger) async {
     await Task {
       do {
-        _ = try await withTimeout(Self.timeout, throwing: APIStatus.timeout("the API did not respond")) {
-          try await client.perform(request).get()
+        try await withTimeout(Self.timeout, throwing: APIStatus.timeout("the API did not respond")) {
+          // After slow renewals it may be longer already.
+          let stored = Lease(try await client.perform(.get(Lease.resource, key)).get())
+          guard stored.spec.leaseDurationSeconds ?? 0 < Self.seconds else { return }
+          let patch = Lease.with { $0.spec.leaseDurationSeconds = Self.seconds }
+          _ = try await client.perform(.patch(Lease.resource, key, uid: "", .merge, patch.json)).get()
         }
       } catch {
         logger.info("cannot lengthen the Lease for a restart, so the node may become not ready: \(error)")
