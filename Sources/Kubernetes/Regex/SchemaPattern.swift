@@ -7,39 +7,44 @@ internal import Synchronization
 /// large one is built for the first other text.
 package final class SchemaPattern: Sendable {
   private let source: String
+  private let limit: RegularExpression.Limit
   /// Nil if the whole program was built at once.
   private let deferred: RE2Pattern?
-  /// Each lock is held while its program is built, so that this happens once. The inner nil is a failure.
+  /// Each lock is held while its program is built, so that this happens once. The inner nil leaves it to `whole`.
   private let ascii = Mutex<RegularExpression??>(.none)
-  private let whole: Mutex<RegularExpression??>
+  private let whole: Mutex<Result<RegularExpression, RegexError>?>
 
   /// Throws Go's error for a text that is not a regular expression.
-  package init(_ text: String) throws(RegexError) {
-    let pattern = try RE2Pattern(text, maxLength: RegularExpression.Limit.schema.maxLength)
-    var program: RegularExpression?? = .none
+  package init(_ text: String, limit: RegularExpression.Limit = .schema) throws(RegexError) {
+    let pattern = try RE2Pattern(text, maxLength: limit.maxLength)
+    var program: Result<RegularExpression, RegexError>?
     let defers = pattern.size.isWorthDeferring && RegularExpression.syntaxError(in: text) == nil
-    if !defers { program = .some(try RegularExpression(text, limit: .schema)) }
+    if !defers { program = .success(try RegularExpression(text, limit: limit)) }
     source = text
+    self.limit = limit
     deferred = defers ? pattern : nil
     whole = Mutex(program)
   }
 
   var hasWholeProgram: Bool { whole.withLock { $0 != nil } }
 
-  /// Whether the text, or a part of it, matches.
-  package func matches(_ text: String) -> Bool {
+  /// Whether the text, or a part of it, matches. Throws if the deferred program cannot be built.
+  package func matches(_ text: String) throws(RegexError) -> Bool {
     if let deferred, text.utf8.allSatisfy({ $0 < 0x80 }),
       let program = Self.program(in: ascii, { RegularExpression(forASCII: deferred) })
     {
       return program.matches(text)
     }
-    return Self.program(in: whole) { try? RegularExpression(source, limit: .schema) }?.matches(text) ?? false
+    let program = Self.program(in: whole) {
+      Result { () throws(RegexError) in try RegularExpression(source, limit: limit) }
+    }
+    return try program.get().matches(text)
   }
 
-  private static func program(
-    in slot: borrowing Mutex<RegularExpression??>, _ build: () -> RegularExpression?
-  ) -> RegularExpression? {
-    slot.withLock { (known) -> RegularExpression? in
+  private static func program<Program: Sendable>(in slot: borrowing Mutex<Program?>, _ build: () -> Program)
+    -> Program
+  {
+    slot.withLock { (known) -> Program in
       if case .some(let program) = known { return program }
       let program = build()
       known = .some(program)

@@ -6,7 +6,7 @@ import Testing
   @Test func `a long run of Unicode classes needs no large program for ASCII texts`() throws {
     let pattern = try SchemaPattern(#"^[\p{L}\p{N}\p{P} ]{1,1000}$"#)
 
-    let results = ["Note 1.", "1+1", String(repeating: "a", count: 1001)].map(pattern.matches)
+    let results = try ["Note 1.", "1+1", String(repeating: "a", count: 1001)].map(pattern.matches)
 
     #expect(results == [true, false, false] && !pattern.hasWholeProgram)
   }
@@ -19,12 +19,19 @@ import Testing
     #expect(!pattern.hasWholeProgram)
 
     for text in ["", "size", "SIZE", "12", "größe", "é", "Ł1", "€"] {
-      #expect(pattern.matches(text) == whole.matches(text), "\(text)")
+      #expect(try pattern.matches(text) == whole.matches(text), "\(text)")
     }
   }
 
   @Test(arguments: [#"\pL{100}("#, #"\p{Nope}{100}"#, #"(\pL{40}){40}"#, #"\pL{100}[z-a]"#])
   func `a mistake is found at once`(_ source: String) {
     #expect(throws: RegexError.self) { try SchemaPattern(source) }
+  }
+
+  @Test func `a deferred program that is too large is an error, not a mismatch`() throws {
+    let pattern = try SchemaPattern(#"^\pL{1,1000}$"#, limit: .expression)
+
+    #expect(throws: RegexError.self) { try pattern.matches("größe") }
+    #expect(try pattern.matches("size"))
   }
 }

@@ -26,10 +26,9 @@ extension SchemaValidation {
       return
     }
     guard let rule = rules.pattern else { return }
-    switch rule.pattern {
-    case .success(let pattern):
-      if !pattern.matches(text) { invalid(.string(text), "should match '\(rule.text)'") }
-    case .failure(let error):
+    do throws(RegexError) {
+      if try !rule.pattern.get().matches(text) { invalid(.string(text), "should match '\(rule.text)'") }
+    } catch {
       invalid(.string(text), "should match '\(rule.text), but pattern is invalid: \(error)'")
     }
   }
