@@ -46,9 +46,9 @@ package enum Examination {
     async let service = examineService(observer)
     async let store = examineStore(observer, masters: masters)
     async let system = SystemObserver.observe(configuration, layout: machine.layout)
-    async let addons = AddonObserver.observe(machine)
     async let known = observer.outline()
     let nodes = await examineNodes(observer)
+    async let addons = AddonObserver.observe(machine, apiFailure: nodes.failure)
     var outline = await known
     outline.machines = nodes.nodes.flatMap(\.addresses)
     if let own = nodes.nodes.first(where: { $0.name == nodes.ownName }) { outline.vxlanPort = own.vxlanPort }

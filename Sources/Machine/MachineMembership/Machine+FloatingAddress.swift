@@ -18,7 +18,7 @@ extension Machine {
       try await withTimeout(max(end - .now, interval), throwing: CommandFailure("no response in time")) {
         [config] in
         _ = try await hedge(upTo: 8, every: interval) { _ in
-          try await config.withClient { try await $0.raw("GET", path) }
+          try await config.withClient(timeout: max(limit, interval)) { try await $0.raw("GET", path) }
         }
       }
     }

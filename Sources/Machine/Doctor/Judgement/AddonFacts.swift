@@ -8,6 +8,8 @@ struct AddonFacts: Sendable {
   var problems: [String] = []
   var records: [AddonRecord] = []
   var unreadableRecord: String?
+  /// Why the API has not listed the records.
+  var failure: String?
 
   var findings: [Finding] {
     var findings: [Finding] = []
@@ -15,6 +17,7 @@ struct AddonFacts: Sendable {
       findings.append(Finding(severity, "addons", problem.escapingControlCharacters, remedy: remedy))
     }
     if let unreadableRecord { add(.error, unreadableRecord, "Until it is deleted, no add-on is applied.") }
+    if let failure { findings.append(.unchecked("addons", cause: failure.escapingControlCharacters)) }
     for problem in problems {
       add(
         .error, problem,

@@ -40,6 +40,15 @@ package struct Finding: Sendable, Equatable, Encodable {
   }
 }
 
+extension Finding {
+  /// Silence would read as if the check had passed.
+  static func unchecked(_ check: String, cause: String) -> Finding {
+    Finding(
+      .warning, check, "could not be checked: \(cause)",
+      remedy: "Cure the other findings, and run `tern doctor` again.")
+  }
+}
+
 extension [Finding] {
   /// These findings or, if there are none, that the check has passed.
   func orPassed(_ check: String, _ observation: String) -> [Finding] {

@@ -32,6 +32,8 @@ struct StoreFacts: Sendable {
   var rotationCommand: String?
   var recovery: RecoveryFacts?
   var archive: ArchiveFacts?
+  /// By check, why its record could not be read.
+  var unread: [String: String] = [:]
   /// The masters that may be switched off, because their drain is complete.
   var drained: Set<String> = []
 
@@ -39,7 +41,11 @@ struct StoreFacts: Sendable {
 
   var findings: [Finding] {
     quorum + (recovery?.leftovers ?? []) + alarms + rotation + backupAge + snapshotAge
-      + archiveState
+      + archiveState + unchecked
+  }
+
+  private var unchecked: [Finding] {
+    unread.sorted { $0.key < $1.key }.map { .unchecked($0.key, cause: $0.value) }
   }
 
   private var rotation: [Finding] {

@@ -1,20 +1,24 @@
 internal import Addons
 internal import Host
+internal import KubeObject
 internal import MachineState
-internal import Timing
 
 enum AddonObserver {
-  static func observe(_ machine: Machine) async -> AddonFacts {
+  /// `apiFailure` is that of an earlier request. Only an API that has responded is waited for.
+  static func observe(_ machine: Machine, apiFailure: String?) async -> AddonFacts {
     var facts = AddonFacts(master: machine.configuration.name)
-    guard machine.isMaster, let config = try? machine.kubeconfig() else { return facts }
+    guard machine.isMaster else { return facts }
     facts.problems = AddonPublisher.State.load(machine.layout).problems
+    facts.failure = apiFailure
+    guard apiFailure == nil, let config = try? machine.kubeconfig() else { return facts }
     do {
-      facts.records = try await withTimeout(.seconds(5), throwing: CancellationError()) {
-        try await config.withClient { try await AddonStore($0).list() }
+      facts.records = try await config.withClient(timeout: ClusterObserver.slowTimeout) {
+        try await AddonStore($0).list()
       }
+    } catch let error as CommandFailure {
+      facts.unreadableRecord = error.description
     } catch {
-      // Other checks report an API that does not respond.
-      facts.unreadableRecord = (error as? CommandFailure)?.description
+      facts.failure = error.explanation
     }
     return facts
   }

@@ -19,6 +19,8 @@ internal import Timing
 /// The observations of a machine that has joined.
 struct ClusterObserver {
   private static let timeout = Duration.seconds(5)
+  /// For a server that has just responded. It is beyond the API server's own limit.
+  static let slowTimeout = Duration.seconds(65)
 
   let machine: Machine
   /// Nil on a node.
@@ -98,19 +100,35 @@ struct ClusterObserver {
     facts.snapshots = snapshots()
     facts.recovery = masters.map { RecoveryFacts(survey: $0, snapshot: facts.snapshots?.newestFile) }
     guard facts.hasQuorum else { return facts }
-    let backup = try? await withTimeout(Self.timeout, throwing: CancellationError()) {
-      try await machine.withStore { try await LastBackup.read(from: $0) }.map { .made($0.time) }
+    let deadline = ContinuousClock.now + Self.slowTimeout
+    var unread: [String: String] = [:]
+    func read<Value: Sendable>(_ check: String, _ body: @escaping @Sendable () async throws -> Value?) async
+      -> Value?
+    {
+      do {
+        return try await withTimeout(
+          max(deadline - .now, Self.timeout), throwing: CommandFailure("the store has not responded"), body)
+      } catch {
+        unread[check] = error.explanation.escapingControlCharacters
+        return nil
+      }
+    }
+    let backup: StoreFacts.Backup? = await read("backup") {
+      try await machine.withStore { try await LastBackup.read(from: $0) }.map {
+        StoreFacts.Backup.made($0.time)
+      }
         ?? StoreFacts.Backup.never
     }
     facts.backup = backup ?? .unknown
-    facts.archive = try? await withTimeout(Self.timeout, throwing: CancellationError()) {
+    facts.archive = await read("archive") {
       try await machine.withStore { try await BackupSchedule.state(in: $0) }.map {
         ArchiveFacts(isScheduled: $0.isScheduled, restorable: $0.restorable, problem: $0.problem)
       }
     }
-    facts.rotationCommand = try? await withTimeout(Self.timeout, throwing: CancellationError()) {
+    facts.rotationCommand = await read("certificates") {
       try await MachineCertificates.unfinishedRotation(machine)
     }
+    facts.unread = unread
     return facts
   }
 

@@ -1,4 +1,5 @@
 internal import EtcdClient
+internal import HTTP
 internal import Host
 internal import KubeClient
 internal import KubeObject
@@ -6,6 +7,8 @@ internal import MachineMembership
 internal import MachineService
 package import MachineState
 internal import MachineUpgrade
+internal import NIOCore
+internal import NIOPosix
 
 /// `tern settings`: carries out a `SettingsRequest`, and waits until the masters have followed.
 package struct SettingsChange: Sendable {
@@ -113,8 +116,10 @@ package struct SettingsChange: Sendable {
     guard !hosts.isEmpty else { return }
     StandardError.print("Waiting for the API servers' certificates")
     for master in settings.masters {
-      guard (try? await machine.awaitAPI(at: master.apiServer, path: "/version", upTo: .zero)) != nil else {
-        StandardError.print("  warning: \(master.name) does not respond. It follows when it returns.")
+      guard await responds(master) else {
+        StandardError.print(
+          "  warning: \(master.name) does not respond, so its certificate is unchecked. It follows when it returns."
+        )
         continue
       }
       for host in hosts {
@@ -128,6 +133,24 @@ package struct SettingsChange: Sendable {
           )
         }
       }
+    }
+  }
+
+  /// A server whose port accepts connections is slow rather than down, and is waited for.
+  private func responds(_ master: ClusterSettings.Master) async -> Bool {
+    let server = master.apiServer
+    if (try? await machine.awaitAPI(at: server, path: "/version", upTo: .zero)) != nil { return true }
+    let web = WebClient(group: MultiThreadedEventLoopGroup.singleton, options: WebClient.Options())
+    defer { web.close() }
+    do {
+      try await web.checkConnection(
+        for: WebClientRequest(
+          host: server.host, port: server.port, secure: false, path: "/", timeout: .seconds(5)))
+      StandardError.print("  \(master.name) is slow. Still waiting")
+      try await machine.awaitAPI(at: server, path: "/version", upTo: Self.servingTimeout)
+      return true
+    } catch {
+      return false
     }
   }
 
