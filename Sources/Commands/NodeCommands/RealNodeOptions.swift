@@ -256,8 +256,9 @@ struct RealNodeOptions: ParsableArguments {
   /// Without them the node still works, if its runtime pulls a sandbox image from a registry.
   private func loadImages(into runtime: InstalledRuntime, _ logger: Logger) async {
     let store = ImageStore(endpoint: containerRuntimeEndpoint ?? ImageStore.defaultEndpoint)
-    await ImageFolder.importAll(
+    let importing = await ImageFolder.beginImport(
       into: runtime.name == "cri-o" ? nil : store, record: stateDir + "/imported-images", logger: logger)
+    if joinOnly { await importing.value }
     do {
       guard runtime.name != "cri-o" else {
         return try await ContainersStorage.installBuiltInImages(sandboxImage: runtime.sandboxImage)

@@ -1,16 +1,35 @@
 import Glibc
 import Host
 package import Logging
+import Timing
 
-/// The archives that a node imports before its kubelet starts, so that it pulls none of their images.
+/// The archives that a node imports as it starts, so that it pulls none of their images.
 package enum ImageFolder {
   package static let directory = "/var/lib/tern-images"
+
+  /// Waits for `importAll` only briefly, because no kubelet renews the node's Lease meanwhile. Returns its task.
+  package static func beginImport(into store: ImageStore?, record: String, logger: Logger) async
+    -> Task<Void, Never>
+  {
+    // Unlike the wait for a task, that for a stream can be cancelled.
+    let (running, end) = AsyncStream<Void>.makeStream()
+    let task = Task {
+      await importAll(into: store, record: record, logger: logger)
+      end.finish()
+    }
+    do {
+      try await withTimeout(.seconds(5), throwing: CancellationError()) { for await _ in running {} }
+    } catch {
+      logger.notice("still importing the images of \(directory); the node goes on meanwhile")
+    }
+    return task
+  }
 
   /// `store` is nil unless the runtime is containerd. No archive keeps the node or the other archives from going on.
   ///
   /// A restart must not wait for gigabytes, so `record` remembers each archive's images, in a line for each:
   /// `STAMP NAME DIGEST`. An archive is imported again if it has changed, or if one of them has.
-  package static func importAll(into store: ImageStore?, record: String, logger: Logger) async {
+  private static func importAll(into store: ImageStore?, record: String, logger: Logger) async {
     do {
       let files = try Directories.names(in: directory).filter { !$0.hasPrefix(".") && $0 != "lost+found" }
       guard !files.isEmpty else { return }
