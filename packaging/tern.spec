@@ -16,7 +16,7 @@ License: Apache-2.0
 Requires: tzdata
 Requires(pre): /usr/sbin/useradd
 Requires(preun): findutils
-Recommends: busybox, ca-certificates, containernetworking-plugins, iproute, iptables, nftables
+Recommends: busybox, ca-certificates, containernetworking-plugins, curl, iproute, iptables, nftables
 Recommends: (containerd or containerd.io or cri-o)
 
 %description

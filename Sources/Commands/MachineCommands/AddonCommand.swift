@@ -89,10 +89,10 @@ struct AddonCommand: AsyncParsableCommand {
   struct Ingress: AsyncParsableCommand {
     static let configuration = CommandConfiguration(abstract: "Add Traefik, as `tern init --ingress` does.")
 
-    func run() async throws { StandardOutput.print(try IngressAddon.install(master().layout)) }
+    func run() async throws { StandardOutput.print(try await IngressAddon.install(on: master())) }
   }
 
-  private static func master() throws -> Machine {
+  static func master() throws -> Machine {
     try Machine.load(
       .master,
       logger: Logger(label: "tern.addon", name: "addon", LogConfiguration(level: .warning, format: .text)))

@@ -60,7 +60,8 @@ struct InitCommand: AsyncParsableCommand {
         + "or one address. Without them, Services get the nodes' own addresses.", valueName: "ranges"))
   var loadBalancerPool: String?
 
-  @Flag(help: "Install Traefik on ports 80 and 443, as an add-on in /etc/tern/addons.")
+  @Flag(
+    help: "Install Traefik on ports 80 and 443, and download Gateway API, as add-ons in /etc/tern/addons.")
   var ingress = false
 
   @Option(
@@ -146,6 +147,8 @@ struct InitCommand: AsyncParsableCommand {
       try await options.run(
         restore.map { .restore(choice, file: $0, passphraseFile: passphraseFile) } ?? .create(choice))
     }
-    if ingress, !options.dryRun { StandardError.print(try "\n" + IngressAddon.install(MachineLayout())) }
+    if ingress, !options.dryRun {
+      StandardError.print(try await "\n" + IngressAddon.install(on: AddonCommand.master()))
+    }
   }
 }

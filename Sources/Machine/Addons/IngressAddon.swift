@@ -3,21 +3,16 @@ package import MachineState
 
 /// Traefik, as a file in the folder of add-ons. It is the owner's from then on, and no upgrade changes it.
 package enum IngressAddon {
-  /// The release that this Traefik is built with.
-  private static let gatewayAPI =
-    "https://github.com/kubernetes-sigs/gateway-api/releases/download/v1.5.1/standard-install.yaml"
-
-  /// Keeps a file that exists. Returns what to tell the user.
-  package static func install(_ layout: MachineLayout) throws -> String {
-    let file = layout.addonDirectory + "/traefik.yaml"
-    guard try SmallFile.readIfPresent(file) == nil else { return "\(file) exists, and stays as it is." }
-    try DurableFile.createDirectory(layout.addonDirectory)
-    try SmallFile.replace(file, with: Array(manifest.utf8))
-    return """
-      Traefik will serve Ingresses on ports 80 and 443, as \(file) says. For Gateway API, add its CRDs:
-
-        sudo curl -fLo \(layout.addonDirectory)/gateway-api.yaml \(gatewayAPI)
-      """
+  /// Keeps the files that exist. Returns what to tell the user.
+  package static func install(on machine: Machine) async throws -> String {
+    let file = machine.layout.addonDirectory + "/traefik.yaml"
+    var report = "\(file) exists, and stays as it is."
+    if try SmallFile.readIfPresent(file) == nil {
+      try DurableFile.createDirectory(machine.layout.addonDirectory)
+      try SmallFile.replace(file, with: Array(manifest.utf8))
+      report = "Traefik will serve Ingresses on ports 80 and 443, as \(file) says."
+    }
+    return await report + "\n" + GatewayAPIAddon.install(on: machine)
   }
 
   static let manifest = """

@@ -18,6 +18,11 @@ TRAEFIK = ROOT / ".build-tools/traefik/bin/traefik"
 GATEWAY_API = (
     ROOT / (os.environ.get("TERN_REFERENCE_DATA") or "../shared") / "samples/addons/gateway-api.json.gz"
 )
+# It stands in for the download, which fails until the file is there.
+CURL = """#!/bin/sh
+case "$*" in *github.com*) exec gzip -dc /run/gateway-api.json.gz; esac
+exec {curl} "$@"
+"""
 
 pytestmark = [pytest.mark.real_nodes, pytest.mark.slow, pytest.mark.timeout(600)]
 
@@ -45,6 +50,9 @@ def machine():
     with Hosts({"vm": "10.0.0.11"}) as hosts:
         hosts.path("vm", "/var/lib/tern-images").mkdir()
         hosts.path("vm", "/var/lib/tern-images/traefik.tar").write_bytes(traefik_image().oci_archive(name))
+        wrapper = hosts.path("vm", "/run/bin/curl")
+        wrapper.write_text(CURL.format(curl=hosts.run(["vm"], "command -v curl").strip()))
+        wrapper.chmod(0o755)
         yield hosts, hosts.run(["vm"], script, timeout=500)
 
 
@@ -77,8 +85,12 @@ def test_traefik_serves_an_ingress_and_a_gateway(machine):
     assert download.strip() in machine[1]
     # Until the new routes are in force, the site would respond for their hosts.
     hosts.run(["vm"], "rm /etc/tern/addons/site.yaml; kubectl wait ingress/site --for=delete --timeout=2m")
-    shutil.copy(GATEWAY_API, hosts.path("vm", "/etc/tern/addons"))
+    shutil.copy(GATEWAY_API, hosts.path("vm", "/run"))
 
     output = hosts.run(["vm"], install + use, timeout=400)
 
     assert output.split()[-2:] == [pod_of(hosts, "web")] * 2
+    again = (
+        "cd /etc/tern/addons; mv gateway-api.yaml mine.yaml; tern addon ingress; test ! -e gateway-api.yaml"
+    )
+    assert "there already" in hosts.run(["vm"], again)
