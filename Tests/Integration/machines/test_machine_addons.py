@@ -42,13 +42,42 @@ spec:
   names: {kind: Widget, plural: widgets}
   versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}]
 """
+# The import of large.tar lasts until a test ends it.
+SLOW_CTR = """#!/bin/sh
+case "$*" in *large.tar) until [ -e /run/imported ]; do sleep 0.5; done; esac
+exec {ctr} "$@"
+"""
+
+
+class ClusterWithArchives(MachineCluster):
+    def build(self):
+        folder = self.hosts.path(FIRST, "/var/lib/tern-images")
+        folder.mkdir()
+        (folder / "a.tar").write_text("cut off")
+        (folder / "large.tar").write_bytes(Image().docker_archive("localhost/large:1"))
+        wrapper = self.hosts.path(FIRST, "/run/bin/ctr")
+        wrapper.write_text(SLOW_CTR.format(ctr=self.hosts.run([FIRST], "command -v ctr").strip()))
+        wrapper.chmod(0o755)
+        super().build()
 
 
 @pytest.fixture(scope="class")
 def cluster():
-    with MachineCluster(floating=False) as cluster:
+    with ClusterWithArchives(floating=False) as cluster:
         save(cluster, "web.yaml", (WEB + balancer("web", 80)).replace("\n", "\r\n"), encoding="utf-16")
+        save(cluster, "large.json", large_crd())
         yield cluster
+
+
+def large_crd():
+    """It exceeds a Secret's 1 MiB, and the 256 KiB of annotations that client-side apply would need."""
+    fields = {f"field{number}": {"type": "string", "description": "word " * 1100} for number in range(200)}
+    schema = {"openAPIV3Schema": {"type": "object", "properties": fields}}
+    spec = {"group": "example.com", "scope": "Cluster", "names": {"kind": "Giant", "plural": "giants"}}
+    spec["versions"] = [{"name": "v1", "served": True, "storage": True, "schema": schema}]
+    return document(
+        "CustomResourceDefinition", "giants.example.com", apiVersion="apiextensions.k8s.io/v1", spec=spec
+    ).removeprefix("---")
 
 
 def until(condition):
@@ -106,6 +135,55 @@ class TestOneMachine:
 
         assert field(cluster, "service/web", "status.loadBalancer.ingress[0].ip") == "10.0.0.11"
 
+    def test_neither_a_long_import_nor_a_broken_archive_holds_up_the_node(self, cluster):
+        assert cluster.ready_nodes() == [FIRST]
+        assert "localhost/large:1" not in cluster.hosts.run([FIRST], "tern image list")
+
+        cluster.hosts.path(FIRST, "/run/imported").touch()
+
+        until(lambda: "localhost/large:1" in cluster.hosts.run([FIRST], "tern image list"))
+        assert "a.tar is not a tar archive" in cluster.hosts.run([FIRST], "cat /var/log/tern.log")
+
+    def test_a_large_crd_is_applied(self, cluster):
+        until(lambda: addons(cluster).get("large.json", {}).get("state") == "applied")
+
+        path = "spec.versions[0].schema.openAPIV3Schema.properties.field199.type"
+        assert field(cluster, "crd/giants.example.com", path) == "string"
+
+    @pytest.mark.slow
+    def test_a_cut_file_and_a_lost_mount_prune_only_when_confirmed(self, cluster):
+        cluster.hosts.run([FIRST], f"mkdir {FOLDER}/disk; mount -t tmpfs -o mode=755 tmpfs {FOLDER}/disk")
+        save(cluster, "disk/a.yaml", config_map("mounted"))
+        save(cluster, "cut.yaml", config_map("head") + config_map("tail"))
+        until(lambda: field(cluster, "configmap/mounted") and field(cluster, "configmap/tail"))
+
+        save(cluster, "cut.yaml", config_map("head"))
+        cluster.hosts.run([FIRST], f"umount -l {FOLDER}/disk")
+
+        for text in ("cut.yaml:2: the file may be cut off", "disk/: is no longer mounted"):
+            until(lambda text=text: text in cluster.hosts.run([FIRST], "tern addon list"))
+        assert field(cluster, "configmap/mounted") and field(cluster, "configmap/tail")
+
+        cluster.hosts.run([FIRST], f"tern addon remove disk/a.yaml; echo '# end' >>{FOLDER}/cut.yaml")
+
+        until(lambda: not field(cluster, "configmap/mounted") and not field(cluster, "configmap/tail"))
+        assert field(cluster, "configmap/head")
+
+    @pytest.mark.slow
+    def test_a_stalled_api_server_is_named_by_the_doctor_and_awaited_by_settings(self, cluster):
+        server = cluster.hosts.run([FIRST], "cat /run/tern-machine/apiserver.pid").strip()
+        cluster.hosts.run([FIRST], f"kill -STOP {server}")
+        with cluster.hosts.start(FIRST, "tern settings --api-names api.example.com") as change:
+            try:
+                report = json.loads(cluster.hosts.run([FIRST], "tern doctor --output json 2>log || true"))
+                assert any("is slow" in line for line in change.stdout)
+            finally:
+                cluster.hosts.run([FIRST], f"kill -CONT {server}")
+            output = change.stdout.read()
+
+        assert change.returncode == 0 and "does not respond" not in output, output
+        assert "could not be checked" in str([one for one in report["findings"] if one["check"] == "addons"])
+
     @pytest.mark.slow
     def test_a_service_gets_no_port_that_is_taken(self, cluster):
         until(lambda: is_served(cluster, FIRST, 80))
@@ -149,7 +227,7 @@ class TestOneMachine:
             cluster.kubectl("""patch configmap goes --patch '{"data": {"word": "drifted"}}'""")
             until(lambda: field(cluster, "configmap/goes", "data.word") == "saved")
 
-        save(cluster, "new.source", config_map("moves"))
+        save(cluster, "new.source", config_map("moves") + "# end\n")
 
         until(lambda: "old.yaml" not in addons(cluster))
         assert (field(cluster, "configmap/moves"), field(cluster, "configmap/goes")) == (uid, "")
@@ -158,8 +236,6 @@ class TestOneMachine:
     @pytest.mark.slow
     def test_archives_are_imported_at_the_start_despite_a_broken_one(self, cluster):
         folder = cluster.hosts.path(FIRST, "/var/lib/tern-images")
-        folder.mkdir()
-        (folder / "a.tar").write_text("cut off")
         (folder / "b.tar").write_bytes(Image().docker_archive("localhost/offline:1"))
 
         cluster.hosts.run([FIRST], "systemctl restart tern")

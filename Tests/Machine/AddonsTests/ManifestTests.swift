@@ -31,6 +31,30 @@ func parsed(_ text: String) -> Result<Manifest, AddonProblem> {
     }
   }
 
+  @Test(arguments: ["# end", "# end\r\n", "# end \n\n"])
+  func `the end marker counts in each encoding`(marker: String) throws {
+    let text = "\u{FEFF}" + configMaps("a") + marker
+    let units: [[UInt8]] = text.utf16.map { [UInt8($0 >> 8), UInt8($0 & 0xFF)] }
+    let encodings: [[UInt8]] = [Array(text.utf8), Array(units.joined()), units.flatMap { $0.reversed() }]
+
+    for bytes in encodings { #expect(try Manifest(bytes).unconfirmedLine == nil) }
+    #expect(try parsed(configMaps("a") + "  " + marker).get().unconfirmedLine == 5)
+  }
+
+  @Test func `a download must have the CRDs of Gateway API, and no other kind`() throws {
+    let crd = """
+      apiVersion: apiextensions.k8s.io/v1
+      kind: CustomResourceDefinition
+      metadata: {name: gatewayclasses.gateway.networking.k8s.io}
+
+      """
+
+    try GatewayAPIAddon.check(Array(crd.utf8))
+    for text in ["<html>Sign in</html>", crd + configMaps("a")] {
+      #expect(throws: (any Error).self) { try GatewayAPIAddon.check(Array(text.utf8)) }
+    }
+  }
+
   @Test func `the items of a list have their own lines, and JSON has its escapes`() throws {
     let list = try entries(
       "apiVersion: v1\nkind: PodList\nitems:\n- metadata: {name: a}\n- metadata: {name: b}\n")

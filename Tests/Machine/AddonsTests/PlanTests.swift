@@ -8,6 +8,8 @@ import Testing
   private var records: [AddonRecord] = []
   private var known: [String: Set<String>] = [:]
   private var masters = ["one", "two"]
+  private var subfolders: Set<String> = []
+  private var lostMounts: Set<String> = []
   private let discovery: Discovery
 
   init() throws {
@@ -31,7 +33,8 @@ import Testing
     -> PublicationPlan
   {
     let view = FolderView(
-      master: master, files: files?.mapValues(parsed), known: known[master] ?? [], isQuiet: isQuiet)
+      master: master, files: files?.mapValues(parsed), known: known[master] ?? [], isQuiet: isQuiet,
+      subfolders: subfolders, lostMounts: lostMounts)
     let plan = PublicationPlan(view, records: records, masters: masters)
     known[master] = plan.known
     for record in plan.writes { records = records.filter { $0.name != record.name } + [record] }
@@ -69,8 +72,64 @@ import Testing
     #expect(publish([name: text]).problems[name]?.line == 3)
     #expect(pruned == [])
 
-    publish([name: text + "\n"])
+    #expect(publish([name: text + "\n"]).problems[name]?.line == 3)
+    #expect(pruned == [])
+
+    publish([name: text + "\n# end\n"])
     #expect(pruned == ["b"])
+  }
+
+  @Test(arguments: [
+    IngressAddon.manifest,
+    configMaps("a") + "data:\n  z: |\n    one\n    two\n  b: c\n",
+    "apiVersion: v1\nkind: Secret\nmetadata: {name: a}\nstringData:\n  z: |\n    one\n    two\n",
+  ])
+  func `a file that is cut at the end of any line changes nothing`(text: String) {
+    publish(["x": text])
+    let lines = text.split(separator: "\n").map { "\($0)\n" }
+
+    for count in lines.indices {
+      let plan = publish(["x": lines.prefix(count).joined()])
+      #expect(plan.writes.isEmpty && plan.problems["x"] != nil, "after \(count) lines")
+    }
+  }
+
+  @Test func `a new version that is cut off is named with what it lacks`() {
+    publish(["x": configMaps("a", "b", "c")])
+
+    let plan = publish(["x": configMaps("a, labels: {version: two}", "new")])
+
+    #expect(plan.writes.isEmpty && plan.problems["x"]?.message.contains("before ConfigMap b") == true)
+  }
+
+  @Test(arguments: [
+    (["x": configMaps("a", "c")], ["b"]), (["x": configMaps("a", "b", "d")], ["c"]),
+    (["x": configMaps("a", "b"), "y": configMaps("c")], []),
+  ])
+  func `removing, renaming and moving need no confirmation`(files: [String: String], gone: [String]) {
+    publish(["x": configMaps("a", "b", "c")])
+
+    #expect(publish(files).problems.isEmpty)
+    #expect(pruned == gone)
+  }
+
+  @Test func `an empty subfolder prunes only once it is deleted`() {
+    subfolders = ["team/"]
+    publish(["team/web/x": configMaps("a")])
+
+    #expect(publish([:]).problems["team/"] != nil && pruned == [])
+
+    subfolders = []
+    publish([:])
+    #expect(pruned == ["a"])
+  }
+
+  @Test(arguments: ["", "team/"])
+  func `a lost mount prunes nothing, whatever it has covered`(mount: String) {
+    publish(["team/x": configMaps("a")])
+    lostMounts = [mount]
+
+    #expect(publish(["team/y": configMaps("b")]).problems[mount] != nil && pruned == [])
   }
 
   @Test func `neither another master nor a lost folder removes an add-on`() {

@@ -20,9 +20,12 @@ package struct AddonRecord: Sendable, Equatable, Codable {
   package var problems: [AddonProblem] = []
 
   var packed: [UInt8] = []
-  var references: [ObjectReference] = []
+  /// What `packed` holds.
+  var entries: [Manifest.Entry] = []
   /// Empty until it is stored.
   var resourceVersion = ""
+
+  var references: [ObjectReference] { entries.map(\.reference) }
 
   /// The masters whose file is the one in force.
   package var masters: [String] { sources.filter { $0.value == digest }.keys.sorted() }
@@ -37,9 +40,8 @@ package struct AddonRecord: Sendable, Equatable, Codable {
     var seen = Set(manifest?.references ?? [])
     retired = (retired + references).filter { seen.insert($0).inserted }
     if manifest?.digest != digest { problems = [] }
-    (digest, packed, references) = (
-      manifest?.digest ?? "", manifest?.packed ?? [], manifest?.references ?? []
-    )
+    (digest, packed) = (manifest?.digest ?? "", manifest?.packed ?? [])
+    entries = manifest.flatMap { Manifest.unpack($0.packed) } ?? []
     if manifest == nil { sources = [:] }
   }
 }

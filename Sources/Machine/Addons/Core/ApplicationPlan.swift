@@ -19,7 +19,7 @@ struct ApplicationPlan: Sendable {
   init(_ records: [AddonRecord], discovery: Discovery) {
     var wanted: [[String]: (addon: String, entry: Manifest.Entry)] = [:]
     for record in records.sorted(by: { $0.name < $1.name }) {
-      for entry in Manifest.unpack(record.packed) ?? [] {
+      for entry in record.entries {
         let reference = entry.reference
         func refuse(_ message: String) {
           problems[record.name, default: []].append(

@@ -13,7 +13,7 @@ package struct AddonProblem: Error, Hashable, Sendable, Codable {
 
 /// The objects of one file, compressed as the cluster stores them.
 package struct Manifest: Sendable {
-  package struct Entry: Sendable {
+  package struct Entry: Sendable, Equatable {
     package var line: Int
     var object: JSONValue
 
@@ -24,12 +24,15 @@ package struct Manifest: Sendable {
   /// With the names of its objects, it must fit in a Secret of 1 MiB.
   private static let maxPackedBytes = 900 << 10
   private static let maxObjects = 1000
+  static let endMarker = "# end"
 
   package let packed: [UInt8]
   let digest: String
   let references: [ObjectReference]
   /// The last line of YAML that lacks its final line break, and so may have been cut off.
   let unfinishedLine: Int?
+  /// The last line, unless it is `endMarker`, or the file is compressed. Both show that it is complete.
+  let unconfirmedLine: Int?
 
   /// Whether a file of this name is read. Editors' and package managers' copies have another start or end.
   static func isManifest(_ name: String) -> Bool {
@@ -39,25 +42,31 @@ package struct Manifest: Sendable {
   }
 
   package init(_ file: [UInt8]) throws(AddonProblem) {
-    guard let bytes = file.starts(with: [0x1F, 0x8B]) ? Gzip.expand(file, upTo: Self.limits.maxBytes) : file
-    else {
+    let isCompressed = file.starts(with: [0x1F, 0x8B])
+    guard let bytes = isCompressed ? Gzip.expand(file, upTo: Self.limits.maxBytes) : file else {
       throw AddonProblem(message: "the gzip data is cut off, corrupt, or over 32 MiB")
     }
     let entries = try Self.entries(of: bytes)
-    let text = JSONValue.array(entries.map { ["line": .integer(Int64($0.line)), "object": $0.object] })
-      .encodedSorted()
+    let list = JSONValue.array(entries.map { ["line": .integer(Int64($0.line)), "object": $0.object] })
+    // `Truncation` needs the order of fields.
+    let text = list.encoded()
     guard entries.count <= Self.maxObjects, text.count <= Self.limits.maxBytes,
       let packed = Gzip.compress(text),
       packed.count <= Self.maxPackedBytes
     else {
       throw AddonProblem(message: "it has over 1,000 objects, or over 900 KiB when compressed; split it")
     }
-    (self.packed, digest, references) = (packed, Hex.encode(SHA256.hash(text)), entries.map(\.reference))
+    (self.packed, references) = (packed, entries.map(\.reference))
+    digest = Hex.encode(SHA256.hash(list.encodedSorted()))
     // The zeros are those of UTF-16. A bracket ends JSON, but may end any line of YAML.
     let isJSON = bytes.first { (0x21..<0x80).contains($0) }.map("{[".utf8.contains) == true
     let endings = isJSON ? "\n\r}]" : "\n\r"
     let isFinished = bytes.last { $0 != 0 }.map(endings.utf8.contains) == true
-    unfinishedLine = isFinished ? nil : bytes.count { $0 == 0x0A } + 1
+    let trimmed = bytes[..<(bytes.lastIndex { $0 > 0x20 }.map { $0 + 1 } ?? 0)]
+    let lastLine = trimmed.suffix(64).filter { $0 != 0 }.split(whereSeparator: "\n\r".utf8.contains).last
+    let isComplete = isCompressed || lastLine?.elementsEqual(Self.endMarker.utf8) == true
+    unfinishedLine = isFinished || isComplete ? nil : bytes.count { $0 == 0x0A } + 1
+    unconfirmedLine = isComplete ? nil : trimmed.count { $0 == 0x0A } + 1
   }
 
   package static func unpack(_ packed: [UInt8]) -> [Entry]? {

@@ -50,13 +50,17 @@ package struct AddonApplier: Sendable {
       }
     }
     guard isSettled else { return .seconds(2) }
-    for old in records {
-      var record = old
+    var results: [AddonRecord] = []
+    for var record in records {
       (record.appliedDigest, record.problems) = (record.digest, problems[record.name] ?? [])
       // A file that was cut off within an object usually has that one refused.
-      if record.problems.isEmpty { await prune(&record, plan, discovery, client) }
+      if record.problems.isEmpty { await prune(&record, among: records, plan, discovery, client) }
       record.problems = Array(record.problems.prefix(Self.maxProblems))
       problems[record.name] = record.problems
+      results.append(record)
+    }
+    // Pruning stops when any record changes, so none is written before this.
+    for (old, record) in zip(records, results) {
       // Messages that differ each time must not make each pass cause the next.
       var comparable = record
       if record.problems.map(\.line) == old.problems.map(\.line),
@@ -114,7 +118,9 @@ package struct AddonApplier: Sendable {
   }
 
   private func prune(
-    _ record: inout AddonRecord, _ plan: ApplicationPlan, _ discovery: Discovery, _ client: KubeClient
+    _ record: inout AddonRecord, among records: [AddonRecord], _ plan: ApplicationPlan,
+    _ discovery: Discovery,
+    _ client: KubeClient
   ) async {
     record.retired = []
     for (addon, reference, path) in plan.prunes where addon == record.name {
@@ -126,7 +132,7 @@ package struct AddonApplier: Sendable {
           continue
         }
         if reference.isCRD { try await Self.checkUnused(live, discovery, client) }
-        guard try await Self.digests(of: AddonStore(client).list()) == digests else {
+        guard try await AddonStore(client).isCurrent(records) else {
           throw CommandFailure("the add-ons are changing")
         }
         var options = DeleteOptions(propagation: .background, uid: live.uid)

@@ -13,6 +13,9 @@ package struct AddonFolder: Sendable, Equatable {
   private let directory: String
   /// What changes with each file's content.
   private(set) var stamps: [String: Result<[Int], AddonProblem>] = [:]
+  /// Named as in `FolderView`.
+  private(set) var subfolders: Set<String> = []
+  private(set) var mounts: Set<String> = []
   private var entries = 0
   let inode: UInt
 
@@ -25,7 +28,8 @@ package struct AddonFolder: Sendable, Equatable {
   }
 
   package static func == (one: Self, other: Self) -> Bool {
-    one.stamps == other.stamps && one.inode == other.inode
+    one.stamps == other.stamps && one.inode == other.inode && one.subfolders == other.subfolders
+      && one.mounts == other.mounts
   }
 
   func read(_ name: String) -> Result<Manifest, AddonProblem> {
@@ -53,9 +57,13 @@ package struct AddonFolder: Sendable, Equatable {
       guard !parents.contains(identity) else { return }
       // Whoever can add a file can create any object.
       guard status.st_mode & S_IWOTH == 0 else { return refuse(name, Self.writableByAll) }
+      let prefix = name.isEmpty ? "" : name + "/"
+      if !name.isEmpty { subfolders.insert(prefix) }
+      var above = stat()
+      if stat(path + "/..", &above) == 0, above.st_dev != status.st_dev { mounts.insert(prefix) }
       do {
         for child in try Directories.names(in: path) where !child.hasPrefix(".") && child != "__MACOSX" {
-          scan(name.isEmpty ? child : "\(name)/\(child)", within: parents + [identity])
+          scan(prefix + child, within: parents + [identity])
         }
       } catch {
         refuse(name, "cannot be read: \(error.cause)")

@@ -1,4 +1,5 @@
 internal import FoundationEssentials
+internal import Glibc
 internal import Host
 internal import KubeClient
 internal import KubeObject
@@ -12,6 +13,8 @@ package struct AddonPublisher: Sendable {
     var known: Set<String> = []
     /// Of the folder that had them.
     var inode: UInt?
+    /// The mount points that they were under.
+    var mounts: Set<String>?
     /// Each with its file and line.
     package var problems: [String] = []
 
@@ -38,6 +41,8 @@ package struct AddonPublisher: Sendable {
   package mutating func step() async throws {
     try await Task.sleep(for: Self.scanInterval)
     let directory = machine.layout.addonDirectory
+    // Most masters have no folder. One that exists may be on a slow file system, and needs a thread.
+    guard folder != nil || access(directory, F_OK) == 0 else { return try save(State()) }
     let found = try await BlockingThread.run { AddonFolder(directory) }
     guard found == folder else {
       (folder, unchangedScans, files) = (found, 0, nil)
@@ -61,9 +66,11 @@ package struct AddonPublisher: Sendable {
 
   private mutating func publish() async throws {
     let machine = machine
+    let mounts = (state.mounts ?? []).union(folder?.mounts ?? [])
     let view = FolderView(
       master: machine.configuration.name, files: files, known: state.known,
-      isQuiet: unchangedScans >= Self.quietScans)
+      isQuiet: unchangedScans >= Self.quietScans, subfolders: folder?.subfolders ?? [],
+      lostMounts: mounts.subtracting(folder?.mounts ?? []))
     let masters = try ClusterSettings.load(machine.layout).masters.map(\.name)
     try await machine.withAPI { client in
       var client = client
@@ -83,8 +90,16 @@ package struct AddonPublisher: Sendable {
         }
       }
       let texts = problems.map { $1.text(in: "\(machine.layout.addonDirectory)/\($0)") }
+      let used = mounts.filter { mount in
+        plan.known.contains {
+          $0.hasPrefix(mount) && (view.files?[$0] == nil || !view.lostMounts.contains(mount))
+        }
+      }
       try save(
-        State(known: plan.known, inode: plan.known.isEmpty ? nil : folder?.inode, problems: texts.sorted()))
+        State(
+          known: plan.known, inode: plan.known.isEmpty ? nil : folder?.inode,
+          mounts: used.isEmpty ? nil : used,
+          problems: texts.sorted()))
     }
   }
 

@@ -22,6 +22,13 @@ package struct AddonStore: Sendable {
       .map(Self.record).sorted { $0.name < $1.name }
   }
 
+  /// Whether these are still all records, and unchanged. It reads no manifest.
+  func isCurrent(_ records: [AddonRecord]) async throws -> Bool {
+    let accept = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1,application/json"
+    let list = try await client.raw("GET", Self.path(""), query: Self.selection.query, accept: accept).json()
+    return list.array(at: "items").map(\.resourceVersion).sorted() == records.map(\.resourceVersion).sorted()
+  }
+
   /// Has its objects pruned.
   package func remove(_ record: AddonRecord) async throws {
     var record = record
@@ -31,7 +38,7 @@ package struct AddonStore: Sendable {
 
   /// Returns the objects in force, as a List in JSON.
   package static func manifest(of record: AddonRecord) -> [UInt8] {
-    let items = (Manifest.unpack(record.packed) ?? []).map(\.object)
+    let items = record.entries.map(\.object)
     return (["apiVersion": "v1", "kind": "List", "items": .array(items)] as JSONValue).pretty()
   }
 
@@ -70,7 +77,7 @@ package struct AddonStore: Sendable {
         "the Secret \(namespace)/\(secret.name) is corrupt, or from a later release. Deleting it deletes no other object"
       )
     }
-    (record.packed, record.references) = (packed, entries.map(\.reference))
+    (record.packed, record.entries) = (packed, entries)
     record.resourceVersion = secret.resourceVersion
     return record
   }
