@@ -1,4 +1,5 @@
 internal import Glibc
+internal import TimeText
 
 /// A time of day on a date, to the millisecond.
 package struct Moment: Hashable, Comparable, Sendable, Encodable, CustomStringConvertible {
@@ -10,41 +11,13 @@ package struct Moment: Hashable, Comparable, Sendable, Encodable, CustomStringCo
   /// RFC 3339, in which the seconds may be left out. The zone is required, because a server's is often not that of
   /// the person who restores.
   package init?(_ text: String) {
-    var rest = Substring(text.uppercased())
-    func number(_ digits: Int, after separators: String = "") -> Int32? {
-      guard separators.isEmpty || rest.first.map({ separators.contains($0) }) == true else { return nil }
-      let field = rest.dropFirst(separators.isEmpty ? 0 : 1).prefix(digits)
-      guard field.count == digits, field.allSatisfy(\.isNumber), let value = Int32(field) else { return nil }
-      rest = rest[field.endIndex...]
-      return value
-    }
-    guard let year = number(4), year >= 1970, let month = number(2, after: "-"),
-      let day = number(2, after: "-"),
-      let hour = number(2, after: "T "), let minute = number(2, after: ":")
-    else { return nil }
-    let second = number(2, after: ":")
-    milliseconds = 0
-    if second != nil, let tenths = number(1, after: ".") {
-      milliseconds = Int64(100 * tenths)
-      milliseconds += 10 * Int64(number(1) ?? 0)
-      milliseconds += Int64(number(1) ?? 0)
-      while number(1) != nil {}
-    }
-    if rest != "Z" {
-      let sign: Int64 = rest.first == "-" ? -1 : 1
-      guard let hours = number(2, after: "+-"), let minutes = number(2, after: ":"), rest.isEmpty, hours < 24,
-        minutes < 60
-      else { return nil }
-      milliseconds -= sign * Int64(hours * 60 + minutes) * 60_000
-    }
-    var parts = tm()
-    (parts.tm_year, parts.tm_mon, parts.tm_mday) = (year - 1900, month - 1, day)
-    (parts.tm_hour, parts.tm_min, parts.tm_sec) = (hour, minute, second ?? 0)
-    milliseconds += Int64(timegm(&parts)) * 1000
-    // timegm has carried over whatever was out of range.
-    guard parts.tm_mon + 1 == month, parts.tm_mday == day, parts.tm_min == minute, milliseconds >= 0 else {
+    let minute = text.prefix("2006-01-02T15:04".count)
+    let rest = text[minute.endIndex...]
+    let complete = "\(minute.replacing(" ", with: "T"))\(rest.first == ":" ? "" : ":00")\(rest)"
+    guard rest.first != ".", rest.first != ",", let time = RFC3339.parse(complete), time.seconds >= 0 else {
       return nil
     }
+    milliseconds = time.seconds * 1000 + Int64(time.nanoseconds / 1_000_000)
   }
 
   package var description: String {
