@@ -1,11 +1,11 @@
 import Auth
 import Configuration
+import Host
 import Keyspace
 import Logging
 import Member
 import Monitoring
 import NIOCore
-import NIOPosix
 
 /// Defragments this member's keyspace when `DefragmentationNeed` says so.
 ///
@@ -28,37 +28,34 @@ struct DefragmentationScheduler {
   func run() async {
     guard configuration.isEnabled else { return }
     let (store, started) = (member.keyspace.store, ContinuousClock.now)
-    let pool = NIOThreadPool(numberOfThreads: 1)
-    pool.start()
     var need = DefragmentationNeed(configuration)
     while (try? await Task.sleep(for: need.sampleInterval)) != nil {
-      guard let sizes = try? await pool.runIfActive({ try store.sizes() }),
+      guard let sizes = try? await BlockingThread.run({ try store.sizes() }),
         need.isDue(at: started.duration(to: .now), fileBytes: sizes.file, usedBytes: sizes.inUse),
-        await isSafe(usedBytes: sizes.inUse, on: pool),
+        await isSafe(usedBytes: sizes.inUse),
         await propose(.leaseGrant(id: Self.lease, ttl: Self.leaseSeconds))
       else { continue }
       need.attempted()
-      await defragment(on: pool, fileBytes: sizes.file)
+      await defragment(fileBytes: sizes.file)
       if !Task.isCancelled { _ = await propose(.leaseRevoke(id: Self.lease)) }
     }
-    try? await pool.shutdownGracefully()
   }
 
   /// The copy must neither take the log's room, nor load a disk that every commit needs.
-  private func isSafe(usedBytes: Int, on pool: NIOThreadPool) async -> Bool {
+  private func isSafe(usedBytes: Int) async -> Bool {
     let (store, room) = (member.keyspace.store, 2 * usedBytes + Self.logReserveBytes)
-    guard (try? await pool.runIfActive({ store.hasFreeSpace(room) })) == true else { return false }
+    guard (try? await BlockingThread.run({ store.hasFreeSpace(room) })) == true else { return false }
     return (try? await member.diagnostics(on: eventLoop).get())?.peers.allSatisfy(\.isConnected) == true
   }
 
-  private func defragment(on pool: NIOThreadPool, fileBytes: Int) async {
+  private func defragment(fileBytes: Int) async {
     let period = TimeAmount.seconds(Self.leaseSeconds / 4)
     let renewal = eventLoop.scheduleRepeatedTask(initialDelay: period, delay: period) { _ in
       member.renewLease(Self.lease, timeout: Self.timeout, on: eventLoop) { _ in }
     }
     defer { renewal.cancel() }
     do {
-      let after = try await pool.runIfActive { [store = member.keyspace.store] in
+      let after = try await BlockingThread.run { [store = member.keyspace.store] in
         try store.defragment()
         return try store.sizes().file
       }
