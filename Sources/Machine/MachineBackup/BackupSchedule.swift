@@ -9,6 +9,7 @@ internal import KubeClient
 internal import KubeObject
 package import MachineState
 internal import ObjectStorage
+internal import Supervision
 
 /// The cluster's `ArchiveSettings`. They are in the store, so that every master has them, also one that joins later.
 /// They are sealed with cluster.key, so a snapshot reveals neither the passphrase nor the bucket's credentials.
@@ -52,14 +53,14 @@ package struct BackupSchedule: Sendable {
     }
   }
 
-  /// The archive stays as it is.
+  /// Returns when no archiver is active, however long that takes. The archive stays as it is.
   package func remove() async throws {
     try await machine.withStore { client in
       _ = try await client.delete(storeKey)
       // Until it has gone, the archiver could report again.
-      for _ in 0..<150 {
-        guard try await client.get(Data(ArchiveRecords.holderKey.utf8)) != nil else { break }
-        try await Task.sleep(for: .milliseconds(200))
+      if try await client.get(Data(ArchiveRecords.holderKey.utf8)) != nil {
+        StandardError.print("waiting for the active archiver to stop. If you interrupt this, run it again.")
+        try await ArchiveRecords(client).waitForVacancy()
       }
       _ = try await client.delete(Data(ArchiveStatus.key.utf8))
     }
@@ -67,22 +68,21 @@ package struct BackupSchedule: Sendable {
 
   // MARK: - In `tern machine`
 
-  /// Waits until there is a schedule, and runs `runArchiver` in a child process until that exits.
+  /// Waits until there is a schedule, and keeps `runArchiver` running in a child process until that changes.
   package func supervise() async throws {
-    try await waitForChange(from: nil)
-    stopArchiver()
-    let process = try ChildProcess.start(
-      ["backup", "--for-process=\(getpid())"], output: .descriptor(STDERR_FILENO))
-    let isClean = try await BlockingThread.run {
-      var status: Int32 = 0
-      while waitpid(process, &status, 0) < 0, errno == EINTR {}
-      return status == 0
+    try await waitForChange(from: nil, on: [machine.asMaster])
+    try await BlockingThread.run {
+      stopArchiver()
+      var supervisor = ArchiverSupervisor(on: machine)
+      _ = supervisor.supervise()
     }
-    if !isClean { try await Task.sleep(for: .seconds(5)) }
   }
 
+  /// Blocks for up to a second to reap it, which the program that replaces this one would not do.
   package func stopArchiver() {
-    if let process = DirectoryLock.holder(of: directory) { kill(process, SIGKILL) }
+    guard let process = DirectoryLock.holder(of: directory) else { return }
+    kill(process, SIGKILL)
+    for _ in 0..<100 where waitpid(process, nil, WNOHANG) == 0 { usleep(10_000) }
   }
 
   // MARK: - In the child process
@@ -98,7 +98,8 @@ package struct BackupSchedule: Sendable {
     defer { withExtendedLifetime(lock) {} }
     guard let stored = try await machine.withStore({ try await $0.get(storeKey) }) else { return }
     Task {
-      while (try? await waitForChange(from: stored.modRevision)) == nil {
+      // On any master, because the archiver works on while its own member is down.
+      while (try? await waitForChange(from: stored.modRevision, on: nil)) == nil {
         try await Task.sleep(for: .seconds(1))
       }
       _exit(0)
@@ -107,7 +108,10 @@ package struct BackupSchedule: Sendable {
       throw CommandFailure(
         "this master's cluster.key does not open the schedule of backups. Copy it from another master.")
     }
-    try await archiver(JSONDecoder().decode(ArchiveSettings.self, from: Data(json)), in: directory).run()
+    var archiver = try archiver(JSONDecoder().decode(ArchiveSettings.self, from: Data(json)), in: directory)
+    // A standby whose watch is late must not take over after `remove` has returned.
+    archiver.onElection = { if try await $0.get(storeKey)?.modRevision != stored.modRevision { _exit(0) } }
+    try await archiver.run()
   }
 
   /// The service is protected from the OOM killer, and its children inherit that.
@@ -118,8 +122,8 @@ package struct BackupSchedule: Sendable {
     close(file)
   }
 
-  private func waitForChange(from revision: Int64?) async throws {
-    try await machine.withStore(on: [machine.asMaster]) { client in
+  private func waitForChange(from revision: Int64?, on masters: [ClusterSettings.Master]?) async throws {
+    try await machine.withStore(on: masters) { client in
       for await _ in client.watch(WatchOptions(key: storeKey)) {
         if try await client.get(storeKey)?.modRevision != revision { return }
       }
@@ -138,17 +142,27 @@ package struct BackupSchedule: Sendable {
       preferring: name)
     var archiver = try Archiver(
       settings, store: machine.store(on: masters), directory: directory, logger: machine.logger)
-    archiver.manifest = { time in
-      try user.accessingFiles {
-        try BackupManifest(
-          time: Timestamp(seconds: time.milliseconds / 1000), settings: ClusterSettings.load(machine.layout),
-          keys: SharedKeys(reading: machine.layout), arguments: machine.configuration.arguments
-        ).encoded()
-      }
+    let keyFiles = (SharedKeys.required + SharedKeys.optional).map {
+      machine.layout.stateDirectory + "/" + $0
     }
-    archiver.onBackup = {
-      try await LastBackup(time: .now(), master: name, file: settings.location.url).write(to: $0)
+    let undated = FileCache(paths: keyFiles + [machine.layout.settingsFile])
+    archiver.manifest = { time in
+      try time.map { try manifest(seconds: $0.milliseconds / 1000) }
+        ?? undated.bytes { try manifest(seconds: 0) }
+    }
+    archiver.onBackup = { client, moment in
+      let time = Timestamp(seconds: moment.milliseconds / 1000)
+      try await LastBackup(time: time, master: name, file: settings.location.url).write(to: client)
     }
     return archiver
+  }
+
+  private func manifest(seconds: Int64) throws -> [UInt8] {
+    try user.accessingFiles {
+      try BackupManifest(
+        time: Timestamp(seconds: seconds), settings: ClusterSettings.load(machine.layout),
+        keys: SharedKeys(reading: machine.layout), arguments: machine.configuration.arguments
+      ).encoded()
+    }
   }
 }

@@ -1,4 +1,3 @@
-internal import Host
 internal import SnapshotFile
 
 /// A flat set of named files. An object appears only when it is complete and durable.
@@ -11,6 +10,12 @@ package protocol ObjectStore: Sendable {
   func delete(_ name: String) async throws
 }
 
+package struct ObjectMismatch: Error, CustomStringConvertible {
+  let name: String
+
+  package var description: String { "\(name) has other bytes than were uploaded" }
+}
+
 extension ObjectStore {
   /// What is in memory at a time. S3 wants at least 5 MiB in each part of an upload but the last.
   static var partBytes: Int { 8 << 20 }
@@ -19,13 +24,13 @@ extension ObjectStore {
     stride(from: 0, to: size, by: length).lazy.map { $0..<$0 + min(length, size - $0) }
   }
 
-  /// Reads an uploaded object back. Throws unless it has the bytes of the file.
+  /// Reads an uploaded object back. Throws an `ObjectMismatch` unless it has the bytes of the file.
   package func verify(_ name: String, against file: String) async throws {
     let source = try SnapshotReader(path: file)
     for range in Self.parts(of: source.size) {
       let stored = try await read(name, range: range)
       guard try stored == source.bytes(at: range.lowerBound, count: range.count) else {
-        throw CommandFailure("\(name) has other bytes than were uploaded")
+        throw ObjectMismatch(name: name)
       }
     }
   }

@@ -45,6 +45,14 @@ import Testing
     #expect(try JSONDecoder().decode(ArchiveSettings.self, from: Data(schedule)) == settings)
   }
 
+  @Test func `a status that names its verified backup opens`() throws {
+    let stored = try SmallFile.read(folder + "status-verified")
+
+    let status = ArchiveStatus(parsing: stored)
+
+    #expect(status.verified == "1800000000000-1800000000000-6-6.backup" && status.encoded == stored)
+  }
+
   @Test(arguments: [
     ("the-origin", "correct horse", nil), ("other", "correct horse", "another cluster"),
     ("the-origin", "wrong", "another passphrase"),

@@ -101,6 +101,18 @@ private func changes(_ first: Int64, _ last: Int64) -> ArchiveEntry {
     #expect(kept.allSatisfy { $0.last >= oldest })
   }
 
+  @Test func `without a new backup, objects expire with time, but never the last verified backup`() {
+    let catalog = ArchiveCatalog([backup(10), backup(20), backup(30), changes(11, 19), changes(20, 29)])
+    func expired(after verified: Int64, now: Int64) -> [ArchiveEntry] {
+      catalog.expired(after: backup(verified), retention: .seconds(15), at: at(now))
+    }
+
+    #expect(expired(after: 20, now: 34) == [])
+    #expect(expired(after: 20, now: 35) == [backup(10), changes(11, 19)])
+    #expect(expired(after: 20, now: 9999) == [backup(10), changes(11, 19)])
+    #expect(expired(after: 25, now: 9999) == [], "the verified one is not in this archive")
+  }
+
   @Test func `an earlier timeline stays until the new one covers the period`() {
     let later = backup(70, timeline: 50_000)
     let catalog = ArchiveCatalog([backup(10), restored, later])
@@ -117,6 +129,42 @@ private func changes(_ first: Int64, _ last: Int64) -> ArchiveEntry {
   }
 }
 
+@Suite struct ManifestTrackerTests {
+  @Test(arguments: 11...30 as ClosedRange<Int64>)
+  func `no restore has a write without the key that it needs`(change: Int64) {
+    var tracker = ManifestTracker()
+    var segments: [(entry: ArchiveEntry, content: ChangeSegment)] = []
+    for entry in [changes(6, 10), changes(11, 20), changes(21, 30)] {
+      var segment = ChangeSegment()
+      for revision in entry.first...entry.last {
+        tracker.observe([revision < change ? 1 : 2], after: revision)
+        if !tracker.isPending { segment.marks.append(.init(time: at(revision), revision: revision)) }
+      }
+      segment.manifest = tracker.take(forSegmentFrom: entry.first)
+      segments.append((entry, segment))
+    }
+
+    for target: Int64 in 11...30 {
+      var (plan, keys) = (ReplayPlan(ArchiveCatalog([]), from: backup(5), to: at(target)), [UInt8]())
+      for (entry, segment) in segments where entry.first <= target {
+        plan.accept(entry, marks: segment.marks)
+        if !segment.manifest.isEmpty, plan.revision == entry.last { keys = segment.manifest }
+      }
+      #expect(keys == [plan.revision < change ? 1 : 2])
+      #expect(plan.revision >= min(target, change - 1))
+    }
+  }
+
+  @Test func `new keys are repeated until a segment begins after the change`() {
+    var tracker = ManifestTracker()
+
+    tracker.observe([1], after: 20)
+
+    let manifests = [5, 20, 21, 30].map { tracker.take(forSegmentFrom: $0) }
+    #expect(manifests == [[1], [1], [1], []])
+  }
+}
+
 @Suite struct MomentTests {
   @Test(arguments: ["2027-01-15T08:00Z", "2027-01-15 09:00:00+01:00", "2027-01-14t22:30:00.000999-09:30"])
   func `time zones are applied`(text: String) {
@@ -129,6 +177,7 @@ private func changes(_ first: Int64, _ last: Int64) -> ArchiveEntry {
 
   @Test(arguments: [
     "14:02", "2027-01-15T08:00:00", "2027-02-30T08:00Z", "2027-01-15T24:00Z", "2027-01-15T08:00+1", "",
+    "2027-01-15T08:00.5Z", "1969-12-31T23:59Z",
   ])
   func `a time that is ambiguous or does not exist is refused`(text: String) {
     #expect(Moment(text) == nil)

@@ -77,7 +77,7 @@ import Testing
     let folder = FolderStore(path: "/")
 
     try await folder.verify(#filePath, against: #filePath)
-    await #expect(throws: CommandFailure.self) {
+    await #expect(throws: ObjectMismatch.self) {
       try await folder.verify("proc/self/exe", against: #filePath)
     }
   }

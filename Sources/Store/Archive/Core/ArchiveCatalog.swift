@@ -69,13 +69,13 @@ package struct ArchiveCatalog: Sendable {
     return early.filter { $0.timeline == timeline }.reversed()
   }
 
-  /// Returns what no moment of the last `retention` needs, once `verified` is in the archive. Backups come first, so
-  /// that an interrupted deletion leaves none without its changes.
-  func expired(after verified: ArchiveEntry, retention: Duration) -> [ArchiveEntry] {
-    func isOld(_ entry: ArchiveEntry) -> Bool { verified.time - entry.time >= retention }
-    guard
-      let base = entries(.backup, of: verified.timeline).last(where: { isOld($0) && $0.last <= verified.last }
-      )
+  /// Returns what no moment of the `retention` before `now` needs. That is never `verified`, whose time is the default,
+  /// nor what follows it. Backups come first, so that an interrupted deletion leaves none without its changes.
+  func expired(after verified: ArchiveEntry, retention: Duration, at now: Moment? = nil) -> [ArchiveEntry] {
+    func isOld(_ entry: ArchiveEntry) -> Bool { (now ?? verified.time) - entry.time >= retention }
+    let backups = entries(.backup, of: verified.timeline)
+    guard let index = backups.firstIndex(where: { $0.name == verified.name }),
+      let base = backups[...index].last(where: isOld)
     else { return [] }
     let live = Set(entries.filter { !isOld($0) }.map(\.timeline))
     let expired = entries.filter {

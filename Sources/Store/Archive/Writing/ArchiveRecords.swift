@@ -4,6 +4,7 @@ package import EtcdClient
 internal import FoundationEssentials
 internal import PKI
 internal import SwiftProtobuf
+internal import Timing
 
 /// The archivers' keys in the store.
 package struct ArchiveRecords: Sendable {
@@ -24,18 +25,24 @@ package struct ArchiveRecords: Sendable {
     try await client.range(.with { $0.key = Data(key.utf8) })
   }
 
-  /// Writes only if `guardKey` was last changed at `revision`, which is 0 for a missing key. Returns the new revision.
-  @discardableResult
-  func put(_ key: String, _ value: [UInt8], lease: Int64 = 0, if guardKey: String, isAt revision: Int64)
-    async throws -> Int64?
-  {
-    var request = Etcdserverpb_TxnRequest()
-    request.compare = [.with { ($0.key, $0.target, $0.modRevision) = (Data(guardKey.utf8), .mod, revision) }]
-    request.success = [
-      .with { $0.requestPut = .with { ($0.key, $0.value, $0.lease) = (Data(key.utf8), Data(value), lease) } }
-    ]
-    let response = try await client.txn(request)
-    return response.succeeded ? response.header.revision : nil
+  /// Returns when no archiver is active.
+  package func waitForVacancy() async throws { try await wait(for: Self.holderKey) { $0 == nil } }
+
+  /// Watches the key until its value, which is nil if it is missing, meets the condition.
+  func wait(for key: String, until condition: ([UInt8]?) -> Bool) async throws {
+    while true {
+      let response = try await read(key)
+      if condition(response.kvs.first.map { Array($0.value) }) { return }
+      // The watch of a store that was restored to a lower revision would stay silent.
+      try? await withTimeout(.seconds(60), throwing: CancellationError()) {
+        var options = WatchOptions(key: Data(key.utf8))
+        options.startRevision = response.header.revision &+ 1
+        for await case .events in client.watch(options) { return }
+        // The store has ended the watch, and may refuse the next one too.
+        try await Task.sleep(for: .seconds(1))
+      }
+      try Task.checkCancellation()
+    }
   }
 
   /// Begins a timeline if the store has none, has been restored, or is still on the one that is `abandoned`.
@@ -46,9 +53,9 @@ package struct ArchiveRecords: Sendable {
       let known = stored.flatMap { ArchiveLineage.parse(Array($0.value)) }
       if let known, known.clusterID == clusterID, known.timeline != abandoned { return known }
       let parent = known ?? ArchiveLineage(origin: SecureRandom.uuid(), clusterID: clusterID, timeline: 0)
-      try await put(
-        Self.lineageKey, parent.branched(clusterID: clusterID, at: .now()).encoded, if: Self.lineageKey,
-        isAt: stored?.modRevision ?? 0)
+      _ = try await client.put(
+        Data(Self.lineageKey.utf8), Data(parent.branched(clusterID: clusterID, at: .now()).encoded),
+        ifUnchangedSince: stored?.modRevision ?? 0)
     }
   }
 

@@ -2,8 +2,10 @@ internal import BackupFile
 internal import DequeModule
 internal import EtcdAPI
 internal import EtcdClient
+internal import FoundationEssentials
 internal import Host
 internal import Logging
+internal import ObjectStorage
 internal import Synchronization
 
 /// The work of an archiver while it is the active one. Each job has its own task, so that none waits for another.
@@ -31,16 +33,15 @@ actor ArchiveTerm {
   private var status: ArchiveStatus
   private var marks: [ChangeSegment.Mark] = []
   private var knownLeases: [Int64: Int64] = [:]
-  /// As it was last read, and as the last segment had it.
-  private var manifest: (current: [UInt8], archived: [UInt8]) = ([], [])
+  private var manifest = ManifestTracker()
   /// For each spooled segment, its last revision and the moment up to which it has all writes.
   private var unconfirmed: Deque<(entry: ArchiveEntry, moment: Moment?)> = []
   /// The revisions up to this one are in the spool or in the archive, or else lost.
   private var position: Int64
   /// How often revisions were lost, and how often they had been when the archive was last found complete.
   private var losses: (count: Int, repaired: Int?) = (0, nil)
-  /// The backup after which old ones have yet to be deleted.
-  private var verified: ArchiveEntry?
+  /// Set once a full backup is known to be intact, and cleared when the deletion of older ones begins.
+  private var isRetentionDue = false
 
   private var problems: ProblemLog { archiver.problems }
   private var flushInterval: Duration { .seconds(archiver.settings.flushSeconds) }
@@ -82,16 +83,24 @@ actor ArchiveTerm {
 
   private func recordMarks() async throws {
     while true {
-      if let current = try? archiver.manifest(Moment(milliseconds: 0)) { manifest.current = current }
       if let response = try? await records.read(ArchiveRecords.holderKey) {
         guard response.header.clusterID == lineage.clusterID, response.kvs.first?.lease == election.lease
         else { return }
         // Rounded up, so that the revision is not from after the mark's time.
         let time = Moment(milliseconds: Moment.now().milliseconds + 1)
-        if marks.count < Self.maxMarks { marks.append(.init(time: time, revision: response.header.revision)) }
+        readManifest(after: response.header.revision)
+        if marks.count < Self.maxMarks, !manifest.isPending {
+          marks.append(.init(time: time, revision: response.header.revision))
+        }
       }
       try await Task.sleep(for: pace)
     }
+  }
+
+  /// Read after a revision, it has every key with which that is encrypted.
+  private func readManifest(after revision: Int64) {
+    guard let current = try? archiver.manifest(nil) else { return }
+    manifest.observe(current, after: max(revision, election.revision))
   }
 
   private func follow() async throws {
@@ -123,7 +132,7 @@ actor ArchiveTerm {
     while true {
       let count = feed.buffer.withLock { $0.completeCount }
       let isDue =
-        Clocks.uptime >= due || count >= ChangeBuffer.segmentBytes || manifest.current != manifest.archived
+        Clocks.uptime >= due || count >= ChangeBuffer.segmentBytes || manifest.isPending
       guard count > 0, isDue else {
         try await Task.sleep(for: Self.tick)
         continue
@@ -140,11 +149,8 @@ actor ArchiveTerm {
       first: revisions.lowerBound, last: revisions.upperBound)
     var segment = ChangeSegment(marks: marks, responses: responses)
     marks.removeAll { $0.revision <= entry.last }
-    // Read after the events, so that it has every key with which they are encrypted.
-    if let current = try? archiver.manifest(Moment(milliseconds: 0)) { manifest.current = current }
-    if manifest.current != manifest.archived {
-      (segment.manifest, manifest.archived) = (manifest.current, manifest.current)
-    }
+    readManifest(after: entry.last)
+    segment.manifest = manifest.take(forSegmentFrom: entry.first)
     if knownLeases.count > Self.maxKnownLeases { knownLeases = [:] }
     let found = await records.timesToLive(of: leases.filter { knownLeases[$0, default: 0] == 0 })
     knownLeases.merge(found) { $1 }
@@ -166,11 +172,18 @@ actor ArchiveTerm {
       }
       guard try await problems.retrying("reach the store", { try await continues(catalog) }) else { return }
       let isComplete = catalog.spans.contains { $0.timeline == lineage.timeline && $0.lastRevision >= needed }
-      var newest = catalog.entries(.backup, of: lineage.timeline).last?.time ?? Moment(milliseconds: 0)
+      let last = catalog.entries(.backup, of: lineage.timeline).last
+      var newest = last?.time ?? Moment(milliseconds: 0)
       // One from the future, after a jump of the clock, must not postpone the next.
       func isDue() -> Bool { max(.now() - newest, newest - .now()) >= interval }
       losses.repaired = isComplete ? lossCount : nil
-      if await hasNewAuth() || !isComplete || isDue() { newest = try await makeBackup() }
+      var verdict = Archiver.Verdict.intact
+      // Its archiver has ended between the upload and the report.
+      if let last, last.name != status.verified { verdict = try await verify(last) }
+      if verdict != .intact { losses.repaired = nil }
+      if await hasNewAuth() || losses.repaired == nil || isDue() { newest = try await makeBackup() }
+      // Only now, because a server that returns wrong bytes for a while must not cost a good backup.
+      if let last, verdict == .corrupt { try? await archiver.archive.objects.delete(last.name) }
       losses.repaired = lossCount
 
       let nextAudit = Clocks.uptime + Self.auditInterval
@@ -199,18 +212,39 @@ actor ArchiveTerm {
   private func makeBackup() async throws -> Moment {
     try await problems.retrying("make a full backup", atLeastEvery: .seconds(120)) {
       let auth = try await records.authState()
-      let backup = try await archiver.makeBackup(of: lineage, records.client, freeBytes: spool.freeBytes)
-      (status.auth, status.moment, verified) = (auth, backup.time.milliseconds, backup)
+      let backup = try await archiver.uploadBackup(of: lineage, records.client, freeBytes: spool.freeBytes)
+      let verdict = try await verify(backup)
+      guard verdict == .intact else {
+        try? await archiver.archive.objects.delete(backup.name)
+        let fault = verdict == .corrupt ? "has returned other bytes than" : "does not return what"
+        throw CommandFailure("\(archiver.archive.url) \(fault) it was sent")
+      }
+      (status.auth, status.moment) = (auth, backup.time.milliseconds)
       return backup.time
     }
   }
 
+  private func verify(_ backup: ArchiveEntry) async throws -> Archiver.Verdict {
+    let verdict = try await archiver.verify(backup, spool)
+    guard verdict == .intact else { return verdict }
+    try? await archiver.onBackup(records.client, backup.time)
+    (status.verified, isRetentionDue) = (backup.name, true)
+    return verdict
+  }
+
   private func deleteExpired() async throws {
+    var nextAttempt = Clocks.uptime
     while true {
       try await Task.sleep(for: pace)
-      guard let backup = verified.take() else { continue }
-      try await problems.retrying("delete old backups", atLeastEvery: .seconds(600)) {
-        try await archiver.deleteExpired(after: backup)
+      guard let backup = ArchiveEntry(name: status.verified, size: 0) else { continue }
+      if exchange(&isRetentionDue, with: false) {
+        try await problems.retrying("delete old backups", atLeastEvery: .seconds(600)) {
+          try await archiver.deleteExpired(of: lineage, after: backup, at: backup.time)
+        }
+      } else if !problems.text.isEmpty, Clocks.uptime >= nextAttempt {
+        // A full bucket takes no new backup until something is deleted. Servers have no common error for that.
+        try? await archiver.deleteExpired(of: lineage, after: backup, at: .now())
+        nextAttempt = Clocks.uptime + flushInterval * 20
       }
     }
   }
@@ -228,10 +262,15 @@ actor ArchiveTerm {
         if let moment, losses.repaired == losses.count { status.moment = moment.milliseconds }
       }
       status.problem = problems.text
-      if Clocks.uptime >= due || (status.problem, status.auth) != (reported.problem, reported.auth) {
+      let hasNews =
+        (status.problem, status.auth, status.verified) != (reported.problem, reported.auth, reported.verified)
+      // New keys need a segment, and a segment needs a write.
+      let needsWrite = manifest.isPending && feed.buffer.withLock { $0.completeCount == 0 }
+      if Clocks.uptime >= due || hasNews || needsWrite {
         let sent = status
-        let revision = try? await records.put(
-          ArchiveStatus.key, sent.encoded, if: ArchiveRecords.holderKey, isAt: election.revision)
+        let revision = try? await records.client.put(
+          Data(ArchiveStatus.key.utf8), Data(sent.encoded), if: Data(ArchiveRecords.holderKey.utf8),
+          isUnchangedSince: election.revision)
         if revision != nil {
           (reported, due) = (sent, Clocks.uptime + min(Self.reportInterval, flushInterval * 6))
         }

@@ -9,16 +9,26 @@ internal import ObjectStorage
 internal import SnapshotFile
 
 extension Archiver {
-  /// Verifies the records of a snapshot, uploads it in the format of `tern backup`, and reads it back.
-  func makeBackup(of lineage: ArchiveLineage, _ client: EtcdClient, freeBytes: Int) async throws
-    -> ArchiveEntry
-  {
-    let needed =
-      2 * Int(min(max(try await client.status().dbSizeInUse, 0), 1 << 50)) + SegmentSpool.reservedBytes
+  /// What reading a full backup back has shown.
+  enum Verdict { case intact, corrupt, unreadable }
+
+  /// An object is uploaded again after this many failures to read it back.
+  static let maxReadFailures = 8
+
+  private func createScratch(for bytes: Int, freeBytes: Int) throws {
+    let needed = min(bytes, 1 << 60) + SegmentSpool.reservedBytes
     guard freeBytes >= needed else {
       throw CommandFailure("\(directory) needs \(needed >> 20) MiB of free space")
     }
     try Directories.create(scratch)
+  }
+
+  /// Verifies the records of a snapshot, and uploads it in the format of `tern backup`.
+  func uploadBackup(of lineage: ArchiveLineage, _ client: EtcdClient, freeBytes: Int) async throws
+    -> ArchiveEntry
+  {
+    let size = Int(min(max(try await client.status().dbSizeInUse, 0), 1 << 50))
+    try createScratch(for: 2 * size, freeBytes: freeBytes)
     defer { try? FileManager.default.removeItem(atPath: scratch) }
     try await archive.claim(for: lineage.origin, through: scratch + "/identity")
     let snapshot = try await SnapshotSave.run(to: scratch + "/snapshot", from: store)
@@ -40,21 +50,41 @@ extension Archiver {
       last: snapshot.revision, size: file.size)
     do {
       try await archive.objects.upload(file: file.partialPath, as: entry.name)
-      _ = try await archive.read(entry, through: scratch + "/download", snapshot: nil)
     } catch {
       try? await archive.objects.delete(entry.name)
-      throw error is BackupProblem
-        ? CommandFailure("\(archive.url) has returned other bytes than it was sent") : error
+      throw error
     }
-    logger.notice("full backup verified", metadata: ["name": "\(entry.name)", "bytes": "\(entry.size)"])
-    try? await onBackup(client)
     return entry
   }
 
-  func deleteExpired(after verified: ArchiveEntry) async throws {
-    let catalog = try await ArchiveCatalog(listing: archive.objects)
-    for entry in catalog.expired(after: verified, retention: .seconds(settings.retentionSeconds)) {
-      try await archive.objects.delete(entry.name)
+  /// Downloads and decrypts it. It waits through an outage, and throws only if the task is cancelled.
+  func verify(_ backup: ArchiveEntry, _ spool: SegmentSpool) async throws -> Verdict {
+    var failures = 0
+    return try await problems.retrying("verify a full backup", atLeastEvery: .seconds(16)) {
+      try createScratch(for: backup.size, freeBytes: spool.freeBytes)
+      defer { try? FileManager.default.removeItem(atPath: scratch) }
+      do {
+        _ = try await archive.read(backup, through: scratch + "/download", snapshot: nil)
+      } catch let problem as BackupProblem {
+        logger.warning("\(backup.name) \(problem)")
+        return [.altered, .truncated, .notBackup].contains(problem) ? .corrupt : .unreadable
+      } catch {
+        // A failure counts only while the server responds otherwise.
+        let size = try await archive.objects.list(prefix: backup.name)[backup.name]
+        failures += 1
+        guard size == backup.size, failures < Self.maxReadFailures else { return .unreadable }
+        throw error
+      }
+      logger.notice("full backup verified", metadata: ["name": "\(backup.name)", "bytes": "\(backup.size)"])
+      return .intact
     }
+  }
+
+  func deleteExpired(of lineage: ArchiveLineage, after verified: ArchiveEntry, at now: Moment) async throws {
+    let expired = try await ArchiveCatalog(listing: archive.objects)
+      .expired(after: verified, retention: .seconds(settings.retentionSeconds), at: now)
+    guard !expired.isEmpty else { return }
+    try await archive.claim(for: lineage.origin, through: directory + "/retention-identity")
+    for entry in expired { try await archive.objects.delete(entry.name) }
   }
 }

@@ -20,10 +20,12 @@ package struct Archiver: Sendable {
   /// Standbys look for it in the status.
   private static let uploadGoal = "upload changes"
 
-  /// Returns what a restore needs besides the store, dated with the argument.
-  package var manifest: @Sendable (Moment) throws -> [UInt8] = { _ in emptyManifest }
-  /// Is called after each verified full backup.
-  package var onBackup: @Sendable (EtcdClient) async throws -> Void = { _ in }
+  /// Returns what a restore needs besides the store, dated with the argument. It is called without one every second.
+  package var manifest: @Sendable (Moment?) throws -> [UInt8] = { _ in emptyManifest }
+  /// Is called with the time of each full backup, once that is verified.
+  package var onBackup: @Sendable (EtcdClient, Moment) async throws -> Void = { _, _ in }
+  /// Is called when this archiver has the lease. If it throws, the term does not begin.
+  package var onElection: @Sendable (EtcdClient) async throws -> Void = { _ in }
 
   let settings: ArchiveSettings
   let archive: ArchiveStore
@@ -69,7 +71,9 @@ package struct Archiver: Sendable {
       while true {
         let term = try await problems.retrying("reach the store") { try await campaign(records, spool) }
         guard let term else {
-          try await Task.sleep(for: .milliseconds(250))
+          // The next campaign reports a failure.
+          try? await records.waitForVacancy()
+          try Task.checkCancellation()
           continue
         }
         guard term.lineage.origin == origin else {
@@ -88,14 +92,17 @@ package struct Archiver: Sendable {
 
   /// Returns nil if another archiver is active.
   private func campaign(_ records: ArchiveRecords, _ spool: SegmentSpool) async throws -> ArchiveTerm? {
-    let key = ArchiveRecords.holderKey
-    guard try await records.read(key).kvs.isEmpty else { return nil }
+    let key = Data(ArchiveRecords.holderKey.utf8)
+    guard try await records.client.get(key) == nil else { return nil }
     // One that can upload should win.
     if problems.text.contains(Self.uploadGoal) { try await Task.sleep(for: .seconds(2)) }
     let lineage = try await records.lineage()
     let previous = try await records.status()
     let lease = try await records.client.leaseGrant(timeToLive: Self.leaseSeconds)
-    guard let elected = try await records.put(key, [], lease: lease.id, if: key, isAt: 0) else { return nil }
+    guard
+      let elected = try await records.client.put(key, Data(), lease: lease.id, if: key, isUnchangedSince: 0)
+    else { return nil }
+    try await onElection(records.client)
     var status = ArchiveStatus()
     (status.timeline, status.revision) = (lineage.timeline, elected - 1)
     if let previous, previous.timeline == lineage.timeline { status = previous }
@@ -116,6 +123,9 @@ package struct Archiver: Sendable {
       else { return nil }
       return try await records.read(ArchiveRecords.holderKey).kvs.first?.lease
     }
+    try await records.wait(for: ArchiveStatus.key) {
+      ArchiveStatus(parsing: $0 ?? []).problem.contains(Self.uploadGoal)
+    }
     guard let lease = try await failingLease() else { return }
     try await archive.claim(for: origin, through: directory + "/standby-identity")
     // After an outage for all, the active one recovers meanwhile.
@@ -128,18 +138,21 @@ package struct Archiver: Sendable {
   /// A standby does this too, because it may hold changes that the store no longer has.
   private func upload(_ spool: SegmentSpool, origin: String) async throws {
     var isClaimed = false
-    while true {
-      guard let entry = await spool.entries.first else {
-        try await Task.sleep(for: ArchiveTerm.tick)
-        continue
-      }
+    while let entry = await spool.first() {
+      var readsLeft = 0
       try await problems.retrying(Self.uploadGoal) {
         // Whoever has deleted the file has made a gap, which the next audit of the archive finds.
         guard access(spool.path(of: entry), F_OK) == 0 else { return }
         if !isClaimed { try await archive.claim(for: origin, through: directory + "/identity") }
         isClaimed = true
-        try await archive.objects.upload(file: spool.path(of: entry), as: entry.name)
-        try await archive.objects.verify(entry.name, against: spool.path(of: entry))
+        if readsLeft == 0 {
+          try await archive.objects.upload(file: spool.path(of: entry), as: entry.name)
+          readsLeft = Self.maxReadFailures
+        }
+        do { try await archive.objects.verify(entry.name, against: spool.path(of: entry)) } catch {
+          readsLeft = error is ObjectMismatch ? 0 : readsLeft - 1
+          throw error
+        }
       }
       await spool.removeFirst()
     }

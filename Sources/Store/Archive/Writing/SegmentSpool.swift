@@ -2,6 +2,7 @@ internal import BackupFile
 internal import DequeModule
 internal import Glibc
 internal import Host
+internal import Keyspace
 internal import SnapshotFile
 
 /// Encrypted segments that wait on the local disk for their upload, so that an outage may outlast the store's history.
@@ -14,6 +15,7 @@ actor SegmentSpool {
 
   private let directory: String
   private let key: BackupKey
+  private let additions = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
   private var bytes = 0
   /// The oldest first.
   private(set) var entries: Deque<ArchiveEntry> = []
@@ -40,9 +42,12 @@ actor SegmentSpool {
 
   nonisolated func path(of entry: ArchiveEntry) -> String { directory + "/" + entry.name }
 
-  nonisolated var freeBytes: Int {
-    var status = statvfs()
-    return statvfs(directory, &status) == 0 ? Int(clamping: status.f_bavail &* status.f_frsize) : 0
+  nonisolated var freeBytes: Int { StoreFiles.freeBytes(in: directory) ?? 0 }
+
+  /// Waits until there is a segment. Only one task may call it. Returns nil if that is cancelled.
+  func first() async -> ArchiveEntry? {
+    if entries.isEmpty { for await _ in additions.stream where !entries.isEmpty { break } }
+    return entries.first
   }
 
   func add(_ segment: ChangeSegment, as entry: ArchiveEntry) async throws {
@@ -65,6 +70,7 @@ actor SegmentSpool {
     }
     entries.append(stored)
     bytes += stored.size
+    additions.continuation.yield()
   }
 
   func removeFirst() {

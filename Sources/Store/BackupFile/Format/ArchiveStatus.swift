@@ -11,6 +11,8 @@ package struct ArchiveStatus: Equatable, Sendable {
   package var moment: Int64 = 0
   /// The state of users and roles that the last full backup has.
   package var auth = ""
+  /// The name of the last full backup that was read back. Empty if that is unknown.
+  package var verified = ""
   /// Empty if all is well.
   package var problem = ""
 
@@ -25,6 +27,7 @@ package struct ArchiveStatus: Equatable, Sendable {
       case "revision": revision = number
       case "moment": moment = number
       case "auth": auth = value
+      case "verified": verified = value
       case "problem": problem = value
       default: break
       }
@@ -33,7 +36,7 @@ package struct ArchiveStatus: Equatable, Sendable {
 
   package var encoded: [UInt8] {
     let line = problem.prefix(2000).split(whereSeparator: \.isNewline).joined(separator: " ")
-    return Array(
-      "timeline \(timeline)\nrevision \(revision)\nmoment \(moment)\nauth \(auth)\nproblem \(line)\n".utf8)
+    let text = "timeline \(timeline)\nrevision \(revision)\nmoment \(moment)\nauth \(auth)\nproblem \(line)\n"
+    return Array((verified.isEmpty ? text : "\(text)verified \(verified)\n").utf8)
   }
 }

@@ -7,7 +7,7 @@ internal import LMDB
 #endif
 
 /// The files of a store, and what the operating system is asked about them.
-enum StoreFiles {
+package enum StoreFiles {
   static func data(_ directory: String) -> String { directory + "/data.mdb" }
   static func lock(_ directory: String) -> String { directory + "/lock.mdb" }
 
@@ -65,11 +65,15 @@ enum StoreFiles {
     return pread(descriptor, &byte, 1, off_t(offset + count - 1)) == 1
   }
 
-  /// Whether its file system has less room left. What is kept for root doesn't count: not every root may use it.
-  static func isFull(_ directory: String, below minimumFree: Int) -> Bool {
+  /// Nil if the file system does not tell. What is kept for root doesn't count: not every root may use it.
+  package static func freeBytes(in directory: String) -> Int? {
     var status = statvfs()
-    guard statvfs(directory, &status) == 0 else { return false }
-    return UInt64(status.f_bavail) &* UInt64(status.f_frsize) < UInt64(max(0, minimumFree))
+    guard statvfs(directory, &status) == 0 else { return nil }
+    return Int(clamping: UInt64(status.f_bavail) &* UInt64(status.f_frsize))
+  }
+
+  static func isFull(_ directory: String, below minimumFree: Int) -> Bool {
+    freeBytes(in: directory) ?? .max < minimumFree
   }
 
   static var physicalMemory: Int {
