@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """What `tern snapshot archive` costs: the write rate without and with it, its CPU time, and its memory for
-two sizes of the store. The archive is a folder in /dev/shm, because a bucket has its own disk and CPUs."""
+two sizes of the store. The archive is a folder in /dev/shm, because a bucket has its own disk and CPUs.
+With --seaweedfs it is a real bucket on loopback, whose server shares the CPUs with the store."""
 
 # clusters.py has no annotations.
 # mypy: allow-untyped-calls
@@ -9,6 +10,7 @@ import contextlib
 import pathlib
 import re
 import subprocess
+import sys
 import tempfile
 from collections.abc import Iterator
 
@@ -17,16 +19,31 @@ import experiment
 from clusters import Cluster
 from experiment import Rows, Side
 
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "Tests/Integration/harness"))
+
+import object_store  # type: ignore[import-not-found]
+
 VALUE_BYTES = 8192
+
+
+@contextlib.contextmanager
+def location(side: Side) -> Iterator[list[str]]:
+    """Yields the URL and the flags of an empty archive."""
+    with tempfile.TemporaryDirectory(dir="/dev/shm") as folder:
+        if side.given.seaweedfs:
+            with object_store.SeaweedFS(pathlib.Path(folder, "server")) as bucket:
+                yield ["s3://bucket/archive", *bucket.flags]
+        else:
+            yield [f"file://{folder}"]
 
 
 @contextlib.contextmanager
 def archiver(side: Side, cluster: Cluster) -> Iterator[pathlib.Path]:
     """Yields its directory in /proc once it has a full backup. It must then keep up without a gap."""
-    with clusters.scratch(experiment.DATA) as scratch, tempfile.TemporaryDirectory(dir="/dev/shm") as folder:
+    with clusters.scratch(experiment.DATA) as scratch, location(side) as archive:
         pathlib.Path(scratch, "passphrase").write_text("benchmark")
         log = pathlib.Path(scratch, "log")
-        command = [side.tern, "snapshot", "archive", f"file://{folder}", f"--endpoints={cluster.endpoints()}"]
+        command = [side.tern, "snapshot", "archive", *archive, f"--endpoints={cluster.endpoints()}"]
         command += [f"--passphrase-file={scratch}/passphrase", f"--work-dir={scratch}"]
         with log.open("w") as output, subprocess.Popen(command, stderr=output) as process:
             try:
@@ -97,7 +114,9 @@ def measure(side: Side) -> Rows:
 
 
 def main() -> None:
-    given = experiment.arguments(experiment.parser(__doc__, seconds=10))
+    parser = experiment.parser(__doc__, seconds=10)
+    parser.add_argument("--seaweedfs", action="store_true", help="archive to SeaweedFS, not to a folder")
+    given = experiment.arguments(parser)
     given.only = "tern"
     experiment.alternate("archiving", given, measure)
 

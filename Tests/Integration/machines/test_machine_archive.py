@@ -3,6 +3,7 @@
 import contextlib
 import datetime
 import json
+import subprocess
 import time
 
 import pytest
@@ -20,6 +21,10 @@ pytestmark = [
 ]
 
 ENCRYPTION = "/var/lib/tern/encryption.yaml"
+ETCDCTL = (
+    "ETCDCTL_API=3 etcdctl --endpoints https://10.0.0.11:2379 --cacert /var/lib/tern/certs/ca.crt"
+    " --cert /var/lib/tern/certs/client.crt --key /var/lib/tern/certs/client.key"
+)
 WRITER = f"""
     for n in $(seq 100000); do
       if kubectl --kubeconfig {ADMIN_KUBECONFIG} create configmap w$n; then
@@ -106,7 +111,31 @@ def test_a_cluster_that_loses_all_masters_under_writes_is_restored_to_its_end_an
 
         restore_on("master-5", f"--to {moment}")
 
+        assert "edited after the full backup" in hosts.run(["master-5"], f"cat {ENCRYPTION}")
         assert (
             cluster.kubectl("--namespace shop get secret kept --template '{{.data.word | base64decode}}'")
             == "swordfish"
         )
+
+
+def test_an_archiver_that_hangs_is_replaced_and_unschedule_waits_for_one_that_is_slow(tmp_path):
+    with MachineCluster(masters=1, floating=False) as cluster:
+        hosts, pid_file = cluster.hosts, "/run/tern-machine/archiver.pid"
+        log = hosts.path("master-1", "/var/log/tern.log").read_text
+        schedule = f"tern backup --schedule file://{tmp_path} --passphrase-file passphrase"
+        hosts.run(["master-1"], f"echo correct horse >passphrase; {schedule}")
+        eventually(lambda: "full backup verified" in log(), 120)
+
+        hosts.run(["master-1"], f"kill -STOP $(cat {pid_file})")
+
+        eventually(lambda: "archiving" in log().partition("archiver hangs")[2], 180, interval=1)
+
+        # Without a lease, the key stands for an archiver that has yet to learn of the end.
+        hosts.run(["master-1"], f"{ETCDCTL} put /tern/archive/holder slow")
+        command = hosts.start("master-1", "tern backup --unschedule")
+        with pytest.raises(subprocess.TimeoutExpired):
+            command.wait(40)
+        hosts.run(["master-1"], f"{ETCDCTL} del /tern/archive/holder")
+
+        assert "no backups are scheduled" in command.communicate(timeout=120)[0]
+        assert not hosts.path("master-1", pid_file).exists()

@@ -71,7 +71,24 @@ def test_a_node_joins_both_are_upgraded_and_the_master_is_reset_and_restored(tmp
     newer.unlink()
 
 
-def test_a_lone_master_gains_a_name_moves_and_is_recovered():
+def restore_from_an_archive(cluster, folder):
+    hosts, keys = cluster.hosts, "/var/lib/tern/encryption.yaml"
+    flags = f"file://{folder} --passphrase-file passphrase"
+    hosts.run(
+        ["master-1"], f"echo correct horse >passphrase; tern backup --schedule {flags} --flush-interval 100ms"
+    )
+    eventually(lambda: list(folder.glob("*.backup")), 120)
+    hosts.run(["master-1"], f"printf '\\n# edited\\n' >>{keys}")
+    written = int(cluster.kubectl("create configmap archived -o jsonpath='{.metadata.resourceVersion}'"))
+    eventually(lambda: any(int(file.stem.split("-")[3]) >= written for file in folder.glob("*.changes")), 120)
+
+    hosts.run(["master-1"], f"tern reset --yes --force; tern init --restore {flags}", timeout=600)
+
+    assert {"kept", "archived"} <= set(cluster.kubectl("get configmaps").split())
+    assert "# edited" in hosts.run(["master-1"], f"cat {keys}")
+
+
+def test_a_lone_master_gains_a_name_moves_is_recovered_and_is_restored_from_an_archive(tmp_path):
     with MachineCluster(masters=1, floating=False) as cluster:
         hosts = cluster.hosts
         cluster.kubectl("create configmap kept")
@@ -86,3 +103,4 @@ def test_a_lone_master_gains_a_name_moves_and_is_recovered():
         assert "kept" in cluster.kubectl("--tls-server-name api.example.com get configmaps")
         assert "10.0.0.41" in cluster.kubectl("get nodes --output wide")
         assert reported(cluster, "fencing-promise") + reported(cluster, "other") == [None, "kept"]
+        restore_from_an_archive(cluster, tmp_path)

@@ -1,4 +1,4 @@
-"""`tern snapshot archive`, `list` and `fetch`, with a folder and with SeaweedFS."""
+"""`tern snapshot archive`, `list` and `fetch`, with a folder, a bucket in memory and SeaweedFS."""
 
 import contextlib
 import datetime
@@ -10,6 +10,7 @@ import ssl
 import subprocess
 import threading
 import time
+from pathlib import Path
 
 import pytest
 from etcd3.etcdrpc import rpc_pb2, rpc_pb2_grpc
@@ -17,6 +18,7 @@ from etcd3.etcdrpc import rpc_pb2, rpc_pb2_grpc
 from backups import destroy, run_snapshot, snapshot
 from cluster import ROOT, Cluster
 from load import OPTIONS, Load, everything, key_values, revision, wait_for_progress
+from memory_bucket import MemoryBucket
 from object_store import SECRET_KEY, WEED, SeaweedFS
 from polling import eventually
 
@@ -114,6 +116,25 @@ def bucket(tmp_path):
         yield server
 
 
+@pytest.fixture
+def in_memory(tmp_path):
+    with (
+        MemoryBucket(tmp_path) as bucket,
+        Cluster(size=1, config=CONFIG) as cluster,
+        Archive(cluster, "s3://bucket", *bucket.flags) as archive,
+    ):
+        yield archive, bucket
+
+
+def put_mebibytes(cluster, count):
+    """Returns the last revision."""
+    with cluster.members[0].channel(OPTIONS) as channel:
+        for number in range(count):
+            request = rpc_pb2.PutRequest(key=b"big/%d" % number, value=os.urandom(1 << 20))
+            response = rpc_pb2_grpc.KVStub(channel).Put(request, timeout=60)
+    return response.header.revision
+
+
 def test_a_deletion_is_undone_from_a_folder_and_a_broken_archive_names_its_last_moment(archive, tmp_path):
     ctl = archive.cluster.etcdctl()
     ctl("put", "team/old", "swordfish")
@@ -158,6 +179,74 @@ def test_a_standby_replaces_an_archiver_that_alone_cannot_upload(archive, tmp_pa
         archive.catch_up()
         archive.wait(lambda: not archive.metric("failing"))
         assert len(archive.periods()) == 1 and archive.fetch()["snapshot"]["revision"] >= written
+
+
+def test_a_standby_takes_over_and_verifies_the_last_backup_and_no_failed_read_repeats_an_upload(in_memory):
+    archive, bucket = in_memory
+    bucket.refuses = lambda method, name: (
+        method == "GET" and (".backup" in name or (".changes" in name and bucket.requests[method, name] == 1))
+    )
+    archive.start("first", FAST)
+    (backup,) = archive.wait(bucket.backups)
+    archive.start("second", FAST)
+    archive.wait(lambda: bucket.requests["GET", backup] >= 2)
+
+    archive.kill("first")
+    bucket.refuses = lambda *_: False
+    written = archive.cluster.etcdctl().json("put", "key", "1")["header"]["revision"]
+
+    archive.wait(lambda: re.search(f"full backup verified.*{backup}", archive.logs()))
+    archive.wait(lambda: archive.periods()[0]["lastRevision"] >= written)
+    assert archive.fetch()["snapshot"]["revision"] >= written
+    assert {bucket.requests["PUT", name] for name in list(bucket.objects) if name != "identity"} == {1}
+
+
+@pytest.mark.slow
+def test_a_corrupt_backup_that_a_crash_has_left_unverified_is_replaced(in_memory):
+    archive, bucket = in_memory
+    bucket.refuses = lambda method, name: method == "GET" and name in bucket.backups()[1:]
+    archive.start("first", FAST, "--every=3s")
+    (backup,) = archive.wait(lambda: bucket.backups()[1:])
+    archive.kill("first")
+    bucket.objects[backup] = bucket.objects[backup][:-40] + bytes(40)
+    bucket.refuses = lambda *_: False
+
+    archive.start("second", FAST)
+
+    archive.wait(lambda: backup not in bucket.objects)
+    assert len(bucket.backups()) == 2 and f"{backup} is damaged" in archive.logs()
+
+
+@pytest.mark.slow
+def test_a_full_bucket_is_freed_when_its_oldest_backup_expires(in_memory):
+    archive, bucket = in_memory
+    bucket.refuses = lambda method, _: method == "PUT" and len(bucket.backups()) >= 2
+    archive.start("first", FAST, "--every=2s", "--keep=10s")
+    (second,) = archive.wait(lambda: bucket.backups()[1:])
+    archive.wait(lambda: "cannot upload changes" in archive.logs())
+
+    archive.wait(lambda: bucket.backups()[-1] > second)
+
+    archive.kill("first")
+    assert bucket.backups()[0] >= second
+
+
+@pytest.mark.slow
+def test_a_standby_watches_and_does_not_poll(archive):
+    def calls(method):
+        page = archive.cluster.members[0].get("/metrics")
+        return sum(map(float, re.findall(rf'grpc_server_started_total.*"{method}".* (\S+)', page)))
+
+    ctl = archive.cluster.etcdctl()
+    ctl("put", "/tern/archive/holder", "another")
+
+    archive.start("standby", FAST)
+
+    # That of the status begins 5 s after that of the holder.
+    archive.wait(lambda: calls("Watch") >= 2)
+    assert calls("Range") < 12
+    ctl("del", "/tern/archive/holder")
+    eventually(lambda: "archiving" in archive.logs(), 30)
 
 
 def test_a_bucket_over_https_needs_a_trusted_certificate(tmp_path):
@@ -239,10 +328,7 @@ def test_new_users_lost_history_and_a_restore_each_bring_a_backup_and_another_cl
 def test_a_backup_in_many_parts_replaces_the_old_ones_and_wrong_credentials_are_named(bucket):
     with Cluster(size=1) as cluster, Archive(cluster, "s3://bucket/a b+c", *bucket.flags) as archive:
         archive.start("first", FAST, "--every=5s", "--keep=1s")
-        with cluster.members[0].channel(OPTIONS) as channel:
-            for number in range(20):
-                request = rpc_pb2.PutRequest(key=b"big/%d" % number, value=os.urandom(1 << 20))
-                filled = rpc_pb2_grpc.KVStub(channel).Put(request, timeout=60).header.revision
+        filled = put_mebibytes(cluster, 20)
 
         archive.wait(
             lambda: any(int(each["backups"][0].split("-")[2]) >= filled for each in archive.periods()[:1])
@@ -252,6 +338,23 @@ def test_a_backup_in_many_parts_replaces_the_old_ones_and_wrong_credentials_are_
         assert archive.fetch()["snapshot"]["sizeBytes"] > 20 << 20
         bucket.credentials.write_text(bucket.credentials.read_text().replace(SECRET_KEY, "wrong"))
         assert "SignatureDoesNotMatch" in archive.refusal()
+
+
+@pytest.mark.slow
+@pytest.mark.timeout(900)
+def test_the_archivers_memory_does_not_grow_with_the_store(bucket):
+    def peak(size):
+        with Cluster(size=1) as cluster, Archive(cluster, f"s3://bucket/{size}", *bucket.flags) as archive:
+            put_mebibytes(cluster, size)
+            archive.start("first")
+            eventually(lambda: "full backup verified" in archive.logs(), 600, archive.logs)
+            status = Path(f"/proc/{archive.archivers['first'].pid}/status").read_text()
+            return int(re.search(r"VmHWM:\s+(\d+)", status)[1]) >> 10
+
+    small, large = peak(32), peak(288)
+
+    print(f"peak memory: {small} MiB, and {large} MiB with 256 MiB more in the store")
+    assert large < small + 64
 
 
 @pytest.mark.slow
