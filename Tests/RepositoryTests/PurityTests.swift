@@ -4,7 +4,7 @@ import Testing
 @Suite struct PurityTests {
   /// Code that takes time and input as arguments, so that a seed can replay it.
   private static let pure = [
-    "Base/Timing/Backoff.swift", "Base/Timing/TimerQueue.swift",
+    "Base/Timing/Backoff.swift", "Base/Timing/TimerQueue.swift", "Base/TimeText",
     "Store/Raft", "Store/Member/Consensus", "Store/Member/Apply", "Store/Member/Membership",
     "Store/Auth", "Store/MemberTable", "Store/Monitoring", "Store/Reconfiguration", "Store/EtcdFlags",
     "Store/Keyspace/System",
