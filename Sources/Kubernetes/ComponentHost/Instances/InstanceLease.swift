@@ -4,6 +4,7 @@ internal import KubeTypes
 internal import NIOCore
 internal import NIOPosix
 internal import PKI
+internal import Timing
 
 /// A Lease that one instance of a component renews while it runs, so that it can be seen while it stands by.
 ///
@@ -59,9 +60,10 @@ package struct InstanceLease: Sendable {
     defer { client.close() }
     client.userAgent = userAgent
     var (failures, tolerated) = (0, Self.failuresAtStart)
+    var written: Lease?
     while !Task.isCancelled {
       do throws(APIStatus) {
-        try await renew(with: client)
+        written = try await renew(written.take(), with: client)
         (failures, tolerated) = (0, 0)
       } catch {
         if failures == tolerated, !Task.isCancelled {
@@ -69,8 +71,15 @@ package struct InstanceLease: Sendable {
         }
         failures += 1
       }
-      try? await Task.sleep(for: Self.renewPeriod)
+      try? await Task.sleep(for: Self.pause(at: .now()))
     }
+  }
+
+  /// All instances renew at the same whole seconds of the wall clock, and so share the syncs of the leaders' renewals.
+  static func pause(at now: Timestamp) -> Duration {
+    let clock = Duration.seconds(now.seconds) + .nanoseconds(now.nanoseconds)
+    // A timer that fires slightly early by this clock must not cause a second renewal.
+    return (clock + renewPeriod / 10).nextMultiple(of: renewPeriod) - clock
   }
 
   /// Returns the Lease to write, given the stored one. It is taken over at once from an earlier process.
@@ -85,9 +94,18 @@ package struct InstanceLease: Sendable {
     return lease
   }
 
-  private func renew(with client: KubeClient) async throws(APIStatus) {
+  /// Returns the stored Lease. Passing that as `last` saves the next renewal a read.
+  private func renew(_ last: Lease?, with client: KubeClient) async throws(APIStatus) -> Lease {
     let collection = RequestText.path(Lease.resource, namespace: key.namespace)
     let path = collection + "/" + key.name
+    if let last {
+      do throws(APIStatus) {
+        let body = renewed(last, at: Timestamp.now()).json.encoded()
+        return Lease(try await client.raw("PUT", path, body: body).json())
+      } catch {
+        guard error.isConflict || error.isNotFound else { throw error }
+      }
+    }
     var stored: Lease?
     do throws(APIStatus) {
       stored = Lease(try await client.raw("GET", path).json())
@@ -95,6 +113,7 @@ package struct InstanceLease: Sendable {
       guard error.isNotFound else { throw error }
     }
     let body = renewed(stored, at: Timestamp.now()).json.encoded()
-    _ = try await client.raw(stored == nil ? "POST" : "PUT", stored == nil ? collection : path, body: body)
+    let (method, target) = stored == nil ? ("POST", collection) : ("PUT", path)
+    return Lease(try await client.raw(method, target, body: body).json())
   }
 }

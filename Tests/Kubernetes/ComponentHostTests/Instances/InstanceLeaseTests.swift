@@ -20,6 +20,13 @@ import Testing
     #expect(renewed.spec.acquireTime?.seconds == 101 && renewed.spec.renewTime?.seconds == 102)
   }
 
+  @Test(arguments: [(300, 20, 2980), (301, 500, 1500), (302, 999, 3001)])
+  func `instances renew at the same times`(seconds: Int64, milliseconds: Int, pause: Int) {
+    let now = Timestamp(seconds: seconds, nanoseconds: milliseconds * 1_000_000)
+
+    #expect(InstanceLease.pause(at: now) == .milliseconds(pause))
+  }
+
   @Test func `every host name gets a valid Lease name of its own`() {
     let hosts = ["", "a/b", "a b", "master_1", "master_2", "é", String(repeating: "x", count: 300)]
 
