@@ -108,6 +108,8 @@ struct Leader: Sendable {
   /// The other members, sorted by ID.
   var peers: [Peer]
   var heartbeatDeadline: MonotonicTime
+  /// By how much that deadline was put off because the leader was idle.
+  var heartbeatDelay: UInt64 = 0
   var uncommittedBytes = 0
   var batch = Batch()
   var reads = ReadRounds()

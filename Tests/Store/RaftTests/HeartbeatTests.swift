@@ -16,6 +16,7 @@ import Testing
       longestWait = max(longestWait, scenario.nodes["a"]!.raft.nextDeadline.nanoseconds - scenario.time)
     }
 
+    #expect(scenario.nodes["a"]!.raft.heartbeatDelay == (milliseconds - 20) * 1_000_000)
     #expect(longestWait == milliseconds * 1_000_000)
     #expect(scenario.play("then b follows a in term 1") == nil)
   }

@@ -20,10 +20,10 @@ extension ConsensusLoop {
     if appliedIndex < handedToApply, delayedEntries == nil || status.role == .leader {
       delays?.record(UInt64(clamping: (eventLoop.now - appliedAt).nanoseconds), for: .apply)
     }
-    let (now, progress) = (now.nanoseconds, core.raft.progress)
+    let (now, progress, planned) = (now.nanoseconds, core.raft.progress, core.raft.heartbeatDelay)
     for peer in progress {
       // Any other leader would have to send the same data, so a full link is no reason for a transfer.
-      let silence = now - min(now, peer.lastHeard.nanoseconds + idleHeartbeatDelay)
+      let silence = now - min(now, peer.lastHeard.nanoseconds + planned)
       let isBusy = link(to: peer.id)?.backlog.explains(silence: .nanoseconds(Int64(silence))) == true
       delays?.record(isBusy ? 0 : silence, for: .silence(peer.id.rawValue))
     }

@@ -1,6 +1,9 @@
 internal import PlantedBugs
 
 extension Raft {
+  /// The nanoseconds that this leader has added to the present wait between two heartbeats.
+  package var heartbeatDelay: UInt64 { state.leader?.heartbeatDelay ?? 0 }
+
   mutating func leaderTick() {
     guard case .leader(let leader) = state else { return }
     if let transfer = leader.transfer, now >= transfer.deadline { state.leader?.transfer = nil }
@@ -11,8 +14,9 @@ extension Raft {
     sendHeartbeats()
     // With no append under way, a heartbeat has no loss to reveal. It only has to precede the election timeout.
     let isIdle = leader.peers.allSatisfy { $0.match == log.lastIndex }
-    let next = now.advanced(
-      by: configuration.heartbeatInterval + (isIdle ? configuration.idleHeartbeatDelay : 0))
+    let delay = isIdle ? configuration.idleHeartbeatDelay : 0
+    let next = now.advanced(by: configuration.heartbeatInterval + delay)
+    state.leader?.heartbeatDelay = delay
     state.leader?.heartbeatDeadline = next
   }
 
