@@ -123,6 +123,12 @@ struct NodeRegistration: Sendable {
   }
 
   mutating func receive(_ response: APIResponse, at uptime: Duration, _ effects: inout KubeletEffects) {
+    // Admission precedes the check of the version, so a status whose Node was tainted meanwhile is forbidden, not in
+    // conflict. That is usual just after the registration.
+    if case .failure(let status) = response, status.code == 403, let node, node.resourceVersion != sentVersion
+    {
+      return gate.finish(.progressed, at: uptime, &effects)
+    }
     let outcome = RequestGate.Outcome(response, sentVersion: sentVersion)
     if outcome == .failed, gate.failures == 0, case .failure(let status) = response {
       effects.logs.append((.warning, "cannot write the Node, and keeps trying: \(status.message)"))
