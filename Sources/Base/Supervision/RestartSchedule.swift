@@ -18,16 +18,17 @@ package struct RestartSchedule<Component: Equatable> {
     entries = components.map { Entry(component: $0, timer: timer) }
   }
 
-  var processes: [Int32] { entries.compactMap(\.process) }
+  // A key path into a generic type would be instantiated at each call.
+  var processes: [Int32] { entries.compactMap { $0.process } }
 
   package func process(of component: Component) -> Int32? {
     entries.first { $0.component == component }?.process
   }
 
-  var nextStart: Duration? { entries.compactMap(\.timer.dueTime).min() }
+  var nextStart: Duration? { entries.compactMap { $0.timer.dueTime }.min() }
 
   func due(at now: Duration) -> [Component] {
-    entries.filter { $0.timer.isDue(at: now) }.map(\.component)
+    entries.filter { $0.timer.isDue(at: now) }.map { $0.component }
   }
 
   mutating func started(_ component: Component, as process: Int32, at now: Duration) {

@@ -12,6 +12,11 @@ package final class HealthResults: Sendable {
     var successes = 0
     var errors = 0
     var isHealthy = false
+
+    mutating func record(isHealthy: Bool) {
+      self.isHealthy = isHealthy
+      if isHealthy { successes += 1 } else { errors += 1 }
+    }
   }
 
   private let results = Mutex<[Series: Results]>([:])
@@ -21,10 +26,7 @@ package final class HealthResults: Sendable {
   /// `endpoint` is `livez`, `readyz` or `healthz`. Neither name may be a client's text.
   package func record(_ check: String, of endpoint: String, isHealthy: Bool) {
     let series = Series(check: check, endpoint: endpoint)
-    results.withLock { results in
-      results[series, default: Results()].isHealthy = isHealthy
-      if isHealthy { results[series]?.successes += 1 } else { results[series]?.errors += 1 }
-    }
+    results.withLock { $0[series, default: Results()].record(isHealthy: isHealthy) }
   }
 
   /// The page of `/metrics/slis`.

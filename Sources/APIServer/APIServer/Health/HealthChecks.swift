@@ -112,6 +112,11 @@ final class HealthChecks: Sendable {
   private func summary(_ endpoint: Endpoint, _ query: QueryItems) -> Response {
     let checks = checks(of: endpoint)
     let excluded = Set(query.all("exclude"))
+    // Every balancer asks this each second, and its response has no line for each check.
+    if excluded.isEmpty, query["verbose"] == nil, checks.allSatisfy({ $0.failure() == nil }) {
+      for check in checks { results.record(check.name, of: endpoint.rawValue, isHealthy: true) }
+      return Response(code: 200, text: "ok")
+    }
     let covered = Set(checks.filter { excluded.contains($0.name) }.flatMap(\.sources)).union(excluded)
     var lines = ""
     var hasFailed = false

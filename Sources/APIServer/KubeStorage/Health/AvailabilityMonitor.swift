@@ -1,9 +1,9 @@
 internal import EtcdAPI
 internal import EtcdClient
 internal import HTTP2
+internal import Host
 internal import NIOCore
 internal import Synchronization
-internal import Timing
 
 /// Sends the probes that `StoreHealth` asks for, and tells the store's clients which members to avoid.
 final class AvailabilityMonitor: Sendable {
@@ -65,12 +65,10 @@ final class AvailabilityMonitor: Sendable {
   }
 
   private func beginRound() {
-    // At multiples of the period, so that the timers of an idle process fire together.
-    let now = Duration.nanoseconds(NIODeadline.now().uptimeNanoseconds)
-    let next = (now + StoreHealth.period / 2).nextMultiple(of: StoreHealth.period)
+    let delay = TimeAmount(StoreHealth.period.untilNextRound)
     let round = update { state -> StoreHealth.Round? in
       guard state.run != nil else { return nil }
-      state.run?.nextRound = lanes[0].eventLoop.scheduleTask(in: TimeAmount(next - now)) { self.beginRound() }
+      state.run?.nextRound = lanes[0].eventLoop.scheduleTask(in: delay) { self.beginRound() }
       for index in state.waiters.indices { state.waiters[index].rounds -= 1 }
       return state.health.beginRound()
     }

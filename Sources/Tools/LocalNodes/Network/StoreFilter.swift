@@ -20,13 +20,14 @@ package struct StoreFilter {
   var chains: String? {
     guard !addresses.isEmpty else { return nil }
     let owners = [
-      "meta skuid { 0\(user.map { ", \($0)" } ?? "") } accept",
       "meta skuid >= 0 meta l4proto tcp reject with tcp reset",
       // The kernel's own packets, such as a reset, have no owner. They may pass, but not open a connection.
       "tcp flags & syn == syn reject with tcp reset",
     ]
     // In WSL2's mirrored mode, connections to 127.0.0.1 leave by `loopback0`.
     var output = ["type filter hook output priority filter", #"oifname != { "lo", "loopback0" } accept"#]
+    // This comes first, so that the cluster's own packets are not compared with each address.
+    output.append("meta skuid { 0\(user.map { ", \($0)" } ?? "") } accept")
     for address in addresses {
       // A name or a wildcard can stand for any of the machine's addresses.
       let ip = address.isWildcard ? nil : IPAddress(address.host)
