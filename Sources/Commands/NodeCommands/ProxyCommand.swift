@@ -63,6 +63,12 @@ struct ProxyCommand: AsyncParsableCommand {
     help: ArgumentHelp("The same limit for all Services of one namespace together.", valueName: "count"))
   var maxNamespaceEntries = ServiceProxySettings.defaultNamespaceEntries
 
+  @Option(
+    help: ArgumentHelp(
+      "Where to remember the ports of this machine's programs, so that no LoadBalancer gets them after a boot.",
+      valueName: "file"), completion: .file())
+  var programPortsFile: String?
+
   @Flag(help: "Remove the table and the addresses that the proxy has made, and exit.")
   var cleanup = false
 
@@ -140,6 +146,7 @@ struct ProxyCommand: AsyncParsableCommand {
     }
     settings.maxServiceEntries = maxServiceEntries
     settings.maxNamespaceEntries = maxNamespaceEntries
+    settings.programPortsFile = programPortsFile
     settings.podDetection = detection
     settings.masqueradeBit = iptablesMasqueradeBit
     settings.masqueradesAll = masqueradeAll

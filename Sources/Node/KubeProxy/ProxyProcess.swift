@@ -45,18 +45,21 @@ package struct ProxyProcess: Sendable {
   package func run(on host: ComponentHost) async throws {
     // Anyone can connect to the health check ports, and nft cannot be started without descriptors.
     let descriptors = FileLimit.raise()
-    let mode = try await chooseMode()
     var settings = settings
+    if self.mode != .userspace { settings.matchesSockets = await ListeningSockets.canBeMatched() }
+    // That check has covered the whole table.
+    let mode = settings.matchesSockets ? .nftables : try await chooseMode()
     // There each frontend has a socket, and costs at least five entries.
     if mode == .userspace { settings.maxNamespaceEntries = min(settings.maxNamespaceEntries, descriptors) }
-    if mode == .nftables { settings.matchesSockets = await ListeningSockets.canBeMatched() }
     var proxy = ServiceProxy(settings)
     // In user space the proxy would bind the ports itself, and keep a later program from starting.
-    if mode == .nftables, let sockets = try? ListeningSockets.all() {
-      proxy.observe(listeners: sockets, at: Clocks.uptime)
+    let programs = mode == .nftables ? ProgramObserver(file: settings.programPortsFile, logger: logger) : nil
+    if let (listeners, reserved) = await programs?.observe() {
+      proxy.observe(listeners: listeners, reserved: reserved, at: Clocks.uptime)
     }
     try await host.run(proxy) { link in
-      var polling = mode == .nftables ? Task { try await Self.followListeners(link) } : nil
+      var pollsOften = true
+      var polling = programs.map { Self.poll($0, often: true, link) }
       defer { polling?.cancel() }
       let endpoints = ProxyEndpoints(link: link, metrics: metrics, mode: mode)
       let servers = [
@@ -73,10 +76,9 @@ package struct ProxyProcess: Sendable {
           await apply(update, with: forwarder, link)
         }
         guard !update.isTrial else { continue }
-        if !update.followsListeners {
-          polling.take()?.cancel()
-        } else if mode == .nftables, polling == nil {
-          polling = Task { try await Self.followListeners(link) }
+        if exchange(&pollsOften, with: update.followsListeners) != update.followsListeners {
+          polling?.cancel()
+          polling = programs.map { Self.poll($0, often: update.followsListeners, link) }
         }
         if let layout = update.layout { healthChecks.yield(.ranges(layout.nodePortRanges)) }
         if let ports = update.healthCheckPorts { healthChecks.yield(.ports(ports)) }
@@ -87,15 +89,18 @@ package struct ProxyProcess: Sendable {
     }
   }
 
-  private static func followListeners(_ link: ComponentLink<ServiceProxy>) async throws {
-    while true {
-      if let sockets = try? ListeningSockets.all() {
+  private static func poll(_ programs: ProgramObserver, often: Bool, _ link: ComponentLink<ServiceProxy>)
+    -> Task<Void, Never>
+  {
+    let interval = often ? ListeningSockets.pollInterval : ListeningSockets.idlePollInterval
+    return Task {
+      repeat {
+        guard let (listeners, reserved) = await programs.observe() else { continue }
         link.send { proxy, time in
-          proxy.observe(listeners: sockets, at: time.uptime)
+          proxy.observe(listeners: listeners, reserved: reserved, at: time.uptime)
           return []
         }
-      }
-      try await Task.sleep(for: ListeningSockets.pollInterval)
+      } while await Task.nextRound(of: interval)
     }
   }
 

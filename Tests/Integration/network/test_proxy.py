@@ -713,6 +713,50 @@ def test_a_failure_of_nft_at_a_restart_leaves_the_table_in_force(net, tmp_path):
         net.start_proxy("nftables")
 
 
+def share_port(net, name, port):
+    """Gives a Service a port of the node's own address, as the cloud controller manager would."""
+    ports = [{"protocol": "TCP", "port": port}]
+    spec = net.create(name, ["b"], type="LoadBalancer", ports=[{"name": "tcp", **ports[0]}])
+    condition = {"type": "tern.dev/AddressHeld", "status": "True", "reason": "NodeAddresses"}
+    status = {
+        "conditions": [{**condition, "message": "", "lastTransitionTime": "2020-01-01T00:00:00Z"}],
+        "loadBalancer": {"ingress": [{"ip": NODE, "ipMode": "Proxy", "ports": ports}]},
+    }
+    net.api.done("PATCH", f"{SERVICES}/{name}/status", {"status": status})
+    return spec
+
+
+@in_nftables
+def test_a_later_program_gets_its_port_from_the_kernel_and_keeps_it_while_stopped(net, tmp_path):
+    file = tmp_path / "program-ports"
+    spec = share_port(net, "shared", 2222)
+    reaches(net, net.outside, NODE, "b", port=2222)
+    net.kill_proxy()
+    try:
+        with net.node.entered():
+            program = socket.create_server(("", 2222))
+        program.settimeout(10)
+        with program, net.outside.connect(NODE, 2222) as client, program.accept()[0] as accepted:
+            assert accepted.getpeername() == client.getsockname()
+            net.start_proxy("nftables", f"--program-ports-file={file}")
+            net.kill_proxy()
+        assert "2222 tcp 0.0.0.0" in file.read_text().splitlines()
+
+        # As after a boot, the proxy starts without a table and before the program.
+        net.node.run("nft", "delete", "table", "inet", "tern-proxy")
+        net.start_proxy("nftables", f"--program-ports-file={file}")
+        reaches(net, net.a, spec["clusterIP"], "b", port=2222)
+        assert net.outside.ask(NODE, 2222)[0] == REFUSED
+
+        file.write_text("nonsense\n")
+        reaches(net, net.outside, NODE, "b", port=2222)
+        net.until(lambda: "ignoring 'nonsense'" in net.proxy.log.read_text(), "the line is named")
+    finally:
+        net.api.done("DELETE", f"{SERVICES}/shared")
+        net.kill_proxy()
+        net.start_proxy("nftables")
+
+
 @systems("userspace")
 def test_a_udp_flow_that_found_no_route_is_tried_again(net):
     unreachable = f"unreachable {ADDRESSES['IPv4']['b']}/32"

@@ -14,7 +14,7 @@ struct ProxyUpdate: Equatable, Sendable {
   var healthCheckPorts: [UInt16: ObjectKey]?
   /// Nothing is changed. The outcome only says whether a replacement with these routes would be accepted.
   var isTrial = false
-  /// Whether the machine's sockets are to be listed from now on. Until the first update they are.
+  /// Whether the machine's sockets are to be listed often from now on. Until the first update they are.
   var followsListeners = false
 }
 

@@ -28,6 +28,8 @@ package struct ServiceProxySettings: Sendable {
   /// The limits of `ServiceSize.cost`, for one Service and for those of one namespace together.
   package var maxServiceEntries = defaultServiceEntries
   package var maxNamespaceEntries = defaultNamespaceEntries
+  /// Where the ports of the machine's programs are kept across restarts.
+  package var programPortsFile: String?
   /// Whether the kernel has nftables' expression `socket`.
   var matchesSockets = false
 

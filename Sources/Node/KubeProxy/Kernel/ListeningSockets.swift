@@ -6,6 +6,8 @@ internal import Netlink
 /// The sockets of this network namespace that wait for clients. Unlike /proc, sock_diag(7) visits no TCP connection.
 enum ListeningSockets {
   static let pollInterval = Duration.seconds(2)
+  /// While no Service has the node's address, they matter only to `PortReservations`.
+  static let idlePollInterval = Duration.seconds(30)
 
   private static let byFamily: UInt16 = 20
   /// `TCP_LISTEN`, and `TCP_CLOSE`, which a UDP socket has unless it is connected.

@@ -37,6 +37,7 @@ package struct NodeState: Sendable {
     plan.kubeconfig = kubeconfigFile
     plan.certificateDirectory = plan.certificateDirectory ?? directory
     plan.clientCAFile = plan.clientCAFile ?? caFile
+    plan.programPortsFile = directory + "/program-ports"
     plan.rotatesCertificates = true
     plan.nodeIP = plan.nodeIP ?? addressTowardServers?.text
   }

@@ -34,6 +34,7 @@ package struct NodePlan: Sendable {
   var networkDirectory: String?
   /// Where it looks for CNI plugins, unless it looks where add-ons install theirs.
   var pluginDirectory: String?
+  var programPortsFile: String?
   package var logLevel = "info"
   package var logFormat = "text"
   /// They come last, so they override the others.
@@ -51,7 +52,10 @@ package struct NodePlan: Sendable {
     case .kubelet: flags += kubeletFlags
     case .proxy:
       let health = nodeIP?.contains(":") == true ? "::" : nil
-      flags += [("cluster-cidr", clusterCIDR), ("healthz-bind-address", health)]
+      flags += [
+        ("cluster-cidr", clusterCIDR), ("healthz-bind-address", health),
+        ("program-ports-file", programPortsFile),
+      ]
     case .nodeNetwork:
       flags += [
         ("cluster-cidr", clusterCIDR), ("cni-conf-dir", networkDirectory), ("cni-bin-dir", pluginDirectory),

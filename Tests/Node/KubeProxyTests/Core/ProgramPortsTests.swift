@@ -50,7 +50,18 @@ import Testing
     #expect(served.count == 1)
   }
 
-  @Test mutating func `sockets are listed only for a Service, which waits for a new list`() throws {
+  @Test mutating func `a reserved port is withheld until its reservation ends`() throws {
+    let socket = Frontend(address: try ip("::"), transport: .tcp, port: 80)
+
+    harness.proxy.observe(listeners: [], reserved: [socket], at: .zero)
+    harness.settle()
+    #expect(served == [])
+
+    try listen(at: 2)
+    #expect(served.count == 1)
+  }
+
+  @Test mutating func `sockets are listed often only for a Service, which waits for a new list`() throws {
     try listen()
 
     let stop = harness.change(.put(try service(port: "port: 80}, {name: b, port: 81")), .services)

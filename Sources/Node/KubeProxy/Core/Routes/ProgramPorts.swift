@@ -8,22 +8,29 @@ struct ProgramPorts: Sendable {
   private static let memory = Duration.seconds(30)
 
   private let nodeName: String
+  /// How the owner ends a reservation.
+  private let remedy: String
+  private var reserved: Set<Frontend> = []
   /// When each socket was last seen. Nil while that is unknown, and every port counts as a program's.
   private var listeners: [Frontend: Duration]?
   private var services: [ObjectKey: (wanted: [Frontend], withheld: [Frontend])] = [:]
   private(set) var reports: [ComponentOutput] = []
-  /// Whether the sockets are being listed. They are at the start, so that a restart interrupts no Service.
+  /// Whether the sockets are being listed often. They are at the start, so that a restart interrupts no Service.
   private(set) var isFollowing = true
   /// After a pause, Services wait for the next list.
   private var isOutdated = false
 
-  init(nodeName: String) { self.nodeName = nodeName }
+  init(_ settings: ServiceProxySettings) {
+    nodeName = settings.nodeName
+    remedy = settings.programPortsFile.map { "delete the port's lines in \($0)" } ?? "restart the proxy"
+  }
 
   mutating func takeReports() -> [ComponentOutput] { exchange(&reports, with: []) }
 
   /// Returns the Services whose routes change.
-  mutating func observe(_ sockets: [Frontend], at uptime: Duration) -> [ObjectKey] {
+  mutating func observe(_ sockets: [Frontend], reserved: Set<Frontend>, at uptime: Duration) -> [ObjectKey] {
     guard isFollowing else { return [] }
+    self.reserved = reserved
     listeners = (listeners ?? [:]).filter { uptime - $0.value < Self.memory }
     for socket in sockets { listeners?[socket] = uptime }
     if exchange(&isOutdated, with: false) { return services.keys.sorted() }
@@ -57,7 +64,7 @@ struct ProgramPorts: Sendable {
       let cause =
         listeners == nil
         ? "that needs the proxy mode nftables, and the kernel modules tcp_diag and udp_diag"
-        : "a program of the machine listens there. Stop it, or choose another port"
+        : "a program of the machine listens there, or did. Choose another port, or stop it and \(remedy)"
       let places = withheld.prefix(8).map(\.description).joined(separator: ", ")
       let message = "Node \(nodeName) does not serve Service \(service) on \(places): \(cause)"
       let subject = RecordedEvent.Subject(apiVersion: "v1", kind: "Service", key: service, uid: uid)
@@ -73,7 +80,8 @@ struct ProgramPorts: Sendable {
   private func isTaken(_ frontend: Frontend) -> Bool {
     guard let listeners else { return true }
     return [frontend.address, IPAddress(frontend.address.family, 0), IPAddress(.v6, 0)].contains {
-      listeners[Frontend(address: $0, transport: frontend.transport, port: frontend.port)] != nil
+      let socket = Frontend(address: $0, transport: frontend.transport, port: frontend.port)
+      return listeners[socket] != nil || reserved.contains(socket)
     }
   }
 }
