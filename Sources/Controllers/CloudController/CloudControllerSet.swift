@@ -8,7 +8,7 @@ package enum CloudControllerSet {
       RouteController(provider: provider),
       PendingServiceController(hasProvider: provider.loadBalancers != nil),
     ]
-    guard let loadBalancers = provider.loadBalancers else { return common }
+    guard let loadBalancers = provider.loadBalancers else { return common + [NodeAddressCollector()] }
     return common + [ServiceController(provider: loadBalancers)] + loadBalancers.controllers
   }
 }

@@ -3,7 +3,7 @@ package import KubeObject
 /// The VXLAN network (RFC 7348) that carries the packets of pods between nodes on different links.
 package enum Overlay {
   /// The default, which is Linux's. Docker's networks have the registered 4789, and the node's rules claim the whole port.
-  package static let port = 8472
+  package static let port = ServerPort.overlay.rawValue
   package static let identifier = 116
   package static let devicePrefix = "tern-vxlan"
 
@@ -11,7 +11,8 @@ package enum Overlay {
   package static func objection(toPort port: Int) -> String? {
     guard (1024...65535).contains(port) else { return "it must be between 1024 and 65535" }
     // The DNS server, and the pings of the store, the API servers and their floating address.
-    return [1053, 2379, 6443, 8443].contains(port) ? "Tern uses that UDP port itself" : nil
+    let taken: [ServerPort] = [.dns, .storeClient, .apiServer, .floatingAddress]
+    return taken.map(\.rawValue).contains(port) ? "Tern uses that UDP port itself" : nil
   }
 
   /// The port that a node has reported, in the value of `NodeNetworkKey.vxlanPort`.

@@ -1,14 +1,16 @@
+internal import HostNetworking
+
 /// Where a machine that `tern init` or `tern join` has set up keeps its files, and on which ports it serves.
 ///
 /// The paths are those of the separate units, so a machine that ran them is adopted without moving a file.
 package struct MachineLayout: Sendable, Equatable {
-  package static let storeClientPort = 2379
-  package static let storePeerPort = 2380
-  package static let storeMetricsPort = 2381
-  package static let apiServerPort = 6443
-  package static let floatingPort = 8443
+  package static let storeClientPort = ServerPort.storeClient.rawValue
+  package static let storePeerPort = ServerPort.storePeer.rawValue
+  package static let storeMetricsPort = ServerPort.storeMetrics.rawValue
+  package static let apiServerPort = ServerPort.apiServer.rawValue
+  package static let floatingPort = ServerPort.floatingAddress.rawValue
   /// While the floating address changes, the balancers of the newer one elect their holder on this UDP port.
-  package static let secondElectionPort = 8444
+  package static let secondElectionPort = ServerPort.secondElection.rawValue
   package static let unit = "tern.service"
 
   /// Stands before every path. It is empty except in tests.

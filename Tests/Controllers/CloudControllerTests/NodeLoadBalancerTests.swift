@@ -49,7 +49,7 @@ import Testing
     #expect(ports("a") + ports("b") == [80])
   }
 
-  @Test(arguments: [22, 2379, 6443, 10250, 30080])
+  @Test(arguments: [22, 2379, 6443, 8472, 10250, 30080])
   func `a reserved port is refused, and the Service keeps its others`(port: Int) throws {
     try cluster.patch(Service.self, "web", "spec: {ports: [{name: a, port: 80}, {name: b, port: \(port)}]}")
     try cluster.settle()

@@ -4,7 +4,6 @@ internal import KubeObject
 internal import KubeTypes
 
 /// Keeps an event on each Service of type LoadBalancer that has no address, also if no provider is in charge of it.
-/// Once the nodes' addresses are turned off, it takes them back.
 struct PendingServiceController: Reconciler {
   /// Another implementation gets this long to assign an address.
   private static let graceSeconds: Int64 = 10
@@ -18,24 +17,14 @@ struct PendingServiceController: Reconciler {
 
   func register(_ watches: inout Watches) {
     watches.watch(Service.self) { old, new, _ in
-      guard let new, isAbandoned(new) || (Self.isPending(new) && old.map(Self.isPending) != true) else {
-        return []
-      }
+      guard let new, Self.isPending(new), old.map(Self.isPending) != true else { return [] }
       return [new.key]
     }
   }
 
   func reconcile(_ key: ObjectKey, in context: ReconcileContext) -> Plan {
     var plan = Plan()
-    guard var service = context.cache.get(Service.self, key) else { return plan }
-    if isAbandoned(service) {
-      service.status = service.statusWithoutAddresses
-      service.metadata.finalizers.removeAll { $0 == ServiceController.finalizer }
-      plan.send(.updateStatus(service))
-      plan.requeue(after: .seconds(Self.graceSeconds))
-      return plan
-    }
-    guard Self.isPending(service) else { return plan }
+    guard let service = context.cache.get(Service.self, key), Self.isPending(service) else { return plan }
     // `ServiceController` records the first event of its own Services.
     let isProvided = hasProvider && service.wantsLoadBalancer
     let age = context.now.seconds - (service.metadata.creationTimestamp?.seconds ?? 0)
@@ -55,10 +44,5 @@ struct PendingServiceController: Reconciler {
 
   private static func isPending(_ service: Service) -> Bool {
     service.spec.type == "LoadBalancer" && !service.isDeleting && service.status.loadBalancer.ingress.isEmpty
-  }
-
-  private func isAbandoned(_ service: Service) -> Bool {
-    !hasProvider
-      && [AddressHolder.sharedReason, AddressHolder.unsharedReason].contains(service.addressCondition?.reason)
   }
 }

@@ -13,11 +13,7 @@ struct NodeLoadBalancers: LoadBalancerProvider {
   private static let maxPorts = 100
   private static let defaultNodePorts = 30000...32767
   /// SSH, DHCP's clients and Tern's servers keep their ports also while they are not listening.
-  private static let reserved: Set = [
-    22, 68, 546, 1053, 2379, 2380, 2381, 6443, 8443, 8444, Overlay.port, 9153, 10248, 10249, 10250, 10256,
-    10257,
-    10258, 10259,
-  ]
+  private static let reserved = Set([22, 68, 546] + ServerPort.allCases.map(\.rawValue))
 
   private static let byWantedPort = CacheIndex<Service>("load-balancer-wanted-port") {
     $0.wantsLoadBalancer ? ["all"] + wantedPorts(of: $0).prefix(maxPorts).map(\.label) : []

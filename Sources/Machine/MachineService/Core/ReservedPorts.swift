@@ -1,3 +1,4 @@
+internal import HostNetworking
 internal import KubeClient
 internal import KubeObject
 internal import MachineState
@@ -15,10 +16,10 @@ struct ReservedPorts: Equatable, Sendable {
     var port: Int
   }
 
-  private static let kubeletPort = 10250
-  /// The DNS server, and the health checks and metrics of the kubelet and the proxy.
-  private static let nodePorts = [1053, 10248, 10249, kubeletPort, 10256]
-  private static let managerPorts = [10257, 10258, 10259]
+  private static let nodePorts = [ServerPort.dns, .kubeletHealth, .proxyMetrics, .kubelet, .proxyHealth]
+    .map(\.rawValue)
+  private static let managerPorts = [ServerPort.controllerManager, .cloudControllerManager, .scheduler]
+    .map(\.rawValue)
   private static let loopback = ["127.0.0.1", "::1"].compactMap { IPAddress($0) }
 
   private var destinations: Set<Destination> = []
@@ -67,7 +68,7 @@ struct ReservedPorts: Equatable, Sendable {
         "udp dport { \(MachineLayout.floatingPort), \(MachineLayout.secondElectionPort) } ")
       own += rule(
         "\(ip) daddr !=", serviceNetworks.filter { $0.address.family == family }.map(\.text),
-        "tcp dport \(Self.kubeletPort) ")
+        "tcp dport \(ServerPort.kubelet.rawValue) ")
     }
     // iptables has -100, and Tern's proxy -101. Connection tracking must come first, at -200.
     return [
