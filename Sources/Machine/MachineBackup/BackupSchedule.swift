@@ -93,7 +93,8 @@ package struct BackupSchedule: Sendable {
       while getppid() == parent { try await Task.sleep(for: .seconds(1)) }
       _exit(0)
     }
-    Self.resetOOMScore()
+    // The service is protected from the OOM killer, and its children inherit that.
+    try? OOMScore.adjust(to: 0)
     let lock = try DirectoryLock(directory)
     defer { withExtendedLifetime(lock) {} }
     guard let stored = try await machine.withStore({ try await $0.get(storeKey) }) else { return }
@@ -112,14 +113,6 @@ package struct BackupSchedule: Sendable {
     // A standby whose watch is late must not take over after `remove` has returned.
     archiver.onElection = { if try await $0.get(storeKey)?.modRevision != stored.modRevision { _exit(0) } }
     try await archiver.run()
-  }
-
-  /// The service is protected from the OOM killer, and its children inherit that.
-  private static func resetOOMScore() {
-    let file = open("/proc/self/oom_score_adj", O_WRONLY | O_CLOEXEC)
-    guard file >= 0 else { return }
-    _ = write(file, "0", 1)
-    close(file)
   }
 
   private func waitForChange(from revision: Int64?, on masters: [ClusterSettings.Master]?) async throws {
