@@ -64,6 +64,8 @@ package struct Kubelet: Sendable {
     case timer(KubeletTask)
     /// The machine is going down, and waits for `hasShutDown`. There is no way back but a new kubelet.
     case shutdown
+    /// The process is about to end while its pods go on. It waits for as long as `delaysExit` says.
+    case exit
     /// The result of one of `KubeletEffects.unmounts`.
     case unmounted(podUID: String)
   }
@@ -150,6 +152,8 @@ package struct Kubelet: Sendable {
   package var podCIDRs: [CIDR] { registration.podCIDRs }
   package var podCount: Int { entries.count }
 
+  package func delaysExit(at uptime: Duration) -> Bool { lease.delaysExit(at: uptime) }
+
   /// The pods of the API and the static ones, with the status that they have here.
   package var pods: [Pod] {
     entries.sorted { $0.key < $1.key }.map(\.value).filter { !$0.worker.isRemoved }.map { entry in
@@ -198,6 +202,7 @@ package struct Kubelet: Sendable {
       step(uid, at: time, &effects) { _, _ in }
     case .timer(.mirrorPod(let key)): mirrors[key]?.gate.wake(at: time.uptime, &effects)
     case .shutdown: beginShutdown(at: time, &effects)
+    case .exit: lease.beginExit(at: time.uptime, &effects)
     case .unmounted(let uid): entries[uid]?.unmounting = .done
     }
     repeat {
@@ -215,6 +220,8 @@ package struct Kubelet: Sendable {
 
   /// The request of a task from `KubeletEffects.readyTasks`, if it has one. Its response must be delivered.
   package mutating func takeRequest(for task: KubeletTask, at time: ComponentTime) -> APIRequest? {
+    // The runtime is no longer followed then, so a status could be wrong.
+    guard task == .lease || !lease.isExiting else { return nil }
     var request: APIRequest?
     switch task {
     case .lease:

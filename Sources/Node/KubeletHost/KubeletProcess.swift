@@ -3,7 +3,6 @@ internal import ContainerRuntime
 internal import ControllerRuntime
 internal import DeviceAllocation
 internal import DevicePlugins
-internal import Glibc
 internal import HTTP
 internal import Host
 internal import KubeClient
@@ -22,6 +21,7 @@ internal import PluginRegistration
 internal import PodEnvironment
 internal import Primitives
 internal import Sockets
+internal import Supervision
 
 /// A kubelet on a real machine: its core, connected to the API servers, the container runtime, the pods' files
 /// and its own HTTPS API.
@@ -72,7 +72,12 @@ package struct KubeletProcess: Sendable {
   package func run() async throws {
     // Clients of the HTTPS API must not take the descriptors that pods' files need.
     FileLimit.raise()
-    if let score = configuration.oomScoreAdjustment { adjustOOMScore(to: score) }
+    if let score = configuration.oomScoreAdjustment {
+      // As upstream, it goes on if it lacks the capability to lower the score.
+      do { try OOMScore.adjust(to: score) } catch {
+        logger.warning("oomScoreAdj: cannot set the kubelet's score to \(score): \(error.cause)")
+      }
+    }
     // Two kubelets would remove each other's pods.
     let lock = try DirectoryLock(configuration.environment.rootDirectory)
     defer { withExtendedLifetime(lock) {} }
@@ -98,8 +103,6 @@ package struct KubeletProcess: Sendable {
     try await host.run(KubeletComponent(Kubelet(node, settings: configuration.kubelet))) { link in
       try await run(link, credentials, environment, volumes, sources: sourceLoop, serving: serving.next())
     }
-    await RestartLease(node: node.name, duration: configuration.kubelet.leaseDuration)?
-      .write(with: sourceClient, logger: logger)
   }
 
   private func run(
@@ -185,9 +188,16 @@ package struct KubeletProcess: Sendable {
           }
         }
       }
+      deliver(.exit)
     }
     await server?.stop()
     await health?.drain(deadline: .now())
+    // A task of its own is not cancelled.
+    await Task {
+      while await link.read({ $0.kubelet.delaysExit(at: $1.uptime) }) {
+        try? await Task.sleep(for: .milliseconds(20))
+      }
+    }.value
   }
 
   private func forwardReports(of volumes: NodeVolumes, _ link: ComponentLink<KubeletComponent>) async {
@@ -216,15 +226,6 @@ package struct KubeletProcess: Sendable {
     while (try? await Task.sleep(for: .milliseconds(100))) != nil {
       if await link.read({ component, _ in component.kubelet.hasShutDown }) { return }
     }
-  }
-
-  /// As upstream, it goes on if it lacks the capability to lower the score.
-  private func adjustOOMScore(to score: Int) {
-    let (descriptor, text) = (open("/proc/self/oom_score_adj", O_WRONLY | O_CLOEXEC), String(score))
-    defer { if descriptor >= 0 { close(descriptor) } }
-    guard descriptor < 0 || write(descriptor, text, text.utf8.count) < 0 else { return }
-    let cause = errnoText(errno)
-    logger.warning("oomScoreAdj: cannot set the kubelet's score to \(score): \(cause)")
   }
 
   /// Waits until they can be listed, or a static pod that runs could be taken for a new one. Nil if it is cancelled.

@@ -10,12 +10,22 @@ internal import KubeTypes
 /// does not hold up the next. While renewals are slow, the Lease states twice the time that they take, so that the
 /// node is not taken for dead between two of them.
 struct NodeLease: Sendable {
+  /// The last renewals of a kubelet that stops.
+  private struct Exit {
+    var deadline: Duration
+    /// Whether a shorter renewal was in flight beside the long one, and so may be applied after it.
+    var isContested: Bool
+    var retries = 2
+  }
+
   private static let namespace = "kube-node-lease"
   private static let maxInFlight = 8
   /// An API server ends a request after a minute.
   private static let maxWait = Duration.seconds(60)
   /// It stands for the controller's own grace period, which any other duration could shorten.
   private static let upstreamSeconds = 40
+  /// From the default on. An operator who has made the Lease shorter wants a stop noticed soon.
+  private static let lengthenedSeconds = 10..<upstreamSeconds
 
   private let seconds: Int
   /// Where in the interval the renewals lie, from 0 to 1.
@@ -25,6 +35,9 @@ struct NodeLease: Sendable {
   private var sendTimes: [Duration] = []
   /// The time that the last successful renewal took.
   private var latency = Duration.zero
+  /// When that renewal runs out, as far as the kubelet can tell.
+  private var expiry = Duration.zero
+  private var exit: Exit?
   private var isMissing = false
   private var isFailing = false
   /// The successes after which the Lease surely names the present Node as its owner. Later patches leave that out.
@@ -47,6 +60,22 @@ struct NodeLease: Sendable {
 
   mutating func stop() { dueTime = nil }
 
+  var isExiting: Bool { exit != nil }
+
+  /// Lengthens the Lease to upstream's, until the next kubelet renews it.
+  ///
+  /// A restart on a busy machine can take longer than the Lease. The node would then lose its LoadBalancer addresses and
+  /// their connections, although its pods run. If the machine is lost meanwhile, its neighbors still notice.
+  mutating func beginExit(at uptime: Duration, _ effects: inout KubeletEffects) {
+    guard dueTime != nil, Self.lengthenedSeconds.contains(seconds) else { return }
+    stop()
+    // The wait grows with the API's latency. Once the Lease has run out there is little left to save.
+    exit = Exit(deadline: max(expiry, uptime + interval), isContested: !sendTimes.isEmpty)
+    effects.readyTasks.append(.lease)
+  }
+
+  func delaysExit(at uptime: Duration) -> Bool { !sendTimes.isEmpty && uptime < exit?.deadline ?? uptime }
+
   mutating func wake(at time: ComponentTime, _ effects: inout KubeletEffects) {
     guard let dueTime, dueTime <= time.uptime else { return }
     effects.readyTasks.append(.lease)
@@ -57,7 +86,8 @@ struct NodeLease: Sendable {
     guard sendTimes.count < Self.maxInFlight else { return nil }
     sendTimes.append(time.uptime)
     let wait = min(max(latency, time.uptime - sendTimes[0]), Self.maxWait)
-    let stated = seconds == Self.upstreamSeconds ? seconds : max(seconds, Int((wait * 2).components.seconds))
+    let least = isExiting ? Self.upstreamSeconds : seconds
+    let stated = seconds == Self.upstreamSeconds ? seconds : max(least, Int((wait * 2).components.seconds))
     var lease = Lease()
     if successesUntilOwned > 0 {
       lease.metadata.ownerReferences = [
@@ -77,8 +107,10 @@ struct NodeLease: Sendable {
 
   mutating func receive(_ response: APIResponse, at uptime: Duration, _ effects: inout KubeletEffects) {
     let sentAt = sendTimes.isEmpty ? uptime : sendTimes.removeFirst()
+    if isExiting { return continueExit(after: response, at: uptime, sentAt: sentAt, &effects) }
     guard case .failure(let status) = response else {
       (isMissing, isFailing, latency) = (false, false, uptime - sentAt)
+      expiry = uptime + max(.seconds(seconds), latency * 2)
       successesUntilOwned = max(successesUntilOwned - 1, 0)
       return
     }
@@ -96,6 +128,25 @@ struct NodeLease: Sendable {
     // There is no growing back-off: after an outage the node has only one Lease duration to show itself.
     let retryTime = uptime + interval / 4
     if let dueTime, retryTime < dueTime { schedule(at: retryTime, &effects) }
+  }
+
+  private mutating func continueExit(
+    after response: APIResponse, at uptime: Duration, sentAt: Duration, _ effects: inout KubeletEffects
+  ) {
+    guard sendTimes.isEmpty, var state = exit else { return }
+    switch response {
+    case .success:
+      guard state.isContested else { return }
+      state.deadline = max(state.deadline, uptime + (uptime - sentAt) * 2)
+    case .failure(let status):
+      guard state.retries > 0 else {
+        return effects.logs.append((.info, "cannot lengthen the Lease for a restart: \(status.message)"))
+      }
+      state.retries -= 1
+    }
+    state.isContested = false
+    exit = state
+    effects.readyTasks.append(.lease)
   }
 
   private mutating func schedule(at uptime: Duration, _ effects: inout KubeletEffects) {

@@ -8,7 +8,8 @@ package import Supervision
 /// The kernel kills the children if the supervisor dies. Containers belong to the runtime, and keep running.
 /// So that they can resolve names meanwhile, the DNS server gets only SIGHUP, and serves until the next one replaces it.
 package struct NodeSupervisor: Supervisor {
-  private static let stopTimeout = Duration.seconds(10)
+  /// The kubelet may wait for a slow API to lengthen its Lease. `tern machine` allows this process 35 s.
+  private static let stopTimeout = Duration.seconds(30)
   /// Pods cannot resolve names meanwhile, and a restart costs little.
   private static let dnsHangTimeout = Duration.seconds(5)
   /// The delay before a start when a component has exited three times in a row.
