@@ -1,7 +1,7 @@
 internal import HostNetworking
 package import KubeAccess
 package import KubeObject
-package import KubeSchema
+internal import KubeSchema
 
 /// A port of a Service.
 package struct ServiceReference: Sendable, Hashable {
@@ -33,8 +33,6 @@ package protocol ServiceResolver: Sendable {
 /// A reader that can find the EndpointSlices of a Service without decoding all of its namespace.
 package protocol EndpointSliceReader: ObjectReader {
   func slices(in namespace: String, _ selector: LabelSelector) async throws(APIStatus) -> [JSONValue]
-  /// Reads a label of a cluster-scoped object without decoding it. Nil also if the object cannot be read.
-  func label(_ key: String, of resource: GroupResource, named name: String) async -> String?
 }
 
 /// Resolves a Service to a random ready endpoint, or to its external name. A cluster IP would not work, because
@@ -78,11 +76,7 @@ package struct EndpointResolver: ServiceResolver {
     guard
       let name = endpoints.first(where: { $0.strings(at: "addresses").first == host })?["nodeName"]?.string
     else { return false }
-    if let selecting = reader as? any EndpointSliceReader {
-      return await selecting.label(NodeSilence.label, of: Self.nodes, named: name) != nil
-    }
-    let node = try? await reader.object(Self.nodes, namespace: "", name: name, isNewest: false)
-    return node?.labels[NodeSilence.label] != nil
+    return (try? await reader.labels(Self.nodes, name: name))?[NodeSilence.label] != nil
   }
 
   private func slices(of service: ServiceReference) async throws(APIStatus) -> [JSONValue] {

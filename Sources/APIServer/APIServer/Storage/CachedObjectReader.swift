@@ -62,12 +62,6 @@ struct CachedObjectReader: ObjectReader {
     return try await objects(resource, namespace: namespace, isNewest: false)
   }
 
-  func label(_ key: String, of resource: GroupResource, named name: String) async -> String? {
-    guard let handler = handlers.current.handler(resource) else { return nil }
-    let scope = ObjectScope(handler.served, namespace: "", name: name)
-    return try? await handler.cache.get(Array(scope.key.utf8), version: .any).object?.attributes?.labels[key]
-  }
-
   /// Decodes none of the rest, which for a Node has its images and managed fields.
   func labels(_ resource: GroupResource, name: String) async throws(APIStatus) -> [String: String] {
     guard let handler = handlers.current.handler(resource) else { return [:] }
