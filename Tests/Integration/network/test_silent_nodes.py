@@ -65,16 +65,19 @@ def test_traffic_leaves_a_silent_node_and_its_connections_are_reset(app, victim)
         assert lost_ip not in names.split() and pod.addresses[0] in names.split()
 
 
-def test_the_address_of_a_silent_holder_moves(app):
+def test_the_address_of_a_silent_holder_moves_and_resets_its_clients_when_they_send(app):
     app.cluster.kubectl("cordon master-1")
     eventually(lambda: app.holder() == "node-1", 30, "node-1 holds the address")
     app.cluster.kubectl("uncordon master-1")
-    app.reach(app.outside, app.public_ip, "node-2")
+    clients = [app.reach(app.outside, app.public_ip, machine) for machine in ADDRESSES]
 
     with app.hosts.cut_off("node-1"):
         app.reach(app.outside, app.public_ip, "node-2")
 
         assert app.holder() == "master-1"
+        for client in clients:
+            with pytest.raises(ConnectionResetError):
+                ask(client, 10)
 
 
 def test_a_pause_breaks_no_connection(app):

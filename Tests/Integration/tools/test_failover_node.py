@@ -2,6 +2,8 @@
 
 import json
 import signal
+import subprocess
+from datetime import UTC, datetime
 
 import pytest
 
@@ -43,12 +45,29 @@ def assert_moved(probes):
     assert 0 < probes["address"]["failures"] < probes["address"]["requests"]
 
 
+def set_lease(cluster, node, seconds):
+    now = datetime.now(UTC).strftime("%Y-%m-%dT%H:%M:%S.%fZ")
+    patch = json.dumps({"spec": {"leaseDurationSeconds": seconds, "renewTime": now}})
+    cluster.in_namespace("kube-node-lease").kubectl("patch", "lease", node, "--type=merge", "--patch", patch)
+
+
 def test_one_round_with_a_short_lease():
-    with real_nodes.RealCluster(nodes=3, settings='lease-duration = "6s"\neviction-delay = "1s"') as cluster:
+    """Only the victim's is short. A live node that missed its Lease would lose its pod or the address."""
+    with real_nodes.RealCluster(nodes=3, settings='lease-duration = "1h"\neviction-delay = "1s"') as cluster:
         command = [cluster.binary, "failover", "--node", "--output=json", "--rounds=1"]
 
-        report = json.loads(cluster.output(*command, timeout=300))
+        with cluster.running(*command, stderr=subprocess.PIPE) as process:
+            progress = ""
+            while "cut off" not in (line := process.stderr.readline()):
+                assert line, progress
+                progress += line
+            victim = line.split()[2].rstrip(",")
+            set_lease(cluster, victim, 4)
+            output, progress = process.communicate(timeout=300)
+        set_lease(cluster, victim, 3600)
 
+        assert process.returncode == 0, progress
+        report = json.loads(output)
         summaries = {each["probe"]: each for each in report["summaries"]}
         assert [(each["rounds"], each["unrecovered"]) for each in summaries.values()] == [(1, 0)] * 3
         assert 0 < summaries["address"]["failures"] < summaries["address"]["requests"]

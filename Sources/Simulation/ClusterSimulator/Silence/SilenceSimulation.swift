@@ -45,7 +45,8 @@ final class SilenceSimulation {
         disturbControlPlane()
         try play(incident)
         try heal()
-        try awaitRest()
+        // A flapping node stays avoided for up to 16 s.
+        try awaitRest(extraSeconds: incident == .flapping ? 16 : 0)
       }
       let writes = cluster.writes.count
       // Longer than the back-off of a patch.
@@ -231,14 +232,13 @@ final class SilenceSimulation {
     if !isCalm { try cluster.advance(by: .seconds(2)) }
   }
 
-  private func awaitRest() throws {
+  private func awaitRest(extraSeconds: Int = 0) throws {
     for process in world.processes { process.network = Nemesis.healthyNetwork }
     // A new watch needs 2 s to know its neighbors. After faults, a cache may be 2 s behind, and a controller may
     // wait 5 s for a write that was lost.
     let quietPeriod: Duration = isCalm ? .seconds(3) : .seconds(8)
     let began = cluster.uptime
-    // The limit also covers the 16 s for which a flapping node stays avoided.
-    for _ in 0..<92 {
+    for _ in 0..<(30 + extraSeconds) * 2 {
       try cluster.advance(by: .milliseconds(500))
       let lastWrite: Duration = max(began, cluster.writes.last?.uptime ?? began)
       if cluster.uptime - lastWrite >= quietPeriod, world.leftover == nil { return }
