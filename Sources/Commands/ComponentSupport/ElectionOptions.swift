@@ -87,10 +87,6 @@ package struct ElectionOptions: ParsableArguments {
     }
     var settings = LeaderElection.Settings(lease: lease, identity: Self.identity(of: instanceName))
     let duration = Duration.seconds(leaseDuration.wholeSeconds)
-    // Times that the operator has set stay as they are.
-    settings.slowsWhenIdle =
-      leaseDuration.wholeSeconds == settings.leaseDurationSeconds && renewDeadline == nil
-      && retryPeriod == nil
     settings.leaseDurationSeconds = leaseDuration.wholeSeconds
     settings.renewDeadline = renewDeadline?.duration ?? duration * 9 / 10
     settings.retryPeriod = retryPeriod?.duration ?? min(duration / 4, settings.renewDeadline / 2, .seconds(2))

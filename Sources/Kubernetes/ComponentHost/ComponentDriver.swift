@@ -178,7 +178,6 @@ final class ComponentDriver<Hosted: Component>: @unchecked Sendable {
       case .unsubscribe(let id): reflectors.removeValue(forKey: id)?.stop()
       case .synchronize(let id): reflectors[id]?.synchronize()
       case .send(let id, let request, let serviceAccount):
-        if request.isWrite { leadership?.recordWrite(at: time.uptime) }
         sender.send(id, request, as: serviceAccount, fence: fence)
       case .event(let event): events.record(event, at: time.now)
       case .log(let level, let message): logger.log(level: Logger.Level(level), "\(message)")

@@ -139,7 +139,6 @@ package struct ComponentHost: Sendable {
     if let election, let leadership {
       await control.run {
         election.afterInputs = { state in
-          state.recordWrite(at: leadership.lastWriteAt)
           let term = Leadership.Term(number: state.term, fence: state.fence)
           guard leadership.update(term: term, until: state.leadsUntil, at: control.uptime) else { return }
           work.loop.execute { driver.poll() }

@@ -15,10 +15,6 @@ internal import KubeTypes
 /// the Lease at 2 s. The renewal is stored at 3.5 s, so that claim conflicts. The next renewal states a duration that
 /// covers such writes (`RenewalTiming`), and the leader resumes when it is confirmed.
 ///
-/// A leader that has had nothing to write for a while is *idle*. It says so in the Lease and renews half a second later,
-/// and a standby waits as much longer, so the same pauses pass without a takeover. The stated duration and the renew
-/// deadline stay as they are. So a standby that does not know this rule never leads beside it either.
-///
 /// A request without a response is repeated, but never cancelled. Of the claims on one version, at most one succeeds.
 ///
 /// Invariant: no two terms have the same fence. So unlike client-go, a holder that has stood by raises
@@ -37,8 +33,6 @@ package struct LeaderElection: Component {
     /// Takes the Lease before it expires if its holder's node is silent. The holder may then still believe that it leads,
     /// so only the fence keeps its writes out, which kube-apiserver ignores.
     package var replacesSilentHolder = false
-    /// The renew deadline must leave time for a renewal that is half a second later.
-    package var slowsWhenIdle = false
 
     package init(lease: ObjectKey, identity: String) {
       self.lease = lease
@@ -74,10 +68,6 @@ package struct LeaderElection: Component {
   private static let maxSuspension = Duration.seconds(10)
   /// Servers come back, and a conflict is resolved, much faster than a retry period.
   private static let failurePause = Duration.milliseconds(100)
-  /// It names the holder, because other programs keep annotations when they take the Lease.
-  private static let idleAnnotation = "tern.dev/idle-holder"
-  private static let idleDelay = Duration.milliseconds(500)
-  private static let timeUntilIdle = Duration.seconds(10)
 
   private let settings: Settings
   private var timing: RenewalTiming
@@ -98,8 +88,6 @@ package struct LeaderElection: Component {
   private var lastRequestID = 0
   private var isResigning = false
   private var isFailing = false
-  /// The last write of the component, start of a term, or end of a suspension.
-  private var lastActiveAt = Duration.zero
 
   /// The uptime until which this process may work. It is past during a suspension, and nil outside a term.
   package private(set) var leadsUntil: Duration?
@@ -118,9 +106,6 @@ package struct LeaderElection: Component {
 
   /// Stops leading, and releases the Lease so that a standby need not wait for it to expire.
   package mutating func resign() { (isResigning, leadsUntil, nextAttemptAt) = (true, nil, .zero) }
-
-  /// Records when the elected component last wrote.
-  package mutating func recordWrite(at uptime: Duration) { lastActiveAt = max(lastActiveAt, uptime) }
 
   package var deadline: Duration? { [requestTime, isSuspended ? nil : leadsUntil].compactMap(\.self).min() }
 
@@ -174,17 +159,6 @@ package struct LeaderElection: Component {
 
   private func isOver(_ other: LeaseFence) -> Bool { leadsUntil == nil && other == fence }
 
-  private func isIdle(at now: Duration) -> Bool {
-    settings.slowsWhenIdle && timing.isFast && now < leadsUntil ?? now
-      && now - lastActiveAt >= Self.timeUntilIdle
-  }
-
-  /// How much later than usual the holder has announced its next renewal.
-  private static func renewalDelay(of lease: Lease) -> Duration {
-    guard let idle = lease.annotations[idleAnnotation] else { return .zero }
-    return idle == lease.spec.holderIdentity ? idleDelay : .zero
-  }
-
   private mutating func nextRequest(at time: ComponentTime) -> APIRequest {
     switch knowledge {
     case .unknown:
@@ -213,10 +187,6 @@ package struct LeaderElection: Component {
     lease.spec.leaseDurationSeconds = settings.leaseDurationSeconds + timing.extraSeconds
     lease.spec.renewTime = time.now
     for (key, value) in settings.annotations.sorted(by: <) { lease.metadata.annotations[key] = value }
-    let idle = isIdle(at: time.uptime) ? settings.identity : nil
-    if lease.annotations[Self.idleAnnotation] != idle {
-      lease.metadata.annotations[Self.idleAnnotation] = idle
-    }
     let until = time.uptime + settings.renewDeadline + .seconds(timing.extraSeconds)
     claims = claims.suffix(Self.maxClaims - 1)
     claims.append(Claim(renewTime: time.now.microText, sent: time, validUntil: until))
@@ -275,8 +245,7 @@ package struct LeaderElection: Component {
     let wasLeading = leadsUntil.take() != nil
     if wasLeading { mayReplaceAt = now + .seconds(settings.leaseDurationSeconds) }
     if spec != before {
-      let duration = Duration.seconds(max(spec.leaseDurationSeconds ?? 0, 0))
-      freeAt = holder.isEmpty ? now : now + duration + Self.renewalDelay(of: lease)
+      freeAt = holder.isEmpty ? now : now + .seconds(max(spec.leaseDurationSeconds ?? 0, 0))
     }
     guard !holder.isEmpty, holder != before?.holderIdentity else { return [] }
     return [
@@ -302,11 +271,9 @@ package struct LeaderElection: Component {
     let interval = timing.interval(within: until - claim.sent.uptime)
     // Slow writes need the whole pause.
     nextAttemptAt =
-      interval > settings.retryPeriod
-      ? claim.sent.uptime + interval : claim.sent.renewalTime(after: interval + Self.renewalDelay(of: lease))
+      interval > settings.retryPeriod ? claim.sent.uptime + interval : claim.sent.renewalTime(after: interval)
     leadsUntil = until
     let wasSuspended = exchange(&isSuspended, with: false)
-    if wasSuspended || stored != fence { lastActiveAt = now }
     guard stored != fence else {
       return wasSuspended ? [.log(.info, "renewed the Lease \(settings.lease); work resumes")] : []
     }

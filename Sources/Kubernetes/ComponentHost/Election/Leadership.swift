@@ -12,13 +12,6 @@ final class Leadership: Sendable {
   }
 
   private let state = Mutex<(term: Term, until: Duration?)>((Term(number: 0), nil))
-  /// Only the component's thread sets it, so it never decreases.
-  private let lastWrite = Mutex(Duration.zero)
-
-  /// The uptime of the component's last write.
-  var lastWriteAt: Duration { lastWrite.withLock { $0 } }
-
-  func recordWrite(at uptime: Duration) { lastWrite.withLock { $0 = uptime } }
 
   /// The term that has begun and not ended, even if it is suspended.
   var openTerm: Term? { state.withLock { $0.until == nil ? nil : $0.term } }

@@ -20,9 +20,6 @@ struct RenewalTiming: Sendable {
     samples = samples.suffix(Self.sampleCount - 1) + [min(latency, Self.maxLatency)]
   }
 
-  /// Whether no recent renewal has needed a longer interval.
-  var isFast: Bool { samples.allSatisfy { $0 * 2 <= settings.retryPeriod } }
-
   private var latest: Duration { samples.last ?? .zero }
 
   /// A longer Lease delays a takeover. So one slow write lengthens only the next renewal, and two are remembered.

@@ -6,7 +6,7 @@ extension ComponentTime {
   private static let renewalTolerance = Duration.milliseconds(2)
 
   /// The uptime at which to renew a Lease that is due after `interval`: the last half second of the wall clock until
-  /// then, or the last whole one for an interval of whole seconds.
+  /// then.
   ///
   /// Leases are all that an idle cluster writes. Renewals that leave together share one Raft batch and one sync, also
   /// from different machines as far as their clocks agree. Long intervals stay as they are, because they are those of
@@ -14,8 +14,7 @@ extension ComponentTime {
   package func renewalTime(after interval: Duration) -> Duration {
     guard (Self.renewalRound...Self.renewalRound * 5).contains(interval) else { return uptime + interval }
     let latest = interval + Self.renewalTolerance
-    let round = interval.components.attoseconds == 0 ? Duration.seconds(1) : Self.renewalRound
-    let excess = (latest + .nanoseconds(now.nanoseconds)).attoseconds % round.attoseconds
+    let excess = (latest + .nanoseconds(now.nanoseconds)).attoseconds % Self.renewalRound.attoseconds
     return uptime + latest - Duration(attoseconds: excess)
   }
 }

@@ -25,12 +25,11 @@ private final class Contest {
   private var version = 0
   private(set) var underWay: [(due: Duration, sender: Int, id: RequestID, request: APIRequest)] = []
 
-  init(_ count: Int, slowsWhenIdle: Bool = false) {
+  init(_ count: Int) {
     candidates = (0..<count).map {
-      var settings = LeaderElection.Settings(
-        lease: ObjectKey(namespace: "kube-system", name: "l"), identity: "c\($0)")
-      settings.slowsWhenIdle = slowsWhenIdle
-      return Candidate(election: LeaderElection(settings))
+      Candidate(
+        election: LeaderElection(
+          .init(lease: ObjectKey(namespace: "kube-system", name: "l"), identity: "c\($0)")))
     }
   }
 
@@ -43,12 +42,6 @@ private final class Contest {
   func run(for duration: Duration) {
     let end = now + duration
     while now < end { step() }
-  }
-
-  func writes(in duration: Duration) -> Int {
-    let before = version
-    run(for: duration)
-    return version - before
   }
 
   func time(until condition: () -> Bool) -> Duration {
@@ -100,64 +93,6 @@ private final class Contest {
       store(Lease(body))
     }
     return lease.map { .success($0.json) } ?? .failure(.noSuchPath)
-  }
-}
-
-@Suite struct IdleLeaderTests {
-  private let contest = Contest(2, slowsWhenIdle: true)
-
-  /// It ends 50 ms after a renewal.
-  init() { contest.run(for: .milliseconds(15_050)) }
-
-  @Test func `a leader renews half as often until it writes`() {
-    #expect(contest.writes(in: .seconds(5)) == 5)
-
-    contest.candidates[0].election.recordWrite(at: contest.now)
-    contest.run(for: .seconds(1))
-
-    #expect(contest.writes(in: .seconds(5)) == 10)
-    contest.candidates[0].isPaused = true
-    #expect(contest.time { contest.leaders == [1] } <= .milliseconds(2100))
-  }
-
-  @Test(arguments: [0, 450, 940])
-  func `an idle leader keeps its term through a pause`(offset: Int) {
-    contest.run(for: .milliseconds(offset))
-
-    contest.candidates[0].isPaused = true
-    contest.run(for: .milliseconds(1450))
-    contest.candidates[0].isPaused = false
-    contest.run(for: .milliseconds(100))
-
-    #expect(contest.leaders == [0])
-    #expect(contest.lease?.spec.leaseTransitions == 0)
-  }
-
-  @Test func `an idle leader stops within the stated duration, and is replaced`() {
-    contest.candidates[0].isCutOff = true
-
-    contest.run(for: .milliseconds(1800))
-
-    #expect(contest.leaders.isEmpty)
-    #expect(contest.lease?.spec.leaseDurationSeconds == 2)
-    #expect(contest.time { contest.leaders == [1] } <= .milliseconds(750))
-  }
-
-  @Test func `another program that keeps the annotation gets no more time`() throws {
-    contest.candidates[0].isPaused = true
-
-    contest.store(try #require(contest.lease).with { $0.spec.holderIdentity = "upstream" })
-
-    #expect(contest.time { contest.leaders == [1] } <= .milliseconds(2100))
-  }
-
-  @Test(arguments: [400, 900, 3000])
-  func `an idle leader keeps its term when writes become slow`(milliseconds: Int) {
-    contest.setWriteTime(.milliseconds(milliseconds))
-    contest.run(for: .seconds(15))
-
-    #expect(contest.time { contest.leaders != [0] } == .seconds(60))
-    #expect(contest.lease?.spec.leaseTransitions == 0)
   }
 }
 
