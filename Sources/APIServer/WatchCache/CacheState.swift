@@ -48,6 +48,7 @@ package struct CacheState: Sendable {
   /// Why the store refuses to be loaded, as when a value can't be decrypted. Until a load succeeds, the
   /// snapshot is out of date and nothing is served from it.
   private(set) var refusal: String?
+  private var loadCount = 0
   private var checkedFloor: (revision: Int64, second: Int) = (0, 0)
 
   package init(prefix: [UInt8], hasIndex: Bool = false, _ limits: CacheLimits = CacheLimits()) {
@@ -61,12 +62,16 @@ package struct CacheState: Sendable {
   /// 0: nothing was loaded yet.
   package var revision: Int64 { snapshot.revision }
 
+  /// Rises whenever an object may have changed, but not with the revision alone. It is 0 while nothing is served.
+  var generation: Int { loadCount > 0 && refusal == nil ? loadCount + changeCount : 0 }
+
   // MARK: What comes from the store
 
   /// Begins anew with `loaded`. Who watches can't go on: what was written and overwritten in between is
   /// unknown.
   mutating func load(_ loaded: Snapshot) {
     snapshot = loaded
+    loadCount += 1
     window = EventWindow(after: loaded.revision, prefixCount: prefixCount, limits)
     paged = []
     refusal = nil

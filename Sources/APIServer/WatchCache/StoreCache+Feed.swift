@@ -60,7 +60,7 @@ extension StoreCache {
         case .compacted, .futureRevision: feed.withLock { $0.mustLoad = true }
         case .refused(let reason):
           // A watch that was refused can be resumed without a gap, so only a refused load outdates the state.
-          if feed.withLock({ $0.mustLoad }) { state.withLock { $0.refuse(reason) } }
+          if feed.withLock({ $0.mustLoad }) { changeState { $0.refuse(reason) } }
           guard nextReport <= runtime.now else { break }
           nextReport = runtime.now + .seconds(60)
           onRefusal?(reason)
@@ -87,7 +87,7 @@ extension StoreCache {
       }
       next = page.nextKey
     } while next != nil
-    state.withLock { state in
+    changeState { state in
       state.load(loaded)
       delivered.store(loaded.revision, ordering: .releasing)
     }
@@ -137,7 +137,7 @@ extension StoreCache {
     case .progress(let revision): reached = revision
     }
     let now = clock.now
-    let (outcome, hasRisen) = state.withLock { state in
+    let (outcome, hasRisen) = changeState { state in
       let before = state.revision
       return (state.apply(writes, upTo: reached, now: now), state.revision > before)
     }

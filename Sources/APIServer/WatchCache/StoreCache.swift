@@ -20,6 +20,8 @@ package final class StoreCache: ResourceCache {
   /// Keeps the objects, the window and the subscribers at one revision. Nothing slow is done under it:
   /// objects are made before, selectors are asked and watchers woken after.
   let state: Mutex<CacheState>
+  /// That of `state`. It is stored under that lock, so nobody sees a change and then the generation before it.
+  private let publishedGeneration = Atomic(0)
   /// Follows `state`: a revision is reached here only after it can be read there.
   let gate = RevisionGate()
   /// Keeps one feeding task and its present watch, and that neither outlives `stop`.
@@ -59,6 +61,18 @@ package final class StoreCache: ResourceCache {
 
   /// Why the cache can't be loaded. Meanwhile reads go to the store, and watches fail.
   package var refusal: String? { state.withLock { $0.refusal } }
+
+  /// Identifies the content without taking a lock. It is 0 while reads go to the store.
+  package var generation: Int { publishedGeneration.load(ordering: .acquiring) }
+
+  /// Every change to the objects or to the refusal goes through here.
+  func changeState<Result: Sendable>(_ change: (inout CacheState) -> Result) -> Result {
+    state.withLock { state in
+      let result = change(&state)
+      publishedGeneration.store(state.generation, ordering: .releasing)
+      return result
+    }
+  }
 
   package var figures: CacheFigures {
     state.withLock { state in

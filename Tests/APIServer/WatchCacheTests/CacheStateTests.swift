@@ -6,6 +6,24 @@ import Testing
 /// The pure part, compared with the model over random histories.
 @Suite("What a cache decides")
 struct CacheStateTests {
+  @Test(
+    "the generation rises with each load and change, stays with progress, and is 0 while nothing is served")
+  func generation() {
+    var state = CacheState(prefix: Things.prefix)
+    let object = StoredObject(key: Things.prefix + [0x61], value: [], modRevision: 3, createRevision: 3)
+    let reader = AttributeReader(indexedPath: nil, memory: DerivedMemory(), attributes: { _ in nil })
+    #expect(state.generation == 0)
+    state.load(Snapshot(hasIndex: false))
+    _ = state.apply([], upTo: 2, now: 0)
+    #expect(state.generation == 1)
+    _ = state.apply([.put(CachedObject(object, reader))], upTo: 3, now: 0)
+    #expect(state.generation == 2)
+    state.refuse("no key")
+    #expect(state.generation == 0)
+    state.load(Snapshot(hasIndex: false))
+    #expect(state.generation == 3)
+  }
+
   /// A state, its watchers and the log that it was made of.
   struct World {
     struct Watcher {

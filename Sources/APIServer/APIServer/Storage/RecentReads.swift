@@ -3,6 +3,12 @@ internal import KubeSchema
 internal import Synchronization
 internal import WatchCache
 
+#if canImport(Glibc)
+  internal import Glibc
+#else
+  internal import Musl
+#endif
+
 /// The results of reads from watch caches, each valid until its cache changes.
 ///
 /// Admission asks the same eight questions for every pod of a namespace, of resources that rarely change.
@@ -16,39 +22,42 @@ final class RecentReads: Sendable {
 
   /// Identifies the content of a cache.
   struct Version {
-    fileprivate let cache: StoreCache
-    private let revision: Int64
-    private let changes: Int
+    private let cache: StoreCache
+    private let generation: Int
 
     /// Returns nil while reads go to the store instead.
     init?(of cache: StoreCache) {
-      let figures = cache.figures
-      guard figures.revision > 0, cache.refusal == nil else { return nil }
-      (self.cache, revision, changes) = (cache, figures.revision, figures.changes)
+      (self.cache, generation) = (cache, cache.generation)
+      if generation == 0 { return nil }
     }
 
-    fileprivate var isCurrent: Bool {
-      Version(of: cache).map { $0.revision == revision && $0.changes == changes } ?? false
-    }
+    fileprivate var isCurrent: Bool { cache.generation == generation }
   }
 
-  /// Of stored bytes and names. Beyond it all entries are dropped.
+  private final class Shard: Sendable {
+    /// `bytes` is at least the size of the entries.
+    let state = Mutex<(entries: [Query: (version: Version, objects: [JSONValue])], bytes: Int)>(([:], 0))
+  }
+
+  /// Of stored bytes and names in one shard. Beyond it all of its entries are dropped.
   private static let maxBytes = 1 << 20
   private static let entryBytes = 256
+  private static let shardCount: UInt = 64
 
-  private let state = Mutex<(entries: [Query: (version: Version, objects: [JSONValue])], bytes: Int)>(
-    ([:], 0))
+  private let shards = (0..<shardCount).map { _ in Shard() }
+
+  /// All event loops ask the same questions at once, so the shard goes by the thread and not by the query.
+  private var shard: Shard { shards[Int(pthread_self().hashValue.magnitude % Self.shardCount)] }
 
   subscript(_ query: Query) -> [JSONValue]? {
-    guard let entry = state.withLock({ $0.entries[query] }), entry.version.isCurrent else { return nil }
-    return entry.objects
+    shard.state.withLock { state in state.entries[query].flatMap { $0.version.isCurrent ? $0.objects : nil } }
   }
 
   /// - version: taken before the objects were read, so that they are not older.
   func keep(_ objects: [JSONValue], storedBytes: Int, for query: Query, at version: Version) {
     let bytes = storedBytes + Self.entryBytes + query.namespace.utf8.count + (query.name?.utf8.count ?? 0)
     guard bytes <= Self.maxBytes else { return }
-    state.withLock { state in
+    shard.state.withLock { state in
       if state.bytes + bytes > Self.maxBytes { state = ([:], 0) }
       state.entries[query] = (version, objects)
       state.bytes += bytes
