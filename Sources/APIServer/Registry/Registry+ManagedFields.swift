@@ -32,7 +32,11 @@ extension Registry {
       if let result { return result }
     }
     var after = try versioned(new, as: served.kind)
-    update(&after, nil)
+    if live == nil, served === codec.served, call.scope.subresource.isEmpty {
+      createdFields.record(creationOf: &after, by: manager(call, .update), now: now) { update(&$0, nil) }
+    } else {
+      update(&after, nil)
+    }
     if served.kind == served.workingKind { return after }
     var result = new
     if let fields = after.at("metadata", "managedFields") {

@@ -2,6 +2,7 @@ package import Catalog
 internal import CustomResources
 internal import KubeAccess
 package import KubeObject
+internal import KubePatch
 package import KubeSchema
 package import KubeStorage
 package import ServiceAllocation
@@ -16,6 +17,7 @@ package final class Registry: Sendable {
   /// Gives out what services hold of the cluster: addresses and ports.
   package let allocator: (any ServiceAllocator)?
   let strategy: ObjectStrategy
+  let createdFields = CreatedFieldsCache()
   let workingKind: GroupVersionKind
   /// Whether its objects are webhook configurations, admission policies or their bindings.
   let configuresAdmission: Bool

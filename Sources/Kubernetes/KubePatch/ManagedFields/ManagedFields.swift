@@ -304,18 +304,19 @@ package enum ManagedFields {
       object.remove("metadata", "managedFields")
       return
     }
-    object.set("metadata", "managedFields", to: .array(written.map(json)))
+    let json = written.map { entry(of: $0.manager, time: $0.time, fields: $0.fields.json) }
+    object.set("metadata", "managedFields", to: .array(json))
   }
 
-  private static func json(_ entry: Entry) -> JSONValue {
+  static func entry(of manager: FieldManager, time: String, fields: JSONValue) -> JSONValue {
     var object = JSONObject(minimumCapacity: 7)
-    object.append("manager", .string(entry.manager.name))
-    object.append("operation", .string(entry.manager.operation.rawValue))
-    object.append("apiVersion", .string(entry.manager.apiVersion))
-    if !entry.time.isEmpty { object.append("time", .string(entry.time)) }
+    object.append("manager", .string(manager.name))
+    object.append("operation", .string(manager.operation.rawValue))
+    object.append("apiVersion", .string(manager.apiVersion))
+    if !time.isEmpty { object.append("time", .string(time)) }
     object.append("fieldsType", "FieldsV1")
-    object.append("fieldsV1", entry.fields.json)
-    if !entry.manager.subresource.isEmpty { object.append("subresource", .string(entry.manager.subresource)) }
+    object.append("fieldsV1", fields)
+    if !manager.subresource.isEmpty { object.append("subresource", .string(manager.subresource)) }
     return .object(object)
   }
 }

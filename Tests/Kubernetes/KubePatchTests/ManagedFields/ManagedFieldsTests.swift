@@ -42,6 +42,32 @@ struct ManagedFieldsTests {
     return new
   }
 
+  @Test("given creations of many shapes, then the cache gives each what comparing gives, and spares repeats")
+  func cachedCreations() throws {
+    let cache = CreatedFieldsCache()
+    let labels = { (text: String) in #","labels":{\#(text)}"# }
+    let entry = #"{"manager":"x","operation":"Update","fieldsV1":{"f:x":{}}}"#
+    let large = #","finalizers":["\#(String(repeating: "x", count: 9000))"]"#
+    let cases = [
+      (labels(#""a":"one""#), false), (labels(#""a":"two""#), true), (labels(#""b":"two""#), false),
+      (labels(#""b":"""#), false), (#","finalizers":["one"]"#, false), (#","finalizers":["two"]"#, false),
+      (#","finalizers":["two"]"#, true), (#","managedFields":[\#(entry)]"#, false),
+      (#","managedFields":[\#(entry)]"#, false), (large, false), (large, false),
+    ]
+    for (index, (metadata, isKnown)) in cases.enumerated() {
+      let manager = FieldManager(name: "m\(index)", operation: .update, apiVersion: "apps/v1")
+      let now = Timestamp(seconds: early.seconds + Int64(index))
+      var object = try deployment("nginx", more: metadata)
+      let expected = update(object, over: nil, by: manager.name, at: now)
+      var wasCompared = false
+
+      cache.record(creationOf: &object, by: manager, now: now) { ($0, wasCompared) = (expected, true) }
+
+      #expect(object.text == expected.text)
+      #expect(wasCompared != isKnown)
+    }
+  }
+
   private func fields(of name: String, in object: JSONValue) -> JSONValue? {
     object.at("metadata", "managedFields")?.array?.first { $0["manager"]?.string == name }?["fieldsV1"]
   }
