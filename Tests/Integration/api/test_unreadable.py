@@ -56,6 +56,9 @@ def test_who_selects_another_by_name_learns_nothing_of_it(kube):
     mine = "/api/v1/namespaces/default/secrets?fieldSelector=metadata.name=mine"
     for query in ["", f"&continue={token}"]:
         assert Client(kube.replicas[0]).read(mine + query)["items"] == []
+    for name, expected in [("mine", []), ("ther", []), ("other", ["other"])]:
+        listed = Client(kube.replicas[0]).read(f"/api/v1/secrets?fieldSelector=metadata.name={name}")
+        assert [item["metadata"]["name"] for item in listed["items"]] == expected
 
 
 def test_deleting_it_takes_more_than_the_right_to_delete(kube):

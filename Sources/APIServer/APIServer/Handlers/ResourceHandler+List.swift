@@ -181,6 +181,11 @@ extension ResourceHandler {
       result = CacheScope(prefix: Array(scope.key(of: name).utf8), isSingleKey: true)
     }
     if served.custom == nil, served.kind.kind == "Pod" { NodeFilter.move(from: &selector, to: &result) }
+    if !result.isSingleKey, let name = selector.required("metadata.name") {
+      // A controller watches one name in all namespaces, which would decode every ConfigMap that is written.
+      let (ending, others) = (Array("/\(name)".utf8), result.preselects)
+      result.preselects = { $0.key.suffix(ending.count).elementsEqual(ending) && others?($0) != false }
+    }
     let (labels, fields) = (options.labels, selector)
     guard !labels.isEverything || !fields.isEverything else { return result }
     result.matches = { attributes in
