@@ -84,6 +84,21 @@ package final class ObjectCodec: Sendable {
     return object
   }
 
+  /// Decodes a custom object only as far as its metadata needs. Returns nil for other objects and for bytes that
+  /// cannot be read, which are left to `decode`.
+  package func decodeCustomMetadata(_ stored: StoredObject, omitsManagedFields: Bool) -> JSONValue? {
+    guard let custom, let root = try? JSONTape(stored.value, limits: .stored).root,
+      let metadata = root["metadata"]
+    else { return nil }
+    var object: JSONValue = [
+      "metadata": metadata.tree(without: omitsManagedFields ? metadata["managedFields"] : nil).value
+    ]
+    object["apiVersion"] = root["apiVersion"]?.value
+    custom.restore(&object)
+    object.set("metadata", "resourceVersion", to: .string(String(stored.modRevision)))
+    return object
+  }
+
   private func decode(_ bytes: [UInt8], key: String) throws(APIStatus) -> JSONValue {
     if let reason = UndecryptableValue.reason(bytes) { throw unreadable(key, reason) }
     if bytes.first == UInt8(ascii: "{") { return try decodeJSON(bytes, key: key) }

@@ -41,6 +41,12 @@ struct ObjectWriter: Sendable {
   /// One object that is stored, whole: an answer's body.
   func body(_ stored: StoredObject, key: String) throws(APIStatus) -> [UInt8] {
     if let bytes = try transcoded(stored, key: key, isItem: false) { return bytes }
+    // The garbage collector watches the metadata of every custom object.
+    if case .metadata = format.shape,
+      let partial = codec.decodeCustomMetadata(stored, omitsManagedFields: format.omitsManagedFields)
+    {
+      return try body(partial)
+    }
     return try body(try object(stored, key))
   }
 
