@@ -67,6 +67,21 @@ package enum Base64 {
       text[at &+ 3] = letters[group & 63]
     }
     var (read, written) = (0, 0)
+    if bytes.count >= 1 << 15 {
+      // A table of all pairs of letters halves the look-ups, which repays making it for a long text.
+      let pairs = (0..<4096).map { UInt16(letters[$0 >> 6]) | UInt16(letters[$0 & 63]) << 8 }
+      let (source, target) = (UnsafeRawBufferPointer(bytes), UnsafeMutableRawBufferPointer(text))
+      pairs.withUnsafeBufferPointer { pairs in
+        while bytes.count &- read >= 8 {
+          let word = source.loadUnaligned(fromByteOffset: read, as: Int.self).bigEndian
+          @inline(__always) func pair(_ shift: Int) -> UInt64 { UInt64(pairs[word >> shift & 4095]) }
+          let eight = pair(52) | pair(40) << 16 | pair(28) << 32 | pair(16) << 48
+          target.storeBytes(of: eight.littleEndian, toByteOffset: written, as: UInt64.self)
+          read &+= 6
+          written &+= 8
+        }
+      }
+    }
     while bytes.count &- read >= 3 {
       write(Int(bytes[read]) << 16 | Int(bytes[read &+ 1]) << 8 | Int(bytes[read &+ 2]), at: written)
       read &+= 3
@@ -84,10 +99,13 @@ package enum Base64 {
     var text = text
     return text.withUTF8 { text in
       let plain = max(text.count - 1, 0) / 4 * 4
-      let all = standardValues.withUnsafeBufferPointer { values in
-        (0..<plain).reduce(0) { $0 | values[Int(text[$1])] }
+      // Without a table or a branch, so that the compiler takes many bytes at a time.
+      let others = text.extracting(..<plain).reduce(UInt8(0)) { others, byte in
+        let letter: UInt8 = (byte | 0x20) &- UInt8(ascii: "a") < 26 ? 0 : 1
+        let slashOrDigit: UInt8 = byte &- UInt8(ascii: "/") < 11 ? 0 : 1
+        return others | letter & slashOrDigit & (byte == UInt8(ascii: "+") ? 0 : 1)
       }
-      let skipped = all == noValue ? 0 : plain
+      let skipped = others == 0 ? plain : 0
       return decode(text.extracting(skipped...)).map { skipped / 4 * 3 + $0.count }
     }
   }

@@ -149,11 +149,22 @@ package final class WebBody: @unchecked Sendable {
       timer = loop.scheduleTask(in: Self.stallTimeout) { self.fail(.timeout) }
     }
     defer { timer?.cancel() }
-    var bytes: [UInt8] = []
+    // They are joined at the end, because a growing array would copy a large body twice.
+    var pieces: [[UInt8]] = []
+    var count = 0
     while let chunk = try await next() {
-      guard chunk.count <= limit - bytes.count else { throw WebError.bodyTooLarge }
-      if bytes.isEmpty { bytes = chunk } else { bytes += chunk }
+      guard chunk.count <= limit - count else { throw WebError.bodyTooLarge }
+      count += chunk.count
+      if pieces.last?.count ?? .max < Self.joinedChunkBytes {
+        pieces[pieces.count - 1] += chunk
+      } else {
+        pieces.append(chunk)
+      }
     }
+    if pieces.count == 1 { return pieces[0] }
+    var bytes: [UInt8] = []
+    bytes.reserveCapacity(count)
+    for piece in pieces { bytes += piece }
     return bytes
   }
 

@@ -34,6 +34,15 @@ struct Base64Tests {
     }
   }
 
+  @Test("a long value encodes as its short halves do", arguments: 32_768..<32_774)
+  func longValues(_ count: Int) {
+    let bytes = (0..<count).map { UInt8(truncatingIfNeeded: $0 * $0 / 7) }
+    for alphabet in [Base64.Alphabet.standard, .url] {
+      let halves = Base64.encode(bytes[..<15_000], alphabet) + Base64.encode(bytes[15_000...], alphabet)
+      #expect(Base64.encode(bytes, alphabet) == halves)
+    }
+  }
+
   @Test("the alphabet of web addresses has other letters, and no padding")
   func urls() {
     let bytes: [UInt8] = [0xFB, 0xFF, 0xFE, 0x01]
