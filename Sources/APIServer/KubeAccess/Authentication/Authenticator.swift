@@ -171,10 +171,14 @@ package final class Authenticator: Sendable {
 
   /// nil for another kind of authorization, which is passed over.
   private static func bearerToken(_ header: String?) -> String? {
-    guard let header else { return nil }
-    let words = header.utf8.split(separator: UInt8(ascii: " "), omittingEmptySubsequences: true)
-    guard words.count >= 2, String(words[0])?.lowercased() == "bearer" else { return nil }
-    return String(words[1])
+    guard var header else { return nil }
+    // A token has about a thousand bytes, and a string's view takes several times as long for each.
+    return header.withUTF8 { bytes in
+      let words = bytes.split(separator: UInt8(ascii: " ")).prefix(2).map {
+        String(decoding: UnsafeBufferPointer(rebasing: $0), as: UTF8.self)
+      }
+      return words.count == 2 && words[0].lowercased() == "bearer" ? words[1] : nil
+    }
   }
 
   private func identity(

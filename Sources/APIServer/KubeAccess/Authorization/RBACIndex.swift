@@ -54,6 +54,8 @@ struct RBACIndex {
     let key: Key
     let content: BindingContent
     let role: Role
+    /// Wording a reason takes longer than deciding, and most bindings have one subject.
+    var lastReason: (subject: Subject, isAccount: Bool, text: String)?
 
     init(_ key: Key, _ content: BindingContent, _ role: Role) {
       self.key = key
@@ -124,7 +126,7 @@ struct RBACIndex {
         return false
       }
       guard rules.allows(question) else { return false }
-      allowed = Self.reason(grant, subject)
+      allowed = Self.cachedReason(grant, subject)
       return true
     }
     if let allowed { return .allow(allowed) }
@@ -150,6 +152,15 @@ struct RBACIndex {
   private static func missing(_ role: Key) -> String {
     let kind = role.namespace.text.isEmpty ? "clusterrole" : "role"
     return "\(kind).rbac.authorization.k8s.io \"\(role.name)\" not found"
+  }
+
+  private static func cachedReason(_ grant: Grant, _ subject: Subject) -> String {
+    if let last = grant.binding.lastReason, last.subject == subject, last.isAccount == grant.isAccount {
+      return last.text
+    }
+    let text = reason(grant, subject)
+    grant.binding.lastReason = (subject, grant.isAccount, text)
+    return text
   }
 
   /// Which binding it is that allows, in upstream's words; logs of audits have them, and answers to reviews.

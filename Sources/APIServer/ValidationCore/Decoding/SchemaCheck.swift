@@ -87,7 +87,7 @@ package struct SchemaReader {
       message: "json: cannot unmarshal \(what) into Go struct field \(structName).\(field) of type \(type)")
   }
 
-  package init() {}
+  package init() { path.reserveCapacity(8) }
 
   package mutating func object(_ value: inout JSONValue, _ type: TypeID) throws(SchemaMismatch) {
     let info = Schema.shared[type]

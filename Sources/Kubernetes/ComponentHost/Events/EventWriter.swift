@@ -56,9 +56,9 @@ final class EventWriter: @unchecked Sendable {
       addWorker()
       guard let write = correlator.write(event, at: time) else { continue }
       var response = await clients.requests.perform(
-        write.isRepeat ? write.patch : write.create)
+        write.isRepeat ? write.patch : write.create, decodesResponse: false)
       if write.isRepeat, case .failure(let status) = response, status.isNotFound {
-        response = await clients.requests.perform(write.create)
+        response = await clients.requests.perform(write.create, decodesResponse: false)
       }
       // Nobody misses the events of a namespace that is terminating or gone.
       if case .failure(let status) = response, !status.isNamespaceTerminating, !status.isNotFound,

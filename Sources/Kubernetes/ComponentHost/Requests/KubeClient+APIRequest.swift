@@ -7,6 +7,11 @@ internal import KubeTypes
 extension KubeClient {
   /// Sends a request, and counts it in the metrics of the process.
   package func perform(_ request: APIRequest) async -> APIResponse {
+    await perform(request, decodesResponse: true)
+  }
+
+  /// - decodesResponse: if false, a success has an empty object.
+  func perform(_ request: APIRequest, decodesResponse: Bool) async -> APIResponse {
     do throws(APIStatus) {
       let call = HTTPForm(request)
       let body = try await counting(call.method) { () async throws(APIStatus) -> (Int, JSONValue) in
@@ -14,7 +19,7 @@ extension KubeClient {
         let response = try await raw(
           call.method, call.path, query: call.query, body: call.body?.encoded() ?? [],
           contentType: call.contentType, accept: call.accept)
-        return (response.status, try Self.decode(response, to: request))
+        return (response.status, decodesResponse ? try Self.decode(response, to: request) : [:])
       }
       return .success(body)
     } catch {

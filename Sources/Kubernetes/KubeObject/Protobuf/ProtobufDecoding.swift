@@ -58,7 +58,9 @@ struct ProtobufDecoder {
     _ slots: UnsafeMutableBufferPointer<JSONValue?>, _ range: Range<Int>, _ info: TypeInfo, _ depth: Int
   ) throws(CodecError) {
     guard depth < Protobuf.maxDepth else { throw .nestedTooDeep }
-    precondition(slots.count >= info.fields.count)
+    // Read once, because each read counts a reference that all threads share.
+    let (fields, wireFields) = (info.fields, info.wire)
+    precondition(slots.count >= fields.count)
     var reader = KubeWireReader(bytes, range)
     while !reader.isAtEnd {
       let (number, wire) = try reader.tag()
@@ -66,12 +68,12 @@ struct ProtobufDecoder {
         try reader.skipValue(ofType: wire)
         continue
       }
-      switch info.wire[place].content {
+      switch wireFields[place].content {
       case .inlined(let inner, let at):
         guard wire == 2 else { throw wrongWire(wire, number) }
         try fill(slots.extracting(at...), try reader.block(), schema[inner], depth + 1)
       case .field(let index):
-        try self.field(&reader, wire, info.fields[index], &slots[index], depth)
+        try self.field(&reader, wire, fields[index], &slots[index], depth)
       }
     }
   }

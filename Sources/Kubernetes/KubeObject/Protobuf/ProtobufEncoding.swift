@@ -54,7 +54,7 @@ private struct ProtobufEncoder {
   ) throws(CodecError) {
     guard depth < Protobuf.maxDepth else { throw .nestedTooDeep }
     precondition(positions.count >= info.fields.count)
-    let alwaysWritten = info.alwaysWritten
+    let (known, alwaysWritten) = (info.fields, info.alwaysWritten)
     for wire in info.wire {
       switch wire.content {
       case .inlined(let inner, let first):
@@ -64,7 +64,7 @@ private struct ProtobufEncoder {
       case .field(let index):
         let at = positions[index]
         guard at >= 0 || alwaysWritten[index] else { continue }
-        let field = info.fields[index]
+        let field = known[index]
         guard let value = at >= 0 ? object.value(at: at) : zero(of: field) else { continue }
         do {
           try self.value(value, field.type, wire.number, &bytes, depth: depth)

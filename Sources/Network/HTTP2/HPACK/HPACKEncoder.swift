@@ -55,7 +55,8 @@ struct HPACKEncoder {
     case .never: Self.integer(nameIndex, prefix: 4, flags: 0x10, into: &output)
     }
     if nameIndex == 0 { Self.string(field.name, into: &output) }
-    Self.string(field.value, into: &output)
+    // Paths and tokens are sent with every request, and coding them costs both sides more than it saves.
+    Self.string(field.value, isPlain: indexing != .insert && field.value.utf8.count <= 4096, into: &output)
     if indexing == .insert { table.insert(field) }
   }
 
@@ -87,11 +88,11 @@ struct HPACKEncoder {
     output.append(UInt8(truncatingIfNeeded: rest))
   }
 
-  /// Huffman where that is shorter.
-  static func string(_ text: String, into output: inout [UInt8]) {
+  /// Huffman where that is shorter, unless `isPlain`.
+  static func string(_ text: String, isPlain: Bool = false, into output: inout [UInt8]) {
     var text = text
     text.withUTF8 { plain in
-      let coded = Huffman.encodedLength(of: plain)
+      let coded = isPlain ? plain.count : Huffman.encodedLength(of: plain)
       if coded < plain.count {
         integer(coded, prefix: 7, flags: 0x80, into: &output)
         Huffman.encode(plain, into: &output)

@@ -61,11 +61,15 @@ extension WatchShard {
   private mutating func collect(_ changes: [RevisionEvents], for catchUp: UInt64?) -> [WatchHit] {
     var hits: [WatchHit] = []
     var place = 0
+    var slots: [Int] = []
     for change in changes {
       for event in change.events {
-        index.visit(watching: event.keyValue.key) { slot in
+        // A closure that captured the event would copy it at each level of the tree.
+        slots.removeAll(keepingCapacity: true)
+        index.visit(watching: event.keyValue.key) { slots.append($0) }
+        for slot in slots {
           guard let (from, hit, needsPrevious) = admission(of: slot, event, catchUp), change.revision >= from
-          else { return }
+          else { continue }
           if hit >= 0 {
             hits[hit].append(place)
             if needsPrevious { hits[hit].lacksPrevious = true }
