@@ -1,6 +1,9 @@
 /// A thread with a queue that it drains whole: while it works on one batch the next one gathers, so that a
 /// lone job never waits for company and a crowd shares one wake-up.
 ///
+/// It is specialized for the two workers that every write passes, because generic code looks up metadata for
+/// each use of an array.
+///
 /// `@unchecked Sendable`: `jobs`, `isStopping` and `isPausing` are touched only under `lock`.
 final class BatchWorker<Job: Sendable>: Worker, @unchecked Sendable {
   private let lock = ConditionLock()
@@ -21,6 +24,7 @@ final class BatchWorker<Job: Sendable>: Worker, @unchecked Sendable {
     let handle: ([Job]) -> WorkerPause?
   }
 
+  @_specialize(where Job == Applier.Job) @_specialize(where Job == LogWriter.Job)
   func submit(_ job: Job) {
     let wakes = lock.withLock {
       let wakes = jobs.isEmpty && !isPausing
@@ -36,6 +40,7 @@ final class BatchWorker<Job: Sendable>: Worker, @unchecked Sendable {
     thread.join()
   }
 
+  @_specialize(where Job == Applier.Job) @_specialize(where Job == LogWriter.Job)
   private func run(_ handler: Handler) {
     var pause: WorkerPause?
     // The two arrays take turns, because a new one costs an allocation and a lookup of its generic type.
