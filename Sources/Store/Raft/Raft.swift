@@ -161,11 +161,13 @@ package struct Raft: Sendable {
     replicate()
     acknowledge()
     var result: [Output] = []
-    result.reserveCapacity(outputs.count + 3)
+    if !outputs.isEmpty { result.reserveCapacity(outputs.count + 3) }
     // The write comes first because the disk is slowest. The outputs after it do not wait for it.
     if batchDeadline == nil, let persist = nextPersist() { result.append(.persist(persist)) }
-    result.append(contentsOf: outputs)
-    outputs.removeAll(keepingCapacity: true)
+    if !outputs.isEmpty {
+      result.append(contentsOf: outputs)
+      outputs.removeAll(keepingCapacity: true)
+    }
     let status = self.status
     if status != announcedStatus {
       announcedStatus = status

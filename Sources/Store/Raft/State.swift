@@ -141,10 +141,14 @@ extension State {
     }
     _modify {
       var taken: Leader?
-      if case .leader(let leader) = self { taken = leader }
       // Drop the enum's reference to the state, or each change would copy the array of peers.
-      if taken != nil { self = .candidate(.placeholder) }
-      defer { if let taken { self = .leader(taken) } }
+      switch consume self {
+      case .leader(let leader):
+        taken = leader
+        self = .candidate(.placeholder)
+      case let other: self = other
+      }
+      defer { if let leader = taken.take() { self = .leader(leader) } }
       yield &taken
     }
   }
@@ -155,9 +159,13 @@ extension State {
     }
     _modify {
       var taken: Follower?
-      if case .follower(let follower) = self { taken = follower }
-      if taken != nil { self = .candidate(.placeholder) }
-      defer { if let taken { self = .follower(taken) } }
+      switch consume self {
+      case .follower(let follower):
+        taken = follower
+        self = .candidate(.placeholder)
+      case let other: self = other
+      }
+      defer { if let follower = taken.take() { self = .follower(follower) } }
       yield &taken
     }
   }

@@ -34,7 +34,7 @@ extension ConsensusLoop {
 
   /// Records the age of the oldest pending sync, also just before Raft learns of its end.
   func measureSync() {
-    guard delays != nil, let wait = core?.raft.syncWait(at: now) else { return }
+    guard delays != nil, let wait = core?.read({ $0.syncWait(at: now) }) else { return }
     delays?.record(wait, for: .sync)
   }
 

@@ -73,8 +73,10 @@ final class ConsensusLoop: @unchecked Sendable {
 
     init(_ raft: Raft) { self.raft = raft }
 
-    /// Reads the status in place. A plain `raft.status` makes the compiler copy the whole value first.
-    var status: Status { { (raft: inout Raft) in raft.status }(&raft) }
+    var status: Status { read { $0.status } }
+
+    /// Reads in place. A plain `raft.status` makes the compiler copy the whole value first.
+    func read<Value>(_ body: (inout Raft) -> Value) -> Value { body(&raft) }
   }
 
   let eventLoop: any EventLoop
@@ -433,8 +435,8 @@ final class ConsensusLoop: @unchecked Sendable {
     while handedToApply < index {
       let from = handedToApply + 1
       let entries: [Entry]
-      if let cached = core?.raft.cachedEntries(from: from, through: index, maxBytes: 8 << 20), !cached.isEmpty
-      {
+      let cached = core?.read { $0.cachedEntries(from: from, through: index, maxBytes: 8 << 20) }
+      if let cached, !cached.isEmpty {
         entries = cached
       } else {
         // Committed entries are missing from the cache only after a restart. The log has them unless it is

@@ -94,8 +94,8 @@ extension Raft {
   /// Forwards the reads that were queued while the last request was in flight. A context is never reused, so
   /// a delayed response cannot be mistaken for that to a later request.
   mutating func forwardReads() {
-    guard case .follower(let follower) = state, let leader = follower.leader, follower.reads.underWay == nil,
-      !follower.reads.queued.isEmpty
+    guard hasQueuedReads, case .follower(let follower) = state, let leader = follower.leader,
+      follower.reads.underWay == nil
     else { return }
     lastContext += 1
     state.follower?.reads = ForwardedReads(
@@ -103,6 +103,11 @@ extension Raft {
         context: lastContext, requests: follower.reads.queued,
         retryAt: now.advanced(by: timeout.patience(at: now) / 2)))
     send(.readIndex(context: lastContext), to: leader)
+  }
+
+  /// Every turn asks. Unlike a mutating function, this need not copy the follower's state.
+  private var hasQueuedReads: Bool {
+    if case .follower(let follower) = state { !follower.reads.queued.isEmpty } else { false }
   }
 
   /// Repeats the request, in case it or its response was lost. It keeps its context, so the first response counts

@@ -7,7 +7,7 @@ extension Raft {
   /// leader's disk counts like any other, so followers can commit an entry before the leader has written it
   /// (§10.2.1 of the thesis).
   mutating func advanceCommit() {
-    guard case .leader(let leader) = state else { return }
+    guard committed < log.lastIndex, case .leader(let leader) = state else { return }
     let own = durability.index
     let quorum =
       Planted.has(.learnerCountsInQuorum) ? Membership(voters: log.membership.all) : log.membership

@@ -43,7 +43,7 @@ extension Raft {
   /// Releases the waiting entries as the next batch if they are due. `isLast` forces it, before stepping
   /// down.
   mutating func releaseBatch(isLast: Bool = false) {
-    guard var batch = state.leader?.batch, let deadline = batchDeadline else { return }
+    guard let deadline = batchDeadline, var batch = state.leader?.batch else { return }
     let count = Int(log.lastIndex - batch.lastIndex)
     let outstanding = Int(log.lastIndex - committed)
     batch.waitingSince = batch.waitingSince ?? now

@@ -104,12 +104,18 @@ extension Raft {
 
   /// Acknowledges the entries that have become durable since the last response to the leader.
   mutating func acknowledge() {
-    guard case .follower(let follower) = state, let leader = follower.leader, let reported = follower.reported
+    guard let durable = unreportedAgreement, case .follower(let follower) = state,
+      let leader = follower.leader
     else { return }
-    let durable = durableAgreement
-    guard durable > reported else { return }
     state.follower?.reported = durable
     send(.appendResponse(.accepted(agreed: follower.agreed, durable: durable)), to: leader)
+  }
+
+  /// `durableAgreement`, if it has grown since the last report to the leader.
+  private var unreportedAgreement: LogIndex? {
+    guard case .follower(let follower) = state, let reported = follower.reported else { return nil }
+    let durable = durableAgreement
+    return durable > reported ? durable : nil
   }
 
   // MARK: Commit

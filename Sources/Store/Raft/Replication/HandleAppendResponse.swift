@@ -2,7 +2,7 @@ internal import PlantedBugs
 
 extension Raft {
   mutating func handleAppendResponse(_ response: AppendResponse, from sender: MemberID) {
-    guard case .leader(let leader) = state, let at = leader.position(of: sender) else { return }
+    guard let at = state.position(of: sender) else { return }
     switch response {
     case .accepted(let agreed, let durable):
       guard agreed <= log.lastIndex, durable <= agreed else { return }
@@ -59,10 +59,9 @@ extension Raft {
   }
 
   mutating func handleHeartbeatResponse(_ response: HeartbeatResponse, from sender: MemberID) {
-    guard case .leader(let leader) = state, let at = leader.position(of: sender),
-      response.agreed <= log.lastIndex
+    guard let at = state.position(of: sender), response.agreed <= log.lastIndex,
+      var peer = state.leader?.peers[at]
     else { return }
-    var peer = leader.peers[at]
     if response.round <= lastRound { peer.round = max(peer.round, response.round) }
     meet(&peer, agreed: response.agreed)
     switch peer.mode {

@@ -5,6 +5,25 @@ extension Raft {
   /// Sends each peer the entries that it lacks, within its in-flight limits. Peers with the same next index
   /// share one array of entries.
   mutating func replicate() {
+    if hasWorkForPeers { sendWork() }
+    continueTransfer()
+  }
+
+  /// Most turns have none, and looking is much cheaper than changing the leader's state.
+  private var hasWorkForPeers: Bool {
+    guard case .leader(let leader) = state else { return false }
+    let released = leader.batch.lastIndex
+    return leader.peers.contains { peer in
+      guard case .replicate(let replicate) = peer.mode else { return peer.isOpen }
+      return peer.isOpen && !hasSentAll(replicate, through: released)
+    }
+  }
+
+  private func hasSentAll(_ replicate: Peer.Replicate, through index: LogIndex) -> Bool {
+    replicate.next > index && replicate.sentCommit >= committed
+  }
+
+  private mutating func sendWork() {
     guard case .leader(var leader) = state else { return }
     // Move the leader's state out of the enum, so that changing a peer does not copy the array.
     state = .candidate(.placeholder)
@@ -13,14 +32,13 @@ extension Raft {
       sendWork(to: &leader.peers[at], &slices)
     }
     state = .leader(leader)
-    continueTransfer()
   }
 
   private mutating func sendWork(to peer: inout Peer, _ slices: inout Slices) {
     switch peer.mode {
     case .probe(let probe):
       sendProbe(probe, to: &peer, &slices)
-    case .replicate(let replicate) where replicate.next > slices.through && replicate.sentCommit >= committed:
+    case .replicate(let replicate) where hasSentAll(replicate, through: slices.through):
       break
     case .replicate(var replicate):
       peer.mode = .snapshot
