@@ -169,11 +169,11 @@ class Cluster:
             member.stop(signal.SIGKILL)
 
 
-def tern(executable, directory, limits="", count=3, relay=None):
+def tern(executable, directory, limits="", count=3, relay=None, settings=()):
     """Three masters with default settings, but for `limits`: lines of the file's section of that name. `relay` maps
-    a member's peer port to the port that the others are to dial."""
+    a member's peer port to the port that the others are to dial. `settings` are lines for the top of the file."""
     ports = free_ports(9)
-    lines = ['cluster = "compare"', f'data-dir = "{directory}"']
+    lines = ['cluster = "compare"', f'data-dir = "{directory}"', *settings]
     for name, client, peer, metrics in zip(NAMES[:count], ports[0:3], ports[3:6], ports[6:9]):
         lines += [
             "[[members]]", f'name = "{name}"', f'client = "127.0.0.1:{client}"', f'peer = "127.0.0.1:{peer}"',

@@ -30,6 +30,8 @@ RECORDED = Path(__file__).with_suffix(".json")
 TOLERANCE = 0.1
 # Timers and first uses only ever add to a batch, so the least of them counts.
 BATCHES = 4
+# A batch lasts longer on a busy machine, and would then include more of the member's heartbeats.
+RARE_HEARTBEATS = ('heartbeat-interval = "2s"', 'election-timeout = "10s"')
 ALLOCATIONS = re.compile(r"^cfn=(?:malloc|calloc|realloc|posix_memalign)(?:'\d+)?\ncalls=(\d+)", re.MULTILINE)
 LEASES = "/apis/coordination.k8s.io/v1/namespaces/bench/leases"
 CONTAINER = {"name": "main", "image": "bench:1", "resources": {"limits": {"cpu": "100m", "memory": "64Mi"}}}
@@ -60,10 +62,10 @@ class Callgrind:
         if result.returncode != 0:
             raise Failure(f"`{' '.join(command)}` failed: {result.stderr}\n{self.server.last_words()}")
 
-    def count(self, operations: int, run: Callable[[int], object]) -> dict[str, int]:
+    def count(self, operations: int, run: Callable[[int], object], batches: int = BATCHES) -> dict[str, int]:
         self.control("instrumentation", "on")
         instructions, allocations = [], []
-        for _ in range(BATCHES):
+        for _ in range(batches):
             self.control("zero")
             run(operations)
             self.control("dump")
@@ -81,7 +83,7 @@ class Callgrind:
 
 
 def store_counts(tern: str, directory: Path) -> Counts:
-    store = clusters.tern(tern, directory, count=1)
+    store = clusters.tern(tern, directory, count=1, settings=RARE_HEARTBEATS)
     callgrind = Callgrind(store.members[0], directory)
 
     def run(workload: str, total: int) -> None:
@@ -91,7 +93,11 @@ def store_counts(tern: str, directory: Path) -> Counts:
 
     try:
         store.start()
-        return {f"store: {name}": callgrind.count(400, partial(run, name)) for name in ("put", "range")}
+        # Other timers run while requests wait. Among many short batches, some are hardly delayed.
+        return {
+            f"store: {name}": callgrind.count(100, partial(run, name), batches=12)
+            for name in ("put", "range")
+        }
     finally:
         store.kill()
 
