@@ -46,6 +46,10 @@ static void choose_options(int count, char **arguments, char **environment) {
   } else if (strcmp(arguments[1], "apiserver") == 0) {
     /* Requests begin and end in batches, which overflow the 20 objects that a thread keeps of the larger sizes. */
     malloc_conf = COMMON_OPTIONS MANY_CACHED_OBJECTS;
+  } else if (strcmp(arguments[1], "master") == 0) {
+    /* A checkpoint frees megabytes in one piece. By default jemalloc splits no piece that is over 64 times the size
+     * that it needs, so the next values would fault in new pages while those are still resident. */
+    malloc_conf = COMMON_OPTIONS ",lg_extent_max_active_fit:16";
   }
 }
 
