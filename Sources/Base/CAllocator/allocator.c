@@ -31,6 +31,8 @@ static const char *const light_roles[] = {
 /* These can be busy, but do nearly all their work on one thread. */
 static const char *const serial_roles[] = {"controller-manager", "node", "scheduler", NULL};
 
+static const char *const member_roles[] = {"etcd", "master", NULL};
+
 static bool is_among(const char *role, const char *const *roles) {
   while (*roles && strcmp(role, *roles) != 0) roles++;
   return *roles != NULL;
@@ -46,7 +48,7 @@ static void choose_options(int count, char **arguments, char **environment) {
   } else if (strcmp(arguments[1], "apiserver") == 0) {
     /* Requests begin and end in batches, which overflow the 20 objects that a thread keeps of the larger sizes. */
     malloc_conf = COMMON_OPTIONS MANY_CACHED_OBJECTS;
-  } else if (strcmp(arguments[1], "master") == 0) {
+  } else if (is_among(arguments[1], member_roles)) {
     /* A checkpoint frees megabytes in one piece. By default jemalloc splits no piece that is over 64 times the size
      * that it needs, so the next values would fault in new pages while those are still resident. */
     malloc_conf = COMMON_OPTIONS ",lg_extent_max_active_fit:16";
