@@ -81,6 +81,7 @@ import Testing
 
   @Test(arguments: [
     IngressAddon.manifest,
+    "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: a\n  namespace: team\ndata: {b: c}\n",
     configMaps("a") + "data:\n  z: |\n    one\n    two\n  b: c\n",
     "apiVersion: v1\nkind: Secret\nmetadata: {name: a}\nstringData:\n  z: |\n    one\n    two\n",
   ])
@@ -92,6 +93,18 @@ import Testing
       let plan = publish(["x": lines.prefix(count).joined()])
       #expect(plan.writes.isEmpty && plan.problems["x"] != nil, "after \(count) lines")
     }
+  }
+
+  @Test func `a record with sorted fields takes the order of one master's file`() {
+    let sorted = "---\napiVersion: v1\ndata: {b: c}\nkind: ConfigMap\nmetadata: {name: a}\n"
+    let text = configMaps("a") + "data: {b: c}\n"
+    for master in masters { publish(["x": sorted], on: master) }
+
+    #expect(publish(["x": text]).writes.count == 1)
+
+    #expect(publish(["x": text]).writes.isEmpty)
+    #expect(publish(["x": sorted], on: "two").writes.isEmpty)
+    #expect(publish(["x": configMaps("a")]).problems["x"] != nil)
   }
 
   @Test func `a new version that is cut off is named with what it lacks`() {

@@ -60,7 +60,10 @@ struct PublicationPlan: Sendable {
         let hasChanged = old.sources[folder.master] != manifest.digest
         let earlier = (hasChanged ? [old] : []) + gone.filter { Self.mayBeCopy(manifest, of: $0) }
         problems[name] = Self.truncation(of: manifest, named: name, after: earlier, present: present)
-        guard problems[name] == nil, hasChanged || old.masters.isEmpty else { continue }
+        // The digest ignores the order of fields, which `Truncation` needs. Only one master keeps that current.
+        let keeper = old.masters.first { masters.contains($0) }
+        let isReordered = keeper == folder.master && old.packed != manifest.packed
+        guard problems[name] == nil, hasChanged || isReordered || old.masters.isEmpty else { continue }
         if let line = manifest.unfinishedLine, !Set(old.references).isSubset(of: manifest.references) {
           problems[name] = Self.cutOff(at: line)
           continue

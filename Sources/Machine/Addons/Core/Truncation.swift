@@ -14,7 +14,11 @@ enum Truncation {
     let places = Dictionary(zip(old.map(\.reference), old.indices)) { _, later in later }
     let place = places[last.reference]
     let isRenamed = place == nil && new.count >= old.count && last.reference.kind == old.last?.reference.kind
-    guard !isRenamed else { return nil }
+    if isRenamed, let earlier = old.last {
+      // An object that is cut off before its namespace looks renamed too.
+      let isCut = !present.contains(earlier.reference) && stops(last.object, within: earlier.object)
+      return isCut ? "the rest of \(earlier.reference)" : nil
+    }
     let reached = new.compactMap { places[$0.reference] }.last ?? -1
     if let lost = old.dropFirst(reached + 1).first(where: { !present.contains($0.reference) }) {
       return lost.reference.description
