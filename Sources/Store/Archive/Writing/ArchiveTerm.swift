@@ -182,9 +182,11 @@ actor ArchiveTerm {
       if let last, last.name != status.verified { verdict = try await verify(last) }
       if verdict != .intact { losses.repaired = nil }
       if await hasNewAuth() || losses.repaired == nil || isDue() { newest = try await makeBackup() }
-      // Only now, because a server that returns wrong bytes for a while must not cost a good backup.
-      if let last, verdict == .corrupt { try? await archiver.archive.objects.delete(last.name) }
       losses.repaired = lossCount
+      // It is read again, because a server that has returned wrong bytes for a while must not cost a good backup.
+      if let last, verdict == .corrupt, try await archiver.verify(last, spool) == .corrupt {
+        try? await archiver.archive.objects.delete(last.name)
+      }
 
       let nextAudit = Clocks.uptime + Self.auditInterval
       repeat {
