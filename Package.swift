@@ -201,7 +201,7 @@ let moduleTable = """
     TLS Timing
   Sources/APIServer/KubeAccess: BootstrapTokens Bytes KubeObject KubeSchema Metrics PKI Timing
   Sources/APIServer/KubeDiscovery: Bytes Catalog CustomResources KubeObject KubeSchema PKI
-  Sources/APIServer/KubeStorage: Bytes EtcdAPI EtcdClient HTTP2 NIOCore PlantedBugs SwiftProtobuf Timing
+  Sources/APIServer/KubeStorage: Bytes EtcdAPI EtcdClient HTTP2 Host NIOCore PlantedBugs SwiftProtobuf Timing
   Sources/APIServer/MasterJoin: BootstrapTokens Bytes Host KubeClient KubeObject PKI
   Sources/APIServer/PodSecurity: Admission Catalog ComponentConfig KubeAccess KubeObject KubeSchema Metrics
     ValidationCore
@@ -227,6 +227,7 @@ let moduleTable = """
   Sources/Base/Programs: Subprocess SystemPackage Timing
   Sources/Base/Reporting:
   Sources/Base/Supervision: CLinux Host Logging Primitives Timing
+  Sources/Base/TimeText:
   Sources/Base/Timing: HeapModule
   Sources/Commands/CommandSupport: ArgumentParser Configuration EtcdClient Host Logging Reporting TLS
   Sources/Commands/ComponentSupport: ArgumentParser Certificates CommandSupport ComponentHost
@@ -297,7 +298,7 @@ let moduleTable = """
   Sources/Kubernetes/KubeClient: Bytes ComponentConfig DequeModule FailureDetection HTTP Host KubeObject
     KubeSchema KubeTypes NIOCore PKI Primitives TLS Timing
   Sources/Kubernetes/KubeHelpers: KubeObject KubeSchema KubeTypes PlantedBugs
-  Sources/Kubernetes/KubeObject: Bytes CLibYAML KubeSchema
+  Sources/Kubernetes/KubeObject: Bytes CLibYAML KubeSchema TimeText
   Sources/Kubernetes/KubePatch: KubeObject KubeSchema Primitives
   Sources/Kubernetes/KubeSchema:
   Sources/Kubernetes/KubeTypes: Bytes KubeObject KubeSchema
@@ -312,18 +313,19 @@ let moduleTable = """
   Sources/Kubernetes/StringFormats: KubeObject Regex
   Sources/Kubernetes/TimeZones: Host KubeObject Primitives
   Sources/Machine/Addons: Bytes HTTP Host KubeClient KubeObject KubeSchema Logging MachineState PKI Primitives
+    Programs
   Sources/Machine/ClusterRoles: ComponentHost
   Sources/Machine/Doctor: Addons AddressAnnouncement Configuration Encryption EtcdAPI EtcdClient HTTP Host
     HostNetworking KubeClient KubeObject MachineBackup MachineCertificates MachineMembership MachineService
     MachineState MachineUpgrade NIOCore NIOPosix Netlink NodeSupervisor Primitives Programs Reporting
     StoreAdministration TLS Timing
-  Sources/Machine/Images: Host KubeObject Logging PKI Primitives Programs
+  Sources/Machine/Images: Host KubeObject Logging PKI Primitives Programs Timing
   Sources/Machine/JoinTokens: BootstrapTokens Host HostNetworking KubeAccess KubeClient KubeObject KubeSchema
     KubeTypes MasterJoin NodeSupervisor PKI
   Sources/Machine/MachineAdoption: Configuration EtcdAPI EtcdClient Host KubeClient KubeObject KubeSchema
     KubeTypes Logging MachineCertificates MachineService MachineState MachineUpgrade NodeSupervisor Programs
   Sources/Machine/MachineBackup: Archive Backup BackupFile Configuration EtcdAPI EtcdClient Host KubeClient
-    KubeObject MachineMembership MachineState ObjectStorage Reporting SnapshotFile
+    KubeObject Logging MachineMembership MachineState ObjectStorage Reporting SnapshotFile Supervision
   Sources/Machine/MachineCertificates: APICredentials BootstrapTokens Bytes CCiphers Certificates EtcdAPI
     EtcdClient Host HostNetworking KubeClient KubeObject KubeSchema Logging MachineState NodeCredentials
     NodeSupervisor PKI Reporting StoreCertificates Timing
@@ -342,11 +344,12 @@ let moduleTable = """
     MachineBackup MachineCertificates MachineMembership MachineState MachineUpgrade NFTables Netlink PKI
     Primitives Programs ScrapeTargets Supervision Timing
   Sources/Machine/MachineSetup: BackupFile BootstrapTokens Bytes CloudController Configuration Doctor EtcdAPI
-    EtcdClient Host HostNetworking JoinTokens KubeClient KubeObject KubeSchema KubeTypes Logging MachineBackup
-    MachineCertificates MachineIdentity MachineMembership MachineService MachineState MachineUpgrade
-    MemberTable Monitoring NIOCore NodeSupervisor PKI Primitives Programs SwiftProtobuf Timing
+    EtcdClient HTTP Host HostNetworking JoinTokens KubeClient KubeObject KubeSchema KubeTypes Logging
+    MachineBackup MachineCertificates MachineIdentity MachineMembership MachineService MachineState
+    MachineUpgrade MemberTable Monitoring NIOCore NIOPosix NodeSupervisor PKI Primitives Programs
+    SwiftProtobuf Timing
   Sources/Machine/MachineState: Bytes CFileUser ComponentConfig EtcdAPI EtcdClient Host HostNetworking
-    KubeClient KubeObject Logging MasterJoin NIOPosix Netlink SwiftProtobuf TLS
+    KubeClient KubeObject Logging MasterJoin NIOPosix Netlink TLS
   Sources/Machine/MachineUpgrade: Backup EtcdAPI EtcdClient Host KubeClient KubeObject KubeSchema KubeTypes
     Logging MachineState NIOCore NIOPosix Programs Reporting StoreAdministration Timing
   Sources/Network/Certificates: Host PKI
@@ -385,7 +388,7 @@ let moduleTable = """
   Sources/Node/KubeletHost: CLinux ComponentConfig ComponentHost ContainerRuntime ContainerStatistics
     ControllerRuntime CredentialProviders DeviceAllocation DevicePlugins HTTP Host KubeClient KubeObject
     KubeTypes Kubelet KubeletServer Logging MachineIdentity Metrics NIOCore NIOPosix NodeCredentials
-    NodeVolumes PluginRegistration PodEnvironment Primitives RemoteCommand Sockets TLS Timing
+    NodeVolumes PluginRegistration PodEnvironment Primitives RemoteCommand Sockets Supervision TLS
   Sources/Node/KubeletServer: ComponentMetrics ContainerStatistics HTTP Host Inotify KubeClient KubeObject
     KubeTypes Kubelet Logging Metrics NIOCore NIOPosix PKI RemoteCommand SystemPackage TLS Timing
   Sources/Node/MachineIdentity: Host KubeObject NIOCore Netlink
@@ -424,7 +427,7 @@ let moduleTable = """
     EtcdServer HTTP2 HeapModule Host Keyspace Logging Member MemberTable Metrics NIOCore NIOPosix PlantedBugs
     Raft SwiftProtobuf WriteAheadLog
   Sources/Store/Archive: Backup BackupFile Bytes DequeModule EtcdAPI EtcdClient HTTP2 Host Keyspace Logging
-    NIOCore ObjectStorage PKI SnapshotFile SwiftProtobuf Timing
+    NIOCore ObjectStorage PKI SnapshotFile SwiftProtobuf TimeText Timing
   Sources/Store/Auth: Bytes Primitives
   Sources/Store/Authentication: Auth Bytes CCrypt PKI SwiftProtobuf
   Sources/Store/Backup: Auth Bytes Configuration EtcdAPI EtcdClient EtcdSnapshot HTTP2 Host Keyspace

@@ -13,19 +13,48 @@ let strict: [SwiftSetting] = [
   .unsafeFlags(["-enforce-exclusivity=unchecked"]),
 ]
 
-/// A module of Tern's. With `testable`, its internal parts can be measured one by one too.
-func library(_ path: String, _ dependencies: [Target.Dependency] = [], testable: Bool = false) -> Target {
-  .target(
-    name: String(path.drop { $0 != "/" }.dropFirst()), dependencies: dependencies, path: "Sources/\(path)",
-    swiftSettings: strict + (testable ? [.unsafeFlags(["-enable-testing"])] : []))
+/// The folders of the modules that the benchmarks need, with their imports. `scripts/generate-manifest` writes it.
+let moduleTable = """
+  Sources/Base/Bytes: CChecksum
+  Sources/Base/Failpoints:
+  Sources/Base/Host: CCrash Logging Primitives Timing
+  Sources/Base/PlantedBugs:
+  Sources/Base/Primitives:
+  Sources/Base/TimeText:
+  Sources/Base/Timing: HeapModule
+  Sources/Kubernetes/KubeObject: Bytes CLibYAML KubeSchema TimeText
+  Sources/Kubernetes/KubeSchema:
+  Sources/Network/Certificates: Host PKI
+  Sources/Network/HTTP2: Bytes CZlib DequeModule NIOCore NIOHTTP1 NIOPosix Primitives Sockets TLS
+  Sources/Network/PKI: Bytes COpenSSL
+  Sources/Network/Sockets: Host NIOCore NIOPosix Primitives
+  Sources/Network/TLS: COpenSSL Certificates Host Logging NIOCore NIOPosix PKI
+  Sources/Store/Auth: Bytes Primitives
+  Sources/Store/Keyspace: Auth Bytes DequeModule Failpoints HeapModule LMDB MemberTable PlantedBugs Primitives
+  Sources/Store/LMDB: CLMDB
+  Sources/Store/MemberTable: Bytes
+  Sources/Store/Raft: DequeModule PlantedBugs
+  Sources/Store/WriteAheadLog: Bytes Failpoints Host PlantedBugs Primitives Raft
+  """
+
+func dependency(_ name: String) -> Target.Dependency {
+  switch name {
+  case "Logging": .product(name: name, package: "swift-log")
+  case "DequeModule", "HeapModule": .product(name: name, package: "swift-collections")
+  default: name.hasPrefix("NIO") ? .product(name: name, package: "swift-nio") : .target(name: name)
+  }
 }
 
-let nio: Target.Dependency = .product(name: "NIOCore", package: "swift-nio")
-let nioPosix: Target.Dependency = .product(name: "NIOPosix", package: "swift-nio")
-let nioHTTP1: Target.Dependency = .product(name: "NIOHTTP1", package: "swift-nio")
-let logging: Target.Dependency = .product(name: "Logging", package: "swift-log")
-let collections: Target.Dependency = .product(name: "DequeModule", package: "swift-collections")
-let heap: Target.Dependency = .product(name: "HeapModule", package: "swift-collections")
+var modules: [Target] = []
+for word in moduleTable.split(whereSeparator: \.isWhitespace) {
+  guard word.hasSuffix(":"), let name = word.dropLast().split(separator: "/").last else {
+    modules.last?.dependencies.append(dependency(String(word)))
+    continue
+  }
+  // Its internal parts are measured one by one too.
+  let testing: [SwiftSetting] = name == "HTTP2" ? [.unsafeFlags(["-enable-testing"])] : []
+  modules.append(.target(name: String(name), path: String(word.dropLast()), swiftSettings: strict + testing))
+}
 
 let package = Package(
   name: "tern-benchmarks",
@@ -36,46 +65,22 @@ let package = Package(
     // Its default traits want packages that count allocations and reference counts; time is what we ask for.
     .package(url: "https://github.com/ordo-one/benchmark", from: "1.38.0", traits: []),
   ],
-  targets: [
+  targets: modules + [
     .systemLibrary(
       name: "CLMDB", path: "Sources/Store/CLMDB", pkgConfig: "lmdb", providers: [.apt(["liblmdb-dev"])]),
     .target(name: "CChecksum", path: "Sources/Base/CChecksum"),
-    library("Base/Primitives"),
-    library("Base/Bytes", ["CChecksum"]),
-    library("Store/LMDB", ["CLMDB"]),
-    library("Base/PlantedBugs"),
-    library("Base/Failpoints"),
-    library("Store/Raft", ["PlantedBugs", collections]),
-    library("Store/WriteAheadLog", ["Bytes", "Failpoints", "Host", "PlantedBugs", "Primitives", "Raft"]),
-    library("Store/Auth", ["Bytes", "Primitives"]),
-    library("Store/MemberTable", ["Bytes"]),
-    library(
-      "Store/Keyspace",
-      ["Auth", "Bytes", "Failpoints", "LMDB", "MemberTable", "PlantedBugs", "Primitives", collections, heap]),
     .target(name: "CCrash", path: "Sources/Base/CCrash"),
-    library("Base/Timing", [heap]),
-    library("Base/Host", ["CCrash", "Primitives", "Timing", logging]),
     .target(
       name: "COpenSSL", path: "Sources/Network/COpenSSL",
       linkerSettings: [.linkedLibrary("ssl"), .linkedLibrary("crypto")]),
-    library("Network/PKI", ["Bytes", "COpenSSL"]),
-    library("Network/Certificates", ["Host", "PKI"]),
-    library("Network/TLS", ["COpenSSL", "Certificates", "Host", "PKI", logging, nio, nioPosix]),
     .target(
       name: "CZlib", path: "Sources/Network/CZlib",
       linkerSettings: [.linkedLibrary("z"), .linkedLibrary("isal")]),
-    library("Network/Sockets", ["Host", "Primitives", nio, nioPosix]),
-    library(
-      "Network/HTTP2",
-      ["Bytes", "CZlib", "Primitives", "Sockets", "TLS", nio, nioHTTP1, nioPosix, collections],
-      testable: true),
-    library("Kubernetes/KubeSchema"),
     .systemLibrary(name: "CLibYAML", path: "Sources/Base/CLibYAML", providers: [.apt(["libyaml-dev"])]),
-    library("Kubernetes/KubeObject", ["Bytes", "CLibYAML", "KubeSchema"]),
     .executableTarget(
       name: "Micro",
       dependencies: [
-        "Raft", "WriteAheadLog", "Keyspace", "HTTP2", "KubeSchema", "KubeObject", nio,
+        "Raft", "WriteAheadLog", "Keyspace", "HTTP2", "KubeSchema", "KubeObject", dependency("NIOCore"),
         .product(name: "Benchmark", package: "benchmark"),
       ],
       path: "Benchmarks/Micro",
