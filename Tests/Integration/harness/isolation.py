@@ -27,6 +27,10 @@ OWN_ADDRESS = "192.0.2.2"
 ORDER = os.environ.get("TERN_TEST_ORDER", "")
 HAS_NAMESPACE = pytest.StashKey[bool]()
 
+# Once any test has used gRPC, its fork handlers would start threads in each child of this process. They abort
+# the child if `subprocess` closes their descriptors before the exec. No child uses its parent's channels.
+os.environ["GRPC_ENABLE_FORK_SUPPORT"] = "0"
+
 
 def own(fixture):
     """Marks a test that needs a shared fixture in its initial state, or leaves it unfit for others.

@@ -6,6 +6,7 @@ import socket
 import subprocess
 import sys
 
+import grpc
 import pytest
 
 from cluster import HARNESS
@@ -34,6 +35,18 @@ def test_connects():
     socket.create_connection(listener.getsockname()).close()
 """
         assert "1 passed" in run_pytest(tmp_path, source, f"-n{workers}")
+
+
+def test_grpc_starts_no_thread_in_a_forked_child(tmp_path):
+    with grpc.insecure_channel(f"unix:{tmp_path}/absent") as channel:
+        with pytest.raises(grpc.RpcError):
+            channel.unary_unary("/service/method")(b"")
+
+        threads = subprocess.check_output(
+            ["true"], preexec_fn=lambda: os.write(1, b"%d" % len(os.listdir("/proc/self/task")))
+        )
+
+    assert threads == b"1"
 
 
 def test_tests_run_reversed_or_as_a_seed_shuffles_them(tmp_path):
