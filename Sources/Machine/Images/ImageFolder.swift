@@ -1,4 +1,3 @@
-import Glibc
 import Host
 package import Logging
 import Timing
@@ -38,7 +37,8 @@ package enum ImageFolder {
       var (images, lines) = (try await store.list(), [String]())
       for path in files.map({ "\(directory)/\($0)" }) {
         do {
-          let stamp = try stamp(of: path)
+          guard let file = FileStamp(path: path) else { throw CommandFailure("it is not a regular file") }
+          let stamp = file.storedText + " "
           func line(_ image: StoredImage) -> String { "\(stamp)\(image.name) \(image.digest)" }
           var known = before.filter { $0.hasPrefix(stamp) }
           if known.isEmpty || !Set(known).isSubset(of: images.map(line)) {
@@ -56,13 +56,5 @@ package enum ImageFolder {
     } catch {
       logger.error("cannot import the images of \(directory): \(error)")
     }
-  }
-
-  private static func stamp(of path: String) throws -> String {
-    var status = stat()
-    guard stat(path, &status) == 0, status.st_mode & S_IFMT == S_IFREG else {
-      throw CommandFailure("it is not a regular file")
-    }
-    return "\(status.st_ino)-\(status.st_size)-\(status.st_ctim.tv_sec).\(status.st_ctim.tv_nsec) "
   }
 }

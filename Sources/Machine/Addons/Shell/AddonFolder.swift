@@ -12,7 +12,7 @@ package struct AddonFolder: Sendable, Equatable {
 
   private let directory: String
   /// What changes with each file's content.
-  private(set) var stamps: [String: Result<[Int], AddonProblem>] = [:]
+  private(set) var stamps: [String: Result<FileStamp, AddonProblem>] = [:]
   /// Named as in `FolderView`.
   private(set) var subfolders: Set<String> = []
   private(set) var mounts: Set<String> = []
@@ -69,10 +69,10 @@ package struct AddonFolder: Sendable, Equatable {
         refuse(name, "cannot be read: \(error.cause)")
       }
     } else if Manifest.isManifest(String(name.split(separator: "/").last ?? "")) {
-      guard status.st_mode & S_IFMT == S_IFREG else { return refuse(name, "is not a regular file") }
+      guard let stamp = FileStamp(path: path) else { return refuse(name, "is not a regular file") }
       guard status.st_mode & S_IWOTH == 0 else { return refuse(name, Self.writableByAll) }
       guard !Self.hasWriter(path) else { return refuse(name, "a program is still writing it") }
-      stamps[name] = .success(identity + [status.st_size, status.st_ctim.tv_sec, status.st_ctim.tv_nsec])
+      stamps[name] = .success(stamp)
     }
   }
 

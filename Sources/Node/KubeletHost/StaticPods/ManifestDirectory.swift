@@ -18,16 +18,8 @@ struct ManifestDirectory {
     var warnings: [String] = []
   }
 
-  /// Tells a changed file without reading it.
-  private struct Stamp: Equatable {
-    var inode: UInt
-    var size: Int
-    var seconds: Int
-    var nanoseconds: Int
-  }
-
   private struct Entry {
-    var stamp: Stamp?
+    var stamp: FileStamp?
     var pod: Pod?
     /// The file could not be read, which may pass without a change to it.
     var isUnread = false
@@ -69,7 +61,7 @@ struct ManifestDirectory {
     var found: [String: Entry] = [:]
     var hasChanged = pods == nil
     for file in files {
-      guard let stamp = Self.stamp(of: file) else { continue }
+      guard let stamp = FileStamp(path: file) else { continue }
       var entry = entries[file] ?? Entry()
       let isNew = exchange(&entry.stamp, with: stamp) != stamp
       if isNew || entry.isUnread {
@@ -149,14 +141,5 @@ struct ManifestDirectory {
     // A listing that broke off would stop the pods of the remaining files.
     guard errno == 0 else { throw failure() }
     return files.sorted()
-  }
-
-  /// Nil for anything but a regular file.
-  private static func stamp(of file: String) -> Stamp? {
-    var status = stat()
-    guard stat(file, &status) == 0, status.st_mode & S_IFMT == S_IFREG else { return nil }
-    return Stamp(
-      inode: UInt(status.st_ino), size: status.st_size, seconds: status.st_ctim.tv_sec,
-      nanoseconds: status.st_ctim.tv_nsec)
   }
 }
