@@ -39,6 +39,13 @@ package enum Directories {
     return names.sorted()
   }
 
+  /// Nil if it is unknown. The blocks that are reserved for root do not count, because not every root may use them.
+  package static func freeBytes(in directory: String) -> Int? {
+    var status = statvfs()
+    guard statvfs(directory, &status) == 0 else { return nil }
+    return Int(clamping: UInt64(status.f_bavail) &* UInt64(status.f_frsize))
+  }
+
   /// The directory's path from the root; as it was given where it can't be resolved.
   package static func absolute(_ directory: String) -> String {
     guard let resolved = realpath(directory, nil) else { return directory }

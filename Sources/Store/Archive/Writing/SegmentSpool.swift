@@ -2,7 +2,6 @@ internal import BackupFile
 internal import DequeModule
 internal import Glibc
 internal import Host
-internal import Keyspace
 internal import SnapshotFile
 
 /// Encrypted segments that wait on the local disk for their upload, so that an outage may outlast the store's history.
@@ -42,7 +41,7 @@ actor SegmentSpool {
 
   nonisolated func path(of entry: ArchiveEntry) -> String { directory + "/" + entry.name }
 
-  nonisolated var freeBytes: Int { StoreFiles.freeBytes(in: directory) ?? 0 }
+  nonisolated var freeBytes: Int { Directories.freeBytes(in: directory) ?? 0 }
 
   /// Waits until there is a segment. Only one task may call it. Returns nil if that is cancelled.
   func first() async -> ArchiveEntry? {

@@ -1,3 +1,4 @@
+internal import Host
 internal import LMDB
 
 #if canImport(Glibc)
@@ -65,15 +66,8 @@ package enum StoreFiles {
     return pread(descriptor, &byte, 1, off_t(offset + count - 1)) == 1
   }
 
-  /// Nil if the file system does not tell. What is kept for root doesn't count: not every root may use it.
-  package static func freeBytes(in directory: String) -> Int? {
-    var status = statvfs()
-    guard statvfs(directory, &status) == 0 else { return nil }
-    return Int(clamping: UInt64(status.f_bavail) &* UInt64(status.f_frsize))
-  }
-
   static func isFull(_ directory: String, below minimumFree: Int) -> Bool {
-    freeBytes(in: directory) ?? .max < minimumFree
+    Directories.freeBytes(in: directory) ?? .max < minimumFree
   }
 
   static var physicalMemory: Int {
