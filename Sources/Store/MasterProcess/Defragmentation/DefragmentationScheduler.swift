@@ -30,7 +30,7 @@ struct DefragmentationScheduler {
     let (store, started) = (member.keyspace.store, ContinuousClock.now)
     var need = DefragmentationNeed(configuration)
     while (try? await Task.sleep(for: need.sampleInterval)) != nil {
-      guard let sizes = try? await BlockingThread.run({ try store.sizes() }),
+      guard let sizes = try? store.sizes(),
         need.isDue(at: started.duration(to: .now), fileBytes: sizes.file, usedBytes: sizes.inUse),
         await isSafe(usedBytes: sizes.inUse),
         await propose(.leaseGrant(id: Self.lease, ttl: Self.leaseSeconds))
