@@ -53,36 +53,26 @@ package struct BackupSchedule: Sendable {
     }
   }
 
-  /// Returns when no archiver is active, however long that takes. The archive stays as it is.
+  /// Returns when no archiver is active, however long that takes, and throws if a new schedule comes first. The
+  /// archive stays as it is.
   package func remove() async throws {
     try await machine.withStore { client in
       _ = try await client.delete(storeKey)
-      // Until it has gone, the archiver could report again.
       if try await client.get(Data(ArchiveRecords.holderKey.utf8)) != nil {
         StandardError.print("waiting for the active archiver to stop. If you interrupt this, run it again.")
-        try await ArchiveRecords(client).waitForVacancy()
       }
-      _ = try await client.delete(Data(ArchiveStatus.key.utf8))
+      guard try await ArchiveRecords(client).deleteStatus(unlessPresent: Self.key) else {
+        throw CommandFailure("backups have been scheduled again meanwhile. To end those too, run this again.")
+      }
     }
   }
 
   // MARK: - In `tern machine`
 
   /// Waits until there is a schedule, and keeps `runArchiver` running in a child process until that changes.
-  package func supervise() async throws {
+  package func supervise(_ process: ArchiverProcess) async throws {
     try await waitForChange(from: nil, on: [machine.asMaster])
-    try await BlockingThread.run {
-      stopArchiver()
-      var supervisor = ArchiverSupervisor(on: machine)
-      _ = supervisor.supervise()
-    }
-  }
-
-  /// Blocks for up to a second to reap it, which the program that replaces this one would not do.
-  package func stopArchiver() {
-    guard let process = DirectoryLock.holder(of: directory) else { return }
-    kill(process, SIGKILL)
-    for _ in 0..<100 where waitpid(process, nil, WNOHANG) == 0 { usleep(10_000) }
+    try await BlockingThread.run { process.run() }
   }
 
   // MARK: - In the child process
@@ -116,11 +106,8 @@ package struct BackupSchedule: Sendable {
   }
 
   private func waitForChange(from revision: Int64?, on masters: [ClusterSettings.Master]?) async throws {
-    try await machine.withStore(on: masters) { client in
-      for await _ in client.watch(WatchOptions(key: storeKey)) {
-        if try await client.get(storeKey)?.modRevision != revision { return }
-      }
-      throw CommandFailure("the watch of the schedule has ended")
+    try await machine.withStore(on: masters) {
+      try await ArchiveRecords($0).waitForChange(of: Self.key, from: revision)
     }
   }
 

@@ -28,14 +28,15 @@ package enum MachineProcess {
     // On a full disk, a later start does it.
     try? machine.recordHardware()
     let inbox = MachineSupervisor.Inbox()
-    let upkeep = Task { await keepCurrent(machine, plan, user, inbox, version: version) }
+    let archiver = try ArchiverProcess(runDirectory: machine.layout.runDirectory, logger: machine.logger)
+    let upkeep = Task { await keepCurrent(machine, plan, user, inbox, archiver, version: version) }
     defer { upkeep.cancel() }
     let ending = try await BlockingThread.run {
       var supervisor = MachineSupervisor(
         plan, user: user, signals: signals, inbox: inbox, logger: machine.logger)
+      defer { archiver.stop() }
       return supervisor.run()
     }
-    if let user { BackupSchedule(on: machine, as: user).stopArchiver() }
     if let cluster = Exclusion.read(machine.layout) {
       await Exclusion.deleteOwnNode(of: machine, through: cluster.masters)
     }
@@ -45,7 +46,7 @@ package enum MachineProcess {
 
   private static func keepCurrent(
     _ machine: Machine, _ plan: MachinePlan, _ user: ServiceUser?, _ inbox: MachineSupervisor.Inbox,
-    version: String
+    _ archiver: ArchiverProcess, version: String
   ) async {
     await withDiscardingTaskGroup { group in
       group.addTask { await PortReservation.run(machine) }
@@ -58,7 +59,7 @@ package enum MachineProcess {
       group.addTask { await CertificateRenewal.run(machine) }
       group.addTask {
         await RetryLoop.run("follow the schedule of backups", logger: machine.logger) {
-          try await BackupSchedule(on: machine, as: user).supervise()
+          try await BackupSchedule(on: machine, as: user).supervise(archiver)
         }
       }
       group.addTask { await AddonUpkeep.publish(machine) }

@@ -139,3 +139,26 @@ def test_an_archiver_that_hangs_is_replaced_and_unschedule_waits_for_one_that_is
 
         assert "no backups are scheduled" in command.communicate(timeout=120)[0]
         assert not hosts.path("master-1", pid_file).exists()
+
+
+def test_unschedule_ends_at_a_new_schedule_and_a_late_standby_does_not_outlast_it(tmp_path):
+    with MachineCluster(masters=1, floating=False) as cluster:
+        hosts, pid_file = cluster.hosts, "/run/tern-machine/archiver.pid"
+        schedule = f"tern backup --schedule file://{tmp_path} --passphrase-file passphrase"
+        # The key stands for another master's archiver.
+        hosts.run(["master-1"], f"{ETCDCTL} put /tern/archive/holder other; echo correct horse >passphrase")
+        command = hosts.start("master-1", "tern backup --unschedule")
+        assert "waiting for the active archiver" in command.stdout.readline()
+
+        hosts.run(["master-1"], schedule)
+
+        assert "scheduled again" in command.communicate(timeout=120)[0] and command.returncode != 0
+
+        eventually(lambda: list(hosts.path("master-1", "/var/lib/tern-node/archiver").glob("spool-*")), 120)
+        hosts.run(["master-1"], f"kill -STOP $(cat {pid_file}); {ETCDCTL} del /tern/archive/holder")
+
+        hosts.run(["master-1"], f"tern backup --unschedule; kill -CONT $(cat {pid_file})")
+
+        eventually(lambda: not hosts.path("master-1", pid_file).exists(), 120)
+        assert "archiving" not in hosts.path("master-1", "/var/log/tern.log").read_text()
+        assert finding(cluster) == ""

@@ -26,13 +26,33 @@ package struct ArchiveRecords: Sendable {
   }
 
   /// Returns when no archiver is active.
-  package func waitForVacancy() async throws { try await wait(for: Self.holderKey) { $0 == nil } }
+  func waitForVacancy() async throws { try await wait(for: Self.holderKey) { $0 == nil } }
 
-  /// Watches the key until its value, which is nil if it is missing, meets the condition.
-  func wait(for key: String, until condition: ([UInt8]?) -> Bool) async throws {
+  /// Returns when the key's `modRevision` is another. That of a missing key is nil.
+  package func waitForChange(of key: String, from revision: Int64?) async throws {
+    try await wait(for: key) { $0?.modRevision != revision }
+  }
+
+  /// Waits until no archiver is active, since that could report again, and deletes the status. Returns false, and
+  /// deletes nothing, as soon as `key` exists.
+  package func deleteStatus(unlessPresent key: String) async throws -> Bool {
+    try await withThrowingTaskGroup(of: Void.self) { group in
+      group.addTask { try await waitForVacancy() }
+      group.addTask { try await waitForChange(of: key, from: nil) }
+      defer { group.cancelAll() }
+      try await group.next()
+    }
+    var request = Etcdserverpb_TxnRequest()
+    request.compare = [.with { ($0.key, $0.target, $0.modRevision) = (Data(key.utf8), .mod, 0) }]
+    request.success = [.with { $0.requestDeleteRange.key = Data(ArchiveStatus.key.utf8) }]
+    return try await client.txn(request).succeeded
+  }
+
+  /// Watches the key, which is nil if it is missing, until it meets the condition.
+  func wait(for key: String, until condition: (Mvccpb_KeyValue?) -> Bool) async throws {
     while true {
       let response = try await read(key)
-      if condition(response.kvs.first.map { Array($0.value) }) { return }
+      if condition(response.kvs.first) { return }
       // The watch of a store that was restored to a lower revision would stay silent.
       try? await withTimeout(.seconds(60), throwing: CancellationError()) {
         var options = WatchOptions(key: Data(key.utf8))

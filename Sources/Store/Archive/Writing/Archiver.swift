@@ -56,7 +56,7 @@ package struct Archiver: Sendable {
     options.strategy = .sticky
     let records = ArchiveRecords(try await EtcdClient.make(endpoints: store.endpoints, options: options))
     defer { Task { await records.client.shutdown() } }
-    try? FileManager.default.removeItem(atPath: scratch)
+    for path in [scratch, retentionScratch] { try? FileManager.default.removeItem(atPath: path) }
     let origin = try await problems.retrying("reach the store") { try await records.lineage().origin }
     let spool = try SegmentSpool(
       directory: directory + "/spool-" + Hex.encode(origin.utf8.prefix(8)), key: archive.key)
@@ -89,6 +89,7 @@ package struct Archiver: Sendable {
   }
 
   var scratch: String { directory + "/full-backup.tmp" }
+  var retentionScratch: String { directory + "/old-backup.tmp" }
 
   /// Returns nil if another archiver is active.
   private func campaign(_ records: ArchiveRecords, _ spool: SegmentSpool) async throws -> ArchiveTerm? {
@@ -124,7 +125,7 @@ package struct Archiver: Sendable {
       return try await records.read(ArchiveRecords.holderKey).kvs.first?.lease
     }
     try await records.wait(for: ArchiveStatus.key) {
-      ArchiveStatus(parsing: $0 ?? []).problem.contains(Self.uploadGoal)
+      ArchiveStatus(parsing: Array($0?.value ?? Data())).problem.contains(Self.uploadGoal)
     }
     guard let lease = try await failingLease() else { return }
     try await archive.claim(for: origin, through: directory + "/standby-identity")
