@@ -61,7 +61,7 @@ struct ArchiveStore: Sendable {
 
 extension ArchiveCatalog {
   package init(listing objects: any ObjectStore) async throws {
-    self.init(try await objects.list(prefix: "").compactMap { ArchiveEntry(name: $0, size: $1) })
+    self.init(sizes: try await objects.list(prefix: ""))
   }
 }
 

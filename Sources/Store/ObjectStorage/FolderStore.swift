@@ -25,6 +25,12 @@ struct FolderStore: ObjectStore {
   }
 
   func upload(file: String, as name: String) async throws {
+    do { try await copy(file, to: name) } catch let error as SnapshotFileError where error.isOutOfSpace {
+      throw UploadRefusal(description: "\(error)")
+    }
+  }
+
+  private func copy(_ file: String, to name: String) async throws {
     try await BlockingThread.run {
       let (source, target) = (try SnapshotReader(path: file), try PartialFile(path: path + "/" + name))
       defer { target.close() }

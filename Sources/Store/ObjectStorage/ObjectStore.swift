@@ -16,6 +16,11 @@ package struct ObjectMismatch: Error, CustomStringConvertible {
   package var description: String { "\(name) has other bytes than were uploaded" }
 }
 
+/// The storage works but takes no upload, as when it is full. S3 servers have no common error for that alone.
+package struct UploadRefusal: Error, CustomStringConvertible {
+  package let description: String
+}
+
 extension ObjectStore {
   /// What is in memory at a time. S3 wants at least 5 MiB in each part of an upload but the last.
   static var partBytes: Int { 8 << 20 }

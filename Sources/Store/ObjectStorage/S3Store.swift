@@ -20,6 +20,8 @@ final class S3Store: ObjectStore {
   private static let backoff = Backoff(initial: .milliseconds(100), maximum: .seconds(1))
   private static let maxParts = 10_000
   private static let maxPages = 10_000
+  /// Those of an outage or an overload. A 500 may also come from a full disk.
+  private static let transientStatuses = [408, 429, 502, 503, 504]
   private static let leastTimeout = Duration.seconds(20)
 
   private let address: S3Address
@@ -94,8 +96,9 @@ final class S3Store: ObjectStore {
   ) async throws -> Response {
     let path = "/" + address.bucket + (name.map { "/" + address.prefix + $0 } ?? "")
     var timeout = timeouts.withLock { $0[method] } ?? Self.leastTimeout
-    var cause = ""
+    var (cause, isRefusal) = ("", false)
     for failures in 0..<Self.attempts {
+      isRefusal = false
       try await Task.sleep(for: Self.backoff.delay(afterFailures: failures))
       let signed = signer.sign(
         method, authority: address.authority, path: path, query: query, body: body,
@@ -118,6 +121,7 @@ final class S3Store: ObjectStore {
         cause = String(words.joined(separator: ", ").prefix(300).filter { $0 >= " " })
         // AWS reports a stalled upload with status 400.
         if document["Code"] == "RequestTimeout" { continue }
+        isRefusal = ["PUT", "POST"].contains(method) && !Self.transientStatuses.contains(response.status)
         if (300..<500).contains(response.status), ![408, 429].contains(response.status) { break }
       } catch WebError.timeout {
         cause = "no response within \(timeout.components.seconds) s"
@@ -129,7 +133,8 @@ final class S3Store: ObjectStore {
         cause = "\(error)"
       }
     }
-    throw CommandFailure("\(method) \(address.authority)\(path) has failed: \(cause)")
+    let message = "\(method) \(address.authority)\(path) has failed: \(cause)"
+    throw isRefusal ? UploadRefusal(description: message) : CommandFailure(message)
   }
 
   private func exchange(_ request: WebClientRequest, timeout: Duration) async throws -> Response {

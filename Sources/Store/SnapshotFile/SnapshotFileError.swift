@@ -6,6 +6,11 @@ package enum SnapshotFileError: Error, Equatable, CustomStringConvertible {
   case unwritable(path: String, cause: String)
   case invalid(path: String, reason: String)
 
+  package var isOutOfSpace: Bool {
+    guard case .unwritable(_, let cause) = self else { return false }
+    return cause == errnoText(ENOSPC) || cause == errnoText(EDQUOT)
+  }
+
   package var description: String {
     switch self {
     case .unreadable(let path, let cause): "cannot read \(path): \(cause)"

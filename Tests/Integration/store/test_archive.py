@@ -67,6 +67,23 @@ class Archive(contextlib.ExitStack):
         wanted = revision(self.cluster)
         self.wait(lambda: any(period["lastRevision"] >= wanted for period in self.periods()[-1:]))
 
+    def verified(self):
+        """The name of the last full backup that an archiver has reported as intact, or an empty text."""
+        lines = self.cluster.etcdctl()("get", "/tern/archive/status")
+        return "".join(line.split()[1] for line in lines if line.startswith("verified "))
+
+    def back_up(self):
+        """Causes a further full backup, and returns the name of the one before it and its own."""
+        last = self.wait(self.verified)
+        self.cluster.etcdctl()("role", "add", last)
+        self.wait(lambda: self.verified() != last)
+        return last, self.verified()
+
+    def depose(self, name):
+        """Kills the active archiver, and spares the next one the wait for its lease."""
+        self.kill(name)
+        self.cluster.etcdctl()("del", "/tern/archive/holder")
+
     def metric(self, name):
         page = self.cluster.members[0].get("/metrics", timeout=30)
         return int(re.search(rf"^tern_archive_{name} (\d+)", page, re.MULTILINE)[1])
@@ -124,6 +141,23 @@ def in_memory(tmp_path):
         Archive(cluster, "s3://bucket", *bucket.flags) as archive,
     ):
         yield archive, bucket
+
+
+@pytest.fixture
+def small_folder(tmp_path):
+    """A file system of 6 MiB, in a mount namespace that ends with the test."""
+    command = [
+        "unshare",
+        "--mount",
+        "sh",
+        "-c",
+        'mount -t tmpfs -o size=6m tmpfs "$0" && echo && cat',
+        tmp_path,
+    ]
+    with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as holder:
+        if not holder.stdout.readline():
+            pytest.skip("needs root for a mount")
+        yield f"/proc/{holder.pid}/root{tmp_path}"
 
 
 def put_mebibytes(cluster, count):
@@ -201,13 +235,12 @@ def test_a_standby_takes_over_and_verifies_the_last_backup_and_no_failed_read_re
     assert {bucket.requests["PUT", name] for name in list(bucket.objects) if name != "identity"} == {1}
 
 
-@pytest.mark.slow
 def test_a_corrupt_backup_that_a_crash_has_left_unverified_is_replaced(in_memory):
     archive, bucket = in_memory
     bucket.refuses = lambda method, name: method == "GET" and name in bucket.backups()[1:]
-    archive.start("first", FAST, "--every=3s")
+    archive.start("first", FAST, "--every=1s")
     (backup,) = archive.wait(lambda: bucket.backups()[1:])
-    archive.kill("first")
+    archive.depose("first")
     bucket.objects[backup] = bucket.objects[backup][:-40] + bytes(40)
     bucket.refuses = lambda *_: False
 
@@ -215,6 +248,54 @@ def test_a_corrupt_backup_that_a_crash_has_left_unverified_is_replaced(in_memory
 
     archive.wait(lambda: backup not in bucket.objects)
     assert len(bucket.backups()) == 2 and f"{backup} is damaged" in archive.logs()
+
+
+def test_retention_passes_over_an_inherited_bad_backup_and_partial_files_go(archive, tmp_path):
+    archive.start("first", FAST)
+    oldest, good = archive.back_up()
+    _, bad = archive.back_up()
+    archive.depose("first")
+    (tmp_path / bad).write_bytes(bytes(100))
+    for name in ["1-2-3-3.backup.part", "1-2-3-4.changes.part", "notes.part"]:
+        (tmp_path / name).touch()
+    archive.wait(lambda: time.time() > int(bad.split("-")[1]) / 1000 + 1)
+    archive.cluster.etcdctl()("role", "add", "causes-a-backup")
+
+    archive.start("second", FAST, "--keep=1s")
+
+    archive.wait(lambda: not (tmp_path / oldest).exists())
+    assert (tmp_path / good).exists() and f"{bad} cannot be restored" in archive.logs()
+    assert not list(tmp_path.glob("1-2-*")) and (tmp_path / "notes.part").exists()
+
+
+def test_backups_expire_by_the_clock_only_while_uploads_are_refused(in_memory):
+    archive, bucket = in_memory
+    archive.start("first", FAST, "--keep=1s")
+    first, second = archive.back_up()
+
+    bucket.refuses = lambda method, name: method == "GET" and name.endswith(".changes")
+    # The pauses between so many reads outlast --keep and a round of retention.
+    archive.wait(
+        lambda: any(bucket.requests["GET", name] >= 7 for name in list(bucket.objects) if ".changes" in name)
+    )
+    assert bucket.backups() == [first, second]
+    bucket.refuses = lambda method, _: method == "PUT"
+
+    archive.wait(lambda: bucket.backups() == [second])
+
+
+def test_a_full_file_system_is_freed_and_archiving_goes_on(small_folder):
+    with Cluster(size=1, config=CONFIG) as cluster, Archive(cluster, f"file://{small_folder}") as archive:
+        put_mebibytes(cluster, 2)
+        archive.start("first", FAST, "--keep=1s")
+        _, second = archive.back_up()
+
+        written = put_mebibytes(cluster, 2)
+
+        archive.catch_up()
+        assert "No space left on device" in archive.logs()
+        assert [period["backups"] for period in archive.periods()] == [[second]]
+        assert archive.fetch()["snapshot"]["revision"] >= written
 
 
 @pytest.mark.slow
@@ -231,7 +312,6 @@ def test_a_full_bucket_is_freed_when_its_oldest_backup_expires(in_memory):
     assert bucket.backups()[0] >= second
 
 
-@pytest.mark.slow
 def test_a_standby_watches_and_does_not_poll(archive):
     def calls(method):
         page = archive.cluster.members[0].get("/metrics")

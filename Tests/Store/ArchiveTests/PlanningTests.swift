@@ -14,6 +14,17 @@ private func changes(_ first: Int64, _ last: Int64) -> ArchiveEntry {
   ArchiveEntry(kind: .changes, timeline: 0, time: at(last), first: first, last: last)
 }
 
+extension ArchiveCatalog {
+  /// If all backups are intact.
+  fileprivate func expired(after verified: ArchiveEntry, retention: Duration, at now: Moment? = nil)
+    -> [ArchiveEntry]
+  {
+    let now = now ?? verified.time
+    let base = retentionBases(upTo: verified, retention: retention, at: now).first
+    return base.map { expired(before: $0, retention: retention, at: now) } ?? []
+  }
+}
+
 @Suite struct ReplayPlanTests {
   private func revision(_ entries: [ArchiveEntry], to target: Int64? = nil, corrupt: ArchiveEntry? = nil)
     throws -> Int64
@@ -111,6 +122,22 @@ private func changes(_ first: Int64, _ last: Int64) -> ArchiveEntry {
     #expect(expired(after: 20, now: 35) == [backup(10), changes(11, 19)])
     #expect(expired(after: 20, now: 9999) == [backup(10), changes(11, 19)])
     #expect(expired(after: 25, now: 9999) == [], "the verified one is not in this archive")
+  }
+
+  @Test func `an earlier backup can be the base in place of one that is not intact`() {
+    let catalog = ArchiveCatalog([backup(10), backup(20), backup(30), backup(40), changes(21, 29)])
+
+    let bases = catalog.retentionBases(upTo: backup(40), retention: .seconds(5), at: at(40))
+
+    #expect(bases == [backup(30), backup(20), backup(10)])
+    #expect(catalog.expired(before: backup(20), retention: .seconds(5), at: at(40)) == [backup(10)])
+  }
+
+  @Test func `a partial file is abandoned unless it has recent changes or is not the archive's`() {
+    let abandoned = [backup(4000).name + ".part", changes(1, 400).name + ".part"]
+    let others = [changes(1, 401).name + ".part", backup(1).name, backup(1).name + ".copy", "notes.part"]
+
+    #expect((abandoned + others).filter { Archiver.isAbandonedUpload($0, at: at(4000)) } == abandoned)
   }
 
   @Test func `an earlier timeline stays until the new one covers the period`() {

@@ -18,6 +18,10 @@ package struct ArchiveCatalog: Sendable {
     self.entries = entries.sorted { ($0.timeline, $0.first, $0.time) < ($1.timeline, $1.first, $1.time) }
   }
 
+  init(sizes: [String: Int], adding others: [ArchiveEntry] = []) {
+    self.init(sizes.compactMap { ArchiveEntry(name: $0, size: $1) } + others)
+  }
+
   func entries(_ kind: ArchiveEntry.Kind, of timeline: Int64) -> [ArchiveEntry] {
     entries.filter { $0.kind == kind && $0.timeline == timeline }
   }
@@ -69,14 +73,18 @@ package struct ArchiveCatalog: Sendable {
     return early.filter { $0.timeline == timeline }.reversed()
   }
 
-  /// Returns what no moment of the `retention` before `now` needs. That is never `verified`, whose time is the default,
-  /// nor what follows it. Backups come first, so that an interrupted deletion leaves none without its changes.
-  func expired(after verified: ArchiveEntry, retention: Duration, at now: Moment? = nil) -> [ArchiveEntry] {
-    func isOld(_ entry: ArchiveEntry) -> Bool { (now ?? verified.time) - entry.time >= retention }
+  /// Returns the backups from which every moment of the `retention` before `now` can be restored, the newest first.
+  /// None follows `verified`.
+  func retentionBases(upTo verified: ArchiveEntry, retention: Duration, at now: Moment) -> [ArchiveEntry] {
     let backups = entries(.backup, of: verified.timeline)
-    guard let index = backups.firstIndex(where: { $0.name == verified.name }),
-      let base = backups[...index].last(where: isOld)
-    else { return [] }
+    guard let index = backups.firstIndex(where: { $0.name == verified.name }) else { return [] }
+    return backups[...index].filter { now - $0.time >= retention }.reversed()
+  }
+
+  /// Returns what is not needed if `base`, one of `retentionBases`, is intact. Backups come first, so that an
+  /// interrupted deletion leaves none without its changes.
+  func expired(before base: ArchiveEntry, retention: Duration, at now: Moment) -> [ArchiveEntry] {
+    func isOld(_ entry: ArchiveEntry) -> Bool { now - entry.time >= retention }
     let live = Set(entries.filter { !isOld($0) }.map(\.timeline))
     let expired = entries.filter {
       guard $0.timeline == base.timeline else {

@@ -42,6 +42,8 @@ actor ArchiveTerm {
   private var losses: (count: Int, repaired: Int?) = (0, nil)
   /// Set once a full backup is known to be intact, and cleared when the deletion of older ones begins.
   private var isRetentionDue = false
+  /// By name, for the full backups that were read back in this term.
+  private var verdicts: [String: Archiver.Verdict] = [:]
 
   private var problems: ProblemLog { archiver.problems }
   private var flushInterval: Duration { .seconds(archiver.settings.flushSeconds) }
@@ -167,9 +169,13 @@ actor ArchiveTerm {
     let interval = Duration.seconds(archiver.settings.intervalSeconds)
     while true {
       let (lossCount, needed, spooled) = (losses.count, position, await spool.entries)
-      let catalog = try await problems.retrying("list the archive") {
-        ArchiveCatalog(try await ArchiveCatalog(listing: archiver.archive.objects).entries + spooled)
+      let sizes = try await problems.retrying("list the archive") {
+        try await archiver.archive.objects.list(prefix: "")
       }
+      // They may take the space that the next backup needs.
+      let abandoned = sizes.keys.filter { Archiver.isAbandonedUpload($0, at: .now()) }
+      try? await archiver.delete(abandoned, of: lineage, purpose: "audit")
+      let catalog = ArchiveCatalog(sizes: sizes, adding: Array(spooled))
       guard try await problems.retrying("reach the store", { try await continues(catalog) }) else { return }
       let isComplete = catalog.spans.contains { $0.timeline == lineage.timeline && $0.lastRevision >= needed }
       let last = catalog.entries(.backup, of: lineage.timeline).last
@@ -229,6 +235,7 @@ actor ArchiveTerm {
   private func verify(_ backup: ArchiveEntry) async throws -> Archiver.Verdict {
     let verdict = try await archiver.verify(backup, spool)
     guard verdict == .intact else { return verdict }
+    verdicts[backup.name] = verdict
     try? await archiver.onBackup(records.client, backup.time)
     (status.verified, isRetentionDue) = (backup.name, true)
     return verdict
@@ -241,13 +248,35 @@ actor ArchiveTerm {
       guard let backup = ArchiveEntry(name: status.verified, size: 0) else { continue }
       if exchange(&isRetentionDue, with: false) {
         try await problems.retrying("delete old backups", atLeastEvery: .seconds(600)) {
-          try await archiver.deleteExpired(of: lineage, after: backup, at: backup.time)
+          try await deleteExpired(upTo: backup, at: backup.time)
         }
-      } else if !problems.text.isEmpty, Clocks.uptime >= nextAttempt {
-        // A full bucket takes no new backup until something is deleted. Servers have no common error for that.
-        try? await archiver.deleteExpired(of: lineage, after: backup, at: .now())
+      } else if problems.hasUploadRefusal, Clocks.uptime >= nextAttempt {
+        // A full bucket takes no new backup until something is deleted.
+        try? await deleteExpired(upTo: backup, at: .now())
         nextAttempt = Clocks.uptime + flushInterval * 20
       }
+    }
+  }
+
+  /// The oldest backup that stays must be intact, and an earlier term may have left one that is not.
+  private func deleteExpired(upTo verified: ArchiveEntry, at now: Moment) async throws {
+    let retention = Duration.seconds(archiver.settings.retentionSeconds)
+    let catalog = try await ArchiveCatalog(listing: archiver.archive.objects)
+    for base in catalog.retentionBases(upTo: verified, retention: retention, at: now) {
+      let expired = catalog.expired(before: base, retention: retention, at: now).map(\.name)
+      if expired.isEmpty { return }
+      if base.name != verified.name {
+        if verdicts[base.name] == nil {
+          verdicts[base.name] = try await archiver.verify(base, spool, forRetention: true)
+        }
+        guard verdicts[base.name] == .intact else {
+          archiver.logger.warning("\(base.name) cannot be restored, so the backup before it stays")
+          continue
+        }
+      }
+      try await archiver.delete(expired, of: lineage, purpose: "retention")
+      for name in expired { verdicts[name] = nil }
+      return
     }
   }
 

@@ -15,7 +15,7 @@ extension Archiver {
   /// An object is uploaded again after this many failures to read it back.
   static let maxReadFailures = 8
 
-  private func createScratch(for bytes: Int, freeBytes: Int) throws {
+  private func createScratch(_ scratch: String, for bytes: Int, freeBytes: Int) throws {
     let needed = min(bytes, 1 << 60) + SegmentSpool.reservedBytes
     guard freeBytes >= needed else {
       throw CommandFailure("\(directory) needs \(needed >> 20) MiB of free space")
@@ -28,7 +28,7 @@ extension Archiver {
     -> ArchiveEntry
   {
     let size = Int(min(max(try await client.status().dbSizeInUse, 0), 1 << 50))
-    try createScratch(for: 2 * size, freeBytes: freeBytes)
+    try createScratch(scratch, for: 2 * size, freeBytes: freeBytes)
     defer { try? FileManager.default.removeItem(atPath: scratch) }
     try await archive.claim(for: lineage.origin, through: scratch + "/identity")
     let snapshot = try await SnapshotSave.run(to: scratch + "/snapshot", from: store)
@@ -58,10 +58,15 @@ extension Archiver {
   }
 
   /// Downloads and decrypts it. It waits through an outage, and throws only if the task is cancelled.
-  func verify(_ backup: ArchiveEntry, _ spool: SegmentSpool) async throws -> Verdict {
+  func verify(_ backup: ArchiveEntry, _ spool: SegmentSpool, forRetention: Bool = false) async throws
+    -> Verdict
+  {
+    // Retention runs beside the making of backups.
+    let (goal, scratch) =
+      forRetention ? ("verify an old backup", retentionScratch) : ("verify a full backup", scratch)
     var failures = 0
-    return try await problems.retrying("verify a full backup", atLeastEvery: .seconds(16)) {
-      try createScratch(for: backup.size, freeBytes: spool.freeBytes)
+    return try await problems.retrying(goal, atLeastEvery: .seconds(16)) {
+      try createScratch(scratch, for: backup.size, freeBytes: spool.freeBytes)
       defer { try? FileManager.default.removeItem(atPath: scratch) }
       do {
         _ = try await archive.read(backup, through: scratch + "/download", snapshot: nil)
@@ -80,11 +85,19 @@ extension Archiver {
     }
   }
 
-  func deleteExpired(of lineage: ArchiveLineage, after verified: ArchiveEntry, at now: Moment) async throws {
-    let expired = try await ArchiveCatalog(listing: archive.objects)
-      .expired(after: verified, retention: .seconds(settings.retentionSeconds), at: now)
-    guard !expired.isEmpty else { return }
-    try await archive.claim(for: lineage.origin, through: directory + "/retention-identity")
-    for entry in expired { try await archive.objects.delete(entry.name) }
+  /// Throws if the archive is another cluster's. Each calling task has its own `purpose`.
+  func delete(_ names: [String], of lineage: ArchiveLineage, purpose: String) async throws {
+    guard !names.isEmpty else { return }
+    try await archive.claim(for: lineage.origin, through: "\(directory)/\(purpose)-identity")
+    for name in names { try await archive.objects.delete(name) }
+  }
+
+  /// Whether a crash has left this file in a folder, given that no full backup is being uploaded. If changes are
+  /// still being uploaded after an hour, a deletion only makes their archiver try again.
+  static func isAbandonedUpload(_ name: String, at now: Moment) -> Bool {
+    guard name.hasSuffix(PartialFile.suffix),
+      let entry = ArchiveEntry(name: String(name.dropLast(PartialFile.suffix.count)), size: 0)
+    else { return false }
+    return entry.kind == .backup || now - entry.time >= .seconds(3600)
   }
 }

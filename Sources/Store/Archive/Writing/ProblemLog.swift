@@ -1,4 +1,5 @@
 internal import Logging
+internal import ObjectStorage
 internal import Synchronization
 internal import Timing
 
@@ -6,11 +7,13 @@ internal import Timing
 final class ProblemLog: Sendable {
   private let logger: Logger
   /// By goal. Each goal has one task.
-  private let causes = Mutex<[String: String]>([:])
+  private let causes = Mutex<[String: any Error]>([:])
 
   init(logger: Logger) { self.logger = logger }
 
   var text: String { causes.withLock { $0.map { "cannot \($0): \($1)" } }.sorted().joined(separator: "; ") }
+
+  var hasUploadRefusal: Bool { causes.withLock { $0.values.contains { $0 is UploadRefusal } } }
 
   /// Throws only if the task is cancelled. `goal` completes the sentence "cannot …".
   func retrying<Value>(
@@ -28,7 +31,7 @@ final class ProblemLog: Sendable {
       } catch {
         try Task.checkCancellation()
         let cause = "\(error)"
-        if causes.withLock({ $0.updateValue(cause, forKey: goal) }) != cause {
+        if causes.withLock({ $0.updateValue(error, forKey: goal) }).map({ "\($0)" }) != cause {
           logger.warning("cannot \(goal), and will try again: \(cause)")
         }
       }
