@@ -62,8 +62,9 @@ package final class SnapshotReader {
     var bytes = [UInt8](repeating: 0, count: count)
     var filled = 0
     while filled < count {
-      let result = bytes[filled...].withUnsafeMutableBytes {
-        pread(descriptor, $0.baseAddress, $0.count, off_t(offset + filled))
+      // Mutating a slice would copy it out of the array and back.
+      let result = bytes.withUnsafeMutableBytes {
+        pread(descriptor, $0.baseAddress?.advanced(by: filled), count - filled, off_t(offset + filled))
       }
       if result < 0, errno == EINTR { continue }
       guard result > 0 else {

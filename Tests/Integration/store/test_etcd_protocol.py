@@ -223,3 +223,19 @@ def test_a_member_without_a_quorum_is_alive_but_ends_streams_that_require_a_lead
         assert status(member, "/health")[0] == 503
         assert status(member, "/readyz/linearizable_read")[0] == 503
         assert channel.unary_unary("/grpc.health.v1.Health/Check")(b"") == b"\x08\x01"
+
+
+def test_a_watch_that_accepts_batches_gets_every_event_in_order(channel, kv, requests):
+    stream = rpc.WatchStub(channel).Watch(
+        requests(create(key=b"batched")), metadata=[("tern-batch", "true")], timeout=TIMEOUT
+    )
+    assert next(stream).created
+    # The large value fills a batch, and only the timer can send the last one.
+    values = [b"first", b"second", bytes(200_000), b"last"]
+
+    for value in values:
+        kv.Put(rpc.PutRequest(key=b"batched", value=value), timeout=TIMEOUT)
+
+    received = (event.kv.value for response in stream for event in response.events)
+    assert list(itertools.islice(received, len(values))) == values
+    stream.cancel()

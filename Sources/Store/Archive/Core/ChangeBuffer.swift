@@ -63,6 +63,8 @@ struct ChangeBuffer: Sendable {
       return isTooLarge ? .lost(through: response.revision) : .failed(response.reason)
     }
     guard response.hasEvents else { return nil }
+    // Doubling would copy a busy store's segments several times. Pages that stay unused cost nothing.
+    if bytes.count > Self.segmentBytes / 32 { bytes.reserveCapacity(Self.segmentBytes * 7 / 4) }
     bytes.append(contentsOf: message.bindMemory(to: UInt8.self))
     if bytes.count > ChangeSegment.maxBytes / 2 { return .lost(through: seen) }
     if !response.isFragment { (completeCount, last) = (bytes.count, seen) }

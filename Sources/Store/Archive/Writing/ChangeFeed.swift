@@ -49,8 +49,8 @@ private final class FeedCall: PendingCall, CallReceiver {
     var options = WatchOptions(prefix: Data())
     (options.startRevision, options.fragment) = (feed.buffer.withLock { $0.resume() }, true)
     var watch = WatchResumption(options)
-    call = connection.start(
-      path: RPC.Watch.watch.path, metadata: LoopClient.withLeader, timeout: nil, receiver: self)
+    let metadata = Headers([("hasleader", "true"), ("tern-batch", "true")])
+    call = connection.start(path: RPC.Watch.watch.path, metadata: metadata, timeout: nil, receiver: self)
     call?.send(ProtobufBytes.encode(watch.open()))
   }
 

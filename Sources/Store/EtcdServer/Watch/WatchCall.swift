@@ -9,6 +9,8 @@ import Primitives
 final class WatchCall: EndableStream {
   /// Each request of a stream without valid credentials gets a response, which its client need not read.
   static let maxUnauthenticatedRequests = 128
+  private static let maxBatchDelay = TimeAmount.milliseconds(50)
+  private static let maxBatchBytes = 128 << 10
 
   private let context: ServiceContext
   private let counters: MethodCounters
@@ -18,6 +20,11 @@ final class WatchCall: EndableStream {
   private var stream: WatchStreamID?
   private let refusal: GRPCStatus?
   private var unauthenticatedRequests = 0
+  /// A client such as the archiver accepts a delay, which saves both sides a system call for each write.
+  private let wantsBatches: Bool
+  private var batch: [ByteBuffer] = []
+  private var batchBytes = 0
+  private var batchTimer: Scheduled<Void>?
   var permissions: WatchPermissions
 
   init(_ incoming: IncomingCall, _ hub: WatchHub) {
@@ -27,6 +34,7 @@ final class WatchCall: EndableStream {
     counters = incoming.counters
     permissions = WatchPermissions(incoming.authorization)
     refusal = incoming.authorization.refusal
+    wantsBatches = call.headers.first("tern-batch") == "true"
     watches = hub.watches(on: call.eventLoop)
     openID = context.streams.enter(self, on: call.eventLoop, requiresLeader: call.requiresLeader)
   }
@@ -70,6 +78,7 @@ final class WatchCall: EndableStream {
   }
 
   func end(_ status: GRPCStatus) {
+    sendBatch()
     guard let call else { return }
     self.call = nil
     counters.count(status.code)
@@ -93,7 +102,24 @@ final class WatchCall: EndableStream {
   }
 
   func send(_ message: ByteBuffer) {
-    call?.send(message)
+    guard let call else { return }
+    guard wantsBatches else { return call.send(message) }
+    batch.append(message)
+    batchBytes += message.readableBytes
+    if batchBytes >= Self.maxBatchBytes {
+      sendBatch()
+    } else if batchTimer == nil {
+      batchTimer = call.eventLoop.assumeIsolated().scheduleTask(in: Self.maxBatchDelay) {
+        self.batchTimer = nil
+        self.sendBatch()
+      }
+    }
+  }
+
+  private func sendBatch() {
+    batchTimer.take()?.cancel()
+    batchBytes = 0
+    for message in exchange(&batch, with: []) { call?.send(message) }
   }
 
   /// Bytes that it may be sent until its client has taken some.
