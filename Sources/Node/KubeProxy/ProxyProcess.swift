@@ -54,9 +54,7 @@ package struct ProxyProcess: Sendable {
     var proxy = ServiceProxy(settings)
     // In user space the proxy would bind the ports itself, and keep a later program from starting.
     let programs = mode == .nftables ? ProgramObserver(file: settings.programPortsFile, logger: logger) : nil
-    if let (listeners, reserved) = await programs?.observe() {
-      proxy.observe(listeners: listeners, reserved: reserved, at: Clocks.uptime)
-    }
+    if let sockets = await programs?.observe() { proxy.observe(programSockets: sockets) }
     try await host.run(proxy) { link in
       var pollsOften = true
       var polling = programs.map { Self.poll($0, often: true, link) }
@@ -95,9 +93,9 @@ package struct ProxyProcess: Sendable {
     let interval = often ? ListeningSockets.pollInterval : ListeningSockets.idlePollInterval
     return Task {
       repeat {
-        guard let (listeners, reserved) = await programs.observe() else { continue }
-        link.send { proxy, time in
-          proxy.observe(listeners: listeners, reserved: reserved, at: time.uptime)
+        guard let sockets = await programs.observe(), often else { continue }
+        link.send { proxy, _ in
+          proxy.observe(programSockets: sockets)
           return []
         }
       } while await Task.nextRound(of: interval)

@@ -14,7 +14,7 @@ struct FuzzTarget: Sendable {
     yaml, kubeTexts, kubeProtobuf, patches, .http1Server, .webSocket, .jwt, .grpcGzip, .dns, .spdy,
     .containerLog, .etcdFlags, .etcdDatabase, .systemState, .hashReport, .jsonSplitter, .revocationList,
     .tokens, .cel, .regex, .memberDiagnostics, .certificate, .certificateChains, .backupHeader, .gzipWriter,
-    .addon,
+    .addon, .programPorts,
     .archive, .s3Response,
   ]
 

@@ -740,13 +740,15 @@ def test_a_later_program_gets_its_port_from_the_kernel_and_keeps_it_while_stoppe
             assert accepted.getpeername() == client.getsockname()
             net.start_proxy("nftables", f"--program-ports-file={file}")
             net.kill_proxy()
-        assert "2222 tcp 0.0.0.0" in file.read_text().splitlines()
+        assert "2222 tcp 0.0.0.0 168h" in file.read_text().splitlines()
+        file.write_text("2222 tcp 0.0.0.0 5h\n")
 
         # As after a boot, the proxy starts without a table and before the program.
         net.node.run("nft", "delete", "table", "inet", "tern-proxy")
         net.start_proxy("nftables", f"--program-ports-file={file}")
         reaches(net, net.a, spec["clusterIP"], "b", port=2222)
         assert net.outside.ask(NODE, 2222)[0] == REFUSED
+        assert "2222 tcp 0.0.0.0 5h" in file.read_text().splitlines()
 
         file.write_text("nonsense\n")
         reaches(net, net.outside, NODE, "b", port=2222)

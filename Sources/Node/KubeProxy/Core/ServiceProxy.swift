@@ -113,9 +113,9 @@ struct ServiceProxy: HostedComponent {
     return []
   }
 
-  /// The machine's programs listen on these sockets now, and keep those of `PortReservations`.
-  mutating func observe(listeners: [Frontend], reserved: Set<Frontend> = [], at uptime: Duration) {
-    for key in programs.observe(listeners, reserved: reserved, at: uptime) { directory.changed.insert(key) }
+  /// The machine's programs listen on these sockets, or keep them by `PortReservations`.
+  mutating func observe(programSockets: Set<Frontend>) {
+    for key in programs.observe(programSockets) { directory.changed.insert(key) }
   }
 
   /// The last update is in force. `flowSearch` is how long it took to reset connections and delete stale flows.

@@ -3,12 +3,17 @@ internal import Logging
 
 /// Lists the sockets of the machine's programs, and keeps their `PortReservations` in a file that its owner may edit.
 /// If the file cannot be used, they last as long as the process.
+///
+/// While nothing changes, a round costs the list and one stat(2).
 actor ProgramObserver {
   private let file: String?
   private let logger: Logger
   private var reservations = PortReservations()
   /// What the file had when it was last read or written.
-  private var stored: (text: String, sockets: Set<Frontend>) = ("", [])
+  private var stored = (text: "", file: ProgramPortsFile())
+  /// Nil if the file has to be read.
+  private var stamp: FileStamp?
+  private var cgroups = PodCgroupIndex()
   private var lastError: FileError?
 
   init(file: String?, logger: Logger) {
@@ -17,34 +22,46 @@ actor ProgramObserver {
   }
 
   /// Returns nil if the kernel does not list sockets.
-  func observe() -> (listeners: [Frontend], reserved: Set<Frontend>)? {
+  func observe() -> Set<Frontend>? {
     guard let listeners = try? ListeningSockets.all() else { return nil }
-    reservations.observe(listeners, at: Clocks.uptime)
+    let (uptime, podCgroups) = (Clocks.uptime, cgroups.pods(among: Set(listeners.map(\.cgroup))))
+    let programs = listeners.filter { !podCgroups.contains($0.cgroup) }.map(\.socket)
+    let pods = listeners.filter { podCgroups.contains($0.cgroup) }.map(\.socket)
+    reservations.observe(programs: programs, pods: pods, at: uptime)
+    guard let file else { return reservations.sockets }
     do throws(FileError) {
-      if let file { try synchronize(file, listeners: listeners) }
+      if let changed = try readIfChanged(file) {
+        reservations.replace(with: changed, at: uptime)
+        reservations.observe(programs: programs, pods: pods, at: uptime)
+      }
+      let wanted = reservations.file(at: uptime)
+      if wanted != stored.file {
+        try SmallFile.replace(file, with: Array(wanted.text.utf8))
+        stored = (wanted.text, wanted)
+      }
       lastError = nil
     } catch {
       if exchange(&lastError, with: error) != error {
         logger.warning("after a restart, a Service could get the port of a stopped program: \(error)")
       }
     }
-    return (listeners, reservations.sockets)
+    return reservations.sockets
   }
 
-  private func synchronize(_ file: String, listeners: [Frontend]) throws(FileError) {
-    let bytes = try SmallFile.readIfPresent(file, limit: 1 << 17) ?? []
+  private func readIfChanged(_ file: String) throws(FileError) -> ProgramPortsFile? {
+    let present = FileStamp(path: file)
+    guard present == nil || present != stamp else { return nil }
+    let isRecent = present?.isRecent(at: Int(Clocks.realtimeNanoseconds() / 1_000_000_000)) == true
+    let bytes = try SmallFile.readIfPresent(file, limit: ProgramPortsFile.maxBytes) ?? []
+    stamp = isRecent ? nil : present
     let text = SmallFile.text(of: bytes) ?? String(decoding: bytes, as: UTF8.self)
-    if text != stored.text {
-      let lines = text.split(whereSeparator: \.isNewline)
-      if let line = lines.first(where: { PortReservations.socket(in: $0) == nil }) {
-        logger.warning("\(file): ignoring '\(line.prefix(80))'; expected a line such as '2222 tcp 0.0.0.0'")
-      }
-      stored = (text, Set(lines.compactMap(PortReservations.socket)))
-      reservations.replace(with: stored.sockets, at: Clocks.uptime)
-      reservations.observe(listeners, at: Clocks.uptime)
+    guard text != stored.text else { return nil }
+    let (parsed, malformed) = ProgramPortsFile.parse(text)
+    if let malformed {
+      logger.warning(
+        "\(file): ignoring '\(malformed.prefix(80))'; expected a line such as '2222 tcp 0.0.0.0 168h'")
     }
-    guard reservations.sockets != stored.sockets else { return }
-    try SmallFile.replace(file, with: Array(reservations.text.utf8))
-    stored = (reservations.text, reservations.sockets)
+    stored = (text, parsed)
+    return parsed
   }
 }

@@ -8,6 +8,7 @@ import Testing
 
 @Suite struct ProgramPortsTests {
   private var harness: ProxyHarness
+  private var reservations = PortReservations()
 
   init() throws { harness = try ProxyHarness(services: [Self.balancer()], slices: [slice("1")]) }
 
@@ -25,7 +26,8 @@ import Testing
 
   private mutating func listen(on addresses: String..., at seconds: Int = 0) throws {
     let sockets = try addresses.map { Frontend(address: try ip($0), transport: .tcp, port: 80) }
-    harness.proxy.observe(listeners: sockets, at: .seconds(seconds))
+    reservations.observe(programs: sockets, pods: [], at: .seconds(seconds))
+    harness.proxy.observe(programSockets: reservations.sockets)
     harness.settle()
   }
 
@@ -53,7 +55,7 @@ import Testing
   @Test mutating func `a reserved port is withheld until its reservation ends`() throws {
     let socket = Frontend(address: try ip("::"), transport: .tcp, port: 80)
 
-    harness.proxy.observe(listeners: [], reserved: [socket], at: .zero)
+    harness.proxy.observe(programSockets: [socket])
     harness.settle()
     #expect(served == [])
 

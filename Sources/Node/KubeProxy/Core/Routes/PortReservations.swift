@@ -1,53 +1,56 @@
 internal import HostNetworking
 internal import KubeObject
-internal import NFTables
 
 /// Decides which ports stay with the machine's programs while those are stopped, or not yet started after a boot.
+///
+/// Only the time in which a proxy runs counts, so neither a wrong clock nor a month without power costs sshd its port.
 struct PortReservations: Sendable {
   static let maxCount = 1024
   /// A program that listens only briefly, such as an ACME client, must not cost a Service its port for long.
   private static let probation = Duration.seconds(60)
-  private static let lifetime = Duration.seconds(7 * 86400)
+  /// Any socket is held this long, so that a restart loses no client to a Service. One held longer is reserved.
+  private static let gracePeriod = Duration.seconds(30)
+  private static let lifetime = Duration.seconds(ProgramPortsFile.maxHours * 3600)
   /// Linux's default. An unconnected UDP client looks like a server.
   private static let firstEphemeralPort: UInt16 = 32768
 
   /// From when each present socket is reserved. Nil before the first list.
   private var dueTimes: [Frontend: Duration]?
-  private var lastSeen: [Frontend: Duration] = [:]
+  private var expiries: [Frontend: Duration] = [:]
 
-  var sockets: Set<Frontend> { Set(lastSeen.keys) }
+  /// Those that no Service may have.
+  var sockets: Set<Frontend> { Set(expiries.keys) }
 
-  /// Takes what an earlier proxy or the machine's owner has written.
-  mutating func replace(with stored: Set<Frontend>, at uptime: Duration) {
-    lastSeen = Dictionary(uniqueKeysWithValues: stored.map { ($0, lastSeen[$0] ?? uptime) })
+  func file(at uptime: Duration) -> ProgramPortsFile {
+    ProgramPortsFile(
+      hoursLeft: reserved(at: uptime).mapValues { Int((($0 - uptime) / .seconds(3600)).rounded(.up)) })
   }
 
-  mutating func observe(_ listeners: [Frontend], at uptime: Duration) {
+  /// Takes what an earlier proxy or the machine's owner has written.
+  mutating func replace(with file: ProgramPortsFile, at uptime: Duration) {
+    for socket in reserved(at: uptime).keys { expiries[socket] = nil }
+    for (socket, hours) in file.hoursLeft { expiries[socket] = uptime + .seconds(hours * 3600) }
+  }
+
+  /// The sockets of pods with `hostNetwork` neither begin nor end a reservation.
+  mutating func observe(programs: [Frontend], pods: [Frontend], at uptime: Duration) {
+    let graceEnd = uptime + Self.gracePeriod
+    expiries = expiries.filter { $0.value > uptime }
+    for socket in programs + pods { expiries[socket] = max(expiries[socket] ?? graceEnd, graceEnd) }
     var due: [Frontend: Duration] = [:]
-    for socket in listeners where socket.address.isUnspecified || socket.address.isRoutable {
+    for socket in programs where socket.address.isUnspecified || socket.address.isRoutable {
       let precedesProxy = dueTimes == nil && socket.port < Self.firstEphemeralPort
       let time = dueTimes?[socket] ?? (precedesProxy ? uptime : uptime + Self.probation)
       due[socket] = time
-      if time <= uptime || lastSeen[socket] != nil { lastSeen[socket] = uptime }
+      if time <= uptime || expiries[socket] != graceEnd { expiries[socket] = uptime + Self.lifetime }
     }
     dueTimes = due
-    lastSeen = lastSeen.filter { uptime - $0.value < Self.lifetime }
-    guard lastSeen.count > Self.maxCount else { return }
+    guard expiries.count > Self.maxCount else { return }
     // Servers have the low ports.
-    for socket in byPort.dropFirst(Self.maxCount) { lastSeen[socket] = nil }
+    for (socket, _) in file(at: uptime).byPort.dropFirst(Self.maxCount) { expiries[socket] = graceEnd }
   }
 
-  private var byPort: [Frontend] { lastSeen.keys.sorted { ($0.port, $0) < ($1.port, $1) } }
-
-  /// The stored format, with lines such as `2222 tcp 0.0.0.0`.
-  var text: String { byPort.map { "\($0.port) \($0.transport.name) \($0.address.text)\n" }.joined() }
-
-  static func socket(in line: Substring) -> Frontend? {
-    let words = line.split(whereSeparator: \.isWhitespace)
-    guard words.count == 3, let port = UInt16(words[0]),
-      let transport = TransportProtocol(field: words[1].uppercased()),
-      let address = IPAddress(String(words[2]))
-    else { return nil }
-    return Frontend(address: address, transport: transport, port: port)
+  private func reserved(at uptime: Duration) -> [Frontend: Duration] {
+    expiries.filter { $0.value > uptime + Self.gracePeriod }
   }
 }

@@ -4,15 +4,11 @@ internal import NFTables
 
 /// Keeps load balancers on the node's own addresses away from the ports of the machine's programs.
 struct ProgramPorts: Sendable {
-  /// A program that restarts does not lose its clients to a Service meanwhile.
-  private static let memory = Duration.seconds(30)
-
   private let nodeName: String
   /// How the owner ends a reservation.
   private let remedy: String
-  private var reserved: Set<Frontend> = []
-  /// When each socket was last seen. Nil while that is unknown, and every port counts as a program's.
-  private var listeners: [Frontend: Duration]?
+  /// Those of `PortReservations`. Nil while they are unknown, and every port counts as a program's.
+  private var sockets: Set<Frontend>?
   private var services: [ObjectKey: (wanted: [Frontend], withheld: [Frontend])] = [:]
   private(set) var reports: [ComponentOutput] = []
   /// Whether the sockets are being listed often. They are at the start, so that a restart interrupts no Service.
@@ -28,11 +24,9 @@ struct ProgramPorts: Sendable {
   mutating func takeReports() -> [ComponentOutput] { exchange(&reports, with: []) }
 
   /// Returns the Services whose routes change.
-  mutating func observe(_ sockets: [Frontend], reserved: Set<Frontend>, at uptime: Duration) -> [ObjectKey] {
+  mutating func observe(_ sockets: Set<Frontend>) -> [ObjectKey] {
     guard isFollowing else { return [] }
-    self.reserved = reserved
-    listeners = (listeners ?? [:]).filter { uptime - $0.value < Self.memory }
-    for socket in sockets { listeners?[socket] = uptime }
+    self.sockets = sockets
     if exchange(&isOutdated, with: false) { return services.keys.sorted() }
     return services.filter { $0.value.wanted.filter(isTaken) != $0.value.withheld }.keys.sorted()
   }
@@ -41,7 +35,7 @@ struct ProgramPorts: Sendable {
   mutating func reviewFollowing() -> Bool {
     guard isFollowing == services.isEmpty else { return false }
     isFollowing.toggle()
-    isOutdated = listeners != nil
+    isOutdated = sockets != nil
     return true
   }
 
@@ -62,7 +56,7 @@ struct ProgramPorts: Sendable {
     services[service] = (wanted, withheld)
     if !withheld.allSatisfy(known.contains) {
       let cause =
-        listeners == nil
+        sockets == nil
         ? "that needs the proxy mode nftables, and the kernel modules tcp_diag and udp_diag"
         : "a program of the machine listens there, or did. Choose another port, or stop it and \(remedy)"
       let places = withheld.prefix(8).map(\.description).joined(separator: ", ")
@@ -78,10 +72,9 @@ struct ProgramPorts: Sendable {
 
   /// A socket on `::` usually takes IPv4 too.
   private func isTaken(_ frontend: Frontend) -> Bool {
-    guard let listeners else { return true }
+    guard let sockets else { return true }
     return [frontend.address, IPAddress(frontend.address.family, 0), IPAddress(.v6, 0)].contains {
-      let socket = Frontend(address: $0, transport: frontend.transport, port: frontend.port)
-      return listeners[socket] != nil || reserved.contains(socket)
+      sockets.contains(Frontend(address: $0, transport: frontend.transport, port: frontend.port))
     }
   }
 }
