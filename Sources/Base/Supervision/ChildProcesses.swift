@@ -105,23 +105,29 @@ package struct ChildProcesses<Component: RawRepresentable<String> & Equatable> {
   }
 
   /// Stops one group after the other: with SIGTERM, and with SIGKILL when `timeout` has passed for that group. The
-  /// second request to stop kills what is left, and `isAsked` says that the first has come already.
+  /// second request to stop kills what is left, and `isAsked` says that the first has come already. `slow` is a
+  /// component that has a timeout of its own.
   ///
   /// Returns whether there has been a request, before the stop or during it.
   @discardableResult
-  package mutating func stop(_ groups: [[Component]], timeout: Duration, isAsked: Bool = true) -> Bool {
+  package mutating func stop(
+    _ groups: [[Component]], timeout: Duration, slow: (component: Component, timeout: Duration)? = nil,
+    isAsked: Bool = true
+  ) -> Bool {
     logger.notice("stopping")
     var requests = isAsked ? 1 : 0
     for group in groups {
       for component in group { signal(component, SIGTERM) }
-      var deadline: Duration? = Clocks.uptime + timeout
+      let start = Clocks.uptime
+      let deadlines = group.map { start + ($0 == slow?.component ? slow?.timeout ?? timeout : timeout) }
       while true {
         for exit in reap() { logger.info("\(exit.component.rawValue) \(exit.termination)") }
         guard group.contains(where: { schedule.process(of: $0) != nil }) else { break }
-        if requests > 1 || deadline.map({ Clocks.uptime >= $0 }) == true {
-          for component in group { signal(component, SIGKILL) }
-          deadline = nil
+        let now = Clocks.uptime
+        for (component, deadline) in zip(group, deadlines) where requests > 1 || deadline <= now {
+          signal(component, SIGKILL)
         }
+        let deadline = deadlines.filter { $0 > now }.min()
         if wait(until: deadline).contains(where: asksToStop) { requests += 1 }
       }
     }

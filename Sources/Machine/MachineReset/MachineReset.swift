@@ -8,6 +8,7 @@ package import Logging
 internal import MachineBackup
 internal import MachineCertificates
 internal import MachineMembership
+internal import MachineService
 internal import MachineSetup
 package import MachineState
 internal import NFTables
@@ -147,7 +148,7 @@ package struct MachineReset: Sendable {
 
   private func stop(_ units: [String]) async throws {
     for unit in units {
-      try await Program("systemctl").run(["disable", "--now", unit], timeout: .seconds(200))
+      try await Program("systemctl").run(["disable", "--now", unit], timeout: MachineUnit.stopTimeout)
     }
     let node = paths.nodeRunDirectory
     for directory in [observer.layout.runDirectory, node, node + "/dns/standby-lock", node + "/dns/dns-lock"]

@@ -3,6 +3,9 @@ internal import Programs
 
 /// The systemd unit that runs `tern machine`.
 package enum MachineUnit {
+  /// A little more than its `TimeoutStopSec`.
+  package static let stopTimeout = Duration.seconds(320)
+
   /// Starts it unless it runs, and has it start at each boot.
   package static func enable() async throws {
     try await Program("systemctl").run(["enable", "--now", MachineLayout.unit])
@@ -15,12 +18,12 @@ package enum MachineUnit {
 
   /// Returns when it has stopped. Containers keep running.
   package static func disable() async throws {
-    try await Program("systemctl").run(["disable", "--now", MachineLayout.unit], timeout: .seconds(180))
+    try await Program("systemctl").run(["disable", "--now", MachineLayout.unit], timeout: stopTimeout)
   }
 
   /// As `disable`, but it starts again at the next boot.
   package static func stop() async throws {
-    try await Program("systemctl").run(["stop", MachineLayout.unit], timeout: .seconds(180))
+    try await Program("systemctl").run(["stop", MachineLayout.unit], timeout: stopTimeout)
   }
 
   /// Throws if systemd does not say, as on a machine that is overloaded.

@@ -60,7 +60,10 @@ private struct ScriptSupervisor: Supervisor {
   private func send(_ signal: Int32) { #expect(write(signals[1], [UInt8(signal)], 1) == 1) }
 
   /// Stands in for SIGCHLD until the group has stopped.
-  private func stop(_ supervisor: inout ScriptSupervisor, timeout: Duration, isAsked: Bool) -> Bool {
+  private func stop(
+    _ supervisor: inout ScriptSupervisor, groups: [[Script]] = [[.second], [.first]], timeout: Duration,
+    slow: (Script, Duration)? = nil, isAsked: Bool
+  ) -> Bool {
     var ticker = self.supervisor([
       .first: "while printf '\\21'; do sleep 0.02; done >/proc/\(getpid())/fd/\(signals[1])"
     ])
@@ -69,7 +72,7 @@ private struct ScriptSupervisor: Supervisor {
       ticker.children.signal(.first, SIGKILL)
       for process in ticker.children.schedule.processes { waitpid(process, nil, 0) }
     }
-    return supervisor.children.stop([[.second], [.first]], timeout: timeout, isAsked: isAsked)
+    return supervisor.children.stop(groups, timeout: timeout, slow: slow, isAsked: isAsked)
   }
 
   @Test func `a child that exits is started again`() {
@@ -142,6 +145,21 @@ private struct ScriptSupervisor: Supervisor {
 
     #expect(try SmallFile.readText(directory + "/order") == "b\na\n")
     #expect(!isAsked)
+  }
+
+  @Test func `only the slow child of a group outlasts the timeout`() {
+    var supervisor = supervisor([
+      .first: "trap '' TERM; : >a; exec sleep 3600",
+      .second: "trap '' TERM; until [ -e first.pid ]; do sleep 0.02; done; : >b; "
+        + "while [ -e first.pid ]; do sleep 0.02; done; : >finished",
+    ])
+    supervisor.isDone = { $0.has("a") && $0.has("b") }
+    _ = supervisor.supervise()
+
+    _ = stop(
+      &supervisor, groups: [[.first, .second]], timeout: .zero, slow: (.second, .seconds(600)), isAsked: true)
+
+    #expect(supervisor.has("finished"))
   }
 
   @Test(arguments: [false, true])

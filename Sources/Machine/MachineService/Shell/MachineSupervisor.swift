@@ -2,6 +2,7 @@ internal import Glibc
 internal import Host
 internal import Logging
 internal import MachineState
+internal import NodeSupervisor
 internal import Supervision
 internal import Synchronization
 
@@ -87,7 +88,8 @@ struct MachineSupervisor: Supervisor {
     raisePriority()
     let isAsked = supervise() != nil
     let order = MachinePlan.stopOrder.map { roles in RoleProcess.all.filter { roles.contains($0.role) } }
-    return children.stop(order, timeout: Self.stopTimeout, isAsked: isAsked) ? .stop : .replace
+    let node = (RoleProcess(.node), NodeSupervisor.kubeletStopTimeout + .seconds(5))
+    return children.stop(order, timeout: Self.stopTimeout, slow: node, isAsked: isAsked) ? .stop : .replace
   }
 
   mutating func start(_ process: RoleProcess) {

@@ -77,7 +77,7 @@ struct SetupRunner {
     case .startService: try await Retry.systemd { try await MachineUnit.enable() }
     case .restartService:
       try await Retry.systemd {
-        try await Program("systemctl").run(["restart", MachineLayout.unit], timeout: .seconds(180))
+        try await Program("systemctl").run(["restart", MachineLayout.unit], timeout: MachineUnit.stopTimeout)
         try await MachineUnit.enable()
       }
     case .storeSettings:

@@ -8,8 +8,10 @@ package import Supervision
 /// The kernel kills the children if the supervisor dies. Containers belong to the runtime, and keep running.
 /// So that they can resolve names meanwhile, the DNS server gets only SIGHUP, and serves until the next one replaces it.
 package struct NodeSupervisor: Supervisor {
-  /// The kubelet may wait for a slow API to lengthen its Lease. `tern machine` allows this process 35 s.
-  private static let stopTimeout = Duration.seconds(30)
+  private static let stopTimeout = Duration.seconds(10)
+  /// The kubelet decides how long it waits to lengthen its Lease. That can take two requests in a row, and an API server
+  /// ends each after a minute.
+  package static let kubeletStopTimeout = Duration.seconds(2 * 60) + stopTimeout
   /// Pods cannot resolve names meanwhile, and a restart costs little.
   private static let dnsHangTimeout = Duration.seconds(5)
   /// The delay before a start when a component has exited three times in a row.
@@ -48,7 +50,7 @@ package struct NodeSupervisor: Supervisor {
     // SIGINT comes from a terminal, and no restart follows it.
     if supervise() == SIGTERM, leavesDNSRunning, children.isResponsive(.dns) { children.abandon(.dns) }
     reporting.cancel()
-    children.stop([plan.components], timeout: Self.stopTimeout)
+    children.stop([plan.components], timeout: Self.stopTimeout, slow: (.kubelet, Self.kubeletStopTimeout))
     guard let rejecting else { return }
     throw CommandFailure(
       "`tern \(plan.arguments(of: rejecting).joined(separator: " "))` has an invalid command line; "
