@@ -27,7 +27,7 @@ func parsed(_ text: String) -> Result<Manifest, AddonProblem> {
 
     for bytes in [Array(windows.utf8), wide, Gzip.compress(wide) ?? []] {
       let manifest = try Manifest(bytes)
-      #expect(manifest.digest == expected && manifest.unfinishedLine == nil)
+      #expect(manifest.digest == expected && manifest.openEnd?.isWithinLine != true)
     }
   }
 
@@ -37,8 +37,17 @@ func parsed(_ text: String) -> Result<Manifest, AddonProblem> {
     let units: [[UInt8]] = text.utf16.map { [UInt8($0 >> 8), UInt8($0 & 0xFF)] }
     let encodings: [[UInt8]] = [Array(text.utf8), Array(units.joined()), units.flatMap { $0.reversed() }]
 
-    for bytes in encodings { #expect(try Manifest(bytes).unconfirmedLine == nil) }
-    #expect(try parsed(configMaps("a") + "  " + marker).get().unconfirmedLine == 5)
+    for bytes in encodings { #expect(try Manifest(bytes).openEnd == nil) }
+    #expect(try parsed(configMaps("a") + "  " + marker).get().openEnd?.line == 5)
+  }
+
+  @Test func `a record has the same objects before and after it is stored`() throws {
+    var record = AddonRecord(name: "x")
+
+    record.replace(with: try parsed(configMaps("a", "b")).get())
+
+    #expect(record.references.map(\.name) == ["a", "b"])
+    #expect(record.entries == Manifest.unpack(record.packed))
   }
 
   @Test func `a download must have the CRDs of Gateway API, and no other kind`() throws {

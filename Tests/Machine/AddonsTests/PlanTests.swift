@@ -116,14 +116,44 @@ import Testing
   }
 
   @Test(arguments: [
-    (["x": configMaps("a", "c")], ["b"]), (["x": configMaps("a", "b", "d")], ["c"]),
+    (["x": configMaps("a", "c")], ["b"]), (["x": configMaps("a", "d", "c")], ["b"]),
     (["x": configMaps("a", "b"), "y": configMaps("c")], []),
+    (["x": configMaps("a", "b", "c, namespace: default")], []),
   ])
   func `removing, renaming and moving need no confirmation`(files: [String: String], gone: [String]) {
     publish(["x": configMaps("a", "b", "c")])
 
     #expect(publish(files).problems.isEmpty)
     #expect(pruned == gone)
+  }
+
+  @Test(arguments: ["x", "renamed"])
+  func `a cut that looks like a rename of the last object prunes only when confirmed`(name: String) {
+    publish(["x": configMaps("a", "b")])
+    let text = configMaps("a", "inserted")
+
+    let plan = publish([name: text])
+    #expect(plan.writes.isEmpty && plan.problems[name]?.message.contains("before ConfigMap b") == true)
+
+    publish([name: text + "# end\n"])
+    #expect(pruned == ["b"])
+  }
+
+  @Test(arguments: ["x", "renamed"])
+  func `a reordered file that is cut within a line prunes nothing`(name: String) {
+    publish(["x": configMaps("a", "b")])
+
+    let plan = publish([name: configMaps("b") + "data:\n  word: sav"])
+
+    #expect(plan.problems[name]?.message.contains("before ConfigMap a") == true)
+    #expect(pruned == [])
+  }
+
+  @Test func `a file that only begins like a deleted one holds nothing back`() {
+    publish(["x": configMaps("shared", "a"), "y": configMaps("shared", "b")])
+
+    #expect(publish(["y": configMaps("shared", "b")]).problems.isEmpty)
+    #expect(pruned == ["a"])
   }
 
   @Test func `an empty subfolder prunes only once it is deleted`() {
@@ -157,7 +187,7 @@ import Testing
 
   @Test func `the later of two files counts until it is deleted`() {
     publish(["x": configMaps("a")])
-    publish(["x": configMaps("b")], on: "two")
+    publish(["x": configMaps("b") + "# end\n"], on: "two")
     #expect(publish(["x": configMaps("a")]).writes.isEmpty && applied == ["b"])
 
     publish([:], on: "two")

@@ -41,7 +41,7 @@ package struct AddonRecord: Sendable, Equatable, Codable {
     retired = (retired + references).filter { seen.insert($0).inserted }
     if manifest?.digest != digest { problems = [] }
     (digest, packed) = (manifest?.digest ?? "", manifest?.packed ?? [])
-    entries = manifest.flatMap { Manifest.unpack($0.packed) } ?? []
+    entries = manifest?.entries ?? []
     if manifest == nil { sources = [:] }
   }
 }

@@ -11,13 +11,20 @@ package struct AddonProblem: Error, Hashable, Sendable, Codable {
   package func text(in file: String) -> String { "\(file)\(line.map { ":\($0)" } ?? ""): \(message)" }
 }
 
-/// The objects of one file, compressed as the cluster stores them.
+/// The objects of one file, also compressed as the cluster stores them.
 package struct Manifest: Sendable {
   package struct Entry: Sendable, Equatable {
     package var line: Int
     var object: JSONValue
 
     var reference: ObjectReference { ObjectReference(object) }
+  }
+
+  /// Where a file ends that may have been cut off.
+  struct OpenEnd: Sendable, Equatable {
+    var line: Int
+    /// Editors end a file with a line break, and most cuts do not.
+    var isWithinLine: Bool
   }
 
   static let limits = JSONLimits(maxBytes: 32 << 20, maxDepth: 200)
@@ -28,11 +35,11 @@ package struct Manifest: Sendable {
 
   package let packed: [UInt8]
   let digest: String
+  /// What `packed` holds.
+  let entries: [Entry]
   let references: [ObjectReference]
-  /// The last line of YAML that lacks its final line break, and so may have been cut off.
-  let unfinishedLine: Int?
-  /// The last line, unless it is `endMarker`, or the file is compressed. Both show that it is complete.
-  let unconfirmedLine: Int?
+  /// Nil if the last line is `endMarker`, or the file is compressed. Both show that it is complete.
+  let openEnd: OpenEnd?
 
   /// Whether a file of this name is read. Editors' and package managers' copies have another start or end.
   static func isManifest(_ name: String) -> Bool {
@@ -56,17 +63,21 @@ package struct Manifest: Sendable {
     else {
       throw AddonProblem(message: "it has over 1,000 objects, or over 900 KiB when compressed; split it")
     }
-    (self.packed, references) = (packed, entries.map(\.reference))
+    (self.packed, self.entries, references) = (packed, entries, entries.map(\.reference))
     digest = Hex.encode(SHA256.hash(list.encodedSorted()))
-    // The zeros are those of UTF-16. A bracket ends JSON, but may end any line of YAML.
-    let isJSON = bytes.first { (0x21..<0x80).contains($0) }.map("{[".utf8.contains) == true
-    let endings = isJSON ? "\n\r}]" : "\n\r"
-    let isFinished = bytes.last { $0 != 0 }.map(endings.utf8.contains) == true
+    openEnd = isCompressed ? nil : Self.openEnd(of: bytes)
+  }
+
+  private static func openEnd(of bytes: [UInt8]) -> OpenEnd? {
     let trimmed = bytes[..<(bytes.lastIndex { $0 > 0x20 }.map { $0 + 1 } ?? 0)]
+    // The zeros are those of UTF-16.
     let lastLine = trimmed.suffix(64).filter { $0 != 0 }.split(whereSeparator: "\n\r".utf8.contains).last
-    let isComplete = isCompressed || lastLine?.elementsEqual(Self.endMarker.utf8) == true
-    unfinishedLine = isFinished || isComplete ? nil : bytes.count { $0 == 0x0A } + 1
-    unconfirmedLine = isComplete ? nil : trimmed.count { $0 == 0x0A } + 1
+    guard lastLine?.elementsEqual(endMarker.utf8) != true else { return nil }
+    let hasLineBreak = bytes.last { $0 != 0 }.map("\n\r".utf8.contains) == true
+    // A bracket ends JSON, but may end any line of YAML.
+    let isJSON = bytes.first { (0x21..<0x80).contains($0) }.map("{[".utf8.contains) == true
+    let isClosed = isJSON && trimmed.last.map("}]".utf8.contains) == true
+    return OpenEnd(line: trimmed.count { $0 == 0x0A } + 1, isWithinLine: !hasLineBreak && !isClosed)
   }
 
   package static func unpack(_ packed: [UInt8]) -> [Entry]? {

@@ -58,16 +58,13 @@ struct PublicationPlan: Sendable {
       case .failure(let problem): problems[name] = problem
       case .success(let manifest):
         let hasChanged = old.sources[folder.master] != manifest.digest
-        let earlier = (hasChanged ? [old] : []) + gone.filter { Self.mayBeCopy(manifest, of: $0) }
+        let originals = gone.filter { Self.mayBeCopy(manifest, of: $0, isNew: old.entries.isEmpty) }
+        let earlier = (hasChanged ? [old] : []) + originals
         problems[name] = Self.truncation(of: manifest, named: name, after: earlier, present: present)
         // The digest ignores the order of fields, which `Truncation` needs. Only one master keeps that current.
         let keeper = old.masters.first { masters.contains($0) }
         let isReordered = keeper == folder.master && old.packed != manifest.packed
         guard problems[name] == nil, hasChanged || isReordered || old.masters.isEmpty else { continue }
-        if let line = manifest.unfinishedLine, !Set(old.references).isSubset(of: manifest.references) {
-          problems[name] = Self.cutOff(at: line)
-          continue
-        }
         new.sources[folder.master] = manifest.digest
         new.replace(with: manifest)
       case nil:
@@ -87,38 +84,38 @@ struct PublicationPlan: Sendable {
         retiring.append(new)
       }
     }
-    // A copy under a new name has no earlier content to compare with, but has the first objects of the old file.
-    let leaving = Set(retiring.map(\.retired).filter { !present.isSuperset(of: $0) }.joined())
-    for (name, manifest) in manifests where !leaving.isDisjoint(with: manifest.references) {
-      if let line = manifest.unfinishedLine, problems[name] == nil { problems[name] = Self.cutOff(at: line) }
+    // A file that has taken over some objects of another may have been cut off before the rest.
+    for record in retiring {
+      guard let lost = record.retired.first(where: { !present.contains($0) }) else { continue }
+      let retired = Set(record.retired)
+      for (name, manifest) in manifests where !retired.isDisjoint(with: manifest.references) {
+        guard let end = manifest.openEnd, end.isWithinLine, problems[name] == nil else { continue }
+        problems[name] = Self.cutOff(at: end, before: lost.description)
+      }
     }
     if problems.isEmpty, folder.isQuiet { writes += retiring }
   }
 
-  private static func mayBeCopy(_ manifest: Manifest, of record: AddonRecord) -> Bool {
+  /// Unrelated files can begin with the same Namespace, so one that is not new must also end within the record.
+  private static func mayBeCopy(_ manifest: Manifest, of record: AddonRecord, isNew: Bool) -> Bool {
     manifest.references.first == record.entries.first?.reference
-      && record.entries.contains { $0.reference == manifest.references.last }
+      && (isNew || record.entries.contains { $0.reference == manifest.references.last })
   }
 
   private static func truncation(
     of manifest: Manifest, named name: String, after earlier: [AddonRecord], present: Set<ObjectReference>
   ) -> AddonProblem? {
+    guard let end = manifest.openEnd else { return nil }
     // JSON that is cut off does not parse.
-    guard let line = manifest.unconfirmedLine, !name.lowercased().hasSuffix(".json") else { return nil }
-    for record in earlier where !record.entries.isEmpty {
-      let entries = Manifest.unpack(manifest.packed) ?? []
-      guard let loss = Truncation.loss(from: record.entries, to: entries, present: present) else { continue }
-      return AddonProblem(
-        line: line,
-        message: "the file may be cut off, because it ends before \(loss); "
-          + "if it is complete, make `\(Manifest.endMarker)` its last line")
-    }
-    return nil
+    guard end.isWithinLine || !name.lowercased().hasSuffix(".json") else { return nil }
+    let losses = earlier.compactMap { Truncation.loss(from: $0.entries, to: manifest, present: present) }
+    return losses.first.map { cutOff(at: end, before: $0) }
   }
 
-  private static func cutOff(at line: Int) -> AddonProblem {
+  private static func cutOff(at end: Manifest.OpenEnd, before loss: String) -> AddonProblem {
     AddonProblem(
-      line: line,
-      message: "the file has lost objects, and ends within this line; if it is complete, add a line break")
+      line: end.line,
+      message: "the file may be cut off, because it ends before \(loss); "
+        + "if it is complete, make `\(Manifest.endMarker)` its last line")
   }
 }

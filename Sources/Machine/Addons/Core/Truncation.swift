@@ -1,4 +1,5 @@
 internal import Bytes
+internal import KubeClient
 internal import KubeObject
 
 /// Recognizes a file that stops before its earlier content did.
@@ -7,24 +8,25 @@ internal import KubeObject
 /// new version is copied. So this compares the order of objects and fields.
 enum Truncation {
   /// What has followed the place where `new` ends, or nil. Objects in `present` have only moved.
-  static func loss(from old: [Manifest.Entry], to new: [Manifest.Entry], present: Set<ObjectReference>)
-    -> String?
-  {
-    guard let last = new.last else { return nil }
-    let places = Dictionary(zip(old.map(\.reference), old.indices)) { _, later in later }
-    let place = places[last.reference]
-    let isRenamed = place == nil && new.count >= old.count && last.reference.kind == old.last?.reference.kind
-    if isRenamed, let earlier = old.last {
-      // An object that is cut off before its namespace looks renamed too.
-      let isCut = !present.contains(earlier.reference) && stops(last.object, within: earlier.object)
-      return isCut ? "the rest of \(earlier.reference)" : nil
-    }
-    let reached = new.compactMap { places[$0.reference] }.last ?? -1
-    if let lost = old.dropFirst(reached + 1).first(where: { !present.contains($0.reference) }) {
+  ///
+  /// A renamed last object counts as lost: a version that adds an object before it, and is cut there, has the same bytes.
+  static func loss(from old: [Manifest.Entry], to new: Manifest, present: Set<ObjectReference>) -> String? {
+    guard let last = new.entries.last, let end = new.openEnd else { return nil }
+    let places = Dictionary(zip(old.map { key($0.reference) }, old.indices)) { _, later in later }
+    let reached = new.references.compactMap { places[key($0)] }.last ?? -1
+    // Within a line a cut is likely, so any missing object may have moved behind it.
+    let following = old.dropFirst(end.isWithinLine ? 0 : reached + 1)
+    let kept = Set(present.map(key))
+    if let lost = following.first(where: { !kept.contains(key($0.reference)) }) {
       return lost.reference.description
     }
-    guard let place, stops(last.object, within: old[place].object) else { return nil }
-    return "the rest of \(last.reference)"
+    guard let place = places[key(last.reference)] else { return nil }
+    return stops(last.object, within: old[place].object) ? "the rest of \(last.reference)" : nil
+  }
+
+  /// Another version of the API, or a namespace that was implied, makes no other object.
+  private static func key(_ reference: ObjectReference) -> [String] {
+    reference.identity(in: Discovery([]))
   }
 
   private static func stops(_ new: JSONValue, within old: JSONValue) -> Bool {
