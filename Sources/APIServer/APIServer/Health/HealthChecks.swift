@@ -112,16 +112,16 @@ final class HealthChecks: Sendable {
   private func summary(_ endpoint: Endpoint, _ query: QueryItems) -> Response {
     let checks = checks(of: endpoint)
     let excluded = Set(query.all("exclude"))
+    let outcomes = checks.map { $0.failure() == nil }
     // Every balancer asks this each second, and its response has no line for each check.
-    if excluded.isEmpty, query["verbose"] == nil, checks.allSatisfy({ $0.failure() == nil }) {
+    if excluded.isEmpty, query["verbose"] == nil, !outcomes.contains(false) {
       for check in checks { results.record(check.name, of: endpoint.rawValue, isHealthy: true) }
       return Response(code: 200, text: "ok")
     }
     let covered = Set(checks.filter { excluded.contains($0.name) }.flatMap(\.sources)).union(excluded)
     var lines = ""
     var hasFailed = false
-    for check in checks {
-      let isHealthy = check.failure() == nil
+    for (check, isHealthy) in zip(checks, outcomes) {
       let isExcluded =
         covered.contains { check.name == $0 || check.name.hasPrefix($0 + "/") }
         || (check.name == "etcd-readiness" && excluded.contains("etcd"))
