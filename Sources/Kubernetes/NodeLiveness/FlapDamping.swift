@@ -2,15 +2,16 @@ internal import Timing
 
 /// Decides how long a node that falls silent again and again stays avoided after it has returned. Each return sends
 /// it requests that its next silence delays, and rewrites the EndpointSlices of all its pods.
-struct FlapDamping: Sendable {
+package struct FlapDamping: Sendable {
   private struct History {
     var silences = 1
     /// Nil while the node is silent.
     var heldUntil: Duration?
   }
 
+  package static let longestHold = Duration.seconds(16)
   private static let freeSilences = 2
-  private static let hold = Backoff(initial: .seconds(2), maximum: .seconds(16))
+  private static let hold = Backoff(initial: .seconds(2), maximum: longestHold)
   /// A node that has been in use for this long starts afresh.
   private static let memory = Duration.seconds(10)
 

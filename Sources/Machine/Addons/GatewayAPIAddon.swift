@@ -47,7 +47,7 @@ enum GatewayAPIAddon {
   }
 
   private static func isInstalled(_ machine: Machine) async throws -> Bool {
-    try await machine.kubeconfig().withClient(timeout: .seconds(65)) {
+    try await machine.kubeconfig().withClient(timeout: KubeClient.defaultTimeout) {
       try await !$0.raw(
         "GET", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions",
         query: [("fieldSelector", "metadata.name=" + classCRD)]

@@ -62,6 +62,14 @@ import Testing
     #expect(released == ["c removed"] && afresh == ["c removed"])
   }
 
+  @Test mutating func `a hold grows no further than the longest`() {
+    for _ in 1...10 { _ = flap() }
+
+    _ = writes(for: node("c", label: "avoided"), reported: "")
+
+    #expect(controller.deadline == time.uptime + FlapDamping.longestHold)
+  }
+
   @Test mutating func `a hold ends when another node is reported, and does not restore the label`() {
     for _ in 1...3 { _ = flap() }
 

@@ -31,10 +31,13 @@ package struct KubeClient: Sendable {
     case leases
   }
 
+  /// Just beyond the API server's own limit of a minute, so that a slow server gets to respond.
+  package static let defaultTimeout = Duration.seconds(65)
+
   let transport: Transport
   package var traffic = Traffic.requests
-  /// Until the head of an answer, for each attempt. The server's own limit is a minute.
-  package var timeout: Duration = .seconds(65)
+  /// Until the head of a response, for each attempt.
+  package var timeout = KubeClient.defaultTimeout
   /// When a request has had no response for this long, later ones prefer another server. It goes on itself.
   package var avoidsServerAfter: Duration?
   /// Whether a request is repeated after the pause that Retry-After asks for. Otherwise it fails.

@@ -74,7 +74,7 @@ package struct AddonPublisher: Sendable {
     let masters = try ClusterSettings.load(machine.layout).masters.map(\.name)
     try await machine.withAPI { client in
       var client = client
-      client.timeout = .seconds(65)
+      client.timeout = KubeClient.defaultTimeout
       let plan = PublicationPlan(view, records: try await AddonStore(client).list(), masters: masters)
       var problems = plan.problems
       for record in plan.writes {

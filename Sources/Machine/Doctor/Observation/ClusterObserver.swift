@@ -19,8 +19,8 @@ internal import Timing
 /// The observations of a machine that has joined.
 struct ClusterObserver {
   private static let timeout = Duration.seconds(5)
-  /// For a server that has just responded. It is beyond the API server's own limit.
-  static let slowTimeout = Duration.seconds(65)
+  /// For a server that has just responded.
+  static let slowTimeout = KubeClient.defaultTimeout
 
   let machine: Machine
   /// Nil on a node.

@@ -60,8 +60,8 @@ struct UnitObserver {
     let joined = try JSONValue.parse(stored)
     let name = joined.string(at: "nodeName")
     guard !isMaster else { return (name, nil) }
-    let addresses = try await KubeConfig.load(path: layout.nodeKubeconfig).withClient(timeout: .seconds(65)) {
-      client in
+    let kubeconfig = try KubeConfig.load(path: layout.nodeKubeconfig)
+    let addresses = try await kubeconfig.withClient(timeout: KubeClient.defaultTimeout) { client in
       let path = RequestText.path(.nodes, namespace: "")
       let masters = ListOptions(labelSelector: WellKnownKey.controlPlane)
       guard try await !client.raw("GET", path, query: masters.query).json().array(at: "items").isEmpty else {

@@ -17,7 +17,7 @@ enum AddonUpkeep {
     var applier = AddonApplier(machine)
     await RetryLoop.run("apply the add-ons", logger: machine.logger) {
       // An apply can wait for webhooks until the server's own limit of a minute.
-      try await machine.kubeconfig().withClient(timeout: .seconds(65)) { client in
+      try await machine.kubeconfig().withClient(timeout: KubeClient.defaultTimeout) { client in
         let records = try await ObjectSelection(
           .secrets, namespace: AddonStore.namespace, AddonStore.selection, client)
         let pause = records.items.isEmpty ? nil : try await applier.pass(over: records.items, client)

@@ -2,6 +2,7 @@ internal import Bytes
 internal import InMemoryCluster
 internal import KubeObject
 internal import KubeTypes
+internal import NodeLiveness
 
 /// Runs the workload `silence`. It has its own cluster, clock and random numbers, so the rest of a seed's run is the
 /// same with and without it, and needs no pings.
@@ -45,8 +46,7 @@ final class SilenceSimulation {
         disturbControlPlane()
         try play(incident)
         try heal()
-        // A flapping node stays avoided for up to 16 s.
-        try awaitRest(extraSeconds: incident == .flapping ? 16 : 0)
+        try awaitRest(hold: incident == .flapping ? FlapDamping.longestHold : .zero)
       }
       let writes = cluster.writes.count
       // Longer than the back-off of a patch.
@@ -232,13 +232,13 @@ final class SilenceSimulation {
     if !isCalm { try cluster.advance(by: .seconds(2)) }
   }
 
-  private func awaitRest(extraSeconds: Int = 0) throws {
+  private func awaitRest(hold: Duration = .zero) throws {
     for process in world.processes { process.network = Nemesis.healthyNetwork }
     // A new watch needs 2 s to know its neighbors. After faults, a cache may be 2 s behind, and a controller may
     // wait 5 s for a write that was lost.
     let quietPeriod: Duration = isCalm ? .seconds(3) : .seconds(8)
     let began = cluster.uptime
-    for _ in 0..<(30 + extraSeconds) * 2 {
+    for _ in 0..<(30 + hold.components.seconds) * 2 {
       try cluster.advance(by: .milliseconds(500))
       let lastWrite: Duration = max(began, cluster.writes.last?.uptime ?? began)
       if cluster.uptime - lastWrite >= quietPeriod, world.leftover == nil { return }
