@@ -86,6 +86,28 @@ def test_it_is_served_at_once_at_both_replicas(kube, n):
     kube.barrier()
 
 
+def test_a_metadata_watch_omits_managed_fields_only_for_whoever_asks(kube, n):
+    api, path = Client(kube.replicas[0]), f"/apis/mq.example.com/v1/namespaces/{n[1]}/brokers"
+    start = api.read(path)["metadata"]["resourceVersion"]
+    created = api.done("POST", path, changed().encode())
+    labelled = api.done("PATCH", f"{path}/orders", {"metadata": {"labels": {"team": "shop"}}})
+    api.done("DELETE", f"{path}/orders")
+    api.barrier()
+
+    watch = f"{path}?watch=1&timeoutSeconds=1&resourceVersion={start}"
+    accept = "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1"
+    lean = api.read(f"{watch}&tern.dev/noManagedFields=true", accept=accept)
+    full = api.read(watch, accept=accept)
+
+    assert [event["type"] for event in full] == ["ADDED", "MODIFIED", "DELETED"]
+    assert [event["object"] for event in full[:2]] == [
+        {"apiVersion": "meta.k8s.io/v1", "kind": "PartialObjectMetadata", "metadata": each["metadata"]}
+        for each in (created, labelled)
+    ]
+    assert all(event["object"]["metadata"].pop("managedFields") for event in full)
+    assert lean == full
+
+
 def test_lists_succeed_while_the_schema_changes(kube):
     # The group sorts after mq.example.com, so kubectl never takes it for a plain `brokers`.
     name = "brokers.updated.example.com"
