@@ -9,12 +9,19 @@ struct SystemObjectsWriter: Sendable {
   let components: ServerComponents
   let credentials: CredentialsController
 
-  func write() async throws(APIStatus) {
+  /// - trustsCache: for the periodic check, which notices a deletion in its next round if the cache lags.
+  func write(trustsCache: Bool = false) async throws(APIStatus) {
     let (options, writer) = (components.context.options, components.context.writer)
     try await components.allocator.ensureDefaults()
     let system = SystemObjects.Options(serviceRanges: options.serviceRanges, securePort: options.port)
-    for (resource, object) in SystemObjects.all(system, now: SystemClock.now()) {
-      try await writer.create(resource, object)
+    var left = SystemObjects.all(system, now: SystemClock.now())[...]
+    // Objects refer only to those of earlier resources.
+    while let resource = left.first?.resource {
+      let objects = left.prefix { $0.resource == resource }.map(\.object)
+      left.removeFirst(objects.count)
+      try await SystemWriter.concurrently(objects) { (object) async throws(APIStatus) in
+        try await writer.create(resource, object, trustsCache: trustsCache)
+      }
     }
     let current = credentials.current
     let authentication = PublishedAuthentication(

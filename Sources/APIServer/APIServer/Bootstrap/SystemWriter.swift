@@ -6,13 +6,34 @@ internal import Registry
 
 /// Writes the objects that the server itself needs, by the way that all objects take.
 struct SystemWriter: Sendable {
+  private static let concurrentWrites = 64
+
   let handlers: HandlerTable
 
   /// Unless it is there already.
-  func create(_ resource: GroupVersionResource, _ object: JSONValue) async throws(APIStatus) {
+  /// - trustsCache: an object that is in this server's cache is not looked up in the store.
+  func create(
+    _ resource: GroupVersionResource, _ object: JSONValue, trustsCache: Bool = false
+  ) async throws(APIStatus) {
     let (handler, call) = try target(resource, object)
+    let (storage, key) = (handler.registry.storage, call.scope.key)
+    if trustsCache, try await storage.cached(key) != nil { return }
     // A service that is there holds its address, so that trying would end at that.
-    if try await handler.registry.storage.get(call.scope.key) != nil { return }
+    if try await storage.get(key) != nil { return }
+    do throws(APIStatus) {
+      try await createMissing(resource, object)
+    } catch  where error.reason == "Invalid" && resource.resource == "services" {
+      // Another server may have allocated the address, and be about to store the same Service.
+      for attempt in 1...20 {
+        if try await storage.get(key) != nil { return }
+        guard (try? await Task.sleep(for: .milliseconds(10 * attempt))) != nil else { break }
+      }
+      throw error
+    }
+  }
+
+  private func createMissing(_ resource: GroupVersionResource, _ object: JSONValue) async throws(APIStatus) {
+    let (handler, call) = try target(resource, object)
     var object = object
     try BodyCheck.complete(&object, served: handler.served)
     do throws(APIStatus) {
@@ -44,7 +65,7 @@ struct SystemWriter: Sendable {
         isCached = false
         continue
       }
-      guard existing != nil else { return try await create(resource, new) }
+      guard existing != nil else { return try await createMissing(resource, new) }
       do throws(APIStatus) {
         return try await update(resource, new)
       } catch  where error.reason == "Conflict" {
@@ -70,6 +91,32 @@ struct SystemWriter: Sendable {
     } catch  where error.reason == "NotFound" {
       return
     }
+  }
+
+  /// Writes several objects at a time, so that they share the store's round trips. None begins after a failure.
+  static func concurrently<Item: Sendable>(
+    _ items: [Item], _ write: @escaping @Sendable (Item) async throws(APIStatus) -> Void
+  ) async throws(APIStatus) {
+    @Sendable func attempt(_ item: Item) async -> APIStatus? {
+      do throws(APIStatus) {
+        try await write(item)
+        return nil
+      } catch {
+        return error
+      }
+    }
+    let failure = await withTaskGroup(of: APIStatus?.self) { group in
+      var failure: APIStatus?
+      var left = items.dropFirst(concurrentWrites)
+      for item in items.prefix(concurrentWrites) { group.addTask { await attempt(item) } }
+      while let result = await group.next() {
+        failure = failure ?? result
+        guard failure == nil, let next = left.popFirst() else { continue }
+        group.addTask { await attempt(next) }
+      }
+      return failure
+    }
+    if let failure { throw failure }
   }
 
   private func target(

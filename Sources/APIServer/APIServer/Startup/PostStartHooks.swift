@@ -93,41 +93,19 @@ struct PostStartHooks: Sendable {
       try? await Task.sleep(for: .seconds(10))
       guard !Task.isCancelled else { return }
       do throws(APIStatus) {
-        try await systemObjects.write()
+        try await systemObjects.write(trustsCache: true)
       } catch {
         logger.debug("failed to restore system objects", metadata: ["error": "\(error.message)"])
       }
     }
   }
 
-  /// Several at a time: a replica isn't ready before, and each takes the store some round trips.
   private func writePolicy() async throws(APIStatus) {
-    var left = (BootstrapPolicy.objects + TernPolicy.controlPlane)[...]
-    if options.authorizesNodeComponents { left += TernPolicy.nodeComponents }
-    if options.servesResourceMetrics { left += TernPolicy.resourceMetrics }
-    let failure = await withTaskGroup(of: APIStatus?.self) { group in
-      var failure: APIStatus?
-      for _ in 0..<Self.policyWriters {
-        if let next = left.popFirst() { group.addTask { await tryWriting(next.object, next.resource) } }
-      }
-      while let result = await group.next() {
-        failure = failure ?? result
-        guard failure == nil, let next = left.popFirst() else { continue }
-        group.addTask { await tryWriting(next.object, next.resource) }
-      }
-      return failure
-    }
-    if let failure { throw failure }
-  }
-
-  private static let policyWriters = 64
-
-  private func tryWriting(_ wanted: JSONValue, _ resource: GroupResource) async -> APIStatus? {
-    do throws(APIStatus) {
-      try await writePolicy(wanted, resource)
-      return nil
-    } catch {
-      return error
+    var policy = BootstrapPolicy.objects + TernPolicy.controlPlane
+    if options.authorizesNodeComponents { policy += TernPolicy.nodeComponents }
+    if options.servesResourceMetrics { policy += TernPolicy.resourceMetrics }
+    try await SystemWriter.concurrently(policy) { (item) async throws(APIStatus) in
+      try await writePolicy(item.object, item.resource)
     }
   }
 
