@@ -121,7 +121,9 @@ final class WorkloadGroup: Sendable {
           newest.withLock { $0 = sample }
         }
         let hasResponded = newest.withLock { $0 != nil }
-        let pause = hasResponded ? (ContinuousClock.now - began) * (unready.isEmpty ? 10 : 3) : .zero
+        // Real nodes are few, so a slow sample of them has only waited for a core, and was no burden.
+        let factor = unready.isEmpty ? 10 : runtime.plan == nil ? 3 : 0
+        let pause = hasResponded ? (ContinuousClock.now - began) * factor : .zero
         let least = pace.pause(
           usual: .milliseconds(forLiveView ? 500 : 200), isReady: !hasResponded || unready.isEmpty)
         try? await Task.sleep(for: min(max(pause, least), .seconds(30)))
