@@ -54,9 +54,7 @@ final class PeerLink {
   private var control: (lane: PeerListener.Connection, frames: ByteBuffer)?
   /// The last delay before a redial, or zero after a successful handshake.
   private var redialDelay = Duration.zero
-  /// Bytes written to the connection that have not left this process.
-  private var inFlight = 0
-  private static let inFlightLimit = 256 << 20
+  private var unsent = UnsentBytes()
   /// A peer that restarts need not wait for this: it dials this member, which then dials back at once.
   private static let backoff = Backoff(initial: .milliseconds(5), maximum: .milliseconds(200))
 
@@ -146,17 +144,18 @@ final class PeerLink {
     guard outgoing.readableBytes > 0, case .open(let connection, _) = state else { return }
     let bytes = outgoing
     outgoing = ByteBuffer()
-    inFlight += bytes.readableBytes
+    let count = bytes.readableBytes
+    let tracked = unsent.add(count)
     Failpoints.reach(.peerBeforeSend)
-    guard inFlight < Self.inFlightLimit else {
+    guard !unsent.isFull else {
       logger.warning("closing connection to slow peer: send buffer is full", metadata: ["peer": "\(name)"])
       connection.close()
       return
     }
-    let count = bytes.readableBytes
     counters.sentBytes.add(UInt64(count))
     backlog.sent(bytes: count)
-    connection.write(bytes) { [self] in inFlight -= count }
+    guard let tracked else { return connection.write(bytes, taken: nil) }
+    connection.write(bytes) { [self] in unsent.remove(tracked) }
   }
 
   /// Closes an open connection, to force a new handshake.
@@ -236,7 +235,7 @@ final class PeerLink {
     }
     redialDelay = .zero
     backlog = Backlog()
-    inFlight = 0
+    unsent = UnsentBytes()
     outgoing.clear()
     peerState = membershipState
     loggedRefusal = nil
