@@ -46,4 +46,30 @@ import WriteAheadLog
     (log.syncs, log.bytesWritten) = (batches, batches * bytes)
     #expect(pacer.next(after: 1000) == expected)
   }
+
+  @Test func `fills no later spare until the batches are small again`() {
+    var log = LogMetrics()
+    var pacer = SparePacer(metrics: { log }, sleep: {})
+    let betweenSpares: [(batches: UInt64, bytes: UInt64)] = [(8, 500_000), (0, 0), (8, 4096), (0, 0)]
+
+    let steps = betweenSpares.map { batches, bytes in
+      log.syncs += batches
+      log.bytesWritten += batches * bytes
+      pacer.resume()
+      return pacer.next(after: 1000)
+    }
+
+    #expect(steps == [.allocate, .allocate, .fill, .fill])
+  }
+
+  @Test func `does not catch up with what was written between spares`() {
+    var (log, sleeps) = (LogMetrics(), 0)
+    var pacer = SparePacer(metrics: { log }, sleep: { sleeps += 1 })
+    log.bytesWritten = 7000
+
+    pacer.resume()
+    log.bytesWritten += 10
+
+    #expect(pacer.next(after: 1000) == .fill && sleeps == 1)
+  }
 }

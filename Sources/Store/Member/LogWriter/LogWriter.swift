@@ -37,9 +37,10 @@ final class LogWriter: Sendable {
     onDurable: @escaping @Sendable (PersistTicket) -> Void,
     onFailure: @escaping @Sendable (any Error) -> Void
   ) {
+    var pacer = SparePacer(metrics: { log.metrics }, sleep: { usleep(10_000) })
     let spares: any Worker<Void> = platform.startWorker("log-spares") { _ in
       do throws(LogError) {
-        var pacer = SparePacer(metrics: { log.metrics }, sleep: { usleep(10_000) })
+        pacer.resume()
         while try log.prepareSpare(next: { pacer.next(after: $0) }) {}
       } catch {
         logger.warning("failed to preallocate a WAL segment", metadata: ["error": "\(error)"])

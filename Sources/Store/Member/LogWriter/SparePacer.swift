@@ -14,6 +14,8 @@ struct SparePacer {
   /// The log's bytes up to here are matched by zeros.
   private var matched: UInt64
   private var sampleStart: LogMetrics
+  /// The result of the last sample. It outlasts a spare, because a small one is full before a new sample is.
+  private var step = SpareStep.fill
 
   /// `sleep` takes longer than a busy log does from batch to batch.
   init(metrics: @escaping () -> LogMetrics, sleep: @escaping () -> Void) {
@@ -21,6 +23,11 @@ struct SparePacer {
     self.sleep = sleep
     sampleStart = metrics()
     matched = sampleStart.bytesWritten
+  }
+
+  /// Call it when spares are needed again. What the log has written meanwhile calls for no zeros.
+  mutating func resume() {
+    matched = metrics().bytesWritten
   }
 
   /// Returns when the log has written another half of `pieceBytes`, or has stopped writing.
@@ -34,8 +41,9 @@ struct SparePacer {
     // What the log has written beyond that counts for the next piece, so that filling never falls behind.
     matched = min(now.bytesWritten, due)
     let batches = now.syncs - sampleStart.syncs
-    guard batches >= Self.large.batches else { return .fill }
-    defer { sampleStart = now }
-    return (now.bytesWritten - sampleStart.bytesWritten) / batches >= Self.large.bytes ? .allocate : .fill
+    guard batches >= Self.large.batches else { return step }
+    step = (now.bytesWritten - sampleStart.bytesWritten) / batches >= Self.large.bytes ? .allocate : .fill
+    sampleStart = now
+    return step
   }
 }
