@@ -13,6 +13,7 @@
 #include <openssl/rsa.h>
 #include <openssl/x509.h>
 #include <string.h>
+#include <sys/random.h>
 
 static const tern_bytes no_bytes = {NULL, 0};
 
@@ -26,6 +27,8 @@ static tern_bytes written(unsigned char *data, int length) {
 void tern_bytes_free(tern_bytes bytes) { OPENSSL_free(bytes.data); }
 
 int tern_random(void *out, size_t length) {
+  // For as little as a UUID, the kernel is faster than OpenSSL's generator, which makes a system call of its own.
+  if (length <= 16 && getrandom(out, length, GRND_NONBLOCK) == (ssize_t)length) return 1;
   unsigned char *place = out;
   while (length > 0) {
     int part = length > (1 << 20) ? (1 << 20) : (int)length;

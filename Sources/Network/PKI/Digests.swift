@@ -1,6 +1,6 @@
 internal import COpenSSL
 
-/// The operating system's randomness, by way of OpenSSL.
+/// The operating system's randomness, directly or by way of OpenSSL.
 package enum SecureRandom {
   /// Ends the process where there is none: all that asks is a secret.
   package static func bytes(_ count: Int) -> [UInt8] {
