@@ -9,10 +9,14 @@ struct MessageReader {
   }
 
   let maxMessageBytes: Int
+  private let maxReservedBytes: Int
   private var buffered = ByteBuffer()
 
-  init(maxMessageBytes: Int) {
+  /// - maxReservedBytes: how much of a message's announced length is allocated before its bytes arrive, so that
+  ///   the buffer is not copied as it grows. A server reserves nothing, since any client can announce a length.
+  init(maxMessageBytes: Int, maxReservedBytes: Int = 0) {
     self.maxMessageBytes = maxMessageBytes
+    self.maxReservedBytes = maxReservedBytes
   }
 
   /// Bytes of a message that isn't whole yet.
@@ -51,8 +55,10 @@ struct MessageReader {
 
   /// A buffer of its own, so that a partial message neither holds nor copies the socket's buffers each time.
   private func compacted(_ more: ByteBuffer) -> ByteBuffer {
+    let announced = buffered.getInteger(at: buffered.readerIndex + 1, as: UInt32.self) ?? 0
+    let grown = buffered.readableBytes + max(buffered.readableBytes, more.readableBytes)
     var copy = ByteBuffer()
-    copy.reserveCapacity(max(2 * buffered.readableBytes, buffered.readableBytes + more.readableBytes))
+    copy.reserveCapacity(max(grown, min(5 + Int(announced), maxReservedBytes)))
     copy.writeImmutableBuffer(buffered)
     return copy
   }

@@ -28,6 +28,25 @@ struct FramingTests {
     }
   }
 
+  @Test("a message survives any cut, however much is reserved for it", arguments: [3, 64, 4096])
+  func reserved(bytes: Int) throws {
+    let message = ByteBuffer(bytes: (0..<200).map { UInt8($0) })
+    for cut in 1...210 {
+      var wire = ByteBuffer()
+      for _ in 0..<2 {
+        wire.writeMultipleIntegers(UInt8(0), UInt32(message.readableBytes))
+        wire.writeImmutableBuffer(message)
+      }
+      var reader = MessageReader(maxMessageBytes: 200, maxReservedBytes: bytes)
+      var received: [ByteBuffer] = []
+      while wire.readableBytes > 0, let slice = wire.readSlice(length: min(cut, wire.readableBytes)) {
+        reader.append(slice)
+        while let next = try reader.next() { received.append(next) }
+      }
+      #expect(received == [message, message])
+    }
+  }
+
   @Test("compressed and too large messages are refused before their bytes come")
   func refused() {
     var compressed = MessageReader(maxMessageBytes: 10)
