@@ -141,6 +141,7 @@ package struct AdmissionChain: AdmissionSteps {
     for validator in validators where validator.isActive && !request.isServersOwn {
       try await validator.validate(object, request)
     }
+    guard let object, QuotaAdmission.canIncreaseUsage(object, request) else { return }
     // It is last because it writes: a request that is refused must not be charged.
     try await quota?.validate(object, request)
   }

@@ -21,7 +21,7 @@ struct QuotaAdmission: AdmissionPlugin {
 
   func validate(_ object: JSONValue?, _ request: AdmissionRequest) async throws(APIStatus) {
     let scope = request.scope
-    guard let object, scope.served.isNamespaced, Self.canIncreaseUsage(object, request) else { return }
+    guard let object, Self.canIncreaseUsage(object, request) else { return }
     let quotas = try await reader.objects(.quotas, namespace: scope.namespace).map { ResourceQuota($0) }
     guard !quotas.isEmpty,
       let charge = QuotaCharge(
@@ -35,7 +35,9 @@ struct QuotaAdmission: AdmissionPlugin {
     }
   }
 
-  private static func canIncreaseUsage(_ object: JSONValue, _ request: AdmissionRequest) -> Bool {
+  /// False for most updates, which then need not await `validate`.
+  static func canIncreaseUsage(_ object: JSONValue, _ request: AdmissionRequest) -> Bool {
+    guard request.scope.served.isNamespaced else { return false }
     guard request.operation == .update else { return request.isCreation }
     switch (request.scope.resource, request.scope.subresource) {
     case (.pods, "resize"), (.services, ""), (.claims, ""), (.claims, "status"): return true

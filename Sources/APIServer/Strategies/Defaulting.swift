@@ -6,6 +6,6 @@ internal import ValidationCore
 /// know, then what the kind's rules do.
 package enum Defaulting {
   package static func apply(_ object: inout JSONValue, as kind: GroupVersionKind) {
-    Strategy.of(kind).applyDefaults(to: &object, as: kind)
+    StrategyTable[kind].strategy.applyDefaults(to: &object, as: kind)
   }
 }

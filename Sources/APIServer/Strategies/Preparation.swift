@@ -12,7 +12,7 @@ package enum Preparation {
       metadata["selfLink"] = nil
       dropRepeatedOwners(&metadata)
     }
-    Strategy.of(context.kind).prepareForCreate(&object, context)
+    StrategyTable[context.kind].strategy.prepareForCreate(&object, context)
     object.updateIfPresent("metadata") { metadata in
       metadata["creationTimestamp"] = .string(context.now.text)
       if !context.generateUID.isEmpty { metadata["uid"] = .string(context.generateUID) }
@@ -60,6 +60,6 @@ package enum Preparation {
     let old =
       context.subresource == "status"
       ? old : QuantitySpelling.align(old, with: new, as: context.kind, skipping: "status")
-    Strategy.of(context.kind).prepareForUpdate(&new, old, context)
+    StrategyTable[context.kind].strategy.prepareForUpdate(&new, old, context)
   }
 }

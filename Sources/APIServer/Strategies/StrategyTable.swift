@@ -22,22 +22,33 @@ enum StrategyTable {
     return all
   }()
 
-  /// A write looks its strategy up five times, which is too often to hash both names.
-  private static let byKind = Array(Dictionary(grouping: strategies, by: \.key.kind).values)
-  private static let kinds = NameIndex(byKind.map { $0[0].key.kind })
+  /// A class, because a copy of a strategy counts a reference for each of its closures.
+  final class Entry: Sendable {
+    fileprivate let kind: GroupKind
+    let strategy: Strategy
 
-  static subscript(_ kind: GroupKind) -> Strategy? {
-    guard let place = kinds[kind.kind] else { return nil }
-    let entries = byKind[place]
-    return entries.indices.first { entries[$0].key.group == kind.group }.map { entries[$0].value }
+    fileprivate init(_ kind: GroupKind, _ strategy: Strategy) {
+      self.kind = kind
+      self.strategy = strategy
+    }
   }
+
+  /// A write looks its strategy up five times, which is too often to hash both names.
+  private static let byKind = Array(Dictionary(grouping: strategies.map(Entry.init), by: \.kind.kind).values)
+  private static let kinds = NameIndex(byKind.map { $0[0].kind.kind })
+  private static let plain = Entry(GroupKind(group: "", kind: ""), .plain)
+
+  static subscript(_ kind: GroupKind) -> Entry {
+    guard let place = kinds[kind.kind] else { return plain }
+    return byKind[place].first { $0.kind.group == kind.group } ?? plain
+  }
+
+  static subscript(_ kind: GroupVersionKind) -> Entry { self[GroupKind(group: kind.group, kind: kind.kind)] }
 }
 
 extension Strategy {
   /// Returns the strategy of a kind, which all its versions share.
-  package static func of(_ kind: GroupKind) -> Strategy { StrategyTable[kind] ?? .plain }
+  package static func of(_ kind: GroupKind) -> Strategy { StrategyTable[kind].strategy }
 
-  package static func of(_ kind: GroupVersionKind) -> Strategy {
-    of(GroupKind(group: kind.group, kind: kind.kind))
-  }
+  package static func of(_ kind: GroupVersionKind) -> Strategy { StrategyTable[kind].strategy }
 }

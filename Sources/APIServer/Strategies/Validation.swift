@@ -8,7 +8,7 @@ package enum Validation {
   package static func create(
     _ object: JSONValue, isNamespaced: Bool, _ context: StrategyContext
   ) -> [FieldError] {
-    Strategy.of(context.kind).creationErrors(of: object, isNamespaced: isNamespaced, context)
+    StrategyTable[context.kind].strategy.creationErrors(of: object, isNamespaced: isNamespaced, context)
   }
 
   package static func update(
@@ -18,12 +18,12 @@ package enum Validation {
     MetadataValidation.checkUpdate(new.value(at: "metadata"), old.value(at: "metadata"), &errors)
     MetadataValidation.checkFinalizerNames(new.value(at: "metadata"), &errors)
     let old = QuantitySpelling.align(old, with: new, as: context.kind)
-    let rules = Strategy.of(context.kind)
-    rules.validateUpdate(new, old, &errors, context)
+    let validate = StrategyTable[context.kind].strategy.validateUpdate
+    validate(new, old, &errors, context)
     if errors.isEmpty { return [] }
 
     var existing = FieldErrors()
-    rules.validateUpdate(old, old, &existing, context)
+    validate(old, old, &existing, context)
     return Ratcheting.newErrors(errors.errors, existing: existing.errors, new: new, old: old)
   }
 }

@@ -147,15 +147,15 @@ final class RequestPipeline: Sendable {
   ) async throws(APIStatus) -> WebResponse {
     let user = try await identify(request, info, &progress)
     if user.name != UserInfo.anonymous.name { request.trustConnection() }
-    var request = request
+    var forwarded = request
     // An aggregated server logs the request under the same ID.
-    if let id = progress.auditID { request.headers["audit-id"] = id }
+    if let id = progress.auditID { forwarded.headers["audit-id"] = id }
     let isConnection = info.isLongRunning && info.verb != "watch"
-    if isConnection { identity.removeFrontProxyHeaders(from: &request.headers) }
-    let fence = try fences.fence(of: request, info)
+    if isConnection { identity.removeFrontProxyHeaders(from: &forwarded.headers) }
+    let fence = try fences.fence(of: forwarded, info)
+    let recordBody = progress.trail.map { bodyRecorder($0, forwarded, info) }
     let call = APICall(
-      request: request, info: info, query: query, user: user, fence: fence,
-      recordBody: progress.trail.map { bodyRecorder($0, request, info) })
+      request: forwarded, info: info, query: query, user: user, fence: fence, recordBody: recordBody)
     let attributes = info.attributes(of: user)
     progress.flow = flows.classify(info, attributes)
     if info.isProbe { return try await route(call, attributes) }

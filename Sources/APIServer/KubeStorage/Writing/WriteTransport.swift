@@ -17,13 +17,15 @@ package struct WriteID: Hashable, Sendable {
 
   /// The value of the receipt key. It is text, so that a dump of the store stays readable.
   var bytes: [UInt8] {
-    [UInt8](unsafeUninitializedCapacity: 32) { digits, count in
+    // `init(unsafeUninitializedCapacity:)` looks up type metadata on each call.
+    var bytes = [UInt8](repeating: 0, count: 32)
+    bytes.withUnsafeMutableBufferPointer { digits in
       for index in 0..<32 {
         let digit = UInt8(((index < 16 ? writer : sequence) >> UInt64(60 - index % 16 * 4)) & 15)
         digits[index] = digit < 10 ? UInt8(ascii: "0") + digit : UInt8(ascii: "a") + digit - 10
       }
-      count = 32
     }
+    return bytes
   }
 }
 

@@ -32,6 +32,8 @@ package struct ObjectDecoder: Sendable {
   private typealias Reader = ProtobufReader<CodecError>
 
   private static let statusType = Schema.shared.type(named: "io.k8s.apimachinery.pkg.apis.meta.v1.Status")
+  /// The literal runs unspecialized code, so it is evaluated only once.
+  private static let omittedForOwnership: PackedObject.Omissions = [.managedFields, .labelsAndAnnotations]
 
   private let detail: Detail
   /// The kind of the last object, which is nearly always that of the next.
@@ -138,7 +140,7 @@ package struct ObjectDecoder: Sendable {
     last = (kind, type)
     return try PackedObject(
       protobuf: bytes, as: type, kind: kind,
-      omitting: detail == .ownership ? [.managedFields, .labelsAndAnnotations] : .managedFields)
+      omitting: detail == .ownership ? Self.omittedForOwnership : .managedFields)
   }
 
   private mutating func protobufPage(_ bytes: [UInt8]) throws(CodecError) -> Page {
