@@ -29,7 +29,7 @@ final class RequestPipeline: Sendable {
 
   /// In milliseconds.
   private static let relationPauses = [2, 8, 30, 60, 150]
-  private static let maxTimeout = TimeAmount.minutes(1)
+  static let maxTimeout = TimeAmount.minutes(1)
 
   private let identity: RequestIdentity
   private let auditor: Auditor?
