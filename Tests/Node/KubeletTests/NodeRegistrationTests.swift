@@ -7,22 +7,21 @@ import Testing
 @testable import Kubelet
 
 struct NodeRegistrationTests {
-  @Test(arguments: [("1", false), ("2", true)])
-  func `a forbidden write is repeated at once only if the Node has changed`(version: String, isRepeated: Bool)
-  {
-    var registration = NodeRegistration(NodeDescription(name: "a", address: IPAddress(.v4, 1)))
-    var effects = KubeletEffects()
-    let time = ComponentTime(now: Timestamp(seconds: 0), uptime: .zero)
-    registration.observe(Node.with { ($0.metadata.name, $0.metadata.resourceVersion) = ("a", "1") }, &effects)
-    let first = registration.takeRequest(volumesInUse: [], at: time)
+  @Test func `a status whose Node was tainted meanwhile is in conflict, not forbidden`() throws {
+    let node = try RealNode(as: .node("node-1"))
+    let kubelet = try #require(node.cluster.process("kubelet"))
+    try node.advance(5)
+    var codes: Set<Int> = []
+    node.cluster.onRequest = { if let failure = $0.failure { codes.insert(failure.code) } }
+    kubelet.delayWatches(by: .seconds(2), for: .seconds(1))
+    try node.cluster.patch(Node.self, "node-1", "spec: {taints: [{key: a, effect: NoSchedule}]}")
 
-    registration.observe(registration.node?.with { $0.metadata.resourceVersion = version }, &effects)
-    registration.receive(
-      .failure(APIStatus(code: 403, reason: "Forbidden", message: "")), at: .zero, &effects)
+    node.machine.inbox.append(.runtimeStatus(RuntimeStatus(name: "scripted", version: "2")))
+    kubelet.wake()
+    try node.advance(5)
 
-    let second = registration.takeRequest(volumesInUse: [], at: time)
-    #expect(first != nil && (second != nil) == isRepeated)
-    #expect(effects.logs.isEmpty == isRepeated)
+    #expect(codes == [409])
+    #expect(try node.node().status.nodeInfo.containerRuntimeVersion == "scripted://2")
   }
 
   @Test func `a machine that replaces another is ready at once, and gets its address when that is free`()

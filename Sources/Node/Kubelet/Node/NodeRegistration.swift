@@ -106,9 +106,18 @@ struct NodeRegistration: Sendable {
     let resources: String? = names.isEmpty ? nil : names.joined(separator: ",")
     let isAnnotated = node.annotations[Self.deviceAnnotation] == resources
     guard status != node.status || !isAnnotated else { return nil }
-    var updated = node.with { $0.status = status }
-    if !isAnnotated { updated.metadata.annotations[Self.deviceAnnotation] = resources }
-    return .updateStatus(updated)
+    var fields: [(path: String, value: JSONValue)] = [
+      ("/metadata/resourceVersion", .string(node.resourceVersion)), ("/status", status.json),
+    ]
+    if !isAnnotated {
+      let updated = node.with { $0.metadata.annotations[Self.deviceAnnotation] = resources }
+      fields.append(("/metadata/annotations", updated.annotations.fieldJSON))
+    }
+    // A patch, as upstream's kubelet sends. Admission precedes the check of the version, so an update with outdated
+    // taints or labels would be forbidden, and not in conflict.
+    let patch = fields.map { path, value -> JSONValue in ["op": "add", "path": .string(path), "value": value]
+    }
+    return .patch(Node.resource, node.key, uid: "", .json, .array(patch), subresource: "status")
   }
 
   private func status(of node: Node, volumesInUse: [String], at time: ComponentTime) -> NodeStatus {
@@ -123,12 +132,6 @@ struct NodeRegistration: Sendable {
   }
 
   mutating func receive(_ response: APIResponse, at uptime: Duration, _ effects: inout KubeletEffects) {
-    // Admission precedes the check of the version, so a status whose Node was tainted meanwhile is forbidden, not in
-    // conflict. That is usual just after the registration.
-    if case .failure(let status) = response, status.code == 403, let node, node.resourceVersion != sentVersion
-    {
-      return gate.finish(.progressed, at: uptime, &effects)
-    }
     let outcome = RequestGate.Outcome(response, sentVersion: sentVersion)
     if outcome == .failed, gate.failures == 0, case .failure(let status) = response {
       effects.logs.append((.warning, "cannot write the Node, and keeps trying: \(status.message)"))
