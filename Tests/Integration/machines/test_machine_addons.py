@@ -47,6 +47,12 @@ SLOW_CTR = """#!/bin/sh
 case "$*" in *large.tar) until [ -e /run/imported ]; do sleep 0.5; done; esac
 exec {ctr} "$@"
 """
+INIT_WITHOUT_KUBECTL = """
+paths=$(PATH=$PATH:/usr/local/bin which -a kubectl | xargs readlink -f | sort -u)
+for path in $paths; do mount --bind /dev/null $path; done
+sudo tern init
+umount $paths
+"""
 
 
 class ClusterWithArchives(MachineCluster):
@@ -54,11 +60,11 @@ class ClusterWithArchives(MachineCluster):
         folder = self.hosts.path(FIRST, "/var/lib/tern-images")
         folder.mkdir()
         (folder / "a.tar").write_text("cut off")
-        (folder / "large.tar").write_bytes(Image().docker_archive("localhost/large:1"))
+        (folder / "large.tar").write_bytes(Image(["sleep", "3600"]).docker_archive("localhost/large:1"))
         wrapper = self.hosts.path(FIRST, "/run/bin/ctr")
         wrapper.write_text(SLOW_CTR.format(ctr=self.hosts.run([FIRST], "command -v ctr").strip()))
         wrapper.chmod(0o755)
-        super().build()
+        self.init_output = self.hosts.run([FIRST], INIT_WITHOUT_KUBECTL, timeout=900)
 
 
 @pytest.fixture(scope="class")
@@ -138,17 +144,57 @@ class TestOneMachine:
     def test_neither_a_long_import_nor_a_broken_archive_holds_up_the_node(self, cluster):
         assert cluster.ready_nodes() == [FIRST]
         assert "localhost/large:1" not in cluster.hosts.run([FIRST], "tern image list")
+        until(lambda: is_served(cluster, FIRST, 80))
+        cluster.kubectl("run large --image localhost/large:1")
+        until(lambda: cluster.hosts.run([FIRST], "grep 'the import of localhost/large:1' /var/log/tern.log"))
 
         cluster.hosts.path(FIRST, "/run/imported").touch()
 
         until(lambda: "localhost/large:1" in cluster.hosts.run([FIRST], "tern image list"))
         assert "a.tar is not a tar archive" in cluster.hosts.run([FIRST], "cat /var/log/tern.log")
+        until(lambda: "Started" in cluster.kubectl("events --for pod/large"))
+        assert "Pulling" not in cluster.kubectl("events --for pod/large")
+
+    def test_a_pod_on_the_machines_network_reserves_no_port(self, cluster):
+        if "cgroup2" not in cluster.hosts.run([FIRST], "cat /proc/mounts"):
+            pytest.skip("needs cgroup v2")
+        spec = {"hostNetwork": True, "containers": [{"name": "web", "image": "localhost/tern-demo"}]}
+        until(lambda: cluster.kubectl("create -f -", document("Pod", "host", spec=spec)))
+        until(lambda: connect(cluster, FIRST, 8080)).close()
+        file = cluster.hosts.path(FIRST, "/var/lib/tern-node/program-ports")
+        with network_of(cluster.hosts.processes[FIRST]):
+            program = socket.create_server(("", 2222))
+
+        with program:
+            # A proxy that starts reserves the ports in use at once.
+            cluster.hosts.run([FIRST], "kill $(cat /run/tern/proxy.pid)")
+            until(lambda: "2222" in file.read_text().split())
+
+        assert "8080" not in file.read_text().split()
+
+    def test_init_says_how_to_get_a_missing_kubectl(self, cluster):
+        assert "kubectl is not on root's PATH" in cluster.init_output
+        assert "install-kubectl-linux" in cluster.init_output
 
     def test_a_large_crd_is_applied(self, cluster):
         until(lambda: addons(cluster).get("large.json", {}).get("state") == "applied")
 
         path = "spec.versions[0].schema.openAPIV3Schema.properties.field199.type"
         assert field(cluster, "crd/giants.example.com", path) == "string"
+
+    def test_settings_wait_for_a_stalled_api_server(self, cluster):
+        server = cluster.hosts.run([FIRST], "cat /run/tern-machine/apiserver.pid").strip()
+        cluster.hosts.run([FIRST], f"kill -STOP {server}")
+
+        # The certificate has this name already, so no reload is awaited.
+        with cluster.hosts.start(FIRST, "tern settings --api-names kubernetes.default") as change:
+            try:
+                assert any("is slow" in line for line in change.stdout)
+            finally:
+                cluster.hosts.run([FIRST], f"kill -CONT {server}")
+            output = change.stdout.read()
+
+        assert change.returncode == 0 and "does not respond" not in output, output
 
     @pytest.mark.slow
     def test_a_cut_file_and_a_lost_mount_prune_only_when_confirmed(self, cluster):

@@ -51,6 +51,17 @@ def set_lease(cluster, node, seconds):
     cluster.in_namespace("kube-node-lease").kubectl("patch", "lease", node, "--type=merge", "--patch", patch)
 
 
+def test_a_configured_short_lease_is_stated_and_runs_out():
+    with real_nodes.RealCluster(nodes=1, settings='lease-duration = "4s"') as cluster:
+        lease = "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/node-1"
+        wait_for(lambda: cluster.get(lease)["spec"]["leaseDurationSeconds"] == 4)
+
+        cluster.kill("node-1")
+
+        # The controller's own grace period is 50 s.
+        cluster.kubectl("wait", "node/node-1", "--for=condition=Ready=Unknown", "--timeout=40s")
+
+
 def test_one_round_with_a_short_lease():
     """Only the victim's is short. A live node that missed its Lease would lose its pod or the address."""
     with real_nodes.RealCluster(nodes=3, settings='lease-duration = "1h"\neviction-delay = "1s"') as cluster:
