@@ -329,6 +329,26 @@ def test_a_standby_watches_and_does_not_poll(archive):
     eventually(lambda: "archiving" in archive.logs(), 30)
 
 
+@pytest.mark.slow
+@pytest.mark.timeout(600)
+def test_the_wait_for_a_key_outlasts_a_restore_to_a_lower_revision(archive):
+    cluster = archive.cluster
+    archive.start("first", FAST)
+    archive.wait(archive.verified)
+    archive.depose("first")
+    snapshot(cluster, "save", "vacant.db")
+    for value in "123":
+        cluster.etcdctl()("put", "/tern/archive/holder", value)
+    archive.start("standby", FAST)
+    archive.wait(lambda: re.search(r"mvcc_watcher_total 2\b", cluster.members[0].get("/metrics")))
+
+    destroy(cluster.members)
+    snapshot(cluster, "restore", "vacant.db")
+    cluster.start()
+
+    archive.wait(lambda: len({period["timeline"] for period in archive.periods()}) == 2)
+
+
 def test_a_bucket_over_https_needs_a_trusted_certificate(tmp_path):
     class Listing(http.server.BaseHTTPRequestHandler):
         protocol_version = "HTTP/1.1"
