@@ -188,13 +188,17 @@ struct RealNodeOptions: ParsableArguments {
         "\(stateDir) holds no node's credentials. Run the command that `tern token create` prints, "
           + "or give --kubeconfig or --simulated.")
     }
+    var runtime: InstalledRuntime?
     if plan.kubeconfig.isEmpty {
-      let runtime = try await checkMachine(for: plan, isFatal: !state.hasJoined, logger)
+      runtime = try await checkMachine(for: plan, isFatal: !state.hasJoined, logger)
       try await joining?.join.run(token: joining?.token, plan: plan, timeout: joinTimeout.duration)
       try state.complete(&plan)
       if let runtime {
         NodePreparation.adapt(&plan, to: runtime, logger: logger)
-        await loadImages(into: runtime, logger)
+        await loadBuiltInImages(into: runtime, logger)
+        if joinOnly {
+          await ImageFolder.importAll(into: imageStore(of: runtime), record: imageRecord, logger: logger)
+        }
       }
       if joinOnly { return }
     } else {
@@ -202,6 +206,12 @@ struct RealNodeOptions: ParsableArguments {
     }
     let lock = try DirectoryLock(runDir)
     defer { withExtendedLifetime(lock) {} }
+    if let runtime {
+      let file = runDir + "/pending-images"
+      ImageFolder.beginImport(
+        into: imageStore(of: runtime), record: imageRecord, pendingFile: file, logger: logger)
+      plan.pendingImagesFile = file
+    }
     if plan.components.contains(.kubelet) { await install(registries, logger) }
     await NodePreparation.prepare(&plan, logger: logger)
     try await BlockingThread.run { [plan, runDir] in
@@ -253,14 +263,17 @@ struct RealNodeOptions: ParsableArguments {
     }
   }
 
+  private var imageRecord: String { stateDir + "/imported-images" }
+
+  private func imageStore(of runtime: InstalledRuntime) -> ImageStore? {
+    runtime.name == "cri-o"
+      ? nil : ImageStore(endpoint: containerRuntimeEndpoint ?? ImageStore.defaultEndpoint)
+  }
+
   /// Without them the node still works, if its runtime pulls a sandbox image from a registry.
-  private func loadImages(into runtime: InstalledRuntime, _ logger: Logger) async {
-    let store = ImageStore(endpoint: containerRuntimeEndpoint ?? ImageStore.defaultEndpoint)
-    let importing = await ImageFolder.beginImport(
-      into: runtime.name == "cri-o" ? nil : store, record: stateDir + "/imported-images", logger: logger)
-    if joinOnly { await importing.value }
+  private func loadBuiltInImages(into runtime: InstalledRuntime, _ logger: Logger) async {
     do {
-      guard runtime.name != "cri-o" else {
+      guard let store = imageStore(of: runtime) else {
         return try await ContainersStorage.installBuiltInImages(sandboxImage: runtime.sandboxImage)
       }
       try await store.installBuiltInImages()

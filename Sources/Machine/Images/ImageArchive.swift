@@ -1,5 +1,6 @@
 import Glibc
 import Host
+import KubeObject
 import Primitives
 import Programs
 
@@ -37,6 +38,23 @@ package final class ImageArchive: Sendable {
   }
 
   deinit { if let descriptor { close(descriptor) } }
+
+  /// Nil if they cannot be read. tar seeks past the layers, so their size does not matter.
+  func imageNames() async -> [String]? {
+    for member in ["index.json", "manifest.json", "./index.json", "./manifest.json"] {
+      guard let text = try? await Program("tar").run(["-xOf", path, member]),
+        let index = try? JSONValue.parse(Array(text.utf8))
+      else { continue }
+      let docker = (index.array ?? []).flatMap { $0["RepoTags"]?.array ?? [] }
+      let oci = (index["manifests"]?.array ?? []).compactMap {
+        $0.at("annotations", "io.containerd.image.name")
+          ?? $0.at("annotations", "org.opencontainers.image.ref.name")
+      }
+      let names = (docker + oci).compactMap(\.string)
+      if !names.isEmpty { return names }
+    }
+    return nil
+  }
 
   private static func mayNameImage(_ text: String) -> Bool {
     text.first.map { $0.isLetter || $0.isNumber } == true && !text.hasSuffix(".tar")

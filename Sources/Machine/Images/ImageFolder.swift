@@ -1,53 +1,70 @@
+import Glibc
 import Host
 package import Logging
-import Timing
 
 /// The archives that a node imports as it starts, so that it pulls none of their images.
 package enum ImageFolder {
   package static let directory = "/var/lib/tern-images"
 
-  /// Waits for `importAll` only briefly, because no kubelet renews the node's Lease meanwhile. Returns its task.
-  package static func beginImport(into store: ImageStore?, record: String, logger: Logger) async
-    -> Task<Void, Never>
-  {
-    // Unlike the wait for a task, that for a stream can be cancelled.
-    let (running, end) = AsyncStream<Void>.makeStream()
-    let task = Task {
-      await importAll(into: store, record: record, logger: logger)
-      end.finish()
+  /// In place of names that are not known.
+  private static let anyImage = "*"
+
+  /// Imports in the background. Until the end, `pendingFile` has a line for each image that is still to come, so that
+  /// the kubelet can hold back its containers. It is up to date when this returns.
+  package static func beginImport(
+    into store: ImageStore?, record: String, pendingFile: String, logger: Logger
+  ) {
+    @Sendable func publish(_ names: [String]) {
+      do {
+        if !names.isEmpty {
+          return try SmallFile.replace(pendingFile, with: Array(names.joined(separator: "\n").utf8))
+        }
+      } catch {
+        logger.warning("pods do not wait for the images of \(directory): \(error)")
+      }
+      unlink(pendingFile)
     }
-    do {
-      try await withTimeout(.seconds(5), throwing: CancellationError()) { for await _ in running {} }
-    } catch {
-      logger.notice("still importing the images of \(directory); the node goes on meanwhile")
+    publish([anyImage])
+    Task {
+      await importAll(into: store, record: record, logger: logger, reportPending: publish)
+      publish([])
     }
-    return task
   }
 
   /// `store` is nil unless the runtime is containerd. No archive keeps the node or the other archives from going on.
   ///
   /// A restart must not wait for gigabytes, so `record` remembers each archive's images, in a line for each:
   /// `STAMP NAME DIGEST`. An archive is imported again if it has changed, or if one of them has.
-  private static func importAll(into store: ImageStore?, record: String, logger: Logger) async {
+  package static func importAll(
+    into store: ImageStore?, record: String, logger: Logger, reportPending: ([String]) -> Void = { _ in }
+  ) async {
     do {
       let files = try Directories.names(in: directory).filter { !$0.hasPrefix(".") && $0 != "lost+found" }
       guard !files.isEmpty else { return }
       guard let store else { throw CommandFailure("that needs containerd. With CRI-O, use `podman load`.") }
+      let paths = files.map { "\(directory)/\($0)" }
       let before = ((try? SmallFile.readText(record)) ?? "").split(separator: "\n").map(String.init)
       var (images, lines) = (try await store.list(), [String]())
-      for path in files.map({ "\(directory)/\($0)" }) {
+      var pending: [String: [String]] = [:]
+      for path in paths {
+        guard let file = FileStamp(path: path), validLines(of: file, in: before, images) == nil,
+          let archive = try? await ImageArchive(path)
+        else { continue }
+        pending[path] = await archive.imageNames() ?? [anyImage]
+      }
+      for path in paths {
         do {
+          defer { pending[path] = nil }
           guard let file = FileStamp(path: path) else { throw CommandFailure("it is not a regular file") }
-          let stamp = file.storedText + " "
-          func line(_ image: StoredImage) -> String { "\(stamp)\(image.name) \(image.digest)" }
-          var known = before.filter { $0.hasPrefix(stamp) }
-          if known.isEmpty || !Set(known).isSubset(of: images.map(line)) {
-            let names = try await store.import(ImageArchive(path))
-            logger.info("imported \(names.joined(separator: ", ")) from \(path)")
-            images = try await store.list()
-            known = images.filter { names.contains($0.name) }.map(line)
+          if let known = validLines(of: file, in: before, images) {
+            lines += known
+            continue
           }
-          lines += known
+          reportPending(pending.values.flatMap { $0 })
+          let names = try await store.import(ImageArchive(path))
+          logger.info("imported \(names.joined(separator: ", ")) from \(path)")
+          images = try await store.list()
+          lines += images.filter { names.contains($0.name) }.map { line(file, $0) }
         } catch {
           logger.error("cannot import \(path): \(error)")
         }
@@ -56,5 +73,17 @@ package enum ImageFolder {
     } catch {
       logger.error("cannot import the images of \(directory): \(error)")
     }
+  }
+
+  private static func line(_ file: FileStamp, _ image: StoredImage) -> String {
+    "\(file.storedText) \(image.name) \(image.digest)"
+  }
+
+  /// Nil if the archive has to be imported.
+  private static func validLines(of file: FileStamp, in record: [String], _ images: [StoredImage])
+    -> [String]?
+  {
+    let known = record.filter { $0.hasPrefix(file.storedText + " ") }
+    return !known.isEmpty && Set(known).isSubset(of: images.map { line(file, $0) }) ? known : nil
   }
 }

@@ -34,6 +34,8 @@ extension ContainerRuntime {
     package var maxParallelImagePulls = 5
     /// Gets an image's name just before its pull, on a thread that may block.
     package var prepareImagePull: (@Sendable (String) throws -> Void)?
+    /// See `PendingImages`.
+    package var pendingImagesFile: String?
     package var imageVerification = ImageVerification()
     /// 100 turns the periodic collection of images off.
     package var imageGCHighThresholdPercent = 85

@@ -78,6 +78,7 @@ struct KubeletCommand: AsyncParsableCommand {
     } catch let error as ConfigurationFieldError {
       throw ValidationError(error.description)
     }
+    configuration.pendingImagesFile = pods.pendingImagesFile
     if let text = pods.localhostRegistryAddress {
       guard let machine = IPAddress(text) else {
         throw ValidationError("--localhost-registry-address: expected an IP address, not '\(text)'")

@@ -197,6 +197,12 @@ struct KubeletPodOptions: ParsableArguments {
       valueName: "address"))
   var localhostRegistryAddress: String?
 
+  @Option(
+    help: ArgumentHelp(
+      "A container waits while this file names its image. `tern node` sets it, for the images that it imports.",
+      valueName: "file"), completion: .file())
+  var pendingImagesFile: String?
+
   func flags() throws -> [KubeletFlag] {
     [
       KubeletFlag("--pod-max-pids", "podPidsLimit", podMaxPids),

@@ -51,6 +51,7 @@ actor ImageManager {
   func find(_ name: String, credentials: @Sendable () async -> [PullCredential] = { [] }) async throws
     -> RuntimeImage?
   {
+    try await awaitImport(of: name)
     guard let image = try await inspect(Self.reference(name)).map(RuntimeImage.init) else { return nil }
     if settings.imageVerification.exempts(name, isPreloaded: records.isPreloaded(image, as: name))
       || records.allows(nil, image, as: name)
@@ -62,6 +63,18 @@ actor ImageManager {
     records.grant(credential, image, as: name)
     await saveOrWarn()
     return image
+  }
+
+  /// Until then the node has an older image of that name, or none.
+  private func awaitImport(of name: String) async throws {
+    guard let path = settings.pendingImagesFile else { return }
+    var isLogged = false
+    while let text = try? await Files.work({ try SmallFile.readText(path) }),
+      PendingImages(text: text).contains(name)
+    {
+      if !exchange(&isLogged, with: true) { logger.info("a container waits for the import of \(name)") }
+      try await Task.sleep(for: .milliseconds(250))
+    }
   }
 
   func image(id: String) async throws -> CRIImage {
@@ -76,6 +89,7 @@ actor ImageManager {
   func pull(_ name: String, credentials: [PullCredential], sandbox: CRISandboxConfig) async throws
     -> RuntimeImage
   {
+    try await awaitImport(of: name)
     // Such an image was imported, and no registry has it. Without a tag, its pull policy is Always by default.
     if name.hasPrefix("localhost/"), let imported = try await find(name, credentials: { credentials }) {
       return imported

@@ -58,6 +58,11 @@ package struct KubeletConfiguration: Sendable {
     set { runtime.prepareImagePull = newValue }
   }
 
+  package var pendingImagesFile: String? {
+    get { runtime.pendingImagesFile }
+    set { runtime.pendingImagesFile = newValue }
+  }
+
   package init(nodeName: String, kubeconfig: String) {
     self.nodeName = nodeName
     environment = PodEnvironment.Settings(nodeName: nodeName)

@@ -35,6 +35,7 @@ package struct NodePlan: Sendable {
   /// Where it looks for CNI plugins, unless it looks where add-ons install theirs.
   var pluginDirectory: String?
   var programPortsFile: String?
+  package var pendingImagesFile: String?
   package var logLevel = "info"
   package var logFormat = "text"
   /// They come last, so they override the others.
@@ -82,7 +83,7 @@ package struct NodePlan: Sendable {
       ("client-ca-file", clientCAFile), ("rotate-certificates", rotates),
       ("rotate-server-certificates", rotates),
       ("cloud-provider", cloudProvider), ("container-runtime-endpoint", runtimeEndpoint),
-      ("resolv-conf", hasKubeletFile ? nil : podResolvConf),
+      ("resolv-conf", hasKubeletFile ? nil : podResolvConf), ("pending-images-file", pendingImagesFile),
     ]
   }
 }
