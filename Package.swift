@@ -41,7 +41,7 @@ let strict: [SwiftSetting] =
 let unoptimized: Set<String> = [
   "APICredentials", "Addons", "BootstrapTokens", "CSI", "Certificates", "CloudController", "ClusterControl",
   "ClusterRoles", "CommandSupport", "ComponentConfig", "ComponentSupport", "Configuration", "Console",
-  "CredentialProviders", "Dashboard", "DeviceAllocation", "DevicePlugins", "Doctor", "EtcdFlags", "Images",
+  "CredentialProviders", "Dashboard", "DevicePlugins", "Doctor", "EtcdFlags", "Images",
   "JoinTokens", "KubeCommands", "KubeletHost", "LocalCluster", "LocalMasters", "LocalNodes",
   "MachineAdoption", "MachineBackup", "MachineCertificates", "MachineCommands", "MachineDrain",
   "MachineFailover",
@@ -319,13 +319,14 @@ let moduleTable = """
     HostNetworking KubeClient KubeObject MachineBackup MachineCertificates MachineMembership MachineService
     MachineState MachineUpgrade NIOCore NIOPosix Netlink NodeSupervisor Primitives Programs Reporting
     StoreAdministration TLS Timing
-  Sources/Machine/Images: Host KubeObject Logging PKI Primitives Programs Timing
+  Sources/Machine/Images: Host KubeObject Logging PKI Primitives Programs
   Sources/Machine/JoinTokens: BootstrapTokens Host HostNetworking KubeAccess KubeClient KubeObject KubeSchema
     KubeTypes MasterJoin NodeSupervisor PKI
   Sources/Machine/MachineAdoption: Configuration EtcdAPI EtcdClient Host KubeClient KubeObject KubeSchema
     KubeTypes Logging MachineCertificates MachineService MachineState MachineUpgrade NodeSupervisor Programs
   Sources/Machine/MachineBackup: Archive Backup BackupFile Configuration EtcdAPI EtcdClient Host KubeClient
-    KubeObject Logging MachineMembership MachineState ObjectStorage Reporting SnapshotFile Supervision
+    KubeObject Logging MachineMembership MachineState ObjectStorage Primitives Reporting SnapshotFile
+    Supervision
   Sources/Machine/MachineCertificates: APICredentials BootstrapTokens Bytes CCiphers Certificates EtcdAPI
     EtcdClient Host HostNetworking KubeClient KubeObject KubeSchema Logging MachineState NodeCredentials
     NodeSupervisor PKI Reporting StoreCertificates Timing
@@ -337,12 +338,13 @@ let moduleTable = """
   Sources/Machine/MachineRecovery: Host KubeClient KubeObject MachineBackup MachineCertificates
     MachineMembership MachineService MachineSetup MachineState Timing
   Sources/Machine/MachineReset: CRI ContainerRuntime HTTP2 Host KubeClient KubeObject KubeProxy Logging
-    MachineBackup MachineCertificates MachineMembership MachineSetup MachineState NFTables NIOCore NIOPosix
-    Netlink NetworkPolicies NodeNetwork NodeSupervisor NodeWatchdog PodEnvironment Programs ProtobufRPC
+    MachineBackup MachineCertificates MachineMembership MachineService MachineSetup MachineState NFTables
+    NIOCore NIOPosix Netlink NetworkPolicies NodeNetwork NodeSupervisor NodeWatchdog PodEnvironment Programs
+    ProtobufRPC
   Sources/Machine/MachineService: APICredentials Addons BootstrapTokens ClusterRoles ComponentHost
     Configuration EtcdClient Host HostNetworking KubeClient KubeObject KubeSchema KubeTypes Logging
-    MachineBackup MachineCertificates MachineMembership MachineState MachineUpgrade NFTables Netlink PKI
-    Primitives Programs ScrapeTargets Supervision Timing
+    MachineBackup MachineCertificates MachineMembership MachineState MachineUpgrade NFTables Netlink
+    NodeSupervisor PKI Primitives Programs ScrapeTargets Supervision Timing
   Sources/Machine/MachineSetup: BackupFile BootstrapTokens Bytes CloudController Configuration Doctor EtcdAPI
     EtcdClient HTTP Host HostNetworking JoinTokens KubeClient KubeObject KubeSchema KubeTypes Logging
     MachineBackup MachineCertificates MachineIdentity MachineMembership MachineService MachineState
@@ -442,7 +444,8 @@ let moduleTable = """
     Keyspace LMDB Logging Member MemberTable Metrics Monitoring NIOCore NIOPosix PlantedBugs Primitives Raft
     SnapshotFile Sockets SwiftProtobuf TLS
   Sources/Store/EtcdSnapshot: Auth Bytes Keyspace
-  Sources/Store/Keyspace: Auth Bytes DequeModule Failpoints HeapModule LMDB MemberTable PlantedBugs Primitives
+  Sources/Store/Keyspace: Auth Bytes DequeModule Failpoints HeapModule Host LMDB MemberTable PlantedBugs
+    Primitives
   Sources/Store/LMDB: CLMDB
   Sources/Store/MasterProcess: Auth Authentication BackupFile CCrash Configuration EtcdFlags EtcdServer
     Failpoints FailureDetection HTTP2 Host Keyspace LMDB Logging Member MemberTable Metrics Monitoring NIOCore
@@ -485,8 +488,8 @@ let moduleTable = """
   Sources/Tools/StoreMonitor: Bytes EtcdAPI EtcdClient HTTP2 Host Monitoring NIOCore Sockets SwiftProtobuf
   Sources/Tools/Top: Console EtcdClient Host Reporting StoreMonitor
   Tests/APIServer/APICredentialsTests: APICredentials Bytes Host PKI TLS
-  Tests/APIServer/APIServerTests: APIServer Catalog EtcdClient FailureDetection HTTP KubeAccess KubeObject
-    KubeSchema KubeStorage NIOCore NIOPosix Strategies ValidationCore WatchCache
+  Tests/APIServer/APIServerTests: APIServer Catalog EtcdClient FailureDetection HTTP KubeAccess KubeClient
+    KubeObject KubeSchema KubeStorage NIOCore NIOPosix Strategies ValidationCore WatchCache
   Tests/APIServer/AdmissionExpressionsTests: AdmissionExpressions CEL KubeAccess KubeObject
   Tests/APIServer/AdmissionPoliciesTests: Admission AdmissionPolicies Catalog KubeAccess KubeObject KubeSchema
   Tests/APIServer/AdmissionTests: Admission Bytes Catalog KubeAccess KubeObject KubeSchema PKI Quotas
@@ -554,8 +557,8 @@ let moduleTable = """
     KubeTypes WorkloadControllers
   Tests/Fuzz: Addons Archive Auth Authentication BackupFile Bytes CEL CELCost Checkers ClusterDNS
     Configuration EtcdAPI EtcdFlags EtcdGateway EtcdServer EtcdSnapshot HTTP HTTP2 Keyspace KubeCEL KubeObject
-    KubePatch KubeSchema KubeletServer LMDB Logging Member MemberTable Monitoring NIOCore NIOEmbedded NIOPosix
-    ObjectStorage PKI Raft Regex SPDY SwiftProtobuf WriteAheadLog
+    KubePatch KubeProxy KubeSchema KubeletServer LMDB Logging Member MemberTable Monitoring NIOCore
+    NIOEmbedded NIOPosix ObjectStorage PKI Raft Regex SPDY SwiftProtobuf WriteAheadLog
   Tests/Kubernetes/BootstrapTokensTests: BootstrapTokens KubeObject
   Tests/Kubernetes/CELCostTests: CEL CELCost KubeCEL
   Tests/Kubernetes/CELTests: CEL KubeObject
@@ -586,8 +589,8 @@ let moduleTable = """
   Tests/Machine/DoctorTests: Doctor KubeClient KubeObject MachineMembership MachineState
   Tests/Machine/ImagesTests: Images KubeObject PKI
   Tests/Machine/MachineAdoptionTests: Host KubeClient KubeObject MachineAdoption MachineState
-  Tests/Machine/MachineBackupTests: BackupFile Bytes Host KubeObject MachineBackup MachineState SnapshotFile
-    TestSupport
+  Tests/Machine/MachineBackupTests: BackupFile Bytes Host KubeObject Logging MachineBackup MachineState
+    SnapshotFile TestSupport
   Tests/Machine/MachineCertificatesTests: Bytes Host KubeClient KubeObject Logging MachineCertificates
     MachineState PKI StoreCertificates TestSupport
   Tests/Machine/MachineDrainTests: KubeObject KubeTypes MachineDrain MachineState
