@@ -30,7 +30,8 @@ let moduleTable = """
   Sources/Network/Sockets: Host NIOCore NIOPosix Primitives
   Sources/Network/TLS: COpenSSL Certificates Host Logging NIOCore NIOPosix PKI
   Sources/Store/Auth: Bytes Primitives
-  Sources/Store/Keyspace: Auth Bytes DequeModule Failpoints HeapModule LMDB MemberTable PlantedBugs Primitives
+  Sources/Store/Keyspace: Auth Bytes DequeModule Failpoints HeapModule Host LMDB MemberTable PlantedBugs
+    Primitives
   Sources/Store/LMDB: CLMDB
   Sources/Store/MemberTable: Bytes
   Sources/Store/Raft: DequeModule PlantedBugs
