@@ -56,6 +56,7 @@ package enum StoreFiles {
     let descriptor = open(path, O_RDONLY | O_CLOEXEC)
     guard descriptor >= 0 else { return false }
     defer { close(descriptor) }
+    if readAndDiscard(descriptor, from: offset, count: count) { return true }
     // The kernel cuts a request short at the device's limit, which is commonly at least this.
     let piece = 128 << 10
     for start in stride(from: offset, to: offset + count, by: piece) {
@@ -64,6 +65,17 @@ package enum StoreFiles {
     // The advice does not wait for the disk, and this does.
     var byte: UInt8 = 0
     return pread(descriptor, &byte, 1, off_t(offset + count - 1)) == 1
+  }
+
+  /// Reads without copying, and returns whether all `count` bytes were read. A sequential read lets the kernel
+  /// cache large folios, which takes much less CPU time than the single pages of `POSIX_FADV_WILLNEED`.
+  private static func readAndDiscard(_ descriptor: Int32, from offset: Int, count: Int) -> Bool {
+    let sink = open("/dev/null", O_WRONLY | O_CLOEXEC)
+    guard sink >= 0 else { return false }
+    defer { close(sink) }
+    posix_fadvise(descriptor, 0, 0, POSIX_FADV_SEQUENTIAL)
+    var position = off_t(offset)
+    return sendfile(sink, descriptor, &position, count) == count
   }
 
   static func isFull(_ directory: String, below minimumFree: Int) -> Bool {
