@@ -50,7 +50,8 @@ package enum ImageFolder {
         guard let file = FileStamp(path: path), validLines(of: file, in: before, images) == nil,
           let archive = try? await ImageArchive(path)
         else { continue }
-        pending[path] = await archive.imageNames() ?? [anyImage]
+        let present = images.filter { before.contains(line(file, $0)) }.map(\.name)
+        pending[path] = await archive.imageNames()?.filter { !present.contains($0) }
       }
       for path in paths {
         do {
@@ -60,7 +61,8 @@ package enum ImageFolder {
             lines += known
             continue
           }
-          reportPending(pending.values.flatMap { $0 })
+          // An archive without names may be a broken one, so it holds containers back only in its own turn.
+          reportPending(pending.values.flatMap { $0 } + (pending[path] == nil ? [anyImage] : []))
           let names = try await store.import(ImageArchive(path))
           logger.info("imported \(names.joined(separator: ", ")) from \(path)")
           images = try await store.list()
