@@ -266,7 +266,8 @@ actor ArchiveTerm {
       let expired = catalog.expired(before: base, retention: retention, at: now).map(\.name)
       if expired.isEmpty { return }
       if base.name != verified.name {
-        if verdicts[base.name] == nil {
+        // Reads may have failed only for a while.
+        if verdicts[base.name] == nil || verdicts[base.name] == .unreadable {
           verdicts[base.name] = try await archiver.verify(base, spool, forRetention: true)
         }
         guard verdicts[base.name] == .intact else {
