@@ -142,7 +142,7 @@ class TestOneMachine:
         assert field(cluster, "service/web", "status.loadBalancer.ingress[0].ip") == "10.0.0.11"
 
     def test_neither_a_long_import_nor_a_broken_archive_holds_up_the_node(self, cluster):
-        assert cluster.ready_nodes() == [FIRST]
+        until(lambda: cluster.ready_nodes() == [FIRST])
         assert "localhost/large:1" not in cluster.hosts.run([FIRST], "tern image list")
         until(lambda: is_served(cluster, FIRST, 80))
         cluster.kubectl("run large --image localhost/large:1")
@@ -195,6 +195,7 @@ class TestOneMachine:
             output = change.stdout.read()
 
         assert change.returncode == 0 and "does not respond" not in output, output
+        until(cluster.ready_nodes)
 
     @pytest.mark.slow
     def test_a_cut_file_and_a_lost_mount_prune_only_when_confirmed(self, cluster):

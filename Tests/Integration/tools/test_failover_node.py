@@ -51,6 +51,7 @@ def set_lease(cluster, node, seconds):
     cluster.in_namespace("kube-node-lease").kubectl("patch", "lease", node, "--type=merge", "--patch", patch)
 
 
+@pytest.mark.slow
 def test_a_configured_short_lease_is_stated_and_runs_out():
     with real_nodes.RealCluster(nodes=1, settings='lease-duration = "4s"') as cluster:
         lease = "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/node-1"

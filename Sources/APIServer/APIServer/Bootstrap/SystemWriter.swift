@@ -24,7 +24,7 @@ struct SystemWriter: Sendable {
       try await createMissing(resource, object)
     } catch  where error.reason == "Invalid" && resource.resource == "services" {
       // Another server may have allocated the address, and be about to store the same Service.
-      for attempt in 1...20 {
+      for attempt in 1...60 {
         if try await storage.get(key) != nil { return }
         guard (try? await Task.sleep(for: .milliseconds(10 * attempt))) != nil else { break }
       }

@@ -211,7 +211,7 @@ package struct Adoption {
       guard isActive || isEnabled else { continue }
       StandardError.print("stopping \(unit)")
       if role == .apiserver { await ConnectionHold.begin() }
-      try await systemctl.run(["disable", "--now", unit], timeout: .seconds(180))
+      try await systemctl.run(["disable", "--now", unit], timeout: MachineUnit.stopTimeout)
     }
     StandardError.print("starting \(MachineLayout.unit)")
     try await MachineUnit.enable()
