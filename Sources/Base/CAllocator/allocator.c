@@ -31,6 +31,8 @@ static const char *const light_roles[] = {
 /* These can be busy, but do nearly all their work on one thread. */
 static const char *const serial_roles[] = {"controller-manager", "node", "scheduler", NULL};
 
+static const char *const archiver_roles[] = {"backup", "snapshot", NULL};
+
 static const char *const member_roles[] = {"etcd", "master", NULL};
 
 static bool is_among(const char *role, const char *const *roles) {
@@ -45,6 +47,9 @@ static void choose_options(int count, char **arguments, char **environment) {
     malloc_conf = COMMON_OPTIONS ",narenas:1,lg_tcache_max:8" FEW_CACHED_OBJECTS;
   } else if (is_among(arguments[1], serial_roles)) {
     malloc_conf = COMMON_OPTIONS ",narenas:1,lg_tcache_max:12";
+  } else if (is_among(arguments[1], archiver_roles)) {
+    /* A segment passes through several threads. In one arena, each step reuses the pages that the last has freed. */
+    malloc_conf = COMMON_OPTIONS ",narenas:1,oversize_threshold:0";
   } else if (strcmp(arguments[1], "apiserver") == 0) {
     /* Requests begin and end in batches, which overflow the 20 objects that a thread keeps of the larger sizes. */
     malloc_conf = COMMON_OPTIONS MANY_CACHED_OBJECTS;

@@ -1,3 +1,4 @@
+internal import Glibc
 internal import SnapshotFile
 
 /// A flat set of named files. An object appears only when it is complete and durable.
@@ -34,7 +35,9 @@ extension ObjectStore {
     let source = try SnapshotReader(path: file)
     for range in Self.parts(of: source.size) {
       let stored = try await read(name, range: range)
-      guard try stored == source.bytes(at: range.lowerBound, count: range.count) else {
+      let sent = try source.bytes(at: range.lowerBound, count: range.count)
+      // `==` would compare one byte at a time.
+      guard stored.count == sent.count, memcmp(stored, sent, sent.count) == 0 else {
         throw ObjectMismatch(name: name)
       }
     }

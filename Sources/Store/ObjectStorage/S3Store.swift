@@ -141,6 +141,8 @@ final class S3Store: ObjectStore {
     try await withTimeout(timeout, throwing: WebError.timeout) { [client] in
       let head = try await client.send(request)
       var response = Response(status: head.status, entityTag: head.headers["etag"])
+      let announced = head.headers["content-length"].flatMap { Int($0) } ?? 0
+      response.body.reserveCapacity(min(max(announced, 0), S3Store.partBytes))
       while let bytes = try await head.body.next() {
         response.body += bytes
         guard response.body.count <= max(S3Store.partBytes, S3Document.maxBytes) else {
