@@ -294,6 +294,10 @@ package struct Raft: Sendable {
     log.cached(from: from, through: through, maxBytes: maxBytes)
   }
 
+  /// Entries up to this one are only on disk. Later ones must not be read from there, because the disk may still
+  /// hold those that a new leader has replaced.
+  package var lastUncachedIndex: LogIndex { log.firstCachedIndex - 1 }
+
   /// Returns the term of the entry at `index`, or nil before the compaction point and after the end of the
   /// log.
   package func term(at index: LogIndex) -> Term? { log.term(at: index) }

@@ -441,7 +441,12 @@ final class ConsensusLoop: @unchecked Sendable {
       } else {
         // Committed entries are missing from the cache only after a restart. The log has them unless it is
         // corrupt.
-        guard let loaded = parts.loader.loadNow(from: from, through: index, maxBytes: 8 << 20) else { return }
+        guard let last = core?.read({ min(index, $0.lastUncachedIndex) }),
+          let loaded = parts.loader.loadNow(from: from, through: last, maxBytes: 8 << 20)
+        else { return }
+        precondition(
+          loaded.allSatisfy { entry in core?.read { $0.term(at: entry.index) } == entry.term },
+          "the disk has another entry than the committed one")
         entries = loaded
       }
       precondition(entries[0].index == from, "gap in the entries passed to the applier")
