@@ -59,7 +59,7 @@ REGRESSION_SEEDS = (
     "46833538202762",
     # A corrupt member's list still has five voters, of which three are left.
     "46833538202809",
-    # A restarted member reads committed entries from its disk, where a new leader's have not replaced them yet.
+    # A restarted member applies entries from its disk, where a new leader's have not replaced them yet.
     "91101953",
 )
 
