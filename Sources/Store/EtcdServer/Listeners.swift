@@ -25,13 +25,19 @@ struct Listeners: Sendable {
   ) async throws(ListenError) {
     let budget = configuration.descriptors
     var current = (role: "", address: "")
+    // A member must not report that it is healthy while its client address still refuses connections.
+    let allBound = group.next().makePromise(of: Void.self)
+    defer { allBound.succeed() }
+    let heldPages: PlainHTTPResponder = { request, respond in
+      allBound.futureResult.whenSuccess { pages(request, respond) }
+    }
     do {
       var limit = Self.limit(budget.metricsConnections, port: "metrics", logger)
       for address in configuration.metrics {
         current = ("metrics", "\(address)")
         let bound = PlainHTTPServer.bind(
           host: address.host, port: address.port, group: group, limit: limit, tls: address.tls,
-          responder: pages)
+          responder: heldPages)
         metrics.append(try await bound.get())
       }
       limit = Self.limit(budget.clientConnections, port: "client", logger)
