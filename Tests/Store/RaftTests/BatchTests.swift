@@ -74,55 +74,6 @@ import Testing
     play("4 ms pass", "then b committed 17", "1 ms pass", "then b committed 18")
   }
 
-  /// Ends just after the last of four rounds of writes, which are half a second apart.
-  private mutating func renewLeases(_ count: Int) {
-    play("disks run a")
-    for _ in 1...4 {
-      play("500 ms pass")
-      for _ in 1...count {
-        propose(1)
-        play("settle")
-      }
-    }
-  }
-
-  @Test mutating func `gather a burst that comes every half second`() {
-    renewLeases(2)
-    play("500 ms pass", "disks stall a")
-
-    for _ in 1...3 {
-      propose(1)
-      play("1 ms pass")
-    }
-    #expect(writes == [])
-    play("2 ms pass")
-
-    #expect(writes == [3])
-  }
-
-  @Test(arguments: [
-    (2, 490, true), (2, 1010, true), (2, 10, false), (2, 300, false), (2, 2500, false), (1, 500, false),
-  ])
-  mutating func `wait at rest only when a burst is due`(leases: Int, pause: Int, waits: Bool) {
-    renewLeases(leases)
-    play("\(pause) ms pass", "disks stall a")
-
-    propose(1)
-
-    #expect(writes == (waits ? [] : [1]))
-  }
-
-  @Test mutating func `stop waiting for bursts when an entry has stayed alone`() {
-    renewLeases(2)
-    play("500 ms pass")
-    propose(1)
-    play("500 ms pass", "disks stall a")
-
-    propose(1)
-
-    #expect(writes == [1])
-  }
-
   @Test mutating func `do not wait when they are full`() {
     for count in [16, 511, 1] { propose(count) }
     #expect(writes == [16, 512])

@@ -4,8 +4,7 @@
 /// and are released together, when this batch is committed or the leader's disk has written it. They would
 /// have had to wait for that write anyway. Under load they also wait for their `Crowd`, but at most four times
 /// as long as the disk took. For example, if a batch of 16 entries is released at 0 ms and written at 1 ms, an
-/// entry that arrives at 3 ms is released once 14 are waiting, or else at 7 ms. At rest they wait only
-/// for a burst that `Cadence` expects.
+/// entry that arrives at 3 ms is released once 14 are waiting, or else at 7 ms.
 ///
 /// The leader's disk sets the pace, and not the commit alone, so that distant peers still have several
 /// batches in flight. To the protocol, the wait looks like a slow disk and a slow network, so it does not
@@ -19,7 +18,6 @@ struct Batch: Sendable {
   /// The nanoseconds from its release until the leader's disk had written it, or nil until then.
   var diskTime: UInt64?
   var crowd = Crowd()
-  var cadence = Cadence()
   /// When the first entry after this batch was appended.
   var waitingSince: MonotonicTime?
   /// The bytes of payload that were proposed since this batch was released.
@@ -32,8 +30,7 @@ extension Raft {
     guard let batch = state.leader?.batch, batch.lastIndex < log.lastIndex else { return nil }
     let limit = configuration.maxBatchDelay
     guard let diskTime = batch.diskTime else { return batch.releasedAt.advanced(by: limit) }
-    let arrival = batch.waitingSince ?? now
-    return arrival.advanced(by: batch.cadence.expectsBurst(at: arrival) ? limit : min(limit, 4 * diskTime))
+    return (batch.waitingSince ?? now).advanced(by: min(limit, 4 * diskTime))
   }
 
   /// Called after each completed write.
@@ -49,16 +46,14 @@ extension Raft {
     guard let deadline = batchDeadline, var batch = state.leader?.batch else { return }
     let count = Int(log.lastIndex - batch.lastIndex)
     let outstanding = Int(log.lastIndex - committed)
-    let arrival = batch.waitingSince ?? now
-    batch.waitingSince = arrival
+    batch.waitingSince = batch.waitingSince ?? now
     batch.crowd.observe(outstanding: outstanding, at: now)
     let isFull = count >= Batch.full.entries || batch.waitingBytes >= Batch.full.bytes
     let isDone = batch.diskTime != nil || committed >= batch.lastIndex
-    let hasGathered = batch.crowd.hasGathered(count) && !batch.cadence.expectsBurst(at: arrival)
+    let hasGathered = batch.crowd.hasGathered(count)
     if isFull || isLast || now >= deadline || (isDone && hasGathered) {
       batch.crowd.noteRelease(outstanding: outstanding, hasTimedOut: now >= deadline, at: now)
-      batch.cadence.noteRelease(entries: count, arrival: arrival, at: now)
-      batch = Batch(lastIndex: log.lastIndex, releasedAt: now, crowd: batch.crowd, cadence: batch.cadence)
+      batch = Batch(lastIndex: log.lastIndex, releasedAt: now, crowd: batch.crowd)
     }
     state.leader?.batch = batch
   }
