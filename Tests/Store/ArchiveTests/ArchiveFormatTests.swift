@@ -27,16 +27,6 @@ import Testing
     }
   }
 
-  @Test func `a segment's source has its encoding, wherever a piece ends`() throws {
-    let segment = try segment()
-    let source = segment.source
-
-    for end in 0...source.size {
-      let pieces = try source.bytes(at: 0, count: end) + source.bytes(at: end, count: source.size - end)
-      #expect(pieces == segment.encoded)
-    }
-  }
-
   @Test func `the records of version 1 open`() throws {
     let status = try SmallFile.read(folder + "status")
     let schedule = try BackupKey(secret: [1, 2, 3]).open(

@@ -22,12 +22,7 @@ struct ChangeSegment: Equatable, Sendable {
   /// `WatchResponse` messages as they were received. In protobuf, their concatenation is one with all events.
   var responses: [UInt8] = []
 
-  var encoded: [UInt8] { head + responses }
-
-  /// The bytes of `encoded`, without a copy of them all.
-  var source: some ByteSource { Concatenation(head: head, tail: responses) }
-
-  private var head: [UInt8] {
+  var encoded: [UInt8] {
     var writer = ByteWriter()
     writer.fixed(Self.version)
     for pairs in [marks.map { [$0.time.milliseconds, $0.revision] }, leases.sorted(by: <).map { [$0, $1] }] {
@@ -35,7 +30,7 @@ struct ChangeSegment: Equatable, Sendable {
       for number in pairs.joined() { writer.fixed(number) }
     }
     writer.prefixed(manifest)
-    return writer.bytes
+    return writer.bytes + responses
   }
 
   static func parse(_ bytes: [UInt8]) throws -> ChangeSegment {
@@ -53,18 +48,5 @@ struct ChangeSegment: Equatable, Sendable {
     segment.manifest = try reader.prefixed()
     segment.responses = reader.rest()
     return segment
-  }
-}
-
-private struct Concatenation: ByteSource {
-  let head: [UInt8]
-  let tail: [UInt8]
-
-  var size: Int { head.count + tail.count }
-
-  func bytes(at offset: Int, count: Int) -> [UInt8] {
-    let first = Array(head.dropFirst(offset).prefix(count))
-    let start = max(0, offset - head.count)
-    return first + tail[start..<start + count - first.count]
   }
 }

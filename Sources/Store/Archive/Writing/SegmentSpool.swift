@@ -58,7 +58,7 @@ actor SegmentSpool {
       let file = try PartialFile(path: path)
       defer { file.close() }
       try BackupWriter.write(
-        manifest: Array(entry.name.utf8), snapshot: segment.source, key: key
+        manifest: Array(entry.name.utf8), snapshot: MemorySource(segment.encoded), key: key
       ) {
         try file.append($0)
       }
