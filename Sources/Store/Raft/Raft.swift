@@ -294,9 +294,17 @@ package struct Raft: Sendable {
     log.cached(from: from, through: through, maxBytes: maxBytes)
   }
 
-  /// Entries up to this one are only on disk. Later ones must not be read from there, because the disk may still
-  /// hold those that a new leader has replaced.
-  package var lastUncachedIndex: LogIndex { log.firstCachedIndex - 1 }
+  /// Returns the first entries of `from...through` if `cachedEntries` lacks them. `read` is asked only for those
+  /// before the cache. After them, the disk may still hold what a new leader has replaced.
+  package func storedEntries(
+    from: LogIndex, through: LogIndex, read: (ClosedRange<LogIndex>) -> [Entry]?
+  ) -> [Entry]? {
+    guard let entries = read(from...min(through, log.firstCachedIndex - 1)) else { return nil }
+    precondition(
+      entries.allSatisfy { log.term(at: $0.index) == $0.term },
+      "the disk has another entry than the committed one")
+    return entries
+  }
 
   /// Returns the term of the entry at `index`, or nil before the compaction point and after the end of the
   /// log.

@@ -87,17 +87,20 @@ import Testing
     play("1 ms pass", "then b is leader of term 2", "then b committed 20")
   }
 
-  @Test mutating func `leave out replaced entries that a late read of the disk returns`() {
+  @Test(arguments: [(1, 7), (0, 6)] as [(Term, LogIndex)])
+  mutating func `leave out replaced entries that a late read of the disk returns`(
+    firstTerm: Term, next: LogIndex
+  ) {
     play("disks run a", "disks stall c")
     for _ in 1...6 {
       propose(1)
       play("settle")
     }
-    let read = [(6, 1), (7, 0)].map { Entry(index: $0, term: $1, kind: .command, payload: []) }
+    let read = [(6, firstTerm), (7, 0)].map { Entry(index: $0, term: $1, kind: .command, payload: []) }
 
     scenario.step(.entriesLoaded(for: scenario.id("c"), from: 6, entries: read), on: "a")
 
-    #expect(scenario.nodes["a"]!.raft.progress.map(\.next) == [8, 7])
+    #expect(scenario.nodes["a"]!.raft.progress.map(\.next) == [8, next])
   }
 
   @Test(arguments: [false, true])

@@ -9,6 +9,27 @@ internal import Raft
 internal import Synchronization
 
 extension ConsensusLoop {
+  private static let maxApplyBytes = 8 << 20
+
+  /// Passes the newly committed entries to the apply thread.
+  func handToApply(upTo index: LogIndex) {
+    if appliedIndex >= handedToApply { appliedAt = eventLoop.now }
+    while handedToApply < index {
+      let from = handedToApply + 1
+      let cached = core?.read { $0.cachedEntries(from: from, through: index, maxBytes: Self.maxApplyBytes) }
+      // Committed entries are missing from the cache only after a restart. The log has them unless it is corrupt.
+      let entries =
+        cached
+        ?? core?.raft.storedEntries(from: from, through: index) {
+          parts.loader.loadNow(from: $0.lowerBound, through: $0.upperBound, maxBytes: Self.maxApplyBytes)
+        }
+      guard let entries else { return }
+      precondition(entries[0].index == from, "gap in the entries passed to the applier")
+      handedToApply = from + UInt64(entries.count) - 1
+      if delayedEntries == nil { parts.applier.submit(.entries(entries)) } else { delayApply(of: entries) }
+    }
+  }
+
   /// Handles the apply thread's result for one batch.
   func applied(_ news: ApplyResult) {
     let position = news.position

@@ -430,31 +430,6 @@ final class ConsensusLoop: @unchecked Sendable {
     }
   }
 
-  private func handToApply(upTo index: LogIndex) {
-    if appliedIndex >= handedToApply { appliedAt = eventLoop.now }
-    while handedToApply < index {
-      let from = handedToApply + 1
-      let entries: [Entry]
-      let cached = core?.read { $0.cachedEntries(from: from, through: index, maxBytes: 8 << 20) }
-      if let cached, !cached.isEmpty {
-        entries = cached
-      } else {
-        // Committed entries are missing from the cache only after a restart. The log has them unless it is
-        // corrupt.
-        guard let last = core?.read({ min(index, $0.lastUncachedIndex) }),
-          let loaded = parts.loader.loadNow(from: from, through: last, maxBytes: 8 << 20)
-        else { return }
-        precondition(
-          loaded.allSatisfy { entry in core?.read { $0.term(at: entry.index) } == entry.term },
-          "the disk has another entry than the committed one")
-        entries = loaded
-      }
-      precondition(entries[0].index == from, "gap in the entries passed to the applier")
-      handedToApply = from + UInt64(entries.count) - 1
-      if delayedEntries == nil { parts.applier.submit(.entries(entries)) } else { delayApply(of: entries) }
-    }
-  }
-
   private func changed(to new: Status) {
     let old = status
     status = new

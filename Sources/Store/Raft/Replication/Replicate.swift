@@ -114,11 +114,10 @@ extension Raft {
       case .replicate(var replicate) = leader.peers[at].mode
     else { return }
     replicate.isLoading = false
-    if let read = entries, !read.isEmpty, from == replicate.next, log.term(at: from - 1) != nil {
-      // A read that was requested in an earlier term starts with a committed entry, but may end with entries
-      // that have since been overwritten.
-      let entries = Array(read.prefix { log.agrees(with: $0.position) })
-      precondition(entries.first?.index == from, "the entries read from disk do not match the log")
+    // A read that was requested in an earlier term may return entries that have since been overwritten.
+    let entries = Array((entries ?? []).prefix { log.agrees(with: $0.position) })
+    if let first = entries.first, from == replicate.next {
+      precondition(first.index == from, "the entries read from disk are not those that were requested")
       sendAppend(entries, bytes: entries.reduce(0) { $0 + $1.payload.count }, &replicate, to: id)
     }
     // If the log was compacted or the next index changed meanwhile, the next `replicate()` decides what to

@@ -1,0 +1,29 @@
+import Raft
+import Testing
+
+@Test func `A restarted member reads no entry from its disk that a new leader has replaced`() {
+  // Given a follower with six entries on disk, of which the last three are cached.
+  var scenario = Scenario()
+  #expect(scenario.play("given three members a b c") == nil)
+  var disk = scenario.nodes["a"]!.disk
+  disk.hardState.term = 1
+  disk.entries = (1...6).map { Entry(index: $0, term: 1, kind: .command, payload: []) }
+  for (name, count) in ["a": 6, "b": 5, "c": 5] {
+    var own = disk
+    own.entries = Array(disk.entries.prefix(count))
+    scenario.nodes[name] = Scenario.Node(raft: scenario.core(name, own.restored), disk: own)
+  }
+
+  // When a new leader replaces the last one, and the follower's disk has not caught up.
+  for line in ["disks stall a", "b times out", "settle", "then b is leader of term 2"] {
+    #expect(scenario.play(line) == nil, "\(line)")
+  }
+  let follower = scenario.nodes["a"]!
+  #expect(follower.raft.term(at: 6) == 2 && follower.disk.entries.last?.term == 1)
+
+  // Then the read ends before it.
+  let entries = follower.raft.storedEntries(from: 1, through: 6) { range in
+    follower.disk.entries.filter { range.contains($0.index) }
+  }
+  #expect(entries?.first?.index == 1 && entries?.last?.index != 6)
+}
