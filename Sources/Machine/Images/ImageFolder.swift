@@ -53,7 +53,8 @@ package enum ImageFolder {
         let present = images.filter { before.contains(line(file, $0)) }.map(\.name)
         pending[path] = await archive.imageNames()?.filter { !present.contains($0) }
       }
-      for path in paths {
+      // An archive whose names are unknown holds back all containers, so it must not wait for the others.
+      for path in paths.filter({ pending[$0] == nil }) + paths.filter({ pending[$0] != nil }) {
         do {
           defer { pending[path] = nil }
           guard let file = FileStamp(path: path) else { throw CommandFailure("it is not a regular file") }
@@ -61,7 +62,6 @@ package enum ImageFolder {
             lines += known
             continue
           }
-          // An archive without names may be a broken one, so it holds containers back only in its own turn.
           reportPending(pending.values.flatMap { $0 } + (pending[path] == nil ? [anyImage] : []))
           let names = try await store.import(ImageArchive(path))
           logger.info("imported \(names.joined(separator: ", ")) from \(path)")
