@@ -44,6 +44,8 @@ actor ArchiveTerm {
   private var isRetentionDue = false
   /// By name, for the full backups that were read back in this term.
   private var verdicts: [String: Archiver.Verdict] = [:]
+  /// How often retention has needed each unreadable backup.
+  private var unreadablePasses: [String: Int] = [:]
 
   private var problems: ProblemLog { archiver.problems }
   private var flushInterval: Duration { .seconds(archiver.settings.flushSeconds) }
@@ -266,8 +268,7 @@ actor ArchiveTerm {
       let expired = catalog.expired(before: base, retention: retention, at: now).map(\.name)
       if expired.isEmpty { return }
       if base.name != verified.name {
-        // Reads may have failed only for a while.
-        if verdicts[base.name] == nil || verdicts[base.name] == .unreadable {
+        if shouldVerify(base.name) {
           verdicts[base.name] = try await archiver.verify(base, spool, forRetention: true)
         }
         guard verdicts[base.name] == .intact else {
@@ -276,9 +277,16 @@ actor ArchiveTerm {
         }
       }
       try await archiver.delete(expired, of: lineage, purpose: "retention")
-      for name in expired { verdicts[name] = nil }
+      for name in expired { (verdicts[name], unreadablePasses[name]) = (nil, nil) }
       return
     }
+  }
+
+  /// Reads may have failed only for a while, but each attempt is a download. So they follow 1, 2, 4, … passes.
+  private func shouldVerify(_ backup: String) -> Bool {
+    guard verdicts[backup] == .unreadable else { return verdicts[backup] == nil }
+    unreadablePasses[backup, default: 0] += 1
+    return unreadablePasses[backup]?.nonzeroBitCount == 1
   }
 
   // MARK: - Status
