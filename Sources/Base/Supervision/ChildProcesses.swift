@@ -104,22 +104,20 @@ package struct ChildProcesses<Component: RawRepresentable<String> & Equatable> {
     unlink(pidFile(of: component))
   }
 
-  /// Stops one group after the other: with SIGTERM, and with SIGKILL when `timeout` has passed for that group. The
-  /// second request to stop kills what is left, and `isAsked` says that the first has come already. `slow` is a
-  /// component that has a timeout of its own.
+  /// Stops one group after the other: with SIGTERM, and with SIGKILL when a component's `timeout` has passed. The
+  /// second request to stop kills what is left, and `isAsked` says that the first has come already.
   ///
   /// Returns whether there has been a request, before the stop or during it.
   @discardableResult
   package mutating func stop(
-    _ groups: [[Component]], timeout: Duration, slow: (component: Component, timeout: Duration)? = nil,
-    isAsked: Bool = true
+    _ groups: [[Component]], isAsked: Bool = true, timeout: (Component) -> Duration
   ) -> Bool {
     logger.notice("stopping")
     var requests = isAsked ? 1 : 0
     for group in groups {
       for component in group { signal(component, SIGTERM) }
       let start = Clocks.uptime
-      let deadlines = group.map { start + ($0 == slow?.component ? slow?.timeout ?? timeout : timeout) }
+      let deadlines = group.map { start + timeout($0) }
       while true {
         for exit in reap() { logger.info("\(exit.component.rawValue) \(exit.termination)") }
         guard group.contains(where: { schedule.process(of: $0) != nil }) else { break }

@@ -5,6 +5,8 @@ internal import Programs
 package enum MachineUnit {
   /// A little more than its `TimeoutStopSec`.
   package static let stopTimeout = Duration.seconds(320)
+  /// systemd allows a start 90 s by default.
+  package static let restartTimeout = stopTimeout + .seconds(90)
 
   /// Starts it unless it runs, and has it start at each boot.
   package static func enable() async throws {

@@ -62,7 +62,7 @@ private struct ScriptSupervisor: Supervisor {
   /// Stands in for SIGCHLD until the group has stopped.
   private func stop(
     _ supervisor: inout ScriptSupervisor, groups: [[Script]] = [[.second], [.first]], timeout: Duration,
-    slow: (Script, Duration)? = nil, isAsked: Bool
+    others: [Script: Duration] = [:], isAsked: Bool
   ) -> Bool {
     var ticker = self.supervisor([
       .first: "while printf '\\21'; do sleep 0.02; done >/proc/\(getpid())/fd/\(signals[1])"
@@ -72,7 +72,7 @@ private struct ScriptSupervisor: Supervisor {
       ticker.children.signal(.first, SIGKILL)
       for process in ticker.children.schedule.processes { waitpid(process, nil, 0) }
     }
-    return supervisor.children.stop(groups, timeout: timeout, slow: slow, isAsked: isAsked)
+    return supervisor.children.stop(groups, isAsked: isAsked) { others[$0] ?? timeout }
   }
 
   @Test func `a child that exits is started again`() {
@@ -157,7 +157,8 @@ private struct ScriptSupervisor: Supervisor {
     _ = supervisor.supervise()
 
     _ = stop(
-      &supervisor, groups: [[.first, .second]], timeout: .zero, slow: (.second, .seconds(600)), isAsked: true)
+      &supervisor, groups: [[.first, .second]], timeout: .zero, others: [.second: .seconds(600)],
+      isAsked: true)
 
     #expect(supervisor.has("finished"))
   }

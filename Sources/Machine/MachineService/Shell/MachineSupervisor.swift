@@ -88,8 +88,10 @@ struct MachineSupervisor: Supervisor {
     raisePriority()
     let isAsked = supervise() != nil
     let order = MachinePlan.stopOrder.map { roles in RoleProcess.all.filter { roles.contains($0.role) } }
-    let node = (RoleProcess(.node), NodeSupervisor.kubeletStopTimeout + .seconds(5))
-    return children.stop(order, timeout: Self.stopTimeout, slow: node, isAsked: isAsked) ? .stop : .replace
+    let wasAsked = children.stop(order, isAsked: isAsked) {
+      $0.role == .node ? NodeSupervisor.kubeletStopTimeout + .seconds(5) : Self.stopTimeout
+    }
+    return wasAsked ? .stop : .replace
   }
 
   mutating func start(_ process: RoleProcess) {

@@ -77,7 +77,8 @@ struct SetupRunner {
     case .startService: try await Retry.systemd { try await MachineUnit.enable() }
     case .restartService:
       try await Retry.systemd {
-        try await Program("systemctl").run(["restart", MachineLayout.unit], timeout: MachineUnit.stopTimeout)
+        try await Program("systemctl").run(
+          ["restart", MachineLayout.unit], timeout: MachineUnit.restartTimeout)
         try await MachineUnit.enable()
       }
     case .storeSettings:

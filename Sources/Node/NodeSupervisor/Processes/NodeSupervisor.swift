@@ -1,5 +1,6 @@
 internal import Glibc
 package import Host
+internal import KubeClient
 package import Logging
 package import Supervision
 
@@ -9,9 +10,8 @@ package import Supervision
 /// So that they can resolve names meanwhile, the DNS server gets only SIGHUP, and serves until the next one replaces it.
 package struct NodeSupervisor: Supervisor {
   private static let stopTimeout = Duration.seconds(10)
-  /// The kubelet decides how long it waits to lengthen its Lease. That can take two requests in a row, and an API server
-  /// ends each after a minute.
-  package static let kubeletStopTimeout = Duration.seconds(2 * 60) + stopTimeout
+  /// The kubelet decides how long it waits to lengthen its Lease. That can take two requests in a row.
+  package static let kubeletStopTimeout = KubeClient.defaultTimeout * 2
   /// Pods cannot resolve names meanwhile, and a restart costs little.
   private static let dnsHangTimeout = Duration.seconds(5)
   /// The delay before a start when a component has exited three times in a row.
@@ -50,7 +50,7 @@ package struct NodeSupervisor: Supervisor {
     // SIGINT comes from a terminal, and no restart follows it.
     if supervise() == SIGTERM, leavesDNSRunning, children.isResponsive(.dns) { children.abandon(.dns) }
     reporting.cancel()
-    children.stop([plan.components], timeout: Self.stopTimeout, slow: (.kubelet, Self.kubeletStopTimeout))
+    children.stop([plan.components]) { $0 == .kubelet ? Self.kubeletStopTimeout : Self.stopTimeout }
     guard let rejecting else { return }
     throw CommandFailure(
       "`tern \(plan.arguments(of: rejecting).joined(separator: " "))` has an invalid command line; "

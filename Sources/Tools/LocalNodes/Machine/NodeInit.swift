@@ -78,7 +78,7 @@ private struct NodeServices: Supervisor {
     _ = supervise()
     if Self.readPower() {
       // This lets the services close their files. Containers end with the node.
-      children.stop([Service.allCases], timeout: .seconds(2))
+      children.stop([Service.allCases]) { _ in .seconds(2) }
     } else {
       // Sockets that are closing keep a network namespace, and with it the node's addresses, for minutes.
       try? NodeLink.remove("eth0")
