@@ -52,7 +52,7 @@ def ping(
     return sent, pace
 
 
-def measure(nodes: int, seconds: int, has_pings: bool) -> tuple[float, float, int]:
+def measure(nodes: int, seconds: int, warm_up: int, has_pings: bool) -> tuple[float, float, int]:
     """Returns the server's CPU seconds with pings and without, and the number of pings."""
     clients, period = nodes * CLIENTS_PER_NODE, seconds / PERIODS
     with_pings, without, pings = 0.0, 0.0, 0
@@ -63,7 +63,7 @@ def measure(nodes: int, seconds: int, has_pings: bool) -> tuple[float, float, in
         server = int((cluster.data / "apiserver-1/tern.pid").read_text())
         # The server needs a few ever longer windows to find its pace, and the pauses below would mislead it.
         # A server without pings only has to finish with the new nodes.
-        _, pace = ping(port, clients, 150 if has_pings else 30)
+        _, pace = ping(port, clients, warm_up if has_pings else min(warm_up, 30))
         for _ in range(PERIODS):
             start = cpu_seconds(server)
             if has_pings:
@@ -77,9 +77,12 @@ def measure(nodes: int, seconds: int, has_pings: bool) -> tuple[float, float, in
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--nodes", type=int, default=5000)
-    parser.add_argument("--quick", action="store_const", const=500, dest="nodes", help="500 nodes")
+    parser.add_argument("--quick", action="store_true", help="500 nodes for 6 s, to see that it works")
+    parser.add_argument("--warm-up", type=int, default=150, help="seconds for the server to find its pace")
     parser.add_argument("--seconds", type=int, default=60, help="with pings, and as many without")
     parser.add_argument("--release", help="the program's file of 0.2.0, which has no pings, for a third row")
+    if parser.parse_args().quick:
+        parser.set_defaults(nodes=500, seconds=6, warm_up=10)
     arguments = parser.parse_args()
 
     def row(name: str, used: float, count: int) -> None:
@@ -88,13 +91,15 @@ def main() -> None:
             flush=True,
         )
 
-    with_pings, without, pings = measure(arguments.nodes, arguments.seconds, has_pings=True)
+    with_pings, without, pings = measure(
+        arguments.nodes, arguments.seconds, arguments.warm_up, has_pings=True
+    )
     print("| API server | Millicores | Pings a second |\n|---|--:|--:|")
     row("With pings", with_pings, pings)
     row("Without", without, 0)
     if arguments.release:
         os.environ["TERN"] = arguments.release
-        row("0.2.0", measure(arguments.nodes, arguments.seconds, has_pings=False)[1], 0)
+        row("0.2.0", measure(arguments.nodes, arguments.seconds, arguments.warm_up, has_pings=False)[1], 0)
 
 
 if __name__ == "__main__":
