@@ -21,7 +21,6 @@ def test_servers_that_start_together_share_the_service_without_a_warning(kube):
         assert f"failed to allocate IP {address}" not in replica.log.read_text()
 
 
-@pytest.mark.slow
 def test_a_deleted_service_comes_back(kube):
     before = kube.get("service/kubernetes")
 

@@ -1,5 +1,6 @@
 """Add-ons from a folder, images from a folder, and load balancers on the nodes' own addresses."""
 
+import contextlib
 import gzip
 import json
 import os
@@ -135,6 +136,16 @@ def is_served(cluster, host, port):
         return response.read().split()[-1:] == [b"web"]
 
 
+@contextlib.contextmanager
+def stalled_api_server(cluster):
+    server = cluster.hosts.run([FIRST], "cat /run/tern-machine/apiserver.pid").strip()
+    cluster.hosts.run([FIRST], f"kill -STOP {server}")
+    try:
+        yield
+    finally:
+        cluster.hosts.run([FIRST], f"kill -CONT {server}")
+
+
 class TestOneMachine:
     def test_a_file_becomes_an_application_on_the_machines_address(self, cluster):
         until(lambda: is_served(cluster, FIRST, 80))
@@ -182,16 +193,16 @@ class TestOneMachine:
         path = "spec.versions[0].schema.openAPIV3Schema.properties.field199.type"
         assert field(cluster, "crd/giants.example.com", path) == "string"
 
-    def test_settings_wait_for_a_stalled_api_server(self, cluster):
-        server = cluster.hosts.run([FIRST], "cat /run/tern-machine/apiserver.pid").strip()
-        cluster.hosts.run([FIRST], f"kill -STOP {server}")
+    # The certificate has the first name already, so no reload is awaited.
+    @pytest.mark.parametrize(
+        "name", ["kubernetes.default", pytest.param("api.example.com", marks=pytest.mark.slow)]
+    )
+    def test_settings_wait_for_a_stalled_api_server(self, cluster, name):
+        with stalled_api_server(cluster):
+            change = cluster.hosts.start(FIRST, f"tern settings --api-names {name}")
+            assert any("is slow" in line for line in change.stdout)
 
-        # The certificate has this name already, so no reload is awaited.
-        with cluster.hosts.start(FIRST, "tern settings --api-names kubernetes.default") as change:
-            try:
-                assert any("is slow" in line for line in change.stdout)
-            finally:
-                cluster.hosts.run([FIRST], f"kill -CONT {server}")
+        with change:
             output = change.stdout.read()
 
         assert change.returncode == 0 and "does not respond" not in output, output
@@ -217,19 +228,12 @@ class TestOneMachine:
         assert field(cluster, "configmap/head")
 
     @pytest.mark.slow
-    def test_a_stalled_api_server_is_named_by_the_doctor_and_awaited_by_settings(self, cluster):
-        server = cluster.hosts.run([FIRST], "cat /run/tern-machine/apiserver.pid").strip()
-        cluster.hosts.run([FIRST], f"kill -STOP {server}")
-        with cluster.hosts.start(FIRST, "tern settings --api-names api.example.com") as change:
-            try:
-                report = json.loads(cluster.hosts.run([FIRST], "tern doctor --output json 2>log || true"))
-                assert any("is slow" in line for line in change.stdout)
-            finally:
-                cluster.hosts.run([FIRST], f"kill -CONT {server}")
-            output = change.stdout.read()
+    def test_the_doctor_names_a_stalled_api_server(self, cluster):
+        with stalled_api_server(cluster):
+            report = json.loads(cluster.hosts.run([FIRST], "tern doctor --output json 2>log || true"))
 
-        assert change.returncode == 0 and "does not respond" not in output, output
         assert "could not be checked" in str([one for one in report["findings"] if one["check"] == "addons"])
+        until(cluster.ready_nodes)
 
     @pytest.mark.slow
     def test_a_service_gets_no_port_that_is_taken(self, cluster):

@@ -10,7 +10,7 @@ from barrier import is_listening
 from cluster import free_ports, tern_binary
 from polling import eventually
 
-pytestmark = [pytest.mark.tern, pytest.mark.slow]
+pytestmark = pytest.mark.tern
 
 
 @pytest.mark.skipif(not shutil.which("strace"), reason="needs strace")
