@@ -29,8 +29,6 @@ import Testing
         "Directories.swift", "DeletedFiles.swift", "Files.swift", "ListeningPorts.swift",
         "ManifestDirectory.swift", "PluginSocket.swift", "ProcessMetrics.swift", "SystemCall.swift",
         "TreeUsage.swift",
-        // It takes each entry's type and inode, which saves a stat(2) for every file of every cgroup.
-        "PodCgroupIndex.swift",
       ]),
   ]
 

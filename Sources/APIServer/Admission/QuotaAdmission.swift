@@ -8,7 +8,7 @@ internal import Quotas
 /// The plugin ResourceQuota: charges a write to the quotas of its namespace, or refuses it.
 ///
 /// The cache says which quotas there are, so a write that concerns none reads nothing from the store.
-struct QuotaAdmission: AdmissionPlugin {
+struct QuotaAdmission: Sendable {
   private let reader: any ObjectReader
   private let ledger: QuotaLedger
 
@@ -17,11 +17,9 @@ struct QuotaAdmission: AdmissionPlugin {
     ledger = QuotaLedger(reader: reader, store: store)
   }
 
-  var resources: [GroupResource]? { nil }
-
-  func validate(_ object: JSONValue?, _ request: AdmissionRequest) async throws(APIStatus) {
+  /// For a request that `canIncreaseUsage`.
+  func validate(_ object: JSONValue, _ request: AdmissionRequest) async throws(APIStatus) {
     let scope = request.scope
-    guard let object, Self.canIncreaseUsage(object, request) else { return }
     let quotas = try await reader.objects(.quotas, namespace: scope.namespace).map { ResourceQuota($0) }
     guard !quotas.isEmpty,
       let charge = QuotaCharge(

@@ -3,6 +3,7 @@ import Logging
 import Member
 import NIOCore
 import Sockets
+import Synchronization
 
 /// An address that could not be listened on.
 package struct ListenError: Error, CustomStringConvertible {
@@ -27,8 +28,13 @@ struct Listeners: Sendable {
     var current = (role: "", address: "")
     // A member must not report that it is healthy while its client address still refuses connections.
     let allBound = group.next().makePromise(of: Void.self)
-    defer { allBound.succeed() }
+    let isStarting = Atomic(true)
+    defer {
+      isStarting.store(false, ordering: .releasing)
+      allBound.succeed()
+    }
     let heldPages: PlainHTTPResponder = { request, respond in
+      guard isStarting.load(ordering: .acquiring) else { return pages(request, respond) }
       allBound.futureResult.whenSuccess { pages(request, respond) }
     }
     do {

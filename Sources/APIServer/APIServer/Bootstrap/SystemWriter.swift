@@ -3,10 +3,12 @@ internal import KubeAccess
 internal import KubeObject
 internal import KubeSchema
 internal import Registry
+internal import Timing
 
 /// Writes the objects that the server itself needs, by the way that all objects take.
 struct SystemWriter: Sendable {
   private static let concurrentWrites = 64
+  private static let backoff = Backoff(initial: .milliseconds(10), maximum: .seconds(1))
 
   let handlers: HandlerTable
 
@@ -22,11 +24,11 @@ struct SystemWriter: Sendable {
     if try await storage.get(key) != nil { return }
     do throws(APIStatus) {
       try await createMissing(resource, object)
-    } catch  where error.reason == "Invalid" && resource.resource == "services" {
-      // Another server may have allocated the address, and be about to store the same Service.
-      for attempt in 1...60 {
+    } catch  where error.reason == "Invalid" {
+      // Another server may be about to store the same object, and already hold what it needs, such as an address.
+      for attempt in 1...24 {
         if try await storage.get(key) != nil { return }
-        guard (try? await Task.sleep(for: .milliseconds(10 * attempt))) != nil else { break }
+        guard (try? await Task.sleep(for: Self.backoff.delay(afterFailures: attempt))) != nil else { break }
       }
       throw error
     }

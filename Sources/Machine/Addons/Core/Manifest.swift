@@ -37,9 +37,10 @@ package struct Manifest: Sendable {
   let digest: String
   /// What `packed` holds.
   let entries: [Entry]
-  let references: [ObjectReference]
   /// Nil if the last line is `endMarker`, or the file is compressed. Both show that it is complete.
   let openEnd: OpenEnd?
+
+  var references: [ObjectReference] { entries.map(\.reference) }
 
   /// Whether a file of this name is read. Editors' and package managers' copies have another start or end.
   static func isManifest(_ name: String) -> Bool {
@@ -63,7 +64,7 @@ package struct Manifest: Sendable {
     else {
       throw AddonProblem(message: "it has over 1,000 objects, or over 900 KiB when compressed; split it")
     }
-    (self.packed, self.entries, references) = (packed, entries, entries.map(\.reference))
+    (self.packed, self.entries) = (packed, entries)
     digest = Hex.encode(SHA256.hash(list.encodedSorted()))
     openEnd = isCompressed ? nil : Self.openEnd(of: bytes)
   }

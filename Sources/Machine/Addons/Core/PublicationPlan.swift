@@ -98,8 +98,8 @@ struct PublicationPlan: Sendable {
 
   /// Unrelated files can begin with the same Namespace, so one that is not new must also end within the record.
   private static func mayBeCopy(_ manifest: Manifest, of record: AddonRecord, isNew: Bool) -> Bool {
-    manifest.references.first == record.entries.first?.reference
-      && (isNew || record.entries.contains { $0.reference == manifest.references.last })
+    manifest.entries.first?.reference == record.entries.first?.reference
+      && (isNew || record.entries.contains { $0.reference == manifest.entries.last?.reference })
   }
 
   private static func truncation(

@@ -1,4 +1,5 @@
 internal import Glibc
+internal import Host
 
 /// Tells which cgroups v2 belong to pods. A cgroup's ID is the inode of its directory, and is not used again.
 struct PodCgroupIndex {
@@ -21,15 +22,13 @@ struct PodCgroupIndex {
   }
 
   private mutating func addPods(below path: String, isInPods: Bool, depth: Int) {
-    guard depth <= Self.maxDepth, let directory = opendir(path) else { return }
-    defer { closedir(directory) }
-    while let entry = readdir(directory) {
-      guard entry.pointee.d_type == DT_DIR else { continue }
-      let name = withUnsafeBytes(of: &entry.pointee.d_name) {
-        String(decoding: $0.prefix { $0 != 0 }, as: UTF8.self)
-      }
-      guard !name.hasPrefix(".") else { continue }
-      if isInPods { pods.insert(UInt64(entry.pointee.d_ino)) }
+    guard depth <= Self.maxDepth, let names = try? Directories.names(in: path) else { return }
+    for name in names {
+      var status = stat()
+      guard lstat(path + "/" + name, &status) == 0, status.st_mode & S_IFMT == S_IFDIR else { continue }
+      if isInPods { pods.insert(UInt64(status.st_ino)) }
+      // A directory with two links has no subdirectory. That spares most cgroups a stat(2) of each file.
+      guard status.st_nlink != 2 else { continue }
       let holdsPods = isInPods || name == "kubepods" || name.hasSuffix("kubepods.slice")
       addPods(below: path + "/" + name, isInPods: holdsPods, depth: depth + 1)
     }

@@ -73,8 +73,8 @@ final class OpenFile {
     var bytes = [UInt8](repeating: 0, count: max(0, min(count, try status().st_size - offset)))
     var filled = 0
     while filled < bytes.count {
-      let count = bytes[filled...].withUnsafeMutableBytes {
-        pread(descriptor, $0.baseAddress, $0.count, offset + filled)
+      let count = bytes.withUnsafeMutableBytes {
+        pread(descriptor, $0.baseAddress?.advanced(by: filled), $0.count - filled, offset + filled)
       }
       if count < 0, errno == EINTR { continue }
       guard count >= 0 else { throw .system("read", path) }

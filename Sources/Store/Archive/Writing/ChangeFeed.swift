@@ -49,7 +49,7 @@ private final class FeedCall: PendingCall, CallReceiver {
     var options = WatchOptions(prefix: Data())
     (options.startRevision, options.fragment) = (feed.buffer.withLock { $0.resume() }, true)
     var watch = WatchResumption(options)
-    let metadata = Headers([("hasleader", "true"), ("tern-batch", "true")])
+    let metadata = Headers(LoopClient.withLeader.fields + [("tern-batch", "true")])
     call = connection.start(path: RPC.Watch.watch.path, metadata: metadata, timeout: nil, receiver: self)
     call?.send(ProtobufBytes.encode(watch.open()))
   }
