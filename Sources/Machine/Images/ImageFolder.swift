@@ -46,15 +46,17 @@ package enum ImageFolder {
       let before = ((try? SmallFile.readText(record)) ?? "").split(separator: "\n").map(String.init)
       var (images, lines) = (try await store.list(), [String]())
       var pending: [String: [String]] = [:]
+      var unnamed: [String] = []
       for path in paths {
         guard let file = FileStamp(path: path), validLines(of: file, in: before, images) == nil,
           let archive = try? await ImageArchive(path)
         else { continue }
         let present = images.filter { before.contains(line(file, $0)) }.map(\.name)
         pending[path] = await archive.imageNames()?.filter { !present.contains($0) }
+        if pending[path] == nil { unnamed.append(path) }
       }
       // An archive whose names are unknown holds back all containers, so it must not wait for the others.
-      for path in paths.filter({ pending[$0] == nil }) + paths.filter({ pending[$0] != nil }) {
+      for path in unnamed + paths.filter({ !unnamed.contains($0) }) {
         do {
           defer { pending[path] = nil }
           guard let file = FileStamp(path: path) else { throw CommandFailure("it is not a regular file") }
