@@ -25,5 +25,5 @@ import Testing
   let entries = follower.raft.storedEntries(from: 1, through: 6) { range in
     follower.disk.entries.filter { range.contains($0.index) }
   }
-  #expect(entries?.first?.index == 1 && entries?.last?.index != 6)
+  #expect(entries?.map(\.index) == [1, 2, 3])
 }

@@ -282,11 +282,12 @@ actor ArchiveTerm {
     }
   }
 
-  /// Reads may have failed only for a while, but each attempt is a download. So they follow 1, 2, 4, … passes.
+  /// Reads may have failed only for a while, but each attempt is a download. So the pauses double, up to 32 passes.
   private func shouldVerify(_ backup: String) -> Bool {
     guard verdicts[backup] == .unreadable else { return verdicts[backup] == nil }
-    unreadablePasses[backup, default: 0] += 1
-    return unreadablePasses[backup]?.nonzeroBitCount == 1
+    let passes = unreadablePasses[backup, default: 0] + 1
+    unreadablePasses[backup] = passes
+    return passes.nonzeroBitCount == 1 || passes.isMultiple(of: 32)
   }
 
   // MARK: - Status
