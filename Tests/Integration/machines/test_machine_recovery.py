@@ -192,6 +192,9 @@ def test_an_only_master_that_has_lost_its_data_goes_on_from_its_first_snapshots(
     with MachineCluster(masters=1, floating=False) as cluster:
         hosts = cluster.hosts
         cluster.kubectl("create configmap kept")
+        # A member looks every 5 s whether its store has grown, and `tern init` can be done sooner.
+        snapshots = hosts.path("master-1", "/var/lib/tern/snapshots")
+        eventually(lambda: list(snapshots.glob("*-r???*.db")), 60, "a snapshot at revision 100 or later")
         hosts.run(["master-1"], "systemctl stop tern; tern backup stopped; grep -q default/kept stopped")
         assert "systemctl start tern" in cluster.refusal("master-1", "tern recover --yes")
         hosts.run(["master-1"], "rm -r /var/lib/tern/master-1; systemctl start tern")
