@@ -15,7 +15,8 @@ import Testing
   }
 
   // When a new leader replaces the last one, and the follower's disk has not caught up.
-  for line in ["disks stall a", "b times out", "settle", "then b is leader of term 2"] {
+  let election = ["cut a b", "cut a c", "b times out", "settle", "then b is leader of term 2"]
+  for line in election + ["disks stall a", "heal a b", "b reaches a", "settle"] {
     #expect(scenario.play(line) == nil, "\(line)")
   }
   let follower = scenario.nodes["a"]!
