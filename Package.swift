@@ -76,6 +76,7 @@ let staticRuntime = [
 let packages = [
   "ArgumentParser": "swift-argument-parser", "DequeModule": "swift-collections",
   "HeapModule": "swift-collections", "Histogram": "hdrhistogram-swift", "Logging": "swift-log",
+  "NIOConcurrencyHelpers": "swift-nio",
   "NIOCore": "swift-nio", "NIOEmbedded": "swift-nio", "NIOHTTP1": "swift-nio", "NIOPosix": "swift-nio",
   "Subprocess": "swift-subprocess", "SwiftProtobuf": "swift-protobuf", "SystemPackage": "swift-system",
   "TOMLKit": "TOMLKit",
@@ -170,8 +171,8 @@ let moduleTable = """
     BootstrapTokens Bytes Catalog Certificates ComponentConfig ComponentMetrics ConversionWebhooks Conversions
     CustomResources Encryption EtcdClient ExternalAccess FailureDetection Fencing FlowControl Forwarding HTTP
     Host KubeAccess KubeDiscovery KubeObject KubePatch KubeSchema KubeStorage Logging MasterJoin Metrics
-    NIOCore NIOPosix PKI PodSecurity Primitives Printers Registry ResourceMetrics ServiceAllocation Sockets
-    Strategies TLS Timing ValidationCore WatchCache WebhookClient
+    NIOConcurrencyHelpers NIOCore NIOPosix PKI PodSecurity Primitives Printers Registry ResourceMetrics
+    ServiceAllocation Sockets Strategies TLS Timing ValidationCore WatchCache WebhookClient
   Sources/APIServer/Admission: Bytes Catalog ComponentConfig Host HostNetworking KubeAccess KubeHelpers
     KubeObject KubeSchema KubeTypes PKI Quotas ValidationCore
   Sources/APIServer/AdmissionExpressions: CEL KubeAccess KubeCEL KubeObject ValidationCore
@@ -196,7 +197,8 @@ let moduleTable = """
   Sources/APIServer/FloatingAddress: AddressAnnouncement Bytes CScheduling ConnectionReset EtcdAPI EtcdClient
     FailureDetection Host KubeObject LoadBalancer Logging NIOCore NIOPosix Netlink PKI RawPackets Sockets
     SwiftProtobuf Timing
-  Sources/APIServer/FlowControl: Bytes DequeModule HTTP Host KubeAccess KubeObject Metrics NIOCore NIOPosix
+  Sources/APIServer/FlowControl: Bytes DequeModule HTTP Host KubeAccess KubeObject Metrics
+    NIOConcurrencyHelpers NIOCore NIOPosix
   Sources/APIServer/Forwarding: HTTP Host KubeObject KubeSchema NIOCore PKI Primitives RemoteCommand Sockets
     TLS Timing
   Sources/APIServer/KubeAccess: BootstrapTokens Bytes KubeObject KubeSchema Metrics PKI Timing
@@ -503,7 +505,8 @@ let moduleTable = """
   Tests/APIServer/ExternalAccessTests: Bytes ComponentConfig ExternalAccess KubeAccess KubeObject
   Tests/APIServer/FloatingAddressTests: Bytes ConnectionReset FailureDetection FloatingAddress KubeObject
     NIOCore
-  Tests/APIServer/FlowControlTests: Bytes FlowControl HTTP KubeAccess KubeObject NIOCore NIOPosix Strategies
+  Tests/APIServer/FlowControlTests: Bytes FlowControl HTTP KubeAccess KubeObject NIOConcurrencyHelpers NIOCore
+    NIOPosix Strategies
   Tests/APIServer/ForwardingTests: Forwarding HTTP KubeObject NIOCore NIOPosix PKI TLS TestSupport
   Tests/APIServer/KubeAccessTests: BootstrapTokens Bytes CoreControllers KubeAccess KubeObject KubeSchema PKI
     TestSupport

@@ -1,6 +1,6 @@
 internal import KubeSchema
 package import Metrics
-internal import Synchronization
+internal import NIOConcurrencyHelpers
 
 /// The request metrics of an API server, under upstream's names.
 package final class RequestMetrics: Sendable {
@@ -78,34 +78,35 @@ package final class RequestMetrics: Sendable {
     20_000, 30_000, 45_000, 60_000,
   ].map { (milliseconds: UInt64) in milliseconds * 1_000_000 }
 
-  /// Guards the tables. A scrape copies them, and reads the histograms without the lock.
-  private let state = Mutex(State())
+  /// Guards the tables. A scrape copies them, and reads the histograms without the lock. `PriorityLevel` says
+  /// why it is not a `Mutex`.
+  private let state = NIOLockedValueBox(State())
 
   package init() {}
 
   /// How many are under way now, this one included.
   @discardableResult
   package func begins(_ kind: Kind) -> Int {
-    state.withLock { state in
+    state.withLockedValue { state in
       state.inFlight[kind.rawValue] += 1
       return state.inFlight[kind.rawValue]
     }
   }
 
-  package func ends(_ kind: Kind) { state.withLock { $0.inFlight[kind.rawValue] -= 1 } }
+  package func ends(_ kind: Kind) { state.withLockedValue { $0.inFlight[kind.rawValue] -= 1 } }
 
   /// Watches, logs, tunnels: what has no time in which it should end.
   package func beginsLongRunning(_ labels: Labels) {
-    state.withLock { $0.longRunning[labels, default: 0] += 1 }
+    state.withLockedValue { $0.longRunning[labels, default: 0] += 1 }
   }
 
   package func endsLongRunning(_ labels: Labels) {
-    state.withLock { $0.longRunning[labels, default: 0] -= 1 }
+    state.withLockedValue { $0.longRunning[labels, default: 0] -= 1 }
   }
 
   /// The counter of a resource's watch events. A watch keeps it, so that sending takes no lock.
   func watchEvents(of resource: GroupVersionResource) -> Counter {
-    state.withLock { state in
+    state.withLockedValue { state in
       let counter = state.watchEvents[resource] ?? Counter()
       state.watchEvents[resource] = counter
       return counter
@@ -114,7 +115,7 @@ package final class RequestMetrics: Sendable {
 
   /// `waited` is the part of `nanoseconds` that was spent in webhooks and in the queues of priority and fairness.
   package func finished(_ labels: Labels, code: Int, nanoseconds: UInt64, waited: UInt64 = 0) {
-    let durations = state.withLock { $0.series[labels, default: Series()].count(code) }
+    let durations = state.withLockedValue { $0.series[labels, default: Series()].count(code) }
     durations.all.record(nanoseconds: nanoseconds)
     durations.sli.record(nanoseconds: nanoseconds - min(waited, nanoseconds))
   }
@@ -123,11 +124,11 @@ package final class RequestMetrics: Sendable {
   func terminated(_ labels: Labels, code: Int) {
     var labels = labels
     labels.isDryRun = false
-    state.withLock { $0.terminations[labels, default: [:]][code, default: 0] += 1 }
+    state.withLockedValue { $0.terminations[labels, default: [:]][code, default: 0] += 1 }
   }
 
   package func write(into text: inout MetricText) {
-    let state = state.withLock { $0 }
+    let state = state.withLockedValue { $0 }
     text.family("apiserver_request_total", .counter, "Requests by verb, resource and HTTP response code.")
     for (labels, series) in state.series {
       for (code, count) in series.counts {

@@ -1,5 +1,6 @@
 package import KubeAccess
 package import KubeObject
+internal import NIOConcurrencyHelpers
 internal import Synchronization
 
 /// A FlowSchema together with its priority level: the result of classifying a request.
@@ -37,7 +38,7 @@ package final class Flow: Sendable {
       case .rejected(let reason): .failure(reason)
       }
     guard case .success(let started) = outcome else {
-      throw .overloaded(retryAfter: level.state.withLock { $0.retryAfter.seconds })
+      throw .overloaded(retryAfter: level.state.withLockedValue { $0.retryAfter.seconds })
     }
     return Seats(started, self)
   }

@@ -1,5 +1,6 @@
 package import KubeAccess
 internal import KubeObject
+internal import NIOConcurrencyHelpers
 internal import Synchronization
 
 /// API Priority and Fairness of one API server: classifies requests, and divides the seats among the levels.
@@ -76,7 +77,7 @@ package final class FlowController: Sendable {
     levels.withLock { levels in
       for (name, level) in levels {
         levels[name]?.claim.demand.recordSecond(peak: level.level.endSecond())
-        if level.isQuiescing, level.level.state.withLock({ $0.queues.isIdle }) { levels[name] = nil }
+        if level.isQuiescing, level.level.state.withLockedValue({ $0.queues.isIdle }) { levels[name] = nil }
       }
       Self.allocate(levels)
     }

@@ -1,7 +1,7 @@
 internal import Host
 internal import KubeAccess
 internal import Metrics
-internal import Synchronization
+internal import NIOConcurrencyHelpers
 
 /// A priority level in operation. `QueueSet` decides; this gives it the time, and suspends and resumes requests.
 final class PriorityLevel: Sendable {
@@ -32,12 +32,14 @@ final class PriorityLevel: Sendable {
   private static let notableRise = 32
 
   let name: String
-  let state = Mutex(State())
+  /// Not a `Mutex`, which the kernel hands to a sleeping waiter. Every request takes this lock, so after one
+  /// preemption all threads would queue for it.
+  let state = NIOLockedValueBox(State())
 
   init(name: String) { self.name = name }
 
   func configure(_ overflow: LevelConfiguration.Overflow, nominal: Int, limit: Int) {
-    state.withLock { state in
+    state.withLockedValue { state in
       state.maxSeats = .max
       if case .queue(let queuing) = overflow {
         state.maxSeats = max(1, min((nominal * 15 + 99) / 100, nominal / queuing.handSize))
@@ -48,7 +50,7 @@ final class PriorityLevel: Sendable {
 
   /// Returns the peak demand of the second that ends.
   func endSecond() -> Int {
-    state.withLock { state in
+    state.withLockedValue { state in
       state.retryAfter.recordSecond(hadRejections: state.hasRejected)
       state.hasRejected = false
       state.reportedDemand = state.queues.takePeakDemand()
@@ -58,7 +60,7 @@ final class PriorityLevel: Sendable {
 
   /// Returns the current demand if it has risen notably since it was last reported.
   func takeRisenDemand() -> Int? {
-    state.withLock { state in
+    state.withLockedValue { state in
       guard state.queues.demand >= state.reportedDemand + Self.notableRise else { return nil }
       state.reportedDemand = state.queues.demand
       return state.reportedDemand
@@ -66,7 +68,7 @@ final class PriorityLevel: Sendable {
   }
 
   func arrive(_ flow: Flow, _ attributes: RequestAttributes, seats: Int) -> QueueSet.Arrival {
-    state.withLock { state in
+    state.withLockedValue { state in
       let now = Clocks.monotonicSeconds()
       state.nextID += 1
       let (arrival, started) = state.queues.arrive(
@@ -100,7 +102,7 @@ final class PriorityLevel: Sendable {
     defer { timer.cancel() }
     return await withTaskCancellationHandler {
       await withCheckedContinuation { waiter in
-        state.withLock { state in
+        state.withLockedValue { state in
           // It may have started, or been withdrawn, since it arrived.
           guard let request = state.entries[id]?.request else {
             return waiter.resume(returning: .failure(.cancelled))
@@ -116,7 +118,7 @@ final class PriorityLevel: Sendable {
   }
 
   func finish(_ request: QueueSet.Request, _ flow: Flow) {
-    state.withLock { state in
+    state.withLockedValue { state in
       let now = Clocks.monotonicSeconds()
       if !state.entries.isEmpty { state.entries[request.id] = nil }
       flow.metrics.finished(request, now: now)
@@ -125,7 +127,7 @@ final class PriorityLevel: Sendable {
   }
 
   private func withdraw(_ id: UInt64, _ reason: QueueSet.Rejection) {
-    state.withLock { state in
+    state.withLockedValue { state in
       guard let entry = state.entries[id], entry.request.started == nil else { return }
       let now = Clocks.monotonicSeconds()
       state.entries[id] = nil

@@ -2,7 +2,7 @@ internal import Host
 internal import KubeAccess
 internal import KubeObject
 internal import Metrics
-internal import Synchronization
+internal import NIOConcurrencyHelpers
 
 /// The pages under `/debug/api_priority_and_fairness/`, with kube-apiserver's columns.
 extension FlowController {
@@ -33,7 +33,7 @@ extension FlowController {
   }
 
   private static func levelRow(_ level: Level) -> [String] {
-    let queues = level.level.state.withLock { $0.queues }
+    let queues = level.level.state.withLockedValue { $0.queues }
     func total(_ count: (FlowMetrics) -> UInt64) -> String {
       String(level.metrics.values.reduce(0) { $0 + count($1) })
     }
@@ -47,7 +47,7 @@ extension FlowController {
 
   /// Empty queues are left out: a level may have millions.
   private static func queueRows(_ level: PriorityLevel) -> [[String]] {
-    level.state.withLock { $0.queues.queues }.sorted { $0.key < $1.key }.map { index, queue in
+    level.state.withLockedValue { $0.queues.queues }.sorted { $0.key < $1.key }.map { index, queue in
       let work = Double(queue.waitingSeats) * QueueSet.guessedSeconds
       return [
         level.name, "\(index)", "\(queue.waiting.count)", "\(queue.executing)", "\(queue.seatsInUse)",
@@ -57,7 +57,7 @@ extension FlowController {
   }
 
   private static func requestRows(_ level: PriorityLevel) -> [[String]] {
-    let (queues, entries) = level.state.withLock { ($0.queues.queues, $0.entries) }
+    let (queues, entries) = level.state.withLockedValue { ($0.queues.queues, $0.entries) }
     let boot = Double(Clocks.realtimeNanoseconds()) / 1e9 - Clocks.monotonicSeconds()
     func time(_ uptime: Double?) -> String {
       guard let uptime else { return "0001-01-01T00:00:00Z" }

@@ -1,5 +1,5 @@
 package import Metrics
-internal import Synchronization
+internal import NIOConcurrencyHelpers
 
 /// The metrics of one FlowSchema at one priority level.
 final class FlowMetrics: Sendable {
@@ -71,7 +71,7 @@ extension FlowController {
       Double($0.claim.bounds.upper)
     }
     gauge("current_limit_seats", "Seats of a priority level after borrowing.") { level in
-      Double(level.level.state.withLock { $0.queues.limit })
+      Double(level.level.state.withLockedValue { $0.queues.limit })
     }
     gauge("demand_seats_high_watermark", "Most seats used or waited for in the last second.") {
       Double($0.claim.demand.peak)

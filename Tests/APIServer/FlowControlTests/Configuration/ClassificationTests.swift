@@ -1,7 +1,7 @@
 import KubeAccess
 import KubeObject
+import NIOConcurrencyHelpers
 import Strategies
-import Synchronization
 import Testing
 
 @testable import FlowControl
@@ -65,7 +65,7 @@ struct ClassificationTests {
     for _ in 0..<1000 {
       held.append(try await controller.classify(request).takeSeats(1, for: request, timeout: .seconds(1)))
     }
-    #expect(controller.classify(request).level.state.withLock { $0.queues.executing } == held.count)
+    #expect(controller.classify(request).level.state.withLockedValue { $0.queues.executing } == held.count)
   }
 
   @Test("When all objects are deleted, the mandatory ones remain and a busy level drains")
