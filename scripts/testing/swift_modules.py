@@ -12,7 +12,8 @@ MULTILINE_STRING = re.compile(r'""".*?"""', re.DOTALL)
 
 def swift_folders(root: Path) -> dict[str, Path]:
     """The folder of each module, by its name. The C modules are among them."""
-    patterns = ["Sources/*/*", "Tests/*/*Tests", "Tests/*Tests", "Tests/TestSupport", "Tests/PowerLoss/*"]
+    patterns = ["Sources/*/*", "Tests/*/*Tests", "Tests/*Tests", "Tests/TestSupport"]
+    patterns += ["Tests/PowerLoss/*", "Tests/Search/*"]
     folders = {path.name: path for pattern in patterns for path in root.glob(pattern) if path.is_dir()}
     # Tests/Fuzz/Tests is a part of the module FuzzTests, whose folder is Tests/Fuzz.
     if fuzz := folders.pop("Tests", None):
