@@ -51,7 +51,7 @@ def main() -> None:
     workload.write_fixture(release)
     simulated_data.record(release / "simulated")
     node_data.record(release / "node")
-    machine_data.record(release / "machine")
+    machine_data.record(release)
 
 
 if __name__ == "__main__":

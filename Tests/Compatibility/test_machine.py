@@ -1,4 +1,4 @@
-"""A master starts from the files that a release's `tern init` left, with all of its roles."""
+"""A master starts from the files that a release left: its own, an archive, or an unfinished recovery."""
 
 import pytest
 
@@ -18,11 +18,29 @@ def wait_for_success(action):
     return eventually(action, 120, interval=0.5, ignoring=(AssertionError,))
 
 
-@pytest.mark.parametrize("release", releases_with("machine"), ids=lambda release: release.name)
+def each_release_with(fixture):
+    return pytest.mark.parametrize("release", releases_with(fixture), ids=lambda release: release.name)
+
+
+def assert_continues_archive(cluster, released):
+    """A period grows only by changes of its timeline that follow without a gap, whatever the date is."""
+    wait_for_success(lambda: machine_data.periods(cluster)[0]["lastRevision"] > released["lastRevision"])
+    assert machine_data.periods(cluster)[0]["from"] == released["from"]
+
+
+def assert_prunes_only_the_removed_addon(cluster, released):
+    wait_for_success(lambda: machine_data.addon_states(cluster) == {"kept.yaml": "applied"})
+    assert cluster.kubectl("get configmap removed --ignore-not-found") == ""
+    assert cluster.kubectl("get configmap kept -o jsonpath={.metadata.uid}") == released["ConfigMap/kept"][0]
+
+
+@each_release_with("machine")
 def test_released_master_keeps_its_keys_objects_and_volumes_and_runs_a_new_pod(release):
     expected = archives.expectation(release / "machine")
     with MachineCluster(masters=0) as cluster:
-        machine_data.install(release / "machine", cluster)
+        machine_data.install(release, cluster)
+        # Only the release's records still tell that this master had the file, and which objects were in it.
+        cluster.hosts.run([MASTER], f"rm -f {machine_data.ADDON_FOLDER}/removed.yaml")
 
         cluster.hosts.run([MASTER], "systemctl enable --now tern")
 
@@ -31,8 +49,46 @@ def test_released_master_keeps_its_keys_objects_and_volumes_and_runs_a_new_pod(r
         assert page.strip() == "db-0"
         state = machine_data.observe(cluster)
         assert {key: state.get(key) for key in expected["state"]} == expected["state"]
+        if (release / "archive").exists():
+            archived = archives.expectation(release / "archive")
+            assert_continues_archive(cluster, *archived["periods"])
+            assert_prunes_only_the_removed_addon(cluster, archived["state"])
         facts = set(machine_data.describe(cluster))
         assert interface.incompatibilities(set(expected["interface"]), facts) == []
 
         cluster.kubectl("create deployment new --image=localhost/tern-demo")
         cluster.kubectl("rollout status deployment/new --timeout=2m")
+
+
+@each_release_with("archive")
+def test_released_archive_restores_objects_and_addons(release):
+    expected = archives.expectation(release / "archive")
+    with MachineCluster(masters=0) as cluster:
+        machine_data.add_machine(cluster)
+        machine_data.extract(release / "archive", cluster)
+        (period,) = machine_data.periods(cluster)
+        assert period.items() >= expected["periods"][0].items()
+
+        cluster.hosts.run([MASTER], f"tern init --restore {machine_data.ARCHIVE_ARGUMENTS}")
+
+        assert machine_data.observe_restorable(cluster) == expected["state"]
+        # This machine lacks the add-on's file, so the object returns from the Secret that the release wrote.
+        cluster.kubectl("delete configmap kept --wait=false")
+        assert (
+            wait_for_success(lambda: cluster.kubectl("get configmap kept -o jsonpath={.data.addon}"))
+            == "kept"
+        )
+
+
+@each_release_with("recovery")
+def test_recovery_that_a_release_has_begun_is_finished_from_its_backup(release):
+    expected = archives.expectation(release / "recovery")
+    with MachineCluster(masters=0) as cluster:
+        machine_data.install(release, cluster)
+        machine_data.extract(release / "recovery", cluster)
+        cluster.hosts.run([MASTER], f"rm -r /var/lib/tern/{MASTER}")
+
+        report = machine_data.report(cluster, "recover --yes")
+
+        assert report["backup"] == expected["backup"]
+        assert machine_data.observe_restorable(cluster) == expected["state"]

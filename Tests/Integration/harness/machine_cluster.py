@@ -21,6 +21,11 @@ from namespace_hosts import Hosts
 API_ADDRESS = ("10.0.0.10", 8443)
 ADMIN_KUBECONFIG = "/var/lib/tern/kubernetes/admin.conf"
 INSTALL = "sudo apt install ./tern_*.deb"
+# For a script on master-1.
+ETCDCTL = (
+    "ETCDCTL_API=3 etcdctl --endpoints https://10.0.0.11:2379 --cacert /var/lib/tern/certs/ca.crt"
+    " --cert /var/lib/tern/certs/client.crt --key /var/lib/tern/certs/client.key"
+)
 
 
 def address_of(name: str) -> str:

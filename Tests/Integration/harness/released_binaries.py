@@ -6,7 +6,12 @@ import subprocess
 
 from cluster import ROOT
 
-VARIABLES = {"0.1.0": "TERN_RELEASED", "0.2.0": "TERN_RELEASED_0_2", "0.3.0": "TERN_RELEASED_0_3"}
+VARIABLES = {
+    "0.1.0": "TERN_RELEASED",
+    "0.2.0": "TERN_RELEASED_0_2",
+    "0.3.0": "TERN_RELEASED_0_3",
+    "0.4.0": "TERN_RELEASED_0_4",
+}
 
 
 def released(version):

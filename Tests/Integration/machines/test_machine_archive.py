@@ -8,7 +8,7 @@ import time
 
 import pytest
 
-from machine_cluster import ADMIN_KUBECONFIG, MachineCluster
+from machine_cluster import ADMIN_KUBECONFIG, ETCDCTL, MachineCluster
 from namespace_hosts import network_of
 from object_store import SECRET_KEY, WEED, SeaweedFS
 from polling import eventually
@@ -21,10 +21,6 @@ pytestmark = [
 ]
 
 ENCRYPTION = "/var/lib/tern/encryption.yaml"
-ETCDCTL = (
-    "ETCDCTL_API=3 etcdctl --endpoints https://10.0.0.11:2379 --cacert /var/lib/tern/certs/ca.crt"
-    " --cert /var/lib/tern/certs/client.crt --key /var/lib/tern/certs/client.key"
-)
 WRITER = f"""
     for n in $(seq 100000); do
       if kubectl --kubeconfig {ADMIN_KUBECONFIG} create configmap w$n; then

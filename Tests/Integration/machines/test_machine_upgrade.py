@@ -110,9 +110,10 @@ def test_an_upgrade_stops_at_a_broken_master_goes_on_later_and_fails_no_request(
         assert set(states(upgrade(hosts)).values()) == {"current"}
 
 
-def test_a_cluster_of_0_3_is_upgraded_and_fails_no_request(monkeypatch):
+@pytest.mark.parametrize(("version", "http2"), [("0.3.0", False), ("0.4.0", True)])
+def test_a_released_cluster_is_upgraded_and_fails_no_request(version, http2, monkeypatch):
     current = Path(tern_binary()).resolve()
-    monkeypatch.setenv("TERN", released("0.3.0"))
+    monkeypatch.setenv("TERN", released(version))
     with MachineCluster(masters=3, nodes=1) as cluster:
         hosts = cluster.hosts
         service = deploy_service(hosts, "master-1")
@@ -120,7 +121,7 @@ def test_a_cluster_of_0_3_is_upgraded_and_fails_no_request(monkeypatch):
         eventually(lambda: all(reported(hosts, "start-id").values()), 60, interval=1)
         install(hosts, cluster.masters + cluster.nodes, current)
 
-        with steady_requests(hosts, ["master-1"], node="node-1", service=service, http2=False):
+        with steady_requests(hosts, ["master-1"], node="node-1", service=service, http2=http2):
             assert set(states(upgrade(hosts)).values()) == {"restarted"}
 
         assert set(reported(hosts, "running-version").values()) == {version_of(current)}
