@@ -15,6 +15,7 @@
 #
 # make simulate      Run the deterministic simulator (ARGS="--time 600").
 # make planted       Check that the simulators find every planted bug.
+# make mutants       Measure CI's tests with a fresh sample of one-line mistakes (ARGS="--help").
 # make failpoints    Crash a real member at each failpoint (ARGS="-k snapshot" goes to pytest).
 # make crash-images  Recover a member from disk states that a power loss can leave (CRASH_IMAGES=100000).
 # make nemesis       Run real members under network, disk, clock and power faults; needs root (ROUNDS=10).
@@ -26,7 +27,7 @@
 # make clean         Remove builds and downloaded tools.
 
 .PHONY: masters up build install package check test test-deep lint format clean
-.PHONY: simulate planted failpoints crash-images nemesis test-guest fuzz bench
+.PHONY: simulate planted mutants failpoints crash-images nemesis test-guest fuzz bench
 
 PREFIX ?= /usr/local
 ROUNDS ?= 10
@@ -70,6 +71,9 @@ planted:
 	scripts/setup
 	scripts/planted $(ARGS)
 	scripts/planted-controllers $(ARGS)
+
+mutants:
+	@scripts/mutants $(ARGS)
 
 failpoints:
 	scripts/setup test
