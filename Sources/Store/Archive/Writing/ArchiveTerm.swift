@@ -7,6 +7,7 @@ internal import Host
 internal import Logging
 internal import ObjectStorage
 internal import Synchronization
+internal import Timing
 
 /// The work of an archiver while it is the active one. Each job has its own task, so that none waits for another.
 actor ArchiveTerm {
@@ -42,10 +43,9 @@ actor ArchiveTerm {
   private var losses: (count: Int, repaired: Int?) = (0, nil)
   /// Set once a full backup is known to be intact, and cleared when the deletion of older ones begins.
   private var isRetentionDue = false
-  /// By name, for the full backups that were read back in this term.
-  private var verdicts: [String: Archiver.Verdict] = [:]
-  /// How often retention has needed each unreadable backup.
-  private var unreadablePasses: [String: Int] = [:]
+  private var verdicts: BackupVerdicts
+  /// The time between passes of retention while the bucket refuses uploads.
+  private let retentionInterval: Duration
 
   private var problems: ProblemLog { archiver.problems }
   private var flushInterval: Duration { .seconds(archiver.settings.flushSeconds) }
@@ -63,6 +63,8 @@ actor ArchiveTerm {
     self.election = election
     self.status = status
     position = revision
+    retentionInterval = .seconds(archiver.settings.flushSeconds) * 20
+    verdicts = BackupVerdicts(backoff: Backoff(initial: retentionInterval, maximum: retentionInterval * 32))
     feed = ChangeFeed(ChangeBuffer(clusterID: lineage.clusterID, after: revision))
   }
 
@@ -237,7 +239,7 @@ actor ArchiveTerm {
   private func verify(_ backup: ArchiveEntry) async throws -> Archiver.Verdict {
     let verdict = try await archiver.verify(backup, spool)
     guard verdict == .intact else { return verdict }
-    verdicts[backup.name] = verdict
+    verdicts.record(verdict, of: backup.name, at: Clocks.uptime)
     try? await archiver.onBackup(records.client, backup.time)
     (status.verified, isRetentionDue) = (backup.name, true)
     return verdict
@@ -255,7 +257,7 @@ actor ArchiveTerm {
       } else if problems.hasUploadRefusal, Clocks.uptime >= nextAttempt {
         // A full bucket takes no new backup until something is deleted.
         try? await deleteExpired(upTo: backup, at: .now())
-        nextAttempt = Clocks.uptime + flushInterval * 20
+        nextAttempt = Clocks.uptime + retentionInterval
       }
     }
   }
@@ -268,26 +270,19 @@ actor ArchiveTerm {
       let expired = catalog.expired(before: base, retention: retention, at: now).map(\.name)
       if expired.isEmpty { return }
       if base.name != verified.name {
-        if shouldVerify(base.name) {
-          verdicts[base.name] = try await archiver.verify(base, spool, forRetention: true)
+        if verdicts.shouldVerify(base.name, at: Clocks.uptime) {
+          let verdict = try await archiver.verify(base, spool, forRetention: true)
+          verdicts.record(verdict, of: base.name, at: Clocks.uptime)
         }
-        guard verdicts[base.name] == .intact else {
+        guard verdicts.isIntact(base.name) else {
           archiver.logger.warning("\(base.name) cannot be restored, so the backup before it stays")
           continue
         }
       }
       try await archiver.delete(expired, of: lineage, purpose: "retention")
-      for name in expired { (verdicts[name], unreadablePasses[name]) = (nil, nil) }
+      for name in expired { verdicts.remove(name) }
       return
     }
-  }
-
-  /// Reads may have failed only for a while, but each attempt is a download. So the pauses double, up to 32 passes.
-  private func shouldVerify(_ backup: String) -> Bool {
-    guard verdicts[backup] == .unreadable else { return verdicts[backup] == nil }
-    let passes = unreadablePasses[backup, default: 0] + 1
-    unreadablePasses[backup] = passes
-    return passes.nonzeroBitCount == 1 || passes.isMultiple(of: 32)
   }
 
   // MARK: - Status
