@@ -6,9 +6,6 @@ package import Logging
 package enum ImageFolder {
   package static let directory = "/var/lib/tern-images"
 
-  /// In place of names that are not known.
-  private static let anyImage = "*"
-
   /// Imports in the background. Until the end, `pendingFile` has a line for each image that is still to come, so that
   /// the kubelet can hold back its containers. It is up to date when this returns.
   package static func beginImport(
@@ -24,7 +21,7 @@ package enum ImageFolder {
       }
       unlink(pendingFile)
     }
-    publish([anyImage])
+    publish([ImportPlan.anyImage])
     Task {
       await importAll(into: store, record: record, logger: logger, reportPending: publish)
       publish([])
@@ -45,26 +42,17 @@ package enum ImageFolder {
       let paths = files.map { "\(directory)/\($0)" }
       let before = ((try? SmallFile.readText(record)) ?? "").split(separator: "\n").map(String.init)
       var (images, lines) = (try await store.list(), [String]())
-      var pending: [String: [String]] = [:]
-      var unnamed: [String] = []
-      for path in paths {
-        guard let file = FileStamp(path: path), validLines(of: file, in: before, images) == nil,
-          let archive = try? await ImageArchive(path)
-        else { continue }
-        let present = images.filter { before.contains(line(file, $0)) }.map(\.name)
-        pending[path] = await archive.imageNames()?.filter { !present.contains($0) }
-        if pending[path] == nil { unnamed.append(path) }
-      }
-      // An archive whose names are unknown holds back all containers, so it must not wait for the others.
-      for path in unnamed + paths.filter({ !unnamed.contains($0) }) {
+      var archives: [(path: String, content: ImportPlan.Content)] = []
+      for path in paths { archives.append((path, await content(of: path, record: before, images))) }
+      for step in ImportPlan(archives).steps {
+        let path = step.path
         do {
-          defer { pending[path] = nil }
           guard let file = FileStamp(path: path) else { throw CommandFailure("it is not a regular file") }
           if let known = validLines(of: file, in: before, images) {
             lines += known
             continue
           }
-          reportPending(pending.values.flatMap { $0 } + (pending[path] == nil ? [anyImage] : []))
+          reportPending(step.pendingImages)
           let names = try await store.import(ImageArchive(path))
           logger.info("imported \(names.joined(separator: ", ")) from \(path)")
           images = try await store.list()
@@ -77,6 +65,17 @@ package enum ImageFolder {
     } catch {
       logger.error("cannot import the images of \(directory): \(error)")
     }
+  }
+
+  private static func content(of path: String, record: [String], _ images: [StoredImage]) async
+    -> ImportPlan.Content
+  {
+    guard let file = FileStamp(path: path), validLines(of: file, in: record, images) == nil,
+      let archive = try? await ImageArchive(path)
+    else { return .skipped }
+    guard let names = await archive.imageNames() else { return .unknownNames }
+    let present = images.filter { record.contains(line(file, $0)) }.map(\.name)
+    return .missingImages(names.filter { !present.contains($0) })
   }
 
   private static func line(_ file: FileStamp, _ image: StoredImage) -> String {
