@@ -95,6 +95,13 @@ package final class StoredServiceAllocator: ServiceAllocator {
 
   // MARK: Addresses
 
+  private static let takenAddress = "provided IP is already allocated"
+
+  /// Whether a Service was refused because the address that it asks for is held. As upstream, only the text tells.
+  package static func isTakenAddress(_ status: APIStatus) -> Bool {
+    status.reason == "Invalid" && status.message.hasSuffix(takenAddress)
+  }
+
   private func claimAddresses(
     _ service: inout JSONValue, _ old: JSONValue?, _ isDryRun: Bool, _ claim: inout ServiceClaim
   ) async throws(APIStatus) {
@@ -137,7 +144,7 @@ package final class StoredServiceAllocator: ServiceAllocator {
     if ranges.contains(where: { $0.contains(address) }) {
       if isDryRun { return nil }
       if let mark = try await marks.take(address, for: owner) { return mark }
-      why = "provided IP is already allocated"
+      why = Self.takenAddress
     }
     throw .invalid(
       service: service.name,

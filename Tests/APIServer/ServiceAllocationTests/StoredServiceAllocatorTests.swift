@@ -126,6 +126,24 @@ struct StoredServiceAllocatorTests {
     for store in stores { await store.shutdown() }
   }
 
+  @Test func `a taken address is told from one outside the range`() async throws {
+    let cluster = try await TestCluster.start(try #require(TestCluster.systems.first))
+    let store = cluster.store()
+    let allocator = allocator(store)
+    func claim(_ address: JSONValue, for name: String) async throws {
+      var service = service(name, "ClusterIP", ["clusterIP": address, "clusterIPs": [address]])
+      _ = try await allocator.claim(&service, old: nil, isDryRun: false)
+    }
+    try await claim("10.96.0.1", for: "first")
+
+    let taken = try await #require(throws: APIStatus.self) { try await claim("10.96.0.1", for: "second") }
+    let outside = try await #require(throws: APIStatus.self) { try await claim("10.97.0.1", for: "second") }
+
+    #expect(StoredServiceAllocator.isTakenAddress(taken))
+    #expect(outside.reason == "Invalid" && !StoredServiceAllocator.isTakenAddress(outside))
+    await store.shutdown()
+  }
+
   @Test("A service keeps what it has, and lets go what its new type has no use for")
   func types() async throws {
     let cluster = try await TestCluster.start(try #require(TestCluster.systems.first))

@@ -3,6 +3,7 @@ internal import KubeAccess
 internal import KubeObject
 internal import KubeSchema
 internal import Registry
+internal import ServiceAllocation
 internal import Timing
 
 /// Writes the objects that the server itself needs, by the way that all objects take.
@@ -24,8 +25,8 @@ struct SystemWriter: Sendable {
     if try await storage.get(key) != nil { return }
     do throws(APIStatus) {
       try await createMissing(resource, object)
-    } catch  where error.reason == "Invalid" {
-      // Another server may be about to store the same object, and already hold what it needs, such as an address.
+    } catch  where StoredServiceAllocator.isTakenAddress(error) {
+      // Another server may be about to store the same Service, and already hold its address.
       for attempt in 1...24 {
         if try await storage.get(key) != nil { return }
         guard (try? await Task.sleep(for: Self.backoff.delay(afterFailures: attempt))) != nil else { break }
