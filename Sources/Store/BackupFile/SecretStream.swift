@@ -18,11 +18,13 @@ struct SecretStream {
   }
 
   mutating func seal(_ piece: [UInt8], header: [UInt8]) -> [UInt8] {
-    var sealed = [UInt8](repeating: 0, count: piece.count + BackupHeader.Encryption.overhead)
-    let result = crypto_secretstream_xchacha20poly1305_push(
-      &state, &sealed, nil, piece, UInt64(piece.count), header, UInt64(header.count), 0)
-    precondition(result == 0, "libsodium failed to encrypt")
-    return sealed
+    let size = piece.count + BackupHeader.Encryption.overhead
+    return [UInt8](unsafeUninitializedCapacity: size) { sealed, count in
+      let result = crypto_secretstream_xchacha20poly1305_push(
+        &state, sealed.baseAddress, nil, piece, UInt64(piece.count), header, UInt64(header.count), 0)
+      precondition(result == 0, "libsodium failed to encrypt")
+      count = size
+    }
   }
 
   /// Returns nil unless this is the next piece, unchanged and under this key.

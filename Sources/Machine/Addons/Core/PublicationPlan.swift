@@ -98,8 +98,9 @@ struct PublicationPlan: Sendable {
 
   /// Unrelated files can begin with the same Namespace, so one that is not new must also end within the record.
   private static func mayBeCopy(_ manifest: Manifest, of record: AddonRecord, isNew: Bool) -> Bool {
-    manifest.entries.first?.reference == record.entries.first?.reference
-      && (isNew || record.entries.contains { $0.reference == manifest.entries.last?.reference })
+    guard manifest.entries.first?.reference == record.entries.first?.reference else { return false }
+    let last = manifest.entries.last?.reference
+    return isNew || record.entries.contains { $0.reference == last }
   }
 
   private static func truncation(

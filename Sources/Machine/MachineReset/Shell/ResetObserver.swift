@@ -66,9 +66,11 @@ struct ResetObserver: Sendable {
     if hasData, mayHaveLastCopy(facts.membership) {
       facts.backupFile = "\(layout.stateDirectory)/before-reset-\(CurrentTime.forFileName()).backup"
     }
-    if facts.hasRunNode { facts.runtime = await runtime() }
-    // A containerd that has just started creates its containers' log files again before it responds.
-    for directory in facts.paths.podLogs { facts.entries[directory] = try FileTree.names(in: directory) }
+    if facts.hasRunNode {
+      facts.runtime = await runtime()
+      // A containerd that has just started creates its containers' log files again before it responds.
+      for directory in facts.paths.podLogs { facts.entries[directory] = try FileTree.names(in: directory) }
+    }
     return facts
   }
 
