@@ -15,6 +15,15 @@ import Testing
     return lease.takeRequest(for: Node(), at: time)?.body.flatMap { Lease($0).spec.leaseDurationSeconds }
   }
 
+  @Test mutating func `a short Lease is stated as it is configured`() {
+    lease = NodeLease(duration: .seconds(4), phase: 0)
+    start()
+
+    let stated = renew(at: 1)
+
+    #expect(stated == 4)
+  }
+
   @Test mutating func `the Lease lasts longer while renewals are slow`() {
     var stated = [renew(at: 0)]
 
