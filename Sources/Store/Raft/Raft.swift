@@ -10,7 +10,8 @@ internal import PlantedBugs
 /// connections and asynchronous storage.
 ///
 /// These are the invariants, with the functions that enforce them:
-/// - ElectionSafety: a term has at most one leader. `lead` requires a quorum of votes in the current term.
+/// - ElectionSafety: a term has at most one leader, which leads it once. `lead` requires a quorum of votes in the
+///   current term, and that this term is durable.
 /// - OneDurableVotePerTerm: within a term, `votedFor` changes only from nil (`change(term:vote:)`). A vote is
 ///   sent only once it is durable (`sendWhenDurable`), and a candidate counts its own vote by the same rule.
 /// - LeaderAppendOnly: a leader never truncates its log (`truncate`).

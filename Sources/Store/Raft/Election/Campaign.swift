@@ -134,12 +134,17 @@ extension Raft {
     if let request = voteRequest(to: voter) { send(request, to: voter) }
   }
 
+  /// A candidate leads only once its own vote is durable, even if the other votes are a quorum without it.
+  ///
+  /// Suppose that three of five members elect A in term 5 while A's disk stalls, and that A sends an entry and loses
+  /// power. It restarts in term 4 and campaigns for term 5 again. The same members repeat their votes, so A would send
+  /// a different entry with the same index and term.
   mutating func countVotes() {
     switch state {
     case .preCandidate(let candidate) where candidate.votes.hasWon(in: log.membership):
       startCampaign(isTransfer: false)
     case .candidate(let candidate) where candidate.votes.hasWon(in: log.membership):
-      lead()
+      if candidate.votes.granted.contains(id) { lead() }
     case .candidate(let candidate) where candidate.votes.hasLost(in: log.membership):
       becomeFollower(of: nil, until: candidate.deadline)
     case .preCandidate, .candidate, .follower, .leader:
@@ -153,8 +158,8 @@ extension Raft {
       preconditionFailure("cannot become leader without a quorum of votes")
     }
     precondition(
-      hardState.votedFor == id && durability.hardState.term <= hardState.term,
-      "cannot become leader without its own vote")
+      hardState.votedFor == id && (durability.hardState == hardState || Planted.has(.campaignsBeforeDurable)),
+      "cannot become leader before its own vote is durable")
     // A blocked member gets a full `diskStallTimeout` as leader before it transfers leadership again.
     if blockedSince != nil { blockedSince = now }
     timeout.recordLeader()
