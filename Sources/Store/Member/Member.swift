@@ -30,6 +30,7 @@ package final class Member: ServingMember {
     package var forcesNewCluster: Bool
     /// Below `.v2`, the member announces and speaks only what the previous release did.
     package var maxLevel = FeatureLevel.latest
+    package var tuning = Tuning()
     /// Called on the event loop when the member applies its own removal. It gets the log for about another second,
     /// in which it should finish its clients' requests, and then ends with `RemovedMember`.
     package var onLeaving: @Sendable () -> Void = {}
@@ -119,7 +120,7 @@ package final class Member: ServingMember {
     log = opened.log
     feeds = WatchFeeds(
       revision: opened.keyspace.position.revision, compactRevision: opened.keyspace.position.compactRevision,
-      metrics: metrics)
+      limit: options.tuning.watchFeedBytes, metrics: metrics)
 
     let snapshotFolder = options.dataDirectory + "/snapshots"
     try DurableFile.createDirectory(snapshotFolder)
@@ -186,7 +187,7 @@ package final class Member: ServingMember {
       configuration: configuration, keyspace: opened.keyspace, platform: platform, logger: options.logger)
     loop = ConsensusLoop(
       ConsensusLoop.Parts(
-        configuration: configuration, member: options.member, maxLevel: options.maxLevel,
+        configuration: configuration, member: options.member, maxLevel: options.maxLevel, tuning: options.tuning,
         dataDirectory: options.dataDirectory, keyspace: opened.keyspace, traffic: PeerTraffic(),
         metrics: metrics,
         identity: dataIdentity,
@@ -287,6 +288,12 @@ package final class Member: ServingMember {
     guard let raft = loop.core?.raft else { return }
     body(raft.firstIndex, raft.lastIndex) { raft.term(at: $0) }
   }
+
+  /// For tests that check the limits; on the event loop.
+  package var queueSizes: [QueueSize] { [loop.applyQueue.size] }
+
+  /// The bytes of memory that Raft's cached entries take; on the event loop.
+  package var cachedEntryBytes: Int { loop.core?.read { $0.cachedBytes } ?? 0 }
 
   /// Asks for a checkpoint without waiting for one to be due.
   package func checkpointNow() {

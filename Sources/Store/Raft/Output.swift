@@ -69,7 +69,7 @@ package enum ProposalRefusal: Error, Hashable, Sendable {
   /// The payload exceeds the limit and will never be accepted.
   case tooLarge(bytes: Int, limit: Int)
   /// The leader has not committed an entry of its own term yet, another membership change is in progress, or
-  /// the learner to promote has not caught up.
+  /// the learner to promote has not caught up. For a command, it means that the leader's disk must catch up first.
   case notReady
   case invalid(String)
 }

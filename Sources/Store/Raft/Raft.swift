@@ -295,17 +295,18 @@ package struct Raft: Sendable {
     log.cached(from: from, through: through, maxBytes: maxBytes)
   }
 
-  /// Returns the first entries of `from...through` if `cachedEntries` lacks them. `read` is asked only for those
-  /// before the cache. After them, the disk may still hold what a new leader has replaced.
-  package func storedEntries(
-    from: LogIndex, through: LogIndex, read: (ClosedRange<LogIndex>) -> [Entry]?
-  ) -> [Entry]? {
-    guard let entries = read(from...min(through, log.firstCachedIndex - 1)) else { return nil }
-    precondition(
-      entries.allSatisfy { log.term(at: $0.index) == $0.term },
-      "the disk has another entry than the committed one")
-    return entries
+  /// Returns the part of `from...through` to read from disk, where `from` precedes the cache. It ends before the
+  /// cache, because from there on the disk may still hold what a new leader has replaced.
+  package func storedRange(from: LogIndex, through: LogIndex) -> ClosedRange<LogIndex> {
+    precondition(from < log.firstCachedIndex, "a cached entry must not be read from disk")
+    return from...min(through, log.firstCachedIndex - 1)
   }
+
+  /// Whether the log has an entry at this position.
+  package func contains(_ position: LogPosition) -> Bool { log.agrees(with: position) }
+
+  /// The bytes of memory that cached entries take.
+  package var cachedBytes: Int { log.cachedBytes }
 
   /// Returns the term of the entry at `index`, or nil before the compaction point and after the end of the
   /// log.

@@ -26,9 +26,9 @@ package struct RaftConfiguration: Sendable {
   package var maxUncommittedBytes: Int
   /// The limit on one proposal's payload. A larger one is refused as `.tooLarge`.
   package var maxEntryBytes: Int
-  /// The limit on payloads cached for peers that lag. Entries that are not yet committed and applied stay
-  /// cached regardless. A sixteenth of it is kept even if no peer lags, for the first appends after a change
-  /// of leader.
+  /// The limit on payloads cached for peers or a state machine that lag. Entries that are not yet committed and
+  /// durable stay cached regardless. A sixteenth of it is kept even if no peer lags, for the first appends
+  /// after a change of leader.
   package var maxCachedBytes: Int
   /// The election priorities. A member with a higher priority campaigns sooner. The default is 0.
   package var priorities: [MemberID: Int]

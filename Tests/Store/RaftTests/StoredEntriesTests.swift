@@ -23,8 +23,5 @@ import Testing
   #expect(follower.raft.term(at: 6) == 2 && follower.disk.entries.last?.term == 1)
 
   // Then the read ends before it.
-  let entries = follower.raft.storedEntries(from: 1, through: 6) { range in
-    follower.disk.entries.filter { range.contains($0.index) }
-  }
-  #expect(entries?.map(\.index) == [1, 2, 3])
+  #expect(follower.raft.storedRange(from: 1, through: 6) == 1...3)
 }

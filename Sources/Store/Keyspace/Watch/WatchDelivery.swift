@@ -20,7 +20,8 @@ extension WatchShard {
   }
 
   /// Every revision has changes, so fewer of them than revisions mean a gap: the keyspace was replaced by a
-  /// snapshot. History has what is left of them, and says so if something is not.
+  /// snapshot, or this loop fell far behind the applier.
+  /// History has what is left of them, and says so if something is not.
   private mutating func skip(to revision: Int64) {
     let first = self.revision + 1
     self.revision = revision

@@ -6,14 +6,16 @@ internal import Synchronization
 /// The event loops that follow the keyspace's changes, each with one watch shard.
 ///
 /// Invariant: a feed gets every revision after the one that `join` returned, in order and without gaps. The
-/// exception is an installed snapshot, which appears as a batch whose revision is ahead of its changes. The
-/// shard then reads the missing revisions from history. A paused feed gets nothing. The lock makes joining or
-/// resuming atomic with reading the current revision.
+/// exceptions are an installed snapshot, and a loop for which `limit` bytes of events are waiting already. Both appear
+/// as a batch whose revision is ahead of its changes, and the shard then reads the missing revisions from history.
+/// A paused feed gets nothing. The lock makes joining or resuming atomic with reading the current revision.
 final class WatchFeeds: Sendable {
   private struct Feed {
     var eventLoop: any EventLoop
     var body: @Sendable (AppliedChanges) -> Void
     var isPaused = false
+    /// The size of the events that wait for the loop.
+    let waitingBytes = Gauge()
   }
 
   private struct State {
@@ -26,8 +28,10 @@ final class WatchFeeds: Sendable {
   private let state: Mutex<State>
   private let previousWanted = Atomic(0)
   private let pendingEvents: Gauge
+  private let limit: Int
 
-  init(revision: Int64, compactRevision: Int64, metrics: MemberMetrics = MemberMetrics()) {
+  init(revision: Int64, compactRevision: Int64, limit: Int = Tuning().watchFeedBytes, metrics: MemberMetrics = MemberMetrics()) {
+    self.limit = limit
     pendingEvents = metrics.pendingEvents
     state = Mutex(
       State(revision: revision, compactRevision: compactRevision, counts: ChangeCounts(revision: revision)))
@@ -93,16 +97,31 @@ final class WatchFeeds: Sendable {
       return state.feeds.filter { !$0.isPaused }
     }
     guard !feeds.isEmpty else { return }
-    let applied = AppliedChanges(
-      changes: changes, revision: position.revision, compactRevision: position.compactRevision,
-      system: system)
-    let events = Int64(counts.puts + counts.deletes)
+    let size = (events: Int64(counts.puts + counts.deletes), bytes: Int64(Self.bytes(of: changes)))
     for feed in feeds {
+      let hasRoom = feed.waitingBytes.current < limit
+      let (events, bytes) = hasRoom ? size : (0, 0)
+      let applied = AppliedChanges(
+        changes: hasRoom ? changes : [], revision: position.revision,
+        compactRevision: position.compactRevision, system: system)
       pendingEvents.add(events)
+      feed.waitingBytes.add(bytes)
       completions.add(feed.eventLoop) { [pendingEvents] in
         feed.body(applied)
         pendingEvents.add(-events)
+        feed.waitingBytes.add(-bytes)
       }
     }
+  }
+
+  private static func bytes(of changes: [RevisionEvents]) -> Int {
+    var bytes = 0
+    for change in changes {
+      for event in change.events {
+        bytes += MemoryLayout<Event>.stride + event.keyValue.key.count + event.keyValue.value.count
+        bytes += event.previous?.value.count ?? 0
+      }
+    }
+    return bytes
   }
 }

@@ -9,32 +9,41 @@ internal import Raft
 internal import Synchronization
 
 extension ConsensusLoop {
-  private static let maxApplyBytes = 8 << 20
+  var appliedIndex: LogIndex { applyQueue.applied }
 
-  /// Passes the newly committed entries to the apply thread.
-  func handToApply(upTo index: LogIndex) {
-    if appliedIndex >= handedToApply { appliedAt = eventLoop.now }
-    while handedToApply < index {
-      let from = handedToApply + 1
-      let cached = core?.read { $0.cachedEntries(from: from, through: index, maxBytes: Self.maxApplyBytes) }
-      // Committed entries are missing from the cache only after a restart. The log has them unless it is corrupt.
-      let entries =
-        cached
-        ?? core?.raft.storedEntries(from: from, through: index) {
-          parts.loader.loadNow(from: $0.lowerBound, through: $0.upperBound, maxBytes: Self.maxApplyBytes)
+  /// Passes committed entries to the apply thread, as far as its queue has room.
+  func feedApplier() {
+    let maxBytes = parts.tuning.applyBatchBytes
+    while let due = applyQueue.next, let core {
+      let (from, through) = (due.lowerBound, due.upperBound)
+      if let entries = core.read({ $0.cachedEntries(from: from, through: through, maxBytes: maxBytes) }) {
+        submitToApplier(entries)
+      } else {
+        applyQueue.beginLoad()
+        parts.loader.load(core.raft.storedRange(from: from, through: through), maxBytes: maxBytes) {
+          [weak self] in self?.post(.committedEntriesLoaded(from: from, entries: $0))
         }
-      guard let entries else { return }
-      precondition(entries[0].index == from, "gap in the entries passed to the applier")
-      handedToApply = from + UInt64(entries.count) - 1
-      if delayedEntries == nil { parts.applier.submit(.entries(entries)) } else { delayApply(of: entries) }
+      }
     }
+  }
+
+  func committedEntriesLoaded(_ entries: [Entry]?, from: LogIndex) {
+    guard applyQueue.endLoad(from: from), let core else { return }
+    guard let entries, core.read({ raft in entries.allSatisfy { raft.contains($0.position) } }) else {
+      preconditionFailure("the disk lacks the committed entries from index \(from) on")
+    }
+    submitToApplier(entries)
+  }
+
+  private func submitToApplier(_ entries: [Entry]) {
+    applyQueue.submit(entries)
+    if delayedEntries == nil { parts.applier.submit(.entries(entries)) } else { delayApply(of: entries) }
   }
 
   /// Handles the apply thread's result for one batch.
   func applied(_ news: ApplyResult) {
     let position = news.position
-    appliedIndex = position.appliedIndex
-    appliedAt = eventLoop.now
+    applyQueue.recordApplied(through: position.appliedIndex, at: eventLoop.now)
     // The result may have waited in the inbox, so only the timer measures the applier. This makes the window count.
     delays?.record(0, for: .apply)
     for change in news.leaseChanges { leases.clock.apply(change, at: now.millisecondsUp) }
@@ -154,7 +163,7 @@ extension ConsensusLoop {
     Failpoints.reach(.snapshotBeforeInstall)
     // Older entries must not reach the applier after the snapshot.
     releaseDelayedEntries(through: .max)
-    handedToApply = max(handedToApply, descriptor.position.index)
+    applyQueue.submitSnapshot(at: descriptor.position.index, now: eventLoop.now)
     let logWriter = parts.logWriter
     parts.applier.submit(
       .install(path: snapshot.path, descriptor) { [self] in
@@ -168,7 +177,7 @@ extension ConsensusLoop {
     logger.info(
       "snapshot installed",
       metadata: MemberEvent.snapshotInstalled.metadata(["index": "\(descriptor.position.index)"]))
-    appliedIndex = max(appliedIndex, descriptor.position.index)
+    applyQueue.recordApplied(through: descriptor.position.index, at: eventLoop.now)
     // It can no longer be known whether the snapshot includes this member's pending proposals.
     for proposal in parts.pending.takeAll() { fail(proposal, .timedOutLeaderLost) }
     step(.snapshotInstalled(descriptor))

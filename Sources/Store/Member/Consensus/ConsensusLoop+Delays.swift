@@ -17,8 +17,8 @@ extension ConsensusLoop {
     delays?.record(lateness, for: .timer)
     measureSync()
     // A test's delay of followers' applies is not slowness.
-    if appliedIndex < handedToApply, delayedEntries == nil || status.role == .leader {
-      delays?.record(UInt64(clamping: (eventLoop.now - appliedAt).nanoseconds), for: .apply)
+    if let stall = applyQueue.stall(at: eventLoop.now), delayedEntries == nil || status.role == .leader {
+      delays?.record(UInt64(clamping: stall.nanoseconds), for: .apply)
     }
     let (now, progress, planned) = (now.nanoseconds, core.raft.progress, core.raft.heartbeatDelay)
     for peer in progress {

@@ -101,7 +101,7 @@ extension ConsensusLoop {
   /// has a checkpoint in the log, since that renewal waits for an entry to be applied (see
   /// `clearCheckpoint`). Nor does the leader learn which leases have already been revoked.
   private var applyLags: Bool {
-    appliedIndex < handedToApply && eventLoop.now - appliedAt > LeaseManager.responseTimeout
+    applyQueue.stall(at: eventLoop.now) ?? .zero > LeaseManager.responseTimeout
   }
 
   /// Proposes a command on the leader's own behalf, without waiting for the result. The caller proposes it

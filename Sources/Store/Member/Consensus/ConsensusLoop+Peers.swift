@@ -117,6 +117,7 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
       maxMessageBytes: limits.maxMessageBytes,
       maxUncommittedBytes: limits.maxUncommittedBytes,
       maxEntryBytes: limits.maxRequestBytes + (64 << 10) + CommandEnvelope.headerLength,
+      maxCachedBytes: parts.tuning.cachedEntryBytes,
       priorities: view.directory.priorities,
       slotMask: ClusterConfiguration.slotMask,
       seed: parts.seed ^ myself.rawValue)
@@ -242,6 +243,7 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
       do {
         let message = try MessageCodec.decode(bytes)
         link(to: peer)?.backlog.received(message.content, at: eventLoop.now)
+        parts.platform.receives(message, from: peer)
         step(.message(message, from: peer))
       } catch {
         logger.error("failed to decode message from peer", metadata: ["error": "\(error)"])

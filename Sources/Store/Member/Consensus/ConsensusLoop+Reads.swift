@@ -101,6 +101,7 @@ extension ConsensusLoop {
       reads.unapplied[index].reads = kept
       late += expired
     }
+    reads.unapplied.removeAll { $0.reads.isEmpty }
     let error: RequestError = status.leader == nil ? .noLeader : .timedOut
     inbox.withLock { $0.complete(reads: late.count) }
     for read in late {

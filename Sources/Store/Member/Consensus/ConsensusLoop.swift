@@ -26,6 +26,7 @@ final class ConsensusLoop: @unchecked Sendable {
     /// Whether the applier is waiting for disk space.
     case applyBlocked(Bool)
     case entriesLoaded(for: MemberID, from: LogIndex, entries: [Entry]?)
+    case committedEntriesLoaded(from: LogIndex, entries: [Entry]?)
     case checkpointed(SnapshotDescriptor)
     case snapshotStreamEnded(to: MemberID, delivered: Bool)
     case snapshotReceived(ReceivedSnapshot, from: MemberID)
@@ -39,6 +40,7 @@ final class ConsensusLoop: @unchecked Sendable {
     var configuration: ClusterConfiguration
     var member: MemberConfiguration
     var maxLevel: FeatureLevel
+    var tuning: Tuning
     var dataDirectory: String
     var keyspace: Keyspace
     var traffic: PeerTraffic
@@ -99,11 +101,8 @@ final class ConsensusLoop: @unchecked Sendable {
   var status: Status
   var leaderChanges: UInt64 = 0
   var leadership: LeadershipHistory
-  var handedToApply: LogIndex
-  var appliedIndex: LogIndex
+  var applyQueue: ApplyQueue
   var appliedTerm: Term
-  /// When the applier last made progress, or was given entries while it was idle.
-  var appliedAt: NIODeadline
   var nextRequestID: RequestID
   var proposals = ProposalState()
   var reads = PendingReads()
@@ -132,8 +131,8 @@ final class ConsensusLoop: @unchecked Sendable {
     identity = parts.identity
     restored = parts.restored
     status = Status(role: .follower, term: parts.restored.hardState.term, leader: nil)
-    handedToApply = parts.restored.applied
-    appliedIndex = parts.restored.applied
+    let now = eventLoop.now
+    applyQueue = ApplyQueue(applied: parts.restored.applied, limit: parts.tuning.applyQueueBytes, now: now)
     appliedTerm = 0
     leadership = LeadershipHistory(revision: parts.keyspace.position.revision)
     let cached = parts.cachedTable
@@ -142,10 +141,9 @@ final class ConsensusLoop: @unchecked Sendable {
       configuration: parts.configuration, own: parts.member, identity: parts.identity,
       system: parts.keyspace.system, appliedIndex: parts.restored.applied, cached: cached,
       hasDowngradeMarker: parts.hasDowngradeMarker)
-    appliedAt = eventLoop.now
     nextRequestID = parts.seed
     delayedEntries = parts.platform.applyDelay.map { DelayedEntries(delay: $0) }
-    if parts.configuration.timing.isAdaptive { delays = DelayComparison(now: appliedAt.uptimeNanoseconds) }
+    if parts.configuration.timing.isAdaptive { delays = DelayComparison(now: now.uptimeNanoseconds) }
     published = Mutex(
       MemberStatus(
         raft: status, commitIndex: parts.restored.commit, appliedIndex: parts.restored.applied,
@@ -209,6 +207,7 @@ final class ConsensusLoop: @unchecked Sendable {
     case .applyBlocked(let isBlocked): step(.stateMachineBlocked(isBlocked))
     case .entriesLoaded(let peer, let from, let entries):
       step(.entriesLoaded(for: peer, from: from, entries: entries))
+    case .committedEntriesLoaded(let from, let entries): committedEntriesLoaded(entries, from: from)
     case .checkpointed(let descriptor): cutLog(below: descriptor)
     case .snapshotStreamEnded(let peer, let delivered):
       snapshotStreamEnded(to: peer, delivered: delivered)
@@ -312,13 +311,14 @@ final class ConsensusLoop: @unchecked Sendable {
       stepGathered()
       startReadRound()
     }
+    feedApplier()
     if delayedEntries != nil { releaseDelayedEntries(through: awaitedIndex) }
     peers.flush()
     schedule()
     let pendingCount = parts.pending.count + proposals.waiting.count
     scheduleSweep(pendingCount)
     publish(pendingCount)
-    let awaits = !reads.unapplied.isEmpty
+    let awaits = !reads.unapplied.isEmpty || applyQueue.hasBacklog
     if exchange(&awaitsApply, with: awaits) != awaits {
       perform(inbox.withLock { $0.setAwaitsApply(awaits) }, for: eventLoop)
     }
@@ -356,7 +356,7 @@ final class ConsensusLoop: @unchecked Sendable {
   private func scheduleSweep(_ pendingCount: Int) {
     guard sweeper == nil, !hasStopped,
       pendingCount > 0 || reads.isWaiting || leases.isWaiting || !transfers.isEmpty || !waiters.isEmpty
-        || appliedIndex < handedToApply
+        || !applyQueue.isIdle
     else { return }
     sweeper = eventLoop.scheduleTask(in: .milliseconds(20)) {
       self.sweeper = nil
@@ -396,14 +396,14 @@ final class ConsensusLoop: @unchecked Sendable {
     case .send(let message, let peer):
       parts.platform.sends(message, to: peer)
       peers.send(message, to: peer)
-    case .committed(let index): handToApply(upTo: index)
+    case .committed(let index): applyQueue.commit(through: index, at: eventLoop.now)
     case .proposalAccepted(let id, _): proposals.forwarded[id] = nil
     case .proposalRefused(let id, let refusal): refused(id, refusal)
     case .readReady(let ids, let index): readReady(ids, at: index)
     case .readRefused(let ids, _): readRefused(ids)
     case .statusChanged(let status): changed(to: status)
     case .loadEntries(let peer, let from, let maxBytes):
-      parts.loader.load(from: from, maxBytes: maxBytes) { [weak self] entries in
+      parts.loader.load(from...LogIndex.max, maxBytes: maxBytes) { [weak self] entries in
         self?.post(.entriesLoaded(for: peer, from: from, entries: entries))
       }
     case .sendSnapshot(let peer): sendSnapshot(to: peer)

@@ -37,12 +37,17 @@ package protocol Platform: Sendable {
   /// The message is dropped if there is no connection.
   func sends(_ message: Message, to peer: MemberID)
 
+  /// Reports a message just before Raft gets it, on the event loop.
+  func receives(_ message: Message, from peer: MemberID)
+
   /// Ends what it started; workers have been stopped before.
   func shutDown() async
 }
 
 extension Platform {
   package var applyDelay: Duration? { nil }
+
+  package func receives(_ message: Message, from peer: MemberID) {}
 }
 
 /// When a worker's handler wants to be called again, with what came meanwhile or with nothing.

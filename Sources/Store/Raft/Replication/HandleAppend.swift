@@ -4,7 +4,8 @@ internal import PlantedBugs
 
 extension Raft {
   mutating func handleAppend(_ append: Append, from leader: MemberID) {
-    guard installing == nil else { return }
+    // To the leader this is a lost append. It sends empty probes until one is accepted.
+    guard installing == nil, !isDiskBehind else { return }
     guard var entries = wellFormed(append) else { return }
     var previous = append.previous
     guard checkHistory(has: entries.prefix { $0.index <= committed }.last?.position ?? previous) else {

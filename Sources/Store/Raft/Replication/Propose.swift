@@ -5,8 +5,9 @@ extension Raft {
       for proposal in proposals { outputs.append(.proposalRefused(proposal.id, refusal)) }
       return
     }
-    guard leader.transfer == nil else {
-      for proposal in proposals { outputs.append(.proposalRefused(proposal.id, .transferring)) }
+    guard leader.transfer == nil, !isDiskBehind else {
+      let refusal: ProposalRefusal = leader.transfer == nil ? .notReady : .transferring
+      for proposal in proposals { outputs.append(.proposalRefused(proposal.id, refusal)) }
       return
     }
     var uncommitted = leader.uncommittedBytes

@@ -115,10 +115,11 @@ extension Raft {
     else { return }
     replicate.isLoading = false
     // A read that was requested in an earlier term may return entries that have since been overwritten.
-    let entries = Array((entries ?? []).prefix { log.agrees(with: $0.position) })
-    if let first = entries.first, from == replicate.next {
+    if from == replicate.next, let entries = entries?.prefix(while: { log.agrees(with: $0.position) }),
+      let first = entries.first
+    {
       precondition(first.index == from, "the entries read from disk are not those that were requested")
-      sendAppend(entries, bytes: entries.reduce(0) { $0 + $1.payload.count }, &replicate, to: id)
+      sendAppend(Array(entries), bytes: entries.reduce(0) { $0 + $1.payload.count }, &replicate, to: id)
     }
     // If the log was compacted or the next index changed meanwhile, the next `replicate()` decides what to
     // send.

@@ -13,6 +13,7 @@ struct Durability: Sendable {
     let hardState: HardState
     var since: MonotonicTime
     let needsSync: Bool
+    let bytes: Int
   }
 
   private(set) var index: LogIndex
@@ -24,6 +25,8 @@ struct Durability: Sendable {
   /// The first entry that has not been handed to storage yet.
   private(set) var unhanded: LogIndex?
   private var pending: Deque<Pending> = []
+  /// The payloads of the writes that are not durable yet.
+  private(set) var pendingBytes = 0
 
   init(index: LogIndex, hardState: HardState, commit: LogIndex) {
     self.index = index
@@ -93,10 +96,12 @@ struct Durability: Sendable {
     }
     let persist = Persist(
       ticket: nextTicket, hardState: changed ? hardState : nil, entries: entries, commit: commit)
+    let bytes = entries.reduce(0) { $0 + $1.payload.count }
+    pendingBytes += bytes
     pending.append(
       Pending(
         ticket: nextTicket, lastIndex: log.lastIndex, hardState: hardState, since: now,
-        needsSync: persist.needsSync))
+        needsSync: persist.needsSync, bytes: bytes))
     nextTicket += 1
     handedHardState = hardState
     handedCommit = commit
@@ -109,6 +114,7 @@ struct Durability: Sendable {
     while let first = pending.first, first.ticket <= ticket {
       index = max(index, first.lastIndex)
       hardState = first.hardState
+      pendingBytes -= first.bytes
       pending.removeFirst()
     }
   }

@@ -7,6 +7,13 @@ extension Raft {
       outputs.append(.send(first.message, to: first.to))
     }
     continueCampaign()
+    limitCache()
+  }
+
+  /// Whether more waits for the disk than the limits on uncommitted and in-flight entries explain. Those alone are
+  /// no bound: followers commit without the leader's disk, and each new connection or term begins a new window.
+  var isDiskBehind: Bool {
+    durability.pendingBytes - configuration.maxInflightBytes >= configuration.maxUncommittedBytes
   }
 
   mutating func stateMachineApplied(_ index: LogIndex) {
@@ -15,10 +22,15 @@ extension Raft {
     evict()
   }
 
-  mutating func evict() {
-    // Keep entries that are not durable yet, because they could not be read back from disk.
-    var unneeded = min(applied, committed, durability.index)
-    log.evict(beyond: configuration.maxCachedBytes, upTo: unneeded)
+  /// Evicts even entries that are not applied yet, so that a slow state machine costs no memory. The shell reads
+  /// them back, which it could not do with entries that are not durable.
+  private mutating func limitCache() {
+    log.evict(beyond: configuration.maxCachedBytes, upTo: min(announcedCommit, durability.index))
+  }
+
+  private mutating func evict() {
+    limitCache()
+    var unneeded = min(applied, durability.index)
     if case .leader(let leader) = state {
       for peer in leader.peers where peer.isOpen { unneeded = min(unneeded, peer.next - 1) }
     }
