@@ -7,6 +7,10 @@ internal import PlantedBugs
 /// Invariant LeaseNeverEarly: `expired` names no lease before its whole TTL has passed since the last grant
 /// or renewal seen here, or what the last checkpoint left of it and the extension since the promotion. A new
 /// leader knows nothing of renewals before it, so it may be late, never early.
+///
+/// A checkpoint must therefore not outlast a renewal. Suppose that the leader proposes "5 s left" for a lease of 305 s,
+/// and renews it before that entry is applied. The next leader would end it after 5 s. So from the moment that
+/// `checkpoints` names a lease, each renewal asks for a checkpoint of 0, until one has been applied behind it.
 package struct LeaseClock: Sendable {
   private enum Role: Sendable {
     case following
@@ -21,6 +25,9 @@ package struct LeaseClock: Sendable {
     var retryAt: LeaseInstant?
     /// What the keyspace holds: 0 when the whole TTL counts.
     var checkpointed: Int64
+    /// The checkpoints that were proposed and are not applied yet. One that Raft has refused stays counted, which
+    /// costs only an entry for each renewal in this term.
+    var pendingCheckpoints = 0
     /// nil while none is scheduled. The heap's entry may be earlier, never later.
     var checkpointAt: LeaseInstant?
 
@@ -110,7 +117,7 @@ package struct LeaseClock: Sendable {
         result = .expired
         return
       }
-      result = .renewed(ttl: lease.ttl, clearsCheckpoint: lease.checkpointed > 0)
+      result = .renewed(ttl: lease.ttl, clearsCheckpoint: lease.checkpointed > 0 || lease.pendingCheckpoints > 0)
       if !Planted.has(.leaseForgetsRenewal) { lease.deadline = now &+ LeaseTiming.milliseconds(lease.ttl) }
       let hadCheckpoint = lease.checkpointAt != nil
       lease.checkpointAt = timing.checkpointAt(now, seconds: lease.ttl)
@@ -130,7 +137,12 @@ package struct LeaseClock: Sendable {
   }
 
   package mutating func checkpointed(_ lease: LeaseRemaining, at now: LeaseInstant) {
-    lead { leading in leading.leases[lease.id]?.checkpointed = lease.seconds }
+    lead { leading in
+      guard var known = leading.leases[lease.id] else { return }
+      known.checkpointed = lease.seconds
+      if lease.seconds > 0 { known.pendingCheckpoints = max(0, known.pendingCheckpoints - 1) }
+      leading.leases[lease.id] = known
+    }
   }
 
   /// Leases to revoke now, at most `limit`, and not more in a second than `LeaseTiming` says. One is named
@@ -175,7 +187,10 @@ package struct LeaseClock: Sendable {
         lease.checkpointAt = nil
         if now < lease.deadline {
           let seconds = Int64(clamping: (lease.deadline - now + 999) / 1000)
-          if seconds < lease.ttl { due.append(LeaseRemaining(id: first.id, seconds: seconds)) }
+          if seconds < lease.ttl {
+            due.append(LeaseRemaining(id: first.id, seconds: seconds))
+            lease.pendingCheckpoints += 1
+          }
           lease.checkpointAt = timing.checkpointAt(now, seconds: seconds)
         }
         leading.leases[first.id] = lease

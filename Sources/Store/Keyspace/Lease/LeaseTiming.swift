@@ -26,7 +26,7 @@ package struct LeaseTiming: Hashable, Sendable {
 /// What a renewal did.
 package enum LeaseRenewal: Hashable, Sendable {
   /// `clearsCheckpoint`: a checkpoint of 0 seconds is to be replicated, since the remaining time that the
-  /// keyspace holds is too short now.
+  /// keyspace holds, or is about to hold, is too short now.
   case renewed(ttl: Int64, clearsCheckpoint: Bool)
   /// It has expired and its revocation is on the way; nothing can bring it back.
   case expired

@@ -46,7 +46,7 @@ extension ConsensusLoop {
     applyQueue.recordApplied(through: position.appliedIndex, at: eventLoop.now)
     // The result may have waited in the inbox, so only the timer measures the applier. This makes the window count.
     delays?.record(0, for: .apply)
-    for change in news.leaseChanges { leases.clock.apply(change, at: now.millisecondsUp) }
+    for change in news.leaseChanges { lessor.apply(change, at: now) }
     let isNewTerm = position.appliedTerm > appliedTerm
     if isNewTerm { appliedTerm = position.appliedTerm }
     step(.applied(appliedIndex))

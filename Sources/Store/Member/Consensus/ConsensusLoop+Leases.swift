@@ -9,70 +9,10 @@ internal import PlantedBugs
 internal import Raft
 internal import Synchronization
 
-struct PendingLeaseQuery: Sendable {
-  var lease: LeaseID
-  var renews: Bool
-  var deadline: NIODeadline
-  var eventLoop: any EventLoop
-  var completion: @Sendable (Result<LeaseTime, RequestError>) -> Void
-}
-
-/// The lease timers, which run only on the leader, and the lease queries that are in flight.
-struct LeaseManager {
-  /// A query that the leader has not responded to within this time is sent again. It keeps its ID, so that
-  /// the response to any attempt counts.
-  static let responseTimeout = TimeAmount.milliseconds(500)
-
-  var clock = LeaseClock()
-  /// The last term in which the apply thread was asked for the stored leases.
-  var requestedTerm: Term = 0
-  var asked: [RequestID: (query: PendingLeaseQuery, at: NIODeadline)] = [:]
-  var waiting: [PendingLeaseQuery] = []
-
-  var nextDeadline: MonotonicTime? {
-    clock.nextDeadline.map { MonotonicTime(nanoseconds: $0 &* 1_000_000) }
-  }
-
-  mutating func promote(
-    _ stored: [StoredLease], term: Term, status: Status, now: MonotonicTime, electionTimeout: UInt64
-  ) {
-    guard status.role == .leader, status.term == term else { return }
-    clock.promote(at: now.millisecondsUp, leases: stored, extension: electionTimeout / 1_000_000)
-  }
-
-  var isWaiting: Bool { !asked.isEmpty || !waiting.isEmpty }
-
-  /// Removes and returns all queries that have no response yet.
-  mutating func takeQuestions() -> [PendingLeaseQuery] {
-    defer {
-      asked = [:]
-      waiting = []
-    }
-    return asked.values.map(\.query) + waiting
-  }
-
-  mutating func demote() {
-    clock.demote()
-  }
-}
-
-extension MonotonicTime {
-  /// A lease's start is rounded up and the time that expires it is rounded down, so that no lease expires
-  /// early (LeaseNeverEarly).
-  var millisecondsUp: UInt64 { (nanoseconds + 999_999) / 1_000_000 }
-  var milliseconds: UInt64 { nanoseconds / 1_000_000 }
-}
-
+/// Carries out what `Lessor` decides, and brings clients' queries to the leader.
 extension ConsensusLoop {
-  private static let revocationsAtOnce = 256
-
-  /// Starts the lease timers on a new leader. It waits until an entry of its own term is applied, because
-  /// then all earlier entries are too, and the keyspace holds every lease.
   func promoteLeasesIfReady() {
-    guard status.role == .leader, appliedTerm == status.term, leases.requestedTerm != status.term else {
-      return
-    }
-    leases.requestedTerm = status.term
+    guard lessor.beginLoading(as: status, appliedTerm: appliedTerm) else { return }
     Failpoints.reach(.leaderCommitted)
     let term = status.term
     parts.applier.submit(.readLeases { [weak self] in self?.post(.leasesRead($0, term: term)) })
@@ -80,28 +20,27 @@ extension ConsensusLoop {
 
   /// Proposes the revocation of expired leases, and the lease checkpoints (remaining TTLs) that are due.
   func proposeLeaseWork() {
-    guard leases.clock.isLeading, !applyLags else { return }
-    let now = now.milliseconds
-    for id in leases.clock.expired(at: now, limit: Self.revocationsAtOnce) {
+    guard !applyLags else { return }
+    let (expired, remaining) = lessor.dueWork(at: now)
+    for id in expired {
       proposeOwn(.leaseRevoke(id: id))
       parts.metrics.leasesExpired.add()
       Failpoints.reach(.leaseExpired)
     }
-    let remaining = leases.clock.checkpoints(at: now)
     if !remaining.isEmpty { proposeOwn(.leaseCheckpoint(remaining)) }
   }
 
   /// When `proposeLeaseWork` is next due, or nil if nothing is scheduled. While apply lags it is nil too, and
   /// the leader's next heartbeat checks again.
-  var nextLeaseWork: MonotonicTime? { applyLags ? nil : leases.nextDeadline }
+  var nextLeaseWork: MonotonicTime? { applyLags ? nil : lessor.nextDeadline }
 
   /// Whether the applier has had work but made no progress for `responseTimeout`.
   ///
   /// Lease work pauses meanwhile, because the timers may be out of date. A client cannot renew a lease that
   /// has a checkpoint in the log, since that renewal waits for an entry to be applied (see
-  /// `clearCheckpoint`). Nor does the leader learn which leases have already been revoked.
+  /// `Lessor.Reply`). Nor does the leader learn which leases have already been revoked.
   private var applyLags: Bool {
-    applyQueue.stall(at: eventLoop.now) ?? .zero > LeaseManager.responseTimeout
+    applyQueue.stall(at: eventLoop.now) ?? .zero > LeaseQueries.responseTimeout
   }
 
   /// Proposes a command on the leader's own behalf, without waiting for the result. The caller proposes it
@@ -122,7 +61,7 @@ extension ConsensusLoop {
 
   func ask(_ query: PendingLeaseQuery) {
     guard let leader = status.leader, core != nil else {
-      leases.waiting.append(query)
+      leaseQueries.addWaiting(query)
       return
     }
     if leader == myself {
@@ -132,7 +71,7 @@ extension ConsensusLoop {
   }
 
   private func forward(_ query: PendingLeaseQuery, id: RequestID, to leader: MemberID) {
-    leases.asked[id] = (query, eventLoop.now)
+    leaseQueries.addForwarded(query, id: id, at: eventLoop.now)
     peers.sendAhead(.leaseQuery(id: id, lease: query.lease, renews: query.renews), to: leader)
   }
 
@@ -152,29 +91,28 @@ extension ConsensusLoop {
     _ lease: LeaseID, renews: Bool, until deadline: NIODeadline,
     respond: @escaping @Sendable (PeerFrame.LeaseResponse) -> Void
   ) {
-    if renews { _ = leases.clock.renewed(lease, at: now.millisecondsUp) }
+    if renews { _ = lessor.renew(lease, at: now) }
     confirmed(until: deadline) { [self] result in
       guard case .success = result else { return respond(.notLeader) }
-      lookUp(lease, renews: renews, until: deadline, respond: respond)
+      guard renews else { return respond(lessor.timeToLive(of: lease, at: now)) }
+      renew(lease, until: deadline, respond: respond)
     }
   }
 
   func receivedLeaseResponse(_ id: RequestID, _ response: PeerFrame.LeaseResponse) {
-    guard let (query, _) = leases.asked.removeValue(forKey: id) else { return }
+    guard let query = leaseQueries.takeForwarded(id) else { return }
     complete(query, response)
   }
 
   func sweepLeaseQueries(now: NIODeadline, into completions: inout CompletionBatch) {
-    var again = leases.waiting
-    leases.waiting = []
-    for (id, asked) in leases.asked where now - asked.at > LeaseManager.responseTimeout {
-      if let leader = status.leader, leader != myself, now < asked.query.deadline,
+    var again = leaseQueries.takeWaiting()
+    for (id, query) in leaseQueries.takeOverdue(at: now) {
+      if let leader = status.leader, leader != myself, now < query.deadline,
         !Planted.has(.retryCancelsRenewal)
       {
-        forward(asked.query, id: id, to: leader)
+        forward(query, id: id, to: leader)
       } else {
-        leases.asked[id] = nil
-        again.append(asked.query)
+        again.append(query)
       }
     }
     for query in again {
@@ -195,7 +133,7 @@ extension ConsensusLoop {
     case .notFound: result = .failure(.keyspace(.leaseNotFound))
     case .notLeader where hasStopped: result = .failure(.stopping)
     case .notLeader:
-      leases.waiting.append(query)
+      leaseQueries.addWaiting(query)
       return
     }
     query.eventLoop.execute { query.completion(result) }
@@ -211,47 +149,20 @@ extension ConsensusLoop {
   }
 
   /// `respond` is called on this loop.
-  private func lookUp(
-    _ id: LeaseID, renews: Bool, until deadline: NIODeadline,
-    respond: @escaping @Sendable (PeerFrame.LeaseResponse) -> Void
+  private func renew(
+    _ id: LeaseID, until deadline: NIODeadline, respond: @escaping @Sendable (PeerFrame.LeaseResponse) -> Void
   ) {
-    guard status.role == .leader, leases.clock.isLeading else { return respond(.notLeader) }
-    if !renews {
-      guard let time = leases.clock.remaining(id, at: now.milliseconds) else { return respond(.notFound) }
-      return respond(.time(remaining: time.remaining, granted: time.granted))
+    let finish: @Sendable (PeerFrame.LeaseResponse) -> Void = { [metrics = parts.metrics] response in
+      if case .time = response { metrics.leasesRenewed.add() }
+      respond(response)
     }
-    let renewal = leases.clock.renewed(id, at: now.millisecondsUp)
-    if case .renewed = renewal { parts.metrics.leasesRenewed.add() }
-    switch renewal {
-    case .renewed(let ttl, clearsCheckpoint: false): respond(.time(remaining: ttl, granted: ttl))
-    case .renewed(let ttl, clearsCheckpoint: true):
-      clearCheckpoint(of: id, ttl: ttl, until: deadline, respond: respond)
-    case .expired, .notFound: respond(.notFound)
-    case .notLeading: respond(.notLeader)
+    switch lessor.renew(id, at: now) {
+    case .now(let response): finish(response)
+    case .afterClearing(let renewal):
+      propose(.leaseCheckpoint([LeaseRemaining(id: id, seconds: 0)]), by: .system, until: deadline) { [self] in
+        guard case .success(let outcome) = $0, case .success = outcome.result else { return finish(.notLeader) }
+        finish(lessor.cleared(renewal))
+      }
     }
-  }
-
-  /// Resets the lease's checkpoint before responding to a renewal. The log records less remaining time than
-  /// the renewal promises, so a new leader would otherwise expire the lease too early.
-  private func clearCheckpoint(
-    of id: LeaseID, ttl: Int64, until deadline: NIODeadline,
-    respond: @escaping @Sendable (PeerFrame.LeaseResponse) -> Void
-  ) {
-    let command: [UInt8]
-    do {
-      command = try CommandCodec.encode(.leaseCheckpoint([LeaseRemaining(id: id, seconds: 0)]))
-    } catch {
-      return parts.onFatal(error)
-    }
-    let refusal = submit(
-      PendingProposal(
-        command: command, deadline: deadline, eventLoop: eventLoop,
-        completion: { result in
-          switch result {
-          case .success: respond(.time(remaining: ttl, granted: ttl))
-          case .failure: respond(.notLeader)
-          }
-        }))
-    if refusal != nil { respond(.notLeader) }
   }
 }

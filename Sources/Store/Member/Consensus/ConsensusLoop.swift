@@ -110,7 +110,8 @@ final class ConsensusLoop: @unchecked Sendable {
   private var awaitsApply = false
   var transfers: [PendingTransfer] = []
   var waiters: [Waiter] = []
-  var leases = LeaseManager()
+  var lessor: Lessor
+  var leaseQueries = LeaseQueries()
   /// Nil if the timeouts are fixed.
   var delays: DelayComparison?
   var snapshots = SnapshotState()
@@ -134,6 +135,7 @@ final class ConsensusLoop: @unchecked Sendable {
     let now = eventLoop.now
     applyQueue = ApplyQueue(applied: parts.restored.applied, limit: parts.tuning.applyQueueBytes, now: now)
     appliedTerm = 0
+    lessor = Lessor(timing: parts.tuning.leases)
     leadership = LeadershipHistory(revision: parts.keyspace.position.revision)
     let cached = parts.cachedTable
     reconfiguration = ReconfigurationState(cached: cached)
@@ -216,7 +218,7 @@ final class ConsensusLoop: @unchecked Sendable {
     case .snapshotInstalled(let descriptor):
       snapshotInstalled(descriptor)
     case .leasesRead(let stored, let term):
-      leases.promote(stored, term: term, status: status, now: now, electionTimeout: electionTimeout)
+      lessor.loaded(stored, term: term, at: now, electionTimeout: electionTimeout)
     case .diagnostics(let promise, let wallClock): promise.succeed(diagnostics(wallClock: wallClock()))
     }
   }
@@ -235,7 +237,7 @@ final class ConsensusLoop: @unchecked Sendable {
     reads.queued += unseen.reads
     for event in unseen.events {
       switch event {
-      case .queryLease(let query): leases.waiting.append(query)
+      case .queryLease(let query): leaseQueries.addWaiting(query)
       case .transfer(let transfer): transfers.append(transfer)
       case .proposeAtLevel2(let proposal): proposal.fail(.stopping, into: &completions)
       case .changeMembers(let request): request.complete(.failure(.stopping))
@@ -249,7 +251,7 @@ final class ConsensusLoop: @unchecked Sendable {
     for read in reads.takeAll() {
       completions.add(read.eventLoop) { read.completion(.failure(.stopping)) }
     }
-    for query in leases.takeQuestions() {
+    for query in leaseQueries.takeAll() {
       completions.add(query.eventLoop) { query.completion(.failure(.stopping)) }
     }
     for transfer in transfers {
@@ -268,7 +270,7 @@ final class ConsensusLoop: @unchecked Sendable {
     delayedEntries = nil
     proposals.waiting = []
     reads = PendingReads()
-    leases = LeaseManager()
+    leaseQueries = LeaseQueries()
     transfers = []
     _ = parts.pending.takeAll()
   }
@@ -355,7 +357,7 @@ final class ConsensusLoop: @unchecked Sendable {
   /// also collects the applier's results that did not wake the loop.
   private func scheduleSweep(_ pendingCount: Int) {
     guard sweeper == nil, !hasStopped,
-      pendingCount > 0 || reads.isWaiting || leases.isWaiting || !transfers.isEmpty || !waiters.isEmpty
+      pendingCount > 0 || reads.isWaiting || !leaseQueries.isEmpty || !transfers.isEmpty || !waiters.isEmpty
         || !applyQueue.isIdle
     else { return }
     sweeper = eventLoop.scheduleTask(in: .milliseconds(20)) {
@@ -442,8 +444,8 @@ final class ConsensusLoop: @unchecked Sendable {
           "role": "\(new.role)", "term": "\(new.term)", "leader": "\(new.leader.map(name(of:)) ?? "none")",
         ])
     }
-    if old.role == .leader && new.role != .leader {
-      leases.demote()
+    if old.role == .leader {
+      lessor.demote()
       reconfiguration.catchUp = CatchUp()
     }
     if Failpoints.isPossible { reachFailpoint(between: old, new) }
