@@ -62,12 +62,13 @@ package final class Services: CallRouter {
     }
     let (route, counters) = (routes[length][index].route, routes[length][index].counters)
     counters.started.add()
-    if !route.isUnary && context.streams.isEnded { return RefusedCall(call, counters, EtcdError.stopped) }
-    if !route.onLearner && context.isLearner { return RefusedCall(call, counters, EtcdError.notForLearner) }
+    // This comes first, because what is read of the member's state is valid only if it had caught up by then.
+    let isEarly = !route.whileStarting && !context.member.hasCaughtUp
+    if let refusal = route.refusal(by: context) { return RefusedCall(call, counters, refusal) }
     if call.requiresLeader && !context.hasLeader { return RefusedCall(call, counters, EtcdError.noLeader) }
     let authorization = Authorization(credentials, route.access, context)
     let incoming = IncomingCall(call: call, services: self, counters: counters, authorization: authorization)
-    var mayLag = authorization.refusal != nil
+    var mayLag = isEarly || authorization.refusal != nil
     // A token that is ignored suggests that this member has yet to learn that authentication is enabled. A stream
     // would be ended when it does, before it has the token's key.
     if case .token = credentials, !route.isUnary, route.access != .anyone, incoming.caller == .anonymous {

@@ -112,13 +112,13 @@ func runMember(
   }.value
 }
 
-/// Logs the words that test frameworks and containers wait for. As in etcd, the member has a leader by then, and
+/// Logs the words that test frameworks and containers wait for. As in etcd, the member has caught up by then, and
 /// has published its client URLs. The second wait is bounded, because the oldest formats have no member table.
 private func announceReadiness(of member: Member, _ own: MemberConfiguration, _ logger: Logger) async {
   var deadline = ContinuousClock.now + .seconds(3)
   while !Task.isCancelled {
     let record = member.keyspace.system.members.member(holding: member.identity.memberID.rawValue)
-    if member.status.raft.leader == nil {
+    if !member.hasCaughtUp {
       deadline = .now + .seconds(3)
     } else if record?.clientURLs == own.clientURLs.map(\.description) || .now >= deadline {
       return logger.info("ready to serve client requests")

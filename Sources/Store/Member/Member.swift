@@ -317,6 +317,8 @@ package final class Member: ServingMember {
 
   package var raftStatus: Status { loop.published.withLock { $0.raft } }
 
+  package var hasCaughtUp: Bool { loop.hasCaughtUp.load(ordering: .acquiring) }
+
   package var changeCounts: ChangeCounts { feeds.counts }
 
   package func propose(

@@ -15,6 +15,9 @@ package protocol ServingMember: AnyObject, Sendable {
   /// Equals `status.raft`, and is cheap enough for every call.
   var raftStatus: Status { get }
   var changeCounts: ChangeCounts { get }
+  /// Whether the keyspace has everything that was committed before this member started. Until then its contents must
+  /// not be served. It becomes true by itself, at the latest when a `confirmRead` succeeds, and stays so.
+  var hasCaughtUp: Bool { get }
 
   /// Replicates and applies `command`, here or through the leader, and completes once it is applied on this
   /// member. A change of leader on the way is ridden out: the command is proposed again when, and only when,
@@ -87,6 +90,7 @@ extension ServingMember {
     eventLoop.makeSucceededFuture(MemberDiagnostics())
   }
 
+  package var hasCaughtUp: Bool { true }
   package var peerTraffic: PeerTraffic? { nil }
   package var raftStatus: Status { status.raft }
   package var changeCounts: ChangeCounts { ChangeCounts() }

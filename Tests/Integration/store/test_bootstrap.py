@@ -100,8 +100,11 @@ def test_a_cluster_that_started_twice_stops_serving_and_keeps_both_histories(thr
     assert b.process.wait(60) == 1
     eventually(lambda: all("started twice" in member.log.read_text() for member in (a, c)))
     three.etcdctl(a, c).fails("get", "owner", "--command-timeout=3s")
-    assert three.etcdctl(a)("get", "owner", "--consistency=s") == ["owner", "first"]
     assert three.etcdctl(c)("get", "owner", "--consistency=s") == ["owner", "second"]
+    assert a.stop() == 0
+    three.flags[a] = ["--force-new-cluster"]
+    three.serve(a)
+    assert three.etcdctl(a)("get", "owner") == ["owner", "first"]
 
 
 @pytest.mark.slow

@@ -3,8 +3,8 @@ import Member
 import NIOCore
 import Synchronization
 
-/// A call that this member's auth state refuses. The state may lag behind the token or the grant that the client
-/// relies on, so the call waits for the member to catch up, and is then decided for good.
+/// A call that waits for the member to catch up, and is then decided for good. Either the member has only just
+/// started, or its auth state refuses the call, and may lag behind the token or the grant that the client relies on.
 final class DeferredCall: CallHandler {
   /// Flow control bounds the bytes that wait, but not the number of empty messages.
   private static let maxMessages = 10_000
@@ -36,6 +36,7 @@ final class DeferredCall: CallHandler {
 
   private func decide(_ route: Route) {
     guard case .waiting(var incoming, let messages, let isEnded) = state else { return }
+    if let refusal = route.refusal(by: incoming.context) { return end(refusal) }
     if let refusal = incoming.authorization.update(incoming.context), route.access != .keys {
       return end(refusal)
     }

@@ -36,31 +36,47 @@ final class Route: Sendable {
   let access: Access
   /// Whether a learner serves it.
   let onLearner: Bool
+  /// Whether a member serves it before it has caught up after its start. Other calls wait for that.
+  let whileStarting: Bool
   let isUnary: Bool
   let makeHandler: @Sendable (IncomingCall) -> any CallHandler
 
   private init(
-    rpc: RPC, access: Access, onLearner: Bool, isUnary: Bool,
+    rpc: RPC, access: Access, onLearner: Bool, whileStarting: Bool, isUnary: Bool,
     makeHandler: @escaping @Sendable (IncomingCall) -> any CallHandler
   ) {
     self.rpc = rpc
     self.access = access
     self.onLearner = onLearner
+    self.whileStarting = whileStarting
     self.isUnary = isUnary
     self.makeHandler = makeHandler
   }
 
-  static func unary(_ rpc: RPC, _ access: Access, onLearner: Bool = false, _ body: @escaping UnaryBody)
+  static func unary(
+    _ rpc: RPC, _ access: Access, onLearner: Bool = false, whileStarting: Bool = false,
+    _ body: @escaping UnaryBody
+  )
     -> Route
   {
-    Route(rpc: rpc, access: access, onLearner: onLearner, isUnary: true) { UnaryCall($0, body) }
+    Route(rpc: rpc, access: access, onLearner: onLearner, whileStarting: whileStarting, isUnary: true) {
+      UnaryCall($0, body)
+    }
   }
 
   static func stream(
-    _ rpc: RPC, _ access: Access, onLearner: Bool = false,
+    _ rpc: RPC, _ access: Access, onLearner: Bool = false, whileStarting: Bool = false,
     _ makeHandler: @escaping @Sendable (IncomingCall) -> any CallHandler
   ) -> Route {
-    Route(rpc: rpc, access: access, onLearner: onLearner, isUnary: false, makeHandler: makeHandler)
+    Route(
+      rpc: rpc, access: access, onLearner: onLearner, whileStarting: whileStarting, isUnary: false,
+      makeHandler: makeHandler)
+  }
+
+  /// Returns the status with which the member refuses this method to every caller, if it does.
+  func refusal(by context: ServiceContext) -> GRPCStatus? {
+    if !isUnary && context.streams.isEnded { return EtcdError.stopped }
+    return !onLearner && context.isLearner ? EtcdError.notForLearner : nil
   }
 }
 

@@ -10,7 +10,7 @@ import SwiftProtobuf
 /// The Cluster service. The member validates each change, since it must do so against its newest state.
 enum ClusterService {
   static let routes: [Route] = [
-    .unary(RPC.Cluster.memberList, .user, onLearner: true, list),
+    .unary(RPC.Cluster.memberList, .user, onLearner: true, whileStarting: true, list),
     .unary(RPC.Cluster.memberAdd, .admin, add),
     .unary(RPC.Cluster.memberRemove, .admin, remove),
     .unary(RPC.Cluster.memberUpdate, .admin, update),

@@ -31,7 +31,7 @@ final class DiagnosticsService: Sendable {
 
   /// It needs the root role, because it shows parts of any key.
   var route: Route {
-    .unary(Self.rpc, .admin, onLearner: true) { [self] call, _ throws(GRPCStatus) in
+    .unary(Self.rpc, .admin, onLearner: true, whileStarting: true) { [self] call, _ throws(GRPCStatus) in
       let bound = NIOLoopBound(call, eventLoop: call.eventLoop)
       response(on: call.eventLoop).hop(to: call.eventLoop).whenComplete { result in
         switch result {
@@ -53,7 +53,7 @@ final class DiagnosticsService: Sendable {
 
   private func report(on loop: any EventLoop) -> EventLoopFuture<MemberDiagnostics> {
     let revision = context.keyspace.position.revision
-    samplePrefixes(revision: revision, at: loop.now)
+    if context.member.hasCaughtUp { samplePrefixes(revision: revision, at: loop.now) }
     return context.member.diagnostics(on: loop).and(watches.slowestWatchers(on: loop)).map { [self] in
       var report = $0.0
       report.watchers = $0.1

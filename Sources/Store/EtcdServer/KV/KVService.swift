@@ -7,7 +7,8 @@ import NIOCore
 /// The KV service: a file for each method.
 enum KVService {
   static let routes: [Route] = [
-    .unary(RPC.KV.range, .keys, onLearner: true, range),
+    // Its handler waits for the member to catch up, since that depends on the key.
+    .unary(RPC.KV.range, .keys, onLearner: true, whileStarting: true, range),
     .unary(RPC.KV.put, .keys, put),
     .unary(RPC.KV.deleteRange, .keys, deleteRange),
     .unary(RPC.KV.txn, .keys, txn),

@@ -3,13 +3,18 @@ import Bytes
 import Failpoints
 import HTTP2
 import Keyspace
+import Member
 import Metrics
 import NIOCore
 import PlantedBugs
 import Synchronization
 
 extension KVService {
-  /// `KV/Range`: linearizable, unless the client asks for this member's own view.
+  /// The one key that is readable before the member has caught up. `tern recover` and `tern doctor`, also those of
+  /// earlier releases, read it to find the masters that still have data when there is no quorum.
+  private static let settingsKey = KeyRange(start: Array("/tern/cluster/settings".utf8), end: .single)
+
+  /// `KV/Range`: linearizable, unless the client asks for this member's own view and the member has caught up.
   static let range: UnaryBody = { call, message throws(GRPCStatus) in
     var fields = RangeFields()
     try decode(message) { (reader) throws(WireError) in try fields.merge(&reader) }
@@ -17,7 +22,8 @@ extension KVService {
     guard fields.serializable || !call.context.isLearner else { throw EtcdError.notForLearner }
     try refuse(TxnValidation.check(query))
     let stale = Planted.has(.authorizesBeforeConfirm) ? call.context.permissions(of: call.caller) : nil
-    try call.confirmRead(serializable: fields.serializable) { call throws(GRPCStatus) in
+    let isLocal = fields.serializable && (call.context.member.hasCaughtUp || query.range == settingsKey)
+    try call.confirmRead(serializable: isLocal) { call throws(GRPCStatus) in
       if call.context.uncachedReads.isActive {
         return try call.prefetch([query]) { call throws(GRPCStatus) in try read(query, for: call, stale) }
       }

@@ -4,6 +4,8 @@ import EtcdAPI
 enum ReflectionService {
   static let routes: [Route] = ["v1", "v1alpha"].map { version in
     let path = "/grpc.reflection.\(version).ServerReflection/ServerReflectionInfo"
-    return .stream(RPC(path: path, kind: .bidirectional), .anyone, onLearner: true) { ReflectionCall($0) }
+    return .stream(RPC(path: path, kind: .bidirectional), .anyone, onLearner: true, whileStarting: true) {
+      ReflectionCall($0)
+    }
   }
 }

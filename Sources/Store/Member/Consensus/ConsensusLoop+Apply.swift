@@ -98,7 +98,7 @@ extension ConsensusLoop {
     if status.role == .leader || !waiters.isEmpty { return .max }
     // A proposal that was lost with its leader is retried only once an entry of the new term is applied.
     if appliedTerm < status.term, parts.pending.count > 0 { return .max }
-    return reads.unapplied.last?.index ?? 0
+    return reads.unapplied.last?.index ?? serviceStart.awaitedIndex ?? 0
   }
 
   /// Holds a batch back. The end of each turn releases the batches that are due or awaited.

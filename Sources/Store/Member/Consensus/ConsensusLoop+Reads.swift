@@ -1,3 +1,5 @@
+internal import Keyspace
+internal import Logging
 internal import NIOCore
 internal import PlantedBugs
 internal import Raft
@@ -57,7 +59,9 @@ extension ConsensusLoop {
   }
 
   func startReadRound() {
-    guard core != nil, status.leader != nil, reads.round == nil, !reads.queued.isEmpty else { return }
+    guard core != nil, status.leader != nil, reads.round == nil,
+      !reads.queued.isEmpty || serviceStart == .awaitingReadIndex
+    else { return }
     let id = newRequestID()
     reads.round = PendingReads.Round(id: id, reads: reads.queued)
     reads.queued = []
@@ -67,11 +71,20 @@ extension ConsensusLoop {
   func readReady(_ ids: [RequestID], at index: LogIndex) {
     guard let round = reads.round, ids.contains(round.id) else { return }
     reads.round = nil
+    serviceStart.recordReadIndex(index)
+    startServiceIfCaughtUp()
     if appliedIndex >= index {
       complete(round.reads)
     } else {
       reads.unapplied.append((index, round.reads))
     }
+  }
+
+  private func startServiceIfCaughtUp() {
+    guard serviceStart.recordApplied(appliedIndex) else { return }
+    precondition(parts.keyspace.position.appliedIndex >= appliedIndex, "the keyspace lacks applied entries")
+    hasCaughtUp.store(true, ordering: .releasing)
+    logger.info("caught up with the cluster", metadata: ["index": "\(appliedIndex)"])
   }
 
   func readRefused(_ ids: [RequestID]) {
@@ -81,6 +94,7 @@ extension ConsensusLoop {
   }
 
   func completeAppliedReads() {
+    startServiceIfCaughtUp()
     while let first = reads.unapplied.first, first.index <= appliedIndex {
       complete(first.reads)
       reads.unapplied.removeFirst()

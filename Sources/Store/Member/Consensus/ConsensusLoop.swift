@@ -12,7 +12,7 @@ internal import Synchronization
 /// The I/O shell around the `Raft` value. It turns events from clients, peers, the disk and the clock into
 /// Raft's inputs, and carries out Raft's outputs, which happens only in `perform(_:)`.
 ///
-/// `@unchecked Sendable`: everything but `inbox` and `published` is confined to `eventLoop`. That has its own
+/// `@unchecked Sendable`: all variables are confined to `eventLoop`. That has its own
 /// thread, so that neither clients nor disks can delay a heartbeat. Other threads reach it through `inbox`.
 final class ConsensusLoop: @unchecked Sendable {
   /// A message from another thread. The loop takes all waiting events at once, in order.
@@ -86,6 +86,8 @@ final class ConsensusLoop: @unchecked Sendable {
   let logger: Logger
   let inbox = Mutex(Inbox())
   let published: Mutex<MemberStatus>
+  /// Whether `serviceStart` is `serving`.
+  let hasCaughtUp = Atomic(false)
 
   /// Nil until this member may vote: see `DataIdentity`.
   var core: Core?
@@ -106,6 +108,7 @@ final class ConsensusLoop: @unchecked Sendable {
   var nextRequestID: RequestID
   var proposals = ProposalState()
   var reads = PendingReads()
+  var serviceStart = ServiceStart.awaitingReadIndex
   /// The value last passed to `Inbox.setAwaitsApply`.
   private var awaitsApply = false
   var transfers: [PendingTransfer] = []
