@@ -6,6 +6,7 @@ import Testing
   private static let pure = [
     "Base/Timing/Backoff.swift", "Base/Timing/TimerQueue.swift", "Base/TimeText",
     "Store/Raft", "Store/Member/Consensus", "Store/Member/Apply", "Store/Member/Membership",
+    "Store/Member/Leases", "Store/Member/Checkpoint/CheckpointSchedule.swift",
     "Store/Auth", "Store/MemberTable", "Store/Monitoring", "Store/Reconfiguration", "Store/EtcdFlags",
     "Store/Keyspace/System",
     "Store/Archive/Core", "Store/BackupFile/Format", "Store/ObjectStorage/Core",

@@ -150,7 +150,7 @@ package final class Member: ServingMember {
         membership: {
           applierReference.object?.appliedMembership.withLock { $0.membership } ?? opened.membership
         },
-        timing: options.diskTiming, metrics: metrics,
+        tuning: options.tuning, timing: options.diskTiming, metrics: metrics,
         sinks: Checkpointing.Sinks(
           checkpointed: {
             reference.object?.post(.checkpointed(SnapshotDescriptor(position: $0, membership: $1)))

@@ -1,8 +1,8 @@
-internal import Keyspace
 internal import Member
+internal import NIOCore
 
-/// Checkpoints in simulated time. One is a single transaction of LMDB's, so a crash on the way leaves it done or
-/// not begun. On a full disk it fails as LMDB's would, and is tried again at `CheckpointThread`'s pace.
+/// Drives the real `CheckpointSchedule` in simulated time, in place of a thread. A checkpoint is a single LMDB
+/// transaction, so a crash during a round leaves it done or not begun.
 final class SimulatedCheckpointer: Checkpointer, @unchecked Sendable {
   // Unchecked: used by the simulation's one thread.
   private let process: SimulatedProcess
@@ -10,11 +10,9 @@ final class SimulatedCheckpointer: Checkpointer, @unchecked Sendable {
   private let disk: MemberDisk
   private let checkpointing: Checkpointing
   private let duration: () -> UInt64
-  private var isUnderWay = false
-  private var isCompacting = false
-  private var isRetrying = false
-  /// The last try found no space; the next comes by itself.
-  private var lacksSpace = false
+  private var schedule: CheckpointSchedule
+  /// Counts the events that were planned. Only the last one happens.
+  private var plans = 0
   /// When apply began to wait for room; nil: it goes on.
   private(set) var blockedSince: UInt64?
 
@@ -27,22 +25,22 @@ final class SimulatedCheckpointer: Checkpointer, @unchecked Sendable {
     self.disk = disk
     self.checkpointing = checkpointing
     self.duration = duration
-    planNext()
+    schedule = checkpointing.makeSchedule(at: .uptimeNanoseconds(process.world.now))
+    sleep()
   }
 
   func want() {
-    guard !isUnderWay, !lacksSpace, process.life == life else { return }
-    isUnderWay = true
-    plan(after: duration()) { $0.finish() }
+    schedule.want(checkpointing.appliedIndex)
+    sleep()
   }
 
   /// Whether apply may have to wait.
-  var waits: Bool { disk.isKeyspaceFull || lacksSpace || blockedSince != nil }
+  var waits: Bool { disk.isKeyspaceFull || schedule.lacksSpace || blockedSince != nil }
 
   /// Whether the Delta takes more; else the apply worker is to ask again a little later.
   func hasCapacity() -> Bool {
     reserveSpace()
-    guard checkpointing.isDeltaFull, lacksSpace else {
+    guard checkpointing.isDeltaFull, schedule.lacksSpace else {
       if blockedSince != nil {
         blockedSince = nil
         checkpointing.sinks.blocksApply(false)
@@ -67,88 +65,55 @@ final class SimulatedCheckpointer: Checkpointer, @unchecked Sendable {
 
   /// The apply thread would wait for the checkpoint under way: it is done at once.
   private func reserveSpace() {
-    if checkpointing.isDeltaFull, !lacksSpace { attempt() }
+    guard checkpointing.isDeltaFull, !schedule.lacksSpace else { return }
+    finishRound()
+    guard checkpointing.isDeltaFull, !schedule.lacksSpace, schedule.wakeTime != nil else { return }
+    schedule.want(checkpointing.appliedIndex)
+    beginRound()
+    finishRound()
   }
 
   func endWaiting() {}
 
   func whilePaused(_ body: () throws -> Void) throws {
+    finishRound()
     try body()
   }
 
   func stop() {}
 
   func crash(completing: Bool) {
-    if isUnderWay && completing { attempt() }
-    isUnderWay = false
+    if completing { finishRound() }
   }
 
-  private func finish() {
-    guard isUnderWay else { return }
-    isUnderWay = false
-    attempt()
-    compact()
+  private var now: NIODeadline { .uptimeNanoseconds(process.world.now) }
+
+  private func sleep() {
+    guard let wakeTime = schedule.wakeTime else { return }
+    plan(at: max(wakeTime, now).uptimeNanoseconds) { $0.beginRound() }
   }
 
-  private func attempt() {
-    _ = onDisk {
-      try checkpointing.checkpoint()
-      process.world.coverage.reach(.checkpoint)
-    }
+  private func beginRound() {
+    _ = schedule.begin(at: now, checkpointIndex: checkpointing.checkpointIndex)
+    plan(at: process.world.now + duration()) { $0.finishRound() }
   }
 
-  private func planNext() {
-    plan(after: UInt64(Checkpointing.intervalSeconds) * 1_000_000_000) {
-      $0.want()
-      $0.planNext()
-    }
-  }
-
-  private func compact() {
-    guard !isCompacting else { return }
-    isCompacting = true
-    plan(after: UInt64(Checkpointing.compactionPauseMilliseconds) * 1_000_000) { me in
-      me.isCompacting = false
-      guard !me.lacksSpace else { return }
-      if me.onDisk({ try me.checkpointing.compactStep() }) == true { me.compact() }
-    }
-  }
-
-  /// nil: it failed.
-  private func onDisk<R>(_ body: () throws -> R) -> R? {
+  private func finishRound() {
+    guard let round = schedule.round else { return }
     checkpointing.pretendFull(disk.isKeyspaceFull)
-    do {
-      let result = try body()
-      if lacksSpace {
-        lacksSpace = false
-        process.world.coverage.reach(.diskSpaceRecovered)
-        checkpointing.waitsForSpace(nil)
-      }
-      return result
-    } catch StoreError.noSpace(let reason) {
-      if !lacksSpace { checkpointing.waitsForSpace(reason) }
-      lacksSpace = true
-      retry()
-    } catch {
-      checkpointing.failed(error)
+    let outcome = checkpointing.perform(round)
+    schedule.finish(outcome, at: now)
+    if outcome == .idle || outcome == .compacting {
+      process.world.coverage.reach(.checkpoint, when: round.checkpoints)
+      process.world.coverage.reach(.diskSpaceRecovered, when: round.isRetry)
     }
-    return nil
+    sleep()
   }
 
-  private func retry() {
-    guard !isRetrying else { return }
-    isRetrying = true
-    plan(after: UInt64(Checkpointing.spaceRetryMilliseconds) * 1_000_000) { me in
-      me.isRetrying = false
-      me.attempt()
-      me.compact()
-    }
-  }
-
-  private func plan(after delay: UInt64, _ action: @escaping (SimulatedCheckpointer) -> Void) {
-    let world = process.world
-    world.timeline.plan(at: world.now + delay, for: process, life: life) { [weak self] in
-      if let self { action(self) }
+  private func plan(at time: UInt64, _ action: @escaping (SimulatedCheckpointer) -> Void) {
+    plans += 1
+    process.world.timeline.plan(at: time, for: process, life: life) { [weak self, plans] in
+      if let self, self.plans == plans { action(self) }
     }
   }
 }

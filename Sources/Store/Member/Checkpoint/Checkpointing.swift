@@ -1,10 +1,10 @@
 internal import Failpoints
 internal import Keyspace
-internal import NIOCore
+package import NIOCore
 package import Raft
 
 /// The work of checkpointing: it moves the Delta into LMDB, reports the checkpoint so that the log can be
-/// compacted up to it, and compacts the keyspace in small steps. A `Checkpointer` decides when.
+/// compacted up to it, and compacts the keyspace in small steps. A `CheckpointSchedule` decides when.
 package struct Checkpointing: Sendable {
   package struct Sinks: Sendable {
     /// Reports a durable checkpoint's position and membership.
@@ -16,35 +16,52 @@ package struct Checkpointing: Sendable {
     package var blocksApply: @Sendable (Bool) -> Void
   }
 
-  /// The longest that a change waits for a checkpoint on a quiet member. It bounds the replay after a
-  /// restart.
-  package static let intervalSeconds = 30
-  /// Between two steps of a compaction.
-  package static let compactionPauseMilliseconds = 5
-  /// Keeps one step's transaction to a few milliseconds, while there is no backlog.
-  private static let revisionsPerStep = 512
-
   let keyspace: Keyspace
   let membership: @Sendable () -> Membership
+  let tuning: Tuning
   let timing: DiskTiming
   let metrics: MemberMetrics
   package var sinks: Sinks
 
   package var isDeltaFull: Bool { keyspace.store.isDeltaFull }
+  package var appliedIndex: LogIndex { keyspace.position.appliedIndex }
+  package var checkpointIndex: LogIndex { keyspace.store.checkpointPosition.appliedIndex }
 
-  /// False when there is no more to do for now.
-  package func compactStep(keepsPace: Bool = true) throws -> Bool {
-    let started = keyspace.store.isCompactionPending ? NIODeadline.now() : nil
-    let hasMore = try keyspace.store.compactStep(maxRevisions: Self.revisionsPerStep, keepsPace: keepsPace)
-    if let started { metrics.recordCompactionStep(since: started, isLast: !hasMore) }
-    return hasMore
+  package func makeSchedule(at now: NIODeadline) -> CheckpointSchedule {
+    CheckpointSchedule(interval: tuning.checkpointInterval, at: now)
   }
 
-  /// The pause before a checkpoint that found no space is retried.
-  package static let spaceRetryMilliseconds = 500
+  /// Carries out a round, and runs `whenIdle` if it has left no work.
+  package func perform(
+    _ round: CheckpointSchedule.Round, whenIdle: () throws -> Void = {}
+  ) -> CheckpointSchedule.Outcome {
+    do {
+      if round.checkpoints { try checkpoint() }
+      var hasMore = false
+      if round.compacts {
+        // On a nearly full disk a small step may fit where a large one does not.
+        hasMore =
+          try (round.checkpoints || keyspace.store.isCompactionPending) && compactStep(keepsPace: !round.isRetry)
+        if !hasMore { try whenIdle() }
+      }
+      if round.isRetry { sinks.waitsForSpace(nil) }
+      return hasMore ? .compacting : .idle
+    } catch StoreError.noSpace(let reason) {
+      // The log has what the checkpoint would have, and the applier waits once the Delta is full.
+      if !round.isRetry { sinks.waitsForSpace(reason) }
+      return .noSpace
+    } catch {
+      sinks.failed(error)
+      return .failed
+    }
+  }
 
-  package func waitsForSpace(_ reason: String?) {
-    sinks.waitsForSpace(reason)
+  /// False when there is no more to do for now.
+  private func compactStep(keepsPace: Bool) throws -> Bool {
+    let started = keyspace.store.isCompactionPending ? NIODeadline.now() : nil
+    let hasMore = try keyspace.store.compactStep(maxRevisions: tuning.compactionRevisions, keepsPace: keepsPace)
+    if let started { metrics.recordCompactionStep(since: started, isLast: !hasMore) }
+    return hasMore
   }
 
   /// See `VersionStore.pretendFull`.
@@ -52,12 +69,8 @@ package struct Checkpointing: Sendable {
     keyspace.store.pretendFull(isFull)
   }
 
-  package func failed(_ error: any Error) {
-    sinks.failed(error)
-  }
-
-  package func checkpoint() throws {
-    guard keyspace.position.appliedIndex > keyspace.store.checkpointPosition.appliedIndex else { return }
+  func checkpoint() throws {
+    guard appliedIndex > checkpointIndex else { return }
     Failpoints.reach(.checkpointBegun)
     let started = NIODeadline.now()
     // The applier records a membership before it advances the applied index. So one that is read after the
