@@ -135,7 +135,7 @@ extension ConsensusLoop {
   }
 
   func receiveSnapshot(over connection: PeerListener.Connection, from peer: MemberID) {
-    guard !lineages.conflicting.contains(peer) else { return connection.close() }
+    guard !identityState.conflicts(with: peer) else { return connection.close() }
     snapshots.receiver?.take(connection, from: peer)
   }
 
@@ -145,7 +145,7 @@ extension ConsensusLoop {
   }
 
   func received(_ snapshot: ReceivedSnapshot, from leader: MemberID) {
-    guard !lineages.conflicting.contains(leader) else { return snapshot.discard() }
+    guard !identityState.conflicts(with: leader) else { return snapshot.discard() }
     snapshots.pendingInstall?.discard()
     snapshots.pendingInstall = snapshot
     step(.snapshotReceived(snapshot.descriptor, from: leader, term: snapshot.term))

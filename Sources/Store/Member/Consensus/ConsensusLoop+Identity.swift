@@ -8,17 +8,19 @@ internal import Raft
 internal import Reconfiguration
 internal import Synchronization
 
-/// Carries out what `HandshakeRules` and `JoinStep` decide about the peers' data directories and this one.
+/// Carries out what `IdentityState`, `HandshakeRules` and `JoinStep` decide about the peers' data directories and this
+/// one.
 extension ConsensusLoop {
+  var identity: DataIdentity { identityState.data }
+
   var membershipState: Hello.MembershipState {
-    if identity.hasInitialID, !identity.isAdmitted { return .bootstrapping }
-    let applied = parts.applier.appliedMembership.withLock { $0 }
-    if applied.membership.isVoter(myself) { return .member(since: applied.index) }
-    return identity.isFounder ? .member(since: 0) : .joining
+    identityState.membershipState(under: parts.applier.appliedMembership.withLock { $0 })
   }
 
   /// Term 0 proves that this directory has never voted, nor heard from a leader.
-  var isBlank: Bool { !membershipState.isMember && (core?.raft.status ?? status).term == 0 }
+  var isBlank: Bool { !membershipState.isMember && currentTerm == 0 }
+
+  private var currentTerm: Term { (core?.status ?? status).term }
 
   var handshakeRules: HandshakeRules {
     HandshakeRules(
@@ -40,11 +42,11 @@ extension ConsensusLoop {
       case .meet:
         // What a directory recorded before it became a member cannot count against a peer that is one.
         let overrules = state.isMember && !membershipState.isMember
-        let isKnown = try identity.meet(peer, incarnation: incarnation, overrules: overrules) == .known
+        let isKnown = try identityState.meet(peer, incarnation: incarnation, overrules: overrules)
         return isKnown || Planted.has(.trustsNewDirectory)
           ? nil : refuseDirectory(of: peer, state, incarnation)
       case .acceptSuccessor(let slot):
-        try identity.forget(slot.initialID, incarnation: incarnation)
+        try identityState.forget(slot.initialID, incarnation: incarnation)
         return nil
       case .acceptGuest(let guest):
         peers.guests.append(guest)
@@ -55,9 +57,7 @@ extension ConsensusLoop {
         endTurn()
         return .redirected(reason: "the member's ID has not been assigned yet", view.known)
       case .joinCluster:
-        try identity.join(cluster: clusterID)
-        logJoined(through: name(of: peer))
-        restartHandshakes()
+        try join(.recoveredCluster(clusterID), through: name(of: peer))
         return .refused(reason: "the peer is joining this cluster")
       case .stranger: return refuseStranger(peer)
       case .refuse(.refusedIncarnation):
@@ -77,7 +77,7 @@ extension ConsensusLoop {
   private func refuseDirectory(of peer: MemberID, _ state: Hello.MembershipState, _ incarnation: UInt64)
     -> Welcome
   {
-    if state != .bootstrapping, admission.noteRefusal(of: peer, incarnation: incarnation) {
+    if state != .bootstrapping, identityState.admission.noteRefusal(of: peer, incarnation: incarnation) {
       logger.error(
         "rejected peer: its data directory is not the one recorded for it",
         metadata: ["peer": "\(name(of: peer))"])
@@ -86,7 +86,7 @@ extension ConsensusLoop {
   }
 
   private func refuseStranger(_ peer: MemberID) -> Welcome {
-    if admission.noteStranger(peer) {
+    if identityState.admission.noteStranger(peer) {
       logger.error(
         """
         ignoring a member in cluster.conf that is not part of the initial cluster. Members cannot be \
@@ -105,55 +105,43 @@ extension ConsensusLoop {
   func startVotingIfAdmitted() {
     guard core == nil, !hasStopped else { return }
     if !identity.isAdmitted {
-      // Only the log can admit a directory under the ID of an added member.
-      guard identity.isFounder || !identity.hasInitialID else { return }
-      guard !identity.isFounder || mayVoteAsFounder() else { return }
-      do { try identity.admit(initialVoters: parts.configuration.initialVoters) } catch {
+      let contacts = peers.links.compactMap { link in
+        link.peer.map {
+          IdentityState.Contact(
+            id: $0, slot: link.slot, awaitsAnnouncement: link.speaksVersion4 && peers.announcements[$0] == nil)
+        }
+      }
+      do {
+        log(try identityState.admitIfAllowed(contacts: contacts, lineage: lineage))
+      } catch {
         return parts.onFatal(error)
       }
     }
-    startCore()
+    if identity.isAdmitted { startCore() }
   }
 
-  private func mayVoteAsFounder() -> Bool {
-    let founders = parts.configuration.initialVoters
-    let links = peers.links.filter { founders.contains($0.slot.initialID) }
-    let isNewMajority =
-      !lineages.hasHistory
-      && lineage?.isNewMajority(with: links.compactMap(\.peer).map { lineages[$0] }) == true
-    let vouching = links.filter(vouches).map(\.slot)
-    switch admission.decide(vouching: vouching, founders: founders.count, isNewMajority: isNewMajority) {
-    case .admitted: return true
+  private func log(_ verdict: Admission.Verdict?) {
+    switch verdict {
     case .bootstraps:
-      let absent = links.filter { $0.peer == nil }.map { name(of: $0.slot.initialID) }
+      let absent = peers.links.filter { $0.peer == nil }.map(\.slot.initialID)
+        .filter(parts.configuration.initialVoters.contains).map(name(of:))
       logger.notice(
         "bootstrapping a new cluster with a majority of its members",
         metadata: ["absent": "\(absent.joined(separator: " "))"])
-      return true
-    case .waits(let count, let needed, let isNews):
-      guard isNews else { return false }
+    case .waits(let count, let needed, isNews: true):
       logger.info(
         "first start: waiting for peers to record this member's identity before voting",
         metadata: ["known by": "\(count)", "needed": "\(needed)"])
-      return false
+    case .waits, .admitted, nil: break
     }
-  }
-
-  /// Whether the peer has recorded this directory, as a member of the same initial cluster.
-  private func vouches(_ link: PeerLink) -> Bool {
-    guard let peer = link.peer else { return false }
-    guard mayStartIncomplete, link.speaksVersion4 else { return true }
-    // If the peer sends a lineage, that precedes its announcement.
-    return peers.announcements[peer] != nil
-      && lineages[peer]?.contradicts(initialVoters: parts.configuration.initialVoters) != true
   }
 
   /// To be called once a second.
   func tickAdmission() {
     guard parts.configuration.isOnlyInitial, identity.isFounder, !identity.isAdmitted else { return }
-    admission.passSecond()
+    identityState.admission.passSecond()
     // With a wrong list it would count quorums wrongly. Under an ID of its own, it learns the voters from the leader.
-    if let peer = lineages.contradicting(initialVoters: parts.configuration.initialVoters) {
+    if let peer = identityState.lineages.contradicting(initialVoters: parts.configuration.initialVoters) {
       return takeOwnID(refusedBy: name(of: peer))
     }
     startVotingIfAdmitted()
@@ -171,7 +159,7 @@ extension ConsensusLoop {
       viewChanged()
       return nil
     }
-    guard !copy.table.isEmpty, isOwnCluster || mayJoin(cluster: copy.clusterID) else { return reason }
+    guard !copy.table.isEmpty, isOwnCluster || identityState.mayJoin(cluster: copy.clusterID, as: parts.member) else { return reason }
     let table =
       isOwnCluster && view.index > copy.index && !view.known.table.isEmpty ? view.known.table : copy.table
     let step = JoinStep(
@@ -185,16 +173,13 @@ extension ConsensusLoop {
           Add it with `tern member add`, or restore the member's original name
           """
       case .wait: break
-      case .admit: try identity.admit(initialVoters: [])
+      case .admit: try identityState.admitByTable()
       case .takeOwnID: takeOwnID(refusedBy: peer)
       case .move(let record, let claims):
         let slot = MemberSlot(initialID: MemberID(record.id))
         let isConfigured = record.isInitial && slot == parts.configuration.slot(of: parts.member)
-        try identity.move(
-          to: slot, cluster: copy.clusterID, claims: claims, addedName: isConfigured ? nil : parts.member.name
-        )
-        logJoined(through: peer)
-        restartHandshakes()
+        let name = isConfigured ? nil : parts.member.name
+        try join(.slot(slot, cluster: copy.clusterID, claims: claims, addedName: name), through: peer)
       }
     } catch {
       parts.onFatal(error)
@@ -205,19 +190,10 @@ extension ConsensusLoop {
     return nil
   }
 
-  /// A blank directory never returns to the configured cluster ID, where members that a recovery left behind are.
-  /// As in etcd, the token does not matter to a member that joins an existing cluster.
-  private func mayJoin(cluster id: UInt64) -> Bool {
-    let configuration = parts.configuration
-    return id != configuration.clusterID
-      && (ClusterID.haveSameName(id, configuration.clusterID)
-        || (configuration.isOnlyInitial && parts.member.initialClusterState == .existing))
-  }
-
-  private func logJoined(through peer: String) {
-    let wasRecovered =
-      identity.clusterID != parts.ownID.cluster
-      && ClusterID.haveSameName(identity.clusterID, parts.ownID.cluster)
+  private func join(_ change: IdentityState.IDChange, through peer: String) throws {
+    let before = identity.clusterID
+    try identityState.change(to: change, term: currentTerm)
+    let wasRecovered = identity.clusterID != before && ClusterID.haveSameName(identity.clusterID, before)
     logger.notice(
       wasRecovered
         ? "the cluster was recovered under a new ID; joining it with this empty data directory"
@@ -225,6 +201,7 @@ extension ConsensusLoop {
       metadata: [
         "peer": "\(peer)", "cluster": "\(String(identity.clusterID, radix: 16))", "id": "\(myself)",
       ])
+    restartHandshakes()
   }
 
   /// Switches to a new member ID, because a peer knows an earlier directory that may have voted under this
@@ -232,7 +209,7 @@ extension ConsensusLoop {
   func takeOwnID(refusedBy peer: String) {
     precondition(core == nil, "cannot change the member ID after Raft has started")
     do {
-      try identity.takeOwnID()
+      try identityState.change(to: .ownID, term: currentTerm)
     } catch {
       return parts.onFatal(error)
     }
@@ -245,12 +222,8 @@ extension ConsensusLoop {
   /// Forgets what was known under the previous member ID.
   private func restartHandshakes() {
     core = nil
-    parts.ownID.cluster = identity.clusterID
-    parts.ownID.value = myself
     parts.applier.appliedMembership.withLock { $0 = (.none, 0) }
     restored.snapshot.membership = .none
-    admission = Admission()
-    lineages = PeerLineages()
     view.moved(identity)
     peers.guests = []
     peers.dropConnections()

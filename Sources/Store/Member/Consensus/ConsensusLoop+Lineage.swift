@@ -14,26 +14,14 @@ extension ConsensusLoop {
     master of `tern init`, run `tern recover` instead
     """
 
-  /// Whether the cluster was recovered or runs under etcd's flags. Release 0.1.0 can do neither.
-  var mayStartIncomplete: Bool {
-    speaksVersion4 && (parts.configuration.isOnlyInitial || hasOtherClusterID)
-  }
-
-  private var hasOtherClusterID: Bool { identity.clusterID != parts.configuration.clusterID }
-
   /// Nil in a cluster that cannot be started twice.
   var lineage: Lineage? {
-    guard mayStartIncomplete else { return nil }
+    guard identityState.mayStartIncomplete else { return nil }
     return lineage(under: view.system.members.isEmpty ? view.known.table : view.system.members)
   }
 
   private func lineage(under table: MemberTable) -> Lineage {
-    var met = identity.knownPeers
-    if identity.isFounder { met[myself] = identity.incarnation }
-    return Lineage(
-      founders: identity.initialVoters ?? (identity.isFounder ? parts.configuration.initialVoters : []),
-      hasEntries: core.map { $0.raft.lastIndex >= $0.raft.firstIndex } ?? false, table: table, met: met,
-      isRestored: hasOtherClusterID)
+    identityState.lineage(under: table, hasEntries: core?.read { $0.lastIndex >= $0.firstIndex } ?? false)
   }
 
   func isOfOtherHistory(_ table: MemberTable) -> Bool {
@@ -41,20 +29,20 @@ extension ConsensusLoop {
   }
 
   func announceLineage(evenIfUnchanged: Bool) {
-    guard let own = lineage, evenIfUnchanged || own != lineages.announced else { return }
-    lineages.announced = own
+    guard let own = lineage, evenIfUnchanged || own != identityState.lineages.announced else { return }
+    identityState.lineages.announced = own
     peers.broadcast(.report(own.report))
     compareLineages()
   }
 
   func received(_ theirs: Lineage, from peer: MemberID) {
-    lineages[peer] = theirs
+    identityState.lineages[peer] = theirs
     compareLineages()
   }
 
   private func compareLineages() {
     guard let own = lineage else { return }
-    for peer in lineages.compare(with: own) {
+    for peer in identityState.lineages.compare(with: own) {
       logger.error(Self.splitAdvice, metadata: ["peer": "\(name(of: peer))"])
     }
   }

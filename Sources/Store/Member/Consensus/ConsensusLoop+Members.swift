@@ -10,7 +10,6 @@ internal import Synchronization
 
 /// Follows the member table: with links, in the published status and, on the leader, in Raft's membership.
 extension ConsensusLoop {
-  private static let planInterval = TimeAmount.milliseconds(100)
   private static let tickInterval = TimeAmount.seconds(1)
   /// An unchanged announcement is repeated, so that nothing depends on the delivery of one frame.
   private static let ticksPerAnnouncement = 5
@@ -45,7 +44,7 @@ extension ConsensusLoop {
     updateLinks()
     core?.raft.setPriorities(view.directory.priorities)
     publishMembers()
-    let leaving = reconfiguration.noteLeaving(known.table.leaving, at: eventLoop.now)
+    let leaving = reconciler.noteLeaving(known.table.leaving, at: now)
     if leaving.contains(where: { $0.holds(myself) }) { parts.onLeaving() }
     reconcile()
     settleWaiters()
@@ -133,7 +132,7 @@ extension ConsensusLoop {
       return
     }
     // Only a member that may run the previous release is worth waiting for.
-    let awaited = membership.all.filter { !mayStartIncomplete || $0 == myself || link(to: $0) != nil }
+    let awaited = membership.all.filter { !identityState.mayStartIncomplete || $0 == myself || link(to: $0) != nil }
     let announcements = awaited.map { id in
       id == myself ? announcement : link(to: id)?.speaksVersion4 == true ? peers.announcements[id] : nil
     }
@@ -156,49 +155,27 @@ extension ConsensusLoop {
   }
 
   private func advanceMembership() {
-    guard let core, core.raft.status.role == .leader, !hasStopped else {
-      reconfiguration.catchUp = CatchUp()
-      return
-    }
-    let planner = observe(core.raft)
-    guard !planner.isSettled else { return }
+    guard let core, core.status.role == .leader else { return reconciler.demote() }
+    let seen = MembershipReconciler.Observation(
+      myself: myself, connected: peers.links.compactMap(\.peer), table: view.system.members,
+      appliedMembership: appliedMembership, appliedTerm: appliedTerm, electionTimeout: electionTimeout)
+    guard case .unsettled(let next) = reconciler.reconcile(core.raft, seen, at: now) else { return }
     if reconfiguration.planTimer == nil {
-      reconfiguration.planTimer = eventLoop.scheduleTask(in: Self.planInterval) {
+      reconfiguration.planTimer = eventLoop.scheduleTask(in: MembershipReconciler.interval) {
         self.reconfiguration.planTimer = nil
         self.reconcile()
         self.endTurn()
       }
     }
-    guard appliedTerm == core.raft.status.term else { return }
-    switch planner.nextStep {
+    switch next {
     case nil: break
     case .forget(let id): proposeHousekeeping(.members(.forget(id: id)))
     case .change(let change, let reason, let subject):
+      let before = core.raft.membership
       step(.changeMembership(change, id: newRequestID()))
-      guard core.raft.membership != planner.membership else { return }
+      guard core.raft.membership != before else { return }
       logger.notice("\(reason.rawValue)", metadata: ["peer": "\(name(of: subject))", "id": "\(subject)"])
     }
-  }
-
-  /// Advances the learners' rounds, and gathers the planner's inputs.
-  private func observe(_ raft: borrowing Raft) -> MembershipPlanner {
-    let (membership, progress, now) = (raft.membership, raft.progress, now)
-    let timeout = electionTimeout
-    let present = (peers.links.compactMap(\.peer) + [myself]).sorted()
-    let learners = progress.filter {
-      membership.learners.contains($0.id) && present.contains($0.id) && $0.mode == .replicate
-    }
-    reconfiguration.catchUp.observe(
-      learners.map { ($0.id, $0.match) }, lastIndex: raft.lastIndex, at: now,
-      limit: max(timeout, 10 * UInt64(Self.planInterval.nanoseconds)))
-    let heard = progress.filter { now.nanoseconds &- $0.lastHeard.nanoseconds < 2 &* timeout }.map(\.id)
-    var planner = MembershipPlanner(
-      membership: membership, table: view.system.members, present: present, heard: heard + [myself])
-    planner.isCommitted = membership == appliedMembership
-    planner.caughtUp = reconfiguration.catchUp.caughtUp.filter(heard.contains)
-    planner.draining = reconfiguration.draining(at: eventLoop.now)
-    planner.protectsQuorum = parts.configuration.checksReconfigurationStrictly
-    return planner
   }
 }
 

@@ -88,7 +88,7 @@ extension ConsensusLoop {
   }
 
   private func advice(canBeEnough: Bool) -> Logger.Message {
-    if lineages.conflicting.contains(where: { link(to: $0) != nil }) { return Self.splitAdvice }
+    if identityState.lineages.conflicting.contains(where: { link(to: $0) != nil }) { return Self.splitAdvice }
     if isBlank, !identity.isFounder, peers.links.allSatisfy({ $0.peer == nil }) {
       return """
         waiting to join the cluster. Check that its members are running and can be reached, and that this \

@@ -74,7 +74,7 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
       peerURLs: listed ?? parts.member.peerURLs.map(\.description),
       tableIndex: record == nil ? 0 : view.known.index)
     announcement.hasRunPreviousRelease = view.hasRunPreviousRelease
-    announcement.caughtUp = reconfiguration.catchUp.caughtUp
+    announcement.caughtUp = reconciler.caughtUp
     return announcement
   }
 
@@ -87,6 +87,7 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
   }
 
   func startCore() {
+    precondition(core == nil && identity.isAdmitted, "Raft starts once, and only in an admitted data directory")
     let raft = Raft(configuration: raftConfiguration, restoring: restored, at: now)
     core = Core(raft)
     if raft.membership == Membership.none {
@@ -182,7 +183,7 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
       guard exchange(&link.loggedRefusal, with: reason) != reason else { return }
       logger.error("peer rejected the connection", metadata: ["peer": "\(peer)", "reason": "\(reason)"])
     }
-    admission.noteSignOfCluster()
+    identityState.admission.noteSignOfCluster()
     switch refusal {
     case .refusedIncarnation where identity.hasInitialID && !identity.isAdmitted: takeOwnID(refusedBy: peer)
     case .refusedIncarnation: parts.onFatal(RefusedIdentity(name: parts.member.name, peer: peer))
@@ -199,7 +200,7 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
 
   func receivedHello(_ hello: Hello) -> Welcome {
     if hello.membershipState != .bootstrapping, identity.slot.holds(hello.to) {
-      admission.noteSignOfCluster()
+      identityState.admission.noteSignOfCluster()
     }
     let refusal = perform(
       handshakeRules.verdict(on: hello), on: hello.from, hello.membershipState,
@@ -237,7 +238,7 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
     if case .report(let report) = frame, let theirs = try? Lineage(report: report) {
       return received(theirs, from: peer)
     }
-    guard !lineages.conflicting.contains(peer) else { return }
+    guard !identityState.conflicts(with: peer) else { return }
     switch frame {
     case .consensus(let bytes):
       do {
@@ -290,7 +291,7 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
   }
 
   func receivedPartOfFrame(from peer: MemberID, isLast: Bool) {
-    if !lineages.conflicting.contains(peer) { step(.receiving(from: peer, isLast: isLast)) }
+    if !identityState.conflicts(with: peer) { step(.receiving(from: peer, isLast: isLast)) }
   }
 
   func receivedAll() {

@@ -91,14 +91,13 @@ final class ConsensusLoop: @unchecked Sendable {
 
   /// Nil until this member may vote: see `DataIdentity`.
   var core: Core?
-  var identity: DataIdentity
+  var identityState: IdentityState
   /// The persistent state from which Raft starts.
   var restored: RestoredState
-  var admission = Admission()
-  var lineages = PeerLineages()
   let peers = PeerSet()
   var view: MemberView
   var reconfiguration: ReconfigurationState
+  var reconciler: MembershipReconciler
   var monitor: (any MemberMonitor)?
   var status: Status
   var leaderChanges: UInt64 = 0
@@ -132,7 +131,8 @@ final class ConsensusLoop: @unchecked Sendable {
     eventLoop = parts.platform.eventLoop
     self.parts = parts
     logger = parts.logger
-    identity = parts.identity
+    identityState = IdentityState(
+      parts.identity, published: parts.ownID, configuration: parts.configuration, maxLevel: parts.maxLevel)
     restored = parts.restored
     status = Status(role: .follower, term: parts.restored.hardState.term, leader: nil)
     let now = eventLoop.now
@@ -142,6 +142,7 @@ final class ConsensusLoop: @unchecked Sendable {
     leadership = LeadershipHistory(revision: parts.keyspace.position.revision)
     let cached = parts.cachedTable
     reconfiguration = ReconfigurationState(cached: cached)
+    reconciler = MembershipReconciler(protectsQuorum: parts.configuration.checksReconfigurationStrictly)
     view = MemberView(
       configuration: parts.configuration, own: parts.member, identity: parts.identity,
       system: parts.keyspace.system, appliedIndex: parts.restored.applied, cached: cached,
@@ -447,9 +448,9 @@ final class ConsensusLoop: @unchecked Sendable {
           "role": "\(new.role)", "term": "\(new.term)", "leader": "\(new.leader.map(name(of:)) ?? "none")",
         ])
     }
-    if old.role == .leader {
+    if new.role != .leader {
       lessor.demote()
-      reconfiguration.catchUp = CatchUp()
+      reconciler.demote()
     }
     if Failpoints.isPossible { reachFailpoint(between: old, new) }
     if new.leader == nil || new.leader != old.leader || new.term != old.term { reads.requeueRound() }
@@ -466,7 +467,7 @@ final class ConsensusLoop: @unchecked Sendable {
 
   // MARK: Members
 
-  var myself: MemberID { identity.memberID }
+  var myself: MemberID { identityState.data.memberID }
 
   var speaksVersion4: Bool { parts.maxLevel > .v1 }
 
