@@ -187,7 +187,8 @@ package final class Member: ServingMember {
       configuration: configuration, keyspace: opened.keyspace, platform: platform, logger: options.logger)
     loop = ConsensusLoop(
       ConsensusLoop.Parts(
-        configuration: configuration, member: options.member, maxLevel: options.maxLevel, tuning: options.tuning,
+        configuration: configuration, member: options.member, maxLevel: options.maxLevel,
+        tuning: options.tuning,
         dataDirectory: options.dataDirectory, keyspace: opened.keyspace, traffic: PeerTraffic(),
         metrics: metrics,
         identity: dataIdentity,

@@ -18,6 +18,7 @@ final class TestMember: ServingMember {
     var leader: MemberID? = MemberID(7)
     var isLeader = true
     var isLearner = false
+    var hasCaughtUp = true
     var refusal: RequestError?
     var previousWanted = 0
     /// Commands that are committed, but that this member applies only once it has to.
@@ -74,12 +75,20 @@ final class TestMember: ServingMember {
     state.withLock { $0.backlog += commands }
   }
 
+  var hasCaughtUp: Bool { state.withLock { $0.hasCaughtUp } }
+
+  /// Makes it a member that has just started, and has yet to replay `commands`.
+  func restart(before commands: [Command]) {
+    state.withLock { ($0.hasCaughtUp, $0.backlog) = (false, commands) }
+  }
+
   func catchUp() {
     let backlog = state.withLock { state in
       defer { state.backlog = [] }
       return state.backlog
     }
     for command in backlog { _ = apply(command) }
+    state.withLock { if $0.refusal == nil { $0.hasCaughtUp = true } }
   }
 
   func propose(

@@ -26,6 +26,30 @@ struct FullDiskTests {
     }
   }
 
+  @Test("leaves what it cannot apply in its log, and applies all of it later")
+  func boundsBacklog() async throws {
+    var tuning = Tuning()
+    (tuning.cachedEntryBytes, tuning.applyQueueBytes, tuning.applyBatchBytes) = (30_000, 30_000, 20_000)
+    try await withFullDisk(tuning: tuning) { cluster, room in
+      for name in cluster.names { _ = try await cluster.put("key", "first", on: name) }
+      try await cluster.makeLeader("b")
+      let (full, writer) = (try #require(cluster.members["a"]), try #require(cluster.members["b"]))
+      let value = String(repeating: "x", count: 10_000)
+
+      room.isFull.store(true, ordering: .relaxed)
+      for number in 1...40 { _ = try await writer.put("key", "\(number)\(value)") }
+      try await eventually { full.status.commitIndex >= writer.keyspace.position.appliedIndex }
+
+      try await eventually {
+        let held = full.eventLoop.submit { full.queueSizes.reduce(full.cachedEntryBytes) { $0 + $1.bytes } }
+        return try await held.get() <= 60_000
+      }
+      room.isFull.store(false, ordering: .relaxed)
+      #expect(try await cluster.get("key", on: "a") == "40\(value)")
+      #expect(full.keyspace.position.revision == writer.keyspace.position.revision)
+    }
+  }
+
   @Test("hands leadership over, and leads no more until there is room")
   func handsOver() async throws {
     try await withFullDisk { cluster, room in
@@ -44,13 +68,15 @@ struct FullDiskTests {
 }
 
 /// Three members, of which the first has a disk that can be filled.
-private func withFullDisk(_ body: (InProcessCluster, Room) async throws -> Void) async throws {
+private func withFullDisk(tuning: Tuning = Tuning(), _ body: (InProcessCluster, Room) async throws -> Void)
+  async throws
+{
   let room = Room()
   func platform(of name: String) -> any Platform {
     guard name == "a" else { return ProcessPlatform() }
     return FillingPlatform(room)
   }
-  try await withCluster(on: platform(of:)) { cluster in try await body(cluster, room) }
+  try await withCluster(tuning: tuning, on: platform(of:)) { cluster in try await body(cluster, room) }
 }
 
 extension InProcessCluster {

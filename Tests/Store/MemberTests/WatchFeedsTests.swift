@@ -40,6 +40,28 @@ struct WatchFeedsTests {
     #expect(feeds.counts.puts == 2 && feeds.counts.deletes == 1)
   }
 
+  @Test func `a loop that is far behind gets only positions, until it has run`() {
+    let feeds = WatchFeeds(revision: 1, compactRevision: -1, limit: 20_000)
+    let seen = Mutex<[Int64: Int]>([:])
+    _ = feeds.join(eventLoop: loops[0]) { batch in seen.withLock { $0[batch.revision] = batch.changes.count }
+    }
+
+    for revision: Int64 in 2...6 {
+      let pair = KeyValue(
+        key: [1], value: Array(repeating: 0, count: 5000), createRevision: 1, modRevision: revision,
+        version: 2, lease: 0)
+      let event = Event(kind: .put, keyValue: pair, revision: Revision(main: revision), previous: pair)
+      var completions = CompletionBatch()
+      feeds.publish(
+        [RevisionEvents(revision: revision, events: [event])], position: StorePosition(revision: revision),
+        system: nil, into: &completions)
+      completions.dispatch()
+      if revision >= 5 { loops[0].run() }
+    }
+
+    #expect(seen.withLock { $0 } == [2: 1, 3: 1, 4: 0, 5: 0, 6: 1])
+  }
+
   @Test("each completion runs once, on its own loop and in order")
   func completions() {
     let seen = Mutex<[Int]>([])

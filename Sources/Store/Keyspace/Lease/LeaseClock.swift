@@ -117,7 +117,8 @@ package struct LeaseClock: Sendable {
         result = .expired
         return
       }
-      result = .renewed(ttl: lease.ttl, clearsCheckpoint: lease.checkpointed > 0 || lease.pendingCheckpoints > 0)
+      result = .renewed(
+        ttl: lease.ttl, clearsCheckpoint: lease.checkpointed > 0 || lease.pendingCheckpoints > 0)
       if !Planted.has(.leaseForgetsRenewal) { lease.deadline = now &+ LeaseTiming.milliseconds(lease.ttl) }
       let hadCheckpoint = lease.checkpointAt != nil
       lease.checkpointAt = timing.checkpointAt(now, seconds: lease.ttl)

@@ -30,7 +30,10 @@ final class WatchFeeds: Sendable {
   private let pendingEvents: Gauge
   private let limit: Int
 
-  init(revision: Int64, compactRevision: Int64, limit: Int = Tuning().watchFeedBytes, metrics: MemberMetrics = MemberMetrics()) {
+  init(
+    revision: Int64, compactRevision: Int64, limit: Int = Tuning().watchFeedBytes,
+    metrics: MemberMetrics = MemberMetrics()
+  ) {
     self.limit = limit
     pendingEvents = metrics.pendingEvents
     state = Mutex(

@@ -66,7 +66,8 @@ package struct CheckpointSchedule: Sendable {
     // A request that was made just before the last checkpoint froze the Delta is met already.
     let isWanted = wanted.take() ?? 0 > checkpointIndex
     let round = Round(
-      checkpoints: isWanted || isLast || lacksSpace || now >= checkpointDue, compacts: !isLast, isRetry: lacksSpace)
+      checkpoints: isWanted || isLast || lacksSpace || now >= checkpointDue, compacts: !isLast,
+      isRetry: lacksSpace)
     self.round = round
     return round
   }

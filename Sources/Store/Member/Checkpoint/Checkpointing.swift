@@ -41,7 +41,8 @@ package struct Checkpointing: Sendable {
       if round.compacts {
         // On a nearly full disk a small step may fit where a large one does not.
         hasMore =
-          try (round.checkpoints || keyspace.store.isCompactionPending) && compactStep(keepsPace: !round.isRetry)
+          try (round.checkpoints || keyspace.store.isCompactionPending)
+          && compactStep(keepsPace: !round.isRetry)
         if !hasMore { try whenIdle() }
       }
       if round.isRetry { sinks.waitsForSpace(nil) }
@@ -59,7 +60,8 @@ package struct Checkpointing: Sendable {
   /// False when there is no more to do for now.
   private func compactStep(keepsPace: Bool) throws -> Bool {
     let started = keyspace.store.isCompactionPending ? NIODeadline.now() : nil
-    let hasMore = try keyspace.store.compactStep(maxRevisions: tuning.compactionRevisions, keepsPace: keepsPace)
+    let hasMore = try keyspace.store.compactStep(
+      maxRevisions: tuning.compactionRevisions, keepsPace: keepsPace)
     if let started { metrics.recordCompactionStep(since: started, isLast: !hasMore) }
     return hasMore
   }

@@ -108,7 +108,8 @@ extension ConsensusLoop {
       let contacts = peers.links.compactMap { link in
         link.peer.map {
           IdentityState.Contact(
-            id: $0, slot: link.slot, awaitsAnnouncement: link.speaksVersion4 && peers.announcements[$0] == nil)
+            id: $0, slot: link.slot, awaitsAnnouncement: link.speaksVersion4 && peers.announcements[$0] == nil
+          )
         }
       }
       do {
@@ -159,7 +160,9 @@ extension ConsensusLoop {
       viewChanged()
       return nil
     }
-    guard !copy.table.isEmpty, isOwnCluster || identityState.mayJoin(cluster: copy.clusterID, as: parts.member) else { return reason }
+    guard !copy.table.isEmpty,
+      isOwnCluster || identityState.mayJoin(cluster: copy.clusterID, as: parts.member)
+    else { return reason }
     let table =
       isOwnCluster && view.index > copy.index && !view.known.table.isEmpty ? view.known.table : copy.table
     let step = JoinStep(

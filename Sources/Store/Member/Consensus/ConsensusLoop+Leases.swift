@@ -159,8 +159,11 @@ extension ConsensusLoop {
     switch lessor.renew(id, at: now) {
     case .now(let response): finish(response)
     case .afterClearing(let renewal):
-      propose(.leaseCheckpoint([LeaseRemaining(id: id, seconds: 0)]), by: .system, until: deadline) { [self] in
-        guard case .success(let outcome) = $0, case .success = outcome.result else { return finish(.notLeader) }
+      propose(.leaseCheckpoint([LeaseRemaining(id: id, seconds: 0)]), by: .system, until: deadline) {
+        [self] in
+        guard case .success(let outcome) = $0, case .success = outcome.result else {
+          return finish(.notLeader)
+        }
         finish(lessor.cleared(renewal))
       }
     }

@@ -132,7 +132,9 @@ extension ConsensusLoop {
       return
     }
     // Only a member that may run the previous release is worth waiting for.
-    let awaited = membership.all.filter { !identityState.mayStartIncomplete || $0 == myself || link(to: $0) != nil }
+    let awaited = membership.all.filter {
+      !identityState.mayStartIncomplete || $0 == myself || link(to: $0) != nil
+    }
     let announcements = awaited.map { id in
       id == myself ? announcement : link(to: id)?.speaksVersion4 == true ? peers.announcements[id] : nil
     }

@@ -87,7 +87,8 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
   }
 
   func startCore() {
-    precondition(core == nil && identity.isAdmitted, "Raft starts once, and only in an admitted data directory")
+    precondition(
+      core == nil && identity.isAdmitted, "Raft starts once, and only in an admitted data directory")
     let raft = Raft(configuration: raftConfiguration, restoring: restored, at: now)
     core = Core(raft)
     if raft.membership == Membership.none {

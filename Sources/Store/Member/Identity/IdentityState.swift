@@ -135,7 +135,8 @@ struct IdentityState {
     var met = data.knownPeers
     if data.isFounder { met[data.memberID] = data.incarnation }
     return Lineage(
-      founders: data.initialVoters ?? (data.isFounder ? configuration.initialVoters : []), hasEntries: hasEntries,
+      founders: data.initialVoters ?? (data.isFounder ? configuration.initialVoters : []),
+      hasEntries: hasEntries,
       table: table, met: met, isRestored: hasOtherClusterID)
   }
 }

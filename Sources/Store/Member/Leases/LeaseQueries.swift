@@ -32,7 +32,9 @@ struct LeaseQueries {
 
   mutating func takeWaiting() -> [PendingLeaseQuery] { exchange(&waiting, with: []) }
 
-  mutating func takeForwarded(_ id: RequestID) -> PendingLeaseQuery? { forwarded.removeValue(forKey: id)?.query }
+  mutating func takeForwarded(_ id: RequestID) -> PendingLeaseQuery? {
+    forwarded.removeValue(forKey: id)?.query
+  }
 
   mutating func takeOverdue(at now: NIODeadline) -> [(id: RequestID, query: PendingLeaseQuery)] {
     let overdue = forwarded.filter { now - $0.value.at > Self.responseTimeout }

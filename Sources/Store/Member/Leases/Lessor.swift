@@ -76,7 +76,10 @@ struct Lessor {
   /// Returns the leases to revoke and the remaining times to log. The caller must propose them in the same turn, so
   /// that they precede the entries of later renewals.
   mutating func dueWork(at now: MonotonicTime) -> (expired: [LeaseID], checkpoints: [LeaseRemaining]) {
-    (clock.expired(at: now.milliseconds, limit: Self.revocationsAtOnce), clock.checkpoints(at: now.milliseconds))
+    (
+      clock.expired(at: now.milliseconds, limit: Self.revocationsAtOnce),
+      clock.checkpoints(at: now.milliseconds)
+    )
   }
 
   func timeToLive(of id: LeaseID, at now: MonotonicTime) -> PeerFrame.LeaseResponse {

@@ -27,7 +27,8 @@ final class EntryLoader: Sendable {
   }
 
   /// `completion` runs on the loader's thread. It gets nil if the entries were compacted.
-  func load(_ range: ClosedRange<LogIndex>, maxBytes: Int, completion: @escaping @Sendable ([Entry]?) -> Void) {
+  func load(_ range: ClosedRange<LogIndex>, maxBytes: Int, completion: @escaping @Sendable ([Entry]?) -> Void)
+  {
     worker.submit(Job(range: range, maxBytes: maxBytes, completion: completion))
   }
 

@@ -16,6 +16,7 @@ import TestSupport
 /// started.
 final class InProcessCluster {
   var configuration: ClusterConfiguration
+  var tuning = Tuning()
   let folder: String
   private(set) var members: [String: Member] = [:]
   private let seeds = SeedSource()
@@ -90,10 +91,12 @@ final class InProcessCluster {
     of name: String, onFatal: @escaping @Sendable (any Error) -> Void = { fatalError("\($0)") }
   ) throws -> Member.Options {
     let member = try configuration.member(named: name)
-    return Member.Options(
+    var options = Member.Options(
       configuration: configuration, member: member,
       dataDirectory: configuration.dataDirectory(of: member), logger: quietLogger, seed: seeds.next(),
       onFatal: onFatal)
+    options.tuning = tuning
+    return options
   }
 
   func stop(_ name: String) async {
@@ -208,10 +211,12 @@ extension InProcessCluster {
 
 /// Three members, started on the `platform` of each and stopped round `body`.
 func withCluster(
-  repair: Repair = .automatic, on platform: (String) -> any Platform = { _ in ProcessPlatform() },
+  repair: Repair = .automatic, tuning: Tuning = Tuning(),
+  on platform: (String) -> any Platform = { _ in ProcessPlatform() },
   _ body: (InProcessCluster) async throws -> Void
 ) async throws {
   let cluster = try InProcessCluster(repair: repair)
+  cluster.tuning = tuning
   do {
     try await cluster.startAll(on: platform)
     try await body(cluster)

@@ -1,0 +1,72 @@
+import Keyspace
+import Raft
+import Testing
+
+@testable import Member
+
+@Suite struct LessorTests {
+  private var lessor = Lessor(timing: LeaseTiming())
+  private let renewed = PeerFrame.LeaseResponse.time(remaining: 305, granted: 305)
+
+  private func second(_ count: UInt64) -> MonotonicTime { MonotonicTime(nanoseconds: count * 1_000_000_000) }
+
+  private func leader(of term: Term) -> Status { Status(role: .leader, term: term, leader: MemberID(1)) }
+
+  private mutating func lead(term: Term, remaining: Int64 = 0) {
+    let loads = lessor.beginLoading(as: leader(of: term), appliedTerm: term)
+    #expect(loads)
+    lessor.loaded(
+      [StoredLease(id: 7, ttl: 305, remaining: remaining)], term: term, at: second(0), electionTimeout: 0)
+  }
+
+  /// Renews the lease, and returns the renewal if it has to clear a checkpoint.
+  private mutating func renew(at time: UInt64) -> Lessor.Renewal? {
+    switch lessor.renew(7, at: second(time)) {
+    case .afterClearing(let renewal): return renewal
+    case .now(let response):
+      #expect(response == renewed)
+      return nil
+    }
+  }
+
+  private mutating func applyCheckpoint(of seconds: Int64) {
+    lessor.apply(.checkpointed(LeaseRemaining(id: 7, seconds: seconds)), at: second(300))
+  }
+
+  @Test mutating func `a renewal clears a checkpoint from its proposal until a later entry has cleared it`() {
+    lead(term: 2)
+    let work = lessor.dueWork(at: second(300))
+    #expect(work.checkpoints == [LeaseRemaining(id: 7, seconds: 5)])
+
+    var clears = [renew(at: 300) != nil]
+    // The first of these entries belongs to a renewal from before the checkpoint.
+    for seconds: Int64 in [0, 5, 0] {
+      applyCheckpoint(of: seconds)
+      clears.append(renew(at: 300) != nil)
+    }
+
+    #expect(clears == [true, true, true, false])
+  }
+
+  @Test mutating func `a renewal that cleared a checkpoint counts only in its own term`() throws {
+    lead(term: 2, remaining: 5)
+    let pending = renew(at: 1)
+    let renewal = try #require(pending)
+    #expect(lessor.cleared(renewal) == renewed)
+
+    lessor.demote()
+    #expect(lessor.cleared(renewal) == .notLeader)
+    lead(term: 3, remaining: 5)
+    #expect(lessor.cleared(renewal) == .notLeader)
+  }
+
+  @Test mutating func `the timers start only from leases that were read after an entry of this term`() {
+    let loads = [2, 3, 3].map { lessor.beginLoading(as: leader(of: 3), appliedTerm: $0) }
+    #expect(loads == [false, true, false])
+
+    lessor.loaded([], term: 2, at: second(0), electionTimeout: 0)
+    #expect(lessor.timeToLive(of: 7, at: second(0)) == .notLeader)
+    lessor.loaded([], term: 3, at: second(0), electionTimeout: 0)
+    #expect(lessor.timeToLive(of: 7, at: second(0)) == .notFound)
+  }
+}
