@@ -1,5 +1,5 @@
 /// An event for `Raft` to process. The shell translates all network, disk and timer events into these.
-package enum Input: Sendable {
+package enum Input: Hashable, Sendable {
   /// Time has passed. A tick is due no later than `Raft.nextDeadline`.
   case tick
   /// The shell's timer fired so many nanoseconds after its time.
@@ -39,7 +39,7 @@ package enum Input: Sendable {
 }
 
 /// A command to be appended to the log.
-package struct Proposal: Sendable {
+package struct Proposal: Hashable, Sendable {
   package var id: RequestID
   package var payload: [UInt8]
 

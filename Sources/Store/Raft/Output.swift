@@ -1,5 +1,5 @@
 /// An action that `Raft` requires of its shell. The shell performs them in order, in one place.
-package enum Output: Sendable {
+package enum Output: Hashable, Sendable {
   /// Make this durable, then report `Input.persisted(ticket)`. Later outputs must not wait for the write.
   case persist(Persist)
   /// Send a message. Any may be lost or repeated. One that overtakes an append causes needless retransmissions,
@@ -39,7 +39,7 @@ package enum Output: Sendable {
 }
 
 /// One write to the log. If the first entry's index is already in the log, the log is truncated there first.
-package struct Persist: Sendable {
+package struct Persist: Hashable, Sendable {
   package var ticket: PersistTicket
   /// The new term and vote, or nil if they are unchanged.
   package var hardState: HardState?

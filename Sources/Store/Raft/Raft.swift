@@ -22,7 +22,7 @@ internal import PlantedBugs
 ///   own term (`advanceCommit`).
 /// - StateMachineSafety: the commit index never decreases, and committed entries are never truncated
 ///   (`commit(to:)`, `truncate`).
-package struct Raft: Sendable {
+package struct Raft: Hashable, Sendable {
   private(set) var configuration: RaftConfiguration
   var now: MonotonicTime
   var random: Random
@@ -52,12 +52,12 @@ package struct Raft: Sendable {
   var lastContext: UInt64
   var outputs: [Output] = []
   /// The summary as of the last call to `takeOutputs`.
-  package private(set) var summary = Summary()
+  package internal(set) var summary = Summary()
   private var announcedStatus: Status
   var announcedCommit: LogIndex
   private var lastPersistAt: MonotonicTime
 
-  struct Deferred: Sendable {
+  struct Deferred: Hashable, Sendable {
     let ticket: PersistTicket
     let message: Message
     let to: MemberID
@@ -185,7 +185,7 @@ package struct Raft: Sendable {
   }
 
   /// The values that the shell reads after each turn, gathered so that they are cheap to copy.
-  package struct Summary: Sendable {
+  package struct Summary: Hashable, Sendable {
     package var nextDeadline: MonotonicTime = .distantFuture
     package var commitIndex: LogIndex = 0
     package var lastIndex: LogIndex = 0

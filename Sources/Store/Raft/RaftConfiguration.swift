@@ -1,5 +1,5 @@
 /// The settings of a `Raft`. Durations are in nanoseconds, and sizes in bytes of payload.
-package struct RaftConfiguration: Sendable {
+package struct RaftConfiguration: Hashable, Sendable {
   package var id: MemberID
   /// How often a leader sends heartbeats, whether or not it has entries to send.
   package var heartbeatInterval: UInt64

@@ -1,6 +1,6 @@
 /// The SplitMix64 generator. It is good enough to randomize timeouts, and a seed gives the same numbers
 /// everywhere.
-struct Random: Sendable {
+struct Random: Hashable, Sendable {
   private var state: UInt64
 
   init(seed: UInt64) {

@@ -1,13 +1,13 @@
 /// A member's role (§5.1), with the state that exists only in that role.
-enum State: Sendable {
+enum State: Hashable, Sendable {
   case follower(Follower)
   case preCandidate(PreCandidate)
   case candidate(Candidate)
   case leader(Leader)
 }
 
-struct Follower: Sendable {
-  enum Contact: Sendable {
+struct Follower: Hashable, Sendable {
+  enum Contact: Hashable, Sendable {
     case none
     /// The leader was last heard `at` this time. At `wakesAt`, `excuseLateness` checks whether this member
     /// was paused.
@@ -55,14 +55,14 @@ extension Follower {
   }
 }
 
-struct DeclinedPreVote: Sendable {
+struct DeclinedPreVote: Hashable, Sendable {
   var candidate: MemberID
   var request: VoteRequest
   var term: Term
   var at: MonotonicTime
 }
 
-struct PreCandidate: Sendable {
+struct PreCandidate: Hashable, Sendable {
   /// This member's election in the current term, which has timed out. Late votes can still win it.
   var election: Candidate?
   var votes = Votes()
@@ -70,7 +70,7 @@ struct PreCandidate: Sendable {
   var deadline: MonotonicTime
 }
 
-struct Candidate: Sendable {
+struct Candidate: Hashable, Sendable {
   var votes = Votes()
   var since: MonotonicTime
   var deadline: MonotonicTime
@@ -79,7 +79,7 @@ struct Candidate: Sendable {
   var hasAsked = false
 }
 
-struct Votes: Sendable {
+struct Votes: Hashable, Sendable {
   private(set) var granted: [MemberID] = []
   private(set) var refused: [MemberID] = []
 
@@ -102,7 +102,7 @@ struct Votes: Sendable {
   }
 }
 
-struct Leader: Sendable {
+struct Leader: Hashable, Sendable {
   /// The index of the first entry of the leader's own term. Committing it commits all earlier entries.
   let termStart: LogIndex
   /// The other members, sorted by ID.
@@ -121,7 +121,7 @@ struct Leader: Sendable {
   }
 }
 
-struct Transfer: Sendable {
+struct Transfer: Hashable, Sendable {
   let target: MemberID
   let deadline: MonotonicTime
   var hasAsked = false

@@ -14,7 +14,7 @@
 /// Otherwise a longer timeout would make the next outage longer, which would be learned in turn.
 ///
 /// Invariant: the value is within `bounds`. Only speed depends on it.
-package struct ElectionTimeout: Sendable {
+package struct ElectionTimeout: Hashable, Sendable {
   private static let second: UInt64 = 1_000_000_000
   /// The shortest of so many round trips counts as a peer's distance, so that its stalls do not.
   private static let roundTripCount = 16
@@ -23,11 +23,11 @@ package struct ElectionTimeout: Sendable {
   private var recent = Peak(halfLife: 30 * ElectionTimeout.second)
   private var lasting = Peak(halfLife: 600 * ElectionTimeout.second)
   /// The longest delay of about the last second that was no outage.
-  private var latest = (delay: UInt64(0), at: MonotonicTime(nanoseconds: 0))
+  private var latest = Timed(value: UInt64(0), at: MonotonicTime(nanoseconds: 0))
   /// What `recent` was before a delay that counts as an outage if an election follows.
-  private var beforeOutage: (recent: Peak, at: MonotonicTime)?
+  private var beforeOutage: Timed<Peak>?
   private var electionAt: MonotonicTime?
-  private var roundTrips: [MemberID: (times: [UInt64], at: MonotonicTime)] = [:]
+  private var roundTrips: [MemberID: Timed<[UInt64]>] = [:]
   private var distance: UInt64 = 0
   private var termsWithoutLeader = 0
 
@@ -61,8 +61,8 @@ package struct ElectionTimeout: Sendable {
   /// Records that a leader was replaced because it seemed silent.
   package mutating func recordTimedOutLeader(at now: MonotonicTime) {
     electionAt = now
-    if let before = beforeOutage.take(), now.since(before.at) < Self.second { recent = before.recent }
-    if now.since(latest.at) < Self.second { lasting.raise(to: latest.delay * 2, at: now) }
+    if let before = beforeOutage.take(), now.since(before.at) < Self.second { recent = before.value }
+    if now.since(latest.at) < Self.second { lasting.raise(to: latest.value * 2, at: now) }
   }
 
   package mutating func recordNewTerm() { termsWithoutLeader += 1 }
@@ -72,11 +72,12 @@ package struct ElectionTimeout: Sendable {
   package mutating func recordRoundTrip(
     _ time: UInt64, to peer: MemberID, voters: [MemberID], at now: MonotonicTime
   ) {
-    roundTrips[peer] = (Array((roundTrips[peer]?.times ?? []).suffix(Self.roundTripCount - 1)) + [time], now)
+    let earlier = (roundTrips[peer]?.value ?? []).suffix(Self.roundTripCount - 1)
+    roundTrips[peer] = Timed(value: Array(earlier) + [time], at: now)
     roundTrips = roundTrips.filter { voters.contains($0.key) && now.since($0.value.at) < 5 * Self.second }
     // A few long round trips are more likely a stall than a distance.
     let distances = roundTrips.values.compactMap { peer in
-      peer.times.min().flatMap { $0 < bounds.upperBound / 2 || peer.times.count >= 3 ? $0 : nil }
+      peer.value.min().flatMap { $0 < bounds.upperBound / 2 || peer.value.count >= 3 ? $0 : nil }
     }
     distance = min(distances.max() ?? 0, bounds.upperBound)
   }
@@ -88,9 +89,13 @@ package struct ElectionTimeout: Sendable {
     let followsElection = electionAt.map { now.since($0) < Self.second } ?? false
     if delay >= bounds.lowerBound * 3 {
       guard !followsElection else { return }
-      if beforeOutage.map({ now.since($0.at) >= Self.second }) ?? true { beforeOutage = (recent, now) }
+      if beforeOutage.map({ now.since($0.at) >= Self.second }) ?? true {
+        beforeOutage = Timed(value: recent, at: now)
+      }
     } else {
-      if delay >= latest.delay || now.since(latest.at) >= Self.second { latest = (delay, now) }
+      if delay >= latest.value || now.since(latest.at) >= Self.second {
+        latest = Timed(value: delay, at: now)
+      }
       if followsElection { lasting.raise(to: delay * 2, at: now) }
     }
     recent.raise(to: min(delay * factor, bounds.upperBound), at: now)

@@ -1,7 +1,7 @@
 // The measurements from which `ElectionTimeout` learns. The paper's timeout is a constant (§5.6).
 
 /// A leader that this member gave up for its silence.
-struct SilentLeader: Sendable {
+struct SilentLeader: Hashable, Sendable {
   var id: MemberID
   var lastHeard: MonotonicTime
 }

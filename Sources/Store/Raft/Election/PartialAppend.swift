@@ -9,7 +9,7 @@ internal import PlantedBugs
 /// grace period of four times what frames have lately taken to arrive: 200 ms for a frame that began 50 ms ago. Frames
 /// that arrive within a heartbeat interval earn none, so on a fast link a leader that stops in mid-frame is replaced
 /// as soon as any other.
-struct PartialAppend: Sendable {
+struct PartialAppend: Hashable, Sendable {
   let startedAt: MonotonicTime
   /// When the election timer starts, unless another part comes.
   var graceEnd: MonotonicTime

@@ -6,7 +6,7 @@ internal import DequeModule
 /// Invariants: indexes run without gaps from `cut.index + 1` to `lastIndex`, terms never decrease, and
 /// `cache` is empty or ends at `lastIndex`. `Raft` checks LeaderAppendOnly and that no committed entry is
 /// truncated, because only it knows the role and the commit index.
-struct EntryLog: Sendable {
+struct EntryLog: Hashable, Sendable {
   private(set) var cut: LogPosition
   private(set) var lastIndex: LogIndex
   private(set) var cachedBytes = 0

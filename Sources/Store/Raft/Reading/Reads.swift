@@ -1,5 +1,5 @@
 /// A request that waits for a read index, from a local client or from a follower.
-enum Reader: Equatable, Sendable {
+enum Reader: Hashable, Sendable {
   case local(RequestID)
   case forwarded(from: MemberID, context: UInt64)
 }
@@ -7,8 +7,8 @@ enum Reader: Equatable, Sendable {
 /// A leader's pending reads (§6.4 of the thesis). All reads that are waiting when a round of heartbeats
 /// starts share that round. Only one round runs at a time, so under load rounds get larger instead of more
 /// frequent.
-struct ReadRounds: Sendable {
-  struct Round: Sendable {
+struct ReadRounds: Hashable, Sendable {
+  struct Round: Hashable, Sendable {
     let id: UInt64
     let index: LogIndex
     let readers: [Reader]
@@ -19,8 +19,8 @@ struct ReadRounds: Sendable {
 }
 
 /// A follower's reads that wait for a read index from the leader. At most one request is in flight.
-struct ForwardedReads: Sendable {
-  struct Batch: Sendable {
+struct ForwardedReads: Hashable, Sendable {
+  struct Batch: Hashable, Sendable {
     let context: UInt64
     let requests: [RequestID]
     var retryAt: MonotonicTime

@@ -9,7 +9,7 @@
 /// The leader's disk sets the pace, and not the commit alone, so that distant peers still have several
 /// batches in flight. To the protocol, the wait looks like a slow disk and a slow network, so it does not
 /// affect safety.
-struct Batch: Sendable {
+struct Batch: Hashable, Sendable {
   /// A batch with this many entries, or bytes of payload, gains little by growing and is released at once.
   static let full = (entries: 512, bytes: 1 << 20)
 

@@ -7,7 +7,7 @@
 /// Clients that send again after each response supply that many within one response time, so their wait scales
 /// with the machine. A few clients never wait. The owner bounds the wait, because clients leave, and because
 /// requests that arrive independently, or whose responses take long, may never be so many.
-package struct Crowd: Sendable {
+package struct Crowd: Hashable, Sendable {
   /// A moderate load reaches smaller numbers by chance, and waiting would double its latency.
   static let smallest = 16
   /// The clients are taken to have left if no request comes for so many nanoseconds after a release.

@@ -8,7 +8,7 @@
 /// last term is the highest, so B and C elect it. If both then stopped, the cluster would be down for good. So a
 /// member only ignores such a leader, and votes for no log that ends in that leader's term. It gives its data up
 /// once the leader has committed an entry without it. Here A never does. B or C leads again, and A stops.
-struct HistoryConflict: Sendable {
+struct HistoryConflict: Hashable, Sendable {
   let term: Term
   let index: LogIndex
 }

@@ -4,8 +4,8 @@ internal import DequeModule
 ///
 /// Invariants: `match` never decreases within a term and is below `next`. Entries in flight are tracked only
 /// in `replicate` mode.
-struct Peer: Sendable {
-  enum Mode: Sendable {
+struct Peer: Hashable, Sendable {
+  enum Mode: Hashable, Sendable {
     /// The leader does not know where the logs match, and sends one append at a time to find out.
     case probe(Probe)
     /// The logs match up to `next - 1` unless a message is lost, so appends are sent without waiting for
@@ -15,7 +15,7 @@ struct Peer: Sendable {
     case snapshot
   }
 
-  struct Probe: Sendable {
+  struct Probe: Hashable, Sendable {
     var next: LogIndex
     /// Whether the probe has been sent. It is repeated when a heartbeat response shows that the peer is
     /// alive.
@@ -24,7 +24,7 @@ struct Peer: Sendable {
     var isRepeat = false
   }
 
-  struct Replicate: Sendable {
+  struct Replicate: Hashable, Sendable {
     var next: LogIndex
     var inflight = Inflight()
     var sentCommit: LogIndex = 0
@@ -67,14 +67,19 @@ struct Peer: Sendable {
 
 /// The appends that were sent to a peer and are not yet durable there. Limiting them bounds the memory and
 /// bandwidth that a slow peer can take.
-struct Inflight: Sendable {
-  private var appends: Deque<(last: LogIndex, bytes: Int)> = []
+struct Inflight: Hashable, Sendable {
+  private struct Sent: Hashable, Sendable {
+    let last: LogIndex
+    let bytes: Int
+  }
+
+  private var appends: Deque<Sent> = []
   private(set) var bytes = 0
 
   var messages: Int { appends.count }
 
   mutating func sent(through last: LogIndex, bytes: Int) {
-    appends.append((last, bytes))
+    appends.append(Sent(last: last, bytes: bytes))
     self.bytes += bytes
   }
 

@@ -5,8 +5,8 @@ internal import DequeModule
 /// Invariants: tickets complete in order. `index` is at most the log's last index, and up to there the disk
 /// holds the same entries as the current log. `hardState` is the one on disk, which OneDurableVotePerTerm
 /// relies on.
-struct Durability: Sendable {
-  private struct Pending: Sendable {
+struct Durability: Hashable, Sendable {
+  private struct Pending: Hashable, Sendable {
     let ticket: PersistTicket
     /// The log's last index when this write was issued, lowered if the log has been truncated since.
     var lastIndex: LogIndex

@@ -2,17 +2,17 @@ internal import PlantedBugs
 
 /// How long a quorum without the leader has lately taken to make an entry durable, in nanoseconds. It follows one
 /// entry at a time and looks once a heartbeat, so a write costs nothing more.
-struct FollowerDelay: Sendable {
-  private var sample: (index: LogIndex, since: MonotonicTime)?
+struct FollowerDelay: Hashable, Sendable {
+  private var sample: Timed<LogIndex>?
   private var peak = Peak(halfLife: 10_000_000_000)
 
   func value(at now: MonotonicTime) -> UInt64 { peak.value(at: now) }
 
   mutating func observe(durable: LogIndex, lastIndex: LogIndex, limit: UInt64, at now: MonotonicTime) {
-    if let sample, durable < sample.index {
-      peak.raise(to: min(now.since(sample.since), limit), at: now)
+    if let sample, durable < sample.value {
+      peak.raise(to: min(now.since(sample.at), limit), at: now)
     } else {
-      sample = durable < lastIndex ? (lastIndex, now) : nil
+      sample = durable < lastIndex ? Timed(value: lastIndex, at: now) : nil
     }
   }
 }
