@@ -20,7 +20,7 @@ extension Raft {
     else { return }
     var bytes = 0
     for committed in max(committed + 1, min(leader.termStart, index))...index {
-      bytes += log.cachedEntry(at: committed)?.payload.count ?? 0
+      if let entry = log.cachedEntry(at: committed), entry.kind == .command { bytes += entry.payload.count }
     }
     state.leader?.uncommittedBytes -= bytes
     commit(to: index)
