@@ -16,6 +16,7 @@
 # make simulate      Run the deterministic simulator (ARGS="--time 600").
 # make planted       Check that the simulators find every planted bug.
 # make mutants       Measure CI's tests with a fresh sample of one-line mistakes (ARGS="--help").
+# make search        Search all states of small Raft clusters (ARGS=--deep), and of the models for spin.
 # make failpoints    Crash a real member at each failpoint (ARGS="-k snapshot" goes to pytest).
 # make crash-images  Recover a member from disk states that a power loss can leave (CRASH_IMAGES=100000).
 # make nemesis       Run real members under network, disk, clock and power faults; needs root (ROUNDS=10).
@@ -27,7 +28,7 @@
 # make clean         Remove builds and downloaded tools.
 
 .PHONY: masters up build install package check test test-deep lint format clean
-.PHONY: simulate planted mutants failpoints crash-images nemesis test-guest fuzz bench
+.PHONY: simulate planted mutants search failpoints crash-images nemesis test-guest fuzz bench
 
 PREFIX ?= /usr/local
 ROUNDS ?= 10
@@ -78,6 +79,12 @@ mutants:
 failpoints:
 	scripts/setup test
 	scripts/failpoints $(ARGS)
+
+search:
+	scripts/setup models
+	scripts/build-debug raft-search
+	.build/debug/raft-search $(ARGS)
+	scripts/check-models
 
 crash-images:
 	scripts/build crash-images

@@ -54,8 +54,10 @@ let unoptimized: Set<String> = [
 ]
 
 func swiftSettings(of name: String) -> [SwiftSetting] {
-  // It models a disk sector by sector, which is ten times as fast when optimized.
-  if name == "CrashImages" { return strict + [.unsafeFlags(["-O"], .when(configuration: .debug))] }
+  // They go through millions of sectors or states, which is ten times as fast when optimized.
+  if name == "CrashImages" || name == "RaftSearch" {
+    return strict + [.unsafeFlags(["-O"], .when(configuration: .debug))]
+  }
   if fuzzing != nil { return strict + (unfuzzed.contains(name) ? [.unsafeFlags(["-Onone"])] : fuzzed) }
   guard unoptimized.contains(name) else { return strict }
   return strict + [.unsafeFlags(["-Onone", "-assert-config", "Release"], .when(configuration: .release))]
@@ -101,7 +103,7 @@ func swiftTarget(at path: String, imports: [String]) -> Target {
   }
   let settings = swiftSettings(of: name)
   if name == "Fuzz" { return fuzzTarget(dependencies) }
-  if name == "crash-images" {
+  if name == "crash-images" || name == "raft-search" {
     return .executableTarget(name: name, dependencies: dependencies, path: path, swiftSettings: settings)
   }
   if name.hasPrefix("tern") {
@@ -652,6 +654,8 @@ let moduleTable = """
   Tests/PowerLoss/CrashImagesTests: CrashImages
   Tests/PowerLoss/crash-images: CrashImages
   Tests/RepositoryTests: TestSupport
+  Tests/Search/RaftSearch: Raft
+  Tests/Search/raft-search: PlantedBugs RaftSearch
   Tests/Simulation/APISimulatorTests: APISimulator Checkers
   Tests/Simulation/CheckersTests: Checkers
   Tests/Simulation/ClusterSimulatorTests: ClusterSimulator
@@ -680,7 +684,7 @@ let moduleTable = """
     Monitoring NIOCore NIOEmbedded NIOPosix Raft Sockets TestSupport WriteAheadLog
   Tests/Store/MonitoringTests: Bytes Monitoring
   Tests/Store/ObjectStorageTests: Host ObjectStorage
-  Tests/Store/RaftTests: Raft TestSupport
+  Tests/Store/RaftTests: Raft RaftSearch TestSupport
   Tests/Store/ReconfigurationTests: Configuration MemberTable Raft Reconfiguration
   Tests/Store/SnapshotFileTests: SnapshotFile
   Tests/Store/StoreAdministrationTests: EtcdAPI EtcdClient HTTP2 StoreAdministration SwiftProtobuf

@@ -238,6 +238,8 @@ def short_fault_tests(arguments: Sequence[str]) -> list[Stage]:
         Stage("planted-controllers", [planted], {"TERN": DEBUG_TERN}, is_idle=True, needs=DEBUG_NEEDS),
         Stage("simulate-short", [simulate, *regressions], is_idle=True, needs=DEBUG_NEEDS),
         Stage("crash-images", [crash_images], is_idle=True, needs=["build-programs"]),
+        # It may install spin, and only one apt-get can run at a time.
+        Stage("models", [["scripts/check-models"]], is_idle=True, needs=["tools"]),
         pytest_stage("failpoints", failpoints, DEBUG_NEEDS, TERN=DEBUG_TERN),
         pytest_stage("nemesis", nemesis, DEBUG_NEEDS, TERN=DEBUG_TERN),
     ]
@@ -251,6 +253,7 @@ def test_deep() -> list[Stage]:
     clusters += ["--seeds", setting("CLUSTER_SEEDS", 300)]
     crash_images = [".build/release/crash-images", "--seed", seed]
     planted_faults = [".build/release/crash-images", "--faults"]
+    search = [[".build/debug/raft-search", option] for option in ("--planted", "--deep")]
     # As `make build` does, so that neither recompiles the other's objects. All other builds have folders of
     # their own.
     release = [["scripts/build"], ["scripts/build", "crash-images"]]
@@ -268,6 +271,9 @@ def test_deep() -> list[Stage]:
         RESOLVE,
         *(Stage(name, commands, is_build=True, needs=["resolve"]) for name, commands in builds.items()),
         Stage("planted", [["scripts/planted"]], {"TERN_BUILT": "1"}, is_idle=True, needs=["build-faults"]),
+        # It needs Raft's internals, which only the debug build shows. That shares .build with the release.
+        dataclasses.replace(debug_build("build-search", ["raft-search"]), after=["resolve", "release"]),
+        Stage("search", search, is_idle=True, needs=["build-search"]),
         Stage("simulate", [announce, simulate], is_idle=True, needs=["release"]),
         Stage("simulate-cluster", [announce, clusters], is_idle=True, needs=["release"]),
         Stage("crash-images", [announce, crash_images, planted_faults], is_idle=True, needs=["release"]),

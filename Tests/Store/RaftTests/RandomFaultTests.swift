@@ -1,4 +1,5 @@
 import Raft
+import RaftSearch
 import Testing
 
 @Suite("Under random faults")
@@ -9,7 +10,6 @@ struct RandomFaultTests {
     world.lossPercent = [0, 2, 20][Int(world.random.below(3))]
     world.delay = [1_000_000, 5_000_000, 60_000_000][Int(world.random.below(3))]
     for _ in 0..<rounds where world.violations.isEmpty { disturb(&world) }
-    world.checkLogs()
     guard world.violations.isEmpty else { return world.violations }
 
     world.heal()
@@ -17,20 +17,19 @@ struct RandomFaultTests {
     world.lossPercent = 0
     world.delay = 1_000_000
     world.run(for: 1_500_000_000)
-    guard let leader = world.leader else { return ["no leader after healing"] }
+    guard let leader = world.leader else { return world.violations + ["no leader after healing"] }
     let before = world.nodes[leader]!.raft.commitIndex
-    world.propose(3, on: leader)
+    world.handle(.proposals(3), on: leader)
     let answered = world.readsAnswered
-    for id in world.ids { world.read(on: id) }
+    for id in world.ids { world.handle(.read, on: id) }
     world.run(for: 500_000_000)
     let after = world.nodes[leader]!.raft.commitIndex
     if after < before + 3 { world.violations.append("nothing commits after healing: \(before) to \(after)") }
     if world.readsAnswered == answered { world.violations.append("no reads after healing") }
     for member in world.nodes[leader]!.raft.membership.all {
-      let node = world.nodes[member]!
-      if node.applied != after { world.violations.append("\(member) applied \(node.applied) of \(after)") }
+      let applied = world.nodes[member]!.applied.position.index
+      if applied != after { world.violations.append("\(member) applied \(applied) of \(after)") }
     }
-    world.checkLogs()
     return world.violations
   }
 
@@ -42,7 +41,7 @@ struct RandomFaultTests {
     case 5: world.isolate([any])
     case 6: world.isolate(Set(world.ids.prefix(1 + Int(world.random.below(2)))))
     case 7: world.heal()
-    case 8: world.checkpoint(any)
+    case 8: world.handle(.checkpoint, on: any)
     case 9:
       world.step(.transferLeadership(to: world.random.below(2) == 0 ? nil : any), on: world.leader ?? any)
     case 10:
@@ -54,8 +53,8 @@ struct RandomFaultTests {
     }
     let diskPercent: UInt64 = [1, 5, 30, 90][Int(world.random.below(4))]
     for _ in 0..<4 {
-      if let leader = world.leader { world.propose(1 + Int(world.random.below(4)), on: leader) }
-      world.read(on: world.ids[Int(world.random.below(UInt64(world.ids.count)))])
+      if let leader = world.leader { world.handle(.proposals(1 + Int(world.random.below(4))), on: leader) }
+      world.handle(.read, on: world.ids[Int(world.random.below(UInt64(world.ids.count)))])
       world.run(for: 5_000_000 + world.random.below(40_000_000), diskPercent: diskPercent)
     }
   }
@@ -73,8 +72,7 @@ struct RandomFaultTests {
     } else {
       return
     }
-    world.nextRequest += 1
-    world.step(.changeMembership(change, id: world.nextRequest), on: leader)
+    world.step(.changeMembership(change, id: 0), on: leader)
   }
 
   @Test("three members stay safe and come back", arguments: UInt64(0)..<12)

@@ -1,4 +1,5 @@
 import Raft
+import RaftSearch
 import Testing
 
 @Test func `A restarted member reads no entry from its disk that a new leader has replaced`() {
@@ -11,7 +12,7 @@ import Testing
   for (name, count) in ["a": 6, "b": 5, "c": 5] {
     var own = disk
     own.entries = Array(disk.entries.prefix(count))
-    scenario.nodes[name] = Scenario.Node(raft: scenario.core(name, own.restored), disk: own)
+    scenario.nodes[name] = Scenario.Node(raft: scenario.core(name, own.restored()), disk: own)
   }
 
   // When a new leader replaces the last one, and the follower's disk has not caught up.

@@ -1,4 +1,5 @@
 import Raft
+import RaftSearch
 
 /// Plays a scenario, a line a command. Nothing moves unless a line says so: messages wait until they are delivered,
 /// writes until a disk finishes, timers until someone times out.
@@ -22,7 +23,7 @@ import Raft
 struct Scenario {
   struct Node {
     var raft: Raft
-    var disk: World.Disk
+    var disk: Disk
     var writes: [Persist] = []
     var stalls = false
     var isUp = true

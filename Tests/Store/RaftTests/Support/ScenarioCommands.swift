@@ -1,4 +1,5 @@
 import Raft
+import RaftSearch
 
 extension Scenario {
   /// Does what the line says; gives what went otherwise than the line says.
@@ -30,7 +31,7 @@ extension Scenario {
     for name in names {
       let isNew = rest.drop { $0 != "anew" }.contains(name)
       let restored = RestoredState(initialMembership: isNew ? .none : founding)
-      let disk = World.Disk(snapshot: restored.snapshot)
+      let disk = Disk(snapshot: restored.snapshot)
       nodes[name] = Node(raft: core(name, restored), disk: disk)
       takeOutputs(of: name)
     }
@@ -129,7 +130,7 @@ extension Scenario {
   }
 
   private mutating func restart(_ name: String) {
-    let restored = nodes[name]!.disk.restored
+    let restored = nodes[name]!.disk.restored()
     nodes[name]!.raft = core(name, restored)
     nodes[name]!.applied = restored.applied
     nodes[name]!.commands = []

@@ -1,185 +1,110 @@
 import Raft
+import RaftSearch
 
-/// Several cores with their disks and the network between them, all in one value and one seed.
+/// The members and the rules of the exhaustive search, but with a running clock and one seed for all choices.
 struct World {
-  struct Disk {
-    var hardState = HardState()
-    var commit: LogIndex = 0
-    var snapshot: SnapshotDescriptor
-    var entries: [Entry] = []
-  }
-
-  struct Node {
-    var raft: Raft
-    var disk: Disk
-    /// Writes handed over and not durable: a crash loses them.
-    var writes: [Persist] = []
-    /// The state machine: every entry applied so far, above `appliedFrom`.
-    var applied: LogIndex = 0
-    var isUp = true
-  }
-
-  struct Packet {
-    let from: MemberID
-    let to: MemberID
-    let message: Message
-    var due: UInt64
-  }
-
-  var nodes: [MemberID: Node] = [:]
+  private(set) var nodes: [MemberID: Node] = [:]
   let ids: [MemberID]
-  var packets: [Packet] = []
-  var cut: Set<[MemberID]> = []
-  var time: UInt64 = 1_000_000_000
   var random: SplitMix
-  var lossPercent = 0
+  var lossPercent: UInt64 = 0
   var delay: UInt64 = 1_000_000
-  var seeds: UInt64
-  /// Every entry that any state machine applied: what StateMachineSafety is checked against.
-  var history: [LogIndex: Entry] = [:]
-  var leaders: [Term: MemberID] = [:]
-  var votes: [Term: [MemberID: MemberID]] = [:]
   var violations: [String] = []
-  var nextRequest: UInt64 = 1
-  /// The highest commit known anywhere when a read was asked; a read must not be older.
-  var reads: [UInt64: LogIndex] = [:]
-  var readsAnswered = 0
-  let founding: Membership
+  private(set) var readsAnswered = 0
+  private var history: History
+  private var packets: [(packet: Packet, due: UInt64)] = []
+  private var down: Set<MemberID> = []
+  private var cut: Set<[MemberID]> = []
+  private var time: UInt64 = 1_000_000_000
 
   init(members: Int, voters: Int? = nil, seed: UInt64) {
     random = SplitMix(state: seed)
-    seeds = seed &* 1_000_003
     ids = (1...members).map { MemberID(UInt64($0)) }
-    founding = Membership(voters: ids.prefix(voters ?? members))
+    let initial = Membership(voters: ids.prefix(voters ?? members))
+    history = History(initial: initial)
     for id in ids {
-      // Those outside start as a member does whose directory is new to its cluster.
-      let known = founding.isVoter(id) ? founding : .none
-      let disk = Disk(snapshot: SnapshotDescriptor(position: .origin, membership: known))
-      seeds += 1
-      let raft = Raft(
-        configuration: Self.configuration(id, seed: seeds),
-        restoring: RestoredState(initialMembership: known),
-        at: MonotonicTime(nanoseconds: time))
-      nodes[id] = Node(raft: raft, disk: disk)
+      let configuration = RaftConfiguration(
+        id: id, heartbeatInterval: 20_000_000, electionTimeout: 100_000_000,
+        maxBatchDelay: random.below(2) * 5_000_000, maxInflightMessages: 4,
+        maxInflightBytes: 4096, maxMessageBytes: 24, maxUncommittedBytes: 4096, maxEntryBytes: 1024,
+        maxCachedBytes: 2048, seed: random.next())
+      nodes[id] = Node(configuration: configuration, initial: initial, cachedAtStart: 3, at: now)
     }
   }
 
-  static func configuration(_ id: MemberID, seed: UInt64) -> RaftConfiguration {
-    RaftConfiguration(
-      id: id, heartbeatInterval: 20_000_000, electionTimeout: 100_000_000,
-      maxBatchDelay: seed % 2 * 5_000_000, maxInflightMessages: 4,
-      maxInflightBytes: 4096, maxMessageBytes: 64, maxUncommittedBytes: 4096, maxEntryBytes: 1024,
-      maxCachedBytes: 2048, seed: seed)
+  private var now: MonotonicTime { MonotonicTime(nanoseconds: time) }
+
+  var leader: MemberID? {
+    ids.filter { !down.contains($0) && nodes[$0]!.raft.status.role == .leader }
+      .max { nodes[$0]!.raft.status.term < nodes[$1]!.raft.status.term }
   }
 
-  var now: MonotonicTime { MonotonicTime(nanoseconds: time) }
+  mutating func step(_ input: Input, on id: MemberID) { handle(.input(input), on: id) }
 
-  // MARK: Driving
-
-  mutating func step(_ input: Input, on id: MemberID) {
-    guard nodes[id]?.isUp == true else { return }
-    nodes[id]!.raft.step(input, at: now)
-    takeOutputs(of: id)
-  }
-
-  mutating func takeOutputs(of id: MemberID) {
-    for output in nodes[id]!.raft.takeOutputs() { interpret(output, of: id) }
-    let status = nodes[id]!.raft.status
-    if status.role == .leader {
-      if let other = leaders[status.term], other != id {
-        violations.append("ElectionSafety: \(other) and \(id) lead term \(status.term)")
+  mutating func handle(_ event: Event, on id: MemberID) {
+    guard !down.contains(id), violations.isEmpty else { return }
+    let effects = nodes[id]!.handle(event, at: now)
+    for case .readEnded(_, .some) in effects.facts { readsAnswered += 1 }
+    if !effects.facts.isEmpty {
+      do { try history.record(effects.facts, of: id, disks: ids.map { nodes[$0]!.disk }) } catch {
+        violations.append("\(error)")
       }
-      leaders[status.term] = id
+    }
+    for packet in effects.packets {
+      if packet.to != id, cut.contains([id, packet.to]) || random.below(100) < lossPercent { continue }
+      packets.append((packet, time + 1 + random.below(delay)))
     }
   }
 
-  private mutating func interpret(_ output: Output, of id: MemberID) {
-    switch output {
-    case .persist(let persist): nodes[id]!.writes.append(persist)
-    case .send(let message, let to): post(message, from: id, to: to)
-    case .committed(let index): apply(upTo: index, on: id)
-    case .readReady(let requests, let index):
-      for request in requests {
-        readsAnswered += 1
-        if let least = reads.removeValue(forKey: request), index < least {
-          violations.append("Linearizable: read \(request) at \(index), below \(least)")
+  /// Lets `duration` nanoseconds pass: messages arrive, workers finish, timers fire.
+  mutating func run(for duration: UInt64, diskPercent: UInt64 = 50) {
+    let end = time + duration
+    while time < end {
+      let due = packets.filter { $0.due <= time }.sorted { $0.due < $1.due }
+      packets.removeAll { $0.due <= time }
+      for (packet, _) in due where !cut.contains([packet.from, packet.to]) {
+        step(packet.input, on: packet.to)
+      }
+      for id in ids where !down.contains(id) {
+        let node = nodes[id]!
+        if node.hasJob(for: .disk), random.below(100) < diskPercent {
+          for _ in 0...random.below(3) where nodes[id]!.hasJob(for: .disk) { handle(.work(.disk), on: id) }
         }
+        if node.hasJob(for: .applier) { handle(.work(.applier), on: id) }
+        if node.raft.nextDeadline <= now { step(.tick, on: id) }
       }
-    case .readRefused(let requests, _):
-      for request in requests { reads[request] = nil }
-    case .loadEntries(let peer, let from, _):
-      let log = nodes[id]!.disk.entries
-      let found = log.filter { $0.index >= from }.prefix(3)
-      // The cache holds what the disk lacks, so what is asked for is there unless it was cut.
-      nodes[id]!.raft.step(
-        .entriesLoaded(for: peer, from: from, entries: found.first?.index == from ? Array(found) : nil),
-        at: now)
-      takeOutputs(of: id)
-    case .sendSnapshot(let peer): sendSnapshot(from: id, to: peer)
-    case .installSnapshot(let descriptor): install(descriptor, on: id)
-    case .lostEntries(let last, let promised):
-      violations.append("AckedIsDurable: \(id) ends at \(last) and has acknowledged \(promised)")
-    case .leaderRejected(let index), .historyDiverged(let index):
-      violations.append("LeaderCompleteness: \(id) differs at \(index)")
-    case .proposalAccepted, .proposalRefused, .statusChanged, .membershipChanged, .membershipRefused: break
+      time += 500_000
     }
   }
 
-  private mutating func post(_ message: Message, from: MemberID, to: MemberID) {
-    if case .voteResponse(true) = message.content {
-      if let other = votes[message.term]?[from], other != to {
-        violations.append("OneDurableVotePerTerm: \(from) voted twice in \(message.term)")
-      }
-      votes[message.term, default: [:]][from] = to
-      if nodes[from]!.disk.hardState != HardState(term: message.term, votedFor: to) {
-        violations.append("OneDurableVotePerTerm: \(from)'s vote left before it was durable")
-      }
-    }
-    if case .appendResponse(.accepted(_, let durable)) = message.content, durable > 0 {
-      let node = nodes[from]!
-      let stored = node.disk.term(at: durable)
-      if node.disk.hardState.term < message.term || stored != node.raft.term(at: durable) {
-        violations.append("AckedIsDurable: \(from) acknowledged \(durable) before its disk had it")
-      }
-    }
-    if cut.contains([from, to]) || random.below(100) < UInt64(lossPercent) { return }
-    packets.append(Packet(from: from, to: to, message: message, due: time + 1 + random.below(delay)))
+  // MARK: Faults
+
+  mutating func crash(_ id: MemberID) {
+    guard down.insert(id).inserted else { return }
+    packets.removeAll { $0.packet.to == id || $0.packet.from == id }
+    for other in ids where other != id { step(.connectionClosed(id), on: other) }
   }
 
-  private mutating func apply(upTo index: LogIndex, on id: MemberID) {
-    let node = nodes[id]!
-    var at = node.applied + 1
-    while at <= index {
-      let entry: Entry
-      if let cached = node.raft.cachedEntries(from: at, through: at, maxBytes: .max)?.first {
-        entry = cached
-      } else if let stored = node.disk.entries.first(where: { $0.index == at }) {
-        entry = stored
-      } else {
-        violations.append("entry \(at) is committed on \(id) and nowhere to be read")
-        return
-      }
-      if let known = history[at], known != entry {
-        violations.append("StateMachineSafety: two entries applied at \(at)")
-      }
-      history[at] = entry
-      at += 1
+  mutating func restart(_ id: MemberID) {
+    guard down.remove(id) != nil else { return }
+    handle(.restart(records: Int(random.below(UInt64(nodes[id]!.recordsInProgress + 1)))), on: id)
+    for other in ids where other != id && !cut.contains([id, other]) {
+      step(.connectionOpened(id), on: other)
     }
-    nodes[id]!.applied = max(node.applied, index)
-    nodes[id]!.raft.step(.applied(nodes[id]!.applied), at: now)
-  }
-}
-
-struct SplitMix {
-  var state: UInt64
-
-  mutating func next() -> UInt64 {
-    state &+= 0x9E37_79B9_7F4A_7C15
-    var mixed = state
-    mixed = (mixed ^ (mixed >> 30)) &* 0xBF58_476D_1CE4_E5B9
-    mixed = (mixed ^ (mixed >> 27)) &* 0x94D0_49BB_1331_11EB
-    return mixed ^ (mixed >> 31)
   }
 
-  mutating func below(_ bound: UInt64) -> UInt64 { next() % max(1, bound) }
+  mutating func isolate(_ group: Set<MemberID>) {
+    for one in ids {
+      for other in ids where group.contains(one) != group.contains(other) {
+        cut.insert([one, other])
+        if random.below(2) == 0 { step(.connectionClosed(other), on: one) }
+      }
+    }
+  }
+
+  mutating func heal() {
+    // A set's order differs between processes, and a seed must replay.
+    let was = cut.sorted { $0.lexicographicallyPrecedes($1) }
+    cut = []
+    for link in was { step(.connectionOpened(link[0]), on: link[1]) }
+  }
 }
