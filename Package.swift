@@ -654,7 +654,7 @@ let moduleTable = """
   Tests/PowerLoss/CrashImagesTests: CrashImages
   Tests/PowerLoss/crash-images: CrashImages
   Tests/RepositoryTests: TestSupport
-  Tests/Search/RaftSearch: Raft
+  Tests/Search/RaftSearch: Bytes Raft
   Tests/Search/raft-search: PlantedBugs RaftSearch
   Tests/Simulation/APISimulatorTests: APISimulator Checkers
   Tests/Simulation/CheckersTests: Checkers
@@ -684,7 +684,7 @@ let moduleTable = """
     Monitoring NIOCore NIOEmbedded NIOPosix Raft Sockets TestSupport WriteAheadLog
   Tests/Store/MonitoringTests: Bytes Monitoring
   Tests/Store/ObjectStorageTests: Host ObjectStorage
-  Tests/Store/RaftTests: Raft RaftSearch TestSupport
+  Tests/Store/RaftTests: Bytes Raft RaftSearch TestSupport
   Tests/Store/ReconfigurationTests: Configuration MemberTable Raft Reconfiguration
   Tests/Store/SnapshotFileTests: SnapshotFile
   Tests/Store/StoreAdministrationTests: EtcdAPI EtcdClient HTTP2 StoreAdministration SwiftProtobuf

@@ -1,3 +1,4 @@
+import Bytes
 import Raft
 import RaftSearch
 import Testing
@@ -7,8 +8,8 @@ struct RandomFaultTests {
   /// One life of a cluster: faults for a while, then none. Gives what went wrong.
   static func live(members: Int, voters: Int? = nil, seed: UInt64, rounds: Int = 30) -> [String] {
     var world = World(members: members, voters: voters, seed: seed)
-    world.lossPercent = [0, 2, 20][Int(world.random.below(3))]
-    world.delay = [1_000_000, 5_000_000, 60_000_000][Int(world.random.below(3))]
+    world.lossPercent = [0, 2, 20][world.random.below(3)]
+    world.delay = [1_000_000, 5_000_000, 60_000_000][world.random.below(3)]
     for _ in 0..<rounds where world.violations.isEmpty { disturb(&world) }
     guard world.violations.isEmpty else { return world.violations }
 
@@ -34,12 +35,12 @@ struct RandomFaultTests {
   }
 
   static func disturb(_ world: inout World) {
-    let any = world.ids[Int(world.random.below(UInt64(world.ids.count)))]
+    let any = world.ids[world.random.below(world.ids.count)]
     switch world.random.below(14) {
     case 0, 1: world.crash(any)
     case 2, 3, 4: world.restart(any)
     case 5: world.isolate([any])
-    case 6: world.isolate(Set(world.ids.prefix(1 + Int(world.random.below(2)))))
+    case 6: world.isolate(Set(world.ids.prefix(1 + world.random.below(2))))
     case 7: world.heal()
     case 8: world.handle(.checkpoint, on: any)
     case 9:
@@ -51,11 +52,11 @@ struct RandomFaultTests {
     case 11, 12: changeMembership(&world, any)
     default: world.step(.connectionClosed(world.leader ?? any), on: any)
     }
-    let diskPercent: UInt64 = [1, 5, 30, 90][Int(world.random.below(4))]
+    let diskPercent = [1, 5, 30, 90][world.random.below(4)]
     for _ in 0..<4 {
-      if let leader = world.leader { world.handle(.proposals(1 + Int(world.random.below(4))), on: leader) }
-      world.handle(.read, on: world.ids[Int(world.random.below(UInt64(world.ids.count)))])
-      world.run(for: 5_000_000 + world.random.below(40_000_000), diskPercent: diskPercent)
+      if let leader = world.leader { world.handle(.proposals(1 + world.random.below(4)), on: leader) }
+      world.handle(.read, on: world.ids[world.random.below(world.ids.count)])
+      world.run(for: 5_000_000 + UInt64(world.random.below(40_000_000)), diskPercent: diskPercent)
     }
   }
 

@@ -1,3 +1,5 @@
+import Bytes
+
 /// One state of a small world, in the numbers of its `StepCache`.
 struct ClusterState {
   var nodes = SIMD8<Int32>()
@@ -40,7 +42,7 @@ struct Fingerprint {
   private(set) var value: UInt64 = 0
 
   mutating func add(_ number: UInt64) {
-    var mixer = SplitMix(state: value ^ number)
+    var mixer = SplitMix64(seed: value ^ number)
     value = mixer.next()
   }
 }

@@ -1,3 +1,4 @@
+import Bytes
 import Raft
 import RaftSearch
 
@@ -5,9 +6,9 @@ import RaftSearch
 struct World {
   private(set) var nodes: [MemberID: Node] = [:]
   let ids: [MemberID]
-  var random: SplitMix
-  var lossPercent: UInt64 = 0
-  var delay: UInt64 = 1_000_000
+  var random: SplitMix64
+  var lossPercent = 0
+  var delay = 1_000_000
   var violations: [String] = []
   private(set) var readsAnswered = 0
   private var history: History
@@ -17,14 +18,14 @@ struct World {
   private var time: UInt64 = 1_000_000_000
 
   init(members: Int, voters: Int? = nil, seed: UInt64) {
-    random = SplitMix(state: seed)
+    random = SplitMix64(seed: seed)
     ids = (1...members).map { MemberID(UInt64($0)) }
     let initial = Membership(voters: ids.prefix(voters ?? members))
     history = History(initial: initial)
     for id in ids {
       let configuration = RaftConfiguration(
         id: id, heartbeatInterval: 20_000_000, electionTimeout: 100_000_000,
-        maxBatchDelay: random.below(2) * 5_000_000, maxInflightMessages: 4,
+        maxBatchDelay: UInt64(random.below(2)) * 5_000_000, maxInflightMessages: 4,
         maxInflightBytes: 4096, maxMessageBytes: 24, maxUncommittedBytes: 4096, maxEntryBytes: 1024,
         maxCachedBytes: 2048, seed: random.next())
       nodes[id] = Node(configuration: configuration, initial: initial, cachedAtStart: 3, at: now)
@@ -51,12 +52,12 @@ struct World {
     }
     for packet in effects.packets {
       if packet.to != id, cut.contains([id, packet.to]) || random.below(100) < lossPercent { continue }
-      packets.append((packet, time + 1 + random.below(delay)))
+      packets.append((packet, time + 1 + UInt64(random.below(delay))))
     }
   }
 
   /// Lets `duration` nanoseconds pass: messages arrive, workers finish, timers fire.
-  mutating func run(for duration: UInt64, diskPercent: UInt64 = 50) {
+  mutating func run(for duration: UInt64, diskPercent: Int = 50) {
     let end = time + duration
     while time < end {
       let due = packets.filter { $0.due <= time }.sorted { $0.due < $1.due }
@@ -86,7 +87,7 @@ struct World {
 
   mutating func restart(_ id: MemberID) {
     guard down.remove(id) != nil else { return }
-    handle(.restart(records: Int(random.below(UInt64(nodes[id]!.recordsInProgress + 1)))), on: id)
+    handle(.restart(records: random.below(nodes[id]!.recordsInProgress + 1)), on: id)
     for other in ids where other != id && !cut.contains([id, other]) {
       step(.connectionOpened(id), on: other)
     }
