@@ -105,7 +105,9 @@ extension ConsensusLoop {
   func startVotingIfAdmitted() {
     guard core == nil, !hasStopped else { return }
     if !identity.isAdmitted {
-      let contacts = peers.links.compactMap { link in
+      // Four empty members of five can admit each other. The fifth may have the data, so it gets to respond first.
+      let links = peers.links.allSatisfy(\.wasTried) ? peers.links : []
+      let contacts = links.compactMap { link in
         link.peer.map {
           IdentityState.Contact(
             id: $0, slot: link.slot, awaitsAnnouncement: link.speaksVersion4 && peers.announcements[$0] == nil
@@ -139,7 +141,8 @@ extension ConsensusLoop {
 
   /// To be called once a second.
   func tickAdmission() {
-    guard parts.configuration.isOnlyInitial, identity.isFounder, !identity.isAdmitted else { return }
+    guard identity.isFounder, !identity.isAdmitted else { return }
+    guard parts.configuration.isOnlyInitial else { return startVotingIfAdmitted() }
     identityState.admission.passSecond()
     // With a wrong list it would count quorums wrongly. Under an ID of its own, it learns the voters from the leader.
     if let peer = identityState.lineages.contradicting(initialVoters: parts.configuration.initialVoters) {

@@ -32,6 +32,8 @@ final class PeerLink {
   /// Whether the next hello is to introduce this member. Either the peer does not know it, or the peer cannot take
   /// part before it has dialed this member, which may have moved since the peer last saw the member table.
   private(set) var needsIntroduction = false
+  /// Whether a first attempt to connect and shake hands has ended, in whatever way.
+  private(set) var wasTried = false
   /// The last refusal that was logged, so that each is logged once.
   var loggedRefusal: String?
   /// Where the peer last said that it can be reached.
@@ -240,6 +242,7 @@ final class PeerLink {
     peerState = membershipState
     loggedRefusal = nil
     counters = traffic[peer]
+    wasTried = true
     state = .open(connection, peer: peer)
     owner.linkOpened(self, to: peer)
   }
@@ -260,6 +263,7 @@ final class PeerLink {
       nextTarget = (nextTarget + 1) % targets.count
     }
     counters.sendFailures.add()
+    wasTried = true
     state = .idle
     redialDelay = Self.backoff.delay(after: redialDelay)
     let bound = NIOLoopBound(self, eventLoop: eventLoop)
