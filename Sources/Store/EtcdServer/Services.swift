@@ -15,12 +15,15 @@ package final class Services: CallRouter {
   private let routes: [[(path: String, route: Route, counters: MethodCounters)]]
   let watches: WatchHub
   private let monitorLoop: any EventLoop
+  /// Learns of each call that one service makes to another, so that a simulated crash can free those under way.
+  let onInnerCall: (@Sendable (InProcessCall) -> Void)?
 
   /// `loops` are the event loops on which calls will come.
   package init(
     member: any ServingMember, loops: any EventLoopGroup, limits: ServiceLimits = ServiceLimits(),
     logger: Logger, version: String = "3.7.0", pools: WorkerPools,
-    registry: MetricsRegistry = MetricsRegistry(), authenticator: StoreAuthenticator = StoreAuthenticator()
+    registry: MetricsRegistry = MetricsRegistry(), authenticator: StoreAuthenticator = StoreAuthenticator(),
+    onInnerCall: (@Sendable (InProcessCall) -> Void)? = nil
   ) {
     let metrics = ServerMetrics(registry)
     let context = ServiceContext(
@@ -29,6 +32,7 @@ package final class Services: CallRouter {
     let watches = WatchHub(context, loops: loops)
     self.context = context
     self.watches = watches
+    self.onInnerCall = onInnerCall
     monitorLoop = loops.next()
     let all = Self.routes(context, watches).map {
       (

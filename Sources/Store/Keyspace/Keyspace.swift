@@ -68,11 +68,13 @@ package final class Keyspace: Sendable {
     var (scan, isDone, revision) = try store.read { (reader) throws(KeyspaceError) in
       let position = reader.position
       var scan = try RangeScan(query, at: position)
-      let isDone = try scan.step(reader, .page)
+      let isDone = try scan.step(reader, store.options.steps.read)
       return (scan, isDone, position.revision)
     }
     while !isDone {
-      isDone = try store.read { (reader) throws(KeyspaceError) in try scan.step(reader, .page) }
+      isDone = try store.read { (reader) throws(KeyspaceError) in
+        try scan.step(reader, store.options.steps.read)
+      }
     }
     return (scan.result, revision)
   }
@@ -97,7 +99,7 @@ package final class Keyspace: Sendable {
     var (scan, isDone) = try store.read { (reader) throws(KeyspaceError) in
       var scan = try ChangeScan(
         from: from, through: through, range: range, wantsPrevious: wantsPrevious, maxBytes: maxBytes,
-        maxRevisionBytes: maxRevisionBytes, at: reader.position)
+        maxRevisionBytes: maxRevisionBytes, at: reader.position, page: store.options.steps.read)
       let isDone = try scan.step(reader)
       return (scan, isDone)
     }

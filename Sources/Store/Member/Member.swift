@@ -281,7 +281,7 @@ package final class Member: ServingMember {
   package var mayVote: Bool { loop.core != nil }
 
   /// The membership that is in force in Raft, or nil while the member may not vote; on the event loop.
-  package var membership: Membership? { loop.core?.raft.membership }
+  package var membership: Membership? { loop.core?.read { $0.membership } }
 
   /// The log's first and last index and the terms of its entries, for who checks them; on the event loop. Not
   /// called while the member may not vote yet.

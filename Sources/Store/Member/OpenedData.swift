@@ -21,6 +21,7 @@ struct OpenedData {
     var storeOptions = StoreOptions(deltaLimit: limits.deltaBytes, fullBelow: 2 * limits.logSegmentBytes)
     // The lock on the data directory keeps other processes out.
     storeOptions.locksInMemory = true
+    storeOptions.steps = options.tuning.steps
     let store = try VersionStore.open(directory: options.dataDirectory + "/keyspace", options: storeOptions)
     isChecked = try KeyspaceCheck.begin(store, on: platform)
     var logOptions = LogOptions(segmentBytes: limits.logSegmentBytes)

@@ -17,6 +17,7 @@ package struct Tuning: Sendable {
   package var checkpointInterval = TimeAmount.seconds(30)
   /// Keeps the transaction of one step of a compaction to a few milliseconds, while there is no backlog.
   package var compactionRevisions = 512
+  package var steps = StepSizes()
 
   package init() {}
 }

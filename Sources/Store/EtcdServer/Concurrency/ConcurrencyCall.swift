@@ -188,6 +188,7 @@ final class ConcurrencyCall: EndableStream {
   }
 
   private func start(_ inner: InProcessCall, with requests: [some Message]) {
+    services.onInnerCall?(inner)
     inner.start { services.handler(for: $0, as: authorization) }
     do throws(GRPCStatus) {
       for request in requests { inner.write(try serialize(request)) }

@@ -44,7 +44,7 @@ extension KVService {
         try (stale ?? context.permissions(of: caller)).check(.read, checked)
         let position = reader.position
         var scan = try RangeScan(query, at: position)
-        let isDone = try scan.step(reader, .page)
+        let isDone = try scan.step(reader, context.keyspace.store.options.steps.read)
         return (scan, isDone, position.revision)
       }
     } catch {
@@ -72,7 +72,7 @@ extension KVService {
         while !isDone {
           page.keyValues = scan.takeFound()
           if !page.keyValues.isEmpty { parts.append(KVEncoding.range(nil, page)) }
-          isDone = try scan.step(reader, .page)
+          isDone = try scan.step(reader, keyspace.store.options.steps.read)
           Failpoints.reach(.rangeContinued)
         }
         let result = scan.result

@@ -15,7 +15,7 @@ struct ChangeScan {
 
   /// Changes that one read looks at, outside of its range, too.
   private static let maxScanned = 8192
-  private static let page = PageBudget(keys: 512, bytes: 1 << 20, scanned: 4096)
+  private let page: PageBudget
 
   let from: Int64
   let through: Int64
@@ -34,7 +34,7 @@ struct ChangeScan {
   private var bytes = 0
   private var scanned = 0
   private var revisionBytes = 0
-  private var pageRest = ChangeScan.page
+  private var pageRest: PageBudget
 
   private(set) var changes: [RevisionEvents] = []
   /// The revision to go on from, once `step` said that the scan is done.
@@ -44,10 +44,11 @@ struct ChangeScan {
   /// `position` has.
   init(
     from: Int64, through: Int64, range: KeyRange?, wantsPrevious: Bool, maxBytes: Int, maxRevisionBytes: Int,
-    at position: StorePosition
+    at position: StorePosition, page: PageBudget
   ) throws(KeyspaceError) {
     if from < position.compactRevision { throw .compacted(compactRevision: position.compactRevision) }
     self.from = from
+    (self.page, pageRest) = (page, page)
     self.through = min(through, position.revision)
     self.range = range
     self.wantsPrevious = wantsPrevious
@@ -75,7 +76,7 @@ struct ChangeScan {
   private mutating func gather(_ reader: StoreReader) throws(KeyspaceError) {
     let position = reader.position
     if from < position.compactRevision { throw .compacted(compactRevision: position.compactRevision) }
-    pageRest = Self.page
+    pageRest = page
     isPaused = false
     try reader.gatherStored(&self)
     reader.gatherInMemory(&self)
@@ -147,7 +148,7 @@ struct ChangeScan {
   private mutating func fill(
     _ firstRevision: Int, _ firstEvent: Int, _ reader: StoreReader
   ) throws(KeyspaceError) {
-    var rest = Self.page
+    var rest = page
     var firstEvent = firstEvent
     if firstRevision == 0, firstEvent == 0 { bytes = 0 }
     for at in firstRevision..<changes.count {

@@ -20,6 +20,11 @@ extension VersionStore {
     }
   }
 
+  /// Freezes the active generation, which the next call of `checkpoint` writes first.
+  package func beginCheckpoint(blobs: @escaping () -> [String: [UInt8]]) throws(StoreError) {
+    try maintain { if begun == nil { freeze(blobs) } }
+  }
+
   /// After `noSpace` the same generation stays frozen, for the next try.
   private func write(_ checkpoint: BegunCheckpoint) throws(StoreError) {
     let position = checkpoint.position

@@ -4,7 +4,7 @@
 ///
 /// Made for one reading on one thread.
 package final class PagedReader: VersionReading {
-  private static let page = PageBudget.page
+  private let page: PageBudget
 
   /// The keyspace's when the reading began.
   package let position: StorePosition
@@ -17,6 +17,7 @@ package final class PagedReader: VersionReading {
   /// `revision` is that of a reading which this one continues.
   package init(_ store: VersionStore, continuing revision: Int64 = .max) {
     self.store = store
+    page = store.options.steps.read
     position = store.position
     oldest = min(position.revision, revision)
   }
@@ -46,10 +47,10 @@ package final class PagedReader: VersionReading {
       var found: [VersionInfo] = []
       var bytes = 0
       let last = try read(at: revision) { (reader) throws(KeyspaceError) in
-        try reader.visit(rest, at: revision, maxScanned: min(maxScanned, Self.page.scanned)) { info in
+        try reader.visit(rest, at: revision, maxScanned: min(maxScanned, page.scanned)) { info in
           found.append(info)
           bytes += info.key.count + info.valueLength
-          return found.count < Self.page.keys && bytes < Self.page.bytes
+          return found.count < page.keys && bytes < page.bytes
         }
       }
       for info in found { guard try visit(info) else { return info.key } }

@@ -46,6 +46,7 @@ package struct StoreOptions: Sendable {
   package var pieceBytes: Int
   /// Lets reads go on while the file system is frozen. LMDB then does not coordinate with other processes.
   package var locksInMemory = false
+  package var steps = StepSizes()
 
   package init(
     deltaLimit: Int = 32 << 20, initialMapSize: Int = 16 << 30, readAhead: Bool? = nil,

@@ -53,7 +53,7 @@ package final class VersionStore: @unchecked Sendable {
   var meta: MetaRecord
   /// The system state of the last checkpoint.
   var storedSystem: SystemState
-  /// A checkpoint under way; between two calls only one that found no space.
+  /// A checkpoint under way; between two calls only one that found no space, or that of `beginCheckpoint`.
   var begun: BegunCheckpoint?
   /// How many versions the last checkpoint held, until the next step of compaction.
   var lastCheckpointVersions = 0

@@ -66,6 +66,12 @@ package struct Checkpointing: Sendable {
     return hasMore
   }
 
+  /// Takes the first step of the next checkpoint now, for the simulator. The round itself reports any error.
+  package func freeze() {
+    guard appliedIndex > checkpointIndex else { return }
+    try? keyspace.store.beginCheckpoint { ["membership": membership().encoded] }
+  }
+
   /// See `VersionStore.pretendFull`.
   package func pretendFull(_ isFull: Bool) {
     keyspace.store.pretendFull(isFull)

@@ -20,7 +20,9 @@ extension ConsensusLoop {
         submitToApplier(entries)
       } else {
         applyQueue.beginLoad()
-        parts.loader.load(core.raft.storedRange(from: from, through: through), maxBytes: maxBytes) {
+        let stored = core.raft.storedRange(from: from, through: through)
+        parts.platform.readsBack(through: stored.upperBound)
+        parts.loader.load(stored, maxBytes: maxBytes) {
           [weak self] in self?.post(.committedEntriesLoaded(from: from, entries: $0))
         }
       }

@@ -40,6 +40,9 @@ package protocol Platform: Sendable {
   /// Reports a message just before Raft gets it, on the event loop.
   func receives(_ message: Message, from peer: MemberID)
 
+  /// Reports the last committed entry that is about to be read back from the log, on the event loop.
+  func readsBack(through index: LogIndex)
+
   /// Ends what it started; workers have been stopped before.
   func shutDown() async
 }
@@ -48,6 +51,8 @@ extension Platform {
   package var applyDelay: Duration? { nil }
 
   package func receives(_ message: Message, from peer: MemberID) {}
+
+  package func readsBack(through index: LogIndex) {}
 }
 
 /// When a worker's handler wants to be called again, with what came meanwhile or with nothing.

@@ -13,13 +13,13 @@ internal import WriteAheadLog
 #endif
 
 /// `--force-new-cluster`: makes one member the only voter of a new cluster, with all of its data.
-enum ForcedCluster {
+package enum ForcedCluster {
   /// Exists from a forced start or a restore until the first start without the flag. Forcing the cluster at
   /// every restart would expel the members that have rejoined, and lose the writes that only they had.
   static let markerName = "cluster-forced"
 
   /// Prepares the data directory for `Member.start`. To be called at every start, with or without the flag.
-  static func prepare(_ options: Member.Options, on platform: any Platform) throws {
+  package static func prepare(_ options: Member.Options, on platform: any Platform) throws {
     let marker = "\(options.dataDirectory)/\(markerName)"
     switch (options.forcesNewCluster, access(marker, F_OK) == 0) {
     case (false, false): break

@@ -20,8 +20,7 @@ struct ContentScan: Sendable {
   private var last: [UInt8]?
   private(set) var isDone = false
 
-  /// Records and bytes of one step: some hundred microseconds when they are in memory.
-  private static let stepRecords = 1024
+  /// Bytes of one step: some hundred microseconds when they are in memory.
   private static let stepBytes = 256 << 10
 
   func hasPassed(_ key: UnsafeRawBufferPointer, in part: ContentPart) -> Bool {
@@ -32,9 +31,10 @@ struct ContentScan: Sendable {
 
   /// Throws when a record is damaged, or when at the end something is missing or there that shouldn't be.
   mutating func step(
-    _ handle: TransactionHandle, _ databases: Databases, expecting expected: ContentChecksums
+    _ handle: TransactionHandle, _ databases: Databases, expecting expected: ContentChecksums,
+    records: Int = StepSizes().checkRecords
   ) throws(LMDBError) {
-    var rest = (records: Self.stepRecords, bytes: Self.stepBytes)
+    var rest = (records: records, bytes: Self.stepBytes)
     while !isDone, rest.records > 0, rest.bytes > 0 {
       var cursor = try Cursor(handle, databases[part])
       var found = try start(&cursor)

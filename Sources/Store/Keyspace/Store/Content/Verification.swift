@@ -18,7 +18,8 @@ extension VersionStore {
       var next = scan ?? ContentScan()
       try storing { () throws(LMDBError) in
         try environment.read { (transaction) throws(LMDBError) in
-          try next.step(transaction.handle, databases, expecting: meta.content)
+          try next.step(
+            transaction.handle, databases, expecting: meta.content, records: options.steps.checkRecords)
         }
       }
       scan = next.isDone ? nil : next

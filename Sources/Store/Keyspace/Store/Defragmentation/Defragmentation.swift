@@ -15,12 +15,13 @@ internal import LMDB
 /// Invariant: apart from `changedKeys`, the copy has exactly the original's records up to `lastKey` of
 /// `part`, except for the chunks in `orphans`.
 final class Defragmentation {
-  private static let stepRecords = 16_384
   private static let stepBytes = 4 << 20
 
   private let copy: Environment
   private let databases: Databases
   private let pacer: WritePacer
+  private let stepRecords: Int
+  private(set) var stepCount = 0
   private var checksums = ContentChecksums()
   /// The chunks that were left out because their version is gone. Releases before 0.3.0 leave the short end of a
   /// version behind when they compact it, and that may be part of a secret.
@@ -41,7 +42,8 @@ final class Defragmentation {
   }
 
   /// Creates an empty copy in the keyspace's directory.
-  init(in directory: String, pieceBytes: Int) throws(LMDBError) {
+  init(in directory: String, pieceBytes: Int, stepRecords: Int) throws(LMDBError) {
+    self.stepRecords = stepRecords
     // Checkpoints wait for each step.
     pacer = WritePacer(pieceBytes: pieceBytes) { true }
     let path = Self.copyDirectory(in: directory)
@@ -96,6 +98,7 @@ final class Defragmentation {
       return (tally.checksums, orphans, last == nil ? ContentPart(rawValue: part.rawValue + 1) : part, last)
     }
     changedKeys = []
+    stepCount += 1
   }
 
   /// Returns the last key that was appended, or nil at the end of the part.
@@ -121,7 +124,7 @@ final class Defragmentation {
       }
       records += 1
       bytes += key.count + record.count
-      if records >= Self.stepRecords || bytes >= Self.stepBytes { return [UInt8](key) }
+      if records >= stepRecords || bytes >= Self.stepBytes { return [UInt8](key) }
       found = try source.next()
     }
     return nil

@@ -20,17 +20,14 @@ extension VersionStore {
   package func defragment(pause: () -> Void = { VersionStore.pauseBriefly() }) throws(StoreError) {
     defragmenting.lockAlone()
     defer { defragmenting.unlock() }
-    defer {
-      maintenance.lockAlone()
-      let abandoned = defragmentation.take()
-      maintenance.unlock()
-      _ = abandoned
-      Defragmentation.removeCopy(in: directory)
+    defer { endDefragmentation() }
+    try beginDefragmentation()
+    var hasMore = true
+    while hasMore {
+      hasMore = try continueDefragmentation()
+      pause()
     }
-    try copyRecords(pause: pause)
-    let replaced = try maintain { () throws(StoreError) in try replaceFile() }
-    // Closing the old file frees its blocks, which can take seconds, so no lock is held for it.
-    withExtendedLifetime(replaced) {}
+    try finishDefragmentation()
   }
 
   package static func pauseBriefly() {
@@ -44,25 +41,47 @@ extension VersionStore {
 
   package func hasFreeSpace(_ bytes: Int) -> Bool { !StoreFiles.isFull(directory, below: bytes) }
 
-  private func copyRecords(pause: () -> Void) throws(StoreError) {
+  // MARK: The steps of `defragment`, which the simulator takes one at a time
+
+  package func beginDefragmentation() throws(StoreError) {
     let (environment, databases) = environmentNow()
     let needed = try Self.liveBytes(environment, databases)
     guard !StoreFiles.isFull(directory, below: needed + needed / 8) else {
       throw .defragmentation("\(directory) needs \(needed + needed / 8) bytes of free space for the copy")
     }
     let copy = try copying { () throws(LMDBError) in
-      try Defragmentation(in: directory, pieceBytes: options.pieceBytes)
+      try Defragmentation(
+        in: directory, pieceBytes: options.pieceBytes, stepRecords: options.steps.defragmentationRecords)
     }
     try maintain { defragmentation = copy }
-    var steps = 0
-    while !copy.hasReachedEnd {
-      try maintain { () throws(StoreError) in try stepDefragmentation() }
-      steps += 1
-      if steps % Self.stepsPerSync == 0 || copy.hasReachedEnd {
-        try copying { () throws(LMDBError) in try copy.sync() }
-      }
-      pause()
+  }
+
+  /// Copies some records, and returns whether there are more.
+  package func continueDefragmentation() throws(StoreError) -> Bool {
+    let copy = try maintain { () throws(StoreError) in
+      try stepDefragmentation()
+      return defragmentation
     }
+    guard let copy else { preconditionFailure("a step succeeded without a copy") }
+    if copy.stepCount % Self.stepsPerSync == 0 || copy.hasReachedEnd {
+      try copying { () throws(LMDBError) in try copy.sync() }
+    }
+    return !copy.hasReachedEnd
+  }
+
+  package func finishDefragmentation() throws(StoreError) {
+    let replaced = try maintain { () throws(StoreError) in try replaceFile() }
+    // Closing the old file frees its blocks, which can take seconds, so no lock is held for it.
+    withExtendedLifetime(replaced) {}
+  }
+
+  /// Removes what is left of the copy, after a success or a failure.
+  package func endDefragmentation() {
+    maintenance.lockAlone()
+    let abandoned = defragmentation.take()
+    maintenance.unlock()
+    _ = abandoned
+    Defragmentation.removeCopy(in: directory)
   }
 
   /// For use within `maintain`.
