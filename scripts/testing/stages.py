@@ -54,14 +54,8 @@ SHORT_NEMESIS = (
     "test_power_cuts",
     "(test_fault and (nobody or killed or closed))",
 )
-REGRESSION_SEEDS = (
-    # A leader resumes during an election. The voters hear it and ignore the candidate, whose term deposes it.
-    "46833538202762",
-    # A corrupt member's list still has five voters, of which three are left.
-    "46833538202809",
-    # A restarted member applies entries from its disk, where a new leader's have not replaced them yet.
-    "91101953",
-)
+# Written by scripts/choose-seeds.
+SIMULATOR_SEEDS = (ROOT / "scripts/testing/simulator-seeds.txt").read_text().split()
 
 # A further build folder begins as a copy of the dependencies in .build.
 RESOLVE = Stage("resolve", [["swift", "package", "resolve"]], is_build=True)
@@ -228,15 +222,14 @@ def test(arguments: Sequence[str]) -> list[Stage]:
 
 def short_fault_tests(arguments: Sequence[str]) -> list[Stage]:
     """The short forms of the deep tests, on the debug build, which has failpoints and planted bugs."""
-    simulate = [DEBUG_TERN, "simulate", "--first", "1", "--seeds", "30"]
-    regressions = [[DEBUG_TERN, "simulate", "--seed", seed] for seed in REGRESSION_SEEDS]
+    simulate = [[DEBUG_TERN, "simulate", "--seed", seed] for seed in SIMULATOR_SEEDS]
     crash_images = [".build/debug/crash-images", "--images", "3000"]
     failpoints = ["scripts/failpoints", "-k", " or ".join(SHORT_FAILPOINTS), *arguments]
     nemesis = ["scripts/nemesis", "-m", "not slow", "-k", " or ".join(SHORT_NEMESIS), *arguments]
     planted = ["scripts/planted-controllers"]
     return [
         Stage("planted-controllers", [planted], {"TERN": DEBUG_TERN}, is_idle=True, needs=DEBUG_NEEDS),
-        Stage("simulate-short", [simulate, *regressions], is_idle=True, needs=DEBUG_NEEDS),
+        Stage("simulate-short", simulate, is_idle=True, needs=DEBUG_NEEDS),
         Stage("crash-images", [crash_images], is_idle=True, needs=["build-programs"]),
         # It may install spin, and only one apt-get can run at a time.
         Stage("models", [["scripts/check-models"]], is_idle=True, needs=["tools"]),

@@ -100,6 +100,7 @@ package struct SimulationReport: Sendable {
     var operations: Int
     var acknowledged: Int
     var revisions: Int
+    var events: UInt64
     var faults: [String: Int]
     var neverReached: [String]
     var failures: [Failure]
@@ -109,7 +110,7 @@ package struct SimulationReport: Sendable {
     try JSONText.encode(
       Encoded(
         seeds: seeds, simulatedSeconds: simulatedSeconds, cpuSeconds: cpuSeconds, operations: operations,
-        acknowledged: acknowledged, revisions: revisions,
+        acknowledged: acknowledged, revisions: revisions, events: events,
         faults: Dictionary(uniqueKeysWithValues: faults.map { ($0.key.rawValue, $0.value) }),
         neverReached: coverage.missed.map(\.rawValue),
         failures: failures.map { Encoded.Failure(seed: $0.seed, violations: $0.violations) }))

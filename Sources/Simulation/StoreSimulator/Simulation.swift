@@ -1,3 +1,4 @@
+internal import Bytes
 internal import Checkers
 internal import Synchronization
 
@@ -46,12 +47,19 @@ package enum Simulation {
     for watcher in world.watchers { watcher.start() }
     world.authAdministrator?.start()
     world.memberAdministrator?.start()
+    world.alarmAdministrator?.start()
+    var random = SplitMix64(seed: SplitMix64.mixed(~options.seed))
+    if options.faults.contains(.downgrade) { DowngradeAdministrator(world, random: random.split()).start() }
+    for number in 0..<3 where options.faults.contains(.locks) {
+      Contender(world, number: number, random: random.split()).start()
+    }
     world.nemesis.start()
     Backups(world, directory: own + "/backup", seed: ~options.seed).start()
     run(world, for: UInt64(options.seconds) * second)
     if world.violations.isEmpty { Liveness.check(world) }
     let watches = Liveness.finish(world)
     if world.violations.isEmpty { judge(world, watches) }
+    if world.violations.isEmpty { Disaster(world).strike() }
     world.dismantle()
     var violations = world.violations.found.map(\.description)
     if violations.isEmpty, options.faults.contains(.slowness) {

@@ -13,6 +13,8 @@ package struct SimulationOptions: Sendable, Hashable {
   package var faults: Set<Fault>
   /// Mean milliseconds between two faults.
   package var faultInterval: Int
+  /// The share of faults that come with a burst of requests.
+  var burstShare: Double
   /// The first faults to happen, for the shrinker; nil: all.
   package var maxFaults: Int?
   /// Mean milliseconds that a client waits between two calls.
@@ -20,17 +22,20 @@ package struct SimulationOptions: Sendable, Hashable {
   package var heartbeatMilliseconds: Int
   package var electionMilliseconds: Int
   package var latencyMicroseconds: Int
-  package var logSegmentBytes: Int
-  package var logKeepEntries: Int
-  package var deltaBytes: Int
-  package var snapshotChunkBytes: Int
-  package var maxUncommittedBytes: Int
-  package var maxMessageBytes: Int
-  /// The share of values that are up to 3,000 bytes long.
+  /// Whether the timeouts are left unset. The two times above are then the defaults.
+  package var isAdaptive: Bool
+  var limits: Limits
+  /// Whether each life of a member draws its `Tuning` and the layout of its log.
+  var drawsTuning: Bool
+  /// The bytes by which every other key is longer.
+  var keyPadding: Int
+  var longestValue: Int
+  /// The kinds of requests. Each appears as often as its weight says.
+  var requests: [Workload.Kind]
+  /// The share of values that are up to `longestValue` bytes long.
   package var longValues: Double
   /// Bytes of a stream that may be on their way to a client before the server holds back.
   package var watchBufferBytes: Int
-  package var maxRequestBytes = 8 << 10
   /// What the fault `slowness` means in this run.
   package var slowness: Slowness
   /// Whether clients often ask for the very same change: see `Workload`.
@@ -40,34 +45,40 @@ package struct SimulationOptions: Sendable, Hashable {
   /// (swarm testing, Groce et al., 2012).
   package init(seed: UInt64) {
     var random = SplitMix64(seed: SplitMix64.mixed(seed ^ 0x7465_726E))
-    func pick<T>(_ choices: [T]) -> T { choices[random.below(choices.count)] }
+    func pick<T>(_ choices: [T]) -> T { random.pick(choices) }
     self.seed = seed
-    members = pick([3, 3, 3, 3, 5, 1])
+    members = pick([3, 3, 3, 3, 3, 3, 3, 5, 5, 5, 1, 2, 4])
     clients = pick([2, 5, 5, 8])
     watchers = pick([0, 1, 2, 3])
-    keys = pick([1, 3, 8, 30])
-    seconds = pick([20, 40, 60])
+    keys = pick([1, 3, 8, 8, 30, 30, 400])
+    // LMDB's keys end at 511 bytes, and values of more than a page or of 32 KiB are stored in chunks.
+    keyPadding = pick([0, 0, 0, 0, 470 + random.below(50), 1200])
+    longestValue = pick([3000, 3000, 10_000, 40_000])
+    requests =
+      Workload.Kind.allCases.flatMap { repeatElement($0, count: $0.weight * pick([0, 1, 1, 1, 4])) } + [.put]
+    seconds = pick([12, 21, 36])
     let share = pick([0.1, 0.3, 0.6])
     faults = []
     for fault in Fault.allCases where !Fault.separate.contains(fault) && random.chance(share) {
       faults.insert(fault)
     }
-    faultInterval = pick([300, 1000, 4000])
+    // These combine the others, so they get a second chance.
+    for fault in [Fault.chain, .slowWork] where random.chance(0.3) { faults.insert(fault) }
+    faultInterval = pick([300, 300, 1000, 1000, 4000])
     maxFaults = nil
+    burstShare = pick([0, 0.5, 1])
     thinkTime = pick([30, 300, 300, 1000, 1000, 2000])
-    if thinkTime == 30 { seconds = 10 }
-    let timing = pick([(20, 100), (50, 300), (100, 1000), (100, 1000), (500, 3000)])
+    if thinkTime == 30 { seconds = 6 }
+    isAdaptive = random.chance(0.5)
+    let timing = isAdaptive ? (20, 100) : pick([(20, 100), (50, 300), (100, 1000), (100, 1000), (500, 3000)])
+    // Heartbeats are most of the work of such a run.
+    if timing.0 == 20 { seconds = seconds * 2 / 3 }
     heartbeatMilliseconds = timing.0
     electionMilliseconds = timing.1
     latencyMicroseconds = min(pick([50, 200, 1000, 5000]), timing.0 * 1000 / 10)
-    let limits = Self.drawLimits(&random)
-    logSegmentBytes = limits.logSegmentBytes
-    logKeepEntries = limits.logKeepEntries
-    deltaBytes = limits.deltaBytes
-    snapshotChunkBytes = limits.snapshotChunkBytes
-    maxUncommittedBytes = limits.maxUncommittedBytes
-    maxMessageBytes = pick([1, 512, 1 << 20])
-    longValues = pick([0.02, 0.02, 0.3])
+    limits = Limits(maxRequestBytes: (10 << 10) + 2 * longestValue, drawnBy: &random)
+    drawsTuning = random.chance(0.9)
+    longValues = longestValue > 3000 ? 0.03 : pick([0.02, 0.3])
     watchBufferBytes = pick([256, 1 << 20, 1 << 20])
     if random.chance(0.25) { faults.insert(.membership) }
     if random.chance(0.25) { faults.insert(.authentication) }
@@ -75,7 +86,17 @@ package struct SimulationOptions: Sendable, Hashable {
     if random.chance(0.1) { faults.insert(.slowness) }
     slowness = pick(Slowness.allCases)
     seeksEqualWrites = random.chance(0.35)
+    if random.chance(0.12) { faults.insert(.alarms) }
+    if random.chance(0.25) { faults.insert(.defragmentation) }
+    if random.chance(0.15) { faults.insert(.locks) }
+    // A cluster with users or added members cannot be downgraded.
+    if faults.isDisjoint(with: [.membership, .authentication, .upgrade]), random.chance(0.15) {
+      faults.insert(.downgrade)
+    }
+    if hasFixedMembers, random.chance(0.4) { faults.insert(pick(Fault.disasters)) }
   }
+
+  var hasFixedMembers: Bool { !faults.contains(.membership) }
 
   /// The machines that run a member, or stand by for one that is added.
   var hosts: Int { members + (faults.contains(.membership) ? 2 : 0) }
@@ -83,11 +104,15 @@ package struct SimulationOptions: Sendable, Hashable {
   /// Whether etcd's flags stand in for a file, as in every other cluster whose members change. The previous release
   /// has no such flags.
   var usesEtcdFlags: Bool {
-    !faults.contains(.upgrade) && seed % (faults.contains(.membership) ? 2 : 16) == 0
+    faults.isDisjoint(with: [.upgrade, .downgrade]) && seed % (faults.contains(.membership) ? 2 : 16) == 0
   }
 
-  /// Whether the timeouts are left unset, as in half of the runs that drew the default times.
-  package var isAdaptive: Bool { electionMilliseconds == 100 && SplitMix64.mixed(seed).isMultiple(of: 2) }
+  /// Draws one of the run's keys. Long ones differ only at their start and their end, and contain a zero byte.
+  func key(_ random: inout SplitMix64) -> [UInt8] {
+    let number = random.below(keys)
+    guard keyPadding > 0, !number.isMultiple(of: 2) else { return Array("k/\(number)".utf8) }
+    return Array("k/\(number % 3)\0\(String(repeating: "-", count: keyPadding))\(number)".utf8)
+  }
 
   var timing: Timing {
     if isAdaptive { return Timing() }
@@ -99,35 +124,11 @@ package struct SimulationOptions: Sendable, Hashable {
   /// How many of the founding members first start after the others have had time to bootstrap the cluster.
   var lateFounders: Int { usesEtcdFlags && !faults.contains(.membership) ? (members - 1) / 2 : 0 }
 
-  private static func drawLimits(_ random: inout SplitMix64) -> Limits {
-    func pick<T>(_ choices: [T]) -> T { choices[random.below(choices.count)] }
-    var limits = Limits()
-    limits.logSegmentBytes = pick([32 << 10, 128 << 10])
-    limits.logKeepEntries = pick([0, 5, 50, 1000])
-    limits.deltaBytes = pick([8 << 10, 64 << 10, 1 << 20])
-    limits.snapshotChunkBytes = pick([4 << 10, 64 << 10])
-    limits.maxUncommittedBytes = pick([4 << 10, 1 << 20])
-    return limits
-  }
-
-  /// Those that members may differ in.
-  var limits: Limits {
-    var limits = Limits()
-    limits.logSegmentBytes = logSegmentBytes
-    limits.logKeepEntries = logKeepEntries
-    limits.deltaBytes = deltaBytes
-    limits.snapshotChunkBytes = snapshotChunkBytes
-    limits.maxUncommittedBytes = maxUncommittedBytes
-    return limits
-  }
-
   /// One member's own view of the common file: other limits, and ticks up to twice as long. Each file by itself
   /// is one that members take.
   func mixed(_ common: ClusterConfiguration, _ random: inout SplitMix64) -> ClusterConfiguration {
     var configuration = common
-    configuration.limits = Self.drawLimits(&random)
-    configuration.limits.maxMessageBytes = common.limits.maxMessageBytes
-    configuration.limits.maxRequestBytes = common.limits.maxRequestBytes
+    configuration.limits = Limits(maxRequestBytes: limits.maxRequestBytes, drawnBy: &random)
     let heartbeat = heartbeatMilliseconds + random.below(heartbeatMilliseconds + 1)
     let election = electionMilliseconds + random.below(electionMilliseconds + 1)
     configuration.timing = Timing(

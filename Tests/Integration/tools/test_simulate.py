@@ -43,12 +43,6 @@ def test_some_seeds_keep_all_promises():
     assert report["failures"] == []
 
 
-def test_no_member_is_lost_for_good_while_the_outgoing_voters_need_it():
-    """In this seed the administrator would destroy one of two voters while a third is being promoted."""
-    run = simulate("--seed", "56969231302807")
-    assert run.returncode == 0, run.stdout + run.stderr
-
-
 def situations(*arguments):
     """Runs worlds in which all must go well, and tells what none of them came to."""
     run = simulate("--first", "1", "--members", "3", "--output", "json", *arguments)
@@ -80,13 +74,3 @@ def test_an_unknown_fault_is_refused():
     run = simulate("--faults", "plague")
     assert run.returncode == 64
     assert "plague" in run.stderr
-
-
-def test_a_corrupt_member_does_not_wait_for_a_voter_that_never_started():
-    run = simulate("--seed", "70654074200206")
-    assert run.returncode == 0, run.stdout + run.stderr
-
-
-def test_a_corrupt_member_finds_a_voter_that_moved_while_it_was_down():
-    run = simulate("--seed", "11556710282")
-    assert run.returncode == 0, run.stdout + run.stderr

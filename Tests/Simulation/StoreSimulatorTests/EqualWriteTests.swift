@@ -6,7 +6,7 @@ import Testing
   @Test func `each get their own outcome, while members are killed and cut off`() throws {
     var options = SimulationOptions(seed: 1)
     (options.members, options.clients, options.keys, options.thinkTime) = (3, 5, 1, 100)
-    (options.heartbeatMilliseconds, options.electionMilliseconds) = (50, 300)
+    (options.heartbeatMilliseconds, options.electionMilliseconds, options.isAdaptive) = (50, 300, false)
     (options.faults, options.faultInterval, options.seconds) = ([.kill, .isolateLeader], 500, 6)
     options.seeksEqualWrites = true
 

@@ -102,7 +102,7 @@ final class AuthAdministrator {
     let all = History.Keys.prefix(Array("k/".utf8))
     let middle = Array("k/2".utf8)
     let choices = [
-      all, all, History.Keys(Array("k/\(random.below(world.options.keys))".utf8)),
+      all, all, History.Keys(world.options.key(&random)),
       History.Keys(all.key, end: middle), History.Keys(middle, end: all.end),
     ]
     let keys = choices[random.below(choices.count)]

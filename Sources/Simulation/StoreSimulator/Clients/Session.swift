@@ -11,6 +11,7 @@ final class Session {
     var status: GRPCStatus
     var message: ByteBuffer
     var attempt: Access.Attempt
+    var evidence: ResponseRules.Evidence
   }
 
   static let password = "secret"
@@ -71,7 +72,7 @@ final class Session {
     let (holder, sent) = (holder, world.access.latest)
     SimulatedCall(rpc, request, token: token, from: machine, to: host) { call, status in
       let attempt = Access.Attempt(holder: holder, sent: sent, appliedAtArrival: call.appliedAtArrival ?? 0)
-      completion(Reply(status: status, message: call.response, attempt: attempt))
+      completion(Reply(status: status, message: call.response, attempt: attempt, evidence: call.evidence))
     }
   }
 }

@@ -44,11 +44,21 @@ final class SimulatedClient {
     isStopping = true
   }
 
+  /// Sends one more request to this member, beside the one that may be under way.
+  func interject(at host: SimulatedMember) {
+    guard !isStopping else { return }
+    // In a history, a client makes one call at a time.
+    let attempt = begin(as: world.machines + world.recorder.operations.count)
+    attempt.isExtra = true
+    call(attempt, host.process.machine)
+  }
+
   private func think() {
     guard !isStopping else { return }
     world.timeline.plan(after: random.next() % (2 * thinkTime)) { [self] in
       guard !isStopping else { return }
-      begin(workload.next(knownRevision: world.truth.lastRevision))
+      underWay = world.now
+      tryNext(begin(as: number))
     }
   }
 
@@ -59,6 +69,7 @@ final class SimulatedClient {
     let request: History.Request
     let deadline: UInt64
     var tries = 0
+    var isExtra = false
     var avoided: Int?
     /// Set once an answer is taken; later ones of earlier tries are not heard.
     var isDone = false
@@ -71,16 +82,16 @@ final class SimulatedClient {
     }
   }
 
-  private func begin(_ request: History.Request) {
-    let operation = world.recorder.begin(client: number, request, at: world.now)
+  private func begin(as client: Int) -> Attempt {
+    let request = workload.next(knownRevision: world.truth.lastRevision)
+    let operation = world.recorder.begin(client: client, request, at: world.now)
     world.tell("client \(number)", "request \(operation): \(request)")
-    underWay = world.now
     let attempt = Attempt(operation, request, deadline: world.now + Self.timeout)
     world.timeline.plan(at: attempt.deadline) { [self] in
       guard !attempt.isDone else { return }
       finish(attempt, .unknown)
     }
-    tryNext(attempt)
+    return attempt
   }
 
   private func tryNext(_ attempt: Attempt) {
@@ -124,6 +135,10 @@ final class SimulatedClient {
         return failed(attempt, reply.status, at: index)
       }
       world.access.judge(attempt.request, outcome, reply.attempt)
+      if case .ok(let response) = outcome {
+        world.responses.check(attempt.request, response, reply.evidence)
+        world.leaseRules.responded(to: attempt.request, response, arrivedAt: reply.evidence.arrivalTime)
+      }
       finish(attempt, outcome)
     }
     // The other end may be gone without a word: a keepalive finds out.
@@ -165,10 +180,11 @@ final class SimulatedClient {
   private func finish(_ attempt: Attempt, _ outcome: History.Outcome) {
     attempt.isDone = true
     world.tell("client \(number)", "response \(attempt.operation): \(outcome)")
-    underWay = nil
     world.recorder.end(attempt.operation, outcome, at: world.now)
     workload.learn(attempt.request, outcome)
     world.noteOutcome(attempt.request, outcome)
+    guard !attempt.isExtra else { return }
+    underWay = nil
     think()
   }
 }

@@ -91,6 +91,7 @@ extension History.Refusal {
     case EtcdError.leaseNotFound: self = .leaseNotFound
     case EtcdError.leaseExists: self = .leaseExists
     case EtcdError.leaseTTLTooLarge: self = .leaseTTLTooLarge
+    case _ where status.message.hasSuffix("database space exceeded"): self = .unavailable
     case _ where status.code == .permissionDenied: self = .denied
     default: return nil
     }
@@ -118,12 +119,23 @@ extension History.DeleteRange {
 
 extension History.Range {
   fileprivate var message: Etcdserverpb_RangeRequest {
-    .with {
+    var request = Etcdserverpb_RangeRequest.with {
       ($0.key, $0.rangeEnd, $0.revision, $0.limit) = (Data(keys.key), Data(keys.end), revision, limit)
       $0.serializable = options.contains(.serializable)
       $0.countOnly = options.contains(.countOnly)
       $0.keysOnly = options.contains(.keysOnly)
+      $0.sortOrder = .init(rawValue: Int(order.rawValue)) ?? .none
+      $0.sortTarget = .init(rawValue: Int(target.rawValue)) ?? .key
     }
+    for filter in filters {
+      switch filter {
+      case .minMod(let bound): request.minModRevision = bound
+      case .maxMod(let bound): request.maxModRevision = bound
+      case .minCreate(let bound): request.minCreateRevision = bound
+      case .maxCreate(let bound): request.maxCreateRevision = bound
+      }
+    }
+    return request
   }
 }
 

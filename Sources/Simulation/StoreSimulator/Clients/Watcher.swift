@@ -45,6 +45,7 @@ final class Watcher {
   /// What it has by now counts as all it was given.
   func stop(completeThrough: Int64?) -> [History.Watch] {
     isStopping = true
+    leave()
     watch.completeThrough = completeThrough
     history.append(watch)
     return history
@@ -56,7 +57,10 @@ final class Watcher {
   private func begin() {
     let id = Int64(number * 1000 + history.count)
     var keys = History.Keys.prefix(Array("k/".utf8))
-    if random.chance(0.3) { keys = History.Keys(Array("k/\(random.below(options.keys))".utf8)) }
+    if random.chance(0.5) {
+      let ends = (0..<2).map { _ in options.key(&random) }.sorted { $0.lexicographicallyPrecedes($1) }
+      keys = History.Keys(ends[0], end: random.chance(0.5) ? [] : ends[1] + [0])
+    }
     var wanted: History.WatchOptions = []
     if random.chance(0.15) {
       wanted.insert(.skipsPuts)
@@ -147,6 +151,7 @@ final class Watcher {
       cancelled(response, attempt)
     } else if response.created {
       note(revision, .created)
+      if let stream { world.responses.checkCaughtUp(revision, stream.evidence) }
       world.access.judge(watch, isAllowed: true, attempt)
       (isCreated, createdAt) = (true, revision)
       if nextRevision == 0 { nextRevision = revision + 1 }

@@ -1,5 +1,6 @@
 internal import Bytes
 internal import Checkers
+internal import Keyspace
 
 /// What a client asks, one request after the other.
 ///
@@ -7,10 +8,24 @@ internal import Checkers
 /// seek equal writes, which a store could wrongly take for one: all clients share two values, and race to create, swap
 /// and rewrite a key with the same bytes.
 struct Workload {
+  enum Kind: CaseIterable {
+    case put, get, list, compareAndPut, compareAndRead, several, bulk, delete, compact, lease
+
+    /// Its share of the requests, before the seed has scaled that.
+    var weight: Int {
+      switch self {
+      case .put: 15
+      case .get: 9
+      case .lease: 8
+      case .list, .compareAndPut: 5
+      case .several, .delete: 3
+      case .compareAndRead, .bulk, .compact: 1
+      }
+    }
+  }
+
   private let client: Int
-  private let keys: Int
-  private let longValues: Double
-  private let seeksEqualWrites: Bool
+  private let options: SimulationOptions
   private var random: SplitMix64
   private var values = 0
   /// Keys' revisions as last seen, for compares that may well hold.
@@ -20,28 +35,45 @@ struct Workload {
 
   init(client: Int, options: SimulationOptions, random: SplitMix64) {
     self.client = client
-    keys = options.keys
-    longValues = options.longValues
-    seeksEqualWrites = options.seeksEqualWrites
+    self.options = options
     self.random = random
   }
 
   mutating func next(knownRevision: Int64) -> History.Request {
-    if seeksEqualWrites, random.chance(0.3) { return equalWrite() }
-    return switch random.below(100) {
-    case 0..<34: .put(put())
-    case 34..<52: .range(History.Range(History.Keys(key()), options: serializable()))
-    case 52..<60: .range(prefix(knownRevision))
-    case 60..<72: .txn(compareAndPut())
-    case 72..<74: .txn(compareAndRead())
-    case 74..<80: .txn(several())
-    case 80..<86:
+    if options.seeksEqualWrites, random.chance(0.3) { return equalWrite() }
+    return switch random.pick(options.requests) {
+    case .put: .put(put())
+    case .get: .range(History.Range(History.Keys(key()), options: serializable()))
+    case .list: .range(prefix(knownRevision))
+    case .compareAndPut: .txn(compareAndPut())
+    case .compareAndRead: .txn(compareAndRead())
+    case .several: .txn(several())
+    case .bulk: .txn(bulk())
+    case .delete:
       .deleteRange(
         random.chance(0.8)
           ? History.DeleteRange(History.Keys(key()), wantsPrevious: random.chance(0.5))
           : History.DeleteRange(History.Keys(key(), end: key()), wantsPrevious: random.chance(0.5)))
-    case 86..<88: .compact(revision: max(1, knownRevision - Int64(random.below(30))))
-    default: leaseRequest()
+    case .compact: .compact(revision: max(1, knownRevision - Int64(random.below(30))))
+    case .lease: leaseRequest()
+    }
+  }
+
+  /// Returns the start of the first value that the command puts, if no other request has that value.
+  static func uniqueName(of command: Command) -> [UInt8]? {
+    switch command {
+    case .put(let put):
+      guard let first = put.value.first, (UInt8(ascii: "0")...UInt8(ascii: "9")).contains(first) else {
+        return nil
+      }
+      return Array(put.value.prefix(16))
+    case .txn(let txn):
+      switch txn.success.first {
+      case .put(let put): return uniqueName(of: .put(put))
+      case .txn(let nested): return uniqueName(of: .txn(nested))
+      default: return nil
+      }
+    default: return nil
     }
   }
 
@@ -53,7 +85,7 @@ struct Workload {
       if case .range(let result) = response.body {
         for found in result.keyValues { seen[found.key] = found.mod }
       }
-    case (.txn, .ok(let response)) where seeksEqualWrites:
+    case (.txn, .ok(let response)) where options.seeksEqualWrites:
       // Clients that lose a race then hold the same revision for the next one.
       if case .txn(let result) = response.body, case .range(let range)? = result.steps.first {
         for found in range.keyValues { seen[found.key] = found.mod }
@@ -66,14 +98,14 @@ struct Workload {
     }
   }
 
-  private mutating func key() -> [UInt8] { Array("k/\(random.below(keys))".utf8) }
+  private mutating func key() -> [UInt8] { options.key(&random) }
 
-  private mutating func value() -> [UInt8] {
-    if seeksEqualWrites, random.chance(0.7) { return sharedValue() }
+  private mutating func value(mayBeLong: Bool = true) -> [UInt8] {
+    if options.seeksEqualWrites, random.chance(0.7) { return sharedValue() }
     values += 1
     var value = Array("\(client)-\(values)".utf8)
-    if random.chance(longValues) {
-      value.append(contentsOf: repeatElement(UInt8(ascii: "x"), count: random.below(3000)))
+    if mayBeLong, random.chance(options.longValues) {
+      value += [UInt8](repeating: UInt8(ascii: "x"), count: random.below(options.longestValue))
     }
     return value
   }
@@ -113,7 +145,34 @@ struct Workload {
     if random.chance(0.3) { range.limit = Int64(1 + random.below(4)) }
     if random.chance(0.2) { range.options.insert(.countOnly) }
     if random.chance(0.3) { range.revision = max(1, knownRevision - Int64(random.below(40))) }
+    if random.chance(0.15) { range.options.insert(.keysOnly) }
+    if random.chance(0.3) {
+      range.order = random.pick([.none, .ascend, .descend])
+      range.target = random.pick([.key, .version, .create, .mod, .value])
+    }
+    if random.chance(0.2) {
+      let bound = max(1, knownRevision - Int64(random.below(20)))
+      range.filters = [random.pick([.minMod(bound), .maxMod(bound), .minCreate(bound), .maxCreate(bound)])]
+    }
     return range
+  }
+
+  private mutating func compare() -> History.Compare {
+    let keys = History.Keys(key(), end: random.chance(0.3) ? key() : [])
+    let revision = seen[keys.key] ?? 0
+    let targets: [History.Compare.Target] = [
+      .version(Int64(random.below(3))), .create(revision), .mod(revision), .value(sharedValue()),
+      .lease(leases.last ?? 0),
+    ]
+    return History.Compare(keys, random.pick([.equal, .greater, .less, .notEqual]), random.pick(targets))
+  }
+
+  /// Writes as many keys as fit into a request, up to 60.
+  private mutating func bulk() -> History.Txn {
+    var written: Set<[UInt8]> = []
+    let keys = (0...random.below(options.keyPadding > 0 ? 5 : 60)).map { _ in key() }
+    let puts = keys.filter { written.insert($0).inserted }.map { History.Put($0, value(mayBeLong: false)) }
+    return History.Txn(compares: random.chance(0.5) ? [compare()] : [], success: puts.map { .put($0) })
   }
 
   private mutating func compareAndPut() -> History.Txn {
@@ -126,7 +185,7 @@ struct Workload {
 
   private mutating func compareAndRead() -> History.Txn {
     History.Txn(
-      compares: [History.Compare(History.Keys(key()), .greater, .version(0))],
+      compares: (0...random.below(2)).map { _ in compare() },
       success: [.range(History.Range(History.Keys(key())))],
       failure: [.range(History.Range(History.Keys(key(), end: key())))])
   }
@@ -143,10 +202,13 @@ struct Workload {
   }
 
   private mutating func leaseRequest() -> History.Request {
-    guard let lease = leases.last, random.chance(0.75) else {
+    guard !leases.isEmpty, random.chance(0.8) else {
       granted += 1
-      return .leaseGrant(id: Int64(client + 1) * 1_000_000 + granted, ttl: Int64(1 + random.below(12)))
+      return .leaseGrant(
+        id: Int64(client + 1) * 1_000_000 + granted,
+        ttl: random.chance(0.1) ? 600 : Int64(1 + random.below(12)))
     }
+    let lease = random.pick(leases.suffix(4))
     switch random.below(10) {
     case 0: return .leaseRevoke(id: lease)
     case 1, 2: return .leaseTimeToLive(id: lease, keys: random.chance(0.5))

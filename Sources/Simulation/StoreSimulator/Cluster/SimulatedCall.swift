@@ -19,6 +19,7 @@ final class SimulatedCall: ServerCall {
   private(set) var bufferedBytes = 0
   /// What the member had applied when the call reached it; nil until then.
   private(set) var appliedAtArrival: UInt64?
+  private(set) var evidence = ResponseRules.Evidence()
   /// The response of a call that is not a stream.
   private(set) var response = ByteBuffer()
 
@@ -104,6 +105,9 @@ final class SimulatedCall: ServerCall {
   private func accept(_ request: ByteBuffer) {
     guard let member = server.member, let services = server.services, onEnd != nil else { return close() }
     loop = member.eventLoop
+    evidence = ResponseRules.Evidence(
+      machine: machine, arrivalEvent: world.timeline.eventCount, arrivalTime: world.now,
+      arrivalRevision: world.truth.lastRevision, startRevision: server.startRevision)
     appliedAtArrival = member.keyspace.position.appliedIndex
     guard let accepted = services.handler(for: self) else { preconditionFailure("no route for \(path)") }
     guard !isEnded else { return }
@@ -114,6 +118,7 @@ final class SimulatedCall: ServerCall {
 
   func send(_ message: ByteBuffer) {
     guard !isEnded else { return }
+    evidence.clockAtResponse = world.responses.clock(of: machine)
     guard isStream else { return response = message }
     guard !world.network.isCut(machine, client) else { return breakConnection() }
     bufferedBytes += message.readableBytes

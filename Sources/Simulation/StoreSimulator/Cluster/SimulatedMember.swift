@@ -42,10 +42,14 @@ final class SimulatedMember {
   /// Faults that let it end by itself.
   var mayFail: Set<Fault> = []
   var isPowered = true
+  /// Whether the rules of each step apply to it, as they do until a `Disaster`.
+  var isChecked = true
   /// It has voted or may: all its peers know its data directory.
   private(set) var hasJoined = false
   /// The ID of its present data directory, or of the last one that it had.
   private(set) var lastID = MemberID(0)
+  /// The cluster's revision when its present life began.
+  private(set) var startRevision: Int64 = 0
   /// What its machine's cluster.conf says.
   private var settings: ClusterConfiguration
   private var random: SplitMix64
@@ -70,11 +74,17 @@ final class SimulatedMember {
   private func planUpgrade() {
     isOld = true
     world.timeline.plan(after: random.next() % (UInt64(world.options.seconds) * 500_000_000 + 1)) { [self] in
-      kill()
-      world.tell(name, "is upgraded")
-      isOld = false
-      start()
+      changeRelease(toOld: false)
     }
+  }
+
+  func changeRelease(toOld: Bool) {
+    kill()
+    world.tell(name, toOld ? "is downgraded" : "is upgraded")
+    // The previous release empties this folder, which tells the present one that it has run.
+    if isOld { Files.remove(disk.directory + "/snapshots") }
+    isOld = toOld
+    start()
   }
 
   /// A file is changed on one machine after the other, and read at the next start.
@@ -145,7 +155,7 @@ final class SimulatedMember {
   /// It runs, and doesn't wait with damaged data for the others.
   var isServing: Bool { isRunning && member != nil }
 
-  func start() {
+  func start(forcingNewCluster: Bool = false) {
     guard !process.isRunning, standing == .member || standing == .removed else { return }
     isPowered = true
     process.begin()
@@ -157,15 +167,18 @@ final class SimulatedMember {
     }
     updateMembers()
     world.tell(name, "starts")
-    let platform = SimulatedPlatform(
-      process, disk: disk, durations: world.durations, seed: random.next())
+    startRevision = world.truth.lastRevision
+    process.pace = Pace(
+      mayBeSlow: world.options.faults.contains(.slowWork) && !world.nemesis.isStopped, &random)
+    world.nemesis.noticed(.start, self)
+    let platform = SimulatedPlatform(process, disk: disk, seed: random.next())
     self.platform = platform
     // A thread that copied a snapshot may still have the last life's LMDB open, and would, when it closes it,
     // clear this one's readers away: they are of one process.
     Files.remove(disk.directory + "/keyspace/lock.mdb")
     var options = Member.Options(
       configuration: settings, member: configuration, dataDirectory: disk.directory,
-      logger: world.logger(of: self), seed: random.next(),
+      logger: world.logger(of: self), seed: random.next(), forcesNewCluster: forcingNewCluster,
       onFatal: { error in
         let owner = me.value
         owner.world.timeline.plan(at: owner.world.now, for: owner.process, life: life) {
@@ -173,6 +186,7 @@ final class SimulatedMember {
         }
       })
     if isOld { options.maxLevel = .v1 }
+    if world.options.drawsTuning { options.tuning = Tuning(drawnBy: &random) }
     open(options, on: platform)
   }
 
@@ -181,12 +195,16 @@ final class SimulatedMember {
     _ options: Member.Options, on platform: SimulatedPlatform, quarantining found: PendingQuarantine? = nil
   ) {
     do {
+      if found == nil { try ForcedCluster.prepare(options, on: platform) }
       let made = try Member(options, on: platform, quarantining: found)
       member = made
-      world.invariants.started(self, made)
-      if let recovered = platform.recovered { world.promises.restarted(self, made, recovered) }
+      if isChecked { world.invariants.started(self, made) }
+      if isChecked, let recovered = platform.recovered { world.promises.restarted(self, made, recovered) }
       _ = made.startPeers()
       server = SimulatedServer(self, made, options, random: random.split())
+      if world.options.faults.contains(.defragmentation) {
+        FileMaintenance(of: self, made, random: random.split()).start()
+      }
     } catch let corruption as PendingQuarantine {
       world.tell(name, "detected corruption, querying peers: \(corruption)")
       world.coverage.reach(.quarantineDeferred)
@@ -248,7 +266,7 @@ final class SimulatedMember {
     isPowered = false
     world.tell(name, "loses power")
     if isRunning { platform?.crash() }
-    disk.log.powerCut(keeping: [0, 0.5, 0.9][random.below(3)], &random)
+    disk.log.powerCut(keeping: random.pick([0, 0.5, 0.5, 0.7, 0.9]), &random)
     if isRunning { end(silently: true) }
   }
 
@@ -271,7 +289,10 @@ final class SimulatedMember {
 
   func noteJoining() {
     guard let member else { return }
-    lastID = member.identity.memberID
+    if lastID != member.identity.memberID {
+      lastID = member.identity.memberID
+      world.responses.runs(lastID, on: process.machine)
+    }
     guard !hasJoined, member.mayVote else { return }
     // Under etcd's flags, a member without history would bootstrap the cluster again with one that lost its data.
     hasJoined = !settings.isOnlyInitial || !member.keyspace.system.members.isEmpty

@@ -3,6 +3,7 @@ internal import Authentication
 internal import Bytes
 internal import Configuration
 internal import EtcdServer
+internal import HTTP2
 internal import Member
 internal import Metrics
 internal import NIOCore
@@ -12,6 +13,7 @@ internal import NIOPosix
 final class SimulatedServer {
   let services: Services
   private let registry = MetricsRegistry()
+  private let innerCalls = Unchecked(InnerCalls())
 
   init(_ host: SimulatedMember, _ member: Member, _ options: Member.Options, random: SplitMix64) {
     let pool = Pool(host.process, random: random)
@@ -28,13 +30,21 @@ final class SimulatedServer {
     authentication.randomBytes = { count in (0..<count).map { _ in UInt8(pool.random.below(256)) } }
     services = Services(
       member: member, loops: member.eventLoop, limits: limits, logger: options.logger,
-      pools: WorkerPools(all: pool), registry: registry, authenticator: StoreAuthenticator(authentication))
+      pools: WorkerPools(all: pool), registry: registry, authenticator: StoreAuthenticator(authentication),
+      onInnerCall: { [innerCalls] in
+        innerCalls.value.open = innerCalls.value.open.filter { !$0.isEnded } + [$0]
+      })
     _ = services.start()
   }
 
-  /// Lets go of the member, which the metrics hold.
+  /// Lets go of the member, which the metrics and unfinished calls hold.
   func end() {
     registry.removeAll()
+    for call in exchange(&innerCalls.value.open, with: []) { call.cancel() }
+  }
+
+  private final class InnerCalls {
+    var open: [InProcessCall] = []
   }
 
   private final class Pool: BlockingPool, @unchecked Sendable {
@@ -51,8 +61,10 @@ final class SimulatedServer {
 
     func submit(_ work: @escaping @Sendable (NIOThreadPool.WorkItemState) -> Void) {
       // Now and then the disk is slow, or the threads are busy.
-      let delay = 300_000 + (random.chance(0.1) ? random.next() % 2_000_000_000 : 0)
-      process.world.timeline.plan(at: process.world.now + delay, for: process, life: life) { work(.active) }
+      let delay =
+        process.pace.duration(of: .request, &random)
+        + (random.chance(0.1) ? random.next() % 2_000_000_000 : 0)
+      process.finish(.request, after: delay, life: life) { work(.active) }
     }
   }
 

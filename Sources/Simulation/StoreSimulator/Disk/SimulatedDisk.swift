@@ -1,4 +1,5 @@
 internal import Bytes
+internal import Raft
 internal import WriteAheadLog
 
 /// A log's directory on a disk that can lose, tear and refuse what was not synced, fill up, and rot.
@@ -37,6 +38,30 @@ final class SimulatedDisk: LogStorage, @unchecked Sendable {
   /// Bytes left for files to grow into.
   var space = Int.max
   private(set) var operations = 0
+  /// Nil while no log is open.
+  private(set) var durable: DurableLog?
+  private var onDurable: (_ entries: [Entry], _ replacesOthers: Bool) -> Void = { _, _ in }
+
+  /// Opens the log, and reports the entries that become durable from then on.
+  func openLog(
+    _ options: LogOptions, onDurable: @escaping (_ entries: [Entry], _ replacesOthers: Bool) -> Void
+  ) throws(LogError) -> (log: WriteAheadLog, recovered: RecoveredLog) {
+    durable = nil
+    for file in names.values { file.writes = [] }
+    let opened = try WriteAheadLog.open(storage: self, options: options)
+    durable = DurableLog(opened.recovered)
+    self.onDurable = onDurable
+    return opened
+  }
+
+  /// A write counts only in a file that a restart would find as a segment.
+  fileprivate func synced(_ write: UnsafeRawBufferPointer, in file: SimulatedFile, nonce: UInt64) {
+    guard durableNames.contains(where: { $0.value === file && $0.key.hasSuffix(".log") }),
+      let last = durable?.lastIndex, let entries = durable?.add(write, nonce: nonce),
+      let first = entries.first
+    else { return }
+    onDurable(entries, first.index <= last)
+  }
 
   static func failure(_ operation: String) -> LogError {
     .io(operation: operation, path: "log", code: 5)
@@ -110,8 +135,21 @@ final class SimulatedDisk: LogStorage, @unchecked Sendable {
     changes = []
   }
 
+  var contents: [String: [UInt8]] { names.mapValues(\.bytes) }
+
+  func replaceContents(with files: [String: [UInt8]]) throws {
+    erase()
+    for (name, bytes) in files {
+      let file = try create(name)
+      try bytes.withUnsafeBytes { try file.write($0, at: 0) }
+      try file.sync()
+    }
+    try syncDirectory()
+  }
+
   /// Everything is gone.
   func erase() {
+    durable = nil
     names = [:]
     durableNames = [:]
     changes = []
@@ -141,10 +179,14 @@ final class SimulatedDisk: LogStorage, @unchecked Sendable {
 final class SimulatedFile: LogFile, @unchecked Sendable {
   // Unchecked: used by the simulation's one thread.
   private unowned let disk: SimulatedDisk
-  private var bytes: [UInt8] = []
+  private(set) var bytes: [UInt8] = []
   /// What the disk has of sectors that were written since the last sync. It has nothing behind `syncedCount`.
   private var unsynced: [Int: [UInt8]] = [:]
   private var syncedCount = 0
+  /// The writes since the last sync.
+  fileprivate var writes: [Range<Int>] = []
+  /// From the segment's header, once that was read.
+  private var nonce: UInt64?
 
   init(_ disk: SimulatedDisk) {
     self.disk = disk
@@ -173,6 +215,8 @@ final class SimulatedFile: LogFile, @unchecked Sendable {
       if offset == bytes.count { return bytes.append(contentsOf: new) }
       bytes.append(contentsOf: repeatElement(0, count: end - bytes.count))
     }
+    writes.append(offset..<end)
+    if offset == 0 { nonce = nil }
     bytes.withUnsafeMutableBytes {
       UnsafeMutableRawBufferPointer(rebasing: $0[offset..<end]).copyMemory(from: new)
     }
@@ -193,10 +237,20 @@ final class SimulatedFile: LogFile, @unchecked Sendable {
       disk.failsNextSync = false
       throw SimulatedDisk.failure("fdatasync")
     }
+    nonce =
+      nonce ?? (try? SegmentHeader.decode(Array(bytes.prefix(SegmentHeader.encodedBytes)), name: ""))?.nonce
+    if let nonce {
+      bytes.withUnsafeBytes {
+        for write in writes {
+          disk.synced(UnsafeRawBufferPointer(rebasing: $0[write]), in: self, nonce: nonce)
+        }
+      }
+    }
     settle()
   }
 
   private func settle() {
+    writes = []
     if !unsynced.isEmpty { unsynced.removeAll(keepingCapacity: true) }
     syncedCount = bytes.count
   }

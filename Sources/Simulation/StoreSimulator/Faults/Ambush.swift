@@ -3,10 +3,6 @@ internal import Bytes
 /// A fault that waits for the worst moment: in the middle of a write, of an election, of a snapshot's arrival.
 /// Faults at random times hardly ever meet those few microseconds.
 final class Ambush {
-  enum Moment: CaseIterable {
-    case write, election, leadership, snapshot
-  }
-
   enum Strike: CaseIterable {
     case kill, powerCut, powerCutAll, isolate
   }
@@ -44,7 +40,7 @@ final class Ambush {
   }
 
   /// `duration`: nanoseconds that it is going to take.
-  func noticed(_ moment: Moment, _ member: SimulatedMember, within duration: UInt64 = 2_000_000) {
+  func noticed(_ moment: Moment, _ member: SimulatedMember, within duration: UInt64) {
     guard var ambush = laid, ambush.moment == moment else { return }
     guard ambush.spared == 0 else {
       laid?.spared -= 1

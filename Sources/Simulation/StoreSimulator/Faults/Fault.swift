@@ -8,15 +8,28 @@ package enum Fault: String, CaseIterable, Sendable {
   case clockJump = "clock-jump", clockDrift = "clock-drift", mixedConfiguration = "mixed-configuration"
   case transfer
   case ambush
+  /// A kind of work, or one direction of a member's links, waits for a `Moment`.
+  case hold
+  /// Several faults strike one member in a row.
+  case chain
+  /// Some kinds of work take up to seconds on some members: see `Pace`.
+  case slowWork = "slow-work"
   // An administrator's work, which a client must notice as little as a fault.
-  case membership, authentication, upgrade
+  case membership, authentication, upgrade, downgrade, alarms, defragmentation
+  /// Clients compete for a lock.
+  case locks
+  // A `Disaster` ends the run.
+  case forcedCluster = "forced-cluster", restore, rolledBackDisk = "rolled-back-disk"
   /// A second cluster runs under one kind of `Slowness`.
   case slowness
 
-  static let administrative: [Fault] = [.membership, .authentication, .upgrade]
+  static let administrative: [Fault] = [
+    .membership, .authentication, .upgrade, .downgrade, .alarms, .defragmentation,
+  ]
+  static let disasters: [Fault] = [.forcedCluster, .restore, .rolledBackDisk]
   /// These are drawn with chances of their own, and the nemesis does not inject them.
-  static let separate = administrative + [.slowness]
+  static let separate = administrative + disasters + [.locks, .slowness]
 
   /// After these, what a disk holds is not what was written there.
-  static let corrupting: Set<Fault> = [.bitRot, .misdirectedWrite]
+  static let corrupting: Set<Fault> = [.bitRot, .misdirectedWrite, .rolledBackDisk]
 }

@@ -1,18 +1,20 @@
 internal import Bytes
+internal import Configuration
 internal import Member
 internal import Raft
 
 /// Brings about the faults of a run, one after the other, and takes those back that last a while.
 final class Nemesis {
   private static let second: UInt64 = 1_000_000_000
-  private unowned let world: World
+  unowned let world: World
   private let options: SimulationOptions
   private let faults: [Fault]
   private var random: SplitMix64
   private var injected = 0
-  private var isStopped = false
+  private(set) var isStopped = false
   private(set) var counts: [Fault: Int] = [:]
-  private(set) lazy var ambush = Ambush(world)
+  private lazy var ambush = Ambush(world)
+  private(set) lazy var moments = Moments(on: world.timeline)
 
   init(_ world: World, options: SimulationOptions, random: SplitMix64) {
     self.world = world
@@ -30,6 +32,13 @@ final class Nemesis {
     noteReplaced()
     isStopped = true
     ambush.abandon()
+    moments.wakeAll()
+  }
+
+  /// `duration` is how many nanoseconds the moment is going to last.
+  func noticed(_ moment: Moment, _ host: SimulatedMember, within duration: UInt64 = 2_000_000) {
+    ambush.noticed(moment, host, within: duration)
+    moments.noticed(moment, on: host.process.machine)
   }
 
   /// Those that last as long as the run.
@@ -44,7 +53,7 @@ final class Nemesis {
       world.network.options.bandwidth = 200_000
       counts[.narrowNetwork] = 1
     }
-    for fault in [Fault.clockDrift, .mixedConfiguration] + Fault.separate
+    for fault in [Fault.clockDrift, .slowWork, .mixedConfiguration] + Fault.separate
     where options.faults.contains(fault) {
       counts[fault] = 1
     }
@@ -59,9 +68,23 @@ final class Nemesis {
       // Each fault has numbers of its own, so that leaving the last ones out changes nothing of those before.
       var own = random.split()
       let fault = faults[own.below(faults.count)]
-      if inject(fault, &own) { counts[fault, default: 0] += 1 }
+      world.timeline.plan(after: burst(at: leaderOrMember(&own), &own)) { [self] in
+        if !isStopped, inject(fault, &own) { counts[fault, default: 0] += 1 }
+      }
       planNext()
     }
+  }
+
+  /// A fault shows most while requests are under way, and constant load would make a run expensive. So some
+  /// faults come with a burst of requests. Returns the nanoseconds until the middle of it.
+  func burst(at host: SimulatedMember, _ random: inout SplitMix64) -> UInt64 {
+    guard !world.clients.isEmpty, host.isServing, random.chance(options.burstShare) else { return 0 }
+    let duration: UInt64 = random.magnitude(in: 1_000_000...256_000_000)
+    for _ in 0...random.below(12) {
+      let client = random.pick(world.clients)
+      world.timeline.plan(after: random.next() % duration) { client.interject(at: host) }
+    }
+    return duration / 2
   }
 
   private func after(_ mean: UInt64, _ random: inout SplitMix64, _ undo: @escaping () -> Void) {
@@ -74,25 +97,25 @@ final class Nemesis {
     world.members[random.below(world.members.count)]
   }
 
+  private func leaderOrMember(_ random: inout SplitMix64) -> SimulatedMember {
+    random.chance(0.5) ? world.leader ?? member(&random) : member(&random)
+  }
+
   private func inject(_ fault: Fault, _ random: inout SplitMix64) -> Bool {
     switch fault {
     case .kill:
-      let victim = random.chance(0.5) ? world.leader ?? member(&random) : member(&random)
+      let victim = leaderOrMember(&random)
       guard victim.isRunning else { return false }
       victim.kill()
       restart(victim, &random)
-    case .powerCut where random.chance(0.5): ambush.lay(&random, .powerCut, at: .write)
+    case .powerCut where random.chance(0.5):
+      ambush.lay(&random, .powerCut, at: .write)
+      _ = burst(at: leaderOrMember(&random), &random)
     case .powerCut: return cutPower([member(&random)], &random)
     case .powerCutAll: return cutPower(world.members, &random)
-    case .pause:
-      let victim = random.chance(0.5) ? world.leader ?? member(&random) : member(&random)
-      guard victim.isRunning, !victim.process.isPaused else { return false }
-      world.coverage.reach(.paused)
-      world.tell(victim.name, "is paused")
-      victim.process.pause()
-      let process = victim.process
-      let life = process.life
-      after(2 * Self.second, &random) { if process.life == life { process.resume() } }
+    case .pause: return pause(leaderOrMember(&random), &random)
+    case .hold: hold(leaderOrMember(&random), &random)
+    case .chain: chain(on: leaderOrMember(&random), steps: 2 + random.below(5), &random)
     case .partition, .oneWay, .isolateLeader, .partial, .flapping: partition(fault, &random)
     case .reset:
       let (one, other) = (member(&random).process.machine, member(&random).process.machine)
@@ -104,8 +127,9 @@ final class Nemesis {
       let path = Network.Path(from: random.below(world.machines), to: random.below(world.hosts.count))
       world.network.slow(path, by: UInt64(1 + random.below(300)) * 1_000_000)
       after(3 * Self.second, &random) { [world] in world.network.slow(path, by: 0) }
-    case .lossyNetwork, .narrowNetwork, .clockDrift, .mixedConfiguration: return false
-    case .membership, .authentication, .upgrade, .slowness: return false
+    case .lossyNetwork, .narrowNetwork, .slowWork, .clockDrift, .mixedConfiguration: return false
+    case .membership, .authentication, .upgrade, .downgrade, .alarms, .defragmentation: return false
+    case .locks, .slowness, .forcedCluster, .restore, .rolledBackDisk: return false
     case .diskStall where options.isAdaptive && random.chance(0.5): slowDisk(&random)
     case .diskStall: member(&random).disk.stallOnce(UInt64(1 + random.below(4000)) * 1_000_000)
     case .syncFailure, .bitRot, .misdirectedWrite, .loseData: return corrupt(fault, &random)
@@ -113,9 +137,19 @@ final class Nemesis {
     case .clockJump:
       world.coverage.reach(.clockJumped)
       member(&random).jumpClock(by: UInt64(1 + random.below(5000)) * 1_000_000)
-    case .transfer: return world.transferLeadership(random.next())
+    case .transfer: return world.transferLeadership(to: member(&random))
     case .ambush: ambush.lay(&random)
     }
+    return true
+  }
+
+  func pause(_ victim: SimulatedMember, _ random: inout SplitMix64) -> Bool {
+    let (process, life) = (victim.process, victim.process.life)
+    guard process.isRunning, !process.isPaused else { return false }
+    world.coverage.reach(.paused)
+    world.tell(victim.name, "is paused")
+    process.pause()
+    after(2 * Self.second, &random) { if process.life == life { process.resume() } }
     return true
   }
 
@@ -130,10 +164,10 @@ final class Nemesis {
   /// The log's disk, the keyspace's, or one that has both.
   private func fillDisk(_ random: inout SplitMix64) {
     let choice = random.below(3)
-    let victim = random.chance(0.5) ? world.leader ?? member(&random) : member(&random)
+    let victim = leaderOrMember(&random)
     if choice != 1 {
       victim.mayFail.insert(.diskFull)
-      victim.disk.log.space = random.below(options.logSegmentBytes * 3)
+      victim.disk.log.space = random.below(options.limits.logSegmentBytes * 3)
       world.coverage.reach(.diskFull)
     }
     if choice != 0 { victim.disk.isKeyspaceFull = true }
@@ -156,7 +190,8 @@ final class Nemesis {
     after(random.chance(0.3) ? Self.second / 50 : 2 * Self.second, &random) { victim.start() }
   }
 
-  func partition(_ fault: Fault, _ random: inout SplitMix64) {
+  /// `victim` is isolated in place of the leader.
+  func partition(_ fault: Fault, around victim: SimulatedMember? = nil, _ random: inout SplitMix64) {
     world.coverage.reach(.partitioned)
     let count = world.hosts.count
     var paths: [Network.Path] = []
@@ -167,7 +202,7 @@ final class Nemesis {
     switch fault {
     case .oneWay: cut(random.below(count), random.below(count), bothWays: false)
     case .isolateLeader:
-      let leader = (world.leader ?? member(&random)).process.machine
+      let leader = (victim ?? world.leader ?? member(&random)).process.machine
       let withClients = random.chance(0.3)
       // A closed connection tells the others that the leader is dead, while it lives.
       if random.chance(0.5) {

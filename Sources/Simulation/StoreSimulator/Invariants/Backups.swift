@@ -42,7 +42,7 @@ final class Backups {
 
   private func check(_ member: Member, of owner: SimulatedMember, acknowledged: Int64) {
     // LMDB trusts the pages that it copies, so corrupt ones could crash the simulator.
-    guard owner.mayFail.isDisjoint(with: Fault.corrupting) else { return }
+    guard owner.isChecked, owner.mayFail.isDisjoint(with: Fault.corrupting) else { return }
     do {
       let (keys, revision) = try restore(from: member)
       world.coverage.reach(.backupVerified)
@@ -60,9 +60,7 @@ final class Backups {
     Files.make(directory)
     defer { Files.remove(directory) }
     _ = try member.keyspace.store.copySnapshot(to: directory + "/data.mdb", compacting: true)
-    let restored = Keyspace(store: try VersionStore.open(directory: directory))
-    let (result, revision) = try restored.range(RangeQuery(range: KeyRange(start: [0], end: .unbounded)))
-    return (Set(result.keyValues.map { History.KeyValue($0) }), revision)
+    return try Keyspace(store: VersionStore.open(directory: directory)).allKeys()
   }
 
   private func violated(_ owner: SimulatedMember, _ message: String) {

@@ -1,4 +1,3 @@
-internal import Bytes
 internal import Keyspace
 internal import Member
 internal import Raft
@@ -18,8 +17,7 @@ final class Invariants {
   private unowned let world: World
   private var seen: [Seen]
   private var leaders: [Term: MemberID] = [:]
-  /// The entry that was committed at each index, as a hash of its bytes.
-  private var committed: [UInt64] = []
+  /// The term of the entry that was committed at each index, or 0.
   private var committedTerms: [Term] = []
   /// The term of the first member to apply it: it was committed in that one at the latest.
   private var committedBy: [Term] = []
@@ -51,6 +49,12 @@ final class Invariants {
   func check(_ owner: SimulatedMember, _ member: Member) {
     let index = owner.process.machine
     let status = member.status
+    for queue in member.queueSizes where queue.bytes > queue.limit {
+      world.violated("QueueWithinLimit", "\(owner.name) has \(queue)")
+    }
+    let membership = member.membership
+    follow(membership, of: owner, leads: status.raft.role == .leader || seen[index].role == .leader)
+    if status.commitIndex > seen[index].commit { world.nemesis.noticed(.commit, owner) }
     // The last voter may hear of a commit from a leader that is leaving, and take over in the same event.
     let wasLeader = seen[index].role == .leader && seen[index].term == status.raft.term
     if status.raft.term != seen[index].term || status.raft.role != seen[index].role {
@@ -65,7 +69,7 @@ final class Invariants {
       checkCommit(owner, member, status)
       checkQuorum(owner, member, status, before: seen[index].membership)
     }
-    if status.raft.role == .leader { seen[index].membership = member.membership }
+    seen[index].membership = membership
     seen[index].commit = status.commitIndex
     let position = member.keyspace.position
     guard position.appliedIndex != seen[index].applied || position.revision != seen[index].revision else {
@@ -82,6 +86,15 @@ final class Invariants {
     seen[index].applied = position.appliedIndex
     seen[index].revision = position.revision
     checkState(of: member, at: position, owner)
+  }
+
+  private func follow(_ membership: Membership?, of owner: SimulatedMember, leads: Bool) {
+    guard let membership else { return }
+    if let before = seen[owner.process.machine].membership, before != membership {
+      world.nemesis.noticed(.membership, owner)
+      if leads { world.responses.leaderHas(before) }
+    }
+    if leads { world.responses.leaderHas(membership) }
   }
 
   /// CommittedInOwnTerm: a leader counts only for entries of its own term (§5.4.2).
@@ -106,7 +119,9 @@ final class Invariants {
     func hasQuorum(_ membership: Membership?) -> Bool {
       membership?.hasQuorum { id in
         id == leader
-          || world.promises.mayHaveAcknowledged(id, index: status.commitIndex, term: status.raft.term)
+          ? owner.disk.log.durable?.holds(LogPosition(index: status.commitIndex, term: status.raft.term))
+            == true
+          : world.promises.mayHaveAcknowledged(id, index: status.commitIndex, term: status.raft.term)
       } ?? false
     }
     guard !hasQuorum(member.membership), !hasQuorum(before) else { return }
@@ -127,7 +142,7 @@ final class Invariants {
         world.violated("LevelUnderstood", "the feature level was raised before \(behind.name) was upgraded")
       }
     }
-    for alarm in new.alarms where !old.alarms.contains(alarm) {
+    for alarm in new.alarms where !old.alarms.contains(alarm) && alarm.member != AlarmAdministrator.subject {
       let isExplained = world.hosts.contains {
         $0.holds(MemberID(alarm.member)) && !$0.mayFail.isDisjoint(with: Fault.corrupting)
       }
@@ -141,21 +156,22 @@ final class Invariants {
     if new.term < old.term {
       world.violated("TermMonotonic", "\(owner.name)'s term decreased to \(new.term)")
     }
-    if new.role != old.role { world.nemesis.ambush.noticed(.election, owner) }
+    if new.role != old.role { world.nemesis.noticed(.election, owner) }
     // One whose peers don't answer leaves in the same way: the delay tells the two apart, mostly.
     world.coverage.reach(
       .blockedLeaderLeft,
       when: old.role == .leader && new.role == .follower && new.term == old.term
         && (owner.applyBlockedFor ?? 0) >= 2_000_000_000)
     guard new.role == .leader else { return }
-    if old.role != .leader { world.nemesis.ambush.noticed(.leadership, owner) }
+    if old.role != .leader { world.nemesis.noticed(.leadership, owner) }
     world.coverage.reach(.leaderElected)
     // By its ID: a member that lost its data is another one when it is back.
     let id = member.identity.memberID
-    if let other = leaders[new.term], other != id {
+    if let other = leaders[new.term] {
       world.violated(
-        "ElectionSafety", "\(owner.name) (\(id)) and \(other) are both leaders of term \(new.term)")
+        "ElectionSafety", "\(owner.name) (\(id)) begins to lead term \(new.term), which \(other) has led")
     }
+    world.logRules.elected(owner, member, in: new.term)
     if leaders[new.term] == nil { world.coverage.reach(.leaderReplaced, when: !leaders.isEmpty) }
     leaders[new.term] = id
     checkCompleteness(owner, member, term: new.term)
@@ -191,23 +207,32 @@ final class Invariants {
 
   /// StateMachineSafety: what any two members apply at an index is the same.
   func applied(_ entries: [Entry], at owner: SimulatedMember) {
+    // That leaves only the terms to compare.
+    world.logRules.saw(entries, at: owner)
     for entry in entries {
+      if owner.isOld, world.options.faults.contains(.downgrade) { checkUnderstood(entry, by: owner) }
       let place = Int(entry.index) - 1
-      let hash = Self.hash(entry)
-      while committed.count <= place {
-        committed.append(0)
+      while committedTerms.count <= place {
         committedTerms.append(0)
         committedBy.append(0)
       }
-      if committed[place] == 0 {
-        committed[place] = hash
+      if committedTerms[place] == 0 {
         committedTerms[place] = entry.term
         committedBy[place] = owner.member?.status.raft.term ?? .max
-      } else if committed[place] != hash {
+      } else if committedTerms[place] != entry.term {
         world.violated(
           "StateMachineSafety", "\(owner.name) applied a different entry at index \(entry.index)")
       }
     }
+  }
+
+  /// LevelUnderstood: after a downgrade, the previous release meets no command that it cannot decode.
+  private func checkUnderstood(_ entry: Entry, by owner: SimulatedMember) {
+    guard let command = Truth.command(of: entry) else { return }
+    let setsLevel = if case .setLevel = command { true } else { false }
+    guard setsLevel || command.requiredLevel > .v1 else { return }
+    world.violated(
+      "LevelUnderstood", "the previous release on \(owner.name) meets \(command) at index \(entry.index)")
   }
 
   /// EqualHashAtEqualRevision, and EqualSystemState for users, members, alarms and the feature level.
@@ -228,13 +253,6 @@ final class Invariants {
     }
   }
 
-  /// Hashes the entry's term, kind and payload. The result is never 0.
-  private static func hash(_ entry: Entry) -> UInt64 {
-    var hash = withUnsafeBytes(of: entry.term) { FNV1a.hash64($0) }
-    hash = FNV1a.hash64(CollectionOfOne(entry.kind.rawValue), continuing: hash)
-    hash = FNV1a.hash64(entry.payload, continuing: hash)
-    return hash | 1
-  }
 }
 
 extension Coverage {

@@ -17,6 +17,7 @@ enum Liveness {
     world.memberAdministrator?.stop()
     for host in world.hosts {
       host.process.resume()
+      host.process.pace.recover()
       host.disk.repair()
       host.start()
     }

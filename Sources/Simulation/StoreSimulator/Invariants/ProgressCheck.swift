@@ -31,10 +31,8 @@ final class ProgressCheck: @unchecked Sendable {
     // The timeouts are the defaults of Tern or of etcd.
     options.electionMilliseconds = 100
     if !options.isAdaptive { (options.heartbeatMilliseconds, options.electionMilliseconds) = (100, 1000) }
-    let limits = Limits()
-    (options.maxRequestBytes, options.logSegmentBytes) = (128 << 10, 1 << 20)
-    (options.maxUncommittedBytes, options.deltaBytes) = (limits.maxUncommittedBytes, limits.deltaBytes)
-    (options.maxMessageBytes, options.logKeepEntries) = (limits.maxMessageBytes, limits.logKeepEntries)
+    (options.limits, options.drawsTuning) = (Limits(), false)
+    (options.limits.maxRequestBytes, options.limits.logSegmentBytes) = (128 << 10, 1 << 20)
     world = try World(options, folder: folder, story: story)
     condition = options.slowness
     random = SplitMix64(seed: ~options.seed)

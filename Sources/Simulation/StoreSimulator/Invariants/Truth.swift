@@ -12,6 +12,9 @@ final class Truth {
   private(set) var system = SystemState()
   /// Raft's membership as of that index; nil while it is the founding one.
   private(set) var membership: Membership?
+  private(set) var lock = LockModel()
+  /// Each committed entry, with the revision after it.
+  private(set) var positions: [(position: LogPosition, revision: Int64)] = []
   private var appliedIndex: LogIndex = 0
 
   init(_ world: World) {
@@ -36,6 +39,12 @@ final class Truth {
       if change.revision == known + 1 {
         let events = change.events.map { History.Event($0) }
         world.tell(name, "creates revision \(change.revision): \(events)")
+        for event in events {
+          // The Lock and Election services write on their own, so the history gets a call that explains each write.
+          if let request = lock.apply(event, at: change.revision) {
+            _ = world.recorder.begin(client: -1, request, at: world.now)
+          }
+        }
         commits.append(
           History.Commit(
             revision: change.revision, events: events,
@@ -63,13 +72,12 @@ final class Truth {
   private func follow(_ entries: [Entry], _ batch: AppliedBatch) {
     guard let last = entries.last, last.index > appliedIndex else { return }
     for (entry, outcome) in zip(entries, batch.outcomes) where entry.index > appliedIndex {
+      positions.append((entry.position, outcome.revision))
       if entry.kind == .membership, let next = try? Membership(decoding: entry.payload) {
         membership = next
         world.tell("log", "membership at index \(entry.index): \(next)")
-      } else if world.authAdministrator != nil, case .success = outcome.result,
-        case .auth(let change) = Self.command(of: entry)
-      {
-        world.access.apply(change, index: entry.index, revision: outcome.revision)
+      } else if let command = Self.command(of: entry) {
+        follow(command, in: entry, outcome)
       }
     }
     appliedIndex = last.index
@@ -78,7 +86,18 @@ final class Truth {
     system = next
   }
 
-  private static func command(of entry: Entry) -> Command? {
+  private func follow(_ command: Command, in entry: Entry, _ outcome: EntryOutcome) {
+    let hasSucceeded = if case .success = outcome.result { true } else { false }
+    world.logRules.committed(command, in: entry, hasSucceeded: hasSucceeded)
+    world.alarmAdministrator?.committed(command, outcome.result)
+    guard hasSucceeded else { return }
+    world.leaseRules.applied(command, isLeadersOwn: entry.isLeadersOwn)
+    if case .auth(let change) = command {
+      world.access.apply(change, index: entry.index, revision: outcome.revision)
+    }
+  }
+
+  static func command(of entry: Entry) -> Command? {
     guard entry.kind == .command else { return nil }
     let command = try? CommandCodec.decode(entry.payload, from: CommandEnvelope.headerLength)
     if case .asUser(_, let inner) = command { return inner }

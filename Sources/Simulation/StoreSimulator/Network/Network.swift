@@ -43,6 +43,8 @@ final class Network {
   private var random: SplitMix64
   private var cuts: [Path: Int] = [:]
   private var slow: [Path: UInt64] = [:]
+  /// By sending and receiving host.
+  private let gates: [[Gate]]
   private var listeners: [Address: Listener] = [:]
   private(set) var machines: [Address: Int] = [:]
   private var connections: [UInt64: SimulatedConnection] = [:]
@@ -52,11 +54,16 @@ final class Network {
     self.world = world
     self.options = options
     random = SplitMix64(seed: seed)
+    let hosts = 0..<world.options.hosts
+    gates = hosts.map { _ in hosts.map { _ in Gate() } }
   }
 
   // MARK: Paths
 
   func isCut(_ from: Int, _ to: Int) -> Bool { cuts[Path(from: from, to: to), default: 0] > 0 }
+
+  /// Unlike a cut, a hold ends no connection, however long it lasts.
+  func gate(of path: Path) -> Gate { gates[path.from][path.to] }
 
   /// Cuts add up: a path is whole when each was healed.
   func cut(_ path: Path) {

@@ -16,7 +16,7 @@ final class SimulatedConnection: PeerConnection {
   var peer: SimulatedConnection?
   private(set) var isActive = true
   /// Written while the path was cut, or to a machine that is gone.
-  private var held: [(bytes: ByteBuffer, taken: (() -> Void)?)] = []
+  private var held: [(bytes: ByteBuffer, clock: ResponseRules.VectorClock, taken: (() -> Void)?)] = []
   /// Spared by the faults that TCP doesn't have: its frames are parts of one stream.
   var isFaithful = false
   private var lastArrival: UInt64 = 0
@@ -44,12 +44,13 @@ final class SimulatedConnection: PeerConnection {
       return
     }
     writes += 1
+    let clock = world.responses.clock(of: path.from)
     guard isHeldUp else {
-      transmit(bytes)
+      transmit(bytes, clock)
       taken?()
       return
     }
-    held.append((bytes, taken))
+    held.append((bytes, clock, taken))
     if held.count == 1 {
       world.timeline.plan(at: world.now + Network.giveUp, for: process, life: life) { [weak self] in
         if let self, !self.held.isEmpty { self.end() }
@@ -131,39 +132,49 @@ final class SimulatedConnection: PeerConnection {
     // The next retransmission is some way off.
     lastArrival = max(lastArrival, world.now + network.number(below: 200_000_000))
     for write in waiting {
-      transmit(write.bytes)
+      transmit(write.bytes, write.clock)
       write.taken?()
     }
   }
 
-  private func transmit(_ bytes: ByteBuffer) {
-    if let uplink = network.uplinks[path.from] { uplink.send(bytes, over: self) } else { propagate(bytes) }
+  private func transmit(_ bytes: ByteBuffer, _ clock: ResponseRules.VectorClock) {
+    if let uplink = network.uplinks[path.from] {
+      uplink.send(bytes, over: self)
+    } else {
+      propagate(bytes, clock)
+    }
   }
 
   /// Delivers bytes that have left this machine.
-  func propagate(_ bytes: ByteBuffer) {
+  func propagate(_ bytes: ByteBuffer, _ clock: ResponseRules.VectorClock = []) {
     let delay = network.delay(path.from, path.to, bytes: bytes.readableBytes)
     // The handshake is left alone: it begins the connection.
     let isHandshake = writes <= 1
     if !isHandshake, !isFaithful, peer?.isFaithful != true {
       if network.chance(network.options.loss) { return }
       if network.chance(network.options.duplication) {
-        arrive(bytes, at: world.now + delay + network.number(below: 10_000_000))
+        arrive(bytes, clock, at: world.now + delay + network.number(below: 10_000_000))
       }
       if network.chance(network.options.reordering) {
-        return arrive(bytes, at: world.now + delay + network.number(below: 10_000_000))
+        return arrive(bytes, clock, at: world.now + delay + network.number(below: 10_000_000))
       }
     }
     lastArrival = max(world.now + delay, lastArrival + 1)
-    arrive(bytes, at: lastArrival)
+    arrive(bytes, clock, at: lastArrival)
   }
 
-  private func arrive(_ bytes: ByteBuffer, at time: UInt64) {
-    guard let peer else { return }
-    world.timeline.plan(at: time, for: peer.process, life: peer.life) {
-      guard peer.isActive else { return }
-      peer.receiver?.received(bytes)
-      peer.receiver?.receivedAll()
+  private func arrive(_ bytes: ByteBuffer, _ clock: ResponseRules.VectorClock, at time: UInt64) {
+    let deliver: () -> Void = { [weak peer] in peer?.receive(bytes, clock) }
+    world.timeline.plan(at: time) { [gate = network.gate(of: path)] in gate.pass(deliver) }
+  }
+
+  private func receive(_ bytes: ByteBuffer, _ clock: ResponseRules.VectorClock) {
+    let action = { [self] in
+      guard isActive else { return }
+      world.responses.received(clock, at: path.from)
+      receiver?.received(bytes)
+      receiver?.receivedAll()
     }
+    process.perform(action, life: life)
   }
 }

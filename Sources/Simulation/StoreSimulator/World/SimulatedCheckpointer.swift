@@ -35,17 +35,19 @@ final class SimulatedCheckpointer: Checkpointer, @unchecked Sendable {
   }
 
   /// Whether apply may have to wait.
-  var waits: Bool { disk.isKeyspaceFull || schedule.lacksSpace || blockedSince != nil }
+  var waits: Bool {
+    checkpointing.isDeltaFull || disk.isKeyspaceFull || schedule.lacksSpace || blockedSince != nil
+  }
 
   /// Whether the Delta takes more; else the apply worker is to ask again a little later.
   func hasCapacity() -> Bool {
-    reserveSpace()
+    if checkpointing.isDeltaFull { want() }
     guard checkpointing.isDeltaFull, schedule.lacksSpace else {
       if blockedSince != nil {
         blockedSince = nil
         checkpointing.sinks.blocksApply(false)
       }
-      return true
+      return !checkpointing.isDeltaFull
     }
     if blockedSince == nil {
       blockedSince = process.world.now
@@ -56,7 +58,7 @@ final class SimulatedCheckpointer: Checkpointer, @unchecked Sendable {
     return false
   }
 
-  /// A call of the simulation's can't wait. Where the disk is full, the worker has asked `hasCapacity` before, and gets
+  /// A call of the simulation's can't wait. The worker has asked `hasCapacity` before, and gets
   /// through with what it was given then.
   func awaitCapacity() -> Bool {
     reserveSpace()
@@ -94,8 +96,11 @@ final class SimulatedCheckpointer: Checkpointer, @unchecked Sendable {
   }
 
   private func beginRound() {
-    _ = schedule.begin(at: now, checkpointIndex: checkpointing.checkpointIndex)
-    plan(at: process.world.now + duration()) { $0.finishRound() }
+    let round = schedule.begin(at: now, checkpointIndex: checkpointing.checkpointIndex)
+    let duration = duration()
+    // Reads and applies then meet a frozen generation. Short rounds are spared the second transaction that it costs.
+    if round.checkpoints, duration > 2_000_000 { checkpointing.freeze() }
+    plan(at: process.world.now + duration) { $0.finishRound() }
   }
 
   private func finishRound() {
@@ -112,7 +117,7 @@ final class SimulatedCheckpointer: Checkpointer, @unchecked Sendable {
 
   private func plan(at time: UInt64, _ action: @escaping (SimulatedCheckpointer) -> Void) {
     plans += 1
-    process.world.timeline.plan(at: time, for: process, life: life) { [weak self, plans] in
+    process.finish(.checkpoint, after: time - process.world.now, life: life) { [weak self, plans] in
       if let self, self.plans == plans { action(self) }
     }
   }

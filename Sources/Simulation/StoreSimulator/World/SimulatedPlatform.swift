@@ -8,33 +8,22 @@ internal import WriteAheadLog
 /// What one life of a simulated member runs on.
 final class SimulatedPlatform: Platform, @unchecked Sendable {
   // Unchecked: used by the simulation's one thread.
-  /// Nanoseconds that work takes, from the first up to the first and the second together.
-  struct Durations {
-    var logWrite: (UInt64, UInt64) = (300_000, 1_000_000)
-    var logRead: (UInt64, UInt64) = (50_000, 500_000)
-    var apply: (UInt64, UInt64) = (10_000, 60_000)
-    var checkpoint: (UInt64, UInt64) = (1_000_000, 20_000_000)
-    var other: (UInt64, UInt64) = (50_000, 1_000_000)
-  }
-
   let eventLoop: any EventLoop
   let network: any PeerNetwork
   private let process: SimulatedProcess
   private let disk: MemberDisk
-  private let durations: Durations
-  private let logSeed: UInt64
   private var random: SplitMix64
+  /// When the last checkpoint is reported.
+  private var lastReport: UInt64 = 0
   private(set) var checkpointer: SimulatedCheckpointer?
   private(set) var recovered: RecoveredLog?
   /// The log writer's present call ends in the middle when the process dies.
   private var crashLog: () -> Bool = { false }
 
-  init(_ process: SimulatedProcess, disk: MemberDisk, durations: Durations, seed: UInt64) {
+  init(_ process: SimulatedProcess, disk: MemberDisk, seed: UInt64) {
     self.process = process
     self.disk = disk
-    self.durations = durations
     random = SplitMix64(seed: seed)
-    logSeed = random.next()
     eventLoop = SimulatedEventLoop(process)
     network = ProcessNetwork(network: process.world.network, process: process)
   }
@@ -42,21 +31,15 @@ final class SimulatedPlatform: Platform, @unchecked Sendable {
   func startWorker<Job: Sendable>(
     _ name: String, handle: @escaping ([Job]) -> WorkerPause?
   ) -> any Worker<Job> {
-    let range: (UInt64, UInt64) =
-      switch name {
-      case "log-writer": durations.logWrite
-      case "log-reader": durations.logRead
-      case "apply": durations.apply
-      default: durations.other
-      }
-    let isLog = name == "log-writer"
+    let work = Work(worker: name)
+    let isLog = work == .logWrite
     let worker = SimulatedWorker<Job>(
-      process,
+      process, work,
       duration: { [unowned self] in
-        let duration = draw(range) + (isLog ? disk.takeStall() : 0)
-        if isLog { process.world.nemesis.ambush.noticed(.write, owner, within: duration) }
+        let duration = draw(work) + (isLog ? disk.takeStall() : 0)
+        if isLog { process.world.nemesis.noticed(.write, owner, within: duration) }
         return duration
-      }, isHeldUp: name == "apply" ? { [unowned self] in checkpointer?.waits ?? false } : nil,
+      }, isHeldUp: work == .apply ? { [unowned self] in checkpointer?.waits ?? false } : nil,
       mayHandle: { [unowned self] job in
         guard let job = job as? Applier.Job, case .entries = job else { return true }
         return checkpointer?.hasCapacity() ?? true
@@ -69,9 +52,13 @@ final class SimulatedPlatform: Platform, @unchecked Sendable {
     directory: String, options: LogOptions
   ) throws(LogError) -> (log: WriteAheadLog, recovered: RecoveredLog) {
     var options = options
-    options.seed = logSeed
+    options.seed = random.next()
     options.firstSegmentBytes = max(options.segmentBytes / 2, 32 << 10)
-    let opened = try WriteAheadLog.open(storage: disk.log, options: options)
+    if process.world.options.drawsTuning { options.shrink(&random) }
+    let opened = try disk.log.openLog(options) { [unowned owner] entries, replacesOthers in
+      owner.world.coverage.reach(.entriesReplaced, when: replacesOthers)
+      if owner.isChecked { owner.world.logRules.saw(entries, at: owner) }
+    }
     recovered = opened.recovered
     return opened
   }
@@ -86,12 +73,14 @@ final class SimulatedPlatform: Platform, @unchecked Sendable {
     let sink = checkpointing.sinks.checkpointed
     // Members go on applying while a checkpoint is written: its word comes when they are past it.
     checkpointing.sinks.checkpointed = { [unowned self, process] position, membership in
-      process.world.timeline.plan(after: draw(durations.checkpoint), for: process) {
+      process.world.nemesis.noticed(.checkpoint, owner)
+      lastReport = max(lastReport, process.world.now + draw(.checkpoint))
+      process.world.timeline.plan(at: lastReport, for: process) {
         sink(position, membership)
       }
     }
     let made = SimulatedCheckpointer(process, disk: disk, checkpointing) { [unowned self] in
-      draw(durations.other)
+      draw(.checkpoint)
     }
     checkpointer = made
     return made
@@ -102,6 +91,7 @@ final class SimulatedPlatform: Platform, @unchecked Sendable {
   }
 
   func applied(_ entries: [Entry], _ batch: AppliedBatch) {
+    guard owner.isChecked else { return }
     let world = process.world
     world.invariants.applied(entries, at: owner)
     world.truth.add(entries, batch, from: process.name)
@@ -110,7 +100,19 @@ final class SimulatedPlatform: Platform, @unchecked Sendable {
   func sends(_ message: Message, to peer: MemberID) {
     let world = process.world
     if world.isBusy { world.tell(owner.name, "sends to \(peer): \(message.content)") }
+    guard owner.isChecked else { return }
+    if case .voteResponse(granted: true) = message.content { world.nemesis.noticed(.vote, owner) }
+    world.logRules.sent(message, to: peer, by: owner)
     world.promises.sent(message, to: peer, by: owner)
+  }
+
+  func receives(_ message: Message, from peer: MemberID) {
+    guard owner.isChecked, case .append(let append) = message.content else { return }
+    process.world.logRules.saw(append.entries, at: owner)
+  }
+
+  func readsBack(through index: LogIndex) {
+    if owner.isChecked { process.world.logRules.readsBack(through: index, at: owner) }
   }
 
   func shutDown() async {}
@@ -119,14 +121,14 @@ final class SimulatedPlatform: Platform, @unchecked Sendable {
 
   /// What was under way on the disk happens up to some operation of it.
   func crash() {
-    // A batch is a write and a sync; a new segment takes some more.
-    disk.log.fuse = random.below(random.chance(0.5) ? 3 : 12)
+    // A batch is a write and a sync; a new segment takes some more. Only a crash between the two tears it.
+    disk.log.fuse = random.chance(0.4) ? 1 : random.below(random.chance(0.5) ? 3 : 12)
     if crashLog() { process.world.coverage.reach(.crashInWrite) }
     checkpointer?.crash(completing: random.chance(0.5))
   }
 
-  private func draw(_ range: (UInt64, UInt64)) -> UInt64 {
-    range.0 + random.next() % max(range.1, 1)
+  private func draw(_ work: Work) -> UInt64 {
+    process.pace.duration(of: work, &random)
   }
 }
 

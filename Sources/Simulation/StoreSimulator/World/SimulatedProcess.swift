@@ -11,7 +11,13 @@ final class SimulatedProcess: @unchecked Sendable {
   /// Grows with each birth and each death: even while there is no process.
   private(set) var life = 0
   private(set) var isPaused = false
+  var pace = Pace()
+  /// They outlast a life, as a stalled disk does.
+  private let gates = Work.allCases.map { _ in Gate() }
   private var held: [() -> Void] = []
+  /// The work under way, by number. It is kept here so that a death lets go of it.
+  private var unfinished: [Int: () -> Void] = [:]
+  private var workCount = 0
   private var atDeath: [() -> Void] = []
 
   init(_ world: World, name: String, machine: Int, clock: SimulatedClock) {
@@ -34,6 +40,20 @@ final class SimulatedProcess: @unchecked Sendable {
     }
   }
 
+  func gate(for work: Work) -> Gate { gates[work.rawValue] }
+
+  /// Plans the end of a piece of work of this life, which waits while that kind of work is held.
+  func finish(_ work: Work, after delay: UInt64, life: Int, _ action: @escaping () -> Void) {
+    guard life == self.life else { return }
+    workCount += 1
+    unfinished[workCount] = action
+    world.timeline.plan(after: delay) { [unowned self, workCount] in
+      gate(for: work).pass { [unowned self] in
+        if let action = unfinished.removeValue(forKey: workCount) { perform(action, life: life) }
+      }
+    }
+  }
+
   func begin() {
     precondition(!isRunning, "\(name) is already running")
     life += 1
@@ -51,6 +71,7 @@ final class SimulatedProcess: @unchecked Sendable {
     life += 1
     isPaused = false
     held = []
+    unfinished = [:]
     let actions = atDeath
     atDeath = []
     for action in actions { action() }

@@ -15,6 +15,7 @@ final class SimulatedWorker<Job: Sendable>: Worker, @unchecked Sendable {
   private static var retryInterval: UInt64 { 20_000_000 }
   private let process: SimulatedProcess
   private let life: Int
+  private let work: Work
   private let duration: () -> UInt64
   private let handle: ([Job]) -> WorkerPause?
   private let isHeldUp: (() -> Bool)?
@@ -26,11 +27,13 @@ final class SimulatedWorker<Job: Sendable>: Worker, @unchecked Sendable {
   /// `duration` gives the nanoseconds until a call has done its work. A call can't wait, as one on a thread
   /// does; so while `isHeldUp`, jobs are handled one by one, each when `mayHandle` lets it.
   init(
-    _ process: SimulatedProcess, duration: @escaping () -> UInt64, isHeldUp: (() -> Bool)? = nil,
+    _ process: SimulatedProcess, _ work: Work, duration: @escaping () -> UInt64,
+    isHeldUp: (() -> Bool)? = nil,
     mayHandle: @escaping (Job) -> Bool = { _ in true }, handle: @escaping ([Job]) -> WorkerPause?
   ) {
     self.process = process
     life = process.life
+    self.work = work
     self.duration = duration
     self.isHeldUp = isHeldUp
     self.mayHandle = mayHandle
@@ -99,7 +102,6 @@ final class SimulatedWorker<Job: Sendable>: Worker, @unchecked Sendable {
   }
 
   private func plan(after delay: UInt64, _ action: @escaping (SimulatedWorker) -> Void) {
-    let world = process.world
-    world.timeline.plan(at: world.now + delay, for: process, life: life) { [self] in action(self) }
+    process.finish(work, after: delay, life: life) { [self] in action(self) }
   }
 }

@@ -12,12 +12,14 @@ final class World {
   let options: SimulationOptions
   let timeline = Timeline()
   let configuration: ClusterConfiguration
-  var durations = SimulatedPlatform.Durations()
   private(set) lazy var network = Network(self, options: networkOptions, seed: networkSeed)
   private(set) lazy var access = Access(self)
   private(set) lazy var truth = Truth(self)
   private(set) lazy var invariants = Invariants(self, members: options.hosts)
   private(set) lazy var promises = Promises(self, members: options.hosts)
+  private(set) lazy var logRules = LogRules(self)
+  private(set) lazy var leaseRules = LeaseRules(self)
+  private(set) lazy var responses = ResponseRules(self, members: options.hosts)
   private(set) lazy var nemesis = Nemesis(self, options: options, random: nemesisRandom)
   private let networkOptions: Network.Options
   private let networkSeed: UInt64
@@ -26,6 +28,7 @@ final class World {
   private(set) var hosts: [SimulatedMember] = []
   private(set) var authAdministrator: AuthAdministrator?
   private(set) var memberAdministrator: MemberAdministrator?
+  private(set) var alarmAdministrator: AlarmAdministrator?
   private(set) var clients: [SimulatedClient] = []
   private(set) var watchers: [Watcher] = []
   let recorder = Recorder()
@@ -85,6 +88,9 @@ final class World {
     if options.faults.contains(.membership) {
       memberAdministrator = MemberAdministrator(self, random: random.split())
     }
+    if options.faults.contains(.alarms) {
+      alarmAdministrator = AlarmAdministrator(self, random: random.split())
+    }
   }
 
   private static func member(on machine: Int) -> MemberConfiguration {
@@ -96,15 +102,12 @@ final class World {
   }
 
   private static func configuration(_ options: SimulationOptions, folder: String) -> ClusterConfiguration {
-    var limits = options.limits
-    limits.maxMessageBytes = options.maxMessageBytes
-    limits.maxRequestBytes = options.maxRequestBytes
     var configuration = ClusterConfiguration(
       name: "simulated",
       members: (0..<options.members).map(member(on:)),
       dataDirectory: folder,
       timing: options.timing,
-      limits: limits)
+      limits: options.limits)
     // What rots while it is in use is hardly ever read by chance within so short a run.
     if options.faults.contains(.bitRot) { configuration.checkInterval = .seconds(5) }
     configuration.isOnlyInitial = options.usesEtcdFlags
@@ -154,7 +157,7 @@ final class World {
     switch event {
     case .snapshotInstalled:
       coverage.reach(.snapshotInstalled)
-      nemesis.ambush.noticed(.snapshot, member)
+      nemesis.noticed(.snapshot, member)
     case .tornWriteDiscarded: coverage.reach(.restartTornTail)
     case .proposalsRetried: coverage.reach(.proposalRetried)
     case .slowLeaderTransferred: coverage.reach(.slowLeaderLeft)
@@ -172,7 +175,7 @@ final class World {
     let owner = hosts[process.machine]
     guard let member = owner.member else { return }
     owner.noteJoining()
-    invariants.check(owner, member)
+    if owner.isChecked { invariants.check(owner, member) }
   }
 
   func noteOutcome(_ request: History.Request, _ outcome: History.Outcome) {
@@ -228,10 +231,8 @@ final class World {
       .max { ($0.member?.status.raft.term ?? 0) < ($1.member?.status.raft.term ?? 0) }
   }
 
-  func transferLeadership(_ choice: UInt64) -> Bool {
-    guard let leader, let member = leader.member, members.count > 1 else { return false }
-    let target = members[Int(choice % UInt64(members.count))]
-    guard target !== leader else { return false }
+  func transferLeadership(to target: SimulatedMember) -> Bool {
+    guard let leader, let member = leader.member, target !== leader else { return false }
     coverage.reach(.leadershipTransferred)
     tell(leader.name, "transfers leadership to \(target.name)")
     let id = target.lastID
