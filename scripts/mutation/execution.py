@@ -2,10 +2,12 @@
 
 import contextlib
 import os
+import re
 import resource
 import signal
 import subprocess
 import tempfile
+import time
 from collections.abc import Mapping
 from pathlib import Path
 
@@ -14,6 +16,8 @@ from .checks import Check
 PASSED, FAILED, HUNG = "passed", "failed", "hung"
 PYTEST_SELECTED_NOTHING = 5
 PYTEST_CLEANUP_SECONDS = 60
+# Swift Testing has no option to stop at the first failure.
+SWIFT_FAILURE = re.compile(rb"^\S+ +Test .* recorded an issue", re.MULTILINE)
 
 
 def limit_resources() -> None:
@@ -37,11 +41,20 @@ def execute(check: Check, tree: Path, variables: Mapping[str, str], timeout: flo
             preexec_fn=limit_resources,
         )
         try:
-            code = process.wait(timeout)
-        except subprocess.TimeoutExpired:
-            return HUNG
+            return wait(process, check, timeout, log)
         finally:
             stop(process, check)
+
+
+def wait(process: subprocess.Popen[bytes], check: Check, timeout: float, log: Path) -> str:
+    deadline = time.monotonic() + timeout
+    with log.open("rb") as output:
+        while (code := process.poll()) is None:
+            if SWIFT_FAILURE.search(output.read()):
+                return FAILED
+            if time.monotonic() > deadline:
+                return HUNG
+            time.sleep(0.02)
     return PASSED if code == 0 or (check.is_pytest and code == PYTEST_SELECTED_NOTHING) else FAILED
 
 

@@ -189,6 +189,12 @@ def test_a_hang_counts_and_is_stopped(example, tmp_path):
     assert not Path("/proc", (tmp_path / "pid").read_text().strip()).exists()
 
 
+def test_a_swift_suite_is_stopped_at_its_first_failure(example, tmp_path):
+    script = './example; [ -z "$TERN_MUTANT" ] || { echo "\n✘ Test a() recorded an issue at"; sleep 600; }'
+    [verdict] = example.verdicts(tmp_path, ["b + 1"], {"suite": script})
+    assert verdict.outcome == "failed"
+
+
 def test_a_single_failure_with_real_timers_does_not_count(example, tmp_path):
     script = f'./example; [ -z "$TERN_MUTANT" ] || ! mkdir {tmp_path}/failed'
     [verdict] = example.verdicts(tmp_path, ["b + 1"], {"flaky": script}, is_real_time=True)
