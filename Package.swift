@@ -513,7 +513,7 @@ let moduleTable = """
   Tests/APIServer/KubeAccessTests: BootstrapTokens Bytes CoreControllers KubeAccess KubeObject KubeSchema PKI
     TestSupport
   Tests/APIServer/KubeDiscoveryTests: Catalog CustomResources KubeDiscovery KubeObject KubeSchema TestSupport
-  Tests/APIServer/KubeStorageTests: EtcdAPI EtcdClient HTTP2 KubeStorage NIOCore NIOPosix TestSupport
+  Tests/APIServer/KubeStorageTests: Bytes EtcdAPI EtcdClient HTTP2 KubeStorage NIOCore NIOPosix TestSupport
   Tests/APIServer/MasterJoinTests: BootstrapTokens KubeObject MasterJoin
   Tests/APIServer/PodSecurityTests: Admission Catalog ComponentConfig KubeAccess KubeObject KubeSchema
     PodSecurity

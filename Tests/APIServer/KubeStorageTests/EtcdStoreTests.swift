@@ -142,6 +142,11 @@ struct EtcdStoreTests {
     let store = cluster.store { $0.previousValues = true }
     let start = try await store.currentRevision()
     let watch = try await store.watch(prefix: key("e/"), after: start)
+    // If these had leases, they would expire before the others.
+    let lasting: [Int64?] = [nil, 0, -1]
+    for (index, ttl) in lasting.enumerated() {
+      _ = try await store.create(key("e/lasting-\(index)"), value: [1], ttl: ttl)
+    }
     for name in ["1", "2"] { _ = try await store.create(key("e/\(name)"), value: bytes(name), ttl: 1) }
 
     var deleted: [StoredObject] = []
@@ -152,7 +157,9 @@ struct EtcdStoreTests {
 
     #expect(deleted.map(\.text).sorted() == ["1", "2"])
     #expect(deleted.allSatisfy { $0.modRevision > $0.createRevision && $0.createRevision > start })
-    #expect(try await store.page(prefix: key("e/"), from: nil, limit: 0, revision: 0).objects.isEmpty)
+    #expect(
+      try await store.page(prefix: key("e/"), from: nil, limit: 0, revision: 0).objects.count == lasting.count
+    )
     await store.shutdown()
   }
 

@@ -171,14 +171,37 @@ struct UnknownOutcomeTests {
   func noSpace(system: TestCluster.System) async throws {
     try await withStores(system) { store, _ in
       try await store.set("d", "0")
-      var alarm = Etcdserverpb_AlarmRequest()
-      (alarm.action, alarm.alarm, alarm.memberID) = (.activate, .nospace, 1)
-      _ = try await store.lane.call(RPC.Maintenance.alarm, ProtobufBytes.encode(alarm), kind: .write).get()
+      try await raiseSpaceAlarm(in: store)
 
       await #expect(throws: StoreFailure.self) { try await store.set("d", "1") }
       try await store.set("d", nil)
 
       #expect(try await store.get(key("d")).object == nil)
     }
+  }
+
+  /// etcd applies the write that crosses its quota, and still responds that it has no space.
+  @Test("A full store's refusal is definite only if the key is unchanged", arguments: TestCluster.systems)
+  func refusalsOfFullStore(system: TestCluster.System) async throws {
+    try await withStores(system) { store, _ in
+      let revisions = [0, try await store.set("f", "0"), try await store.set("f", "1")]
+      try await raiseSpaceAlarm(in: store)
+      for (name, current) in [("f", revisions[2]), ("absent", 0)] {
+        for revision in revisions {
+          let write = StoreWrite(key: key(name), value: [1], modRevision: revision)
+          switch await store.send(WriteTransaction(write: write), .patient) {
+          case .noSpace: #expect(revision == current)
+          case .failed(.unavailable), .rejected: #expect(revision != current)
+          case let other: Issue.record("\(write) ended as \(other)")
+          }
+        }
+      }
+    }
+  }
+
+  private func raiseSpaceAlarm(in store: EtcdStore) async throws {
+    var alarm = Etcdserverpb_AlarmRequest()
+    (alarm.action, alarm.alarm, alarm.memberID) = (.activate, .nospace, 1)
+    _ = try await store.lane.call(RPC.Maintenance.alarm, ProtobufBytes.encode(alarm), kind: .write).get()
   }
 }

@@ -18,6 +18,8 @@ import WriteAheadLog
     #expect(throws: failure) { try log.cut(through: LogPosition(index: 1, term: 1)) }
     #expect(throws: failure) { try log.reset(to: LogPosition(index: 9, term: 1), hardState: HardState()) }
     #expect(throws: failure) { try log.read(from: 1, through: 1, maxBytes: 1) }
+    #expect(throws: failure) { try log.mark() }
+    #expect(throws: failure) { try log.prove() }
     #expect(throws: failure) { try log.close() }
     #expect(failure.description.contains("fdatasync of memory failed"))
   }

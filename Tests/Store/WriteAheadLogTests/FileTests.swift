@@ -8,7 +8,8 @@ import WriteAheadLog
 
 @Suite struct `A log in a directory` {
   private func withDirectory(_ body: (String) throws -> Void) throws {
-    var template = Array("/tmp/tern-log-XXXXXX\0".utf8CString.dropLast())
+    let parent = getenv("TMPDIR").map { String(cString: $0) } ?? "/tmp"
+    var template = Array("\(parent)/tern-log-XXXXXX\0".utf8CString.dropLast())
     guard mkdtemp(&template) != nil else {
       Issue.record("no temporary directory")
       return
@@ -123,5 +124,21 @@ import WriteAheadLog
       if index % 20 == 0 { try log.cut(through: LogPosition(index: index - 8, term: 1)) }
     }
     try await reader.value
+  }
+
+  @Test func `shows an inspection what is durable, and is locked against one that asks for the lock`() throws
+  {
+    try withDirectory { path in
+      #expect(try WriteAheadLog.inspect(directory: path) == nil)
+      let (log, _) = try WriteAheadLog.open(directory: path, options: options)
+      for index in LogIndex(1)...5 {
+        try log.append(hardState: nil, entries: [entry(index)], commit: index)
+        #expect(try WriteAheadLog.inspect(directory: path, locks: false)?.last.index == index - 1)
+        try log.sync()
+        #expect(throws: LogError.self) { try WriteAheadLog.inspect(directory: path) }
+      }
+      try log.close()
+      #expect(try WriteAheadLog.inspect(directory: path)?.commit == 5)
+    }
   }
 }

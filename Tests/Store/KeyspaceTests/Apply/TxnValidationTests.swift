@@ -54,4 +54,27 @@ struct TxnValidationTests {
     for _ in 0..<200 { deep = txn([.txn(deep)]) }
     #expect(TxnValidation.check(deep, maxOperations: 1_000) == .tooManyOperations)
   }
+
+  @Test("no invalid part, in any branch at any depth")
+  func invalidParts() {
+    var (withValue, withLease) = (PutRequest(key: [1], value: [2]), PutRequest("a", lease: 3))
+    (withValue.ignoresValue, withLease.ignoresLease) = (true, true)
+    let compares = ["a", ""].map { Compare(range: .key($0), result: .equal, target: .version(0)) }
+    let parts: [(TxnRequest, KeyspaceError?)] = [
+      (txn([put("a")]), nil), (txn([put("")]), .emptyKey), (txn([delete("")]), .emptyKey),
+      (txn([.range(RangeQuery(range: .key("")))]), .emptyKey),
+      (TxnRequest(compares: compares, success: [], failure: []), .emptyKey),
+      (txn([.put(withValue)]), .valueProvided), (txn([.put(withLease)]), .leaseProvided),
+      (txn([put("a"), delete("a")]), .duplicateKey),
+    ]
+    for (part, error) in parts {
+      var requests = [part]
+      for depth in 0..<4 {
+        for request in requests { #expect(TxnValidation.check(request) == error, "\(request)") }
+        requests = requests.flatMap {
+          [txn([put("\(depth)"), .txn($0)]), txn([], [.txn($0), put("\(depth)")])]
+        }
+      }
+    }
+  }
 }

@@ -38,6 +38,32 @@ struct LongReadTests {
 
   private let everything = KeyRange(start: [0], end: .unbounded)
 
+  @Test("every pass over the store is divided by records, however small they are")
+  func manySmallRecords() throws {
+    let (world, keys) = (try World(), 17_000)
+    let store = world.keyspace.store
+    func defragmentationSteps() throws -> Int {
+      _ = try store.checkpoint()
+      var steps = 0
+      try store.defragment { steps += 1 }
+      return steps
+    }
+    try world.put("a", 0)
+    let stepsForOneKey = try defragmentationSteps()
+    for first in stride(from: 0, to: keys, by: 100) {
+      let puts = (first..<first + 100).map { TxnRequest.Operation.put(PutRequest("\($0)")) }
+      try world.apply(.txn(TxnRequest(compares: [], success: puts, failure: [])))
+    }
+
+    #expect(try defragmentationSteps() > stepsForOneKey)
+    var checkSteps = 1
+    while try !store.verifyStep() { checkSteps += 1 }
+    #expect(checkSteps >= keys / 1000)
+    let unrelated = try world.keyspace.changes(
+      from: 2, through: .max, range: .key("b"), wantsPrevious: false, maxBytes: .max)
+    #expect(unrelated.changes.isEmpty && (3..<store.position.revision).contains(unrelated.next))
+  }
+
   @Test("versions before count against what one read of history gathers")
   func previousBytes() throws {
     let world = try World()

@@ -127,7 +127,8 @@ final class StoreDirectory {
   let path: String
 
   init() {
-    var template = Array("/tmp/tern-store-XXXXXX".utf8CString)
+    let parent = getenv("TMPDIR").map { String(cString: $0) } ?? "/tmp"
+    var template = Array("\(parent)/tern-store-XXXXXX".utf8CString)
     path = template.withUnsafeMutableBufferPointer { String(cString: mkdtemp($0.baseAddress!)) }
   }
 

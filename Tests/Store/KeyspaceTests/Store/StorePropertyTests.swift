@@ -1,6 +1,7 @@
 import Bytes
-import Keyspace
 import Testing
+
+@testable import Keyspace
 
 /// A store under random changes, checkpoints, compactions and crashes, held against `StoreModel`.
 @Suite struct StorePropertyTests {
@@ -9,6 +10,24 @@ import Testing
     var run = try Run(seed: seed)
     for _ in 0..<400 { try run.step() }
     try run.compare(rounds: 20)
+  }
+
+  @Test(arguments: [5, 40])
+  func `one step for each checkpoint keeps up, and removes exactly the superseded versions`(keys: UInt8)
+    throws
+  {
+    var run = try Run(seed: 0)
+    let store = run.stores[0]
+    for round in 0..<8 {
+      run.model.position.compactRevision = run.model.position.revision
+      for key in 0..<keys { try run.model.apply([.put([key], [], lease: 0)], to: [store]) }
+      _ = try store.checkpoint()
+
+      let hasMore = try store.compactStep(maxRevisions: 1, keepsPace: true)
+
+      #expect(!hasMore && store.compactedVersions == max(round - 1, 0) * Int(keys))
+    }
+    try run.compare(rounds: 2)
   }
 
   @Test func `two stores that checkpoint and compact at other times hash alike`() throws {
@@ -53,7 +72,9 @@ private struct Run {
     // Now here, now there, while everything else goes on.
     for store in stores where Int.random(in: 0..<3, using: &numbers) == 0 { _ = try store.verifyStep() }
     switch Int.random(in: 0..<100, using: &numbers) {
-    case 0..<60: try model.apply(changes(), to: stores)
+    case 0..<56: try model.apply(changes(), to: stores)
+    // Until the next checkpoint finishes this one, the data is in two generations and the file.
+    case 56..<60: for store in stores where store.begun == nil { store.freeze(nil) }
     case 60..<66: try lease()
     case 66..<74:
       for store in stores where Bool.random(using: &numbers) || stores.count == 1 {

@@ -130,4 +130,28 @@ import Testing
     #expect(stored.system == replayed.system && stored.position == replayed.position)
     #expect(try stored.keys(of: 7) == [bytes("a")])
   }
+
+  /// A member that skipped what a later release has added would apply an entry differently from its peers.
+  @Test func `decoders ignore no bit but padding, and refuse what follows the end`() throws {
+    func ignoredBits<Value: Equatable>(_ bytes: [UInt8], _ decode: ([UInt8]) throws -> Value) throws -> [Int]
+    {
+      let value = try decode(bytes)
+      #expect((try? decode(bytes + [0])) == nil)
+      return (0..<8 * bytes.count).filter { bit in
+        var changed = bytes
+        changed[bit / 8] ^= 1 << (bit % 8)
+        return (try? decode(changed)) == value
+      }
+    }
+    var random = RandomCommands(seed: 1)
+    for command in log.map(\.0) + (0..<30).map({ _ in random.next() }) {
+      // Every change of the member table has a field for a member's ID, which a bootstrap does not use.
+      let padding: [Int] = if case .members(.bootstrap) = command { Array(24..<88) } else { [] }
+      let ignored = try ignoredBits(CommandCodec.encode(command)) { try CommandCodec.decode($0) }
+      #expect(ignored == padding, "\(command)")
+    }
+    let state = try SystemFixture(log.map(\.0)).keyspace.system
+    let ignored = try ignoredBits(state.encoded) { try SystemState(decoding: $0) }
+    #expect(ignored.isEmpty)
+  }
 }

@@ -105,4 +105,32 @@ import Testing
     #expect(restored.level == .v2 && restored.auth.isEnabled && restored.auth.users.count == 1)
     #expect(restored.alarms.isEmpty && restored.members.isEmpty && restored.auth.tokenKeys.isEmpty)
   }
+
+  /// There are only two states, so that a store often returns to one that it has written before.
+  @Test(arguments: 1...4)
+  func `a checkpoint holds the state after any order of changes, snapshots and crashes`(seed: UInt64) throws {
+    var random = SeededGenerator(seed: seed)
+    let leader = try SystemFixture([.setLevel(.v2)])
+    var follower = try SystemFixture([.setLevel(.v2)])
+    for _ in 0..<12 {
+      let change = Command.alarm(
+        random.chance(50) ? .activate : .deactivate, Alarm(member: 1, kind: .noSpace))
+      _ = try leader.apply(change)
+      if random.chance(50) {
+        _ = try follower.apply(change)
+        _ = try follower.keyspace.store.checkpoint()
+      } else {
+        let path = follower.directory.path + "/snapshot"
+        _ = try leader.keyspace.store.checkpoint()
+        _ = try leader.keyspace.store.copySnapshot(to: path, compacting: random.chance(50))
+        _ = try follower.keyspace.store.installSnapshot(from: path)
+      }
+
+      let restarted = try follower.crashed()
+
+      #expect(restarted.keyspace.system == leader.keyspace.system)
+      #expect(restarted.keyspace.position == leader.keyspace.position)
+      if random.chance(20) { follower = restarted }
+    }
+  }
 }

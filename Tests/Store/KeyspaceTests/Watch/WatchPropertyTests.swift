@@ -50,6 +50,38 @@ struct WatchPropertyTests {
     #expect(world.shard.watchCount == world.all.filter(\.isOpen).count)
   }
 
+  @Test("a synced stream gets its progress at once, unless a watch starts in the future", arguments: 1...20)
+  func progress(seed: UInt64) throws {
+    var world = WatchWorld()
+    var commands = RandomCommands(seed: seed)
+    var isWaiting = false
+    world.create(1, WatchRequest(range: .all))
+    for _ in 0..<60 {
+      commands.revision = world.store.position.revision
+      world.outputs = []
+      switch commands.random.below(5) {
+      case 0:
+        var request = WatchRequest(range: commands.range())
+        request.startRevision = max(0, commands.revision + 4 - Int64(commands.random.below(6)))
+        world.create(1, request)
+      case 1: world.cancel(1, Int64(1 + commands.random.below(8)))
+      case 2:
+        isWaiting = true
+        world.progress(1)
+      default:
+        try world.put("a")
+        world.publish()
+      }
+      try world.catchUp()
+
+      let isDue =
+        isWaiting && world.openWatches(of: 1).allSatisfy { $0.start <= world.store.position.revision + 1 }
+      let responses = world.outputs.count { if case .progress = $0 { true } else { false } }
+      try #require(responses == (isDue ? 1 : 0))
+      if isDue { isWaiting = false }
+    }
+  }
+
   private func request(_ commands: inout RandomCommands) -> WatchRequest {
     var request = WatchRequest(range: commands.range())
     if commands.random.chance(30) { request.watchID = Int64(commands.random.below(6)) }

@@ -90,6 +90,10 @@ struct WatchWorld {
   /// All transcripts, the open ones too.
   var all: [WatchTranscript] { finished + transcripts.values }
 
+  func openWatches(of stream: WatchStreamID) -> [WatchTranscript] {
+    transcripts.filter { $0.key[0] == Int64(stream) }.map(\.value)
+  }
+
   private mutating func finish(_ key: [Int64]) {
     guard var transcript = transcripts.removeValue(forKey: key) else { return }
     transcript.isOpen = false
