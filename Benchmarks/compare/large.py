@@ -101,7 +101,7 @@ class Large:
         return member
 
     def read_until_answered(self, member, began):
-        """A serializable read, begun anew until it is answered; it needs this member alone."""
+        """A serializable read, begun anew until it is answered; the member must have caught up."""
         while time.monotonic() - began < 120:
             read = load.start(
                 self.tern, "range", member.endpoint, preload=False, consistency="serializable", total=1, warmup=0,

@@ -25,3 +25,19 @@ def test_a_restarted_member_serves_its_status_but_no_old_keys():
         alone.fails("get", "key", "--consistency=s", "--command-timeout=1s")
         b.start()
         assert eventually(lambda: alone.run("get", "key", "--consistency=s").lines) == ["key", "new"]
+
+
+def test_a_member_without_a_quorum_sends_renewals_elsewhere_and_lets_watches_reconnect():
+    with Cluster() as cluster:
+        a = cluster.members[0]
+        for member in cluster.members:
+            member.kill()
+        a.start()
+        eventually(lambda: cluster.etcdctl(a).run("endpoint", "status").lines)
+        with a.channel() as channel:
+            watch = channel.stream_stream("/etcdserverpb.Watch/Watch")(iter([b""]), timeout=60)
+            renewal = channel.stream_stream("/etcdserverpb.Lease/LeaseKeepAlive")(iter([b""]), timeout=60)
+
+            assert renewal.details() == "etcdserver: request timed out"
+            assert watch.is_active()
+            assert watch.details() == "etcdserver: request timed out"

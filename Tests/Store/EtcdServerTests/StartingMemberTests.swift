@@ -69,11 +69,13 @@ struct StartingMemberTests {
       server.member.restart(before: [])
       server.member.refuse(.noLeader)
 
-      for (calls, expected) in [(served, GRPCStatus.ok), (Self.localCalls, EtcdError.noLeader)] {
-        for (rpc, request) in calls {
-          let status = try await server.status(rpc, request)
-          #expect(status == expected, "\(rpc.path)")
-        }
+      for (rpc, request) in served {
+        let status = try await server.status(rpc, request)
+        #expect(status == .ok, "\(rpc.path)")
+      }
+      for (rpc, request) in Self.localCalls + [(RPC.Watch.watch, Etcdserverpb_WatchRequest())] {
+        let status = try await server.status(rpc, request)
+        #expect(status == (rpc.kind == .unary ? EtcdError.noLeader : EtcdError.timedOut), "\(rpc.path)")
       }
     }
   }

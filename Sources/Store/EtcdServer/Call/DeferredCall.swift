@@ -1,3 +1,4 @@
+import EtcdAPI
 import HTTP2
 import Member
 import NIOCore
@@ -5,9 +6,11 @@ import Synchronization
 
 /// A call that waits for the member to catch up, and is then decided for good. Either the member has only just
 /// started, or its auth state refuses the call, and may lag behind the token or the grant that the client relies on.
-final class DeferredCall: CallHandler {
+final class DeferredCall: EndableStream {
   /// Flow control bounds the bytes that wait, but not the number of empty messages.
   private static let maxMessages = 10_000
+  /// How long a starting member holds renewals. Their lease runs out meanwhile, and another member could serve them.
+  private static let renewalTimeout = TimeAmount.milliseconds(500)
 
   private enum State {
     case waiting(IncomingCall, messages: [ByteBuffer] = [], isEnded: Bool = false)
@@ -18,16 +21,23 @@ final class DeferredCall: CallHandler {
   private var state: State
   /// This call's share of the context's `deferredBytes`.
   private var heldBytes = 0
+  private var streamID: UInt64?
 
   init(_ incoming: IncomingCall, _ route: Route) {
     state = .waiting(incoming)
     let (context, loop) = (incoming.context, incoming.call.eventLoop)
     let bound = NIOLoopBound(self, eventLoop: loop)
+    let requiresLeader = incoming.call.requiresLeader
+    if !route.isUnary { streamID = context.streams.enter(self, on: loop, requiresLeader: requiresLeader) }
+    let isEarlyRenewal = route.rpc.path == RPC.Lease.leaseKeepAlive.path && !context.member.hasCaughtUp
+    let timeout = isEarlyRenewal ? Self.renewalTimeout : context.limits.requestTimeout
     // A call must not end before the transport has its handler.
     loop.execute {
-      context.member.confirmRead(timeout: context.limits.requestTimeout, on: loop) { result in
+      context.member.confirmRead(timeout: timeout, on: loop) { result in
         switch result {
         case .success: bound.value.decide(route)
+        // After "no leader", etcd's client gives a watch up for good. After a timeout it reconnects.
+        case .failure(.noLeader) where !route.isUnary && !requiresLeader: bound.value.end(EtcdError.timedOut)
         case .failure(let error): bound.value.end(GRPCStatus(error))
         }
       }
@@ -48,7 +58,7 @@ final class DeferredCall: CallHandler {
     if isEnded, !incoming.call.isEnded { handler.receivedEnd() }
   }
 
-  private func end(_ status: GRPCStatus) {
+  func end(_ status: GRPCStatus) {
     guard case .waiting(let incoming, _, _) = state else { return }
     state = .ended
     release(incoming.context)
@@ -57,6 +67,7 @@ final class DeferredCall: CallHandler {
   }
 
   private func release(_ context: ServiceContext) {
+    if let id = streamID.take() { context.streams.leave(id) }
     context.deferredBytes.wrappingSubtract(exchange(&heldBytes, with: 0), ordering: .relaxed)
   }
 
