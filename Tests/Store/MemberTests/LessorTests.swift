@@ -1,3 +1,4 @@
+import Auth
 import Keyspace
 import Raft
 import Testing
@@ -35,7 +36,7 @@ import Testing
 
   @Test mutating func `a renewal clears a checkpoint from its proposal until a later entry has cleared it`() {
     lead(term: 2)
-    let work = lessor.dueWork(at: second(300))
+    let work = lessor.dueWork(at: second(300), appliedIndex: 1)
     #expect(work.checkpoints == [LeaseRemaining(id: 7, seconds: 5)])
 
     var clears = [renew(at: 300) != nil]
@@ -58,6 +59,29 @@ import Testing
     #expect(lessor.cleared(renewal) == .notLeader)
     lead(term: 3, remaining: 5)
     #expect(lessor.cleared(renewal) == .notLeader)
+  }
+
+  @Test mutating func `nothing is proposed for a lease while its ID may be granted again`() {
+    lead(term: 2)
+
+    lessor.recordRevocation(of: 7, upTo: 9)
+    let work = [(300, 8), (305, 8), (308, 9)].map { lessor.dueWork(at: second($0.0), appliedIndex: $0.1) }
+
+    // The revocation was applied without effect, as when its caller lacks the permission.
+    #expect(work.map(\.expired) == [[], [], [7]])
+    #expect(work.map(\.checkpoints) == [[], [], []])
+  }
+
+  @Test func `a revocation is recognized with or without a caller`() throws {
+    let revocation = Command.leaseRevoke(id: 7)
+    let lookalike = Command.put(PutRequest(key: [1], value: try CommandCodec.encode(revocation)))
+    let commands = [revocation, .asUser(.system, revocation), lookalike, .compact(revision: 6)]
+
+    let revoked = try commands.map {
+      CommandCodec.revokedLease(in: [0] + (try CommandCodec.encode($0)), from: 1)
+    }
+
+    #expect(revoked == [7, 7, nil, nil])
   }
 
   @Test mutating func `the timers start only from leases that were read after an entry of this term`() {

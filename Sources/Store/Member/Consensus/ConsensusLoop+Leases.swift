@@ -21,7 +21,9 @@ extension ConsensusLoop {
   /// Proposes the revocation of expired leases, and the lease checkpoints (remaining TTLs) that are due.
   func proposeLeaseWork() {
     guard !applyLags else { return }
-    let (expired, remaining) = lessor.dueWork(at: now)
+    // The lessor must know of this turn's revocations too.
+    stepGathered()
+    let (expired, remaining) = lessor.dueWork(at: now, appliedIndex: appliedIndex)
     for id in expired {
       proposeOwn(.leaseRevoke(id: id))
       parts.metrics.leasesExpired.add()

@@ -330,9 +330,17 @@ final class ConsensusLoop: @unchecked Sendable {
     }
   }
 
-  private func stepGathered() {
+  func stepGathered() {
     guard !proposals.gathered.isEmpty else { return }
-    step(.propose(proposals.takeGathered()))
+    let gathered = proposals.takeGathered()
+    step(.propose(gathered))
+    for proposal in gathered {
+      if let id = CommandCodec.revokedLease(in: proposal.payload, from: CommandEnvelope.headerLength),
+        let core
+      {
+        lessor.recordRevocation(of: id, upTo: core.read { $0.lastIndex })
+      }
+    }
   }
 
   private func schedule() {

@@ -29,6 +29,8 @@ struct Lessor {
   private static let revocationsAtOnce = 256
 
   private var clock: LeaseClock
+  /// The leases whose revocation is in the log, each with an index by which that is applied.
+  private var revocations: [LeaseID: LogIndex] = [:]
   private var state = State.following {
     didSet {
       let isLeading = if case .leading = state { true } else { false }
@@ -66,6 +68,7 @@ struct Lessor {
 
   mutating func demote() {
     clock.demote()
+    revocations = [:]
     state = .following
   }
 
@@ -73,13 +76,20 @@ struct Lessor {
     clock.apply(change, at: now.millisecondsUp)
   }
 
+  mutating func recordRevocation(of id: LeaseID, upTo index: LogIndex) { revocations[id] = index }
+
   /// Returns the leases to revoke and the remaining times to log. The caller must propose them in the same turn, so
   /// that they precede the entries of later renewals.
-  mutating func dueWork(at now: MonotonicTime) -> (expired: [LeaseID], checkpoints: [LeaseRemaining]) {
-    (
-      clock.expired(at: now.milliseconds, limit: Self.revocationsAtOnce),
-      clock.checkpoints(at: now.milliseconds)
-    )
+  ///
+  /// It leaves out a lease whose revocation is on its way. A client may have granted that ID again right behind it,
+  /// and the new lease would then be revoked, or get the old one's remaining time.
+  mutating func dueWork(
+    at now: MonotonicTime, appliedIndex: LogIndex
+  ) -> (expired: [LeaseID], checkpoints: [LeaseRemaining]) {
+    revocations = revocations.filter { $0.value > appliedIndex }
+    let expired = clock.expired(at: now.milliseconds, limit: Self.revocationsAtOnce)
+    let checkpoints = clock.checkpoints(at: now.milliseconds)
+    return (expired.filter { revocations[$0] == nil }, checkpoints.filter { revocations[$0.id] == nil })
   }
 
   func timeToLive(of id: LeaseID, at now: MonotonicTime) -> PeerFrame.LeaseResponse {
