@@ -45,12 +45,24 @@ final class SimulatedClient {
   }
 
   /// Sends one more request to this member, beside the one that may be under way.
-  func interject(at host: SimulatedMember) {
+  func interject(_ request: History.Request? = nil, at host: SimulatedMember) {
     guard !isStopping else { return }
     // In a history, a client makes one call at a time.
-    let attempt = begin(as: world.machines + world.recorder.operations.count)
+    let attempt = begin(request, as: world.machines + world.recorder.operations.count)
     attempt.isExtra = true
     call(attempt, host.process.machine)
+  }
+
+  /// Renews a lease a few times beside its other work, as real clients do. Like a fault, a renewal may wait for a moment.
+  private func keepAlive(_ lease: Int64) {
+    guard !isStopping, random.chance(0.75) else { return }
+    world.timeline.plan(after: random.next() % 2_000_000_000) { [self] in
+      let moment = random.pick([Moment.write, .commit, .election])
+      world.nemesis.moments.wait(for: moment, at: nil, timeout: 1_000_000_000) { [unowned self] in
+        interject(.leaseKeepAlive(id: lease), at: random.pick(world.members))
+        keepAlive(lease)
+      }
+    }
   }
 
   private func think() {
@@ -58,7 +70,7 @@ final class SimulatedClient {
     world.timeline.plan(after: random.next() % (2 * thinkTime)) { [self] in
       guard !isStopping else { return }
       underWay = world.now
-      tryNext(begin(as: number))
+      tryNext(begin(nil, as: number))
     }
   }
 
@@ -82,8 +94,9 @@ final class SimulatedClient {
     }
   }
 
-  private func begin(as client: Int) -> Attempt {
-    let request = workload.next(knownRevision: world.truth.lastRevision)
+  /// Without a `request`, the workload chooses one.
+  private func begin(_ request: History.Request?, as client: Int) -> Attempt {
+    let request = request ?? workload.next(knownRevision: world.truth.lastRevision)
     let operation = world.recorder.begin(client: client, request, at: world.now)
     world.tell("client \(number)", "request \(operation): \(request)")
     let attempt = Attempt(operation, request, deadline: world.now + Self.timeout)
@@ -183,6 +196,7 @@ final class SimulatedClient {
     world.recorder.end(attempt.operation, outcome, at: world.now)
     workload.learn(attempt.request, outcome)
     world.noteOutcome(attempt.request, outcome)
+    if case .leaseGrant(let id, _) = attempt.request, case .ok = outcome { keepAlive(id) }
     guard !attempt.isExtra else { return }
     underWay = nil
     think()
