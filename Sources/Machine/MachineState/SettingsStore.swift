@@ -5,7 +5,7 @@ internal import Host
 
 /// The `ClusterSettings` in the store.
 package struct SettingsStore: Sendable {
-  package static let key = "/tern/cluster/settings"
+  package static let key = SettingsKey.name
 
   private let client: EtcdClient
 

@@ -1,5 +1,6 @@
 import Auth
 import Bytes
+import EtcdAPI
 import Failpoints
 import HTTP2
 import Keyspace
@@ -12,7 +13,7 @@ import Synchronization
 extension KVService {
   /// The one key that is readable before the member has caught up. `tern recover` and `tern doctor`, also those of
   /// earlier releases, read it to find the masters that still have data when there is no quorum.
-  private static let settingsKey = KeyRange(start: Array("/tern/cluster/settings".utf8), end: .single)
+  private static let settingsKey = KeyRange(start: Array(SettingsKey.name.utf8), end: .single)
 
   /// `KV/Range`: linearizable, unless the client asks for this member's own view and the member has caught up.
   static let range: UnaryBody = { call, message throws(GRPCStatus) in
