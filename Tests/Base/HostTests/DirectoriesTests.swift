@@ -12,6 +12,23 @@ import Testing
     #expect(try Directories.names(in: directory) == names)
   }
 
+  @Test func `an entry has its own kind and inode, also if it is a link`() throws {
+    let directory = "/tmp/tern-directories-\(UInt64.random(in: 0...UInt64.max))"
+    defer { for name in ["file", "folder", "link", ""] { remove("\(directory)/\(name)") } }
+    try Directories.create(directory + "/folder")
+    try SmallFile.replace(directory + "/file", with: [])
+    try #require(symlink("folder", directory + "/link") == 0)
+
+    let entries = try Directories.entries(in: directory).sorted { $0.name < $1.name }
+
+    #expect(entries.map(\.kind) == [.other, .directory, .other])
+    for entry in entries {
+      var status = stat()
+      try #require(lstat("\(directory)/\(entry.name)", &status) == 0)
+      #expect(entry.inode == status.st_ino)
+    }
+  }
+
   @Test func `free space is that of the directory's file system, and unknown for an absent one`() {
     #expect(Directories.freeBytes(in: "/tmp") ?? 0 > 0)
     #expect(Directories.freeBytes(in: "/proc") == 0)

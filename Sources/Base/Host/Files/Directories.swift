@@ -2,6 +2,16 @@ import Glibc
 import Primitives
 
 package enum Directories {
+  /// What a listing tells about a name, without a stat(2). Neither links nor mount points are followed.
+  package struct Entry: Sendable {
+    /// Some file systems, such as XFS without `ftype`, list everything as `unknown`.
+    package enum Kind: Sendable { case directory, other, unknown }
+
+    package let name: String
+    package let kind: Kind
+    package let inode: UInt64
+  }
+
   /// Creates the directory and any missing parents.
   package static func create(_ directory: String) throws(CommandFailure) {
     var path = directory.hasPrefix("/") ? "/" : ""
@@ -18,25 +28,33 @@ package enum Directories {
   ///
   /// Any other failure throws, so that no caller takes a directory that it cannot read for an empty one.
   package static func names(in directory: String) throws(FileError) -> [String] {
+    try entries(in: directory).map(\.name).sorted()
+  }
+
+  /// As `names(in:)`, but in no particular order.
+  package static func entries(in directory: String) throws(FileError) -> [Entry] {
     guard let stream = opendir(directory) else {
       let code = errno
       if code == ENOENT { return [] }
       throw FileError("list", directory, code: code)
     }
     defer { closedir(stream) }
-    var names: [String] = []
+    var entries: [Entry] = []
     while true {
       errno = 0
       guard let entry = readdir(stream) else { break }
       // An entry is only as long as its name, so copying all of `d_name` could read past the buffer.
       let start = UnsafeRawPointer(entry) + (MemoryLayout<dirent>.offset(of: \.d_name) ?? 0)
       let name = String(cString: start.assumingMemoryBound(to: CChar.self))
-      if name != ".", name != ".." { names.append(name) }
+      guard name != ".", name != ".." else { continue }
+      let type = entry.pointee.d_type
+      let kind: Entry.Kind = type == DT_DIR ? .directory : type == DT_UNKNOWN ? .unknown : .other
+      entries.append(Entry(name: name, kind: kind, inode: UInt64(entry.pointee.d_ino)))
     }
     let code = errno
     // A directory of /proc disappears with its process.
     guard code == 0 || code == ENOENT || code == ESRCH else { throw FileError("list", directory, code: code) }
-    return names.sorted()
+    return entries
   }
 
   /// Nil if it is unknown. The blocks that are reserved for root do not count, because not every root may use them.

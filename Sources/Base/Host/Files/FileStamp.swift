@@ -1,4 +1,4 @@
-internal import Glibc
+package import Glibc
 
 /// Tells that a file has changed or was replaced, without reading it. Take it before reading the file.
 ///
@@ -14,7 +14,13 @@ package struct FileStamp: Sendable, Equatable {
   /// Follows links. Fails for anything but a regular file.
   package init?(path: String) {
     var status = stat()
-    guard stat(path, &status) == 0, status.st_mode & S_IFMT == S_IFREG else { return nil }
+    guard stat(path, &status) == 0 else { return nil }
+    self.init(status: status)
+  }
+
+  /// Fails for anything but a regular file.
+  package init?(status: stat) {
+    guard status.st_mode & S_IFMT == S_IFREG else { return nil }
     (device, inode, size) = (status.st_dev, status.st_ino, status.st_size)
     (seconds, nanoseconds) = (status.st_ctim.tv_sec, status.st_ctim.tv_nsec)
   }

@@ -69,7 +69,7 @@ package struct AddonFolder: Sendable, Equatable {
         refuse(name, "cannot be read: \(error.cause)")
       }
     } else if Manifest.isManifest(String(name.split(separator: "/").last ?? "")) {
-      guard let stamp = FileStamp(path: path) else { return refuse(name, "is not a regular file") }
+      guard let stamp = FileStamp(status: status) else { return refuse(name, "is not a regular file") }
       guard status.st_mode & S_IWOTH == 0 else { return refuse(name, Self.writableByAll) }
       guard !Self.hasWriter(path) else { return refuse(name, "a program is still writing it") }
       stamps[name] = .success(stamp)

@@ -22,15 +22,11 @@ struct PodCgroupIndex {
   }
 
   private mutating func addPods(below path: String, isInPods: Bool, depth: Int) {
-    guard depth <= Self.maxDepth, let names = try? Directories.names(in: path) else { return }
-    for name in names {
-      var status = stat()
-      guard lstat(path + "/" + name, &status) == 0, status.st_mode & S_IFMT == S_IFDIR else { continue }
-      if isInPods { pods.insert(UInt64(status.st_ino)) }
-      // A directory with two links has no subdirectory. That spares most cgroups a stat(2) of each file.
-      guard status.st_nlink != 2 else { continue }
-      let holdsPods = isInPods || name == "kubepods" || name.hasSuffix("kubepods.slice")
-      addPods(below: path + "/" + name, isInPods: holdsPods, depth: depth + 1)
+    guard depth <= Self.maxDepth, let entries = try? Directories.entries(in: path) else { return }
+    for entry in entries where entry.kind == .directory {
+      if isInPods { pods.insert(entry.inode) }
+      let holdsPods = isInPods || entry.name == "kubepods" || entry.name.hasSuffix("kubepods.slice")
+      addPods(below: path + "/" + entry.name, isInPods: holdsPods, depth: depth + 1)
     }
   }
 }
