@@ -72,6 +72,20 @@ import Testing
     #expect(work.map(\.checkpoints) == [[], [], []])
   }
 
+  @Test(arguments: [false, true])
+  mutating func `further revocations wait until a postponed expiry is proposed or needless`(isRevoked: Bool) {
+    lead(term: 2)
+    lessor.recordRevocation(of: 7, upTo: 9)
+    #expect(lessor.admitsRevocation(of: 7))
+    _ = lessor.dueWork(at: second(305), appliedIndex: 8)
+    #expect(!lessor.admitsRevocation(of: 7))
+
+    if isRevoked { lessor.apply(.revoked(7), at: second(305)) }
+    _ = lessor.dueWork(at: second(308), appliedIndex: 9)
+
+    #expect(lessor.admitsRevocation(of: 7))
+  }
+
   @Test func `a revocation is recognized with or without a caller`() throws {
     let revocation = Command.leaseRevoke(id: 7)
     let lookalike = Command.put(PutRequest(key: [1], value: try CommandCodec.encode(revocation)))

@@ -79,6 +79,22 @@ extension ConsensusLoop {
     }
   }
 
+  /// Passes this turn's proposals to Raft, and tells the lessor of the revocations among them.
+  func stepGathered() {
+    guard !proposals.gathered.isEmpty else { return }
+    var gathered = proposals.takeGathered()
+    var revoked: [LeaseID] = []
+    gathered.removeAll { proposal in
+      guard let lease = CommandCodec.revokedLease(in: proposal.payload, from: CommandEnvelope.headerLength)
+      else { return false }
+      let isAdmitted = lessor.admitsRevocation(of: lease)
+      if isAdmitted { revoked.append(lease) } else { refused(proposal.id, .notReady) }
+      return !isAdmitted
+    }
+    step(.propose(gathered))
+    for lease in revoked { lessor.recordRevocation(of: lease, upTo: core?.read { $0.lastIndex } ?? 0) }
+  }
+
   /// Accepts a command that a follower forwarded. It is appended at most once, and only in `term`.
   func takeForwarded(_ payload: [UInt8], id: RequestID, term: Term, from peer: MemberID) {
     guard let now = core?.status, now.role == .leader, now.term == term else {

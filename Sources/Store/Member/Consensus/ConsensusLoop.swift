@@ -330,19 +330,6 @@ final class ConsensusLoop: @unchecked Sendable {
     }
   }
 
-  func stepGathered() {
-    guard !proposals.gathered.isEmpty else { return }
-    let gathered = proposals.takeGathered()
-    step(.propose(gathered))
-    for proposal in gathered {
-      if let id = CommandCodec.revokedLease(in: proposal.payload, from: CommandEnvelope.headerLength),
-        let core
-      {
-        lessor.recordRevocation(of: id, upTo: core.read { $0.lastIndex })
-      }
-    }
-  }
-
   private func schedule() {
     guard let deadline = core?.raft.summary.nextDeadline else { return }
     let due = min(deadline.nanoseconds, nextLeaseWork?.nanoseconds ?? .max)
