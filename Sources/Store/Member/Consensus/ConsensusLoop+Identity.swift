@@ -106,8 +106,8 @@ extension ConsensusLoop {
     guard core == nil, !hasStopped else { return }
     if !identity.isAdmitted {
       // Four empty members of five can admit each other. The fifth may have the data, so it gets to respond first.
-      let links = peers.links.allSatisfy(\.wasTried) ? peers.links : []
-      let contacts = links.compactMap { link in
+      guard !identity.isFounder || peers.links.allSatisfy(\.wasTried) else { return }
+      let contacts = peers.links.compactMap { link in
         link.peer.map {
           IdentityState.Contact(
             id: $0, slot: link.slot, awaitsAnnouncement: link.speaksVersion4 && peers.announcements[$0] == nil
