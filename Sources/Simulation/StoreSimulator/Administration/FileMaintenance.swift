@@ -42,6 +42,12 @@ struct FileMaintenance {
   private func copy(since checkpoint: StorePosition) {
     plan(within: 100_000_000) { next in
       if try store.continueDefragmentation() { return next.copy(since: checkpoint) }
+      next.finish(since: checkpoint)
+    }
+  }
+
+  private func finish(since checkpoint: StorePosition) {
+    plan(within: 100_000_000) { next in
       let before = try store.hashKV(at: 0).hash
       try store.finishDefragmentation()
       store.endDefragmentation()
