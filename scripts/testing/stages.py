@@ -60,7 +60,12 @@ SIMULATOR_SEEDS = (ROOT / "scripts/testing/simulator-seeds.txt").read_text().spl
 # A further build folder begins as a copy of the dependencies in .build.
 RESOLVE = Stage("resolve", [["swift", "package", "resolve"]], is_build=True)
 # It mostly waits for downloads, so it runs beside the build.
-TOOLS = Stage("tools", [["scripts/setup", "nemesis", "lint"]], is_build=True, is_vital=True)
+TOOLS = Stage(
+    "tools",
+    [["scripts/setup", "nemesis", "lint", *(["models"] if IS_CI else [])]],
+    is_build=True,
+    is_vital=True,
+)
 
 
 def setting(variable: str, default: int) -> str:
