@@ -80,7 +80,7 @@ import Testing
     _ = lessor.dueWork(at: second(305), appliedIndex: 8)
     #expect(!lessor.admitsRevocation(of: 7))
 
-    if isRevoked { lessor.apply(.revoked(7), at: second(305)) }
+    if isRevoked { lessor.apply(.revoked(id: 7), at: second(305)) }
     _ = lessor.dueWork(at: second(308), appliedIndex: 9)
 
     #expect(lessor.admitsRevocation(of: 7))
