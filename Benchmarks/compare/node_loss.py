@@ -41,7 +41,9 @@ WITHOUT_TERNS_COMPONENTS = """
 cat >>/etc/tern/machine.yaml <<END
 arguments:
   node: ["--without=kubelet,proxy"]
-  controller-manager: [--controllers=ttl-controller, --leader-elect=false]
+END
+hostname | grep -q ^node- || cat >>/etc/tern/machine.yaml <<END
+  controller-manager: [--controllers=cluster-dns-controller, --leader-elect=false]
 END
 systemctl restart tern
 tern proxy --cleanup
@@ -58,22 +60,24 @@ UPSTREAM_FLAGS = {
     "kube-controller-manager": "--secure-port=0",
     "kubelet": "--root-dir=/var/lib/upstream --fail-swap-on=false --protect-kernel-defaults "
     "--oom-score-adj=0 --image-gc-high-threshold=100 --eviction-hard= "
+    "--cluster-dns=10.96.0.10 --cluster-domain=cluster.local "
     "--container-runtime-endpoint=unix:///run/containerd/containerd.sock",
     "kube-proxy": "--proxy-mode=nftables --cluster-cidr=10.244.0.0/16 --oom-score-adj=0 "
     "--conntrack-max-per-core=0 --conntrack-tcp-timeout-established=0 --conntrack-tcp-timeout-close-wait=0",
 }
+# This stands in for systemd's restarts. A shell's loop would end when the machine has no process ID left.
+RESTART_LOOP = ["perl", "-e", "while (1) { system @ARGV; sleep 1 }"]
 
 
 def use_upstream(machines: Any) -> None:
-    for host in machines.masters:
+    kubeconfig = machines.hosts.path("master-1", machine_cluster.ADMIN_KUBECONFIG).read_text()
+    for host in machines.masters + machines.nodes:
+        machines.hosts.path(host, "/etc/upstream.conf").write_text(kubeconfig)
         machines.hosts.run([host], WITHOUT_TERNS_COMPONENTS)
         for name, flags in UPSTREAM_FLAGS.items():
-            command = [
-                f"{PROGRAMS}/{name}",
-                f"--kubeconfig={machine_cluster.ADMIN_KUBECONFIG}",
-                *flags.split(),
-            ]
-            start(machines.hosts, host, name, ["sh", "-c", 'while :; do "$@"; sleep 1; done', "sh", *command])
+            if host in machines.masters or name != "kube-controller-manager":
+                command = [f"{PROGRAMS}/{name}", "--kubeconfig=/etc/upstream.conf", *flags.split()]
+                start(machines.hosts, host, name, [*RESTART_LOOP, *command])
     version = machines.hosts.run(["master-1"], f"{PROGRAMS}/kubelet --version").split()[-1]
     machines.kubectl(
         f"wait nodes --all --for=jsonpath={{.status.nodeInfo.kubeletVersion}}={version} --timeout=2m"

@@ -10,6 +10,7 @@ import pytest
 
 import echo_service
 import node_faults
+from applications import installation, schedule, testbed, trial
 from echo_application import FLAGS, Application
 from echo_service import ask, connect
 from polling import eventually
@@ -151,3 +152,20 @@ def test_losing_all_masters_changes_no_traffic_between_nodes(app):
 
     app.wait_until_calm()
     assert ask(client) == "node-2"
+
+
+@pytest.mark.slow
+@pytest.mark.skipif(not testbed.PACKAGES.exists(), reason=f"needs {testbed.PACKAGES}")
+def test_a_short_outage_of_its_primary_only_delays_redis(app, request):
+    """The short form of scripts/application-faults."""
+    machines = testbed.Testbed(app.cluster, ["node-1", "node-2"])
+    redis = installation.Installation(machines, "sentinel", machines.victims)
+    request.addfinalizer(redis.remove)
+    outage = schedule.Fault(schedule.Kind.OUTAGE, 6, "node-1")
+
+    outcome = trial.play(machines, [redis], outage, recovery_timeout=120)["sentinel"]
+
+    (writes,) = outcome.traffic
+    assert (outcome.problem, outcome.lost_commits, outcome.replaced_pods) == ("", 0, [])
+    assert (outcome.broken_connections, writes.errors) == (0, 0)
+    assert writes.served and writes.late

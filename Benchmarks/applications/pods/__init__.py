@@ -1,0 +1,1 @@
+"""The code that runs in pods, with Debian's Python and client libraries."""
