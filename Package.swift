@@ -328,9 +328,9 @@ let moduleTable = """
     KubeTypes MasterJoin NodeSupervisor PKI
   Sources/Machine/MachineAdoption: Configuration EtcdAPI EtcdClient Host KubeClient KubeObject KubeSchema
     KubeTypes Logging MachineCertificates MachineService MachineState MachineUpgrade NodeSupervisor Programs
-  Sources/Machine/MachineBackup: Archive Backup BackupFile Configuration EtcdAPI EtcdClient Host KubeClient
-    KubeObject Logging MachineMembership MachineState ObjectStorage Primitives Reporting SnapshotFile
-    Supervision
+  Sources/Machine/MachineBackup: Archive Backup BackupFile Configuration Encryption EtcdAPI EtcdClient Host
+    KubeClient KubeObject KubeSchema Logging MachineMembership MachineState ObjectStorage PKI Primitives
+    Reporting SnapshotFile Supervision
   Sources/Machine/MachineCertificates: APICredentials BootstrapTokens Bytes CCiphers Certificates EtcdAPI
     EtcdClient Host HostNetworking KubeClient KubeObject KubeSchema Logging MachineState NodeCredentials
     NodeSupervisor PKI Reporting StoreCertificates Timing
@@ -349,11 +349,10 @@ let moduleTable = """
     Configuration EtcdClient Host HostNetworking KubeClient KubeObject KubeSchema KubeTypes Logging
     MachineBackup MachineCertificates MachineMembership MachineState MachineUpgrade NFTables Netlink
     NodeSupervisor PKI Primitives Programs ScrapeTargets Supervision Timing
-  Sources/Machine/MachineSetup: BackupFile BootstrapTokens Bytes CloudController Configuration Doctor EtcdAPI
-    EtcdClient HTTP Host HostNetworking JoinTokens KubeClient KubeObject KubeSchema KubeTypes Logging
-    MachineBackup MachineCertificates MachineIdentity MachineMembership MachineService MachineState
-    MachineUpgrade MemberTable Monitoring NIOCore NIOPosix NodeSupervisor PKI Primitives Programs
-    SwiftProtobuf Timing
+  Sources/Machine/MachineSetup: BootstrapTokens Bytes CloudController Configuration Doctor EtcdAPI EtcdClient
+    HTTP Host HostNetworking JoinTokens KubeClient KubeObject KubeSchema KubeTypes Logging MachineBackup
+    MachineCertificates MachineIdentity MachineMembership MachineService MachineState MachineUpgrade
+    MemberTable Monitoring NIOCore NIOPosix NodeSupervisor PKI Primitives Programs SwiftProtobuf Timing
   Sources/Machine/MachineState: Bytes CFileUser ComponentConfig EtcdAPI EtcdClient Host HostNetworking
     KubeClient KubeObject Logging MasterJoin NIOPosix Netlink TLS
   Sources/Machine/MachineUpgrade: Backup EtcdAPI EtcdClient Host KubeClient KubeObject KubeSchema KubeTypes
@@ -459,7 +458,7 @@ let moduleTable = """
     Timing WriteAheadLog
   Sources/Store/MemberTable: Bytes
   Sources/Store/Monitoring: Bytes
-  Sources/Store/ObjectStorage: HTTP Host NIOCore NIOPosix PKI SnapshotFile TLS Timing
+  Sources/Store/ObjectStorage: Bytes HTTP Host NIOCore NIOPosix PKI SnapshotFile TLS Timing
   Sources/Store/Raft: DequeModule PlantedBugs
   Sources/Store/Reconfiguration: Configuration MemberTable PlantedBugs Raft
   Sources/Store/SnapshotFile: COpenSSL Primitives
@@ -683,7 +682,7 @@ let moduleTable = """
   Tests/Store/MemberTests: Auth Bytes Configuration Host Keyspace Logging Member MemberTable Metrics
     Monitoring NIOCore NIOEmbedded NIOPosix Raft Sockets TestSupport WriteAheadLog
   Tests/Store/MonitoringTests: Bytes Monitoring
-  Tests/Store/ObjectStorageTests: Host ObjectStorage
+  Tests/Store/ObjectStorageTests: Host ObjectStorage PKI
   Tests/Store/RaftTests: Bytes Raft RaftSearch TestSupport
   Tests/Store/ReconfigurationTests: Configuration MemberTable Raft Reconfiguration
   Tests/Store/SnapshotFileTests: SnapshotFile

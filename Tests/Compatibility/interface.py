@@ -94,7 +94,12 @@ def make_targets(checkout: Path) -> Iterator[str]:
 
 def commands(command: dict[str, Any], path: str) -> Iterator[str]:
     yield f"command {path}"
-    for argument in command.get("arguments", []):
+    arguments = list(command.get("arguments", []))
+    for subcommand in command.get("subcommands", []):
+        # Its arguments are taken without its name.
+        if subcommand["commandName"] == command.get("defaultSubcommand"):
+            arguments += subcommand["arguments"]
+    for argument in arguments:
         if argument["kind"] == "positional":
             names = ["ARGUMENT"]
         else:

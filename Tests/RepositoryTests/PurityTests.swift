@@ -35,6 +35,7 @@ import Testing
     "Tools/MachineFailover/Core", "Machine/MachineCertificates/Core", "Machine/MachineSetup/Core",
     "Machine/Doctor/Judgement", "Machine/MachineUpgrade/Core", "Machine/Addons/Core",
     "Machine/MachineAdoption/Core", "Machine/MachineRecovery/Core", "Machine/MachineMembership/Core",
+    "Machine/MachineBackup/Core",
     "Machine/MachineBackup/Format", "Machine/MachineReset/Core", "Machine/MachineDrain/Core",
   ]
 

@@ -4,13 +4,14 @@ import Host
 
 /// ArgumentParser calls a misspelt subcommand an unexpected argument, and ignores it before `--help`.
 enum UnknownSubcommand {
-  /// Throws if a word in the place of a subcommand names none. No command has both subcommands and arguments.
+  /// Throws if a word in the place of a subcommand names none. With a default subcommand, it is an argument.
   static func check(_ arguments: [String], of root: any ParsableCommand.Type) throws(CommandFailure) {
     var (parent, path) = (root, root._commandName)
     for word in arguments.dropFirst(arguments.first == "help" ? 1 : 0) {
       let children = parent.configuration.subcommands
       guard !children.isEmpty, !word.hasPrefix("-"), word != "help" else { return }
       guard let child = children.first(where: { $0._commandName == word }) else {
+        guard parent.configuration.defaultSubcommand == nil else { return }
         let names = children.filter { $0.configuration.shouldDisplay }.map { $0._commandName }
         let nearest =
           names.first { word.count > 2 && $0.hasPrefix(word) } ?? Suggestion.nearest(to: word, among: names)

@@ -1,5 +1,4 @@
 import Addons
-import Archive
 import ArgumentParser
 import CommandSupport
 import ComponentSupport
@@ -7,11 +6,8 @@ import Host
 import HostNetworking
 import KubeClient
 import KubeObject
-import MachineBackup
 import MachineSetup
 import MachineState
-import ObjectStorage
-import StoreCommands
 
 extension ClusterSettings.PodsOnMasters: ExpressibleByArgument {}
 
@@ -88,12 +84,10 @@ struct InitCommand: AsyncParsableCommand {
     completion: .file())
   var restore: String?
 
-  @Option(
-    help: ArgumentHelp("File with the passphrase of the backup.", valueName: "file"), completion: .file())
-  var passphraseFile: String?
+  @Flag(help: BackupRestoreCommand.trialHelp)
+  var trial = false
 
-  @OptionGroup var bucket: BucketOptions
-  @OptionGroup var moment: MomentOptions
+  @OptionGroup var access: BackupSourceOptions
   @OptionGroup var options: SetupOptions
 
   private static func ranges(_ text: String) throws -> [CIDR] {
@@ -121,10 +115,8 @@ struct InitCommand: AsyncParsableCommand {
   }
 
   func validate() throws {
-    if passphraseFile != nil, restore == nil { throw ValidationError("--passphrase-file needs --restore") }
-    if bucket.isGiven || moment.isGiven, !StorageLocation.isURL(restore ?? "") {
-      throw ValidationError("--to, --timeline and the --s3 flags need --restore with a URL")
-    }
+    if trial, restore == nil { throw ValidationError("--trial needs --restore") }
+    try access.check(restore, givenBy: "--restore")
   }
 
   func run() async throws {
@@ -137,15 +129,10 @@ struct InitCommand: AsyncParsableCommand {
     choice.networkMode = networkMode
     choice.evictionDelay = evictionDelay
     (choice.podsOnMasters, choice.certificateLifetime) = (podsOnMasters, certificateLifetime?.duration)
-    if let restore, StorageLocation.isURL(restore) {
-      let fetch = try moment.fetch(bucket.settings(url: restore, passphraseFile: passphraseFile))
-      try await fetch.withClusterBackup(on: MachineLayout()) {
-        try await options.run(.restore(choice, file: $0, passphraseFile: nil))
-      }
-      StandardError.print("\nA restored cluster makes no backups until you run `tern backup --schedule`.")
+    if let restore {
+      try await options.restore(access.source(restore), choice, isTrial: trial)
     } else {
-      try await options.run(
-        restore.map { .restore(choice, file: $0, passphraseFile: passphraseFile) } ?? .create(choice))
+      try await options.run(.create(choice))
     }
     if ingress, !options.dryRun {
       StandardError.print(try await "\n" + IngressAddon.install(on: AddonCommand.master()))

@@ -3,6 +3,7 @@ import CommandSupport
 import Configuration
 import Host
 import Logging
+import MachineBackup
 import MachineRecovery
 import MachineState
 
@@ -15,6 +16,9 @@ struct RecoverCommand: AsyncParsableCommand {
       newer data. It shows what it will do, and asks. It saves the data and the keys as \
       /var/lib/tern/recovery-TIME.backup, and then restarts the cluster with this master as its only one. \
       Containers keep running. If it is interrupted, run it again.
+
+      With --snapshot the cluster goes back in time. It keeps its present CAs, settings and schedule of backups, gains \
+      the past's encryption keys where it needs them, and reads every object before it replaces anything.
 
       An old master that returns stops its service as soon as it reaches this one. Reset it, and join it again.
 
@@ -29,9 +33,14 @@ struct RecoverCommand: AsyncParsableCommand {
 
   @Option(
     help: ArgumentHelp(
-      "Go on from this snapshot, such as a scheduled one. The member's present data is saved too.",
+      "Go back to this snapshot, backup or archive's URL. The member's present data is saved too.",
       valueName: "file"), completion: .file())
   var snapshot: String?
+
+  @OptionGroup var access: BackupSourceOptions
+
+  @Flag(help: "Go back although some objects cannot be read, as when their encryption key is lost.")
+  var allowUnreadable = false
 
   @Flag(help: "Go on although another way might keep more data. It never overrides a quorum.")
   var force = false
@@ -46,17 +55,32 @@ struct RecoverCommand: AsyncParsableCommand {
   var output = OutputFormat.text
 
   func validate() throws {
+    try access.check(snapshot, givenBy: "--snapshot")
+    if allowUnreadable, snapshot == nil { throw ValidationError("--allow-unreadable needs --snapshot") }
     guard (12...600).contains(timeout.seconds) else {
       throw ValidationError("--timeout must be from 12s to 10m")
     }
   }
 
   func run() async throws {
-    var options = MachineRecovery.Options()
-    (options.force, options.snapshot, options.timeout) = (force, snapshot, timeout.duration)
     let logger = Logger(
       label: "tern.recover", name: "recover", LogConfiguration(level: .error, format: .text))
     let machine = try Machine.load(.master, logger: logger)
+    guard let snapshot else { return try await recover(machine, to: nil) }
+    try await PastState.with(access.source(snapshot), on: machine) { past in
+      if let problem = past.problem, !allowUnreadable {
+        throw CommandFailure(
+          "in the state of \(past.name), \(problem)\nNothing was changed. A snapshot has no keys, so give --snapshot the "
+            + "archive's URL or a backup, or add the old key to encryption.yaml. If it is lost, pass --allow-unreadable."
+        )
+      }
+      try await recover(machine, to: past)
+    }
+  }
+
+  private func recover(_ machine: Machine, to past: PastState?) async throws {
+    var options = MachineRecovery.Options()
+    (options.force, options.past, options.timeout) = (force, past, timeout.duration)
     let recovery = try MachineRecovery(on: machine, options: options)
     let preview = try await recovery.preview()
     let name = machine.configuration.name

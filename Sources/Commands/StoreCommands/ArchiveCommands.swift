@@ -1,9 +1,9 @@
 import Archive
 import ArgumentParser
-import CommandSupport
+package import CommandSupport
 import Glibc
 import Host
-import ObjectStorage
+package import ObjectStorage
 
 struct SnapshotArchiveCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
@@ -11,7 +11,7 @@ struct SnapshotArchiveCommand: AsyncParsableCommand {
     abstract: "Keep encrypted backups of a store, and all changes between them, in a bucket or a folder.",
     discussion: """
       It runs until it is stopped. Run it on several machines with the same flags: one is active, and another \
-      takes over if that fails. A cluster of `tern init` uses `tern backup --schedule` instead, which includes its keys.
+      takes over if that fails. A cluster of `tern init` uses `tern backup schedule` instead, which includes its keys.
 
       \(DurationArgument.help)
       """)
@@ -69,13 +69,17 @@ struct SnapshotListCommand: AsyncParsableCommand {
   @Option(help: ArgumentHelp("Output format.", valueName: "format"))
   var output = OutputFormat.text
 
-  func run() async throws {
-    let spans = try await ArchiveCatalog(listing: bucket.location(url).open()).spans
+  func run() async throws { try await output.printPeriods(at: bucket.location(url)) }
+}
+
+extension OutputFormat {
+  package func printPeriods(at location: StorageLocation) async throws {
+    let spans = try await ArchiveCatalog(listing: location.open()).spans
     let lines = spans.map { span in
       "timeline \(span.timeline): from \(span.from) to \(span.to), up to revision \(span.lastRevision)"
         + span.backups.map { "\n  " + $0 }.joined()
     }
-    try output.print(["periods": spans], text: spans.isEmpty ? "no backup" : lines.joined(separator: "\n"))
+    try self.print(["periods": spans], text: spans.isEmpty ? "no backup" : lines.joined(separator: "\n"))
   }
 }
 

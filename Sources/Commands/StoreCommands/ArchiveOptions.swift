@@ -1,14 +1,16 @@
 package import Archive
-import ArgumentParser
+package import ArgumentParser
 import BackupFile
 import CommandSupport
 import Glibc
 import Host
-import ObjectStorage
+package import ObjectStorage
 
 /// How to reach a bucket. No flag takes a secret, because all users can read a command line.
 package struct BucketOptions: ParsableArguments {
-  static let urlHelp: ArgumentHelp = "The archive: s3://BUCKET/PREFIX, or file:///FOLDER."
+  enum Addressing: String, CaseIterable, ExpressibleByArgument { case path, virtual }
+
+  package static let urlHelp: ArgumentHelp = "The archive: s3://BUCKET/PREFIX, or file:///FOLDER."
 
   @Option(
     name: .customLong("s3-endpoint"),
@@ -22,11 +24,23 @@ package struct BucketOptions: ParsableArguments {
   var region: String?
 
   @Option(
+    name: .customLong("s3-addressing"),
+    help: ArgumentHelp(
+      "Whether requests go to HOST/BUCKET, the default, or to BUCKET.HOST.", valueName: "style"))
+  var addressing: Addressing?
+
+  @Option(
     name: .customLong("s3-credentials-file"),
     help: ArgumentHelp(
-      "File with the lines AWS_ACCESS_KEY_ID=... and AWS_SECRET_ACCESS_KEY=... Without it, these are read from "
-        + "the environment.", valueName: "file"), completion: .file())
+      "File with the lines AWS_ACCESS_KEY_ID=... and AWS_SECRET_ACCESS_KEY=... It is read again for each request. "
+        + "Without it, they come from the environment.", valueName: "file"), completion: .file())
   var credentialsFile: String?
+
+  @Option(
+    name: .customLong("s3-profile"),
+    help: ArgumentHelp(
+      "A profile of that file, or else of ~/.aws/credentials. Defaults to AWS_PROFILE.", valueName: "name"))
+  var profile: String?
 
   @Option(
     name: .customLong("s3-ca-file"),
@@ -37,7 +51,9 @@ package struct BucketOptions: ParsableArguments {
 
   package init() {}
 
-  package var isGiven: Bool { [endpoint, region, credentialsFile, caFile].contains { $0 != nil } }
+  package var isGiven: Bool {
+    [endpoint, region, addressing?.rawValue, credentialsFile, profile, caFile].contains { $0 != nil }
+  }
 
   package func settings(url: String, passphraseFile: String?) throws -> ArchiveSettings {
     guard let passphraseFile else {
@@ -46,7 +62,7 @@ package struct BucketOptions: ParsableArguments {
     return ArchiveSettings(location: try location(url), passphrase: try Passphrase.read(from: passphraseFile))
   }
 
-  func location(_ url: String) throws -> StorageLocation {
+  package func location(_ url: String) throws -> StorageLocation {
     var location = StorageLocation(url: url)
     guard url.hasPrefix("s3://") else {
       if isGiven { throw ValidationError("the --s3 flags need a URL of the form s3://BUCKET/PREFIX") }
@@ -54,16 +70,27 @@ package struct BucketOptions: ParsableArguments {
     }
     (location.endpoint, location.region) = (endpoint, region)
     location.caBundle = try caFile.map { try SmallFile.readText($0, limit: 1 << 20) }
-    guard let credentialsFile else {
-      location.credentials = S3Credentials { name in getenv(name).map { String(cString: $0) } }
-      return location
-    }
-    location.credentials = S3Credentials(file: try SmallFile.readText(credentialsFile, limit: 1 << 16))
-    guard location.credentials != nil else {
-      throw ValidationError(
-        "\(credentialsFile) must set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, each once")
-    }
+    location.isVirtualHosted = addressing == .virtual ? true : nil
+    try addCredentials(to: &location)
     return location
+  }
+
+  /// In the order of AWS's tools: flags, keys in the environment, and a profile or a file that the environment names.
+  private func addCredentials(to location: inout StorageLocation) throws {
+    func variable(_ name: String) -> String? {
+      getenv(name).flatMap { $0[0] == 0 ? nil : String(cString: $0) }
+    }
+    if credentialsFile == nil, profile == nil { location.credentials = S3Credentials(variable: variable) }
+    guard location.credentials == nil else { return }
+    location.profile = profile ?? variable("AWS_PROFILE")
+    let usual = location.profile == nil ? nil : HomeDirectory.expand("~/.aws/credentials")
+    guard let path = credentialsFile ?? variable("AWS_SHARED_CREDENTIALS_FILE") ?? usual else { return }
+    let file = CredentialsFile(try SmallFile.readText(path, limit: 1 << 16))
+    do { location.credentials = try file.credentials(profile: location.profile) } catch {
+      throw CommandFailure("\(path) \(error)", status: .usage)
+    }
+    // Links are not resolved, because a renewal may replace them.
+    location.credentialsFile = path.hasPrefix("/") ? path : "\(Directories.absolute("."))/\(path)"
   }
 }
 
@@ -103,7 +130,7 @@ package struct ScheduleOptions: ParsableArguments {
 package struct MomentOptions: ParsableArguments {
   @Option(
     help: ArgumentHelp(
-      "The moment to restore, with its time zone, such as 2027-03-01T14:02+01:00. Defaults to the latest.",
+      "The moment to restore, with its time zone, as 2027-03-01T14:02+01:00 or as `date` prints it. Defaults to the latest.",
       valueName: "time"),
     transform: Self.moment)
   var to: Moment?
@@ -121,10 +148,26 @@ package struct MomentOptions: ParsableArguments {
     try ArchiveFetch(settings, to: to, timeline: timeline)
   }
 
+  /// This machine's zone in summer and winter, which gives an abbreviation such as CST the meaning that `date` had.
+  private static var localZones: [String: String] {
+    var zones: [String: String] = [:]
+    tzset()
+    for days in [270, 180, 90, 0] {
+      var (seconds, parts, text) = (time(nil) - days * 86400, tm(), [UInt8](repeating: 0, count: 64))
+      localtime_r(&seconds, &parts)
+      let length = strftime(&text, text.count, "%Z %z", &parts)
+      let words = String(decoding: text[..<length], as: UTF8.self).uppercased().split(separator: " ")
+      // TZ=UTC+3 has that abbreviation too.
+      if words.count == 2, words[0] != "UTC", words[0] != "GMT" { zones[String(words[0])] = String(words[1]) }
+    }
+    return zones
+  }
+
   private static func moment(_ text: String) throws -> Moment {
-    guard let moment = Moment(text) else {
+    guard let moment = Moment(text, localZones: localZones) else {
       throw ValidationError(
-        "expected a date, a time and a time zone, such as 2027-03-01T14:02+01:00 or 2027-03-01T13:02:30Z")
+        "expected a date, a time and a time zone, such as 2027-03-01T14:02+01:00 or 'Mon Mar 1 13:02:30 UTC 2027'. "
+          + "For other forms and zones, use \"$(date -Iseconds -d '10 minutes ago')\"")
     }
     return moment
   }

@@ -9,7 +9,7 @@ package import MachineState
 internal import Reporting
 internal import SnapshotFile
 
-/// `tern backup`: writes the file from which `ClusterBackup` rebuilds the cluster.
+/// `tern backup save`: writes the file from which `ClusterBackup` rebuilds the cluster.
 package struct BackupCreation: Sendable {
   /// The property names are the keys of `--output json`.
   package struct Report: Encodable, Sendable {
@@ -35,6 +35,8 @@ package struct BackupCreation: Sendable {
   private let machine: Machine
   private let user: ServiceUser
   private let passphrase: String?
+  /// Takes the place of the master's encryption.yaml in the backup.
+  package var encryption: [UInt8]?
 
   package init(on machine: Machine, as user: ServiceUser, passphrase: String?) {
     self.machine = machine
@@ -126,10 +128,11 @@ package struct BackupCreation: Sendable {
   private func write(
     _ file: PartialFile, to path: String, settings: ClusterSettings, snapshot: SnapshotStatus
   ) async throws -> Report {
+    var keys = try user.accessingFiles { try SharedKeys(reading: machine.layout) }
+    if let encryption { keys.encryption = encryption }
     let manifest = BackupManifest(
       time: Timestamp(seconds: Timestamp.now().seconds), settings: settings,
-      keys: try user.accessingFiles { try SharedKeys(reading: machine.layout) },
-      arguments: machine.configuration.arguments)
+      keys: keys, arguments: machine.configuration.arguments)
     StandardError.print("writing and verifying \(path)")
     try await BlockingThread.run {
       try BackupWriter.write(
@@ -146,8 +149,7 @@ package struct BackupCreation: Sendable {
     if access(machine.layout.storeAdditionsFile, F_OK) == 0 {
       StandardError.print("warning: \(machine.layout.storeAdditionsFile) is not in the backup. Keep a copy.")
     }
-    let encryption = try? user.accessingFiles { try SmallFile.read(machine.layout.encryptionFile) }
-    if Self.namesKMS(encryption ?? []) {
+    if Self.namesKMS(keys.encryption ?? []) {
       StandardError.print(
         "warning: \(machine.layout.encryptionFile) names a KMS plugin, whose keys are not in the backup. "
           + "A restore needs that plugin and those keys.")

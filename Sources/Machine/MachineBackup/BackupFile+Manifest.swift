@@ -1,5 +1,18 @@
 internal import BackupFile
+internal import KubeObject
+internal import MachineState
 internal import SnapshotFile
+
+extension BackupManifest {
+  /// What a master has now, dated in seconds since 1970.
+  init(of machine: Machine, as user: ServiceUser, seconds: Int64) throws {
+    self = try user.accessingFiles {
+      try BackupManifest(
+        time: Timestamp(seconds: seconds), settings: ClusterSettings.load(machine.layout),
+        keys: SharedKeys(reading: machine.layout), arguments: machine.configuration.arguments)
+    }
+  }
+}
 
 extension BackupWriter {
   static func write(

@@ -42,15 +42,63 @@ package struct BackupSchedule: Sendable {
       isScheduled: stored != nil, restorable: (status?.moment ?? 0) / 1000, problem: status?.problem ?? "")
   }
 
-  /// The earlier schedule stays unless this master can use the URL.
-  package func set(_ settings: ArchiveSettings) async throws {
+  /// The earlier schedule stays unless this master's archiver could write to the URL. Returns warnings.
+  package func set(_ settings: ArchiveSettings) async throws -> [String] {
     let sealed = try clusterKey().seal(Array(JSONEncoder().encode(settings)), label: Self.key)
-    let lock = try DirectoryLock(directory + "/trial")
+    let (tested, scratch) = (withServiceProxies(settings), directory + "/trial")
+    let lock = try DirectoryLock(scratch)
     defer { withExtendedLifetime(lock) {} }
-    try await machine.withStore { client in
-      try await archiver(settings, in: directory + "/trial").claim(client)
+    return try await machine.withStore { client in
+      let warnings: [String]
+      do {
+        try await archiver(tested, in: scratch).claim(client)
+        warnings = try await tested.location.probe(through: scratch + "/probe")
+      } catch {
+        let proxies =
+          tested.location.environment?.isEmpty == false || !Self.proxyVariables(of: "self").isEmpty
+        throw CommandFailure(
+          "\(error)\nThe schedule is unchanged."
+            + (proxies
+              ? " Backups use the proxy variables of \(MachineLayout.unit), not those of your shell." : ""),
+          status: (error as? CommandFailure)?.status ?? .failure)
+      }
       _ = try await client.put(storeKey, Data(sealed))
+      return warnings
     }
+  }
+
+  /// Throws if there is no schedule.
+  package func settings() async throws -> ArchiveSettings {
+    guard let stored = try await machine.withStore({ try await $0.get(storeKey) }) else {
+      throw CommandFailure("no backups are scheduled. See `tern backup schedule --help`.")
+    }
+    return withServiceProxies(try unsealed(stored.value))
+  }
+
+  private func unsealed(_ value: Data) throws -> ArchiveSettings {
+    guard let json = try? clusterKey().open(Array(value), label: Self.key) else {
+      throw CommandFailure(
+        "this master's cluster.key does not open the schedule of backups. Copy it from another master.")
+    }
+    return try JSONDecoder().decode(ArchiveSettings.self, from: Data(json))
+  }
+
+  /// The archiver inherits the service's environment, so a command must reach the bucket in the same way.
+  private func withServiceProxies(_ settings: ArchiveSettings) -> ArchiveSettings {
+    var settings = settings
+    settings.location.environment = DirectoryLock.holder(of: machine.layout.runDirectory).map {
+      Self.proxyVariables(of: "\($0)")
+    }
+    return settings
+  }
+
+  private static func proxyVariables(of process: String) -> [String: String] {
+    var variables: [String: String] = [:]
+    for entry in ((try? SmallFile.read("/proc/\(process)/environ")) ?? []).split(separator: 0) {
+      let parts = String(decoding: entry, as: UTF8.self).split(separator: "=", maxSplits: 1).map(String.init)
+      if parts.count == 2, parts[0].uppercased().hasSuffix("_PROXY") { variables[parts[0]] = parts[1] }
+    }
+    return variables
   }
 
   /// Returns when no archiver is active, however long that takes, and throws if a new schedule comes first. The
@@ -95,11 +143,7 @@ package struct BackupSchedule: Sendable {
       }
       _exit(0)
     }
-    guard let json = try? clusterKey().open(Array(stored.value), label: Self.key) else {
-      throw CommandFailure(
-        "this master's cluster.key does not open the schedule of backups. Copy it from another master.")
-    }
-    var archiver = try archiver(JSONDecoder().decode(ArchiveSettings.self, from: Data(json)), in: directory)
+    var archiver = try archiver(unsealed(stored.value), in: directory)
     // A standby whose watch is late must not take over after `remove` has returned.
     archiver.onElection = { if try await $0.get(storeKey)?.modRevision != stored.modRevision { _exit(0) } }
     try await archiver.run()
@@ -138,11 +182,6 @@ package struct BackupSchedule: Sendable {
   }
 
   private func manifest(seconds: Int64) throws -> [UInt8] {
-    try user.accessingFiles {
-      try BackupManifest(
-        time: Timestamp(seconds: seconds), settings: ClusterSettings.load(machine.layout),
-        keys: SharedKeys(reading: machine.layout), arguments: machine.configuration.arguments
-      ).encoded()
-    }
+    try BackupManifest(of: machine, as: user, seconds: seconds).encoded()
   }
 }

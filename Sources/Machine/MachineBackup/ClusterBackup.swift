@@ -8,9 +8,10 @@ internal import KubeClient
 package import KubeObject
 internal import MachineMembership
 package import MachineState
+internal import PKI
 internal import SnapshotFile
 
-/// A verified file of `tern backup`.
+/// A verified file of `tern backup save`.
 package struct ClusterBackup: Sendable {
   /// Tern's own keys that a restored store has. The record of the CAs stays, so that a rotation can be completed,
   /// the next two are written anew, and the rest let the archive go on.
@@ -29,6 +30,14 @@ package struct ClusterBackup: Sendable {
     "/registry/secrets/kube-system/master-token-", ArchiveRecords.holderKey,
   ]
 
+  /// What a restore changes in the store, beyond what every restore does.
+  private struct Edits {
+    var removedPrefixes: [String] = []
+    var addedKeys: [(key: String, value: [UInt8])] = []
+  }
+
+  /// Whether it is restored with `TrialIsolation`.
+  package var isTrial = false
   private let file: String
   private let passphrase: String?
   private let manifest: BackupManifest
@@ -36,12 +45,28 @@ package struct ClusterBackup: Sendable {
 
   /// With the masters of the time of the backup.
   package var settings: ClusterSettings { manifest.settings }
+  /// What a cluster that is rebuilt from it starts with.
+  package var initialSettings: ClusterSettings {
+    isTrial ? TrialIsolation.settings(from: manifest) : settings
+  }
   package var keys: SharedKeys { manifest.keys }
   /// Those of the `MachineConfiguration` of the master that made the backup.
-  package var arguments: [MachineConfiguration.Role: [String]] { manifest.arguments }
+  package var arguments: [MachineConfiguration.Role: [String]] { isTrial ? [:] : manifest.arguments }
   /// The absolute paths in `arguments`. Their files are not in the backup.
-  package var namedPaths: [String] { manifest.namedPaths }
+  package var namedPaths: [String] { isTrial ? [] : manifest.namedPaths }
   package var time: Timestamp { manifest.time }
+
+  /// What the owner of the rebuilt cluster has to know.
+  package var note: String {
+    guard isTrial else {
+      return
+        "The cluster makes no backups until you run `tern backup schedule`. `tern doctor` names the claims whose data is gone."
+    }
+    return """
+      This is a trial. It runs no pods, because they could reach the original's volumes and databases. To allow some:
+        kubectl label namespace NAME \(TrialIsolation.label)=true
+      """
+  }
 
   /// Reads and verifies the whole file, and writes nothing.
   package init(file: String, passphrase: String?) throws(CommandFailure) {
@@ -55,31 +80,87 @@ package struct ClusterBackup: Sendable {
     }
   }
 
+  /// Describes the objects that the backup's own keys cannot read, if there are any.
+  package func unreadableObjects(on layout: MachineLayout) async throws -> String? {
+    try await withContents(on: layout) { try $0.census(SnapshotCodec(manifest)).problem }
+  }
+
+  private func withContents<Value: Sendable>(
+    on layout: MachineLayout, _ body: @escaping @Sendable (SnapshotContents) throws -> Value
+  ) async throws -> Value {
+    try await ScratchDirectory.with("inspection", on: layout) { directory in
+      let state = try await BackupSource.file(file, passphrase: passphrase).unpack(in: directory)
+      return try await BlockingThread.run {
+        try body(SnapshotContents(path: state.snapshot, directory: directory))
+      }
+    }
+  }
+
   /// Writes the data directory of the machine's member, which must be empty or hold an interrupted restore. The
   /// store gets the master's copy of the settings, or else the service would configure the lost masters again.
   package func restoreStore(for machine: Machine, as user: ServiceUser) async throws {
-    try await restoreStore(for: machine, as: user, replacing: false)
+    var edits = isTrial ? try await isolation(on: machine.layout) : Edits()
+    // A trial has made its own keys, of which only this one must be the original's.
+    if isTrial, let encryption = keys.encryption {
+      try user.accessingFiles {
+        try SmallFile.replace(machine.layout.encryptionFile, with: encryption, mode: 0o600)
+      }
+    }
+    // A copy must not write to the archive of a cluster that may still run.
+    edits.removedPrefixes.append(BackupSchedule.key)
+    let last = LastBackup(time: time, master: machine.configuration.name, file: Directories.absolute(file))
+    edits.addedKeys.append((LastBackup.key, last.encoded))
+    try await restoreStore(for: machine, as: user, edits, replacing: false)
+  }
+
+  private func isolation(on layout: MachineLayout) async throws -> Edits {
+    let codec = try SnapshotCodec(manifest)
+    let edited = try await withContents(on: layout) { contents in
+      try contents.pairs(under: TrialIsolation.editedPrefixes(under: codec.prefix)).map {
+        (key: $0, value: try TrialIsolation.isolated($1, key: Array($0.utf8), codec: codec))
+      }
+    }
+    return Edits(
+      removedPrefixes: TrialIsolation.droppedPrefixes(under: codec.prefix),
+      addedKeys: try edited + TrialIsolation.podBan(codec: codec, now: .now(), uid: SecureRandom.uuid))
   }
 
   /// As `restoreStore`, in place of the data that the stopped member has. A file that lies beside that data does not
   /// count as the cluster's last backup.
-  package func replaceStore(for machine: Machine, as user: ServiceUser) async throws {
-    try await restoreStore(for: machine, as: user, replacing: true)
+  ///
+  /// `present` is the data from which the cluster goes back. Its schedule and its join tokens hold, because those of the
+  /// past may name another bucket, or have been revoked.
+  package func replaceStore(for machine: Machine, as user: ServiceUser, present: ClusterBackup?) async throws
+  {
+    let prefixes = [
+      BackupSchedule.key, ArchiveRecords.lineageKey, ArchiveStatus.key, LastBackup.key,
+      manifest.storePrefix + "/secrets/kube-system/bootstrap-token-",
+    ]
+    let edits = try await present?.withContents(on: machine.layout) { contents -> Edits in
+      // A store that has been emptied says nothing about the present.
+      guard try contents.value(of: SettingsStore.key) != nil else { return Edits() }
+      return Edits(removedPrefixes: prefixes, addedKeys: try contents.pairs(under: prefixes))
+    }
+    try await restoreStore(for: machine, as: user, edits ?? Edits(), replacing: true)
   }
 
-  private func restoreStore(for machine: Machine, as user: ServiceUser, replacing: Bool) async throws {
+  private func restoreStore(for machine: Machine, as user: ServiceUser, _ edits: Edits, replacing: Bool)
+    async throws
+  {
     try await BlockingThread.run {
       do {
         // Only root may be able to open the backup.
         let reader = try BackupReader(path: file, passphrase: passphrase)
-        try user.accessingFiles { try restoreStore(for: machine, from: reader, replacing: replacing) }
+        try user.accessingFiles { try restoreStore(for: machine, from: reader, edits, replacing: replacing) }
       } catch {
         throw Self.failure(error, in: file)
       }
     }
   }
 
-  private func restoreStore(for machine: Machine, from reader: BackupReader, replacing: Bool) throws {
+  private func restoreStore(for machine: Machine, from reader: BackupReader, _ edits: Edits, replacing: Bool)
+    throws
+  {
     let (layout, name) = (machine.layout, machine.configuration.name)
     // It is never committed, so it is removed at the end. No machine's name has an underscore.
     let snapshot = try PartialFile(path: layout.stateDirectory + "/restored_snapshot")
@@ -94,21 +175,14 @@ package struct ClusterBackup: Sendable {
     restore.revisionBump = Self.revisionBump(
       from: try SnapshotStatus.verify(snapshot.partialPath).revision, now: now)
     restore.token = now.microText
-    restore.removedPrefixes = Self.droppedPrefixes
+    restore.removedPrefixes = Self.droppedPrefixes + edits.removedPrefixes
     restore.editedPrefixes = [(RestoredNode.keyPrefix, RestoredNode.withoutFencing)]
     var settings = try ClusterSettings.load(layout)
     // The time orders the restores of old backups, which know nothing of each other.
     settings.recovery = max(settings.recovery + 1, Int(now.seconds))
     if !replacing { settings.predecessors = [] }
-    restore.addedKeys = [(SettingsStore.key, settings.encoded())]
-    if replacing {
-      try Self.vacate(layout.dataDirectory(ofMember: name))
-    } else {
-      // A trial restore must not write to the archive of the cluster that still runs.
-      restore.removedPrefixes.append(BackupSchedule.key)
-      let last = LastBackup(time: time, master: name, file: Directories.absolute(file))
-      restore.addedKeys.append((LastBackup.key, last.encoded))
-    }
+    restore.addedKeys = [(SettingsStore.key, settings.encoded())] + edits.addedKeys
+    if replacing { try Self.vacate(layout.dataDirectory(ofMember: name)) }
     _ = try restore.run()
   }
 
@@ -134,7 +208,7 @@ package struct ClusterBackup: Sendable {
     return microseconds > revision ? microseconds - revision : 1_000_000_000
   }
 
-  private static func failure(_ error: any Error, in file: String) -> CommandFailure {
+  static func failure(_ error: any Error, in file: String) -> CommandFailure {
     switch error {
     case let failure as CommandFailure: failure
     case let problem as BackupProblem: CommandFailure("\(file) \(problem)")

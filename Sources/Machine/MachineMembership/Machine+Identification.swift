@@ -23,12 +23,18 @@ extension Machine {
   package func hasClusterCertificate(
     _ server: ServerAddress, for name: String? = nil, path: String, timeout: Duration
   ) async -> Bool {
+    guard var config = try? KubeConfig.load(path: layout.nodeKubeconfig) else { return false }
+    (config.servers, config.usesEnvironmentProxy) = ([server], false)
+    config.serverName = name ?? config.serverName
+    return await config.reachesTrustedServer(path: path, timeout: timeout)
+  }
+}
+
+extension KubeConfig {
+  func reachesTrustedServer(path: String, timeout: Duration) async -> Bool {
     do {
-      var config = try KubeConfig.load(path: layout.nodeKubeconfig)
-      (config.servers, config.usesEnvironmentProxy) = ([server], false)
-      config.serverName = name ?? config.serverName
-      try await withTimeout(timeout, throwing: CancellationError()) { [config] in
-        _ = try await config.withClient { try await $0.raw("GET", path) }
+      try await withTimeout(timeout, throwing: CancellationError()) {
+        _ = try await withClient { try await $0.raw("GET", path) }
       }
       return true
     } catch {

@@ -3,7 +3,7 @@ internal import Glibc
 internal import Host
 internal import KubeClient
 internal import KubeObject
-internal import MachineBackup
+package import MachineBackup
 internal import MachineCertificates
 internal import MachineMembership
 internal import MachineService
@@ -18,8 +18,8 @@ internal import Timing
 package struct MachineRecovery: Sendable {
   package struct Options: Sendable {
     package var force = false
-    /// A snapshot to go on from, in place of the member's data.
-    package var snapshot: String?
+    /// The state to go on from, in place of the member's data.
+    package var past: PastState?
     /// How long the other masters have to respond before they are given up.
     package var timeout = MasterSearch.longestTimeout
 
@@ -51,9 +51,13 @@ package struct MachineRecovery: Sendable {
   /// Changes nothing. Throws if the recovery would be refused.
   package func preview() async throws -> Report {
     let record = try unfinished()
-    if let record, record.isRestored, options.snapshot == nil { return report(record.settings, warnings: []) }
+    if let record, record.isRestored, options.past == nil { return report(record.settings, warnings: []) }
     let check = try await check(resuming: record)
-    let loss = options.snapshot.map { ["The cluster goes back to \($0), and loses all later writes."] } ?? []
+    var loss = options.past.map { ["The cluster goes back to \($0.name), and loses all later writes."] } ?? []
+    if options.past?.encryption != nil {
+      loss.append("\(layout.encryptionFile) gains the keys of that time.")
+    }
+    if let problem = options.past?.problem { loss.append("In that state, \(problem)") }
     return report(check.survey.settings, warnings: loss + check.warnings)
   }
 
@@ -65,7 +69,7 @@ package struct MachineRecovery: Sendable {
     defer { withExtendedLifetime(lock) {} }
     let found = try unfinished()
     var record: RecoveryRecord
-    if let found, options.snapshot == nil {
+    if let found, options.past == nil {
       if !found.isRestored { _ = try await check(resuming: found) }
       record = found
     } else {
@@ -104,16 +108,19 @@ package struct MachineRecovery: Sendable {
     let survey = try await MasterSurvey.take(
       machine, settings: settings, timeout: options.timeout, searchTimeout: options.timeout)
     var check = RecoveryCheck(survey: survey)
-    check.force = options.force || (record != nil && options.snapshot == nil)
-    check.replacesData = options.snapshot != nil
-    if let refusal = check.refusal { throw CommandFailure(refusal + " Nothing was changed.") }
+    check.force = options.force || (record != nil && options.past == nil)
+    check.replacesData = options.past != nil
+    if let refusal = check.refusal {
+      let advice =
+        check.replacesData ? "\nTo go back in time, first run `systemctl stop tern` on all masters." : ""
+      throw CommandFailure(refusal + " Nothing was changed." + advice)
+    }
     return check
   }
 
   /// Stops the service, so that the backup has every write. If it fails, the service runs as it did before.
   private func save(_ check: RecoveryCheck) async throws -> RecoveryRecord {
-    let time = CurrentTime.forFileName()
-    let path = "\(layout.stateDirectory)/recovery-\(time).backup"
+    let path = "\(layout.stateDirectory)/recovery-\(CurrentTime.forFileName()).backup"
     let wasActive = try await MachineUnit.isActive()
     StandardError.print("Stopping \(MachineLayout.unit)")
     try await MachineUnit.stop()
@@ -124,8 +131,12 @@ package struct MachineRecovery: Sendable {
       StandardError.print("Saving the data")
       let backup = try await makeBackup(at: path)
       if let refusal = check.refusal(atRevision: backup.revision) { throw CommandFailure(refusal) }
-      if options.snapshot != nil || backup.logProblem != nil {
-        try await keepData(at: "\(layout.stateDirectory)/before-recovery-\(time)")
+      if options.past != nil || backup.logProblem != nil {
+        try await keepData(at: Self.keptData(beside: path))
+      }
+      // The file only gains keys, so it also serves the present data if the recovery ends here.
+      if let keys = options.past?.encryption {
+        try user.accessingFiles { try SmallFile.replace(layout.encryptionFile, with: keys, mode: 0o600) }
       }
       return RecoveryRecord(backup: path, settings: check.survey.settings)
     } catch {
@@ -136,11 +147,14 @@ package struct MachineRecovery: Sendable {
   }
 
   private func makeBackup(at path: String) async throws -> BackupCreation.Report {
-    let creation = BackupCreation(on: machine, as: user, passphrase: nil)
+    var creation = BackupCreation(on: machine, as: user, passphrase: nil)
     let other =
       "Recover on another master if one has its data. Otherwise pass --snapshot with the newest file of "
-      + "\(layout.snapshotDirectory), or restore a newer backup with `tern init --restore`."
-    if let snapshot = options.snapshot { return try await creation.run(to: path, snapshot: snapshot) }
+      + "\(layout.snapshotDirectory), or restore a newer backup with `tern backup restore`."
+    if let past = options.past {
+      creation.encryption = past.encryption
+      return try await creation.run(to: path, snapshot: past.snapshot)
+    }
     let report: BackupCreation.Report?
     do { report = try await creation.runFromDisk(to: path) } catch {
       throw CommandFailure("\(error.explanation)\n\(other)")
@@ -154,11 +168,15 @@ package struct MachineRecovery: Sendable {
     return report
   }
 
+  private static func keptData(beside backup: String) -> String {
+    String(backup.replacing("/recovery-", with: "/before-recovery-").dropLast(".backup".count))
+  }
+
   /// Keeps the data that the recovery does not go on from: as a backup or, if it cannot be read, as it is.
   private func keepData(at path: String) async throws {
     do {
       let creation = BackupCreation(on: machine, as: user, passphrase: nil)
-      if options.snapshot != nil, try await creation.runFromDisk(to: path + ".backup")?.logProblem == nil {
+      if options.past != nil, try await creation.runFromDisk(to: path + ".backup")?.logProblem == nil {
         return
       }
     } catch {
@@ -184,7 +202,9 @@ package struct MachineRecovery: Sendable {
       settings.predecessors.append(settings.recovery)
     }
     try MasterFiles.write(settings, for: machine, as: user)
-    try await backup.replaceStore(for: machine, as: user)
+    let kept = Self.keptData(beside: record.backup) + ".backup"
+    let present = access(kept, F_OK) == 0 ? try ClusterBackup(file: kept, passphrase: nil) : nil
+    try await backup.replaceStore(for: machine, as: user, present: present)
     try Exclusion.remove(layout)
   }
 
@@ -202,6 +222,9 @@ package struct MachineRecovery: Sendable {
     }
     if let command = try? await MachineCertificates.unfinishedRotation(machine) {
       report.notes.append("A rotation of the CAs had begun. Complete it with `\(command)`.")
+    }
+    if options.past != nil {
+      report.notes.append("Volumes have not gone back. `tern doctor` names the claims whose data is gone.")
     }
     report.backup = record.backup
     try RecoveryRecord.remove(layout)

@@ -1,4 +1,3 @@
-internal import BackupFile
 internal import Glibc
 internal import Host
 internal import HostNetworking
@@ -29,7 +28,7 @@ package struct MachineSetup: Sendable {
 
   package enum Goal: Sendable {
     case create(SettingsChoice)
-    case restore(SettingsChoice, file: String, passphraseFile: String?)
+    case restore(SettingsChoice, file: String, passphrase: String?, isTrial: Bool)
     case joinMaster(Invitation, replacing: String?)
     case joinNode(Invitation)
   }
@@ -99,9 +98,14 @@ package struct MachineSetup: Sendable {
       return (
         try founding(.create, choice, on: begun ?? ClusterSettings(name: name, masters: []), found), nil
       )
-    case .restore(let choice, let file, let passphraseFile):
-      let backup = try ClusterBackup(file: file, passphrase: passphraseFile.map(Passphrase.read))
-      var plan = try founding(.restore, choice, on: backup.settings, found)
+    case .restore(let choice, let file, let passphrase, let isTrial):
+      var backup = try ClusterBackup(file: file, passphrase: passphrase)
+      backup.isTrial = isTrial
+      if isTrial, let address = choice.floatingAddress, backup.settings.servedAddresses.contains(address) {
+        throw CommandFailure(
+          "\(address.text) is the original's address. Leave --address out.", status: .usage)
+      }
+      var plan = try founding(.restore, choice, on: backup.initialSettings, found)
       guard plan.settings?.podNetworks == backup.settings.podNetworks,
         plan.settings?.serviceNetworks == backup.settings.serviceNetworks,
         plan.settings?.networkMode == backup.settings.networkMode

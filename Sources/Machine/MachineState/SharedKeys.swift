@@ -14,6 +14,12 @@ package struct SharedKeys: Sendable, Equatable {
 
   package private(set) var files: [String: [UInt8]] = [:]
 
+  /// The content of `MachineLayout.encryptionFile`.
+  package var encryption: [UInt8]? {
+    get { files["encryption.yaml"] }
+    set { files["encryption.yaml"] = newValue }
+  }
+
   package init(reading layout: MachineLayout) throws {
     for path in Self.required { files[path] = try SmallFile.read(layout.stateDirectory + "/" + path) }
     for path in Self.optional {

@@ -1,3 +1,4 @@
+internal import Bytes
 internal import HTTP
 internal import Host
 internal import NIOCore
@@ -8,11 +9,12 @@ internal import Synchronization
 internal import TLS
 internal import Timing
 
-/// Objects under a prefix of a bucket, by path-style requests. It follows no redirect.
+/// Objects under a prefix of a bucket. It follows no redirect.
 final class S3Store: ObjectStore {
   private struct Response {
     var status: Int
     var entityTag: String?
+    var bucketRegion: String?
     var body: [UInt8] = []
   }
 
@@ -25,20 +27,29 @@ final class S3Store: ObjectStore {
   private static let leastTimeout = Duration.seconds(20)
 
   private let address: S3Address
-  private let signer: S3Signer
+  private let region: String
+  private let credentials: CredentialSource
   private let client: WebClient
   /// By method, the timeout of a first attempt. It doubles when it expires, so that no link is too slow.
   private let timeouts = Mutex<[String: Duration]>([:])
+  private let isVersioned = Atomic(false)
 
-  init(_ address: S3Address, signer: S3Signer, caBundle: String?) throws {
+  /// Whether a response has shown that the bucket keeps the versions of objects.
+  var hasSeenVersions: Bool { isVersioned.load(ordering: .relaxed) }
+
+  init(
+    _ address: S3Address, region: String, credentials: CredentialSource, caBundle: String?,
+    proxies: ProxySettings
+  ) throws {
     self.address = address
-    self.signer = signer
+    self.region = region
+    self.credentials = credentials
     var options = WebClient.Options()
     if address.isSecure {
       let roots = try caBundle.map { try Certificate.bundle(pem: Array($0.utf8)) }
       options.tls = try TLSClientContext(trust: roots.map { .caBundle($0) } ?? .system, offersHTTP2: false)
     }
-    (options.onlyHTTP1, options.proxies) = (true, .environment)
+    (options.onlyHTTP1, options.proxies) = (true, proxies)
     client = WebClient(group: MultiThreadedEventLoopGroup.singleton, options: options)
   }
 
@@ -94,14 +105,17 @@ final class S3Store: ObjectStore {
     _ method: String, _ name: String?, _ query: [String: String] = [:], body: [UInt8] = [],
     range: Range<Int>? = nil
   ) async throws -> Response {
-    let path = "/" + address.bucket + (name.map { "/" + address.prefix + $0 } ?? "")
+    let path = address.path(of: name)
+    // A bucket with Object Lock takes no upload without a checksum, and this is the one that all services know.
+    let contentMD5 = method == "PUT" ? Base64.encode(MD5.hash(body)) : nil
+    var (keys, fallback) = credentials.read()
     var timeout = timeouts.withLock { $0[method] } ?? Self.leastTimeout
     var (cause, isRefusal) = ("", false)
     for failures in 0..<Self.attempts {
       isRefusal = false
       try await Task.sleep(for: Self.backoff.delay(afterFailures: failures))
-      let signed = signer.sign(
-        method, authority: address.authority, path: path, query: query, body: body,
+      let signed = S3Signer(credentials: keys, region: region).sign(
+        method, authority: address.authority, path: path, query: query, body: body, contentMD5: contentMD5,
         time: CurrentTime.forFileName().prefix(15) + "Z")
       var request = WebClientRequest(
         method: method, host: address.host, port: address.port, secure: address.isSecure, path: signed.target,
@@ -117,11 +131,14 @@ final class S3Store: ObjectStore {
           response.status / 100 != 2 || (method == "POST" && S3Document(response.body)["Error"] != nil)
         if !hasFailed || (method == "DELETE" && response.status == 404) { return response }
         let document = S3Document(response.body)
-        let words = ["status \(response.status)", document["Code"], document["Message"]].compactMap { $0 }
-        cause = String(words.joined(separator: ", ").prefix(300).filter { $0 >= " " })
+        cause = explanation(of: response, document)
         // AWS reports a stalled upload with status 400.
         if document["Code"] == "RequestTimeout" { continue }
         isRefusal = ["PUT", "POST"].contains(method) && !Self.transientStatuses.contains(response.status)
+        if [400, 401, 403].contains(response.status), let other = fallback.take() {
+          keys = other
+          continue
+        }
         if (300..<500).contains(response.status), ![408, 429].contains(response.status) { break }
       } catch WebError.timeout {
         cause = "no response within \(timeout.components.seconds) s"
@@ -137,10 +154,21 @@ final class S3Store: ObjectStore {
     throw isRefusal ? UploadRefusal(description: message) : CommandFailure(message)
   }
 
+  private func explanation(of response: Response, _ document: S3Document) -> String {
+    let words = ["status \(response.status)", document["Code"], document["Message"]].compactMap { $0 }
+    let advice = S3Advice.text(for: document, bucketRegion: response.bucketRegion, region: region)
+    return [words.joined(separator: ", "), advice.map { "(\($0).)" }]
+      .compactMap { $0?.prefix(300).filter { $0 >= " " } }.joined(separator: " ")
+  }
+
   private func exchange(_ request: WebClientRequest, timeout: Duration) async throws -> Response {
-    try await withTimeout(timeout, throwing: WebError.timeout) { [client] in
+    try await withTimeout(timeout, throwing: WebError.timeout) { [self] in
       let head = try await client.send(request)
       var response = Response(status: head.status, entityTag: head.headers["etag"])
+      response.bucketRegion = head.headers["x-amz-bucket-region"]
+      if let version = head.headers["x-amz-version-id"], version != "null" {
+        isVersioned.store(true, ordering: .relaxed)
+      }
       let announced = head.headers["content-length"].flatMap { Int($0) } ?? 0
       response.body.reserveCapacity(min(max(announced, 0), S3Store.partBytes))
       while let bytes = try await head.body.next() {

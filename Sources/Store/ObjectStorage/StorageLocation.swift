@@ -1,14 +1,26 @@
+internal import HTTP
 internal import Host
 
 /// Where objects are kept, and how to get in. The property names are a stored format.
 package struct StorageLocation: Codable, Equatable, Sendable {
+  private enum CodingKeys: CodingKey {
+    case url, endpoint, region, isVirtualHosted, credentials, credentialsFile, profile, caBundle
+  }
+
   /// `s3://BUCKET/PREFIX` or `file:///FOLDER`. It holds no secret.
   package var url: String
   package var endpoint: String?
   package var region: String?
+  /// Nil for path-style requests.
+  package var isVirtualHosted: Bool?
   package var credentials: S3Credentials?
+  /// The absolute path from which `credentials` came. Where that file exists, renewed ones are read from it.
+  package var credentialsFile: String?
+  package var profile: String?
   /// PEM. Without it, the system's CAs are trusted.
   package var caBundle: String?
+  /// The variables that choose a proxy, if not those of this process. They are not stored.
+  package var environment: [String: String]?
 
   package init(url: String) { self.url = url }
 
@@ -17,7 +29,8 @@ package struct StorageLocation: Codable, Equatable, Sendable {
   /// Sends no request.
   package func open() throws -> any ObjectStore {
     if url.hasPrefix("file:///") { return FolderStore(path: String(url.dropFirst("file://".count))) }
-    let address = try S3Address(url: url, endpoint: endpoint, region: self.region)
+    let address = try S3Address(
+      url: url, endpoint: endpoint, region: self.region, isVirtualHosted: isVirtualHosted ?? false)
     guard let credentials else {
       throw CommandFailure(
         "the bucket needs credentials. Pass --s3-credentials-file, or set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.",
@@ -28,6 +41,9 @@ package struct StorageLocation: Codable, Equatable, Sendable {
       throw CommandFailure("--s3-region: expected a name such as eu-west-1", status: .usage)
     }
     return try S3Store(
-      address, signer: S3Signer(credentials: credentials, region: region), caBundle: caBundle)
+      address, region: region,
+      credentials: CredentialSource(credentials, file: credentialsFile, profile: profile),
+      caBundle: caBundle,
+      proxies: environment.map { variables in ProxySettings { variables[$0] } } ?? .environment)
   }
 }

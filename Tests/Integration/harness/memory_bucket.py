@@ -1,5 +1,9 @@
-"""A bucket in memory that fails on demand. It checks digests but no signature: object_store.py does that."""
+"""A bucket in memory that fails on demand. It checks digests but no signature: object_store.py does that.
 
+Like a bucket with Object Lock, it takes no upload without Content-MD5, and says that it keeps versions.
+"""
+
+import base64
 import collections
 import hashlib
 import http.server
@@ -17,7 +21,9 @@ class MemoryBucket(http.server.ThreadingHTTPServer):
         # By method and name, with those that were refused.
         self.requests: collections.Counter[tuple[str, str]] = collections.Counter()
         self.refuses: Callable[[str, str], bool] = lambda _method, _name: False
-        credentials = directory / "credentials"
+        self.region = "us-east-1"
+        self.token: str | None = None
+        self.credentials = credentials = directory / "credentials"
         credentials.write_text("AWS_ACCESS_KEY_ID=a\nAWS_SECRET_ACCESS_KEY=b\n")
         self.flags = [
             f"--s3-endpoint=http://127.0.0.1:{self.server_port}",
@@ -47,6 +53,12 @@ class Handler(http.server.BaseHTTPRequestHandler):
         body = self.rfile.read(int(self.headers.get("content-length", 0)))
         self.server.requests[self.command, name] += 1
         is_intact = self.headers["x-amz-content-sha256"] == hashlib.sha256(body).hexdigest()
+        if self.command == "PUT":
+            is_intact &= self.headers["content-md5"] == base64.b64encode(hashlib.md5(body).digest()).decode()
+        if f"/{self.server.region}/" not in self.headers["authorization"]:
+            return 301, b"<Error><Code>PermanentRedirect</Code></Error>"
+        if self.headers["x-amz-security-token"] != self.server.token:
+            return 400, b"<Error><Code>ExpiredToken</Code></Error>"
         if not is_intact or self.server.refuses(self.command, name):
             return 403, b"<Error><Code>Refused</Code></Error>"
         if not name:
@@ -71,6 +83,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
         status, body = self.response()
         self.send_response(status)
         self.send_header("Content-Length", str(len(body)))
+        self.send_header("x-amz-bucket-region", self.server.region)
+        self.send_header("x-amz-version-id", "1")
         self.end_headers()
         self.wfile.write(body)
 

@@ -1,4 +1,6 @@
+import FoundationEssentials
 import Host
+import PKI
 import Testing
 
 @testable import ObjectStorage
@@ -35,7 +37,7 @@ import Testing
     #expect([credentials.accessKey, credentials.secretKey, "\(credentials)"] == ["a", "b=", "(redacted)"])
   }
 
-  @Test(arguments: ["", "AWS_ACCESS_KEY_ID=a", file + file])
+  @Test(arguments: ["", "AWS_ACCESS_KEY_ID=a", file + "AWS_ACCESS_KEY_ID=other"])
   func `incomplete or ambiguous credentials are refused`(file: String) {
     #expect(S3Credentials(file: file) == nil)
   }
@@ -64,6 +66,42 @@ import Testing
     let failure = #expect(throws: CommandFailure.self) { try S3Address(url: url, endpoint: endpoint) }
 
     #expect(failure?.description.contains("secret") == false)
+  }
+
+  @Test(arguments: [
+    (0, "d41d8cd98f00b204e9800998ecf8427e"), (55, "6912ee65fff2d9f9ce2508cddf8bcda0"),
+    (56, "51fdd1acda72405dfdfa03fcb85896d7"), (64, "b2d3f56bc197fd985d5965079b5e7148"),
+    (1000, "cbecbdb0fdd5cec1e242493b6008cc79"),
+  ])
+  func `the MD5 digests are those of hashlib`(count: Int, digest: String) {
+    #expect(Hex.encode(MD5.hash((0..<count).map { UInt8($0 % 256) })) == digest)
+  }
+
+  @Test func `a virtual-hosted bucket is in the host and not in the path`() throws {
+    let address = try S3Address(url: "s3://b/p", endpoint: "https://h:9000", isVirtualHosted: true)
+    let signer = S3Signer(credentials: try #require(S3Credentials(file: Self.file)), region: "r")
+
+    let targets = [nil, "x"].map {
+      signer.sign(
+        "GET", authority: address.authority, path: address.path(of: $0), query: [:], body: [], time: ""
+      ).target
+    }
+
+    #expect([address.host, address.authority] + targets == ["b.h", "b.h:9000", "/", "/p/x"])
+    #expect(throws: CommandFailure.self) {
+      try S3Address(url: "s3://b", endpoint: "http://127.0.0.1", isVirtualHosted: true)
+    }
+  }
+
+  @Test func `a stored location has its file and profile, and no proxy`() throws {
+    let stored = #"{"url": "s3://b", "isVirtualHosted": true, "credentialsFile": "/c", "profile": "p"}"#
+    var location = try JSONDecoder().decode(StorageLocation.self, from: Data(stored.utf8))
+    location.environment = ["HTTP_PROXY": "proxy"]
+
+    location = try JSONDecoder().decode(StorageLocation.self, from: JSONEncoder().encode(location))
+
+    #expect(location.isVirtualHosted == true && location.environment == nil)
+    #expect([location.credentialsFile, location.profile] == ["/c", "p"])
   }
 
   @Test func `a region alone means AWS`() throws {

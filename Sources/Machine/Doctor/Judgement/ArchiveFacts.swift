@@ -1,6 +1,6 @@
 internal import KubeObject
 
-/// The state of the backups of `tern backup --schedule`.
+/// The state of the backups of `tern backup schedule`.
 struct ArchiveFacts: Sendable {
   /// An idle cluster's report can be a minute behind, and twice the flush interval more.
   private static let maxLag: Int64 = 300
@@ -18,7 +18,7 @@ struct ArchiveFacts: Sendable {
     guard isScheduled else {
       return Finding(
         .warning, "archive", "backups are no longer scheduled, as after a restore",
-        remedy: "Run `tern backup --schedule URL` again, or `tern backup --unschedule`.")
+        remedy: "Run `tern backup schedule URL` again, or `tern backup unschedule`.")
     }
     guard !problem.isEmpty || lag > Self.maxLag else { return Finding(.ok, "archive", state) }
     return Finding(

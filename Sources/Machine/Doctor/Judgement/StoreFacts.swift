@@ -126,7 +126,7 @@ struct StoreFacts: Sendable {
   private var archiveState: [Finding] { archive.map { [$0.finding(at: now)] } ?? [] }
 
   private var backupAge: [Finding] {
-    let remedy = "Run `tern backup --schedule URL`, or copy files of `tern backup` off the masters."
+    let remedy = "Run `tern backup schedule URL`, or copy files of `tern backup save` off the masters."
     switch backup {
     case .unknown: return []
     case .never: return [Finding(.warning, "backup", "the cluster has never been backed up", remedy: remedy)]

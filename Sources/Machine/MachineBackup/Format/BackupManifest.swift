@@ -36,6 +36,27 @@ struct BackupManifest: Equatable, Sendable {
     }
   }
 
+  /// The value that the owner has given a flag of the API server. The last one counts.
+  func apiServerFlag(_ name: String) -> String? {
+    let words = settings.flags[.apiserver] + arguments[.apiserver, default: []]
+    guard let index = words.lastIndex(where: { $0 == name || $0.hasPrefix(name + "=") }) else { return nil }
+    return words[index] == name
+      ? words.dropFirst(index + 1).first : String(words[index].dropFirst(name.count + 1))
+  }
+
+  /// What the keys of all API objects begin with, without a slash at its end.
+  var storePrefix: String {
+    let prefix = apiServerFlag("--etcd-prefix") ?? "/registry"
+    return prefix.hasSuffix("/") ? String(prefix.dropLast()) : prefix
+  }
+
+  /// The file that takes the place of the one in `keys`, if any.
+  var ownersEncryptionFile: String? {
+    apiServerFlag("--encryption-provider-config").flatMap {
+      $0.isEmpty || $0 == MachineLayout().encryptionFile ? nil : $0
+    }
+  }
+
   /// The absolute paths in the arguments, as in `--audit-policy-file=/etc/tern/audit.yaml`.
   var namedPaths: [String] {
     let values = arguments.values.joined().compactMap { $0.split(separator: "=").last }

@@ -49,7 +49,7 @@ struct SetupRunner {
     self.settings = settings
     self.backup = backup
     self.report = report
-    keys = backup?.keys
+    keys = backup?.isTrial == true ? nil : backup?.keys
     user = machine.isMaster ? try ServiceUser.find() : .current
     switch goal {
     case .create, .restore: break
@@ -111,6 +111,7 @@ struct SetupRunner {
       if let command = try? await MachineCertificates.unfinishedRotation(machine) {
         report.notes.append("The backup is from a rotation of the CAs. Complete that with `\(command)`.")
       }
+      if let backup { report.notes.append(backup.note) }
     case .createTokens: try await createTokens()
     case .awaitNode: try await awaitNode()
     case .writeKubeconfig:
@@ -157,8 +158,10 @@ struct SetupRunner {
   }
 
   private func checkMachine() async throws {
-    let findings = await Preflight.run(
+    async let original = Self.examine(backup, on: machine)
+    var findings = await Preflight.run(
       machine.configuration, layout: layout, settings: settings, servers: invitation.servers)
+    findings += await original
     for finding in findings where finding.severity != .ok {
       let remedy = finding.remedy.split(separator: "\n").map { "\n    " + $0 }.joined()
       StandardError.print("  \(finding.severity.rawValue): \(finding.problem).\(remedy)")
@@ -168,6 +171,30 @@ struct SetupRunner {
     }
     guard !findings.contains(where: { $0.severity == .error }) else {
       throw CommandFailure("this machine is not ready. Correct the errors above, and run the command again.")
+    }
+  }
+
+  /// Unreadable objects are only a warning, because this backup may be all that is left.
+  private static func examine(_ backup: ClusterBackup?, on machine: Machine) async -> [Finding] {
+    guard let backup else { return [] }
+    let servers = backup.isTrial ? [] : await machine.runningServers(of: backup.settings, keys: backup.keys)
+    guard servers.isEmpty else {
+      let remedy = """
+        A second one would take its addresses, nodes and volumes. To replace it, stop tern.service on all its masters.
+        For a copy that is safe beside it, pass --trial. `tern backup verify` tests a backup, and starts nothing.
+        """
+      let hosts = servers.map(\.host).joined(separator: ", ")
+      return [Finding(.error, "backup", "the backup's cluster is running, at \(hosts)", remedy: remedy)]
+    }
+    do {
+      guard let problem = try await backup.unreadableObjects(on: machine.layout) else { return [] }
+      return [
+        Finding(
+          .warning, "backup", problem, remedy: "Add their key to \(machine.layout.encryptionFile) afterwards."
+        )
+      ]
+    } catch {
+      return [Finding(.warning, "backup", "the backup's objects could not be checked: \(error)")]
     }
   }
 

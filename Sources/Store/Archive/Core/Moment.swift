@@ -1,5 +1,4 @@
 internal import Glibc
-internal import TimeText
 
 /// A time of day on a date, to the millisecond.
 package struct Moment: Hashable, Comparable, Sendable, Encodable, CustomStringConvertible {
@@ -8,16 +7,11 @@ package struct Moment: Hashable, Comparable, Sendable, Encodable, CustomStringCo
 
   package init(milliseconds: Int64) { self.milliseconds = milliseconds }
 
-  /// RFC 3339, in which the seconds may be left out. The zone is required, because a server's is often not that of
-  /// the person who restores.
-  package init?(_ text: String) {
-    let minute = text.prefix("2006-01-02T15:04".count)
-    let rest = text[minute.endIndex...]
-    let complete = "\(minute.replacing(" ", with: "T"))\(rest.first == ":" ? "" : ":00")\(rest)"
-    guard rest.first != ".", rest.first != ",", let time = RFC3339.parse(complete), time.seconds >= 0 else {
-      return nil
-    }
-    milliseconds = time.seconds * 1000 + Int64(time.nanoseconds / 1_000_000)
+  /// Takes the forms of `MomentText`. The zone is required, because a server's is often not that of the person who
+  /// restores.
+  package init?(_ text: String, localZones: [String: String] = [:]) {
+    guard let milliseconds = MomentText.parse(text, localZones: localZones) else { return nil }
+    self.milliseconds = milliseconds
   }
 
   package var description: String {

@@ -10,9 +10,14 @@ struct S3Address: Equatable, Sendable {
   var bucket: String
   /// Empty, or ends with a slash.
   var prefix: String
+  /// Whether the bucket is the first label of `host`, and not the first segment of each path.
+  let isVirtualHosted: Bool
 
   /// A region without an endpoint is one of AWS.
-  init(url: String, endpoint: String?, region: String? = nil) throws(CommandFailure) {
+  init(url: String, endpoint: String?, region: String? = nil, isVirtualHosted: Bool = false)
+    throws(CommandFailure)
+  {
+    self.isVirtualHosted = isVirtualHosted
     let parts = url.dropFirst("s3://".count).split(separator: "/").map(String.init)
     guard url.hasPrefix("s3://"), let bucket = parts.first, S3Signer.escaped(bucket) == bucket,
       !parts.contains(where: { $0 == "." || $0 == ".." || $0.contains("?") })
@@ -41,5 +46,16 @@ struct S3Address: Equatable, Sendable {
     host = String(name.filter { $0 != "[" && $0 != "]" })
     authority = String(port == usualPort ? name : server[1])
     guard port > 0, !host.isEmpty else { throw malformed }
+    guard isVirtualHosted else { return }
+    guard !host.contains(":"), host.contains(where: \.isLetter) else {
+      throw CommandFailure(
+        "--s3-addressing virtual needs a host name in --s3-endpoint, not an address", status: .usage)
+    }
+    (host, authority) = ("\(bucket).\(host)", "\(bucket).\(authority)")
+  }
+
+  /// Without a name, that of the bucket. It is not yet escaped.
+  func path(of name: String?) -> String {
+    (isVirtualHosted ? "" : "/" + bucket) + (name.map { "/" + prefix + $0 } ?? "")
   }
 }

@@ -16,21 +16,9 @@ package struct S3Credentials: Codable, Equatable, Sendable, CustomStringConverti
     else { return nil }
   }
 
-  /// Takes `NAME=VALUE` lines, as for a shell or as in `~/.aws/credentials`. Returns nil for several profiles.
-  package init?(file: String) {
-    var values: [String: String] = [:]
-    for line in file.split(whereSeparator: \.isNewline) {
-      let sides = line.split(separator: "=", maxSplits: 1)
-      guard sides.count == 2, !sides[0].contains("#"),
-        let name = sides[0].split(whereSeparator: \.isWhitespace).last
-      else { continue }
-      var value = sides[1].drop(while: \.isWhitespace)
-      while value.last?.isWhitespace == true { value.removeLast() }
-      if value.first == value.last, value.first == "\"" || value.first == "'" {
-        value = value.dropFirst().dropLast()
-      }
-      guard values.updateValue(String(value), forKey: name.uppercased()) == nil else { return nil }
-    }
-    self.init { values[$0] }
+  /// Returns nil if the text is no valid `CredentialsFile`, which can tell why.
+  package init?(file: String, profile: String? = nil) {
+    guard let credentials = try? CredentialsFile(file).credentials(profile: profile) else { return nil }
+    self = credentials
   }
 }

@@ -7,14 +7,16 @@ struct S3Signer: Sendable {
 
   /// `path` is not yet escaped, and `time` has the form `20260102T030405Z`.
   func sign(
-    _ method: String, authority: String, path: String, query: [String: String], body: [UInt8], time: String
+    _ method: String, authority: String, path: String, query: [String: String], body: [UInt8],
+    contentMD5: String? = nil, time: String
   ) -> (target: String, headers: [(name: String, value: String)]) {
-    let path = path.split(separator: "/").map { "/" + Self.escaped($0) }.joined()
+    let path = "/" + path.split(separator: "/").map { Self.escaped($0) }.joined(separator: "/")
     let query = query.sorted { $0.key < $1.key }.map { "\($0)=\(Self.escaped($1))" }.joined(separator: "&")
     let digest = Hex.encode(SHA256.hash(body))
     var headers: [(name: String, value: String)] = [
       ("host", authority), ("x-amz-content-sha256", digest), ("x-amz-date", time),
     ]
+    if let contentMD5 { headers.insert(("content-md5", contentMD5), at: 0) }
     if let token = credentials.sessionToken { headers.append(("x-amz-security-token", token)) }
     let names = headers.map(\.name).joined(separator: ";")
     let request = [method, path, query, headers.map { "\($0):\($1)\n" }.joined(), names, digest].joined(
