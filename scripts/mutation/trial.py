@@ -5,6 +5,7 @@ Each check first runs unmutated, and records where a mutant would have made a di
 mutant. This is exact for deterministic checks. With real timers, it can only add survivors.
 """
 
+import collections
 import dataclasses
 import time
 from collections.abc import Sequence
@@ -52,14 +53,13 @@ class Trial:
                 progress(f"[{position}/{len(checks)}] unmutated: {check.name}")
                 baselines[check.name] = self.trace(check)
                 self.journal.save()
-        cheapest_first = sorted(checks, key=lambda check: baselines[check.name].seconds)
         reached = {number for check in checks for number in baselines[check.name].reached}
         numbers = [number for number in self.survivors() if number in reached]
         for position, number in enumerate(numbers, 1):
             verdict = self.verdicts[number]
             if verdict.outcome == NEVER_REACHED:
                 verdict.outcome = NO_DIFFERENCE
-            for check in cheapest_first:
+            for check in self.most_promising_first(checks, verdict.mutant):
                 if number in baselines[check.name].differing:
                     if (outcome := self.outcome(number, check)) != PASSED:
                         verdict.outcome, verdict.found_by = outcome, check.name
@@ -67,6 +67,14 @@ class Trial:
                     verdict.outcome = UNNOTICED
             result = " ".join(filter(None, [verdict.found_by, verdict.outcome]))
             progress(f"[{position}/{len(numbers)}] {verdict.mutant}: {result}")
+
+    def most_promising_first(self, checks: Sequence[Check], mutant: Mutant) -> list[Check]:
+        """By the expected time for each find. A check's earlier finds in the same folder make it likelier."""
+        folder = Path(mutant.path).parent
+        finds = collections.Counter(
+            v.found_by for v in self.verdicts.values() if v.found_by and Path(v.mutant.path).parent == folder
+        )
+        return sorted(checks, key=lambda c: self.journal.baselines[c.name].seconds / (1 + finds[c.name]))
 
     def trace(self, check: Check) -> Baseline:
         trace, log = self.folder / "trace", self.folder / "unmutated.log"

@@ -1,5 +1,6 @@
 """scripts/mutants: a mutant does what its report says, and is found only by a check that it breaks."""
 
+import dataclasses
 import json
 import os
 import subprocess
@@ -15,9 +16,9 @@ sys.path.append(str(ROOT / "scripts"))
 from mutation import MutationError
 from mutation.checks import Check, checks_of, is_unit, programs_of, select_stages, suites
 from mutation.derivation import SCOPE, build_generator, derive, source_files
-from mutation.journal import Journal
+from mutation.journal import Baseline, Journal
 from mutation.report import Report
-from mutation.sampling import build_sample, shuffled
+from mutation.sampling import build_sample, culprits, shuffled
 from mutation.trial import Trial
 from mutation.workspace import Workspace, module_imports, trim_manifest
 
@@ -130,6 +131,31 @@ def test_a_rejected_mutant_is_replaced_by_the_next(example, tmp_path):
     assert (list(sample.values()), rejected) == (good[:3], [bad])
     with pytest.raises(MutationError, match="no mutant is at fault"):
         build_sample(good, 3, lambda _: "Other.swift:3:1: error: no", Journal(tmp_path / "journal"))
+
+
+def test_an_error_is_blamed_on_the_mutants_that_it_describes(example):
+    def mutant(kind, before, line):
+        changes = {"kind": kind, "before": before, "lines": (line, line), "declaration": (1, 9)}
+        return dataclasses.replace(example.mutants[0], **changes)
+
+    mutants = [mutant("statement", "x = 1", 2), mutant("statement", "x = 2", 3)]
+    mutants += [mutant("statement", "use(x > 0)", 5), mutant("comparison", "x > 0", 6)]
+
+    assert culprits(mutants, MAIN, 6, "constant 'x' used before being initialized") == mutants[:2]
+    assert culprits(mutants, MAIN, 6, "cannot convert value to type 'Void'") == [mutants[2]]
+    assert culprits(mutants, MAIN, 5, "type cannot conform to 'Comparable'") == [mutants[3]]
+
+
+def test_a_check_that_has_found_a_neighbour_goes_first(example, tmp_path):
+    trial = Trial(example.sample, len(example.mutants), example.tree, Journal(tmp_path / "journal"), 1)
+    trial.journal.baselines = {"fast": Baseline(2, [], []), "slow": Baseline(3, [], [])}
+    checks = [Check("fast", []), Check("slow", [])]
+    verdict = next(iter(trial.verdicts.values()))
+    assert trial.most_promising_first(checks, verdict.mutant) == checks
+
+    verdict.found_by = "slow"
+
+    assert trial.most_promising_first(checks, verdict.mutant) == checks[::-1]
 
 
 def test_reporting_and_planted_bugs_get_no_mutants(generator, tmp_path):
