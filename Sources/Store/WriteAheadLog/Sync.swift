@@ -23,7 +23,7 @@ extension WriteAheadLog {
     try checkUsable()
     guard needsMark else { return }
     Failpoints.reach(.logBeforeMark)
-    if writer.pending.isEmpty { writer.closeBatch(evenWithoutRecords: true) }
+    writer.closeBatch(evenWithoutRecords: writer.pending.isEmpty)
     try writePending()
     Failpoints.reach(.logMarked)
   }

@@ -49,7 +49,7 @@ package struct RangeScan: Sendable {
   /// Bytes that the candidates take in the answer.
   private var responseBytes = 0
   /// Bytes that the candidates take in memory, and at how many those beyond the limit are let go.
-  private var heldBytes = 0
+  private(set) var heldBytes = 0
   private var trimsAt = maxResponseBytes
   /// The revision that the range is read at.
   package let revision: Int64

@@ -113,7 +113,8 @@ private enum CompactionStep {
       let (revision, chunk) = try RevisionRecord.place(cursor.key)
       if revision.main > target { break }
       if chunk == 0 {
-        if candidates.count >= maxRevisions { return (candidates, revision) }
+        // A walk that has reached the compact revision counts as finished, so no step may end within it.
+        if candidates.count >= maxRevisions, revision.main < target { return (candidates, revision) }
         let first = try RecordChecksum.verified(key: cursor.key, record: cursor.value, "a version")
         let info = try RevisionRecord.decode(revision, first: first, wants: [.key], handle, databases).info
         var key: [UInt8] = []

@@ -18,7 +18,7 @@ extension VersionStore {
       var sum = HashAccumulator(from: compactRevision, through: wanted)
       var isDone = false
       while !isDone, sum.isValid {
-        isDone = try read { (reader) throws(KeyspaceError) in try sum.page(reader) }
+        isDone = try read { (reader) throws(KeyspaceError) in try sum.page(reader, options.steps.read) }
       }
       if sum.isValid {
         return KeyspaceHash(hash: sum.hash, compactRevision: compactRevision, hashRevision: wanted)
@@ -27,11 +27,7 @@ extension VersionStore {
   }
 }
 
-private struct HashAccumulator {
-  private static let pageLength = 1024
-  /// Keys that a page looks at, whether they have a version to sum or not.
-  private static let maxScanned = 4096
-
+struct HashAccumulator {
   let compactRevision: Int64
   let through: Int64
   private(set) var hash: UInt32 = 0
@@ -49,7 +45,7 @@ private struct HashAccumulator {
   }
 
   /// Returns whether this was the last one.
-  mutating func page(_ reader: StoreReader) throws(KeyspaceError) -> Bool {
+  mutating func page(_ reader: StoreReader, _ budget: PageBudget) throws(KeyspaceError) -> Bool {
     let position = reader.position
     if through > position.revision { throw .futureRevision(current: position.revision) }
     if through < position.compactRevision { throw .compacted(compactRevision: position.compactRevision) }
@@ -72,7 +68,7 @@ private struct HashAccumulator {
           if revision.main < compactRevision, found.isDeletion { return false }
           add(found, revision)
           count += 1
-          isPageFull = count >= HashAccumulator.pageLength
+          isPageFull = count >= budget.keys
           return !isPageFull && revision.main > compactRevision
         }
         if isPageFull {
@@ -81,8 +77,9 @@ private struct HashAccumulator {
           return false
         }
         scanned += 1
-        if scanned >= HashAccumulator.maxScanned {
-          bound = Revision(main: 0)
+        if scanned >= budget.scanned {
+          key = KeyOrder.successor(of: key)
+          bound = Revision(main: through &+ 1)
           return false
         }
       }

@@ -10,7 +10,7 @@ struct RangeTree: Sendable {
   /// Where a range ends; nil: nowhere.
   typealias Bound = [UInt8]?
 
-  private struct Node: Sendable {
+  struct Node: Sendable {
     var start: [UInt8]
     var end: Bound
     var reach: Bound
@@ -20,9 +20,9 @@ struct RangeTree: Sendable {
     var watches: SlotSet
   }
 
-  private var nodes: [Node] = []
+  private(set) var nodes: [Node] = []
   private var free: [Int] = []
-  private var root = -1
+  private(set) var root = -1
   private var inserted: UInt64 = 0
 
   mutating func insert(start: [UInt8], end: Bound, slot: Int) {

@@ -1,6 +1,6 @@
 /// Which watches a key concerns: single keys by hash, ranges by `RangeTree`.
 struct WatchIndex: Sendable {
-  private var singles: [[UInt8]: SlotSet] = [:]
+  private(set) var singles: [[UInt8]: SlotSet] = [:]
   private var ranges = RangeTree()
 
   mutating func insert(_ range: KeyRange, slot: Int) {

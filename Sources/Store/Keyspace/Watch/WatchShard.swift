@@ -29,6 +29,7 @@ package struct WatchShard: Sendable {
   var index = WatchIndex()
   /// Streams with a watch that is behind.
   var behindStreams: Set<WatchStreamID> = []
+  /// Streams with a progress request that waits until all their watches are synced.
   var owingStreams: Set<WatchStreamID> = []
   /// Streams in their turns at reading history.
   var ready = Deque<WatchStreamID>()
@@ -136,7 +137,6 @@ package struct WatchShard: Sendable {
   /// synced.
   package mutating func progressRequest(_ stream: WatchStreamID) {
     open(stream)
-    streams[stream]?.owesProgress = true
     owingStreams.insert(stream)
     payProgress()
   }
@@ -222,7 +222,6 @@ package struct WatchShard: Sendable {
         }
       }
       guard streams[stream]?.future.isEmpty == true else { continue }
-      streams[stream]?.owesProgress = false
       owingStreams.remove(stream)
       spend(WatchCost.control, of: stream)
       outputs.append(.progress(stream, watchID: -1, revision: revision))

@@ -61,8 +61,6 @@ struct WatchStream: Sendable {
   var isReady = false
   /// Those that were created to start after the shard's revision; looked through and thinned when asked.
   var future: Set<Int> = []
-  /// A progress request waits until all watches are synced.
-  var owesProgress = false
 }
 
 /// What a batch holds for one watch.

@@ -29,8 +29,6 @@ struct ForwardedReads: Hashable, Sendable {
   var queued: [RequestID] = []
   var underWay: Batch?
 
-  var isEmpty: Bool { queued.isEmpty && underWay == nil }
-
   /// Removes and returns all reads, to be refused or forwarded again with a new context.
   mutating func takeAll() -> [RequestID] {
     defer { self = ForwardedReads() }

@@ -38,7 +38,7 @@ extension Raft {
   private mutating func rejected(previous: LogIndex, hint: LogPosition, at: Int) {
     guard var peer = state.leader?.peers[at], previous > 0 else { return }
     switch peer.mode {
-    case .probe(let probe): guard previous + 1 == probe.next else { return }
+    case .probe(let probe): guard previous == probe.next - 1 else { return }
     case .replicate: guard previous > peer.match else { return }
     case .snapshot: return
     }

@@ -18,7 +18,7 @@ extension Raft {
   mutating func snapshotReceived(_ descriptor: SnapshotDescriptor, from leader: MemberID, term: Term) {
     // Ignore stale and malformed snapshots, including one whose index leaves no room for another entry.
     guard term >= hardState.term, term != conflict?.term, leader != id, descriptor.position.term <= term,
-      descriptor.position.index < .max - 1
+      descriptor.position.index < .max - 1, term < .max
     else { return }
     if term > hardState.term { adopt(term) }
     if case .leader = state { return }

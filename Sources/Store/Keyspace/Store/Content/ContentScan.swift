@@ -1,11 +1,5 @@
 internal import LMDB
 
-#if canImport(Glibc)
-  internal import Glibc
-#else
-  internal import Musl
-#endif
-
 /// Reads all records of a keyspace's file, in steps, and holds them against the sums that the writes have kept.
 ///
 /// No read transaction lasts from one step to the next, so no page is kept from being used again: what is written
@@ -112,11 +106,6 @@ struct ContentScan: Sendable {
 
   /// LMDB's order of keys.
   static func precedes(_ left: UnsafeRawBufferPointer, _ right: UnsafeRawBufferPointer) -> Bool {
-    let common = min(left.count, right.count)
-    if common > 0, let leftBase = left.baseAddress, let rightBase = right.baseAddress {
-      let order = memcmp(leftBase, rightBase, common)
-      if order != 0 { return order < 0 }
-    }
-    return left.count < right.count
+    KeyOrder.compare(left, right) < 0
   }
 }

@@ -11,7 +11,7 @@ struct ByteArena {
   private static let maxPackedBytes = 1 << 10
 
   /// The first one is empty, and holds the empty values.
-  private var blocks: ContiguousArray<[UInt8]> = [[]]
+  private(set) var blocks: ContiguousArray<[UInt8]> = [[]]
   /// The block that short values are added to, and the room that is left in it.
   private var open = 0
   private var room = 0

@@ -10,7 +10,7 @@ struct KeyTable {
   private var keys = ByteArena()
   /// By number: the key, and the index of its newest version.
   private(set) var entries: ContiguousArray<(key: ByteArena.Location, head: Int32)> = []
-  private var places: ContiguousArray<UInt64> = []
+  private(set) var places: ContiguousArray<UInt64> = []
 
   enum Found {
     case number(Int)

@@ -17,7 +17,7 @@ struct KeyTree {
 
   /// A search compares four bytes of each key that lie in the leaf, since the key itself is a cache miss away
   /// ("poor man's normalized keys").
-  private struct Leaf {
+  struct Leaf {
     /// How many leading bytes are equal in all keys that could belong here; 0 in the first and the last leaf.
     var shared = 0
     var slots: ContiguousArray<(digits: UInt32, number: Int32)> = []
@@ -33,7 +33,7 @@ struct KeyTree {
   private static let capacity = 128
 
   /// Keys are named by their numbers in `table`. No leaf is empty.
-  private var leaves: ContiguousArray<Leaf> = []
+  private(set) var leaves: ContiguousArray<Leaf> = []
   private var firsts: ContiguousArray<Int32> = []
   private(set) var table = KeyTable()
 

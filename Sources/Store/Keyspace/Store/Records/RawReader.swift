@@ -43,12 +43,6 @@ struct RawReader {
     defer { offset += 4 }
     return UInt32(littleEndian: bytes.loadUnaligned(fromByteOffset: offset, as: UInt32.self))
   }
-
-  mutating func raw(_ count: Int) throws(LMDBError) -> UnsafeRawBufferPointer {
-    guard count >= 0, remaining >= count else { throw .corrupt("truncated record") }
-    defer { offset += count }
-    return UnsafeRawBufferPointer(rebasing: bytes[offset..<offset + count])
-  }
 }
 
 /// Every record ends in a CRC32C over its key and the bytes before the sum, so that a record found under
