@@ -92,7 +92,9 @@ let indirectProducts: [Target.Dependency] = [
 
 /// What tests read at run time.
 let testData = [
-  "BackupTests": ["etcd.snapshot"], "HTTP2Tests": ["interop"], "RaftTests": ["Scenarios"],
+  "BackupTests": ["etcd.snapshot"], "HTTP2Tests": ["interop"], "KeyspaceTests": ["Recordings"],
+  "RaftTests": ["Recordings", "Scenarios"], "SystemCallTests": ["Recordings"],
+  "WriteAheadLogTests": ["Recordings"],
 ]
 
 /// Returns the target of one row of `moduleTable`.
@@ -651,6 +653,7 @@ let moduleTable = """
   Tests/Node/VolumeManagerTests: KubeObject KubeTypes VolumeManager
   Tests/PowerLoss/CrashImages: CFileRecorder Host Keyspace Member Primitives Raft WriteAheadLog
   Tests/PowerLoss/CrashImagesTests: CrashImages
+  Tests/PowerLoss/SystemCallTests: CFileRecorder Keyspace LMDB Raft TestSupport WriteAheadLog
   Tests/PowerLoss/crash-images: CrashImages
   Tests/RepositoryTests: TestSupport
   Tests/Search/RaftSearch: Bytes Raft
@@ -675,7 +678,7 @@ let moduleTable = """
   Tests/Store/EtcdServerTests: Auth Authentication Bytes EtcdAPI EtcdServer HTTP2 Keyspace Logging Member
     MemberTable Metrics NIOCore NIOPosix Raft SwiftProtobuf
   Tests/Store/EtcdSnapshotTests: Bytes EtcdSnapshot Keyspace
-  Tests/Store/KeyspaceTests: Auth Bytes Keyspace LMDB MemberTable
+  Tests/Store/KeyspaceTests: Auth Bytes DequeModule Keyspace LMDB MemberTable TestSupport
   Tests/Store/LMDBTests: LMDB
   Tests/Store/MasterProcessTests: Configuration Host MasterProcess
   Tests/Store/MemberTableTests: Bytes MemberTable
@@ -687,7 +690,7 @@ let moduleTable = """
   Tests/Store/ReconfigurationTests: Configuration MemberTable Raft Reconfiguration
   Tests/Store/SnapshotFileTests: SnapshotFile
   Tests/Store/StoreAdministrationTests: EtcdAPI EtcdClient HTTP2 StoreAdministration SwiftProtobuf
-  Tests/Store/WriteAheadLogTests: Bytes Raft WriteAheadLog
+  Tests/Store/WriteAheadLogTests: Bytes Raft TestSupport WriteAheadLog
   Tests/TestSupport:
   Tests/Tools/ClusterControlTests: ClusterControl
   Tests/Tools/ConsoleTests: Console

@@ -69,6 +69,7 @@ PURE_MODULES = frozenset(
         "StorageControllersTests",
         "StrategiesTests",
         "StringFormatsTests",
+        "SystemCallTests",
         "TimeZonesTests",
         "TopTests",
         "ValidationCoreTests",

@@ -10,9 +10,13 @@
 #include <stdatomic.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/file.h>
+#include <sys/mman.h>
+#include <sys/sendfile.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/uio.h>
+#include <time.h>
 #include <unistd.h>
 
 // The lock makes the call and its place in the recording one step, so that the order is the kernel's.
@@ -102,9 +106,67 @@ size_t file_recorder_count(void) {
 
 const struct file_event *file_recorder_event(size_t index) { return index < count ? &events[index] : NULL; }
 
+// MARK: Hooks
+
+static _Thread_local file_hook hook;
+static _Thread_local void *hook_context;
+
+void file_recorder_hook(file_hook new_hook, void *context) {
+  hook = new_hook;
+  hook_context = context;
+}
+
+/// Returns whether the thread's hook fails the call, and sets errno if so. The hook may shorten `length` instead.
+static int fails(const char *call, int descriptor, const char *path, size_t *length) {
+  file_hook asked = hook;
+  if (!asked) return 0;
+  hook = NULL;
+  int fault = asked(hook_context, call, descriptor, path);
+  hook = asked;
+  if (fault < 0 && length && *length > 1) *length = 1;
+  if (fault > 0) errno = fault;
+  return fault > 0;
+}
+
+// These are not recorded. They are here only for hooks.
+
+ssize_t pread(int descriptor, void *bytes, size_t length, off_t offset) {
+  return fails("pread", descriptor, NULL, &length) ? -1 : syscall(SYS_pread64, descriptor, bytes, length, offset);
+}
+
+ssize_t sendfile(int sink, int source, off_t *offset, size_t length) {
+  return fails("sendfile", source, NULL, &length) ? -1 : syscall(SYS_sendfile, sink, source, offset, length);
+}
+
+int flock(int descriptor, int operation) {
+  return fails("flock", descriptor, NULL, NULL) ? -1 : (int)syscall(SYS_flock, descriptor, operation);
+}
+
+int posix_fadvise(int descriptor, off_t offset, off_t length, int advice) {
+  if (fails("fadvise", descriptor, NULL, NULL)) return errno;
+  return syscall(SYS_fadvise64, descriptor, offset, length, advice) == 0 ? 0 : errno;
+}
+
+int sync_file_range(int descriptor, off64_t offset, off64_t length, unsigned flags) {
+  if (fails("sync_file_range", descriptor, NULL, NULL)) return -1;
+  return (int)syscall(SYS_sync_file_range, descriptor, offset, length, flags);
+}
+
+int madvise(void *address, size_t length, int advice) {
+  // Allocators give other advice, and a hook may allocate.
+  if (advice == MADV_WILLNEED && fails("madvise", -1, NULL, NULL)) return -1;
+  return (int)syscall(SYS_madvise, address, length, advice);
+}
+
+int usleep(useconds_t microseconds) {
+  struct timespec time = {microseconds / 1000000, microseconds % 1000000 * 1000L};
+  return fails("usleep", -1, NULL, NULL) ? -1 : nanosleep(&time, NULL);
+}
+
 // MARK: Files
 
 static int opened(const char *path, int flags, mode_t mode) {
+  if (fails("open", -1, path, NULL)) return -1;
   if (!is_below_root(path)) return (int)syscall(SYS_openat, AT_FDCWD, path, flags, mode);
   pthread_mutex_lock(&lock);
   int existed = syscall(SYS_faccessat, AT_FDCWD, path, F_OK) == 0;
@@ -184,6 +246,7 @@ static ssize_t written_on(int descriptor, const struct iovec *pieces, int number
 }
 
 ssize_t pwrite(int descriptor, const void *bytes, size_t length, off_t offset) {
+  if (fails("pwrite", descriptor, NULL, &length)) return -1;
   struct iovec piece = {(void *)bytes, length};
   return written_at(descriptor, &piece, 1, offset);
 }
@@ -225,8 +288,15 @@ static int called(long number, enum file_event_kind kind, int descriptor, long f
   return result;
 }
 
-int fsync(int descriptor) { return called(SYS_fsync, FILE_SYNCED, descriptor, 0, 0, 0, 0); }
-int fdatasync(int descriptor) { return called(SYS_fdatasync, FILE_SYNCED, descriptor, 0, 0, 0, 0); }
+int fsync(int descriptor) {
+  if (fails("fsync", descriptor, NULL, NULL)) return -1;
+  return called(SYS_fsync, FILE_SYNCED, descriptor, 0, 0, 0, 0);
+}
+
+int fdatasync(int descriptor) {
+  if (fails("fdatasync", descriptor, NULL, NULL)) return -1;
+  return called(SYS_fdatasync, FILE_SYNCED, descriptor, 0, 0, 0, 0);
+}
 
 int ftruncate(int descriptor, off_t size) {
   return called(SYS_ftruncate, FILE_TRUNCATED, descriptor, size, 0, 0, size);
@@ -237,6 +307,7 @@ int ftruncate64(int descriptor, off_t size) {
 }
 
 int fallocate(int descriptor, int mode, off_t offset, off_t length) {
+  if (fails("fallocate", descriptor, NULL, NULL)) return -1;
   return called(SYS_fallocate, mode == 0 ? FILE_ALLOCATED : FILE_UNSUPPORTED, descriptor, mode, offset, length,
                 offset + length);
 }
@@ -263,6 +334,7 @@ int msync(void *address, size_t length, int flags) {
 // MARK: Names
 
 int rename(const char *path, const char *new_path) {
+  if (fails("rename", -1, path, NULL)) return -1;
   int is_ours = is_below_root(path) || is_below_root(new_path);
   if (!is_ours) return (int)syscall(SYS_renameat2, AT_FDCWD, path, AT_FDCWD, new_path, 0);
   pthread_mutex_lock(&lock);
@@ -277,6 +349,7 @@ int rename(const char *path, const char *new_path) {
 }
 
 int unlink(const char *path) {
+  if (fails("unlink", -1, path, NULL)) return -1;
   if (!is_below_root(path)) return (int)syscall(SYS_unlinkat, AT_FDCWD, path, 0);
   pthread_mutex_lock(&lock);
   int result = (int)syscall(SYS_unlinkat, AT_FDCWD, path, 0);
@@ -286,6 +359,7 @@ int unlink(const char *path) {
 }
 
 int rmdir(const char *path) {
+  if (fails("rmdir", -1, path, NULL)) return -1;
   if (!is_below_root(path)) return (int)syscall(SYS_unlinkat, AT_FDCWD, path, AT_REMOVEDIR);
   pthread_mutex_lock(&lock);
   int result = (int)syscall(SYS_unlinkat, AT_FDCWD, path, AT_REMOVEDIR);
@@ -295,6 +369,7 @@ int rmdir(const char *path) {
 }
 
 int mkdir(const char *path, mode_t mode) {
+  if (fails("mkdir", -1, path, NULL)) return -1;
   if (!is_below_root(path)) return (int)syscall(SYS_mkdirat, AT_FDCWD, path, mode);
   pthread_mutex_lock(&lock);
   int result = (int)syscall(SYS_mkdirat, AT_FDCWD, path, mode);

@@ -149,7 +149,7 @@ private let millisecond: UInt64 = 1_000_000
     isolate("a", milliseconds: 230)
     let after = statuses()
     #expect(after.allSatisfy { $0.term == 2 })
-    scenario.pass(61_000)
+    play("freeze 61000 ms", "100 ms pass")
 
     isolate(try leader(), milliseconds: 230)
 

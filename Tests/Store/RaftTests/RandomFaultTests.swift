@@ -1,92 +1,112 @@
 import Bytes
 import Raft
 import RaftSearch
+import TestSupport
 import Testing
 
 @Suite("Under random faults")
 struct RandomFaultTests {
-  /// One life of a cluster: faults for a while, then none. Gives what went wrong.
-  static func live(members: Int, voters: Int? = nil, seed: UInt64, rounds: Int = 30) -> [String] {
-    var world = World(members: members, voters: voters, seed: seed)
-    world.lossPercent = [0, 2, 20][world.random.below(3)]
-    world.delay = [1_000_000, 5_000_000, 60_000_000][world.random.below(3)]
-    for _ in 0..<rounds where world.violations.isEmpty { disturb(&world) }
-    guard world.violations.isEmpty else { return world.violations }
-
-    world.heal()
-    for id in world.ids { world.restart(id) }
-    world.lossPercent = 0
-    world.delay = 1_000_000
-    world.run(for: 1_500_000_000)
-    guard let leader = world.leader else { return world.violations + ["no leader after healing"] }
-    let before = world.nodes[leader]!.raft.commitIndex
-    world.handle(.proposals(3), on: leader)
-    let answered = world.readsAnswered
-    for id in world.ids { world.handle(.read, on: id) }
-    world.run(for: 500_000_000)
-    let after = world.nodes[leader]!.raft.commitIndex
-    if after < before + 3 { world.violations.append("nothing commits after healing: \(before) to \(after)") }
-    if world.readsAnswered == answered { world.violations.append("no reads after healing") }
-    for member in world.nodes[leader]!.raft.membership.all {
-      let applied = world.nodes[member]!.applied.position.index
-      if applied != after { world.violations.append("\(member) applied \(applied) of \(after)") }
+  /// Timers, batches, caches and retries affect no rule, but they show in the work that a run takes.
+  @Test func `a cluster stays safe, recovers, and does the recorded work`() throws {
+    let difference = try Recording("work", of: "Store/RaftTests").difference { line in
+      try line("# Totals of each run. Cached bytes, timeouts and timers are summed over all turns.")
+      for seed in UInt64(0)..<24 {
+        let world = Self.live(seed: seed)
+        try #require(world.violations == [], "seed \(seed)")
+        try line("seed \(seed): \(world.counts)")
+      }
     }
-    return world.violations
+    #expect(difference == nil)
   }
 
-  static func disturb(_ world: inout World) {
+  /// One life of a cluster: faults for a while, then none.
+  static func live(seed: UInt64) -> World {
+    var world = World(members: seed % 3 == 2 ? 5 : 3, voters: seed % 6 == 5 ? 5 : 3, seed: seed)
+    world.lossPercent = [0, 2, 20][world.random.below(3)]
+    world.delay = [1, 5, 40][world.random.below(3)]
+    for _ in 0..<30 {
+      disturb(&world)
+      load(&world)
+    }
+
+    repair(&world)
+    (world.lossPercent, world.delay, world.diskDelay, world.applierDelay) = (0, 1, 1, 1)
+    world.run(for: 800)
+    for _ in 0..<20 where world.leader == nil { world.run(for: 200) }
+    world.run(for: 100)
+    if let failure = failureToServe(&world) { world.violations.append("after the repair, \(failure)") }
+    return world
+  }
+
+  private static func failureToServe(_ world: inout World) -> String? {
+    guard let leader = world.leader else { return "there is no leader" }
+    let (last, answered) = (world[leader].raft.lastIndex + 3, world.readsAnswered)
+    let members = world[leader].raft.membership.all
+    world.handle(.proposals(3), on: leader)
+    for id in members { world.handle(.read, on: id) }
+    world.run(for: 100)
+
+    if world.readsAnswered < answered + members.count { return "a read is not served" }
+    return members.first { world[$0].applied.position.index != last || world.openReads(of: $0) > 0 }
+      .map { "\($0) holds a read, or has applied \(world[$0].applied.position.index) of \(last) entries" }
+  }
+
+  private static func repair(_ world: inout World) {
+    world.heal()
+    for id in world.ids {
+      world.restart(id)
+      world.step(.stateMachineBlocked(false), on: id)
+    }
+  }
+
+  private static func disturb(_ world: inout World) {
     let any = world.ids[world.random.below(world.ids.count)]
-    switch world.random.below(14) {
-    case 0, 1: world.crash(any)
-    case 2, 3, 4: world.restart(any)
-    case 5: world.isolate([any])
-    case 6: world.isolate(Set(world.ids.prefix(1 + world.random.below(2))))
-    case 7: world.heal()
-    case 8: world.handle(.checkpoint, on: any)
-    case 9:
-      world.step(.transferLeadership(to: world.random.below(2) == 0 ? nil : any), on: world.leader ?? any)
-    case 10:
+    let leader = world.leader ?? any
+    let (victim, duration) = (world.random.chance(0.4) ? leader : any, 10 * world.random.below(30))
+    switch world.random.below(22) {
+    case 0, 1: world.crash(victim)
+    case 2...6: repair(&world)
+    case 7: world.isolate([victim, any])
+    case 8, 9: world.handle(.checkpoint, on: victim)
+    case 10: world.step(.transferLeadership(to: world.random.chance(0.5) ? nil : any), on: leader)
+    case 11:
       // A power cut: everyone loses what was not durable.
       for id in world.ids { world.crash(id) }
       for id in world.ids { world.restart(id) }
-    case 11, 12: changeMembership(&world, any)
-    default: world.step(.connectionClosed(world.leader ?? any), on: any)
+    case 12, 13:
+      let membership = world[leader].raft.membership
+      let change: MembershipChange =
+        membership.isVoter(any) ? .remove(any) : membership.contains(any) ? .promote(any) : .addLearner(any)
+      world.step(.changeMembership(change, id: 0), on: leader)
+    case 14, 15: world.pause(victim, for: duration)
+    case 16, 17: world.stallDisk(of: victim, for: duration)
+    case 18: world.step(.stateMachineBlocked(true), on: victim)
+    case 19: world.step(.timerLate(by: UInt64(duration / 5) * world.unit), on: any)
+    case 20:
+      for part in 1...4 {
+        world.step(.receiving(from: leader, isLast: part == 4 && victim == any), on: any)
+        world.run(for: 20)
+      }
+    default: world.step(.connectionClosed(leader), on: any)
     }
-    let diskPercent = [1, 5, 30, 90][world.random.below(4)]
+  }
+
+  private static func load(_ world: inout World) {
+    world.diskDelay = [1, 3, 15, 60][world.random.below(4)]
+    world.applierDelay = [1, 1, 40][world.random.below(3)]
+    let (clients, pause) = world.random.chance(0.15) ? (20, 6) : (3, 60)
     for _ in 0..<4 {
-      if let leader = world.leader { world.handle(.proposals(1 + world.random.below(4)), on: leader) }
-      world.handle(.read, on: world.ids[world.random.below(world.ids.count)])
-      world.run(for: 5_000_000 + UInt64(world.random.below(40_000_000)), diskPercent: diskPercent)
+      let any = world.ids[world.random.below(world.ids.count)]
+      world.handle(.proposals(world.random.below(clients + 1)), on: world.leader ?? any)
+      world.handle(.read, on: any)
+      world.run(for: 1 + world.random.below(pause))
     }
   }
+}
 
-  static func changeMembership(_ world: inout World, _ any: MemberID) {
-    guard let leader = world.leader else { return }
-    let membership = world.nodes[leader]!.raft.membership
-    let change: MembershipChange
-    if membership.learners.contains(any) {
-      change = .promote(any)
-    } else if !membership.contains(any) {
-      change = .addLearner(any)
-    } else if membership.voters.count > 2 {
-      change = .remove(any)
-    } else {
-      return
-    }
-    world.step(.changeMembership(change, id: 0), on: leader)
-  }
-
-  @Test("three members stay safe and come back", arguments: UInt64(0)..<12)
-  func three(block: UInt64) {
-    for seed in block * 10..<block * 10 + 10 {
-      #expect(Self.live(members: 3, seed: seed) == [], "seed \(seed)")
-    }
-  }
-
-  @Test("five members stay safe and come back", arguments: UInt64(0)..<10)
-  func five(block: UInt64) {
-    for seed in block * 5..<block * 5 + 5 {
-      #expect(Self.live(members: 5, voters: 3, seed: 50_000 + seed) == [], "seed \(50_000 + seed)")
-    }
+@Suite struct `Under more random faults` {
+  @Test(arguments: UInt64(100)..<160)
+  func `a cluster stays safe and recovers`(seed: UInt64) {
+    #expect(RandomFaultTests.live(seed: seed).violations == [])
   }
 }

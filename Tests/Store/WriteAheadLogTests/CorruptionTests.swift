@@ -24,6 +24,7 @@ import WriteAheadLog
 
   @Test func `is never read as something else, whatever byte was flipped`() throws {
     let (disk, last) = try written()
+    let checksums = (1...last).map { CRC32C.sum([UInt8](repeating: UInt8($0), count: 600)) }
     var corrupted = 0
     var unharmed = 0
     for name in disk.segments {
@@ -35,10 +36,7 @@ import WriteAheadLog
           #expect(recovered.last.index == last, "\(name) at \(offset)")
           #expect(recovered.hardState.term == last)
           let entries = try log.read(from: 1, through: last, maxBytes: .max)
-          #expect(
-            entries?.allSatisfy { $0.payload.allSatisfy { [index = $0.index] in $0 == UInt8(index) } } == true
-          )
-          #expect(entries?.count == Int(last))
+          #expect(entries?.map { CRC32C.sum($0.payload) } == checksums)
           unharmed += 1
         } catch {
           guard case .corrupted(let segment, _, _) = error else {

@@ -1,4 +1,5 @@
 import Bytes
+import Glibc
 import Synchronization
 import WriteAheadLog
 
@@ -116,8 +117,8 @@ final class CrashDisk: LogStorage {
         for sector in inode.dirty.sorted() where random.chance(chance) {
           let start = sector * Self.sectorBytes
           let end = min(start + Self.sectorBytes, inode.current.count)
-          if bytes.count < end { bytes.append(contentsOf: repeatElement(0, count: end - bytes.count)) }
-          bytes.replaceSubrange(start..<end, with: inode.current[start..<end])
+          if bytes.count < end { bytes += zeros(end - bytes.count) }
+          bytes = Array(bytes[..<start]) + inode.current[start..<end] + bytes[end...]
         }
         image.inodes[number] = Inode(durable: bytes, current: bytes)
       }
@@ -154,6 +155,14 @@ final class CrashDisk: LogStorage {
   }
 }
 
+/// An unoptimized build would fill an array byte by byte.
+func zeros(_ count: Int) -> [UInt8] {
+  [UInt8](unsafeUninitializedCapacity: count) { bytes, initialized in
+    if let start = bytes.baseAddress { memset(start, 0, count) }
+    initialized = count
+  }
+}
+
 final class CrashFile: LogFile {
   private let disk: CrashDisk
   private let inode: Int
@@ -178,9 +187,11 @@ final class CrashFile: LogFile {
           throw .io(operation: "pwrite", path: "memory", code: 28)
         }
         state.space -= end - file.current.count
-        file.current.append(contentsOf: repeatElement(0, count: end - file.current.count))
+        file.current += zeros(end - file.current.count)
       }
-      file.current.replaceSubrange(offset..<end, with: bytes)
+      file.current.withUnsafeMutableBytes {
+        UnsafeMutableRawBufferPointer(rebasing: $0[offset...]).copyMemory(from: bytes)
+      }
       for sector in offset / CrashDisk.sectorBytes...(end - 1) / CrashDisk.sectorBytes {
         file.dirty.insert(sector)
       }

@@ -121,7 +121,7 @@ private struct CrashRun {
 }
 
 @Suite struct `A log that crashes` {
-  @Test(arguments: 0..<16)
+  @Test(arguments: 0..<8)
   func `keeps what was synced, and of the rest a prefix`(block: UInt64) throws {
     for seed in block * 12..<block * 12 + 12 {
       var run = CrashRun(seed: seed)

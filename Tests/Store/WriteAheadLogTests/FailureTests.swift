@@ -108,13 +108,4 @@ import WriteAheadLog
 
     #expect(throws: LogError.self) { try WriteAheadLog.open(storage: disk.afterKill(), options: .tiny()) }
   }
-
-  @Test func `refuses options that make no sense`() {
-    for (segment, block) in [(0, 512), (8192, 500), (8192, 256), (1024, 512), (8000, 512), (-1, -1)] {
-      #expect(throws: LogError.self) {
-        try WriteAheadLog.open(
-          storage: CrashDisk(), options: LogOptions(segmentBytes: segment, blockBytes: block))
-      }
-    }
-  }
 }

@@ -56,4 +56,17 @@ import Testing
     #expect(log.durablePosition.index == 3)
     #expect(log.sizeInUse == 2 * 2048)
   }
+
+  @Test func `uses only sizes within its options, and recycles those near the next one`() {
+    var options = LogOptions(segmentBytes: 24 * 512, blockBytes: 512)
+    options.firstSegmentBytes = 1
+    var sizing = SegmentSizing(options)
+
+    sizing.filled(bytes: 0, batches: 0, logBytes: 32 * 512)
+    #expect([1536, 2048, 2049, 12_288, 12_800].filter(sizing.admits) == [2048, 12_288])
+    #expect([2048, 2049, 8192, 8704].filter(sizing.recycles) == [2048, 8192])
+
+    sizing.filled(bytes: 0, batches: 0, logBytes: 1 << 20)
+    #expect(sizing.next == 12_288)
+  }
 }

@@ -65,4 +65,17 @@ import Testing
     recovered.memberships[0].payload = [9]
     #expect(throws: MembershipError.self) { try self.state(recovered, at: recovered.cut) }
   }
+
+  @Test func `is kept exactly if it begins at the checkpoint or holds it`() throws {
+    for index: LogIndex in 4...10 {
+      for term: Term in 1...2 {
+        let isHeld = index == 4 || (index <= 9 && term == (index < 7 ? 1 : 2))
+
+        let result = try state(recovered, at: LogPosition(index: index, term: term))
+
+        let commit: LogIndex? = if case .keep(let state) = result { state.commit } else { nil }
+        #expect(commit == (isHeld ? max(index, 7) : nil))
+      }
+    }
+  }
 }

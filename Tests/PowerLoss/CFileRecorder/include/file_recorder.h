@@ -44,6 +44,12 @@ size_t file_recorder_count(void);
 /// Valid until the next start.
 const struct file_event *file_recorder_event(size_t index);
 
+/// Is asked before a call on `path`, or on `descriptor` if that is NULL. It returns 0 to let the call pass, an errno
+/// to fail it, or -1 to have a read or a write transfer only one byte. Its own calls pass.
+typedef int (*file_hook)(void *context, const char *call, int descriptor, const char *path);
+/// Sets the calling thread's hook, or with NULL removes it. It is independent of a recording.
+void file_recorder_hook(file_hook hook, void *context);
+
 /// From now on a signal that ends the process first prints `label` (kept, not copied; at most 4096 bytes).
 void file_recorder_label(const char *label);
 

@@ -1,29 +1,29 @@
 // The words of a trail. As in the scenarios, the members with the IDs 1, 2 and 3 are called a, b and c.
 
-import Raft
+package import Raft
 
 extension MemberID {
   init(offset: Int) { self.init(UInt64(offset + 1)) }
 
   var offset: Int { Int(rawValue) - 1 }
-  var name: String { String(UnicodeScalar(UInt8(ascii: "a") + UInt8(offset))) }
+  package var name: String { String(UnicodeScalar(UInt8(ascii: "a") + UInt8(offset))) }
 }
 
 extension LogPosition {
   /// For example, "4@2" for index 4 in term 2.
-  var text: String { "\(index)@\(term)" }
+  package var text: String { "\(index)@\(term)" }
 }
 
 extension [Entry] {
-  var text: String { "[\(map(\.position.text).joined(separator: " "))]" }
+  package var text: String { "[\(map(\.position.text).joined(separator: " "))]" }
 }
 
 extension HardState {
-  var text: String { "term \(term) and \(votedFor.map { "a vote for \($0.name)" } ?? "no vote")" }
+  package var text: String { "term \(term) and \(votedFor.map { "a vote for \($0.name)" } ?? "no vote")" }
 }
 
 extension Message.Content {
-  var text: String {
+  package var text: String {
     switch self {
     case .preVote(let request): "preVote for \(request.lastPosition.text)"
     case .vote(let request): "vote for \(request.lastPosition.text)"

@@ -51,8 +51,10 @@ package struct Node: Hashable, Sendable {
     return write.entries.count + (write.hardState == nil ? 0 : 1)
   }
 
-  /// Unless the event `endsTurn`, it shares its write and its messages with the next one.
-  package mutating func handle(_ event: Event, endsTurn: Bool = true, at now: MonotonicTime) -> Effects {
+  /// Unless the event `endsTurn`, it shares its write and its messages with the next one. `inspect` sees Raft's outputs.
+  package mutating func handle(
+    _ event: Event, endsTurn: Bool = true, at now: MonotonicTime, inspect: ([Output]) -> Void = { _ in }
+  ) -> Effects {
     var effects = Effects()
     let input = prepare(event, at: now, &effects)
     observe(&effects) { raft in
@@ -63,6 +65,7 @@ package struct Node: Hashable, Sendable {
     guard endsTurn else { return effects }
     var outputs: [Output] = []
     observe(&effects) { outputs = $0.takeOutputs() }
+    inspect(outputs)
     for output in outputs { perform(output, &effects) }
     return effects
   }

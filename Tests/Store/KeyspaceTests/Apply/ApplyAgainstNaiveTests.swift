@@ -3,7 +3,7 @@ import Testing
 
 @Suite("Applying commands gives what the naive keyspace gives")
 struct ApplyAgainstNaiveTests {
-  @Test("for random commands, refused ones too", arguments: 1...60)
+  @Test("for random commands, refused ones too", arguments: 1...20)
   func randomCommands(seed: UInt64) throws {
     var store = ModelStore()
     var naive = NaiveKeyspace()

@@ -105,3 +105,15 @@ struct ModelStore: VersionWriting {
   mutating func removeLease(_ id: LeaseID) throws(KeyspaceError) { storedLeases[id] = nil }
   mutating func setPosition(_ position: StorePosition) { self.position = position }
 }
+
+extension ModelStore {
+  /// Adds a key whose index entry claims a value of this length, without the memory for one.
+  mutating func pretendPut(_ key: [UInt8], length: Int, value: [UInt8] = []) throws {
+    position.revision += 1
+    let info = VersionInfo(
+      key: key, revision: Revision(main: position.revision), createRevision: position.revision, version: 1,
+      lease: 0,
+      valueLength: length, isDeletion: false)
+    try append(info, value: value, replacing: nil)
+  }
+}

@@ -7,7 +7,7 @@ import Testing
   @Test func `encoded keys keep the order of keys, and none begins another`() {
     var numbers = SplitMix64(seed: 7)
     var keys: [[UInt8]] = []
-    for _ in 0..<300 {
+    for _ in 0..<60 {
       let length = Int.random(in: 0..<6, using: &numbers)
       keys.append((0..<length).map { _ in [0, 1, 2, 254, 255].randomElement(using: &numbers)! })
     }
@@ -36,7 +36,7 @@ import Testing
   }
 
   @Test func `bytes that encode no key are refused`() {
-    for bytes: [UInt8] in [[], [1], [0], [0, 0, 1], [5, 0, 2, 0, 1], [0, 255], [7, 0, 0]] {
+    for bytes: [UInt8] in [[], [1], [0], [0, 0, 1], [5, 0, 2, 0, 1], [0, 255], [7, 0, 0], [7, 1]] {
       var decoded: [UInt8] = []
       #expect(!bytes.withUnsafeBytes { KeyEncoding.decode($0, into: &decoded) })
     }

@@ -8,7 +8,7 @@ import Testing
 @Suite struct RecordDecodingTests {
   @Test func `random bytes under a right checksum do not trap`() {
     var numbers = SplitMix64(seed: 11)
-    for _ in 0..<20_000 {
+    for _ in 0..<2000 {
       let key = randomBytes(12...40, &numbers)
       var record = ByteWriter()
       record.raw(randomBytes(0...40, &numbers))

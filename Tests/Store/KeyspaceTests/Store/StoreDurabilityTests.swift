@@ -188,8 +188,8 @@ import Testing
       _ = try store.compactStep(maxRevisions: 1, keepsPace: true)
     }
 
-    // Then no more than the newest revision is left to compact.
-    #expect(store.hasFinishedCompaction(at: model.position.revision - 1))
+    // Then nothing is left to compact.
+    #expect(store.hasFinishedCompaction(at: model.position.revision))
   }
 
   @Test func `readers see whole revisions while checkpoints and compactions run`() async throws {

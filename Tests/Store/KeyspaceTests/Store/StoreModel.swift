@@ -23,13 +23,13 @@ struct StoreModel {
   }
 
   func visit(_ range: KeyRange, at revision: Int64) -> [Stored] {
-    versions.keys.filter(range.contains).sorted { $0.lexicographicallyPrecedes($1) }
+    versions.keys.filter(range.contains).sorted(by: KeyOrder.precedes)
       .compactMap { version(of: $0, at: revision) }
   }
 
   func keys(of lease: LeaseID) -> [[UInt8]] {
     versions.keys.filter { version(of: $0, at: position.revision)?.info.lease == lease }
-      .sorted { $0.lexicographicallyPrecedes($1) }
+      .sorted(by: KeyOrder.precedes)
   }
 
   func changes(from: Int64, through: Int64, range: KeyRange?) -> [RevisionEvents] {

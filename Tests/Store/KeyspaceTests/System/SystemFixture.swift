@@ -18,9 +18,12 @@ final class SystemFixture {
   let directory: StoreDirectory
   let keyspace: Keyspace
 
-  init(_ commands: [Command] = [], in directory: StoreDirectory = StoreDirectory()) throws {
+  init(
+    _ commands: [Command] = [], in directory: StoreDirectory = StoreDirectory(),
+    options: StoreOptions = options
+  ) throws {
     self.directory = directory
-    keyspace = Keyspace(store: try VersionStore.open(directory: directory.path, options: Self.options))
+    keyspace = Keyspace(store: try VersionStore.open(directory: directory.path, options: options))
     for command in commands { if let error = try refusal(of: command) { throw error } }
   }
 
@@ -32,6 +35,8 @@ final class SystemFixture {
   func refusal(of command: Command) throws -> KeyspaceError? {
     if case .failure(let error) = try apply(command).outcomes[0].result { error } else { nil }
   }
+
+  var store: VersionStore { keyspace.store }
 
   /// What a crash at this moment would leave.
   func crashed() throws -> SystemFixture { try SystemFixture(in: directory.copy()) }

@@ -39,6 +39,8 @@ struct WatchPromises {
   /// Every change with its previous version.
   var history: [Event]
   var revision: Int64
+  /// Events before this revision may have lost their previous version to a compaction.
+  var compactRevision: Int64 = -1
 
   func check(_ transcript: WatchTranscript) -> [String] {
     let checkers: [(String, (WatchTranscript) -> Bool)] = [
@@ -128,7 +130,9 @@ struct WatchPromises {
     }
     let truth = Dictionary(uniqueKeysWithValues: history.map { ($0.revision, $0.previous) })
     return transcript.responses.allSatisfy(\.withPrevious)
-      && transcript.events.allSatisfy { $0.previous == truth[$0.revision] ?? nil }
+      && transcript.events.allSatisfy {
+        $0.previous == truth[$0.revision] ?? nil || ($0.previous == nil && $0.revision.main < compactRevision)
+      }
   }
 
   /// A put is a create exactly if there was no version before.

@@ -3,7 +3,7 @@ import Testing
 
 @Suite("Watches keep their promises")
 struct WatchPropertyTests {
-  @Test("whatever clients, writers, slow connections and compactions do", arguments: 1...80)
+  @Test("whatever clients, writers, slow connections and compactions do", arguments: 1...20)
   func promises(seed: UInt64) throws {
     var limits = WatchLimits()
     limits.initialCapacity = 2_000

@@ -100,7 +100,7 @@ struct WatchWorld {
     finished.append(transcript)
   }
 
-  private mutating func collect() {
+  mutating func collect() {
     for output in shard.takeOutputs() {
       outputs.append(output)
       let stream = Int64(output.stream)

@@ -45,6 +45,7 @@ struct Scenario {
   var seed: UInt64 = 1
   var maxElectionTimeout: UInt64?
   var idleHeartbeatDelay: UInt64 = 0
+  var diskStallTimeout: UInt64 = 2_000_000_000
   var maxBatchDelay: UInt64 = 0
   var maxCachedBytes = 1 << 20
   var requests: [UInt64: String] = [:]
@@ -67,7 +68,8 @@ struct Scenario {
       configuration: RaftConfiguration(
         id: id(name), heartbeatInterval: 20_000_000, idleHeartbeatDelay: idleHeartbeatDelay,
         electionTimeout: 100_000_000,
-        maxElectionTimeout: maxElectionTimeout, maxBatchDelay: maxBatchDelay,
+        maxElectionTimeout: maxElectionTimeout, diskStallTimeout: diskStallTimeout,
+        maxBatchDelay: maxBatchDelay,
         maxInflightMessages: 4, maxUncommittedBytes: 64, maxEntryBytes: 32, maxCachedBytes: maxCachedBytes,
         seed: seed),
       restoring: restored, at: now)

@@ -1,5 +1,6 @@
 import Raft
 import RaftSearch
+import Testing
 
 extension Scenario {
   /// Does what the line says; gives what went otherwise than the line says.
@@ -183,5 +184,11 @@ extension Scenario {
 
   private func compare(_ found: String, _ wanted: String) -> String? {
     found == wanted ? nil : "it is: \(found)"
+  }
+}
+
+extension Scenario {
+  mutating func expect(_ lines: String..., sourceLocation: SourceLocation = #_sourceLocation) {
+    for line in lines { #expect(play(line) == nil, "\(line)", sourceLocation: sourceLocation) }
   }
 }

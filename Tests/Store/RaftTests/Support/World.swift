@@ -1,93 +1,178 @@
 import Bytes
 import Raft
 import RaftSearch
+import TestSupport
 
 /// The members and the rules of the exhaustive search, but with a running clock and one seed for all choices.
+///
+/// Time is counted in units, of which an election timeout has 100. A unit is a millisecond, or in some worlds a
+/// nanosecond, where events often fall exactly on a deadline.
 struct World {
-  private(set) var nodes: [MemberID: Node] = [:]
+  private struct Member {
+    var node: Node
+    var contract: ShellContract
+    var isUp = true
+    var pausedUntil = 0
+    /// When each `Worker` finishes its job, and when Raft wants a tick.
+    var diskDue = Int.max
+    var applierDue = Int.max
+    var tickDue = 0
+  }
+
   let ids: [MemberID]
+  let unit: UInt64
   var random: SplitMix64
   var lossPercent = 0
-  var delay = 1_000_000
+  /// The longest that a message, a write and a step of the state machine take.
+  var delay = 1
+  var diskDelay = 1
+  var applierDelay = 1
   var violations: [String] = []
   private(set) var readsAnswered = 0
+  private(set) var counts = WorkCounts()
+  private var members: [Member] = []
   private var history: History
-  private var packets: [(packet: Packet, due: UInt64)] = []
-  private var down: Set<MemberID> = []
+  /// In the order of their arrival.
+  private var packets: [(packet: Packet, due: Int)] = []
   private var cut: Set<[MemberID]> = []
-  private var time: UInt64 = 1_000_000_000
+  private var time = 1000
 
-  init(members: Int, voters: Int? = nil, seed: UInt64) {
-    random = SplitMix64(seed: seed)
-    ids = (1...members).map { MemberID(UInt64($0)) }
-    let initial = Membership(voters: ids.prefix(voters ?? members))
-    history = History(initial: initial)
+  init(members count: Int, voters: Int, seed: UInt64) {
+    var random = SplitMix64(seed: seed)
+    func oneOf<Value>(_ values: Value...) -> Value { values[random.below(values.count)] }
+    let unit: UInt64 = oneOf(1, 1_000_000)
+    let ids = (1...count).map { MemberID(UInt64($0)) }
+    var configuration = RaftConfiguration(
+      id: ids[0], heartbeatInterval: 20 * unit, idleHeartbeatDelay: oneOf(0, 20 * unit),
+      electionTimeout: 100 * unit, maxElectionTimeout: oneOf(nil, 600 * unit), suspicionStagger: 5 * unit,
+      diskStallTimeout: oneOf(60, 200) * unit, maxBatchDelay: oneOf(0, 5 * unit),
+      maxInflightMessages: oneOf(2, 8), maxInflightBytes: oneOf(32, 4096), maxMessageBytes: oneOf(24, 160),
+      maxUncommittedBytes: oneOf(64, 4096), maxEntryBytes: 8, maxCachedBytes: oneOf(144, 2304),
+      priorities: oneOf([:], [ids[1]: 2, ids[2]: 1]), seed: 0)
+    let initial = Membership(voters: ids.prefix(voters))
     for id in ids {
-      let configuration = RaftConfiguration(
-        id: id, heartbeatInterval: 20_000_000, electionTimeout: 100_000_000,
-        maxBatchDelay: UInt64(random.below(2)) * 5_000_000, maxInflightMessages: 4,
-        maxInflightBytes: 4096, maxMessageBytes: 24, maxUncommittedBytes: 4096, maxEntryBytes: 1024,
-        maxCachedBytes: 2048, seed: random.next())
-      nodes[id] = Node(configuration: configuration, initial: initial, cachedAtStart: 3, at: now)
+      (configuration.id, configuration.seed) = (id, random.next())
+      let start = MonotonicTime(nanoseconds: 1000 * unit)
+      let node = Node(configuration: configuration, initial: initial, cachedAtStart: 3, at: start)
+      members.append(Member(node: node, contract: ShellContract(configuration, of: node.raft)))
     }
+    (self.ids, self.unit, self.random, history) = (ids, unit, random, History(initial: initial))
   }
 
-  private var now: MonotonicTime { MonotonicTime(nanoseconds: time) }
+  subscript(id: MemberID) -> Node { members[offset(id)].node }
 
   var leader: MemberID? {
-    ids.filter { !down.contains($0) && nodes[$0]!.raft.status.role == .leader }
-      .max { nodes[$0]!.raft.status.term < nodes[$1]!.raft.status.term }
+    ids.filter { members[offset($0)].isUp && self[$0].raft.status.role == .leader }
+      .max { self[$0].raft.status.term < self[$1].raft.status.term }
   }
+
+  func openReads(of id: MemberID) -> Int { members[offset(id)].contract.openReads }
+
+  private func offset(_ id: MemberID) -> Int { Int(id.rawValue) - 1 }
 
   mutating func step(_ input: Input, on id: MemberID) { handle(.input(input), on: id) }
 
   mutating func handle(_ event: Event, on id: MemberID) {
-    guard !down.contains(id), violations.isEmpty else { return }
-    let effects = nodes[id]!.handle(event, at: now)
-    for case .readEnded(_, .some) in effects.facts { readsAnswered += 1 }
+    let (at, now) = (offset(id), MonotonicTime(nanoseconds: UInt64(time) * unit))
+    guard members[at].isUp, violations.isEmpty else { return }
+    var outputs: [Output] = []
+    let effects = members[at].node.handle(event, at: now) { outputs = $0 }
+    let node = members[at].node
+    if let breach = members[at].contract.breach(in: outputs, of: node.raft, after: event, at: now) {
+      violations.append("\(id) \(breach), after \(event)")
+    }
     if !effects.facts.isEmpty {
-      do { try history.record(effects.facts, of: id, disks: ids.map { nodes[$0]!.disk }) } catch {
+      for case .readEnded(_, .some) in effects.facts { readsAnswered += 1 }
+      do { try history.record(effects.facts, of: id, disks: members.map { $0.node.disk }) } catch {
         violations.append("\(error)")
       }
     }
-    for packet in effects.packets {
-      if packet.to != id, cut.contains([id, packet.to]) || random.below(100) < lossPercent { continue }
-      packets.append((packet, time + 1 + UInt64(random.below(delay))))
+    count(outputs, of: node.raft, at: now)
+    for packet in effects.packets { post(packet) }
+    members[at].tickDue = Int((node.raft.summary.nextDeadline.nanoseconds + unit - 1) / unit)
+    if members[at].diskDue == .max, node.hasJob(for: .disk) {
+      members[at].diskDue = time + 1 + random.below(diskDelay)
+    }
+    if members[at].applierDue == .max, node.hasJob(for: .applier) {
+      members[at].applierDue = time + 1 + random.below(applierDelay)
     }
   }
 
-  /// Lets `duration` nanoseconds pass: messages arrive, workers finish, timers fire.
-  mutating func run(for duration: UInt64, diskPercent: Int = 50) {
-    let end = time + duration
-    while time < end {
-      let due = packets.filter { $0.due <= time }.sorted { $0.due < $1.due }
-      packets.removeAll { $0.due <= time }
-      for (packet, _) in due where !cut.contains([packet.from, packet.to]) {
-        step(packet.input, on: packet.to)
+  private mutating func count(_ outputs: [Output], of raft: Raft, at now: MonotonicTime) {
+    counts.add("turns")
+    counts.add("cached", raft.cachedBytes)
+    counts.add("timers", Int(raft.summary.nextDeadline.since(now) / unit))
+    counts.add("timeouts", Int(raft.summary.electionTimeout / unit))
+    for output in outputs {
+      switch output {
+      case .persist: counts.add("writes")
+      case .send(let message, _):
+        counts.add("messages")
+        if case .append(let append) = message.content { counts.add("entries", append.entries.count) }
+      case .loadEntries: counts.add("loads")
+      case .sendSnapshot: counts.add("snapshots")
+      case .statusChanged: counts.add("roles")
+      case .proposalRefused, .readRefused, .membershipRefused: counts.add("refusals")
+      default: break
       }
-      for id in ids where !down.contains(id) {
-        let node = nodes[id]!
-        if node.hasJob(for: .disk), random.below(100) < diskPercent {
-          for _ in 0...random.below(3) where nodes[id]!.hasJob(for: .disk) { handle(.work(.disk), on: id) }
-        }
-        if node.hasJob(for: .applier) { handle(.work(.applier), on: id) }
-        if node.raft.nextDeadline <= now { step(.tick, on: id) }
-      }
-      time += 500_000
     }
+  }
+
+  private mutating func post(_ packet: Packet) {
+    if packet.to != packet.from, isCut(packet) || random.below(100) < lossPercent { return }
+    let due = max(time + 1 + random.below(delay), members[offset(packet.to)].pausedUntil)
+    packets.insert((packet, due), at: packets.lastIndex { $0.due <= due }.map { $0 + 1 } ?? 0)
+  }
+
+  private func isCut(_ packet: Packet) -> Bool { !cut.isEmpty && cut.contains([packet.from, packet.to]) }
+
+  /// Lets time pass: messages arrive, workers finish, timers fire.
+  mutating func run(for duration: Int) {
+    let end = time + duration
+    while time < end, violations.isEmpty {
+      while let first = packets.first, first.due <= time {
+        packets.removeFirst()
+        if !isCut(first.packet) { step(first.packet.input, on: first.packet.to) }
+      }
+      var next = end
+      for id in ids where members[offset(id)].isUp { next = min(next, work(on: id)) }
+      time = max(time + 1, min(next, packets.first?.due ?? end))
+    }
+  }
+
+  /// Does what is due, and returns when more will be.
+  private mutating func work(on id: MemberID) -> Int {
+    let at = offset(id)
+    guard members[at].pausedUntil <= time else { return members[at].pausedUntil }
+    if members[at].diskDue <= time {
+      members[at].diskDue = .max
+      if self[id].hasJob(for: .disk) { handle(.work(.disk), on: id) }
+    }
+    if members[at].applierDue <= time {
+      members[at].applierDue = .max
+      if self[id].hasJob(for: .applier) { handle(.work(.applier), on: id) }
+    }
+    if members[at].tickDue <= time { step(.tick, on: id) }
+    return min(members[at].diskDue, members[at].applierDue, members[at].tickDue)
   }
 
   // MARK: Faults
 
+  mutating func pause(_ id: MemberID, for duration: Int) { members[offset(id)].pausedUntil = time + duration }
+
+  mutating func stallDisk(of id: MemberID, for duration: Int) {
+    members[offset(id)].diskDue = time + duration
+  }
+
   mutating func crash(_ id: MemberID) {
-    guard down.insert(id).inserted else { return }
+    guard exchange(&members[offset(id)].isUp, with: false) else { return }
     packets.removeAll { $0.packet.to == id || $0.packet.from == id }
     for other in ids where other != id { step(.connectionClosed(id), on: other) }
   }
 
   mutating func restart(_ id: MemberID) {
-    guard down.remove(id) != nil else { return }
-    handle(.restart(records: random.below(nodes[id]!.recordsInProgress + 1)), on: id)
+    guard !exchange(&members[offset(id)].isUp, with: true) else { return }
+    handle(.restart(records: random.below(self[id].recordsInProgress + 1)), on: id)
     for other in ids where other != id && !cut.contains([id, other]) {
       step(.connectionOpened(id), on: other)
     }
