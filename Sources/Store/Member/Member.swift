@@ -1,11 +1,8 @@
-package import Auth
 package import Configuration
 internal import Failpoints
 internal import Host
 package import Keyspace
 package import Logging
-package import MemberTable
-package import Monitoring
 package import NIOCore
 package import Raft
 internal import Synchronization
@@ -15,7 +12,7 @@ internal import WriteAheadLog
 ///
 /// Its threads are the consensus loop (with the peers' connections), the log writer, the apply thread and the
 /// checkpointer. ARCHITECTURE.md draws how a write passes through them.
-package final class Member: ServingMember {
+package final class Member: Sendable {
   package struct Options: Sendable {
     package var configuration: ClusterConfiguration
     package var member: MemberConfiguration
@@ -60,22 +57,22 @@ package final class Member: ServingMember {
     }
   }
 
-  private let name: String
-  private let ownID: OwnID
+  let name: String
+  let ownID: OwnID
   package let keyspace: Keyspace
   private let log: WriteAheadLog
-  private let loop: ConsensusLoop
+  let loop: ConsensusLoop
   private let platform: any Platform
   private let loader: EntryLoader
   private let logWriter: LogWriter
   private let applier: Applier
-  private let checkpointer: any Checkpointer
+  let checkpointer: any Checkpointer
   private let check: KeyspaceCheck
   package let metrics = MemberMetrics()
-  private let feeds: WatchFeeds
+  let feeds: WatchFeeds
   private let monitor: ClusterMonitor
-  private let logger: Logger
-  private let startTime = Clocks.realtimeNanoseconds()
+  let logger: Logger
+  let startTime = Clocks.realtimeNanoseconds()
   private let waitsForSpace = Flag()
   private let loopReference = Reference<ConsensusLoop>()
   private let applierReference = Reference<Applier>()
@@ -214,24 +211,6 @@ package final class Member: ServingMember {
     loop.startPeers()
   }
 
-  /// Hands leadership over if this member has it, and returns when another leads or `timeout` has passed. The
-  /// member goes on serving meanwhile.
-  package func handOver(timeout: TimeAmount) async {
-    let promise = eventLoop.makePromise(of: Void.self)
-    let transfer = PendingTransfer(
-      target: nil, deadline: deadline(after: timeout), eventLoop: eventLoop,
-      completion: { promise.completeWith($0.mapError { $0 as any Error }) })
-    if !loop.post(.transfer(transfer)) { promise.fail(RequestError.stopping) }
-    do {
-      try await promise.futureResult.get()
-      logger.info("leadership transferred")
-    } catch RequestError.notLeader {
-      return
-    } catch {
-      logger.warning("leadership transfer failed", metadata: ["error": "\(error)"])
-    }
-  }
-
   /// Ends everything, with a last checkpoint. Nothing may be submitted any more.
   package func stop() async {
     await withCheckedContinuation { (continuation: CheckedContinuation<Void, Never>) in
@@ -273,10 +252,6 @@ package final class Member: ServingMember {
     feeds.removeAll()
   }
 
-  private func deadline(after timeout: TimeAmount) -> NIODeadline {
-    loop.eventLoop.now + timeout
-  }
-
   /// Whether enough peers know its data directory; on the event loop.
   package var mayVote: Bool { loop.core != nil }
 
@@ -296,138 +271,12 @@ package final class Member: ServingMember {
   /// The bytes of memory that Raft's cached entries take; on the event loop.
   package var cachedEntryBytes: Int { loop.core?.read { $0.cachedBytes } ?? 0 }
 
-  /// Asks for a checkpoint without waiting for one to be due.
-  package func checkpointNow() {
-    checkpointer.want()
-  }
-
   /// Whether checkpoints are waiting for disk space.
   package var lacksSpace: Bool { waitsForSpace.value.load(ordering: .relaxed) }
 
   package var logSizeOnDisk: Int { log.sizeOnDisk }
 
   package var eventLoop: any EventLoop { platform.eventLoop }
-
-  // MARK: ServingMember
-
-  package var identity: MemberIdentity {
-    MemberIdentity(clusterID: ownID.cluster, memberID: ownID.value, name: name)
-  }
-
-  package var status: MemberStatus { loop.publishedStatus }
-
-  package var raftStatus: Status { loop.published.withLock { $0.raft } }
-
-  package var hasCaughtUp: Bool { loop.hasCaughtUp.load(ordering: .acquiring) }
-
-  package var changeCounts: ChangeCounts { feeds.counts }
-
-  package func propose(
-    _ command: Command, timeout: TimeAmount, on eventLoop: any EventLoop,
-    completion: @escaping @Sendable (Result<CommandOutcome, RequestError>) -> Void
-  ) {
-    let bytes: [UInt8]
-    do throws(KeyspaceError) {
-      bytes = try CommandCodec.encode(command)
-    } catch {
-      return eventLoop.execute { completion(.failure(.keyspace(error))) }
-    }
-    let proposal = PendingProposal(
-      command: bytes, deadline: deadline(after: timeout), eventLoop: eventLoop, completion: completion)
-    let refusal =
-      isAboveLevel(command)
-      ? (loop.post(.proposeAtLevel2(proposal)) ? nil : .stopping) : loop.submit(proposal)
-    if let refusal { eventLoop.execute { completion(.failure(refusal)) } }
-  }
-
-  /// Whether a member of the previous release, which cannot decode the command, may be in the cluster.
-  private func isAboveLevel(_ command: Command) -> Bool {
-    guard !keyspace.isAuthEnabled else { return false }
-    if case .setLevel(.v1) = command { return keyspace.system.level == .v1 }
-    return command.requiredLevel > .v1 && keyspace.system.level == .v1
-  }
-
-  package func changeMembers(
-    _ change: MemberChange, by caller: Caller, timeout: TimeAmount, on eventLoop: any EventLoop,
-    completion: @escaping @Sendable (Result<MemberChangeOutcome, RequestError>) -> Void
-  ) {
-    let request = PendingMemberChange(
-      change, by: caller, deadline: deadline(after: timeout), on: eventLoop, completion: completion)
-    if !loop.post(.changeMembers(request)) { request.complete(.failure(.stopping)) }
-  }
-
-  package var peerTraffic: PeerTraffic? { loop.parts.traffic }
-
-  package func diagnostics(on eventLoop: any EventLoop) -> EventLoopFuture<MemberDiagnostics> {
-    let promise = eventLoop.makePromise(of: MemberDiagnostics.self)
-    if !loop.post(.diagnostics(promise, wallClock: { Clocks.realtimeNanoseconds() })) {
-      promise.fail(RequestError.stopping)
-    }
-    return promise.futureResult.map { [startTime] report in
-      var report = report
-      report.startTime = startTime
-      return report
-    }
-  }
-
-  package func confirmRead(
-    timeout: TimeAmount, on eventLoop: any EventLoop,
-    completion: @escaping @Sendable (Result<Void, RequestError>) -> Void
-  ) {
-    let read = PendingRead(deadline: deadline(after: timeout), eventLoop: eventLoop, completion: completion)
-    if !loop.submit(read) { eventLoop.execute { completion(.failure(.stopping)) } }
-  }
-
-  package func renewLease(
-    _ id: LeaseID, timeout: TimeAmount, on eventLoop: any EventLoop,
-    completion: @escaping @Sendable (Result<Int64, RequestError>) -> Void
-  ) {
-    ask(id, renews: true, timeout: timeout, on: eventLoop) { completion($0.map(\.granted)) }
-  }
-
-  package func leaseTimeToLive(
-    _ id: LeaseID, timeout: TimeAmount, on eventLoop: any EventLoop,
-    completion: @escaping @Sendable (Result<LeaseTime, RequestError>) -> Void
-  ) {
-    ask(id, renews: false, timeout: timeout, on: eventLoop, completion: completion)
-  }
-
-  private func ask(
-    _ id: LeaseID, renews: Bool, timeout: TimeAmount, on eventLoop: any EventLoop,
-    completion: @escaping @Sendable (Result<LeaseTime, RequestError>) -> Void
-  ) {
-    let query = PendingLeaseQuery(
-      lease: id, renews: renews, deadline: deadline(after: timeout), eventLoop: eventLoop,
-      completion: completion)
-    if !loop.post(.queryLease(query)) { eventLoop.execute { completion(.failure(.stopping)) } }
-  }
-
-  package func transferLeadership(
-    to target: MemberID, timeout: TimeAmount, on eventLoop: any EventLoop,
-    completion: @escaping @Sendable (Result<Void, RequestError>) -> Void
-  ) {
-    let transfer = PendingTransfer(
-      target: target, deadline: deadline(after: timeout), eventLoop: eventLoop, completion: completion)
-    if !loop.post(.transfer(transfer)) { eventLoop.execute { completion(.failure(.stopping)) } }
-  }
-
-  package func followChanges(
-    on eventLoop: any EventLoop, body: @escaping @Sendable (AppliedChanges) -> Void
-  ) -> EventLoopFuture<Int64> {
-    eventLoop.makeSucceededFuture(feeds.join(eventLoop: eventLoop, body: body))
-  }
-
-  package func pauseChanges(on eventLoop: any EventLoop) {
-    _ = feeds.setPaused(true, on: eventLoop)
-  }
-
-  package func resumeChanges(on eventLoop: any EventLoop) -> AppliedChanges? {
-    feeds.setPaused(false, on: eventLoop)
-  }
-
-  package func changePreviousWanted(by count: Int) {
-    feeds.changePreviousWanted(by: count)
-  }
 }
 
 /// A late-bound reference to a part, for the parts that are created before it. It is nil until it is set, and

@@ -64,7 +64,7 @@ struct OpenedData {
   }
 
   private static func membership(in store: VersionStore) throws -> Membership? {
-    let stored = try store.blob("membership")
+    let stored = try store.blob(Membership.blobName)
     do throws(MembershipError) {
       return try Membership(stored: stored)
     } catch {
@@ -98,6 +98,11 @@ struct OpenedData {
 }
 
 extension Membership {
+  fileprivate static let blobName = "membership"
+
+  /// The form in which a checkpoint stores the membership.
+  var blobs: [String: [UInt8]] { [Self.blobName: encoded] }
+
   /// Decodes a checkpoint's membership. Returns nil if the checkpoint was written before any was known.
   init?(stored bytes: [UInt8]?) throws(MembershipError) {
     guard let bytes, bytes != Membership.none.encoded else { return nil }

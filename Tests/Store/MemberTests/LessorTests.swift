@@ -1,4 +1,3 @@
-import Auth
 import Keyspace
 import Raft
 import Testing
@@ -86,16 +85,24 @@ import Testing
     #expect(lessor.admitsRevocation(of: 7))
   }
 
-  @Test func `a revocation is recognized with or without a caller`() throws {
-    let revocation = Command.leaseRevoke(id: 7)
-    let lookalike = Command.put(PutRequest(key: [1], value: try CommandCodec.encode(revocation)))
-    let commands = [revocation, .asUser(.system, revocation), lookalike, .compact(revision: 6)]
+  @Test mutating func `an expiry follows a failed revocation within milliseconds`() {
+    lead(term: 2)
+    lessor.recordRevocation(of: 7, upTo: 9)
 
-    let revoked = try commands.map {
-      CommandCodec.revokedLease(in: [0] + (try CommandCodec.encode($0)), from: 1)
-    }
+    _ = lessor.dueWork(at: second(305), appliedIndex: 8)
 
-    #expect(revoked == [7, 7, nil, nil])
+    #expect(lessor.nextDeadline == second(305).advanced(by: 20_000_000))
+  }
+
+  @Test mutating func `a revocation from an earlier leadership holds nothing up`() {
+    lead(term: 2)
+    lessor.recordRevocation(of: 7, upTo: 900)
+
+    lessor.demote()
+    lead(term: 3)
+    let work = lessor.dueWork(at: second(305), appliedIndex: 8)
+
+    #expect(work.expired == [7])
   }
 
   @Test mutating func `the timers start only from leases that were read after an entry of this term`() {

@@ -140,7 +140,7 @@ struct ClusterObserver {
       (schedule.directory.hasPrefix("/") ? "" : machine.layout.stateDirectory + "/") + schedule.directory
     let files = SystemObserver.entries(of: directory).compactMap { name -> (time: Timestamp, path: String)? in
       var status = stat()
-      // Releases before 0.4.0 also saved a store at its first revision, which is empty.
+      // Releases up to 0.4.0 also saved a store at its first revision, which is empty.
       guard name.hasPrefix(machine.configuration.name + "-"), name.hasSuffix(".db"),
         !name.hasSuffix("-r1.db"),
         stat("\(directory)/\(name)", &status) == 0

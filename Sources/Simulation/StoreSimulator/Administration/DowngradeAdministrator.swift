@@ -32,7 +32,7 @@ final class DowngradeAdministrator {
     world.coverage.reach(.downgraded)
     guard wantsPreviousRelease, !world.nemesis.isStopped else { return call(.cancel) }
     let isReady = world.members.allSatisfy {
-      $0.member?.keyspace.system.isDowngrading == true && $0.member?.keyspace.store.checkpointLevel == .v1
+      $0.member?.keyspace.system.isDowngrading == true && $0.member?.keyspace.store.storageLevel == .v1
     }
     guard isReady else { return pause(then: proceed) }
     wantsPreviousRelease = false

@@ -9,8 +9,6 @@ import Synchronization
 final class DeferredCall: EndableStream {
   /// Flow control bounds the bytes that wait, but not the number of empty messages.
   private static let maxMessages = 10_000
-  /// How long a starting member holds renewals. Their lease runs out meanwhile, and another member could serve them.
-  private static let renewalTimeout = TimeAmount.milliseconds(500)
 
   private enum State {
     case waiting(IncomingCall, messages: [ByteBuffer] = [], isEnded: Bool = false)
@@ -29,8 +27,7 @@ final class DeferredCall: EndableStream {
     let bound = NIOLoopBound(self, eventLoop: loop)
     let requiresLeader = incoming.call.requiresLeader
     if !route.isUnary { streamID = context.streams.enter(self, on: loop, requiresLeader: requiresLeader) }
-    let isEarlyRenewal = route.rpc.path == RPC.Lease.leaseKeepAlive.path && !context.member.hasCaughtUp
-    let timeout = isEarlyRenewal ? Self.renewalTimeout : context.limits.requestTimeout
+    let timeout = (context.member.hasCaughtUp ? nil : route.startTimeout) ?? context.limits.requestTimeout
     // A call must not end before the transport has its handler.
     loop.execute {
       context.member.confirmRead(timeout: timeout, on: loop) { result in

@@ -3,6 +3,7 @@ import Authentication
 import EtcdAPI
 import HTTP2
 import Keyspace
+import NIOCore
 
 /// One method of the API: who may call it, and what handles it. `Services` enforces the former.
 final class Route: Sendable {
@@ -38,17 +39,20 @@ final class Route: Sendable {
   let onLearner: Bool
   /// Whether a member serves it before it has caught up after its start. Other calls wait for that.
   let whileStarting: Bool
+  /// How long such a call waits, if that differs from the timeout of requests.
+  let startTimeout: TimeAmount?
   let isUnary: Bool
   let makeHandler: @Sendable (IncomingCall) -> any CallHandler
 
   private init(
-    rpc: RPC, access: Access, onLearner: Bool, whileStarting: Bool, isUnary: Bool,
-    makeHandler: @escaping @Sendable (IncomingCall) -> any CallHandler
+    rpc: RPC, access: Access, onLearner: Bool, whileStarting: Bool, startTimeout: TimeAmount? = nil,
+    isUnary: Bool,    makeHandler: @escaping @Sendable (IncomingCall) -> any CallHandler
   ) {
     self.rpc = rpc
     self.access = access
     self.onLearner = onLearner
     self.whileStarting = whileStarting
+    self.startTimeout = startTimeout
     self.isUnary = isUnary
     self.makeHandler = makeHandler
   }
@@ -66,11 +70,11 @@ final class Route: Sendable {
 
   static func stream(
     _ rpc: RPC, _ access: Access, onLearner: Bool = false, whileStarting: Bool = false,
-    _ makeHandler: @escaping @Sendable (IncomingCall) -> any CallHandler
+    startTimeout: TimeAmount? = nil, _ makeHandler: @escaping @Sendable (IncomingCall) -> any CallHandler
   ) -> Route {
     Route(
-      rpc: rpc, access: access, onLearner: onLearner, whileStarting: whileStarting, isUnary: false,
-      makeHandler: makeHandler)
+      rpc: rpc, access: access, onLearner: onLearner, whileStarting: whileStarting, startTimeout: startTimeout,
+ isUnary: false,      makeHandler: makeHandler)
   }
 
   /// Returns the status with which the member refuses this method to every caller, if it does.

@@ -15,7 +15,8 @@ enum LeaseService {
     .unary(RPC.Lease.leaseRevoke, .user, revoke),
     .unary(RPC.Lease.leaseTimeToLive, .user, timeToLive),
     .unary(RPC.Lease.leaseLeases, .user, leases),
-    .stream(RPC.Lease.leaseKeepAlive, .user) { KeepAliveCall($0) },
+    // A lease runs out while a starting member holds its renewal, and another member could serve that.
+    .stream(RPC.Lease.leaseKeepAlive, .user, startTimeout: .milliseconds(500)) { KeepAliveCall($0) },
   ]
 
   static let grant: UnaryBody = { call, message throws(GRPCStatus) in

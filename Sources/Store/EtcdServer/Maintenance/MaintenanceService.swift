@@ -18,7 +18,7 @@ enum MaintenanceService {
     var response = Etcdserverpb_StatusResponse()
     response.header = context.header().message
     response.version = context.version
-    response.storageVersion = "\(context.version(of: context.keyspace.store.checkpointLevel)).0"
+    response.storageVersion = "\(context.version(of: context.keyspace.store.storageLevel)).0"
     response.dbSizeQuota = Int64(context.quota.bytes ?? 0)
     response.downgradeInfo.enabled = system.isDowngrading
     if system.isDowngrading {

@@ -80,17 +80,6 @@ package enum CommandCodec {
     }
   }
 
-  /// Returns the lease that an encoded command revokes, if any. It is cheap enough to ask of every command.
-  package static func revokedLease(in bytes: [UInt8], from start: Int = 0) -> LeaseID? {
-    // With or without a caller, a revocation ends with its kind and the ID. Other commands rarely look like that.
-    let kindAt = bytes.count - MemoryLayout<LeaseID>.size - 1
-    guard kindAt > start, bytes[kindAt] == Kind.leaseRevoke.rawValue else { return nil }
-    switch try? decode(bytes, from: start) {
-    case .leaseRevoke(let id), .asUser(_, .leaseRevoke(let id)): return id
-    default: return nil
-    }
-  }
-
   private static func sizeHint(_ command: Command) -> Int {
     switch command {
     case .put(let put): 40 + put.key.count + put.value.count

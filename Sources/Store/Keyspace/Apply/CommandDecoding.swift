@@ -3,13 +3,17 @@ internal import Bytes
 internal import MemberTable
 
 extension ByteReader {
-  mutating func command(hasCaller: Bool = false) throws(ByteReaderError) -> Command {
+  mutating func commandKind() throws(ByteReaderError) -> CommandCodec.Kind {
     let format = try fixed(UInt8.self)
     let number = try fixed(UInt8.self)
     guard let kind = CommandCodec.Kind(rawValue: number), kind.format == format else {
       throw .invalid("unknown command type \(number) in format \(format)")
     }
-    switch kind {
+    return kind
+  }
+
+  mutating func command(hasCaller: Bool = false) throws(ByteReaderError) -> Command {
+    switch try commandKind() {
     case .put: return .put(try put())
     case .delete: return .delete(try delete())
     case .txn: return .txn(try txn(depth: 1))

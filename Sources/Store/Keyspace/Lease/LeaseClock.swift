@@ -23,6 +23,8 @@ package struct LeaseClock: Sendable {
     var deadline: LeaseInstant
     /// When to name it again, once `expired` has named it.
     var retryAt: LeaseInstant?
+    /// Whether its time is over, and `expired` has not named it because a revocation was on its way.
+    var isPostponed = false
     /// What the keyspace holds: 0 when the whole TTL counts.
     var checkpointed: Int64
     /// The checkpoints that were proposed and are not applied yet. One that Raft has refused stays counted, which
@@ -56,6 +58,9 @@ package struct LeaseClock: Sendable {
     var tokens: UInt64
     var refilledAt: LeaseInstant
   }
+
+  /// The milliseconds after which a postponed lease is looked at again.
+  private static let postponement: UInt64 = 20
 
   private let timing: LeaseTiming
   private var role = Role.following
@@ -147,8 +152,10 @@ package struct LeaseClock: Sendable {
   }
 
   /// Leases to revoke now, at most `limit`, and not more in a second than `LeaseTiming` says. One is named
-  /// again after a while until `revoked` confirms it.
-  package mutating func expired(at now: LeaseInstant, limit: Int) -> [LeaseID] {
+  /// again after a while until `revoked` confirms it. One that `isBeingRevoked` is postponed.
+  package mutating func expired(
+    at now: LeaseInstant, limit: Int, isBeingRevoked: (LeaseID) -> Bool = { _ in false }
+  ) -> [LeaseID] {
     var expired: [LeaseID] = []
     let (rate, burst, retry) = (UInt64(timing.revocationsPerSecond), burst, timing.retryMilliseconds)
     lead { leading in
@@ -160,9 +167,12 @@ package struct LeaseClock: Sendable {
         guard var lease = leading.leases[first.id], lease.serial == first.serial else { continue }
         if lease.dueAt <= now {
           precondition(lease.deadline <= now, "LeaseNeverEarly: \(first.id) has not expired")
-          expired.append(first.id)
-          leading.tokens -= 1000
-          lease.retryAt = now &+ retry
+          lease.isPostponed = isBeingRevoked(first.id)
+          if !lease.isPostponed {
+            expired.append(first.id)
+            leading.tokens -= 1000
+          }
+          lease.retryAt = now &+ (lease.isPostponed ? Self.postponement : retry)
           leading.leases[first.id] = lease
         }
         leading.expiries.insert(.init(at: lease.dueAt, id: first.id, serial: first.serial))
@@ -171,8 +181,15 @@ package struct LeaseClock: Sendable {
     return expired
   }
 
-  /// Remaining times to replicate now, at most `limit`, as one `leaseCheckpoint`.
-  package mutating func checkpoints(at now: LeaseInstant, limit: Int = 1000) -> [LeaseRemaining] {
+  package func isPostponed(_ id: LeaseID) -> Bool {
+    if case .leading(let leading) = role { leading.leases[id]?.isPostponed == true } else { false }
+  }
+
+  /// Remaining times to replicate now, at most `limit`, as one `leaseCheckpoint`. A lease that `isBeingRevoked` misses
+  /// its turn.
+  package mutating func checkpoints(
+    at now: LeaseInstant, limit: Int = 1000, isBeingRevoked: (LeaseID) -> Bool = { _ in false }
+  ) -> [LeaseRemaining] {
     var due: [LeaseRemaining] = []
     let timing = timing
     lead { leading in
@@ -188,7 +205,7 @@ package struct LeaseClock: Sendable {
         lease.checkpointAt = nil
         if now < lease.deadline {
           let seconds = Int64(clamping: (lease.deadline - now + 999) / 1000)
-          if seconds < lease.ttl {
+          if seconds < lease.ttl, !isBeingRevoked(first.id) {
             due.append(LeaseRemaining(id: first.id, seconds: seconds))
             lease.pendingCheckpoints += 1
           }

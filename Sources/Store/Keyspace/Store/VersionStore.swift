@@ -41,6 +41,10 @@ package final class VersionStore: @unchecked Sendable {
     var compactedBefore: Int64
     var system: SystemState
     var checkpointLevel: FeatureLevel
+    /// The end of the batch that began the present downgrade, or 0.
+    var downgradeIndex: UInt64 = 0
+
+    var storageLevel: FeatureLevel { checkpoint.appliedIndex < downgradeIndex ? .latest : checkpointLevel }
   }
 
   package let directory: String
@@ -147,8 +151,9 @@ package final class VersionStore: @unchecked Sendable {
   /// The system state that the last `write` left.
   package var system: SystemState { published.withLock { $0.system } }
   package var isAuthEnabled: Bool { publishedAuthEnabled.load(ordering: .acquiring) }
-  /// The level of the last durable checkpoint, which decides the format of the file and of its snapshots.
-  package var checkpointLevel: FeatureLevel { published.withLock { $0.checkpointLevel } }
+  /// The level of the last durable checkpoint. A downgrade counts only once it is checkpointed itself, because a start
+  /// from an older checkpoint of level `.v1` would replay commands that the previous release cannot decode.
+  package var storageLevel: FeatureLevel { published.withLock { $0.storageLevel } }
   /// Returns whether the versions that a compaction at `revision` made unreadable are gone from the file.
   package func hasFinishedCompaction(at revision: Int64) -> Bool {
     published.withLock { $0.compactedBefore >= revision }
@@ -165,7 +170,7 @@ package final class VersionStore: @unchecked Sendable {
   package var deltaBytes: Int { published.withLock { $0.activeBytes + $0.frozenBytes } }
   /// Whether the active generation is due for a checkpoint, or the file has another level's format.
   package var wantsCheckpoint: Bool {
-    published.withLock { $0.isActiveDue || $0.system.level != $0.checkpointLevel }
+    published.withLock { $0.isActiveDue || $0.system.level != $0.storageLevel }
   }
   /// Whether `deltaLimit` is reached: proposals should wait for a checkpoint.
   package var isDeltaFull: Bool { deltaBytes >= options.deltaLimit }
@@ -225,6 +230,7 @@ package final class VersionStore: @unchecked Sendable {
       $0.activeBytes = core.active.bytes
       $0.isActiveDue = core.active.isDue(limit: options.deltaLimit)
       guard withSystem else { return }
+      $0.downgradeIndex = core.system.isDowngrading ? core.position.appliedIndex : 0
       $0.system = core.system
       publishedAuthEnabled.store(core.system.auth.isEnabled, ordering: .releasing)
     }

@@ -77,11 +77,14 @@ final class WatchFeeds: Sendable {
     into completions: inout CompletionBatch
   ) {
     var counts = ChangeCounts()
+    var memory = 0
     for change in changes {
       for event in change.events {
+        let bytes = event.keyValue.key.count + event.keyValue.value.count
+        memory += MemoryLayout<Event>.stride + bytes + (event.previous?.value.count ?? 0)
         if event.kind == .put {
           counts.puts += 1
-          counts.putBytes += UInt64(event.keyValue.key.count + event.keyValue.value.count)
+          counts.putBytes += UInt64(bytes)
           if event.keyValue.version == 1 { counts.creates += 1 }
         } else {
           counts.deletes += 1
@@ -99,8 +102,7 @@ final class WatchFeeds: Sendable {
       state.counts.deletes += counts.deletes
       return state.feeds.filter { !$0.isPaused }
     }
-    guard !feeds.isEmpty else { return }
-    let size = (events: Int64(counts.puts + counts.deletes), bytes: Int64(Self.bytes(of: changes)))
+    let size = (events: Int64(counts.puts + counts.deletes), bytes: Int64(memory))
     for feed in feeds {
       let hasRoom = feed.waitingBytes.current < limit
       let (events, bytes) = hasRoom ? size : (0, 0)
@@ -115,16 +117,5 @@ final class WatchFeeds: Sendable {
         feed.waitingBytes.add(-bytes)
       }
     }
-  }
-
-  private static func bytes(of changes: [RevisionEvents]) -> Int {
-    var bytes = 0
-    for change in changes {
-      for event in change.events {
-        bytes += MemoryLayout<Event>.stride + event.keyValue.key.count + event.keyValue.value.count
-        bytes += event.previous?.value.count ?? 0
-      }
-    }
-    return bytes
   }
 }

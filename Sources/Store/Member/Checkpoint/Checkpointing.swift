@@ -26,6 +26,7 @@ package struct Checkpointing: Sendable {
   package var isDeltaFull: Bool { keyspace.store.isDeltaFull }
   package var appliedIndex: LogIndex { keyspace.position.appliedIndex }
   package var checkpointIndex: LogIndex { keyspace.store.checkpointPosition.appliedIndex }
+  private var hasChanges: Bool { appliedIndex > checkpointIndex }
 
   package func makeSchedule(at now: NIODeadline) -> CheckpointSchedule {
     CheckpointSchedule(interval: tuning.checkpointInterval, at: now)
@@ -68,8 +69,8 @@ package struct Checkpointing: Sendable {
 
   /// Takes the first step of the next checkpoint now, for the simulator. The round itself reports any error.
   package func freeze() {
-    guard appliedIndex > checkpointIndex else { return }
-    try? keyspace.store.beginCheckpoint { ["membership": membership().encoded] }
+    guard hasChanges else { return }
+    try? keyspace.store.beginCheckpoint { membership().blobs }
   }
 
   /// See `VersionStore.pretendFull`.
@@ -78,7 +79,7 @@ package struct Checkpointing: Sendable {
   }
 
   func checkpoint() throws {
-    guard appliedIndex > checkpointIndex else { return }
+    guard hasChanges else { return }
     Failpoints.reach(.checkpointBegun)
     let started = NIODeadline.now()
     // The applier records a membership before it advances the applied index. So one that is read after the
@@ -86,7 +87,7 @@ package struct Checkpointing: Sendable {
     var membership = Membership.none
     let position = try keyspace.store.checkpoint {
       membership = self.membership()
-      return ["membership": membership.encoded]
+      return membership.blobs
     }
     timing.checkpointed(NIODeadline.now() - started)
     Failpoints.reach(.checkpointBeforeReport)

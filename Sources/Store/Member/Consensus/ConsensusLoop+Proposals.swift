@@ -79,20 +79,33 @@ extension ConsensusLoop {
     }
   }
 
-  /// Passes this turn's proposals to Raft, and tells the lessor of the revocations among them.
+  /// Passes this turn's proposals to Raft, except those that must wait for an earlier entry to be applied.
   func stepGathered() {
-    guard !proposals.gathered.isEmpty else { return }
+    guard !proposals.gathered.isEmpty, let core else { return }
     var gathered = proposals.takeGathered()
     var revoked: [LeaseID] = []
+    let term = core.status.term
     gathered.removeAll { proposal in
-      guard let lease = CommandCodec.revokedLease(in: proposal.payload, from: CommandEnvelope.headerLength)
-      else { return false }
-      let isAdmitted = lessor.admitsRevocation(of: lease)
-      if isAdmitted { revoked.append(lease) } else { refused(proposal.id, .notReady) }
-      return !isAdmitted
+      let command = CommandHeader(proposal.payload, from: CommandEnvelope.headerLength)
+      guard proposals.levelGate.admits(command, in: term, applied: appliedLevel),
+        command.revokedLease.map({ lessor.admitsRevocation(of: $0) }) ?? true
+      else {
+        refused(proposal.id, .notReady)
+        return true
+      }
+      if let lease = command.revokedLease { revoked.append(lease) }
+      return false
     }
     step(.propose(gathered))
-    for lease in revoked { lessor.recordRevocation(of: lease, upTo: core?.read { $0.lastIndex } ?? 0) }
+    let last = core.read { $0.lastIndex }
+    proposals.levelGate.appended(through: last)
+    for lease in revoked { lessor.recordRevocation(of: lease, upTo: last) }
+  }
+
+  /// The level is read last, so that it is at least as new as the position.
+  private func appliedLevel() -> (position: LogPosition, level: FeatureLevel) {
+    let position = parts.keyspace.position
+    return (LogPosition(index: position.appliedIndex, term: position.appliedTerm), parts.keyspace.system.level)
   }
 
   /// Accepts a command that a follower forwarded. It is appended at most once, and only in `term`.
@@ -125,16 +138,24 @@ extension ConsensusLoop {
     }
     guard let proposal = parts.pending.take(id) else { return }
     switch refusal {
-    case .notLeader, .transferring, .notReady: proposals.waiting.append(proposal)
-    case .overloaded: fail(proposal, .overloaded)
+    case .notLeader, .transferring, .notReady: retryLater(proposal)
+    case .overloaded, .invalid: fail(proposal, .overloaded)
     case .tooLarge(let bytes, let limit): fail(proposal, .tooLarge(bytes: bytes, limit: limit))
-    case .invalid: fail(proposal, .overloaded)
     }
   }
 
   func forwardRefused(_ id: RequestID, isOverload: Bool) {
     guard let proposal = parts.pending.take(id) else { return }
-    if isOverload { fail(proposal, .overloaded) } else { proposals.waiting.append(proposal) }
+    if isOverload { fail(proposal, .overloaded) } else { retryLater(proposal) }
+  }
+
+  /// After a downgrade, every leader would refuse a command of the new format until the client's timeout.
+  private func retryLater(_ proposal: PendingProposal) {
+    if CommandHeader(proposal.command).needsLevel2, parts.keyspace.system.isDowngrading {
+      fail(proposal, .keyspace(.levelTooLow))
+    } else {
+      proposals.waiting.append(proposal)
+    }
   }
 
   func retryWaiting() {
@@ -144,6 +165,8 @@ extension ConsensusLoop {
 
   /// Retries the proposals of earlier terms. Once an entry of `term` is applied, they can no longer commit.
   func retryVoid(before term: Term) {
+    // `LevelGate` has refused some of those that wait for want of this very entry.
+    defer { retryWaiting() }
     let void = parts.pending.takeVoid(before: term)
     guard !void.isEmpty else { return }
     logger.info(
@@ -155,7 +178,6 @@ extension ConsensusLoop {
         proposal.sawLeaderLost = true
         return proposal
       })
-    retryWaiting()
   }
 
   func fail(_ proposal: PendingProposal, _ error: RequestError) {

@@ -56,6 +56,9 @@ struct Inbox {
   /// The newest index that the applier has reported, which the consensus loop may not have seen yet.
   private(set) var appliedIndex: LogIndex = 0
 
+  /// Whether every request that was accepted has its response.
+  var isIdle: Bool { outstanding == (0, 0) && proposalBytes == 0 }
+
   // MARK: Other threads
 
   /// Returns nil if the inbox is closed.

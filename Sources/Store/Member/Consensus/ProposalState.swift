@@ -13,6 +13,7 @@ struct ProposalState {
   var forwarded: [RequestID: (origin: MemberID, id: RequestID)] = [:]
   /// On the leader, the last proposal that each peer forwarded.
   var lastForwarded: [MemberID: (term: Term, id: RequestID)] = [:]
+  var levelGate = LevelGate()
   var failedCount: UInt64 = 0
 
   /// Returns whether the peer has already forwarded this proposal. A peer's IDs ascend, and after a reconnect it

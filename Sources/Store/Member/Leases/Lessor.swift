@@ -29,10 +29,9 @@ struct Lessor {
   private static let revocationsAtOnce = 256
 
   private var clock: LeaseClock
-  /// The leases whose revocation is in the log, each with an index by which that is applied.
+  /// The leases whose revocation is in the log, each with an index by which that is applied. The clock may not know
+  /// them yet, because their grants can be waiting to be applied too.
   private var revocations: [LeaseID: LogIndex] = [:]
-  /// The leases whose expiry has had to wait for one of those.
-  private var postponed: Set<LeaseID> = []
   private var state = State.following {
     didSet {
       let isLeading = if case .leading = state { true } else { false }
@@ -71,18 +70,16 @@ struct Lessor {
   mutating func demote() {
     clock.demote()
     revocations = [:]
-    postponed = []
     state = .following
   }
 
   mutating func apply(_ change: LeaseChange, at now: MonotonicTime) {
     clock.apply(change, at: now.millisecondsUp)
-    if case .revoked(let id) = change { postponed.remove(id) }
   }
 
   /// A revocation can fail, as for lack of permission. So further ones wait behind a postponed expiry, or a client
   /// could keep another's lease alive by repeating them.
-  func admitsRevocation(of id: LeaseID) -> Bool { !postponed.contains(id) }
+  func admitsRevocation(of id: LeaseID) -> Bool { !clock.isPostponed(id) }
 
   mutating func recordRevocation(of id: LeaseID, upTo index: LogIndex) { revocations[id] = index }
 
@@ -94,13 +91,12 @@ struct Lessor {
   mutating func dueWork(
     at now: MonotonicTime, appliedIndex: LogIndex
   ) -> (expired: [LeaseID], checkpoints: [LeaseRemaining]) {
-    revocations = revocations.filter { $0.value > appliedIndex }
-    let (expired, waiting) = clock.expired(at: now.milliseconds, limit: Self.revocationsAtOnce)
-      .partitioned { revocations[$0] == nil }
-    postponed.subtract(expired)
-    postponed.formUnion(waiting)
-    let checkpoints = clock.checkpoints(at: now.milliseconds)
-    return (expired, checkpoints.filter { revocations[$0.id] == nil })
+    for (id, index) in revocations where index <= appliedIndex { revocations[id] = nil }
+    let isBeingRevoked = { [revocations] (id: LeaseID) in revocations[id] != nil }
+    return (
+      clock.expired(at: now.milliseconds, limit: Self.revocationsAtOnce, isBeingRevoked: isBeingRevoked),
+      clock.checkpoints(at: now.milliseconds, isBeingRevoked: isBeingRevoked)
+    )
   }
 
   func timeToLive(of id: LeaseID, at now: MonotonicTime) -> PeerFrame.LeaseResponse {

@@ -152,7 +152,7 @@ package struct RestoredData {
       $0.setPosition(position)
       $0.setSystem($0.system.restored)
     }
-    _ = try store.checkpoint { ["membership": membership.encoded] }
+    _ = try store.checkpoint { membership.blobs }
     return LogPosition(index: position.appliedIndex, term: position.appliedTerm)
   }
 

@@ -1,0 +1,152 @@
+package import Auth
+internal import Host
+package import Keyspace
+internal import Logging
+package import MemberTable
+package import Monitoring
+package import NIOCore
+package import Raft
+internal import Synchronization
+
+/// Hands the services' requests to the consensus loop and the watch feeds.
+extension Member: ServingMember {
+  package var identity: MemberIdentity {
+    MemberIdentity(clusterID: ownID.cluster, memberID: ownID.value, name: name)
+  }
+
+  package var status: MemberStatus { loop.publishedStatus }
+
+  package var raftStatus: Status { loop.published.withLock { $0.raft } }
+
+  package var hasCaughtUp: Bool { loop.hasCaughtUp.load(ordering: .acquiring) }
+
+  package var changeCounts: ChangeCounts { feeds.counts }
+
+  package func propose(
+    _ command: Command, timeout: TimeAmount, on eventLoop: any EventLoop,
+    completion: @escaping @Sendable (Result<CommandOutcome, RequestError>) -> Void
+  ) {
+    let bytes: [UInt8]
+    do throws(KeyspaceError) {
+      bytes = try CommandCodec.encode(command)
+    } catch {
+      return eventLoop.execute { completion(.failure(.keyspace(error))) }
+    }
+    let proposal = PendingProposal(
+      command: bytes, deadline: deadline(after: timeout), eventLoop: eventLoop, completion: completion)
+    // A member of the previous release may be in the cluster. With authentication enabled, the level is known without
+    // a lock.
+    let awaitsLevel = !keyspace.isAuthEnabled && CommandHeader(bytes).needsLevel2 && keyspace.system.level == .v1
+    let refusal = awaitsLevel ? (loop.post(.proposeAtLevel2(proposal)) ? nil : .stopping) : loop.submit(proposal)
+    if let refusal { eventLoop.execute { completion(.failure(refusal)) } }
+  }
+
+  package func changeMembers(
+    _ change: MemberChange, by caller: Caller, timeout: TimeAmount, on eventLoop: any EventLoop,
+    completion: @escaping @Sendable (Result<MemberChangeOutcome, RequestError>) -> Void
+  ) {
+    let request = PendingMemberChange(
+      change, by: caller, deadline: deadline(after: timeout), on: eventLoop, completion: completion)
+    if !loop.post(.changeMembers(request)) { request.complete(.failure(.stopping)) }
+  }
+
+  package var peerTraffic: PeerTraffic? { loop.parts.traffic }
+
+  package func diagnostics(on eventLoop: any EventLoop) -> EventLoopFuture<MemberDiagnostics> {
+    let promise = eventLoop.makePromise(of: MemberDiagnostics.self)
+    if !loop.post(.diagnostics(promise, wallClock: { Clocks.realtimeNanoseconds() })) {
+      promise.fail(RequestError.stopping)
+    }
+    return promise.futureResult.map { [startTime] report in
+      var report = report
+      report.startTime = startTime
+      return report
+    }
+  }
+
+  package func confirmRead(
+    timeout: TimeAmount, on eventLoop: any EventLoop,
+    completion: @escaping @Sendable (Result<Void, RequestError>) -> Void
+  ) {
+    let read = PendingRead(deadline: deadline(after: timeout), eventLoop: eventLoop, completion: completion)
+    if !loop.submit(read) { eventLoop.execute { completion(.failure(.stopping)) } }
+  }
+
+  package func renewLease(
+    _ id: LeaseID, timeout: TimeAmount, on eventLoop: any EventLoop,
+    completion: @escaping @Sendable (Result<Int64, RequestError>) -> Void
+  ) {
+    ask(id, renews: true, timeout: timeout, on: eventLoop) { completion($0.map(\.granted)) }
+  }
+
+  package func leaseTimeToLive(
+    _ id: LeaseID, timeout: TimeAmount, on eventLoop: any EventLoop,
+    completion: @escaping @Sendable (Result<LeaseTime, RequestError>) -> Void
+  ) {
+    ask(id, renews: false, timeout: timeout, on: eventLoop, completion: completion)
+  }
+
+  private func ask(
+    _ id: LeaseID, renews: Bool, timeout: TimeAmount, on eventLoop: any EventLoop,
+    completion: @escaping @Sendable (Result<LeaseTime, RequestError>) -> Void
+  ) {
+    let query = PendingLeaseQuery(
+      lease: id, renews: renews, deadline: deadline(after: timeout), eventLoop: eventLoop,
+      completion: completion)
+    if !loop.post(.queryLease(query)) { eventLoop.execute { completion(.failure(.stopping)) } }
+  }
+
+  package func transferLeadership(
+    to target: MemberID, timeout: TimeAmount, on eventLoop: any EventLoop,
+    completion: @escaping @Sendable (Result<Void, RequestError>) -> Void
+  ) {
+    let transfer = PendingTransfer(
+      target: target, deadline: deadline(after: timeout), eventLoop: eventLoop, completion: completion)
+    if !loop.post(.transfer(transfer)) { eventLoop.execute { completion(.failure(.stopping)) } }
+  }
+
+  package func followChanges(
+    on eventLoop: any EventLoop, body: @escaping @Sendable (AppliedChanges) -> Void
+  ) -> EventLoopFuture<Int64> {
+    eventLoop.makeSucceededFuture(feeds.join(eventLoop: eventLoop, body: body))
+  }
+
+  package func pauseChanges(on eventLoop: any EventLoop) {
+    _ = feeds.setPaused(true, on: eventLoop)
+  }
+
+  package func resumeChanges(on eventLoop: any EventLoop) -> AppliedChanges? {
+    feeds.setPaused(false, on: eventLoop)
+  }
+
+  package func changePreviousWanted(by count: Int) {
+    feeds.changePreviousWanted(by: count)
+  }
+
+  /// Asks for a checkpoint without waiting for one to be due.
+  package func checkpointNow() {
+    checkpointer.want()
+  }
+
+  /// Hands leadership over if this member has it, and returns when another leads or `timeout` has passed. The
+  /// member goes on serving meanwhile.
+  package func handOver(timeout: TimeAmount) async {
+    let promise = eventLoop.makePromise(of: Void.self)
+    let transfer = PendingTransfer(
+      target: nil, deadline: deadline(after: timeout), eventLoop: eventLoop,
+      completion: { promise.completeWith($0.mapError { $0 as any Error }) })
+    if !loop.post(.transfer(transfer)) { promise.fail(RequestError.stopping) }
+    do {
+      try await promise.futureResult.get()
+      logger.info("leadership transferred")
+    } catch RequestError.notLeader {
+      return
+    } catch {
+      logger.warning("leadership transfer failed", metadata: ["error": "\(error)"])
+    }
+  }
+
+  private func deadline(after timeout: TimeAmount) -> NIODeadline {
+    loop.eventLoop.now + timeout
+  }
+}
