@@ -474,12 +474,12 @@ let moduleTable = """
   Sources/Tools/Dashboard: CDashboardPage COpenSSL ClusterControl ComponentHost Configuration EtcdClient HTTP
     Host KubeClient KubeMonitor KubeObject LoadGenerator Logging MachineFailover NIOCore NIOPosix PKI
     Reporting StoreMonitor
-  Sources/Tools/FailoverTest: ClusterControl Configuration EtcdAPI EtcdClient HTTP2 Host NIOCore NIOPosix
-    Reporting StoreAdministration SwiftProtobuf
+  Sources/Tools/FailoverTest: ClusterControl Configuration EtcdAPI EtcdClient HTTP2 Host Monitoring NIOCore
+    NIOPosix Reporting StoreAdministration SwiftProtobuf
   Sources/Tools/KubeMonitor: ComponentHost ControllerRuntime HostNetworking KubeClient KubeHelpers KubeObject
     KubeTypes NIOCore Primitives
   Sources/Tools/LoadGenerator: Bytes EtcdAPI EtcdClient HTTP2 Histogram Host NIOCore NIOPosix Reporting
-    SwiftProtobuf
+    StoreAdministration SwiftProtobuf
   Sources/Tools/LocalCluster: APICredentials Certificates ClusterControl ClusterRoles ComponentHost
     Configuration EtcdClient HTTP Host KubeClient KubeMonitor KubeObject LocalMasters LocalNodes MachineState
     NIOCore NIOPosix NodeSupervisor PKI ScrapeTargets StoreAdministration TLS
@@ -689,13 +689,15 @@ let moduleTable = """
   Tests/Store/RaftTests: Bytes Raft RaftSearch TestSupport
   Tests/Store/ReconfigurationTests: Configuration MemberTable Raft Reconfiguration
   Tests/Store/SnapshotFileTests: SnapshotFile
+  Tests/Store/SteppedMemberTests: Auth Configuration Keyspace Logging Member MemberTable Metrics Monitoring
+    NIOCore NIOEmbedded Raft Reconfiguration WriteAheadLog
   Tests/Store/StoreAdministrationTests: EtcdAPI EtcdClient HTTP2 StoreAdministration SwiftProtobuf
   Tests/Store/WriteAheadLogTests: Bytes Raft TestSupport WriteAheadLog
   Tests/TestSupport:
   Tests/Tools/ClusterControlTests: ClusterControl
   Tests/Tools/ConsoleTests: Console
   Tests/Tools/DashboardTests: Dashboard HTTP KubeMonitor
-  Tests/Tools/FailoverTestTests: FailoverTest
+  Tests/Tools/FailoverTestTests: FailoverTest Monitoring NIOCore
   Tests/Tools/KubeMonitorTests: ComponentHost ControllerRuntime HTTP KubeClient KubeMonitor KubeObject
     KubeTypes NIOCore NIOPosix Reporting TestSupport
   Tests/Tools/LoadGeneratorTests: EtcdClient HTTP2 LoadGenerator NIOCore

@@ -50,6 +50,7 @@ PURE_MODULES = frozenset(
         "KubeletTests",
         "LMDBTests",
         "MemberTableTests",
+        "SteppedMemberTests",
         "MetricsTests",
         "MonitoringTests",
         "NetworkControllersTests",

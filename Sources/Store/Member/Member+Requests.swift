@@ -36,8 +36,10 @@ extension Member: ServingMember {
       command: bytes, deadline: deadline(after: timeout), eventLoop: eventLoop, completion: completion)
     // A member of the previous release may be in the cluster. With authentication enabled, the level is known without
     // a lock.
-    let awaitsLevel = !keyspace.isAuthEnabled && CommandHeader(bytes).needsLevel2 && keyspace.system.level == .v1
-    let refusal = awaitsLevel ? (loop.post(.proposeAtLevel2(proposal)) ? nil : .stopping) : loop.submit(proposal)
+    let awaitsLevel =
+      !keyspace.isAuthEnabled && CommandHeader(bytes).needsLevel2 && keyspace.system.level == .v1
+    let refusal =
+      awaitsLevel ? (loop.post(.proposeAtLevel2(proposal)) ? nil : .stopping) : loop.submit(proposal)
     if let refusal { eventLoop.execute { completion(.failure(refusal)) } }
   }
 

@@ -81,4 +81,16 @@ struct MessageCodecTests {
     let bytes: [UInt8] = [5, 1, 0, 0, 0, 0xFF, 0xFF, 0xFF, 0xFF, 0x07]
     #expect(throws: MessageCodecError.self) { try MessageCodec.decode(bytes) }
   }
+
+  @Test(arguments: [(LogIndex.max - 2, 7, true), (.max - 1, 7, false), (.max, 7, false), (1, 6, false)])
+  func `have entries only with room for their indexes, and with terms that never decrease`(
+    previous: LogIndex, term: Int, isValid: Bool
+  ) {
+    let entry = Entry(index: 1, term: Term(term), kind: .empty, payload: [])
+    let append = Append(previous: LogPosition(index: previous, term: 7), entries: [entry], commit: 0)
+
+    let decoded = try? MessageCodec.decode(MessageCodec.encode(Message(term: 9, content: .append(append))))
+
+    #expect((decoded != nil) == isValid)
+  }
 }

@@ -131,4 +131,41 @@ struct PeerFrameTests {
     decoder.append(&bytes)
     #expect(throws: PeerFrameError.tooLong(0x7FFF_FFFF)) { try decoder.next() }
   }
+
+  private func decode(_ body: [UInt8]) throws(PeerFrameError) -> PeerFrame {
+    try PeerFrame.decode(type: body[0], body: Array(body.dropFirst()), checksum: PeerFrame.checksum(of: body))
+  }
+
+  @Test func `say what is wrong with them`() {
+    var foreign = Array(Self.examples[0].encoded.dropFirst(PeerFrame.headerLength))
+    foreign[1] ^= 1
+
+    #expect(throws: PeerFrameError.unknownType(99)) { try decode([99]) }
+    #expect(throws: PeerFrameError.malformed(.invalid("not a Tern peer handshake"))) { try decode(foreign) }
+    #expect(throws: PeerFrameError.self) { try decode([11, 0]) }
+  }
+
+  @Test(arguments: [0, 3, 99])
+  func `of a later release give its version, whatever follows`(length: Int) throws {
+    let body = [1] + Array("TERN".utf8) + [9, 0, 0, 0] + [UInt8](repeating: 255, count: length)
+
+    guard case .hello(let hello) = try decode(body) else { throw PeerFrameError.unknownType(1) }
+
+    #expect(hello.version == 9)
+  }
+
+  @Test func `reach nobody after an invalid one, and the end is reported once`() {
+    let receiver = FrameReceiver()
+    var events: [String] = []
+    receiver.onFrame = { events.append("\($0)") }
+    receiver.onReceivedAll = { events.append("all") }
+    receiver.onClose = { events.append("closed: \($0 == .badChecksum)") }
+    let valid = PeerFrame.snapshotDone.encoded
+
+    for bytes in [valid, valid.dropLast() + [12], valid] { receiver.received(ByteBuffer(bytes: bytes)) }
+    for _ in 0..<2 { receiver.closed() }
+    receiver.receivedAll()
+
+    #expect(events == ["snapshotDone", "closed: true"])
+  }
 }

@@ -46,7 +46,7 @@ final class Route: Sendable {
 
   private init(
     rpc: RPC, access: Access, onLearner: Bool, whileStarting: Bool, startTimeout: TimeAmount? = nil,
-    isUnary: Bool,    makeHandler: @escaping @Sendable (IncomingCall) -> any CallHandler
+    isUnary: Bool, makeHandler: @escaping @Sendable (IncomingCall) -> any CallHandler
   ) {
     self.rpc = rpc
     self.access = access
@@ -73,8 +73,9 @@ final class Route: Sendable {
     startTimeout: TimeAmount? = nil, _ makeHandler: @escaping @Sendable (IncomingCall) -> any CallHandler
   ) -> Route {
     Route(
-      rpc: rpc, access: access, onLearner: onLearner, whileStarting: whileStarting, startTimeout: startTimeout,
- isUnary: false,      makeHandler: makeHandler)
+      rpc: rpc, access: access, onLearner: onLearner, whileStarting: whileStarting,
+      startTimeout: startTimeout,
+      isUnary: false, makeHandler: makeHandler)
   }
 
   /// Returns the status with which the member refuses this method to every caller, if it does.

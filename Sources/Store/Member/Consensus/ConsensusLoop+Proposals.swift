@@ -105,7 +105,9 @@ extension ConsensusLoop {
   /// The level is read last, so that it is at least as new as the position.
   private func appliedLevel() -> (position: LogPosition, level: FeatureLevel) {
     let position = parts.keyspace.position
-    return (LogPosition(index: position.appliedIndex, term: position.appliedTerm), parts.keyspace.system.level)
+    return (
+      LogPosition(index: position.appliedIndex, term: position.appliedTerm), parts.keyspace.system.level
+    )
   }
 
   /// Accepts a command that a follower forwarded. It is appended at most once, and only in `term`.

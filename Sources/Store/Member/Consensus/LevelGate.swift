@@ -21,7 +21,8 @@ struct LevelGate {
     guard command.needsLevel2 else { return true }
     let (position, level) = applied()
     // Until an entry of this term is applied, an earlier leader's downgrade may be among the entries that wait.
-    guard level > .v1, position.term == term, downgrade.term < term || downgrade.index <= position.index else {
+    guard level > .v1, position.term == term, downgrade.term < term || downgrade.index <= position.index
+    else {
       return false
     }
     if command.newLevel == .v1 { downgrade = LogPosition(index: .max, term: term) }

@@ -144,7 +144,7 @@ final class InProcessCluster {
   /// here and the member's own bind.
   private static let ports = Mutex(10_000 + Int(getpid()) * 97 % 20_000)
 
-  private static func freePort() throws -> Int {
+  static func freePort() throws -> Int {
     for _ in 0..<20_000 {
       let port = ports.withLock { last in
         last = last < 30_000 ? last + 1 : 10_000

@@ -1,0 +1,189 @@
+import Auth
+import Configuration
+import Glibc
+import Keyspace
+import MemberTable
+import NIOCore
+import Raft
+import Testing
+
+@testable import Member
+
+@Suite struct LevelTests {
+  @Test func `a leader raises the level when the last member has been upgraded`() throws {
+    try MemberFixture.with { cluster in
+      cluster.c.isOld = true
+      try cluster.lead()
+      let alarm = cluster.propose(.noSpaceAlarm, timeout: .seconds(5))
+      cluster.run(1500)
+      #expect(cluster.b.commands == [] && cluster.member.status.members.map(\.level) == [.v2, .v2, .v1])
+      #expect(cluster.c.link.frames.count == cluster.c.link.frames.messages.count)
+
+      cluster.c.disconnect()
+      cluster.c.isOld = false
+      cluster.c.connect()
+
+      #expect(
+        cluster.b.commands.first == .setLevel(.v2) && cluster.b.commands.count == 3 && alarm.state() == .done)
+      let table = cluster.member.keyspace.system.members
+      #expect(
+        [cluster.id, cluster.b.id].map { table.member(holding: $0.rawValue)?.incarnation } == [
+          cluster.options.seed, 7,
+        ])
+      #expect(
+        TableCopy.read(in: cluster.folder)?.table == table && cluster.log.count("feature level changed") == 1)
+    }
+  }
+
+  @Test(arguments: [false, true])
+  func `a request waits three seconds for the level`(hasLeader: Bool) throws {
+    try MemberFixture.with { cluster in
+      if hasLeader { try cluster.follow(atLevel: .v1) } else { try cluster.join() }
+
+      let (alarm, hasty) = (
+        cluster.propose(.noSpaceAlarm, timeout: .seconds(5)), cluster.propose(.setLevel(.v1))
+      )
+      cluster.member.loop.proposeAsSystem(.noSpaceAlarm)
+      cluster.run(2999)
+      #expect(alarm.state() == .waiting && hasty.state() != .waiting)
+      cluster.run(1)
+
+      #expect(alarm.state() == .failed(hasLeader ? .keyspace(.levelTooLow) : .noLeader))
+      #expect(cluster.b.link.frames.forwards == [])
+    }
+  }
+
+  @Test func `a member that is down holds the level until it is removed`() throws {
+    try MemberFixture.with { cluster in
+      try cluster.join()
+      cluster.c.disconnect()
+      try cluster.lead()
+      cluster.run(60_000)
+      #expect(
+        cluster.log.count("keeps the old formats") == 1
+          && cluster.log.count("keeps the old formats", "peer=c") == 1)
+      let (addition, wrong) = (
+        cluster.change(.add(peerURLs: ["http://d:2380"], isLearner: true)),
+        cluster.change(.remove(id: cluster.b.id.rawValue))
+      )
+      cluster.run(3000)
+      #expect([addition.state(), wrong.state()].allSatisfy { $0 == .failed(.keyspace(.levelTooLow)) })
+
+      let removal = cluster.change(.remove(id: cluster.c.id.rawValue))
+      cluster.run(1200)
+
+      #expect(removal.value()?.members.map(\.name) == ["a", "b"])
+    }
+  }
+
+  @Test func `under etcd's flags a member that is down does not hold the level`() throws {
+    try MemberFixture.with { cluster in
+      cluster.configuration.isOnlyInitial = true
+      try cluster.join()
+      cluster.c.disconnect()
+
+      try cluster.lead()
+
+      #expect(cluster.member.keyspace.system.members.members.count == 3)
+    }
+  }
+
+  @Test(arguments: [false, true])
+  func `no command of the new format follows a downgrade in the log`(isSameTurn: Bool) throws {
+    try MemberFixture.with { cluster in
+      try cluster.lead()
+      cluster.platform.held = ["apply"]
+
+      cluster.propose(.setLevel(.v1), runs: !isSameTurn)
+      let (alarm, put) = (cluster.propose(.noSpaceAlarm), cluster.propose(.put("k")))
+      cluster.b.send(.forward(term: 1, id: 1, payload: Command.noSpaceAlarm.bytes))
+      cluster.platform.held = []
+      cluster.b.send(.forward(term: 1, id: 2, payload: Command.setLevel(.v1).bytes))
+      cluster.run(2000)
+
+      #expect(cluster.c.commands.suffix(2) == [.setLevel(.v1), .put("k")])
+      #expect(alarm.state() == .failed(.keyspace(.levelTooLow)) && put.state() == .done)
+    }
+  }
+
+  @Test(arguments: [false, true])
+  func `a new leader heeds its predecessor's downgrade before it has applied that`(isDowngrade: Bool) throws {
+    try MemberFixture.with { cluster in
+      try cluster.follow()
+      cluster.platform.held = ["apply"]
+      cluster.b.append(isDowngrade ? .setLevel(.v1) : .put("k"))
+      try cluster.lead()
+
+      let alarm = cluster.propose(.noSpaceAlarm)
+      cluster.platform.held = []
+
+      #expect(cluster.b.commands.contains(.noSpaceAlarm) == !isDowngrade)
+      #expect(alarm.state() == (isDowngrade ? .failed(.keyspace(.levelTooLow)) : .done))
+    }
+  }
+
+  @Test func `a downgrade that fails holds up nothing`() throws {
+    try MemberFixture.with { cluster in
+      try cluster.lead()
+      cluster.propose(.noSpaceAlarm)
+
+      cluster.propose(.setLevel(.v1))
+
+      #expect(cluster.propose(.auth(.addRole("app"))).state() == .done)
+    }
+  }
+
+  @Test func `a downgrade is complete only with its own checkpoint, which cuts the log`() throws {
+    try MemberFixture.with { cluster in
+      try cluster.follow()
+      let checkpointer = try #require(cluster.platform.checkpointer)
+      checkpointer.requests = 0
+      #expect(!cluster.exists("snapshots/downgrade"))
+
+      cluster.b.append(.setLevel(.v1))
+      #expect(cluster.member.keyspace.store.storageLevel == .v2 && checkpointer.requests == 1)
+      try cluster.checkpoint()
+
+      #expect(
+        cluster.member.keyspace.store.storageLevel == .v1 && cluster.member.loop.core?.raft.firstIndex == 5)
+      #expect(cluster.exists("snapshots/downgrade") && !cluster.exists("members"))
+      let alarm = cluster.propose(.noSpaceAlarm)
+      cluster.run(20)
+      #expect(alarm.state() == .failed(.keyspace(.levelTooLow)))
+    }
+  }
+
+  @Test(arguments: [false, true])
+  func `a member announces that the previous release has run`(hasRun: Bool) throws {
+    try MemberFixture.with { cluster in
+      try cluster.follow()
+      cluster.b.append(.setLevel(.v1))
+      try cluster.checkpoint()
+      cluster.kill()
+
+      if hasRun { unlink(cluster.folder + "/snapshots/downgrade") }
+      try cluster.join()
+      #expect(cluster.b.link.frames.announcements.last?.hasRunPreviousRelease == hasRun)
+      try cluster.lead()
+
+      #expect(
+        cluster.member.keyspace.system.level == (hasRun ? .v2 : .v1)
+          && !cluster.member.loop.announcement.hasRunPreviousRelease)
+    }
+  }
+
+  @Test func `a header is read from the front of a command`() {
+    let revocation = Command.leaseRevoke(id: 7)
+    let commands: [Command] = [
+      revocation, .asUser(.user("app", revision: 1), revocation),
+      .put(PutRequest(key: [1], value: revocation.bytes)),
+      .setLevel(.v1), .setLevel(.v2), .asUser(.system, .setLevel(.v2)),
+    ]
+
+    let headers = commands.map { CommandHeader([0] + $0.bytes, from: 1) }
+
+    #expect(headers.map(\.revokedLease) == [7, 7, nil, nil, nil, nil])
+    #expect(headers.map(\.newLevel) == [nil, nil, nil, .v1, .v2, .v2])
+    #expect(headers.map(\.needsLevel2) == [false, true, false, true, false, true])
+  }
+}

@@ -1,0 +1,113 @@
+import Configuration
+import Keyspace
+import MemberTable
+import Raft
+import Testing
+
+@testable import Member
+
+@Suite struct MemberViewTests {
+  private func view(_ cluster: MemberFixture, cached: TableCopy? = nil) -> MemberView {
+    MemberView(
+      configuration: cluster.configuration, own: cluster.options.member,
+      identity: cluster.member.loop.identity, system: SystemState(), appliedIndex: 4, cached: cached,
+      hasDowngradeMarker: false)
+  }
+
+  @Test func `only a newer table of the same cluster replaces the applied one`() throws {
+    try MemberFixture.with { cluster in
+      try cluster.start()
+      var foreign = try cluster.table(at: 9)
+      foreign.clusterID = 1
+
+      for (copy, isTaken) in [
+        (try cluster.table(at: 5), true), (try cluster.table(at: 4), false), (foreign, false),
+      ] {
+        var told = view(cluster)
+        told.learn(copy)
+        told.learn(TableCopy(clusterID: cluster.configuration.clusterID, index: 20))
+
+        for view in [told, view(cluster, cached: copy)] {
+          #expect(
+            (view.known == copy) == isTaken && view.index == (isTaken ? 5 : 4)
+              && view.level == (isTaken ? .v2 : .v1))
+          #expect(view.downgradeIndex == nil && !view.hasRunPreviousRelease)
+        }
+      }
+    }
+  }
+
+  @Test func `a peer's table counts until its index is applied`() throws {
+    try MemberFixture.with { cluster in
+      try cluster.start()
+      var view = view(cluster, cached: try cluster.table(at: 7))
+
+      let steps = [(5, nil), (6, SystemState()), (7, nil), (8, nil), (9, SystemState())].map {
+        index, system in
+        (hasChanged: view.applied(index, system: system), hasTable: !view.known.table.isEmpty)
+      }
+
+      #expect(steps.map(\.hasChanged) == [false, true, true, false, true] && view.known.index == 7)
+      #expect(steps.map(\.hasTable) == [true, true, false, false, false])
+    }
+  }
+
+  @Test func `a downgrade keeps its first index until it ends`() throws {
+    try MemberFixture.with { cluster in
+      try cluster.start()
+      var (view, system) = (view(cluster), SystemState())
+
+      let indexes = zip(5..., [true, true, false]).map { (index: LogIndex, isDowngrading) in
+        system.isDowngrading = isDowngrading
+        _ = view.applied(index, system: system)
+        return view.downgradeIndex
+      }
+
+      #expect(indexes == [5, 5, nil])
+    }
+  }
+
+  @Test func `the table is saved when it or its cluster changes, and a restore's list stays until then`()
+    throws
+  {
+    try MemberFixture.with { cluster in
+      let (empty, table) = (TableCopy(clusterID: cluster.configuration.clusterID), try cluster.table(at: 5))
+      var (restored, saved) = (
+        ReconfigurationState(cached: try cluster.table(at: 0)), ReconfigurationState(cached: table)
+      )
+
+      let saves = try [
+        empty, table, cluster.table(at: 6), TableCopy(clusterID: 1, table: table.table), empty,
+      ].map { restored.beginSaving($0) }
+      let savesAgain = saved.beginSaving(table)
+
+      #expect(saves == [false, true, false, true, true] && !savesAgain && !empty.isFromRestore)
+    }
+  }
+
+  @Test func `the first table lists the membership, and only if the configuration knows all of it`() throws {
+    try MemberFixture.with { cluster in
+      try cluster.join()
+      let loop = cluster.member.loop
+
+      let changes = [[cluster.id], [cluster.id, MemberID(1)]].map {
+        Housekeeping.bootstrap(loop.view.directory, Membership(voters: $0), loop.identity)
+      }
+
+      var own = cluster.records[0]
+      own.incarnation = cluster.options.seed
+      #expect(changes == [.bootstrap([own]), nil])
+    }
+  }
+
+  @Test func `the same housekeeping is proposed once in 900 ms`() {
+    var housekeeping = Housekeeping()
+
+    let proposed = [("a", 0), ("b", 1), ("a", 899), ("a", 900), ("b", 900)].map {
+      (key, milliseconds: UInt64) in
+      housekeeping.mayPropose(.put(key), at: MonotonicTime(nanoseconds: milliseconds * 1_000_000))
+    }
+
+    #expect(proposed == [true, true, false, true, false])
+  }
+}
