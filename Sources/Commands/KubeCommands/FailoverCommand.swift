@@ -14,8 +14,9 @@ struct FailoverCommand: AsyncParsableCommand {
     discussion: FailoverArguments.discussion + """
 
 
-      With --machine, each round takes a whole master of `tern up` away: the Nth member, and the Nth API server, \
-      scheduler and managers if there are that many. It kills them, freezes them, or drops their packets to and \
+      With --machine, each round takes a whole master of `tern up` away: the Nth member and API server, and the Nth \
+      scheduler and managers if there are that many. A leader without an API server hands over first. The test \
+      kills them, freezes them, or drops their packets to and \
       from all others. It reports the gaps of store writes, API writes, watch events, scheduling and, on real \
       nodes, Service traffic. A gap lasts until every client of that kind has had a success that began after \
       the fault. Then the master is restored, also after Ctrl-C.

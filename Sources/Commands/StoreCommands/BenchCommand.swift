@@ -1,7 +1,9 @@
 import ArgumentParser
 import CommandSupport
 import EtcdClient
+import FailoverTest
 import FoundationEssentials
+import Glibc
 import Host
 import LoadGenerator
 import NIOCore
@@ -22,6 +24,10 @@ struct BenchCommand: AsyncParsableCommand {
         mixed   reads and puts, in the proportion given by --read-ratio
         watch   puts, timed until each of the --watchers receives the event
         lease   alternating lease grants and revocations
+
+      --sweep runs the workload with 1, 4, 16, 64, 256 and 1000 clients, on up to 100 connections to the \
+      leader, and prints rate and latency as a table and a chart. --peer-etcd adds a temporary cluster of three \
+      etcd members with default settings, whose data is in TMPDIR or /var/tmp.
 
       Without --rate the load is a closed loop: each client sends its next request when it has the previous \
       response. With --rate it is an open loop: requests arrive at that rate regardless of responses, and \
@@ -46,6 +52,17 @@ struct BenchCommand: AsyncParsableCommand {
   var endpoints = "127.0.0.1:2379"
 
   @OptionGroup var store: StoreOptions
+
+  @Flag(help: "Measure with 1 to 1000 clients in turn, which takes about 30 seconds.")
+  var sweep = false
+
+  @Flag(help: "Also measure a three-member etcd cluster, for comparison. Requires --sweep.")
+  var peerEtcd = false
+
+  @Option(
+    help: ArgumentHelp("The executable for --peer-etcd. Defaults to the etcd in PATH.", valueName: "file"),
+    completion: .file())
+  var etcd: String?
 
   @Option(help: ArgumentHelp("Number of connections.", valueName: "count"))
   var connections = 1
@@ -80,7 +97,9 @@ struct BenchCommand: AsyncParsableCommand {
     help: ArgumentHelp("Fraction of reads in the `mixed` workload, from 0 to 1.", valueName: "fraction"))
   var readRatio = 0.9
 
-  @Option(help: ArgumentHelp("Length of the measurement. (default: 10s)", valueName: "duration"))
+  @Option(
+    help: ArgumentHelp(
+      "Length of the measurement. (default: 10s, or 4s for each step of a sweep)", valueName: "duration"))
   var duration: DurationArgument?
 
   @Option(help: ArgumentHelp("Measure this many requests instead of a duration.", valueName: "number"))
@@ -110,6 +129,11 @@ struct BenchCommand: AsyncParsableCommand {
   var plot: String?
 
   func validate() throws {
+    guard sweep || !peerEtcd else { throw ValidationError("--peer-etcd requires --sweep") }
+    guard peerEtcd || etcd == nil else { throw ValidationError("--etcd requires --peer-etcd") }
+    guard !sweep || (clients == 1 && connections == 1 && rate == nil && plot == nil) else {
+      throw ValidationError("--clients, --connections, --rate and --plot do not apply to --sweep")
+    }
     do { _ = try plan(StoreAccess(endpoints: Endpoint.list(parsing: endpoints))) } catch let error
       as EndpointError
     {
@@ -118,6 +142,7 @@ struct BenchCommand: AsyncParsableCommand {
   }
 
   func run() async throws {
+    if sweep { return try await runSweep() }
     let report = try await Benchmark.run(plan(store.access(endpoints: endpoints)))
     if let plot {
       do {
@@ -128,6 +153,24 @@ struct BenchCommand: AsyncParsableCommand {
     }
     try output.print(report, text: BenchText.render(report))
     if report.operations == 0 { throw ExitCode.failure }
+  }
+
+  private func runSweep() async throws {
+    var clusters = [(name: peerEtcd ? "tern" : "", plan: try plan(store.access(endpoints: endpoints)))]
+    let peer = peerEtcd ? try EtcdTarget(executable: etcd) : nil
+    defer { peer?.remove() }
+    if let peer {
+      Signals.ignoreBrokenPipes()
+      Signals.watch(Signals.pipe([SIGTERM, SIGINT, SIGHUP])) { signal in
+        peer.remove()
+        _exit(128 + signal)
+      }
+      _ = try await Leadership.stable(in: peer.store)
+      clusters.append(("etcd", try plan(peer.store)))
+    }
+    let report = try await Sweep.run(clusters, log: output.progress)
+    try output.print(report, text: SweepText.summary(report))
+    if report.hasEmptyStep { throw ExitCode.failure }
   }
 
   private func plan(_ store: StoreAccess) throws -> BenchPlan {
@@ -159,7 +202,7 @@ struct BenchCommand: AsyncParsableCommand {
     }
     let extent: BenchPlan.Extent =
       if let total { .total(try positive(total, "--total")) } else {
-        .duration(try seconds(duration ?? 10, "--duration", least: 0.1))
+        .duration(try seconds(duration ?? (sweep ? 4 : 10), "--duration", least: 0.1))
       }
     return BenchPlan(
       workload: workload, store: store, connections: try positive(connections, "--connections"),

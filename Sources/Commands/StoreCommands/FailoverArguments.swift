@@ -14,8 +14,8 @@ package struct FailoverArguments: ParsableArguments {
     every acknowledged write is verified.
 
     After SIGKILL or SIGSTOP, the gap is the time until a write that began after the fault is \
-    acknowledged. Around SIGTERM, it is the longest interval without an acknowledgement. The report shows \
-    a timeline for each gap above 100 ms.
+    acknowledged. Around SIGTERM, it is the longest interval without an acknowledgement. Tern's members \
+    report when they suspected the leader and elected another. etcd's are polled every 2 ms for that.
 
     Exits with 1 if an acknowledged write was lost or reordered, or if writes did not resume in a round.
     """
@@ -73,13 +73,7 @@ package struct FailoverArguments: ParsableArguments {
   /// Whether a flag is given that only the store's test has.
   package var hasStoreFlags: Bool { mode == .term || peerEtcd || onlyEtcd || etcd != nil || saveLogs != nil }
 
-  /// Prints a line of progress where it does not mix with JSON.
-  package var progress: @Sendable (String) -> Void {
-    let isText = output == .text
-    return { line in
-      if isText { StandardOutput.print(line) } else { StandardError.print(line) }
-    }
-  }
+  package var progress: @Sendable (String) -> Void { output.progress }
 
   package func validate() throws {
     guard rounds > 0 else { throw ValidationError("--rounds must be at least 1") }
@@ -92,6 +86,7 @@ package struct FailoverArguments: ParsableArguments {
   }
 
   package func runForStore() async throws {
+    if peerEtcd { _ = try EtcdTarget.locate(etcd) }
     let run = FailoverRun(faults: mode.faults, rounds: rounds, logDirectory: saveLogs, log: progress)
     Signals.watch(Signals.pipe([SIGTERM, SIGINT])) { _ in run.interrupt() }
     var reports: [FailoverReport] = []

@@ -1,9 +1,14 @@
 import EtcdAPI
 import EtcdClient
+import Host
+import Monitoring
 import NIOCore
 import StoreAdministration
 
-/// Asks survivors all the time whom they follow, to see when a leader is suspected and another one elected.
+/// Finds out when a leader was suspected, and when another was elected.
+///
+/// Tern's members record both, and are asked afterwards. etcd's have to be polled, which sees each event a few
+/// milliseconds late. So do Tern's for a user who may not read their diagnostics.
 struct ElectionObserver: Sendable {
   struct Observation: Sendable {
     var suspected: NIODeadline?
@@ -17,7 +22,52 @@ struct ElectionObserver: Sendable {
   let formerLeader: UInt64
   let formerTerm: UInt64
 
-  /// Returns when one of them follows another leader, or at `end`.
+  func canReadRecords() async -> Bool { await diagnostics().count == survivors.endpoints.count }
+
+  /// Returns the members' own times, once one of them knows another leader, or at `end`.
+  func readRecords(until end: NIODeadline) async -> Observation {
+    while true {
+      let changes = await diagnostics().flatMap(\.leaderChanges)
+      // The members run on this machine, so their wall clock is this one.
+      let offset = NIODeadline.now().uptimeNanoseconds &- Clocks.realtimeNanoseconds()
+      let observation = Self.observation(of: changes, after: formerTerm, clockOffset: offset)
+      if observation.elected != nil || .now() >= end { return observation }
+      try? await Task.sleep(for: .milliseconds(100))
+    }
+  }
+
+  /// Takes the earliest suspicion and election that ended `term`. A leader that hands over is never suspected.
+  static func observation(of changes: [LeaderChange], after term: UInt64, clockOffset: UInt64) -> Observation
+  {
+    func time(_ wallClock: UInt64?) -> NIODeadline? {
+      wallClock.map { .uptimeNanoseconds($0 &+ clockOffset) }
+    }
+    let changes = changes.filter { $0.old?.term == term }
+    let first = changes.min { $0.elected ?? .max < $1.elected ?? .max }
+    return Observation(
+      suspected: time(changes.compactMap { $0.suspected ?? $0.elected }.min()), elected: time(first?.elected),
+      leader: first?.new?.id)
+  }
+
+  private func diagnostics() async -> [MemberDiagnostics] {
+    var reports: [MemberDiagnostics] = []
+    for survivor in survivors.endpoints {
+      let result = await ClusterSurvey.withClient(survivors.to([survivor]), .seconds(2)) { client in
+        let response = try? await client.onLoop { loop in
+          let promise = loop.eventLoop.makePromise(of: ByteBuffer.self)
+          loop.call(RPC(path: MemberDiagnostics.path, kind: .unary), ByteBuffer(), kind: .read) {
+            promise.completeWith($0.mapError { $0 as any Error })
+          }
+          return promise.futureResult
+        }.get()
+        return response.flatMap { try? MemberDiagnostics(decoding: Array($0.readableBytesView)) }
+      }
+      if case .success(let report?) = result { reports.append(report) }
+    }
+    return reports
+  }
+
+  /// Polls the survivors. Returns when one of them follows another leader, or at `end`.
   func watch(until end: NIODeadline) async -> Observation {
     await withTaskGroup(of: Observation.self) { group in
       for survivor in survivors.endpoints { group.addTask { await watch(survivor, until: end) } }
@@ -30,7 +80,7 @@ struct ElectionObserver: Sendable {
         }
         if observation.elected != nil { group.cancelAll() }
       }
-      // Whoever is elected was a suspect's successor, though no response came in between.
+      // If no poll saw the suspicion, use the election's time.
       observation.suspected = Self.earlier(observation.suspected, observation.elected)
       return observation
     }

@@ -71,33 +71,17 @@ extension FailoverReport.Round {
     }
   }
 
-  /// A longer gap is explained in the report.
-  static let longGap = 100.0
-
-  /// What happened when, in that order.
-  func timeline(_ number: Int) -> String {
-    let steps = [
-      ("suspected", suspected), ("elected" + (newLeader.map { " (\($0))" } ?? ""), elected),
-      ("first write", firstWrite),
-    ].sorted { $0.1 ?? .infinity < $1.1 ?? .infinity }
-    let text = steps.map { name, time in "\(name) \(Self.text(time))" }.joined(separator: " → ")
-    return "round \(number): \(began) \(leader) \(fault.title) → \(text); longest write gap "
-      + Self.text(longestSilence)
-  }
-
-  private static func text(_ time: Double?) -> String {
-    time.map { "\(Text.fixed($0, 1)) ms" } ?? "not observed"
-  }
-
+  /// A row whose columns line up with those of the other rounds. A leader that gets SIGTERM serves until it has handed
+  /// over, so its row has the longest gap in place of the first write.
   func line(_ number: Int) -> String {
-    let at = Self.text
-    var parts = [
-      "suspected \(at(suspected))", "elected \(at(elected))" + (newLeader.map { " (\($0))" } ?? ""),
-    ]
-    parts.append("first write \(at(firstWrite))")
-    if fault == .term { parts.append("longest write gap \(at(longestSilence))") }
-    parts.append(failures.isEmpty ? "no failed requests" : "\(failures.count) failed: \(failures[0])")
-    return "round \(number): \(leader) \(fault.title) → " + parts.joined(separator: " → ")
+    func column(_ name: String, _ time: Double?) -> String {
+      name + Text.padded(time.map { " \(Text.fixed($0, 1)) ms" } ?? "-", 10, .right)
+    }
+    return [
+      "round " + Text.padded("\(number)", 2, .right), fault.title, "\(leader) → \(newLeader ?? "?")",
+      column("suspected", suspected), column("elected", elected),
+      column(fault == .term ? "longest gap" : "first write", gap), "\(failures.count) failed",
+    ].joined(separator: "  ")
   }
 }
 
@@ -132,14 +116,16 @@ package enum FailoverText {
       "\(report.cluster): \(Text.grouped(report.acknowledged)) writes acknowledged, \(report.lost.count) lost, "
         + "\(report.outOfOrder) out of order"
     }
-    let long = reports.flatMap { report in
-      report.rounds.enumerated().filter { $1.gap ?? .infinity > FailoverReport.Round.longGap }.map {
-        "  \(report.cluster), \($1.timeline($0 + 1))"
-      }
+    let failure = reports.flatMap(\.rounds).flatMap(\.failures).first
+    let explanation = failure.map {
+      """
+
+      A request fails if its member goes away before it responds. It may have taken effect, so the client
+      does not repeat it. It was never acknowledged, and is no lost write. The first failure:
+        \($0)
+      """
     }
-    let explained =
-      long.isEmpty ? [] : ["gaps above \(Text.fixed(FailoverReport.Round.longGap, 0)) ms:"] + long + [""]
     let losses = reports.flatMap(\.lost).map { "LOST: \($0)" }
-    return ([table.text(), ""] + explained + lines + losses).joined(separator: "\n")
+    return ([table.text(), ""] + lines + losses + [explanation].compactMap { $0 }).joined(separator: "\n")
   }
 }

@@ -51,7 +51,6 @@ package struct FailoverRun: Sendable {
 
   /// Tests a temporary etcd cluster. Without `executable`, it uses the etcd in PATH.
   package func testEtcd(executable: String?) async throws -> FailoverReport {
-    log("etcd, three members:")
     var target = try EtcdTarget(executable: executable)
     defer { target.remove() }
     return try await runSavingLogs(&target)
@@ -78,6 +77,10 @@ package struct FailoverRun: Sendable {
       writers.start()
       return NIOLoopBound(writers, eventLoop: eventLoop)
     }.get()
+    let kinds = faults.map { "\(rounds) × \($0.title)" }.joined(separator: ", ")
+    log(
+      "\(target.title): \(kinds) of the leader while \(Self.writers) clients write; times are from the signal"
+    )
     var done: [FailoverReport.Round] = []
     for fault in faults {
       for _ in 0..<rounds where !interruption.isRequested {
@@ -117,15 +120,17 @@ package struct FailoverRun: Sendable {
     let survivors = target.members.filter { $0.name != leader }.map(\.endpoint)
     let observer = ElectionObserver(
       survivors: target.store.to(survivors), formerLeader: leadership.leader, formerTerm: leadership.term)
-    async let observed = observer.watch(until: .now() + Self.timeout)
+    let hasRecords = await observer.canReadRecords()
+    async let polled = hasRecords ? nil : observer.watch(until: .now() + Self.timeout)
     // The observer connects first, so that its handshakes do not compete with the election.
     try await Task.sleep(for: .milliseconds(50))
     let time = CurrentTime.rfc3339()
     let began = try await eventLoop.submit {
       writers.value.injectFault { _ = kill(process, fault.signal) }
     }.get()
-    let observation = await observed
     var effect = try await waitForFirstWrite(writers, eventLoop, until: began + Self.timeout)
+    let observation =
+      if let polled = await polled { polled } else { await observer.readRecords(until: began + Self.timeout) }
     // Trouble that comes a little later is the fault's, too.
     try await Task.sleep(for: .milliseconds(300))
     effect = try await eventLoop.submit { writers.value.observe() }.get() ?? effect

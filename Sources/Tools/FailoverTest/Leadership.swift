@@ -12,6 +12,18 @@ package struct Leadership {
 
   package var leaderName: String { names[leader] ?? "" }
 
+  /// Has the leader hand over to the member with this name.
+  package func transfer(to name: String, in store: StoreAccess) async throws {
+    guard let target = names.first(where: { $0.value == name })?.key,
+      let endpoint = await ClusterSurvey.take(store, timeout: .seconds(1)).leaderEndpoint
+    else {
+      throw CommandFailure("cannot make member \(name) the leader. Check the cluster with `tern status`.")
+    }
+    try await ClusterSurvey.withClient(store.to([endpoint]), .seconds(5)) { client throws(CallFailure) in
+      try await client.moveLeader(to: target)
+    }.get()
+  }
+
   /// Waits until every member responds and follows one leader.
   package static func stable(in store: StoreAccess) async throws -> Leadership {
     let end = NIODeadline.now() + FailoverRun.timeout

@@ -152,11 +152,7 @@ package final class MachineRun {
 
   /// Returns nil if it was interrupted.
   private func round(_ fault: MachineFault, turn: Int, title: String) async throws -> MachineReport.Round? {
-    let leader = try await waitForHealth()
-    let index = settings.takesTurns ? turn % machines.count : machines.firstIndex { $0.master.name == leader }
-    guard let machine = index.map({ machines[$0] }) else {
-      throw CommandFailure("the leader, member \(leader), was not started by `tern up`")
-    }
+    let machine = try await victim(ofTurn: turn)
     var probes: [ProbeKind: Probe] = [:]
     let outcome: Result<MachineReport.Round?, any Error>
     do {
@@ -169,6 +165,19 @@ package final class MachineRun {
     let round = try outcome.get()
     if let round { log("  " + round.text) }
     return round
+  }
+
+  /// Only a master with an API server is taken, because the loss of a bare member would not test the API.
+  private func victim(ofTurn turn: Int) async throws -> LocalMachine {
+    let leadership = try await waitForHealth()
+    let whole = machines.filter { $0.master.apiServer != nil }
+    guard !whole.isEmpty else { throw CommandFailure("`tern up` has started no API server. Start it again.") }
+    let next = whole[turn % whole.count]
+    if settings.takesTurns { return next }
+    if let leader = whole.first(where: { $0.master.name == leadership.leaderName }) { return leader }
+    try await leadership.transfer(to: next.master.name, in: store)
+    _ = try await waitForHealth()
+    return next
   }
 
   private func start(_ probes: inout [ProbeKind: Probe], victim: Address?) async throws {
@@ -231,8 +240,8 @@ package final class MachineRun {
 
   // MARK: The cluster's state
 
-  /// Returns the name of the store's leader, once all members follow it and all API servers are ready.
-  private func waitForHealth() async throws -> String {
+  /// Returns the store's leader, once all members follow it and all API servers are ready.
+  private func waitForHealth() async throws -> Leadership {
     _ = await wait(upTo: Self.timeout) { machines.allSatisfy(\.hasStarted) }
     for machine in machines { try machine.check(for: []) }
     for entry in list.entries where entry.kind == .apiserver {
@@ -243,7 +252,7 @@ package final class MachineRun {
         _ = try await client.raw("GET", "/readyz")
       }
     }
-    return try await Leadership.stable(in: store).leaderName
+    return try await Leadership.stable(in: store)
   }
 
   /// The store's leader, and the instances that hold the Lease of an election.

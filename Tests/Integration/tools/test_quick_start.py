@@ -89,9 +89,13 @@ def test_the_masters_go_on_under_tern_up(up, masters):
     hints = [line.removeprefix("try: ") for line in welcome.splitlines() if line.startswith("try: ")]
     failover, bench, etcdctl = hints
     up.output("sh", "-c", etcdctl)
-    assert json.loads(up.output("sh", "-c", f"{bench} --total=200 --output=json"))["operations"] == 200
+    steps = json.loads(up.output("sh", "-c", f"{bench} --total=200 --warmup=0 --output=json"))["steps"]
+    assert [(step["result"]["clients"], step["result"]["operations"]) for step in steps] == [
+        (clients, 200) for clients in (1, 4, 16, 64, 256, 1000)
+    ]
     (report,) = json.loads(up.output("sh", "-c", f"{failover} --rounds=1 --mode=kill --output=json"))
     assert report["acknowledged"] > 0 and report["lost"] == []
+    assert report["rounds"][0]["elected"] <= report["rounds"][0]["firstWrite"]
     up.output(masters, "down")
     up.output(masters, "check", "data")
 
@@ -101,6 +105,18 @@ def test_the_masters_go_on_under_tern_up(up, masters):
     refused = up.run(masters, "up", "--detach")
     assert refused.returncode == 1 and "`tern up`" in refused.stderr and "--data-dir" in refused.stderr
     assert "stopped 13 servers" in up.tern("down")
+
+
+def test_a_sweep_shows_etcd_beside_tern_and_removes_it(up, masters, tmp_path):
+    welcome = up.output(masters, "up", "--detach")
+    (bench,) = re.findall(r"^try: (.* --sweep .*)", welcome, re.MULTILINE)
+
+    shown = up.output("sh", "-c", f"TMPDIR={tmp_path} {bench} --peer-etcd --total=50 --warmup=0")
+
+    _, table, chart = (part.splitlines()[1:] for part in shown.split("\n\n"))
+    assert [(row[9:13], row.split()[-1]) for row in table] == [("tern", "0"), ("etcd", "0")] * 6
+    assert len(chart) == 12 and any("█" * 24 in row for row in chart)
+    assert not list(tmp_path.iterdir())
 
 
 def test_the_live_view_of_the_masters_names_their_program(up, masters):

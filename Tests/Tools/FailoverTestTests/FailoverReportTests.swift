@@ -38,11 +38,24 @@ struct FailoverReportTests {
     #expect(!report([round(.stop, firstWrite: nil)]).hasPassed)
   }
 
-  @Test("given a short and a long gap, then the text has a timeline of the long one only")
-  func timeline() {
-    let text = FailoverText.render([report([round(.kill, firstWrite: 20), round(.kill, firstWrite: 250)])])
+  @Test func `the rows of all rounds line up`() {
+    var slow = round(.stop, firstWrite: 1250)
+    (slow.suspected, slow.elected, slow.newLeader, slow.failures) = (100, 104.26, "b", ["closed"])
 
-    #expect(text.contains("round 2: T a kill -9 → first write 250.0 ms"))
-    #expect(!text.contains("round 1"))
+    let rows = [slow.line(9), round(.term, firstWrite: 1, longestSilence: 5).line(10)]
+
+    #expect(
+      rows == [
+        "round  9  SIGSTOP  a → b  suspected  100.0 ms  elected  104.3 ms  first write 1250.0 ms  1 failed",
+        "round 10  SIGTERM  a → ?  suspected         -  elected         -  longest gap    5.0 ms  0 failed",
+      ])
+  }
+
+  @Test(arguments: [[], ["closed"]])
+  func `the summary explains failed requests if there are any`(failures: [String]) {
+    var only = round(.kill, firstWrite: 20)
+    only.failures = failures
+
+    #expect(FailoverText.render([report([only])]).contains("is no lost write") == !failures.isEmpty)
   }
 }

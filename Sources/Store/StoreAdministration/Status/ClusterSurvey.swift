@@ -17,6 +17,11 @@ package struct ClusterSurvey: Sendable {
   var clusterID: UInt64?
   package var members: [Member]
 
+  /// Where a member has responded that it leads.
+  package var leaderEndpoint: Endpoint? {
+    members.first { (try? $0.response.get())?.leader == $0.id }?.endpoint
+  }
+
   /// The member list comes from the first endpoint that has one. When none does, the endpoints themselves
   /// stand for the members.
   package static func take(_ store: StoreAccess, timeout: TimeAmount) async -> ClusterSurvey {

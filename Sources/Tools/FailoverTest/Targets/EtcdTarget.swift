@@ -1,4 +1,4 @@
-import EtcdClient
+package import EtcdClient
 import FoundationEssentials
 import Host
 
@@ -7,7 +7,7 @@ import Host
 #endif
 
 /// Three members of a real etcd with its default settings, in a directory that goes with them.
-struct EtcdTarget: TargetCluster {
+package struct EtcdTarget: TargetCluster, Sendable {
   let title = "etcd"
   let allowsFrequentPings = false
   let members: [(name: String, endpoint: Endpoint)]
@@ -16,23 +16,29 @@ struct EtcdTarget: TargetCluster {
   private let peerPorts: [Int]
   private var processes: [String: Int32] = [:]
 
-  /// Starts them. `executable` nil: `etcd` from PATH.
-  init(executable: String?) throws {
-    guard let found = executable ?? Self.find("etcd"), access(found, X_OK) == 0 else {
+  /// Returns the path of `executable`, or without one that of the etcd in PATH.
+  package static func locate(_ executable: String?) throws -> String {
+    guard let found = executable ?? find("etcd"), access(found, X_OK) == 0 else {
       throw CommandFailure(
         "etcd not found\(executable.map { " at \($0)" } ?? " in PATH"). "
           + "Install it (Debian: apt-get install etcd-server) or give its path with --etcd.")
     }
-    self.executable = found
-    directory = URL.temporaryDirectory.appending(path: "tern-failover-etcd-\(getpid())").path
+    return found
+  }
+
+  /// Starts the members.
+  package init(executable: String?) throws {
+    self.executable = try Self.locate(executable)
+    // /tmp is often in memory, where a sync would cost etcd nothing.
+    directory = (ProcessInfo.processInfo.environment["TMPDIR"] ?? "/var/tmp") + "/tern-etcd-\(UUID())"
     let ports = try Self.freePorts(6)
     peerPorts = Array(ports[3...])
     members = ["a", "b", "c"].enumerated().map { ($1, Endpoint(host: "127.0.0.1", port: ports[$0])) }
-    try FileManager.default.createDirectory(atPath: directory, withIntermediateDirectories: true)
+    try FileManager.default.createDirectory(atPath: directory, withIntermediateDirectories: false)
     for member in members { try restart(member.name) }
   }
 
-  var store: StoreAccess { StoreAccess(endpoints: members.map(\.endpoint)) }
+  package var store: StoreAccess { StoreAccess(endpoints: members.map(\.endpoint)) }
 
   func process(of member: String) -> Int32? {
     processes[member].flatMap { waitpid($0, nil, WNOHANG) == 0 ? $0 : nil }
@@ -54,7 +60,7 @@ struct EtcdTarget: TargetCluster {
       arguments, output: .appended(to: logFile(of: member)), program: executable)
   }
 
-  func remove() {
+  package func remove() {
     for process in processes.keys.compactMap(process(of:)) {
       kill(process, SIGKILL)
       waitpid(process, nil, 0)

@@ -7,10 +7,10 @@ extension Welcome {
     let endpoints = configuration.members.map { "\($0.clientURL)" }.joined(separator: ",")
     let tls = configuration.tlsArguments(ca: "--cacert", certificate: "--cert", key: "--key")
     func hint(_ words: [String]) -> String { "try: " + words.joined(separator: " ") }
-    let etcdctl = hint(["ETCDCTL_API=3 etcdctl --endpoints=\(endpoints)"] + tls + ["put hello world"])
+    let etcdctl = hint(["etcdctl --endpoints=\(endpoints)"] + tls + ["put hello world"])
     let own = [
       hint([ProgramName.asInvoked, "failover"] + clusterArguments),
-      hint([ProgramName.asInvoked, "bench put --clients=100 --endpoints=\(endpoints)"] + tls),
+      hint([ProgramName.asInvoked, "bench put --sweep --endpoints=\(endpoints)"] + tls),
     ]
     self.init(
       events: ["the cluster is ready at \(endpoints)"] + layer.events,

@@ -6,9 +6,14 @@ struct ProbeMeasurement: Encodable, Sendable {
   var requests = 0
   var failures = 0
   var lastError: String?
+  /// Those of the failures that came after the gap had ended. Absent if there are none.
+  var lateFailures: Int?
 
   /// Nil without a gap.
-  var text: String? { gap.map { Milliseconds.text($0) + (failures > 0 ? " (\(failures) failed)" : "") } }
+  var text: String? {
+    let late = lateFailures.map { ", \($0) of them later" } ?? ""
+    return gap.map { Milliseconds.text($0) + (failures > 0 ? " (\(failures) failed\(late))" : "") }
+  }
 }
 
 extension ProbeMeasurement {
@@ -21,6 +26,6 @@ extension ProbeMeasurement {
   init(_ meter: TrafficMeter) {
     self.init(
       gap: meter.gap.map(Milliseconds.of), requests: meter.requests, failures: meter.failures,
-      lastError: meter.lastError)
+      lastError: meter.lastError, lateFailures: meter.lateFailures > 0 ? meter.lateFailures : nil)
   }
 }

@@ -24,7 +24,14 @@ import Testing
   @Test func `there is no gap while requests may still fail`() {
     #expect(measured(succeeded: [], failed: []).gap == nil)
     #expect(measured(succeeded: [1040, 1900], failed: []).gap == nil)
-    #expect(measured(succeeded: [5000, 6000], failed: [1400, 5040]).gap == nil)
+    #expect(measured(succeeded: [5000, 6000], failed: [1400, 5040, 3300]).gap == nil)
+  }
+
+  @Test func `a failure after a quiet time is counted apart`() {
+    let meter = measured(succeeded: [19_000], failed: [20_000, 1400])
+
+    #expect(meter.gap == Duration.milliseconds(400))
+    #expect(ProbeMeasurement(meter).text?.hasSuffix("(2 failed, 1 of them later)") == true)
   }
 
   @Test func `the gap is zero if no request that began after the fault has failed`() {
