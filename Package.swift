@@ -431,8 +431,8 @@ let moduleTable = """
     ServiceAllocation
   Sources/Simulation/SimulationRunner: Host PlantedBugs Primitives Reporting StoreSimulator
   Sources/Simulation/StoreSimulator: Auth Authentication Bytes Checkers Configuration EtcdAPI EtcdClient
-    EtcdServer HTTP2 HeapModule Host Keyspace Logging Member MemberTable Metrics NIOCore NIOPosix PlantedBugs
-    Raft SwiftProtobuf WriteAheadLog
+    EtcdServer HTTP2 HeapModule Host Keyspace Logging Member MemberTable Metrics Monitoring NIOCore NIOPosix
+    PlantedBugs Raft SwiftProtobuf WriteAheadLog
   Sources/Store/Archive: Backup BackupFile Bytes DequeModule EtcdAPI EtcdClient HTTP2 Host Keyspace Logging
     NIOCore ObjectStorage PKI SnapshotFile SwiftProtobuf TimeText Timing
   Sources/Store/Auth: Bytes Primitives

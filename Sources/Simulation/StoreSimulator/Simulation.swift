@@ -57,6 +57,7 @@ package enum Simulation {
     Backups(world, directory: own + "/backup", seed: ~options.seed).start()
     run(world, for: UInt64(options.seconds) * second)
     if world.violations.isEmpty { Liveness.check(world) }
+    if world.violations.isEmpty { ReportedElections.check(world) }
     let watches = Liveness.finish(world)
     if world.violations.isEmpty { judge(world, watches) }
     if world.violations.isEmpty { Disaster(world).strike() }

@@ -59,7 +59,8 @@ package struct SimulationOptions: Sendable, Hashable {
     seconds = pick([12, 21, 36])
     let share = pick([0.1, 0.3, 0.6])
     faults = []
-    for fault in Fault.allCases where !Fault.separate.contains(fault) && random.chance(share) {
+    for fault in Fault.allCases where !(Fault.separate + [.terminate]).contains(fault) && random.chance(share)
+    {
       faults.insert(fault)
     }
     // These combine the others, so they get a second chance.
@@ -94,6 +95,7 @@ package struct SimulationOptions: Sendable, Hashable {
       faults.insert(.downgrade)
     }
     if hasFixedMembers, random.chance(0.4) { faults.insert(pick(Fault.disasters)) }
+    if random.chance(0.25) { faults.insert(.terminate) }
   }
 
   var hasFixedMembers: Bool { !faults.contains(.membership) }

@@ -133,19 +133,20 @@ extension Member: ServingMember {
   /// Hands leadership over if this member has it, and returns when another leads or `timeout` has passed. The
   /// member goes on serving meanwhile.
   package func handOver(timeout: TimeAmount) async {
-    let promise = eventLoop.makePromise(of: Void.self)
-    let transfer = PendingTransfer(
-      target: nil, deadline: deadline(after: timeout), eventLoop: eventLoop,
-      completion: { promise.completeWith($0.mapError { $0 as any Error }) })
-    if !loop.post(.transfer(transfer)) { promise.fail(RequestError.stopping) }
-    do {
-      try await promise.futureResult.get()
-      logger.info("leadership transferred")
-    } catch RequestError.notLeader {
-      return
-    } catch {
-      logger.warning("leadership transfer failed", metadata: ["error": "\(error)"])
+    await withCheckedContinuation { continuation in handOver(timeout: timeout) { continuation.resume() } }
+  }
+
+  package func handOver(timeout: TimeAmount, completion: @escaping @Sendable () -> Void) {
+    let transfer = PendingTransfer(target: nil, deadline: deadline(after: timeout), eventLoop: eventLoop) {
+      [logger] result in
+      switch result {
+      case .success: logger.info("leadership transferred")
+      case .failure(.notLeader): break
+      case .failure(let error): logger.warning("leadership transfer failed", metadata: ["error": "\(error)"])
+      }
+      completion()
     }
+    if !loop.post(.transfer(transfer)) { completion() }
   }
 
   private func deadline(after timeout: TimeAmount) -> NIODeadline {

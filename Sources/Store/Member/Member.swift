@@ -215,32 +215,39 @@ package final class Member: Sendable {
   package func stop() async {
     await withCheckedContinuation { (continuation: CheckedContinuation<Void, Never>) in
       loop.eventLoop.execute {
-        self.loop.stop()
-        Failpoints.reach(.stopLoopEnded)
-        continuation.resume()
-      }
-    }
-    await withCheckedContinuation { (continuation: CheckedContinuation<Void, Never>) in
-      // Joining blocks; on a thread of its own, since the pool may be busy with a snapshot for long.
-      PosixThread(name: "stop").start {
-        self.monitor.join()
-        self.checkpointer.endWaiting()
-        self.applier.stop()
-        self.check.stop()
-        self.checkpointer.stop()
-        Failpoints.reach(.stopCheckpointed)
-        self.logWriter.stop()
-        self.loader.stop()
-        do throws(LogError) {
-          try self.log.close()
-          Failpoints.reach(.stopLogClosed)
-        } catch {
-          self.logger.error("failed to close the WAL", metadata: ["error": "\(error)"])
+        self.stopLoop()
+        // Joining blocks, and the pool may be busy with a snapshot for long.
+        PosixThread(name: "stop").start {
+          self.stopWorkers()
+          continuation.resume()
         }
-        continuation.resume()
       }
     }
     await platform.shutDown()
+  }
+
+  /// The first step of `stop`; on the event loop.
+  package func stopLoop() {
+    loop.stop()
+    Failpoints.reach(.stopLoopEnded)
+  }
+
+  /// The second step of `stop`. It waits for each worker before it stops those that the worker gives jobs to.
+  package func stopWorkers() {
+    monitor.join()
+    checkpointer.endWaiting()
+    applier.stop()
+    check.stop()
+    checkpointer.stop()
+    Failpoints.reach(.stopCheckpointed)
+    logWriter.stop()
+    loader.stop()
+    do throws(LogError) {
+      try log.close()
+      Failpoints.reach(.stopLogClosed)
+    } catch {
+      logger.error("failed to close the WAL", metadata: ["error": "\(error)"])
+    }
   }
 
   /// Releases all parts without shutting them down, as a crash does, for platforms that outlive their

@@ -29,4 +29,20 @@ import Testing
       #expect(learner.member?.status.raft.leader == voter.lastID)
     }
   }
+
+  @Test func `does not count for the faults that the cluster tolerates until the joint membership is left`()
+    throws
+  {
+    try withCluster(of: 2, seed: 2) { world in
+      let added = world.hosts[2]
+      try world.change(.add(peerURLs: [added.configuration.peerURL], isLearner: false))
+      added.provision(as: try #require(world.truth.system.members.members.first { $0.isUnstarted }).id)
+
+      while !world.truth.isIncoming(added), world.step(until: 20_000_000_000) {}
+      #expect(world.truth.isVoter(added) && !world.toleratesLoss(of: 1))
+      world.run(seconds: 1)
+
+      #expect(world.toleratesLoss(of: 1))
+    }
+  }
 }

@@ -18,18 +18,10 @@ import Testing
   }
 
   private static let regressions: [Regression] = [
-    // A member with a new ID exited when a peer rejected a handshake sent under the old ID.
-    Regression(seed: 3, faults: [.loseData, .kill]),
-    // A peer kept a dead connection to a member that had restarted without its data.
-    Regression(seed: 1862),
     // The simulated administrator left a member in the table whose late addition no machine could take up.
     Regression(seed: 21_877_722_700_040),
     // The `AcknowledgedIsDurable` invariant compared log lengths and ignored terms.
     Regression(seed: 6_907_142_103_131, faults: [.powerCut]),
-    // A lost announcement was never repeated, so the feature level was never raised.
-    Regression(seed: 122, faults: [.lossyNetwork, .transfer, .upgrade]),
-    // A corrupt member waited for a voter that had been removed, and ignored the learner that had been promoted.
-    Regression(seed: 491),
   ]
 
   /// The simulator keeps LMDB's files here, preferably in memory.

@@ -22,6 +22,8 @@ package enum Fault: String, CaseIterable, Sendable {
   case forcedCluster = "forced-cluster", restore, rolledBackDisk = "rolled-back-disk"
   /// A second cluster runs under one kind of `Slowness`.
   case slowness
+  /// A member gets SIGTERM: see `Termination`.
+  case terminate
 
   static let administrative: [Fault] = [
     .membership, .authentication, .upgrade, .downgrade, .alarms, .defragmentation,

@@ -108,6 +108,11 @@ final class Nemesis {
       guard victim.isRunning else { return false }
       victim.kill()
       restart(victim, &random)
+    case .terminate:
+      let victim = leaderOrMember(&random)
+      guard victim.isServing else { return false }
+      var later = random.split()
+      Termination(host: victim).start { [self] in restart(victim, &later) }
     case .powerCut where random.chance(0.5):
       ambush.lay(&random, .powerCut, at: .write)
       _ = burst(at: leaderOrMember(&random), &random)

@@ -12,6 +12,7 @@ package struct Coverage: Sendable {
     case backupVerified = "a backup was restored and verified"
     case restartWithLog = "a member restarted with a log to replay"
     case restartTornTail = "a restart dropped a torn tail"
+    case stoppedCleanly = "a member stopped cleanly"
     case crashInWrite = "a crash came in the middle of a write"
     case ownIdentity = "a member without its data took a new identity"
     case quarantineDeferred = "a damaged member asked the others for theirs"

@@ -82,7 +82,12 @@ final class SimulatedCheckpointer: Checkpointer, @unchecked Sendable {
     try body()
   }
 
-  func stop() {}
+  func stop() {
+    finishRound()
+    guard schedule.wakeTime != nil, !schedule.lacksSpace else { return }
+    _ = schedule.begin(at: now, checkpointIndex: checkpointing.checkpointIndex, isLast: true)
+    finishRound()
+  }
 
   func crash(completing: Bool) {
     if completing { finishRound() }

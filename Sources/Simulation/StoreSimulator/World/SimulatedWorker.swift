@@ -23,6 +23,7 @@ final class SimulatedWorker<Job: Sendable>: Worker, @unchecked Sendable {
   private var jobs: [Job] = []
   private var state = State.idle
   private var pauses = 0
+  private var isStopped = false
 
   /// `duration` gives the nanoseconds until a call has done its work. A call can't wait, as one on a thread
   /// does; so while `isHeldUp`, jobs are handled one by one, each when `mayHandle` lets it.
@@ -41,7 +42,7 @@ final class SimulatedWorker<Job: Sendable>: Worker, @unchecked Sendable {
   }
 
   func submit(_ job: Job) {
-    guard process.life == life else { return }
+    guard process.life == life, !isStopped else { return }
     jobs.append(job)
     switch state {
     case .idle, .pausing(_, endsWithJob: true): begin()
@@ -49,7 +50,15 @@ final class SimulatedWorker<Job: Sendable>: Worker, @unchecked Sendable {
     }
   }
 
-  func stop() {}
+  /// Handles at once what was submitted, up to a job that would have to wait.
+  func stop() {
+    isStopped = true
+    if case .handling(let batch) = exchange(&state, with: .idle) { jobs = batch + jobs }
+    for job in exchange(&jobs, with: []) {
+      guard mayHandle(job) else { return }
+      _ = handle([job])
+    }
+  }
 
   /// What is under way at a crash happens in part; the disk says up to where. False when nothing was.
   @discardableResult
