@@ -121,19 +121,20 @@ package struct FailoverRun: Sendable {
     let observer = ElectionObserver(
       survivors: target.store.to(survivors), formerLeader: leadership.leader, formerTerm: leadership.term)
     let hasRecords = await observer.canReadRecords()
-    async let polled = hasRecords ? nil : observer.watch(until: .now() + Self.timeout)
-    // The observer connects first, so that its handshakes do not compete with the election.
+    async let polled =
+      hasRecords ? ElectionObserver.Observation() : observer.watch(until: .now() + Self.timeout)
+    // An observer that polls connects first, so that its handshakes do not compete with the election.
     try await Task.sleep(for: .milliseconds(50))
     let time = CurrentTime.rfc3339()
     let began = try await eventLoop.submit {
       writers.value.injectFault { _ = kill(process, fault.signal) }
     }.get()
     var effect = try await waitForFirstWrite(writers, eventLoop, until: began + Self.timeout)
-    let observation =
-      if let polled = await polled { polled } else { await observer.readRecords(until: began + Self.timeout) }
+    var observation = await polled
     // Trouble that comes a little later is the fault's, too.
     try await Task.sleep(for: .milliseconds(300))
     effect = try await eventLoop.submit { writers.value.observe() }.get() ?? effect
+    if hasRecords { observation = await observer.readRecords(until: began + Self.timeout) }
     try await repair(fault, process, leader, &target)
 
     func milliseconds(_ time: NIODeadline?) -> Double? { time.map { Double(($0 - began).nanoseconds) / 1e6 } }

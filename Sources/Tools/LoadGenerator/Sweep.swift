@@ -1,4 +1,5 @@
 import EtcdClient
+import Host
 import NIOCore
 import StoreAdministration
 
@@ -17,12 +18,14 @@ package enum Sweep {
     for clients in clientCounts {
       for (name, var plan) in clusters {
         (plan.clients, plan.connections) = (clients, min(clients, maxConnections))
-        if let leader = await ClusterSurvey.take(plan.store, timeout: .seconds(1)).leaderEndpoint {
-          plan.store = plan.store.to([leader])
-        }
+        let leader = await ClusterSurvey.take(plan.store, timeout: .seconds(1)).leaderEndpoint
+        if let leader { plan.store = plan.store.to([leader]) }
         let step = SweepReport.Step(cluster: name, result: try await Benchmark.run(plan))
         if report.steps.isEmpty { log(SweepText.heading(step.result)) }
         log(SweepText.row(step))
+        if leader == nil {
+          StandardError.print("no leader responded at its own URL, so that step used the given endpoints")
+        }
         report.steps.append(step)
       }
     }

@@ -167,13 +167,13 @@ package final class MachineRun {
     return round
   }
 
-  /// Only a master with an API server is taken, because the loss of a bare member would not test the API.
+  /// Unless the masters take turns, the victim has an API server, because the loss of a bare member would not test the API.
   private func victim(ofTurn turn: Int) async throws -> LocalMachine {
     let leadership = try await waitForHealth()
+    if settings.takesTurns { return machines[turn % machines.count] }
     let whole = machines.filter { $0.master.apiServer != nil }
     guard !whole.isEmpty else { throw CommandFailure("`tern up` has started no API server. Start it again.") }
     let next = whole[turn % whole.count]
-    if settings.takesTurns { return next }
     if let leader = whole.first(where: { $0.master.name == leadership.leaderName }) { return leader }
     try await leadership.transfer(to: next.master.name, in: store)
     _ = try await waitForHealth()

@@ -48,7 +48,9 @@ final class BatchWorker<Job: Sendable>: Worker, @unchecked Sendable {
     while true {
       let isLast = lock.withLock {
         isPausing = pause?.endsWithJob == false
-        if let pause, !isStopping, isPausing || jobs.isEmpty { lock.wait(milliseconds: pause.milliseconds) }
+        // A signal for a job that was taken already must not end the pause.
+        while let pause, !isStopping, isPausing || jobs.isEmpty, lock.wait(milliseconds: pause.milliseconds) {
+        }
         isPausing = false
         while pause == nil && jobs.isEmpty && !isStopping { lock.wait() }
         swap(&jobs, &batch)

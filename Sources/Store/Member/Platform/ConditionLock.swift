@@ -38,14 +38,15 @@ final class ConditionLock: @unchecked Sendable {
     pthread_cond_wait(condition, mutex)
   }
 
-  /// The same for a bounded time.
-  func wait(milliseconds: Int) {
+  /// The same for a bounded time. Returns false once that has passed.
+  @discardableResult
+  func wait(milliseconds: Int) -> Bool {
     var until = timespec()
     clock_gettime(CLOCK_MONOTONIC, &until)
     until.tv_nsec += milliseconds % 1000 * 1_000_000
     until.tv_sec += milliseconds / 1000 + until.tv_nsec / 1_000_000_000
     until.tv_nsec %= 1_000_000_000
-    pthread_cond_timedwait(condition, mutex, &until)
+    return pthread_cond_timedwait(condition, mutex, &until) == 0
   }
 
   /// Wakes one that waits.

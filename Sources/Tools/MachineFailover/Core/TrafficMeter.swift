@@ -1,8 +1,8 @@
 /// Measures until when a steady stream of requests fails after a fault. Times are of a monotonic clock.
 ///
 /// Unlike in `GapMeter`, a success proves nothing, because most requests go to pods that the fault has not touched.
-/// So the gap runs from the fault to the start of the last request that failed before a quiet time. A failure
-/// after that is *late*. On a busy machine it has another cause, so it is counted apart.
+/// So the gap runs from the fault to the start of the last request that failed. A single failure after a quiet
+/// time is *late*: on a busy machine it has another cause, so it is counted apart. A second one reopens the gap.
 struct TrafficMeter: Sendable {
   static let requestTimeout = Duration.seconds(1)
   /// A failure shows only at its timeout. After twice that, those of a whole timeout's requests would have shown.
@@ -23,7 +23,7 @@ struct TrafficMeter: Sendable {
   var lateFailures: Int { failed.count { [lastFailure] in $0 > lastFailure } }
 
   private var lastFailure: Duration {
-    failed.reduce(.zero) { last, start in start - last < Self.quietTime ? max(last, start) : last }
+    zip([.zero] + failed, failed).filter { $1 - $0 < Self.quietTime }.map(\.1).reduce(.zero, max)
   }
 
   mutating func faultBegan(at now: Duration) { fault = now }

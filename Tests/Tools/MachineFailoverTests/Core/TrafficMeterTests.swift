@@ -24,10 +24,10 @@ import Testing
   @Test func `there is no gap while requests may still fail`() {
     #expect(measured(succeeded: [], failed: []).gap == nil)
     #expect(measured(succeeded: [1040, 1900], failed: []).gap == nil)
-    #expect(measured(succeeded: [5000, 6000], failed: [1400, 5040, 3300]).gap == nil)
+    #expect(measured(succeeded: [5000, 6000], failed: [1400, 5040, 5080]).gap == nil)
   }
 
-  @Test func `a failure after a quiet time is counted apart`() {
+  @Test func `a single failure after a quiet time is counted apart`() {
     let meter = measured(succeeded: [19_000], failed: [20_000, 1400])
 
     #expect(meter.gap == Duration.milliseconds(400))
