@@ -514,7 +514,8 @@ let moduleTable = """
   Tests/APIServer/KubeAccessTests: BootstrapTokens Bytes CoreControllers KubeAccess KubeObject KubeSchema PKI
     TestSupport
   Tests/APIServer/KubeDiscoveryTests: Catalog CustomResources KubeDiscovery KubeObject KubeSchema TestSupport
-  Tests/APIServer/KubeStorageTests: Bytes EtcdAPI EtcdClient HTTP2 KubeStorage NIOCore NIOPosix TestSupport
+  Tests/APIServer/KubeStorageTests: Bytes EtcdAPI EtcdClient HTTP2 KubeStorage NIOCore NIOPosix SwiftProtobuf
+    TestSupport
   Tests/APIServer/MasterJoinTests: BootstrapTokens KubeObject MasterJoin
   Tests/APIServer/PodSecurityTests: Admission Catalog ComponentConfig KubeAccess KubeObject KubeSchema
     PodSecurity
@@ -528,8 +529,8 @@ let moduleTable = """
     ValidationCore
   Tests/APIServer/ValidationCoreTests: KubeObject KubeSchema ValidationCore
   Tests/APIServer/ValidationRulesTests: CEL KubeObject ValidationRules
-  Tests/APIServer/WatchCacheTests: Bytes DequeModule EtcdClient KubeStorage NIOCore NIOPosix TestSupport
-    WatchCache
+  Tests/APIServer/WatchCacheTests: Bytes DequeModule EtcdClient KubeStorage NIOCore NIOEmbedded NIOPosix
+    TestSupport WatchCache
   Tests/APIServer/WebhookClientTests: HTTP KubeAccess KubeClient KubeObject KubeSchema NIOCore NIOPosix
     WebhookClient
   Tests/APIServer/WorkloadStrategiesTests: KubeObject KubeSchema ValidationCore WorkloadStrategies

@@ -11,7 +11,7 @@ enum ByteOrder {
     let common = min(left.count, right.count)
     let order = left.withUnsafeBytes { left in
       right.withUnsafeBytes { right in
-        guard let left = left.baseAddress, let right = right.baseAddress, common > 0 else { return Int32(0) }
+        guard let left = left.baseAddress, let right = right.baseAddress else { return Int32(0) }
         return memcmp(left, right, common)
       }
     }

@@ -43,14 +43,14 @@ extension StoreCache {
     var pause = Duration.zero
     while true {
       let names = lagging(behind: revision)
-      let now = ContinuousClock.now
+      let now = runtime.now
       if names.isEmpty || now >= deadline || Task.isCancelled { return names }
       if figures.revision < revision {
         // The wait is short, because a refusal does not end it.
         _ = await wait(for: revision, min(deadline - now, Self.askAgain))
       } else {
         pause = Self.consumerPolls.delay(after: pause)
-        try? await Task.sleep(for: pause)
+        try? await runtime.sleep(until: now + pause)
       }
     }
   }

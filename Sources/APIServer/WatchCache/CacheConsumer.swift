@@ -37,8 +37,8 @@ package final class CacheConsumer: Sendable {
     let watcher = try await cache.watch(request)
     let subscriber = (watcher as? StoreCacheWatcher)?.subscriber
     progress.withLock { $0 = Progress(subscriber: subscriber) }
-    guard let delay = (cache as? StoreCache)?.limits.deliveryDelay else { return watcher }
-    return DelayedCacheWatcher(watcher, by: delay)
+    guard let cache = cache as? StoreCache, let delay = cache.limits.deliveryDelay else { return watcher }
+    return DelayedCacheWatcher(watcher, by: delay, on: cache.runtime)
   }
 
   /// Records that every event before the bookmark at this revision has taken effect.

@@ -3,6 +3,8 @@ internal import PlantedBugs
 
 /// What a cache knows and decides: the objects, the latest changes, and who is to hear of them. Pure: time
 /// comes in as seconds of any steady clock, and what must be told to subscribers comes back as deliveries.
+///
+/// Invariant: the window begins at or before the snapshot's revision, and each state kept for a list lies in between.
 package struct CacheState: Sendable {
   /// What the store reports.
   package enum Write: Sendable {
@@ -75,6 +77,7 @@ package struct CacheState: Sendable {
     window = EventWindow(after: loaded.revision, prefixCount: prefixCount, limits)
     paged = []
     refusal = nil
+    checkInvariants()
     for subscriber in subscribers.all { subscriber.expire(oldest: loaded.revision) }
   }
 
@@ -117,7 +120,8 @@ package struct CacheState: Sendable {
   mutating func trim(now: Int) {
     window.trim(now: now, storedBytes: snapshot.bytes)
     let floor = window.floor
-    if !paged.isEmpty { paged.removeAll { $0.revision < floor } }
+    paged.removeAll { $0.revision < floor }
+    checkInvariants()
     // A watcher may hold an old state while its client reads nothing; that ends when it can't go on from it.
     guard floor != checkedFloor.revision, now != checkedFloor.second else { return }
     checkedFloor = (floor, now)
@@ -169,5 +173,12 @@ package struct CacheState: Sendable {
     paged.removeAll { $0.revision == snapshot.revision }
     if paged.count >= limits.pagedLists { paged.removeFirst() }
     paged.append(snapshot)
+    checkInvariants()
+  }
+
+  private func checkInvariants() {
+    assert(window.floor <= revision, "the window begins after the snapshot")
+    assert(
+      paged.allSatisfy { (window.floor...revision).contains($0.revision) }, "a list's state is out of range")
   }
 }

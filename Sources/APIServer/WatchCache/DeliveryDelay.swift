@@ -10,17 +10,22 @@ private struct DelayLine<Value: Sendable, Failure: Error>: Sendable {
     let result: Result<Value, Failure>
   }
 
+  private let runtime: any CacheRuntime
   private let items: AsyncStream<Item>
   private let input: AsyncStream<Item>.Continuation
 
   /// Reads `source` until it fails or returns nil.
-  init(_ delay: Duration, source: @escaping @Sendable () async -> Result<Value, Failure>?) {
+  init(
+    _ delay: Duration, on runtime: any CacheRuntime,
+    source: @escaping @Sendable () async -> Result<Value, Failure>?
+  ) {
     let (items, input) = AsyncStream.makeStream(of: Item.self)
+    self.runtime = runtime
     self.items = items
     self.input = input
-    let reader = Task.detached {
+    let reader = Task.detached(executorPreference: runtime.executor) {
       while let result = await source() {
-        input.yield(Item(due: .now + delay, result: result))
+        input.yield(Item(due: runtime.now + delay, result: result))
         if case .failure = result { break }
       }
       input.finish()
@@ -32,7 +37,7 @@ private struct DelayLine<Value: Sendable, Failure: Error>: Sendable {
   func next() async -> Result<Value, Failure>? {
     var iterator = items.makeAsyncIterator()
     guard let item = await iterator.next() else { return nil }
-    if item.due > .now { try? await Task.sleep(until: item.due, clock: .continuous) }
+    if item.due > runtime.now { try? await runtime.sleep(until: item.due) }
     return Task.isCancelled ? nil : item.result
   }
 
@@ -44,9 +49,9 @@ struct DelayedStoreWatch: StoreWatch {
   private let base: any StoreWatch
   private let line: DelayLine<StoreWatchEvent, StoreFailure>
 
-  init(_ base: any StoreWatch, by delay: Duration) {
+  init(_ base: any StoreWatch, by delay: Duration, on runtime: any CacheRuntime) {
     self.base = base
-    line = DelayLine(delay) { () async -> Result<StoreWatchEvent, StoreFailure>? in
+    line = DelayLine(delay, on: runtime) { () async -> Result<StoreWatchEvent, StoreFailure>? in
       do throws(StoreFailure) { return .success(try await base.next()) } catch { return .failure(error) }
     }
   }
@@ -69,9 +74,9 @@ struct DelayedCacheWatcher: CacheWatcher {
   private let base: any CacheWatcher
   private let line: DelayLine<[CacheEvent], CacheFailure>
 
-  init(_ base: any CacheWatcher, by delay: Duration) {
+  init(_ base: any CacheWatcher, by delay: Duration, on runtime: any CacheRuntime) {
     self.base = base
-    line = DelayLine(delay) { () async -> Result<[CacheEvent], CacheFailure>? in
+    line = DelayLine(delay, on: runtime) { () async -> Result<[CacheEvent], CacheFailure>? in
       do throws(CacheFailure) {
         guard let events = try await base.next() else { return nil }
         return .success(events)
@@ -86,8 +91,5 @@ struct DelayedCacheWatcher: CacheWatcher {
     return try result.get()
   }
 
-  func cancel() {
-    line.close()
-    base.cancel()
-  }
+  func cancel() { base.cancel() }
 }

@@ -49,7 +49,7 @@ struct DeltaEncoder: Sendable {
       poorDeltas = 0
       return StoredBytes(base: value)
     }
-    if best.index > 0 { bases.insert(bases.remove(at: best.index), at: 0) }
+    bases.insert(bases.remove(at: best.index), at: 0)
     return StoredBytes(base: bases[0].bytes, delta: best.delta)
   }
 

@@ -34,14 +34,16 @@ package final class DerivedMemory: Sendable {
   /// Lists have a limit of their own, so that a long one does not evict the events that watchers share.
   let items: ItemMemory
   private let limit: Int
-  private let clock = SecondsClock()
-  private let timer = DeadlineTimer()
+  private let clock: SecondsClock
+  private let timer: DeadlineTimer
   /// Keeps the sum with its parts. Objects are told to drop what they have after it is released.
   private let kept = Mutex(Retained())
 
   package init(bytes limit: Int = 16 << 20, items: ItemMemory = ItemMemory()) {
     self.limit = limit
     self.items = items
+    clock = items.clock
+    timer = DeadlineTimer(clock.runtime)
   }
 
   package var bytes: Int { kept.withLock { $0.bytes } }

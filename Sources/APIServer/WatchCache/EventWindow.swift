@@ -3,6 +3,8 @@ internal import Primitives
 
 /// The latest changes in the order of their revisions, as many as the limits allow. Old versions of objects
 /// live on here only, so these are what its size in bytes is about.
+///
+/// Invariant: `bytes` is the cost of all entries, and none of them is older than `floor`.
 package struct EventWindow: Sendable {
   private struct Entry: Sendable {
     var change: Change
@@ -25,7 +27,7 @@ package struct EventWindow: Sendable {
 
   private let limits: CacheLimits
   private var entries = Deque<Entry>()
-  private var peakCount = 0
+  private(set) var peakCount = 0
   /// Every change after this revision is here.
   package private(set) var floor: Int64
   package private(set) var bytes = 0
@@ -69,7 +71,12 @@ package struct EventWindow: Sendable {
   /// Lets go what is too much or too old, never a part of a revision only.
   mutating func trim(now: Int, storedBytes: Int) {
     peakCount = max(peakCount, entries.count)
-    defer { entries.shrinkIfSparse(peakCount: &peakCount) }
+    defer {
+      entries.shrinkIfSparse(peakCount: &peakCount)
+      assert(entries.isEmpty == (bytes == 0), "the window's size is wrong")
+      assert(
+        entries.first?.change.revision ?? floor >= floor, "the window has a change from before its floor")
+    }
     evicted.expire(now: now, windowFloor: floor)
     let most = max(limits.windowBytes, storedBytes / 12)
     while let first = entries.first {

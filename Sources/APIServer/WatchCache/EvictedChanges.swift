@@ -9,11 +9,11 @@ struct EvictedChanges: Sendable {
   /// The length of the resource's prefix in a key.
   private let prefixCount: Int
   /// One for each second in which evicted changes were made: the revision before them, and when they expire.
-  private var spans = Deque<(after: Int64, expiry: Int)>()
+  private(set) var spans = Deque<(after: Int64, expiry: Int)>()
   /// The last evicted revision of each partition. It covers the revisions after `trackedFloor`.
-  private var latest: [[UInt8]: Int64] = [:]
+  private(set) var latest: [[UInt8]: Int64] = [:]
   /// The same for each value of the indexed field, such as a pod's node. Nil stands for objects without a known one.
-  private var latestByField: [[UInt8]?: Int64] = [:]
+  private(set) var latestByField: [[UInt8]?: Int64] = [:]
   private(set) var trackedFloor: Int64
   private var hasExpired = false
 

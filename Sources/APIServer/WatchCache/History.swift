@@ -47,7 +47,10 @@ extension StoreCache {
 
   /// Returns a failure after which clients may come again.
   private func extendWindow(to start: Int64) async -> CacheFailure? {
-    defer { history.withLock { $0.task = nil } }
+    defer {
+      history.withLock { $0.task = nil }
+      scheduleTrim()
+    }
     var oldest = start + 1
     do throws(StoreFailure) {
       // The window's lower end may rise meanwhile; under much load it does so all the time.
@@ -57,7 +60,6 @@ extension StoreCache {
         let (found, reached) = try await storedChanges(prefix, after: start, upTo: end)
         guard reached == end else {
           state.withLock { $0.includeEarlierHistory(now: clock.now) }
-          scheduleTick(at: clock.instant(of: clock.now + limits.windowSeconds))
           break
         }
         let changes = try await withPrevious(found, at: start)
@@ -124,7 +126,7 @@ extension StoreCache {
   {
     var seen: Set<[UInt8]> = []
     let firsts = changes.filter { seen.insert($0.object.key).inserted }
-    let old = firsts.filter { $0.kind == .delete || $0.object.createRevision <= start }
+    let old = firsts.filter { $0.object.createRevision <= start }
     var versions = try await objects(Set(old.map(\.object.key)), at: start)
     let current = state.withLock { $0.snapshot.objects }
     return changes.compactMap { change in

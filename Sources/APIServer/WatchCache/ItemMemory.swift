@@ -19,11 +19,18 @@ package final class ItemMemory: Sendable {
   package static var now: Int { clock.now }
 
   private let limit: Int
-  private let timer = DeadlineTimer()
+  let clock: SecondsClock
+  private let timer: DeadlineTimer
   /// It may be locked while an object is, never the other way round.
   private let kept = Mutex<(entries: [Entry], bytes: Int)>(([], 0))
 
-  package init(bytes limit: Int = 64 << 20) { self.limit = limit }
+  package convenience init(bytes limit: Int = 64 << 20) { self.init(bytes: limit, clock: Self.clock) }
+
+  init(bytes limit: Int, clock: SecondsClock) {
+    self.limit = limit
+    self.clock = clock
+    timer = DeadlineTimer(clock.runtime)
+  }
 
   var bytes: Int { kept.withLock { $0.bytes } }
 
@@ -33,7 +40,7 @@ package final class ItemMemory: Sendable {
     return kept.withLock { kept in
       guard kept.bytes + entry.bytes <= limit else { return false }
       if kept.entries.isEmpty {
-        timer.set(Self.nextSweep) { [weak self] in self?.dropUnused(now: Self.now) }
+        timer.set(nextSweep) { [weak self, clock] in self?.dropUnused(now: clock.now) }
       }
       kept.entries.append(entry)
       kept.bytes += entry.bytes
@@ -41,7 +48,7 @@ package final class ItemMemory: Sendable {
     }
   }
 
-  private static var nextSweep: ContinuousClock.Instant { .now + .seconds(seconds / 3) }
+  private var nextSweep: ContinuousClock.Instant { clock.runtime.now + .seconds(Self.seconds / 3) }
 
   /// Returns when to call it again, or nil if nothing is kept.
   func dropUnused(now: Int) -> ContinuousClock.Instant? {
@@ -57,7 +64,7 @@ package final class ItemMemory: Sendable {
     return kept.withLock { kept in
       kept.entries += used
       kept.bytes -= freed
-      return kept.entries.isEmpty ? nil : Self.nextSweep
+      return kept.entries.isEmpty ? nil : nextSweep
     }
   }
 }

@@ -17,7 +17,7 @@ package struct OrderedObjects: Sendable {
 
   private let isByField: Bool
   /// No chunk is empty; positions rise over all of them.
-  private var chunks: [[CachedObject]] = []
+  private(set) var chunks: [[CachedObject]] = []
   package private(set) var count = 0
 
   package init(byField: Bool = false) { isByField = byField }

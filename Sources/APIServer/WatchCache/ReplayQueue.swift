@@ -1,6 +1,8 @@
 /// Decides when the watchers of one cache read evicted changes from the store.
 ///
 /// A partition runs one step at a time, so its watchers cannot occupy all of the `maxRunning` places.
+///
+/// Invariant: a request waits only while its partition runs or all places are taken.
 struct ReplayQueue: Sendable {
   struct Request: Sendable {
     let subscriber: Subscriber
@@ -24,6 +26,10 @@ struct ReplayQueue: Sendable {
 
   /// Returns the request that runs in its place.
   mutating func finish(_ request: Request) -> Request? {
+    assert(running.contains(request.partition), "a step has finished that was not running")
+    defer {
+      assert(running.count == Self.maxRunning || waiting.allSatisfy { running.contains($0.partition) })
+    }
     running.remove(request.partition)
     guard let index = waiting.firstIndex(where: { !running.contains($0.partition) }) else { return nil }
     running.insert(waiting[index].partition)

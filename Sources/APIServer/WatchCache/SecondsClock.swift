@@ -1,6 +1,6 @@
 /// Whole seconds since it was made: small enough to stand with each event.
 struct SecondsClock: Sendable {
-  private let runtime: any CacheRuntime
+  let runtime: any CacheRuntime
   private let origin: ContinuousClock.Instant
 
   init(_ runtime: any CacheRuntime = SystemRuntime()) {

@@ -42,6 +42,7 @@ package struct Snapshot: Sendable {
       byField?.remove(at: .init(field: value, key: previous.key))
     }
     if let object, object.fieldValue != nil { byField?.put(object) }
+    assert(byField?.count ?? 0 <= objects.count, "the index has kept an object that is gone")
   }
 
   /// Takes back `changes`, which are all since `revision`.

@@ -2,7 +2,19 @@ internal import KubeStorage
 internal import Synchronization
 internal import Timing
 
-/// The one task that brings the store's changes in.
+/// The one task that brings the store's changes in. Its states follow from the fields:
+///
+/// | State     | Condition      | What the task does |
+/// |-----------|----------------|--------------------|
+/// | Unstarted | `task == nil`  | Nothing. The first request starts it |
+/// | Loading   | `mustLoad`     | Reads all objects at one revision, and then expires every subscriber |
+/// | Resuming  | `watch == nil` | Backs off after a failure, and watches the store from the cache's revision |
+/// | Following | `watch != nil` | Applies each batch, releases the requests that wait for it, and delivers it |
+/// | Stopped   | `isStopped`    | Ends |
+///
+/// For example, the store's watch fails when the cache is at revision 50. The feed resumes after 50, and no subscriber
+/// notices. If the store has compacted up to 60 meanwhile, that watch fails too, and the feed loads revision 70. The
+/// changes in between are unknown, so the subscribers expire and their clients list again.
 struct Feed: Sendable {
   var task: Task<Void, Never>?
   var watch: (any StoreWatch)?
@@ -99,7 +111,7 @@ extension StoreCache {
   private func openWatch() async throws(StoreFailure) -> any StoreWatch {
     let watch = try await store.watch(prefix: prefix, after: state.withLock { $0.revision })
     guard let delay = limits.deliveryDelay else { return watch }
-    return DelayedStoreWatch(watch, by: delay)
+    return DelayedStoreWatch(watch, by: delay, on: runtime)
   }
 
   private func follow(_ noteSuccess: () -> Void) async throws(StoreFailure) {
@@ -149,8 +161,9 @@ extension StoreCache {
       // The report may be from before the revision that somebody waits for. Where it brings nothing new, the
       // member that it comes from is behind, and the timer asks again.
       if hasRisen, gate.hasWaiters { await askProgress() }
+    } else {
+      scheduleTrim()
     }
-    if !writes.isEmpty { scheduleTick(at: clock.instant(of: now + limits.windowSeconds)) }
   }
 
   func askProgress() async {
@@ -167,6 +180,9 @@ extension StoreCache {
   func scheduleTick(at time: ContinuousClock.Instant) {
     timer.set(time) { [weak self] in await self?.tick() }
   }
+
+  /// Call this when the window has grown, because a quiet resource has no later write that would trim it.
+  func scheduleTrim() { scheduleTick(at: clock.instant(of: clock.now + limits.windowSeconds)) }
 
   /// Ends what waited too long, asks the store how far it is where somebody needs to know, and lets old
   /// changes go. Returns when there is something to do again; nil: when something happens.

@@ -53,7 +53,7 @@ package final class StoreCache: ResourceCache {
     timer = DeadlineTimer(runtime)
     reader = AttributeReader(
       indexedPath: indexedField, memory: memory, attributes: attributes, indexedAttributes: indexedAttributes)
-    state = Mutex(CacheState(prefix: prefix, hasIndex: indexedField != nil, limits))
+    state = Mutex(CacheState(prefix: prefix, limits))
   }
 
   /// Whether there is a state to answer from.
@@ -176,11 +176,9 @@ package final class StoreCache: ResourceCache {
 
   /// The state at exactly `revision`; nil where only the store may know it.
   private func past(_ revision: Int64) async throws(CacheFailure) -> Snapshot? {
-    if isReady, current(atLeast: revision) == nil { _ = try await newEnough(.notOlderThan(revision)) }
+    if isReady { _ = try await newEnough(.notOlderThan(revision)) }
     guard case (var snapshot, let undo)? = state.withLock({ $0.past(revision) }) else { return nil }
-    if !undo.isEmpty || snapshot.revision != revision {
-      snapshot.undo(PlantedCacheBug.pagesFromLaterState.isPlanted ? [] : undo, to: revision)
-    }
+    snapshot.undo(PlantedCacheBug.pagesFromLaterState.isPlanted ? [] : undo, to: revision)
     return snapshot
   }
 

@@ -25,10 +25,10 @@ extension StoreCache {
       if case .notOlderThan(let wanted) = request.version, page.revision < wanted {
         throw .tooLargeVersion(requested: wanted, current: page.revision)
       }
-      for (index, object) in stored.objects.enumerated() {
+      for object in stored.objects {
+        // More objects than are missing were read only for a selector, with which `remaining` is unknown.
         if request.limit > 0, page.items.count == request.limit {
           page.continueKey = object.key
-          if selection.isByKey { page.remaining = stored.remaining + Int64(stored.objects.count - index) }
           return page
         }
         let object = cached(object, known.objects[object.key])

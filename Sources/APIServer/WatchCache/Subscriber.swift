@@ -3,10 +3,23 @@ internal import Synchronization
 
 /// One watcher as the cache sees it: what it wants, what waits for it, and how far it has come.
 ///
-/// It is in one of three stages: it reads the state that it began with; it reads the event window, from
-/// behind; or it is live, and is handed changes as they come. A live one whose queue is full falls back to
-/// the second stage, so that a slow client costs no memory, and fails only when the window has left it
-/// behind. One that resumes from a revision may first read evicted changes from the store.
+/// | Stage           | Its events come from | What follows |
+/// |-----------------|----------------------|--------------|
+/// | Initial         | A snapshot           | Behind, after the last object |
+/// | Behind          | The event window     | Live at the window's end. Before the window's start, a replay or a failure |
+/// | Awaiting replay | The store's history  | Behind, after one step |
+/// | Live            | The feed's `offer`   | Behind when its queue is full, so that a slow client costs no memory |
+/// | Ended           | What is still queued | Nothing. Each other stage can end |
+///
+/// For example, a client resumes after revision 10, and the window has 21 to 30. A replay brings 11 to 20, the window
+/// brings the rest, and the subscriber is live. Its client then stops reading. The queue takes 31 to 40, but has no
+/// space for 41, so the subscriber is behind at 40. When the client returns, it gets the queue, and reads the window
+/// from 41. If the window has dropped 41 by then, the watch fails, because only one that was never live gets a replay.
+///
+/// Invariants, asserted after each change:
+/// - the revision never falls, and a watch that has ended stays so;
+/// - the watcher's task is suspended only while it has nothing to do;
+/// - an empty queue counts no bytes.
 package final class Subscriber: Sendable {
   /// The state that a watch begins with, as far as it isn't read.
   struct InitialState: Sendable {
@@ -40,31 +53,37 @@ package final class Subscriber: Sendable {
     let outlet: EventOutlet?
   }
 
+  private enum Stage {
+    case initial(InitialState)
+    case behind
+    case awaitingReplay
+    case live
+    /// A watch that was cancelled has no failure.
+    case ended(CacheFailure?)
+  }
+
   private struct Inbox {
+    var stage: Stage
     var events: [CacheEvent] = []
+    /// The sum of the sizes of `events`.
     var bytes = 0
     /// All up to here was taken or is in `events`; what comes later isn't.
     var revision: Int64
-    var initial: InitialState?
     /// A bookmark is due when the watcher has caught up.
     var reportsCatchUp: Bool
     /// It began at a revision that its client named, and has not been live yet.
     var isResuming: Bool
-    /// It waits for a call of `replay`.
-    var awaitsReplay = false
-    var isLive = false
-    var isCancelled = false
-    /// Told when `events` has been taken.
-    var failure: CacheFailure?
     /// Set only while there is nothing to do: whoever changes that takes it out and resumes it.
     var waiting: Waiter?
 
-    var isIdle: Bool { (isLive || awaitsReplay) && events.isEmpty && failure == nil && !isCancelled }
+    var isLive: Bool { if case .live = stage { true } else { false } }
+    var hasEnded: Bool { if case .ended = stage { true } else { false } }
 
-    mutating func end() -> UnsafeContinuation<Void, Never>? {
-      isLive = false
-      initial = nil
-      return waiting.take()?.continuation
+    var isIdle: Bool {
+      switch stage {
+      case .live, .awaitingReplay: events.isEmpty
+      case .initial, .behind, .ended: false
+      }
     }
   }
 
@@ -85,54 +104,67 @@ package final class Subscriber: Sendable {
     self.selection = selection
     self.limits = limits
     inbox = Mutex(
-      Inbox(revision: revision, initial: initial, reportsCatchUp: reportsCatchUp, isResuming: isResuming))
+      Inbox(
+        stage: initial.map(Stage.initial) ?? .behind, revision: revision, reportsCatchUp: reportsCatchUp,
+        isResuming: isResuming))
+  }
+
+  /// Every change to the inbox goes through here.
+  @inline(__always)
+  private func update<Value: Sendable>(_ change: (inout Inbox) -> Value) -> Value {
+    inbox.withLock { inbox in
+      let (revision, hadEnded) = (inbox.revision, inbox.hasEnded)
+      let value = change(&inbox)
+      assert(inbox.revision >= revision && (inbox.hasEnded || !hadEnded), "a watch must not go back")
+      assert(inbox.waiting == nil || inbox.isIdle, "a watcher with something to do must be woken")
+      assert(inbox.events.isEmpty ? inbox.bytes == 0 : inbox.bytes >= 0, "the queue's size is wrong")
+      return value
+    }
   }
 
   // MARK: The watcher's side
 
   func turn() -> Turn {
-    inbox.withLock { inbox in
-      if inbox.isCancelled { return .ended(nil) }
+    update { inbox in
       if !inbox.events.isEmpty { return .events(Self.take(&inbox)) }
-      if let failure = inbox.failure { return .ended(failure) }
-      if let initial = inbox.initial.take() { return .initial(initial) }
-      return inbox.isLive ? .nothing : .behind(after: inbox.revision)
+      switch inbox.stage {
+      case .initial(let initial):
+        inbox.stage = .behind
+        return .initial(initial)
+      case .behind: return .behind(after: inbox.revision)
+      case .awaitingReplay, .live: return .nothing
+      case .ended(let failure): return .ended(failure)
+      }
     }
   }
 
   /// Returns the events for an outlet. If one is large, all are left to the watcher's task.
   func takeEvents() -> [CacheEvent]? {
-    inbox.withLock { inbox in
+    update { inbox in
       if inbox.bytes > CacheEvent.largeBytes, inbox.events.contains(where: \.isLarge) { return nil }
       return inbox.events.isEmpty ? nil : Self.take(&inbox)
     }
   }
 
   private static func take(_ inbox: inout Inbox) -> [CacheEvent] {
-    var size = 0
-    var end: Int?
-    if inbox.bytes >= turnBytes {
-      end = inbox.events.firstIndex { event in
-        defer { size += event.size }
-        return size >= turnBytes
-      }
-    }
-    guard let end else {
+    guard inbox.bytes > turnBytes else {
       inbox.bytes = 0
-      let events = inbox.events
-      inbox.events = []
-      return events
+      return exchange(&inbox.events, with: [])
     }
-    inbox.bytes -= size - inbox.events[end].size
-    let events = Array(inbox.events[..<end])
-    inbox.events.removeFirst(end)
-    return events
+    var (count, size) = (0, 0)
+    while size < turnBytes {
+      size += inbox.events[count].size
+      count += 1
+    }
+    inbox.bytes -= size
+    defer { inbox.events.removeFirst(count) }
+    return Array(inbox.events[..<count])
   }
 
   func resume(_ initial: InitialState) {
     guard !initial.reader.isFinished else { return }
-    inbox.withLock { inbox in
-      if !inbox.isCancelled, inbox.failure == nil { inbox.initial = initial }
+    update { inbox in
+      if !inbox.hasEnded { inbox.stage = .initial(initial) }
     }
   }
 
@@ -147,7 +179,7 @@ package final class Subscriber: Sendable {
 
   /// Resumes the task if there is something to do, and else keeps it until there is.
   func suspendIfIdle(_ waiter: Waiter) {
-    let isIdle = inbox.withLock { inbox in
+    let isIdle = update { inbox in
       guard inbox.isIdle else { return false }
       inbox.waiting = waiter
       return true
@@ -156,10 +188,9 @@ package final class Subscriber: Sendable {
   }
 
   func cancel() {
-    let waiting = inbox.withLock { inbox in
-      inbox.isCancelled = true
-      inbox.events = []
-      return inbox.end()
+    let waiting = update { inbox in
+      (inbox.stage, inbox.events, inbox.bytes) = (.ended(nil), [], 0)
+      return inbox.waiting.take()?.continuation
     }
     waiting?.resume()
   }
@@ -169,27 +200,28 @@ package final class Subscriber: Sendable {
   /// The watcher has read the window up to `revision`. `isLive`: that is all there is, and changes will be
   /// offered.
   func advance(to revision: Int64, isLive: Bool) {
-    inbox.withLock { inbox in
-      guard !inbox.isCancelled, inbox.failure == nil else { return }
+    update { inbox in
+      guard !inbox.hasEnded else { return }
       inbox.revision = max(inbox.revision, revision)
-      inbox.isLive = isLive
-      if isLive { inbox.isResuming = false }
-      if isLive, inbox.reportsCatchUp {
-        inbox.reportsCatchUp = false
+      guard isLive else { return }
+      (inbox.stage, inbox.isResuming) = (.live, false)
+      if exchange(&inbox.reportsCatchUp, with: false) {
         inbox.events.append(.bookmark(revision: inbox.revision, endsInitialEvents: false))
       }
     }
   }
 
   /// Makes `wait` last until the next call of `replay`, or the end of the watch.
-  func expectReplay() { inbox.withLock { $0.awaitsReplay = true } }
+  func expectReplay() {
+    update { if !$0.hasEnded { $0.stage = .awaitingReplay } }
+  }
 
   /// Queues the events up to `revision` that were read from the store for a watcher that is behind.
   func replay(_ events: [CacheEvent], upTo revision: Int64) {
-    let waiting = inbox.withLock { inbox -> Waiter? in
-      guard !inbox.isCancelled, inbox.failure == nil else { return nil }
-      assert(!inbox.isLive && revision >= inbox.revision, "a replay must continue where the watcher is")
-      inbox.awaitsReplay = false
+    let waiting = update { inbox -> Waiter? in
+      guard !inbox.hasEnded else { return nil }
+      assert(!inbox.isLive, "a live watcher needs no replay")
+      inbox.stage = .behind
       inbox.revision = revision
       inbox.events += events
       inbox.bytes += events.reduce(0) { $0 + $1.size }
@@ -201,21 +233,21 @@ package final class Subscriber: Sendable {
   /// Hands over what happened up to `revision`. `plain` are the events as who selects by key alone sees them.
   /// Returns the watcher's task if it has to be woken.
   func offer(_ changes: [Change], plain: Delivery.Plain, upTo revision: Int64) -> Waiter? {
-    inbox.withLock { inbox in
-      guard inbox.isLive, revision > inbox.revision, !changes.isEmpty else { return nil }
+    update { inbox in
+      guard inbox.isLive, revision > inbox.revision, let first = changes.first else { return nil }
       var (events, bytes) = (plain.events, plain.bytes)
-      if !selection.isByKey || changes[0].revision <= inbox.revision {
+      if !selection.isByKey || first.revision <= inbox.revision {
         events = changes.compactMap { $0.revision > inbox.revision ? selection.event(of: $0) : nil }
         bytes = events.reduce(0) { $0 + $1.size }
       }
-      if PlantedCacheBug.dropsEvent.isPlanted, events.count > 1 { events.removeFirst() }
+      if PlantedCacheBug.dropsEvent.isPlanted, events.count > 1 { bytes -= events.removeFirst().size }
       guard !events.isEmpty else {
         inbox.revision = revision
         return nil
       }
       let count = inbox.events.count + events.count
       if !inbox.events.isEmpty, count > limits.queuedEvents || inbox.bytes + bytes > limits.queuedBytes {
-        inbox.isLive = false
+        inbox.stage = .behind
         return nil
       }
       inbox.revision = revision
@@ -230,7 +262,7 @@ package final class Subscriber: Sendable {
   /// bookmark was queued.
   @discardableResult
   func offerBookmark(_ revision: Int64) -> Bool {
-    let (isQueued, waiting) = inbox.withLock { inbox -> (Bool, UnsafeContinuation<Void, Never>?) in
+    let (isQueued, waiting) = update { inbox -> (Bool, UnsafeContinuation<Void, Never>?) in
       guard inbox.isLive, revision >= inbox.revision else { return (false, nil) }
       inbox.revision = revision
       inbox.events.append(.bookmark(revision: revision, endsInitialEvents: false))
@@ -243,18 +275,18 @@ package final class Subscriber: Sendable {
   /// The revision after which it reads the window next, or nil if it has anything else to do first.
   var catchUpPosition: Int64? {
     inbox.withLock {
-      $0.isLive || $0.isCancelled || $0.failure != nil || !$0.events.isEmpty ? nil : $0.revision
+      if case .behind = $0.stage, $0.events.isEmpty { $0.revision } else { nil }
     }
   }
 
   var isResuming: Bool { inbox.withLock { $0.isResuming } }
-  var hasEnded: Bool { inbox.withLock { $0.isCancelled || $0.failure != nil } }
+  var hasEnded: Bool { inbox.withLock { $0.hasEnded } }
 
   /// Ends the watch, after what is queued.
   func fail(_ failure: CacheFailure) {
-    let waiting = inbox.withLock { inbox in
-      if inbox.failure == nil { inbox.failure = failure }
-      return inbox.end()
+    let waiting = update { inbox in
+      if !inbox.hasEnded { inbox.stage = .ended(failure) }
+      return inbox.waiting.take()?.continuation
     }
     waiting?.resume()
   }

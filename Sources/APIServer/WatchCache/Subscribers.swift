@@ -1,5 +1,7 @@
 /// Who wants what. Each subscriber stands in one group, by the narrowest thing that its selection asks for,
 /// so that a change costs nothing for those whom it can't concern, and reaches each of the others once.
+///
+/// Invariant: the groups have exactly the subscribers of `entries`, and no named group is empty.
 struct Subscribers: Sendable {
   private struct Entry: Sendable {
     var subscriber: Subscriber
@@ -44,10 +46,15 @@ struct Subscribers: Sendable {
   mutating func remove(_ subscriber: Subscriber) {
     guard entries.removeValue(forKey: ObjectIdentifier(subscriber)) != nil else { return }
     changeGroup(of: subscriber) { group in
-      guard let index = group.firstIndex(where: { $0 === subscriber }) else { return }
+      guard let index = group.firstIndex(where: { $0 === subscriber }) else {
+        preconditionFailure("a subscriber is missing from its group")
+      }
       group.swapAt(index, group.count - 1)
       group.removeLast()
     }
+    assert(
+      entries.isEmpty == (everywhere.isEmpty && byNamespace.isEmpty && byKey.isEmpty && byField.isEmpty),
+      "a group has outlived its subscribers")
   }
 
   private mutating func changeGroup(of subscriber: Subscriber, _ body: (inout [Subscriber]) -> Void) {
@@ -68,7 +75,7 @@ struct Subscribers: Sendable {
   }
 
   func deliveries(of changes: [Change], upTo revision: Int64) -> [Delivery] {
-    guard !changes.isEmpty, !entries.isEmpty else { return [] }
+    guard !changes.isEmpty else { return [] }
     var deliveries: [Delivery] = []
     if !everywhere.isEmpty {
       deliveries.append(Delivery(subscribers: everywhere, changes: changes, revision: revision))
@@ -95,8 +102,7 @@ struct Subscribers: Sendable {
 
   /// The key up to each slash after the resource's prefix.
   private func namespaces(of key: [UInt8]) -> [[UInt8]] {
-    guard key.count > prefix.count else { return [] }
-    return (prefix.count..<key.count).compactMap { key[$0] == UInt8(ascii: "/") ? Array(key[...$0]) : nil }
+    key.indices.dropFirst(prefix.count).compactMap { key[$0] == UInt8(ascii: "/") ? Array(key[...$0]) : nil }
   }
 
   /// The values that the change has to do with; an object that can't be decoded belongs to all of them.

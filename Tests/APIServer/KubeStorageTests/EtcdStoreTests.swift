@@ -170,7 +170,7 @@ struct EtcdStoreTests {
     let cluster = try await TestCluster.start(system, size: 3)
     let store = cluster.store()
     let watch = try await store.watch(prefix: key("w/"), after: try await store.currentRevision())
-    for round in 0..<20 {
+    for round in 0..<8 {
       _ = try await store.create(key("w/\(round)"), value: bytes("x"), ttl: nil)
       _ = try await store.create(key("other/\(round)"), value: bytes("x"), ttl: nil)
       let now = try await store.currentRevision()

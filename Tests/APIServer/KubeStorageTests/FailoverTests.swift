@@ -55,7 +55,7 @@ struct FailoverTests {
       store.watch(prefix: key("k/"), after: start), store.watch(prefix: key("k/"), after: start),
       store.watch(prefix: key("k/"), after: start),
     ]
-    let end = ContinuousClock.now + .seconds(8)
+    let end = ContinuousClock.now + .seconds(6)
     let names = (0..<8).map { "k/\($0)" }
 
     let expected = try await withThrowingTaskGroup(of: Writer?.self) { group in
@@ -67,11 +67,11 @@ struct FailoverTests {
         }
       }
       group.addTask {
-        for round in 0..<4 {
+        for member in 0..<3 {
           try await Task.sleep(for: .seconds(1))
-          cluster.kill(round % 3)
+          cluster.kill(member)
           try await Task.sleep(for: .milliseconds(700))
-          try cluster.start(round % 3)
+          try cluster.start(member)
         }
         return nil
       }

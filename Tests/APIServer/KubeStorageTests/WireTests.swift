@@ -2,6 +2,7 @@ import EtcdAPI
 import EtcdClient
 import Foundation
 import NIOCore
+import SwiftProtobuf
 import Testing
 
 @testable import KubeStorage
@@ -98,5 +99,51 @@ import Testing
         _ = try? WriteResponse(decoding: ByteBuffer(bytes: bytes))
       }
     }
+  }
+
+  @Test(arguments: [true, false]) func `A range and a receipt have each of their fields`(flag: Bool) throws {
+    let range = StoreRequests.range(
+      [1], end: [2], limit: 3, revision: 4, countsOnly: flag, isSerializable: !flag)
+    let write = StoreRequests.write(
+      StoreWrite(key: [1], value: nil, modRevision: 1), lease: 0, receipt: ([2], [3]))
+
+    var expected = Etcdserverpb_RangeRequest()
+    (expected.key, expected.rangeEnd, expected.limit, expected.revision) = (Data([1]), Data([2]), 3, 4)
+    (expected.countOnly, expected.serializable) = (flag, !flag)
+    #expect(range == ProtobufBytes.encode(expected))
+    let receipt = try ProtobufBytes.decode(Etcdserverpb_TxnRequest.self, write).success.last?.requestPut
+    #expect(receipt?.key == Data([2]) && receipt?.value == Data([3]))
+    #expect([[1, 2], [1, 0xFF], [0xFF], []].map(KeyRange.end) == [[1, 3], [2], [0], [0]])
+  }
+
+  /// Adds field 15 of a later etcd. Its content is no valid field, so a reader fails unless it skips that.
+  private func extended<Value: Message>(_: Value.Type, _ fill: (inout Value) -> Void) throws -> Value {
+    var message = try Value(serializedBytes: [0x7A, 1, 0xFF] as [UInt8])
+    fill(&message)
+    return message
+  }
+
+  @Test func `Responses are read exactly, and unknown fields are skipped at every level`() throws {
+    let object = StoredObject(key: [1], value: [2], modRevision: 4, createRevision: 3)
+    let header = try extended(Etcdserverpb_ResponseHeader.self) { ($0.revision, $0.raftTerm) = (9, 8) }
+    let pair = try extended(Mvccpb_KeyValue.self) {
+      ($0.key, $0.value, $0.createRevision, $0.modRevision) = (Data([1]), Data([2]), 3, 4)
+    }
+    let range = try extended(Etcdserverpb_RangeResponse.self) { $0.kvs = [pair] }
+    let operation = try extended(Etcdserverpb_ResponseOp.self) { $0.responseRange = range }
+    let transaction = try extended(Etcdserverpb_TxnResponse.self) {
+      ($0.header, $0.responses) = (header, [operation])
+    }
+    let events = try [Mvccpb_Event.EventType.put, .delete].map { type in
+      try extended(Mvccpb_Event.self) { ($0.type, $0.kv, $0.prevKv) = (type, keyValue([1], at: 4), pair) }
+    }
+    let watch = try extended(Etcdserverpb_WatchResponse.self) { $0.events = events }
+
+    let write = try WriteResponse(decoding: ProtobufBytes.encode(transaction))
+    let changes = try WatchResponse(decoding: ProtobufBytes.encode(watch)).changes
+
+    #expect(write.revision == 9 && write.found == [object] && changes.map(\.kind) == [.put, .delete])
+    #expect(
+      changes.map(\.object) == [StoredObject(key: [1], value: [], modRevision: 4, createRevision: 0), object])
   }
 }

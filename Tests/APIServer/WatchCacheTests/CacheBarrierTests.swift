@@ -1,129 +1,92 @@
 import KubeStorage
-import Synchronization
+import TestSupport
 import Testing
 
 @testable import WatchCache
 
-@Suite("The barrier of watch caches", .timeLimit(.minutes(2)))
-struct CacheBarrierTests {
-  /// Counts the objects that a consumer has seen being added.
-  private final class Counter: Sendable {
-    private let count = Mutex(0)
+@Suite struct CacheBarrierTests {
+  private let test = TestCache()
+  private let request = WatchRequest(scope: Things.scope("/things/a/"), start: .after(0), bookmarks: false)
 
-    var value: Int { count.withLock { $0 } }
-
-    /// Processes events as an informer does, until the task is cancelled.
-    func run(_ consumer: CacheConsumer, scope: CacheScope) async {
-      while !Task.isCancelled {
-        count.withLock { $0 = 0 }
-        let request = WatchRequest(scope: scope, start: .state(.any, endBookmark: true), bookmarks: true)
-        guard let watcher = try? await consumer.watch(request) else { return }
-        while let events = try? await watcher.next() {
-          for event in events {
-            if case .added = event { count.withLock { $0 += 1 } }
-            if case .bookmark(let revision, _) = event { consumer.recordProcessed(upTo: revision) }
-          }
-        }
-        watcher.cancel()
-      }
+  private func barrier(_ test: TestCache, timeout: Duration = .seconds(1)) -> VirtualTask<
+    CacheBarrier.Outcome
+  > {
+    test.time.start { [cache = test.cache] in
+      try await CacheBarrier.wait(for: { [cache] }, in: cache.store, until: cache.runtime.now + timeout)
     }
   }
 
-  private let store = MemoryStore()
+  @Test(arguments: [true, false]) func `it queues one bookmark, and waits until a consumer has processed it`(
+    writes: Bool
+  ) {
+    let consumer = CacheConsumer(name: "informer", of: test.cache)
+    let client = test.read { [request] in try await consumer.watch(request) }
+    let revisions = writes ? [test.put(), test.putOther()] : [1]
 
-  private func makeCache(delay: Duration? = nil) -> StoreCache {
-    var limits = CacheLimits()
-    limits.deliveryDelay = delay
-    return StoreCache(store: store, prefix: Things.prefix, limits: limits, attributes: Things.attributes)
+    let waiting = barrier(test)
+    test.time.advance(by: .milliseconds(100))
+    #expect(waiting.isWaiting && client.revisions == revisions)
+    consumer.recordProcessed(upTo: test.store.revision)
+    test.time.advance(by: .milliseconds(10))
+
+    #expect(waiting.value == CacheBarrier.Outcome(revision: test.store.revision, lagging: []))
+    client.task.cancel()
+    #expect(barrier(test, timeout: .zero).value?.lagging == ["informer"])
   }
 
-  private func barrier(_ cache: StoreCache, timeout: Duration = .seconds(60)) async throws
-    -> CacheBarrier.Outcome
-  {
-    try await CacheBarrier.wait(for: { [cache] }, in: store, until: ContinuousClock.now + timeout)
+  @Test func `a consumer gets its bookmark only when it is live and all changes were offered`() throws {
+    let consumer = CacheConsumer(name: "informer", of: test.cache)
+    let watcher = try test.time.start { [request] in try await consumer.watch(request) }.get()
+    #expect(!consumer.poll(for: 2, delivered: 2))
+    let client = test.read { watcher }
+
+    for delivered in Int64(1)...3 { #expect(!consumer.poll(for: 2, delivered: delivered)) }
+
+    #expect(client.revisions == [2])
   }
 
-  @Test("a consumer has processed every earlier write when it returns", arguments: [false, true])
-  func consumerIsSynced(isDelayed: Bool) async throws {
-    // given a consumer of one namespace
-    let cache = makeCache(delay: isDelayed ? Duration.milliseconds(20) : nil)
-    defer { cache.stop() }
-    let (consumer, counter) = (CacheConsumer(name: "counter", of: cache), Counter())
-    let task = Task { await counter.run(consumer, scope: Things.scope("/things/a/")) }
-    defer { task.cancel() }
-    for number in 1...10 {
-      // when the latest write is one that neither it nor the cache receives
-      store.put("/things/a/\(number)", "x||")
-      let revision = store.put("/others/1", "\(number)")
-      let outcome = try await barrier(cache)
-      // then
-      #expect(outcome == CacheBarrier.Outcome(revision: revision, lagging: []))
-      #expect(counter.value == number)
-    }
+  @Test func `it names what lags at the deadline, or when it is cancelled`() {
+    let consumers = ["c", "b", "a"].map { CacheConsumer(name: $0, of: test.cache) }
+    consumers[1].close()
+    let cancelled = barrier(test)
+    cancelled.cancel()
+    #expect(cancelled.value?.lagging == ["a", "c"])
+
+    test.store.holdUp(true)
+    test.put()
+    let late = barrier(test)
+    test.time.advance(by: .milliseconds(999))
+    #expect(late.isWaiting)
+    test.time.advance(by: .milliseconds(1))
+    #expect(late.value?.lagging == ["the watch cache of /things/"])
   }
 
-  @Test("at the deadline it names the cache or the consumer that lags")
-  func namesWhatLags() async throws {
-    let cache = makeCache()
-    defer { cache.stop() }
-    cache.start()
-    _ = try await barrier(cache)
+  @Test(arguments: [true, false])
+  func `it waits for no cache that has not started, or is stopped or refused meanwhile`(isStopped: Bool) {
+    #expect(barrier(test).value?.lagging == [])
+    test.store.pause(.page)
+    test.load()
+    let waiting = barrier(test)
+    #expect(waiting.isWaiting)
 
-    let consumer = CacheConsumer(name: "idle", of: cache)
-    let withConsumer = try await barrier(cache, timeout: .milliseconds(20))
-    #expect(withConsumer.lagging == ["idle"])
-    consumer.close()
+    if isStopped { test.cache.stop() } else { test.cache.changeState { $0.refuse("no key") } }
+    test.time.advance(by: .milliseconds(100))
 
-    store.holdUp(true)
-    store.put("/things/a/1", "x||")
-    let heldUp = try await barrier(cache, timeout: .milliseconds(20))
-    #expect(heldUp.lagging == ["the watch cache of /things/"])
+    #expect(waiting.value?.lagging == [])
   }
 
-  @Test("it waits neither for a cache that never started nor for one that stops meanwhile")
-  func stoppedCache() async throws {
-    let cache = makeCache()
-    let unstarted = try await barrier(cache)
-    #expect(unstarted.lagging.isEmpty)
+  @Test func `only after the store was restored from a backup, it waits for the cache to load again`() {
+    let backup = test.put()
+    test.put("a/2")
+    test.load()
+    #expect(barrier(test).value?.lagging == [] && test.calls(after: .seconds(1)) == ["revision"])
 
-    cache.start()
-    _ = try await barrier(cache)
-    store.holdUp(true)
-    store.put("/things/a/1", "x||")
-    let waiting = Task { try await barrier(cache) }
-    while !cache.gate.hasWaiters { try await Task.sleep(for: .milliseconds(1)) }
-    cache.stop()
-    let stopped = try await waiting.value
-    #expect(stopped.lagging.isEmpty)
-  }
+    test.store.setBack(to: backup)
+    let waiting = barrier(test)
+    #expect(waiting.isWaiting)
+    test.time.advance(by: .milliseconds(50))
 
-  @Test("after the store was restored from a backup, it waits for the cache to load again")
-  func restoredStore() async throws {
-    let cache = makeCache()
-    defer { cache.stop() }
-    let backup = store.put("/things/a/1", "x||")
-    store.put("/things/a/2", "x||")
-    cache.start()
-    _ = try await barrier(cache)
-
-    store.setBack(to: backup)
-    let outcome = try await barrier(cache)
-    #expect(outcome == CacheBarrier.Outcome(revision: backup, lagging: []))
-    #expect(cache.figures.objects == 1)
-  }
-
-  @Test("with a delivery delay, a write reaches the cache no sooner than that")
-  func delay() async throws {
-    let cache = makeCache(delay: .milliseconds(50))
-    defer { cache.stop() }
-    cache.start()
-    _ = try await barrier(cache)
-
-    let start = ContinuousClock.now
-    store.put("/things/a/1", "x||")
-    _ = try await barrier(cache)
-    let elapsed = ContinuousClock.now - start
-    #expect(elapsed >= Duration.milliseconds(50))
-    #expect(cache.figures.objects == 1)
+    #expect(
+      waiting.value == CacheBarrier.Outcome(revision: backup, lagging: []) && test.cache.figures.objects == 1)
   }
 }

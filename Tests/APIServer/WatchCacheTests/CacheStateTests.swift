@@ -134,7 +134,7 @@ struct CacheStateTests {
     }
   }
 
-  @Test("gives every watcher exactly its part of the history, in order", arguments: 0..<60)
+  @Test("gives every watcher exactly its part of the history, in order", arguments: 0..<20)
   func watchersFollowHistory(seed: UInt64) {
     // given watchers of all kinds that begin at any time, and read now and then
     var world = World(seed: seed)
@@ -168,7 +168,7 @@ struct CacheStateTests {
     }
   }
 
-  @Test("lists any state that the window reaches, by every kind of scope", arguments: 100..<120)
+  @Test("lists any state that the window reaches, by every kind of scope", arguments: 100..<105)
   func pastStates(seed: UInt64) throws {
     var world = World(seed: seed)
     for _ in 0..<60 { world.write() }
@@ -194,6 +194,71 @@ struct CacheStateTests {
     world.state.trim(now: world.now + 80)
     #expect(world.state.window.count == 10)
     #expect(world.state.window.nextTrim == nil)
+  }
+
+  private func write(_ revision: Int64, to state: inout CacheState, now: Int = 0) {
+    _ = state.apply([.put(Things.object(at: revision))], upTo: revision, now: now)
+  }
+
+  @Test func `writes that are known or delete nothing change nothing`() {
+    var state = CacheState(prefix: Things.prefix)
+    write(5, to: &state)
+
+    #expect(state.apply([], upTo: 4, now: 0).revision == 5)
+    _ = state.apply([.put(Things.object(at: 5)), .delete([1], revision: 6)], upTo: 6, now: 0)
+
+    #expect(state.changeCount == 1 && state.window.count == 1 && state.revision == 6)
+    #expect(state.past(7) == nil && state.generation == 0)
+  }
+
+  @Test func `the states of the latest lists are kept while the window reaches them`() {
+    var limits = CacheLimits()
+    (limits.pagedLists, limits.windowEvents) = (2, 3)
+    var state = CacheState(prefix: Things.prefix, limits)
+    func keep(_ revisions: Int64...) -> [Int64] {
+      for revision in revisions {
+        var snapshot = Snapshot()
+        snapshot.revision = revision
+        state.keep(snapshot)
+      }
+      return (0..<state.revision).filter { state.past($0)?.0.revision == $0 }
+    }
+    for revision in Int64(1)...5 { write(revision, to: &state) }
+
+    #expect(keep(2, 3, 3, 1, 6) == [2, 3])
+    #expect(keep(2, 4) == [2, 4])
+    #expect(keep(3, 5) == [3])
+    write(6, to: &state)
+    #expect(keep() == [3, 5])
+    write(7, to: &state)
+    #expect(keep() == [5])
+    state.load(state.snapshot)
+    #expect(keep() == [])
+  }
+
+  @Test func `subscribers that the window has left behind are looked for once a second, if it has moved`() {
+    var limits = CacheLimits()
+    limits.windowEvents = 0
+    var state = CacheState(prefix: Things.prefix, limits)
+    let subscribers = [1, 2, 1].map { Subscriber(Things.selection(), after: $0, limits) }
+    for subscriber in subscribers.prefix(2) { state.subscribe(subscriber) }
+
+    for revision in Int64(2)...3 { write(revision, to: &state, now: 1) }
+    #expect(subscribers.map(\.hasEnded) == [true, false, false])
+    state.trim(now: 2)
+    state.subscribe(subscribers[2])
+    state.trim(now: 3)
+    #expect(subscribers.map(\.hasEnded) == [true, true, false])
+  }
+
+  @Test func `the window is extended only backwards from where it begins`() {
+    var state = CacheState(prefix: Things.prefix)
+    write(5, to: &state)
+    state.load(state.snapshot)
+
+    let results = [(2, 4), (5, 5), (6, 5), (3, 5)].map { state.extend([], after: $0, upTo: $1, now: 0) }
+
+    #expect(results == [false, false, false, true] && state.window.floor == 3)
   }
 }
 

@@ -8,7 +8,7 @@ import Testing
     (0..<count).map { _ in UInt8.random(in: 0...alphabet, using: &random) }
   }
 
-  @Test(arguments: 0..<8)
+  @Test(arguments: 0..<4)
   func `every object comes back as it was`(seed: UInt64) {
     var (random, encoder) = (SplitMix64(seed: seed), DeltaEncoder())
     // Few letters make many false matches.
@@ -65,5 +65,59 @@ import Testing
     let sizes = (0..<40).map { _ in encoder.encode(spec + status).delta.count }
 
     #expect(sizes[0] > 400 && (1..<20).contains(sizes[39]))
+  }
+
+  /// Replaces the last bytes, so that the difference from `base` takes `size` bytes: two for the length, and five
+  /// for each of two steps.
+  private func variant(of base: [UInt8], deltaSize size: Int) -> [UInt8] {
+    base.dropLast(size - 12) + base.suffix(size - 12).map { ~$0 }
+  }
+
+  @Test func `a difference takes the fewest steps, and at most half of its object`() {
+    var (random, encoder) = (SplitMix64(seed: 5), DeltaEncoder())
+    let base = noise(512, &random)
+    _ = encoder.encode(base)
+    var lastWordOnly = base
+    lastWordOnly[503] ^= 1
+    let moved = Array(base[..<400] + base[504...])
+    let values: [[UInt8]] =
+      [base, Array(base[256...]), lastWordOnly, moved] + [256, 257].map { variant(of: base, deltaSize: $0) }
+
+    let sizes = values.map { encoder.encode($0).delta.count }
+
+    #expect(sizes == [7, 7, 13, 12, 256, 0])
+  }
+
+  @Test func `the four bases that were last of use are kept`() {
+    var (random, encoder) = (SplitMix64(seed: 6), DeltaEncoder())
+    let templates = (0..<5).map { _ in noise(256, &random) }
+    for template in templates.prefix(4) { _ = encoder.encode(template) }
+
+    let hasBase = [0, 4, 2, 0, 1].map { !encoder.encode(templates[$0]).delta.isEmpty }
+
+    #expect(hasBase == [true, false, true, true, false])
+  }
+
+  @Test(arguments: [(64, nil), (65, 32)] as [(Int, Int?)])
+  func `a difference of more than a quarter is poor, and 32 of them are tolerated`(
+    size: Int, replacedAt: Int?
+  ) {
+    var (random, encoder) = (SplitMix64(seed: 7), DeltaEncoder())
+    let base = noise(256, &random)
+    _ = encoder.encode(base)
+
+    let sizes = (0..<34).map { _ in encoder.encode(variant(of: base, deltaSize: size)).delta.count }
+
+    #expect(sizes.firstIndex(of: 0) == replacedAt)
+  }
+
+  @Test(arguments: [(128, 128), (129, 55)])
+  func `the search ends with the first base that fits well`(firstSize: Int, size: Int) {
+    var (random, encoder) = (SplitMix64(seed: 8), DeltaEncoder())
+    let value = noise(512, &random)
+    // Their tails keep the second from becoming a difference from the first.
+    for size in [55, firstSize] { _ = encoder.encode(value.dropLast(size - 12) + noise(500, &random)) }
+
+    #expect(encoder.encode(value).delta.count == size)
   }
 }

@@ -41,4 +41,16 @@ import Testing
       }
     }
   }
+
+  @Test func `chunks are filled to 384 objects, and split above 512`() {
+    let reader = Things.reader(hasIndex: false)
+    var objects = OrderedObjects()
+    for number in 1000..<1385 { objects.append(Things.object("b/\(number)", reader: reader)) }
+    for number in 0..<128 { objects.put(Things.object("a/\(number)", reader: reader)) }
+    #expect(objects.chunks.map(\.count) == [512, 1])
+
+    objects.put(Things.object("a/last", reader: reader))
+
+    #expect(objects.chunks.map(\.count) == [256, 257, 1])
+  }
 }

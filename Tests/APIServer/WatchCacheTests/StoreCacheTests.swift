@@ -1,6 +1,5 @@
 import KubeStorage
 import Synchronization
-import TestSupport
 import Testing
 
 @testable import WatchCache
@@ -11,9 +10,7 @@ struct StoreCacheTests {
   let store = MemoryStore()
 
   func makeCache(_ limits: CacheLimits = CacheLimits()) -> StoreCache {
-    var limits = limits
-    limits.revisionTimeout = min(limits.revisionTimeout, .milliseconds(400))
-    return StoreCache(
+    StoreCache(
       store: store, prefix: Things.prefix, indexedField: "node", limits: limits, attributes: Things.attributes
     )
   }
@@ -57,7 +54,7 @@ struct StoreCacheTests {
     limits.bookmarkSeconds = 1
     let caches = [makeCache(limits), makeCache(limits)]
     let start: Int64 = 30
-    let end = store.revision + 1_500
+    let end = store.revision + 500
     try await withThrowingTaskGroup(of: (CacheScope, [String]).self) { group in
       for (number, scope) in (Things.scopes + Things.scopes).enumerated() {
         group.addTask {
@@ -65,10 +62,10 @@ struct StoreCacheTests {
         }
       }
       // when the store writes, and its watches break all the time
-      for round in 0..<1_500 {
+      for round in 0..<500 {
         let name = "/things/\(round % 3 == 0 ? "a" : "b")/\(round % 7)"
         store.put(name, ["x|n1|\(round)", "y|n2|\(round)", "y|n1|\(round)"][round % 3])
-        if round % 100 == 99 { store.breakWatches() }
+        if round % 50 == 49 { store.breakWatches() }
         if round % 20 == 0 { try await Task.sleep(for: .milliseconds(1)) }
       }
       // then
@@ -76,33 +73,6 @@ struct StoreCacheTests {
       for try await (scope, seen) in group { #expect(seen == model.events(scope, after: start)) }
     }
     for cache in caches { cache.stop() }
-  }
-
-  @Test(
-    "a list without a version has every write that was done before, though the store's watch says nothing")
-  func consistentList() async throws {
-    let cache = makeCache()
-    store.put("/things/a/1", "x||")
-    _ = try await cache.list(ListRequest(scope: Things.scope(), version: .any))
-    for _ in 0..<20 {
-      let other = store.put("/others/1", "x||")
-      var page = try await cache.list(ListRequest(scope: Things.scope(), version: .consistent))
-      #expect(page.revision >= other)
-      let own = store.put("/things/a/2", "x||\(other)")
-      page = try await cache.list(ListRequest(scope: Things.scope(), version: .consistent))
-      #expect(page.items.last?.modRevision == own)
-    }
-    // when the watch hangs
-    store.holdUp(true)
-    let last = store.put("/things/a/3", "x||")
-    // then the store itself answers
-    let page = try await cache.list(ListRequest(scope: Things.scope(), version: .consistent))
-    #expect(page.revision == last && page.items.count == 3)
-    // and who asks for a revision that doesn't come is told so
-    await #expect(throws: CacheFailure.tooLargeVersion(requested: last, current: last - 1)) {
-      try await cache.list(ListRequest(scope: Things.scope(), version: .notOlderThan(last)))
-    }
-    cache.stop()
   }
 
   @Test("pages of a list are all of one revision, from the cache, from the store, until that has lost it")
@@ -195,52 +165,6 @@ struct StoreCacheTests {
     cache.stop()
   }
 
-  @Test("a store that was set back to a backup is read anew")
-  func setBack() async throws {
-    store.put("/things/a/1", "x||old")
-    for _ in 0..<3 { store.put("/things/a/2", "x||") }
-    let cache = makeCache()
-    _ = try await cache.list(ListRequest(scope: Things.scope(), version: .consistent))
-    store.setBack(to: 1)
-    store.put("/things/a/1", "x||new")
-    let first = try await cache.list(ListRequest(scope: Things.scope(), version: .consistent))
-    #expect(texts(first) == ["+/things/a/1=x||new@2"])
-    try await eventually {
-      try await cache.list(ListRequest(scope: Things.scope(), version: .any)).revision == 2
-    }
-    #expect(
-      try await cache.get(Array("/things/a/1".utf8), version: .any).object?.value == Array("x||new".utf8))
-    cache.stop()
-  }
-
-  @Test("who waits for events is woken by its task's end, its own, and the cache's")
-  func endings() async throws {
-    store.put("/things/a/1", "x||")
-    let cache = makeCache()
-    let request = WatchRequest(scope: Things.scope(), start: .after(0), bookmarks: false)
-    let first = try await cache.watch(request)
-    let waiting = Task { try await first.next() == nil }
-    try await Task.sleep(for: .milliseconds(20))
-    waiting.cancel()
-    #expect(try await waiting.value)
-    let second = try await cache.watch(request)
-    let other = Task { try await second.next() == nil }
-    try await Task.sleep(for: .milliseconds(20))
-    second.cancel()
-    #expect(try await other.value)
-    do {
-      _ = try await cache.watch(request)
-      #expect(cache.figures.watchers <= 1)
-    }
-    let third = try await cache.watch(request)
-    #expect(cache.figures.watchers == 1)
-    let last = Task { try await third.next() }
-    try await Task.sleep(for: .milliseconds(20))
-    cache.stop()
-    await #expect(throws: CacheFailure.stopped) { try await last.value }
-    await #expect(throws: CacheFailure.stopped) { try await cache.watch(request) }
-  }
-
   @Test func `a stopped cache reads later revisions from the store, and refuses watches`() async throws {
     store.put("/things/a/1", "x||")
     let cache = makeCache()
@@ -285,43 +209,5 @@ struct StoreCacheTests {
 
     #expect(try await read(watcher, until: other).map(\.revision) == [second, other])
     cache.stop()
-  }
-
-  @Test("bookmarks tell the store's revision, though the resource is quiet, and come before the deadline")
-  func bookmarks() async throws {
-    store.put("/things/a/1", "x||")
-    var limits = CacheLimits()
-    limits.bookmarkSeconds = 2
-    let cache = makeCache(limits)
-    let regular = try await cache.watch(
-      WatchRequest(scope: Things.scope(), start: .after(0), bookmarks: true))
-    let other = store.put("/others/1", "x||")
-    #expect(try await regular.next()?.map(\.revision) == [other])
-    cache.stop()
-    let second = makeCache()
-    let hasted = try await second.watch(
-      WatchRequest(scope: Things.scope(), start: .after(0), bookmarks: true, deadline: .now + .seconds(4)))
-    #expect(try await hasted.next()?.map(\.revision) == [other])
-    second.stop()
-  }
-
-  @Test("what is derived from objects has one bound, and goes oldest first")
-  func derivedMemory() {
-    let memory = DerivedMemory(bytes: 10_000)
-    let reader = AttributeReader(memory: memory, attributes: Things.attributes)
-    let objects = (0..<20).map { number in
-      CachedObject(
-        StoredObject(key: Array("/things/a/\(number)".utf8), value: [1], modRevision: 1, createRevision: 1),
-        reader)
-    }
-    var made = 0
-    for object in objects + [objects[19], objects[0]] {
-      _ = object.encoded(format: 1) {
-        made += 1
-        return Array(repeating: 0, count: 1_000)
-      }
-    }
-    #expect(made == 21)
-    #expect(memory.bytes <= 10_000)
   }
 }

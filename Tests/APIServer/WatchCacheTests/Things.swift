@@ -9,7 +9,7 @@ enum Things {
   static let prefix = Array("/things/".utf8)
 
   static func attributes(_ object: StoredObject) -> ObjectAttributes? {
-    let parts = String(decoding: object.value, as: UTF8.self).split(
+    let parts = String(decoding: object.value.prefix(16), as: UTF8.self).split(
       separator: "|", omittingEmptySubsequences: false)
     let path = String(decoding: object.key, as: UTF8.self).split(separator: "/").map(String.init)
     guard parts.count > 1, path.count == 3 else { return nil }
@@ -20,6 +20,26 @@ enum Things {
   static func reader(hasIndex: Bool = true) -> AttributeReader {
     AttributeReader(indexedPath: hasIndex ? "node" : nil, memory: DerivedMemory(), attributes: attributes)
   }
+
+  private static let sharedReader = reader()
+
+  /// The object at /things/`name`. Its value is padded to `size` bytes.
+  static func object(
+    _ name: String = "a/1", _ text: String = "x||", at revision: Int64 = 1, size: Int = 0,
+    reader: AttributeReader = sharedReader
+  ) -> CachedObject {
+    let value = Array((text + String(repeating: "-", count: max(size - text.utf8.count, 0))).utf8)
+    return CachedObject(
+      StoredObject(key: prefix + name.utf8, value: value, modRevision: revision, createRevision: 1), reader)
+  }
+
+  static func creation(_ name: String = "a/1", _ text: String = "x||", at revision: Int64, size: Int = 0)
+    -> Change
+  {
+    Change(revision: revision, object: object(name, text, at: revision, size: size), previous: nil)
+  }
+
+  static func selection(_ scope: CacheScope = scope()) -> Selection { Selection(scope, indexedPath: "node") }
 
   static func scope(
     _ path: String = "/things/", isSingleKey: Bool = false, label: String? = nil, node: String? = nil

@@ -34,9 +34,10 @@ final class AvailabilityMonitor: Sendable {
     state = Mutex(State(health: StoreHealth(endpoints: endpoints.map(\.description))))
     var options = options
     options.strategy = .pinned
-    options.firstEndpoint = 0
     options.retries.maxTries = 1
-    probes = endpoints.map { StoreLane(endpoints: [$0], options: options, on: lanes[0].eventLoop) }
+    probes = endpoints.map {
+      StoreLane(endpoints: [$0], options: options, on: lanes[0].eventLoop, connect: lanes[0].connect)
+    }
   }
 
   var health: StoreHealth { state.withLock { $0.health } }

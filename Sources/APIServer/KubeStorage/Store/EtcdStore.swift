@@ -31,9 +31,16 @@ package final class EtcdStore: ObjectStore {
 
   /// Connects with the first call. Each loop's calls go to one member as long as it lives, so that they share
   /// packets and system calls; which one is left to chance, so that replicas differ.
-  package init(
+  package convenience init(
     _ store: StoreAccess, on group: any EventLoopGroup, options: Options = Options(),
     warn: (@Sendable (String) -> Void)? = nil
+  ) {
+    self.init(store, on: group, options: options, warn: warn, connect: nil)
+  }
+
+  init(
+    _ store: StoreAccess, on group: any EventLoopGroup, options: Options, warn: (@Sendable (String) -> Void)?,
+    connect: StoreLane.Connect?
   ) {
     PlantedBugSetting.apply()
     let endpoints = store.endpoints
@@ -53,7 +60,7 @@ package final class EtcdStore: ObjectStore {
     lanes = group.makeIterator().enumerated().map { index, loop in
       client.seed = UInt64(index) + 1
       client.firstEndpoint = Int.random(in: endpoints.indices)
-      return StoreLane(endpoints: endpoints, options: client, on: loop)
+      return StoreLane(endpoints: endpoints, options: client, on: loop, connect: connect)
     }
     monitor = AvailabilityMonitor(endpoints: endpoints, options: client, lanes: lanes, epoch: epoch)
   }

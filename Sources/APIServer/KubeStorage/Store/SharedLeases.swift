@@ -30,7 +30,7 @@ final class SharedLeases {
   /// A lease that keeps an object for `timeToLive` seconds, and at most a twentieth or a minute more.
   func ask(for timeToLive: Int64, _ asker: Asker) {
     if let lease = current[timeToLive], lease.objects < Self.maxObjects,
-      lease.expiresAt >= .now() + .seconds(timeToLive)
+      lease.expiresAt >= client.eventLoop.now + .seconds(timeToLive)
     {
       current[timeToLive]?.objects += 1
       asker.resume(returning: .success(lease.id))
@@ -48,13 +48,13 @@ final class SharedLeases {
   private func grant(_ timeToLive: Int64) {
     let granted = timeToLive + min(max(timeToLive / 20, 1), 60)
     let request = Etcdserverpb_LeaseGrantRequest.with { $0.ttl = granted }
-    let expiry = NIODeadline.now() + .seconds(granted)
+    let expiry = client.eventLoop.now + .seconds(granted)
     // A lease too many runs out by itself, so that it may be asked for again like a read.
     client.call(RPC.Lease.leaseGrant, ProtobufBytes.encode(request), kind: .read) { result in
       let askers = self.askers.removeValue(forKey: timeToLive) ?? []
       let response = Self.id(result)
       if case .success(let id) = response {
-        let now = NIODeadline.now()
+        let now = self.client.eventLoop.now
         self.current = self.current.filter { $0.value.expiresAt > now }
         self.current[timeToLive] = Lease(id: id, expiresAt: expiry, objects: askers.count)
       }

@@ -1,5 +1,6 @@
 internal import EtcdAPI
 internal import EtcdClient
+internal import HTTP2
 internal import NIOCore
 
 /// What belongs to one event loop of an `EtcdStore`: its connections, and what its callers share. All of it
@@ -11,8 +12,10 @@ final class StoreLoop {
   /// By lease ID: those of the keys that are being held.
   var keepers: [Int64: LeaseKeepAlive] = [:]
 
-  init(endpoints: [Endpoint], options: ClientOptions, on eventLoop: any EventLoop) {
-    client = LoopClient(endpoints: endpoints, on: eventLoop, options: options)
+  init(
+    endpoints: [Endpoint], options: ClientOptions, on eventLoop: any EventLoop, connect: StoreLane.Connect?
+  ) {
+    client = LoopClient(endpoints: endpoints, on: eventLoop, options: options, connect: connect)
     revisions = RevisionRounds(client)
     leases = SharedLeases(client)
   }
@@ -20,13 +23,22 @@ final class StoreLoop {
 
 /// The way to a `StoreLoop` from anywhere. A task that runs on the loop already goes in without a hop.
 final class StoreLane: Sendable {
+  /// Opens connections in place of the network, for tests.
+  typealias Connect =
+    @Sendable (Endpoint, any EventLoop, @escaping (Result<any ClientConnection, GRPCStatus>) -> Void) -> Void
+
   let eventLoop: any EventLoop
+  let connect: Connect?
   private let inside: NIOLoopBoundBox<StoreLoop>
 
-  init(endpoints: [Endpoint], options: ClientOptions, on eventLoop: any EventLoop) {
+  init(
+    endpoints: [Endpoint], options: ClientOptions, on eventLoop: any EventLoop, connect: StoreLane.Connect?
+  ) {
     self.eventLoop = eventLoop
+    self.connect = connect
     inside = NIOLoopBoundBox.makeBoxSendingValue(
-      StoreLoop(endpoints: endpoints, options: options, on: eventLoop), eventLoop: eventLoop)
+      StoreLoop(endpoints: endpoints, options: options, on: eventLoop, connect: connect), eventLoop: eventLoop
+    )
   }
 
   func enter(_ body: @escaping @Sendable (StoreLoop) -> Void) {

@@ -13,9 +13,8 @@ struct ProgressRequests {
   /// Whether to ask now.
   mutating func request() -> Bool {
     hasMore = isOpen
-    if isOpen { return false }
     isOpen = true
-    return true
+    return !hasMore
   }
 
   /// The number of the question that goes out now.
@@ -31,8 +30,7 @@ struct ProgressRequests {
 
   /// Whether to ask again, for those who came meanwhile.
   mutating func receivedResponse() -> Bool {
-    isOpen = isOpen && hasMore
-    hasMore = false
+    isOpen = exchange(&hasMore, with: false)
     return isOpen
   }
 }

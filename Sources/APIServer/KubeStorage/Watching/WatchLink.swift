@@ -101,7 +101,7 @@ final class WatchLink: PendingCall, CallReceiver, MovableCall {
     }
     let wasLive = position.isLive
     let output = position.received(response)
-    if !wasLive, position.isLive, progress.isOpen { askForProgress() }
+    if !wasLive, progress.isOpen { askForProgress() }
     switch output {
     case .changes(let changes, let revision):
       reconnection.recordSuccess()

@@ -87,11 +87,9 @@ final class WatchMailbox: Sendable {
   private static func next(_ state: inout State) -> Taken? {
     if !state.changes.isEmpty {
       let event = StoreWatchEvent.changes(state.changes, revision: state.changedTo)
-      let wasFull = state.isFull
       state.changes = []
       state.bytes = 0
-      state.isFull = false
-      return (.success(event), wasFull)
+      return (.success(event), exchange(&state.isFull, with: false))
     }
     if state.progress > 0 {
       defer { state.progress = 0 }

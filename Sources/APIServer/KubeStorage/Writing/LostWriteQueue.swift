@@ -4,7 +4,7 @@ actor LostWriteQueue {
   /// The revision at which the write was applied, or nil if it was not.
   typealias Verdict = Result<Int64?, StoreFailure>
 
-  private var waiting: [(receipt: [UInt8], since: Int64, done: CheckedContinuation<Verdict, Never>)] = []
+  private(set) var waiting: [(receipt: [UInt8], since: Int64, done: CheckedContinuation<Verdict, Never>)] = []
   private var isSearching = false
 
   func verdict(on id: WriteID, since: Int64, in store: EtcdStore) async -> Verdict {

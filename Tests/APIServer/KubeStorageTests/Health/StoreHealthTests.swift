@@ -151,4 +151,100 @@ import Testing
 
     #expect(reconnects)
   }
+
+  @Test func `a timeout is no response, and a refusal hides only the revision`() {
+    let results = [GRPCStatus(.deadlineExceeded), GRPCStatus(.permissionDenied)].map {
+      StoreHealth.ProbeResult(.failure(CallFailure($0, isSurelyUndone: false)))
+    }
+
+    #expect(results == [.noResponse, .revision(0)])
+  }
+
+  /// Runs rounds until `condition` holds at the end of one, and returns how many that took.
+  private mutating func rounds(
+    until condition: (StoreHealth) -> Bool,
+    _ respond: (Int, Int64) -> StoreHealth.ProbeResult = { .revision($1) }
+  ) -> Int? {
+    (1...150).first { _ in run(1, respond).last.map(condition) == true }
+  }
+
+  @Test(
+    arguments: [(3, .noResponse, 13), (4, .noResponse, 43), (.max, .noResponse, 43), (0, .noLeader, 118)]
+      as [(Int64, StoreHealth.ProbeResult, Int)])
+  mutating func `an outage begins sooner if members are down than if they are silent or electing`(
+    delay: Int64, result: StoreHealth.ProbeResult, expected: Int
+  ) {
+    (delays, readFailure) = ([delay, delay, delay], .unavailable("down"))
+    let first = rounds(until: { $0.outage != nil }) { _, _ in result }
+
+    // A successful read starts the count again, from when the next one is due.
+    readFailure = nil
+    run(1) { _, _ in result }
+    readFailure = .unavailable("down")
+    let second = rounds(until: { $0.outage != nil }) { _, _ in result }
+
+    #expect(first == expected && second == expected + 3)
+  }
+
+  @Test(arguments: [(0, 3, 6), (2, 7, 8)] as [(Int64, Int, Int)])
+  mutating func `members that were slow get more time before they count as unreachable and silent`(
+    delay: Int64, unreachable: Int, silent: Int
+  ) {
+    (delays, readDelay) = ([delay, delay, delay], .max)
+    run(45)
+    delays = [.max, .max, .max]
+
+    let counts = [rounds(until: { !$0.isReachable }), rounds(until: { $0.outage != nil })]
+
+    #expect(counts == [unreachable, silent - unreachable])
+  }
+
+  @Test mutating func `a member's lag makes the store slow for three rounds`() {
+    run(5)
+    run(1) { .revision($0 == 0 ? 1 : $1) }
+
+    let counts = [rounds(until: \.isSlow), rounds(until: { !$0.isSlow })]
+
+    #expect(counts == [1, 3])
+  }
+
+  @Test mutating func `a member is avoided only while another keeps passing its probes and pings`() {
+    delays = [0, .max, 2]
+    let begins = rounds(until: { $0.avoidances[1] != nil })
+    run(9)
+    #expect(begins == 3 && health.avoidances == [nil, .silent, .silent])
+    _ = health.recordPings(of: 0, areMissed: true)
+    #expect(health.avoidances == [.silent, nil, nil])
+    _ = health.recordPings(of: 0, areMissed: false)
+
+    run(2) { _, _ in .noLeader }
+    let again = rounds(until: { $0.avoidances[1] != nil })
+    let ends = rounds(until: { $0.avoidances[1] == nil }) { _, _ in .noLeader }
+
+    #expect(again == 4 && ends == 3)
+  }
+
+  @Test(arguments: [(1, false), (2, true)] as [(Int64, Bool)])
+  mutating func `members that fail one round apart fail together`(gap: Int64, isAvoided: Bool) {
+    let states = run(20) { member, round in round > (member == 0 ? 10 : 10 + gap) ? .noLeader : .revision(7) }
+
+    #expect(avoidsNone(states) != isAvoided)
+  }
+
+  @Test(arguments: [3, 4]) mutating func `only the return of pings replaces a probe, and only an overdue one`(
+    age: Int
+  ) {
+    delays[0] = .max
+    run(age)
+
+    let reconnects = [false, true, true, false].map { health.recordPings(of: 0, areMissed: $0) }
+
+    #expect(reconnects == [false, false, false, age == 4])
+  }
+
+  @Test mutating func `a second member that begins to fail does not shield the first`() {
+    run(13) { member, round in member < 2 && round > 10 + Int64(member) ? .noLeader : .revision(7) }
+
+    #expect(health.avoidances == [.stale, nil, nil])
+  }
 }

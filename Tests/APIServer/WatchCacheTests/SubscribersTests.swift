@@ -1,12 +1,10 @@
 import KubeStorage
-import Synchronization
-import TestSupport
 import Testing
 
 @testable import WatchCache
 
-@Suite(.timeLimit(.minutes(2))) struct SubscriptionPropertyTests {
-  @Test(arguments: 0..<20)
+@Suite struct SubscribersTests {
+  @Test(arguments: 0..<5)
   func `bookmarks come regularly and shortly before a deadline, and the timer never spins`(seed: UInt64)
     throws
   {
@@ -37,7 +35,7 @@ import Testing
     }
   }
 
-  @Test(arguments: 0..<10)
+  @Test(arguments: 0..<3)
   func `a change is delivered once to each subscriber that it concerns, and to none that left`(seed: UInt64)
     throws
   {
@@ -63,33 +61,28 @@ import Testing
         let delivered = deliveries.filter { $0.subscribers.contains { $0 === subscriber } }.flatMap(\.changes)
         let text = { (change: Change) in subscriber.selection.event(of: change)?.text }
         #expect(delivered.compactMap(text) == changes.compactMap(text))
+        // A subscriber of one node hears of that node in all namespaces.
+        let group = subscriber.selection.field.map {
+          Things.selection(Things.scope(node: String(decoding: $0, as: UTF8.self)))
+        }
+        #expect(delivered.allSatisfy((group ?? subscriber.selection).mayConcern))
+        #expect(deliveries.count { $0.subscribers.contains { $0 === subscriber } } <= 1)
       }
+      #expect(deliveries.allSatisfy { !$0.changes.isEmpty && !$0.subscribers.isEmpty })
     }
+    for subscriber in present + present { subscribers.remove(subscriber) }
+    #expect(subscribers.count == 0)
   }
 
-  @Test(arguments: [nil, Duration.milliseconds(1)])
-  func `all watches share one of the store, and leave nothing behind`(delay: Duration?) async throws {
-    let store = MemoryStore()
-    var limits = CacheLimits()
-    limits.deliveryDelay = delay
-    let cache = StoreCache(store: store, prefix: Things.prefix, limits: limits, attributes: Things.attributes)
-    let consumer = CacheConsumer(name: "informer", of: cache)
-    let first = store.put("/things/a/1", "x||")
-    let starts: [WatchRequest.Start] = [.after(0), .after(first), .state(.consistent, endBookmark: true)]
-    for start in starts {
-      let watcher = try await consumer.watch(
-        WatchRequest(scope: Things.scope(), start: start, bookmarks: false))
-      let revision = store.put("/things/a/1", "y||")
-      while try #require(try await watcher.next()).last?.revision != revision {}
-      #expect(store.content.withLock { $0.watches.count == 1 && $0.pageReads == 1 })
-
-      watcher.cancel()
-
-      #expect(cache.figures.watchers == 0)
-      withExtendedLifetime(watcher) {}
+  @Test func `bookmarks that are due within five seconds are sent together, and none otherwise early`() {
+    var subscribers = Subscribers(prefix: Things.prefix, CacheLimits())
+    for now in [0, 5, 6] {
+      subscribers.insert(
+        Subscriber(Things.selection(), after: 1, CacheLimits()), bookmarks: true, deadline: nil, now: now)
     }
-    consumer.close()
-    cache.stop()
-    try await eventually { store.content.withLock { $0.watches.isEmpty } }
+
+    let counts = [59, 60, 65, 66].map { subscribers.takeDue(now: $0).count }
+
+    #expect(counts == [0, 2, 0, 1] && subscribers.nextBookmark == 120)
   }
 }

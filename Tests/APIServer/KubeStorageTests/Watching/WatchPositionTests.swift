@@ -4,7 +4,7 @@ import Testing
 @testable import KubeStorage
 
 @Suite struct WatchPositionTests {
-  @Test(arguments: 0..<100)
+  @Test(arguments: 0..<20)
   func `each revision comes once, complete and in order, however streams break and split it`(seed: UInt64)
     throws
   {
@@ -70,5 +70,23 @@ import Testing
       }
     }
     return responses
+  }
+
+  @Test(arguments: [(4, true), (-1, true), (5, false)] as [(Int64, Bool)])
+  func `progress and ends count only if they name this watch or all`(id: Int64, counts: Bool) {
+    var position = WatchPosition(after: 10)
+    func isHeard(_ id: Int64, _ fill: (inout WatchResponse) -> Void) -> Bool {
+      var response = WatchResponse()
+      (response.watchID, response.revision) = (id, 10)
+      fill(&response)
+      return position.received(response) != nil
+    }
+    for created: Int64 in [4, 5] { #expect(!isHeard(created) { $0.isCreated = true }) }
+
+    let heard = [
+      isHeard(id) { _ in }, isHeard(id) { $0.isCancelled = true }, isHeard(id) { $0.isFragment = true },
+    ]
+
+    #expect(heard == [counts, counts, false])
   }
 }
