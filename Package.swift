@@ -270,14 +270,15 @@ let moduleTable = """
   Sources/Controllers/BatchControllers: ControllerRuntime Cron KubeClient KubeHelpers KubeObject KubeSchema
     KubeTypes PlantedBugs Primitives TimeZones Timing
   Sources/Controllers/CloudController: Bytes ControllerRuntime HostNetworking KubeClient KubeObject KubeTypes
+    NodeLiveness
   Sources/Controllers/ControllerSet: BatchControllers ControllerRuntime CoreControllers NetworkControllers
     NodeControllers PolicyControllers StorageControllers WorkloadControllers
   Sources/Controllers/CoreControllers: Certificates ControllerRuntime KubeClient KubeObject KubeSchema
     KubeTypes PKI PlantedBugs Timing
   Sources/Controllers/NetworkControllers: ControllerRuntime HostNetworking KubeClient KubeHelpers KubeObject
     KubeTypes PlantedBugs
-  Sources/Controllers/NodeControllers: ControllerRuntime KubeClient KubeHelpers KubeObject KubeTypes
-    PlantedBugs SelfFencing
+  Sources/Controllers/NodeControllers: ControllerRuntime HostNetworking KubeClient KubeHelpers KubeObject
+    KubeTypes NodeLiveness PlantedBugs Scheduler SelfFencing
   Sources/Controllers/PolicyControllers: ControllerRuntime KubeClient KubeHelpers KubeObject KubeSchema
     KubeTypes PlantedBugs Quotas
   Sources/Controllers/Scheduler: Bytes ComponentConfig ComponentMetrics ControllerRuntime HeapModule
@@ -349,12 +350,13 @@ let moduleTable = """
     ProtobufRPC
   Sources/Machine/MachineService: APICredentials Addons BootstrapTokens ClusterRoles ComponentHost
     Configuration EtcdClient Host HostNetworking KubeClient KubeObject KubeSchema KubeTypes Logging
-    MachineBackup MachineCertificates MachineMembership MachineState MachineUpgrade NFTables Netlink
-    NodeSupervisor PKI Primitives Programs ScrapeTargets Supervision Timing
+    MachineBackup MachineCertificates MachineMembership MachineState MachineUpgrade NFTables Netlink PKI
+    Primitives Programs ScrapeTargets Supervision Timing
   Sources/Machine/MachineSetup: BootstrapTokens Bytes CloudController Configuration Doctor EtcdAPI EtcdClient
     HTTP Host HostNetworking JoinTokens KubeClient KubeObject KubeSchema KubeTypes Logging MachineBackup
     MachineCertificates MachineIdentity MachineMembership MachineService MachineState MachineUpgrade
-    MemberTable Monitoring NIOCore NIOPosix NodeSupervisor PKI Primitives Programs SwiftProtobuf Timing
+    MemberTable Monitoring NIOCore NIOPosix NodeLiveness NodeSupervisor PKI Primitives Programs SwiftProtobuf
+    Timing
   Sources/Machine/MachineState: Bytes CFileUser ComponentConfig EtcdAPI EtcdClient Host HostNetworking
     KubeClient KubeObject Logging MasterJoin NIOPosix Netlink TLS
   Sources/Machine/MachineUpgrade: Backup EtcdAPI EtcdClient Host KubeClient KubeObject KubeSchema KubeTypes
@@ -391,7 +393,7 @@ let moduleTable = """
     HostNetworking KubeObject KubeSchema KubeTypes LoadBalancer Logging Metrics NFTables NIOCore NIOPosix
     Netlink Primitives Programs Sockets Timing
   Sources/Node/Kubelet: ComponentMetrics ControllerRuntime DequeModule DeviceAllocation HostNetworking
-    KubeClient KubeHelpers KubeObject KubeSchema KubeTypes Metrics PlantedBugs SelfFencing Timing
+    KubeClient KubeHelpers KubeObject KubeSchema KubeTypes Metrics NodeLiveness PlantedBugs SelfFencing Timing
   Sources/Node/KubeletHost: CLinux ComponentConfig ComponentHost ContainerRuntime ContainerStatistics
     ControllerRuntime CredentialProviders DeviceAllocation DevicePlugins HTTP Host KubeClient KubeObject
     KubeTypes Kubelet KubeletServer Logging MachineIdentity Metrics NIOCore NIOPosix NodeCredentials
@@ -586,6 +588,7 @@ let moduleTable = """
   Tests/Kubernetes/KubeSchemaTests: KubeSchema
   Tests/Kubernetes/KubeTypesTests: KubeObject KubeSchema KubeTypes
   Tests/Kubernetes/NodeLivenessTests: ControllerRuntime HostNetworking KubeObject KubeTypes NodeLiveness
+    Supervision
   Tests/Kubernetes/RegexTests: Regex
   Tests/Kubernetes/RemoteCommandTests: HTTP NIOCore NIOPosix RemoteCommand SPDY
   Tests/Kubernetes/SelfFencingTests: Bytes ControllerRuntime HostNetworking KubeClient KubeObject KubeTypes

@@ -101,10 +101,7 @@ def reboot(guest, pod):
     name = pod["metadata"]["name"]
     assert guest.run(f"cat /srv/{name}").split() == ["hook", "stopped"]
     new = ready_pod(guest, "web", replacing=pod)
-    # Only an API server that was still up can have stored this.
-    status = guest.get(f"/api/v1/namespaces/default/pods/{name}")["status"]
-    assert (status["phase"], status["reason"]) == ("Failed", "Terminated")
-    assert len(pods(guest, "web")) == 2
+    assert new["metadata"]["uid"] == pod["metadata"]["uid"] and len(pods(guest, "web")) == 1
     return new
 
 

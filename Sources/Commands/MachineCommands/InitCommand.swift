@@ -75,7 +75,7 @@ struct InitCommand: AsyncParsableCommand {
 
   @Option(
     help: ArgumentHelp(
-      "How long pods stay on a node that has failed, unless they have their own toleration. Defaults to 30s.",
+      "How long pods that can run elsewhere stay on a lost node. Defaults to 30s.",
       valueName: "duration"), transform: Self.delay)
   var evictionDelay: EvictionDelay?
 

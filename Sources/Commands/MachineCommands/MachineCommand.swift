@@ -14,7 +14,7 @@ struct MachineCommand: AsyncParsableCommand {
       machine it runs `tern node`. A role that exits is started again, and the others are not disturbed.
 
       On SIGTERM it stops the roles in order. Containers keep running, but the pods are evicted if it stays \
-      stopped for longer than the node's Lease plus the eviction delay.
+      stopped for about six minutes.
       """)
 
   @OptionGroup var log: LoggingOptions

@@ -63,7 +63,7 @@ struct SettingsCommand: AsyncParsableCommand {
 
   @Option(
     help: ArgumentHelp(
-      "How long new pods stay on a node that has failed, such as 30s or 5m. It sets two flags of the API servers.",
+      "How long pods that can run elsewhere stay on a lost node, such as 30s or 5m.",
       valueName: "duration"), transform: InitCommand.delay)
   var evictionDelay: EvictionDelay?
 

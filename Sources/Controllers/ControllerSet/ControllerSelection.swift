@@ -58,5 +58,9 @@ package struct ControllerSelection: Sendable {
   /// Controllers that were enabled by name, and that Tern does not have.
   package var unsupported: [String] { Self.unsupportedNames.filter { choices[$0] == true }.sorted() }
 
-  package func includes(_ name: String) -> Bool { choices[name] ?? includesAll }
+  package func includes(_ name: String) -> Bool {
+    // Whoever has turned off upstream's eviction does not want an earlier one.
+    choices[name]
+      ?? (includesAll && (name != "lost-node-eviction-controller" || includes("taint-eviction-controller")))
+  }
 }

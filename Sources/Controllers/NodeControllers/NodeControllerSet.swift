@@ -1,13 +1,14 @@
 package import ControllerRuntime
 package import KubeObject
+internal import NodeLiveness
 internal import SelfFencing
 
 /// The controllers that look after nodes.
 package enum NodeControllerSet {
-  /// Each setting has the name and default of kube-controller-manager's flag.
+  /// A setting that kube-controller-manager has too has the name and default of its flag.
   package struct Settings: Sendable {
     /// How long a node may be silent, unless its Lease states a duration of its own.
-    package var nodeMonitorGracePeriod = Duration.seconds(50)
+    package var nodeMonitorGracePeriod: Duration = LivenessTimes.notReady
     /// How long a node may be silent before it has posted its first status.
     package var nodeStartupGracePeriod = Duration.seconds(60)
     /// Nodes a second that are tainted for eviction in one zone.
@@ -17,6 +18,10 @@ package enum NodeControllerSet {
     package var largeClusterSizeThreshold = 50
     /// The share of unhealthy nodes, three at least, from which a zone is partly disrupted.
     package var unhealthyZoneThreshold = 0.55
+    /// How long a node is lost before the pods that can run elsewhere are evicted.
+    package var lostNodeEvictionDelay: Duration = LivenessTimes.earlyEviction
+    /// The cluster has pods with the default tolerations of Tern 0.4.0, which are to count as upstream's.
+    package var extendsFormerTolerations = false
 
     /// The ranges from which nodes get their pod CIDRs, one for each IP family. With none, they get no pod CIDRs.
     package var clusterCIDRs: [CIDR] = []
@@ -31,6 +36,7 @@ package enum NodeControllerSet {
     package var problem: String? {
       if nodeMonitorGracePeriod <= .zero { return "--node-monitor-grace-period must be positive" }
       if nodeStartupGracePeriod <= .zero { return "--node-startup-grace-period must be positive" }
+      if lostNodeEvictionDelay < .zero { return "--lost-node-eviction-delay must not be negative" }
       if Set(clusterCIDRs.map(\.address.family)).count < clusterCIDRs.count {
         return "--cluster-cidr takes at most one IPv4 range and one IPv6 range"
       }
@@ -42,6 +48,8 @@ package enum NodeControllerSet {
       return nil
     }
 
+    var defaultTolerations: DefaultTolerations { DefaultTolerations(extendsFormer: extendsFormerTolerations) }
+
     func maskSize(for range: CIDR) -> Int {
       range.address.isIPv6 ? nodeCIDRMaskSizeIPv6 : nodeCIDRMaskSizeIPv4
     }
@@ -52,7 +60,7 @@ package enum NodeControllerSet {
     precondition(settings.problem == nil, "the settings of the node controllers were not validated")
     return [
       NodeLifecycleController(settings), TaintEvictionController(settings), NodeIPAMController(settings),
-      NodeTTLController(), NodeFencingController(),
+      NodeTTLController(), NodeFencingController(), LostNodeEvictionController(settings),
     ]
   }
 }

@@ -1,11 +1,11 @@
 package import KubeObject
 package import KubeTypes
 
-/// The verdict of a node's neighbors that its kernel does not respond. It moves traffic, and evicts nothing.
+/// The verdict of a node's neighbors that its kernel does not respond.
 package enum NodeSilence: String, Sendable {
   /// New connections go elsewhere, which costs nothing if the node has only paused.
   case avoided
-  /// Open connections are reset too, and the node's LoadBalancer addresses move.
+  /// Its Lease is not renewed either. Connections, addresses and pods leave it if they have somewhere else to go.
   case lost
 
   /// A label of the Node, so that a watch can select the silent ones. The controller managers write it.
@@ -18,6 +18,11 @@ extension Node {
   package var silence: NodeSilence? {
     labels[NodeSilence.label].map { NodeSilence(rawValue: $0) ?? .avoided }
   }
+}
+
+extension Service {
+  /// Its owner wants connections to wait for a lost node, as they do in Kubernetes.
+  package var keepsConnections: Bool { annotations["tern.dev/reset-connections"] == "false" }
 }
 
 extension EndpointSlice {

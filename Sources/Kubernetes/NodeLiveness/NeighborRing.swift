@@ -20,6 +20,7 @@ package struct NeighborRing: Sendable {
     let (place, index, isPresent) = find(name)
     if isMember, !isPresent { places.insert(place, at: index) }
     if !isMember, isPresent { places.remove(at: index) }
+    assert(find(name).isPresent == isMember, "the ring is out of order, or has a name twice")
   }
 
   /// Sorted. Empty for a node that is no member, and with fewer than three members, where no two could agree.

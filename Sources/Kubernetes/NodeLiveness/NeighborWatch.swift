@@ -7,6 +7,19 @@ internal import PlantedBugs
 /// Decides when a node pings its neighbors, and keeps its `NeighborReport`. `PeerLiveness` judges the responses, so a
 /// node is avoided and cut by the same rules as an API server.
 ///
+/// | A neighbor is | Finding        | While |
+/// |---------------|----------------|-------|
+/// | Unknown       | The stored one | It has never responded to this process |
+/// | Responding    | None           | Its responses come in time |
+/// | Suspected     | `avoided`      | It is silent, although another neighbor has responded |
+/// | Cut           | `lost`         | That has lasted for `LivenessTimes.cut` |
+/// | Disputing     | `heard`        | It responds, but has called this node silent for `LivenessTimes.refutation` |
+///
+/// For example, b pauses from 0 s to 1.5 s. The report is `b=avoided` from about 0.3 s, and empty again at 2 s, when b
+/// has responded for half a second. Had the pause gone on, it would have become `b=lost` then.
+///
+/// Invariant: the report and all state name only present neighbors, so they do not grow with the cluster.
+///
 /// The host calls `tick` at `nextTick`. Responses wait in their sockets until then, so they wake nobody.
 package struct NeighborWatch: Component {
   private struct Neighbor: Equatable {
@@ -15,10 +28,6 @@ package struct NeighborWatch: Component {
   }
 
   package static let subscription = SubscriptionID(0)
-  /// Longer than a neighbor takes to withdraw its report after a pause, and shorter than the time until the cut.
-  private static let refutationDelay = Duration.seconds(1)
-  /// After an outage of the whole network, the last node to return gets this long although it was silent all the time.
-  private static let minimumAvoidance = Duration.milliseconds(1500)
 
   private let nodeName: String
   private let isEnabled: Bool
@@ -126,7 +135,7 @@ package struct NeighborWatch: Component {
       if liveness.verdict(index) != .use {
         let since = avoided[name] ?? uptime
         avoidedSince[name] = since
-        let isLost = liveness.verdict(index) == .cut && uptime - since >= Self.minimumAvoidance
+        let isLost = liveness.verdict(index) == .cut && uptime - since >= LivenessTimes.minimumAvoidance
         finding = isLost || PlantedControllerBug.cutsAtFirstSuspicion.isPlanted ? .lost : .avoided
       }
       // The neighbor's process may have stopped with a stale report, or a firewall here may drop its pings.
@@ -135,10 +144,14 @@ package struct NeighborWatch: Component {
       {
         let since = earlier[name] ?? uptime
         disputes[name] = since
-        if stored == .heard || uptime - since >= Self.refutationDelay { finding = .heard }
+        if stored == .heard || uptime - since >= LivenessTimes.refutation { finding = .heard }
       }
       report.findings[name] = finding
     }
+    assert(
+      neighbors.count <= NeighborRing.maxNeighbors
+        && inherited.union(report.findings.keys).isSubset(of: neighbors.map(\.name)),
+      "a node keeps state only of its neighbors")
     return report
   }
 }

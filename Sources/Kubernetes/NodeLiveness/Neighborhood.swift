@@ -4,7 +4,7 @@ internal import KubeObject
 internal import KubeTypes
 internal import PlantedBugs
 
-/// What the Nodes say of each other, and the verdicts that follow.
+/// What the Nodes say of each other, and the verdicts that follow from pings alone.
 package struct Neighborhood: Sendable {
   struct Entry: Sendable {
     var resourceVersion: String

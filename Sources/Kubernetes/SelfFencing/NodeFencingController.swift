@@ -6,10 +6,10 @@ internal import KubeTypes
 /// Sets the out-of-service taint (KEP-2268) on a Node whose watchdog must have reset it, and removes it when the node is
 /// back. It has no state and measures no time. Each write is conditional on the Node's resource version.
 package struct NodeFencingController: Reconciler {
-  private static let unreachable = CacheIndex<Node>("fencing.unreachable") { $0.isUnreachable ? [""] : [] }
+  private static let unreachable = CacheIndex<Node>("fencing.unreachable") { $0.isOutOfContact ? [""] : [] }
   private static let involved = CacheIndex<Node>("fencing.involved") { node in
     if node.annotations[FencingKey.request] != nil || node.fencingTaint != nil { return [""] }
-    return node.fencingPromise != nil && node.isUnreachable ? [""] : []
+    return node.fencingPromise != nil && node.isOutOfContact ? [""] : []
   }
 
   package let name = "node-fencing-controller"
@@ -31,7 +31,7 @@ package struct NodeFencingController: Reconciler {
     guard var node = cache.get(Node.self, key) else { return plan }
     if let taint = node.fencingTaint { return Self.restore(node, from: taint, in: cache) }
     // When half are unreachable, the cause is likelier in the network, and the rest may not bear the load.
-    guard let promise = node.fencingPromise, node.isUnreachable,
+    guard let promise = node.fencingPromise, node.isOutOfContact,
       cache.count(Self.unreachable, "") * 2 < cache.count(Node.self),
       !node.spec.taints.contains(where: { $0.key == FencingKey.taint })
     else {
@@ -88,4 +88,9 @@ package struct NodeFencingController: Reconciler {
     plan.send(.update(node), onSuccess: event)
     return plan
   }
+}
+
+extension Node {
+  /// This only decides when the witnesses are asked. The proof that the node is off rests on their reports alone.
+  fileprivate var isOutOfContact: Bool { isUnreachable || silence == .lost }
 }

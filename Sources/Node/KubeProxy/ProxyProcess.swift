@@ -170,6 +170,7 @@ package struct ProxyProcess: Sendable {
       let (count, endpoints) = (await forwarder.reset(lost), lost.endpoints.sorted().map(\.description))
       logger.info("reset \(count) connections to failed API servers: \(endpoints.joined(separator: ", "))")
     }
+    await forwarder.resetServers(in: update.returnedRanges)
     let applied = Clocks.monotonicNanoseconds()
     if let lost = update.lostServers, case let count = await forwarder.reset(lost), count > 0 {
       logger.info("reset \(count) connections to pods on lost nodes")

@@ -1,3 +1,5 @@
+internal import KubeObject
+
 /// Puts routes into force. It is used by one task.
 protocol ServiceForwarder: AnyObject {
   /// After a failure, the next update replaces everything.
@@ -12,7 +14,9 @@ protocol ServiceForwarder: AnyObject {
 
   /// Makes the clients of these connections give them up. Returns how many there were.
   func reset(_ lost: LostConnections) async -> Int
-  func reset(_ lost: LostServers) async -> Int
+
+  /// Makes the servers in these ranges give up the connections that were reset while they were away.
+  func resetServers(in ranges: [CIDR]) async
 
   /// Releases what the process holds. Rules in the kernel stay in force.
   func stop() async

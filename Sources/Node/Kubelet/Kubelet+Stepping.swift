@@ -102,7 +102,7 @@ extension Kubelet {
     let runtime = registration.health.runtime
     return PodWorker.StartConditions(
       mayStart: entry.references.isComplete && entry.predecessors.isEmpty && runtime?.runtimeProblem == nil
-        && devices.mayStart(podUID: entry.worker.pod.uid)
+        && shutdown == nil && devices.mayStart(podUID: entry.worker.pod.uid)
         && (entry.isStatic || bootGate.mayStart(entry.worker.pod)),
       networkProblem: runtime?.networkProblem, podCIDRs: podCIDRs,
       staleAddresses: registration.staleAddresses,

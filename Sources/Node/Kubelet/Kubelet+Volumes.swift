@@ -14,7 +14,7 @@ extension Kubelet {
   /// After a restart, the host says which volumes it still holds. That of a simulated node has mounted none.
   var volumesInUse: [String] {
     var names = heldVolumes
-    for entry in entries.values where !entry.worker.isTornDown {
+    for entry in entries.values where !entry.worker.isTornDown && entry.unmounting != .done {
       names.formUnion(entry.references.attachable)
     }
     return names.sorted()

@@ -1,10 +1,12 @@
 package import ControllerRuntime
 package import DeviceAllocation
+internal import HostNetworking
 internal import KubeClient
 internal import KubeHelpers
 package import KubeObject
 internal import KubeSchema
 package import KubeTypes
+internal import NodeLiveness
 internal import SelfFencing
 
 /// The decisions of one node's kubelet, without I/O. Its host watches the node and its pods, carries out
@@ -15,7 +17,7 @@ internal import SelfFencing
 /// ended nor been removed or preempted.
 package struct Kubelet: Sendable {
   package struct Settings: Sendable {
-    package var leaseDuration = Duration.seconds(40)
+    package var leaseDuration: Duration = LivenessTimes.lease
     /// From 0 to 1. It spreads the renewals of kubelets that start together.
     package var leasePhase = 0.0
     /// Without this, only warnings become Events.
@@ -30,6 +32,8 @@ package struct Kubelet: Sendable {
     package var allowedUnsafeSysctls: [String] = []
     /// In the order of their priorities.
     package var shutdownStages = ShutdownStage.defaults
+    /// A shutdown ends all pods for good (KEP-2000). Otherwise their containers start again after the boot.
+    package var failsPodsAtShutdown = false
 
     package init() {}
   }
@@ -64,8 +68,6 @@ package struct Kubelet: Sendable {
     case timer(KubeletTask)
     /// The machine is going down, and waits for `hasShutDown`. There is no way back but a new kubelet.
     case shutdown
-    /// The process is about to end while its pods go on. It waits for as long as `delaysExit` says.
-    case exit
     /// The result of one of `KubeletEffects.unmounts`.
     case unmounted(podUID: String)
   }
@@ -152,8 +154,6 @@ package struct Kubelet: Sendable {
   package var podCIDRs: [CIDR] { registration.podCIDRs }
   package var podCount: Int { entries.count }
 
-  package func delaysExit(at uptime: Duration) -> Bool { lease.delaysExit(at: uptime) }
-
   /// The pods of the API and the static ones, with the status that they have here.
   package var pods: [Pod] {
     entries.sorted { $0.key < $1.key }.map(\.value).filter { !$0.worker.isRemoved }.map { entry in
@@ -202,8 +202,9 @@ package struct Kubelet: Sendable {
       step(uid, at: time, &effects) { _, _ in }
     case .timer(.mirrorPod(let key)): mirrors[key]?.gate.wake(at: time.uptime, &effects)
     case .shutdown: beginShutdown(at: time, &effects)
-    case .exit: lease.beginExit(at: time.uptime, &effects)
-    case .unmounted(let uid): entries[uid]?.unmounting = .done
+    case .unmounted(let uid):
+      entries[uid]?.unmounting = .done
+      registration.markDirty(&effects)
     }
     repeat {
       while exchange(&needsReview, with: false) { review(at: time, &effects) }
@@ -220,8 +221,6 @@ package struct Kubelet: Sendable {
 
   /// The request of a task from `KubeletEffects.readyTasks`, if it has one. Its response must be delivered.
   package mutating func takeRequest(for task: KubeletTask, at time: ComponentTime) -> APIRequest? {
-    // The runtime is no longer followed then, so a status could be wrong.
-    guard task == .lease || !lease.isExiting else { return nil }
     var request: APIRequest?
     switch task {
     case .lease:
@@ -251,6 +250,7 @@ package struct Kubelet: Sendable {
     }
     recoverDeviceResources(from: node, at: time)
     guard let node else { return lease.stop() }
+    lease.setUrgent(node.silence != nil, at: time.uptime, &effects)
     guard node.uid != formerUID else { return }
     lease.start(isNew: registration.hasCreatedNode, at: time.uptime, &effects)
     touchMirrors(&effects)

@@ -188,16 +188,9 @@ package struct KubeletProcess: Sendable {
           }
         }
       }
-      deliver(.exit)
     }
     await server?.stop()
     await health?.drain(deadline: .now())
-    // A task of its own is not cancelled.
-    await Task {
-      while await link.read({ $0.kubelet.delaysExit(at: $1.uptime) }) {
-        try? await Task.sleep(for: .milliseconds(20))
-      }
-    }.value
   }
 
   private func forwardReports(of volumes: NodeVolumes, _ link: ComponentLink<KubeletComponent>) async {

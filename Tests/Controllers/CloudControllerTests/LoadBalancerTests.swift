@@ -297,6 +297,39 @@ import Testing
     #expect(holders == ["node-1", hasOther ? "node-2" : "node-1"])
   }
 
+  private func setEndpoint(on node: String) throws {
+    try cluster.apply(
+      """
+      {apiVersion: discovery.k8s.io/v1, kind: EndpointSlice, addressType: IPv4, \
+      metadata: {name: a, labels: {kubernetes.io/service-name: a}}, \
+      endpoints: [{addresses: [10.244.1.5], nodeName: \(node)}]}
+      """)
+    try cluster.settle()
+  }
+
+  @Test(arguments: ["node-1", "node-3"])
+  func `an address leaves a lost node only for one that reaches an endpoint`(host: String) throws {
+    try cluster.patch(
+      Node.self, "node-2",
+      "{spec: {unschedulable: true}, metadata: {annotations: {tern.dev/neighbors: node-3=lost}}}")
+    try cluster.addService("a")
+    try setEndpoint(on: host)
+    #expect(try holderAfterLabeling("node-1", "lost") == "node-1")
+
+    try setEndpoint(on: "node-2")
+
+    #expect(service("a").addressHolder == "node-2")
+  }
+
+  @Test func `the address of a Service that keeps its connections stays on a lost node`() throws {
+    try cluster.patch(Node.self, "node-2", "spec: {unschedulable: true}")
+    try cluster.addService("a")
+    try cluster.patch(Service.self, "a", "metadata: {annotations: {tern.dev/reset-connections: 'false'}}")
+    try setEndpoint(on: "node-2")
+
+    #expect(try holderAfterLabeling("node-1", "lost") == "node-1")
+  }
+
   @Test func `a deleted claim is made again for the same address`() throws {
     try cluster.addService("a")
     try cluster.settle()

@@ -21,6 +21,10 @@ import Testing
     #expect(selection.unsupported == ["bootstrap-signer-controller"])
   }
 
+  @Test func `without upstream's eviction there is no early one`() throws {
+    #expect(try !selected("*,-taint-eviction-controller").contains("lost-node-eviction-controller"))
+  }
+
   @Test func `a misspelt name is refused`() {
     let error = #expect(throws: ControllerSelection.UnknownName.self) {
       try ControllerSelection(["*,-deploy"])

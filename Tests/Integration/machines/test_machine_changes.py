@@ -61,13 +61,13 @@ def wait_until_the_pod_serves(cluster):
 
 @pytest.fixture(scope="class")
 def pair():
-    """A master without a floating address, and a node with a pod of the default eviction delay."""
+    """A master without a floating address, and a node with a pod that has the default tolerations."""
     with MachineCluster(masters=1, nodes=1, floating=False) as cluster:
         until(lambda: "control-plane" in cluster.kubectl(f"get node {FIRST} -o jsonpath='{{.spec.taints}}'"))
         cluster.service = deploy_service(cluster.hosts, FIRST)
         cluster.container = container(cluster)
         delays = cluster.kubectl("get pods -o jsonpath='{.items[*].spec.tolerations[*].tolerationSeconds}'")
-        assert delays == "30 30"
+        assert delays == "300 300"
         yield cluster
 
 
@@ -227,8 +227,6 @@ class TestThreeMasters:
         three.hosts.run(three.masters, f"echo '{policy}' >/etc/tern/audit.yaml")
         with steady_requests(three.hosts, [FIRST]):
             assert settings(three, flags)["flags"]["apiserver"] == [
-                "--default-not-ready-toleration-seconds=30",
-                "--default-unreachable-toleration-seconds=30",
                 "--audit-policy-file=/etc/tern/audit.yaml",
                 "--audit-log-path=/var/log/tern/audit.log",
             ]

@@ -118,12 +118,16 @@ def test_a_node_drains_itself_and_no_other(cluster):
     assert not get(cluster, f"node/{NODE}")["spec"].get("unschedulable")
 
 
-def test_the_eviction_delay_changes_for_new_pods_and_no_request_fails(cluster):
+def test_the_eviction_delay_reaches_the_controllers_and_new_pods_and_no_request_fails(cluster):
     assert "whole seconds" in cluster.refusal(FIRST, "tern settings --eviction-delay 1.5s")
 
     with steady_requests(cluster.hosts, [FIRST]):
-        cluster.hosts.run([FIRST], "tern settings --eviction-delay 2m")
+        cluster.hosts.run([FIRST], "tern settings --eviction-delay 10m")
 
-    assert [delays(pod) for pod in get(cluster, "pods --selector app=steady")["items"]] == [{30}] * 2
+    assert [delays(pod) for pod in get(cluster, "pods --selector app=steady")["items"]] == [{300}] * 2
     cluster.kubectl("run new --image=localhost/tern-demo")
-    assert delays(get(cluster, "pod/new")) == {120}
+    assert delays(get(cluster, "pod/new")) == {600}
+    arguments = cluster.hosts.run(
+        [OTHER], "cat /proc/$(cat /run/tern-machine/controller-manager.pid)/cmdline"
+    )
+    assert "--lost-node-eviction-delay=600s" in arguments

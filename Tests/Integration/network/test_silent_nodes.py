@@ -1,10 +1,9 @@
-"""Traffic leaves a node that falls silent.
+"""Traffic leaves a node that falls silent, and nothing is broken that has nowhere better to go."""
 
-Nodes' Leases last five minutes, so only pings can explain what happens.
-"""
-
+import contextlib
 import socket
 import time
+from pathlib import Path
 
 import pytest
 
@@ -25,6 +24,7 @@ ADDRESSES = {"master-1": "10.0.0.11", "node-1": "10.0.0.21", "node-2": "10.0.1.2
 @pytest.fixture(scope="module")
 def shared():
     with RoutedCluster(ADDRESSES, FLAGS) as cluster:
+        # With Leases of five minutes, no node becomes unready, so only pings can explain what happens.
         setting = "arguments: {node: [--kubelet-arg=--node-lease-duration=300s]}"
         cluster.hosts.run(cluster.nodes, f"echo '{setting}' >>/etc/tern/machine.yaml; systemctl restart tern")
         yield Application(cluster)
@@ -36,16 +36,24 @@ def app(shared):
     return shared
 
 
+def peers(app, machine):
+    """The remote addresses of the connections that are established in the machine's pod."""
+    with app.pods[machine].network.entered():
+        rows = [line.split() for line in Path("/proc/thread-self/net/tcp6").read_text().splitlines()]
+    return {row[2] for row in rows if row[3] == "01"}
+
+
 @pytest.mark.parametrize("victim", ["node-1", "node-2"])
-def test_traffic_leaves_a_silent_node_and_its_connections_are_reset(app, victim):
+def test_traffic_leaves_a_silent_node_and_only_connections_through_services_are_reset(app, victim):
+    earlier = peers(app, victim)
     pod, lost_ip = app.pods["master-1"], app.pods[victim].addresses[0]
-    idle = [
-        app.reach(network, address, victim)
-        for network in (pod.network, app.cluster.networks["master-1"])
-        for address in (app.cluster_ip, lost_ip)
-    ]
+    networks = pod.network, app.cluster.networks["master-1"]
+    idle = [app.reach(network, app.cluster_ip, victim) for network in networks]
     if app.holder() != victim:
         idle.append(app.reach(app.outside, app.public_ip, victim))
+    served = peers(app, victim) - earlier
+    assert len(served) == len(idle)
+    direct = [app.reach(network, lost_ip, victim) for network in networks]
     (survivor,) = set(app.cluster.nodes) - {victim}
     unaffected = app.reach(pod.network, app.cluster_ip, survivor)
     flow = app.reach(pod.network, app.cluster_ip, victim, socket.SOCK_DGRAM)
@@ -64,6 +72,9 @@ def test_traffic_leaves_a_silent_node_and_its_connections_are_reset(app, victim)
                 assert ask(client) != victim
         names = app.cluster.kubectl(f"exec {pod.name} -- nslookup -type=a headless.default.svc.cluster.local")
         assert lost_ip not in names.split() and pod.addresses[0] in names.split()
+
+    eventually(lambda: not served & peers(app, victim), 60, "the server has given up its ends too")
+    assert [ask(client) for client in direct] == [victim, victim]
 
 
 def test_the_address_of_a_silent_holder_moves_and_resets_its_clients_when_they_send(app):
@@ -121,6 +132,34 @@ def test_one_nodes_word_takes_nobody_out(app):
         eventually(lambda: app.reports()["node-2"] == "node-1=lost", 30, "node-2 reports node-1")
 
         assert app.silent() == {}
+
+
+@pytest.mark.slow
+def test_a_node_that_misses_pings_but_renews_its_lease_is_only_avoided(app):
+    client = app.reach(app.pods["master-1"].network, app.cluster_ip, "node-1")
+
+    with node_faults.dropping(app.hosts, "node-1", "meta l4proto icmp drop; tcp dport 10250"):
+        eventually(lambda: app.reports()["node-2"] == "node-1=lost", 30, "node-2 reports node-1")
+        time.sleep(4)
+
+        assert app.silent() == {"node-1": "avoided"} and ask(client) == "node-1"
+
+
+@pytest.mark.slow
+def test_a_server_learns_of_a_reset_although_its_client_admits_nothing(app):
+    network, earlier = app.pods["node-2"].network, peers(app, "node-1")
+    client = app.reach(network, app.cluster_ip, "node-1")
+    (served,) = peers(app, "node-1") - earlier
+
+    with contextlib.ExitStack() as faults:
+        with app.hosts.paused("node-1"):
+            client.settimeout(30)
+            with pytest.raises(ConnectionResetError):
+                client.recv(1)
+            to_client = f"ip daddr {app.pods['node-2'].addresses[0]}"
+            faults.enter_context(node_faults.dropping(app.hosts, "node-2", to_client, "forward"))
+
+        eventually(lambda: served not in peers(app, "node-1"), 60, "the server has given up its end")
 
 
 def test_a_node_without_icmp_stays_in_use_and_its_loss_is_noticed(app):

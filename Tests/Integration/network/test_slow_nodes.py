@@ -16,7 +16,7 @@ MINUTES = float(os.environ.get("HARMLESS_MINUTES", "0"))
 pytestmark = [pytest.mark.real_nodes, pytest.mark.slow, pytest.mark.timeout(900 + 60 * MINUTES)]
 
 
-def test_a_restart_that_outlasts_the_lease_keeps_the_node_and_its_address():
+def test_a_slow_restart_keeps_the_node_and_its_address():
     with RoutedCluster({"master-1": "10.0.0.11", "node-1": "10.0.0.21"}, FLAGS) as cluster:
         app = Application(cluster)
         cluster.kubectl("cordon master-1")
@@ -28,9 +28,6 @@ def test_a_restart_that_outlasts_the_lease_keeps_the_node_and_its_address():
 
         assert "node-1" in cluster.ready_nodes()
         assert (app.holder(), ask(client)) == ("node-1", "node-1")
-        cluster.hosts.run(["node-1"], "systemctl start tern")
-        short = "--for=jsonpath={.spec.leaseDurationSeconds}=10"
-        cluster.kubectl(f"wait lease/node-1 --namespace=kube-node-lease {short} --timeout=2m")
 
 
 def test_harmless_faults_cost_no_pod_and_no_connection():

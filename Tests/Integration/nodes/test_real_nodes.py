@@ -34,21 +34,6 @@ def web(real_cluster):
     real_cluster.api("DELETE", "/api/v1/namespaces/web")
 
 
-def test_a_kubelet_that_stops_lengthens_its_lease_until_the_next_one_runs(real_cluster):
-    output = r'--output=jsonpath={.spec.leaseDurationSeconds}{"\n"}'
-    leases = real_cluster.in_namespace("kube-node-lease")
-    command = leases.kubectl_line("get", "lease/node-2", "--watch", "--request-timeout=60s", output)
-    with real_cluster.running(*command) as watch:
-        stated = map(int, watch.stdout)
-        assert 12 in stated
-
-        real_cluster.kill_in("node-2", "kubelet", "TERM")
-
-        assert 40 in stated
-        assert 12 in stated
-    wait_for(lambda: real_cluster.kubectl("get", "--raw=/api/v1/nodes/node-2/proxy/healthz"))
-
-
 def test_the_host_reaches_pods_and_the_service_at_each_address(web):
     for name, pod in web.ready_pods().items():
         assert web.cluster.fetch(f"http://{pod['status']['podIP']}:8080") == name

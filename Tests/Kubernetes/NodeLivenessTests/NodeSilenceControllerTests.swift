@@ -7,32 +7,75 @@ import Testing
 @Suite struct NodeSilenceControllerTests {
   private var time = ComponentTime(now: Timestamp(seconds: 0), uptime: .seconds(1))
   private var controller = NodeSilenceController()
+  /// What reads of the Lease show. Nil makes them fail.
+  private var renewTime: Int64? = 0
 
   /// Lists the node beside two that have this report, and returns the labels that are written.
   private mutating func writes(for subject: Node, reported report: String) -> [String] {
     let nodes = [node("a", report: report), node("b", report: report), subject]
     _ = controller.handle(.watch(SubscriptionID(0), listing(nodes)), at: time)
-    guard let deadline = controller.deadline, deadline <= time.uptime else { return [] }
-    return controller.handle(.timer, at: time).requests.map { request in
+    var patches: [APIRequest] = []
+    while let deadline = controller.deadline, deadline <= time.uptime {
+      for case .send(let id, let request, _) in controller.handle(.timer, at: time) {
+        if request.isWrite {
+          patches.append(request)
+        } else {
+          _ = controller.handle(.response(id, leases), at: time)
+        }
+      }
+    }
+    return patches.map { request in
       let label = request.body?.optionalString(at: "metadata", "labels", "tern.dev/silent")
       return "\(request.name) \(label ?? "removed")"
     }
   }
 
-  @Test mutating func `the label follows the reports without an election`() {
-    let avoided = writes(for: node("c"), reported: "c=avoided")
-    let lost = writes(for: node("c", label: "avoided"), reported: "c=lost")
-    let returned = writes(for: node("c", label: "lost"), reported: "")
-
-    #expect([avoided, lost, returned] == [["c avoided"], ["c lost"], ["c removed"]])
+  private var leases: APIResponse {
+    guard let renewTime else { return .failure(.timeout("no response")) }
+    return .success(["items": [Lease.with { $0.spec.renewTime = Timestamp(seconds: renewTime) }.json]])
   }
 
-  @Test mutating func `it comes to rest when another instance has written the label`() {
-    _ = writes(for: node("c"), reported: "c=lost")
+  /// What is written this much later, while the neighbors call c lost.
+  private mutating func writes(after seconds: Int, label: String?) -> [String] {
+    time.uptime += .seconds(seconds)
+    return writes(for: node("c", label: label), reported: "c=lost")
+  }
 
-    let again = writes(for: node("c", label: "lost"), reported: "c=lost")
+  @Test mutating func `a node is lost only after a chance to renew its Lease`() {
+    let steps = [
+      writes(after: 0, label: nil), writes(after: 0, label: "avoided"), writes(after: 1, label: "avoided"),
+      writes(for: node("c", label: "lost"), reported: ""),
+    ]
 
-    #expect(again.isEmpty && controller.deadline == nil)
+    #expect(steps == [["c avoided"], [], ["c lost"], ["c removed"]])
+  }
+
+  @Test mutating func `a node that renews is only avoided, until it stops for longer than any kubelet would`()
+  {
+    _ = writes(after: 0, label: "avoided")
+
+    renewTime = 1
+    let steps = [1, 14, 1].map { writes(after: $0, label: "avoided") }
+
+    #expect(steps == [[], [], ["c lost"]])
+  }
+
+  @Test mutating func `a Lease that cannot be read is not silent`() {
+    _ = writes(after: 0, label: "avoided")
+
+    renewTime = nil
+    let later = writes(after: 60, label: "avoided")
+
+    #expect(later.isEmpty)
+  }
+
+  @Test mutating func `the label of another instance stands until a later read contradicts it`() {
+    let kept = ["lost", "lost", "avoided", "avoided", "lost"].flatMap { writes(after: 1, label: $0) }
+
+    renewTime = 1
+    let renewed = writes(after: 1, label: "lost")
+
+    #expect(kept.isEmpty && renewed == ["c avoided"])
   }
 
   @Test mutating func `an unreachable node keeps its label, and one that takes no part loses it`() {

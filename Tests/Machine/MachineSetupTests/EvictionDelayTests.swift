@@ -11,27 +11,56 @@ import Testing
     ["not-ready", "unreachable"].map { "--default-\($0)-toleration-seconds=\(seconds)" }
   }
 
-  @Test func `a new cluster gets 30 s, and a restored one only what is asked for`() throws {
-    let (new, old) = (ClusterSettings(name: "c", masters: []), ClusterSettings(name: "c", masters: [master]))
-    var choice = SettingsChoice()
-    choice.evictionDelay = EvictionDelay(.seconds(60))
-
-    #expect(try SettingsChoice().applied(to: new, master: master).flags[.apiserver] == words(30))
-    #expect(try SettingsChoice().applied(to: old, master: master).flags == SharedFlags())
-    #expect(try choice.applied(to: old, master: master).flags[.apiserver] == words(60))
+  /// What `tern init` of 0.4.0 has stored.
+  private func former(_ seconds: Int = 30) -> SharedFlags {
+    var flags = SharedFlags()
+    flags[.apiserver] = words(seconds)
+    return flags
   }
 
-  @Test func `the present delay changes nothing, and a flag of the same request wins`() throws {
-    var present = SharedFlags()
-    present[.apiserver] = words(30) + ["--threads=4"]
+  @Test func `a new cluster stores only a delay that is asked for`() throws {
+    let new = ClusterSettings(name: "c", masters: [])
+    var choice = SettingsChoice()
+    #expect(try choice.applied(to: new, master: master).flags == SharedFlags())
+
+    choice.evictionDelay = EvictionDelay(.seconds(60))
+    let flags = try choice.applied(to: new, master: master).flags
+
+    #expect(flags[.controllerManager] == ["--lost-node-eviction-delay=60s"] && flags[.apiserver] == [])
+  }
+
+  @Test func `the former default no longer reaches the API servers, but a chosen delay does`() throws {
+    #expect(former().inEffect[.apiserver] == [])
+    #expect(former().inEffect[.controllerManager] == ["--extend-former-tolerations=true"])
+    #expect(former(120).inEffect == former(120))
+    #expect(try SettingsRequest().flags(after: former()) == former())
+  }
+
+  @Test(arguments: [10, 600])
+  func `only a delay beyond upstream's tolerations sets them, and repeating it changes nothing`(seconds: Int)
+    throws
+  {
     var request = SettingsRequest()
-    request.evictionDelay = EvictionDelay(.seconds(30))
-    #expect(try request.flags(after: present) == present)
+    request.evictionDelay = EvictionDelay(.seconds(seconds))
 
-    request.evictionDelay = EvictionDelay(.zero)
-    request.addedFlags = [try #require(SettingsRequest.Flag("apiserver:" + words(5)[1]))]
+    let flags = try request.flags(after: former())
 
-    #expect(try request.flags(after: present)[.apiserver] == ["--threads=4", words(0)[0], words(5)[1]])
+    #expect(flags[.apiserver] == (seconds == 600 ? words(600) : []))
+    #expect(
+      flags[.controllerManager] == [
+        "--extend-former-tolerations=true", "--lost-node-eviction-delay=\(seconds)s",
+      ])
+    #expect(try request.flags(after: flags) == flags)
+  }
+
+  @Test func `tolerations of 30 s that the owner sets are in effect`() throws {
+    var request = SettingsRequest()
+    request.addedFlags = words(30).compactMap { SettingsRequest.Flag("apiserver:" + $0) }
+
+    let flags = try request.flags(after: former()).inEffect
+
+    #expect(
+      flags[.apiserver] == words(30) && flags[.controllerManager] == ["--extend-former-tolerations=false"])
   }
 
   @Test(arguments: [-1000, 1500, 86_401_000])

@@ -6,6 +6,7 @@ import Kubelet
 struct ScriptedRuntime {
   var pods: [String: RuntimePod] = [:]
   var images: Set<String> = ["app", "app2"]
+  var stopExitCode = 143
   /// By the name of the operation.
   var errors: [String: (message: String, reason: RuntimeResult.ErrorReason?)] = [:]
   private var sequence = 0
@@ -41,7 +42,7 @@ struct ScriptedRuntime {
           id: "c\(sequence)", name: container.name, sandboxID: sandboxID, attempt: attempt,
           image: container.spec.image, imageID: imageID))
     case .startContainer(let id): change(id) { $0.startedAt = now }
-    case .stopContainer(let id, _): change(id) { $0.exit = .init(code: 143, finishedAt: now) }
+    case .stopContainer(let id, _): change(id) { $0.exit = .init(code: stopExitCode, finishedAt: now) }
     case .removeContainer(let id): state.containers.removeAll { $0.id == id }
     case .inspect, .setUpVolumes, .tearDownVolumes, .resize, .probe, .runHook: break
     }

@@ -33,7 +33,40 @@ import Testing
     try node.advance(0)
   }
 
-  @Test func `pods stop once the node is tainted, critical ones last, and fail as disrupted`() throws {
+  private func configureGracePeriod() throws {
+    node.machine.settings.failsPodsAtShutdown = true
+    try node.restart()
+  }
+
+  @Test func `a pod stops, stays, and runs again after the boot`() throws {
+    try node.add(spec: "restartPolicy: Always")
+
+    try node.deliver(.shutdown)
+    try taint()
+    #expect(stops == ["web 30"] && node.machine.hasShutDown)
+    try node.add("late")
+    try node.advance(60)
+    #expect(try node.pod().status.phase == .running && !node.pod().isReady)
+    #expect(try node.main().state.running == nil && node.pod("late").status.phase == .pending)
+    try node.restart()
+    try node.advance(5)
+
+    #expect(try node.pod().isReady && node.main().restartCount == 1 && node.pod("late").isReady)
+  }
+
+  @Test(arguments: ["Never", "OnFailure"])
+  func `interrupted work that would not start again fails as disrupted`(policy: String) throws {
+    try node.add(spec: "restartPolicy: \(policy)")
+    node.machine.runtime.stopExitCode = 0
+
+    try node.deliver(.shutdown)
+    try taint()
+
+    #expect(try node.pod().status.phase == .failed && node.pod().status.reason == "Terminated")
+  }
+
+  @Test func `with a configured period, pods stop by priority and fail as disrupted`() throws {
+    try configureGracePeriod()
     try node.add("a-critical", spec: "priorityClassName: system-node-critical")
     try node.add("brief", spec: "terminationGracePeriodSeconds: 5")
     try node.add("long", spec: "terminationGracePeriodSeconds: 600")
@@ -59,6 +92,7 @@ import Testing
     try node.deliver(.heldVolumes([volume]))
     try node.deliver(.shutdown)
     try taint()
+    try node.deliver(.unmounted(podUID: node.pod().uid))
     try node.advance(20)
     #expect(stops == ["web 30"])
 
@@ -110,7 +144,8 @@ import Testing
     #expect(try node.machine.unmounts == [node.pod().uid] && !node.takeCalls().contains("tearDownVolumes"))
   }
 
-  @Test func `a pod that arrives during a shutdown is rejected`() throws {
+  @Test func `with a configured period, a pod that arrives during a shutdown is rejected`() throws {
+    try configureGracePeriod()
     try node.deliver(.shutdown)
 
     try node.add()

@@ -58,12 +58,25 @@ struct NodeControllerOptions: ParsableArguments {
   @Option(help: ArgumentHelp("Share of failed nodes at which a zone is unhealthy.", valueName: "fraction"))
   var unhealthyZoneThreshold = 0.55
 
+  @Option(
+    help: ArgumentHelp(
+      "Time that a node is lost before those of its pods that can run elsewhere are evicted.",
+      valueName: "duration"))
+  var lostNodeEvictionDelay: DurationArgument = 30
+
+  @Option(
+    help: ArgumentHelp(
+      "Count the tolerations of 30s that Tern 0.4.0 gave to pods as 300s.", valueName: "true|false"))
+  var extendFormerTolerations = false
+
   func validate() throws { try allocateNodeCidrs?.validate("--allocate-node-cidrs") }
 
   func settings() throws -> NodeControllerSet.Settings {
     var settings = NodeControllerSet.Settings()
     settings.nodeMonitorGracePeriod = nodeMonitorGracePeriod.duration
     settings.nodeStartupGracePeriod = nodeStartupGracePeriod.duration
+    settings.lostNodeEvictionDelay = lostNodeEvictionDelay.duration
+    settings.extendsFormerTolerations = extendFormerTolerations
     settings.nodeEvictionRate = try Self.checked(nodeEvictionRate, in: 0...1e6, "--node-eviction-rate")
     settings.secondaryNodeEvictionRate = try Self.checked(
       secondaryNodeEvictionRate, in: 0...1e6, "--secondary-node-eviction-rate")

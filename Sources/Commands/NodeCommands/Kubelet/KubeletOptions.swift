@@ -73,7 +73,7 @@ struct KubeletNodeOptions: ParsableArguments {
 
   @Option(
     help: ArgumentHelp(
-      "The node counts as dead after this long without a renewal of its Lease. Defaults to 10s.",
+      "Defaults to 40s. Any other value replaces the controller's grace period for this node.",
       valueName: "duration"))
   var nodeLeaseDuration: DurationArgument?
 

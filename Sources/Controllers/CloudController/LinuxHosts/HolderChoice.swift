@@ -3,6 +3,7 @@ internal import ControllerRuntime
 internal import HostNetworking
 internal import KubeObject
 internal import KubeTypes
+internal import NodeLiveness
 
 /// Chooses the node that answers for a Service's addresses.
 enum HolderChoice {
@@ -86,10 +87,47 @@ enum HolderChoice {
       candidates = candidates.filter(names.contains)
     }
     for address in addresses { candidates = onLink(candidates, of: address, in: cache) }
-    candidates = preferred(candidates, for: service, in: cache)
-    if let present = service.addressHolder, candidates.contains(present) { return present }
+    let best = preferred(candidates, for: service, in: cache)
+    guard let present = service.addressHolder.flatMap({ cache.get(Node.self, name: $0) }) else {
+      return choice(among: best, for: service)
+    }
+    if best.contains(present.name) { return present.name }
+    let isCandidate = candidates.contains(present.name)
+    if isCandidate, present.silence == .lost, service.keepsConnections { return present.name }
+    let reaching = reachingEndpoints(candidates, of: service, in: cache)
+    let better = preferred(reaching, for: service, in: cache)
+    if better.contains(present.name) { return present.name }
+    // A holder that is out of contact may still serve, which no other node could.
+    let mayServe = present.isUnreachable || (isCandidate && present.silence != nil)
+    if better.isEmpty, mayServe, !endpoints(of: service, in: cache).isEmpty { return present.name }
+    return choice(among: better.isEmpty ? best : better, for: service)
+  }
+
+  private static func endpoints(of service: Service, in cache: Cache) -> [Endpoint] {
+    cache.list(slicesByService, service.key.description).flatMap(\.endpoints)
+  }
+
+  /// Those of the nodes that reach a ready endpoint, as far as pings tell.
+  private static func reachingEndpoints(_ nodes: [String], of service: Service, in cache: Cache) -> [String] {
+    let hosts = Set(
+      endpoints(of: service, in: cache).filter { $0.conditions.ready != false }.map { $0.nodeName ?? "" }
+    )
+    .filter { cache.get(Node.self, name: $0)?.silence == nil }
+    return nodes.filter { name in
+      guard let node = cache.get(Node.self, name: name), node.silence == nil else { return false }
+      let report = NeighborReport(node.annotations[NeighborReport.annotation] ?? "")
+      return hosts.contains { !report.callsSilent($0) }
+    }
+  }
+
+  /// What `reachingEndpoints` reads of a node.
+  static func pingState(of node: Node) -> [String?] {
+    [node.silence?.rawValue, node.annotations[NeighborReport.annotation]]
+  }
+
+  private static func choice(among candidates: [String], for service: Service) -> String? {
     // Rendezvous hashing spreads Services over the nodes, and gives every leader the same answer.
-    return candidates.map { (score: hash("\(service.key) \($0)"), name: $0) }.max { $0 < $1 }?.name
+    candidates.map { (score: hash("\(service.key) \($0)"), name: $0) }.max { $0 < $1 }?.name
   }
 
   /// Those of the nodes that can serve the Service, and have the least drawbacks.

@@ -54,6 +54,7 @@ struct PoolLoadBalancers: LoadBalancerProvider {
       let isSame =
         old.map(HolderChoice.families) == new.map(HolderChoice.families)
         && old.map(HolderChoice.drawbacks) == new.map(HolderChoice.drawbacks)
+        && old.map(HolderChoice.pingState) == new.map(HolderChoice.pingState)
         && old.map(HolderChoice.networks) == new.map(HolderChoice.networks)
         && old.map(HolderChoice.nextHops) == new.map(HolderChoice.nextHops)
       guard isSame else { return cache.keys(Self.services, "all") }
@@ -68,7 +69,7 @@ struct PoolLoadBalancers: LoadBalancerProvider {
         return cache.keys(Self.services, "all")
       }
       return [old, new].compactMap { $0.flatMap(HolderChoice.service) }.filter {
-        cache.get(Service.self, $0)?.spec.externalTrafficPolicy == "Local"
+        cache.get(Service.self, $0)?.wantsLoadBalancer == true
       }
     }
     watches.watch(IPAddressObject.self) { old, new, cache in

@@ -1,3 +1,4 @@
+internal import HostNetworking
 internal import KubeObject
 internal import KubeTypes
 
@@ -37,6 +38,7 @@ enum ConditionTaints {
         want(key, .noSchedule)
       }
     }
+    if node.silence == .lost { want(unreachable, .noSchedule) }
     if node.spec.unschedulable { want(unschedulable, .noSchedule) }
 
     var taints = node.spec.taints.filter { taint in

@@ -3,6 +3,7 @@ internal import KubeClient
 internal import KubeHelpers
 internal import KubeObject
 internal import KubeTypes
+internal import NodeLiveness
 
 /// Marks silent nodes as unreachable, mirrors conditions as taints, and takes the pods of unhealthy nodes out of
 /// their Services. `TaintEvictionController` does the evicting.
@@ -12,8 +13,6 @@ struct NodeLifecycleController: Reconciler {
   static let leaseNamespace = "kube-node-lease"
   /// No node can have this name.
   static let monitorKey = ObjectKey(name: "/monitor")
-  /// What upstream's kubelet states by default. Upstream's controller ignores it, so such nodes keep its timing.
-  private static let upstreamLeaseSeconds = 40
 
   enum Step: Sendable {
     case probe
@@ -159,7 +158,8 @@ struct NodeLifecycleController: Reconciler {
 
   private func gracePeriod(_ record: Record) -> Duration {
     if record.readiness == .unreported { return settings.nodeStartupGracePeriod }
-    guard let seconds = record.leaseSeconds, seconds > 0, seconds != Self.upstreamLeaseSeconds else {
+    // A Lease with another duration than the default is its owner's choice for that node.
+    guard let seconds = record.leaseSeconds, seconds > 0, .seconds(seconds) != LivenessTimes.lease else {
       return settings.nodeMonitorGracePeriod
     }
     return .seconds(min(seconds, Int(Int32.max)))

@@ -14,7 +14,7 @@ struct TaintEvictionController: Reconciler {
   /// Queued after the cached objects have been replayed. No pod has this key.
   static let startKey = ObjectKey(name: "/start")
   /// A timer or response that is later than this points to a pause or an outage.
-  private static let maxDelay = Duration.seconds(5)
+  static let maxDelay = Duration.seconds(5)
 
   /// The live read of the node, which confirms its taints.
   struct Step: Sendable {
@@ -47,6 +47,7 @@ struct TaintEvictionController: Reconciler {
   func register(_ watches: inout Watches) {
     watches.observe(Node.self)
     watches.observe(Pod.self)
+    if settings.extendsFormerTolerations { DefaultTolerations.register(&watches) }
     watches.start(Self.startKey)
   }
 
@@ -79,7 +80,7 @@ struct TaintEvictionController: Reconciler {
       return (name, timer.starts[name] ?? context.uptime - elapsed)
     }
     timer.starts = Dictionary(starts) { max($0, $1) }
-    guard let deadline = deadline(timer, of: pod, under: taints, at: context.uptime) else {
+    guard let deadline = deadline(timer, of: pod, under: taints, in: context) else {
       if timers.removeValue(forKey: key) != nil && !pod.isDeleting {
         plan.event(pod, .normal, reason: "TaintManagerEviction", message: "Cancelling deletion of Pod \(key)")
       }
@@ -119,22 +120,24 @@ struct TaintEvictionController: Reconciler {
       timer.isInterrupted = false
       timer.watchedSince = context.uptime
     }
-    guard let deadline = deadline(timer, of: pod, under: Self.evictingTaints(node), at: context.uptime),
+    guard let deadline = deadline(timer, of: pod, under: Self.evictingTaints(node), in: context),
       deadline <= context.uptime
     else {
       plan.requeue(after: .seconds(1))
       return plan
     }
-    return Self.eviction(of: pod, at: context.now)
+    plan.evict(pod, because: "Taint manager: deleting due to NoExecute taint", at: context.now)
+    return plan
   }
 
   /// Returns the uptime at which the first toleration ends, or nil if none does.
-  private func deadline(_ timer: Timer, of pod: Pod, under taints: [Taint], at uptime: Duration) -> Duration?
+  private func deadline(_ timer: Timer, of pod: Pod, under taints: [Taint], in context: ReconcileContext)
+    -> Duration?
   {
-    let tolerations = NoExecuteTolerations(pod.spec.tolerations)
+    let tolerations = NoExecuteTolerations(settings.defaultTolerations.inEffect(for: pod, in: context.cache))
     return taints.compactMap { taint -> Duration? in
       guard let toleration = tolerations.duration(under: taint) else { return nil }
-      let start = timer.starts[Self.timerKey(of: taint)] ?? uptime
+      let start = timer.starts[Self.timerKey(of: taint)] ?? context.uptime
       return max(start + toleration, timer.watchedSince + min(toleration, settings.nodeMonitorGracePeriod))
     }.min()
   }
@@ -144,30 +147,7 @@ struct TaintEvictionController: Reconciler {
     ConditionTaints.isEvicting(taint) ? ConditionTaints.notReady : taint.key
   }
 
-  private static func eviction(of pod: Pod, at now: Timestamp) -> ReconcilePlan<Step> {
-    var plan = ReconcilePlan<Step>()
-    if !isMarked(pod) {
-      var marked = pod
-      let condition = PodCondition.with {
-        $0.type = PodConditionType.disruptionTarget
-        $0.status = .true
-        $0.observedGeneration = pod.metadata.generation
-        $0.reason = "DeletionByTaintManager"
-        $0.message = "Taint manager: deleting due to NoExecute taint"
-      }
-      _ = marked.status.setCondition(condition, at: now)
-      // The resource version also guards against a toleration that was added a moment ago.
-      plan.send(.updateStatus(marked), ignoring: { $0.code == 404 })
-    }
-    if !pod.isDeleting {
-      let event = SuccessEvent(
-        pod, reason: "TaintManagerEviction", message: "Marking for deletion Pod \(pod.key)")
-      plan.send(.delete(pod), onSuccess: event)
-    }
-    return plan
-  }
-
-  private static func isMarked(_ pod: Pod) -> Bool {
+  fileprivate static func isMarked(_ pod: Pod) -> Bool {
     let condition = pod.status.condition(PodConditionType.disruptionTarget)
     return condition?.status == .true && (pod.isDeleting || condition?.reason == "DeletionByTaintManager")
   }
@@ -182,5 +162,28 @@ struct TaintEvictionController: Reconciler {
     let latest = max(taint.timeAdded ?? now, arrival ?? pod.metadata.creationTimestamp ?? now)
     // The times are rounded down to seconds.
     return max(now.elapsed(since: latest) - .seconds(1), .zero)
+  }
+}
+
+extension ReconcilePlan {
+  mutating func evict(_ pod: Pod, because message: String, at now: Timestamp) {
+    if !TaintEvictionController.isMarked(pod) {
+      var marked = pod
+      let condition = PodCondition.with {
+        $0.type = PodConditionType.disruptionTarget
+        $0.status = .true
+        $0.observedGeneration = pod.metadata.generation
+        $0.reason = "DeletionByTaintManager"
+        $0.message = message
+      }
+      _ = marked.status.setCondition(condition, at: now)
+      // The resource version also guards against a toleration that was added a moment ago.
+      send(.updateStatus(marked), ignoring: { $0.code == 404 })
+    }
+    if !pod.isDeleting {
+      let event = SuccessEvent(
+        pod, reason: "TaintManagerEviction", message: "Marking for deletion Pod \(pod.key)")
+      send(.delete(pod), onSuccess: event)
+    }
   }
 }

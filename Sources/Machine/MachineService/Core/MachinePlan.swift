@@ -47,7 +47,7 @@ struct MachinePlan: Sendable {
   func arguments(of process: RoleProcess) -> [String] {
     let role = process.role
     let generated = (role == .node ? node : []) + (settings.map { flags(of: process, onMasterOf: $0) } ?? [])
-    return [role.rawValue] + generated + certificateArguments[role, default: []] + sharedFlags[role]
+    return [role.rawValue] + generated + certificateArguments[role, default: []] + sharedFlags.inEffect[role]
       + configuration.arguments[role, default: []]
   }
 

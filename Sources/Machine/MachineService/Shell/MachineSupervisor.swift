@@ -2,7 +2,6 @@ internal import Glibc
 internal import Host
 internal import Logging
 internal import MachineState
-internal import NodeSupervisor
 internal import Supervision
 internal import Synchronization
 
@@ -88,9 +87,7 @@ struct MachineSupervisor: Supervisor {
     raisePriority()
     let isAsked = supervise() != nil
     let order = MachinePlan.stopOrder.map { roles in RoleProcess.all.filter { roles.contains($0.role) } }
-    let wasAsked = children.stop(order, isAsked: isAsked) {
-      $0.role == .node ? NodeSupervisor.kubeletStopTimeout + .seconds(5) : Self.stopTimeout
-    }
+    let wasAsked = children.stop(order, isAsked: isAsked) { _ in Self.stopTimeout }
     return wasAsked ? .stop : .replace
   }
 

@@ -39,8 +39,7 @@ package struct SettingsChoice: Sendable {
     settings.podsOnMasters = podsOnMasters ?? base.podsOnMasters
     settings.certificateLifetime =
       certificateLifetime.map { .seconds($0.components.seconds) } ?? base.certificateLifetime
-    let delay = evictionDelay ?? (base.masters.isEmpty ? EvictionDelay.ofNewClusters : nil)
-    delay?.apply(to: &settings.flags)
+    evictionDelay?.apply(to: &settings.flags)
     if let problem = problem(of: settings) { throw CommandFailure(problem, status: .usage) }
     return settings
   }

@@ -133,7 +133,10 @@ package struct SettingsRequest: Sendable {
 
   /// An added flag takes the place of those of its name.
   func flags(after present: SharedFlags) throws(CommandFailure) -> SharedFlags {
-    var flags = present
+    let setsTolerations = (removedFlags + addedFlags).contains {
+      SharedFlags.tolerationNames.contains($0.name)
+    }
+    var flags = setsTolerations ? present.inEffect : present
     evictionDelay?.apply(to: &flags)
     if let flag = addedFlags.first(where: { Self.wiring.contains($0.name) }) {
       throw CommandFailure(
@@ -142,6 +145,7 @@ package struct SettingsRequest: Sendable {
     }
     for flag in removedFlags + addedFlags { flags[flag.role].removeAll { Flag.name(of: $0) == flag.name } }
     for flag in addedFlags { flags[flag.role].append(flag.word) }
+    if setsTolerations { flags.confirmTolerations() }
     guard SharedFlags.roles.allSatisfy({ flags[$0].count <= Self.maxFlags }) else {
       throw CommandFailure("a role can have at most \(Self.maxFlags) shared flags", status: .usage)
     }

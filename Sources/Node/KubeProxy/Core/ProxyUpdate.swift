@@ -7,9 +7,11 @@ struct ProxyUpdate: Equatable, Sendable {
   var changes: [RouteChange]
   /// To be deleted after the changes are in force.
   var staleFlows = StaleFlows()
-  /// To be reset after the changes are in force.
+  /// To be reset after the changes are in force: those to failed API servers, and those to lost nodes.
   var lostConnections: LostConnections?
-  var lostServers: LostServers?
+  var lostServers: LostConnections?
+  /// The ranges of nodes that were lost and respond again.
+  var returnedRanges: [CIDR] = []
   /// The Service of each health check node port, or nil if they are the same as before.
   var healthCheckPorts: [UInt16: ObjectKey]?
   /// Nothing is changed. The outcome only says whether a replacement with these routes would be accepted.

@@ -1,5 +1,6 @@
 internal import Bytes
 internal import ControllerRuntime
+internal import HostNetworking
 internal import KubeObject
 internal import KubeSchema
 internal import KubeTypes
@@ -197,10 +198,10 @@ struct ServiceProxy: HostedComponent {
   private func subscription(_ watch: Watch) -> Subscription {
     switch watch {
     case .services: Subscription(Service.resource, labelSelector: Self.proxyNameSelector)
-    case .slices: Subscription(EndpointSlice.resource)
+    case .slices: Subscription(EndpointSlice.resource, labelSelector: "!service.kubernetes.io/headless")
     case .node: Subscription(Node.resource, fieldSelector: "metadata.name=\(settings.nodeName)")
     case .serviceCIDRs: Subscription(ServiceCIDR.resource)
-    case .lostNodes: Subscription(Node.resource, labelSelector: LostNodes.selector)
+    case .lostNodes: Subscription(Node.resource, labelSelector: NodeSilence.label)
     }
   }
 
@@ -227,7 +228,6 @@ struct ServiceProxy: HostedComponent {
     case .services: directory.replaceServices(objects.lazy.map { Service($0) })
     case .slices:
       directory.replaceSlices(objects.lazy.map { EndpointSlice($0) })
-      lostNodes.replaceSlices(objects.lazy.map { EndpointSlice($0) })
       for object in objects { failedServers.note(EndpointSlice(object)) }
     case .lostNodes: lostNodes.replace(objects.map { Node($0) })
     case .node, .serviceCIDRs:
@@ -246,7 +246,6 @@ struct ServiceProxy: HostedComponent {
       let slice = EndpointSlice(object)
       if let service = directory.put(slice) { latency.note(slice, of: service) }
       failedServers.note(slice)
-      lostNodes.note(slice)
     case .node:
       let new = NodeInfo(Node(object))
       if new.zone != node.zone || new.addresses != node.addresses
@@ -270,7 +269,6 @@ struct ServiceProxy: HostedComponent {
     case .slices:
       changeCounts.slices += 1
       directory.removeSlice(EndpointSlice(object).key)
-      lostNodes.note(EndpointSlice(object), isRemoved: true)
     // The pods of a deleted Node may still run, and keep their routes.
     case .node: node.isEligible = false
     case .serviceCIDRs: serviceRanges[ServiceCIDR(object).name] = nil
@@ -305,10 +303,8 @@ struct ServiceProxy: HostedComponent {
       latency.discardReconciled()
       return []
     }
-    for change in update.changes {
-      staleFlows.note(change)
-      lostNodes.note(change)
-    }
+    for change in update.changes { staleFlows.note(change) }
+    lostNodes.note(update.changes)
     if replaces {
       (layout, needsReplacement) = (current, false)
       update = ProxyUpdate(layout: current, changes: table.all)
@@ -318,7 +314,8 @@ struct ServiceProxy: HostedComponent {
       update.healthCheckPorts = Dictionary(healthChecks.map { ($1.port, $0) }, uniquingKeysWith: min)
     }
     if isDeletingFlows {
-      (update.staleFlows, update.lostServers) = (staleFlows, lostNodes.take(table: table))
+      update.staleFlows = staleFlows
+      (update.lostServers, update.returnedRanges) = lostNodes.take(table: table)
     }
     update.lostConnections = lost
     update.followsListeners = programs.isFollowing

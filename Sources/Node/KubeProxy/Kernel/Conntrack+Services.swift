@@ -5,11 +5,10 @@ internal import Netlink
 /// The flows that a change of Services has made stale.
 extension Conntrack {
   private static let filterByProtocol: UInt32 = 1 << 3
-  private static let filterByDestinationPort: UInt32 = 1 << 5
   private static let hasSeenReply: UInt32 = 1 << 1
   private static let protocolInfo: UInt16 = 4
-  /// ESTABLISHED, FIN_WAIT and CLOSE_WAIT.
-  private static let openStates: ClosedRange<UInt8> = 3...5
+  /// From SYN_SENT to CLOSE_WAIT.
+  private static let openStates: ClosedRange<UInt8> = 1...5
 
   /// Returns how many flows were deleted.
   func delete(_ stale: StaleFlows) throws(NetlinkError) -> Int {
@@ -35,45 +34,27 @@ extension Conntrack {
     return deletions.count
   }
 
-  /// Returns the deleted connections, as their clients see them.
-  func delete(_ lost: LostConnections) throws(NetlinkError) -> [(client: Destination, server: Destination)] {
-    var connections: [(client: Destination, server: Destination)] = []
+  /// Returns the deleted connections, as each of their ends sees them.
+  func delete(_ lost: LostConnections) throws(NetlinkError) -> [(client: SocketEnds, server: SocketEnds)] {
+    var connections: [(client: SocketEnds, server: SocketEnds)] = []
     var deletions: [NetlinkMessage] = []
-    for frontend in lost.frontends {
-      let server = Destination(address: frontend.address, port: frontend.port)
-      try socket.dump(Self.listRequest(toPortOf: server)) { message in
+    for family in Set(lost.frontends.map(\.address.family)) {
+      try socket.dump(Self.listRequest(family)) { message in
         let flow = message.netfilterAttributes
-        guard Self.end(of: flow.nested(Attribute.original), .tcp, source: false) == server,
-          let client = Self.end(of: flow.nested(Attribute.original), .tcp, source: true),
-          let actual = Self.end(of: flow.nested(Attribute.reply), .tcp, source: true),
-          lost.endpoints.contains(actual)
+        // A connection that was not translated goes to a pod's own address, and no other pod can serve it.
+        guard let client = Self.ends(of: flow.nested(Attribute.original)),
+          let server = Self.ends(of: flow.nested(Attribute.reply)), client.remote != server.local,
+          case let frontend = Frontend(
+            address: client.remote.address, transport: .tcp, port: client.remote.port),
+          lost.contains(server.local, through: frontend),
+          let state = flow.nested(Self.protocolInfo).nested(1)[1]?.first, Self.openStates.contains(state)
         else { return }
         connections.append((client, server))
-        deletions.append(Self.deletion(of: flow, server.address.family))
+        deletions.append(Self.deletion(of: flow, family))
       }
     }
     try perform(deletions)
     return connections
-  }
-
-  /// The TCP connections to these servers on which a client may be waiting.
-  func openFlows(to lost: LostServers) throws(NetlinkError) -> [ResetTable.Flow] {
-    var flows: [ResetTable.Flow] = []
-    for family in [IPAddress.Family.v4, .v6] {
-      try socket.dump(Self.listRequest(family)) { message in
-        let flow = message.netfilterAttributes
-        guard flows.count < ResetTable.maxFlows,
-          let state = flow.nested(Self.protocolInfo).nested(1)[1]?.first, Self.openStates.contains(state),
-          let client = Self.end(of: flow.nested(Attribute.original), .tcp, source: true),
-          let target = Self.end(of: flow.nested(Attribute.original), .tcp, source: false),
-          let server = Self.end(of: flow.nested(Attribute.reply), .tcp, source: true),
-          case let frontend = Frontend(address: target.address, transport: .tcp, port: target.port),
-          lost.contains(server, through: target == server ? nil : frontend)
-        else { return }
-        flows.append((client, target))
-      }
-    }
-    return flows
   }
 
   /// Linux ignores the protocol before 5.8, and the status before 5.15.
@@ -92,16 +73,10 @@ extension Conntrack {
     return message
   }
 
-  private static func listRequest(toPortOf server: Destination) -> NetlinkMessage {
-    var message = listRequest(server.address.family)
-    message.nest(Attribute.original) { tuple in
-      tuple.nest(Tuple.transport) { transport in
-        transport.add(Tuple.protocolNumber, [TransportProtocol.tcp.rawValue])
-        transport.add(Tuple.destinationPort, server.port.bigEndian.hostBytes)
-      }
-    }
-    message.nest(Attribute.filter) { $0.add(1, (filterByProtocol | filterByDestinationPort).hostBytes) }
-    return message
+  private static func ends(of tuple: NetlinkAttributes) -> SocketEnds? {
+    guard let local = end(of: tuple, .tcp, source: true), let remote = end(of: tuple, .tcp, source: false)
+    else { return nil }
+    return (local, remote)
   }
 
   private static func end(of tuple: NetlinkAttributes, _ wanted: TransportProtocol, source: Bool)

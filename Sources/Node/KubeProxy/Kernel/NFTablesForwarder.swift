@@ -22,6 +22,8 @@ final class NFTablesForwarder: ServiceForwarder {
   private var monitor: NetlinkMonitor?
   /// Those of one update are deleted together, because the kernel visits every chain at each commit.
   private var unusedChains: [[String]] = []
+  /// The servers' ends of the connections that were reset, until their nodes return. The oldest make way.
+  private var halfOpen: [SocketEnds] = []
   private var resetTableRemoval: Task<Void, any Error>?
 
   /// `onLoss` is called when another program may have deleted something from the table.
@@ -80,31 +82,36 @@ final class NFTablesForwarder: ServiceForwarder {
   }
 
   /// Without its conntrack entry, the next packet of a connection gets a live endpoint, which responds with a reset.
-  /// A tickle makes an idle client send one. Unlike `ResetTable`, this starts no program and works before Linux 5.9.
+  /// A tickle makes an idle client send one.
   func reset(_ lost: LostConnections) -> Int {
     do {
-      let connections = try Conntrack(socket: table.socket).delete(lost).compactMap(Self.connection)
+      let connections = try Conntrack(socket: table.socket).delete(lost)
       metrics.deletedFlows.add(connections.count)
-      try Self.startTickling(connections)
+      halfOpen = (halfOpen + connections.map(\.server)).suffix(ResetTable.maxFlows)
+      try Self.startTickling(connections.map(\.client))
       return connections.count
     } catch {
-      return logFailedReset(error)
+      logger.warning("cannot reset connections, so clients wait for their own timeouts: \(error)")
+      return 0
     }
   }
 
-  /// A client may have connected to the pod itself, or the Service may have no other, so no live endpoint can respond.
-  func reset(_ lost: LostServers) async -> Int {
+  /// A tickle makes the server send a packet, to which `ResetTable` responds.
+  func resetServers(in ranges: [CIDR]) async {
+    guard !ranges.isEmpty else { return }
+    let hasReturned = { (ends: SocketEnds) in ranges.contains { $0.contains(ends.local.address) } }
+    let servers = halfOpen.filter(hasReturned)
+    guard !servers.isEmpty else { return }
+    halfOpen.removeAll(where: hasReturned)
+    resetTableRemoval?.cancel()
+    _ = await resetTableRemoval?.result
+    defer { resetTableRemoval = Task.detached { try await NFTablesForwarder.removeResetTable() } }
     do {
-      let flows = try Conntrack(socket: table.socket).openFlows(to: lost)
-      guard !flows.isEmpty else { return 0 }
-      resetTableRemoval?.cancel()
-      _ = await resetTableRemoval?.result
-      defer { resetTableRemoval = Task.detached { try await NFTablesForwarder.removeResetTable() } }
-      try await Self.nft.run(["-f", "-"], input: Array(ResetTable.script(adding: flows).utf8))
-      try Self.startTickling(flows.compactMap(Self.connection))
-      return flows.count
+      try await Self.nft.run(["-f", "-"], input: Array(ResetTable.script(adding: servers).utf8))
+      try Self.startTickling(servers)
+      logger.info("reset the servers' ends of \(servers.count) connections on nodes that have returned")
     } catch {
-      return logFailedReset(error)
+      logger.warning("cannot reset connections, so servers wait for their own timeouts: \(error)")
     }
   }
 
@@ -113,12 +120,8 @@ final class NFTablesForwarder: ServiceForwarder {
     try KernelTable(ResetTable.name, socket: NetlinkSocket(.netfilter)).delete()
   }
 
-  private func logFailedReset(_ error: any Error) -> Int {
-    logger.warning("cannot reset connections, so clients wait for their own timeouts: \(error)")
-    return 0
-  }
-
-  private static func startTickling(_ connections: [TCPConnection]) throws {
+  private static func startTickling(_ sockets: [SocketEnds]) throws {
+    let connections = sockets.compactMap { connection(client: $0.local, server: $0.remote) }
     for isIPv6 in Set(connections.map(\.isIPv6)) {
       let socket = try TickleSocket(isIPv6: isIPv6)
       Task.detached { await NFTablesForwarder.tickle(connections, through: socket) }

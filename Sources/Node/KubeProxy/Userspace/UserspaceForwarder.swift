@@ -63,19 +63,16 @@ final class UserspaceForwarder: ServiceForwarder, @unchecked Sendable {
 
   /// A connection that was still being opened goes to the next endpoint.
   func reset(_ lost: LostConnections) async -> Int {
-    await close { lost.frontends.contains($0) && lost.endpoints.contains($1) }
-  }
-
-  func reset(_ lost: LostServers) async -> Int { await close { lost.contains($1, through: $0) } }
-
-  private func close(where isLost: @escaping @Sendable (Frontend, Destination) -> Bool) async -> Int {
     let closing = loop.submit {
-      let found = self.upstreams.values.filter { isLost($0.from, $0.to) }
+      let found = self.upstreams.values.filter { lost.contains($0.to, through: $0.from) }
       for upstream in found { upstream.channel.close(promise: nil) }
       return found.count
     }
     return (try? await closing.get()) ?? 0
   }
+
+  /// The kernel repeats the end of a closed connection until its server responds.
+  func resetServers(in ranges: [CIDR]) {}
 
   func stop() async {
     try? await loop.submit {

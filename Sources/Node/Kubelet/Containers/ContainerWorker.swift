@@ -444,7 +444,7 @@ struct ContainerWorker: Sendable {
     if mayHaveStarted, callsInFlight == 0, actions.hasReached(retryTime) { call(.inspect, &actions) }
   }
 
-  /// The instance's sandbox has died. However it exits, it has not finished its work.
+  /// The instance's sandbox has died, or the machine shuts down. However it exits, it has not finished its work.
   mutating func markForReplacement() {
     if isRunning { run.isReplaced = container.restartPolicy != .never }
   }

@@ -52,8 +52,10 @@ extension Kubelet {
         guard (isTainted == true && hasListedPods && canAdmit) || deadline <= time.uptime else { return }
       case .stopping(let stage, let deadline):
         // A kubelet that has just started may learn of further pods.
-        stop(
-          running(upTo: stage).filter { entries[$0]?.worker.ending == nil }, by: deadline, at: time, &effects)
+        let new = running(upTo: stage).filter {
+          entries[$0].map { $0.worker.ending == nil && !$0.worker.isSuspended } == true
+        }
+        stop(new, by: deadline, at: time, &effects)
         guard running(upTo: stage).isEmpty || deadline <= time.uptime else { return }
         let period = max(deadline - time.uptime, NodeShutdown.unmountTimeout)
         enter({ .unmounting(stage: stage, until: $0) }, for: period, at: time, &effects)
@@ -66,7 +68,7 @@ extension Kubelet {
         }
         next = stage + 1
       case .cleaningUp(let deadline):
-        let isClean = entries.values.allSatisfy { $0.worker.startTime == nil || $0.worker.isTornDown }
+        let isClean = entries.values.allSatisfy(\.isReadyForPowerOff)
         guard isClean || deadline <= time.uptime else { return }
         effects.logs.append((.info, "the pods have stopped"))
         return shutdown = .finished
@@ -91,7 +93,7 @@ extension Kubelet {
 
   private func running(upTo stage: Int) -> [String] {
     entries.filter { _, entry in
-      entry.worker.startTime != nil && !entry.worker.hasEnded && self.stage(of: entry) <= stage
+      entry.worker.startTime != nil && !entry.worker.hasStopped && self.stage(of: entry) <= stage
     }.keys.sorted()
   }
 
@@ -104,10 +106,10 @@ extension Kubelet {
     return max(own, lastVolumeStage + 1)
   }
 
-  /// A pod is torn down only once the API shows its end, but its volumes must not stay mounted for lack of an API server.
+  /// A suspended pod is never torn down, and a failed one only once the API shows its end. Their volumes cannot wait.
   private mutating func unmountVolumes(upTo stage: Int, _ effects: inout KubeletEffects) {
     let uids = entries.filter { _, entry in
-      entry.hasMountedVolumes && entry.worker.hasEnded && entry.unmounting == nil
+      entry.hasMountedVolumes && entry.worker.hasStopped && entry.unmounting == nil
         && self.stage(of: entry) <= stage
     }.keys.sorted()
     for uid in uids { entries[uid]?.unmounting = .requested }
@@ -134,16 +136,26 @@ extension Kubelet {
   private mutating func stop(
     _ uids: [String], by deadline: Duration, at time: ComponentTime, _ effects: inout KubeletEffects
   ) {
+    let failsPods = settings.failsPodsAtShutdown
     for uid in uids {
       step(uid, at: time, &effects) { entry, actions in
         let period = min(deadline - time.uptime, entry.worker.pod.gracePeriod)
-        entry.worker.fail(NodeShutdown.termination, within: period, &actions)
+        if failsPods || entry.worker.ending != nil || entry.worker.pod.spec.restartPolicy == .never {
+          entry.worker.fail(NodeShutdown.termination, within: period, &actions)
+        } else {
+          entry.worker.suspend(within: period, &actions)
+        }
       }
     }
   }
 }
 
 extension Kubelet.Entry {
+  fileprivate var isReadyForPowerOff: Bool {
+    guard worker.isSuspended else { return worker.startTime == nil || worker.isTornDown }
+    return worker.hasStopped && !worker.pod.status.containerStatuses.contains { $0.state.running != nil }
+  }
+
   fileprivate var hasMountedVolumes: Bool {
     worker.startTime != nil && !worker.isTornDown && unmounting != .done && worker.pod.needsVolumeManager
   }

@@ -25,7 +25,7 @@ package struct KubeletConfiguration: Sendable {
   private static let defaults: JSONValue = [
     "address": "0.0.0.0", "port": 10250, "healthzBindAddress": "127.0.0.1", "healthzPort": 10248,
     "maxPods": 110,
-    "clusterDomain": "cluster.local", "cgroupDriver": "cgroupfs", "nodeLeaseDurationSeconds": 10,
+    "clusterDomain": "cluster.local", "cgroupDriver": "cgroupfs", "nodeLeaseDurationSeconds": 40,
   ]
 
   package let nodeName: String
@@ -96,6 +96,7 @@ package struct KubeletConfiguration: Sendable {
     }
     kubelet.evictionThresholds = eviction.thresholds
     kubelet.shutdownStages = shutdown.stages
+    kubelet.failsPodsAtShutdown = shutdown.isConfigured
     runtime.reservedPIDs = node.reservedPIDs
     guard !key.hasPrefix("--") else { return }
     // Clients take what `/configz` shows to be in force.
@@ -198,6 +199,8 @@ package struct KubeletConfiguration: Sendable {
     case "allowedUnsafeSysctls": kubelet.allowedUnsafeSysctls = try field.strings()
     case "nodeLeaseDurationSeconds":
       kubelet.leaseDuration = .seconds(try field.required(field.integer(in: 1...3600)))
+      // The second renewal comes early, because `tern upgrade` waits to see one.
+      kubelet.leasePhase = 0.75
     case "evictionMaxPodGracePeriod":
       // A negative number leaves each pod its own period.
       let seconds = try field.required(field.integer(in: Int(Int32.min)...Int(Int32.max)))

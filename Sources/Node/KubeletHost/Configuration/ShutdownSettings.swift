@@ -13,6 +13,9 @@ struct ShutdownSettings: Sendable {
   private var critical: Duration?
   private var byPriority: [ShutdownStage] = []
 
+  /// Whether upstream's kubelet would shut down gracefully with these settings.
+  var isConfigured: Bool { total != nil || !byPriority.isEmpty }
+
   var stages: [ShutdownStage] {
     guard byPriority.isEmpty else { return byPriority.sorted { $0.priority < $1.priority } }
     var stages = ShutdownStage.defaults

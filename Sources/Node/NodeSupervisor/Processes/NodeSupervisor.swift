@@ -1,6 +1,5 @@
 internal import Glibc
 package import Host
-internal import KubeClient
 package import Logging
 package import Supervision
 
@@ -10,8 +9,6 @@ package import Supervision
 /// So that they can resolve names meanwhile, the DNS server gets only SIGHUP, and serves until the next one replaces it.
 package struct NodeSupervisor: Supervisor {
   private static let stopTimeout = Duration.seconds(10)
-  /// The kubelet decides how long it waits to lengthen its Lease. That can take two requests in a row.
-  package static let kubeletStopTimeout = KubeClient.defaultTimeout * 2
   /// Pods cannot resolve names meanwhile, and a restart costs little.
   private static let dnsHangTimeout = Duration.seconds(5)
   /// The delay before a start when a component has exited three times in a row.
@@ -50,7 +47,7 @@ package struct NodeSupervisor: Supervisor {
     // SIGINT comes from a terminal, and no restart follows it.
     if supervise() == SIGTERM, leavesDNSRunning, children.isResponsive(.dns) { children.abandon(.dns) }
     reporting.cancel()
-    children.stop([plan.components]) { $0 == .kubelet ? Self.kubeletStopTimeout : Self.stopTimeout }
+    children.stop([plan.components]) { _ in Self.stopTimeout }
     guard let rejecting else { return }
     throw CommandFailure(
       "`tern \(plan.arguments(of: rejecting).joined(separator: " "))` has an invalid command line; "

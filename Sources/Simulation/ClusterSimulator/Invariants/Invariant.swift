@@ -30,6 +30,8 @@ package enum Invariant: String, CaseIterable, Sendable {
   case massSilence = "mass-silence"
   case lastEndpoints = "last-endpoints"
   case silentNode = "silent-node"
+  case proofOfLife = "proof-of-life"
+  case earlyEviction = "early-eviction"
   // At rest.
   case leftovers
   case convergence

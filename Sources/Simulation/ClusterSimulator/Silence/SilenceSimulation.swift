@@ -12,6 +12,8 @@ final class SilenceSimulation {
   private enum Incident: CaseIterable {
     case powerLoss, massPowerLoss, pause, packetLoss, partition, oneWayPartition, lie
     case witnessRestart, flapping, leaseExpiry, ringChange, silentLeader
+    /// It comes last, because the node controllers that it starts would take part in the others.
+    case overlap
   }
 
   private static let controlPlaneFaults: [ClusterFault] = [
@@ -38,20 +40,23 @@ final class SilenceSimulation {
 
   func run() throws -> SeedOutcome {
     var incidents: [Incident] = []
-    for _ in 0..<max(scenario.seconds / 60, 1) { incidents += Incident.allCases.shuffled(using: &random) }
+    for _ in 0..<max(scenario.seconds / 60, 1) {
+      incidents += Incident.allCases.dropLast().shuffled(using: &random)
+    }
+    incidents.append(.overlap)
     do {
       try awaitRest()
       for incident in incidents.prefix(max(scenario.maxFaults, 0)) {
-        world.network.forgetSilences()
+        world.beginIncident()
         disturbControlPlane()
         try play(incident)
         try heal()
         try awaitRest(hold: incident == .flapping ? FlapDamping.longestHold : .zero)
       }
-      let writes = cluster.writes.count
+      let restStart = cluster.uptime
       // Longer than the back-off of a patch.
       try cluster.advance(by: .seconds(6))
-      if let write = cluster.writes.dropFirst(writes).first {
+      if let write = world.lastWrite, write.uptime > restStart {
         world.violate(.rest, "`\(write)` was sent at rest")
       }
     } catch let failure as ClusterFailure {
@@ -92,10 +97,12 @@ final class SilenceSimulation {
     case .leaseExpiry: try expireLease(of: nodes[0], thenLose: nodes[1])
     case .ringChange: try lose(nodes[0], whileJoining: nodes[1])
     case .silentLeader: try silenceLeader()
+    case .overlap: try overlapFaults(of: Array(nodes.prefix(3)))
     case .pause:
       let period = min(random.duration(seconds: 0.2...2.5), SilenceWorld.briefPause)
       world.story.note("fault: \(nodes[0]) is paused for \(period.text)")
       cluster.process(nodes[0])?.pause()
+      world.kubelets[nodes[0]]?.pause()
       world.network.drops = { _, target in target == nodes[0] }
       try cluster.advance(by: period)
     case .packetLoss:
@@ -105,7 +112,7 @@ final class SilenceSimulation {
     case .partition:
       partition(side)
       guard side.count == 1 else { return try cluster.advance(by: .seconds(3)) }
-      try expect(.silentNode, after: 3, silent: side[0], label: "lost")
+      try expect(.silentNode, after: 3, silent: side[0], label: "avoided")
     case .oneWayPartition:
       world.story.note("fault: \(side) can ping the other nodes, but cannot be pinged by them")
       world.network.drops = { sender, target in !side.contains(sender) && side.contains(target) }
@@ -120,6 +127,28 @@ final class SilenceSimulation {
         }
         try cluster.advance(by: .seconds(1))
       }
+    }
+  }
+
+  /// After one real loss, the pings, kubelets and watches of these nodes fail and return independently.
+  private func overlapFaults(of nodes: [String]) throws {
+    try world.startEviction(from: nodes)
+    powerOff([nodes[0]])
+    try expect(.silentNode, after: 5.5, silent: nodes[0], label: "lost")
+    if isCalm, cluster.get(Pod.self, "movable-\(nodes[0])")?.isDeleting == false {
+      world.violate(.earlyEviction, "a pod that can run elsewhere is still on the lost \(nodes[0])")
+    }
+    var cut: Set = [nodes[0]]
+    for _ in 0..<10 {
+      let node = random.pick(nodes)
+      if random.chance(0.5) {
+        cut.formSymmetricDifference([node])
+        partition(cut.sorted())
+      } else if let process = random.chance(0.7) ? world.kubelets[node] : cluster.process(node) {
+        world.story.note("fault: \(process.name) \(process.isRunning ? "stops" : "starts again")")
+        if process.isRunning { process.kill() } else { process.restart() }
+      }
+      try cluster.advance(by: random.duration(seconds: 0.1...3))
     }
   }
 
@@ -167,7 +196,7 @@ final class SilenceSimulation {
       try cluster.advance(by: .milliseconds(300))
     }
     partition([world.nodes[0]])
-    try expect(.silentNode, after: 3, silent: world.nodes[0], label: "lost")
+    try expect(.silentNode, after: 3, silent: world.nodes[0], label: "avoided")
     let lease = cluster.get(Lease.self, SilenceWorld.lease)
     let (holder, changes) = (lease?.spec.holderIdentity ?? "nobody", lease?.spec.leaseTransitions ?? 0)
     if isCalm, changes != 1 || holder.hasPrefix(world.nodes[0] + "_") {
@@ -185,7 +214,10 @@ final class SilenceSimulation {
 
   private func powerOff(_ nodes: [String]) {
     world.story.note("fault: the power of \(nodes) fails")
-    for node in nodes { cluster.process(node)?.kill() }
+    for node in nodes {
+      cluster.process(node)?.kill()
+      world.kubelets[node]?.kill()
+    }
     world.network.drops = { _, target in nodes.contains(target) }
   }
 
@@ -225,7 +257,7 @@ final class SilenceSimulation {
   private func heal() throws {
     world.story.note("all nodes are well again")
     world.network.heal()
-    for process in world.processes {
+    for process in world.processes + world.nodes.compactMap({ world.kubelets[$0] }) {
       if process.isRunning { process.resume() } else { process.restart() }
     }
     // The control plane's faults also meet the withdrawal of the reports.
@@ -240,7 +272,7 @@ final class SilenceSimulation {
     let began = cluster.uptime
     for _ in 0..<(30 + hold.components.seconds) * 2 {
       try cluster.advance(by: .milliseconds(500))
-      let lastWrite: Duration = max(began, cluster.writes.last?.uptime ?? began)
+      let lastWrite: Duration = max(began, world.lastWrite?.uptime ?? began)
       if cluster.uptime - lastWrite >= quietPeriod, world.leftover == nil { return }
     }
     guard let leftover = world.leftover else {

@@ -4,6 +4,7 @@ internal import ControllerSet
 internal import InMemoryCluster
 internal import KubeObject
 internal import KubeTypes
+internal import NodeControllers
 internal import NodeLiveness
 
 /// The cluster of the workload `silence`, and its checks. They use nothing of the components' code.
@@ -13,7 +14,7 @@ final class SilenceWorld {
   /// The longest pause that must not reset a connection.
   static let briefPause = Duration.milliseconds(1500)
   static let reportAnnotation = "tern.dev/neighbors"
-  private static let label = "tern.dev/silent"
+  static let label = "tern.dev/silent"
   static let lease = ObjectKey(namespace: "kube-system", name: "kube-controller-manager")
 
   let cluster: InMemoryCluster
@@ -24,6 +25,10 @@ final class SilenceWorld {
   private(set) var processes: [HostedProcess] = []
   /// They compete for `lease` on the first three nodes. They run only during one incident, since renewals never rest.
   private(set) var candidates: [HostedProcess] = []
+  private(set) var kubelets: [String: HostedProcess] = [:]
+  /// The last write, apart from renewals of Leases.
+  private(set) var lastWrite: RequestRecord?
+  private var rule = LivenessRuleCheck()
   private(set) var violation: Violation?
   /// Half of the nodes have lost power together, and the control plane has no fault.
   var isMassSilence = false
@@ -41,6 +46,7 @@ final class SilenceWorld {
     }
     for node in nodes {
       processes.append(cluster.start(node, as: .node(node)) { ConnectedNeighborWatch(node, network) })
+      kubelets[node] = cluster.start("kubelet-\(node)", as: .node(node)) { LeaseKubelet(node) }
     }
     for node in nodes.prefix(3) {
       var settings = LeaderElection.Settings(lease: Self.lease, identity: "\(node)_1_run")
@@ -51,7 +57,43 @@ final class SilenceWorld {
     }
     cluster.onRequest = { [unowned self] record in
       story.record(record, isDeposed: false)
-      for change in record.changes { check(change) }
+      if record.request.isWrite, !record.sender.process.hasPrefix("kubelet-") { lastWrite = record }
+      for change in record.changes {
+        check(change)
+        if let (invariant, message) = rule.check(change, at: record.uptime) { violate(invariant, message) }
+      }
+    }
+  }
+
+  func beginIncident() {
+    network.forgetSilences()
+    rule = LivenessRuleCheck()
+  }
+
+  /// Starts the node controllers. Each of these nodes gets a pod that could run on any node, and one that could not.
+  func startEviction(from victims: [String]) throws {
+    for (owner, isPinned) in [("movable", false), ("pinned", true)] {
+      try cluster.apply(
+        """
+        {apiVersion: apps/v1, kind: ReplicaSet, metadata: {name: \(owner)}, spec: {selector: {matchLabels: {a: b}}, \
+        template: {metadata: {labels: {a: b}}, spec: {containers: [{name: main, image: v1}]}}}}
+        """)
+      let uid = cluster.get(ReplicaSet.self, owner)?.uid ?? ""
+      for node in victims {
+        try cluster.apply(
+          """
+          {apiVersion: v1, kind: Pod, metadata: {name: \(owner)-\(node), ownerReferences: \
+          [{apiVersion: apps/v1, kind: ReplicaSet, name: \(owner), uid: '\(uid)', controller: true}]}, \
+          spec: {nodeName: \(node), nodeSelector: {\(isPinned ? "kubernetes.io/hostname: \(node)" : "")}, \
+          containers: [{name: main, image: v1}]}}
+          """)
+      }
+    }
+    var settings = NodeControllerSet.Settings()
+    (settings.lostNodeEvictionDelay, settings.nodeEvictionRate) = (LivenessRuleCheck.evictionDelay, 1)
+    let reconcilers = NodeControllerSet.all(settings).filter { $0.serviceAccount == "node-controller" }
+    cluster.start("node-controllers", as: .controllerManager) {
+      ControllerManager(reconcilers: reconcilers, seed: 1)
     }
   }
 

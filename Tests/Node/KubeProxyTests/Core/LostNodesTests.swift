@@ -30,7 +30,7 @@ import Testing
     Destination(address: try ip(address), port: 8080)
   }
 
-  @Test mutating func `connections to its pods are reset, and to the node only those through a Service`()
+  @Test mutating func `only connections through a Service to the node and its pods are reset`()
     throws
   {
     let (pod, host, other) = try (
@@ -41,7 +41,7 @@ import Testing
 
     let lost = try #require(update?.lostServers)
     #expect([pod, host, other].filter { lost.contains($0, through: Self.web) } == [pod, host])
-    #expect([pod, host, other].filter { lost.contains($0, through: nil) } == [pod])
+    #expect(!lost.contains(pod, through: Frontend(address: pod.address, transport: .tcp, port: pod.port)))
   }
 
   @Test mutating func `each loss resets connections once`() throws {
@@ -83,26 +83,35 @@ import Testing
     let later = harness.change(.put(try slice("1")), .slices)?.lostServers
 
     #expect(atLoss?.contains(last, through: Self.web) == false)
-    #expect(atLoss?.contains(last, through: nil) == false)
-    #expect(
-      atLoss?.contains(last, through: Frontend(address: Self.web.address, transport: .tcp, port: 81)) == true)
     #expect(later?.contains(last, through: Self.web) == (returns ? nil : true))
   }
 
-  @Test mutating func `a headless Service's last pod is spared until the Service has another`() throws {
-    func headless(_ object: PackedObject) -> WatchUpdate {
-      .put(EndpointSlice(object).with { $0.metadata.labels["service.kubernetes.io/headless"] = "" }.packed)
+  @Test(arguments: [false, true])
+  mutating func `a Service that opts out or has no endpoint keeps its connections`(optsOut: Bool) throws {
+    if optsOut {
+      let kept = Service(try service()).with {
+        $0.metadata.annotations["tern.dev/reset-connections"] = "false"
+      }
+      harness.change(.put(kept.packed), .services)
+    } else {
+      harness.change(.remove(try slice("1")), .slices)
     }
-    let (last, peer) = try (Self.server("10.244.0.5"), Self.server("10.244.0.6"))
-    harness.change(headless(try slice("5", of: "single")), .slices)
-    harness.change(headless(try slice("2", "6", of: "pair")), .slices)
 
-    let atLoss = harness.change(.put(try Self.node()), .lostNodes)?.lostServers
-    let unchanged = harness.change(headless(try slice("5", of: "single")), .slices)
-    let later = harness.change(headless(try slice("3", "5", of: "single")), .slices)?.lostServers
+    let lost = harness.change(.put(try Self.node()), .lostNodes)?.lostServers
 
-    #expect([last, peer].map { atLoss?.contains($0, through: nil) } == [false, true])
-    #expect(unchanged == nil && later?.contains(last, through: nil) == true)
+    #expect(try lost?.contains(Self.server("10.244.0.5"), through: Self.web) == false)
+  }
+
+  @Test mutating func `servers learn of the resets when their node responds again, and not before`() throws {
+    let lost = try Self.node()
+    let avoided = Node(lost).with { $0.metadata.labels["tern.dev/silent"] = "avoided" }.packed
+    let updates: [WatchUpdate] = [
+      .put(avoided), .remove(avoided), .put(lost), .put(avoided), .remove(avoided),
+    ]
+
+    let returned = updates.map { harness.change($0, .lostNodes)?.returnedRanges.map(\.text) }
+
+    #expect(returned == [nil, nil, [], nil, ["10.244.0.4/30", "192.168.0.2/32"]])
   }
 
   @Test mutating func `a reset waits after a slow search of the flows`() throws {

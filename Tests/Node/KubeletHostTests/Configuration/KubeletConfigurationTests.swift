@@ -133,6 +133,7 @@ import Testing
     try configuration.validate()
 
     #expect(configuration.kubelet.shutdownStages.map(\.period) == seconds.map { Duration.seconds($0) })
+    #expect(configuration.kubelet.failsPodsAtShutdown == (yaml != "shutdownGracePeriod: 0s"))
     #expect(configuration.ignoredKeys == [] && configuration.runtime.cgroupDriver == .systemd)
   }
 

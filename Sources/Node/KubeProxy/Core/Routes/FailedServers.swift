@@ -2,12 +2,6 @@ internal import KubeObject
 internal import KubeTypes
 internal import NFTables
 
-/// The connections through these frontends to these endpoints, which their clients are to give up.
-struct LostConnections: Equatable, Sendable {
-  var frontends: Set<Frontend>
-  var endpoints: Set<Destination>
-}
-
 /// Decides when the connections to a failed API server are reset.
 ///
 /// An endpoint that leaves a Service keeps its connections, because it may be draining. The API servers therefore name

@@ -66,6 +66,8 @@ struct Route: Equatable, Sendable {
   var yieldsToPrograms = false
   /// The Service's namespace, whose share its connections take in user space.
   var namespace = ""
+  /// The Service has opted out of the resets for lost nodes.
+  var keepsConnections = false
 }
 
 struct RouteChange: Equatable, Sendable {

@@ -47,7 +47,7 @@ struct ServiceDirectory: Sendable {
   @discardableResult
   mutating func put(_ slice: EndpointSlice) -> ObjectKey? {
     let key = slice.key
-    guard !slice.isHeadless, let ownerName = slice.labels[Self.ownerLabel] else {
+    guard let ownerName = slice.labels[Self.ownerLabel] else {
       removeSlice(key)
       return nil
     }

@@ -35,7 +35,7 @@ extension ServiceInfo {
         Route.Affinity(servicePort: "\(key):\(port.name)", timeoutSeconds: $0)
       },
       hairpinAddresses: selection.hairpinAddresses, servingEndpoints: selection.serving,
-      namespace: key.namespace)
+      namespace: key.namespace, keepsConnections: keepsConnections)
     var outer = inner
     outer.kind = isExternalLocal ? .externalLocal(inside: selection.cluster) : .external
     outer.endpoints = isExternalLocal ? selection.local : selection.cluster

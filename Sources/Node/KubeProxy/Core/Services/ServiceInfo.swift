@@ -29,11 +29,13 @@ struct ServiceInfo: Equatable, Sendable {
   var isExternalLocal: Bool
   var affinitySeconds: Int?
   var healthCheckPort: UInt16?
+  var keepsConnections: Bool
 
   /// Fails for a Service that is not proxied: one that is headless or an ExternalName.
   init?(_ service: Service) {
     let spec = service.spec
     uid = service.uid
+    keepsConnections = service.keepsConnections
     let addresses = Self.usable(spec.clusterIPs.isEmpty ? [spec.clusterIP] : spec.clusterIPs)
     clusterIPs = [IPAddress.Family.v4, .v6].compactMap { family in addresses.first { $0.family == family } }
     guard spec.type != "ExternalName", !clusterIPs.isEmpty else { return nil }

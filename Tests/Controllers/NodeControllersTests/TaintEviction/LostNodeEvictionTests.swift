@@ -1,0 +1,128 @@
+import InMemoryCluster
+import KubeObject
+import KubeTypes
+import Testing
+
+@testable import NodeControllers
+
+@Suite struct LostNodeEvictionTests {
+  private let fleet: NodeFleet
+
+  init() throws {
+    var settings = NodeControllerSet.Settings()
+    settings.extendsFormerTolerations = true
+    fleet = try NodeFleet(nodes: 2, leaseSeconds: 40, tolerationSeconds: 9999, settings: settings)
+  }
+
+  private static func toleration(_ seconds: Int) -> String {
+    "tolerations: [{key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: \(seconds)}]"
+  }
+
+  /// Adds a pod on n0 and its owner. `admitted` is what the pod has beyond its template.
+  private func add(
+    _ name: String, of kind: String? = "ReplicaSet", spec: String = "", admitted: String = "", port: Int = 0
+  ) throws {
+    let fields = ["containers: [{name: c, image: i, ports: [{containerPort: 1, hostPort: \(port)}]}]", spec]
+    func mapping(_ fields: [String]) -> String {
+      "{" + fields.filter { !$0.isEmpty }.joined(separator: ", ") + "}"
+    }
+    var owner = ""
+    if let kind {
+      try fleet.cluster.apply(
+        """
+        {apiVersion: apps/v1, kind: \(kind), metadata: {name: \(name)}, spec: {selector: {matchLabels: {a: b}}, \
+        template: {metadata: {labels: {a: b}}, spec: \(mapping(fields))}}}
+        """)
+      let uid =
+        fleet.cluster.get(ReplicaSet.self, name)?.uid ?? fleet.cluster.get(StatefulSet.self, name)?.uid
+      owner = "{apiVersion: apps/v1, kind: \(kind), name: \(name), uid: '\(uid ?? "")', controller: true}"
+    }
+    try fleet.cluster.apply(
+      """
+      {apiVersion: v1, kind: Pod, metadata: {name: \(name), ownerReferences: [\(owner)]}, \
+      spec: \(mapping(fields + ["nodeName: n0", admitted]))}
+      """)
+  }
+
+  private func label(_ value: String, for seconds: Double) throws {
+    try fleet.cluster.patch(Node.self, "n0", "metadata: {labels: {tern.dev/silent: \(value)}}")
+    try fleet.advance(seconds)
+  }
+
+  @Test func `only pods whose replacements can run elsewhere leave early`() throws {
+    try add("web")
+    try add("former", admitted: Self.toleration(30))
+    try add("bare", of: nil)
+    try add("member", of: "StatefulSet")
+    try add("pinned", spec: "nodeSelector: {kubernetes.io/hostname: n0}")
+    try add("chosen", spec: Self.toleration(300))
+    try add("flagged", admitted: Self.toleration(600))
+    try add("foreign", spec: "schedulerName: other")
+    try add(
+      "repelled",
+      spec: "affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: "
+        + "[{labelSelector: {}, topologyKey: kubernetes.io/hostname}]}}")
+
+    try label("lost", for: 29)
+    #expect(fleet.evictedPods == [] && fleet.taints(of: "n0") == ["unreachable:NoSchedule"])
+    try fleet.advance(30)
+
+    #expect(fleet.evictedPods == ["former", "web"])
+  }
+
+  @Test(arguments: ["ReadWriteOnce", "ReadWriteMany"])
+  func `a volume for one node holds its pod back`(mode: String) throws {
+    try fleet.cluster.apply(
+      """
+      {apiVersion: v1, kind: PersistentVolume, metadata: {name: v}, \
+      spec: {accessModes: [\(mode)], capacity: {storage: 1}, nfs: {server: s, path: /}}}
+      ---
+      {apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: c, annotations: {pv.kubernetes.io/bind-completed: 'yes'}}, \
+      spec: {accessModes: [\(mode)], resources: {requests: {storage: 1}}, volumeName: v}}
+      """)
+    try add("web", spec: "volumes: [{name: v, persistentVolumeClaim: {claimName: c}}]")
+
+    try label("lost", for: 31)
+
+    #expect(fleet.evictedPods == (mode == "ReadWriteMany" ? ["web"] : []))
+  }
+
+  @Test func `pods wait for room, and only as many leave as fit`() throws {
+    for name in ["a", "b"] { try add(name, port: 80) }
+    try fleet.cluster.patch(Node.self, "n1", "spec: {unschedulable: true}")
+    try label("lost", for: 35)
+    #expect(fleet.evictedPods == [])
+
+    try fleet.cluster.patch(Node.self, "n1", "spec: {unschedulable: false}")
+    try fleet.advance(10)
+
+    #expect(fleet.evictedPods == ["a"])
+  }
+
+  @Test func `a sign of life starts the delay anew`() throws {
+    try add("web")
+
+    try label("lost", for: 25)
+    try label("avoided", for: 60)
+    try label("lost", for: 25)
+
+    #expect(fleet.evictedPods == [])
+  }
+
+  @Test func `a node that only misses its Lease gets upstream's times, unless an owner has chosen others`()
+    throws
+  {
+    try add("web")
+    try add("former", admitted: Self.toleration(30))
+    try add("chosen", spec: Self.toleration(30))
+
+    fleet.silent = ["n0"]
+    try fleet.advance(75)
+    #expect(fleet.evictedPods == [])
+    try fleet.advance(270)
+    #expect(fleet.evictedPods == ["chosen"])
+    try fleet.advance(10)
+
+    #expect(fleet.evictedPods == ["chosen", "former", "web"])
+  }
+}
