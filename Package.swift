@@ -669,8 +669,8 @@ let moduleTable = """
   Tests/Simulation/SimulationRunnerTests: Host SimulationRunner
   Tests/Simulation/StoreSimulatorTests: Auth Checkers Configuration Keyspace Member MemberTable NIOCore Raft
     StoreSimulator
-  Tests/Store/ArchiveTests: Archive BackupFile EtcdAPI Host Keyspace ObjectStorage SwiftProtobuf TestSupport
-    Timing
+  Tests/Store/ArchiveTests: Archive BackupFile Bytes EtcdAPI Host Keyspace ObjectStorage SwiftProtobuf
+    TestSupport Timing
   Tests/Store/AuthTests: Auth Bytes
   Tests/Store/AuthenticationTests: Auth Authentication PKI
   Tests/Store/BackupTests: Backup Configuration Host Keyspace Member Raft WriteAheadLog

@@ -16,6 +16,7 @@ SCOPE = (
     "Sources/Store/WriteAheadLog",
     "Sources/Store/Keyspace",
     "Sources/Store/Member",
+    "Sources/Store/Archive/Core",
     # Its folder Writing resolves lost responses.
     "Sources/APIServer/KubeStorage",
     "Sources/APIServer/WatchCache",

@@ -274,6 +274,16 @@ def test_deep() -> list[Stage]:
         Stage("search", search, is_idle=True, needs=["build-search"]),
         Stage("simulate", [announce, simulate], is_idle=True, needs=["release"]),
         Stage("simulate-cluster", [announce, clusters], is_idle=True, needs=["release"]),
+        dataclasses.replace(
+            debug_build("build-tests", ["ternPackageTests"]), after=["resolve", "release", "build-search"]
+        ),
+        Stage(
+            "simulate-archive",
+            [announce, [*SWIFT_TESTS, "--filter", "ArchiveSimulationTests"]],
+            {"ARCHIVE_FIRST_SEED": seed, "ARCHIVE_SEEDS": setting("ARCHIVE_SEEDS", 5000)},
+            is_idle=True,
+            needs=["build-tests"],
+        ),
         Stage("crash-images", [announce, crash_images, planted_faults], is_idle=True, needs=["release"]),
         pytest_stage("simulate-command", [*PYTEST, SIMULATE_TESTS], ["build-faults"], TERN=FAULTS_TERN),
         pytest_stage("failpoints", ["scripts/failpoints"], ["build-faults"], TERN=FAULTS_TERN),

@@ -140,12 +140,15 @@ package struct MomentOptions: ParsableArguments {
       "One of those of `tern snapshot list`. Defaults to the newest at that moment.", valueName: "number"))
   var timeline: Int64?
 
+  @Option(help: ArgumentHelp("If --to is refused as ambiguous, one of the choices.", valueName: "number"))
+  var revision: Int64?
+
   package init() {}
 
-  package var isGiven: Bool { to != nil || timeline != nil }
+  package var isGiven: Bool { to != nil || timeline != nil || revision != nil }
 
   package func fetch(_ settings: ArchiveSettings) throws -> ArchiveFetch {
-    try ArchiveFetch(settings, to: to, timeline: timeline)
+    try ArchiveFetch(settings, to: to, timeline: timeline, revision: revision)
   }
 
   /// This machine's zone in summer and winter, which gives an abbreviation such as CST the meaning that `date` had.

@@ -14,4 +14,9 @@ package struct ArchiveSettings: Codable, Equatable, Sendable {
     self.location = location
     self.passphrase = passphrase
   }
+
+  var policy: ArchivePolicy {
+    ArchivePolicy(
+      flush: .seconds(flushSeconds), every: .seconds(intervalSeconds), keep: .seconds(retentionSeconds))
+  }
 }

@@ -1,4 +1,6 @@
+internal import Backup
 internal import BackupFile
+internal import Glibc
 internal import Host
 package import ObjectStorage
 internal import SnapshotFile
@@ -7,10 +9,13 @@ internal import SnapshotFile
 struct ArchiveStore: Sendable {
   /// The object that has the `origin` of the cluster to which the archive belongs.
   private static let identity = "identity"
+  static let partBytes = 8 << 20
 
   let url: String
-  let objects: any ObjectStore
+  var objects: any ObjectStore
   let key: BackupKey
+  /// How much may be downloaded in parallel. An archiver reads one part at a time, to keep its memory small.
+  var readAheadBytes = 0
 
   init(_ settings: ArchiveSettings) throws {
     (url, objects) = (settings.location.url, try settings.location.open())
@@ -46,11 +51,51 @@ struct ArchiveStore: Sendable {
     return try await BlockingThread.run { [sealed] in try key.open(sealed, label: name) }
   }
 
+  /// Throws a `BackupProblem` if the object is at fault.
+  func segment(_ entry: ArchiveEntry) async throws -> LinkedSegment {
+    try LinkedSegment(.parse(await content(of: entry.name, size: entry.size)), as: entry)
+  }
+
+  /// Puts the keyspace of a full backup into the directory, and returns its manifest.
+  func unpack(_ backup: ArchiveEntry, in directory: String, progress: (Int) -> Void = { _ in }) async throws
+    -> [UInt8]
+  {
+    let file = try PartialFile(path: directory + "/data.mdb")
+    defer { file.close() }
+    let manifest = try await read(
+      backup, through: directory + "/download", snapshot: file, progress: progress)
+    try await BlockingThread.run {
+      guard try SnapshotStatus.verify(file.partialPath).revision == backup.last else {
+        throw BackupProblem.invalid("it was written under another name")
+      }
+      guard truncate(file.partialPath, off_t(file.size - SnapshotChecksum.size)) == 0 else {
+        throw FileError(action: "write", path: file.partialPath, errno: errno)
+      }
+      try file.commit()
+    }
+    return manifest
+  }
+
   /// Downloads and decrypts a full backup, and returns its manifest. Throws a `BackupProblem` if the object is at fault.
-  func read(_ backup: ArchiveEntry, through path: String, snapshot: PartialFile?) async throws -> [UInt8] {
+  /// `progress` gets the number of bytes that have been downloaded.
+  func read(
+    _ backup: ArchiveEntry, through path: String, snapshot: PartialFile?, progress: (Int) -> Void = { _ in }
+  )
+    async throws -> [UInt8]
+  {
+    guard backup.size < 1 << 43 else { throw BackupProblem.invalid("it is too large") }
     let file = try PartialFile(path: path)
     defer { file.close() }
-    try await objects.download(backup.name, size: backup.size) { try file.append($0[...]) }
+    let ranges = stride(from: 0, to: backup.size, by: Self.partBytes).map {
+      $0..<min($0 + Self.partBytes, backup.size)
+    }
+    let parts = ReadAhead(ranges, maxBytes: readAheadBytes, size: \.count) {
+      try await objects.read(backup.name, range: $0)
+    }
+    for _ in ranges {
+      try file.append(await parts.next()[...])
+      progress(file.size)
+    }
     return try await BlockingThread.run {
       try BackupReader(SnapshotReader(path: file.partialPath), key: key).read {
         try snapshot?.append($0[...])
@@ -67,4 +112,11 @@ extension ArchiveCatalog {
 
 extension Moment {
   static func now() -> Moment { Moment(milliseconds: Int64(Clocks.realtimeNanoseconds() / 1_000_000)) }
+}
+
+extension ClockReading {
+  /// The wall clock is rounded up, so that nothing that has happened is from after it.
+  static func now() -> ClockReading {
+    ClockReading(wall: Moment(milliseconds: Moment.now().milliseconds + 1), uptime: Clocks.uptime)
+  }
 }

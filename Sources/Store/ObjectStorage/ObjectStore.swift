@@ -22,6 +22,11 @@ package struct UploadRefusal: Error, CustomStringConvertible {
   package let description: String
 }
 
+/// The server has responded to a read that it is overloaded or has failed, so the read is worth repeating.
+package struct StorageOutage: Error, CustomStringConvertible {
+  package let description: String
+}
+
 extension ObjectStore {
   /// What is in memory at a time. S3 wants at least 5 MiB in each part of an upload but the last.
   static var partBytes: Int { 8 << 20 }

@@ -111,6 +111,7 @@ final class S3Store: ObjectStore {
     var (keys, fallback) = credentials.read()
     var timeout = timeouts.withLock { $0[method] } ?? Self.leastTimeout
     var (cause, isRefusal) = ("", false)
+    var isOutage = false
     for failures in 0..<Self.attempts {
       isRefusal = false
       try await Task.sleep(for: Self.backoff.delay(afterFailures: failures))
@@ -126,6 +127,7 @@ final class S3Store: ObjectStore {
         let started = Clocks.uptime
         let response = try await exchange(request, timeout: timeout)
         timeouts.withLock { $0[method] = max(Self.leastTimeout, timeout / 2, (Clocks.uptime - started) * 2) }
+        isOutage = response.status == 500 || Self.transientStatuses.contains(response.status)
         // The completion of an upload can fail after its status was sent.
         let hasFailed =
           response.status / 100 != 2 || (method == "POST" && S3Document(response.body)["Error"] != nil)
@@ -151,6 +153,7 @@ final class S3Store: ObjectStore {
       }
     }
     let message = "\(method) \(address.authority)\(path) has failed: \(cause)"
+    if isOutage, method == "GET" { throw StorageOutage(description: message) }
     throw isRefusal ? UploadRefusal(description: message) : CommandFailure(message)
   }
 

@@ -8,8 +8,13 @@ extension FuzzTarget {
   static let archive = FuzzTarget(name: "archive", maxBytes: 4096) { input in
     if let segment = try? ChangeSegment.parse(input) {
       try checkEqual(ChangeSegment.parse(segment.encoded), segment, "a segment that is written again")
+      let entry = ArchiveEntry(kind: .changes, timeline: 1, time: Moment(milliseconds: 1), first: 7, last: 8)
+      if let linked = try? LinkedSegment(segment, as: entry) {
+        try checkEqual(linked.digest(at: 8), linked.end.digest, "the digest at a segment's end")
+      }
     }
-    var buffer = ChangeBuffer(clusterID: 1, after: 6)
+    var buffer = ChangeBuffer(clusterID: 1, after: HistoryPoint(revision: 6))
+    _ = try buffer.resume()
     _ = input.withUnsafeBytes { buffer.receive($0) }
     if buffer.completeCount > 0 { try checkEqual(buffer.take().responses, input, "the buffered response") }
     try check(ArchiveStatus(parsing: input).revision >= 0, "a negative revision")

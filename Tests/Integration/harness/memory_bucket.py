@@ -15,6 +15,9 @@ from typing import Self
 
 
 class MemoryBucket(http.server.ThreadingHTTPServer):
+    # A restore opens many connections at once.
+    request_queue_size = 64
+
     def __init__(self, directory: Path) -> None:
         super().__init__(("127.0.0.1", 0), Handler)
         self.objects: dict[str, bytes] = {}
@@ -24,6 +27,7 @@ class MemoryBucket(http.server.ThreadingHTTPServer):
         self.region = "us-east-1"
         self.token: str | None = None
         self.credentials = credentials = directory / "credentials"
+        self.refusal_status = 403
         credentials.write_text("AWS_ACCESS_KEY_ID=a\nAWS_SECRET_ACCESS_KEY=b\n")
         self.flags = [
             f"--s3-endpoint=http://127.0.0.1:{self.server_port}",
@@ -60,7 +64,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
         if self.headers["x-amz-security-token"] != self.server.token:
             return 400, b"<Error><Code>ExpiredToken</Code></Error>"
         if not is_intact or self.server.refuses(self.command, name):
-            return 403, b"<Error><Code>Refused</Code></Error>"
+            return self.server.refusal_status, b"<Error><Code>Refused</Code></Error>"
         if not name:
             prefix = dict(urllib.parse.parse_qsl(url.query)).get("prefix", "")
             listed = "".join(

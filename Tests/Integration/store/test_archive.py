@@ -5,6 +5,7 @@ import datetime
 import http.server
 import os
 import re
+import shutil
 import signal
 import ssl
 import subprocess
@@ -15,6 +16,7 @@ from pathlib import Path
 import pytest
 from etcd3.etcdrpc import rpc_pb2, rpc_pb2_grpc
 
+from archive_segments import synthetic_segments
 from backups import destroy, run_snapshot, snapshot
 from cluster import ROOT, Cluster
 from load import OPTIONS, Load, everything, key_values, revision, wait_for_progress
@@ -258,7 +260,6 @@ def test_retention_passes_over_an_inherited_bad_backup_and_partial_files_go(arch
     (tmp_path / bad).write_bytes(bytes(100))
     for name in ["1-2-3-3.backup.part", "1-2-3-4.changes.part", "notes.part"]:
         (tmp_path / name).touch()
-    archive.wait(lambda: time.time() > int(bad.split("-")[1]) / 1000 + 1)
     archive.cluster.etcdctl()("role", "add", "causes-a-backup")
 
     archive.start("second", FAST, "--keep=1s")
@@ -268,7 +269,7 @@ def test_retention_passes_over_an_inherited_bad_backup_and_partial_files_go(arch
     assert not list(tmp_path.glob("1-2-*")) and (tmp_path / "notes.part").exists()
 
 
-def test_backups_expire_by_the_clock_only_while_uploads_are_refused(in_memory):
+def test_the_last_backup_but_one_expires_only_while_uploads_are_refused(in_memory):
     archive, bucket = in_memory
     archive.start("first", FAST, "--keep=1s")
     first, second = archive.back_up()
@@ -320,7 +321,7 @@ def test_a_standby_watches_and_does_not_poll(archive):
     ctl = archive.cluster.etcdctl()
     ctl("put", "/tern/archive/holder", "another")
 
-    archive.start("standby", FAST)
+    archive.start("standby")
 
     # That of the status begins 5 s after that of the holder.
     archive.wait(lambda: calls("Watch") >= 2)
@@ -329,8 +330,6 @@ def test_a_standby_watches_and_does_not_poll(archive):
     eventually(lambda: "archiving" in archive.logs(), 30)
 
 
-@pytest.mark.slow
-@pytest.mark.timeout(600)
 def test_the_wait_for_a_key_outlasts_a_restore_to_a_lower_revision(archive):
     cluster = archive.cluster
     archive.start("first", FAST)
@@ -347,6 +346,102 @@ def test_the_wait_for_a_key_outlasts_a_restore_to_a_lower_revision(archive):
     cluster.start()
 
     archive.wait(lambda: len({period["timeline"] for period in archive.periods()}) == 2)
+
+
+def test_a_rollback_of_the_disk_begins_a_timeline_although_the_revision_is_higher_again(archive):
+    cluster, ctl = archive.cluster, archive.cluster.etcdctl()
+    member, image = cluster.members[0], cluster.directory / "image"
+    archive.start("first", FAST)
+    archive.wait(archive.verified)
+    member.kill()
+    shutil.copytree(member.data, image)
+    cluster.start()
+    ctl("put", "undone", "1")
+    archive.catch_up()
+    archive.depose("first")
+    old, reached = archive.fetch(), revision(cluster)
+
+    member.kill()
+    shutil.rmtree(member.data)
+    image.rename(member.data)
+    cluster.start()
+    while revision(cluster) <= reached:
+        ctl("put", "kept", "1")
+    archive.start("second", FAST)
+
+    archive.wait(lambda: archive.periods()[-1]["timeline"] != old["timeline"])
+    before = archive.content()
+    assert archive.restore()["timeline"] != old["timeline"] and archive.content() == before
+    assert archive.fetch(f"--timeline={old['timeline']}")["moment"] == old["moment"]
+
+
+def test_the_restored_data_has_the_stores_hash_after_deletions_and_a_compaction(archive):
+    ctl = archive.cluster.etcdctl()
+    ctl("put", "a", "1")
+    archive.start("first", FAST)
+    archive.wait(archive.verified)
+
+    ctl("txn", stdin="\nput b 1\nput c 1\ndel a\n\n\n")
+    compacted = ctl.json("del", "b")["header"]["revision"]
+    ctl("put", "c", "2")
+    archive.catch_up()
+    ctl("compaction", str(compacted))
+    written = ctl.json("put", "a", "2")["header"]["revision"]
+    archive.catch_up()
+
+    archive.wait(lambda: archive.fetch()["verifiedRevision"] >= written)
+
+
+def test_a_full_backup_takes_less_memory_than_the_store_has_data(archive):
+    put_mebibytes(archive.cluster, 48)
+    archive.start("first", FAST)
+    archive.wait(archive.verified)
+    process = Path(f"/proc/{archive.archivers['first'].pid}")
+
+    def peak_mebibytes():
+        return int(re.search(r"VmHWM:\s+(\d+)", (process / "status").read_text())[1]) >> 10
+
+    # This resets the peak, which the derivation of the key has raised.
+    (process / "clear_refs").write_text("5")
+    before = peak_mebibytes()
+
+    archive.back_up()
+
+    assert peak_mebibytes() - before < 40
+
+
+@contextlib.contextmanager
+def filled_bucket(directory, segments):
+    """A full backup of revision 6, and segments of one revision each."""
+    (backup,) = (ROOT / "Tests/Compatibility/formats/archive-1").glob("*.backup")
+    with MemoryBucket(directory) as bucket, contextlib.closing(Cluster(size=1)) as cluster:
+        bucket.objects[backup.name] = backup.read_bytes()
+        bucket.objects.update(synthetic_segments(backup.name, segments, "correct horse"))
+        yield Archive(cluster, "s3://bucket", *bucket.flags), bucket
+
+
+def test_a_restore_outlasts_an_overloaded_bucket_and_reads_nothing_else_twice(tmp_path):
+    with filled_bucket(tmp_path, 10) as (archive, bucket):
+        *others, last = sorted(bucket.objects)
+        bucket.refusal_status = 503
+        bucket.refuses = lambda method, name: name in ("", last) and bucket.requests[method, name] <= 5
+
+        assert archive.fetch()["snapshot"]["revision"] == 16
+        assert {bucket.requests["GET", name] for name in others} == {1}
+
+
+@pytest.mark.slow
+@pytest.mark.timeout(600)
+def test_six_hours_of_changes_at_50_ms_a_request_are_restored_within_a_minute(tmp_path):
+    with filled_bucket(tmp_path, 7200) as (archive, bucket):
+        bucket.refuses = lambda *_: time.sleep(0.05)
+        started = time.monotonic()
+
+        done = run_snapshot(archive.cluster, "fetch", *archive.location, "fetched.db", PASSPHRASE)
+
+        print(f"{time.monotonic() - started:.1f} s")
+        assert re.search(r"revision +7206", done.stdout) and re.search(r"applying changes: \d+%", done.stderr)
+        assert time.monotonic() - started < 60
 
 
 def test_a_bucket_over_https_needs_a_trusted_certificate(tmp_path):
@@ -376,6 +471,13 @@ def test_a_bucket_over_https_needs_a_trusted_certificate(tmp_path):
 
         assert snapshot(cluster, *command, f"--s3-ca-file={tmp_path}/crt")["periods"][0]["lastRevision"] == 3
         assert run_snapshot(cluster, *command).returncode != 0
+
+
+def test_an_archive_with_links_hashes_and_a_branch_opens():
+    with contextlib.closing(Cluster(size=1)) as cluster:
+        report = Archive(cluster, f"file://{ROOT}/Tests/Compatibility/formats/archive-1-linked").fetch()
+
+        assert (report["timeline"], report["verifiedRevision"]) == (1798860453400, 14)
 
 
 def test_an_archive_of_version_1_opens():

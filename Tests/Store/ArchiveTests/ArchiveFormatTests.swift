@@ -75,9 +75,9 @@ import Testing
     let directory = FileManager.default.temporaryDirectory.path + "/tern-replay-\(UUID())"
     try Directories.create(directory)
     defer { try? FileManager.default.removeItem(atPath: directory) }
-    var replay = ChangeReplay(store: try VersionStore.open(directory: directory))
+    var replay = try ChangeReplay(directory: directory)
     try replay.store.write { $0.setPosition(StorePosition(revision: 6)) }
 
-    #expect(throws: CommandFailure.self) { try replay.apply(segment(), through: 8) }
+    #expect(throws: CommandFailure.self) { try replay.apply(segment(), through: 8, compactingTo: 8) }
   }
 }

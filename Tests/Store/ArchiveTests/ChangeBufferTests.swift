@@ -1,12 +1,17 @@
+import BackupFile
 import EtcdAPI
+import Foundation
 import SwiftProtobuf
 import Testing
 
 @testable import Archive
 
 @Suite final class ChangeBufferTests {
-  private var buffer = ChangeBuffer(clusterID: 1, after: 10)
+  private var buffer = ChangeBuffer(clusterID: 1, after: HistoryPoint(revision: 10))
 
+  init() throws { _ = try buffer.resume() }
+
+  /// Revision 11 is an anchor.
   @discardableResult
   private func receive(_ revisions: [Int64], _ edit: (inout Etcdserverpb_WatchResponse) -> Void = { _ in })
     throws -> ChangeBuffer.Ending?
@@ -14,7 +19,10 @@ import Testing
     var response = Etcdserverpb_WatchResponse()
     response.header.clusterID = 1
     response.events = revisions.map { revision in
-      .with { ($0.type, $0.kv.modRevision, $0.kv.lease) = (.delete, revision, 7) }
+      .with {
+        ($0.type, $0.kv.modRevision, $0.kv.lease) = (revision == 11 ? .put : .delete, revision, 7)
+        $0.kv.key = Data(ArchiveStatus.key.utf8)
+      }
     }
     edit(&response)
     return (try response.serializedBytes() as [UInt8]).withUnsafeBytes { buffer.receive($0) }
@@ -39,15 +47,27 @@ import Testing
     try receive([11])
     try receive([12, 13]) { $0.fragment = true }
 
-    #expect(buffer.resume() == 12)
-    try receive([12])
+    buffer.disconnect()
+    #expect(try buffer.resume() == 11)
+    try receive([11, 12])
     #expect(try take() == [11, 12])
+  }
+
+  @Test(arguments: [[11, 12, 13], [11, 12, 13, 14]] as [[Int64]])
+  func `a new connection that shows other writes since the anchor adds nothing`(revisions: [Int64]) throws {
+    try receive([11, 12, 13])
+    buffer.disconnect()
+    _ = try buffer.resume()
+
+    #expect(try receive(revisions) { $0.events[1].kv.key = Data([1]) } == .diverged)
+    #expect(try take() == [11, 12, 13])
   }
 
   @Test(arguments: [([10], 1), ([12], 1), ([11, 13], 1), ([11], 2)] as [([Int64], UInt64)])
   func `events out of order or of another cluster are refused`(revisions: [Int64], cluster: UInt64) throws {
     #expect(try receive(revisions) { $0.header.clusterID = cluster } != nil)
-    #expect(buffer.completeCount == 0 && buffer.resume() == 11)
+    #expect(buffer.completeCount == 0)
+    #expect(try buffer.resume() == 11)
   }
 
   @Test func `a compaction is reported`() throws {
@@ -57,6 +77,6 @@ import Testing
   @Test func `a full buffer ends the watch and loses nothing`() throws {
     #expect(
       try receive([11]) { $0.cancelReason = String(repeating: "x", count: ChangeBuffer.maxBytes) } == .full)
-    #expect(buffer.resume() == 12)
+    #expect(try buffer.resume() == 12)
   }
 }

@@ -4,7 +4,6 @@ internal import FoundationEssentials
 internal import Glibc
 internal import Host
 internal import Keyspace
-internal import SnapshotFile
 
 /// Builds the snapshot of a moment from a full backup and the changes since. It only reads the archive.
 package struct ArchiveFetch: Sendable {
@@ -13,88 +12,142 @@ package struct ArchiveFetch: Sendable {
     package var snapshot: SnapshotStatus
     package var moment: Moment
     package var timeline: Int64
+    /// Up to this revision, the data equals a hash or a snapshot that the store gave.
+    package var verifiedRevision: Int64
 
-    package var text: String { "\(snapshot.text)\nmoment     \(moment)\ntimeline   \(timeline)" }
+    package var text: String {
+      "\(snapshot.text)\nmoment     \(moment)\ntimeline   \(timeline)\nverified   up to revision \(verifiedRevision)"
+    }
   }
 
-  private let archive: ArchiveStore
+  private var archive: ArchiveStore
   private let target: Moment?
   private let timeline: Int64?
+  private let revision: Int64?
 
-  /// Without a target, it goes to the latest moment.
-  package init(_ settings: ArchiveSettings, to target: Moment?, timeline: Int64?) throws {
+  /// Without a target, it goes to the latest moment. `revision` chooses among the states of an ambiguous one.
+  package init(_ settings: ArchiveSettings, to target: Moment?, timeline: Int64?, revision: Int64? = nil)
+    throws
+  {
     archive = try ArchiveStore(settings)
-    self.target = target
-    self.timeline = timeline
+    (self.target, self.timeline, self.revision) = (target, timeline, revision)
+    (archive.objects, archive.readAheadBytes) = (RetryingStore(archive.objects), 4 * ArchiveStore.partBytes)
   }
 
   /// It works in a new directory beside `path`. The manifest is that of the moment.
   package func run(to path: String) async throws -> (report: Report, manifest: [UInt8]) {
     let catalog = try await ArchiveCatalog(listing: archive.objects)
-    let bases = try catalog.bases(for: target, timeline: timeline)
-    let scratch = "\(path).\(UInt32.random(in: 0 ... .max)).tmp"
-    guard mkdir(scratch, 0o700) == 0 else { throw FileError(action: "create", path: scratch, errno: errno) }
-    defer { try? FileManager.default.removeItem(atPath: scratch) }
-    for base in bases {
-      do {
-        let manifest = try await unpack(base, in: scratch)
-        return try await replay(catalog, onto: base, manifest: manifest, in: scratch, to: path)
-      } catch BackupProblem.wrongPassphrase {
-        throw CommandFailure("\(base.name) \(BackupProblem.wrongPassphrase)")
-      } catch let problem as BackupProblem {
-        StandardError.print("warning: \(base.name) \(problem)")
+    let goal = try await goal(in: catalog)
+    for base in goal.bases {
+      let scratch = "\(path).\(UInt32.random(in: 0 ... .max)).tmp"
+      guard mkdir(scratch, 0o700) == 0 else { throw FileError(action: "create", path: scratch, errno: errno) }
+      defer { try? FileManager.default.removeItem(atPath: scratch) }
+      StandardError.print("fetching the full backup of \(base.time)")
+      var progress = FetchProgress("fetching the full backup", total: base.size)
+      switch try await Self.read(base, { try await archive.unpack(base, in: scratch) { progress.show($0) } })
+      {
+      case .failure(let failure): StandardError.print("warning: \(failure)")
+      case .success(var manifest):
+        var replay = try ChangeReplay(directory: scratch)
+        var plan = ReplayPlan(
+          catalog, to: goal, from: base, digest: try replay.historyPoint().digest,
+          compactRevision: replay.store.position.compactRevision)
+        let verified: Int64?
+        do {
+          verified = try await carryOut(&plan, on: &replay, manifest: &manifest)
+        } catch is CommandFailure where plan.isBaseSuspect && base != goal.bases.last {
+          StandardError.print("warning: \(base.name) is of another history than the changes after it")
+          continue
+        }
+        for warning in goal.warnings { StandardError.print("warning: \(warning)") }
+        let report = Report(
+          snapshot: try replay.save(to: path), moment: plan.moment, timeline: goal.timeline,
+          verifiedRevision: verified ?? base.last)
+        return (report, manifest)
       }
     }
     throw CommandFailure("\(archive.url) has no intact full backup for that moment")
   }
 
-  private func unpack(_ base: ArchiveEntry, in scratch: String) async throws -> [UInt8] {
-    StandardError.print("fetching the full backup of \(base.time)")
-    let file = try PartialFile(path: scratch + "/data.mdb")
-    defer { file.close() }
-    let manifest = try await archive.read(base, through: scratch + "/download", snapshot: file)
-    guard try SnapshotStatus.verify(file.partialPath).revision == base.last else {
-      throw BackupProblem.invalid("it was written under another name")
+  private func goal(in catalog: ArchiveCatalog) async throws -> RestoreGoal {
+    var search = try GoalSearch(catalog, to: target, timeline: timeline, revision: revision)
+    while case let wanted = search.wanted, !wanted.isEmpty {
+      let downloads = downloads(of: wanted)
+      var progress = FetchProgress("looking for the moment", total: wanted.count)
+      for (count, entry) in zip(1..., wanted) {
+        let result = try await downloads.next()
+        search.record(try? result.get(), for: entry)
+        progress.show(count)
+      }
     }
-    guard truncate(file.partialPath, off_t(file.size - SnapshotChecksum.size)) == 0 else {
-      throw FileError(action: "write", path: file.partialPath, errno: errno)
-    }
-    try file.commit()
-    return manifest
+    return try search.goal()
   }
 
-  private func replay(
-    _ catalog: ArchiveCatalog, onto base: ArchiveEntry, manifest: [UInt8], in scratch: String, to path: String
-  ) async throws -> (report: Report, manifest: [UInt8]) {
-    var (plan, manifest) = (ReplayPlan(catalog, from: base, to: target), manifest)
-    var replay = ChangeReplay(store: try VersionStore.open(directory: scratch))
-    var lastShown = Clocks.uptime
-    while let entry = try plan.next() {
-      let segment: ChangeSegment
-      do {
-        segment = try ChangeSegment.parse(await archive.content(of: entry.name, size: entry.size))
-      } catch let problem as BackupProblem {
-        plan.reject(because: "\(entry.name) \(problem)")
-        continue
+  /// Returns the revision at which the keyspace has the store's hash.
+  private func carryOut(_ plan: inout ReplayPlan, on replay: inout ChangeReplay, manifest: inout [UInt8])
+    async throws -> Int64?
+  {
+    let downloads = downloads(of: plan.segments)
+    var progress = FetchProgress("applying changes", total: plan.segments.count)
+    while true {
+      let passed = plan.passed
+      switch try plan.next() {
+      case .read: plan.record(try await downloads.next())
+      case .apply(let segment, let last, let compactRevision):
+        do { try replay.apply(segment.content, through: last, compactingTo: compactRevision) } catch {
+          throw CommandFailure(
+            "cannot apply \(segment.entry.name): \(error)\nThe last moment before it: --to \(passed)")
+        }
+        // New keys end a segment, so they hold from its last revision on.
+        if !segment.content.manifest.isEmpty, last == segment.entry.last {
+          manifest = segment.content.manifest
+        }
+        progress.show(plan.readCount, detail: ", at \(plan.moment)")
+      case .finish(let hash):
+        if let hash, try !replay.has(hash) { throw plan.mismatch(with: hash) }
+        return hash?.revision
       }
-      let reached = plan.moment
-      plan.accept(entry, marks: segment.marks)
-      do { try replay.apply(segment, through: plan.revision) } catch {
-        throw CommandFailure(
-          "cannot apply \(entry.name): \(error)\nThe last moment before it: --to \(reached)")
+    }
+  }
+
+  private func downloads(of segments: [ArchiveEntry]) -> ReadAhead<
+    ArchiveEntry, Result<LinkedSegment, CommandFailure>
+  > {
+    ReadAhead(segments, maxBytes: archive.readAheadBytes, size: \.size) { [archive] entry in
+      try await Self.read(entry) { try await archive.segment(entry) }
+    }
+  }
+
+  /// Returns a failure if the object is at fault, so that another may do. Wrong bytes are read once more, because they
+  /// may have been changed on their way.
+  private static func read<Value>(_ entry: ArchiveEntry, _ download: () async throws -> Value) async throws
+    -> Result<Value, CommandFailure>
+  {
+    do {
+      do { return .success(try await download()) } catch let problem as BackupProblem
+        where problem.isCorruption
+      {
+        return .success(try await download())
       }
-      // New keys end a segment, so they hold from its last revision on.
-      if !segment.manifest.isEmpty, plan.revision == entry.last { manifest = segment.manifest }
-      guard Clocks.uptime - lastShown > .seconds(5) else { continue }
-      lastShown = Clocks.uptime
-      StandardError.print("applying changes: \(plan.moment)")
+    } catch BackupProblem.wrongPassphrase {
+      throw CommandFailure("\(entry.name) \(BackupProblem.wrongPassphrase)")
+    } catch let error where error is BackupProblem || error is UnreadableObject {
+      return .failure(CommandFailure("\(entry.name) \(error)"))
     }
-    if let target, target - plan.moment > .seconds(3) {
-      StandardError.print(
-        "warning: no archiver could reach the store at \(target). This is the state of \(plan.moment).")
-    }
-    return (
-      Report(snapshot: try replay.save(to: path), moment: plan.moment, timeline: base.timeline), manifest
-    )
+  }
+}
+
+/// Prints a line every two seconds of one phase.
+private struct FetchProgress {
+  private let label: String
+  private let total: Int
+  private var lastShown = Clocks.uptime
+
+  init(_ label: String, total: Int) { (self.label, self.total) = (label, total) }
+
+  mutating func show(_ done: Int, detail: @autoclosure () -> String = "") {
+    guard Clocks.uptime - lastShown >= .seconds(2) else { return }
+    lastShown = Clocks.uptime
+    StandardError.print("\(label): \(100 * done / max(total, 1))%\(detail())")
   }
 }

@@ -1,12 +1,13 @@
 internal import Backup
+internal import BackupFile
 internal import EtcdAPI
 internal import FoundationEssentials
 internal import Host
 internal import Keyspace
 internal import SwiftProtobuf
 
-/// Applies archived events to a keyspace, with their own revisions and versions. It compacts as it goes, because the
-/// history of many hours could exceed the store's quota.
+/// Applies archived events to a keyspace, with their own revisions and versions. It compacts as the store did, because
+/// the store's hashes cover its history, and that of many hours could exceed the store's quota.
 struct ChangeReplay {
   /// In seconds, for a lease that had ended before the archiver asked, and for one about which it could not ask.
   private static let endedLeaseTTL: Int64 = 10
@@ -16,10 +17,44 @@ struct ChangeReplay {
   /// The leases that the replay has created, with whether their time to live is a guess.
   private var granted: [LeaseID: Bool] = [:]
 
-  init(store: VersionStore) { self.store = store }
+  init(directory: String) throws { store = try VersionStore.open(directory: directory) }
+
+  /// The digest is unknown if the keyspace's history does not go back to an anchor.
+  func historyPoint() throws -> HistoryPoint {
+    let (position, keyspace) = (store.position, Keyspace(store: store))
+    let report = try PagedReader(store).version(of: Array(ArchiveStatus.key.utf8), at: position.revision)
+    guard var next = report?.revision.main, next >= position.compactRevision else {
+      return HistoryPoint(revision: position.revision)
+    }
+    var point = HistoryPoint(revision: next - 1)
+    while next <= position.revision {
+      let page = try keyspace.changes(
+        from: next, through: position.revision, range: nil, wantsPrevious: false,
+        maxBytes: ChangeBuffer.segmentBytes)
+      for event in page.changes.lazy.flatMap(\.events) {
+        event.keyValue.key.withUnsafeBytes { key in
+          event.keyValue.value.withUnsafeBytes { value in
+            _ = point.advance(
+              over: ChangeEvent(
+                revision: event.revision.main, isDeletion: event.kind == .delete, key: key, value: value,
+                lease: event.keyValue.lease))
+          }
+        }
+      }
+      next = page.next
+    }
+    return point.revision == position.revision ? point : HistoryPoint(revision: position.revision)
+  }
+
+  func has(_ hash: SegmentProvenance.StoreHash) throws -> Bool {
+    precondition(store.position.compactRevision == hash.compactRevision, "the hash covers another history")
+    return try store.hashKV(at: hash.revision).hash == hash.value
+  }
 
   /// Skips the revisions that the keyspace has. If it throws, the keyspace must be discarded.
-  mutating func apply(_ segment: ChangeSegment, through last: Int64) throws {
+  mutating func apply(_ segment: ChangeSegment, through last: Int64, compactingTo compactRevision: Int64)
+    throws
+  {
     let start = store.position.revision
     guard last > start else { return }
     let events = try Etcdserverpb_WatchResponse(serializedBytes: segment.responses).events
@@ -52,7 +87,7 @@ struct ChangeReplay {
         granted[lease] = nil
       }
       var position = writer.position
-      (position.revision, position.compactRevision) = (revision.main, revision.main)
+      (position.revision, position.compactRevision) = (revision.main, min(compactRevision, revision.main))
       writer.setPosition(position)
       return revision.main == last
     }
@@ -60,7 +95,13 @@ struct ChangeReplay {
     if store.wantsCheckpoint { try checkpoint() }
   }
 
+  /// The snapshot has no history.
   func save(to path: String) throws -> SnapshotStatus {
+    try store.write { writer in
+      var position = writer.position
+      position.compactRevision = position.revision
+      writer.setPosition(position)
+    }
     try checkpoint()
     return try MemberExport.write(store, to: path)
   }

@@ -13,8 +13,15 @@ package struct ArchiveRecords: Sendable {
   package static let lineageKey = ArchiveLineage.key
 
   let client: EtcdClient
+  /// A wait reads its key again after this time.
+  private var recheckInterval = Duration.seconds(60)
 
   package init(_ client: EtcdClient) { self.client = client }
+
+  init(_ client: EtcdClient, policy: ArchivePolicy) {
+    self.client = client
+    recheckInterval = min(recheckInterval, policy.flush * 20)
+  }
 
   package func status() async throws -> ArchiveStatus? {
     try await read(ArchiveStatus.key).kvs.first.map { ArchiveStatus(parsing: Array($0.value)) }
@@ -54,7 +61,7 @@ package struct ArchiveRecords: Sendable {
       let response = try await read(key)
       if condition(response.kvs.first) { return }
       // The watch of a store that was restored to a lower revision would stay silent.
-      try? await withTimeout(.seconds(60), throwing: CancellationError()) {
+      try? await withTimeout(recheckInterval, throwing: CancellationError()) {
         var options = WatchOptions(key: Data(key.utf8))
         options.startRevision = response.header.revision &+ 1
         for await case .events in client.watch(options) { return }
@@ -73,10 +80,17 @@ package struct ArchiveRecords: Sendable {
       let known = stored.flatMap { ArchiveLineage.parse(Array($0.value)) }
       if let known, known.clusterID == clusterID, known.timeline != abandoned { return known }
       let parent = known ?? ArchiveLineage(origin: SecureRandom.uuid(), clusterID: clusterID, timeline: 0)
+      let branched = parent.branched(clusterID: clusterID, at: .now(), random: .random(in: 0 ... .max))
       _ = try await client.put(
-        Data(Self.lineageKey.utf8), Data(parent.branched(clusterID: clusterID, at: .now()).encoded),
+        Data(Self.lineageKey.utf8), Data(branched.encoded),
         ifUnchangedSince: stored?.modRevision ?? 0)
     }
+  }
+
+  func hash(at revision: Int64) async throws -> SegmentProvenance.StoreHash {
+    let response: Etcdserverpb_HashKVResponse = try await client.unary(
+      RPC.Maintenance.hashKV, Etcdserverpb_HashKVRequest.with { $0.revision = revision }, kind: .read)
+    return .init(revision: revision, compactRevision: response.compactRevision, value: response.hash)
   }
 
   /// A text that changes with the users, the roles, and whether authentication is on.

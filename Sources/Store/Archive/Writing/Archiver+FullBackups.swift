@@ -1,4 +1,3 @@
-internal import Backup
 internal import BackupFile
 internal import EtcdAPI
 internal import EtcdClient
@@ -10,12 +9,12 @@ internal import SnapshotFile
 
 extension Archiver {
   /// What reading a full backup back has shown.
-  enum Verdict { case intact, corrupt, unreadable }
+  typealias Verdict = BackupVerdicts.Verdict
 
   /// An object is uploaded again after this many failures to read it back.
   static let maxReadFailures = 8
 
-  private func createScratch(_ scratch: String, for bytes: Int, freeBytes: Int) throws {
+  func createScratch(_ scratch: String, for bytes: Int, freeBytes: Int) throws {
     let needed = min(bytes, 1 << 60) + SegmentSpool.reservedBytes
     guard freeBytes >= needed else {
       throw CommandFailure("\(directory) needs \(needed >> 20) MiB of free space")
@@ -23,31 +22,27 @@ extension Archiver {
     try Directories.create(scratch)
   }
 
-  /// Verifies the records of a snapshot, and uploads it in the format of `tern backup`.
-  func uploadBackup(of lineage: ArchiveLineage, _ client: EtcdClient, freeBytes: Int) async throws
-    -> ArchiveEntry
-  {
+  /// Creates `scratch`, which the caller removes. Throws if the disk lacks space, or the archive is another cluster's.
+  func prepareBackup(of lineage: ArchiveLineage, _ client: EtcdClient, freeBytes: Int) async throws {
     let size = Int(min(max(try await client.status().dbSizeInUse, 0), 1 << 50))
     try createScratch(scratch, for: 2 * size, freeBytes: freeBytes)
-    defer { try? FileManager.default.removeItem(atPath: scratch) }
     try await archive.claim(for: lineage.origin, through: scratch + "/identity")
-    let snapshot = try await SnapshotSave.run(to: scratch + "/snapshot", from: store)
-    guard try await ArchiveRecords(client).lineage() == lineage else {
-      throw CommandFailure("the store has been restored meanwhile")
-    }
-    let (time, file) = (Moment.now(), try PartialFile(path: scratch + "/backup"))
+  }
+
+  /// Uploads it in the format of `tern backup`, and returns the entry with its size.
+  func upload(snapshot: String, as backup: ArchiveEntry) async throws -> ArchiveEntry {
+    let file = try PartialFile(path: scratch + "/backup")
     defer { file.close() }
     try await BlockingThread.run {
       try BackupWriter.write(
-        manifest: manifest(time), snapshot: SnapshotReader(path: snapshot.file), key: archive.key
+        manifest: manifest(backup.time), snapshot: SnapshotReader(path: snapshot), key: archive.key
       ) {
         try file.append($0)
       }
-      try DurableFile.remove(snapshot.file)
+      try DurableFile.remove(snapshot)
     }
-    let entry = ArchiveEntry(
-      kind: .backup, timeline: lineage.timeline, time: time, first: snapshot.revision,
-      last: snapshot.revision, size: file.size)
+    var entry = backup
+    entry.size = file.size
     do {
       try await archive.objects.upload(file: file.partialPath, as: entry.name)
     } catch {
@@ -72,7 +67,7 @@ extension Archiver {
         _ = try await archive.read(backup, through: scratch + "/download", snapshot: nil)
       } catch let problem as BackupProblem {
         logger.warning("\(backup.name) \(problem)")
-        return [.altered, .truncated, .notBackup].contains(problem) ? .corrupt : .unreadable
+        return problem.isCorruption ? .corrupt : .unreadable
       } catch {
         // A failure counts only while the server responds otherwise.
         let size = try await archive.objects.list(prefix: backup.name)[backup.name]
@@ -85,6 +80,14 @@ extension Archiver {
     }
   }
 
+  func upload(_ record: BranchRecord, of lineage: ArchiveLineage) async throws {
+    let file = directory + "/branch"
+    try await archive.claim(for: lineage.origin, through: file)
+    defer { try? DurableFile.remove(file) }
+    try await BlockingThread.run { try DurableFile.write(Array("\(record.name)\n".utf8), to: file) }
+    try await archive.objects.upload(file: file, as: record.name)
+  }
+
   /// Throws if the archive is another cluster's. Each calling task has its own `purpose`.
   func delete(_ names: [String], of lineage: ArchiveLineage, purpose: String) async throws {
     guard !names.isEmpty else { return }
@@ -93,10 +96,12 @@ extension Archiver {
   }
 
   /// Whether a crash has left this file in a folder, given that no full backup is being uploaded. If changes are
-  /// still being uploaded after an hour, a deletion only makes their archiver try again.
-  static func isAbandonedUpload(_ name: String, at now: Moment) -> Bool {
+  /// still being uploaded after an hour, a deletion only makes their archiver try again. Other
+  /// `timelines` may have archivers of their own.
+  static func isAbandonedUpload(_ name: String, sparing timelines: [Int64], at now: Moment) -> Bool {
     guard name.hasSuffix(PartialFile.suffix),
-      let entry = ArchiveEntry(name: String(name.dropLast(PartialFile.suffix.count)), size: 0)
+      let entry = ArchiveEntry(name: String(name.dropLast(PartialFile.suffix.count)), size: 0),
+      !timelines.contains(entry.timeline)
     else { return false }
     return entry.kind == .backup || now - entry.time >= .seconds(3600)
   }

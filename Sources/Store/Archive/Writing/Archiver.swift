@@ -54,7 +54,8 @@ package struct Archiver: Sendable {
     Signals.ignoreBrokenPipes()
     var options = store.options
     options.strategy = .sticky
-    let records = ArchiveRecords(try await EtcdClient.make(endpoints: store.endpoints, options: options))
+    let records = ArchiveRecords(
+      try await EtcdClient.make(endpoints: store.endpoints, options: options), policy: settings.policy)
     defer { Task { await records.client.shutdown() } }
     for path in [scratch, retentionScratch] { try? FileManager.default.removeItem(atPath: path) }
     let origin = try await problems.retrying("reach the store") { try await records.lineage().origin }
@@ -82,7 +83,7 @@ package struct Archiver: Sendable {
         }
         logger.notice(
           "archiving", metadata: ["url": "\(archive.url)", "timeline": "\(term.lineage.timeline)"])
-        await term.run()
+        try await term.run()
         logger.notice("standing by")
       }
     }
@@ -104,14 +105,17 @@ package struct Archiver: Sendable {
       let elected = try await records.client.put(key, Data(), lease: lease.id, if: key, isUnchangedSince: 0)
     else { return nil }
     try await onElection(records.client)
-    var status = ArchiveStatus()
-    (status.timeline, status.revision) = (lineage.timeline, elected - 1)
-    if let previous, previous.timeline == lineage.timeline { status = previous }
-    let spooled = await spool.entries.last { $0.timeline == lineage.timeline }?.last ?? 0
+    var spooled: LinkedSegment?
+    if let last = await spool.entries.filter({ $0.timeline == lineage.timeline }).max() {
+      spooled = await spool.segment(last)
+    }
+    let state = TermState(
+      timeline: lineage.timeline, term: elected, policy: settings.policy, reported: previous,
+      spooled: spooled,
+      at: Clocks.uptime)
     return ArchiveTerm(
       self, records, spool, lineage: lineage,
-      election: .init(lease: lease.id, seconds: lease.ttl, revision: elected),
-      status: status, after: max(status.revision, spooled))
+      election: .init(lease: lease.id, seconds: lease.ttl, revision: elected), state: state)
   }
 
   /// Ends the term of an archiver that cannot upload, if this one can reach the archive. One whose own changes wait

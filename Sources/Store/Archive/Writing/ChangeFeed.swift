@@ -6,18 +6,23 @@ internal import NIOCore
 internal import SwiftProtobuf
 internal import Synchronization
 
-/// Fills a `ChangeBuffer` on the client's event loop. `EtcdClient.watch` would decode each event, and has no bound.
+/// Fills a `ChangeRecorder` on the client's event loop. `EtcdClient.watch` would decode each event, and has no bound.
 final class ChangeFeed: Sendable {
   /// One watch at a time appends to it.
-  let buffer: Mutex<ChangeBuffer>
+  let recorder: Mutex<ChangeRecorder>
+  /// That of the last watch. While it is open, its member has not restarted, so the store has the same history.
+  fileprivate let connection = Mutex<NIOLoopBound<any ClientConnection>?>(nil)
 
-  init(_ buffer: ChangeBuffer) { self.buffer = Mutex(buffer) }
+  init(_ recorder: ChangeRecorder) { self.recorder = Mutex(recorder) }
 
-  /// Runs one watch to its end.
-  func watch(_ client: EtcdClient) async throws -> ChangeBuffer.Ending {
+  var end: HistoryPoint { recorder.withLock { $0.buffer.end } }
+
+  /// Runs one watch to its end. One that `onlyVerifies` ends as `full` once the store has shown the recorder's history.
+  func watch(_ client: EtcdClient, onlyVerifies: Bool = false) async throws -> ChangeBuffer.Ending {
     let (endings, continuation) = AsyncStream.makeStream(of: ChangeBuffer.Ending.self)
     let call = try await client.onLoop { client in
       let call = FeedCall(self, client, continuation)
+      call.onlyVerifies = onlyVerifies
       client.dispatch(call)
       return NIOLoopBound(call, eventLoop: client.eventLoop)
     }
@@ -34,6 +39,7 @@ private final class FeedCall: PendingCall, CallReceiver {
   private var done: AsyncStream<ChangeBuffer.Ending>.Continuation?
   private var call: (any ClientCall)?
   private var endpoint: Int?
+  var onlyVerifies = false
 
   init(_ feed: ChangeFeed, _ client: LoopClient, _ done: AsyncStream<ChangeBuffer.Ending>.Continuation) {
     self.feed = feed
@@ -47,7 +53,20 @@ private final class FeedCall: PendingCall, CallReceiver {
     guard done != nil else { return }
     self.endpoint = endpoint
     var options = WatchOptions(prefix: Data())
-    (options.startRevision, options.fragment) = (feed.buffer.withLock { $0.resume() }, true)
+    options.fragment = true
+    let bound = NIOLoopBound(connection, eventLoop: client.eventLoop)
+    if let last = feed.connection.withLock({ exchange(&$0, with: bound) }), !last.value.isUsable,
+      feed.recorder.withLock({ $0.buffer.state == .paused })
+    {
+      return finish(.failed("the connection has ended"))
+    }
+    do throws(ChangeBuffer.Ending) {
+      options.startRevision = try feed.recorder.withLock { recorder throws(ChangeBuffer.Ending) in
+        try recorder.resume()
+      }
+    } catch {
+      return finish(error)
+    }
     var watch = WatchResumption(options)
     let metadata = Headers(LoopClient.withLeader.fields + [("tern-batch", "true")])
     call = connection.start(path: RPC.Watch.watch.path, metadata: metadata, timeout: nil, receiver: self)
@@ -61,7 +80,10 @@ private final class FeedCall: PendingCall, CallReceiver {
 
   func received(_ message: ByteBuffer) {
     guard done != nil else { return }
-    let ending = feed.buffer.withLock { buffer in message.withUnsafeReadableBytes { buffer.receive($0) } }
+    let ending = feed.recorder.withLock { recorder in
+      let ending = message.withUnsafeReadableBytes { recorder.receive($0) }
+      return onlyVerifies && recorder.session != nil ? .full : ending
+    }
     if let ending { finish(ending) }
   }
 
@@ -72,6 +94,7 @@ private final class FeedCall: PendingCall, CallReceiver {
   }
 
   func finish(_ ending: ChangeBuffer.Ending) {
+    if done != nil, ending != .full { feed.recorder.withLock { $0.disconnect() } }
     done.take()?.yield(ending)
     call.take()?.cancel()
   }

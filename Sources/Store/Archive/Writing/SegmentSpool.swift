@@ -37,6 +37,15 @@ actor SegmentSpool {
         try DurableFile.remove(directory + "/" + name)
       }
     }
+    entries.sort()
+  }
+
+  /// Returns nil if it is not here, as after its upload.
+  nonisolated func segment(_ entry: ArchiveEntry) async -> LinkedSegment? {
+    try? await BlockingThread.run { @Sendable [key, path = path(of: entry)] in
+      let sealed = try SmallFile.read(path, limit: ChangeSegment.maxBytes)
+      return try LinkedSegment(.parse(key.open(sealed, label: entry.name)), as: entry)
+    }
   }
 
   nonisolated func path(of entry: ArchiveEntry) -> String { directory + "/" + entry.name }

@@ -7,14 +7,21 @@ package struct ArchiveStatus: Equatable, Sendable {
   package var timeline: Int64 = 0
   /// The last one that was uploaded.
   package var revision: Int64 = 0
+  /// These two identify the history up to `revision`. The anchor is 0 if that is unknown.
+  package var anchor: Int64 = 0
+  package var digest: UInt64 = 0
   /// The last moment that can be restored, in milliseconds since 1970, or 0.
   package var moment: Int64 = 0
-  /// The state of users and roles that the last full backup has.
+  /// The state of users and roles that the last full backup has. Empty if a new one is needed in any case.
   package var auth = ""
   /// The name of the last full backup that was read back. Empty if that is unknown.
   package var verified = ""
   /// Empty if all is well.
   package var problem = ""
+  /// How old the archive's parts are, for retention.
+  package var ages = ""
+  /// A random number, so that no other history of the store has the same write.
+  package var nonce: UInt64 = 0
 
   package init() {}
 
@@ -29,6 +36,10 @@ package struct ArchiveStatus: Equatable, Sendable {
       case "auth": auth = value
       case "verified": verified = value
       case "problem": problem = value
+      case "anchor": anchor = number
+      case "digest": digest = UInt64(value) ?? 0
+      case "ages": ages = value
+      case "nonce": nonce = UInt64(value) ?? 0
       default: break
       }
     }
@@ -36,7 +47,11 @@ package struct ArchiveStatus: Equatable, Sendable {
 
   package var encoded: [UInt8] {
     let line = problem.prefix(2000).split(whereSeparator: \.isNewline).joined(separator: " ")
-    let text = "timeline \(timeline)\nrevision \(revision)\nmoment \(moment)\nauth \(auth)\nproblem \(line)\n"
-    return Array((verified.isEmpty ? text : "\(text)verified \(verified)\n").utf8)
+    var text = "timeline \(timeline)\nrevision \(revision)\nmoment \(moment)\nauth \(auth)\nproblem \(line)\n"
+    if !verified.isEmpty { text += "verified \(verified)\n" }
+    if anchor != 0 { text += "anchor \(anchor)\ndigest \(digest)\n" }
+    if nonce != 0 { text += "nonce \(nonce)\n" }
+    if !ages.isEmpty { text += "ages \(ages)\n" }
+    return Array(text.utf8)
   }
 }

@@ -10,6 +10,9 @@ package enum BackupProblem: Error, Equatable, CustomStringConvertible {
   case needlessPassphrase
   case wrongPassphrase
 
+  /// Whether the bytes are not those that were written.
+  package var isCorruption: Bool { [.altered, .truncated, .notBackup].contains(self) }
+
   package var description: String {
     switch self {
     case .notBackup: "is not a backup. Use a file that `tern backup` has written."

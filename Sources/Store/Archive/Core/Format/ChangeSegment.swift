@@ -5,6 +5,9 @@ internal import Bytes
 struct ChangeSegment: Equatable, Sendable {
   /// A linearizable read that ended at `time` saw `revision`. The store itself records no times.
   struct Mark: Equatable, Sendable {
+    /// A mark stands for the moments up to this much after it. An active archiver takes one at least every second.
+    static let reach = Duration.seconds(3)
+
     var time: Moment
     var revision: Int64
   }
@@ -12,6 +15,8 @@ struct ChangeSegment: Equatable, Sendable {
   /// Segments are cut at a few MiB, but never within a revision.
   static let maxBytes = 1 << 30
   private static let version: UInt32 = 1
+  /// The provenance precedes the responses as protobuf field 2047, which release 0.4.0 skips as an unknown one.
+  private static let provenanceTag: [UInt8] = [0xFA, 0x7F]
 
   /// Some may lie beyond the last event, if the watch was behind.
   var marks: [Mark] = []
@@ -21,6 +26,7 @@ struct ChangeSegment: Equatable, Sendable {
   var manifest: [UInt8] = []
   /// `WatchResponse` messages as they were received. In protobuf, their concatenation is one with all events.
   var responses: [UInt8] = []
+  var provenance: SegmentProvenance?
 
   var encoded: [UInt8] {
     var writer = ByteWriter()
@@ -30,6 +36,10 @@ struct ChangeSegment: Equatable, Sendable {
       for number in pairs.joined() { writer.fixed(number) }
     }
     writer.prefixed(manifest)
+    if let provenance {
+      writer.raw(Self.provenanceTag)
+      writer.prefixed(provenance.encoded)
+    }
     return writer.bytes + responses
   }
 
@@ -46,6 +56,10 @@ struct ChangeSegment: Equatable, Sendable {
       segment.leases[id] = try reader.fixed(Int64.self)
     }
     segment.manifest = try reader.prefixed()
+    if bytes[reader.offset...].starts(with: provenanceTag) {
+      _ = try reader.raw(provenanceTag.count)
+      segment.provenance = try .parse(reader.prefixed())
+    }
     segment.responses = reader.rest()
     return segment
   }

@@ -5,6 +5,8 @@ internal import Timing
 /// An intact or corrupt backup stays so. An unreadable one may be so only for a while, but each attempt is a download,
 /// so the pauses between attempts grow.
 struct BackupVerdicts {
+  enum Verdict { case intact, corrupt, unreadable }
+
   private enum State {
     case intact, corrupt
     case unreadable(delay: Duration, due: Duration)
@@ -27,7 +29,7 @@ struct BackupVerdicts {
     }
   }
 
-  mutating func record(_ verdict: Archiver.Verdict, of backup: String, at now: Duration) {
+  mutating func record(_ verdict: Verdict, of backup: String, at now: Duration) {
     switch verdict {
     case .intact: states[backup] = .intact
     case .corrupt: states[backup] = .corrupt

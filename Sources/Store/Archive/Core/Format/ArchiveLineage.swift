@@ -18,7 +18,9 @@ struct ArchiveLineage: Equatable, Sendable {
     return ArchiveLineage(origin: String(words[0]), clusterID: clusterID, timeline: timeline)
   }
 
-  func branched(clusterID: UInt64, at now: Moment) -> ArchiveLineage {
-    ArchiveLineage(origin: origin, clusterID: clusterID, timeline: max(now.milliseconds, timeline + 1))
+  /// If the clock is behind, `random` keeps two copies of one store from taking the same number.
+  func branched(clusterID: UInt64, at now: Moment, random: UInt16) -> ArchiveLineage {
+    let number = now.milliseconds > timeline ? now.milliseconds : timeline + 1 + Int64(random)
+    return ArchiveLineage(origin: origin, clusterID: clusterID, timeline: number)
   }
 }

@@ -1,0 +1,138 @@
+/// What the archivers' clocks showed along one timeline, near one moment.
+///
+/// The marks are ordered by revision, and are split into *passes* wherever the time goes back. For example:
+///
+///     revision   10     11     12   |  13     14     15     16
+///     time      0:50   1:00   1:10  | 0:20   0:40   1:00   3:00
+///
+/// Only the second pass shows 3:00, so that is revision 16. Both show 1:00, and nothing says which clock was right, so
+/// that moment has the choices 11 and 15. A clock that jumps over a moment does not show it, so one that is wrong by
+/// a day for some seconds leaves the other moments as they are.
+struct ClockHistory {
+  private struct Sample {
+    var time: Moment
+    var revision: Int64
+    var digest: UInt64?
+    /// The last revision of its segment, which orders the marks of one revision.
+    var source: Int64
+  }
+
+  /// A segment's marks are this near to its own date or to that of the one before it, unless the watch was behind.
+  private static let window = Duration.seconds(60)
+
+  let timeline: Int64
+  private let moment: Moment
+  private let history: [ArchiveEntry]
+  private var samples: [Sample] = []
+  /// The ends of the segments that have been read.
+  private var ends: [ArchiveEntry: HistoryPoint] = [:]
+  private var asked: Set<ArchiveEntry> = []
+  /// The segments whose marks are still needed.
+  private(set) var wanted: [ArchiveEntry] = []
+
+  init(_ catalog: ArchiveCatalog, timeline: Int64, around moment: Moment) {
+    (self.timeline, self.moment, history) = (timeline, moment, catalog.history(of: timeline))
+    let segments = history.filter { $0.kind == .changes }
+    want(segments.prefix(1))
+    for (index, segment) in segments.enumerated() {
+      let pair = segments[index...].prefix(2)
+      let isLastBefore =
+        segment.time <= moment && !pair.dropFirst().contains { (segment.time...moment).contains($0.time) }
+      if isLastBefore || max(segment.time - moment, moment - segment.time) <= Self.window { want(pair) }
+    }
+  }
+
+  private mutating func want(_ segments: some Sequence<ArchiveEntry>) {
+    for segment in segments where asked.insert(segment).inserted { wanted.append(segment) }
+  }
+
+  /// `segment` is nil if it cannot be read. The replay reports that, if it needs the segment.
+  mutating func record(_ segment: LinkedSegment?, for entry: ArchiveEntry) {
+    if let index = wanted.firstIndex(of: entry) { wanted.remove(at: index) }
+    guard let segment else { return }
+    ends[entry] = segment.end
+    samples += segment.marks.map {
+      Sample(
+        time: $0.time, revision: $0.revision, digest: segment.digest(at: $0.revision), source: entry.last)
+    }
+    if let ahead = segment.content.marks.last(where: { $0.time <= moment })?.revision, ahead > entry.last {
+      want(history.filter { $0.kind == .changes && ($0.first...$0.last).contains(ahead) })
+    }
+  }
+
+  /// Whether the timeline may have been running at the moment, if it has a target.
+  var reachesMoment: Bool {
+    history.suffix(2).contains { $0.time >= moment } || samples.contains { isShown(by: $0.time) }
+  }
+
+  private func isShown(by time: Moment) -> Bool {
+    time <= moment && moment - time <= ChangeSegment.Mark.reach
+  }
+
+  private var passes: [[Sample]] {
+    var passes: [[Sample]] = []
+    for sample in samples.sorted(by: { ($0.revision, $0.source) < ($1.revision, $1.source) }) {
+      if passes.last?.last.map({ sample.time < $0.time }) ?? true { passes.append([]) }
+      passes[passes.count - 1].append(sample)
+    }
+    return passes
+  }
+
+  /// The states for which the moment may stand, in the order of the history. Empty if the timeline begins after it.
+  var targets: [RestoreGoal.Target] {
+    precondition(wanted.isEmpty, "some marks have not been read")
+    let passes = passes
+    let readings = passes.map { $0.last { $0.time <= moment } }
+    guard let nearest = readings.compactMap({ $0?.time }).max() else {
+      let first = target(from: nil, before: passes.first?.first, isSameClock: true)
+      return first.map { [$0] } ?? []
+    }
+    let showing = passes.indices.filter {
+      readings[$0].map { $0.time == nearest || isShown(by: $0.time) } ?? false
+    }
+    var targets: [RestoreGoal.Target] = []
+    var followsStep = false
+    for (index, pass) in passes.enumerated() where index <= showing.last ?? 0 {
+      // An earlier pass that was beyond the moment says that all later writes are too. It is overruled only if it was
+      // far beyond, and a later one shows the moment.
+      let next = pass.first { $0.time > moment }
+      let objects = next.map { !isShown(by: nearest) || $0.time - moment <= Self.window } ?? false
+      if showing.contains(index) || objects,
+        var target = target(
+          from: readings[index] ?? next, before: next ?? passes.dropFirst(index + 1).first?.first,
+          isSameClock: next != nil || index == passes.count - 1)
+      {
+        target.followsClockStep = followsStep
+        targets = targets.filter { $0.revision != target.revision } + [target]
+      }
+      followsStep = followsStep || pass.contains { moment - $0.time <= Self.window }
+    }
+    return targets
+  }
+
+  /// An object's date also says that its revisions were committed by then, which may lead beyond the last mark.
+  private func target(from reading: Sample?, before next: Sample?, isSameClock: Bool) -> RestoreGoal.Target? {
+    let earlier = history.filter { $0.last <= next?.revision ?? .max }
+    var target = reading.map {
+      RestoreGoal.Target(requested: moment, revision: $0.revision, digest: $0.digest, moment: $0.time)
+    }
+    // Messages name the date of an object as the last moment before a gap, so that must lead to exactly its end.
+    let named = earlier.last { $0.time == moment }
+    let dated = earlier.last {
+      isSameClock && ($0.kind == .backup || ends[$0] != nil) && $0.time <= moment
+        && $0.time >= reading?.time ?? $0.time
+        && $0.last > reading?.revision ?? 0
+    }
+    if let entry = named ?? dated {
+      let marked = samples.filter { $0.time <= moment && $0.revision <= entry.last }.map(\.time).max()
+      target = RestoreGoal.Target(
+        requested: moment, revision: entry.last, digest: ends[entry]?.digest,
+        moment: entry.kind == .backup ? entry.time : marked ?? entry.time)
+    }
+    guard var target else { return nil }
+    target.isFinal = earlier.contains {
+      $0.last == target.revision && $0.time >= moment && $0.time - moment <= Self.window
+    }
+    return target
+  }
+}

@@ -1,0 +1,96 @@
+internal import Host
+
+/// Turns `--to`, `--timeline` and `--revision` into one place in the history, or refuses them with the choices.
+///
+/// The caller reads the `wanted` segments and records them until none is left, and then asks for the goal.
+struct GoalSearch {
+  private let catalog: ArchiveCatalog
+  private let moment: Moment?
+  private let timeline: Int64?
+  private let revision: Int64?
+  private let firstMoment: Moment
+  private var clocks: [ClockHistory] = []
+
+  init(_ catalog: ArchiveCatalog, to moment: Moment?, timeline: Int64? = nil, revision: Int64? = nil)
+    throws(CommandFailure)
+  {
+    (self.catalog, self.moment, self.timeline, self.revision) = (catalog, moment, timeline, revision)
+    let oldest = (timeline.map { [$0] } ?? catalog.timelines).compactMap {
+      catalog.entries(.backup, of: $0).first
+    }
+    guard let first = oldest.map(\.time).min() else {
+      throw CommandFailure("there is no backup\(timeline.map { " of timeline \($0)" } ?? "") at this URL")
+    }
+    firstMoment = first
+    if let moment {
+      clocks = oldest.map { ClockHistory(catalog, timeline: $0.timeline, around: moment) }
+    } else if revision != nil {
+      throw CommandFailure(
+        "--revision chooses among the states of one moment, so it needs --to", status: .usage)
+    }
+  }
+
+  var wanted: [ArchiveEntry] { clocks.flatMap(\.wanted) }
+
+  mutating func record(_ segment: LinkedSegment?, for entry: ArchiveEntry) {
+    for index in clocks.indices where clocks[index].timeline == entry.timeline {
+      clocks[index].record(segment, for: entry)
+    }
+  }
+
+  func goal() throws(CommandFailure) -> RestoreGoal {
+    guard let moment else {
+      if let timeline { return try goal(on: timeline, at: nil, passingOver: []) }
+      return try goal(on: catalog.latestTimeline(), at: nil, passingOver: catalog.timelines)
+    }
+    let begun = clocks.map { (clock: $0, targets: $0.targets) }.filter { !$0.targets.isEmpty }
+    let running = begun.filter(\.clock.reachesMoment).map(\.clock.timeline)
+    let rivals = catalog.withoutDrills(running)
+    guard rivals.count <= 1 else {
+      throw catalog.choice(among: rivals, because: "several timelines ran side by side at \(moment)")
+    }
+    // If none was running, the replay of the last one before the moment says where that ends.
+    let candidates = begun.filter { rivals.isEmpty || rivals == [$0.clock.timeline] }
+    guard let (clock, targets) = candidates.max(by: { $0.targets[0].moment < $1.targets[0].moment }) else {
+      throw tooEarly(firstMoment)
+    }
+    let chosen = targets.filter { $0.revision == revision ?? $0.revision }
+    guard chosen.count == 1 else {
+      let reason =
+        revision.map { "revision \($0) is not a state of \(moment)" }
+        ?? "\(moment) is ambiguous, because an archiver's clock was set back"
+      let lines = targets.map { "\n  --revision \($0.revision)   when the clock showed \($0.moment)" }
+      throw CommandFailure(
+        "\(reason). Add one of these, of which the first is the earliest:\(lines.joined())")
+    }
+    return try goal(on: clock.timeline, at: chosen.first, passingOver: running)
+  }
+
+  private func goal(on timeline: Int64, at target: RestoreGoal.Target?, passingOver others: [Int64])
+    throws(CommandFailure) -> RestoreGoal
+  {
+    let backups = catalog.entries(.backup, of: timeline)
+    var goal = RestoreGoal(
+      timeline: timeline, target: target,
+      bases: backups.filter { $0.last <= target?.revision ?? .max }.reversed())
+    guard !goal.bases.isEmpty else { throw tooEarly(backups.first?.time ?? firstMoment) }
+    goal.warnings = others.filter { catalog.fate(of: timeline, after: $0) == .outlasted }.map {
+      "timeline \($0) counts as a drill, because timeline \(timeline) went on after it. For that one, pass --timeline."
+    }
+    guard let target else { return goal }
+    if target.requested - target.moment > ChangeSegment.Mark.reach {
+      goal.warnings.append(
+        "no archiver has recorded \(target.requested). This is the state of \(target.moment).")
+    }
+    if target.followsClockStep {
+      goal.warnings.append(
+        "an archiver's clock was set back before revision \(target.revision). The moment counts by its new time."
+      )
+    }
+    return goal
+  }
+
+  private func tooEarly(_ first: Moment) -> CommandFailure {
+    CommandFailure("no backup is that old. The first moment that can be restored is \(first).")
+  }
+}

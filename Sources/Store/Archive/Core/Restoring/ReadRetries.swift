@@ -1,0 +1,31 @@
+internal import Timing
+
+/// Decides whether a restore repeats a request that has failed. Times are uptimes.
+struct ReadRetries {
+  enum Fault {
+    /// The storage is down or overloaded.
+    case outage
+    /// The storage lists the object, but does not return it.
+    case refusal
+    /// No repetition helps, as for a deleted object or a wrong URL.
+    case permanent
+  }
+
+  static let longestOutage = Duration.seconds(600)
+  private static let maxRefusals = 6
+  private static let backoff = Backoff(initial: .milliseconds(250), maximum: .seconds(8))
+
+  private var firstFailure: Duration?
+  private var failures = 0
+  private var refusals = 0
+
+  /// Returns nil to give up.
+  mutating func delay(after fault: Fault, at now: Duration) -> Duration? {
+    let first = firstFailure ?? now
+    (firstFailure, failures, refusals) = (first, failures + 1, refusals + (fault == .refusal ? 1 : 0))
+    guard fault != .permanent, refusals < Self.maxRefusals, now - first < Self.longestOutage else {
+      return nil
+    }
+    return Self.backoff.delay(afterFailures: failures)
+  }
+}

@@ -1,0 +1,55 @@
+import BackupFile
+
+@testable import Archive
+
+func moment(_ seconds: Int64) -> Moment { Moment(milliseconds: seconds * 1000) }
+
+/// Builds objects of one history. Unless `clock` says otherwise, revision N is written and marked in second N.
+struct ScriptedArchive {
+  var timeline: Int64 = 0
+  var clock: (Int64) -> Int64 = { $0 }
+  private(set) var store = SimulatedStore()
+
+  /// Revision 2 is the only anchor. The history differs from the usual one in the revision `forkingAt` alone.
+  init(forkingAt fork: Int64 = 0) throws {
+    try store.put([ArchiveStatus.key], [])
+    while store.revision < 200 { try store.put(["key"], [store.revision + 1 == fork ? 1 : 0]) }
+  }
+
+  func backup(_ revision: Int64) -> ArchiveEntry {
+    ArchiveEntry(
+      kind: .backup, timeline: timeline, time: moment(clock(revision)), first: revision, last: revision)
+  }
+
+  func changes(_ first: Int64, _ last: Int64, _ edit: (inout ChangeSegment) -> Void = { _ in }) throws
+    -> LinkedSegment
+  {
+    var segment = ChangeSegment(
+      marks: (first...last).map { .init(time: moment(clock($0)), revision: $0) },
+      responses: store.responses(from: first, through: last)[0],
+      provenance: SegmentProvenance(previous: store[first - 1].point, term: 1, keepSeconds: 0))
+    edit(&segment)
+    return try LinkedSegment(
+      segment,
+      as: ArchiveEntry(
+        kind: .changes, timeline: timeline, time: moment(clock(last)), first: first, last: last))
+  }
+
+  /// Segments of ten revisions each.
+  func chain(_ first: Int64, _ last: Int64) throws -> [LinkedSegment] {
+    try stride(from: first, to: last, by: 10).map { try changes($0, $0 + 9) }
+  }
+
+  func bucket(backups: [Int64] = [10], _ segments: [LinkedSegment], addedTo other: SimulatedBucket = .init())
+    -> SimulatedBucket
+  {
+    var bucket = other
+    for segment in segments { bucket.add(segment) }
+    for revision in backups {
+      bucket.add(
+        .init(state: store[revision].state, point: store[revision].point, compactRevision: -1),
+        as: backup(revision))
+    }
+    return bucket
+  }
+}

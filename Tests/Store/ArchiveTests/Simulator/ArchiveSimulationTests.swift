@@ -1,0 +1,24 @@
+import Glibc
+import Testing
+
+@Suite struct ArchiveSimulationTests {
+  private func setting(_ name: String) -> UInt64? { getenv(name).flatMap { UInt64(String(cString: $0)) } }
+
+  /// `ARCHIVE_SEEDS=1 ARCHIVE_FIRST_SEED=N` replays one, and lists the archive if it fails.
+  @Test func `every restore is right or refused, and retention keeps its promise`() {
+    let (first, count) = (setting("ARCHIVE_FIRST_SEED") ?? 1, setting("ARCHIVE_SEEDS") ?? 60)
+    var reached: Set<ArchiveSimulation.Coverage> = []
+
+    for seed in first..<first + count {
+      let simulation = ArchiveSimulation(seed: seed)
+      do { try simulation.run() } catch {
+        let faults = simulation.faults.map { "\($0)" }.joined(separator: ", ")
+        Issue.record("seed \(seed) (\(faults)) at \(simulation.now): \(error)")
+        if count == 1 { print(simulation.bucket.listing) }
+      }
+      reached.formUnion(simulation.reached)
+    }
+
+    if count >= 60 { #expect(reached == Set(ArchiveSimulation.Coverage.allCases)) }
+  }
+}
