@@ -206,7 +206,7 @@ import Testing
       "applied \(store.position.appliedIndex)", "durable \(store.checkpointPosition.appliedIndex)",
       "delta \(store.deltaBytes)", "due \(store.wantsCheckpoint)", "full \(store.isDeltaFull)",
       "urgent \(store.pacer.isUrgent())", "a in memory \(store.isInDelta(bytes("a")))",
-      "level \(store.system.level)", "durable level \(store.checkpointLevel)", "auth \(store.isAuthEnabled)",
+      "level \(store.system.level)", "durable level \(store.storageLevel)", "auth \(store.isAuthEnabled)",
       "to compact \(store.isCompactionPending)", "compacted \(store.compactedVersions)",
       "steps \(store.maintenanceCount)",
       "size known \(store.checkpointBytes == store.core.environment.usedSize)",
