@@ -21,7 +21,7 @@ import Testing
 
     let entries = try Directories.entries(in: directory).sorted { $0.name < $1.name }
 
-    #expect(entries.map(\.kind) == [.other, .directory, .other])
+    #expect(entries.map(\.isDirectory) == [false, true, false])
     for entry in entries {
       var status = stat()
       try #require(lstat("\(directory)/\(entry.name)", &status) == 0)

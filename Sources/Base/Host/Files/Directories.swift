@@ -4,11 +4,9 @@ import Primitives
 package enum Directories {
   /// What a listing tells about a name, without a stat(2). Neither links nor mount points are followed.
   package struct Entry: Sendable {
-    /// Some file systems, such as XFS without `ftype`, list everything as `unknown`.
-    package enum Kind: Sendable { case directory, other, unknown }
-
     package let name: String
-    package let kind: Kind
+    /// Always false on a file system that lists no types, such as XFS without `ftype`.
+    package let isDirectory: Bool
     package let inode: UInt64
   }
 
@@ -48,8 +46,7 @@ package enum Directories {
       let name = String(cString: start.assumingMemoryBound(to: CChar.self))
       guard name != ".", name != ".." else { continue }
       let type = entry.pointee.d_type
-      let kind: Entry.Kind = type == DT_DIR ? .directory : type == DT_UNKNOWN ? .unknown : .other
-      entries.append(Entry(name: name, kind: kind, inode: UInt64(entry.pointee.d_ino)))
+      entries.append(Entry(name: name, isDirectory: type == DT_DIR, inode: UInt64(entry.pointee.d_ino)))
     }
     let code = errno
     // A directory of /proc disappears with its process.

@@ -23,7 +23,7 @@ struct PodCgroupIndex {
 
   private mutating func addPods(below path: String, isInPods: Bool, depth: Int) {
     guard depth <= Self.maxDepth, let entries = try? Directories.entries(in: path) else { return }
-    for entry in entries where entry.kind == .directory {
+    for entry in entries where entry.isDirectory {
       if isInPods { pods.insert(entry.inode) }
       let holdsPods = isInPods || entry.name == "kubepods" || entry.name.hasSuffix("kubepods.slice")
       addPods(below: path + "/" + entry.name, isInPods: holdsPods, depth: depth + 1)
