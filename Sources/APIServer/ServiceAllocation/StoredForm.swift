@@ -30,8 +30,9 @@ enum StoredForm {
     }
   }
 
-  /// nil for what doesn't decode.
+  /// nil for what doesn't decode. kube-apiserver stores JSON under `--storage-media-type=application/json`.
   static func decode(_ bytes: [UInt8], _ kind: Kind) -> JSONValue? {
+    if bytes.first == UInt8(ascii: "{") { return try? JSONValue.parse(bytes, limits: .stored) }
     guard let type = Schema.shared.type(named: kind.type), let envelope = try? Protobuf.open(bytes) else {
       return nil
     }
