@@ -462,7 +462,7 @@ let moduleTable = """
     Timing WriteAheadLog
   Sources/Store/MemberTable: Bytes
   Sources/Store/Monitoring: Bytes
-  Sources/Store/ObjectStorage: Bytes HTTP Host NIOCore NIOPosix PKI SnapshotFile TLS Timing
+  Sources/Store/ObjectStorage: Bytes COpenSSL HTTP Host NIOCore NIOPosix PKI SnapshotFile TLS Timing
   Sources/Store/Raft: DequeModule PlantedBugs
   Sources/Store/Reconfiguration: Configuration MemberTable PlantedBugs Raft
   Sources/Store/SnapshotFile: COpenSSL Primitives

@@ -1,5 +1,6 @@
 #include "COpenSSL.h"
 
+#include <openssl/err.h>
 #include <openssl/evp.h>
 
 EVP_MD_CTX *tern_sha256_new(void) {
@@ -21,3 +22,9 @@ int tern_sha256_finish(const EVP_MD_CTX *state, unsigned char out[32]) {
 }
 
 void tern_sha256_free(EVP_MD_CTX *state) { EVP_MD_CTX_free(state); }
+
+int tern_md5(const void *bytes, size_t length, unsigned char out[16]) {
+  if (EVP_Q_digest(NULL, "MD5", "-fips", bytes, length, out, NULL) == 1) return 1;
+  ERR_clear_error();
+  return 0;
+}

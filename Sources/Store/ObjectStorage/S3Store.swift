@@ -107,7 +107,7 @@ final class S3Store: ObjectStore {
   ) async throws -> Response {
     let path = address.path(of: name)
     // A bucket with Object Lock takes no upload without a checksum, and this is the one that all services know.
-    let contentMD5 = method == "PUT" ? Base64.encode(MD5.hash(body)) : nil
+    let contentMD5 = method == "PUT" ? MD5.hash(body).map { Base64.encode($0) } : nil
     var (keys, fallback) = credentials.read()
     var timeout = timeouts.withLock { $0[method] } ?? Self.leastTimeout
     var (cause, isRefusal) = ("", false)

@@ -74,7 +74,7 @@ import Testing
     (1000, "cbecbdb0fdd5cec1e242493b6008cc79"),
   ])
   func `the MD5 digests are those of hashlib`(count: Int, digest: String) {
-    #expect(Hex.encode(MD5.hash((0..<count).map { UInt8($0 % 256) })) == digest)
+    #expect(Hex.encode(MD5.hash((0..<count).map { UInt8($0 % 256) }) ?? []) == digest)
   }
 
   @Test func `a virtual-hosted bucket is in the host and not in the path`() throws {

@@ -27,6 +27,8 @@ EVP_MD_CTX *tern_sha256_new(void);
 int tern_sha256_update(EVP_MD_CTX *state, const void *bytes, size_t length);
 int tern_sha256_finish(const EVP_MD_CTX *state, unsigned char out[32]);
 void tern_sha256_free(EVP_MD_CTX *state);
+/// Only for checksums, so it asks for no FIPS implementation. Returns 0 if no loaded provider has MD5.
+int tern_md5(const void *bytes, size_t length, unsigned char out[16]);
 /// With SHA-2 of `bits` bits; `out` takes `bits / 8` bytes.
 int tern_hmac(
   int bits, const void *key, size_t key_length, const void *bytes, size_t length, unsigned char *out);
