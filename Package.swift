@@ -248,9 +248,9 @@ let moduleTable = """
     StoreAdministration StoreCertificates StoreCommands TLS TimeZones Top WorkloadControllers
   Sources/Commands/MachineCommands: Addons Archive ArgumentParser BackupFile BootstrapTokens CBuildInfo
     CloudController CommandSupport ComponentSupport Configuration Doctor Host HostNetworking KubeClient
-    KubeCommands KubeObject Logging MachineAdoption MachineBackup MachineDrain MachineIdentity MachineRecovery
-    MachineReset MachineService MachineSetup MachineState MachineUpgrade NodeCommands NodeSupervisor
-    NodeWatchdog ObjectStorage SelfFencing StoreAdministration StoreCommands
+    KubeCommands KubeObject Logging MachineAdoption MachineBackup MachineDrain MachineIdentity
+    MachineMembership MachineRecovery MachineReset MachineService MachineSetup MachineState MachineUpgrade
+    NodeCommands NodeSupervisor NodeWatchdog ObjectStorage SelfFencing StoreAdministration StoreCommands
   Sources/Commands/NodeCommands: ArgumentParser BootstrapTokens ClusterDNS CommandSupport ComponentConfig
     ComponentHost ComponentSupport Configuration Host HostNetworking Images KubeClient KubeObject KubeProxy
     KubeSchema KubeTypes KubeletHost Logging MachineIdentity NetworkPolicies NodeCredentials NodeNetwork
@@ -322,45 +322,44 @@ let moduleTable = """
   Sources/Machine/Addons: Bytes HTTP Host KubeClient KubeObject KubeSchema Logging MachineState PKI Primitives
     Programs
   Sources/Machine/ClusterRoles: ComponentHost
-  Sources/Machine/Doctor: Addons AddressAnnouncement Configuration Encryption EtcdAPI EtcdClient HTTP Host
+  Sources/Machine/Doctor: Addons AddressAnnouncement Configuration Encryption EtcdClient HTTP Host
     HostNetworking KubeClient KubeObject MachineBackup MachineCertificates MachineMembership MachineService
-    MachineState MachineUpgrade NIOCore NIOPosix Netlink NodeSupervisor Primitives Programs Reporting
-    StoreAdministration TLS Timing
+    MachineState MachineUpgrade NIOCore NIOPosix Netlink NodeSupervisor Primitives Programs Reporting TLS
+    Timing
   Sources/Machine/Images: Host KubeObject Logging PKI Primitives Programs
   Sources/Machine/JoinTokens: BootstrapTokens Host HostNetworking KubeAccess KubeClient KubeObject KubeSchema
     KubeTypes MasterJoin NodeSupervisor PKI
   Sources/Machine/MachineAdoption: Configuration EtcdAPI EtcdClient Host KubeClient KubeObject KubeSchema
-    KubeTypes Logging MachineCertificates MachineService MachineState MachineUpgrade NodeSupervisor Programs
+    KubeTypes Logging MachineCertificates MachineMembership MachineService MachineState MachineUpgrade
+    NodeSupervisor Programs
   Sources/Machine/MachineBackup: Archive Backup BackupFile Configuration Encryption EtcdAPI EtcdClient Host
     KubeClient KubeObject KubeSchema Logging MachineMembership MachineState ObjectStorage PKI Primitives
     Reporting SnapshotFile Supervision
   Sources/Machine/MachineCertificates: APICredentials BootstrapTokens Bytes CCiphers Certificates EtcdAPI
     EtcdClient Host HostNetworking KubeClient KubeObject KubeSchema Logging MachineState NodeCredentials
     NodeSupervisor PKI Reporting StoreCertificates Timing
-  Sources/Machine/MachineDrain: EtcdAPI EtcdClient Host HostNetworking KubeClient KubeHelpers KubeObject
-    KubeSchema KubeTypes MachineState MachineUpgrade NIOCore StoreAdministration
-  Sources/Machine/MachineMembership: EtcdAPI EtcdClient FailureDetection HTTP2 Host HostNetworking KubeClient
-    KubeObject KubeSchema KubeTypes MachineState MemberTable NIOCore Sockets StoreAdministration SwiftProtobuf
-    Timing
+  Sources/Machine/MachineDrain: EtcdClient Host HostNetworking KubeClient KubeHelpers KubeObject KubeSchema
+    KubeTypes MachineMembership MachineState MachineUpgrade
+  Sources/Machine/MachineMembership: Configuration EtcdAPI EtcdClient FailureDetection HTTP2 Host
+    HostNetworking KubeClient KubeObject KubeSchema KubeTypes MachineState MemberTable Monitoring NIOCore
+    Sockets StoreAdministration SwiftProtobuf Timing
   Sources/Machine/MachineRecovery: Host KubeClient KubeObject MachineBackup MachineCertificates
     MachineMembership MachineService MachineSetup MachineState Timing
   Sources/Machine/MachineReset: CRI ContainerRuntime HTTP2 Host KubeClient KubeObject KubeProxy Logging
-    MachineBackup MachineCertificates MachineMembership MachineService MachineSetup MachineState NFTables
-    NIOCore NIOPosix Netlink NetworkPolicies NodeNetwork NodeSupervisor NodeWatchdog PodEnvironment Programs
-    ProtobufRPC
+    MachineBackup MachineCertificates MachineMembership MachineState NFTables NIOCore NIOPosix Netlink
+    NetworkPolicies NodeNetwork NodeSupervisor NodeWatchdog PodEnvironment Programs ProtobufRPC
   Sources/Machine/MachineService: APICredentials Addons BootstrapTokens ClusterRoles ComponentHost
     Configuration EtcdClient Host HostNetworking KubeClient KubeObject KubeSchema KubeTypes Logging
     MachineBackup MachineCertificates MachineMembership MachineState MachineUpgrade NFTables Netlink PKI
     Primitives Programs ScrapeTargets Supervision Timing
   Sources/Machine/MachineSetup: BootstrapTokens Bytes CloudController Configuration Doctor EtcdAPI EtcdClient
     HTTP Host HostNetworking JoinTokens KubeClient KubeObject KubeSchema KubeTypes Logging MachineBackup
-    MachineCertificates MachineIdentity MachineMembership MachineService MachineState MachineUpgrade
-    MemberTable Monitoring NIOCore NIOPosix NodeLiveness NodeSupervisor PKI Primitives Programs SwiftProtobuf
-    Timing
+    MachineCertificates MachineIdentity MachineMembership MachineService MachineState NIOCore NIOPosix
+    NodeLiveness NodeSupervisor PKI Primitives Programs SwiftProtobuf Timing
   Sources/Machine/MachineState: Bytes CFileUser ComponentConfig EtcdAPI EtcdClient Host HostNetworking
-    KubeClient KubeObject Logging MasterJoin NIOPosix Netlink TLS
-  Sources/Machine/MachineUpgrade: Backup EtcdAPI EtcdClient Host KubeClient KubeObject KubeSchema KubeTypes
-    Logging MachineState NIOCore NIOPosix Programs Reporting StoreAdministration Timing
+    KubeClient KubeObject Logging MasterJoin NIOPosix Netlink Programs TLS Timing
+  Sources/Machine/MachineUpgrade: Backup EtcdClient Host KubeClient KubeObject KubeSchema KubeTypes Logging
+    MachineMembership MachineState Programs Reporting Timing
   Sources/Network/Certificates: Host PKI
   Sources/Network/ConnectionReset: NIOCore RawPackets
   Sources/Network/FailureDetection: CScheduling Host Logging NIOCore NIOPosix Sockets Timing
@@ -603,14 +602,14 @@ let moduleTable = """
     SnapshotFile TestSupport
   Tests/Machine/MachineCertificatesTests: Bytes Host KubeClient KubeObject Logging MachineCertificates
     MachineState PKI StoreCertificates TestSupport
-  Tests/Machine/MachineDrainTests: KubeObject KubeTypes MachineDrain MachineState
+  Tests/Machine/MachineDrainTests: KubeObject KubeTypes MachineDrain MachineMembership MachineState
   Tests/Machine/MachineMembershipTests: KubeObject KubeSchema MachineMembership MachineState
-  Tests/Machine/MachineRecoveryTests: KubeObject MachineMembership MachineRecovery MachineState
+  Tests/Machine/MachineRecoveryTests: KubeClient KubeObject MachineMembership MachineRecovery MachineState
   Tests/Machine/MachineResetTests: MachineReset MachineState
   Tests/Machine/MachineServiceTests: Configuration HTTP Host KubeClient KubeObject KubeTypes Logging
     MachineService MachineState NFTables NIOCore NIOPosix TestSupport
-  Tests/Machine/MachineSetupTests: Host KubeClient KubeObject MachineSetup MachineState
-  Tests/Machine/MachineUpgradeTests: KubeObject MachineUpgrade
+  Tests/Machine/MachineSetupTests: Host KubeClient KubeObject MachineMembership MachineSetup MachineState
+  Tests/Machine/MachineUpgradeTests: KubeObject MachineMembership MachineUpgrade
   Tests/Network/CertificatesTests: Certificates Host PKI
   Tests/Network/ConnectionResetTests: ConnectionReset NIOCore RawPackets
   Tests/Network/FailureDetectionTests: FailureDetection Logging NIOCore NIOPosix Sockets TestSupport

@@ -2,7 +2,7 @@ import ArgumentParser
 import CommandSupport
 import Configuration
 import Logging
-import MachineSetup
+import MachineMembership
 import MachineState
 import StoreAdministration
 import StoreCommands

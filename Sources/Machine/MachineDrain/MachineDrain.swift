@@ -4,8 +4,8 @@ internal import HostNetworking
 internal import KubeClient
 internal import KubeObject
 internal import KubeTypes
+internal import MachineMembership
 package import MachineState
-internal import MachineUpgrade
 
 /// `tern drain` and `tern undrain`. All progress is on the Node and in the settings, so either can be run again.
 package struct MachineDrain {
@@ -68,7 +68,7 @@ package struct MachineDrain {
         // This needs only the store, so it also helps when the other API servers have failed.
         try await master.settings { $0.endDrain(of: name) }
         try await deadline.run("Starting the servers of \(name)") {
-          await master.problem(of: master.target) == nil ? [] : ["its member or its API server is not ready"]
+          try await master.probe().health.problem == nil ? [] : ["its member or its API server is not ready"]
         }
         try await Task.sleep(for: Self.settlingTime)
       }
@@ -100,7 +100,9 @@ package struct MachineDrain {
             return try await body(node, nil)
           }
           // Otherwise two commands could each find that the quorum does not need their master.
-          return try await UpgradeLock.holding(as: "\(command) on \(machine.configuration.name)", in: store) {
+          return try await MaintenanceLock.holding(
+            as: "\(command) on \(machine.configuration.name)", in: store
+          ) {
             _ in
             try await body(node, MasterDrain(machine: machine, target: target, store: store))
           }
@@ -118,12 +120,7 @@ package struct MachineDrain {
 
   private func observe(_ node: NodeDrain, _ master: MasterDrain?) async throws -> DrainPlan {
     var plan = try await DrainPlan(name: node.read().name, nodes: node.allNodes(), pods: node.pods())
-    guard let master else { return plan }
-    let settings = try await master.settings()
-    plan.settings = settings
-    for other in settings.masters where other.name != name {
-      if await master.problem(of: other) == nil { plan.workingMasters.append(other.name) }
-    }
+    if let master { plan.masters = try await .observe(from: machine, settings: master.settings()) }
     return plan
   }
 
@@ -171,7 +168,7 @@ package struct MachineDrain {
       "Handing over the API's address, the Leases, its clients and the store's leadership"
     ) {
       // A machine that is off has nothing to hand over.
-      if try await !node.read().isReady, await !master.memberResponds() { return [] }
+      if try await !node.read().isReady, try await !master.probe().responds { return [] }
       guard try await master.settings().drains[name] == .drained else {
         return [
           "tern.service on \(name) has not stopped its servers yet; its log names the one that it waits for"

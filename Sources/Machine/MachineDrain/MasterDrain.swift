@@ -1,10 +1,7 @@
-internal import EtcdAPI
 internal import EtcdClient
 internal import Host
+internal import MachineMembership
 internal import MachineState
-internal import MachineUpgrade
-internal import NIOCore
-internal import StoreAdministration
 
 /// The requests of a master's drain to the store and to the masters' own servers.
 struct MasterDrain {
@@ -23,23 +20,14 @@ struct MasterDrain {
     }
   }
 
-  func problem(of master: ClusterSettings.Master) async -> String? {
-    await UpgradeObserver(machine: machine, masters: [master]).problem(of: master)
-  }
-
-  func memberResponds() async -> Bool { (try? await status(of: target)) != nil }
+  func probe() async throws -> MemberProbe { try await .take(target, from: machine) }
 
   /// Does nothing unless the target leads the store.
   func transferLeadership(to successor: ClusterSettings.Master) async throws {
-    let own = try await status(of: target)
-    guard own.leader == own.header.memberID else { return }
-    let id = try await status(of: successor).header.memberID
+    let voters = try await MembershipView.confirmed(from: machine).voters
+    guard voters.contains(where: { $0.name == target.name && $0.health.isLeader }),
+      let id = voters.first(where: { $0.name == successor.name })?.id
+    else { return }
     try await machine.withStore(on: [target]) { try await $0.moveLeader(to: id) }
-  }
-
-  private func status(of master: ClusterSettings.Master) async throws -> Etcdserverpb_StatusResponse {
-    try await ClusterSurvey.withClient(machine.store(on: [master]), .seconds(5)) {
-      client throws(CallFailure) in try await client.status()
-    }.get()
   }
 }

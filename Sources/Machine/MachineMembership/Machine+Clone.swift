@@ -1,12 +1,10 @@
 internal import Host
-internal import KubeClient
 internal import KubeObject
 package import MachineState
 
 extension Machine {
   /// It is long, because a clone that takes a slow original for absent would start.
   private static let timeout = Duration.seconds(5)
-  private static let kubeletPort = 10250
 
   package var cloneFile: String { layout.lastGoodDirectory + "/clone" }
 
@@ -34,10 +32,8 @@ extension Machine {
   /// Whether another machine runs under this one's name, at its configured address. A machine that has only moved
   /// finds nobody there, or someone with another name. So does a clone whose original is off.
   private func originalResponds() async -> Bool {
-    let (name, address) = (configuration.name, configuration.address)
-    let kubelet = ServerAddress(host: address.text, port: Self.kubeletPort)
-    async let hasKubelet = hasClusterCertificate(kubelet, for: name, path: "/healthz", timeout: Self.timeout)
-    let member = isMaster ? await nameOfMember(at: address, timeout: Self.timeout) : nil
-    return await hasKubelet || member == name
+    async let hasKubelet = kubeletResponds(of: asMaster, timeout: Self.timeout)
+    let found = isMaster ? await member(at: configuration.address, timeout: Self.timeout) : nil
+    return await hasKubelet || found?.master == asMaster
   }
 }

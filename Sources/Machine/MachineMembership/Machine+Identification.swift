@@ -1,7 +1,7 @@
 internal import EtcdAPI
 internal import EtcdClient
 package import KubeClient
-package import KubeObject
+internal import KubeObject
 package import MachineState
 internal import MemberTable
 internal import NIOCore
@@ -10,13 +10,16 @@ internal import Timing
 
 /// Finds out who is at an address. Only a server with a certificate of the cluster counts.
 extension Machine {
-  /// The member needs no quorum to respond. Only a master can ask.
-  package func nameOfMember(at address: IPAddress, timeout: Duration) async -> String? {
+  /// Nil unless a member tells its name, for which it needs no quorum. Only a master can ask.
+  func member(at address: IPAddress, timeout: Duration) async -> MemberProbe? {
     guard let store = try? store(on: [.init(name: "", address: address)]) else { return nil }
-    let result = await ClusterSurvey.withClient(store, TimeAmount(timeout)) { client throws(CallFailure) in
-      try await client.memberName()
-    }
-    return try? result.get()
+    return try? await ClusterSurvey.withClient(store, TimeAmount(timeout)) {
+      client throws(CallFailure) -> MemberProbe? in
+      let list = try await client.memberList()
+      let own = list.members.first { MemberTable.isSameSlot($0.id, list.header.memberID) }
+      guard let own else { return nil }
+      return MemberProbe(.init(name: own.name, address: address), await MemberProbe.readState(client))
+    }.get()
   }
 
   /// Whether an API server or a kubelet responds with a certificate for `name`, by default for its host.
@@ -27,6 +30,30 @@ extension Machine {
     (config.servers, config.usesEnvironmentProxy) = ([server], false)
     config.serverName = name ?? config.serverName
     return await config.reachesTrustedServer(path: path, timeout: timeout)
+  }
+
+  func kubeletResponds(of machine: ClusterSettings.Master, timeout: Duration) async -> Bool {
+    let kubelet = ServerAddress(host: machine.address.text, port: 10250)
+    return await hasClusterCertificate(kubelet, for: machine.name, path: "/healthz", timeout: timeout)
+  }
+
+  /// Nil if the API server serves this master's administrator.
+  func failure(ofReading path: String, at server: ServerAddress, timeout: Duration) async -> String? {
+    do {
+      // `kubeconfig` needs the settings, which a master that is being adopted does not have yet.
+      var config = try KubeConfig.load(path: layout.adminKubeconfig)
+      (config.servers, config.usesEnvironmentProxy, config.proxyURL) = ([server], false, nil)
+      (config.token, config.origin) = (nil, nil)
+      try await config.withClient(timeout: timeout) {
+        var client = $0
+        client.waitsToRetry = false
+        _ = try await client.raw("GET", path)
+      }
+      return nil
+    } catch {
+      // A failed health check also lists all the checks that have passed.
+      return error.explanation.split(separator: "\n").filter { !$0.hasPrefix("[+]") }.joined(separator: "; ")
+    }
   }
 }
 
@@ -41,13 +68,5 @@ extension KubeConfig {
       // A refusal has come through a verified connection too.
       return (error as? APIStatus).map { [401, 403, 404].contains($0.code) } ?? false
     }
-  }
-}
-
-extension EtcdClient {
-  /// The name of the member that responds.
-  func memberName() async throws(CallFailure) -> String? {
-    let list = try await memberList()
-    return list.members.first { MemberTable.isSameSlot($0.id, list.header.memberID) }?.name
   }
 }

@@ -57,7 +57,7 @@ package struct MasterSearch: Sendable {
   private func members(at addresses: Set<IPAddress>) async -> [MemberProbe] {
     await withTaskGroup(of: MemberProbe?.self) { group in
       for address in addresses {
-        group.addTask { await MasterSurvey.identify(address, from: machine, timeout: timeout) }
+        group.addTask { await machine.member(at: address, timeout: timeout) }
       }
       return await group.reduce(into: []) { if let probe = $1 { $0.append(probe) } }
         .sorted { $0.master.name < $1.master.name }

@@ -1,19 +1,13 @@
-internal import EtcdAPI
-internal import EtcdClient
-internal import FoundationEssentials
+internal import FailureDetection
 internal import Glibc
-internal import HTTP2
 internal import Host
+internal import KubeClient
 internal import KubeObject
 package import MachineState
-internal import NIOCore
-internal import Sockets
-internal import StoreAdministration
-internal import SwiftProtobuf
 
 extension MasterSurvey {
   /// How long a master has to refute a recovery in its name. Taking a slow one for gone would stop the cluster.
-  private static let originalTimeout = TimeAmount.seconds(60)
+  private static let originalTimeout = Duration.seconds(60)
 
   /// Asks all masters of `settings` at once, and searches the link if one is missing or with `seeksRehearsals`. Without
   /// `checksQuorum` it asks for no more than `membership` needs. Throws if this master's client certificate cannot be read.
@@ -32,18 +26,11 @@ extension MasterSurvey {
       masters.append(master)
     }
     if !checksQuorum { masters.removeFirst() }
-    let (name, known) = (survey.own.name, masters.map(\.address) + [survey.own.address])
-    survey.probes = try await withThrowingTaskGroup(of: MemberProbe.self) { group in
-      for master in masters {
-        let store = try machine.store(on: [master])
-        group.addTask {
-          let state = await probe(store, timeout: TimeAmount(timeout)) { stored in
-            checksQuorum || !stored.masters.contains { $0.name == name }
-          }
-          return MemberProbe(master, state)
-        }
-      }
-      return try await group.reduce(into: []) { $0.append($1) }.sorted { $0.master.name < $1.master.name }
+    let known = masters.map(\.address) + [survey.own.address]
+    survey.probes = try await MemberProbe.takeAll(
+      masters, from: machine, checksQuorum ? .store : .exclusion, timeout: timeout)
+    if checksQuorum {
+      try await survey.askOtherChannels(from: machine, timeout: max(timeout / 2, .seconds(3)))
     }
     guard survey.membership == .member, seeksRehearsals || !survey.missing.isEmpty else { return survey }
     survey.rehearsals = Rehearsals.read(machine.layout)
@@ -53,58 +40,70 @@ extension MasterSurvey {
       let master = survey.original(of: stranger)
       // Its first probe may have been too short, or older than the recovery.
       if let master, originals[master] == nil {
-        let store = try machine.store(on: [master])
-        let state = await probe(store, timeout: originalTimeout) { _ in false }
-        originals[master] = MemberProbe(master, state)
+        originals[master] = try await MemberProbe.take(
+          master, from: machine, .settings, timeout: originalTimeout)
       }
       survey.add(stranger: stranger, original: master.flatMap { originals[$0] })
     }
     return survey
   }
 
-  /// Nil unless a member with a certificate of the cluster tells its name.
-  static func identify(_ address: IPAddress, from machine: Machine, timeout: Duration) async -> MemberProbe? {
-    guard let store = try? machine.store(on: [.init(name: "", address: address)]) else { return nil }
-    let result = await ClusterSurvey.withClient(store, TimeAmount(timeout)) {
-      client throws(CallFailure) -> MemberProbe? in
-      guard let name = try await client.memberName() else { return nil }
-      let state = await readState(client) { _ in false }
-      return MemberProbe(ClusterSettings.Master(name: name, address: address), state)
+  /// A firewall can hide the members of masters that work. So before those are given up, their other servers are asked.
+  private mutating func askOtherChannels(from machine: Machine, timeout: Duration) async throws {
+    let hidden = probes.filter { !$0.responds && $0.master.name != own.name }.map(\.master)
+    guard !hidden.isEmpty, quorumWitness == nil else { return }
+    let servers = hidden.map(\.apiServer) + [settings.endpoint].compactMap(\.self)
+    async let serving = Self.firstWithQuorum(of: servers, from: machine, timeout: timeout)
+    otherSigns = await withTaskGroup(of: (String, String?).self) { group in
+      for master in hidden {
+        group.addTask { (master.name, await Self.signOfLife(of: master, from: machine, timeout: timeout)) }
+      }
+      return await group.reduce(into: [String: String]()) { $0[$1.0] = $1.1 ?? $0[$1.0] }
     }
-    return try? result.get()
+    serverWithQuorum = await serving
+    // `--force` overrides a sign of life but no quorum, so servers that may be slow or in an election get more time.
+    let deadline = ContinuousClock.now + timeout * 2
+    while serverWithQuorum == nil, !otherSigns.isEmpty, .now < deadline {
+      try await Task.sleep(for: .seconds(1))
+      serverWithQuorum = await Self.firstWithQuorum(of: servers, from: machine, timeout: timeout * 4)
+    }
+    // A member keeps its connections to a master that has just died for a few seconds, which are over by now.
+    guard view.members.contains(where: { $0.isUp && !$0.responds }) else { return }
+    for (index, probe) in probes.enumerated() where probe.responds {
+      let later = try await MemberProbe.take(probe.master, from: machine, .store, timeout: timeout)
+      if later.responds { probes[index] = later }
+    }
   }
 
-  private static func probe(
-    _ store: StoreAccess, timeout: TimeAmount, listsMembers: @Sendable (ClusterSettings) -> Bool
-  ) async -> MemberProbe.State {
-    let result = await ClusterSurvey.withClient(store, timeout) {
-      client throws(CallFailure) -> MemberProbe.State in
-      await readState(client, listsMembers: listsMembers)
-    }
-    return (try? result.get()) ?? .silent
-  }
-
-  private static func readState(_ client: EtcdClient, listsMembers: @Sendable (ClusterSettings) -> Bool) async
-    -> MemberProbe.State
+  private static func firstWithQuorum(of servers: [ServerAddress], from machine: Machine, timeout: Duration)
+    async -> ServerAddress?
   {
-    do throws(CallFailure) {
-      let response = try await client.range(
-        .with { ($0.key, $0.serializable) = (Data(SettingsStore.key.utf8), true) })
-      guard let stored = response.kvs.first else { return .empty }
-      guard let settings = try? ClusterSettings.parse(Array(stored.value)) else {
-        return .refusing("this release cannot read its settings")
+    await withTaskGroup(of: ServerAddress?.self) { group in
+      // A GET without a resource version is linearizable.
+      let path = "/api/v1/namespaces/kube-system"
+      for server in servers {
+        group.addTask {
+          await machine.failure(ofReading: path, at: server, timeout: timeout) == nil ? server : nil
+        }
       }
-      var content = MemberProbe.Content(settings: settings, revision: response.header.revision)
-      if listsMembers(settings) {
-        let list: Etcdserverpb_MemberListResponse? = try? await client.unary(
-          RPC.Cluster.memberList, Etcdserverpb_MemberListRequest.with { $0.linearizable = true }, kind: .read)
-        content.members = list?.members.map(\.name)
-      }
-      return .serving(content)
-    } catch {
-      if error.status.connectionFailure == .refused { return .stopped }
-      let isSilent = [.unavailable, .deadlineExceeded, .cancelled].contains(error.status.code)
-      return isSilent ? .silent : .refusing("\(error)")
+      defer { group.cancelAll() }
+      for await case let server? in group { return server }
+      return nil
     }
+  }
+
+  private static func signOfLife(of master: ClusterSettings.Master, from machine: Machine, timeout: Duration)
+    async -> String?
+  {
+    let ports = [MachineLayout.storeClientPort, MachineLayout.apiServerPort]
+    let pings = PeerMonitor(ports.map { .init(host: master.address.text, port: $0) }, settings: .init())
+    async let hasAPIServer = machine.hasClusterCertificate(
+      master.apiServer, path: "/version", timeout: timeout)
+    async let hasKubelet = machine.kubeletResponds(of: master, timeout: timeout)
+    // A firewall may refuse the connections at once, and a ping may be lost.
+    try? await Task.sleep(for: .milliseconds(1500))
+    if await hasAPIServer { return "its API server responds" }
+    if await hasKubelet { return "its kubelet responds" }
+    return ports.indices.contains { pings.timeout(of: $0) != nil } ? "its servers respond to pings" : nil
   }
 }

@@ -8,8 +8,6 @@ package import Logging
 internal import MachineBackup
 internal import MachineCertificates
 internal import MachineMembership
-internal import MachineService
-internal import MachineSetup
 package import MachineState
 internal import NFTables
 internal import Netlink

@@ -50,7 +50,7 @@ package enum MachineProcess {
   ) async {
     await withDiscardingTaskGroup { group in
       group.addTask { await PortReservation.run(machine) }
-      group.addTask { await ClusterInfoWatch(machine: machine, inbox: inbox).run() }
+      group.addTask { await ClusterInfoWatch(machine: machine).run() }
       group.addTask { await UpgradeAgent.run(machine, version: version) { inbox.send(.replace) } }
       group.addTask { await DerivedFiles(machine: machine, user: user).keep(inbox) }
       // The new start stops at the check.

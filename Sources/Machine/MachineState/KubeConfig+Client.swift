@@ -6,7 +6,15 @@ extension KubeConfig {
   package func withClient<Value>(
     timeout: Duration = .seconds(10), _ body: (KubeClient) async throws -> Value
   ) async throws -> Value {
-    var client = try KubeClient(self, group: MultiThreadedEventLoopGroup.singleton)
+    try await withClient(timeout: timeout, monitorsServers: false, body)
+  }
+
+  func withClient<Value>(
+    timeout: Duration = .seconds(10), monitorsServers: Bool, _ body: (KubeClient) async throws -> Value
+  ) async throws -> Value {
+    var options = KubeClient.Options()
+    options.monitorsServers = monitorsServers
+    var client = try KubeClient(self, group: MultiThreadedEventLoopGroup.singleton, options: options)
     defer { client.close() }
     client.timeout = timeout
     return try await body(client)

@@ -83,6 +83,7 @@ package struct Machine: Sendable {
   ) async throws -> Value {
     var config = try kubeconfig()
     if let masters { config.servers = masters.map(\.apiServer) }
-    return try await config.withClient(body)
+    // The services of all nodes would add so many pings that the servers would slow those of the components.
+    return try await config.withClient(monitorsServers: isMaster, body)
   }
 }

@@ -58,9 +58,9 @@ package struct ServerPool: Sendable {
   /// Servers that fail their probes by turns share a cause, such as a slow store, so they keep their clients longer.
   private static let sharedFailure = (memory: 30, probesToFail: 8)
   /// A server whose probes find it silent is cut when it has sent its clients nothing for this long.
-  private static let stallTime = TimeAmount.seconds(2)
+  private static let stallTime = TimeAmount(ServerTimes.cut)
   /// The same for one that drains.
-  private static let drainTime = TimeAmount.seconds(5)
+  private static let drainTime = TimeAmount(ServerTimes.drain)
 
   private var servers: [Server]
   /// Among equals the next one, so that a first few connections are spread.

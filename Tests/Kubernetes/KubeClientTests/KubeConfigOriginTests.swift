@@ -26,9 +26,25 @@ import Testing
 
     let renewed = try write(2)
 
-    #expect(try loaded.withCurrentCertificates().identity == renewed.identity)
-    #expect(try anonymous.withCurrentCertificates().trust == renewed.trust)
-    #expect(try anonymous.withCurrentCertificates().identity == nil)
+    #expect(try loaded.reloaded().identity == renewed.identity)
+    #expect(try anonymous.reloaded().trust == renewed.trust)
+    #expect(try anonymous.reloaded().identity == nil)
+  }
+
+  @Test(arguments: [true, false])
+  func `the servers follow their file, unless the program has chosen others or they lack TLS`(isSecure: Bool)
+    throws
+  {
+    var changed = try write(1)
+    let loaded = try KubeConfig.load(path: file)
+    var chosen = loaded
+    chosen.servers = [ServerAddress(host: "127.0.0.1", port: 3)]
+
+    changed.servers.append(ServerAddress(host: "127.0.0.1", port: 2, isSecure: isSecure))
+    try SmallFile.replace(file, with: changed.fileContents(user: "user"))
+
+    #expect(try loaded.reloaded().servers == (isSecure ? changed : loaded).servers)
+    #expect(try chosen.reloaded().servers == chosen.servers)
   }
 
   @Test func `the certificates of another context are not taken`() throws {
@@ -37,6 +53,6 @@ import Testing
 
     try write(2, user: "other")
 
-    #expect(throws: KubeConfigError.self) { try loaded.withCurrentCertificates() }
+    #expect(throws: KubeConfigError.self) { try loaded.reloaded() }
   }
 }

@@ -1,6 +1,7 @@
 import FailureDetection
 import Foundation
 import HTTP
+import Host
 import KubeObject
 import Logging
 import NIOCore
@@ -55,7 +56,7 @@ struct SilentServerTests {
     let (read, write) = (Task { try await client.raw("GET", "/") }, Task { try await client.raw("PUT", "/") })
     try await eventually { arrivals.withLock { $0 == 2 } }
 
-    client.transport.follow(.avoid, on: 0)
+    client.transport.servers.follow(.avoid, on: 0, in: client.transport.clients)
 
     #expect(try await read.value.body == [1])
     #expect(try await client.raw("POST", "/").body == [1])
@@ -92,6 +93,44 @@ struct SilentServerTests {
     client.close()
     await pings.stop()
     for server in listeners { await server.drain(deadline: .now()) }
+  }
+
+  @Test(
+    "given a read at a client's only server, when the kubeconfig names another, then the read moves there",
+    .timeLimit(.minutes(1)), arguments: [false, true])
+  func newServer(monitorsServers: Bool) async throws {
+    let hasArrived = Shared(false)
+    let old = try await WebServer.start(host: "127.0.0.1", port: 0, group: serverGroup, tls: tls) { _ in
+      hasArrived.withLock { $0 = true }
+      try? await Task.sleep(for: .seconds(3600))
+      return .full(status: 500, headers: [:], body: [])
+    }
+    let new = try await WebServer.start(host: "127.0.0.1", port: 0, group: serverGroup, tls: tls) { _ in
+      .full(status: 200, headers: [:], body: [1])
+    }
+    let file = NSTemporaryDirectory() + "tern-kubeconfig-\(UUID())"
+    defer { unlink(file) }
+    func list(_ server: WebServer) throws {
+      let config = KubeConfig(
+        server: ServerAddress(host: "127.0.0.1", port: server.port),
+        trust: .caBundle(.bytes(Array(certificate.pem.utf8))), token: .text("token"))
+      try SmallFile.replace(file, with: config.fileContents(user: "user"))
+    }
+    try list(old)
+    var options = KubeClient.Options()
+    options.monitorsServers = monitorsServers
+    let client = try KubeClient(.load(path: file), group: clientGroup, options: options)
+    let read = Task { try await client.raw("GET", "/") }
+    try await eventually { hasArrived.withLock { $0 } }
+
+    try list(new)
+    // A client without pings needs a failure to look at its file.
+    if !monitorsServers { await old.drain(deadline: .now()) }
+
+    #expect(try await read.value.body == [1])
+    #expect(client.servers.map(\.port) == [new.port])
+    client.close()
+    for server in monitorsServers ? [old, new] : [new] { await server.drain(deadline: .now()) }
   }
 
   /// The first server takes requests and responds to none. Its clients wait an hour, unless pings tell them to leave.

@@ -1,4 +1,5 @@
 import KubeObject
+import MachineMembership
 import Testing
 
 @testable import Doctor
@@ -41,7 +42,7 @@ private func days(_ count: Int64) -> Timestamp { now.adding(seconds: count * 864
 
 @Suite struct StoreFactsTests {
   private var facts = StoreFacts(
-    now: now, hasQuorum: true, members: ["a", "b", "c"].map { .init(name: $0) }, backup: .made(days(-1)),
+    now: now, view: .sample, backup: .made(days(-1)),
     snapshots: .init(directory: "/s", interval: .seconds(3600), newest: now.adding(seconds: -3700)))
 
   @Test func `three masters with a backup pass`() {
@@ -50,7 +51,7 @@ private func days(_ count: Int64) -> Timestamp { now.adding(seconds: count * 864
   }
 
   @Test mutating func `a silent member is named with what is left`() {
-    facts.members[1].responds = false
+    facts.view.members[1].responds = false
 
     #expect(facts.findings.firstFault?.problem == "no response from b, so the store now tolerates no failure")
   }
@@ -63,13 +64,13 @@ private func days(_ count: Int64) -> Timestamp { now.adding(seconds: count * 864
   }
 
   @Test mutating func `a learner does not count as the third master`() {
-    facts.members[2].isLearner = true
+    facts.view.members[2].isLearner = true
 
     #expect(facts.findings.faults == ["warning quorum", "warning quorum"])
   }
 
   @Test mutating func `an alarm is named once, beside an old backup and an old snapshot`() {
-    for index in facts.members.indices { facts.members[index].alarms = ["NOSPACE"] }
+    for index in facts.view.members.indices { facts.view.members[index].alarms = ["NOSPACE"] }
     facts.backup = .made(days(-8))
     facts.snapshots?.newest = days(-1)
 

@@ -1,4 +1,5 @@
 import KubeObject
+import MachineMembership
 import MachineState
 import Testing
 
@@ -6,13 +7,13 @@ import Testing
 
 @Suite struct DrainedNodeTests {
   @Test func `a drained master that is off is an error only without a quorum`() {
-    let members = ["a", "b", "c"].map { StoreFacts.Member(name: $0, responds: $0 != "b") }
-    var facts = StoreFacts(now: Timestamp(seconds: 0), hasQuorum: true, members: members, drained: ["b"])
+    var facts = StoreFacts(now: Timestamp(seconds: 0), view: .sample)
+    (facts.view.members[1].responds, facts.view.drained) = (false, ["b"])
 
     #expect(facts.findings.faults == ["warning quorum"])
     #expect(facts.findings[0].problem == "b is drained and off, so the store now tolerates no failure")
 
-    facts.hasQuorum = false
+    facts.view.hasQuorum = false
     #expect(facts.findings.faults == ["error quorum"])
   }
 

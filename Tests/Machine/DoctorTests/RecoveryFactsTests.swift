@@ -1,15 +1,13 @@
 import KubeObject
-import MachineMembership
 import MachineState
 import Testing
 
 @testable import Doctor
+@testable import MachineMembership
 
 /// The doctor runs on the first master.
 @Suite struct RecoveryFactsTests {
-  private static let settings = ClusterSettings(
-    name: "x",
-    masters: ["a", "b", "c"].enumerated().map { .init(name: $1, address: IPAddress("10.0.0.1\($0)")!) })
+  private static let settings = MembershipView.sample.settings
   private let serving = MemberProbe.State.serving(.init(settings: settings, revision: 5))
 
   private func facts(_ states: MemberProbe.State...) -> RecoveryFacts {
@@ -38,6 +36,15 @@ import Testing
     #expect(cure.command == nil && cure.ifLost == .init(masters: ["b", "c"], command: "tern recover --yes"))
     #expect(facts(serving, .silent, .empty).cureWithoutQuorum.ifLost?.masters == ["b"])
     #expect(facts(serving, .stopped, .silent).cureWithoutQuorum.ifLost?.masters == ["b", "c"])
+  }
+
+  @Test func `no recovery is offered while another channel hears a silent master`() {
+    var all = Array(repeating: facts(serving, .silent, .silent), count: 2)
+
+    all[0].survey.serverWithQuorum = Self.settings.masters[1].apiServer
+    all[1].survey.otherSigns["b"] = "its kubelet responds"
+
+    #expect(all.map(\.cureWithoutQuorum).allSatisfy { $0.command == nil && $0.ifLost == nil })
   }
 
   @Test func `each master that is down has a removal of its own`() {
@@ -70,7 +77,10 @@ import Testing
   }
 
   @Test func `a removal that has stopped halfway is completed`() {
-    let facts = facts(.serving(.init(settings: Self.settings, revision: 5, members: ["a", "b"])))
+    var facts = facts(serving)
+    facts.survey.probes[0].members = [.init(id: 1 << 56, name: "a"), .init(id: 2 << 56, name: "b")]
+    facts.survey.probes[0].status = .init(id: 1 << 56, peers: [2 << 56])
+    facts.survey.probes[0].hasQuorum = true
 
     #expect(facts.leftovers.map(\.command) == ["tern member remove c"])
   }

@@ -5,7 +5,7 @@ import Testing
 
 @Suite struct UncheckedTests {
   @Test func `what could not be read is a warning with its cause`() {
-    var store = StoreFacts(now: Timestamp(seconds: 1), hasQuorum: true, members: [.init(name: "one")])
+    var store = StoreFacts(now: Timestamp(seconds: 1), view: .sample)
     store.unread["archive"] = "no response"
     let addons = AddonFacts(master: "one", failure: "no response")
 

@@ -4,6 +4,7 @@ import MachineState
 import Testing
 
 @testable import MachineDrain
+@testable import MachineMembership
 
 private func node(_ name: String, spec: JSONValue = [:]) -> Node {
   let metadata: JSONValue = ["name": .string(name), "annotations": ["tern.dev/drain": "drained"]]
@@ -25,7 +26,9 @@ private func healthyPlan(masters count: Int) -> DrainPlan {
   }
   return DrainPlan(
     name: "m1", nodes: masters.map { node($0.name) }, pods: [],
-    settings: ClusterSettings(name: "c", masters: masters), workingMasters: masters.dropFirst().map(\.name))
+    masters: MembershipView(
+      members: masters.map { .init(id: 0, name: $0.name) },
+      settings: ClusterSettings(name: "c", masters: masters)))
 }
 
 @Suite struct DrainPlanTests {
@@ -37,9 +40,9 @@ private func healthyPlan(masters count: Int) -> DrainPlan {
   @Test func `a master that is down or drained does not count`() {
     var plans = Array(repeating: healthyPlan(masters: 3), count: 3)
 
-    plans[0].workingMasters = ["m3"]
+    plans[0].masters?.members[1].downFor = .zero
     plans[1].nodes[1] = node("m2", spec: ["unschedulable": true])
-    plans[2].settings?.beginDrain(of: "m2")
+    plans[2].masters?.drained = ["m2"]
 
     for plan in plans {
       #expect(plan.successors.map(\.name) == ["m3"])
@@ -78,7 +81,7 @@ private func healthyPlan(masters count: Int) -> DrainPlan {
     plan.nodes[0].metadata.annotations["tern.dev/running-version"] = version
 
     #expect(plan.isOutdatedMaster == isOutdated)
-    plan.settings = nil
+    plan.masters = nil
     #expect(!plan.isOutdatedMaster)
   }
 }

@@ -16,7 +16,9 @@ private let masters = ["a", "b", "c"].enumerated().map {
   private var ofA = ClusterSettings(name: "x", masters: [masters[0]])
 
   private mutating func hearFromA(members: [String]? = nil) {
-    survey.probes = [MemberProbe(masters[0], .serving(.init(settings: ofA, revision: 5, members: members)))]
+    survey.probes = [MemberProbe(masters[0], .serving(.init(settings: ofA, revision: 5)))]
+    survey.probes[0].members = (members ?? []).map { .init(id: 0, name: $0) }
+    survey.probes[0].hasQuorum = members != nil
   }
 
   @Test(arguments: [[], [5], [0], [0, 5]])

@@ -1,3 +1,4 @@
+import KubeClient
 import KubeObject
 import MachineState
 import Testing
@@ -19,10 +20,10 @@ import Testing
     return RecoveryCheck(survey: survey, force: force)
   }
 
-  private func serving(revision: Int64 = 5, hasQuorum: Bool = false, recovery: Int = 0) -> MemberProbe.State {
+  private func serving(revision: Int64 = 5, recovery: Int = 0) -> MemberProbe.State {
     var settings = ClusterSettings(name: "x", masters: Self.masters)
     settings.recovery = recovery
-    return .serving(.init(settings: settings, revision: revision, members: hasQuorum ? ["a", "b"] : nil))
+    return .serving(.init(settings: settings, revision: revision))
   }
 
   @Test func `the only survivor goes on, whether it runs or not`() {
@@ -39,9 +40,36 @@ import Testing
   }
 
   @Test func `not even --force overrides a quorum or an earlier recovery`() {
-    #expect(
-      check(.stopped, serving(hasQuorum: true), serving(), force: true).refusal?.contains("quorum") == true)
+    var beside = check(.stopped, serving(), serving(), force: true)
+    beside.survey.probes[1].hasQuorum = true
+    beside.survey.probes[1].members = Self.masters.map { .init(id: 0, name: $0.name) }
+
+    #expect(beside.refusal?.contains("has a quorum") == true)
     #expect(check(.stopped, serving(recovery: 1), .silent, force: true).refusal?.contains("already") == true)
+  }
+
+  @Test func `not even --force overrides a quorum that only an API server shows`() {
+    var check = check(serving(), .silent, .silent, force: true)
+
+    check.survey.serverWithQuorum = Self.masters[1].apiServer
+
+    #expect(check.refusal?.contains("has a quorum") == true)
+  }
+
+  @Test(arguments: [MemberProbe.State.silent, .stopped], [false, true])
+  func `a master that another channel hears is given up only with --force`(
+    state: MemberProbe.State, force: Bool
+  ) {
+    var heard = check(serving(), .silent, state, force: force)
+    var connected = heard
+
+    heard.survey.otherSigns["c"] = "its kubelet responds"
+    connected.survey.probes[0].members = (0..<3).map {
+      .init(id: UInt64($0) << 56, name: Self.masters[$0].name)
+    }
+    connected.survey.probes[0].status = .init(id: 0, peers: [2 << 56])
+
+    for check in [heard, connected] { #expect(check.refusal?.prefix(12) == (force ? nil : "c is running")) }
   }
 
   @Test func `a majority that only has to be started is not given up`() {

@@ -25,26 +25,4 @@ import Testing
       ServerLists.following(servers([2, 3]), from: servers([1, 2]) + [named]) == [named] + servers([2, 3]))
     #expect(ServerLists.following([], from: servers([1])) == servers([1]))
   }
-
-  @Test(arguments: [
-    ([1], [1], false), ([1], [1, 2], true), ([1, 2, 3], [1, 2, 4], false), ([1, 2, 3], [1, 4, 5], true),
-    ([1, 2, 3], [1], false),
-  ])
-  func `a node restarts only if it knows too few of the servers`(
-    running: [Int], current: [Int], restarts: Bool
-  ) {
-    #expect(ServerLists.needsRestart(running: servers(running), current: servers(current)) == restarts)
-  }
-
-  @Test func `a drained server does not count until its mark has gone`() throws {
-    let all = servers([1, 2, 3])
-
-    let marked = try #require(ServerLists.marking(drained: servers([1]), in: [:]))
-    let cleared = try #require(ServerLists.marking(drained: [], in: marked))
-
-    #expect(ServerLists.serving(all, in: marked) == servers([2, 3]))
-    #expect(ServerLists.serving(all, in: cleared) == all)
-    #expect(ServerLists.marking(drained: servers([1]), in: marked) == nil)
-    #expect(ServerLists.marking(drained: [], in: [:]) == nil)
-  }
 }

@@ -2,6 +2,7 @@ import KubeObject
 import MachineState
 import Testing
 
+@testable import MachineMembership
 @testable import MachineSetup
 
 private func master(_ number: Int) -> ClusterSettings.Master {
@@ -20,6 +21,12 @@ private func view(_ members: MembershipView.Member...) -> MembershipView {
   MembershipView(
     members: members,
     masters: members.filter { !$0.isLearner }.map { .init(name: $0.name, address: $0.address!) })
+}
+
+extension MembershipView {
+  fileprivate init(members: [Member], masters: [ClusterSettings.Master]) {
+    self.init(members: members, settings: ClusterSettings(name: "x", masters: masters))
+  }
 }
 
 extension MemberAdmission.Step {
@@ -96,29 +103,5 @@ extension MemberAdmission.Step {
     let removed = MembershipView(members: [member(1), member(2)], masters: [1, 2, 3].map(master))
 
     #expect(joining.nextStep(in: removed) == .forget("master-3"))
-  }
-
-  @Test func `a master stops before its removal only if the quorum does not need it`() {
-    #expect(view(member(1), member(2), member(3)).hasQuorum(without: "master-1"))
-    #expect(!view(member(1), member(2)).hasQuorum(without: "master-1"))
-    #expect(!view(member(1), member(2), member(3), member(4, down: 0)).hasQuorum(without: "master-1"))
-  }
-
-  @Test func `a removal must leave a quorum that is up`() {
-    let degraded = view(member(1), member(2), member(3, down: 0))
-
-    #expect(degraded.objection(toRemoving: "master-3") == nil)
-    #expect(degraded.objection(toRemoving: "master-2")?.hasSuffix("down first: master-3") == true)
-    #expect(view(member(1), member(2)).objection(toRemoving: "master-1") == nil)
-    #expect(view(member(1), member(2, isLearner: true)).objection(toRemoving: "master-1") != nil)
-  }
-
-  @Test func `a removal does not rely on a drained master`() {
-    var cluster = view(member(1), member(2), member(3))
-
-    cluster.drained = ["master-3"]
-
-    #expect(cluster.objection(toRemoving: "master-2")?.hasSuffix("`tern undrain master-3` first") == true)
-    #expect(cluster.objection(toRemoving: "master-3") == nil)
   }
 }

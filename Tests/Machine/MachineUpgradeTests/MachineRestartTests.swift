@@ -1,6 +1,7 @@
 import KubeObject
 import Testing
 
+@testable import MachineMembership
 @testable import MachineUpgrade
 
 @Suite struct MachineRestartTests {

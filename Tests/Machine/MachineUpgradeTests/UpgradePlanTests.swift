@@ -1,11 +1,12 @@
 import Testing
 
+@testable import MachineMembership
 @testable import MachineUpgrade
 
 extension UpgradeFacts {
   /// A healthy machine that runs 0.3.0, has 0.4.0 installed, and has just said so.
   static func sample(_ name: String, _ change: (inout Self) -> Void = { _ in }) -> Self {
-    var machine = Self(name: name, master: name.hasPrefix("master") ? Master() : nil, isReady: true)
+    var machine = Self(name: name, master: name.hasPrefix("master") ? MasterHealth() : nil, isReady: true)
     (machine.report.running, machine.report.installed, machine.report.start) = ("0.3.0", "0.4.0", "first")
     (machine.report.reportRequest, machine.report.reportResponse) = ("1", "1")
     change(&machine)

@@ -17,7 +17,8 @@ package struct KubeClient: Sendable {
     package var limit: (rate: Double, burst: Int)?
     /// A connection that is silent for this long is pinged, and given up after twice as long.
     package var pingAfter = Duration.seconds(30)
-    /// Whether several servers are pinged, in order to avoid a silent one within half a second.
+    /// Whether several servers are pinged, in order to avoid a silent one within half a second. Such a client also
+    /// looks for new servers in its kubeconfig while it sends nothing. Any client does so after a failed connection.
     package var monitorsServers = false
 
     package init(spreads: Bool = false) { self.spreads = spreads }
@@ -52,20 +53,13 @@ package struct KubeClient: Sendable {
   package init(
     _ config: KubeConfig, group: any EventLoopGroup, options: Options = Options()
   ) throws(KubeConfigError) {
-    let count = config.servers.count
-    let choice = ServerChoice(
-      count: count, start: options.spreads ? Int.random(in: 0..<count) : 0, stays: options.spreads,
-      offset: Int.random(in: 0..<1 << 16))
-    transport = try Transport(
-      config, group: group, choice: choice, pingAfter: options.pingAfter,
-      bucket: options.limit.map { TokenBucket(rate: $0.rate, burst: $0.burst) },
-      monitorsServers: options.monitorsServers)
+    transport = try Transport(config, group: group, options: options)
     impersonation = config.impersonation
   }
 
   /// The namespace of the configuration's context.
   package var namespace: String { transport.config.namespace }
-  package var servers: [ServerAddress] { transport.config.servers }
+  package var servers: [ServerAddress] { transport.servers.addresses }
 
   /// Closes the connections that are kept, and with them what is under way.
   package func close() { transport.close() }

@@ -73,7 +73,7 @@ package struct KubeConfig: Sendable {
   package var impersonation: Impersonation?
   /// Of the context; where none is named, "default".
   package var namespace = "default"
-  /// The files that it was loaded from. A client follows the certificates in them.
+  /// The files that it was loaded from. A client follows the servers and the certificates in them.
   package var origin: Origin?
 
   package init(

@@ -28,8 +28,7 @@ extension KubeConfig {
     var files = KubeConfigFiles()
     for path in paths { try files.add(path) }
     var config = try files.config(context: context)
-    config.origin = Origin(
-      paths: paths, context: context ?? files.currentContext, trust: config.trust, identity: config.identity)
+    config.origin = Origin(of: config, paths: paths, context: context ?? files.currentContext)
     return config
   }
 

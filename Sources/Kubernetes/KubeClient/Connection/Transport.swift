@@ -22,95 +22,66 @@ struct Call: Sendable {
 /// Sends requests to the servers of a configuration, with its credentials.
 final class Transport: Sendable {
   private struct State {
-    var choice: ServerChoice
+    var servers: ServerGroup
     var web: WebClient
     /// The client from before the last renewal of the certificate. It may still have watches.
     var retired: WebClient?
     var material: TLSMaterial
     var materialCheckedAt: ContinuousClock.Instant
     var bucket: TokenBucket?
-    var observer: Int?
   }
 
   /// How often the files of certificates and keys are looked at.
   private static let materialPeriod = Duration.seconds(10)
   /// A host that doesn't answer is left after this; upstream has 30 seconds and one server.
   private static let connectTimeout = TimeAmount.seconds(5)
-  /// How long the first requests wait for the first pings' responses, since a watch stays where it begins.
-  private static let discoveryTime = Duration.milliseconds(100)
+  /// How often a client that pings its servers looks for others in its kubeconfig.
+  private static let serversPeriod = Duration.seconds(5)
 
+  /// As it was given. `servers` has the present list.
   let config: KubeConfig
   private let group: any EventLoopGroup
-  private let pingAfter: Duration
+  private let options: KubeClient.Options
   private let token: TokenSource?
   private let state: Mutex<State>
   private let startingWatches = CollectionLimit()
-  private let monitor: PeerMonitor?
-  private let createdAt = ContinuousClock.now
 
-  init(
-    _ config: KubeConfig, group: any EventLoopGroup, choice: ServerChoice, pingAfter: Duration,
-    bucket: TokenBucket?, monitorsServers: Bool
-  ) throws(KubeConfigError) {
-    self.config = config
-    self.group = group
-    self.pingAfter = pingAfter
+  init(_ config: KubeConfig, group: any EventLoopGroup, options: KubeClient.Options) throws(KubeConfigError) {
+    (self.config, self.group, self.options) = (config, group, options)
     token = config.token.map(TokenSource.init)
-    let material = try TLSMaterial((try? config.withCurrentCertificates()) ?? config)
+    let current = (try? config.reloaded()) ?? config
+    let material = try TLSMaterial(current)
     state = Mutex(
       State(
-        choice: choice, web: try Self.web(config, material, group, pingAfter), material: material,
-        materialCheckedAt: .now, bucket: bucket))
-    monitor = monitorsServers ? Self.monitor(of: config) : nil
-    state.withLock { state in
-      state.observer = monitor?.observeVerdicts { [weak self] in
-        self?.follow($1, on: $0)
-      } onResponding: { [weak self] servers in
-        self?.state.withLock { $0.choice.responding = servers }
-      }
-      state.choice.failingPings = monitor?.failed ?? []
-      state.choice.responding = monitor?.responding ?? []
+        servers: ServerGroup(current, options: options),
+        web: try Self.web(current, material, group, options.pingAfter), material: material,
+        materialCheckedAt: .now, bucket: options.limit.map { TokenBucket(rate: $0.rate, burst: $0.burst) }))
+    servers.observePings(for: self)
+    guard options.monitorsServers, config.followsServers else { return }
+    // A client that only holds watches must know the new servers before its own one hangs.
+    Task.detached { [weak self] in
+      while (try? await Task.sleep(for: Self.serversPeriod)) != nil, let self { self.reloadServers() }
     }
   }
 
-  deinit {
-    if let observer = state.withLock({ $0.observer }) { monitor?.removeObserver(observer) }
-  }
+  var servers: ServerGroup { state.withLock { $0.servers } }
+  var clients: [WebClient] { state.withLock { [$0.web, $0.retired].compactMap(\.self) } }
 
-  /// Nil if there is no other server to turn to, or if pings would bypass a proxy.
-  private static func monitor(of config: KubeConfig) -> PeerMonitor? {
-    let proxies = config.proxies
-    let isDirect = config.servers.allSatisfy { server in
-      do {
-        return try proxies.proxy(host: server.host, port: server.port, secure: server.isSecure) == nil
-      } catch {
-        return false
-      }
+  /// Takes the kubeconfig's present servers. Those that stay keep their connections. Those that have gone finish their
+  /// writes, and lose their watches, because no ping would tell of their failure.
+  func reloadServers() {
+    guard config.followsServers, let current = try? config.reloaded() else { return }
+    let former: ServerGroup? = state.withLock { state in
+      guard current.servers != state.servers.addresses else { return nil }
+      let next = ServerGroup(current, options: options)
+      next.observePings(for: self)
+      return exchange(&state.servers, with: next)
     }
-    guard isDirect, config.servers.count > 1 else { return nil }
-    return .shared(config.servers.map { PeerMonitor.Peer(host: $0.host, port: $0.port) })
-  }
-
-  func follow(_ verdict: PeerVerdict, on index: Int) {
-    state.withLock {
-      if verdict == .use {
-        _ = $0.choice.failingPings.remove(index)
-      } else {
-        _ = $0.choice.failingPings.insert(index)
-      }
-    }
-    let server = config.servers[index]
-    for web in clients {
-      switch verdict {
-      case .use: break
-      // A write at a server that has only paused fails only if it is cut.
-      case .avoid, .drain: web.avoid(host: server.host, port: server.port)
-      case .cut: web.abandon(host: server.host, port: server.port)
-      }
+    guard let former else { return }
+    for (index, server) in former.addresses.enumerated() where !current.servers.contains(server) {
+      former.follow(.avoid, on: index, in: clients)
     }
   }
-
-  private var clients: [WebClient] { state.withLock { [$0.web, $0.retired].compactMap(\.self) } }
 
   private static func web(
     _ config: KubeConfig, _ material: TLSMaterial, _ group: any EventLoopGroup, _ pingAfter: Duration
@@ -140,28 +111,30 @@ final class Transport: Sendable {
   }
 
   private func sendWithRetries(_ call: Call) async throws(APIStatus) -> WebClientResponse {
+    let servers = servers
     var attempts = CallAttempts(
-      servers: config.servers.count, changesNothing: call.method == "GET" || call.method == "HEAD")
+      servers: servers.addresses.count, changesNothing: call.method == "GET" || call.method == "HEAD")
     var usedToken = call.headers["authorization"] == nil ? token?.current() : nil
     var hasRenewed = false
-    if monitor != nil { await awaitFirstPings() }
+    await servers.awaitFirstPings()
     while true {
       if call.traffic == .requests { try await throttle() }
       let now = ContinuousClock.now
-      let (index, web, awaitedFile) = state.withLock { state in
+      let index = servers.choice.withLock { $0.pick(now, except: attempts.tried) }
+      let (web, awaitedFile) = state.withLock { state in
         if state.material.awaitedFile != nil || now - state.materialCheckedAt >= Self.materialPeriod {
           renewMaterial(&state, now)
         }
-        return (state.choice.pick(now, except: attempts.tried), state.web, state.material.awaitedFile)
+        return (state.web, state.material.awaitedFile)
       }
       if let awaitedFile { throw .notSent("waiting for the client certificate \(awaitedFile) to be issued") }
-      let (result, outcome) = await attempt(call, index, web, usedToken)
+      let (result, outcome) = await attempt(call, index, of: servers, web, usedToken)
       if Task.isCancelled {
         if case .success(let response) = result { response.body.abandon() }
         throw APIStatus.cancelled
       }
       if case .success(let response) = result, response.status < 400 {
-        state.withLock { $0.choice.worked(index) }
+        servers.choice.withLock { $0.worked(index) }
         return response
       }
       if case .responded(401, _) = outcome, !hasRenewed, let used = usedToken,
@@ -176,17 +149,25 @@ final class Transport: Sendable {
         hasRenewed = true
         continue
       }
+      if case .failure = result {
+        reloadServers()
+        if self.servers !== servers, !outcome.wasSent || call.method == "GET" {
+          return try await sendWithRetries(call)
+        }
+      }
       var verdict = attempts.judge(outcome, from: index)
       if case .wait = verdict, !call.waitsToRetry { verdict = .accept }
       // The failure of an aggregated server says nothing about the API server in front of it.
-      if (try? result.get())?.headers["tern-aggregated"] == nil { note(outcome, verdict, index) }
+      if (try? result.get())?.headers["tern-aggregated"] == nil {
+        servers.record(outcome, verdict, of: index)
+      }
       switch verdict {
       case .accept:
         switch result {
         case .success(let response): throw await ResponseErrors.status(response, call)
         case .failure(let error):
           throw APIStatus.unreachable(
-            config.servers[index], "\(error)", mayBeDone: outcome.wasSent && call.method != "GET",
+            servers.addresses[index], "\(error)", mayBeDone: outcome.wasSent && call.method != "GET",
             timedOut: outcome == .timedOut)
         }
       case .askAnother: break
@@ -197,16 +178,10 @@ final class Transport: Sendable {
     }
   }
 
-  private func awaitFirstPings() async {
-    while .now < createdAt + Self.discoveryTime, !state.withLock({ $0.choice.pinged.contains(0) }) {
-      do { try await Task.sleep(for: Self.discoveryTime / 10) } catch { return }
-    }
-  }
-
   private func attempt(
-    _ call: Call, _ index: Int, _ web: WebClient, _ token: String?
+    _ call: Call, _ index: Int, of servers: ServerGroup, _ web: WebClient, _ token: String?
   ) async -> (Result<WebClientResponse, any Error>, CallAttempts.Outcome) {
-    let server = config.servers[index]
+    let server = servers.addresses[index]
     var request = WebClientRequest(
       method: call.method, host: server.host, port: server.port, secure: server.isSecure,
       path: server.prefix + call.path, headers: call.headers, body: call.body,
@@ -217,18 +192,18 @@ final class Transport: Sendable {
     } else if let basic = config.basic {
       request.headers["authorization"] = "Basic " + Base64.encode("\(basic.user):\(basic.password)".utf8)
     }
-    let extraTime = state.withLock { $0.choice.extraHandshakeTime(index) }
+    let extraTime = servers.choice.withLock { $0.extraHandshakeTime(index) }
     request.extraHandshakeTime = Self.amount(extraTime)
     let avoidance = call.avoidsServerAfter.map { delay in
       group.any().scheduleTask(in: Self.amount(delay)) {
-        self.state.withLock { $0.choice.failed(index, .now) }
+        servers.choice.withLock { $0.failed(index, .now) }
       }
     }
     defer { avoidance?.cancel() }
     var wasSent = false
     do {
       let response = try await web.send(request, wasSent: &wasSent)
-      monitor?.recordProgress(of: index)
+      servers.monitor?.recordProgress(of: index)
       let retryAfter = response.headers["retry-after"].flatMap { Int($0) }
       return (.success(response), .responded(status: response.status, retryAfter: retryAfter))
     } catch {
@@ -237,24 +212,9 @@ final class Transport: Sendable {
       case .connect, .tls: return (.failure(error), .unsent)
       case .timeout where wasSent: return (.failure(error), .timedOut)
       case .timeout:
-        state.withLock { $0.choice.handshakeTimedOut(index, .now, despite: extraTime) }
+        servers.choice.withLock { $0.handshakeTimedOut(index, .now, despite: extraTime) }
         return (.failure(error), .unsent)
       default: return (.failure(error), wasSent ? .brokenOff : .refused)
-      }
-    }
-  }
-
-  private func note(_ outcome: CallAttempts.Outcome, _ verdict: CallAttempts.Verdict, _ index: Int) {
-    let now = ContinuousClock.now
-    state.withLock { state in
-      switch outcome {
-      case .responded(let status, let retryAfter):
-        if verdict == .askAnother || status == 503 {
-          state.choice.failed(index, now, retryAfter: retryAfter ?? 0)
-        } else if status < 500, status != 429 {
-          state.choice.worked(index)
-        }
-      default: state.choice.failed(index, now)
       }
     }
   }
@@ -283,10 +243,10 @@ final class Transport: Sendable {
   private func renewMaterial(_ state: inout State, _ now: ContinuousClock.Instant) {
     state.materialCheckedAt = now
     // A bootstrap kubeconfig is usually deleted after the join, and the certificate's own file is still renewed.
-    guard let material = try? TLSMaterial((try? config.withCurrentCertificates()) ?? config),
+    guard let material = try? TLSMaterial((try? config.reloaded()) ?? config),
       material != state.material,
       material.awaitedFile == nil,
-      let web = try? Self.web(config, material, group, pingAfter)
+      let web = try? Self.web(config, material, group, options.pingAfter)
     else { return }
     state.material = material
     state.retired?.closeWhenIdle()

@@ -1,3 +1,4 @@
+internal import KubeClient
 internal import KubeObject
 internal import MachineMembership
 internal import MachineState
@@ -38,13 +39,18 @@ struct RecoveryFacts: Sendable {
 
   var cureWithoutQuorum: Cure {
     let (holders, own) = (survey.holders.map(\.name), survey.own.name)
+    let down = survey.down
     let start = "Start the masters that are down, and run `tern doctor` on each."
     let moved = survey.moved.filter { down.contains($0.name) }
     guard moved.isEmpty else {
       let places = moved.map { "\($0.name) is at \($0.address.text)" }.listed
       return Cure(remedy: "Masters have moved: \(places). Follow them:\ntern move", command: "tern move")
     }
-    guard holders.count < survey.quorum else {
+    guard survey.serverWithQuorum == nil else {
+      return Cure(
+        remedy: "Open the ports 2379 and 2380 between this master and the others, which still serve the API.")
+    }
+    guard holders.count < survey.view.quorum else {
       return Cure(
         remedy: "Enough masters have the data. Check the paths between them, with `tern doctor` on each.")
     }
@@ -53,6 +59,10 @@ struct RecoveryFacts: Sendable {
       return Cure(
         remedy: "These masters run, and may have the data and a quorum, but refuse this one: "
           + "\(refusing.listed). Run `tern doctor` there, and compare the clocks.")
+    }
+    if let (name, sign) = survey.signsOfLife.first {
+      return Cure(
+        remedy: "\(name) is running: \(sign). Run `tern doctor` there, and check the ports 2379 and 2380.")
     }
     guard let best = holders.first else {
       guard survey.probes.allSatisfy(\.isEmpty) else {
@@ -77,24 +87,18 @@ struct RecoveryFacts: Sendable {
       : Cure(remedy: remedy, ifLost: .init(masters: down, command: command))
   }
 
-  /// The other masters whose members do not respond. A machine that is up may have been installed anew.
-  var down: [String] {
-    survey.probes.filter { $0.isSilent || $0.isStopped }.map(\.master.name).filter { $0 != survey.own.name }
-  }
-
   /// Nil unless the master is down.
   func removal(of name: String) -> Finding.LossCure? {
-    down.contains(name) ? .init(masters: [name], command: "tern member remove " + name) : nil
+    survey.down.contains(name) ? .init(masters: [name], command: "tern member remove " + name) : nil
   }
 
   /// Masters whose members were removed by another tool, or by a command that was interrupted.
   var leftovers: [Finding] {
-    guard let content = survey.holders.first(where: { $0.content.members != nil })?.content else { return [] }
-    return content.settings.masters.filter { content.members?.contains($0.name) == false }.map { master in
-      let command = "tern member remove " + master.name
+    survey.view.leftovers.map { name in
+      let command = "tern member remove " + name
       return Finding(
         .error, "membership",
-        "\(master.name) is no member of the store, but the settings list it as a master",
+        "\(name) is no member of the store, but the settings list it as a master",
         remedy: "Complete its removal:\n" + command, command: command)
     }
   }

@@ -1,15 +1,10 @@
+internal import KubeClient
 internal import KubeObject
+internal import MachineMembership
+internal import MachineState
 
 /// The store, as a master sees it.
 struct StoreFacts: Sendable {
-  struct Member: Sendable {
-    var name: String
-    var responds = true
-    var isLearner = false
-    /// Such as `NOSPACE`.
-    var alarms: [String] = []
-  }
-
   enum Backup: Sendable {
     case unknown, never
     case made(Timestamp)
@@ -23,8 +18,7 @@ struct StoreFacts: Sendable {
   }
 
   var now: Timestamp
-  var hasQuorum: Bool
-  var members: [Member]
+  var view: MembershipView
   var backup = Backup.unknown
   /// This master's. Nil if none are scheduled.
   var snapshots: Snapshots?
@@ -34,10 +28,12 @@ struct StoreFacts: Sendable {
   var archive: ArchiveFacts?
   /// By check, why its record could not be read.
   var unread: [String: String] = [:]
-  /// The masters that may be switched off, because their drain is complete.
-  var drained: Set<String> = []
 
   private static let oldBackup: Int64 = 7 * 86400
+
+  private var members: [MembershipView.Member] { view.members }
+  /// The masters that may be switched off, because their drain is complete.
+  private var drained: Set<String> { view.drained.filter { view.settings.drains[$0] != .draining } }
 
   var findings: [Finding] {
     quorum + (recovery?.leftovers ?? []) + alarms + rotation + backupAge + snapshotAge
@@ -60,20 +56,21 @@ struct StoreFacts: Sendable {
 
   private var quorum: [Finding] {
     let check = "quorum"
-    let silent = members.filter { !$0.responds }.map(\.name)
-    guard hasQuorum else {
+    let silent = members.filter { !$0.responds }.map(\.label)
+    guard view.hasQuorum else {
       let cure = recovery?.cureWithoutQuorum
+      let subject = recovery?.survey.serverWithQuorum == nil ? "the store" : "this master"
       return [
         Finding(
           .error, check,
-          "the store has no quorum" + (silent.isEmpty ? "" : ", and no response from \(silent.listed)"),
+          "\(subject) has no quorum" + (silent.isEmpty ? "" : ", and no response from \(silent.listed)"),
           remedy: cure?.remedy ?? "Run `tern doctor` on each master.", command: cure?.command,
           ifLost: cure?.ifLost)
       ]
     }
-    let voters = members.filter { !$0.isLearner }
+    let voters = view.voters
     var findings: [Finding] = []
-    let spare = max(voters.count(where: \.responds) - voters.count / 2 - 1, 0)
+    let spare = max(voters.count(where: \.responds) - view.quorum, 0)
     // One finding each, because one may be lost for good while another returns.
     for name in silent where !drained.contains(name) {
       findings.append(
@@ -93,12 +90,12 @@ struct StoreFacts: Sendable {
     for member in members where member.isLearner {
       findings.append(
         Finding(
-          .warning, check, "\(member.name) is a learner, and does not vote",
+          .warning, check, "\(member.label) is a learner, and does not vote",
           remedy: "Unless it is joining now, run its `tern join --master` again."))
     }
     let tolerance =
       "\(voters.count) \(voters.count == 1 ? "master tolerates" : "masters tolerate") "
-      + Self.failures((voters.count - 1) / 2)
+      + Self.failures(voters.count - view.quorum)
     if voters.count.isMultiple(of: 2) {
       findings.append(
         Finding(

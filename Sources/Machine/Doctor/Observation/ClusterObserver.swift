@@ -1,5 +1,4 @@
 internal import Configuration
-internal import EtcdAPI
 internal import EtcdClient
 internal import Glibc
 internal import Host
@@ -9,11 +8,8 @@ internal import KubeObject
 internal import MachineBackup
 internal import MachineCertificates
 internal import MachineMembership
-internal import MachineService
 internal import MachineState
-internal import NIOCore
 internal import NodeSupervisor
-internal import StoreAdministration
 internal import Timing
 
 /// The observations of a machine that has joined.
@@ -78,28 +74,14 @@ struct ClusterObserver {
 
   /// Throws if the master's client certificate cannot be read.
   func store(_ settings: ClusterSettings, masters: MasterSurvey?) async throws -> StoreFacts {
-    let survey = await ClusterSurvey.take(try machine.store(on: settings.masters), timeout: .seconds(3))
-    let hasQuorum = StatusReport(survey).hasQuorum
-    // Without a quorum, the member list keeps the old addresses of masters that have moved.
-    let running: [String] = hasQuorum ? [] : masters?.running ?? []
-    let members = survey.members.enumerated().map { index, member in
-      let response = try? member.response.get()
-      // Without a member list the survey has the endpoints, in their order. A member that never ran has no name.
-      let fallback =
-        member.id == 0 && index < settings.masters.count ? settings.masters[index].name : "a new member"
-      let name = member.name.isEmpty ? fallback : member.name
-      return StoreFacts.Member(
-        name: name, responds: response != nil || running.contains(name),
-        isLearner: member.isLearner,
-        alarms: (response?.errors ?? []).compactMap {
-          $0.split(separator: "alarm:").dropFirst().first.map(String.init)
-        })
-    }
-    var facts = StoreFacts(now: .now(), hasQuorum: hasQuorum, members: members)
-    facts.drained = Set(settings.drains.filter { $0.value == .drained }.keys)
+    let view =
+      if let masters { masters.view } else {
+        try await MembershipView.observe(from: machine, settings: settings, .store)
+      }
+    var facts = StoreFacts(now: .now(), view: view)
     facts.snapshots = snapshots()
     facts.recovery = masters.map { RecoveryFacts(survey: $0, snapshot: facts.snapshots?.newestFile) }
-    guard facts.hasQuorum else { return facts }
+    guard view.hasQuorum else { return facts }
     let deadline = ContinuousClock.now + Self.slowTimeout
     var unread: [String: String] = [:]
     func read<Value: Sendable>(_ check: String, _ body: @escaping @Sendable () async throws -> Value?) async

@@ -5,6 +5,7 @@ internal import Host
 package import KubeObject
 package import Logging
 internal import MachineCertificates
+internal import MachineMembership
 internal import MachineService
 internal import MachineState
 internal import MachineUpgrade
@@ -137,12 +138,12 @@ package struct Adoption {
       return report
     }
     guard !isDryRun else {
-      try await checkOthers(settings, observer, name: name)
+      try await checkOthers(settings, from: machine)
       return report
     }
     try await machine.withStore(on: settings.masters) { store in
-      try await UpgradeLock.holding(as: "`tern adopt` on \(name)", in: store) { _ in
-        try await checkOthers(settings, observer, name: name)
+      try await MaintenanceLock.holding(as: "`tern adopt` on \(name)", in: store) { _ in
+        try await checkOthers(settings, from: machine)
         try await replace()
       }
     }
@@ -159,15 +160,15 @@ package struct Adoption {
     return line.hasPrefix(Self.goBackComment) ? String(line.dropFirst(Self.goBackComment.count)) : nil
   }
 
-  private func checkOthers(_ settings: ClusterSettings, _ observer: UpgradeObserver, name: String)
-    async throws
-  {
+  private func checkOthers(_ settings: ClusterSettings, from machine: Machine) async throws {
     StandardError.print("checking the other masters")
+    let name = machine.configuration.name
+    let view = try await MembershipView.observe(from: machine, settings: settings)
     for master in settings.masters where master.name != name {
-      guard let problem = await observer.problem(of: master) else { continue }
+      guard let problem = view.problem(of: master.name) else { continue }
       throw CommandFailure("\(name) cannot restart until \(master.name) works again: \(problem)")
     }
-    if settings.masters.count < 3 {
+    if !view.mayStop(name) {
       StandardError.print("warning: with fewer than three masters, the API pauses while this one restarts.")
     }
   }
@@ -217,7 +218,9 @@ package struct Adoption {
     try await MachineUnit.enable()
     if let own = settings?.masters.first(where: { $0.name == name }) {
       let deadline = ContinuousClock.now + min(timeout, .seconds(60))
-      while await observer.problem(of: own) != nil, ContinuousClock.now < deadline {
+      while try await MemberProbe.take(own, from: machine).health.problem != nil,
+        ContinuousClock.now < deadline
+      {
         try await Task.sleep(for: .milliseconds(250))
       }
       await ConnectionHold.end()

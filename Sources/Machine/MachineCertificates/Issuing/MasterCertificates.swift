@@ -133,6 +133,8 @@ struct MasterCertificates {
     plan.nodeIP = own.address.text
     plan.clusterDNS = settings.clusterDNS.text
     plan.clusterCIDR = settings.podNetworks.commaSeparated
+    // cluster-info has the same masters, except after a recovery or a restore. It then still names the old ones, and
+    // would lead the kubelet of a trial restore into the original cluster.
     let others = settings.masters.filter { $0.name != own.name }
     try state.store(plan, servers: ([own] + others).map(\.apiServer))
   }

@@ -1,3 +1,4 @@
+package import KubeClient
 package import MachineState
 
 /// What a master has learned of its cluster without relying on a quorum.
@@ -22,6 +23,10 @@ package struct MasterSurvey: Sendable {
   package var isJoining = false
   /// The settings of the cluster that this master has earlier found to go on without it.
   package var exclusion: ClusterSettings?
+  /// An API server that has served a linearizable read, although no member has.
+  package var serverWithQuorum: ServerAddress?
+  /// By name, what else has responded on masters whose members have not.
+  var otherSigns: [String: String] = [:]
   /// See `Rehearsals`.
   var rehearsals: Set<Int> = []
 
@@ -38,9 +43,17 @@ package struct MasterSurvey: Sendable {
       return exclusion.recovery > settings.recovery ? .superseded(exclusion) : .removed(exclusion)
     }
     // A member has no name until it has started.
-    let without = holders.first { $0.content.members?.contains { $0 == own.name || $0.isEmpty } == false }
-    guard let without, !isJoining else { return .member }
-    return .removed(without.content.settings)
+    guard quorumWitness != nil, !isJoining,
+      !view.members.contains(where: { $0.name == own.name || $0.name.isEmpty })
+    else { return .member }
+    return .removed(view.settings)
+  }
+
+  package var view: MembershipView { MembershipView(probes, copy: settings) }
+
+  /// A master that has this cluster's data, and has served a linearizable read.
+  package var quorumWitness: String? {
+    holders.map(\.name).first { name in probes.contains { $0.master.name == name && $0.hasQuorum } }
   }
 
   /// Takes in what a member at an unknown address has said. It is a successor only if it is a missing master, and has
@@ -80,8 +93,18 @@ package struct MasterSurvey: Sendable {
   /// The other masters that do not serve at their known addresses.
   var missing: [String] { probes.filter { $0.content == nil }.map(\.master.name).filter { $0 != own.name } }
 
-  /// The masters whose members serve this one, with or without data.
-  package var running: [String] { probes.filter { $0.isEmpty || $0.content != nil }.map(\.master.name) }
+  /// The other masters whose members do not serve this one. A machine that is up may have been installed anew.
+  package var down: [String] {
+    probes.filter { $0.isSilent || $0.isStopped }.map(\.master.name).filter { $0 != own.name }
+  }
+
+  /// Those of `down` that are not silent in all channels, each with a clause that says so.
+  package var signsOfLife: [(name: String, sign: String)] {
+    let up = view.members.filter(\.isUp).map(\.label)
+    return down.compactMap { name in
+      (up.contains(name) ? "its member is up" : otherSigns[name]).map { (name, $0) }
+    }
+  }
 
   /// The other members that run and refuse this master. They may have the data and a quorum.
   package var refusals: [(name: String, reason: String)] {
@@ -103,8 +126,6 @@ package struct MasterSurvey: Sendable {
     contents.filter { $0.content.settings.recovery >= settings.recovery }
       .sorted { ($1.content.revision, $0.name) < ($0.content.revision, $1.name) }
   }
-
-  package var quorum: Int { settings.quorum }
 
   private var contents: [(name: String, content: MemberProbe.Content)] {
     probes.compactMap { probe in probe.content.map { (probe.master.name, $0) } }

@@ -1,18 +1,20 @@
 package import MachineState
 
-/// What the member at a master's address has said.
+/// What the member and the API server at a master's address have said.
 package struct MemberProbe: Sendable {
   package struct Content: Sendable {
     package var settings: ClusterSettings
     package var revision: Int64
-    /// The names from a linearizable list. Nil if the member has no quorum, or was not asked.
-    package var members: [String]?
+  }
 
-    package init(settings: ClusterSettings, revision: Int64, members: [String]? = nil) {
-      self.settings = settings
-      self.revision = revision
-      self.members = members
-    }
+  struct Status: Sendable {
+    var id: UInt64
+    /// 0 if it knows none.
+    var leader: UInt64 = 0
+    var isLearner = false
+    var errors: [String] = []
+    /// The members that it is connected to, if it has told them.
+    var peers: [UInt64]?
   }
 
   package enum State: Sendable {
@@ -28,10 +30,31 @@ package struct MemberProbe: Sendable {
 
   package var master: ClusterSettings.Master
   package var state: State
+  var status: Status?
+  /// Its member list, if it was asked.
+  var members: [MembershipView.Member] = []
+  /// Whether it has served the settings, and after them `members`, by linearizable reads.
+  package var hasQuorum = false
+  var apiServerProblem: String?
 
   package init(_ master: ClusterSettings.Master, _ state: State) {
     self.master = master
     self.state = state
+  }
+
+  package var health: MasterHealth {
+    let problem: String? =
+      if case .refusing(let reason) = state {
+        reason
+      } else if let status {
+        status.isLearner
+          ? "it is still a learner" : hasQuorum ? status.errors.first : "it serves no linearizable read"
+      } else {
+        isStopped ? "it does not run" : "it does not respond"
+      }
+    return MasterHealth(
+      isLeader: status.map { $0.leader == $0.id } ?? false, memberProblem: problem,
+      apiServerProblem: apiServerProblem)
   }
 
   /// A trial restore has the cluster's CA and may have a master's name, but it has another `recovery`.
@@ -40,6 +63,7 @@ package struct MemberProbe: Sendable {
   }
 
   package var content: Content? { if case .serving(let content) = state { content } else { nil } }
+  package var responds: Bool { status != nil || content != nil || isEmpty }
   package var isSilent: Bool { if case .silent = state { true } else { false } }
   package var isStopped: Bool { if case .stopped = state { true } else { false } }
   package var isEmpty: Bool { if case .empty = state { true } else { false } }

@@ -1,10 +1,13 @@
+internal import KubeClient
 internal import KubeObject
 internal import MachineMembership
 internal import MachineState
 
 /// Decides whether a master may go on as the only one of its cluster.
 ///
-/// Invariant: no flag allows it while a member that has a quorum, or one of a later recovery, responds.
+/// Invariants:
+/// - No flag allows it while a member or an API server shows a quorum, or a member of a later recovery responds.
+/// - Without `force`, a master that has not told what data it has is given up only if it is silent in all channels.
 struct RecoveryCheck {
   var survey: MasterSurvey
   var force = false
@@ -19,9 +22,14 @@ struct RecoveryCheck {
     if let (name, _) = survey.successor {
       return "the cluster has already been recovered, and runs on \(name). `tern doctor` says how to join it."
     }
-    if let (name, _) = survey.holders.first(where: { $0.content.members != nil }) {
+    if let name = survey.quorumWitness {
       return "the store has a quorum, as \(name) confirms, so there is nothing to recover. "
         + "`tern member remove NAME` removes a master that is gone."
+    }
+    if let server = survey.serverWithQuorum {
+      return
+        "the store has a quorum, as the API server \(server) confirms, and only this master is cut off from it. "
+        + "`tern doctor` checks the paths to the ports 2379 and 2380."
     }
     guard survey.hasAddress else {
       return "no link of this machine has its address \(survey.own.address.text). See `tern doctor`."
@@ -43,9 +51,13 @@ struct RecoveryCheck {
       return
         "\(master.name) has moved to \(master.address.text). Run `tern move` first."
     }
+    if let (name, sign) = survey.signsOfLife.first {
+      return "\(name) is running, and may have a quorum or newer data: \(sign). "
+        + "Run `tern doctor` on both, or stop tern.service there."
+    }
     guard !replacesData, survey.ownProbe?.isEmpty != true else { return nil }
     let others = survey.holders.map(\.name).filter { $0 != survey.own.name }
-    guard others.count + 1 >= survey.quorum else { return nil }
+    guard others.count + 1 >= survey.view.quorum else { return nil }
     let names = ([survey.own.name] + others).joined(separator: ", ")
     return "a majority of the masters is left, so nothing needs to be given up: \(names). "
       + "Run `systemctl start tern` and `tern doctor` on each."

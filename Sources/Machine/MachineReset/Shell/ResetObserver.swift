@@ -7,7 +7,6 @@ internal import Logging
 internal import MachineBackup
 internal import MachineCertificates
 internal import MachineMembership
-internal import MachineSetup
 internal import MachineState
 internal import NodeSupervisor
 internal import NodeWatchdog

@@ -13,22 +13,18 @@ struct ClusterInfoWatch: Sendable {
   private static let promptAttempts = 30
 
   let machine: Machine
-  let inbox: MachineSupervisor.Inbox
 
   /// Runs until the task is cancelled.
   func run() async {
-    var running: [ServerAddress]?
     var waits = 0
     await RetryLoop.run("follow the cluster's API servers and CAs", logger: machine.logger) {
-      running = try running ?? machine.kubeconfig().servers
       try await machine.withAPI { client in
         let selection = try await ObjectSelection(
           .configMaps, namespace: ClusterInfo.namespace, name: ClusterInfo.name, client)
         let info = selection.items.first ?? [:]
-        let known = machine.isMaster ? running : try await followServers(in: info, running: running ?? [])
-        running = known ?? running
+        let hasServers = machine.isMaster ? true : try await machine.followServers(in: info)
         var state = try await CertificateRenewal.followRotation(in: info, on: machine)
-        if known == nil { state = .waiting }
+        if !hasServers { state = .waiting }
         waits = state == .waiting ? waits + 1 : 0
         switch state {
         case .noRotation: try await ObjectSelection.waitForChange([selection], client)
@@ -42,18 +38,8 @@ struct ClusterInfoWatch: Sendable {
           try await ObjectSelection.waitForChange([selection, node], client)
         }
       }
-      // All machines are woken at once. This spreads their requests and restarts, and bounds the rate of both.
+      // All machines are woken at once. This spreads their requests, and bounds their rate.
       try await Task.sleep(for: .milliseconds(Int.random(in: 1000...4000)))
     }
-  }
-
-  /// Returns the servers that the node's components know afterwards, or nil if none of the published ones responds.
-  private func followServers(in info: JSONValue, running: [ServerAddress]) async throws -> [ServerAddress]? {
-    guard let servers = try await machine.followServers(in: info) else { return nil }
-    let serving = ServerLists.serving(servers, in: info)
-    guard ServerLists.needsRestart(running: running, current: serving) else { return running }
-    machine.logger.notice("restarting the node's components, so that they know the present API servers")
-    inbox.send(.restart(.node))
-    return servers
   }
 }

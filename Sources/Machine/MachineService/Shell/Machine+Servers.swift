@@ -27,22 +27,18 @@ extension Machine {
     return try await client.raw("GET", path).json()
   }
 
-  /// Writes the published servers to the node's kubeconfig, and returns its list. Nil if none of them responds.
-  func followServers(in info: JSONValue) async throws -> [ServerAddress]? {
+  /// Writes the published servers to the node's kubeconfig, which its components follow. False if none of them responds.
+  func followServers(in info: JSONValue) async throws -> Bool {
     var config = try kubeconfig()
     let servers = ServerLists.following(ServerLists.servers(in: info), from: config.servers)
-    if servers != config.servers {
-      config.servers = servers
-      // A restored store lists the lost masters until the new one has published itself.
-      guard (try? await config.withClient { try await $0.raw("GET", "/version") }) != nil else {
-        return nil
-      }
-      let contents = try config.fileContents(user: "node")
-      try SmallFile.replace(layout.nodeKubeconfig, with: contents, mode: 0o600)
-      logger.info(
-        "the API servers have changed",
-        metadata: ["servers": "\(servers.map(\.description).joined(separator: ","))"])
-    }
-    return servers
+    guard servers != config.servers else { return true }
+    config.servers = servers
+    // A restored store lists the lost masters until the new one has published itself.
+    guard (try? await config.withClient { try await $0.raw("GET", "/version") }) != nil else { return false }
+    try SmallFile.replace(layout.nodeKubeconfig, with: config.fileContents(user: "node"), mode: 0o600)
+    logger.info(
+      "the API servers have changed",
+      metadata: ["servers": "\(servers.map(\.description).joined(separator: ","))"])
+    return true
   }
 }

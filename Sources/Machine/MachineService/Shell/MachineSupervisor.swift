@@ -16,7 +16,6 @@ struct MachineSupervisor: Supervisor {
   enum Request {
     /// It restarts what `processesToRestart` names. Other arguments apply from each role's next start.
     case follow(MachinePlan)
-    case restart(Role)
     case replace
   }
 
@@ -131,7 +130,6 @@ struct MachineSupervisor: Supervisor {
       case .follow(let new):
         for process in new.processesToRestart(after: plan) { restart(process) }
         plan = new
-      case .restart(let role): restart(RoleProcess(role))
       case .replace: goesOn = false
       }
     }

@@ -70,22 +70,21 @@ struct MasterUpkeep: Sendable {
   {
     // The cluster exists, so from now on a member without data must wait for the others.
     try MasterFiles.write(settings, for: machine, as: user) { _ in false }
-    let beginsDrain = settings.drains[own.name] != nil && !old.isDrained
     if let previous = old.settings,
-      beginsDrain || (previous.apiHosts, previous.endpoint) != (settings.apiHosts, settings.endpoint)
+      (previous.apiHosts, previous.apiServers) != (settings.apiHosts, settings.apiServers)
     {
-      // A balancer must not serve an address before the certificate has it. This also puts all masters into the node's
-      // kubeconfig, as a drain needs it.
+      // A balancer must not serve an address before the certificate has it. This also puts the present masters into
+      // the node's kubeconfig, which its components follow.
       do {
         _ = try await BlockingThread.run {
           try MachineCertificates.follow(settings, after: previous, on: machine, as: user)
         }
       } catch {
-        machine.logger.error("cannot give the API's certificate its new names: \(error)")
+        machine.logger.error("cannot update the API's certificate and the node's kubeconfig: \(error)")
       }
     }
     let plan = MachinePlan(machine, settings: settings)
-    if beginsDrain { try await handover.prepare(for: plan) }
+    if plan.isDrained, !old.isDrained { try await handover.prepare(for: plan) }
     inbox.send(.follow(plan))
     if settings != old.settings { machine.logger.info("the cluster's settings have changed") }
     return plan
@@ -147,9 +146,7 @@ struct MasterUpkeep: Sendable {
     let (namespace, name) = (ClusterInfo.namespace, ClusterInfo.name)
     let selection = try await ObjectSelection(.configMaps, namespace: namespace, name: name, client)
     guard let present = selection.items.first else { return selection }
-    let listing = try ServerLists.publishing(settings.apiServers, in: present)
-    let drained = settings.masters.filter { settings.drains[$0.name] != nil }.map(\.apiServer)
-    if let info = ServerLists.marking(drained: drained, in: listing ?? present) ?? listing {
+    if let info = try ServerLists.publishing(settings.apiServers, in: present) {
       _ = try await client.raw(
         "PUT", RequestText.path(.configMaps, namespace: namespace, name: name), body: info.encoded())
     }

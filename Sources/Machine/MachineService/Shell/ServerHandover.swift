@@ -17,8 +17,6 @@ struct ServerHandover {
     var first = plan
     first.keepsAPIServer = true
     inbox.send(.follow(first))
-    // If they have started when this was the only master, the node's components know no other API server.
-    inbox.send(.restart(.node))
     try await waitForExit(of: first.stoppedRoles)
   }
 

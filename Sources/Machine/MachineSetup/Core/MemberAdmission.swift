@@ -1,4 +1,5 @@
 internal import KubeObject
+internal import MachineMembership
 internal import MachineState
 
 /// Decides the next step by which a master becomes a voter of the store.
@@ -55,6 +56,7 @@ struct MemberAdmission: Sendable {
   var replaced: String?
 
   func nextStep(in view: MembershipView) -> Step {
+    precondition(view.isConfirmed, "only a quorum can say who is down")
     let step = chooseStep(in: view)
     switch step {
     case .addLearner, .take: precondition(memberID == nil, "a machine has one member")
@@ -106,8 +108,7 @@ struct MemberAdmission: Sendable {
     where !voter.name.isEmpty && !view.masters.contains(where: { $0.name == voter.name }) {
       if let address = voter.address { return .enter(.init(name: voter.name, address: address)) }
     }
-    let removed = view.masters.first { master in !view.members.contains { $0.name == master.name } }
-    return removed.map { .forget($0.name) }
+    return view.leftovers.first.map { .forget($0) }
   }
 
   /// The store takes one learner at a time.

@@ -6,7 +6,6 @@ internal import KubeObject
 internal import MachineMembership
 internal import MachineService
 package import MachineState
-internal import MachineUpgrade
 internal import NIOCore
 internal import NIOPosix
 
@@ -37,8 +36,9 @@ package struct SettingsChange: Sendable {
       let hasFlags = !(request.addedFlags + request.removedFlags).isEmpty || request.evictionDelay != nil
       guard hasFlags || request.endpoint != nil else { return try await begin(store) }
       // An upgrade or a removal must not take down a second master meanwhile.
-      return try await UpgradeLock.holding(as: "`tern settings` on \(machine.configuration.name)", in: store)
-      { _ in
+      return try await MaintenanceLock.holding(
+        as: "`tern settings` on \(machine.configuration.name)", in: store
+      ) { _ in
         var settings = try await begin(store)
         if request.endpoint != nil { settings = try await changeEndpoint(from: settings, store) }
         return hasFlags ? try await changeFlags(store) : settings
@@ -174,9 +174,9 @@ package struct SettingsChange: Sendable {
     let present = try await awaitRollout(store)
     let wanted = try request.flags(after: present.flags)
     guard wanted != present.flags else { return try await update(store) { $0.beginRollout(of: wanted) } }
-    let observer = UpgradeObserver(machine: machine, masters: present.masters)
+    let view = try await MembershipView.observe(from: machine, settings: present)
     for master in present.masters where !isForced {
-      guard let problem = await observer.problem(of: master) else { continue }
+      guard let problem = view.problem(of: master.name) else { continue }
       throw CommandFailure(
         "the flags stay as they are, because \(master.name) does not work: \(problem). Cure that first or, if the "
           + "present flags are the cause, add --force.")

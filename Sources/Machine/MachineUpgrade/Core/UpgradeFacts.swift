@@ -1,21 +1,10 @@
+internal import MachineMembership
+
 /// What `tern upgrade` has found out about one machine.
 struct UpgradeFacts: Sendable, Equatable {
-  struct Master: Sendable, Equatable {
-    var isLeader = false
-    /// Nil if its member is a voter, has served a linearizable read, and so has a quorum and has caught up.
-    var memberProblem: String?
-    /// Nil if its API server is ready.
-    var apiServerProblem: String?
-
-    var problem: String? {
-      memberProblem.map { "its member is not in sync: \($0)" }
-        ?? apiServerProblem.map { "its API server is not ready: \($0)" }
-    }
-  }
-
   var name: String
   /// Nil on a node.
-  var master: Master?
+  var master: MasterHealth?
   /// It is empty for a master without a Node.
   var report = UpgradeAnnotations()
   var isReady = false

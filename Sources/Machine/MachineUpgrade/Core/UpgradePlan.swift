@@ -1,3 +1,5 @@
+internal import MachineMembership
+
 /// Which machines `tern upgrade` restarts and in which order, or why it may not begin.
 ///
 /// Invariant: only the first step may be taken on the strength of this plan if that step is a master's or is

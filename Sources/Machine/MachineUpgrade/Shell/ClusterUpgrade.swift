@@ -1,11 +1,11 @@
 internal import Backup
-internal import EtcdAPI
 internal import EtcdClient
 internal import Glibc
 internal import Host
 internal import KubeClient
 internal import KubeObject
 internal import KubeSchema
+internal import MachineMembership
 package import MachineState
 
 /// `tern upgrade`: restarts the machines of a cluster one at a time into the installed program.
@@ -40,13 +40,15 @@ package struct ClusterUpgrade {
     StandardError.print("checking the cluster")
     return try await machine.withStore { store in
       var upgrade = ClusterUpgrade(
-        observer: UpgradeObserver(machine: machine, masters: try await masters(in: store)), options: options,
+        observer: UpgradeObserver(machine: machine, masters: try await masters(of: machine)),
+        options: options,
         report: UpgradeReport(version: version))
       do {
         if options.isDryRun {
           _ = try await upgrade.prepare()
         } else {
-          try await UpgradeLock.holding(as: "`tern upgrade` on \(machine.configuration.name)", in: store) {
+          try await MaintenanceLock.holding(as: "`tern upgrade` on \(machine.configuration.name)", in: store)
+          {
             try await upgrade.carryOut(holding: $0)
           }
         }
@@ -57,18 +59,15 @@ package struct ClusterUpgrade {
     }
   }
 
-  private static func masters(in store: EtcdClient) async throws -> [ClusterSettings.Master] {
-    let (masters, members): ([ClusterSettings.Master], [String])
-    do {
-      let settings = try await SettingsStore(store).read()
-      if let name = settings?.drains.keys.min() {
-        throw CommandFailure("the master \(name) is drained. Run `tern undrain \(name)` first.")
-      }
-      masters = settings?.masters ?? []
-      members = try await store.memberList().members.map(\.name)
-    } catch let failure as CallFailure {
-      throw CommandFailure("the store has no quorum, or cannot be reached: \(failure). See `tern status`.")
+  private static func masters(of machine: Machine) async throws -> [ClusterSettings.Master] {
+    let view: MembershipView
+    do { view = try await .confirmed(from: machine) } catch {
+      throw CommandFailure("\(error). See `tern status`.")
     }
+    if let name = view.drained.min() {
+      throw CommandFailure("the master \(name) is drained. Run `tern undrain \(name)` first.")
+    }
+    let (masters, members) = (view.masters, view.members.map(\.name))
     guard masters.map(\.name).sorted() == members.sorted() else {
       throw CommandFailure(
         "the store has the members \(members.sorted()), but the cluster has the masters "
@@ -128,7 +127,7 @@ package struct ClusterUpgrade {
     guard plan.problems.isEmpty else { throw CommandFailure(report.refusal(skipping: options.skipped)) }
   }
 
-  private mutating func carryOut(holding lock: UpgradeLock) async throws {
+  private mutating func carryOut(holding lock: MaintenanceLock) async throws {
     let (plan, hasBegun) = try await prepare()
     var steps = plan.steps[...]
     var hasSnapshot = false

@@ -16,7 +16,7 @@ package struct FailureDetector: Sendable {
     package let cut: Duration
 
     /// The timeout grows to five times `minimum`.
-    package init(minimum: Duration = .milliseconds(200), cut: Duration = .seconds(2)) {
+    package init(minimum: Duration = .milliseconds(200), cut: Duration = ServerTimes.cut) {
       precondition(minimum >= FailureDetector.step * 2, "a timeout needs at least two steps")
       self.minimum = minimum
       maximum = minimum * 5

@@ -48,17 +48,10 @@ package struct PeerLiveness: Sendable {
     var owedPings = 0
 
     func isHealthy(at now: Duration) -> Bool {
-      detector.isPunctual && healthySince.map { $0 + PeerLiveness.settlingTime <= now } ?? false
+      detector.isPunctual && healthySince.map { $0 + ServerTimes.settling <= now } ?? false
     }
   }
 
-  private static let settlingTime = Duration.milliseconds(500)
-  /// Servers that lose the store together notice that at slightly different times.
-  private static let unfitTime = Duration.seconds(1)
-  /// Servers that are unfit by turns share a cause, such as a lack of CPU. Moving their clients only adds to it.
-  package static let sharedUnfitness = (memory: Duration.seconds(30), patience: Duration.seconds(10))
-  /// A machine that returns is unfit until TCP has repeated what was lost, which can take as long as the silence.
-  private static let returnTime = Duration.seconds(2)
   /// For a server that has never responded, such as etcd or kube-apiserver.
   private static let discoveryInterval = Duration.seconds(1)
 
@@ -104,12 +97,12 @@ package struct PeerLiveness: Sendable {
   /// How long a server must be unfit before it drains. Nil stands for one beside the group.
   func drainDelay(of server: Int?, at now: Duration) -> Duration {
     let last = peers.indices.lazy.filter { $0 != server }.compactMap { peers[$0].lastUnfitAt }.max()
-    return last.map { now - $0 < Self.sharedUnfitness.memory } == true
-      ? Self.sharedUnfitness.patience : Self.unfitTime
+    return last.map { now - $0 < ServerTimes.sharedCause.memory } == true
+      ? ServerTimes.sharedCause.timeout : ServerTimes.unfit
   }
 
   package mutating func tick(at now: Duration) -> [Output] {
-    if lastTickAt > .zero, now - deadline >= Self.settlingTime { returnedAt = now }
+    if lastTickAt > .zero, now - deadline >= ServerTimes.settling { returnedAt = now }
     let step = isIdle ? nextRoundAt - lastTickAt : FailureDetector.step
     let isRound = now >= nextRoundAt
     if isRound {
@@ -184,9 +177,9 @@ package struct PeerLiveness: Sendable {
   private func verdict(on index: Int, at now: Duration) -> PeerVerdict {
     let peer = peers[index]
     if peer.detector.isLost { return .cut }
-    if let unfit = peer.unfit, unfit.last - unfit.first >= Self.unfitTime {
+    if let unfit = peer.unfit, unfit.last - unfit.first >= ServerTimes.unfit {
       let mayRecover =
-        returnedAt.map { unfit.last - $0 < Self.returnTime } == true
+        returnedAt.map { unfit.last - $0 < ServerTimes.cut } == true
         || unfit.last - unfit.first < drainDelay(of: index, at: now)
       return mayRecover && peer.verdict < .drain ? .avoid : .drain
     }

@@ -29,13 +29,6 @@ struct EndpointRemovals: Sendable {
     var lastListedAt: Duration?
   }
 
-  /// Servers that lose the store together get it back at slightly different times.
-  private static let settlingTime = Duration.milliseconds(500)
-  /// An unfit server drains by itself, unless its event loops hang, or its requests wait for the store.
-  private static let drainTime = Duration.seconds(5)
-  /// It begins that much later if this server has been unfit lately too. See `PeerLiveness.drainDelay`.
-  private static let sharedUnfitness = PeerLiveness.sharedUnfitness
-
   private var own: Server?
   private var entries: [ServerEntry] = []
   private var failures: [Server: Failure] = [:]
@@ -66,16 +59,17 @@ struct EndpointRemovals: Sendable {
 
   /// What to write now. `current` are entries that are newer than the recorded ones.
   func due(among current: [ServerEntry]? = nil, at now: Duration) -> [Removal] {
-    guard let own, let fitSince, now - fitSince >= Self.settlingTime else { return [] }
+    guard let own, let fitSince, now - fitSince >= ServerTimes.settling else { return [] }
     return failures.sorted { $0.key.key < $1.key.key }.compactMap { server, failure in
       guard let conditions = ServerEntry.report(server, by: own, among: current ?? entries) else {
         return nil
       }
-      let isShared = failure.verdictSince - fitSince < Self.sharedUnfitness.memory
+      // The other server begins its drain later if this one has been unfit lately too.
+      let isShared = failure.verdictSince - fitSince < ServerTimes.sharedCause.memory
       let drainStart =
-        max(failure.verdictSince, fitSince) + (isShared ? Self.sharedUnfitness.patience : .zero)
+        max(failure.verdictSince, fitSince) + (isShared ? ServerTimes.sharedCause.timeout : .zero)
       let graceStart = failure.verdict == .drain ? drainStart : failure.lastListedAt
-      let cuts = failure.verdict >= .drain && graceStart.map { now - $0 >= Self.drainTime } != false
+      let cuts = failure.verdict >= .drain && graceStart.map { now - $0 >= ServerTimes.drain } != false
       let isDue =
         conditions.replacedRevision == 0
         ? cuts && !failure.isReported : conditions.replacedRevision == failure.revision

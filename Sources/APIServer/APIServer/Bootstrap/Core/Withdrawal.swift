@@ -15,7 +15,7 @@ struct Withdrawal: Sendable {
     /// Whether the store names no other server as an endpoint.
     var isAlone: Bool
     /// How long it must be unfit. That is longer if others have been unfit lately.
-    var drainDelay = Duration.seconds(1)
+    var drainDelay = ServerTimes.unfit
   }
 
   enum Output: Equatable {
@@ -30,8 +30,6 @@ struct Withdrawal: Sendable {
     case aside(lastUnfitAt: Duration, nextDrainAt: Duration)
   }
 
-  private static let contactTime = Duration.seconds(2)
-  private static let recoveryTime = Duration.milliseconds(500)
   private static let drainInterval = Duration.seconds(1)
   /// A longer time between two observations is a pause of this process.
   private static let maxGap = Duration.milliseconds(500)
@@ -54,13 +52,13 @@ struct Withdrawal: Sendable {
       let unfitSince = seen.condition == .unfit ? earlier ?? now : nil
       state = .serving(unfitSince: unfitSince)
       guard let unfitSince, now - unfitSince >= seen.drainDelay, !seen.isAlone,
-        min(seen.othersHealth, now - runningSince) >= Self.contactTime
+        min(seen.othersHealth, now - runningSince) >= ServerTimes.cut
       else { return [] }
       state = .aside(lastUnfitAt: now, nextDrainAt: now + Self.drainInterval)
       return [.stepAside, .drain]
     case .aside(let earlier, let nextDrainAt):
       let lastUnfitAt = seen.condition == .fit ? earlier : now
-      if seen.isAlone || now - lastUnfitAt >= Self.recoveryTime {
+      if seen.isAlone || now - lastUnfitAt >= ServerTimes.settling {
         state = .serving(unfitSince: nil)
         return [.resume]
       }

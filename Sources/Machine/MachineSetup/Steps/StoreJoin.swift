@@ -7,6 +7,7 @@ internal import KubeClient
 internal import KubeObject
 internal import KubeSchema
 internal import KubeTypes
+internal import MachineMembership
 internal import MachineService
 internal import MachineState
 internal import SwiftProtobuf
@@ -16,7 +17,8 @@ struct StoreJoin {
   private let machine: Machine
   private let user: ServiceUser
   private var record: SetupRecord
-  private var observer: MembershipObserver
+  private var settings: ClusterSettings
+  private var latest: (view: MembershipView, time: ContinuousClock.Instant)?
   private var admission: MemberAdmission
   private let start = ContinuousClock.now
   private var said: Set<String> = []
@@ -25,7 +27,7 @@ struct StoreJoin {
     self.machine = machine
     self.user = user
     self.record = record
-    observer = try MembershipObserver(machine)
+    settings = try ClusterSettings.load(machine.layout)
     admission = MemberAdmission(own: machine.asMaster, memberID: record.memberID, replaced: replaced)
   }
 
@@ -35,7 +37,7 @@ struct StoreJoin {
   mutating func becomeMember() async throws {
     _ = try await run { $0.memberID == nil }
     guard try await !MachineUnit.isActive() else { return }
-    try MasterFiles.write(observer.settings.including(admission.own), for: machine, as: user)
+    try MasterFiles.write(settings.including(admission.own), for: machine, as: user)
   }
 
   /// Returns the membership with this master, or nil if its member has been removed and it must become one again.
@@ -47,7 +49,7 @@ struct StoreJoin {
     while condition(admission) {
       var cause: String?
       do {
-        let view = try await observer.observe()
+        let view = try await observe()
         let step = admission.nextStep(in: view)
         lastObservation = .now
         if let name = admission.replaced, !view.members.contains(where: { $0.name == name }) {
@@ -74,13 +76,24 @@ struct StoreJoin {
     return nil
   }
 
+  /// Those to send requests to.
+  private var masters: [ClusterSettings.Master] { latest?.view.reachable ?? settings.masters }
+
+  private mutating func observe() async throws -> MembershipView {
+    let earlier = latest.take()
+    var view = try await MembershipView.observe(from: machine, settings: settings, .store)
+    if let earlier { view.continueTimes(of: earlier.view, after: .now - earlier.time) }
+    (latest, settings) = ((view, .now), view.settings)
+    guard view.isConfirmed else { throw CommandFailure("too few masters respond to this machine") }
+    return view
+  }
+
   private struct Refusal: Error {
     var reason: String
   }
 
   /// Returns what it waits for, or nil after a change.
   private mutating func carryOut(_ step: MemberAdmission.Step) async throws -> String? {
-    let masters = observer.reachable
     switch step {
     case .addLearner:
       try await checkNameIsFree()
@@ -125,7 +138,7 @@ struct StoreJoin {
   private func checkNameIsFree() async throws(Refusal) {
     let own = admission.own
     let path = RequestText.path(.nodes, namespace: "", name: own.name)
-    let found = try? await machine.withAPI(on: observer.reachable) { try await $0.raw("GET", path).json() }
+    let found = try? await machine.withAPI(on: masters) { try await $0.raw("GET", path).json() }
     guard let status = found.map({ Node($0).status }),
       status.conditions.contains(where: { $0.type == "Ready" && $0.status == .true }),
       !status.addresses.contains(where: { $0.address == own.address.text })
@@ -137,7 +150,7 @@ struct StoreJoin {
   }
 
   private func call<Response: Message>(_ rpc: RPC, _ request: some Message) async throws -> Response {
-    try await machine.withStore(on: observer.reachable) { try await $0.unary(rpc, request, kind: .write) }
+    try await machine.withStore(on: masters) { try await $0.unary(rpc, request, kind: .write) }
   }
 
   private mutating func note(memberID: UInt64?) throws {

@@ -5,8 +5,9 @@ internal import Glibc
 internal import Host
 internal import MachineState
 
-/// A key of the store that lets only one command at a time restart machines. It expires soon after its process.
-package final class UpgradeLock {
+/// A key of the store that lets only one command at a time stop masters. It expires soon after its process.
+package final class MaintenanceLock {
+  /// Earlier releases take this key too.
   private static let key = Data("/tern/cluster/upgrade".utf8)
   private static let timeToLive: Int64 = 10
 
@@ -16,9 +17,9 @@ package final class UpgradeLock {
 
   /// Runs `body` with the lock. `holder` says which command runs where.
   package static func holding<Value>(
-    as holder: String, in client: EtcdClient, _ body: (UpgradeLock) async throws -> Value
+    as holder: String, in client: EtcdClient, _ body: (MaintenanceLock) async throws -> Value
   ) async throws -> Value {
-    let lock = UpgradeLock(client, holder: "\(holder) (process \(getpid()))")
+    let lock = MaintenanceLock(client, holder: "\(holder) (process \(getpid()))")
     let result: Result<Value, any Error>
     do {
       try await lock.confirm()
@@ -58,7 +59,9 @@ package final class UpgradeLock {
       return "another command"
     }
     lease?.renewal.cancel()
-    lease = (id, Task { [client] in await client.keepAlive(lease: id, timeToLive: UpgradeLock.timeToLive) })
+    lease = (
+      id, Task { [client] in await client.keepAlive(lease: id, timeToLive: MaintenanceLock.timeToLive) }
+    )
     return nil
   }
 

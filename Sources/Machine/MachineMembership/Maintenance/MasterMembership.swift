@@ -1,13 +1,8 @@
 internal import EtcdAPI
-internal import EtcdClient
+package import EtcdClient
 internal import Host
-internal import KubeClient
 internal import KubeObject
-internal import KubeSchema
-internal import MachineMembership
-internal import MachineService
 package import MachineState
-internal import MachineUpgrade
 internal import SwiftProtobuf
 
 /// Takes masters out of a cluster.
@@ -15,13 +10,13 @@ package enum MasterMembership {
   /// Removes the master's member, its Node and its entry in the settings. `machine` is any master, also the one
   /// that leaves. Throws if the others would have no quorum. It may be run again after an interruption.
   package static func remove(_ name: String, from machine: Machine) async throws {
-    var observer = try MembershipObserver(machine)
-    let (_, others) = try await check(removalOf: name, &observer)
+    let (_, others) = try await check(removalOf: name, from: machine)
     try await machine.withStore(on: others) { store in
       // Otherwise two masters could each find that the quorum does not need it, and both stop.
-      try await UpgradeLock.holding(as: "the removal of \(name) on \(machine.configuration.name)", in: store)
-      { _ in
-        let (view, others) = try await check(removalOf: name, &observer)
+      try await MaintenanceLock.holding(
+        as: "the removal of \(name) on \(machine.configuration.name)", in: store
+      ) { _ in
+        let (view, others) = try await check(removalOf: name, from: machine)
         // A master that stops hands its address, its clients and its Leases over, for which it needs its member.
         var stopsFirst = name == machine.configuration.name && view.hasQuorum(without: name)
         if stopsFirst { stopsFirst = try await MachineUnit.isActive() }
@@ -46,15 +41,14 @@ package enum MasterMembership {
   }
 
   /// Throws unless the master can be removed. Also returns the other masters that are up.
-  private static func check(removalOf name: String, _ observer: inout MembershipObserver) async throws -> (
+  private static func check(removalOf name: String, from machine: Machine) async throws -> (
     view: MembershipView, others: [ClusterSettings.Master]
   ) {
     let view: MembershipView
-    do { view = try await observer.observe() } catch {
-      throw CommandFailure(
-        "cannot remove \(name), because the store has no quorum or is out of reach: \(error)")
+    do { view = try await MembershipView.confirmed(from: machine) } catch {
+      throw CommandFailure("cannot remove \(name): \(error). See `tern doctor`.")
     }
-    let others = observer.reachable.filter { $0.name != name }
+    let others = view.reachable.filter { $0.name != name }
     if let objection = view.objection(toRemoving: name) ?? (others.isEmpty ? "no other master is up" : nil) {
       throw CommandFailure("cannot remove \(name): \(objection).")
     }
@@ -63,24 +57,25 @@ package enum MasterMembership {
 
   /// Returns why `remove` would refuse, or nil. Throws unless the store has a quorum.
   package static func refusal(toRemove name: String, from machine: Machine) async throws -> String? {
-    var observer = try MembershipObserver(machine)
-    return try await observer.observe().objection(toRemoving: name).map { "cannot remove \(name): \($0)." }
+    try await MembershipView.confirmed(from: machine).objection(toRemoving: name).map {
+      "cannot remove \(name): \($0)."
+    }
   }
 
-  static func removeMember(_ id: UInt64, _ store: EtcdClient) async throws {
+  package static func removeMember(_ id: UInt64, _ store: EtcdClient) async throws {
     let _: Etcdserverpb_MemberRemoveResponse = try await store.unary(
       RPC.Cluster.memberRemove, Etcdserverpb_MemberRemoveRequest.with { $0.id = id }, kind: .write)
   }
 
   /// The entry in the settings goes last, since it shows that something is left to do.
-  static func forget(_ name: String, through masters: [ClusterSettings.Master], from machine: Machine)
+  package static func forget(_ name: String, through masters: [ClusterSettings.Master], from machine: Machine)
     async throws
   {
     await machine.deleteNode(name, through: masters)
     try await changeMasters(through: masters, from: machine) { $0.filter { $0.name != name } }
   }
 
-  static func changeMasters(
+  package static func changeMasters(
     through masters: [ClusterSettings.Master], from machine: Machine,
     _ change: ([ClusterSettings.Master]) -> [ClusterSettings.Master]
   ) async throws {

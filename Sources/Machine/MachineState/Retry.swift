@@ -4,15 +4,15 @@ internal import Programs
 internal import Timing
 
 /// Waits for servers that are starting.
-enum Retry {
+package enum Retry {
   /// For calls of systemctl, which fail for a moment while systemd reloads or its bus is busy.
-  static func systemd(_ body: () async throws -> Void) async throws {
+  package static func systemd(_ body: () async throws -> Void) async throws {
     guard Program("systemctl").path != nil else { return try await body() }
     try await run("systemd", timeout: .seconds(60), body)
   }
 
   /// Calls `body` until it succeeds. When the time is up, the failure names the last error.
-  static func run<Value>(
+  package static func run<Value>(
     _ what: String, timeout: Duration = .seconds(300), _ body: () async throws -> Value
   ) async throws -> Value {
     var hasExplained = false

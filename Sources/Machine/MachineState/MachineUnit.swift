@@ -1,4 +1,3 @@
-internal import MachineState
 internal import Programs
 
 /// The systemd unit that runs `tern machine`.

@@ -1,0 +1,150 @@
+import KubeObject
+import MachineState
+import Testing
+
+@testable import MachineMembership
+
+private let masters = ["a", "b", "c", "d", "e"].enumerated().map {
+  ClusterSettings.Master(name: $1, address: IPAddress("10.0.0.1\($0)")!)
+}
+
+/// What is true of a cluster, and the probes that an observer would get from it.
+private struct Cluster {
+  enum State: CaseIterable {
+    case up, down, drained, learner
+    /// A voter that the settings lack, as after an interrupted join.
+    case unlisted
+  }
+
+  var states: [State]
+
+  static func all(of count: Int) -> [Cluster] {
+    guard count > 0 else { return [Cluster(states: [])] }
+    return all(of: count - 1).flatMap { rest in State.allCases.map { Cluster(states: rest.states + [$0]) } }
+  }
+
+  func indices(_ wanted: State...) -> Set<Int> { Set(states.indices.filter { wanted.contains(states[$0]) }) }
+
+  var voters: Set<Int> { indices(.up, .down, .drained, .unlisted) }
+  var hasQuorum: Bool { outnumber(indices(.up, .drained, .unlisted), among: voters) }
+
+  var settings: ClusterSettings {
+    ClusterSettings(name: "x", masters: states.indices.filter { states[$0] != .unlisted }.map { masters[$0] })
+  }
+
+  var probes: [MemberProbe] {
+    let members = states.indices.map {
+      MembershipView.Member(
+        id: UInt64($0 + 1) << 56, name: masters[$0].name, isLearner: states[$0] == .learner)
+    }
+    let running = states.indices.filter { states[$0] != .down }.map { members[$0].id }
+    let (content, hasQuorum) = (MemberProbe.Content(settings: settings, revision: 5), hasQuorum)
+    return states.enumerated().map { index, state in
+      guard state != .down else { return MemberProbe(masters[index], .silent) }
+      var probe = MemberProbe(masters[index], .serving(content))
+      probe.status = .init(id: members[index].id, isLearner: state == .learner, peers: running)
+      (probe.members, probe.hasQuorum) = (members, hasQuorum && state != .learner)
+      return probe
+    }
+  }
+
+  func view(changing change: (inout [MemberProbe]) -> Void = { _ in }) -> MembershipView {
+    var probes = probes
+    change(&probes)
+    var view = MembershipView(probes, copy: settings)
+    view.drained = Set(indices(.drained).map { masters[$0].name })
+    return view
+  }
+}
+
+private func outnumber(_ running: Set<Int>, among voters: Set<Int>) -> Bool {
+  voters.intersection(running).count > voters.subtracting(running).count
+}
+
+@Suite struct MembershipViewTests {
+  private let three = Cluster(states: [.up, .up, .up])
+
+  @Test(arguments: 1...5)
+  func `in every cluster, a master may go exactly if the rest keeps a quorum with the drained ones off`(
+    count: Int
+  ) {
+    for cluster in Cluster.all(of: count) {
+      let view = cluster.view()
+
+      #expect(view.hasQuorum == cluster.hasQuorum && view.isConfirmed == cluster.hasQuorum, "\(cluster)")
+      for index in 0..<count {
+        let name = masters[index].name
+        // No client knows the API server of a master that the settings lack.
+        let mayStop = outnumber(cluster.indices(.up).subtracting([index]), among: cluster.voters)
+        let mayRemove =
+          cluster.hasQuorum
+          && outnumber(cluster.indices(.up, .unlisted), among: cluster.voters.subtracting([index]))
+        let stopsFirst = outnumber(
+          cluster.indices(.up, .drained, .unlisted).subtracting([index]), among: cluster.voters)
+        let found = [view.mayStop(name), view.mayRemove(name), view.hasQuorum(without: name)]
+        #expect(found == [mayStop, mayRemove, stopsFirst], "\(name) of \(cluster)")
+      }
+    }
+  }
+
+  @Test func `a dead voter counts although the settings lack it`() {
+    var view = Cluster(states: [.up, .up, .up, .down]).view()
+
+    view.settings.masters.removeLast()
+
+    #expect(view.objection(toStopping: "a")?.hasSuffix("3 of 4 masters (down or drained: d)") == true)
+  }
+
+  @Test(arguments: [(false, "down first: c"), (true, "`tern undrain c` first")])
+  func `a refused removal names the cure`(isDrained: Bool, cure: String) {
+    let view = Cluster(states: [.up, .up, isDrained ? .drained : .down]).view()
+
+    #expect(view.objection(toRemoving: "b")?.hasSuffix(cure) == true)
+    #expect(view.objection(toRemoving: "c") == nil)
+  }
+
+  @Test func `a master whose API server fails cannot take over, but counts for a removal`() {
+    let view = three.view { $0[1].apiServerProblem = "refused" }
+
+    #expect(view.problem(of: "b") == "its API server is not ready: refused")
+    #expect(!view.mayStop("a") && view.mayStop("b") && view.mayRemove("a"))
+  }
+
+  @Test(arguments: [true, false])
+  func
+    `members behind a firewall are up if another is connected to them, and one voter cannot call them down`(
+      isConnected: Bool
+    )
+  {
+    let view = three.view { probes in
+      probes.removeLast(2)
+      if !isConnected { probes[0].status?.peers = [] }
+    }
+
+    #expect(view.members.map(\.responds) == [true, false, false])
+    #expect(view.members[2].isUp == isConnected && view.isConfirmed == isConnected)
+  }
+
+  @Test func `a store that is too slow for a read has a quorum, and allows no change`() {
+    let view = three.view { probes in
+      for index in probes.indices {
+        probes[index].hasQuorum = false
+        probes[index].status?.leader = 1 << 56
+      }
+    }
+
+    #expect(view.hasQuorum && !view.mayRemove("a") && !view.mayStop("a"))
+  }
+
+  @Test(arguments: [true, false])
+  func `a member's time down grows only from one confirmed view to the next`(wasConfirmed: Bool) {
+    var earlier = Cluster(states: [.up, .up, .up, .up, .down]).view()
+    var view = Cluster(states: [.up, .up, .up, .down, .down]).view()
+    earlier.isConfirmed = wasConfirmed
+
+    view.continueTimes(of: earlier, after: .seconds(7))
+
+    #expect(view.members.map(\.downFor) == [nil, nil, nil, .zero, .seconds(wasConfirmed ? 7 : 0)])
+    #expect(view.members.allSatisfy { $0.knownFor == .seconds(7) })
+  }
+}
