@@ -319,8 +319,8 @@ let moduleTable = """
     NodeLiveness Primitives
   Sources/Kubernetes/StringFormats: KubeObject Regex
   Sources/Kubernetes/TimeZones: Host KubeObject Primitives
-  Sources/Machine/Addons: Bytes HTTP Host KubeClient KubeObject KubeSchema Logging MachineState PKI Primitives
-    Programs
+  Sources/Machine/Addons: Bytes HTTP Host KubeClient KubeObject KubePatch KubeSchema Logging MachineState PKI
+    Primitives Programs
   Sources/Machine/ClusterRoles: ComponentHost
   Sources/Machine/Doctor: Addons AddressAnnouncement Configuration Encryption EtcdClient HTTP Host
     HostNetworking KubeClient KubeObject MachineBackup MachineCertificates MachineMembership MachineService

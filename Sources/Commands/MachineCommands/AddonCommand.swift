@@ -89,7 +89,13 @@ struct AddonCommand: AsyncParsableCommand {
   struct Ingress: AsyncParsableCommand {
     static let configuration = CommandConfiguration(abstract: "Add Traefik, as `tern init --ingress` does.")
 
-    func run() async throws { StandardOutput.print(try await IngressAddon.install(on: master())) }
+    @Flag(help: "Print this release's manifest, to compare it with yours, and change nothing.")
+    var print = false
+
+    func run() async throws {
+      if print { return StandardOutput.print(String(IngressAddon.manifest.dropLast())) }
+      StandardOutput.print(try await IngressAddon.install(on: master()))
+    }
   }
 
   static func master() throws -> Machine {

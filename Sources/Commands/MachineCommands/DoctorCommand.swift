@@ -55,13 +55,12 @@ struct DoctorCommand: AsyncParsableCommand {
   }
 
   private func writeBundle(to path: String, servers: [ServerAddress]) async throws {
-    var diagnosis = ""
-    do { diagnosis = Diagnosis(try await findings(servers: servers)).text } catch let error as CommandFailure
-    {
-      diagnosis = "the checks could not run: \(error)"
+    var result: Result<[Finding], CommandFailure>
+    do { result = .success(try await findings(servers: servers)) } catch let error as CommandFailure {
+      result = .failure(error)
     }
     let text = await SupportBundle.text(
-      version: TernVersion.text(commit: String(cString: tern_build_commit())), diagnosis: diagnosis,
+      version: TernVersion.text(commit: String(cString: tern_build_commit())), findings: result,
       layout: MachineLayout())
     try SupportBundle.write(text, to: path)
     try output.print(

@@ -22,6 +22,12 @@ struct SetupOptions: ParsableArguments {
 
   @Option(
     help: ArgumentHelp(
+      "Public address of this machine, or one of each family, on which it also serves LoadBalancers.",
+      valueName: "address"), transform: Self.addresses)
+  var nodeExternalIP: [IPAddress]?
+
+  @Option(
+    help: ArgumentHelp(
       "Socket of the container runtime. Defaults to containerd's or CRI-O's.", valueName: "url"))
   var containerRuntimeEndpoint: String?
 
@@ -64,6 +70,7 @@ struct SetupOptions: ParsableArguments {
     (setup.name, setup.address, setup.secondaryAddress) = (name, nodeIP?.first, nodeIP?.dropFirst().first)
     (setup.runtimeEndpoint, setup.isDryRun) = (containerRuntimeEndpoint, dryRun)
     setup.labelsAndTaints = try LabelsAndTaints(labels: nodeLabels, taints: nodeTaints)
+    setup.externalAddresses = nodeExternalIP
     try await setup.run(goal) { try output.print($0, text: $0.text) }
   }
 }

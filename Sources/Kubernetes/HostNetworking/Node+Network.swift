@@ -53,6 +53,11 @@ extension Node {
     status.addresses.filter { $0.type == type }.compactMap { IPAddress($0.address) }.filter(\.isRoutable)
   }
 
+  /// The public address on which the node serves load balancers, beside its primary one.
+  package func externalAddress(of family: IPAddress.Family) -> IPAddress? {
+    ipAddresses(ofType: "ExternalIP").first { $0.family == family }
+  }
+
   /// The recorded next hop while it is one of the node's addresses, and otherwise its first address. The pod
   /// network therefore also works without a cloud controller manager.
   package func nextHop(for family: IPAddress.Family) -> IPAddress? {

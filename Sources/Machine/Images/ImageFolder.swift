@@ -50,6 +50,8 @@ package enum ImageFolder {
           guard let file = FileStamp(path: path) else { throw CommandFailure("it is not a regular file") }
           if let known = validLines(of: file, in: before, images) {
             lines += known
+            // Releases before 0.5.0 imported without these names.
+            try await store.addDigestNames(to: images.filter { known.contains(line(file, $0)) }.map(\.name))
             continue
           }
           reportPending(step.pendingImages)

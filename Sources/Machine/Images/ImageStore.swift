@@ -51,7 +51,23 @@ package struct ImageStore: Sendable {
       throw CommandFailure(
         "\(archive.name) holds no image with a name. Save the image by its name, not by its ID.")
     }
-    return names
+    return try await addDigestNames(to: names)
+  }
+
+  /// Lets pods find these imported images by their digests too. Returns the names under which `list` shows them.
+  @discardableResult
+  func addDigestNames(to names: [String]) async throws -> [String] {
+    let images = StoredImage.all(in: try await run(["list"]))
+    var shown: [String] = []
+    for name in names {
+      let image = images.first { $0.name == name }
+      let wanted = image?.importNames ?? []
+      let missing = wanted.filter { name in !images.contains { $0.name == name && $0.digest == image?.digest }
+      }
+      if !missing.isEmpty { try await run(["tag", "--force", name] + missing) }
+      shown.append(wanted.first ?? name)
+    }
+    return shown
   }
 
   package func list() async throws -> [StoredImage] {

@@ -10,6 +10,20 @@ package struct StoredImage: Sendable, Equatable {
   /// CRI gives each image further names: its ID, and its repository with the digest.
   private var isAlias: Bool { name.hasPrefix("sha256:") || name.contains("@") }
 
+  /// The names that an imported image needs, in the order in which to add them.
+  ///
+  /// containerd looks up a pod's `NAME:TAG@DIGEST` as `NAME@DIGEST`, a name that only a pull creates. With just that, the
+  /// kubelet would take the image for a pulled one, and might delete it. No pull creates `NAME:TAG@DIGEST` itself, so
+  /// that name marks the import.
+  var importNames: [String] {
+    let parts = name.split(separator: "@").map(String.init)
+    guard let tagged = parts.first, !name.hasPrefix("sha256:"), let colon = tagged.lastIndex(of: ":"),
+      !tagged[colon...].contains("/")
+    else { return [] }
+    let digest = parts.dropFirst().first ?? digest
+    return [tagged, "\(tagged)@\(digest)", "\(tagged[..<colon])@\(digest)"]
+  }
+
   /// Reads the output of `ctr images list`.
   static func all(in listing: String) -> [StoredImage] {
     listing.split(separator: "\n").dropFirst().compactMap { line in

@@ -39,6 +39,7 @@ package struct MachineSetup: Sendable {
   package var secondaryAddress: IPAddress?
   package var runtimeEndpoint: String?
   package var labelsAndTaints = LabelsAndTaints()
+  package var externalAddresses: [IPAddress]?
   package var isDryRun = false
   private let layout: MachineLayout
   private let logger: Logger
@@ -114,7 +115,11 @@ package struct MachineSetup: Sendable {
           "a restored cluster keeps its networks. Leave --pod-network, --service-network and --network-mode out.",
           status: .usage)
       }
-      if found.configuration == nil { plan.configuration.arguments = backup.arguments }
+      if found.configuration == nil {
+        plan.configuration.arguments = backup.arguments
+        // The backup's public address belongs to the machine that made it.
+        ExternalAddresses.set(externalAddresses ?? [], in: &plan.configuration)
+      }
       labelsAndTaints.apply(to: &plan.configuration)
       plan.backupTime = backup.time.text
       return (plan, backup)
@@ -152,6 +157,7 @@ package struct MachineSetup: Sendable {
       secondaryAddress ?? (stored?.address == address ? stored?.secondaryAddress : nil)
     configuration.runtimeEndpoint = runtimeEndpoint ?? stored?.runtimeEndpoint
     labelsAndTaints.apply(to: &configuration)
+    if let externalAddresses { ExternalAddresses.set(externalAddresses, in: &configuration) }
     return configuration
   }
 }

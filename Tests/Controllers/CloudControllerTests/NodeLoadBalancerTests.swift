@@ -37,6 +37,17 @@ import Testing
     #expect(addresses == ["192.0.2.2"] && ports("web") == [80])
   }
 
+  @Test func `only public addresses are listed while a ready node has one`() throws {
+    let both = "[{type: InternalIP, address: 192.0.2.2}, {type: ExternalIP, address: 203.0.113.2}]"
+    try cluster.patch(Node.self, "node-2", subresource: "status", "status: {addresses: \(both)}")
+    try cluster.settle()
+    #expect(addresses == ["203.0.113.2"])
+
+    try cluster.setReady("node-2", "False")
+
+    #expect(addresses == ["192.0.2.1"])
+  }
+
   @Test func `a port that is given up goes to one of those that wait`() throws {
     for name in ["a", "b"] { try cluster.addService(name) }
     try cluster.settle()

@@ -17,6 +17,7 @@ from polling import eventually
 
 pytestmark = [pytest.mark.real_nodes, pytest.mark.timeout(900)]
 
+PUBLIC = "10.0.0.111"
 FIRST, FOLDER = "master-1", "/etc/tern/addons"
 SAMPLES = ROOT / (os.environ.get("TERN_REFERENCE_DATA") or "../shared") / "samples/addons"
 WEB = """
@@ -24,6 +25,18 @@ apiVersion: v1
 kind: Pod
 metadata: {name: web, labels: {app: web}}
 spec: {containers: [{name: web, image: localhost/tern-demo}]}
+"""
+CHART = """
+apiVersion: v1
+kind: PodTemplate
+metadata: {name: chart, labels: {app: shop, app: shop}}
+template:
+  spec: {containers: [{name: a, image: a, env: [{name: A, value: first}, {name: A, value: last}]}]}
+---
+apiVersion: example.com/v1
+kind: Giant
+metadata: {name: chart}
+field0:
 """
 WIDGETS = """
 apiVersion: example.com/v1
@@ -48,10 +61,11 @@ SLOW_CTR = """#!/bin/sh
 case "$*" in *large.tar) until [ -e /run/imported ]; do sleep 0.5; done; esac
 exec {ctr} "$@"
 """
-INIT_WITHOUT_KUBECTL = """
+INIT_WITHOUT_KUBECTL = f"""
 paths=$(PATH=$PATH:/usr/local/bin which -a kubectl | xargs readlink -f | sort -u)
 for path in $paths; do mount --bind /dev/null $path; done
-sudo tern init
+ip address add {PUBLIC}/32 dev lo
+sudo tern init --node-external-ip {PUBLIC}
 umount $paths
 """
 
@@ -62,6 +76,7 @@ class ClusterWithArchives(MachineCluster):
         folder.mkdir()
         (folder / "a.tar").write_text("cut off")
         (folder / "large.tar").write_bytes(Image(["sleep", "3600"]).docker_archive("localhost/large:1"))
+        (folder / "app.tar").write_bytes(Image().oci_archive("10.0.0.1:5000/app:1"))
         wrapper = self.hosts.path(FIRST, "/run/bin/ctr")
         wrapper.write_text(SLOW_CTR.format(ctr=self.hosts.run([FIRST], "command -v ctr").strip()))
         wrapper.chmod(0o755)
@@ -92,8 +107,8 @@ def until(condition):
 
 
 def save(cluster, name, text, on=FIRST, encoding="utf-8"):
-    cluster.hosts.path(on, FOLDER).mkdir(exist_ok=True)
     path = cluster.hosts.path(on, f"{FOLDER}/{name}")
+    path.parent.mkdir(parents=True, exist_ok=True)
     path.write_bytes(text.encode(encoding))
     return path
 
@@ -125,9 +140,9 @@ def addons(cluster):
 
 
 def connect(cluster, host, port):
-    """From outside the machines."""
+    """From outside the machines. `host` is a name or an address."""
     with network_of(cluster.hosts.switch.pid):
-        return socket.create_connection((cluster.hosts.addresses[host], port), timeout=3)
+        return socket.create_connection((cluster.hosts.addresses.get(host, host), port), timeout=3)
 
 
 def is_served(cluster, host, port):
@@ -147,10 +162,59 @@ def stalled_api_server(cluster):
 
 
 class TestOneMachine:
-    def test_a_file_becomes_an_application_on_the_machines_address(self, cluster):
-        until(lambda: is_served(cluster, FIRST, 80))
+    def test_a_file_becomes_an_application_on_the_machines_addresses(self, cluster):
+        until(lambda: is_served(cluster, FIRST, 80) and is_served(cluster, PUBLIC, 80))
 
-        assert field(cluster, "service/web", "status.loadBalancer.ingress[0].ip") == "10.0.0.11"
+        assert field(cluster, "service/web", "status.loadBalancer.ingress[*].ip") == PUBLIC
+
+    def test_a_pod_finds_an_imported_image_by_its_digest(self, cluster):
+        pinned = f"10.0.0.1:5000/app:1@{Image().manifest['digest']}"
+
+        until(lambda: cluster.kubectl(f"run pinned --image-pull-policy=Never --image={pinned}"))
+
+        until(lambda: field(cluster, "pod/pinned", "status.phase") == "Running")
+
+    def test_a_chart_with_repetitions_is_applied_in_its_folders_namespace(self, cluster):
+        save(cluster, "namespace=shop/chart.yaml", CHART)
+
+        assert until(lambda: field(cluster, "podtemplate/chart -n shop", "metadata.labels.app")) == "shop"
+        assert (
+            field(cluster, "podtemplate/chart -n shop", "template.spec.containers[0].env[*].value") == "last"
+        )
+        until(lambda: field(cluster, "giant/chart"))
+
+    @pytest.mark.slow
+    def test_a_renamed_service_gets_the_node_port_once_nothing_else_is_wrong_with_it(self, cluster):
+        spec = {"type": "NodePort", "ports": [{"port": 80, "nodePort": 30007}]}
+        save(cluster, "port.yaml", document("Service", "before", spec=spec))
+        until(lambda: field(cluster, "service/before"))
+
+        save(cluster, "port.yaml", document("Service", "not_valid", spec=spec))
+        until(lambda: addons(cluster)["port.yaml"]["state"] == "failing")
+        assert field(cluster, "service/before")
+        save(cluster, "port.yaml", document("Service", "after", spec=spec))
+
+        assert until(lambda: field(cluster, "service/after", "spec.ports[0].nodePort")) == "30007"
+
+    @pytest.mark.slow
+    def test_the_stock_ingress_replaces_nothing_of_the_owners(self, cluster):
+        cluster.kubectl("create clusterrole traefik --verb=get --resource=pods")
+        script = f"ln -s /bin/false /run/bin/curl; tern addon ingress; rm /run/bin/curl; ls {FOLDER}"
+
+        output = cluster.hosts.run([FIRST], script)
+
+        assert "Traefik is there already" in output and "traefik.yaml" not in output
+
+    @pytest.mark.slow
+    def test_a_value_that_the_api_repeats_stays_out_of_the_bundle(self, cluster):
+        path = save(cluster, "pin.yaml", config_map("pin", 555123987))
+        until(lambda: "555123987" in str(addons(cluster)))
+
+        bundle = cluster.hosts.run([FIRST], "tern doctor --bundle; cat tern-bundle.txt")
+
+        assert "Correct the file on master-1" in bundle and "555123987" not in bundle
+        path.unlink()
+        until(lambda: "pin.yaml" not in addons(cluster))
 
     def test_neither_a_long_import_nor_a_broken_archive_holds_up_the_node(self, cluster):
         until(lambda: cluster.ready_nodes() == [FIRST])

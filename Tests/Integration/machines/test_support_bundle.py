@@ -22,7 +22,7 @@ arguments:
 LOG = """
 info node: started with hunter-flag and hunter-variable
 warning node: cannot reach https://me:hunter-user@proxy.example/hunter-path?a=hunter-query
-{"level":"error","message":"was refused","token":"hunter-json"}
+{"level":"error","message":"cannot import hunter-word","token":"hunter-json"}
 """
 
 
@@ -48,7 +48,7 @@ def test_a_machine_that_runs_nothing_refuses_bad_labels_and_writes_a_bundle():
         bundle = cluster.hosts.run(["node-1"], script)
 
         assert "hunter" not in bundle
-        for kept in ("--max-pods=200", "--provider-id=[removed]", "proxy.example", "was refused", "MemTotal"):
+        for kept in ("--max-pods=200", "--provider-id=[removed]", "cannot import [removed]", "MemTotal"):
             assert kept in bundle
         broken = "echo '[' >/etc/tern/machine.yaml; tern doctor --bundle"
         assert "File exists" in cluster.refusal("node-1", broken)
@@ -78,5 +78,5 @@ def test_nodes_have_their_labels_and_taints_and_a_masters_bundle_has_no_key():
         private = [word for word in words if re.search(r"\d", word)]
         for name, first in (("up", JOURNAL), ("down", "systemctl stop tern")):
             bundle = cluster.hosts.run(["master-1"], f"{first}; tern doctor --bundle {name}; cat {name}")
-            assert "masters: master-1 10.0.0.11" in bundle and "tern join --master" in bundle
+            assert "masters: master-1 10.0.0.11" in bundle and "info master: " in bundle
             assert private and [word for word in private if word in bundle] == []

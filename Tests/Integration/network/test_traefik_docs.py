@@ -1,6 +1,7 @@
 """docs/start/https.md, and Ingress and Gateway API in docs/use/exposing-applications.md, work as written.
 
-The image is made of conda-forge's program, and the Gateway API's CRDs are those of the reference data.
+The image is made of conda-forge's program, an earlier patch release.
+The Gateway API's CRDs are those of the reference data.
 """
 
 import os
@@ -18,9 +19,9 @@ TRAEFIK = ROOT / ".build-tools/traefik/bin/traefik"
 GATEWAY_API = (
     ROOT / (os.environ.get("TERN_REFERENCE_DATA") or "../shared") / "samples/addons/gateway-api.json.gz"
 )
-# It stands in for the download, which fails until the file is there.
+# It stands in for the downloads, which fail until the file is there, and then have the wrong checksum.
 CURL = """#!/bin/sh
-case "$*" in *github.com*) exec gzip -dc /run/gateway-api.json.gz; esac
+case "$*" in *github*) exec gzip -dc /run/gateway-api.json.gz; esac
 exec {curl} "$@"
 """
 
@@ -44,7 +45,7 @@ def machine():
     if not TRAEFIK.exists():
         pytest.skip(f"needs {TRAEFIK}")
     page = (ROOT / "docs/start/https.md").read_text()
-    (name,) = re.findall(r"`(docker.io/library/traefik:\S+)`", page)
+    (name,) = re.findall(r"image=(docker.io/library/traefik:\S+)", page)
     script = blocks(page)[0]
     assert len(re.sub(r"<<'END'.*?\nEND", "", script, flags=re.DOTALL).splitlines()) <= 5
     with Hosts({"vm": "10.0.0.11"}) as hosts:
@@ -81,16 +82,15 @@ def test_an_ingress_gets_the_owners_certificate(machine):
 def test_traefik_serves_an_ingress_and_a_gateway(machine):
     hosts, _ = machine
     page = (ROOT / "docs/use/exposing-applications.md").read_text()
-    install, download, use = blocks(page.split("\n## Ingress and Gateway API\n")[1].split("\n## ")[0])
-    assert download.strip() in machine[1]
+    install, use = blocks(page.split("\n## Ingress and Gateway API\n")[1].split("\n## ")[0])
+    assert "fetch the file yourself" in machine[1]
     # Until the new routes are in force, the site would respond for their hosts.
     hosts.run(["vm"], "rm /etc/tern/addons/site.yaml; kubectl wait ingress/site --for=delete --timeout=2m")
     shutil.copy(GATEWAY_API, hosts.path("vm", "/run"))
+    assert "another file" in hosts.run(["vm"], install + "test ! -e /etc/tern/addons/gateway-api.yaml")
+    shutil.copy(GATEWAY_API, hosts.path("vm", "/etc/tern/addons"))
 
-    output = hosts.run(["vm"], install + use, timeout=400)
+    output = hosts.run(["vm"], use, timeout=400)
 
     assert output.split()[-2:] == [pod_of(hosts, "web")] * 2
-    again = (
-        "cd /etc/tern/addons; mv gateway-api.yaml mine.yaml; tern addon ingress; test ! -e gateway-api.yaml"
-    )
-    assert "there already" in hosts.run(["vm"], again)
+    assert "Gateway API are there already" in hosts.run(["vm"], install)

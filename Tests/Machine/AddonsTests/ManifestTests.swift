@@ -50,18 +50,52 @@ func parsed(_ text: String) -> Result<Manifest, AddonProblem> {
     #expect(record.entries == Manifest.unpack(record.packed))
   }
 
-  @Test func `a download must have the CRDs of Gateway API, and no other kind`() throws {
-    let crd = """
-      apiVersion: apiextensions.k8s.io/v1
-      kind: CustomResourceDefinition
-      metadata: {name: gatewayclasses.gateway.networking.k8s.io}
+  @Test func `a download must have its checksum`() throws {
+    var download = CRDDownload.gatewayAPI
+    download.sha256 = "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad"
 
-      """
+    #expect(try download.verified(Array("abc".utf8)) == Array("abc".utf8))
+    #expect(throws: (any Error).self) { try download.verified(Array("abc\n".utf8)) }
+  }
 
-    try GatewayAPIAddon.check(Array(crd.utf8))
-    for text in ["<html>Sign in</html>", crd + configMaps("a")] {
-      #expect(throws: (any Error).self) { try GatewayAPIAddon.check(Array(text.utf8)) }
+  @Test(arguments: [
+    "data: {k: new, k: new}", "data: {k: old, k: new}", "data: {j: old}\ndata: {k: new}",
+    "data: {k: old, <<: {k: new}}", "kind: ConfigMap\ndata: {k: new}",
+    "data: {k: new}\n---# next\n\u{FEFF}kind: List\nitems: []",
+  ])
+  func `what templates write means what it means to kubectl`(tail: String) throws {
+    #expect(try entries(configMaps("a") + tail).map { $0.object["data"] } == [["k": "new"]])
+  }
+
+  @Test func `JSON objects may follow each other, but none may be cut off`() throws {
+    let object = #"{"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "a\"}"}}"#
+
+    #expect(try entries("\(object)\r\n\(object)\(object)\n# end\n").map(\.line) == [1, 2, 2])
+    for tail in [String(object.dropLast()), "}", "word"] {
+      #expect(throws: AddonProblem.self) { try parsed(object + tail).get() }
     }
+  }
+
+  @Test func `a folder's namespace is for the objects that need one and name none`() throws {
+    let text = configMaps("a", "b, namespace: own") + "--- {apiVersion: v1, kind: Node, metadata: {name: c}}"
+
+    let manifest = try Manifest(
+      Array(text.utf8), namespace: NamespaceFolder.namespace(of: "namespace=shop/web/a.yaml"))
+
+    #expect(manifest.references.map(\.namespace) == ["shop", "own", ""])
+    #expect(try NamespaceFolder.namespace(of: "shop/namespace=a.yaml") == nil)
+    #expect(throws: AddonProblem.self) { try NamespaceFolder.namespace(of: "namespace=My Shop/a.yaml") }
+  }
+
+  @Test(arguments: [
+    ("v3.7.9", true), ("v2.11.60", true), (IngressAddon.version, false), ("v3.7", false), ("v10.0.0", false),
+  ])
+  func `an older Traefik is recognized`(tag: String, isOutdated: Bool) throws {
+    var record = AddonRecord(name: "x")
+
+    record.replace(with: try parsed(IngressAddon.manifest.replacing(IngressAddon.version, with: tag)).get())
+
+    #expect(IngressAddon.outdatedVersion(in: record) == (isOutdated ? tag : nil))
   }
 
   @Test func `the items of a list have their own lines, and JSON has its escapes`() throws {

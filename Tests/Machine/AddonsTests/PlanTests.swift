@@ -149,6 +149,29 @@ import Testing
     #expect(pruned == [])
   }
 
+  @Test(arguments: [(30080, true), (30081, false)])
+  func `the last Service is renamed without confirmation if it keeps its node port`(port: Int, isTaken: Bool)
+  {
+    func service(_ name: String, _ port: Int) -> String {
+      "apiVersion: v1\nkind: Service\nmetadata: {name: \(name)}\nspec: {ports: [{nodePort: \(port)}]}\n"
+    }
+    publish(["x": service("old", 30080)])
+
+    publish(["x": service("new", port)])
+
+    #expect(records.flatMap(\.retired).map(\.name) == (isTaken ? ["old"] : []))
+  }
+
+  @Test func `JSON that is cut between two objects prunes nothing`() {
+    let lines = ["a", "b"].map {
+      #"{"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "\#($0)"}}\#n"#
+    }
+    publish(["x.json": lines.joined()])
+
+    #expect(publish(["x.json": lines[0]]).problems["x.json"] != nil && pruned == [])
+    #expect(publish(["x.json": "[\(lines[0])]"]).problems.isEmpty && pruned == ["b"])
+  }
+
   @Test func `a file that only begins like a deleted one holds nothing back`() {
     publish(["x": configMaps("shared", "a"), "y": configMaps("shared", "b")])
 

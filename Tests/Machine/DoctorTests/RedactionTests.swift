@@ -12,27 +12,31 @@ struct RedactionTests {
     #"in "a": cut at "hunter2"#, "line 3: found 'hunter2'", "body {data: {a: hunter2}}",
     "got abcdef.hunter2abcdefghi", "got eyJhbGciOiJSUzI1NiJ9.e30.hunter2", "got aB/CdE+FGh/hunter2/XYZ",
     "-----BEGIN PRIVATE KEY-----\nMIGHAgEAMBMGByqGSM49\nhunter2=\n-----END PRIVATE KEY-----",
-    "cannot use correct hunter2 here",
+    "cannot use correct hunter2 here", "hunter2", "error=hunter2", "index=hunter2", "10.0.0.1:hunter2",
+    ".env[0].value:hunter2: field not declared in schema", "2026-01-31T12:00:00.000Z info node: hunter2",
   ])
   func aCredentialIsRemoved(text: String) {
-    let redacted = Redaction(values: ["correct", "correct hunter2"]).text(text)
+    let redacted = Redaction().text(text)
 
     #expect(!redacted.contains("hunter2") && redacted.contains(Redaction.mark))
   }
 
-  @Test(arguments: [
-    "", "2026-01-31T12:00:00.000Z info master: became leader term=3 member=8e9e05c52164694d",
-    "the node's pod default/web-7d4b9c8f6d-x2x7k is in ContainerCreating",
-    "cannot reach https://10.0.0.11:6443 or read /var/lib/tern/cluster.json",
-    "node: --kubelet-arg=--max-pods=200 --profiling=false",
-  ])
-  func anOrdinaryLineStays(text: String) {
-    #expect(Redaction(values: ["", "info"]).text(text) == text)
+  @Test(arguments: ["73910482", "1234", "password", "cannot", "!?%", "correct horse battery"])
+  func aPasswordNeedNotLookLikeOne(password: String) {
+    #expect(Redaction().text("cannot import \(password)") == "cannot import [removed]")
   }
 
-  @Test func aLongLineIsCutBetweenWords() {
-    let start = String(repeating: "a ", count: 992)
+  @Test(arguments: [
+    "", "2026-01-31T12:00:00.000Z warning master: leadership transfer failed peer=master-2 term=3",
+    "cannot import: https://10.0.0.11:6443, [fd00::1]:80 (10.244.0.0/16) 90 s", "Raft/Leader.swift:12:",
+  ])
+  func whatIsKnownStays(text: String) {
+    #expect(Redaction(known: ["master-2"]).text(text) == text)
+  }
 
-    #expect(Redaction().text(start + "abcdef.0123456789abcdef") == start + Redaction.mark)
+  @Test func aFlagKeepsOnlyAnAmountOrABoolean() {
+    let words = ["--kubelet-arg=--max-pods=200", "--profiling=false", "--pin=1234", "1234"]
+
+    #expect(words.map(Redaction.argument) == [words[0], words[1], "--pin=[removed]", "[removed]"])
   }
 }

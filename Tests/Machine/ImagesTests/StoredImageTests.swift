@@ -33,6 +33,14 @@ import Testing
     #expect(try StoredImage.removal(of: name, from: images) == removed)
   }
 
+  @Test(arguments: ["host:5000/app:1", "host:5000/app:1@sha256:a"])
+  func `an imported image gets the name that a pinned pod asks for`(name: String) {
+    let names = StoredImage(name: name, digest: "sha256:a", size: "").importNames
+
+    #expect(names == ["host:5000/app:1", "host:5000/app:1@sha256:a", "host:5000/app@sha256:a"])
+    #expect(StoredImage(name: names[2], digest: "sha256:a", size: "").importNames == [])
+  }
+
   @Test(arguments: [BuiltInImages.pause, "registry.k8s.io/pause:3.6"])
   func `the sandbox image stays`(name: String) {
     #expect(throws: (any Error).self) { try StoredImage.removal(of: name, from: images) }

@@ -55,6 +55,11 @@ struct KubeletNodeOptions: ParsableArguments {
   var nodeIP: String?
 
   @Option(
+    name: .customLong("node-external-ip"),
+    help: ArgumentHelp("The node's public address, or one of each family.", valueName: "addresses"))
+  var nodeExternalIP: String?
+
+  @Option(
     name: .customLong("require-node-ip"), defaultAsFlag: true, parsing: .next,
     help: ArgumentHelp("Report the node as not ready while no link has its address.", valueName: "bool"))
   var requireNodeIP: BooleanArgument?
@@ -102,6 +107,7 @@ struct KubeletNodeOptions: ParsableArguments {
   func flags() throws -> [KubeletFlag] {
     [
       KubeletFlag("--node-ip", list: nodeIP),
+      KubeletFlag("--node-external-ip", list: nodeExternalIP),
       try KubeletFlag("--require-node-ip", "--require-node-ip", requireNodeIP),
       try KubeletFlag("--node-labels", pairs: nodeLabels.joined(separator: ",")),
       KubeletFlag("--register-with-taints", "registerWithTaints", json: try taints()),

@@ -117,12 +117,19 @@ struct NodeLoadBalancers: LoadBalancerProvider {
   /// While no node qualifies, the last addresses stay, and with them the Service's claim to its ports.
   private static func addresses(for service: Service, in cache: Cache) -> [IPAddress] {
     let families = service.spec.ipFamilies.compactMap(IPAddress.Family.init)
-    let addresses = families.flatMap { family in
-      let nodes = cache.keys(HolderChoice.eligibleNodes, family.rawValue).map(\.name)
-      return HolderChoice.preferred(nodes, for: service, in: cache).sorted().prefix(
-        maxAddresses / families.count
-      )
-      .compactMap { cache.get(Node.self, name: $0)?.ipAddresses.first { $0.family == family } }
+    let addresses = families.flatMap { family -> ArraySlice<IPAddress> in
+      let names = cache.keys(HolderChoice.eligibleNodes, family.rawValue).map(\.name)
+      func preferred(_ address: (Node) -> IPAddress?) -> [IPAddress] {
+        var found: [String: IPAddress] = [:]
+        for name in names { found[name] = cache.get(Node.self, name: name).flatMap(address) }
+        return HolderChoice.preferred(found.keys.sorted(), for: service, in: cache).sorted().compactMap {
+          found[$0]
+        }
+      }
+      // The list ends up in DNS, where a private address among public ones would fail some clients.
+      let external = preferred { $0.externalAddress(of: family) }
+      let listed = external.isEmpty ? preferred { $0.ipAddresses.first { $0.family == family } } : external
+      return listed.prefix(maxAddresses / families.count)
     }
     return addresses.isEmpty && !service.sharedPorts.isEmpty ? service.loadBalancerAddresses : addresses
   }

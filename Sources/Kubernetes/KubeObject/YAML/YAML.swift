@@ -43,9 +43,12 @@ package enum YAML {
     package var line = 1
     /// The lines of the items of its top-level sequences, such as the `items` of a List. They may be unknown.
     package var itemLines: [Int] = []
+    /// The top-level keys that were given again with another value, each with the line where that first happened.
+    package var replacedKeys: [String: Int] = [:]
   }
 
-  /// Reads all documents that are not empty, and throws at a repeated key. The limits are for all together.
+  /// Reads all documents that are not empty, as kubectl does: the last value of a repeated key counts. The limits
+  /// are for all documents together.
   package static func documents(_ bytes: [UInt8], limits: JSONLimits) throws(YAMLError) -> [LocatedDocument] {
     let text = try utf8(bytes)
     guard text.count <= limits.maxBytes, directiveBytes(text) <= maxDirectiveBytes else {
@@ -56,10 +59,13 @@ package enum YAML {
       }
     } catch {
       // Only libyaml knows lines, but it does not take all JSON.
-      guard let tree = try? JSONTape(text, limits: limits).root.tree(), tree.duplicates.isEmpty else {
-        throw error
+      let documents = JSONStream.values(in: text)?.map { line, bytes in
+        (try? JSONTape(Array(bytes), limits: limits).root.tree()).map {
+          LocatedDocument(value: withResolvedNumbers($0.value), line: line)
+        }
       }
-      return [LocatedDocument(value: withResolvedNumbers(tree.value))]
+      guard let documents, !documents.isEmpty, !documents.contains(where: { $0 == nil }) else { throw error }
+      return documents.compactMap { $0 }
     }
   }
 

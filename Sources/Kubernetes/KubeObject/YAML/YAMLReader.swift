@@ -35,6 +35,7 @@ struct YAMLReader {
   private var totalDepth = 0
   private var line = 1
   private var itemLines: [Int] = []
+  private var replacedKeys: [String: Int] = [:]
   private var duplicateKeys: [String] = []
 
   private init(_ parser: UnsafeMutablePointer<yaml_parser_t>, _ limits: JSONLimits, isStrict: Bool) {
@@ -60,12 +61,15 @@ struct YAMLReader {
     -> [YAML.LocatedDocument]
   {
     var documents: [YAML.LocatedDocument] = []
-    try withReader(of: text, limits, isStrict: true) { reader throws(YAMLError) in
+    try withReader(of: text, limits, isStrict: false) { reader throws(YAMLError) in
       while case let event = try reader.next(), case let line = reader.line,
         let value = try reader.node(event, depth: 0)?.value
       {
-        if !value.isNull { documents.append(.init(value: value, line: line, itemLines: reader.itemLines)) }
-        (reader.itemLines, reader.totalDepth) = ([], 0)
+        if !value.isNull {
+          documents.append(
+            .init(value: value, line: line, itemLines: reader.itemLines, replacedKeys: reader.replacedKeys))
+        }
+        (reader.itemLines, reader.replacedKeys, reader.totalDepth) = ([], [:], 0)
       }
     }
     return documents
@@ -211,7 +215,10 @@ struct YAMLReader {
         try merge(member.value, into: &object, line: valueLine)
       } else {
         let name = try name(of: key.value)
-        if isStrict, !written.insert(ExactText(name)).inserted { throw Self.repeated(name, line: keyLine) }
+        if isStrict || depth == 0, !written.insert(ExactText(name)).inserted {
+          if isStrict { throw Self.repeated(name, line: keyLine) }
+          if replacedKeys[name] == nil, object[name] != member.value { replacedKeys[name] = keyLine }
+        }
         if object.insert(name, member.value) { noteDuplicate(key.value, line: valueLine) }
       }
     }

@@ -14,6 +14,8 @@ struct ApplicationPlan: Sendable {
   private(set) var applies: [(addon: String, entry: Manifest.Entry, path: String)] = []
   /// A retired object that is not among them is only forgotten. The path is nil while the kind's server is down.
   private(set) var prunes: [(addon: String, reference: ObjectReference, path: String?)] = []
+  /// The namespaces that folders name, and no file defines. They are created if they are missing, and never changed.
+  private(set) var namespaces: [(addon: String, name: String)] = []
   private(set) var problems: [String: [AddonProblem]] = [:]
 
   init(_ records: [AddonRecord], discovery: Discovery) {
@@ -42,6 +44,12 @@ struct ApplicationPlan: Sendable {
       }
     }
     for record in records {
+      if let name = try? NamespaceFolder.namespace(of: record.name),
+        wanted[["", "Namespace", "", name]] == nil,
+        record.references.contains(where: { $0.namespace == name })
+      {
+        namespaces.append((record.name, name))
+      }
       for reference in record.retired where wanted[reference.identity(in: discovery)] == nil {
         let path = reference.path(in: discovery)
         if path != nil || discovery.stale.contains(reference.apiVersion) {

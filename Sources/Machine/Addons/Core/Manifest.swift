@@ -39,6 +39,8 @@ package struct Manifest: Sendable {
   let entries: [Entry]
   /// Nil if the last line is `endMarker`, or the file is compressed. Both show that it is complete.
   let openEnd: OpenEnd?
+  /// Whether all objects stand in one List or array. In JSON, such a file does not parse if it is cut off.
+  let isOneList: Bool
 
   var references: [ObjectReference] { entries.map(\.reference) }
 
@@ -49,12 +51,20 @@ package struct Manifest: Sendable {
       && [".yaml", ".yml", ".json"].contains { name.hasSuffix($0) || name.hasSuffix($0 + ".gz") }
   }
 
-  package init(_ file: [UInt8]) throws(AddonProblem) {
+  /// `namespace` is for the objects that name none.
+  package init(_ file: [UInt8], namespace: String? = nil) throws(AddonProblem) {
     let isCompressed = file.starts(with: [0x1F, 0x8B])
     guard let bytes = isCompressed ? Gzip.expand(file, upTo: Self.limits.maxBytes) : file else {
       throw AddonProblem(message: "the gzip data is cut off, corrupt, or over 32 MiB")
     }
-    let entries = try Self.entries(of: bytes)
+    let documents: [YAML.LocatedDocument]
+    do { documents = try YAML.documents(Self.withPlainSeparators(bytes), limits: Self.limits) } catch {
+      throw Self.problem(error, in: bytes)
+    }
+    isOneList = documents.count == 1 && Self.items(of: documents[0].value) != nil
+    let entries = try Self.entries(of: documents).map {
+      Entry(line: $0.line, object: NamespaceFolder.placing($0.object, in: namespace))
+    }
     let list = JSONValue.array(entries.map { ["line": .integer(Int64($0.line)), "object": $0.object] })
     // `Truncation` needs the order of fields.
     let text = list.encoded()
@@ -67,6 +77,21 @@ package struct Manifest: Sendable {
     (self.packed, self.entries) = (packed, entries)
     digest = Hex.encode(SHA256.hash(list.encodedSorted()))
     openEnd = isCompressed ? nil : Self.openEnd(of: bytes)
+  }
+
+  /// kubectl splits a file at `---` before it parses the parts. So a comment needs no space there, and each part may
+  /// have the byte order mark of the file that it came from.
+  private static func withPlainSeparators(_ bytes: [UInt8]) -> [UInt8] {
+    var result: [UInt8] = []
+    var followsSeparator = false
+    for var line in bytes.split(separator: 0x0A, omittingEmptySubsequences: false) {
+      if followsSeparator, line.starts(with: "\u{FEFF}".utf8) { line = line.dropFirst(3) }
+      followsSeparator = line.starts(with: "---".utf8)
+      result += line.starts(with: "---#".utf8) ? line.prefix(3) : line
+      result.append(0x0A)
+    }
+    result.removeLast()
+    return result
   }
 
   private static func openEnd(of bytes: [UInt8]) -> OpenEnd? {
@@ -88,12 +113,15 @@ package struct Manifest: Sendable {
     return list?.array?.map { Entry(line: $0["line"]?.int ?? 1, object: $0.value(at: "object")) }
   }
 
-  private static func entries(of bytes: [UInt8]) throws(AddonProblem) -> [Entry] {
-    let documents: [YAML.LocatedDocument]
-    do { documents = try YAML.documents(bytes, limits: limits) } catch { throw problem(error, in: bytes) }
+  /// Nil if the value is no list.
+  private static func items(of value: JSONValue) -> [JSONValue]? {
+    value.array ?? (value.kind.hasSuffix("List") ? value["items"]?.array : nil)
+  }
+
+  private static func entries(of documents: [YAML.LocatedDocument]) throws(AddonProblem) -> [Entry] {
     var entries: [Entry] = []
     func add(_ value: JSONValue, line: Int, itemLines: [Int]) throws(AddonProblem) {
-      guard let items = value.array ?? (value.kind.hasSuffix("List") ? value["items"]?.array : nil) else {
+      guard let items = Self.items(of: value) else {
         return entries.append(Entry(line: line, object: try applicable(value, line: line)))
       }
       for (index, var item) in items.enumerated() {
@@ -105,7 +133,14 @@ package struct Manifest: Sendable {
         try add(item, line: itemLines.count == items.count ? itemLines[index] : line, itemLines: [])
       }
     }
-    for document in documents { try add(document.value, line: document.line, itemLines: document.itemLines) }
+    for document in documents {
+      // kubectl drops the earlier object without a word, and here it would be pruned.
+      if let line = ["kind", "metadata"].compactMap({ document.replacedKeys[$0] }).min() {
+        throw AddonProblem(
+          line: line, message: "the object has a second kind or metadata; put `---` between two objects")
+      }
+      try add(document.value, line: document.line, itemLines: document.itemLines)
+    }
     guard !entries.isEmpty else {
       throw AddonProblem(line: 1, message: "the file has no object; to remove the add-on, delete the file")
     }

@@ -14,6 +14,7 @@ struct ObjectReference: Hashable, Sendable, Codable, CustomStringConvertible {
   }
 
   var description: String { "\(kind) \(namespace.isEmpty ? "" : namespace + "/")\(name)" }
+  var isService: Bool { kind == "Service" && apiVersion == "v1" }
   var isCRD: Bool { kind == "CustomResourceDefinition" && type.group == "apiextensions.k8s.io" }
 
   var type: GroupVersionKind {

@@ -107,8 +107,12 @@ struct PublicationPlan: Sendable {
     of manifest: Manifest, named name: String, after earlier: [AddonRecord], present: Set<ObjectReference>
   ) -> AddonProblem? {
     guard let end = manifest.openEnd else { return nil }
-    // JSON that is cut off does not parse.
-    guard end.isWithinLine || !name.lowercased().hasSuffix(".json") else { return nil }
+    // JSON that is cut off does not parse, unless the cut falls between two values.
+    if !end.isWithinLine, name.lowercased().hasSuffix(".json"),
+      manifest.isOneList || earlier.allSatisfy({ $0.entries.count <= manifest.entries.count })
+    {
+      return nil
+    }
     let losses = earlier.compactMap { Truncation.loss(from: $0.entries, to: manifest, present: present) }
     return losses.first.map { cutOff(at: end, before: $0) }
   }

@@ -10,8 +10,19 @@ enum Truncation {
   /// What has followed the place where `new` ends, or nil. Objects in `present` have only moved.
   ///
   /// A renamed last object counts as lost: a version that adds an object before it, and is cut there, has the same bytes.
+  /// The exception is a Service that takes over another's allocation, because no version can have both.
   static func loss(from old: [Manifest.Entry], to new: Manifest, present: Set<ObjectReference>) -> String? {
     guard let last = new.entries.last, let end = new.openEnd else { return nil }
+    let old = old.map { entry in
+      guard !present.contains(entry.reference),
+        ServiceAllocations(of: [entry.object]).areWanted(by: last.object)
+      else { return entry }
+      var renamed = entry
+      for field in ["name", "namespace"] {
+        renamed.object["metadata"]?[field] = last.object.at("metadata", field)
+      }
+      return renamed
+    }
     let places = Dictionary(zip(old.map { key($0.reference) }, old.indices)) { _, later in later }
     let reached = new.references.compactMap { places[key($0)] }.last ?? -1
     // Within a line a cut is likely, so any missing object may have moved behind it.

@@ -36,25 +36,15 @@ package struct AddonApplier: Sendable {
     let isSettled = Clocks.uptime - changedAt >= .seconds(2)
     let discovery = Discovery(try await client.discoveryDocuments())
     let plan = ApplicationPlan(records, discovery: discovery)
-    var problems = plan.problems
-    let before = exchange(&applied, with: [:])
-    for (addon, entry, path) in plan.applies {
-      let digest = digests[addon] ?? ""
-      do throws(APIStatus) {
-        let known = before[path].flatMap { $0.digest == digest ? $0.resourceVersion : nil }
-        applied[path] = (digest, try await Self.apply(entry.object, at: path, unlessAt: known, client))
-      } catch {
-        try Task.checkCancellation()
-        let message = ApplicationPlan.explanation(of: error, for: entry.reference)
-        problems[addon, default: []].append(AddonProblem(line: entry.line, message: message))
-      }
-    }
+    var problems = try await apply(plan, client)
     guard isSettled else { return .seconds(2) }
     var results: [AddonRecord] = []
     for var record in records {
       (record.appliedDigest, record.problems) = (record.digest, problems[record.name] ?? [])
       // A file that was cut off within an object usually has that one refused.
-      if record.problems.isEmpty { await prune(&record, among: records, plan, discovery, client) }
+      let due =
+        record.problems.isEmpty ? Set(record.retired) : await replacedServices(of: record.name, plan, client)
+      await prune(due, of: &record, among: records, plan, discovery, client)
       record.problems = Array(record.problems.prefix(Self.maxProblems))
       problems[record.name] = record.problems
       results.append(record)
@@ -78,6 +68,59 @@ package struct AddonApplier: Sendable {
     return texts.isEmpty ? Self.driftInterval : min(Clocks.uptime - changedAt, Self.driftInterval)
   }
 
+  /// Returns the problems of each add-on.
+  private mutating func apply(_ plan: ApplicationPlan, _ client: KubeClient) async throws -> [String:
+    [AddonProblem]]
+  {
+    var problems = plan.problems
+    for (addon, name) in plan.namespaces {
+      do throws(APIStatus) {
+        let path = RequestText.path(.namespaces, namespace: "", name: name)
+        guard try await Self.get(path, client) == nil else { continue }
+        try await Self.apply(
+          ["apiVersion": "v1", "kind": "Namespace", "metadata": ["name": .string(name)]], at: path, client)
+      } catch {
+        problems[addon, default: []].append(
+          AddonProblem(message: "cannot create the namespace \(name): \(error.message.prefix(500))"))
+      }
+    }
+    let before = exchange(&applied, with: [:])
+    for (addon, entry, path) in plan.applies {
+      let digest = digests[addon] ?? ""
+      do throws(APIStatus) {
+        let known = before[path].flatMap { $0.digest == digest ? $0.resourceVersion : nil }
+        applied[path] = (digest, try await Self.apply(entry.object, at: path, unlessAt: known, client))
+      } catch {
+        try Task.checkCancellation()
+        let message = ApplicationPlan.explanation(of: error, for: entry.reference)
+        problems[addon, default: []].append(AddonProblem(line: entry.line, message: message))
+      }
+    }
+    return problems
+  }
+
+  /// Returns the retired Services whose node ports or addresses are all that a refused Service lacks, as after a rename.
+  ///
+  /// They must go before their successor can come. A dry run shows first that nothing else is wrong with it.
+  private func replacedServices(of addon: String, _ plan: ApplicationPlan, _ client: KubeClient) async -> Set<
+    ObjectReference
+  > {
+    var retired: [ObjectReference: JSONValue] = [:]
+    for case (addon, let reference, let path?) in plan.prunes where reference.isService {
+      if let live = try? await Self.get(path, client), ApplicationPlan.mayPrune(live) {
+        retired[reference] = live
+      }
+    }
+    let held = ServiceAllocations(of: Array(retired.values))
+    var replaced: Set<ObjectReference> = []
+    for (_, entry, path) in plan.applies where applied[path] == nil && held.areWanted(by: entry.object) {
+      guard (try? await Self.apply(held.removed(from: entry.object), at: path, isDryRun: true, client)) != nil
+      else { continue }
+      replaced.formUnion(retired.filter { ServiceAllocations(of: [$1]).areWanted(by: entry.object) }.keys)
+    }
+    return replaced
+  }
+
   private static func digests(of records: [AddonRecord]) -> [String: String] {
     Dictionary(records.map { ($0.name, $0.digest) }) { first, _ in first }
   }
@@ -90,7 +133,8 @@ package struct AddonApplier: Sendable {
     return leader == nil || leader?.name == machine.configuration.name
   }
 
-  private static func get(_ path: String, accept: String = "application/json", _ client: KubeClient)
+  /// Returns nil if there is no such object.
+  static func get(_ path: String, accept: String = "application/json", _ client: KubeClient)
     async throws(APIStatus) -> JSONValue?
   {
     do { return try await client.raw("GET", path, accept: accept).json() } catch {
@@ -100,30 +144,40 @@ package struct AddonApplier: Sendable {
   }
 
   /// Returns the object's resource version.
+  @discardableResult
   private static func apply(
-    _ object: JSONValue, at path: String, unlessAt version: String?, _ client: KubeClient
+    _ object: JSONValue, at path: String, unlessAt version: String? = nil, isDryRun: Bool = false,
+    _ client: KubeClient
   )
     async throws(APIStatus) -> String
   {
     if let version, try await get(path, accept: metadataOnly, client)?.resourceVersion == version {
       return version
     }
-    return try await client.raw(
-      "PATCH", path,
-      query: [
-        ("fieldManager", ApplicationPlan.fieldManager), ("force", "true"), ("fieldValidation", "Strict"),
-      ],
-      body: object.encoded(), contentType: PatchType.apply.rawValue
-    ).json().resourceVersion
+    do {
+      return try await client.raw(
+        "PATCH", path,
+        query: [
+          ("fieldManager", ApplicationPlan.fieldManager), ("force", "true"), ("fieldValidation", "Strict"),
+        ] + (isDryRun ? [("dryRun", "All")] : []),
+        body: ApplyConfiguration.of(object).encoded(), contentType: PatchType.apply.rawValue
+      ).json().resourceVersion
+    } catch {
+      let reduced = ApplyConfiguration.withoutNulls(
+        at: Set(error.details?.causes.map(\.field) ?? []), in: object)
+      guard reduced != object else { throw error }
+      return try await apply(reduced, at: path, isDryRun: isDryRun, client)
+    }
   }
 
   private func prune(
-    _ record: inout AddonRecord, among records: [AddonRecord], _ plan: ApplicationPlan,
+    _ due: Set<ObjectReference>, of record: inout AddonRecord, among records: [AddonRecord],
+    _ plan: ApplicationPlan,
     _ discovery: Discovery,
     _ client: KubeClient
   ) async {
-    record.retired = []
-    for (addon, reference, path) in plan.prunes where addon == record.name {
+    record.retired.removeAll(where: due.contains)
+    for (addon, reference, path) in plan.prunes where addon == record.name && due.contains(reference) {
       do {
         guard let path else { throw CommandFailure("the server of its kind does not respond") }
         guard let live = try await Self.get(path, client) else { continue }

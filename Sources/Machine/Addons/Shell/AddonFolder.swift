@@ -41,7 +41,7 @@ package struct AddonFolder: Sendable, Equatable {
       } catch {
         throw AddonProblem(message: "cannot be read: \(error.cause)")
       }
-      return try Manifest(bytes)
+      return try Manifest(bytes, namespace: NamespaceFolder.namespace(of: name))
     }
   }
 

@@ -1,117 +1,119 @@
-/// Removes from free text, such as a log, whatever could be a credential or the content of a Secret.
+internal import KubeObject
+
+/// Reduces free text, such as a log, to what is known to be harmless.
 ///
-/// It prefers to remove too much. Messages quote their input, so all quoted text goes.
+/// An error can repeat any part of its input in any form, so no pattern finds all secrets. This keeps only the
+/// phrases that stand in Tern's source, and a few kinds of values. In `cannot import a.tar: bad hunter2 at 10.0.0.1`,
+/// the source has `cannot import`, and the last word is an address. What stays is `cannot import [removed] 10.0.0.1`.
 struct Redaction {
   static let mark = "[removed]"
-  private static let maxLineLength = 2000
-  /// The rest of a line goes after any of these.
-  private static let markers = [
-    "token", "secret", "passw", "passphrase", "credential", "authorization", "bearer", "cookie", "key=",
-    "key:", "-----begin",
-  ]
+  private static let maxWords = 300
+  /// What may surround a word. scripts/generate-message-phrases strips the same.
+  private static let punctuation = Set(",.:;()`")
+  private static let levels = words("trace debug info notice warning error critical")
+  /// Messages that consist of one fixed word.
+  private static let verbs = words(
+    "starting started stopping stopped serving listening imported pruned add-on")
+  private static let units = words("ms s seconds minutes hours days bytes KiB MiB GiB %")
+  /// Keys of the log's metadata whose values Tern counts itself.
+  private static let counters = words(
+    "term index revision pid signal status bytes size limit omitted checkpoint")
+  private static let keys = counters.union(words("error cause reason peer leader member node address name"))
+  /// Parts of the names of flags whose values are amounts.
+  private static let amountNames = words(
+    "max min port timeout interval period duration seconds delay size count qps burst v")
 
-  /// The longest come first, since one may contain another.
-  private let values: [String]
+  /// The phrases by their first word.
+  private let phrases: [Substring: [[Substring]]]
 
-  /// `values` go wherever they stand, unless they are so short that they would match by chance.
-  init(values: [String] = []) {
-    self.values = Set(values).filter { $0.count >= 6 }.sorted { ($0.count, $0) > ($1.count, $1) }
+  /// `known` has further phrases or single words that may be shown, such as the masters' names.
+  init(known: [String] = []) {
+    let all = (phraseTable.split(separator: "\n") + known.map { $0[...] }).map {
+      $0.split(separator: " ").map(Self.bare)
+    }
+    phrases = Dictionary(grouping: all) { $0.first ?? "" }
   }
 
   func text(_ text: String) -> String {
-    text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).map(line).joined(
-      separator: "\n")
+    text.split(whereSeparator: \.isNewline).map(line).joined(separator: "\n")
   }
 
-  /// Splits a word of a command line into what may be shown, and the value that may not.
-  static func argument(_ word: String) -> (shown: String, hidden: String?) {
+  /// Keeps the name of a flag, and its value if that is a boolean or an amount.
+  static func argument(_ word: String) -> String {
     // A flag may pass another on, as in `--kubelet-arg=--max-pods=200`.
     let parts = word.split(separator: "=", omittingEmptySubsequences: false)
     let names = parts.prefix {
       $0.hasPrefix("--") && $0.allSatisfy { $0.isLowercase || $0.isNumber || $0 == "-" }
     }
     let value = parts.dropFirst(names.count).joined(separator: "=")
-    let isAmount = value.count <= 5 && value.allSatisfy { $0.isNumber || ".smhKMGiB".contains($0) }
-    if isAmount || value == "true" || value == "false" { return (word, nil) }
-    return (names.map { $0 + "=" }.joined() + mark, value)
+    let isAmount =
+      names.last?.split(separator: "-").contains(where: amountNames.contains) == true
+      && value.allSatisfy { $0.isNumber || ".smhKMGiB".contains($0) }
+    return isAmount || ["", "true", "false"].contains(value) ? word : names.map { $0 + "=" }.joined() + mark
   }
 
   private func line(_ line: Substring) -> String {
-    let known = values.reduce(String(line)) { $0.replacing($1, with: Self.mark) }
-    // The last line of a key may be too short to be recognized as random.
-    if !known.isEmpty, known.allSatisfy(Self.isBase64) { return Self.mark }
-    let unquoted = Self.withoutQuotations(known)
-    var words = unquoted.prefix(Self.maxLineLength).split(separator: " ", omittingEmptySubsequences: false)
-    if unquoted.count > Self.maxLineLength { words[words.count - 1] = Self.mark[...] }
-    let lowercased = unquoted.lowercased()
-    let markers = Self.markers.filter { lowercased.contains($0) }
-    var result: [String] = []
-    var followsFlag = false
-    for word in words {
-      let shown = followsFlag ? Self.argument(String(word)).shown : Self.word(word)
-      let name = word.prefix { $0.isUppercase || $0.isNumber || $0 == "_" }
-      let isVariable = !name.isEmpty && word.dropFirst(name.count).hasPrefix("=")
-      if isVariable || markers.contains(where: { word.lowercased().contains($0) }) {
-        result += [String(shown.prefix { $0 != "=" && $0 != ":" }), Self.mark]
-        break
+    var words = line.split(separator: " ", maxSplits: Self.maxWords)
+    var bare = words.map(Self.bare)
+    var position = Self.headerLength(of: words)
+    var result = words[..<position].joined(separator: " ")
+    var separator = result.isEmpty ? "" : " "
+    while position < words.count {
+      let length = harmlessLength(of: bare[position...])
+      let pair = words[position].split(separator: "=", maxSplits: 1)
+      if length > 0 {
+        result += separator + words[position..<position + length].joined(separator: " ")
+      } else if !result.hasSuffix("="), pair.count == 2, Self.keys.contains(pair[0]) {
+        // The value is judged like any other word.
+        result += "\(separator)\(pair[0])="
+        (words[position], bare[position], separator) = (pair[1], Self.bare(pair[1]), "")
+        continue
+      } else if !result.hasSuffix(Self.mark) {
+        result += separator + Self.mark
       }
-      result.append(shown)
-      if !word.isEmpty { followsFlag = word.hasPrefix("--") && !word.contains("=") }
+      position += max(length, 1)
+      separator = " "
     }
-    return result.joined(separator: " ")
+    return result
   }
 
-  /// Removes all from the first quote or brace to the last, which needs no knowledge of how they nest.
-  private static func withoutQuotations(_ line: String) -> String {
-    func opens(_ index: String.Index) -> Bool {
-      line[index] == "'" ? line[..<index].last?.isLetter != true : line[index] == "\"" || line[index] == "{"
-    }
-    guard let start = line.indices.first(where: opens) else { return line }
-    let rest = line[start...].dropFirst()
-    let tail =
-      rest.lastIndex(of: line[start] == "{" ? "}" : line[start]).map { rest[$0...].dropFirst() } ?? ""
-    let isClosed = !tail.indices.contains(where: opens) && line.count { $0 == "\"" } % 2 == 0
-    return String(line[..<start]) + mark + (isClosed ? String(tail) : "")
+  /// Counts the words of `TIME LEVEL COMPONENT:`, and a verb that follows them.
+  private static func headerLength(of words: [Substring]) -> Int {
+    guard words.count > 3, Timestamp(rfc3339: String(words[0])) != nil, levels.contains(words[1]),
+      words[2].hasSuffix(":")
+    else { return 0 }
+    return verbs.contains(words[3]) ? 4 : 3
   }
 
-  private static func word(_ word: Substring) -> String {
-    if let flag = word.firstRange(of: "--"), word[flag.upperBound...].contains("=") {
-      return withoutRandomText(
-        withoutURL(word[..<flag.lowerBound]) + argument(String(word[flag.lowerBound...])).shown)
+  /// Counts the words at the start that may be shown.
+  private func harmlessLength(of words: ArraySlice<Substring>) -> Int {
+    guard let word = words.first else { return 0 }
+    if let length = phrases[word]?.filter({ words.starts(with: $0) }).map(\.count).max() { return length }
+    if word.count <= 6, Double(word) != nil, let unit = words.dropFirst().first, Self.units.contains(unit) {
+      return 1 + max(1, harmlessLength(of: words.dropFirst()))
     }
-    return withoutRandomText(withoutURL(word))
+    let pair = word.split(separator: "=", maxSplits: 1)
+    let isCounter = pair.count == 2 && Self.counters.contains(pair[0]) && Int(pair[1]) != nil
+    return isCounter || Self.isPlace(word) ? 1 : 0
   }
 
-  /// Of a URL only the scheme and the host stay: a webhook's path may be its password.
-  private static func withoutURL(_ word: Substring) -> String {
-    guard let scheme = word.firstRange(of: "://") else {
-      if let at = word.lastIndex(of: "@"), word[..<at].contains(":") { return mark }
-      return word.firstIndex(of: "?").map { String(word[...$0]) + mark } ?? String(word)
+  /// Whether the word is an IP address, a network or a file of source code, perhaps with a port or a line.
+  private static func isPlace(_ word: Substring) -> Bool {
+    var place = word.hasPrefix("https://") ? word.dropFirst("https://".count) : word
+    if IPAddress(place) != nil || CIDR(String(place)) != nil { return true }
+    guard let colon = place.lastIndex(of: ":"), UInt16(place[colon...].dropFirst()) != nil else {
+      return false
     }
-    let start = withoutURL(word[..<scheme.lowerBound]) + "://"
-    let authority = word[scheme.upperBound...].prefix { !"/?#".contains($0) }
-    let path = word[authority.endIndex...]
-    guard !path.contains("@") else { return start + mark }
-    let host = authority.lastIndex(of: "@").map { mark + String(authority[$0...]) } ?? String(authority)
-    return start + host + (path.isEmpty ? "" : "/" + mark)
+    place = place[..<colon]
+    if place.hasSuffix(".swift") { return place.dropLast(6).allSatisfy { $0.isLetter || "/+2".contains($0) } }
+    return IPAddress(place.filter { $0 != "[" && $0 != "]" }) != nil
   }
 
-  private static func withoutRandomText(_ word: String) -> String {
-    guard word.utf8.count >= 16 else { return word }
-    let hasLongRun = word.split { !$0.isLetter && !$0.isNumber }.contains { run in
-      let isMemberID = run.count == 16 && run.allSatisfy(\.isHexDigit) && !word.contains(".")
-      let isCamelCase = run.allSatisfy(\.isLetter) && run.contains(where: \.isUppercase)
-      return run.count >= 16 && !isMemberID && !isCamelCase
-    }
-    let hasBase64 = word.split { !isBase64($0) }.contains {
-      $0.count >= 16 && $0.count(where: \.isUppercase) * 5 > $0.count
-    }
-    guard hasLongRun || hasBase64 else { return word }
-    let name = word.prefix(15).prefix(while: \.isLowercase)
-    return word.dropFirst(name.count).hasPrefix("=") ? "\(name)=\(mark)" : mark
+  private static func bare(_ word: Substring) -> Substring {
+    var word = word.drop(while: punctuation.contains)
+    while word.last.map(punctuation.contains) == true { word.removeLast() }
+    return word
   }
 
-  private static func isBase64(_ character: Character) -> Bool {
-    character.isLetter || character.isNumber || "+/=_-".contains(character)
-  }
+  private static func words(_ list: String) -> Set<Substring> { Set(list.split(separator: " ")) }
 }

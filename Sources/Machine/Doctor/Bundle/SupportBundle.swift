@@ -1,5 +1,5 @@
 internal import Glibc
-internal import Host
+package import Host
 internal import HostNetworking
 internal import KubeClient
 internal import KubeObject
@@ -11,7 +11,7 @@ internal import Programs
 /// The file of `tern doctor --bundle`. It is plain text, so that its owner can read it before passing it on.
 ///
 /// Invariant: it has only the files, commands and settings that are named here, so one that is added elsewhere stays
-/// out. Nothing here needs the cluster.
+/// out, and of findings and the log only what `Redaction` knows. Nothing here needs the cluster.
 package enum SupportBundle {
   private static let files = ["/etc/os-release", "/proc/uptime", "/proc/loadavg", "/proc/meminfo"]
   private static let commands = [
@@ -19,21 +19,35 @@ package enum SupportBundle {
     "ip -brief address", "ip -4 route", "ip -6 route", "nft list tables",
   ]
   private static let journal = "journalctl --unit=tern --unit=tern-* --lines=5000 --output=cat --no-pager"
+  /// What the journal says about processes, in words that stand in no log statement.
+  private static let processPhrases = [
+    "kubelet", "proxy", "dns", "node-network", "was killed (signal 9)",
+    "tern.service", "Started tern.service", "Stopping tern.service", "Stopped tern.service",
+    "Main process exited",
+    "code=exited", "code=killed", "code=dumped", "Scheduled restart job", "Failed with result",
+    "killed by the OOM killer",
+    "Fatal error", "Precondition failed", "Index out of range",
+  ]
 
   /// A source that fails leaves its error in its place.
-  package static func text(version: String, diagnosis: String, layout: MachineLayout) async -> String {
+  package static func text(
+    version: String, findings: Result<[Finding], CommandFailure>, layout: MachineLayout
+  ) async -> String {
     let configuration = (try? OwnerFiles.configuration(layout))?.configuration
     let settings = try? ClusterSettings.load(layout)
     let arguments = MachineConfiguration.Role.allCases.map { role in
       (role: role, words: (settings?.flags[role] ?? []) + (configuration?.arguments[role] ?? []))
     }.filter { !$0.words.isEmpty }
-    let hidden = arguments.flatMap(\.words).compactMap { Redaction.argument($0).hidden }
-    let redaction = Redaction(values: hidden + privateValues(layout))
+    let names = (settings?.masters.map(\.name) ?? []) + [configuration?.name].compactMap { $0 }
+    let roles = MachineConfiguration.Role.allCases.map(\.rawValue)
+    let exits = (0...255).flatMap { ["exited with code \($0)", "was terminated by signal \($0)"] }
+    let redaction = Redaction(
+      known: names + roles + exits + processPhrases + (1...EHWPOISON).map { errnoText($0) })
     let flags = arguments.map {
-      "\($0.role.rawValue): " + $0.words.map { Redaction.argument($0).shown }.joined(separator: " ")
+      "\($0.role.rawValue): " + $0.words.map(Redaction.argument).joined(separator: " ")
     }
     var sections = [
-      ("tern", "\(version), at \(Timestamp.now().text)"), ("tern doctor", redaction.text(diagnosis)),
+      ("tern", "\(version), at \(Timestamp.now().text)"), ("tern doctor", diagnosis(findings, redaction)),
       ("settings", (summary(configuration, settings) + flags).joined(separator: "\n")),
     ]
     sections += files.map { ($0, SystemObserver.text($0)) }
@@ -80,23 +94,27 @@ package enum SupportBundle {
     return fields.compactMap { name, value in value.map { "\(name): \($0)" } }
   }
 
-  /// The values in the units' environment files, which are read only to be removed from the log.
-  private static func privateValues(_ layout: MachineLayout) -> [String] {
-    let directory = layout.root + "/etc/tern"
-    return MachineLayout.entries(of: directory).filter { $0.hasSuffix(".env") }
-      .flatMap { SystemObserver.text("\(directory)/\($0)").split(whereSeparator: \.isNewline) }
-      .filter { !$0.hasPrefix("#") }
-      .flatMap { $0.drop { $0 != "=" }.dropFirst().split { $0 == "\"" || $0 == "'" } }
-      .map { String($0) }
+  private static func diagnosis(_ findings: Result<[Finding], CommandFailure>, _ redaction: Redaction)
+    -> String
+  {
+    switch findings {
+    case .failure(let error): "the checks could not run: " + redaction.text(error.description)
+    case .success(let findings):
+      Diagnosis(
+        findings.map {
+          Finding($0.severity, $0.check, redaction.text($0.problem), remedy: redaction.text($0.remedy))
+        }
+      ).text
+    }
   }
 
-  /// A log line in JSON would be removed as one quotation.
+  /// Gives a log line in JSON the form of one in text.
   private static func flattened(_ line: Substring) -> String {
-    guard line.hasPrefix("{"), let event = try? JSONValue.parse(Array(line.utf8), limits: .stored),
-      event["level"] != nil, let fields = event.object
+    guard line.hasPrefix("{"), var event = (try? JSONValue.parse(Array(line.utf8), limits: .stored))?.object
     else { return String(line) }
-    return fields.map { "\($0.key)=\($0.value.string ?? Redaction.mark)" }.joined(separator: " ")
-      .escapingControlCharacters
+    let head = ["time", "level", "member", "message"].map { event.removeValue(forKey: $0)?.string ?? "" }
+    let metadata = event.map { " \($0.key)=\($0.value.string ?? "")" }.joined()
+    return "\(head[0]) \(head[1]) \(head[2]): \(head[3])\(metadata)".escapingControlCharacters
   }
 
   private static func output(of command: String) async -> String {

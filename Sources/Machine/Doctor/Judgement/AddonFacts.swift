@@ -31,6 +31,12 @@ struct AddonFacts: Sendable {
           problem.line == nil ? .warning : .error, problem.text(in: record.name),
           remedy + "Tern keeps trying.")
       }
+      if let version = IngressAddon.outdatedVersion(in: record) {
+        add(
+          .warning,
+          "\(record.name) has Traefik \(version), which lacks the security fixes of \(IngressAddon.version)",
+          "Change its image to the one that `tern addon ingress --print` shows.")
+      }
       if record.sources[master] != nil, !record.masters.isEmpty, !record.masters.contains(master) {
         add(
           .warning, "\(record.name) differs from the later file of \(masters), which is in force",

@@ -60,8 +60,9 @@ struct NetworkFacts: Sendable {
   private var ports: [Finding] {
     listeners.filter { !(hasJoined && $0.isTern) }.map { listener in
       // The role's arguments may move it to another port, and a server of ours may just have exited.
-      let hasDefaults = configuration.arguments[listener.role, default: []].allSatisfy(
-        LabelsAndTaints.isArgument)
+      let hasDefaults = configuration.arguments[listener.role, default: []].allSatisfy {
+        LabelsAndTaints.isArgument($0) || ExternalAddresses.isArgument($0)
+      }
       let isCertain = hasDefaults && (listener.process != nil || !hasJoined)
       return Finding(
         isCertain ? .error : .warning, "ports",

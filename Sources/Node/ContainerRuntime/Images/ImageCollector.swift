@@ -70,9 +70,11 @@ struct ImageCollector: Sendable {
     .sorted { order($0) < order($1) }
   }
 
-  /// Such an image could not be pulled again. Only a pull gives an image a digest.
+  /// Such an image could not be pulled again. The runtime gives an image a digest only when it pulls it.
   private static func isImported(_ image: CRIImage) -> Bool {
     image.repoTags.contains { $0.hasPrefix("localhost/") }
       || (image.repoDigests.isEmpty && !image.repoTags.isEmpty)
+      // Tern's own import adds digests, and marks the image with the name NAME:TAG@DIGEST.
+      || image.repoDigests.contains { image.repoTags.contains(String($0.prefix { $0 != "@" })) }
   }
 }

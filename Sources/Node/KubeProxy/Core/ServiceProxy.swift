@@ -358,7 +358,7 @@ struct ServiceProxy: HostedComponent {
   /// Enters the Service into its namespace's budget. The size is nil if the Service is gone.
   private mutating func measure(_ key: ObjectKey) -> (size: ServiceSize?, slices: [SliceInfo], unread: Int) {
     let (slices, unread) = directory.slices(of: key, limit: settings.maxServiceEntries)
-    let size = directory.services[key].map { ServiceSize($0, slices: slices) }
+    let size = directory.services[key].map { ServiceSize($0, slices: slices, node: node) }
     for other in limiter.record(size, of: key) { directory.changed.insert(other) }
     return (size, slices, unread)
   }

@@ -10,6 +10,8 @@ package struct NodeDescription: Sendable {
   package var address: IPAddress
   /// The address of the other family, on a dual-stack node.
   package var secondaryAddress: IPAddress?
+  /// Where clients outside the cluster reach the machine. Behind NAT, no link has them.
+  package var externalAddresses: [IPAddress] = []
   /// Of the kubelet's HTTPS API. 0 if it has none.
   package var port = 0
   /// A cloud controller manager initializes the Node and owns its addresses.
@@ -104,8 +106,8 @@ package struct NodeDescription: Sendable {
     status.capacity = capacity(of: node)
     status.allocatable = allocatable(of: node)
     if !usesExternalCloudProvider || status.addresses.isEmpty {
-      status.addresses = (addresses.map { ("InternalIP", $0.text) } + [("Hostname", name)]).map {
-        type, text in
+      let own = addresses.map { ("InternalIP", $0.text) } + externalAddresses.map { ("ExternalIP", $0.text) }
+      status.addresses = (own + [("Hostname", name)]).map { type, text in
         NodeAddress.with { ($0.type, $0.address) = (type, text) }
       }
     }

@@ -9,6 +9,7 @@ struct NodeSettings: Sendable {
 
   /// Empty if the address of the default route is to be used.
   private(set) var addresses: [IPAddress] = []
+  private var externalAddresses: [IPAddress] = []
   private var labels = FieldMap<String>()
   private var taints: [Taint] = []
   private var maxPods = 0
@@ -46,7 +47,15 @@ struct NodeSettings: Sendable {
       addresses = try field.elements().map { each throws(Failure) in try each.address() }
       guard Set(addresses.map(\.family)).count == addresses.count, !addresses.contains(where: \.isUnspecified)
       else { throw field.failure("must be one address of this machine, or one of each IP family") }
+    case "--node-external-ip":
+      externalAddresses = try field.elements().map { each throws(Failure) in try each.address() }
+      guard Set(externalAddresses.map(\.family)).count == externalAddresses.count,
+        externalAddresses.allSatisfy(\.isGlobalUnicast)
+      else { throw field.failure("must be one address that clients can reach, or one of each IP family") }
     default: return false
+    }
+    guard externalAddresses.isEmpty || !usesExternalCloudProvider else {
+      throw field.failure("the cloud provider sets the Node's addresses, so leave --node-external-ip out")
     }
     return true
   }
@@ -57,6 +66,7 @@ struct NodeSettings: Sendable {
   ) -> NodeDescription {
     var node = NodeDescription(name: name, address: address)
     node.secondaryAddress = addresses.dropFirst().first
+    node.externalAddresses = externalAddresses
     node.hasProvidedAddress = !addresses.isEmpty
     node.usesExternalCloudProvider = usesExternalCloudProvider
     (node.labels, node.taints, node.capacity) = (labels, taints, capacity)

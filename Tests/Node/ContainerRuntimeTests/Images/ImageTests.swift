@@ -32,6 +32,8 @@ import Testing
     var images = ["earlier", "never", "running", "sandbox", "pinned", "found"].map { image($0) }
     images[4].pinned = true
     images += [image("local", registry: "localhost"), image("imported", isPulled: false)]
+    images.append(image("marked"))
+    images[8].repoDigests.append("r.example/marked:1@sha256:0")
     var container = CRIContainer()
     container.imageRef = "running"
     collector.observe(images, at: .seconds(1))

@@ -28,7 +28,7 @@ struct ServiceSize: Equatable, Sendable {
   private let sharedAddresses: Int
   private let endpointCost: Double
 
-  init(_ service: ServiceInfo, slices: [SliceInfo]) {
+  init(_ service: ServiceInfo, slices: [SliceInfo], node: NodeInfo) {
     var endpoints: [EndpointSelection.Key: Int] = [:]
     for slice in slices {
       for target in slice.targets { endpoints[target.key, default: 0] += slice.members.count }
@@ -39,7 +39,8 @@ struct ServiceSize: Equatable, Sendable {
       .endpoints: endpoints.values.max() ?? 0,
     ]
     fixedFrontends = service.clusterIPs.count * (service.ports.contains { $0.nodePort != nil } ? 2 : 1)
-    sharedAddresses = service.ports.contains(where: \.isShared) ? service.clusterIPs.count : 0
+    let served = node.sharedAddresses.count { service.clusterIPs.map(\.family).contains($0.family) }
+    sharedAddresses = service.ports.contains(where: \.isShared) ? served : 0
     // With affinity an endpoint has three rules. The policy `Local` has a second list of endpoints.
     let listCost = service.affinitySeconds == nil ? 1 : 3 * Self.ruleCost
     endpointCost = service.isExternalLocal ? 2 * listCost : listCost

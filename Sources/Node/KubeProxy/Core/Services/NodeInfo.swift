@@ -24,7 +24,12 @@ extension NodeInfo {
       node.status.addresses.filter { $0.type == type }.compactMap { IPAddress($0.address) }
     }
     addresses = [IPAddress.Family.v4, .v6].compactMap { family in all.first { $0.family == family } }
-    if node.labels[AddressHolder.excludedLabel] == nil { sharedAddresses = addresses.filter(\.isRoutable) }
+    let external = [IPAddress.Family.v4, .v6].compactMap(node.externalAddress).filter {
+      !addresses.contains($0)
+    }
+    if node.labels[AddressHolder.excludedLabel] == nil {
+      sharedAddresses = addresses.filter(\.isRoutable) + external
+    }
     isEligible = !node.isDeleting && !node.spec.taints.contains { $0.key == "ToBeDeletedByClusterAutoscaler" }
   }
 }
