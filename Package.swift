@@ -278,7 +278,7 @@ let moduleTable = """
   Sources/Controllers/NetworkControllers: ControllerRuntime HostNetworking KubeClient KubeHelpers KubeObject
     KubeTypes PlantedBugs
   Sources/Controllers/NodeControllers: ControllerRuntime HostNetworking KubeClient KubeHelpers KubeObject
-    KubeTypes NodeLiveness PlantedBugs Scheduler SelfFencing
+    KubeSchema KubeTypes NodeLiveness PlantedBugs Scheduler SelfFencing
   Sources/Controllers/PolicyControllers: ControllerRuntime KubeClient KubeHelpers KubeObject KubeSchema
     KubeTypes PlantedBugs Quotas
   Sources/Controllers/Scheduler: Bytes ComponentConfig ComponentMetrics ControllerRuntime HeapModule

@@ -148,6 +148,8 @@ package struct ClusterRoles: Sendable {
   }
 
   private var controllerManager: [String] {
+    // A chosen toleration of 300 s looks like the default, with which pods would leave a lost node early.
+    let lostNodeDelay: String? = evictionDelay == Duration.seconds(300) ? "350s" : nil
     let flags = commandLine([
       "use-service-account-credentials": "true", "service-account-private-key-file": credentials + "/sa.key",
       "root-ca-file": caFile, "cluster-signing-cert-file": hasCAKey ? caFile : nil,
@@ -155,7 +157,7 @@ package struct ClusterRoles: Sendable {
       "cluster-cidr": podNetworks,
       "service-cluster-ip-range": reservesServiceNetworks ? serviceNetworks : nil,
       "cluster-dns": clusterDNS, "node-eviction-rate": nodeEvictionRate.map { "\($0)" },
-      "replace-silent-leader": nodesJoin ? "true" : nil,
+      "replace-silent-leader": nodesJoin ? "true" : nil, "lost-node-eviction-delay": lostNodeDelay,
     ])
     return flags + (nodesJoin ? ["--approve-kubelet-serving-certificates"] : [])
       + (hasRealNodes ? ["--enable-local-path-provisioner"] : [])

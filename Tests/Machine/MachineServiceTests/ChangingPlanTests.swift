@@ -38,6 +38,16 @@ import Testing
     #expect(after.arguments(of: .apiserver).suffix(2) == ["--threads=4", "--threads=8"])
   }
 
+  @Test func `a role restarts if the flag of another changes what it gets`() {
+    var before = plan(floating: old)
+    before.sharedFlags[.apiserver] = SharedFlags.tolerationNames.map { $0 + "=30" }
+    var after = before
+
+    after.sharedFlags.confirmTolerations()
+
+    #expect(after.processesToRestart(after: before).contains(RoleProcess(.apiserver)))
+  }
+
   @Test func `a master that has taken another's address gets a file that its member accepts`() throws {
     let settings = ClusterSettings(masters: 3).moving(.init(name: "m3", address: IPAddress("10.0.0.11")!))
     let file = StoreConfigurationText(

@@ -36,6 +36,16 @@ import Testing
     #expect(try SettingsRequest().flags(after: former()) == former())
   }
 
+  @Test func `chosen tolerations of 300 s also hold on a lost node, until they are changed`() throws {
+    var request = SettingsRequest()
+    request.addedFlags = words(120).compactMap { SettingsRequest.Flag("apiserver:" + $0) }
+
+    let changed = try request.flags(after: former(300))
+
+    #expect(former(300).inEffect[.controllerManager] == ["--lost-node-eviction-delay=350s"])
+    #expect(changed.inEffect == former(120))
+  }
+
   @Test(arguments: [10, 600])
   func `only a delay beyond upstream's tolerations sets them, and repeating it changes nothing`(seconds: Int)
     throws

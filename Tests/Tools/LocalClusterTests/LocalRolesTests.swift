@@ -40,6 +40,15 @@ import Testing
         == words(listener, controllers, "--cluster-cidr=10.128.0.0/9"))
   }
 
+  @Test func `an eviction delay that equals the default toleration also holds on a lost node`() {
+    var roles = ClusterRoles.local(ClusterCredentials(directory: "/none"), plan: nil)
+    roles.evictionDelay = .seconds(300)
+
+    let flags = roles.component(.controllerManager, instance, kubeconfig: "k")
+
+    #expect(flags.contains("--lost-node-eviction-delay=350s"))
+  }
+
   @Test func `with real nodes, the roles have exactly these flags`() throws {
     let plan = try AddressPlan.choose(.init(), previous: nil, fixedServices: nil, routes: [])
     var roles = ClusterRoles.local(ClusterCredentials(directory: "/none"), plan: plan)

@@ -19,16 +19,25 @@ struct DefaultTolerations: Sendable {
     watches.read(Job.self)
   }
 
-  /// The pod's tolerations, with upstream's time in place of the former default.
+  /// The pod's tolerations, with upstream's time in place of the former default. Only the exact sequence
+  /// that admission would have appended to the template counts as that default.
   func inEffect(for pod: Pod, in cache: Cache) -> [Toleration] {
     guard extendsFormer else { return pod.spec.tolerations }
     let chosen = Self.template(of: pod, in: cache)?.tolerations ?? []
-    return pod.spec.tolerations.map { toleration in
-      let isFormer =
-        [ConditionTaints.notReady, ConditionTaints.unreachable].contains(toleration.key)
-        && toleration.tolerationSeconds == Self.formerSeconds && !chosen.contains(toleration)
-      return isFormer ? toleration.with { $0.tolerationSeconds = Self.seconds } : toleration
+    let appended = [ConditionTaints.notReady, ConditionTaints.unreachable].filter { (key: String) -> Bool in
+      let taint = Taint.with { ($0.key, $0.effect) = (key, .noExecute) }
+      return !chosen.tolerate(taint)
     }
+    var tolerations: [Toleration] = pod.spec.tolerations
+    let keys: [String] = tolerations.map { Self.hasFormerShape($0) ? $0.key : "" }
+    if let start = keys.indices.first(where: { keys.dropFirst($0).starts(with: appended) }) {
+      for offset in appended.indices { tolerations[start + offset].tolerationSeconds = Self.seconds }
+    }
+    return tolerations
+  }
+
+  private static func hasFormerShape(_ toleration: Toleration) -> Bool {
+    toleration.tolerationSeconds == formerSeconds && toleration.operator == "Exists"
   }
 
   /// Whether nobody has said how long the pod stays on an unreachable node: neither its template, nor a webhook, nor a

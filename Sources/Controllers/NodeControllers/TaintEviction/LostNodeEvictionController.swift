@@ -3,12 +3,13 @@ internal import HostNetworking
 internal import KubeHelpers
 internal import KubeObject
 internal import KubeTypes
+internal import NodeLiveness
 internal import Scheduler
 
 /// Evicts a pod of a lost node sooner than Kubernetes does, if a replacement can then run on another node. All other
 /// pods are left to `TaintEvictionController`, because their best chance is that the node returns.
 struct LostNodeEvictionController: Reconciler {
-  /// The live read of the Node, which confirms that it is lost.
+  /// The live reads of the Node, which confirms that it is lost, and of the admission webhooks.
   struct Step: Sendable {
     var sentAt: Duration
   }
@@ -22,6 +23,9 @@ struct LostNodeEvictionController: Reconciler {
   private let settings: NodeControllerSet.Settings
   /// When the pods of each lost node are next looked at. A new leader counts the delay anew.
   private var dueTimes: [String: Duration] = [:]
+  /// The lost nodes whose pods have been looked at. Nobody pings an unreachable node, so its label may be outdated, and
+  /// its pods are not looked at again.
+  private var examined: Set<String> = []
   /// By then the rate limit has passed, and the last replacements have taken their room.
   private var nextEviction = Duration.zero
 
@@ -30,6 +34,8 @@ struct LostNodeEvictionController: Reconciler {
   func register(_ watches: inout Watches) {
     watches.observe(Node.self)
     watches.read(Pod.self)
+    watches.read(EndpointSlice.self)
+    watches.narrow(Lease.self, namespace: NodeLifecycleController.leaseNamespace)
     DefaultTolerations.register(&watches)
     PlacementTrial.register(&watches)
   }
@@ -38,6 +44,7 @@ struct LostNodeEvictionController: Reconciler {
     let name = change.key.name
     let isLost = change.new(Node.self).map(Self.isLost) == true && settings.nodeEvictionRate > 0
     dueTimes[name] = isLost ? dueTimes[name] ?? context.uptime + settings.lostNodeEvictionDelay : nil
+    if !isLost { examined.remove(name) }
     return isLost ? [change.key] : []
   }
 
@@ -46,8 +53,11 @@ struct LostNodeEvictionController: Reconciler {
     guard let dueTime = dueTimes[key.name].map({ max($0, nextEviction) }) else { return plan }
     if context.uptime < dueTime {
       plan.requeue(after: dueTime - context.uptime)
-    } else if !replaceablePods(on: key.name, in: context.cache).isEmpty {
+    } else if mayEvict(from: key.name, in: context.cache),
+      !replaceablePods(on: key.name, in: context.cache).isEmpty
+    {
       plan.send(.get(Node.resource, key))
+      plan.send(all: PodWebhooks.requests, despiteFailures: true)
       plan.resume(at: Step(sentAt: context.uptime))
     }
     return plan
@@ -63,7 +73,12 @@ struct LostNodeEvictionController: Reconciler {
     guard case .success(let node) = responses.first, Self.isLost(Node(node)),
       context.uptime - step.sentAt <= TaintEvictionController.maxDelay
     else { return plan }
-    var trial = PlacementTrial(context.cache)
+    examined.insert(key.name)
+    let doubted = Self.doubtedNodes(in: context.cache)
+    guard doubted.count * 2 <= context.cache.count(Node.self),
+      PodWebhooks.canRespond(Array(responses.dropFirst()), without: doubted, in: context.cache)
+    else { return plan }
+    var trial = PlacementTrial(context.cache, avoiding: doubted)
     for pod in replaceablePods(on: key.name, in: context.cache) where trial.replace(pod) {
       plan.evict(pod, because: "Node \(key.name) is lost, and another can run a replacement", at: context.now)
       nextEviction = context.uptime + .seconds(min(1 / settings.nodeEvictionRate, 1e9))
@@ -73,7 +88,31 @@ struct LostNodeEvictionController: Reconciler {
 
   /// Without the taint, the scheduler could send the replacements back.
   private static func isLost(_ node: Node) -> Bool {
-    node.silence == .lost && node.spec.taints.contains { $0.key == ConditionTaints.unreachable }
+    guard node.annotations[Neighborhood.watchedAnnotation] != "false" else { return false }
+    return node.silence == .lost && node.spec.taints.contains { $0.key == ConditionTaints.unreachable }
+  }
+
+  /// An owner who has lengthened the grace period or the node's Lease wants its pods to outlast longer outages.
+  private func mayEvict(from node: String, in cache: Cache) -> Bool {
+    if examined.contains(node), cache.get(Node.self, name: node)?.isUnreachable == true { return false }
+    let lease = cache.get(Lease.self, namespace: NodeLifecycleController.leaseNamespace, name: node)
+    let seconds: Int = lease?.spec.leaseDurationSeconds ?? 0
+    return Duration.seconds(seconds) <= LivenessTimes.lease
+      && settings.nodeMonitorGracePeriod <= LivenessTimes.notReady
+  }
+
+  /// The nodes that may be down. One report is enough, because a dead node may have only one live neighbor left.
+  private static func doubtedNodes(in cache: Cache) -> Set<String> {
+    var doubted: Set<String> = []
+    for node in cache.list(Node.self) {
+      if node.silence != nil || node.isUnreachable {
+        doubted.insert(node.name)
+      } else {
+        let report = NeighborReport(node.annotations[NeighborReport.annotation] ?? "")
+        for name in report.findings.keys where report.callsSilent(name) { doubted.insert(name) }
+      }
+    }
+    return doubted
   }
 
   /// A StatefulSet waits until its pod is known to have stopped, and so does a volume for one node. A Job would lose its

@@ -16,8 +16,12 @@ package struct PlacementTrial {
   }
 
   /// The cache must also have Nodes and Pods. The work grows with the cluster, so use one trial for many pods.
-  package init(_ cache: Cache) {
-    for node in cache.list(Node.self) { cluster.setNode(node.name, to: reader.info(of: node)) }
+  /// The `avoided` nodes count as cordoned.
+  package init(_ cache: Cache, avoiding avoided: Set<String>) {
+    for var node in cache.list(Node.self) {
+      if avoided.contains(node.name) { node.spec.unschedulable = true }
+      cluster.setNode(node.name, to: reader.info(of: node))
+    }
     for namespace in cache.list(Namespace.self) {
       _ = cluster.topology.setNamespace(namespace.name, labels: Labels(namespace.labels))
     }

@@ -66,7 +66,8 @@ struct MachinePlan: Sendable {
       case .balance, .cloudControllerManager:
         runs(process) != old.runs(process) || arguments(of: process) != old.arguments(of: process)
       default:
-        runs(process) != old.runs(process) || sharedFlags[process.role] != old.sharedFlags[process.role]
+        runs(process) != old.runs(process)
+          || sharedFlags.inEffect[process.role] != old.sharedFlags.inEffect[process.role]
       }
     }
   }

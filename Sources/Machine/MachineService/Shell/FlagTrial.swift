@@ -27,7 +27,7 @@ struct FlagTrial {
       // The master whose turn it was may have been removed.
       return try await update(store, settings) { $0.advanceRollout() }
     }
-    let roles = rollout.flags.roles(differingFrom: settings.flags)
+    let roles = rollout.flags.inEffect.roles(differingFrom: settings.flags.inEffect)
     var failure = try await problem(of: roles, in: plan)
     if let cause = failure, state == .trying {
       machine.logger.error("going back to the earlier shared flags: \(cause)")
@@ -66,7 +66,7 @@ struct FlagTrial {
       var missing: String?
       for process in processes {
         let status = inbox.status(of: process).flatMap {
-          $0.sharedFlags == plan.sharedFlags[process.role] ? $0 : nil
+          $0.sharedFlags == plan.sharedFlags.inEffect[process.role] ? $0 : nil
         }
         if let failure = status?.failure { return failure }
         if status?.hasRun(for: Self.settlingTime) != true {

@@ -100,7 +100,7 @@ struct MachineSupervisor: Supervisor {
     }
     let role = process.role
     let hasStarted = children.start(process, arguments: arguments(of: process), options: options(of: role))
-    var status = Status(sharedFlags: plan.sharedFlags[role], since: hasStarted ? Clocks.uptime : nil)
+    var status = Status(sharedFlags: plan.sharedFlags.inEffect[role], since: hasStarted ? Clocks.uptime : nil)
     status.hasFallenBack = fallenBack.contains(role)
     if let last = inbox.status(of: process), last.sharedFlags == status.sharedFlags {
       status.failure = last.failure

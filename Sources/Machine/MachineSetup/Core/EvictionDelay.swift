@@ -15,7 +15,7 @@ package struct EvictionDelay: Sendable, Equatable {
   }
 
   func apply(to flags: inout SharedFlags) {
-    flags = flags.inEffect
+    flags = flags.withoutFormerDefaults
     Self.set("--lost-node-eviction-delay", to: "\(seconds)s", in: &flags[.controllerManager])
     // Upstream's tolerations would cut a longer delay short.
     let toleration = .seconds(seconds) > LivenessTimes.toleration ? "\(seconds)" : nil

@@ -136,7 +136,7 @@ package struct SettingsRequest: Sendable {
     let setsTolerations = (removedFlags + addedFlags).contains {
       SharedFlags.tolerationNames.contains($0.name)
     }
-    var flags = setsTolerations ? present.inEffect : present
+    var flags = setsTolerations ? present.withoutFormerDefaults : present
     evictionDelay?.apply(to: &flags)
     if let flag = addedFlags.first(where: { Self.wiring.contains($0.name) }) {
       throw CommandFailure(

@@ -19,7 +19,8 @@ struct WorkloadServers {
   let metrics: WorkloadMetrics
 
   func instances(of role: ComponentRole, plan: AddressPlan?) throws -> [LocalServer] {
-    let roles = ClusterRoles.local(credentials, plan: plan)
+    var roles = ClusterRoles.local(credentials, plan: plan)
+    roles.evictionDelay = nodes.evictionDelay
     let identity = try kubeconfig(role.rawValue, user: role.user)
     return role.instances.enumerated().map { index, name in
       let (address, port) = metrics.listener(of: role, instance: index)

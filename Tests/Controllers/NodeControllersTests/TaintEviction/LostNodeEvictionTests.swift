@@ -6,13 +6,18 @@ import Testing
 @testable import NodeControllers
 
 @Suite struct LostNodeEvictionTests {
-  private let fleet: NodeFleet
+  private var fleet: NodeFleet
 
   init() throws {
     var settings = NodeControllerSet.Settings()
     settings.extendsFormerTolerations = true
     fleet = try NodeFleet(nodes: 2, leaseSeconds: 40, tolerationSeconds: 9999, settings: settings)
   }
+
+  private static let formerDefaults = """
+    tolerations: [{key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 30}, \
+    {key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 30}]
+    """
 
   private static func toleration(_ seconds: Int) -> String {
     "tolerations: [{key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: \(seconds)}]"
@@ -51,7 +56,7 @@ import Testing
 
   @Test func `only pods whose replacements can run elsewhere leave early`() throws {
     try add("web")
-    try add("former", admitted: Self.toleration(30))
+    try add("former", admitted: Self.formerDefaults)
     try add("bare", of: nil)
     try add("member", of: "StatefulSet")
     try add("pinned", spec: "nodeSelector: {kubernetes.io/hostname: n0}")
@@ -99,6 +104,80 @@ import Testing
     #expect(fleet.evictedPods == ["a"])
   }
 
+  @Test(arguments: ["Fail", "Ignore"], ["n0", "n1"])
+  func `pods stay while a fail-closed webhook runs only on the lost node`(policy: String, node: String) throws
+  {
+    try add("web")
+    try fleet.cluster.apply(
+      """
+      {apiVersion: admissionregistration.k8s.io/v1, kind: ValidatingWebhookConfiguration, metadata: {name: hook}, \
+      webhooks: [{name: hook.example.com, admissionReviewVersions: [v1], sideEffects: None, failurePolicy: \(policy), \
+      clientConfig: {service: {namespace: default, name: hook}}, \
+      rules: [{apiGroups: [''], apiVersions: [v1], operations: [CREATE], resources: [pods]}]}]}
+      ---
+      {apiVersion: discovery.k8s.io/v1, kind: EndpointSlice, addressType: IPv4, \
+      metadata: {name: hook, labels: {kubernetes.io/service-name: hook}}, \
+      endpoints: [{addresses: ['10.1.0.1'], nodeName: \(node)}]}
+      """)
+
+    try label("lost", for: 31)
+
+    let expected: [String] = policy == "Fail" && node == "n0" ? [] : ["web"]
+    #expect(fleet.evictedPods == expected)
+  }
+
+  @Test(arguments: [
+    ("n1", "labels: {tern.dev/silent: avoided}"), ("n2", "annotations: {tern.dev/neighbors: 'n1=lost'}"),
+    ("n1", "annotations: {tern.dev/neighbors: 'n2=lost,n3=lost'}"),
+    ("n0", "annotations: {tern.dev/watched: 'false'}"),
+  ])
+  mutating func `pods stay if their only room or most nodes are in doubt, or their node is not watched`(
+    node: String, metadata: String
+  ) throws {
+    fleet = try NodeFleet(nodes: 4, leaseSeconds: 40)
+    try add("web")
+    for name in ["n2", "n3"] { try fleet.cluster.patch(Node.self, name, "spec: {unschedulable: true}") }
+    try fleet.cluster.patch(Node.self, node, "metadata: {\(metadata)}")
+
+    try label("lost", for: 31)
+
+    #expect(fleet.evictedPods == [])
+  }
+
+  @Test(arguments: [(600, 40), (50, 600)])
+  mutating func `a longer grace period or Lease keeps the pods`(grace: Int, lease: Int) throws {
+    var settings = NodeControllerSet.Settings()
+    settings.nodeMonitorGracePeriod = .seconds(grace)
+    fleet = try NodeFleet(nodes: 2, leaseSeconds: lease, settings: settings)
+    try add("web")
+
+    try label("lost", for: 60)
+
+    #expect(fleet.evictedPods == [])
+  }
+
+  @Test func `room that comes after the pings have ended evicts nothing`() throws {
+    try add("web")
+    try fleet.cluster.patch(Node.self, "n1", "spec: {unschedulable: true}")
+    fleet.silent = ["n0"]
+    try label("lost", for: 75)
+
+    try fleet.cluster.patch(Node.self, "n1", "spec: {unschedulable: false}")
+    try fleet.advance(20)
+
+    #expect(fleet.evictedPods == [])
+  }
+
+  @Test func `a pod without a template keeps its own toleration of 30 s`() throws {
+    try add("chosen", of: nil, spec: Self.toleration(30))
+    try add("former", of: nil, admitted: Self.formerDefaults)
+
+    fleet.silent = ["n0"]
+    try fleet.advance(120)
+
+    #expect(fleet.evictedPods == ["chosen"])
+  }
+
   @Test func `a sign of life starts the delay anew`() throws {
     try add("web")
 
@@ -113,7 +192,7 @@ import Testing
     throws
   {
     try add("web")
-    try add("former", admitted: Self.toleration(30))
+    try add("former", admitted: Self.formerDefaults)
     try add("chosen", spec: Self.toleration(30))
 
     fleet.silent = ["n0"]
