@@ -86,6 +86,8 @@ package struct BucketOptions: ParsableArguments {
     let usual = location.profile == nil ? nil : HomeDirectory.expand("~/.aws/credentials")
     guard let path = credentialsFile ?? variable("AWS_SHARED_CREDENTIALS_FILE") ?? usual else { return }
     let file = CredentialsFile(try SmallFile.readText(path, limit: 1 << 16))
+    // AWS_PROFILE may be set for other tools, and have nothing to do with the file of the flag.
+    if credentialsFile != nil, profile == nil { location.profile = file.profile(suggested: location.profile) }
     do { location.credentials = try file.credentials(profile: location.profile) } catch {
       throw CommandFailure("\(path) \(error)", status: .usage)
     }
@@ -137,7 +139,7 @@ package struct MomentOptions: ParsableArguments {
 
   @Option(
     help: ArgumentHelp(
-      "One of those of `tern snapshot list`. Defaults to the newest at that moment.", valueName: "number"))
+      "One of those of `tern snapshot list`. Needed for a drill, or if several fit.", valueName: "number"))
   var timeline: Int64?
 
   @Option(help: ArgumentHelp("If --to is refused as ambiguous, one of the choices.", valueName: "number"))

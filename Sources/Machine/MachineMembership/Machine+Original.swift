@@ -14,9 +14,8 @@ extension Machine {
     return await withTaskGroup(of: ServerAddress?.self) { group in
       for server in Set(servers) {
         group.addTask {
-          var config = KubeConfig(
-            server: server, trust: .caBundle(.bytes(keys.files["kubernetes/ca.crt"] ?? [])))
-          (config.serverName, config.usesEnvironmentProxy) = ("kubernetes", false)
+          let config = KubeConfig.probing(
+            server, knownServers: settings.apiServers, ca: keys.files["kubernetes/ca.crt"] ?? [])
           return await config.reachesTrustedServer(path: "/version", timeout: .seconds(5)) ? server : nil
         }
       }
@@ -24,5 +23,16 @@ extension Machine {
         $0.host < $1.host
       }
     }
+  }
+}
+
+extension KubeConfig {
+  /// A cluster may have rotated its CAs since its backup, so any certificate counts at its known addresses. That is
+  /// safe, because the request carries no credentials.
+  static func probing(_ server: ServerAddress, knownServers: [ServerAddress], ca: [UInt8]) -> KubeConfig {
+    var config = KubeConfig(
+      server: server, trust: knownServers.contains(server) ? .anyone : .caBundle(.bytes(ca)))
+    (config.serverName, config.usesEnvironmentProxy) = ("kubernetes", false)
+    return config
   }
 }

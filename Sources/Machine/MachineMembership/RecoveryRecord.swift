@@ -12,10 +12,18 @@ package struct RecoveryRecord: Equatable, Sendable {
   /// As they were before the recovery.
   package var settings: ClusterSettings
   package var isRestored = false
+  /// The path for the backup of the data from before the recovery, which is `backup` unless the cluster goes back.
+  /// The file is missing if that data was lost. Release 0.4.0 does not record it.
+  package var present: String?
 
   package init(backup: String, settings: ClusterSettings) {
     self.backup = backup
     self.settings = settings
+  }
+
+  /// An interrupted restore may have removed the member's data, so that only its backup still has the present.
+  package mutating func takeOver(from interrupted: RecoveryRecord) {
+    if !interrupted.isRestored { present = interrupted.present ?? present }
   }
 
   private static func file(_ layout: MachineLayout) -> String { layout.nodeDirectory + "/recovery.json" }
@@ -44,14 +52,16 @@ package struct RecoveryRecord: Equatable, Sendable {
     else { return nil }
     var record = RecoveryRecord(backup: backup, settings: settings)
     record.isRestored = json["restored"]?.bool == true
+    record.present = json["present"]?.string
     return record
   }
 
   package func write(to layout: MachineLayout) throws {
-    let json: JSONValue = [
+    var json: JSONValue = [
       "version": 1, "backup": .string(backup), "restored": .bool(isRestored),
       "settings": try JSONValue.parse(settings.encoded()),
     ]
+    if let present { json["present"] = .string(present) }
     try SmallFile.replace(Self.file(layout), with: json.pretty(), mode: 0o600)
   }
 

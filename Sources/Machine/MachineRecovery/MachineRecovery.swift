@@ -74,6 +74,7 @@ package struct MachineRecovery: Sendable {
       record = found
     } else {
       record = try await save(try await check(resuming: found))
+      if let found { record.takeOver(from: found) }
       try record.write(to: layout)
     }
     do {
@@ -138,7 +139,9 @@ package struct MachineRecovery: Sendable {
       if let keys = options.past?.encryption {
         try user.accessingFiles { try SmallFile.replace(layout.encryptionFile, with: keys, mode: 0o600) }
       }
-      return RecoveryRecord(backup: path, settings: check.survey.settings)
+      var record = RecoveryRecord(backup: path, settings: check.survey.settings)
+      record.present = options.past == nil ? path : Self.keptData(beside: path) + ".backup"
+      return record
     } catch {
       unlink(path)
       if wasActive { try? await MachineUnit.enable() }
@@ -202,8 +205,10 @@ package struct MachineRecovery: Sendable {
       settings.predecessors.append(settings.recovery)
     }
     try MasterFiles.write(settings, for: machine, as: user)
-    let kept = Self.keptData(beside: record.backup) + ".backup"
-    let present = access(kept, F_OK) == 0 ? try ClusterBackup(file: kept, passphrase: nil) : nil
+    var present: ClusterBackup?
+    if let kept = record.present, kept != record.backup, access(kept, F_OK) == 0 {
+      present = try ClusterBackup(file: kept, passphrase: nil)
+    }
     try await backup.replaceStore(for: machine, as: user, present: present)
     try Exclusion.remove(layout)
   }

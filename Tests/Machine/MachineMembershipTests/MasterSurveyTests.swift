@@ -144,6 +144,21 @@ private let masters = ["a", "b", "c"].enumerated().map {
     #expect(try ClusterSettings.parse(record.settings.encoded()) == record.settings)
   }
 
+  @Test(arguments: [false, true])
+  func `a repeated recovery takes the present from the first, unless that has restored the store`(
+    isRestored: Bool
+  ) throws {
+    let text = Self.stored.replacing(
+      #""restored": true"#, with: #""present": "first", "restored": \#(isRestored)"#)
+    let interrupted = try #require(RecoveryRecord.parse(Array(text.utf8)))
+    var record = RecoveryRecord(backup: "past", settings: interrupted.settings)
+    record.present = "second"
+
+    record.takeOver(from: interrupted)
+
+    #expect(record.present == (isRestored ? "second" : "first"))
+  }
+
   @Test(arguments: ["", "{}", stored.replacing(#""version": 1"#, with: #""version": 2"#)])
   func `anything else is refused`(text: String) {
     #expect(RecoveryRecord.parse(Array(text.utf8)) == nil)

@@ -134,12 +134,14 @@ private func refusal(_ restore: @autoclosure () throws -> SimulatedBucket.Restor
 
   /// A copy begins when the original is at revision 40, and runs for 20 s.
   private func fork(
-    originalTo end: Int64, copyAt start: Int64 = 50, hasRecord: Bool = true, copyBackups: [Int64] = [20]
+    originalTo end: Int64, copyAt start: Int64 = 50, hasRecord: Bool = true, copyBackups: [Int64] = [20],
+    keptFrom first: Int64 = 10
   ) throws -> SimulatedBucket {
     var (original, copy) = (try ScriptedArchive(), try ScriptedArchive(forkingAt: 15))
     (original.timeline, copy.timeline, copy.clock) = (9000, start * 1000, { $0 - 20 + start })
     var bucket = try copy.bucket(
-      backups: copyBackups, copy.chain(21, 40), addedTo: original.bucket(original.chain(11, end)))
+      backups: copyBackups, copy.chain(21, 40),
+      addedTo: original.bucket(backups: [first], original.chain(first + 1, end)))
     if hasRecord { bucket.branches = [BranchRecord(timeline: copy.timeline, earlier: 9000, revision: 40)] }
     return bucket
   }
@@ -164,6 +166,37 @@ private func refusal(_ restore: @autoclosure () throws -> SimulatedBucket.Restor
     let goal = try fork(originalTo: 200).restore(to: target).goal
 
     #expect(goal.timeline == 9000 && goal.warnings.joined().contains("50000 counts as a drill"))
+  }
+
+  @Test(arguments: [100, 200] as [Int64])
+  func `a copy does not stand in for a moment that the original no longer has`(end: Int64) throws {
+    let bucket = try fork(originalTo: end, keptFrom: 70)
+
+    let text = refusal(try bucket.restore(to: moment(55)))
+
+    #expect(text.contains("may be a drill") && text.contains("--timeline 50000 "))
+    #expect(try bucket.restore(to: moment(55), timeline: 50_000).revision == 25)
+  }
+
+  @Test func `a late upload to the old timeline needs no choice once the new one has run for an hour`() throws
+  {
+    var (old, new) = (try ScriptedArchive(), try ScriptedArchive(forkingAt: 15))
+    (old.timeline, new.timeline) = (9000, 50_000)
+    new.clock = { ($0 - 19) * 60 }
+    func bucket(oldTo end: Int64, minutes: Int64) throws -> SimulatedBucket {
+      let last: Int64 = 20 + minutes
+      let segments = try (21...last).map { try new.changes($0, $0) }
+      var result = try new.bucket(backups: [20], segments, addedTo: old.bucket(old.chain(11, end)))
+      result.branches = [BranchRecord(timeline: 50_000, earlier: 9000, revision: 40)]
+      return result
+    }
+    let (early, forked) = try (bucket(oldTo: 50, minutes: 50), bucket(oldTo: 200, minutes: 70))
+
+    let goal = try bucket(oldTo: 50, minutes: 70).restore().goal
+
+    #expect(goal.timeline == 50_000 && goal.warnings.joined().contains("9000 grew briefly"))
+    #expect(refusal(try early.restore()).contains("side by side"))
+    #expect(refusal(try forked.restore()).contains("side by side"))
   }
 
   @Test func `the order of timelines does not come from their clocks`() throws {

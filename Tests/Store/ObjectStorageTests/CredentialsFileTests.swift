@@ -18,6 +18,14 @@ import Testing
     #expect(try CredentialsFile(Self.keys + rest).credentials(profile: nil).sessionToken == token)
   }
 
+  @Test func `a suggested profile does not rule out the only keys of a file`() {
+    let usual = "[default]\n\(Self.keys)"
+
+    #expect(CredentialsFile(usual).profile(suggested: "work") == nil)
+    #expect(CredentialsFile(Self.work).profile(suggested: "work") == "work")
+    #expect(CredentialsFile(usual + Self.work).profile(suggested: "home") == "home")
+  }
+
   @Test func `a profile takes nothing from another`() throws {
     let file = CredentialsFile("[default]\n\(Self.keys)aws_session_token = t\n\(Self.work)")
 

@@ -182,6 +182,7 @@ struct SetupRunner {
       let remedy = """
         A second one would take its addresses, nodes and volumes. To replace it, stop tern.service on all its masters.
         For a copy that is safe beside it, pass --trial. `tern backup verify` tests a backup, and starts nothing.
+        If another cluster has that address now, hide it during the restore with `ip route add unreachable ADDRESS`.
         """
       let hosts = servers.map(\.host).joined(separator: ", ")
       return [Finding(.error, "backup", "the backup's cluster is running, at \(hosts)", remedy: remedy)]

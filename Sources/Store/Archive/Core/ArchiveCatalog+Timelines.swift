@@ -5,16 +5,21 @@ extension ArchiveCatalog {
   enum Fate {
     /// It has not grown since, as after a restore or a rollback.
     case ended
+    /// It grew only briefly, as when another master uploads its spool late, and the later one has run long since.
+    case superseded
     /// Both have grown, as when a cluster runs beside its restored copy.
     case ranBeside
     /// It went on well past the end of the later one, which was therefore a drill.
     case outlasted
 
     var wentOn: Bool { self != .ended }
+    var isReplaced: Bool { self == .ended || self == .superseded }
   }
 
   /// A running archiver writes an object at least this often: after a report and the longest flush interval.
   static let longestPause = Duration.seconds(90)
+  /// How long a timeline must run alone to supersede one that grew briefly after its start.
+  private static let supersedingTime = Duration.seconds(3600)
 
   /// Returns nil unless `later` began after `timeline`.
   func fate(of timeline: Int64, after later: Int64) -> Fate? {
@@ -30,8 +35,12 @@ extension ArchiveCatalog {
     guard let end = rest.last else { return .ended }
     let other = history(of: later)
     // Two clusters' clocks may differ, so the time for which each has run must say the same as the dates.
-    let lead = min(end.time - (other.last ?? end).time, Self.runningTime(rest) - Self.runningTime(other))
-    return lead > Self.longestPause ? .outlasted : .ranBeside
+    let overrun = Self.runningTime(rest)
+    let leadByDate: Duration = end.time - (other.last ?? end).time
+    let leadByRunning: Duration = overrun - Self.runningTime(other)
+    if min(leadByDate, leadByRunning) > Self.longestPause { return .outlasted }
+    let lag = Duration.zero - max(leadByDate, leadByRunning)
+    return overrun <= Self.longestPause && lag >= Self.supersedingTime ? .superseded : .ranBeside
   }
 
   /// Leaves out outages and large steps of the clock.
@@ -43,7 +52,7 @@ extension ArchiveCatalog {
   /// Returns the timeline that has the cluster's latest state, and throws if that is open to doubt.
   func latestTimeline() throws(CommandFailure) -> Int64 {
     let open = withoutDrills(timelines).filter { timeline in
-      !timelines.contains { fate(of: timeline, after: $0) == .ended }
+      !timelines.contains { fate(of: timeline, after: $0)?.isReplaced == true }
     }
     guard open.count == 1, let latest = open.first else {
       throw choice(among: open.isEmpty ? timelines : open, because: "several timelines ran side by side")
@@ -56,6 +65,17 @@ extension ArchiveCatalog {
 
   func withoutDrills(_ candidates: [Int64]) -> [Int64] {
     candidates.filter { timeline in !candidates.contains { fate(of: $0, after: timeline) == .outlasted } }
+  }
+
+  /// Returns the earlier timelines of which this one may have been a mere copy at the moment, even if retention has
+  /// since deleted that moment from them.
+  func originals(of timeline: Int64, at moment: Moment) -> [Int64] {
+    timelines.filter { earlier in
+      guard let outcome = fate(of: earlier, after: timeline), let end = history(of: earlier).last else {
+        return false
+      }
+      return outcome == .outlasted || (outcome.wentOn && end.time >= moment)
+    }
   }
 
   func choice(among candidates: [Int64], because reason: String) -> CommandFailure {

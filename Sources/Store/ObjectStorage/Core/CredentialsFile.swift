@@ -37,6 +37,12 @@ package struct CredentialsFile {
     }
   }
 
+  /// Returns the name, or nil if the file has only one set of keys and does not call it so.
+  package func profile(suggested name: String?) -> String? {
+    let profiles = Set(assignments.map(\.profile))
+    return profiles.count > 1 || profiles.contains(name) ? name : nil
+  }
+
   /// Without a profile, it takes the only one that has keys, or else `default`. A file without profiles serves any.
   package func credentials(profile wanted: String?) throws(CommandFailure) -> S3Credentials {
     let profiles = Set(assignments.map(\.profile))

@@ -54,6 +54,12 @@ struct GoalSearch {
     guard let (clock, targets) = candidates.max(by: { $0.targets[0].moment < $1.targets[0].moment }) else {
       throw tooEarly(firstMoment)
     }
+    let originals = catalog.originals(of: clock.timeline, at: moment)
+    guard timeline != nil || originals.isEmpty else {
+      throw catalog.choice(
+        among: originals + [clock.timeline],
+        because: "only timeline \(clock.timeline) has \(moment), and it may be a drill")
+    }
     let chosen = targets.filter { $0.revision == revision ?? $0.revision }
     guard chosen.count == 1 else {
       let reason =
@@ -76,6 +82,10 @@ struct GoalSearch {
     guard !goal.bases.isEmpty else { throw tooEarly(backups.first?.time ?? firstMoment) }
     goal.warnings = others.filter { catalog.fate(of: timeline, after: $0) == .outlasted }.map {
       "timeline \($0) counts as a drill, because timeline \(timeline) went on after it. For that one, pass --timeline."
+    }
+    for other in others where catalog.fate(of: other, after: timeline) == .superseded {
+      goal.warnings.append(
+        "timeline \(other) grew briefly after timeline \(timeline) had begun. For that one, pass --timeline.")
     }
     guard let target else { return goal }
     if target.requested - target.moment > ChangeSegment.Mark.reach {
