@@ -603,7 +603,7 @@ let moduleTable = """
   Tests/Machine/MachineCertificatesTests: Bytes Host KubeClient KubeObject Logging MachineCertificates
     MachineState PKI StoreCertificates TestSupport
   Tests/Machine/MachineDrainTests: KubeObject KubeTypes MachineDrain MachineMembership MachineState
-  Tests/Machine/MachineMembershipTests: KubeObject KubeSchema MachineMembership MachineState
+  Tests/Machine/MachineMembershipTests: KubeClient KubeObject KubeSchema MachineMembership MachineState
   Tests/Machine/MachineRecoveryTests: KubeClient KubeObject MachineMembership MachineRecovery MachineState
   Tests/Machine/MachineResetTests: MachineReset MachineState
   Tests/Machine/MachineServiceTests: Configuration HTTP Host KubeClient KubeObject KubeTypes Logging

@@ -19,6 +19,15 @@ func parsed(_ text: String) -> Result<Manifest, AddonProblem> {
     try Manifest.unpack(parsed(text).get().packed) ?? []
   }
 
+  @Test func `two Lists need a separator, or the first would be pruned`() throws {
+    let lists: [String] = ["a", "b"].map {
+      "apiVersion: v1\nitems:\n- {apiVersion: v1, kind: ConfigMap, metadata: {name: \($0)}}\nkind: List\n"
+    }
+
+    #expect(throws: AddonProblem.self) { try parsed(lists.joined()).get() }
+    #expect(try entries(lists.joined(separator: "---\n")).count == 2)
+  }
+
   @Test func `a file means the same in each encoding`() throws {
     let text = configMaps("a", "b")
     let windows = "\u{FEFF}" + text.replacing("\n", with: "\r\n")

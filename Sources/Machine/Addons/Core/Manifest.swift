@@ -135,9 +135,10 @@ package struct Manifest: Sendable {
     }
     for document in documents {
       // kubectl drops the earlier object without a word, and here it would be pruned.
-      if let line = ["kind", "metadata"].compactMap({ document.replacedKeys[$0] }).min() {
+      if let line = ["kind", "metadata", "items"].compactMap({ document.replacedKeys[$0] }).min() {
         throw AddonProblem(
-          line: line, message: "the object has a second kind or metadata; put `---` between two objects")
+          line: line,
+          message: "the object has a second kind, metadata or items; put `---` between two objects")
       }
       try add(document.value, line: document.line, itemLines: document.itemLines)
     }
