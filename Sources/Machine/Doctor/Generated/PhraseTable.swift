@@ -73,6 +73,7 @@ let phraseTable = """
   Nameserver limits were exceeded some nameservers have been omitted the applied nameserver line is
   New size
   No master has the data If a disk is missing mount it Otherwise go back to the newest snapshot of any
+  Open the ports 2379 and 2380 between this master and the others which still serve the API
   Pod resize error
   Put /var/lib/tern on a local SSD that nothing else keeps busy
   Raft state changed
@@ -84,6 +85,7 @@ let phraseTable = """
   Run tern doctor on each master
   Run tern doctor there
   Run tern doctor there If the machine is gone remove it with kubectl delete node or a master
+  Run tern doctor there and check the ports 2379 and 2380
   Run tern doctor there and compare the clocks
   Search Line limits were exceeded some search paths have been omitted the applied search line is
   Service network
@@ -202,7 +204,6 @@ let phraseTable = """
   cannot delete stale conntrack entries so some clients may get no response
   cannot fetch an issuer's keys
   cannot find out which Services nft refuses and will try again
-  cannot give the API's certificate its new names
   cannot import
   cannot import the images of
   cannot initialize node
@@ -257,6 +258,7 @@ let phraseTable = """
   cannot start the controllers
   cannot unstage a volume will retry
   cannot update a volume will retry
+  cannot update the API's certificate and the node's kubeconfig
   cannot update the Node's
   cannot update the rules and will replace them all
   cannot update the rules of NetworkPolicies and will replace them all
@@ -355,6 +357,7 @@ let phraseTable = """
   has more than 64 members or one with too long a name or too many URLs
   has no
   has no member named
+  has no quorum
   has none
   has registered
   has stopped sending heartbeats and is marked as unreachable
@@ -402,6 +405,7 @@ let phraseTable = """
   is partly drained
   is replaced
   is revoked
+  is running
   is served in full again
   is skipped because its selector is invalid
   is the address of
@@ -535,7 +539,6 @@ let phraseTable = """
   replace it which needs no restart
   reset the servers' ends of
   restarting as tern upgrade has asked
-  restarting the node's components so that they know the present API servers
   restored backup If
   retrying proposals lost in a leader change
   root lacks CAP_SYS_RESOURCE here without which containerd starts no pod set restrict_oom_score_adj true
@@ -648,7 +651,7 @@ let phraseTable = """
   the module
   the network of
   the nodes on other links respond through VXLAN
-  the object has a second kind or metadata put between two objects
+  the object has a second kind metadata or items put between two objects
   the object that begins here needs a string as its
   the plugin
   the pod network
@@ -663,8 +666,8 @@ let phraseTable = """
   the runtime has no event stream listing its containers each second
   the runtime ignores a container's CDI devices use containerd 2 or 1.7 with enable_cdi
   the shutdown goes on although volumes are still in use
+  the store
   the store confirms this machine as the holder
-  the store has no quorum
   the store has raised the alarm
   the store lacks writes of timeline
   the store no longer has the history that leads on from revision
@@ -680,6 +683,7 @@ let phraseTable = """
   this machine lacks its address
   this machine's clock is
   this machine's node is not ready
+  this master
   this master is drained so its servers stop until tern undrain
   this member's data is corrupt waiting for
   this node does not fence itself
