@@ -37,9 +37,7 @@ struct SnapshotCodec: Sendable {
 
   /// Only for the built-in kinds that are stored as protobuf.
   func encode(_ object: JSONValue, key: [UInt8]) throws -> [UInt8] {
-    let parts = object.apiVersion.split(separator: "/")
-    let kind = GroupVersionKind(
-      group: parts.dropLast().joined(), version: String(parts.last ?? ""), kind: object.kind)
+    let kind = GroupVersionKind(apiVersion: object.apiVersion, kind: object.kind)
     guard let type = Schema.shared.type(of: kind) else {
       throw CommandFailure("\(String(decoding: key, as: UTF8.self)) is of no known kind")
     }
