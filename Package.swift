@@ -342,7 +342,7 @@ let moduleTable = """
     KubeTypes MachineMembership MachineState MachineUpgrade
   Sources/Machine/MachineMembership: Configuration EtcdAPI EtcdClient FailureDetection HTTP2 Host
     HostNetworking KubeClient KubeObject KubeSchema KubeTypes MachineState MemberTable Monitoring NIOCore
-    Sockets StoreAdministration SwiftProtobuf Timing
+    NIOPosix Sockets StoreAdministration SwiftProtobuf Timing
   Sources/Machine/MachineRecovery: Host KubeClient KubeObject MachineBackup MachineCertificates
     MachineMembership MachineService MachineSetup MachineState Timing
   Sources/Machine/MachineReset: CRI ContainerRuntime HTTP2 Host KubeClient KubeObject KubeProxy Logging
@@ -604,6 +604,7 @@ let moduleTable = """
     MachineState PKI StoreCertificates TestSupport
   Tests/Machine/MachineDrainTests: KubeObject KubeTypes MachineDrain MachineMembership MachineState
   Tests/Machine/MachineMembershipTests: KubeClient KubeObject KubeSchema MachineMembership MachineState
+    NIOCore NIOPosix
   Tests/Machine/MachineRecoveryTests: KubeClient KubeObject MachineMembership MachineRecovery MachineState
   Tests/Machine/MachineResetTests: MachineReset MachineState
   Tests/Machine/MachineServiceTests: Configuration HTTP Host KubeClient KubeObject KubeTypes Logging

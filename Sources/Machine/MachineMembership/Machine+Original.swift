@@ -2,6 +2,8 @@ internal import Host
 package import KubeClient
 internal import KubeObject
 package import MachineState
+internal import NIOCore
+internal import NIOPosix
 
 extension Machine {
   /// Returns the API servers of a backup's cluster that still run, at its addresses or on this machine's link.
@@ -14,9 +16,14 @@ extension Machine {
     return await withTaskGroup(of: ServerAddress?.self) { group in
       for server in Set(servers) {
         group.addTask {
-          let config = KubeConfig.probing(
-            server, knownServers: settings.apiServers, ca: keys.files["kubernetes/ca.crt"] ?? [])
-          return await config.reachesTrustedServer(path: "/version", timeout: .seconds(5)) ? server : nil
+          // A cluster may be overloaded, or have rotated its CAs since the backup. So at its known addresses an open
+          // port is enough.
+          if settings.apiServers.contains(server) { return await server.acceptsConnections() ? server : nil }
+          var config = KubeConfig(
+            server: server, trust: .caBundle(.bytes(keys.files["kubernetes/ca.crt"] ?? [])))
+          (config.serverName, config.usesEnvironmentProxy) = ("kubernetes", false)
+          // This server has just responded to a ping, so it is worth waiting for.
+          return await config.reachesTrustedServer(path: "/version", timeout: .seconds(30)) ? server : nil
         }
       }
       return await group.reduce(into: []) { if let server = $1 { $0.append(server) } }.sorted {
@@ -26,13 +33,12 @@ extension Machine {
   }
 }
 
-extension KubeConfig {
-  /// A cluster may have rotated its CAs since its backup, so any certificate counts at its known addresses. That is
-  /// safe, because the request carries no credentials.
-  static func probing(_ server: ServerAddress, knownServers: [ServerAddress], ca: [UInt8]) -> KubeConfig {
-    var config = KubeConfig(
-      server: server, trust: knownServers.contains(server) ? .anyone : .caBundle(.bytes(ca)))
-    (config.serverName, config.usesEnvironmentProxy) = ("kubernetes", false)
-    return config
+extension ServerAddress {
+  /// The server's kernel accepts a connection however slow its process is.
+  func acceptsConnections() async -> Bool {
+    let bootstrap = ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton).connectTimeout(.seconds(5))
+    let channel = try? await bootstrap.connect(host: host, port: port).get()
+    channel?.close(promise: nil)
+    return channel != nil
   }
 }

@@ -140,6 +140,7 @@ def test_a_node_that_misses_pings_but_renews_its_lease_is_only_avoided(app):
 
     with node_faults.dropping(app.hosts, "node-1", "meta l4proto icmp drop; tcp dport 10250"):
         eventually(lambda: app.reports()["node-2"] == "node-1=lost", 30, "node-2 reports node-1")
+        eventually(app.silent, 30, "node-1 is labeled")
         time.sleep(4)
 
         assert app.silent() == {"node-1": "avoided"} and ask(client) == "node-1"

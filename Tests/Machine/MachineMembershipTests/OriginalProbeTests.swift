@@ -1,16 +1,19 @@
 import KubeClient
+import NIOCore
+import NIOPosix
 import Testing
 
 @testable import MachineMembership
 
 @Suite struct OriginalProbeTests {
-  @Test func `only a server outside the addresses of a backup needs its CA`() {
-    let known = ServerAddress(host: "10.0.0.10", port: 6443)
-    let nearby = ServerAddress(host: "10.0.0.20", port: 6443)
+  @Test func `a server that never responds still counts as running`() async throws {
+    let listener = try await ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton)
+      .bind(host: "127.0.0.1", port: 0).get()
+    let server = ServerAddress(host: "127.0.0.1", port: try #require(listener.localAddress?.port))
 
-    let configs = [known, nearby].map { KubeConfig.probing($0, knownServers: [known], ca: [1]) }
+    #expect(await server.acceptsConnections())
+    try await listener.close()
 
-    #expect(configs[0].trust == .anyone)
-    #expect(configs[1].trust == .caBundle(.bytes([1])))
+    #expect(await !server.acceptsConnections())
   }
 }
