@@ -115,6 +115,8 @@ class Servers:
 @pytest.fixture(scope="module")
 def servers():
     with ProxyNode() as net:
+        # Each server that starts writes its own address into admin.conf, and the proxy follows its file.
+        net.kube.kubeconfig = shutil.copy(net.kube.kubeconfig, net.kube.directory / "proxy.conf")
         servers = Servers(net)
         net.start_proxy("nftables")
         yield servers
