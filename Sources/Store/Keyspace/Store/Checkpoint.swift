@@ -12,7 +12,7 @@ extension VersionStore {
     try maintain { () throws(StoreError) in
       // One that found no space is brought to its end as it was begun.
       if let begun { try write(begun) }
-      freeze(blobs)
+      try freeze(blobs)
       Failpoints.reach(.checkpointFrozen)
       guard let begun else { return meta.position }
       try write(begun)
@@ -22,7 +22,7 @@ extension VersionStore {
 
   /// Freezes the active generation, which the next call of `checkpoint` writes first.
   package func beginCheckpoint(blobs: @escaping () -> [String: [UInt8]]) throws(StoreError) {
-    try maintain { if begun == nil { freeze(blobs) } }
+    try maintain { () throws(StoreError) in if begun == nil { try freeze(blobs) } }
   }
 
   /// After `noSpace` the same generation stays frozen, for the next try.
@@ -60,9 +60,10 @@ extension VersionStore {
     withExtendedLifetime(checkpoint) {}
   }
 
-  func freeze(_ blobs: (() -> [String: [UInt8]])?) {
+  func freeze(_ blobs: (() -> [String: [UInt8]])?) throws(StoreError) {
     lock.lockAlone()
     defer { lock.unlock() }
+    if let failure = core.failedWrite { throw .poisoned("\(failure)") }
     precondition(core.frozen == nil, "a checkpoint started before the previous one finished")
     if core.active.isEmpty, core.position == meta.position, core.system == storedSystem, blobs == nil {
       return

@@ -29,6 +29,8 @@ package final class VersionStore: @unchecked Sendable {
     var frozen: Generation?
     var position: StorePosition
     var system: SystemState
+    /// Set once a `write` has thrown. `active` may then have changes that `position` does not cover.
+    var failedWrite: KeyspaceError?
   }
 
   private struct Published {
@@ -204,20 +206,24 @@ package final class VersionStore: @unchecked Sendable {
     return try corruption.watch { () throws(KeyspaceError) in try body(reader(session)) }
   }
 
-  /// Runs `body` on the apply thread; readers wait meanwhile. When it throws, what it did until then stays:
-  /// whoever gets a `corrupt` error out of it must stop using the store.
+  /// Runs `body` on the apply thread; readers wait meanwhile. If it throws, the position stays, no further
+  /// checkpoint begins, and the caller must stop using the store.
   package func write<R>(_ body: (inout StoreWriter) throws(KeyspaceError) -> R) throws(KeyspaceError) -> R {
     lock.lockAlone()
     defer { lock.unlock() }
     let session = takeSession()
     defer { giveBack(session) }
     var writer = StoreWriter(reader(session), system: core.system)
-    defer {
+    do {
+      let result = try corruption.watch { () throws(KeyspaceError) in try body(&writer) }
       core.position = writer.position
       if writer.hasSetSystem { core.system = writer.system }
       publishWrite(withSystem: writer.hasSetSystem)
+      return result
+    } catch {
+      core.failedWrite = error
+      throw error
     }
-    return try corruption.watch { () throws(KeyspaceError) in try body(&writer) }
   }
 
   private func reader(_ session: ReadSession) -> StoreReader {

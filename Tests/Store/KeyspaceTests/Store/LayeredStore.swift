@@ -27,7 +27,7 @@ struct LayeredStore {
       try write()
       if revision == 14, layout != .memory { _ = try store.checkpoint() }
       guard revision == 20, layout != .memory else { continue }
-      store.freeze(nil)
+      try store.freeze(nil)
       guard layout == .overlapping else { continue }
       let frozen = store.core.frozen
       _ = try store.checkpoint()

@@ -29,7 +29,7 @@ import Testing
     let value = [UInt8](repeating: 1, count: 8192)
     for _ in 0..<puts { try model.apply([.put([1], value, lease: 0)], to: [store]) }
 
-    store.freeze(nil)
+    try store.freeze(nil)
 
     #expect(!store.wantsCheckpoint)
     #expect(store.pacer.isUrgent() == isUrgent)

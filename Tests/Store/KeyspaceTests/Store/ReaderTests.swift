@@ -18,7 +18,7 @@ import Testing
     let fixture = try SystemFixture([.put("b", "")])
     _ = try fixture.store.checkpoint()
     for key in ["a", "d"] { _ = try fixture.apply(.put(key, "")) }
-    fixture.store.freeze(nil)
+    try fixture.store.freeze(nil)
     _ = try fixture.apply(.put("c", ""))
 
     let found = try fixture.keyspace.range(RangeQuery(range: .all)).result.keyValues

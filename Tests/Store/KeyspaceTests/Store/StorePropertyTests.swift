@@ -74,7 +74,7 @@ private struct Run {
     switch Int.random(in: 0..<100, using: &numbers) {
     case 0..<56: try model.apply(changes(), to: stores)
     // Until the next checkpoint finishes this one, the data is in two generations and the file.
-    case 56..<60: for store in stores where store.begun == nil { store.freeze(nil) }
+    case 56..<60: for store in stores where store.begun == nil { try store.freeze(nil) }
     case 60..<66: try lease()
     case 66..<74:
       for store in stores where Bool.random(using: &numbers) || stores.count == 1 {

@@ -25,6 +25,19 @@ import Testing
     }
   }
 
+  @Test func `no part of a batch that fails is published or checkpointed`() throws {
+    let fixture = try SystemFixture()
+    let entries = [
+      CommittedEntry(index: 1, term: 1, payload: try CommandCodec.encode(.setLevel(.v2))),
+      CommittedEntry(index: 2, term: 1, payload: [9]),
+    ]
+
+    #expect(throws: KeyspaceError.self) { try fixture.keyspace.apply(entries) }
+
+    #expect(fixture.keyspace.position.appliedIndex == 0 && fixture.keyspace.system == SystemState())
+    #expect(throws: StoreError.self) { try fixture.store.checkpoint() }
+  }
+
   @Test func `a crash at any entry leaves a state from which the log leads to the same results`() throws {
     let log = changes + [.put(PutRequest("a")), .asUser(.system, .auth(.disable)), .put(PutRequest("a"))]
     let original = try SystemFixture()
