@@ -14,7 +14,7 @@ import termios
 
 import pytest
 
-from cluster import Cluster, free_ports
+from cluster import ROOT, Cluster, free_ports
 from polling import eventually
 from up_cluster import UpCluster
 
@@ -117,6 +117,24 @@ def test_a_sweep_shows_etcd_beside_tern_and_removes_it(up, masters, tmp_path):
     assert [(row[9:13], row.split()[-1]) for row in table] == [("tern", "0"), ("etcd", "0")] * 6
     assert len(chart) == 12 and any("█" * 24 in row for row in chart)
     assert not list(tmp_path.iterdir())
+
+
+@pytest.mark.slow
+@pytest.mark.failover
+@pytest.mark.timeout(600)
+@pytest.mark.skipif(os.geteuid() != 0, reason="only root's tests have a network for the default ports")
+def test_the_readmes_failover_and_benchmark_work_as_written(masters, tmp_path):
+    (tmp_path / ".build").mkdir()
+    (tmp_path / ".build/release").symlink_to(pathlib.Path(masters).resolve().parent)
+    examples = re.findall(r"^\$ (\.build/.*)\n(.*)", (ROOT / "README.md").read_text(), re.MULTILINE)
+    subprocess.run([masters, "up", "--detach"], cwd=tmp_path, check=True)
+
+    try:
+        shown = [subprocess.check_output(command.split(), cwd=tmp_path, text=True) for command, _ in examples]
+    finally:
+        subprocess.run([masters, "down"], cwd=tmp_path, check=True)
+
+    assert len(shown) == 2 and [text.splitlines()[0] for text in shown] == [line for _, line in examples]
 
 
 def test_the_live_view_of_the_masters_names_their_program(up, masters):
