@@ -41,13 +41,15 @@ extension Conntrack {
     for family in Set(lost.frontends.map(\.address.family)) {
       try socket.dump(Self.listRequest(family)) { message in
         let flow = message.netfilterAttributes
+        // Most entries are of closed connections, so the state is read first.
+        guard let state = flow.nested(Self.protocolInfo).nested(1)[1]?.first, Self.openStates.contains(state)
+        else { return }
         // A connection that was not translated goes to a pod's own address, and no other pod can serve it.
         guard let client = Self.ends(of: flow.nested(Attribute.original)),
           let server = Self.ends(of: flow.nested(Attribute.reply)), client.remote != server.local,
           case let frontend = Frontend(
             address: client.remote.address, transport: .tcp, port: client.remote.port),
-          lost.contains(server.local, through: frontend),
-          let state = flow.nested(Self.protocolInfo).nested(1)[1]?.first, Self.openStates.contains(state)
+          lost.contains(server.local, through: frontend)
         else { return }
         connections.append((client, server))
         deletions.append(Self.deletion(of: flow, family))
