@@ -11,7 +11,7 @@ let fuzzed: [SwiftSetting] =
 
 /// The fuzzer links these only because its decoders' modules import them, so it spares the compiler's time on them.
 let unfuzzed: Set<String> = [
-  "Backup", "ComponentHost", "ContainerStatistics", "ControllerRuntime", "DeviceAllocation", "EtcdClient",
+  "ComponentHost", "ContainerStatistics", "ControllerRuntime", "DeviceAllocation", "EtcdClient",
   "FailureDetection", "KubeClient", "KubeHelpers", "KubeTypes", "Kubelet", "MachineMembership",
   "MachineState",
   "MasterProcess", "Netlink", "StoreAdministration", "TLS",
@@ -40,12 +40,12 @@ let strict: [SwiftSetting] =
 /// build leaves them unoptimized, which takes a quarter of the compiler's time.
 let unoptimized: Set<String> = [
   "APICredentials", "Addons", "BootstrapTokens", "CSI", "Certificates", "CloudController", "ClusterControl",
-  "ClusterRoles", "CommandSupport", "ComponentConfig", "ComponentSupport", "Configuration", "Console",
+  "RoleArguments", "CommandSupport", "ComponentConfig", "ComponentSupport", "StoreConfiguration", "Console",
   "CredentialProviders", "Dashboard", "DevicePlugins", "Doctor", "EtcdFlags", "Images",
   "JoinTokens", "KubeCommands", "KubeletHost", "LocalCluster", "LocalMasters", "LocalNodes",
-  "MachineAdoption", "MachineBackup", "MachineCertificates", "MachineCommands", "MachineDrain",
+  "MachineMaintenance", "MachineBackup", "MachineCertificates", "MachineCommands",
   "MachineFailover",
-  "MachineIdentity", "MachineRecovery", "MachineReset", "MachineService", "MachineSetup", "MachineMembership",
+  "MachineIdentity", "MachineService", "MachineSetup", "MachineMembership",
   "MachineState", "MachineUpgrade", "MasterJoin", "NodeCommands", "NodeCredentials", "NodeSupervisor",
   "NodeVolumes", "NodeWatchdog", "PluginRegistration", "Reporting", "ScrapeTargets", "SimulateCommands",
   "SimulationRunner",
@@ -92,7 +92,7 @@ let indirectProducts: [Target.Dependency] = [
 
 /// What tests read at run time.
 let testData = [
-  "BackupTests": ["etcd.snapshot"], "HTTP2Tests": ["interop"], "KeyspaceTests": ["Recordings"],
+  "SnapshotsTests": ["etcd.snapshot"], "HTTP2Tests": ["interop"], "KeyspaceTests": ["Recordings"],
   "RaftTests": ["Recordings", "Scenarios"], "SystemCallTests": ["Recordings"],
   "WriteAheadLogTests": ["Recordings"],
 ]
@@ -173,10 +173,10 @@ let moduleTable = """
   Sources/APIServer/APICredentials: Bytes Certificates Host KubeObject PKI
   Sources/APIServer/APIServer: APICredentials Admission AdmissionPolicies AdmissionWebhooks Aggregation Audit
     BootstrapTokens Bytes Catalog Certificates ComponentConfig ComponentMetrics ConversionWebhooks Conversions
-    CustomResources Encryption EtcdClient ExternalAccess FailureDetection Fencing FlowControl Forwarding HTTP
-    Host KubeAccess KubeDiscovery KubeObject KubePatch KubeSchema KubeStorage Logging MasterJoin Metrics
-    NIOConcurrencyHelpers NIOCore NIOPosix PKI PodSecurity Primitives Printers Registry ResourceMetrics
-    ServiceAllocation Sockets Strategies TLS Timing ValidationCore WatchCache WebhookClient
+    CustomResources Encryption EtcdClient ExternalAccess FailureDetection FlowControl Forwarding HTTP Host
+    KubeAccess KubeDiscovery KubeObject KubePatch KubeSchema KubeStorage LeaseFencing Logging MasterJoin
+    Metrics NIOConcurrencyHelpers NIOCore NIOPosix PKI PodSecurity Primitives Printers Registry
+    ResourceMetrics ServiceAllocation Sockets Strategies TLS Timing ValidationCore WatchCache WebhookClient
   Sources/APIServer/Admission: Bytes Catalog ComponentConfig Host HostNetworking KubeAccess KubeHelpers
     KubeObject KubeSchema KubeTypes PKI Quotas ValidationCore
   Sources/APIServer/AdmissionExpressions: CEL KubeAccess KubeCEL KubeObject ValidationCore
@@ -212,8 +212,8 @@ let moduleTable = """
   Sources/APIServer/PodSecurity: Admission Catalog ComponentConfig KubeAccess KubeObject KubeSchema Metrics
     ValidationCore
   Sources/APIServer/Printers: Conversions KubeObject KubeSchema Primitives ValidationCore
-  Sources/APIServer/Registry: Admission Catalog Conversions CustomResources Fencing KubeAccess KubeObject
-    KubePatch KubeSchema KubeStorage PlantedBugs ServiceAllocation Strategies ValidationCore WatchCache
+  Sources/APIServer/Registry: Admission Catalog Conversions CustomResources KubeAccess KubeObject KubePatch
+    KubeSchema KubeStorage LeaseFencing PlantedBugs ServiceAllocation Strategies ValidationCore WatchCache
   Sources/APIServer/ResourceMetrics: Catalog KubeObject KubeSchema
   Sources/APIServer/ServiceAllocation: Bytes KubeObject KubeSchema KubeStorage Strategies
   Sources/APIServer/Strategies: AdmissionExpressions Bytes CEL CELCost CustomResources KubeCEL KubeObject
@@ -233,39 +233,38 @@ let moduleTable = """
   Sources/Base/Programs: Subprocess SystemPackage Timing
   Sources/Base/Reporting:
   Sources/Base/Supervision: CLinux Host Logging Primitives Timing
-  Sources/Base/TimeText:
   Sources/Base/Timing: HeapModule
-  Sources/Commands/CommandSupport: ArgumentParser Configuration EtcdClient Host Logging Reporting TLS
+  Sources/Commands/CommandSupport: ArgumentParser EtcdClient Host Logging Reporting StoreConfiguration TLS
   Sources/Commands/ComponentSupport: ArgumentParser Certificates CommandSupport ComponentHost
     ControllerRuntime Host HostNetworking KubeClient KubeObject Logging MachineIdentity PKI TLS
   Sources/Commands/KubeCommands: APICredentials APILoadGenerator APIServer Admission ArgumentParser Audit
     BatchControllers BootstrapTokens CloudController ClusterControl CommandSupport ComponentHost
-    ComponentSupport Configuration ControllerRuntime ControllerSet CoreControllers Dashboard EtcdClient
-    ExternalAccess FailureDetection FloatingAddress HTTP Host HostNetworking Images JoinTokens KubeAccess
-    KubeClient KubeObject LoadBalancer LocalCluster LocalMasters LocalNodes Logging MachineCertificates
-    MachineFailover MachineState NIOCore NIOPosix NetworkControllers NodeControllers NodeLiveness
-    NodeSupervisor PKI PolicyControllers Primitives Reporting Scheduler Sockets StorageControllers
-    StoreAdministration StoreCertificates StoreCommands TLS TimeZones Top WorkloadControllers
+    ComponentSupport ControllerRuntime ControllerSet CoreControllers Dashboard EtcdClient ExternalAccess
+    FailureDetection FloatingAddress HTTP Host HostNetworking Images JoinTokens KubeAccess KubeClient
+    KubeObject LoadBalancer LocalCluster LocalMasters LocalNodes Logging MachineCertificates MachineFailover
+    MachineState NIOCore NIOPosix NetworkControllers NodeControllers NodeLiveness NodeSupervisor PKI
+    PolicyControllers Primitives Reporting Scheduler Sockets StorageControllers StoreAdministration
+    StoreCertificates StoreCommands StoreConfiguration TLS TimeZones Top WorkloadControllers
   Sources/Commands/MachineCommands: Addons Archive ArgumentParser BackupFile BootstrapTokens CBuildInfo
-    CloudController CommandSupport ComponentSupport Configuration Doctor Host HostNetworking KubeClient
-    KubeCommands KubeObject Logging MachineAdoption MachineBackup MachineDrain MachineIdentity
-    MachineMembership MachineRecovery MachineReset MachineService MachineSetup MachineState MachineUpgrade
-    NodeCommands NodeSupervisor NodeWatchdog ObjectStorage SelfFencing StoreAdministration StoreCommands
+    CloudController CommandSupport ComponentSupport Doctor Host HostNetworking KubeClient KubeCommands
+    KubeObject Logging MachineBackup MachineIdentity MachineMaintenance MachineMembership MachineService
+    MachineSetup MachineState MachineUpgrade NodeCommands NodeSupervisor NodeWatchdog ObjectStorage
+    SelfFencing StoreAdministration StoreCommands StoreConfiguration
   Sources/Commands/NodeCommands: ArgumentParser BootstrapTokens ClusterDNS CommandSupport ComponentConfig
-    ComponentHost ComponentSupport Configuration Host HostNetworking Images KubeClient KubeObject KubeProxy
-    KubeSchema KubeTypes KubeletHost Logging MachineIdentity NetworkPolicies NodeCredentials NodeNetwork
-    NodeSupervisor SimulatedNodes ValidationCore WorkloadStrategies
+    ComponentHost ComponentSupport Host HostNetworking Images KubeClient KubeObject KubeProxy KubeSchema
+    KubeTypes KubeletHost Logging MachineIdentity NetworkPolicies NodeCredentials NodeNetwork NodeSupervisor
+    SimulatedNodes StoreConfiguration ValidationCore WorkloadStrategies
   Sources/Commands/SimulateCommands: ArgumentParser ClusterSimulator CommandSupport Host SimulationRunner
     StoreSimulateCommands
-  Sources/Commands/StoreCommands: Archive ArgumentParser Backup BackupFile ClusterControl CommandSupport
-    Configuration EtcdClient EtcdFlags FailoverTest Host LoadGenerator Logging MasterProcess NIOCore
-    ObjectStorage StoreAdministration StoreCertificates
+  Sources/Commands/StoreCommands: Archive ArgumentParser BackupFile ClusterControl CommandSupport EtcdClient
+    EtcdFlags FailoverTest Host LoadGenerator Logging MasterProcess NIOCore ObjectStorage Snapshots
+    StoreAdministration StoreCertificates StoreConfiguration
   Sources/Commands/StoreSimulateCommands: ArgumentParser Checkers CommandSupport Host PlantedBugs
     SimulationRunner StoreCommands StoreSimulator
   Sources/Commands/tern: ArgumentParser CBuildInfo CommandSupport KubeCommands MachineCommands NodeCommands
     SimulateCommands StoreCommands StoreSimulateCommands
-  Sources/Commands/tern-masters: ArgumentParser CBuildInfo CommandSupport Configuration Host LocalMasters
-    StoreCommands
+  Sources/Commands/tern-masters: ArgumentParser CBuildInfo CommandSupport Host LocalMasters StoreCommands
+    StoreConfiguration
   Sources/Commands/tern-store: ArgumentParser CBuildInfo CommandSupport StoreCommands StoreSimulateCommands
   Sources/Controllers/BatchControllers: ControllerRuntime Cron KubeClient KubeHelpers KubeObject KubeSchema
     KubeTypes PlantedBugs Primitives TimeZones Timing
@@ -292,28 +291,28 @@ let moduleTable = """
   Sources/Kubernetes/CEL: Bytes KubeObject Regex TimeZones
   Sources/Kubernetes/CELCost: CEL
   Sources/Kubernetes/ComponentConfig: KubeObject KubeTypes
-  Sources/Kubernetes/ComponentHost: Bytes ComponentMetrics ControllerRuntime DequeModule Fencing HTTP Host
-    HostNetworking KubeClient KubeObject KubeSchema KubeTypes Logging Metrics NIOCore NIOPosix PKI Sockets TLS
-    Timing
+  Sources/Kubernetes/ComponentHost: Bytes ComponentMetrics ControllerRuntime DequeModule HTTP Host
+    HostNetworking KubeClient KubeObject KubeSchema KubeTypes LeaseFencing Logging Metrics NIOCore NIOPosix
+    PKI Sockets TLS Timing
   Sources/Kubernetes/ComponentMetrics: Metrics Primitives
   Sources/Kubernetes/ControllerRuntime: Bytes DequeModule KubeClient KubeHelpers KubeObject KubeSchema
     KubeTypes Metrics PlantedBugs Primitives Timing
   Sources/Kubernetes/Cron: KubeObject TimeZones
-  Sources/Kubernetes/Fencing: Bytes KubeObject
   Sources/Kubernetes/HostNetworking: KubeObject KubeTypes
   Sources/Kubernetes/KubeCEL: CEL KubeObject Regex StringFormats TimeZones
   Sources/Kubernetes/KubeClient: Bytes ComponentConfig DequeModule FailureDetection HTTP Host KubeObject
     KubeSchema KubeTypes NIOCore PKI Primitives TLS Timing
   Sources/Kubernetes/KubeHelpers: KubeObject KubeSchema KubeTypes PlantedBugs
-  Sources/Kubernetes/KubeObject: Bytes CLibYAML KubeSchema TimeText
+  Sources/Kubernetes/KubeObject: Bytes CLibYAML KubeSchema Primitives
   Sources/Kubernetes/KubePatch: KubeObject KubeSchema Primitives
   Sources/Kubernetes/KubeSchema:
   Sources/Kubernetes/KubeTypes: Bytes KubeObject KubeSchema
+  Sources/Kubernetes/LeaseFencing: Bytes KubeObject
   Sources/Kubernetes/NodeLiveness: Bytes ControllerRuntime FailureDetection HostNetworking KubeClient
     KubeObject KubeTypes PlantedBugs Primitives Timing
   Sources/Kubernetes/Quotas: KubeHelpers KubeObject KubeSchema KubeTypes
   Sources/Kubernetes/Regex: CRE2
-  Sources/Kubernetes/RemoteCommand: HTTP KubeObject SPDY
+  Sources/Kubernetes/RemoteCommand: HTTP KubeObject
   Sources/Kubernetes/ScrapeTargets: KubeClient KubeObject
   Sources/Kubernetes/SelfFencing: Bytes ControllerRuntime HostNetworking KubeHelpers KubeObject KubeTypes
     NodeLiveness Primitives
@@ -321,45 +320,39 @@ let moduleTable = """
   Sources/Kubernetes/TimeZones: Host KubeObject Primitives
   Sources/Machine/Addons: Bytes HTTP Host KubeClient KubeObject KubePatch KubeSchema Logging MachineState PKI
     Primitives Programs
-  Sources/Machine/ClusterRoles: ComponentHost
-  Sources/Machine/Doctor: Addons AddressAnnouncement Configuration Encryption EtcdClient HTTP Host
-    HostNetworking KubeClient KubeObject MachineBackup MachineCertificates MachineMembership MachineService
-    MachineState MachineUpgrade NIOCore NIOPosix Netlink NodeSupervisor Primitives Programs Reporting TLS
-    Timing
+  Sources/Machine/Doctor: Addons AddressAnnouncement Encryption EtcdClient HTTP Host HostNetworking KubeClient
+    KubeObject MachineBackup MachineCertificates MachineMembership MachineService MachineState MachineUpgrade
+    NIOCore NIOPosix Netlink NodeSupervisor Primitives Programs Reporting StoreConfiguration TLS Timing
   Sources/Machine/Images: Host KubeObject Logging PKI Primitives Programs
   Sources/Machine/JoinTokens: BootstrapTokens Host HostNetworking KubeAccess KubeClient KubeObject KubeSchema
     KubeTypes MasterJoin NodeSupervisor PKI
-  Sources/Machine/MachineAdoption: Configuration EtcdAPI EtcdClient Host KubeClient KubeObject KubeSchema
-    KubeTypes Logging MachineCertificates MachineMembership MachineService MachineState MachineUpgrade
-    NodeSupervisor Programs
-  Sources/Machine/MachineBackup: Archive Backup BackupFile Configuration Encryption EtcdAPI EtcdClient Host
-    KubeClient KubeObject KubeSchema Logging MachineMembership MachineState ObjectStorage PKI Primitives
-    Reporting SnapshotFile Supervision
+  Sources/Machine/MachineBackup: Archive BackupFile Encryption EtcdAPI EtcdClient Host KubeClient KubeObject
+    KubeSchema Logging MachineMembership MachineState ObjectStorage PKI Primitives Reporting SnapshotFile
+    Snapshots StoreConfiguration Supervision
   Sources/Machine/MachineCertificates: APICredentials BootstrapTokens Bytes CCiphers Certificates EtcdAPI
     EtcdClient Host HostNetworking KubeClient KubeObject KubeSchema Logging MachineState NodeCredentials
     NodeSupervisor PKI Reporting StoreCertificates Timing
-  Sources/Machine/MachineDrain: EtcdClient Host HostNetworking KubeClient KubeHelpers KubeObject KubeSchema
-    KubeTypes MachineMembership MachineState MachineUpgrade
-  Sources/Machine/MachineMembership: Configuration EtcdAPI EtcdClient FailureDetection HTTP2 Host
-    HostNetworking KubeClient KubeObject KubeSchema KubeTypes MachineState MemberTable Monitoring NIOCore
-    NIOPosix Sockets StoreAdministration SwiftProtobuf Timing
-  Sources/Machine/MachineRecovery: Host KubeClient KubeObject MachineBackup MachineCertificates
-    MachineMembership MachineService MachineSetup MachineState Timing
-  Sources/Machine/MachineReset: CRI ContainerRuntime HTTP2 Host KubeClient KubeObject KubeProxy Logging
-    MachineBackup MachineCertificates MachineMembership MachineState NFTables NIOCore NIOPosix Netlink
-    NetworkPolicies NodeNetwork NodeSupervisor NodeWatchdog PodEnvironment Programs ProtobufRPC
-  Sources/Machine/MachineService: APICredentials Addons BootstrapTokens ClusterRoles ComponentHost
-    Configuration EtcdClient Host HostNetworking KubeClient KubeObject KubeSchema KubeTypes Logging
-    MachineBackup MachineCertificates MachineMembership MachineState MachineUpgrade NFTables Netlink PKI
-    Primitives Programs ScrapeTargets Supervision Timing
-  Sources/Machine/MachineSetup: BootstrapTokens Bytes CloudController Configuration Doctor EtcdAPI EtcdClient
-    HTTP Host HostNetworking JoinTokens KubeClient KubeObject KubeSchema KubeTypes Logging MachineBackup
+  Sources/Machine/MachineMaintenance: CRI ContainerRuntime EtcdAPI EtcdClient HTTP2 Host HostNetworking
+    KubeClient KubeHelpers KubeObject KubeProxy KubeSchema KubeTypes Logging MachineBackup MachineCertificates
+    MachineMembership MachineService MachineSetup MachineState MachineUpgrade NFTables NIOCore NIOPosix
+    Netlink NetworkPolicies NodeNetwork NodeSupervisor NodeWatchdog PodEnvironment Programs ProtobufRPC
+    StoreConfiguration Timing
+  Sources/Machine/MachineMembership: EtcdAPI EtcdClient FailureDetection HTTP2 Host HostNetworking KubeClient
+    KubeObject KubeSchema KubeTypes MachineState MemberHealth MemberTable NIOCore NIOPosix Sockets
+    StoreAdministration StoreConfiguration SwiftProtobuf Timing
+  Sources/Machine/MachineService: APICredentials Addons BootstrapTokens ComponentHost EtcdClient Host
+    HostNetworking KubeClient KubeObject KubeSchema KubeTypes Logging MachineBackup MachineCertificates
+    MachineMembership MachineState MachineUpgrade NFTables Netlink PKI Primitives Programs RoleArguments
+    ScrapeTargets StoreConfiguration Supervision Timing
+  Sources/Machine/MachineSetup: BootstrapTokens Bytes CloudController Doctor EtcdAPI EtcdClient HTTP Host
+    HostNetworking JoinTokens KubeClient KubeObject KubeSchema KubeTypes Logging MachineBackup
     MachineCertificates MachineIdentity MachineMembership MachineService MachineState NIOCore NIOPosix
-    NodeLiveness NodeSupervisor PKI Primitives Programs SwiftProtobuf Timing
+    NodeLiveness NodeSupervisor PKI Primitives Programs StoreConfiguration SwiftProtobuf Timing
   Sources/Machine/MachineState: Bytes CFileUser ComponentConfig EtcdAPI EtcdClient Host HostNetworking
     KubeClient KubeObject Logging MasterJoin NIOPosix Netlink Programs TLS Timing
-  Sources/Machine/MachineUpgrade: Backup EtcdClient Host KubeClient KubeObject KubeSchema KubeTypes Logging
-    MachineMembership MachineState Programs Reporting Timing
+  Sources/Machine/MachineUpgrade: EtcdClient Host KubeClient KubeObject KubeSchema KubeTypes Logging
+    MachineMembership MachineState Programs Reporting Snapshots Timing
+  Sources/Machine/RoleArguments: ComponentHost
   Sources/Network/Certificates: Host PKI
   Sources/Network/ConnectionReset: NIOCore RawPackets
   Sources/Network/FailureDetection: CScheduling Host Logging NIOCore NIOPosix Sockets Timing
@@ -371,7 +364,6 @@ let moduleTable = """
   Sources/Network/PKI: Bytes COpenSSL
   Sources/Network/ProtobufRPC: HTTP2 NIOCore SwiftProtobuf
   Sources/Network/RawPackets: Netlink Primitives
-  Sources/Network/SPDY:
   Sources/Network/Sockets: Host NIOCore NIOPosix Primitives
   Sources/Network/TLS: COpenSSL Certificates Host Logging NIOCore NIOPosix PKI
   Sources/Node/CRI: HTTP2 NIOCore ProtobufRPC SwiftProtobuf
@@ -425,73 +417,72 @@ let moduleTable = """
     KubeObject KubeSchema KubeStorage Registry WatchCache
   Sources/Simulation/Checkers: HeapModule Primitives
   Sources/Simulation/ClusterSimulator: APISimulator Bytes Checkers ComponentHost ControllerRuntime
-    ControllerSet Fencing Host InMemoryCluster KubeClient KubeHelpers KubeObject KubeSchema KubeTypes Kubelet
-    NodeControllers NodeLiveness PlantedBugs Reporting Scheduler SimulatedNodes VolumeManager
-  Sources/Simulation/InMemoryCluster: Admission Bytes Catalog ControllerRuntime DequeModule Fencing HeapModule
-    KubeAccess KubeClient KubeDiscovery KubeObject KubePatch KubeSchema KubeStorage KubeTypes Registry
-    ServiceAllocation
+    ControllerSet Host InMemoryCluster KubeClient KubeHelpers KubeObject KubeSchema KubeTypes Kubelet
+    LeaseFencing NodeControllers NodeLiveness PlantedBugs Reporting Scheduler SimulatedNodes VolumeManager
+  Sources/Simulation/InMemoryCluster: Admission Bytes Catalog ControllerRuntime DequeModule HeapModule
+    KubeAccess KubeClient KubeDiscovery KubeObject KubePatch KubeSchema KubeStorage KubeTypes LeaseFencing
+    Registry ServiceAllocation
   Sources/Simulation/SimulationRunner: Host PlantedBugs Primitives Reporting StoreSimulator
-  Sources/Simulation/StoreSimulator: Auth Authentication Bytes Checkers Configuration EtcdAPI EtcdClient
-    EtcdServer HTTP2 HeapModule Host Keyspace Logging Member MemberTable Metrics Monitoring NIOCore NIOPosix
-    PlantedBugs Raft SwiftProtobuf WriteAheadLog
-  Sources/Store/Archive: Backup BackupFile Bytes DequeModule EtcdAPI EtcdClient HTTP2 Host Keyspace Logging
-    NIOCore ObjectStorage PKI SnapshotFile SwiftProtobuf TimeText Timing
-  Sources/Store/Auth: Bytes Primitives
-  Sources/Store/Authentication: Auth Bytes CCrypt PKI SwiftProtobuf
-  Sources/Store/Backup: Auth Bytes Configuration EtcdAPI EtcdClient EtcdSnapshot HTTP2 Host Keyspace
-    MasterProcess Member NIOCore NIOPosix Raft Reporting SnapshotFile SwiftProtobuf WriteAheadLog
+  Sources/Simulation/StoreSimulator: Bytes Checkers EtcdAPI EtcdClient EtcdServer HTTP2 HeapModule Host
+    Keyspace Logging Member MemberHealth MemberTable Metrics NIOCore NIOPosix PlantedBugs Raft
+    StoreAuthentication StoreAuthorization StoreConfiguration SwiftProtobuf WriteAheadLog
+  Sources/Store/Archive: BackupFile Bytes DequeModule EtcdAPI EtcdClient HTTP2 Host Keyspace Logging NIOCore
+    ObjectStorage PKI Primitives SnapshotFile Snapshots SwiftProtobuf Timing
   Sources/Store/BackupFile: Bytes CSodium Host PKI SnapshotFile
-  Sources/Store/Configuration: Bytes Host Primitives TOMLKit
   Sources/Store/EtcdAPI: SwiftProtobuf
   Sources/Store/EtcdClient: Bytes EtcdAPI HTTP2 NIOCore NIOPosix Primitives SwiftProtobuf TLS Timing
-  Sources/Store/EtcdFlags: CLibYAML Configuration Host
-  Sources/Store/EtcdGateway: Configuration EtcdAPI HTTP2 NIOCore SwiftProtobuf
-  Sources/Store/EtcdServer: Auth Authentication Bytes Configuration EtcdAPI EtcdGateway Failpoints HTTP2
-    Keyspace LMDB Logging Member MemberTable Metrics Monitoring NIOCore NIOPosix PlantedBugs Primitives Raft
-    SnapshotFile Sockets SwiftProtobuf TLS
-  Sources/Store/EtcdSnapshot: Auth Bytes Keyspace
-  Sources/Store/Keyspace: Auth Bytes DequeModule Failpoints HeapModule Host LMDB MemberTable PlantedBugs
-    Primitives
+  Sources/Store/EtcdFlags: CLibYAML Host StoreConfiguration
+  Sources/Store/EtcdGateway: EtcdAPI HTTP2 NIOCore StoreConfiguration SwiftProtobuf
+  Sources/Store/EtcdServer: Bytes EtcdAPI EtcdGateway Failpoints HTTP2 Keyspace LMDB Logging Member
+    MemberHealth MemberTable Metrics NIOCore NIOPosix PlantedBugs Primitives Raft SnapshotFile Sockets
+    StoreAuthentication StoreAuthorization StoreConfiguration SwiftProtobuf TLS
+  Sources/Store/Keyspace: Bytes DequeModule Failpoints HeapModule Host LMDB MemberTable PlantedBugs Primitives
+    StoreAuthorization
   Sources/Store/LMDB: CLMDB
-  Sources/Store/MasterProcess: Auth Authentication BackupFile CCrash Configuration EtcdFlags EtcdServer
-    Failpoints FailureDetection HTTP2 Host Keyspace LMDB Logging Member MemberTable Metrics Monitoring NIOCore
-    NIOPosix PKI Primitives Raft SnapshotFile Sockets TLS
-  Sources/Store/Member: Auth Bytes CScheduling Configuration DequeModule Failpoints Host Keyspace Logging
-    MemberTable Metrics Monitoring NIOCore NIOPosix PlantedBugs Primitives Raft Reconfiguration Sockets TLS
-    Timing WriteAheadLog
+  Sources/Store/MasterProcess: BackupFile CCrash EtcdFlags EtcdServer Failpoints FailureDetection HTTP2 Host
+    Keyspace LMDB Logging Member MemberHealth MemberTable Metrics NIOCore NIOPosix PKI Primitives Raft
+    SnapshotFile Sockets StoreAuthentication StoreAuthorization StoreConfiguration TLS
+  Sources/Store/Member: Bytes CScheduling DequeModule Failpoints Host Keyspace Logging MemberHealth
+    MemberTable Metrics NIOCore NIOPosix PlantedBugs Primitives Raft Reconfiguration Sockets
+    StoreAuthorization StoreConfiguration TLS Timing WriteAheadLog
+  Sources/Store/MemberHealth: Bytes
   Sources/Store/MemberTable: Bytes
-  Sources/Store/Monitoring: Bytes
   Sources/Store/ObjectStorage: Bytes COpenSSL HTTP Host NIOCore NIOPosix PKI SnapshotFile TLS Timing
   Sources/Store/Raft: DequeModule PlantedBugs
-  Sources/Store/Reconfiguration: Configuration MemberTable PlantedBugs Raft
+  Sources/Store/Reconfiguration: MemberTable PlantedBugs Raft StoreConfiguration
   Sources/Store/SnapshotFile: COpenSSL Primitives
+  Sources/Store/Snapshots: Bytes EtcdAPI EtcdClient HTTP2 Host Keyspace MasterProcess Member NIOCore NIOPosix
+    Raft Reporting SnapshotFile StoreAuthorization StoreConfiguration SwiftProtobuf WriteAheadLog
   Sources/Store/StoreAdministration: EtcdAPI EtcdClient HTTP2 Host NIOCore Reporting SwiftProtobuf
-  Sources/Store/StoreCertificates: Certificates Configuration Host PKI Primitives Reporting
+  Sources/Store/StoreAuthentication: Bytes CCrypt PKI StoreAuthorization SwiftProtobuf
+  Sources/Store/StoreAuthorization: Bytes Primitives
+  Sources/Store/StoreCertificates: Certificates Host PKI Primitives Reporting StoreConfiguration
+  Sources/Store/StoreConfiguration: Bytes Host Primitives TOMLKit
   Sources/Store/WriteAheadLog: Bytes Failpoints Host PlantedBugs Primitives Raft
   Sources/Tools/APILoadGenerator: DequeModule HTTP Histogram Host KubeClient KubeObject KubeSchema NIOCore
     NIOPosix
-  Sources/Tools/ClusterControl: Configuration Host Primitives Reporting
+  Sources/Tools/ClusterControl: Host Primitives Reporting StoreConfiguration
   Sources/Tools/Console: Host
-  Sources/Tools/Dashboard: CDashboardPage COpenSSL ClusterControl ComponentHost Configuration EtcdClient HTTP
-    Host KubeClient KubeMonitor KubeObject LoadGenerator Logging MachineFailover NIOCore NIOPosix PKI
-    Reporting StoreMonitor
-  Sources/Tools/FailoverTest: ClusterControl Configuration EtcdAPI EtcdClient HTTP2 Host Monitoring NIOCore
-    NIOPosix Reporting StoreAdministration SwiftProtobuf
+  Sources/Tools/Dashboard: CDashboardPage COpenSSL ClusterControl ComponentHost EtcdClient HTTP Host
+    KubeClient KubeMonitor KubeObject LoadGenerator Logging MachineFailover NIOCore NIOPosix PKI Reporting
+    StoreConfiguration StoreMonitor
+  Sources/Tools/FailoverTest: ClusterControl EtcdAPI EtcdClient HTTP2 Host MemberHealth NIOCore NIOPosix
+    Reporting StoreAdministration StoreConfiguration SwiftProtobuf
   Sources/Tools/KubeMonitor: ComponentHost ControllerRuntime HostNetworking KubeClient KubeHelpers KubeObject
     KubeTypes NIOCore Primitives
   Sources/Tools/LoadGenerator: Bytes EtcdAPI EtcdClient HTTP2 Histogram Host NIOCore NIOPosix Reporting
     StoreAdministration SwiftProtobuf
-  Sources/Tools/LocalCluster: APICredentials Certificates ClusterControl ClusterRoles ComponentHost
-    Configuration EtcdClient HTTP Host KubeClient KubeMonitor KubeObject LocalMasters LocalNodes MachineState
-    NIOCore NIOPosix NodeSupervisor PKI ScrapeTargets StoreAdministration TLS
-  Sources/Tools/LocalMasters: ClusterControl Configuration Console HTTP Host NIOCore NIOPosix PKI
-    StoreCertificates Supervision TLS Timing
-  Sources/Tools/LocalNodes: CLinux Configuration Host Images KubeObject Logging Netlink PKI Primitives
+  Sources/Tools/LocalCluster: APICredentials Certificates ClusterControl ComponentHost EtcdClient HTTP Host
+    KubeClient KubeMonitor KubeObject LocalMasters LocalNodes MachineState NIOCore NIOPosix NodeSupervisor PKI
+    RoleArguments ScrapeTargets StoreAdministration StoreConfiguration TLS
+  Sources/Tools/LocalMasters: ClusterControl Console HTTP Host NIOCore NIOPosix PKI StoreCertificates
+    StoreConfiguration Supervision TLS Timing
+  Sources/Tools/LocalNodes: CLinux Host Images KubeObject Logging Netlink PKI Primitives StoreConfiguration
     Supervision
-  Sources/Tools/MachineFailover: APICredentials ClusterControl ComponentHost Configuration ControllerRuntime
-    EtcdAPI EtcdClient FailoverTest HTTP Host HostNetworking Images KubeClient KubeObject KubeSchema KubeTypes
-    LocalNodes NIOCore NIOPosix Reporting SwiftProtobuf Timing
-  Sources/Tools/StoreMonitor: Bytes EtcdAPI EtcdClient HTTP2 Host Monitoring NIOCore Sockets SwiftProtobuf
+  Sources/Tools/MachineFailover: APICredentials ClusterControl ComponentHost ControllerRuntime EtcdAPI
+    EtcdClient FailoverTest HTTP Host HostNetworking Images KubeClient KubeObject KubeSchema KubeTypes
+    LocalNodes NIOCore NIOPosix Reporting StoreConfiguration SwiftProtobuf Timing
+  Sources/Tools/StoreMonitor: Bytes EtcdAPI EtcdClient HTTP2 Host MemberHealth NIOCore Sockets SwiftProtobuf
   Sources/Tools/Top: Console EtcdClient Host Reporting StoreMonitor
   Tests/APIServer/APICredentialsTests: APICredentials Bytes Host PKI TLS
   Tests/APIServer/APIServerTests: APIServer Catalog EtcdClient FailureDetection HTTP KubeAccess KubeClient
@@ -521,7 +512,7 @@ let moduleTable = """
   Tests/APIServer/PodSecurityTests: Admission Catalog ComponentConfig KubeAccess KubeObject KubeSchema
     PodSecurity
   Tests/APIServer/PrintersTests: KubeObject KubeSchema Printers
-  Tests/APIServer/RegistryTests: Admission Catalog Fencing KubeAccess KubeObject KubeSchema KubeStorage
+  Tests/APIServer/RegistryTests: Admission Catalog KubeAccess KubeObject KubeSchema KubeStorage LeaseFencing
     Registry ServiceAllocation
   Tests/APIServer/ResourceMetricsTests: KubeObject ResourceMetrics
   Tests/APIServer/ServiceAllocationTests: EtcdClient KubeObject KubeStorage NIOCore NIOPosix ServiceAllocation
@@ -563,21 +554,21 @@ let moduleTable = """
     KubeHelpers KubeObject KubeTypes NodeControllers StorageControllers
   Tests/Controllers/WorkloadControllersTests: ControllerRuntime InMemoryCluster KubeHelpers KubeObject
     KubeTypes WorkloadControllers
-  Tests/Fuzz: Addons Archive Auth Authentication BackupFile Bytes CEL CELCost Checkers ClusterDNS
-    Configuration EtcdAPI EtcdFlags EtcdGateway EtcdServer EtcdSnapshot HTTP HTTP2 Keyspace KubeCEL KubeObject
-    KubePatch KubeProxy KubeSchema KubeletServer LMDB Logging Member MemberTable Monitoring NIOCore
-    NIOEmbedded NIOPosix ObjectStorage PKI Raft Regex SPDY SwiftProtobuf WriteAheadLog
+  Tests/Fuzz: Addons Archive BackupFile Bytes CEL CELCost Checkers ClusterDNS EtcdAPI EtcdFlags EtcdGateway
+    EtcdServer HTTP HTTP2 Keyspace KubeCEL KubeObject KubePatch KubeProxy KubeSchema KubeletServer LMDB
+    Logging Member MemberHealth MemberTable NIOCore NIOEmbedded NIOPosix ObjectStorage PKI Raft Regex
+    RemoteCommand Snapshots StoreAuthentication StoreAuthorization StoreConfiguration SwiftProtobuf
+    WriteAheadLog
   Tests/Kubernetes/BootstrapTokensTests: BootstrapTokens KubeObject
   Tests/Kubernetes/CELCostTests: CEL CELCost KubeCEL
   Tests/Kubernetes/CELTests: CEL KubeObject
   Tests/Kubernetes/ComponentConfigTests: ComponentConfig KubeObject
-  Tests/Kubernetes/ComponentHostTests: Bytes ComponentHost ControllerRuntime Fencing HTTP KubeClient
-    KubeObject KubePatch KubeSchema KubeTypes Logging Metrics NIOCore NIOPosix TLS TestSupport
+  Tests/Kubernetes/ComponentHostTests: Bytes ComponentHost ControllerRuntime HTTP KubeClient KubeObject
+    KubePatch KubeSchema KubeTypes LeaseFencing Logging Metrics NIOCore NIOPosix TLS TestSupport
   Tests/Kubernetes/ComponentMetricsTests: ComponentMetrics Metrics
   Tests/Kubernetes/ControllerRuntimeTests: Bytes ControllerRuntime KubeClient KubeHelpers KubeObject
     KubeSchema KubeTypes Metrics
   Tests/Kubernetes/CronTests: Cron KubeObject TimeZones
-  Tests/Kubernetes/FencingTests: Fencing KubeObject
   Tests/Kubernetes/KubeCELTests: Bytes CEL KubeCEL KubeObject TestSupport
   Tests/Kubernetes/KubeClientTests: FailureDetection HTTP Host KubeClient KubeObject KubePatch KubeSchema
     KubeTypes Logging NIOCore NIOPosix PKI TLS TestSupport
@@ -586,10 +577,11 @@ let moduleTable = """
   Tests/Kubernetes/KubePatchTests: KubeObject KubePatch KubeSchema
   Tests/Kubernetes/KubeSchemaTests: KubeSchema
   Tests/Kubernetes/KubeTypesTests: KubeObject KubeSchema KubeTypes
+  Tests/Kubernetes/LeaseFencingTests: KubeObject LeaseFencing
   Tests/Kubernetes/NodeLivenessTests: ControllerRuntime HostNetworking KubeObject KubeTypes NodeLiveness
     Supervision
   Tests/Kubernetes/RegexTests: Regex
-  Tests/Kubernetes/RemoteCommandTests: HTTP NIOCore NIOPosix RemoteCommand SPDY
+  Tests/Kubernetes/RemoteCommandTests: HTTP NIOCore NIOPosix RemoteCommand
   Tests/Kubernetes/SelfFencingTests: Bytes ControllerRuntime HostNetworking KubeClient KubeObject KubeTypes
     Primitives SelfFencing
   Tests/Kubernetes/StringFormatsTests: StringFormats
@@ -597,18 +589,16 @@ let moduleTable = """
   Tests/Machine/AddonsTests: Addons Bytes HTTP KubeClient KubeObject
   Tests/Machine/DoctorTests: Doctor KubeClient KubeObject MachineMembership MachineState
   Tests/Machine/ImagesTests: Images KubeObject PKI
-  Tests/Machine/MachineAdoptionTests: Host KubeClient KubeObject MachineAdoption MachineState
   Tests/Machine/MachineBackupTests: BackupFile Bytes Host KubeObject Logging MachineBackup MachineState
     SnapshotFile TestSupport
   Tests/Machine/MachineCertificatesTests: Bytes Host KubeClient KubeObject Logging MachineCertificates
     MachineState PKI StoreCertificates TestSupport
-  Tests/Machine/MachineDrainTests: KubeObject KubeTypes MachineDrain MachineMembership MachineState
+  Tests/Machine/MachineMaintenanceTests: Host KubeClient KubeObject KubeTypes MachineMaintenance
+    MachineMembership MachineState
   Tests/Machine/MachineMembershipTests: KubeClient KubeObject KubeSchema MachineMembership MachineState
     NIOCore NIOPosix
-  Tests/Machine/MachineRecoveryTests: KubeClient KubeObject MachineMembership MachineRecovery MachineState
-  Tests/Machine/MachineResetTests: MachineReset MachineState
-  Tests/Machine/MachineServiceTests: Configuration HTTP Host KubeClient KubeObject KubeTypes Logging
-    MachineService MachineState NFTables NIOCore NIOPosix TestSupport
+  Tests/Machine/MachineServiceTests: HTTP Host KubeClient KubeObject KubeTypes Logging MachineService
+    MachineState NFTables NIOCore NIOPosix StoreConfiguration TestSupport
   Tests/Machine/MachineSetupTests: Host KubeClient KubeObject MachineMembership MachineSetup MachineState
   Tests/Machine/MachineUpgradeTests: KubeObject MachineMembership MachineUpgrade
   Tests/Network/CertificatesTests: Certificates Host PKI
@@ -620,7 +610,6 @@ let moduleTable = """
     TestSupport
   Tests/Network/NetlinkTests: Netlink
   Tests/Network/PKITests: PKI
-  Tests/Network/SPDYTests: SPDY
   Tests/Network/SocketsTests: Host NIOCore NIOEmbedded NIOPosix Sockets
   Tests/Network/TLSTests: Host Logging NIOCore NIOEmbedded PKI TLS
   Tests/Node/ClusterDNSTests: Bytes ClusterDNS ControllerRuntime KubeObject KubeTypes Metrics
@@ -667,50 +656,49 @@ let moduleTable = """
   Tests/Simulation/ClusterSimulatorTests: ClusterSimulator
   Tests/Simulation/InMemoryClusterTests: ControllerRuntime InMemoryCluster KubeClient KubeObject KubeTypes
   Tests/Simulation/SimulationRunnerTests: Host SimulationRunner
-  Tests/Simulation/StoreSimulatorTests: Auth Checkers Configuration Keyspace Member MemberTable NIOCore Raft
-    StoreSimulator
+  Tests/Simulation/StoreSimulatorTests: Checkers Keyspace Member MemberTable NIOCore Raft StoreAuthorization
+    StoreConfiguration StoreSimulator
   Tests/Store/ArchiveTests: Archive BackupFile Bytes EtcdAPI Host Keyspace ObjectStorage SwiftProtobuf
     TestSupport Timing
-  Tests/Store/AuthTests: Auth Bytes
-  Tests/Store/AuthenticationTests: Auth Authentication PKI
-  Tests/Store/BackupTests: Backup Configuration Host Keyspace Member Raft WriteAheadLog
-  Tests/Store/ConfigurationTests: Configuration TestSupport
   Tests/Store/EtcdAPITests: EtcdAPI SwiftProtobuf
   Tests/Store/EtcdClientTests: EtcdAPI EtcdClient HTTP2 NIOCore NIOEmbedded SwiftProtobuf
-  Tests/Store/EtcdFlagsTests: Configuration EtcdFlags
-  Tests/Store/EtcdGatewayTests: Configuration EtcdGateway HTTP2 NIOCore NIOEmbedded
-  Tests/Store/EtcdServerTests: Auth Authentication Bytes EtcdAPI EtcdServer HTTP2 Keyspace Logging Member
-    MemberTable Metrics NIOCore NIOPosix Raft SwiftProtobuf
-  Tests/Store/EtcdSnapshotTests: Bytes EtcdSnapshot Keyspace
-  Tests/Store/KeyspaceTests: Auth Bytes DequeModule Keyspace LMDB MemberTable TestSupport
+  Tests/Store/EtcdFlagsTests: EtcdFlags StoreConfiguration
+  Tests/Store/EtcdGatewayTests: EtcdGateway HTTP2 NIOCore NIOEmbedded StoreConfiguration
+  Tests/Store/EtcdServerTests: Bytes EtcdAPI EtcdServer HTTP2 Keyspace Logging Member MemberTable Metrics
+    NIOCore NIOPosix Raft StoreAuthentication StoreAuthorization SwiftProtobuf
+  Tests/Store/KeyspaceTests: Bytes DequeModule Keyspace LMDB MemberTable StoreAuthorization TestSupport
   Tests/Store/LMDBTests: LMDB
-  Tests/Store/MasterProcessTests: Configuration Host MasterProcess
+  Tests/Store/MasterProcessTests: Host MasterProcess StoreConfiguration
+  Tests/Store/MemberHealthTests: Bytes MemberHealth
   Tests/Store/MemberTableTests: Bytes MemberTable
-  Tests/Store/MemberTests: Auth Bytes Configuration Host Keyspace Logging Member MemberTable Metrics
-    Monitoring NIOCore NIOEmbedded NIOPosix Raft Sockets TestSupport WriteAheadLog
-  Tests/Store/MonitoringTests: Bytes Monitoring
+  Tests/Store/MemberTests: Bytes Host Keyspace Logging Member MemberHealth MemberTable Metrics NIOCore
+    NIOEmbedded NIOPosix Raft Sockets StoreAuthorization StoreConfiguration TestSupport WriteAheadLog
   Tests/Store/ObjectStorageTests: Host ObjectStorage PKI
   Tests/Store/RaftTests: Bytes Raft RaftSearch TestSupport
-  Tests/Store/ReconfigurationTests: Configuration MemberTable Raft Reconfiguration
+  Tests/Store/ReconfigurationTests: MemberTable Raft Reconfiguration StoreConfiguration
   Tests/Store/SnapshotFileTests: SnapshotFile
-  Tests/Store/SteppedMemberTests: Auth Configuration Keyspace Logging Member MemberTable Metrics Monitoring
-    NIOCore NIOEmbedded Raft Reconfiguration WriteAheadLog
+  Tests/Store/SnapshotsTests: Bytes Host Keyspace Member Raft Snapshots StoreConfiguration WriteAheadLog
+  Tests/Store/SteppedMemberTests: Keyspace Logging Member MemberHealth MemberTable Metrics NIOCore NIOEmbedded
+    Raft Reconfiguration StoreAuthorization StoreConfiguration WriteAheadLog
   Tests/Store/StoreAdministrationTests: EtcdAPI EtcdClient HTTP2 StoreAdministration SwiftProtobuf
+  Tests/Store/StoreAuthenticationTests: PKI StoreAuthentication StoreAuthorization
+  Tests/Store/StoreAuthorizationTests: Bytes StoreAuthorization
+  Tests/Store/StoreConfigurationTests: StoreConfiguration TestSupport
   Tests/Store/WriteAheadLogTests: Bytes Raft TestSupport WriteAheadLog
   Tests/TestSupport:
   Tests/Tools/ClusterControlTests: ClusterControl
   Tests/Tools/ConsoleTests: Console
   Tests/Tools/DashboardTests: Dashboard HTTP KubeMonitor
-  Tests/Tools/FailoverTestTests: FailoverTest Monitoring NIOCore
+  Tests/Tools/FailoverTestTests: FailoverTest MemberHealth NIOCore
   Tests/Tools/KubeMonitorTests: ComponentHost ControllerRuntime HTTP KubeClient KubeMonitor KubeObject
     KubeTypes NIOCore NIOPosix Reporting TestSupport
   Tests/Tools/LoadGeneratorTests: EtcdClient HTTP2 LoadGenerator NIOCore
-  Tests/Tools/LocalClusterTests: APICredentials ClusterRoles ComponentHost Configuration KubeObject
-    LocalCluster LocalNodes
-  Tests/Tools/LocalMastersTests: ClusterControl Configuration LocalMasters
-  Tests/Tools/LocalNodesTests: Configuration Host KubeObject LocalNodes
+  Tests/Tools/LocalClusterTests: APICredentials ComponentHost KubeObject LocalCluster LocalNodes RoleArguments
+    StoreConfiguration
+  Tests/Tools/LocalMastersTests: ClusterControl LocalMasters StoreConfiguration
+  Tests/Tools/LocalNodesTests: Host KubeObject LocalNodes StoreConfiguration
   Tests/Tools/MachineFailoverTests: MachineFailover Reporting
-  Tests/Tools/StoreMonitorTests: Monitoring StoreMonitor
+  Tests/Tools/StoreMonitorTests: MemberHealth StoreMonitor
   Tests/Tools/TopTests: StoreMonitor Top
   """
 

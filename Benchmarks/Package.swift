@@ -20,21 +20,20 @@ let moduleTable = """
   Sources/Base/Host: CCrash Logging Primitives Timing
   Sources/Base/PlantedBugs:
   Sources/Base/Primitives:
-  Sources/Base/TimeText:
   Sources/Base/Timing: HeapModule
-  Sources/Kubernetes/KubeObject: Bytes CLibYAML KubeSchema TimeText
+  Sources/Kubernetes/KubeObject: Bytes CLibYAML KubeSchema Primitives
   Sources/Kubernetes/KubeSchema:
   Sources/Network/Certificates: Host PKI
   Sources/Network/HTTP2: Bytes CZlib DequeModule NIOCore NIOHTTP1 NIOPosix Primitives Sockets TLS
   Sources/Network/PKI: Bytes COpenSSL
   Sources/Network/Sockets: Host NIOCore NIOPosix Primitives
   Sources/Network/TLS: COpenSSL Certificates Host Logging NIOCore NIOPosix PKI
-  Sources/Store/Auth: Bytes Primitives
-  Sources/Store/Keyspace: Auth Bytes DequeModule Failpoints HeapModule Host LMDB MemberTable PlantedBugs
-    Primitives
+  Sources/Store/Keyspace: Bytes DequeModule Failpoints HeapModule Host LMDB MemberTable PlantedBugs Primitives
+    StoreAuthorization
   Sources/Store/LMDB: CLMDB
   Sources/Store/MemberTable: Bytes
   Sources/Store/Raft: DequeModule PlantedBugs
+  Sources/Store/StoreAuthorization: Bytes Primitives
   Sources/Store/WriteAheadLog: Bytes Failpoints Host PlantedBugs Primitives Raft
   """
 

@@ -26,7 +26,7 @@ SUBJECTS = {
         "Machine/* Base/* Node/NodeSupervisor APIServer/MasterJoin APIServer/APICredentials "
         "Store/StoreCertificates Store/StoreAdministration Commands/MachineCommands"
     ),
-    "Integration/tools": "Tools/* Simulation/* Commands/* Store/MasterProcess Store/Configuration",
+    "Integration/tools": "Tools/* Simulation/* Commands/* Store/MasterProcess Store/StoreConfiguration",
     # The tests of the harness and of scripts. The harness's barrier depends on these modules.
     "Integration/meta": "APIServer/WatchCache APIServer/KubeStorage APIServer/KubeDiscovery",
     "Compatibility": (
@@ -93,7 +93,7 @@ def swift_test_modules(root: Path, changed: list[str]) -> frozenset[str]:
         # These read the repository's files instead of importing them.
         affected |= {"RepositoryTests"} & imports.keys()
     if "cluster.conf.example" in changed:
-        affected |= {"ConfigurationTests"} & imports.keys()
+        affected |= {"StoreConfigurationTests"} & imports.keys()
     return frozenset(name for name in affected if name.endswith("Tests") and imports[name])
 
 

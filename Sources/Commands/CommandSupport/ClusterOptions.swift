@@ -1,7 +1,7 @@
 import ArgumentParser
-package import Configuration
 import Glibc
 import Host
+package import StoreConfiguration
 
 /// The two options with which every subcommand selects a cluster.
 package struct ClusterOptions: ParsableArguments {

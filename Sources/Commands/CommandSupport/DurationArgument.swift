@@ -1,5 +1,5 @@
 import ArgumentParser
-import Configuration
+import StoreConfiguration
 
 /// The value of a duration flag: a number of seconds (`300`, `0.5`), or Go's form (`5m0s`, `500ms`).
 package struct DurationArgument: ExpressibleByArgument, ExpressibleByIntegerLiteral, Hashable, Sendable {

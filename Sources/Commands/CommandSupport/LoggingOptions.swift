@@ -1,7 +1,7 @@
 import ArgumentParser
-package import Configuration
 import Host
 package import Logging
+package import StoreConfiguration
 
 extension LogConfiguration.Format: ExpressibleByArgument {}
 extension LogConfiguration.Level: ExpressibleByArgument {}

@@ -1,8 +1,8 @@
 import ArgumentParser
-package import Configuration
 package import EtcdClient
 import Glibc
 import Host
+package import StoreConfiguration
 import TLS
 
 /// The options with which a subcommand identifies itself to the store. They have etcdctl's names.

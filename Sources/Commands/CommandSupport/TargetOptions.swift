@@ -1,6 +1,6 @@
 package import ArgumentParser
-package import Configuration
 package import EtcdClient
+package import StoreConfiguration
 
 /// The options with which `status`, `top` and `dashboard` choose the cluster to show and identify themselves to it.
 package struct TargetOptions: ParsableArguments {

@@ -1,6 +1,6 @@
 import ArgumentParser
-import Configuration
 import Host
+import StoreConfiguration
 
 /// ArgumentParser calls a misspelt subcommand an unexpected argument, and ignores it before `--help`.
 enum UnknownSubcommand {

@@ -1,6 +1,5 @@
 import ArgumentParser
 import CommandSupport
-import Configuration
 import FailureDetection
 import FloatingAddress
 import Glibc
@@ -12,6 +11,7 @@ import NIOCore
 import NIOPosix
 import PKI
 import Sockets
+import StoreConfiguration
 
 struct BalanceCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

@@ -1,6 +1,5 @@
 import ArgumentParser
 import CommandSupport
-import Configuration
 import Glibc
 import Host
 import KubeClient
@@ -10,6 +9,7 @@ import MachineCertificates
 import MachineState
 import StoreCertificates
 import StoreCommands
+import StoreConfiguration
 
 /// `tern certs`: the certificates of this machine, or those of a store in a directory.
 struct CertsCommand: AsyncParsableCommand {

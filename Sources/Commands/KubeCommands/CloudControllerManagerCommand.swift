@@ -2,9 +2,9 @@ import ArgumentParser
 import CloudController
 import CommandSupport
 import ComponentSupport
-import Configuration
 import ControllerRuntime
 import KubeObject
+import StoreConfiguration
 
 struct CloudControllerManagerCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

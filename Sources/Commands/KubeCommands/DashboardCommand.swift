@@ -2,13 +2,13 @@ import APICredentials
 import ArgumentParser
 import ClusterControl
 import CommandSupport
-import Configuration
 import Dashboard
 import Glibc
 import Host
 import KubeClient
 import Logging
 import MachineState
+import StoreConfiguration
 
 struct DashboardCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

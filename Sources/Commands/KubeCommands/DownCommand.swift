@@ -1,8 +1,8 @@
 import ArgumentParser
 import ClusterControl
 import CommandSupport
-import Configuration
 import LocalNodes
+import StoreConfiguration
 
 struct DownCommand: ParsableCommand {
   static let configuration = CommandConfiguration(

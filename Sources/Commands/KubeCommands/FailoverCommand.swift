@@ -1,11 +1,11 @@
 import ArgumentParser
 import ClusterControl
 import CommandSupport
-import Configuration
 import Glibc
 import Host
 import MachineFailover
 import StoreCommands
+import StoreConfiguration
 
 /// `tern failover`: the store's test, that of the control plane (`--machine`), or that of a node (`--node`).
 struct FailoverCommand: AsyncParsableCommand {

@@ -1,11 +1,11 @@
 import ArgumentParser
-import Configuration
 import EtcdClient
 import FailureDetection
 import FloatingAddress
 import Host
 import KubeObject
 import Logging
+import StoreConfiguration
 import TLS
 
 /// The flags of `tern balance` for an address that moves between the masters.

@@ -1,12 +1,12 @@
 import ArgumentParser
 import ClusterControl
 import CommandSupport
-import Configuration
 import Host
 import Images
 import LocalNodes
 import MachineState
 import NodeSupervisor
+import StoreConfiguration
 
 /// The options with which `tern image` chooses runtimes.
 struct ImageTargets: ParsableArguments {

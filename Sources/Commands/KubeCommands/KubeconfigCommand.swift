@@ -1,7 +1,6 @@
 import ArgumentParser
 import CommandSupport
 import ComponentSupport
-import Configuration
 import Glibc
 import Host
 import KubeClient
@@ -9,6 +8,7 @@ import KubeObject
 import Logging
 import MachineCertificates
 import MachineState
+import StoreConfiguration
 
 struct KubeconfigCommand: ParsableCommand {
   static let configuration = CommandConfiguration(

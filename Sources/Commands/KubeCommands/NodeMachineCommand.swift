@@ -1,6 +1,6 @@
 import ArgumentParser
-import Configuration
 import LocalNodes
+import StoreConfiguration
 
 struct NodeMachineCommand: ParsableCommand {
   static let configuration = CommandConfiguration(

@@ -1,10 +1,10 @@
 import ArgumentParser
 import ClusterControl
 import CommandSupport
-import Configuration
 import Host
 import LocalCluster
 import LocalMasters
+import StoreConfiguration
 
 struct UpCommand: ParsableCommand {
   static let configuration = CommandConfiguration(

@@ -1,11 +1,11 @@
 import Addons
 import ArgumentParser
 import CommandSupport
-import Configuration
 import Host
 import KubeObject
 import Logging
 import MachineState
+import StoreConfiguration
 
 struct AddonCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

@@ -1,9 +1,9 @@
 import ArgumentParser
 import CommandSupport
-import Configuration
 import KubeObject
 import Logging
-import MachineAdoption
+import MachineMaintenance
+import StoreConfiguration
 
 struct AdoptCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

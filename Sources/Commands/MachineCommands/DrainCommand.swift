@@ -1,10 +1,10 @@
 import ArgumentParser
 import CommandSupport
-import Configuration
 import Host
 import Logging
-import MachineDrain
+import MachineMaintenance
 import MachineState
+import StoreConfiguration
 
 struct DrainCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

@@ -1,11 +1,11 @@
 import ArgumentParser
 import CommandSupport
-import Configuration
 import Logging
 import MachineMembership
 import MachineState
 import StoreAdministration
 import StoreCommands
+import StoreConfiguration
 
 /// `tern member` of the executable that also knows machines.
 struct MachineMemberCommand: AsyncParsableCommand {

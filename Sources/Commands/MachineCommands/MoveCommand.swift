@@ -1,11 +1,11 @@
 import ArgumentParser
 import CommandSupport
-import Configuration
 import Host
 import KubeObject
 import Logging
 import MachineSetup
 import MachineState
+import StoreConfiguration
 
 struct MoveCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

@@ -1,11 +1,11 @@
 import ArgumentParser
 import CommandSupport
-import Configuration
 import Host
 import Logging
 import MachineBackup
-import MachineRecovery
+import MachineMaintenance
 import MachineState
+import StoreConfiguration
 
 struct RecoverCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

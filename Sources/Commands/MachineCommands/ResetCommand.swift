@@ -1,10 +1,10 @@
 import ArgumentParser
 import CommandSupport
-import Configuration
 import Host
 import Logging
-import MachineReset
+import MachineMaintenance
 import MachineState
+import StoreConfiguration
 
 struct ResetCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

@@ -1,12 +1,12 @@
 import ArgumentParser
 import CloudController
 import CommandSupport
-import Configuration
 import Host
 import KubeObject
 import Logging
 import MachineSetup
 import MachineState
+import StoreConfiguration
 
 struct SettingsCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

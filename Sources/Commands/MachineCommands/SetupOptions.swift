@@ -1,11 +1,11 @@
 import ArgumentParser
 import CommandSupport
-import Configuration
 import Host
 import KubeObject
 import Logging
 import MachineSetup
 import MachineState
+import StoreConfiguration
 
 /// The flags that `tern init` and `tern join` share.
 struct SetupOptions: ParsableArguments {

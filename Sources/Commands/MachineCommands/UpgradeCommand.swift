@@ -1,10 +1,10 @@
 import ArgumentParser
 import CommandSupport
-import Configuration
 import Host
 import Logging
 import MachineState
 import MachineUpgrade
+import StoreConfiguration
 
 struct UpgradeCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

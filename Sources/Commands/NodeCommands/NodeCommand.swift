@@ -2,12 +2,12 @@ import ArgumentParser
 import CommandSupport
 import ComponentHost
 import ComponentSupport
-import Configuration
 import Host
 import KubeObject
 import Logging
 import NodeSupervisor
 import SimulatedNodes
+import StoreConfiguration
 
 struct NodeCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

@@ -1,9 +1,9 @@
 package import ArgumentParser
 import ClusterControl
 package import CommandSupport
-import Configuration
 import Host
 package import StoreCertificates
+import StoreConfiguration
 
 /// The flags of `tern certs` that `tern-store` has too, and their work on a directory of certificates.
 package struct CertsArguments: ParsableArguments {

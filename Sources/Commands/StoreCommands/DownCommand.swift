@@ -1,9 +1,9 @@
 import ArgumentParser
 import ClusterControl
 import CommandSupport
-import Configuration
 import Glibc
 import Host
+import StoreConfiguration
 
 struct DownCommand: ParsableCommand {
   static let configuration = CommandConfiguration(

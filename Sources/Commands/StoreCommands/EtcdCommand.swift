@@ -1,11 +1,11 @@
 import ArgumentParser
 import CommandSupport
-import Configuration
 import EtcdFlags
 import Glibc
 import Host
 import Logging
 import MasterProcess
+import StoreConfiguration
 
 /// ArgumentParser only lists this command. Its flags have Go's syntax, and `EtcdFlags` parses them.
 struct EtcdCommand: ParsableCommand {

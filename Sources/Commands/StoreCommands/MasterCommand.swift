@@ -1,9 +1,9 @@
 import ArgumentParser
 import ClusterControl
 import CommandSupport
-import Configuration
 import Logging
 import MasterProcess
+import StoreConfiguration
 
 struct MasterCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

@@ -1,8 +1,8 @@
 import ArgumentParser
 import CommandSupport
-import Configuration
 import EtcdClient
 package import StoreAdministration
+import StoreConfiguration
 
 struct MemberCommand: AsyncParsableCommand {
   static let configuration = makeConfiguration(remove: Remove.self)

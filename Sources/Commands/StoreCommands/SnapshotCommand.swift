@@ -1,9 +1,9 @@
 import ArgumentParser
-import Backup
 import ClusterControl
 import CommandSupport
-import Configuration
 import EtcdFlags
+import Snapshots
+import StoreConfiguration
 
 struct SnapshotCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

@@ -1,6 +1,6 @@
 import ArgumentParser
-import Backup
 import CommandSupport
+import Snapshots
 
 struct SnapshotSaveCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

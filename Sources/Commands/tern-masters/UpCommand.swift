@@ -1,9 +1,9 @@
 import ArgumentParser
 import CommandSupport
-import Configuration
 import Glibc
 import Host
 import LocalMasters
+import StoreConfiguration
 
 struct UpCommand: ParsableCommand {
   static let configuration = CommandConfiguration(

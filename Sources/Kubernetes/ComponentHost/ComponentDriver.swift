@@ -1,8 +1,8 @@
 internal import ControllerRuntime
-internal import Fencing
 internal import KubeClient
 internal import KubeObject
 internal import KubeSchema
+internal import LeaseFencing
 internal import Logging
 internal import NIOCore
 

@@ -1,5 +1,4 @@
 internal import HTTP
-internal import SPDY
 
 /// Runs `exec` or `attach` between a WebSocket v5 client and a SPDY server.
 ///

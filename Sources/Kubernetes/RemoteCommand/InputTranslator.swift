@@ -1,5 +1,4 @@
 internal import HTTP
-internal import SPDY
 
 /// Turns the messages of a `v5.channel.k8s.io` client into SPDY frames (KEP-4006).
 struct InputTranslator {

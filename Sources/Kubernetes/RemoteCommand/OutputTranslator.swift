@@ -1,5 +1,4 @@
 internal import KubeObject
-internal import SPDY
 
 /// Turns the SPDY frames of a `v4.channel.k8s.io` server into messages for a WebSocket client.
 ///

@@ -1,4 +1,3 @@
-internal import Backup
 internal import BackupFile
 internal import Glibc
 internal import Host
@@ -8,6 +7,7 @@ internal import MachineMembership
 package import MachineState
 internal import Reporting
 internal import SnapshotFile
+internal import Snapshots
 
 /// `tern backup save`: writes the file from which `ClusterBackup` rebuilds the cluster.
 package struct BackupCreation: Sendable {

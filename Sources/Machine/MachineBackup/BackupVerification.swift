@@ -1,11 +1,11 @@
 internal import Archive
-internal import Backup
 internal import FoundationEssentials
 internal import Glibc
 internal import Host
 internal import KubeClient
 internal import KubeObject
 internal import Reporting
+internal import Snapshots
 
 /// What `tern backup verify` has found. The property names are the keys of `--output json`.
 package struct BackupVerification: Encodable, Sendable {

@@ -1,7 +1,5 @@
 internal import Archive
-internal import Backup
 internal import BackupFile
-internal import Configuration
 internal import FoundationEssentials
 package import Host
 internal import KubeClient
@@ -10,6 +8,8 @@ internal import MachineMembership
 package import MachineState
 internal import PKI
 internal import SnapshotFile
+internal import Snapshots
+internal import StoreConfiguration
 
 /// A verified file of `tern backup save`.
 package struct ClusterBackup: Sendable {

@@ -1,8 +1,8 @@
 internal import Archive
-internal import Backup
 internal import Host
 internal import KubeObject
 package import MachineState
+internal import Snapshots
 
 /// A state to which a master's cluster can go back, checked against the keys that the cluster would then have.
 package struct PastState: Sendable {

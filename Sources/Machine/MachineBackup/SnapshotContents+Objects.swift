@@ -1,6 +1,6 @@
-internal import Backup
 internal import Host
 internal import MachineState
+internal import Snapshots
 
 extension SnapshotContents {
   /// Decrypts and decodes every API object.

@@ -1,4 +1,3 @@
-internal import Configuration
 internal import EtcdAPI
 internal import EtcdClient
 internal import FoundationEssentials
@@ -7,10 +6,11 @@ internal import Host
 internal import KubeClient
 internal import KubeObject
 package import MachineState
-internal import Monitoring
+internal import MemberHealth
 internal import NIOCore
 internal import Sockets
 internal import StoreAdministration
+internal import StoreConfiguration
 internal import SwiftProtobuf
 internal import Timing
 

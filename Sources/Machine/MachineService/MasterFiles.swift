@@ -1,7 +1,7 @@
-internal import Configuration
 internal import Host
 internal import Logging
 package import MachineState
+internal import StoreConfiguration
 internal import Synchronization
 
 /// The files that a master generates from the cluster's settings.

@@ -1,11 +1,11 @@
 internal import Bytes
 internal import Catalog
 package import ControllerRuntime
-internal import Fencing
 internal import KubeAccess
 package import KubeObject
 internal import KubeSchema
 internal import KubeTypes
+internal import LeaseFencing
 
 /// A whole cluster in one thread: the real registry over a store in memory, a virtual clock, and any components.
 /// The same seed and the same calls give the same history.

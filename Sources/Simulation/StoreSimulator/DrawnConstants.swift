@@ -1,8 +1,8 @@
 internal import Bytes
-internal import Configuration
 internal import Keyspace
 internal import Member
 internal import NIOCore
+internal import StoreConfiguration
 internal import WriteAheadLog
 
 // A run is short and its data is small, so it meets a limit only if the limit is small too.

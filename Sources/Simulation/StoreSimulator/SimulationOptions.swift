@@ -1,5 +1,5 @@
 internal import Bytes
-internal import Configuration
+internal import StoreConfiguration
 
 /// What one run is. All of it follows from the seed, unless it is changed by hand or by the shrinker.
 package struct SimulationOptions: Sendable, Hashable {

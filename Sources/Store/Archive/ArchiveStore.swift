@@ -1,9 +1,9 @@
-internal import Backup
 internal import BackupFile
 internal import Glibc
 internal import Host
 package import ObjectStorage
 internal import SnapshotFile
+internal import Snapshots
 
 /// The encrypted objects at one URL.
 struct ArchiveStore: Sendable {

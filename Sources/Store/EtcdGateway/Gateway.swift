@@ -1,6 +1,6 @@
-package import Configuration
 package import HTTP2
 package import NIOCore
+package import StoreConfiguration
 import Synchronization
 
 /// etcd's v3 API as JSON over HTTP, in front of the gRPC services.

@@ -1,4 +1,4 @@
-import Configuration
+import StoreConfiguration
 
 extension GatewayConfiguration {
   func allows(origin: String) -> Bool {

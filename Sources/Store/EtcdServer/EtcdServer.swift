@@ -1,5 +1,3 @@
-package import Authentication
-package import Configuration
 package import HTTP2
 package import Logging
 package import Member
@@ -7,6 +5,8 @@ package import Metrics
 package import NIOCore
 import Primitives
 import Sockets
+package import StoreAuthentication
+package import StoreConfiguration
 package import TLS
 
 /// Where a server listens and what bounds it.

@@ -1,5 +1,3 @@
-import Auth
-package import Authentication
 import HTTP2
 package import Keyspace
 package import Logging
@@ -7,6 +5,8 @@ package import Member
 import MemberTable
 import NIOCore
 import Raft
+package import StoreAuthentication
+import StoreAuthorization
 import Synchronization
 
 /// What all handlers of a member share.

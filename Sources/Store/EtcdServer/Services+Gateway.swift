@@ -1,9 +1,9 @@
-import Authentication
 import EtcdGateway
 import HTTP2
 import Keyspace
 import Member
 import NIOCore
+import StoreAuthentication
 
 extension Services {
   /// Returns what serves a client address: these services, and the JSON gateway in front of them.

@@ -1,5 +1,3 @@
-import Auth
-package import Authentication
 import EtcdAPI
 package import HTTP2
 import Keyspace
@@ -7,6 +5,8 @@ package import Logging
 package import Member
 package import Metrics
 package import NIOCore
+package import StoreAuthentication
+import StoreAuthorization
 
 /// The service table: every method of etcd's API, who may call it, and what handles it.
 package final class Services: CallRouter {

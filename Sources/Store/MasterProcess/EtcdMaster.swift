@@ -1,10 +1,10 @@
-package import Configuration
 package import EtcdFlags
 import EtcdServer
 import Glibc
 import Host
 package import Logging
 import Primitives
+package import StoreConfiguration
 
 /// `tern etcd`: one member of the store, configured by etcd's flags.
 package enum EtcdMaster {

@@ -1,6 +1,6 @@
-package import Configuration
 import Host
 package import Logging
+package import StoreConfiguration
 
 /// `tern master`: one member of the store as a process.
 package enum Master {

@@ -1,7 +1,7 @@
-import Configuration
 import EtcdServer
 import Host
 import Logging
+import StoreConfiguration
 
 /// One member that is to run, whether `cluster.conf` or etcd's flags describe it.
 struct MemberLaunch: Sendable {

@@ -1,4 +1,3 @@
-import Configuration
 import EtcdServer
 import Failpoints
 import FailureDetection
@@ -13,6 +12,7 @@ import NIOCore
 import NIOPosix
 import Raft
 import Sockets
+import StoreConfiguration
 import TLS
 
 /// Runs one member until the task is cancelled. Then it transfers leadership, stops serving, closes its store

@@ -1,11 +1,11 @@
-package import Auth
 internal import Host
 package import Keyspace
 internal import Logging
+package import MemberHealth
 package import MemberTable
-package import Monitoring
 package import NIOCore
 package import Raft
+package import StoreAuthorization
 internal import Synchronization
 
 /// Hands the services' requests to the consensus loop and the watch feeds.

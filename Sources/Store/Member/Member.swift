@@ -1,10 +1,10 @@
-package import Configuration
 internal import Failpoints
 internal import Host
 package import Keyspace
 package import Logging
 package import NIOCore
 package import Raft
+package import StoreConfiguration
 internal import Synchronization
 internal import WriteAheadLog
 

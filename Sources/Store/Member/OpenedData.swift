@@ -1,8 +1,8 @@
-internal import Configuration
 internal import Keyspace
 internal import Logging
 internal import NIOCore
 internal import Raft
+internal import StoreConfiguration
 internal import WriteAheadLog
 
 /// A member's log and keyspace, opened from its data directory and reconciled with each other.

@@ -1,9 +1,9 @@
-package import Auth
 package import Keyspace
+package import MemberHealth
 package import MemberTable
-package import Monitoring
 package import NIOCore
 package import Raft
+package import StoreAuthorization
 
 /// What the etcd services see of the member that they run in. Calls may come from any thread; a completion
 /// always runs on the event loop that was given.

@@ -1,7 +1,7 @@
-internal import Configuration
 package import MemberTable
 internal import PlantedBugs
 package import Raft
+internal import StoreConfiguration
 
 /// Turns a client's request into changes of the member table, or refuses it as etcd would.
 ///

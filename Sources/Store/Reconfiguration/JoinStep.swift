@@ -1,7 +1,7 @@
-package import Configuration
 package import MemberTable
 internal import PlantedBugs
 package import Raft
+package import StoreConfiguration
 
 /// What a blank data directory does about a member table that a peer has shown it. A directory is blank if it has
 /// never voted or heard from a leader, so it may still change its ID.

@@ -1,6 +1,6 @@
-package import Configuration
 package import MemberTable
 package import Raft
+package import StoreConfiguration
 
 /// The members that one member knows of, and where to reach them. They come from the member table. While that is
 /// empty, they come from the restore that wrote the data directory, or else from the configuration.

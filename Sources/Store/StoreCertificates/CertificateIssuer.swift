@@ -1,7 +1,7 @@
 package import Certificates
-package import Configuration
 import Host
 import PKI
+package import StoreConfiguration
 
 /// Brings a directory up to date with the certificates that a cluster needs. Without options it only adds what is
 /// missing or corrupt, and renews what lacks a host or is about to expire.

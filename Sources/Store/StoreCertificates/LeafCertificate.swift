@@ -1,7 +1,7 @@
 import Certificates
-import Configuration
 import Host
 import PKI
+import StoreConfiguration
 
 /// A certificate that the directory should hold, as `STEM.crt` with `STEM.key`.
 struct LeafCertificate {

@@ -1,4 +1,4 @@
-package import Configuration
+package import StoreConfiguration
 
 extension TLSConfiguration {
   /// The directory of the configured CA, if that has the name which `tern certs` gives it.

@@ -1,5 +1,4 @@
 package import ClusterControl
-package import Configuration
 package import EtcdClient
 import HTTP
 import Host
@@ -8,6 +7,7 @@ import KubeMonitor
 package import Logging
 import NIOCore
 import NIOPosix
+package import StoreConfiguration
 import StoreMonitor
 
 /// `tern dashboard`: serves the page and the state that it shows.

@@ -1,7 +1,7 @@
 import EtcdAPI
 import EtcdClient
 import Host
-import Monitoring
+import MemberHealth
 import NIOCore
 import StoreAdministration
 

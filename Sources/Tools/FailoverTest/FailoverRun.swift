@@ -1,9 +1,9 @@
-package import Configuration
 import EtcdAPI
 package import EtcdClient
 import Host
 import NIOCore
 import NIOPosix
+package import StoreConfiguration
 import Synchronization
 
 #if canImport(FoundationEssentials)

@@ -1,8 +1,8 @@
-package import Configuration
 import Glibc
 package import Host
 import KubeObject
 import PKI
+package import StoreConfiguration
 
 /// This machine as the host of one cluster's real nodes.
 ///

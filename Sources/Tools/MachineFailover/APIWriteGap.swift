@@ -1,5 +1,5 @@
-package import Configuration
 package import KubeClient
+package import StoreConfiguration
 
 /// The gap of API writes after one fault, for the dashboard.
 package enum APIWriteGap {

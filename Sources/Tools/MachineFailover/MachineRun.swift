@@ -1,13 +1,13 @@
 import APICredentials
 import ClusterControl
 import ComponentHost
-package import Configuration
 package import EtcdClient
 import FailoverTest
 import Host
 import KubeClient
 import KubeObject
 import LocalNodes
+package import StoreConfiguration
 import Synchronization
 
 /// `tern failover --machine`: takes one master of `tern up` after the other away while probes run.

@@ -3,7 +3,7 @@ import EtcdAPI
 import EtcdClient
 import HTTP2
 import Host
-import Monitoring
+import MemberHealth
 import NIOCore
 import Sockets
 import SwiftProtobuf

@@ -1,10 +1,10 @@
 import Admission
 import Catalog
-import Fencing
 import KubeAccess
 import KubeObject
 import KubeSchema
 import KubeStorage
+import LeaseFencing
 import Testing
 
 @testable import Registry

@@ -1,4 +1,4 @@
-import Configuration
+import StoreConfiguration
 
 extension FuzzTarget {
   /// `cluster.conf`: read, or refused with reasons that name a line of it.

@@ -1,8 +1,8 @@
-import Auth
 import Bytes
 import Keyspace
 import MemberTable
 import Raft
+import StoreAuthorization
 
 @testable import Member
 

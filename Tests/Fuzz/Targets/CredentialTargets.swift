@@ -1,7 +1,7 @@
-import Auth
-import Authentication
 import Keyspace
 import PKI
+import StoreAuthentication
+import StoreAuthorization
 
 private let ca = Result {
   try CertificateAuthority.make(commonName: "ca", notBefore: 0, notAfter: 1, key: .generateP256())

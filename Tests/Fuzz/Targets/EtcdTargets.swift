@@ -4,7 +4,7 @@ import EtcdGateway
 import HTTP2
 import NIOCore
 
-@testable import EtcdSnapshot
+@testable import Snapshots
 
 extension FuzzTarget {
   /// The lines of the input as etcd's flags, as its variables, and as its configuration file.

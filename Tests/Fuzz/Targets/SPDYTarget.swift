@@ -1,4 +1,4 @@
-import SPDY
+import RemoteCommand
 
 extension FuzzTarget {
   /// The output of `exec`, whole and cut at the place that the first byte names.

@@ -1,10 +1,10 @@
-import Configuration
 import Foundation
 import Keyspace
 import Logging
 import NIOCore
 import NIOEmbedded
 import Raft
+import StoreConfiguration
 import WriteAheadLog
 
 @testable import Member

@@ -1,7 +1,7 @@
-import Auth
 import Keyspace
+import MemberHealth
 import MemberTable
-import Monitoring
+import StoreAuthorization
 
 extension FuzzTarget {
   /// Users, alarms and members, as a checkpoint or a snapshot holds them.

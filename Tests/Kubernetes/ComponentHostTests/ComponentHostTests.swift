@@ -1,11 +1,11 @@
 import ControllerRuntime
 import Dispatch
-import Fencing
 import HTTP
 import KubeClient
 import KubeObject
 import KubeSchema
 import KubeTypes
+import LeaseFencing
 import Logging
 import Metrics
 import NIOCore

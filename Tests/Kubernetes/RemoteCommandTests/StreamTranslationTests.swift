@@ -2,7 +2,6 @@ import HTTP
 import NIOCore
 import NIOPosix
 import RemoteCommand
-import SPDY
 import Testing
 
 private let loop = MultiThreadedEventLoopGroup.singleton.next()

@@ -1,5 +1,5 @@
 import HTTP
-import SPDY
+import RemoteCommand
 import Testing
 
 @testable import RemoteCommand

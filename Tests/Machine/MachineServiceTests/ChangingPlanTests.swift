@@ -1,6 +1,6 @@
-import Configuration
 import KubeObject
 import MachineState
+import StoreConfiguration
 import Testing
 
 @testable import MachineService

@@ -1,9 +1,9 @@
-import Configuration
 import Foundation
 import Host
 import KubeObject
 import Logging
 import MachineState
+import StoreConfiguration
 import Testing
 
 @testable import MachineService

@@ -1,8 +1,8 @@
-import Configuration
 import Foundation
 import Host
 import Logging
 import MachineState
+import StoreConfiguration
 import Testing
 
 @testable import MachineService

@@ -1,1 +1,1 @@
-../../Store/KeyspaceTests/Model/Randomness.swift
+../../Store/KeyspaceTests/Core/Randomness.swift

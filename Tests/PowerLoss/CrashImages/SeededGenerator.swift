@@ -1,1 +1,1 @@
-../../Store/KeyspaceTests/Model/SeededGenerator.swift
+../../Store/KeyspaceTests/Core/SeededGenerator.swift

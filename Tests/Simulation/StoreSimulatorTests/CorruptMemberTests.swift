@@ -1,6 +1,6 @@
-import Configuration
 import Keyspace
 import MemberTable
+import StoreConfiguration
 import Testing
 
 @testable import StoreSimulator

@@ -1,8 +1,8 @@
-import Configuration
 import Keyspace
 import Member
 import MemberTable
 import Raft
+import StoreConfiguration
 import Testing
 
 @testable import StoreSimulator

@@ -1,11 +1,11 @@
-import Auth
 import Checkers
-import Configuration
 import Foundation
 import Keyspace
 import Member
 import MemberTable
 import NIOCore
+import StoreAuthorization
+import StoreConfiguration
 import Testing
 
 @testable import StoreSimulator

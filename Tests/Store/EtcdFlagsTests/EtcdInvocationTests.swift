@@ -1,5 +1,5 @@
-import Configuration
 import EtcdFlags
+import StoreConfiguration
 import Testing
 
 /// Words of the form `ETCD_X=y` are variables, as in a shell.

@@ -1,7 +1,7 @@
-import Configuration
 import HTTP2
 import NIOCore
 import NIOEmbedded
+import StoreConfiguration
 import Synchronization
 import Testing
 

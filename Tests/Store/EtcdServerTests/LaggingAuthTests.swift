@@ -1,8 +1,8 @@
-import Auth
-import Authentication
 import EtcdAPI
 import HTTP2
 import Keyspace
+import StoreAuthentication
+import StoreAuthorization
 import SwiftProtobuf
 import Testing
 

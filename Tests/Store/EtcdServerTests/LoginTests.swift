@@ -1,9 +1,9 @@
-import Auth
-import Authentication
 import EtcdAPI
 import HTTP2
 import Keyspace
 import NIOCore
+import StoreAuthentication
+import StoreAuthorization
 import SwiftProtobuf
 import Testing
 

@@ -1,9 +1,9 @@
-import Authentication
 import HTTP2
 import Logging
 import Metrics
 import NIOCore
 import NIOPosix
+import StoreAuthentication
 import Testing
 
 @testable import EtcdServer

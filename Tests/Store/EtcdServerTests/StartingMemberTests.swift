@@ -1,8 +1,8 @@
-import Auth
 import EtcdAPI
 import HTTP2
 import Keyspace
 import Member
+import StoreAuthorization
 import SwiftProtobuf
 import Testing
 

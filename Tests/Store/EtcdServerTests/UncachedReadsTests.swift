@@ -1,9 +1,9 @@
-import Auth
 import Keyspace
 import Logging
 import Metrics
 import NIOCore
 import NIOPosix
+import StoreAuthorization
 import Synchronization
 import Testing
 

@@ -1,6 +1,6 @@
-import Configuration
 import MemberTable
 import Raft
+import StoreConfiguration
 import Testing
 
 @testable import Member

@@ -1,6 +1,6 @@
 import Bytes
+import MemberHealth
 import MemberTable
-import Monitoring
 import Raft
 import Testing
 

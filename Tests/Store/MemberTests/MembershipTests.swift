@@ -1,8 +1,8 @@
-import Configuration
 import Keyspace
 import MemberTable
 import Metrics
 import Raft
+import StoreConfiguration
 import TestSupport
 import Testing
 

@@ -1,7 +1,7 @@
-import Configuration
 import MemberTable
 import Raft
 import Reconfiguration
+import StoreConfiguration
 
 /// The ID of a slot's nth data directory.
 func id(_ slot: UInt64, _ directory: UInt64 = 1) -> MemberID { MemberID(slot << 40 | directory) }

@@ -1,7 +1,7 @@
-import Configuration
 import MemberTable
 import Raft
 import Reconfiguration
+import StoreConfiguration
 import Testing
 
 @Suite("The member directory")

@@ -1,4 +1,4 @@
-import Monitoring
+import MemberHealth
 import NIOCore
 import Testing
 

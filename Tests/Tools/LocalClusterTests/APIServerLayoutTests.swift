@@ -1,4 +1,4 @@
-import Configuration
+import StoreConfiguration
 import Testing
 
 @testable import LocalCluster

@@ -1,8 +1,8 @@
 import APICredentials
-import ClusterRoles
 import ComponentHost
-import Configuration
 import KubeObject
+import RoleArguments
+import StoreConfiguration
 import Testing
 
 @testable import LocalCluster

@@ -1,5 +1,5 @@
-import Configuration
 import KubeObject
+import StoreConfiguration
 import Testing
 
 @testable import LocalCluster

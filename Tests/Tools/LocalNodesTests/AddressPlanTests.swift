@@ -1,6 +1,6 @@
-import Configuration
 import Host
 import KubeObject
+import StoreConfiguration
 import Testing
 
 @testable import LocalNodes

@@ -1,9 +1,9 @@
 internal import Catalog
-internal import Fencing
 internal import HTTP
 internal import KubeAccess
 internal import KubeObject
 internal import KubeSchema
+internal import LeaseFencing
 internal import Registry
 
 /// Reads the header in which an elected component names its Lease and term.

@@ -1,6 +1,6 @@
-internal import Fencing
 internal import KubeObject
 internal import KubeStorage
+internal import LeaseFencing
 
 /// A key that names the latest term of a Lease, in a store that does not hold the Lease itself.
 ///

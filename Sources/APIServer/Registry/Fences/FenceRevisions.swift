@@ -1,4 +1,4 @@
-internal import Fencing
+internal import LeaseFencing
 internal import Synchronization
 
 /// For the fences in use, a revision of the Lease at which each was valid. It spares a write the decoding of

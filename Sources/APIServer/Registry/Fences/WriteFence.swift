@@ -1,8 +1,8 @@
 internal import Catalog
-package import Fencing
 internal import KubeAccess
 internal import KubeObject
 internal import KubeStorage
+package import LeaseFencing
 
 /// Makes the writes of one request depend on the Lease of its sender.
 ///

@@ -5,7 +5,6 @@ import ArgumentParser
 import CommandSupport
 import ComponentHost
 import ComponentSupport
-import Configuration
 import ControllerRuntime
 import CoreControllers
 import EtcdClient
@@ -17,6 +16,7 @@ import NIOCore
 import NetworkControllers
 import Primitives
 import StorageControllers
+import StoreConfiguration
 import TLS
 
 struct APIServerCommand: AsyncParsableCommand {

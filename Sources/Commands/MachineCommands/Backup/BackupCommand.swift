@@ -1,11 +1,11 @@
 import Archive
 import ArgumentParser
 import CommandSupport
-import Configuration
 import Host
 import Logging
 import MachineBackup
 import MachineState
+import StoreConfiguration
 
 struct BackupCommand: ParsableCommand {
   static let configuration = CommandConfiguration(

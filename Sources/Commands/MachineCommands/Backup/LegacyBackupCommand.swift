@@ -1,11 +1,11 @@
 import ArgumentParser
 import CommandSupport
-import Configuration
 import Host
 import Logging
 import MachineBackup
 import MachineState
 import StoreCommands
+import StoreConfiguration
 
 /// `tern backup` without a subcommand, as releases up to 0.4.0 had it.
 struct LegacyBackupCommand: AsyncParsableCommand {

@@ -1,8 +1,8 @@
 package import ControllerRuntime
-package import Fencing
 internal import KubeClient
 package import KubeObject
 internal import KubeTypes
+package import LeaseFencing
 
 /// Competes for a Lease by client-go's rules, so that it can stand beside upstream's components.
 ///

@@ -1,4 +1,4 @@
-internal import Fencing
+internal import LeaseFencing
 internal import Synchronization
 
 /// The outcome of an election, shared between its thread and the component's.

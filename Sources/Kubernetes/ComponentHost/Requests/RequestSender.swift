@@ -1,10 +1,10 @@
 internal import ControllerRuntime
 internal import DequeModule
-internal import Fencing
 internal import KubeClient
 internal import KubeObject
 internal import KubeSchema
 internal import KubeTypes
+internal import LeaseFencing
 
 /// Sends a component's requests in the order of their arrival, many at a time. Renewals of Leases have a queue of
 /// their own and no rate limit, so that a busy component is not taken for dead.

@@ -1,4 +1,4 @@
-internal import TimeText
+internal import Primitives
 
 /// A moment of the UTC calendar. It never asks a clock: moments come in from outside.
 package struct Timestamp: Sendable, Hashable, Comparable {

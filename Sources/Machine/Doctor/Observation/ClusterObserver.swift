@@ -1,4 +1,3 @@
-internal import Configuration
 internal import EtcdClient
 internal import Glibc
 internal import Host
@@ -10,6 +9,7 @@ internal import MachineCertificates
 internal import MachineMembership
 internal import MachineState
 internal import NodeSupervisor
+internal import StoreConfiguration
 internal import Timing
 
 /// The observations of a machine that has joined.

@@ -1,5 +1,5 @@
-package import Configuration
 package import MachineState
+package import StoreConfiguration
 
 /// What the service would generate, for those who compare it with what a machine has.
 package enum GeneratedConfiguration {

@@ -1,10 +1,10 @@
-internal import ClusterRoles
 internal import ComponentHost
 internal import HostNetworking
 internal import KubeClient
 internal import KubeObject
 internal import MachineState
 internal import Primitives
+internal import RoleArguments
 
 typealias Role = MachineConfiguration.Role
 

@@ -1,7 +1,7 @@
-internal import Configuration
 internal import KubeObject
 internal import MachineState
 internal import Primitives
+internal import StoreConfiguration
 
 /// The text of a master's `cluster.conf`.
 struct StoreConfigurationText {

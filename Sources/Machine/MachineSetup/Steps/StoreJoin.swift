@@ -1,4 +1,3 @@
-internal import Configuration
 internal import EtcdAPI
 internal import EtcdClient
 internal import FoundationEssentials
@@ -10,6 +9,7 @@ internal import KubeTypes
 internal import MachineMembership
 internal import MachineService
 internal import MachineState
+internal import StoreConfiguration
 internal import SwiftProtobuf
 
 /// Carries out the steps of `MemberAdmission` until this master is a voter and in the settings.

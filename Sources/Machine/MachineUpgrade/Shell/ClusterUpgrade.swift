@@ -1,4 +1,3 @@
-internal import Backup
 internal import EtcdClient
 internal import Glibc
 internal import Host
@@ -7,6 +6,7 @@ internal import KubeObject
 internal import KubeSchema
 internal import MachineMembership
 package import MachineState
+internal import Snapshots
 
 /// `tern upgrade`: restarts the machines of a cluster one at a time into the installed program.
 ///

@@ -1,10 +1,10 @@
 internal import ControllerRuntime
-internal import Fencing
 internal import InMemoryCluster
 internal import KubeObject
 internal import KubeSchema
 internal import KubeTypes
 internal import Kubelet
+internal import LeaseFencing
 
 /// Checks one or two invariants at each write. It uses nothing of the controllers' code.
 protocol WriteCheck {

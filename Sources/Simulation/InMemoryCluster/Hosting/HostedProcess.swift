@@ -1,10 +1,10 @@
 internal import Bytes
 internal import Catalog
 package import ControllerRuntime
-internal import Fencing
 internal import KubeAccess
 internal import KubeObject
 package import KubeSchema
+internal import LeaseFencing
 
 /// One process of an in-memory cluster: a component, its watches and its requests in flight. It does what
 /// `ComponentHost` does in production, except that whoever runs the cluster decides who leads.

@@ -1,7 +1,7 @@
 internal import Catalog
-internal import Fencing
 internal import KubeObject
 internal import KubeSchema
+internal import LeaseFencing
 internal import Registry
 
 /// The Leases of elections. Whoever runs the cluster decides who leads, so no component reads or watches them.

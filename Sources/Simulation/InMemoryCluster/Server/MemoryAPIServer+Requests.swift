@@ -1,10 +1,10 @@
 internal import Catalog
 internal import ControllerRuntime
-internal import Fencing
 internal import KubeAccess
 internal import KubeClient
 internal import KubeObject
 internal import KubeSchema
+internal import LeaseFencing
 
 /// Routes the requests of clients to the verbs.
 extension MemoryAPIServer {

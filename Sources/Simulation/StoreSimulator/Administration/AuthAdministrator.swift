@@ -1,8 +1,8 @@
-internal import Auth
 internal import Bytes
 internal import Checkers
 internal import EtcdAPI
 internal import HTTP2
+internal import StoreAuthorization
 internal import SwiftProtobuf
 
 #if canImport(FoundationEssentials)

@@ -1,5 +1,4 @@
 internal import Bytes
-internal import Configuration
 internal import EtcdAPI
 internal import EtcdClient
 internal import HTTP2
@@ -8,6 +7,7 @@ internal import Member
 internal import MemberTable
 internal import NIOCore
 internal import Raft
+internal import StoreConfiguration
 internal import SwiftProtobuf
 
 /// Adds, promotes, updates and removes members through the Cluster service, and starts and retires their machines.

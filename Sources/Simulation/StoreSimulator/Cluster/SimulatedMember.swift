@@ -1,5 +1,4 @@
 internal import Bytes
-internal import Configuration
 internal import EtcdServer
 internal import Keyspace
 internal import Logging
@@ -7,6 +6,7 @@ internal import Member
 internal import MemberTable
 internal import NIOCore
 internal import Raft
+internal import StoreConfiguration
 internal import WriteAheadLog
 
 /// One master's machine: the real `Member` and its services on a simulated platform, through their lives.

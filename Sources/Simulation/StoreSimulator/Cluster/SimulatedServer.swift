@@ -1,13 +1,13 @@
-internal import Auth
-internal import Authentication
 internal import Bytes
-internal import Configuration
 internal import EtcdServer
 internal import HTTP2
 internal import Member
 internal import Metrics
 internal import NIOCore
 internal import NIOPosix
+internal import StoreAuthentication
+internal import StoreAuthorization
+internal import StoreConfiguration
 
 /// The real etcd services of one life of a member, with the simulation's time and randomness, and without threads.
 final class SimulatedServer {

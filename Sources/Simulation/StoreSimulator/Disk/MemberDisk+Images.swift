@@ -1,6 +1,6 @@
-internal import Configuration
 internal import Host
 internal import Member
+internal import StoreConfiguration
 internal import WriteAheadLog
 
 /// Copies and restores the data of a member that is down.

@@ -1,11 +1,11 @@
-internal import Auth
 internal import Bytes
 internal import Checkers
-internal import Configuration
 internal import Keyspace
 internal import Member
 internal import NIOCore
 internal import Raft
+internal import StoreAuthorization
+internal import StoreConfiguration
 
 /// Ends a run with a fault that may lose acknowledged writes, so it comes after the clients' history was checked.
 ///

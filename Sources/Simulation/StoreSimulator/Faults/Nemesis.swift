@@ -1,7 +1,7 @@
 internal import Bytes
-internal import Configuration
 internal import Member
 internal import Raft
+internal import StoreConfiguration
 
 /// Brings about the faults of a run, one after the other, and takes those back that last a while.
 final class Nemesis {

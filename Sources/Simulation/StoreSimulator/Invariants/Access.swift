@@ -1,5 +1,5 @@
-internal import Auth
 internal import Checkers
+internal import StoreAuthorization
 
 /// Judges what clients were allowed and denied, by a model of users and roles that follows the log. The model
 /// shares no logic with `AuthState`.

@@ -1,5 +1,5 @@
-internal import Auth
 internal import Checkers
+internal import StoreAuthorization
 
 /// Users and roles at one point of the log, as plainly as they can be modelled.
 struct AccessModel {

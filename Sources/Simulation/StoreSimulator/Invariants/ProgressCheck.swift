@@ -1,10 +1,10 @@
 internal import Bytes
 internal import Checkers
-internal import Configuration
 internal import Keyspace
 internal import Member
 internal import NIOCore
 internal import Raft
+internal import StoreConfiguration
 
 /// Runs a cluster of its own under one kind of `Slowness`, and no other fault.
 ///

@@ -1,5 +1,5 @@
 internal import Member
-internal import Monitoring
+internal import MemberHealth
 internal import NIOCore
 internal import Raft
 

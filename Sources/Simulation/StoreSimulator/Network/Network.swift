@@ -1,7 +1,7 @@
 internal import Bytes
-internal import Configuration
 internal import Member
 internal import NIOCore
+internal import StoreConfiguration
 
 /// The machines' network: what is written on one side arrives on the other after a while, in order, unless
 /// the path is cut. A cut path holds what was written back, as TCP's retransmission would, until it heals or the

@@ -1,8 +1,8 @@
-internal import Configuration
 internal import Keyspace
 internal import Logging
 internal import Member
 internal import NIOCore
+internal import StoreConfiguration
 
 /// Streams snapshots over the simulated network.
 final class SimulatedSnapshotSender: SnapshotSender, @unchecked Sendable {

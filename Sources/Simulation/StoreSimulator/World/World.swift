@@ -1,10 +1,10 @@
 internal import Bytes
 internal import Checkers
-internal import Configuration
 internal import Logging
 internal import Member
 internal import NIOCore
 internal import Raft
+internal import StoreConfiguration
 
 /// A whole cluster with its clients, its network and its disks, as one program on one thread. Everything that
 /// happens follows from the seed.

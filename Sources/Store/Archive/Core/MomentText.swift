@@ -1,4 +1,4 @@
-internal import TimeText
+internal import Primitives
 
 /// Reads the times that `date`, logs and file names show, by rewriting them as RFC 3339.
 ///

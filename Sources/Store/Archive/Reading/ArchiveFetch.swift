@@ -1,9 +1,9 @@
-package import Backup
 internal import BackupFile
 internal import FoundationEssentials
 internal import Glibc
 internal import Host
 internal import Keyspace
+package import Snapshots
 
 /// Builds the snapshot of a moment from a full backup and the changes since. It only reads the archive.
 package struct ArchiveFetch: Sendable {

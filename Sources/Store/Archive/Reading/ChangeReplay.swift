@@ -1,9 +1,9 @@
-internal import Backup
 internal import BackupFile
 internal import EtcdAPI
 internal import FoundationEssentials
 internal import Host
 internal import Keyspace
+internal import Snapshots
 internal import SwiftProtobuf
 
 /// Applies archived events to a keyspace, with their own revisions and versions. It compacts as the store did, because

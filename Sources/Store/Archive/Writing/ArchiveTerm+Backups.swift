@@ -1,9 +1,9 @@
-internal import Backup
 internal import BackupFile
 internal import DequeModule
 internal import FoundationEssentials
 internal import Host
 internal import ObjectStorage
+internal import Snapshots
 internal import Synchronization
 internal import Timing
 

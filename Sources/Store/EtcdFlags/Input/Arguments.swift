@@ -1,4 +1,4 @@
-import Configuration
+import StoreConfiguration
 
 extension FlagValues {
   /// Reads a command line as Go's package `flag` does. Returns nil if it asks for help.

@@ -1,4 +1,4 @@
-import Configuration
+import StoreConfiguration
 
 extension FlagValues {
   /// Reads etcd's configuration file. Its keys are the names of the flags, except in a few sections.

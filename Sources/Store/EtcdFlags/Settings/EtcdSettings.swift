@@ -1,4 +1,4 @@
-package import Configuration
+package import StoreConfiguration
 
 /// A member as etcd's flags configure it.
 ///

@@ -1,4 +1,4 @@
-package import Configuration
+package import StoreConfiguration
 
 /// The members as etcd's `--initial-*` flags describe them.
 package enum InitialCluster {

@@ -1,4 +1,4 @@
-import Configuration
+import StoreConfiguration
 
 extension FlagValues {
   /// The member that is to run.

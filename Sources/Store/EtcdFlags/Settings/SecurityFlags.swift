@@ -1,4 +1,4 @@
-import Configuration
+import StoreConfiguration
 
 extension FlagValues {
   /// The flags of one kind of port.

@@ -1,4 +1,4 @@
-import Configuration
+import StoreConfiguration
 
 extension FlagValues {
   /// Tern's defaults apply if neither flag is given. One that stands alone was chosen beside etcd's other default.

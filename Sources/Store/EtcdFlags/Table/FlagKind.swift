@@ -1,4 +1,4 @@
-import Configuration
+import StoreConfiguration
 
 /// The type of a flag's value, with the syntax of Go's package `flag`.
 enum FlagKind: String {

@@ -1,10 +1,10 @@
-import Auth
-import Authentication
 import Bytes
 import EtcdAPI
 import HTTP2
 import Keyspace
 import NIOCore
+import StoreAuthentication
+import StoreAuthorization
 import SwiftProtobuf
 
 /// The Auth service. Changes go through the log, where apply checks the caller again, and reads are linearizable.

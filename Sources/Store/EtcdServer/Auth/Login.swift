@@ -1,10 +1,10 @@
-import Auth
-import Authentication
 import EtcdAPI
 import HTTP2
 import Keyspace
 import Logging
 import NIOCore
+import StoreAuthentication
+import StoreAuthorization
 import Synchronization
 
 /// One `Auth/Authenticate` call for a user who has a password. It writes to the log only if a new token key is due.

@@ -1,7 +1,7 @@
-import Auth
-import Authentication
 import NIOCore
 import NIOPosix
+import StoreAuthentication
+import StoreAuthorization
 import Synchronization
 
 /// Bounds the work on passwords, which clients can cause without credentials.

@@ -1,6 +1,6 @@
-package import Auth
-import Authentication
 package import HTTP2
+import StoreAuthentication
+package import StoreAuthorization
 
 extension GRPCStatus {
   /// Clients compare these texts with etcd's.

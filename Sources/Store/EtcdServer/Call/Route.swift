@@ -1,9 +1,9 @@
-import Auth
-import Authentication
 import EtcdAPI
 import HTTP2
 import Keyspace
 import NIOCore
+import StoreAuthentication
+import StoreAuthorization
 
 /// One method of the API: who may call it, and what handles it. `Services` enforces the former.
 final class Route: Sendable {

@@ -1,4 +1,3 @@
-import Auth
 import Failpoints
 import HTTP2
 import Keyspace
@@ -6,6 +5,7 @@ import Member
 import Metrics
 import NIOCore
 import NIOPosix
+import StoreAuthorization
 
 /// What a unary method does with its request: it answers the call, now or later, or throws the status to
 /// answer with.

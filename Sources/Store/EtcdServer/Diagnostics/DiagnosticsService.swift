@@ -2,8 +2,8 @@ import EtcdAPI
 import HTTP2
 import Keyspace
 import Member
+import MemberHealth
 import Metrics
-import Monitoring
 import NIOCore
 import NIOPosix
 import Synchronization

@@ -1,8 +1,8 @@
-import Auth
 import HTTP2
 import Keyspace
 import NIOCore
 import NIOPosix
+import StoreAuthorization
 import Synchronization
 
 extension ServiceContext {

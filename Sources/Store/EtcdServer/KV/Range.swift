@@ -1,4 +1,3 @@
-import Auth
 import Bytes
 import EtcdAPI
 import Failpoints
@@ -8,6 +7,7 @@ import Member
 import Metrics
 import NIOCore
 import PlantedBugs
+import StoreAuthorization
 import Synchronization
 
 extension KVService {

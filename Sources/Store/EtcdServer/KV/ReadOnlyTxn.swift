@@ -1,5 +1,5 @@
-import Auth
 import Keyspace
+import StoreAuthorization
 
 /// A txn without writes, decided by the code that applies those with them, over a reader of the store.
 enum ReadOnlyTxn {

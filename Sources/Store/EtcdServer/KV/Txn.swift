@@ -1,9 +1,9 @@
-import Auth
 import Bytes
 import HTTP2
 import Keyspace
 import Metrics
 import NIOCore
+import StoreAuthorization
 
 extension KVService {
   /// `KV/Txn`. One that only reads goes the way of a read and leaves the log alone.

@@ -1,11 +1,11 @@
-import Auth
-import Authentication
 import Bytes
 import Failpoints
 import HTTP2
 import Keyspace
 import Member
 import NIOCore
+import StoreAuthentication
+import StoreAuthorization
 
 /// One `LeaseKeepAlive` stream. Every request gets a response, in the order of the requests.
 ///

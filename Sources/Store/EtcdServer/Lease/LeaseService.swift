@@ -1,5 +1,3 @@
-import Auth
-import Authentication
 import Bytes
 import EtcdAPI
 import Failpoints
@@ -7,6 +5,8 @@ import HTTP2
 import Keyspace
 import Member
 import NIOCore
+import StoreAuthentication
+import StoreAuthorization
 
 /// The Lease service; `LeaseKeepAlive`, a stream, is `KeepAliveCall`.
 enum LeaseService {

@@ -1,7 +1,7 @@
-import Auth
 import EtcdAPI
 import HTTP2
 import Keyspace
+import StoreAuthorization
 
 extension MaintenanceService {
   /// Any user may list alarms, and only an admin may change them.

@@ -1,10 +1,10 @@
-import Auth
 import HTTP2
 import Keyspace
 import Logging
 import Member
 import NIOCore
 import Raft
+import StoreAuthorization
 import Synchronization
 
 /// The limit on the size of a member's keyspace file. Each member checks its own file before it proposes.

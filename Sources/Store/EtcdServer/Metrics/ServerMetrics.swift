@@ -1,10 +1,10 @@
-import Auth
 import EtcdAPI
 package import HTTP2
 import Keyspace
 import Member
 package import Metrics
 import Raft
+import StoreAuthorization
 import Synchronization
 
 /// What the services count. Names are etcd's wherever the meaning is the same.

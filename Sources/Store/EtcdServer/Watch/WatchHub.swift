@@ -1,6 +1,6 @@
 import Keyspace
 import Member
-import Monitoring
+import MemberHealth
 import NIOCore
 
 /// The watch shards: one for each event loop, fed by the member for its whole life.

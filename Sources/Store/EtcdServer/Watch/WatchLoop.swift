@@ -1,15 +1,15 @@
-import Auth
 import Failpoints
 import HTTP2
 import Keyspace
 import Logging
 import Member
+import MemberHealth
 import Metrics
-import Monitoring
 import NIOCore
 import NIOPosix
 import PlantedBugs
 import Raft
+import StoreAuthorization
 
 /// The watches of one event loop: a `WatchShard`, the calls that its streams are, and the timers and reads
 /// that it asks for. Used on that loop only.

@@ -1,7 +1,7 @@
-import Auth
-import Authentication
 import HTTP2
 import Keyspace
+import StoreAuthentication
+import StoreAuthorization
 
 /// Decides which ranges one watch stream may watch. The stream outlasts the expiry of its token, which a client
 /// cannot replace in it, but not the token's revocation.

@@ -1,5 +1,5 @@
-internal import Auth
 internal import PlantedBugs
+internal import StoreAuthorization
 
 /// Commands as etcd applies them. A command is all or nothing: everything that can refuse it is checked
 /// against the state before it, and only then does it write (RevisionMonotonic: one main revision a command

@@ -1,6 +1,6 @@
-internal import Auth
 internal import Bytes
 internal import MemberTable
+internal import StoreAuthorization
 
 /// `Command` as the replicated log holds it: one byte of format version, one of kind, then the fields in the
 /// order of their declaration. The same command always gives the same bytes, on every member and build; a

@@ -1,6 +1,6 @@
-internal import Auth
 internal import Bytes
 internal import MemberTable
+internal import StoreAuthorization
 
 extension ByteReader {
   mutating func commandKind() throws(ByteReaderError) -> CommandCodec.Kind {

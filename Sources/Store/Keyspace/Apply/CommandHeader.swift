@@ -1,5 +1,5 @@
-internal import Auth
 internal import Bytes
+internal import StoreAuthorization
 
 /// What a leader must know of an encoded command before it appends it. No key or value is read for that, so the cost
 /// does not depend on what clients write.

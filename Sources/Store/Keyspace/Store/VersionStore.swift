@@ -1,5 +1,5 @@
-internal import Auth
 internal import LMDB
+internal import StoreAuthorization
 internal import Synchronization
 
 #if canImport(Glibc)

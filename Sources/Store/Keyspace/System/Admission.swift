@@ -1,4 +1,4 @@
-internal import Auth
+internal import StoreAuthorization
 
 extension SystemState {
   /// Throws unless the level, the alarms and the caller's permissions allow the command, in etcd's order.

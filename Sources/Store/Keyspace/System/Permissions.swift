@@ -1,5 +1,5 @@
-package import Auth
 internal import PlantedBugs
+package import StoreAuthorization
 
 /// The permission checks of whole requests, for apply and for the read path. All of them pass while
 /// authentication is disabled.

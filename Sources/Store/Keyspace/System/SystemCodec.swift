@@ -1,6 +1,6 @@
-internal import Auth
 package import Bytes
 internal import MemberTable
+internal import StoreAuthorization
 
 // The stored forms of the system state and its parts. Equal values give equal bytes, which the rolling hash
 // relies on.

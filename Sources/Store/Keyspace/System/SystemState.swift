@@ -1,5 +1,5 @@
-package import Auth
 package import MemberTable
+package import StoreAuthorization
 
 /// The replicated state beside keys and leases. Only apply changes it, and each checkpoint includes it.
 ///

@@ -1,10 +1,10 @@
 import CCrash
-package import Configuration
 import Glibc
 import Host
 import Member
 import Primitives
 import Raft
+package import StoreConfiguration
 
 /// `tern check data`: verifies the files of stopped members, and prints the results.
 package enum OfflineCheck {

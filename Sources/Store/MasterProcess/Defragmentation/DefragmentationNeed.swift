@@ -1,4 +1,4 @@
-import Configuration
+import StoreConfiguration
 
 /// Decides from samples of the keyspace's size when a defragmentation is worth its writes.
 struct DefragmentationNeed {

@@ -1,11 +1,11 @@
-import Auth
-import Configuration
 import Host
 import Keyspace
 import Logging
 import Member
-import Monitoring
+import MemberHealth
 import NIOCore
+import StoreAuthorization
+import StoreConfiguration
 
 /// Defragments this member's keyspace when `DefragmentationNeed` says so.
 ///

@@ -1,4 +1,3 @@
-import Configuration
 import Glibc
 import Host
 import Keyspace
@@ -9,6 +8,7 @@ import NIOCore
 import NIOPosix
 import Primitives
 import SnapshotFile
+import StoreConfiguration
 import Synchronization
 
 /// Saves this member's snapshots at the interval in `cluster.conf`, and deletes old ones.

@@ -1,7 +1,7 @@
-import Authentication
-import Configuration
 import Host
 import PKI
+import StoreAuthentication
+import StoreConfiguration
 
 extension StoreAuthenticator {
   /// Reads the key files, so that a mistake in them stops the member before it joins its cluster.

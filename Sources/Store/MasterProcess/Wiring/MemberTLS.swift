@@ -1,7 +1,7 @@
-import Configuration
 import Host
 import Logging
 import Member
+import StoreConfiguration
 import TLS
 
 /// The TLS contexts of one member. They reload their files by themselves.

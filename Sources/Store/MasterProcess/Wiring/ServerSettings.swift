@@ -1,9 +1,9 @@
-import Authentication
-import Configuration
 import EtcdServer
 import HTTP2
 import Host
 import NIOCore
+import StoreAuthentication
+import StoreConfiguration
 import TLS
 
 extension EtcdServerConfiguration {

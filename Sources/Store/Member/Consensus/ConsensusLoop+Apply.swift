@@ -1,11 +1,11 @@
-internal import Configuration
 internal import Failpoints
 internal import Keyspace
 internal import Logging
-internal import Monitoring
+internal import MemberHealth
 internal import NIOCore
 internal import PlantedBugs
 internal import Raft
+internal import StoreConfiguration
 internal import Synchronization
 
 extension ConsensusLoop {

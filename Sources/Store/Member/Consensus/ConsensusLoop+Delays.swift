@@ -1,6 +1,6 @@
 internal import Logging
+internal import MemberHealth
 internal import Metrics
-internal import Monitoring
 internal import NIOCore
 internal import Raft
 

@@ -1,4 +1,4 @@
-internal import Monitoring
+internal import MemberHealth
 internal import Raft
 
 extension ConsensusLoop {

@@ -1,4 +1,3 @@
-internal import Configuration
 internal import Host
 internal import Keyspace
 internal import Logging
@@ -6,6 +5,7 @@ internal import MemberTable
 internal import PlantedBugs
 internal import Raft
 internal import Reconfiguration
+internal import StoreConfiguration
 internal import Synchronization
 
 /// Carries out what `IdentityState`, `HandshakeRules` and `JoinStep` decide about the peers' data directories and this

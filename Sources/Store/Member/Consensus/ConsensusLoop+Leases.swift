@@ -1,5 +1,3 @@
-internal import Auth
-internal import Configuration
 internal import Failpoints
 internal import Keyspace
 internal import Logging
@@ -7,6 +5,8 @@ internal import Metrics
 internal import NIOCore
 internal import PlantedBugs
 internal import Raft
+internal import StoreAuthorization
+internal import StoreConfiguration
 internal import Synchronization
 
 /// Carries out what `Lessor` decides, and brings clients' queries to the leader.

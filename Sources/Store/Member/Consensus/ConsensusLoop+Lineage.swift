@@ -1,8 +1,8 @@
-internal import Configuration
 internal import Keyspace
 internal import Logging
 internal import MemberTable
 internal import Raft
+internal import StoreConfiguration
 
 /// Keeps apart the two logs of a cluster that was started twice: see `Lineage`.
 extension ConsensusLoop {

@@ -1,12 +1,12 @@
-internal import Auth
 internal import Bytes
-internal import Configuration
 internal import Keyspace
 internal import Logging
 internal import MemberTable
 internal import NIOCore
 internal import Raft
 internal import Reconfiguration
+internal import StoreAuthorization
+internal import StoreConfiguration
 
 /// A client's change of members. `@unchecked Sendable`: once posted, it is confined to the consensus loop.
 final class PendingMemberChange: @unchecked Sendable {

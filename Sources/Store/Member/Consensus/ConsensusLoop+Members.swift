@@ -1,11 +1,11 @@
-internal import Auth
-internal import Configuration
 internal import Keyspace
 internal import Logging
 internal import MemberTable
 internal import NIOCore
 internal import Raft
 internal import Reconfiguration
+internal import StoreAuthorization
+internal import StoreConfiguration
 internal import Synchronization
 
 /// Follows the member table: with links, in the published status and, on the leader, in Raft's membership.

@@ -1,9 +1,9 @@
-internal import Configuration
 internal import Logging
 internal import MemberTable
 internal import NIOCore
 internal import Raft
 internal import Reconfiguration
+internal import StoreConfiguration
 
 struct WarningState {
   var timer: Scheduled<Void>?

@@ -1,4 +1,3 @@
-internal import Configuration
 internal import Failpoints
 internal import Keyspace
 internal import Logging
@@ -6,6 +5,7 @@ internal import MemberTable
 internal import NIOCore
 internal import Raft
 internal import Reconfiguration
+internal import StoreConfiguration
 internal import Synchronization
 
 extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {

@@ -1,11 +1,11 @@
-internal import Auth
-internal import Configuration
 internal import Failpoints
 internal import Keyspace
 internal import Logging
 internal import NIOCore
 internal import PlantedBugs
 internal import Raft
+internal import StoreAuthorization
+internal import StoreConfiguration
 internal import Synchronization
 
 /// Gets commands into the log. A leader proposes them and a follower forwards them. While no leader is known,

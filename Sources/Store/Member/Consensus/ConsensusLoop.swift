@@ -1,12 +1,12 @@
-internal import Configuration
 internal import Failpoints
 internal import Keyspace
 internal import Logging
-internal import Monitoring
+internal import MemberHealth
 internal import NIOCore
 internal import PlantedBugs
 internal import Raft
 internal import Reconfiguration
+internal import StoreConfiguration
 internal import Synchronization
 
 /// The I/O shell around the `Raft` value. It turns events from clients, peers, the disk and the clock into

@@ -1,5 +1,5 @@
 internal import Bytes
-internal import Configuration
+internal import StoreConfiguration
 
 /// A cluster is bootstrapped with the ID that follows from its name. A restore or a forced new cluster
 /// replaces the lower 40 bits, so that members of the old cluster are rejected. The upper 24 bits still stand

@@ -1,7 +1,7 @@
-internal import Configuration
 internal import Keyspace
 internal import MemberTable
 internal import Raft
+internal import StoreConfiguration
 
 /// Who a running member is, and whether it may vote: its `DataIdentity`, with what its peers have said about it.
 ///

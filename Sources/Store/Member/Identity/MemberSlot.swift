@@ -1,6 +1,6 @@
 internal import Bytes
-internal import Configuration
 package import Raft
+internal import StoreConfiguration
 
 /// A configured member's place in the cluster. Several data directories may hold it in succession. Each has a
 /// member ID that is never reused, because a lost directory takes its votes and acknowledged entries with it.

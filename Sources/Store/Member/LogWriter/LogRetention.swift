@@ -1,4 +1,4 @@
-internal import Configuration
+internal import StoreConfiguration
 
 /// Decides how much of the log is kept below a checkpoint, for followers that lag.
 enum LogRetention {

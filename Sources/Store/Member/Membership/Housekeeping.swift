@@ -1,9 +1,9 @@
-internal import Configuration
 internal import Keyspace
 internal import MemberTable
 internal import PlantedBugs
 internal import Raft
 internal import Reconfiguration
+internal import StoreConfiguration
 
 /// Decides the commands that members propose by themselves to keep the level and the member table up to date.
 struct Housekeeping {

@@ -1,8 +1,8 @@
-internal import Configuration
 internal import Keyspace
 internal import MemberTable
 internal import Raft
 internal import Reconfiguration
+internal import StoreConfiguration
 
 /// What one member knows of its cluster's members and level.
 ///

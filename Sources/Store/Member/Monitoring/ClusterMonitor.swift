@@ -1,9 +1,9 @@
-internal import Configuration
 internal import Keyspace
 internal import Logging
-internal import Monitoring
+internal import MemberHealth
 internal import NIOCore
 internal import Raft
+internal import StoreConfiguration
 
 /// Drives `HashComparison` and `CompactionSchedule`, and carries out what they decide.
 ///

@@ -1,9 +1,9 @@
-internal import Configuration
 internal import Failpoints
 internal import Logging
 internal import Metrics
 internal import NIOCore
 internal import Raft
+internal import StoreConfiguration
 internal import Timing
 
 /// This member's outgoing connection to whichever directory holds a slot. It dials, shakes hands, sends, and

@@ -1,8 +1,8 @@
-internal import Configuration
 internal import Failpoints
 internal import Logging
 internal import NIOCore
 internal import Raft
+internal import StoreConfiguration
 
 /// Accepts the peers' connections. A connection must send its hello within `handshakeTimeout`, and no other
 /// frame is processed until the hello is accepted.

@@ -1,4 +1,4 @@
-internal import Configuration
+internal import StoreConfiguration
 
 extension Timing {
   /// The longest round trip that the peers' connections allow for. No leader lasts beyond one of an election

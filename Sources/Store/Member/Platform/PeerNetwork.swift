@@ -1,5 +1,5 @@
-package import Configuration
 package import NIOCore
+package import StoreConfiguration
 
 /// How members reach each other: streams of bytes that arrive whole and in order, or break.
 ///

@@ -1,8 +1,8 @@
-internal import Configuration
 internal import Logging
 internal import NIOCore
 internal import NIOPosix
 internal import Sockets
+internal import StoreConfiguration
 internal import TLS
 
 /// The peers' connections over TCP, with or without TLS.

@@ -1,11 +1,11 @@
-internal import Auth
-internal import Configuration
 internal import Host
 internal import Keyspace
 internal import Logging
 internal import MemberTable
 internal import Raft
 internal import Reconfiguration
+internal import StoreAuthorization
+internal import StoreConfiguration
 internal import WriteAheadLog
 
 #if canImport(Glibc)

@@ -1,8 +1,8 @@
-package import Configuration
 internal import Host
 internal import Keyspace
 internal import MemberTable
 internal import Raft
+package import StoreConfiguration
 internal import WriteAheadLog
 
 #if canImport(Glibc)

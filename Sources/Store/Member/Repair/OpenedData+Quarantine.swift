@@ -1,9 +1,9 @@
-internal import Configuration
 internal import Host
 internal import Logging
 internal import MemberTable
 internal import Raft
 internal import Reconfiguration
+internal import StoreConfiguration
 
 extension Member.Options {
   /// Corrupt data is quarantined if the configuration allows it and the peers form a quorum without this

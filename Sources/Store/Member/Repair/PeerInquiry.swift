@@ -1,10 +1,10 @@
-internal import Configuration
 internal import Host
 internal import Logging
 internal import MemberTable
 internal import NIOCore
 internal import Raft
 internal import Reconfiguration
+internal import StoreConfiguration
 
 /// Before a corrupt member quarantines its data, this polls the peers until enough of them have the cluster's
 /// data to form a quorum without this member.

@@ -1,10 +1,10 @@
-internal import Configuration
 internal import Failpoints
 internal import Keyspace
 internal import Logging
 internal import NIOCore
 internal import NIOPosix
 internal import Raft
+internal import StoreConfiguration
 internal import Synchronization
 
 #if canImport(Glibc)

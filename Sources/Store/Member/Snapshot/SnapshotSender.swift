@@ -1,7 +1,7 @@
-package import Configuration
 package import Keyspace
 package import Logging
 package import Raft
+package import StoreConfiguration
 
 /// A snapshot that was completely received into a file.
 struct ReceivedSnapshot: Sendable {

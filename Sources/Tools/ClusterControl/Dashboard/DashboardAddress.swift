@@ -1,4 +1,4 @@
-package import Configuration
+package import StoreConfiguration
 
 /// Where a dashboard listens.
 package enum DashboardAddress {

@@ -1,4 +1,4 @@
-package import Configuration
+package import StoreConfiguration
 
 /// What `tern up` tells its dashboard and `tern failover --machine`: the servers, and how to start each of them again.
 package struct ProcessList: Codable, Equatable, Sendable {

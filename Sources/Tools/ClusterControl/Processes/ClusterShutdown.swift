@@ -1,7 +1,7 @@
-package import Configuration
 import Glibc
 package import Host
 import Primitives
+package import StoreConfiguration
 
 /// `tern down`: stops the processes that `tern up` started.
 package enum ClusterShutdown {

@@ -1,6 +1,6 @@
-package import Configuration
 import Glibc
 package import Host
+package import StoreConfiguration
 
 /// Keeps root and another user from taking turns in one cluster's directories. Root could, but the files that it
 /// left there would keep the user's servers from starting.

@@ -1,6 +1,6 @@
-package import Configuration
 import Glibc
 package import Host
+package import StoreConfiguration
 
 extension ServerProcess {
   /// Throws if another process listens on one of the addresses. A member must not start then: with an empty

@@ -1,8 +1,8 @@
 import ClusterControl
-import Configuration
 import Host
 import KubeClient
 import MachineFailover
+import StoreConfiguration
 import Synchronization
 
 /// Takes all processes of a master away at once, and measures how long API writes then take to resume.

@@ -1,8 +1,8 @@
 import ClusterControl
-import Configuration
 import EtcdClient
 import Glibc
 import Host
+import StoreConfiguration
 
 /// The cluster that `tern up` or `tern master` runs on this machine.
 struct TernTarget: TargetCluster {

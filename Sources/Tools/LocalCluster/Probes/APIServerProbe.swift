@@ -1,11 +1,11 @@
 import APICredentials
-import Configuration
 import HTTP
 import Host
 import KubeObject
 import LocalMasters
 import NIOCore
 import PKI
+import StoreConfiguration
 import TLS
 
 /// What an API server said of itself.

@@ -1,8 +1,8 @@
 import ComponentHost
-import Configuration
 import KubeClient
 import KubeObject
 import StoreAdministration
+import StoreConfiguration
 
 /// What the API says about the active components and the nodes.
 struct WorkloadSample: Sendable {

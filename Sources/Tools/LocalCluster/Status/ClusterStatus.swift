@@ -1,7 +1,6 @@
 import APICredentials
 import ClusterControl
 import ComponentHost
-package import Configuration
 package import EtcdClient
 import Glibc
 import Host
@@ -12,6 +11,7 @@ import LocalNodes
 package import MachineState
 package import NIOCore
 package import StoreAdministration
+package import StoreConfiguration
 
 /// `tern status` for a cluster whose configuration is on this machine.
 package enum ClusterStatus {

@@ -1,12 +1,12 @@
 import APICredentials
 import ClusterControl
-import ClusterRoles
-import Configuration
 import Host
 import KubeClient
 import KubeObject
 import LocalMasters
 import LocalNodes
+import RoleArguments
+import StoreConfiguration
 import Synchronization
 
 /// The API servers of `tern up` and their load balancer: the processes, and their latest samples.

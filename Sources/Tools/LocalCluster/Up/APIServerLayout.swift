@@ -1,6 +1,6 @@
-import Configuration
 import KubeObject
 import LocalNodes
+import StoreConfiguration
 
 /// Where the API servers of `tern up` listen, and where nodes and pods reach them.
 struct APIServerLayout: Sendable {

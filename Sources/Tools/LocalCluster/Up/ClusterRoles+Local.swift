@@ -1,7 +1,7 @@
 import APICredentials
-import ClusterRoles
 import KubeObject
 import LocalNodes
+import RoleArguments
 
 extension ClusterRoles {
   /// What sets the roles of `tern up` apart from those of machines. Without a plan the nodes are simulated.

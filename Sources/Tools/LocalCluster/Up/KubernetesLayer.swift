@@ -1,8 +1,8 @@
-package import Configuration
 package import Host
 package import LocalMasters
 import LocalNodes
 import NodeSupervisor
+package import StoreConfiguration
 
 /// What `tern up` adds to the masters: the API servers and their load balancer and, as their clients, the
 /// schedulers, the controller managers and the nodes.

@@ -1,9 +1,9 @@
 import APICredentials
-import Configuration
 import Glibc
 import Host
 import LocalMasters
 import LocalNodes
+import StoreConfiguration
 
 /// What the nodes of one `tern up` are.
 enum NodeRuntime: Sendable {

@@ -1,12 +1,12 @@
 import APICredentials
 import Certificates
-import Configuration
 import Glibc
 import Host
 import KubeClient
 import KubeObject
 import LocalNodes
 import PKI
+import StoreConfiguration
 
 /// The credentials and the command line of a real node.
 struct RealNodeSetup {

@@ -1,7 +1,6 @@
 import APICredentials
 import ClusterControl
 import ComponentHost
-import Configuration
 import Glibc
 import Host
 import KubeClient
@@ -10,6 +9,7 @@ import KubeObject
 import LocalMasters
 import LocalNodes
 import StoreAdministration
+import StoreConfiguration
 import Synchronization
 
 /// The schedulers, controller managers and nodes of `tern up`: the processes, and what the API says of them.

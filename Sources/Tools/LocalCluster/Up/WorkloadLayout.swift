@@ -1,6 +1,6 @@
 import ClusterControl
 import ComponentHost
-import Configuration
+import StoreConfiguration
 
 /// The processes that a `[nodes]` section adds to `tern up`: schedulers, controller managers and nodes.
 struct WorkloadLayout: Sendable {

@@ -1,13 +1,13 @@
 import APICredentials
 import ClusterControl
-import ClusterRoles
 import ComponentHost
-import Configuration
 import Host
 import KubeClient
 import KubeObject
 import LocalMasters
 import LocalNodes
+import RoleArguments
+import StoreConfiguration
 
 /// Makes the command lines and credentials of the servers in a `WorkloadGroup`.
 struct WorkloadServers {

@@ -1,7 +1,7 @@
-package import Configuration
 import HTTP
 package import NIOCore
 import NIOPosix
+package import StoreConfiguration
 package import TLS
 import Timing
 

@@ -1,6 +1,6 @@
-import Configuration
 import Host
 import PKI
+import StoreConfiguration
 import Synchronization
 import TLS
 

@@ -1,7 +1,7 @@
 import ClusterControl
-package import Configuration
 import Glibc
 import Host
+package import StoreConfiguration
 
 /// `up`: starts those servers of a cluster that are not running, as child processes.
 package struct ClusterStartup {

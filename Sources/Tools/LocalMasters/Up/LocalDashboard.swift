@@ -1,7 +1,7 @@
 import ClusterControl
-import Configuration
 import Glibc
 import Host
+import StoreConfiguration
 import Supervision
 
 /// The dashboard process of one `tern up`. The cluster does not depend on it, so its failures are only reported.

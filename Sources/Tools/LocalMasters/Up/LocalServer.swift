@@ -1,6 +1,6 @@
 package import ClusterControl
-package import Configuration
 import Host
+package import StoreConfiguration
 import Supervision
 import Timing
 

@@ -1,7 +1,7 @@
-package import Configuration
 import Glibc
 import Host
 import StoreCertificates
+package import StoreConfiguration
 
 extension ClusterConfiguration {
   /// The addresses at which the store lets in anybody who can connect, without a certificate.

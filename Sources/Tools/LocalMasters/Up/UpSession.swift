@@ -1,8 +1,8 @@
 import ClusterControl
-import Configuration
 import Console
 import Glibc
 import Host
+import StoreConfiguration
 import Supervision
 
 /// One run of `up`: a loop on one thread that owns the processes, takes signals and keys, and shows what it

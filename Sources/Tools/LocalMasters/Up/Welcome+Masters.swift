@@ -1,5 +1,5 @@
-import Configuration
 import Host
+import StoreConfiguration
 
 extension Welcome {
   /// Unless a layer on top has hints, they lead to the failover test and the benchmark.

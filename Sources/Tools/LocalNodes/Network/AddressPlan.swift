@@ -1,6 +1,6 @@
-package import Configuration
 import Host
 package import KubeObject
+package import StoreConfiguration
 
 /// The address ranges of a cluster with real nodes.
 ///

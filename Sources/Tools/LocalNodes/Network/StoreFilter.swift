@@ -1,5 +1,5 @@
-package import Configuration
 import KubeObject
+package import StoreConfiguration
 
 /// The nftables rules that keep other local users away from a store that asks for no certificate. Whoever can
 /// write to the store can run a privileged pod, and is then root on this machine.

@@ -1,8 +1,8 @@
-import Configuration
 import Host
 import KubeClient
 import KubeObject
 import NIOPosix
+import StoreConfiguration
 
 /// Makes clients of the API that have a connection each, and know nothing but the balancer's address.
 struct APIConnector: Sendable {

@@ -1,5 +1,4 @@
 import ComponentHost
-import Configuration
 import ControllerRuntime
 import Host
 import KubeClient
@@ -8,6 +7,7 @@ import KubeSchema
 import KubeTypes
 import NIOCore
 import NIOPosix
+import StoreConfiguration
 import Synchronization
 
 /// Writers and watchers of ConfigMaps.

@@ -1,7 +1,7 @@
-import Configuration
 import Images
 import KubeClient
 import KubeObject
+import StoreConfiguration
 
 /// A client that creates a pod and waits until it is bound to a node.
 enum PodScheduling {

@@ -1,9 +1,9 @@
 import Bytes
 import ComponentHost
 import ControllerRuntime
-import Fencing
 import KubeObject
 import KubeTypes
+import LeaseFencing
 import Testing
 
 /// Candidates and one Lease, on a virtual clock that moves in steps of 10 ms. A message takes one step.

@@ -1,6 +1,6 @@
-import Auth
 import Keyspace
 import MemberTable
+import StoreAuthorization
 import Testing
 
 @Suite struct AdmissionTests {

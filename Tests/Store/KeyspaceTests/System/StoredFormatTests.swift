@@ -1,7 +1,7 @@
-import Auth
 import Bytes
 import LMDB
 import MemberTable
+import StoreAuthorization
 import Testing
 
 @testable import Keyspace

@@ -1,6 +1,6 @@
-import Auth
 import Keyspace
 import MemberTable
+import StoreAuthorization
 
 /// A keyspace on disk that applies commands one entry at a time.
 final class SystemFixture {

@@ -1,5 +1,5 @@
-import Auth
 import MemberTable
+import StoreAuthorization
 import Testing
 
 @testable import Keyspace

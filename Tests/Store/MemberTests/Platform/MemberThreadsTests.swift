@@ -1,6 +1,6 @@
-import Configuration
 import Foundation
 import Keyspace
+import StoreConfiguration
 import TestSupport
 import Testing
 

@@ -1,6 +1,6 @@
-import Configuration
 import Glibc
 import NIOCore
+import StoreConfiguration
 import Synchronization
 import TestSupport
 import Testing

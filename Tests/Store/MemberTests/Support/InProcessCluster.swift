@@ -1,5 +1,3 @@
-import Auth
-import Configuration
 import Foundation
 import Keyspace
 import Logging
@@ -7,6 +5,8 @@ import MemberTable
 import NIOCore
 import NIOPosix
 import Raft
+import StoreAuthorization
+import StoreConfiguration
 import Synchronization
 import TestSupport
 

@@ -1,10 +1,10 @@
-import Configuration
 import Keyspace
 import MemberTable
 import Metrics
 import NIOCore
 import NIOEmbedded
 import Raft
+import StoreConfiguration
 import Testing
 
 @testable import Member

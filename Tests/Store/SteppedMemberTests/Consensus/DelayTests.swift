@@ -1,10 +1,10 @@
-import Configuration
 import Keyspace
+import MemberHealth
 import MemberTable
 import Metrics
-import Monitoring
 import NIOCore
 import Raft
+import StoreConfiguration
 import Testing
 
 @testable import Member

@@ -1,10 +1,10 @@
-import Auth
-import Configuration
 import Keyspace
 import MemberTable
 import Metrics
 import NIOCore
 import Raft
+import StoreAuthorization
+import StoreConfiguration
 import Testing
 
 @testable import Member

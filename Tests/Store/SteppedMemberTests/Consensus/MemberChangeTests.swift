@@ -1,9 +1,9 @@
-import Configuration
 import Keyspace
 import MemberTable
 import NIOCore
 import Raft
 import Reconfiguration
+import StoreConfiguration
 import Testing
 
 @testable import Member

@@ -1,9 +1,9 @@
-import Auth
-import Configuration
 import Keyspace
 import MemberTable
 import NIOCore
 import Raft
+import StoreAuthorization
+import StoreConfiguration
 import Testing
 
 @testable import Member

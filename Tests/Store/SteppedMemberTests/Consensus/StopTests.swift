@@ -1,10 +1,10 @@
-import Configuration
 import Keyspace
+import MemberHealth
 import MemberTable
-import Monitoring
 import NIOCore
 import NIOEmbedded
 import Raft
+import StoreConfiguration
 import Testing
 
 @testable import Member

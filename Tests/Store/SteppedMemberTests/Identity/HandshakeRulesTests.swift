@@ -1,8 +1,8 @@
-import Configuration
 import Keyspace
 import MemberTable
 import Raft
 import Reconfiguration
+import StoreConfiguration
 import Testing
 
 @testable import Member

@@ -1,10 +1,10 @@
-import Configuration
 import Glibc
 import Keyspace
 import MemberTable
 import NIOCore
 import Raft
 import Reconfiguration
+import StoreConfiguration
 import Testing
 
 @testable import Member

@@ -1,7 +1,7 @@
-import Configuration
 import Keyspace
 import MemberTable
 import Raft
+import StoreConfiguration
 import Testing
 
 @testable import Member

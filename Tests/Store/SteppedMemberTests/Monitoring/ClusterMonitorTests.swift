@@ -1,9 +1,9 @@
-import Configuration
 import Keyspace
+import MemberHealth
 import MemberTable
-import Monitoring
 import NIOCore
 import Raft
+import StoreConfiguration
 import Testing
 
 @testable import Member

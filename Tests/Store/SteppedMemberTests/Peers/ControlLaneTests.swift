@@ -1,8 +1,8 @@
-import Configuration
 import Keyspace
 import MemberTable
 import NIOCore
 import Raft
+import StoreConfiguration
 import Testing
 
 @testable import Member

@@ -1,9 +1,9 @@
-import Configuration
 import Keyspace
 import MemberTable
 import Metrics
 import NIOCore
 import Raft
+import StoreConfiguration
 import Testing
 
 @testable import Member

@@ -1,8 +1,8 @@
-import Configuration
 import Foundation
 import Keyspace
 import MemberTable
 import Raft
+import StoreConfiguration
 import Testing
 
 @testable import Member

@@ -1,10 +1,10 @@
-import Configuration
 import Foundation
 import Keyspace
 import MemberTable
 import NIOCore
 import NIOEmbedded
 import Raft
+import StoreConfiguration
 import Testing
 import WriteAheadLog
 

@@ -1,10 +1,10 @@
-import Configuration
 import Foundation
 import Keyspace
 import Logging
 import MemberTable
 import NIOCore
 import Raft
+import StoreConfiguration
 import Testing
 
 @testable import Member

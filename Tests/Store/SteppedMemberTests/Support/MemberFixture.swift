@@ -1,11 +1,11 @@
-import Auth
-import Configuration
 import Foundation
 import Keyspace
 import MemberTable
 import NIOCore
 import NIOEmbedded
 import Raft
+import StoreAuthorization
+import StoreConfiguration
 import Synchronization
 import Testing
 

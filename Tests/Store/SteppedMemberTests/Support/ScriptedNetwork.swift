@@ -1,6 +1,6 @@
-import Configuration
 import NIOCore
 import NIOEmbedded
+import StoreConfiguration
 
 @testable import Member
 

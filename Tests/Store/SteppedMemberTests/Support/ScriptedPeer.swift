@@ -1,8 +1,8 @@
-import Configuration
 import Keyspace
 import NIOCore
 import NIOEmbedded
 import Raft
+import StoreConfiguration
 
 @testable import Member
 
