@@ -5,24 +5,15 @@ import re
 
 import pytest
 
-from cluster import ROOT
 from machine_cluster import MachineCluster
 from namespace_hosts import network_of
 from object_store import WEED, SeaweedFS
 from polling import eventually
+from procedures import scripts
 
 pytestmark = [pytest.mark.real_nodes, pytest.mark.slow, pytest.mark.timeout(1800)]
 
 SECRET = "get secret kept --template '{{.data.word | base64decode}}'"
-
-
-def scripts(page, title):
-    """The commands of each block in a section, without their output."""
-    section = (ROOT / "docs/operate" / page).read_text().split(f"\n## {title}\n")[1].split("\n#")[0]
-    blocks = re.findall(r"```console\n(.*?)```", section, re.DOTALL)
-    commands = [re.findall(r"^ *\$ ((?:.*\\\n)*.*)", block, re.MULTILINE) for block in blocks]
-    # Unlike the real sudo, that of the hosts leaves the working directory.
-    return ["\n".join(['sudo() { "$@"; }', *lines]) for lines in commands]
 
 
 def copy(hosts, target, *names):

@@ -1,13 +1,16 @@
-"""A join, an upgrade, a backup, a restore, a move and a recovery. The slow tests have each in depth."""
+"""A join, an upgrade, a shutdown, backups, restores, a move and recoveries. Slow tests have each in depth."""
 
 import json
+import re
 from pathlib import Path
 
 import pytest
 
 from cluster import tern_binary
 from machine_cluster import MachineCluster
+from outages import assert_pods_outlast_a_shutdown
 from polling import eventually
+from procedures import scripts
 from released_binaries import install, next_release, version_of
 
 pytestmark = [pytest.mark.real_nodes, pytest.mark.timeout(900)]
@@ -59,12 +62,13 @@ def test_a_node_joins_both_are_upgraded_and_the_master_is_reset_and_restored(tmp
 
         assert reported(cluster, "running-version") == [version_of(newer)] * 2
         assert hosts.run(["node-1"], CONTAINERS) == containers
+        assert_pods_outlast_a_shutdown(cluster, "node-1", "app=web", count=1)
 
-        hosts.run(["master-1"], "tern backup saved")
+        hosts.run(["master-1"], *scripts("backup.md", "Making a backup"))
         cluster.kubectl("create configmap after-the-backup")
         hosts.run(["master-1"], "tern reset --yes --force")
         assert hosts.run(["master-1"], TRACES) == ""
-        hosts.run(["master-1"], "tern init --restore saved", timeout=600)
+        hosts.run(["master-1"], *scripts("backup.md", "Restoring a backup"), timeout=600)
 
         assert cluster.kubectl("get secret kept --template '{{.data.word | base64decode}}'") == "swordfish"
         assert "after-the-backup" not in cluster.kubectl("get configmaps")
@@ -82,10 +86,25 @@ def restore_from_an_archive(cluster, folder):
     written = int(cluster.kubectl("create configmap archived -o jsonpath='{.metadata.resourceVersion}'"))
     eventually(lambda: any(int(file.stem.split("-")[3]) >= written for file in folder.glob("*.changes")), 120)
 
+    cluster.add_host("master-2")
+    refusal = cluster.refusal("master-2", f"echo correct horse >passphrase; tern backup restore {flags}")
+    assert "--trial" in refusal
     hosts.run(["master-1"], f"tern reset --yes --force; tern init --restore {flags}", timeout=600)
 
     assert {"kept", "archived"} <= set(cluster.kubectl("get configmaps").split())
     assert "# edited" in hosts.run(["master-1"], f"cat {keys}")
+
+
+def go_back_to_the_archives_first_moment(cluster, folder):
+    flags = f"file://{folder} --passphrase-file passphrase"
+    listing = cluster.hosts.run(["master-1"], f"tern backup list file://{folder}")
+    moment = re.search(r"from (\S+) to ", listing)[1]
+    cluster.kubectl("delete configmap kept")
+
+    script = f"systemctl stop tern; tern recover --yes --snapshot {flags} --to {moment}"
+    cluster.hosts.run(["master-1"], script, timeout=600)
+
+    assert {"kept", "archived"} & set(cluster.kubectl("get configmaps").split()) == {"kept"}
 
 
 def test_a_lone_master_gains_a_name_moves_is_recovered_and_is_restored_from_an_archive(tmp_path):
@@ -104,3 +123,4 @@ def test_a_lone_master_gains_a_name_moves_is_recovered_and_is_restored_from_an_a
         assert "10.0.0.41" in cluster.kubectl("get nodes --output wide")
         assert reported(cluster, "fencing-promise") + reported(cluster, "other") == [None, "kept"]
         restore_from_an_archive(cluster, tmp_path)
+        go_back_to_the_archives_first_moment(cluster, tmp_path)

@@ -1,32 +1,19 @@
 """Outages that Kubernetes leaves alone cost no pod and no request, with Tern's default times."""
 
-import contextlib
 import json
 import time
+from datetime import datetime
 
 import pytest
 
-import node_faults
+import outages
 from echo_application import FLAGS, Application
-from echo_service import ask, connect
 from polling import eventually
 from routed_cluster import RoutedCluster
 
 pytestmark = [pytest.mark.real_nodes, pytest.mark.slow, pytest.mark.timeout(900)]
 
 ADDRESSES = {"master-1": "10.0.0.11", "node-1": "10.0.0.21", "node-2": "10.0.0.22"}
-# Its Service does not exist, so no pod can be created.
-WEBHOOK = """
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingWebhookConfiguration
-metadata: {name: down}
-webhooks:
-- name: down.example.com
-  admissionReviewVersions: [v1]
-  sideEffects: None
-  clientConfig: {service: {namespace: default, name: down}}
-  rules: [{apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods]}]
-"""
 
 
 @pytest.fixture(scope="module")
@@ -55,20 +42,16 @@ def residents(app, machine):
     return {pod["name"].partition("-")[0] for pod in pods if "deletionTimestamp" not in pod}
 
 
+def taint_age(app, machine):
+    """The seconds since the Node got the taint from which its pods' tolerations count, or else 0."""
+    for taint in app.cluster.get(f"node {machine}")["spec"].get("taints", []):
+        if (taint["key"], taint["effect"]) == ("node.kubernetes.io/unreachable", "NoExecute"):
+            return time.time() - datetime.fromisoformat(taint["timeAdded"]).timestamp()
+    return 0
+
+
 def test_nodes_that_lose_the_api_for_half_a_minute_serve_on(app):
-    holder, responders = app.holder(), []
-
-    with contextlib.ExitStack() as faults:
-        for node in app.cluster.nodes:
-            faults.enter_context(node_faults.dropping(app.hosts, node, "tcp dport 6443"))
-        end = time.monotonic() + 30
-        while time.monotonic() < end:
-            with connect(app.outside, app.public_ip) as client:
-                responders.append(ask(client))
-            time.sleep(0.1)
-
-        assert app.cluster.ready_nodes() == list(ADDRESSES) and app.holder() == holder
-    assert set(responders[-50:]) == set(ADDRESSES)
+    outages.assert_nodes_serve_without_the_api(app, seconds=30)
 
 
 def test_a_lost_node_keeps_the_pods_that_have_nowhere_to_go(app):
@@ -80,22 +63,13 @@ def test_a_lost_node_keeps_the_pods_that_have_nowhere_to_go(app):
             interval=2,
         )
         eventually(lambda: "node-1" not in app.cluster.ready_nodes(), 90, "the Lease expires", interval=2)
-        time.sleep(35)
+        eventually(
+            lambda: taint_age(app, "node-1") > 35, 120, "the taint outlasts the eviction delay", interval=2
+        )
 
         assert residents(app, "node-1") == {"web", "pinned", "bare"}
     app.wait_until_calm()
 
 
 def test_pods_run_again_after_a_shutdown_without_admission(app):
-    app.cluster.kubectl("create --validate=false -f -", stdin=WEBHOOK)
-    selection = "pods --field-selector spec.nodeName=node-1 --selector app!=movable"
-
-    def containers():
-        return [pod["status"]["containerStatuses"][0] for pod in app.cluster.get(selection)["items"]]
-
-    app.hosts.run(["node-1"], "cd /run/tern-shutdown; touch requested; flock lock rm requested")
-    assert [list(each["state"]) for each in containers()] == [["terminated"]] * 3
-    app.hosts.run(["node-1"], "systemctl restart tern")
-
-    app.cluster.kubectl(f"wait {selection} --for=condition=Ready --timeout=2m")
-    assert [each["restartCount"] for each in containers()] == [1] * 3
+    outages.assert_pods_outlast_a_shutdown(app.cluster, "node-1", "app!=movable", count=3)

@@ -15,6 +15,7 @@ import pytest
 from cluster import ROOT
 from machine_cluster import INSTALL, MachineCluster, address_of
 from namespace_hosts import Hosts
+from node_faults import dropping
 from polling import eventually
 from steady_requests import deploy_service, steady_requests
 
@@ -138,6 +139,17 @@ def drain_the_first_master(hosts):
     assert api_server.exists() and hosts.run(["master-1"], cordoned) == ""
 
 
+def refuse_recovery_behind_a_firewall(hosts):
+    """test_partly_silent_masters.py has this in depth, on a cluster of its own."""
+    store = "tcp dport { 2379, 2380 }"
+
+    with dropping(hosts, "master-3", f"iifname eth0 {store} drop; oifname eth0 {store}"):
+        read = "kubectl --server https://127.0.0.1:6443 get namespace default"
+        hosts.run(MASTERS[:2], f"until {read}; do sleep 0.2; done", timeout=120)
+
+        assert "has a quorum, as the API server" in refusal(hosts, "master-3", "tern recover --yes --force")
+
+
 def test_five_commands_give_a_cluster_that_serves_behind_a_webhook(tmp_path, record_property):
     install, init, join_masters, join_nodes, workload = documented_blocks()
     with Hosts({name: address_of(name) for name in MASTERS + NODES}) as hosts:
@@ -186,6 +198,7 @@ def test_five_commands_give_a_cluster_that_serves_behind_a_webhook(tmp_path, rec
         assert hosts.run(MASTERS + NODES, f"{search} 2>/dev/null || true") == ""
         assert "already the master master-1" in refusal(hosts, "master-1", init[1])
         drain_the_first_master(hosts)
+        refuse_recovery_behind_a_firewall(hosts)
 
 
 def kill_command(hosts, host):

@@ -9,6 +9,7 @@ import pytest
 
 import echo_service
 import node_faults
+import outages
 from applications import installation, schedule, testbed, trial
 from echo_application import FLAGS, Application
 from echo_service import ask, connect
@@ -41,6 +42,30 @@ def peers(app, machine):
     with app.pods[machine].network.entered():
         rows = [line.split() for line in Path("/proc/thread-self/net/tcp6").read_text().splitlines()]
     return {row[2] for row in rows if row[3] == "01"}
+
+
+def reach_only_endpoint(app, headless=False):
+    """Creates the Service `single` for the pod on node-1, and returns a connection through it."""
+    app.cluster.kubectl(f"label --overwrite pod {app.pods['node-1'].name} single=pod")
+    manifest = echo_service.manifest("single", "single: pod", "clusterIP: None" if headless else "")
+    app.cluster.kubectl("create --validate=false -f -", stdin=manifest)
+    pod_ip, slices = (
+        app.pods["node-1"].addresses[0],
+        "get endpointslices -l kubernetes.io/service-name=single",
+    )
+    eventually(lambda: pod_ip in app.cluster.kubectl(slices), 30, "the Service has its endpoint")
+    address = pod_ip if headless else app.cluster.get("service single")["spec"]["clusterIP"]
+    return app.reach(app.pods["master-1"].network, address, "node-1")
+
+
+def wait_for_renewals(app, machine, count):
+    times = set()
+
+    def has_renewed():
+        times.add(app.cluster.get(f"lease {machine} --namespace kube-node-lease")["spec"]["renewTime"])
+        return len(times) > count
+
+    eventually(has_renewed, 120, f"{machine} renews its Lease {count} times", interval=0.4)
 
 
 @pytest.mark.parametrize("victim", ["node-1", "node-2"])
@@ -105,16 +130,7 @@ def test_a_pause_breaks_no_connection(app):
 @pytest.mark.slow
 @pytest.mark.parametrize("headless", [False, True])
 def test_the_last_endpoint_of_a_service_keeps_its_connections(app, headless):
-    app.cluster.kubectl(f"label --overwrite pod {app.pods['node-1'].name} single=pod")
-    manifest = echo_service.manifest("single", "single: pod", "clusterIP: None" if headless else "")
-    app.cluster.kubectl("create --validate=false -f -", stdin=manifest)
-    pod_ip, slices = (
-        app.pods["node-1"].addresses[0],
-        "get endpointslices -l kubernetes.io/service-name=single",
-    )
-    eventually(lambda: pod_ip in app.cluster.kubectl(slices), 30, "the Service has its endpoint")
-    address = pod_ip if headless else app.cluster.get("service single")["spec"]["clusterIP"]
-    client = app.reach(app.pods["master-1"].network, address, "node-1")
+    client = reach_only_endpoint(app, headless)
 
     with app.hosts.cut_off("node-1"):
         eventually(lambda: app.silent() == {"node-1": "lost"}, 30, "node-1 is lost")
@@ -136,14 +152,20 @@ def test_one_nodes_word_takes_nobody_out(app):
 
 @pytest.mark.slow
 def test_a_node_that_misses_pings_but_renews_its_lease_is_only_avoided(app):
-    client = app.reach(app.pods["master-1"].network, app.cluster_ip, "node-1")
+    # On a busy machine the kubelet may see its label too late, and is then rightly lost until it renews.
+    # A Service's only endpoint keeps its connections meanwhile, so the others are added after the renewals.
+    client = reach_only_endpoint(app)
 
     with node_faults.dropping(app.hosts, "node-1", "meta l4proto icmp drop; tcp dport 10250"):
-        eventually(lambda: app.reports()["node-2"] == "node-1=lost", 30, "node-2 reports node-1")
-        eventually(app.silent, 30, "node-1 is labeled")
-        time.sleep(4)
+        eventually(lambda: list(app.reports().values()).count("node-1=lost") == 2, 30, "both report node-1")
+        wait_for_renewals(app, "node-1", 5)
+        eventually(lambda: app.silent() == {"node-1": "avoided"}, 30, "the renewals have counted")
+        app.cluster.kubectl("set selector service single app=web")
+        app.reach(app.pods["master-1"].network, client.getpeername()[0], "node-2")
+        wait_for_renewals(app, "node-1", 10)
 
         assert app.silent() == {"node-1": "avoided"} and ask(client) == "node-1"
+    app.cluster.kubectl("delete service single")
 
 
 @pytest.mark.slow
@@ -181,6 +203,10 @@ def test_a_node_whose_firewall_drops_all_pings_refutes_its_neighbors(app):
 
         eventually(lambda: not app.silent(), 30, "no node is avoided")
         app.reach(app.pods["node-2"].network, app.cluster_ip, "node-1")
+
+
+def test_nodes_that_lose_the_api_for_longer_than_the_cut_serve_on(app):
+    outages.assert_nodes_serve_without_the_api(app, seconds=3)
 
 
 def test_losing_all_masters_changes_no_traffic_between_nodes(app):
