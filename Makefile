@@ -8,6 +8,7 @@
 # make check         Lint, build and test what differs from a commit (BASE=commit). Takes minutes.
 # make test          Build, and run the unit and main integration tests (STAGES="unit integration"; STAGES=list).
 #                    STAGES=all adds what CI runs: real nodes, machines, failovers, and short fault tests.
+# make test-store    Build only the store, and run its unit tests and real failovers. `make test` reuses that build.
 # make test-deep     Run the rest: release build, fresh seeds, faults, sanitizers, fuzzing, long runs.
 #                    It resumes where it stopped (STAGES=status reports).
 # make lint          Check formatting, and lint Python and shell files.
@@ -23,11 +24,12 @@
 # make test-guest    Take the .deb from installation to purge in an emulated Debian with systemd; needs root.
 # make fuzz          Run each fuzz target for ten minutes (ARGS="--seconds 60 hpack").
 # make bench         Compare Tern with etcd and with each component of Kubernetes; the last parts need root and perf.
+#                    It resumes where it stopped. BENCHMARKS="store scrape" selects some (scripts/bench --list).
 #                    With ETCD_BENCHMARK=FILE, also under etcd's `benchmark` tool.
 #                    With BASELINE=FILE, the burst of Deployments also runs on that optimized build of Tern.
 # make clean         Remove builds and downloaded tools.
 
-.PHONY: masters up build install package check test test-deep lint format clean
+.PHONY: masters up build install package check test test-store test-deep lint format clean
 .PHONY: simulate planted mutants search failpoints crash-images nemesis test-guest fuzz bench
 
 PREFIX ?= /usr/local
@@ -55,6 +57,9 @@ check:
 
 test:
 	scripts/test $(ARGS)
+
+test-store:
+	scripts/test-store
 
 test-deep:
 	scripts/test-deep
@@ -105,20 +110,7 @@ fuzz:
 
 bench: build
 	scripts/setup bench
-	PATH="$(CURDIR)/.build-tools/usr/bin:$$PATH" TERN="$(CURDIR)/.build/release/tern" python3 Benchmarks/compare/compare.py $(ARGS)
-	$(if $(ETCD_BENCHMARK),PATH="$(CURDIR)/.build-tools/usr/bin:$$PATH" .build-venv/bin/python Benchmarks/compare/grpc_go.py "$(ETCD_BENCHMARK)" $(filter --quick --keep,$(ARGS)))
-	for part in floor scaling watchers lists archiving maintenance capacity distance conditions; do \
-	  PATH="$(CURDIR)/.build-tools/usr/bin:$$PATH" .build-venv/bin/python Benchmarks/compare/$$part.py $(filter --quick --keep,$(ARGS)) || exit; \
-	done
-	PATH="$(CURDIR)/.build-tools/kubernetes/bin:$$PATH" python3 Benchmarks/compare/apiserver.py $(filter --quick --keep,$(ARGS))
-	PATH="$(CURDIR)/.build-tools/kubernetes/bin:$$PATH" .build-venv/bin/python Benchmarks/compare/workloads.py $(filter --quick,$(ARGS))
-	for part in extensions object_counts fairness nodes scrape footprint services policies overlay machine_loss node_loss slowness idle_nodes; do \
-	  PATH="$(CURDIR)/.build-tools/kubernetes/bin:$$PATH" .build-venv/bin/python Benchmarks/compare/$$part.py $(filter --quick,$(ARGS)) || exit; \
-	done
-	PATH="$(CURDIR)/.build-tools/usr/bin:$$PATH" python3 Benchmarks/compare/hops.py $(filter --quick --keep,$(ARGS))
-	.build-venv/bin/python Benchmarks/compare/large_cluster.py $(filter --quick,$(ARGS)) $(if $(BASELINE),--baseline="$(BASELINE)")
-	scripts/setup browser
-	.build-venv/bin/python Benchmarks/compare/dashboard.py $(filter --quick,$(ARGS))
+	scripts/bench $(BENCHMARKS) $(ARGS)
 
 clean:
 	rm -rf .build .build-venv .build-lint .build-tools Benchmarks/.build dist

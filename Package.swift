@@ -741,6 +741,15 @@ func addingIndirectDependencies(_ targets: [Target]) -> [Target] {
   return targets
 }
 
+/// SwiftPM links all test modules into one program, so `make test-store` leaves out those of other groups with
+/// `TERN_TEST_GROUP=Store`. No module's flags change, so builds with and without it share their objects.
+func isSelected(_ target: Target) -> Bool {
+  guard target.type == .test, let group = Context.environment["TERN_TEST_GROUP"], !group.isEmpty else {
+    return true
+  }
+  return target.path?.hasPrefix("Tests/\(group)/") == true
+}
+
 let package = Package(
   name: "tern",
   products: [
@@ -764,7 +773,7 @@ let package = Package(
     .package(url: "https://github.com/apple/swift-atomics", exact: "1.3.0"),
     .package(url: "https://github.com/apple/swift-numerics", exact: "1.1.1"),
   ],
-  targets: addingIndirectDependencies(cModules + swiftTargets()),
+  targets: addingIndirectDependencies(cModules + swiftTargets().filter(isSelected)),
   swiftLanguageModes: [.v6],
   cxxLanguageStandard: .cxx17
 )

@@ -1,6 +1,6 @@
-"""Usage: main.py test|test-deep|check SETUP_SECONDS [PYTEST_ARGUMENT...]
+"""Usage: main.py test|test-store|test-deep|check SETUP_SECONDS [PYTEST_ARGUMENT...]
 
-scripts/test, scripts/test-deep and scripts/check call this after scripts/setup.
+The scripts of these names call this after scripts/setup.
 """
 
 import os
@@ -8,6 +8,9 @@ import signal
 import subprocess
 import sys
 from collections.abc import Sequence
+from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[1]))
 
 import stages
 from passes import Passes
@@ -17,8 +20,8 @@ from runner import LOGS, ROOT, Runner, Stage, select
 def prepare_environment() -> None:
     os.environ["PATH"] = f"{ROOT}/.build-tools/usr/bin:{os.environ['PATH']}"
     os.environ.setdefault("KUBERNETES_BIN", f"{ROOT}/.build-tools/kubernetes/bin")
-    # Package.swift asks only whether these are set. The stages that need them set them.
-    for variable in ("TERN_WARNINGS_AS_ERRORS", "TERN_FAULTS"):
+    # Package.swift reads these. The stages that need them set them.
+    for variable in ("TERN_WARNINGS_AS_ERRORS", "TERN_FAULTS", "TERN_TEST_GROUP"):
         os.environ.pop(variable, None)
     if commit := subprocess.check_output([ROOT / "scripts/commit"], text=True).strip():
         os.environ["TERN_COMMIT"] = commit
@@ -60,7 +63,12 @@ def run_deep_tests(known: list[Stage], names: list[str], setup_seconds: float) -
 
 def main(target: str, setup_seconds: str, *arguments: str) -> int:
     prepare_environment()
-    targets = {"test": lambda: stages.test(arguments), "test-deep": stages.test_deep, "check": stages.check}
+    targets = {
+        "test": lambda: stages.test(arguments),
+        "test-store": stages.test_store,
+        "test-deep": stages.test_deep,
+        "check": stages.check,
+    }
     known = targets[target]()
     names = os.environ.get("STAGES", "").split()
     if names == ["list"]:

@@ -15,14 +15,15 @@ import time
 from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 
+from reference_data.location import reference_folder
 from results import Counts
 
 ROOT = Path(__file__).resolve().parents[2]
 LOGS = ROOT / ".build/test-logs"
 IS_CI = bool(os.environ.get("CI"))
-REFERENCE_DATA = ROOT / (os.environ.get("TERN_REFERENCE_DATA") or "../shared")
+REFERENCE_DATA = reference_folder()
 # The reason that tests give when they lack upstream's reference data.
-NO_REFERENCE_DATA = "../shared is not there"
+NO_REFERENCE_DATA = "no reference data"
 # For each of the two priorities.
 STAGES_AT_ONCE = 2
 # Of a stage that passed while another one's output was shown.

@@ -1,4 +1,4 @@
-"""The stages of `make test`, `make test-deep` and `make check`."""
+"""The stages of `make test`, `make test-store`, `make test-deep` and `make check`."""
 
 import dataclasses
 import os
@@ -9,7 +9,7 @@ from pathlib import Path
 from changes import changed_files, default_base, select_tests
 from results import count_junit, count_swift
 from runner import IS_CI, LOGS, ROOT, Stage
-from swift_modules import swift_folders
+from swift_modules import swift_folders, test_modules
 from swift_tests import PURE_MODULES, SECOND_PROCESS, pattern
 
 PYTEST = [".build-venv/bin/python", "-m", "pytest", "-p", "no:cacheprovider"]
@@ -22,6 +22,7 @@ MACHINE_FOLDERS = ("machines", "network")
 # Not `swift test`, which locks .build and plans the build again each time.
 SWIFT_TESTS = [str(ROOT / ".build/debug/ternPackageTests.xctest"), "--testing-library", "swift-testing"]
 DEBUG_TERN = os.environ.get("TERN") or str(ROOT / ".build/debug/tern")
+DEBUG_STORE = os.environ.get("TERN") or str(ROOT / ".build/debug/tern-store")
 # What the tests of DEBUG_TERN need. A binary that the user names needs no build.
 DEBUG_NEEDS = ["tools"] if os.environ.get("TERN") else ["build", "tools"]
 RELEASE_TERN = str(ROOT / ".build/release/tern")
@@ -108,8 +109,7 @@ def debug_build(name: str, products: Sequence[str], is_strict: bool = IS_CI) -> 
 def unit_tests(modules: frozenset[str] | None = None) -> list[Stage]:
     """The stages for these Swift test modules; by default for all."""
     folders = swift_folders(ROOT)
-    known = frozenset(name for name in folders if name.endswith("Tests"))
-    wanted = known if modules is None else modules
+    wanted = test_modules(folders) if modules is None else modules
     pure = wanted & PURE_MODULES
     second = frozenset(name for name in wanted - pure if folders[name].parent.name in SECOND_PROCESS)
     first = wanted - pure - second
@@ -225,6 +225,24 @@ def test(arguments: Sequence[str]) -> list[Stage]:
     ]
 
 
+def test_store() -> list[Stage]:
+    """Compiles nothing of Kubernetes. A later `make test` reuses the objects."""
+    build = debug_build("build", ["ternPackageTests", "tern-store"])
+
+    def with_real_members(name: str, *subjects: str) -> Stage:
+        files = [f"{INTEGRATION}/store/test_{subject}.py" for subject in subjects]
+        command = [*PYTEST, *files, "-m", "not slow"]
+        return pytest_stage(name, command, DEBUG_NEEDS, TERN=DEBUG_STORE)
+
+    return [
+        dataclasses.replace(build, environment={"TERN_TEST_GROUP": "Store"}),
+        dataclasses.replace(TOOLS, commands=[["scripts/setup", "test"]]),
+        *unit_tests(test_modules(swift_folders(ROOT), "Store")),
+        with_real_members("integration", "etcdctl", "python_client"),
+        with_real_members("failover", "kill"),
+    ]
+
+
 def short_fault_tests(arguments: Sequence[str]) -> list[Stage]:
     """The short forms of the deep tests, on the debug build, which has failpoints and planted bugs."""
     simulate = [[DEBUG_TERN, "simulate", "--seed", seed] for seed in SIMULATOR_SEEDS]
@@ -298,7 +316,7 @@ def test_deep() -> list[Stage]:
         ),
         Stage(
             "counts",
-            [["Benchmarks/compare/counts.py"]],
+            [["scripts/bench", "counts"]],
             {"TERN": RELEASE_TERN},
             is_real_time=True,
             needs=["release"],
@@ -358,6 +376,7 @@ def check() -> list[Stage]:
         ".swift-format",
         "ruff.toml",
         "mypy.ini",
+        "Tests/Integration/mypy.ini",
         "scripts/lint",
         "scripts/lint-requirements.txt",
     }

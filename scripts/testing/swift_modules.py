@@ -21,6 +21,12 @@ def swift_folders(root: Path) -> dict[str, Path]:
     return folders
 
 
+def test_modules(folders: dict[str, Path], group: str | None = None) -> frozenset[str]:
+    """All test modules, or those in the folder Tests/GROUP."""
+    tests = (name for name in folders if name.endswith("Tests"))
+    return frozenset(name for name in tests if not group or folders[name].parent.name == group)
+
+
 def imports_of(folder: Path) -> set[str]:
     texts = (MULTILINE_STRING.sub("", file.read_text(encoding="utf-8")) for file in folder.rglob("*.swift"))
     return {module for text in texts for module in IMPORT.findall(text)}

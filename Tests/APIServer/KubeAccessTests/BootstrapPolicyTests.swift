@@ -26,7 +26,7 @@ private enum Facts {
 struct BootstrapPolicyTests {
   @Test(
     "it is upstream's, object by object",
-    .enabled(if: Checkout.shouldTest(with: Facts.folder), "../shared is not there"))
+    .enabled(if: Checkout.shouldTest(with: Facts.folder), "no reference data"))
   func facts() throws {
     var ours: [String: JSONValue] = [:]
     for object in BootstrapPolicy.objects.map(\.object) {

@@ -134,7 +134,7 @@ struct DiscoveryTests {
   }
 
   @Test(
-    "objects lie where upstream has them", .disabled(if: Facts.areMissing, "../shared is not there"))
+    "objects lie where upstream has them", .disabled(if: Facts.areMissing, "no reference data"))
   func keys() throws {
     for fact in try Facts.load("resources").array ?? [] {
       guard let path = fact["path"]?.string else { continue }

@@ -153,7 +153,7 @@ struct OpenAPITests {
   }
 }
 
-@Suite("OpenAPI documents beside upstream's", .disabled(if: Facts.areMissing, "../shared is not there"))
+@Suite("OpenAPI documents beside upstream's", .disabled(if: Facts.areMissing, "no reference data"))
 struct OpenAPIFactsTests {
   private let served = Served()
 

@@ -1,7 +1,6 @@
 """Real add-ons install, and custom resources of their CRDs get the verdicts that a real kube-apiserver gives.
 
-The add-ons are the Lists in samples/addons of TERN_REFERENCE_DATA (default: ../shared), or in the directory
-that TERN_ADDONS names.
+The add-ons are the Lists in samples/addons of the reference data, or in the directory that TERN_ADDONS names.
 TERN_SEED selects other random objects.
 """
 
@@ -13,12 +12,13 @@ import pathlib
 import pytest
 import yaml
 
-from cluster import DATA, ROOT
+from cluster import DATA
 from kube import Kube
+from reference_data.location import reference_folder
 from schema_samples import Samples
 from upstream import Client, binary, real_apiserver
 
-REFERENCE_DATA = ROOT / (os.environ.get("TERN_REFERENCE_DATA") or "../shared")
+REFERENCE_DATA = reference_folder()
 FOLDER = pathlib.Path(os.environ.get("TERN_ADDONS", REFERENCE_DATA / "samples/addons"))
 ADDONS = sorted(file.name.removesuffix(".json.gz") for file in FOLDER.glob("*.json.gz"))
 CRDS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
@@ -26,7 +26,7 @@ POLICY_BINDINGS = "/apis/admissionregistration.k8s.io/v1/validatingadmissionpoli
 RULE_CASES = yaml.safe_load((DATA / "validation_rules.yaml").read_text())
 
 needs_addons = pytest.mark.skipif(
-    not ADDONS, reason=f"no add-ons in {FOLDER}" if REFERENCE_DATA.is_dir() else "../shared is not there"
+    not ADDONS, reason=f"no add-ons in {FOLDER}" if REFERENCE_DATA.is_dir() else "no reference data"
 )
 
 

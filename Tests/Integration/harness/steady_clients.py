@@ -34,7 +34,7 @@ Address = tuple[str, int]
 Response = tuple[int, str | None, bytes]
 
 
-class RequestError(Exception):
+class RequestError(RuntimeError):
     """A response that the client did not expect."""
 
 
@@ -100,11 +100,15 @@ class Client(threading.Thread):
             except (OSError, http.client.HTTPException, RequestError) as error:
                 now = time.strftime("%H:%M:%S", time.gmtime())
                 self.failures.append(f"{now} {self.name}, after {time.monotonic() - began:.2f} s: {error!r}")
+                self.recover()
             self.slowest = max(self.slowest, time.monotonic() - began)
         self.close()
 
     def step(self) -> None:
         raise NotImplementedError
+
+    def recover(self) -> None:
+        """Prepares the next step after one has failed."""
 
     def close(self) -> None:
         """Releases what the client keeps between its steps."""

@@ -3,7 +3,6 @@
 import os
 import re
 import subprocess
-import sys
 
 import pytest
 
@@ -54,7 +53,7 @@ def test_bare_machines_become_a_cluster_that_outlives_a_master():
 @pytest.mark.parametrize("system", ["init", "tern"])
 def test_each_master_is_cut_off_in_turn_and_nothing_is_lost(system):
     # It fails on a lost write, node or request, a restarted container, or a finding of the checker.
-    command = [sys.executable, ROOT / "Benchmarks/compare/machine_loss.py", "--only", system, "--rounds", "3"]
+    command = [ROOT / "scripts/bench", "machine_loss", "--only", system, "--rounds", "3"]
 
     done = subprocess.run(command, env=os.environ | {"TERN": tern_binary()}, capture_output=True, text=True)
 

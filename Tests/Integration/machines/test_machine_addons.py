@@ -3,23 +3,22 @@
 import contextlib
 import gzip
 import json
-import os
 import shutil
 import socket
 
 import pytest
 
-from cluster import ROOT
 from machine_cluster import MachineCluster
 from namespace_hosts import network_of
 from node_images import Image
 from polling import eventually
+from reference_data.location import reference_folder
 
 pytestmark = [pytest.mark.real_nodes, pytest.mark.timeout(900)]
 
 PUBLIC = "10.0.0.111"
 FIRST, FOLDER = "master-1", "/etc/tern/addons"
-SAMPLES = ROOT / (os.environ.get("TERN_REFERENCE_DATA") or "../shared") / "samples/addons"
+SAMPLES = reference_folder() / "samples/addons"
 WEB = """
 apiVersion: v1
 kind: Pod

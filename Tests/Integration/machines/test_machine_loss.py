@@ -4,7 +4,6 @@ import http.client
 import itertools
 import json
 import signal
-import threading
 from urllib.parse import urlsplit
 
 import pytest
@@ -13,37 +12,39 @@ from control_plane import ControlPlane
 from kube import administrator
 from polling import eventually
 from scenarios import Namespace, workload
+from steady_clients import Client
 
 pytestmark = pytest.mark.tern
 
 CONFIG_MAPS = "/api/v1/namespaces/default/configmaps"
 
 
-class Writer(threading.Thread):
+class Writer(Client):
     """Creates ConfigMaps on one kept connection, which it opens again only when it breaks."""
 
+    pause = 0
+
     def __init__(self, plane, name, port):
-        super().__init__(name=name, daemon=True)
+        super().__init__(("127.0.0.1", port))
         context = administrator(plane.credentials)
-        self.connection = http.client.HTTPSConnection("127.0.0.1", port, context=context, timeout=600)
-        self.created, self.failures, self.is_stopped = [], [], False
+        self.connection = http.client.HTTPSConnection(*self.address, context=context, timeout=600)
+        self.names = (f"{name}-{number}" for number in itertools.count())
+        self.created, self.refusals = [], []
         self.start()
 
-    def run(self):
-        for number in itertools.takewhile(lambda _: not self.is_stopped, range(100_000)):
-            name = f"{self.name}-{number}"
-            body = json.dumps({"metadata": {"name": name}})
-            try:
-                self.connection.request("POST", CONFIG_MAPS, body, {"Content-Type": "application/json"})
-                response = self.connection.getresponse()
-                outcome = (response.status, response.read())
-            except (OSError, http.client.HTTPException) as error:
-                self.connection.close()
-                outcome = (0, error)
-            if outcome[0] == 201:
-                self.created.append(name)
-            else:
-                self.failures.append(outcome)
+    def step(self):
+        name = next(self.names)
+        body = json.dumps({"metadata": {"name": name}})
+        self.connection.request("POST", CONFIG_MAPS, body, {"Content-Type": "application/json"})
+        response = self.connection.getresponse()
+        content = response.read()
+        if response.status == 201:
+            self.created.append(name)
+        else:
+            self.refusals.append((response.status, content))
+
+    def recover(self):
+        self.connection.close()
 
 
 def wait_for_progress(writers):
@@ -57,7 +58,7 @@ def monitored_members(plane, replica):
 
 
 @pytest.mark.failover
-def test_writes_and_workloads_go_on_while_the_leader_and_an_api_server_are_frozen():
+def test_writes_and_workloads_go_on_while_the_leader_and_an_api_server_are_frozen(request):
     with ControlPlane(nodes=2, masters=3, api_servers=2) as plane:
         survivor, victim = plane.kube.replicas
         space = Namespace(plane, "shop")
@@ -65,6 +66,8 @@ def test_writes_and_workloads_go_on_while_the_leader_and_an_api_server_are_froze
         direct = [Writer(plane, f"direct-{i}", survivor.port) for i in range(2)]
         balanced = [Writer(plane, f"balanced-{i}", urlsplit(plane.url).port) for i in range(4)]
         writers = direct + balanced
+        for writer in writers:
+            request.addfinalizer(writer.stopping.set)
         wait_for_progress(writers)
         leader = plane.masters.leader()
 
@@ -78,12 +81,12 @@ def test_writes_and_workloads_go_on_while_the_leader_and_an_api_server_are_froze
             process.signal(signal.SIGCONT)
         wait_for_progress(writers)
         for writer in writers:
-            writer.is_stopped = True
+            writer.stopping.set()
             writer.join()
 
         # The server resolves a write that the frozen member took. Only a closed connection leaves one open.
         assert [failure for writer in direct for failure in writer.failures] == []
-        assert {status for writer in balanced for status, _ in writer.failures} <= {0}
+        assert [refusal for writer in writers for refusal in writer.refusals] == []
         stored = {item["metadata"]["name"] for item in plane.items(CONFIG_MAPS)}
         assert {name for writer in writers for name in writer.created} <= stored
         plane.check()

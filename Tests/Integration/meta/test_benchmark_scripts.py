@@ -11,11 +11,11 @@ import pytest
 
 from cluster import ROOT
 
-sys.path.append(str(ROOT / "Benchmarks/compare"))
+sys.path.append(str(ROOT / "Benchmarks/compare/lib"))
 
 import plot
 import put_path
-import relay
+import tcp_relay
 from api_clients import ConnectingWriter, Server
 from syscalls import DISK, Call
 
@@ -75,7 +75,7 @@ def test_the_gap_of_new_connections_does_not_end_with_a_lucky_one():
 
 def test_a_relay_delays_a_stream_and_keeps_its_order_and_its_end():
     data = random.Random(1).randbytes(8 << 20)
-    with socket.create_server(("127.0.0.1", 0)) as server, relay.relays(0.02) as start:
+    with socket.create_server(("127.0.0.1", 0)) as server, tcp_relay.relays(0.02) as start:
         near = socket.create_connection(("127.0.0.1", start(server.getsockname()[1])))
         far, _ = server.accept()
 

@@ -35,7 +35,8 @@ def checkout():
         for module, imported in IMPORTS.items():
             (root / "Sources" / module).mkdir(parents=True)
             (root / "Sources" / module / "File.swift").write_text(f"import {imported}".ljust(1000))
-        shutil.copytree(ROOT / "scripts/testing", root / "scripts/testing")
+        for package in ("testing", "reference_data"):
+            shutil.copytree(ROOT / "scripts" / package, root / "scripts" / package)
         for script in ("build", "build-jobs", "build-progress", "commit"):
             shutil.copy(ROOT / "scripts" / script, root / "scripts")
         for script, text in (("setup", "#!/bin/sh\n"), ("swift", SWIFT)):
@@ -96,6 +97,18 @@ def test_progress_counts_only_what_the_product_needs_and_lacks(checkout, progres
         (objects / f"{module}.build/{module}.d").touch()
 
     assert pending() == {"tern": 300}
+
+
+@pytest.mark.parametrize(("group", "others"), [("Store", {}), ("", {"PodTests": 1200})])
+def test_progress_counts_the_test_modules_that_are_built(checkout, progress, monkeypatch, group, others):
+    for module in ("Store/LogTests", "Node/PodTests"):
+        (checkout / "Tests" / module).mkdir(parents=True)
+        (checkout / "Tests" / module / "File.swift").write_text("import Other".ljust(1000))
+    monkeypatch.setenv("TERN_TEST_GROUP", group)
+
+    pending = progress.pending_work(checkout, "ternPackageTests", checkout / ".build/debug")
+
+    assert pending == {"Other": 300, "LogTests": 1200, **others}
 
 
 @pytest.mark.skipif(os.geteuid() != 0, reason="needs root")

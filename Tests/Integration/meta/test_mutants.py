@@ -4,15 +4,11 @@ import dataclasses
 import json
 import os
 import subprocess
-import sys
 from pathlib import Path
 
 import pytest
 
 from cluster import ROOT
-
-sys.path.append(str(ROOT / "scripts"))
-
 from mutation import MutationError
 from mutation.checks import Check, checks_of, is_unit, programs_of, select_stages, suites
 from mutation.derivation import SCOPE, build_generator, derive, source_files

@@ -8,9 +8,6 @@ import sys
 import pytest
 
 from cluster import ROOT
-
-sys.path.append(str(ROOT / "scripts"))
-
 from reference_data import fixtures, protobuf
 from reference_data.location import reference_folder
 

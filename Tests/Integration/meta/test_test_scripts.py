@@ -124,6 +124,15 @@ def test_each_integration_file_is_in_one_stage_for_each_kind_of_test():
         assert sorted([stages.SIMULATE_TESTS, *(word for word in words if word.endswith(".py"))]) == files
 
 
+def test_the_stores_stages_name_only_its_own_tests():
+    words = [word for stage in stages.test_store() for word in stage.commands[0]]
+    files = {ROOT / word for word in words if word.endswith(".py")}
+    modules = [name for word in words if word.startswith("^") for name in re.findall(r"\w+", word)]
+
+    assert files and files <= set(ROOT.glob("Tests/Integration/store/*.py"))
+    assert sorted(modules) == sorted(folder.name for folder in ROOT.glob("Tests/Store/*Tests"))
+
+
 def test_each_swift_test_is_in_one_process():
     def runs(command, module):
         return bool(re.match(command[-1], f"{module}.Suite/test()")) == (command[-2] == "--filter")
@@ -163,7 +172,11 @@ def test_a_vital_stage_that_fails_ends_the_others(run):
     )
 
 
-@pytest.mark.parametrize("make_stages", [lambda: stages.test([]), stages.test_deep], ids=["test", "deep"])
+@pytest.mark.parametrize(
+    "make_stages",
+    [lambda: stages.test([]), stages.test_store, stages.test_deep],
+    ids=["test", "store", "deep"],
+)
 def test_real_time_stages_follow_all_builds_and_overlap_only_within_a_group(run, tmp_path, make_stages):
     known = {stage.name: stage for stage in make_stages()}
 
@@ -208,7 +221,7 @@ def test_ci_skips_tests_of_the_reference_data_only_without_its_folder(
     stage = Stage("tests", [["true"]], count=lambda _: Counts(passed=1, skips=(runner.NO_REFERENCE_DATA,)))
 
     assert run(stage, is_ci=True)[0] is not has_folder
-    assert "skipped in tests (1): ../shared is not there" in capsys.readouterr().out
+    assert "skipped in tests (1): no reference data" in capsys.readouterr().out
 
 
 def test_a_stage_without_tests_fails(run):
@@ -291,8 +304,8 @@ def test_a_pass_with_changed_files_counts_for_no_commit(tmp_path):
 
 
 def test_a_warning_is_refused_only_on_request_and_also_after_an_earlier_build(tmp_path):
-    (tmp_path / "scripts").mkdir()
-    for name in ("build-debug", "build-apart", "build-jobs", "commit", "whole-module.flags"):
+    shutil.copytree(ROOT / "scripts/testing", tmp_path / "scripts/testing")
+    for name in ("build-debug", "build-progress", "build-jobs", "commit", "whole-module.flags"):
         shutil.copy(ROOT / "scripts" / name, tmp_path / "scripts")
     source, swift = tmp_path / "Sources/A.swift", tmp_path / "swift"
     source.parent.mkdir()

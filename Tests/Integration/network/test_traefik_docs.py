@@ -4,7 +4,6 @@ The image is made of conda-forge's program, an earlier patch release.
 The Gateway API's CRDs are those of the reference data.
 """
 
-import os
 import re
 import shutil
 from pathlib import Path
@@ -14,11 +13,10 @@ import pytest
 from cluster import ROOT
 from namespace_hosts import Hosts
 from node_images import Image
+from reference_data.location import reference_folder
 
 TRAEFIK = ROOT / ".build-tools/traefik/bin/traefik"
-GATEWAY_API = (
-    ROOT / (os.environ.get("TERN_REFERENCE_DATA") or "../shared") / "samples/addons/gateway-api.json.gz"
-)
+GATEWAY_API = reference_folder() / "samples/addons/gateway-api.json.gz"
 # It stands in for the downloads, which fail until the file is there, and then have the wrong checksum.
 CURL = """#!/bin/sh
 case "$*" in *github*) exec gzip -dc /run/gateway-api.json.gz; esac

@@ -68,7 +68,7 @@ private struct ConformanceCase {
 
 @Suite(
   "CEL's conformance cases",
-  .enabled(if: Checkout.shouldTest(with: ConformanceCase.path), "../shared is not there"))
+  .enabled(if: Checkout.shouldTest(with: ConformanceCase.path), "no reference data"))
 struct ConformanceTests {
   private let excluded = Set(Exclusion.all.flatMap(\.names))
 

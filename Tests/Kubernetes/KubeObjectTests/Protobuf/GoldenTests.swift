@@ -33,7 +33,7 @@ enum Goldens {
 }
 
 @Suite(
-  "What upstream writes", .enabled(if: Checkout.shouldTest(with: Goldens.folder), "../shared is not there"))
+  "What upstream writes", .enabled(if: Checkout.shouldTest(with: Goldens.folder), "no reference data"))
 struct GoldenTests {
   @Test("all 129 objects are there")
   func count() { #expect(Goldens.names.count == 129) }

@@ -1,0 +1,1 @@
+"""The runner behind scripts/bench and `make bench`."""
