@@ -19,7 +19,7 @@ INITIAL_EVENTS = "watch=1&sendInitialEvents=true&resourceVersionMatch=NotOlderTh
 
 @pytest.fixture(scope="module")
 def kube():
-    with Kube() as kube:
+    with Kube(options=["--enable-resource-metrics"]) as kube:
         colour = {"type": "string", "nullable": True, "description": "The colour of the box."}
         version = {
             "name": "v1",
@@ -147,6 +147,28 @@ def test_explain_describes_the_common_fields_of_a_custom_resource(kube, output):
         "Standard object's metadata.*creationTimestamp <string> CreationTimestamp is a timestamp",
         explain("boxes.metadata"),
     )
+
+
+def test_every_served_kind_has_a_description(api):
+    def described(schemas):
+        return {
+            (f"{kind['group']}/{kind['version']}".lstrip("/"), kind["kind"])
+            for schema in schemas.values()
+            for kind in schema.get("x-kubernetes-group-version-kind", [])
+            if schema.get("description")
+        }
+
+    groups = [group for group in api.read("/apis")["groups"] if group["name"] != "example.com"]
+    paths = [f"/apis/{version['groupVersion']}" for group in groups for version in group["versions"]]
+    in_v2 = described(api.read("/openapi/v2")["definitions"])
+
+    assert "/apis/metrics.k8s.io/v1beta1" in paths
+    for path in ["/api/v1", *paths]:
+        served = api.read(path)
+        kinds = {
+            (served["groupVersion"], each["kind"]) for each in served["resources"] if "/" not in each["name"]
+        }
+        assert kinds <= in_v2 & described(api.read(f"/openapi/v3{path}")["components"]["schemas"])
 
 
 def test_every_listed_path_is_served(api):

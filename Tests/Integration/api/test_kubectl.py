@@ -234,7 +234,7 @@ def test_describe(kube, namespace):
 def test_explain(kube):
     said = kube.kubectl("explain", "pod.spec.containers")
     assert by_client(kube, "FIELD: containers <[]Container>", "RESOURCE: containers <[]Object>") in said
-    assert re.search(r"^ +image\t<string>", said, re.M)
+    assert re.search(r"^ +image\t<string>\n +What to run", said, re.M)
     assert "livenessProbe" in kube.kubectl("explain", "deployment.spec.template.spec", "--recursive")
     assert 'field "nothing" does not exist' in kube.refused("explain", "pod.spec.nothing")
 

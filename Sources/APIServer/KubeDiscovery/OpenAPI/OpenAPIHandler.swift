@@ -162,24 +162,18 @@ final class OpenAPIHandler: Sendable {
       ("apis", .listing(path: "/apis/", OperationNames(tag: "apis"), "APIVersions", "APIGroupList")),
       ("version", .listing(path: "/version/", OperationNames(tag: "version"), "CodeVersion", "Info")),
     ]
-    for group in catalog.groups where group.versions.contains(where: \.hasSchemas) {
+    for group in catalog.groups {
       let root = group.name.isEmpty ? "api/" : "apis/"
-      for version in group.versions where !aggregated.isRemote(version) {
+      let local = group.versions.filter { !aggregated.isRemote($0) }
+      for version in local {
         parts.append((root + version.apiVersion, .version(version)))
       }
-      let hasBuiltIn = group.versions.contains { $0.resources.contains { $0.custom == nil } }
+      let hasBuiltIn = local.contains { $0.resources.contains { $0.custom == nil } }
       guard hasBuiltIn, !group.name.isEmpty else { continue }
       let names = OperationNames(group: group.name, version: "")
       parts.append(
         (root + group.name, .listing(path: "/\(root)\(group.name)/", names, "APIGroup", "APIGroup")))
     }
     return parts
-  }
-}
-
-extension ServedCatalog.Version {
-  /// The resource metrics are neither custom resources nor in the tables.
-  fileprivate var hasSchemas: Bool {
-    resources.contains { $0.custom != nil || Schema.shared.type(of: $0.kind) != nil }
   }
 }

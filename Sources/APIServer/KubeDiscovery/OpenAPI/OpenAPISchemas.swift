@@ -8,6 +8,7 @@ struct OpenAPISchemas {
   private enum Source {
     case type(TypeID)
     case plain(JSONValue)
+    case metrics(GroupVersionKind)
     case custom(CustomVersion)
     case customList(CustomVersion)
   }
@@ -45,7 +46,10 @@ struct OpenAPISchemas {
 
   /// Of a built-in kind.
   mutating func reference(_ kind: GroupVersionKind) -> JSONValue {
-    schema.type(of: kind).map { reference($0) } ?? ["type": "object"]
+    if kind.group == "metrics.k8s.io" {
+      return reference("io.k8s.metrics.pkg.apis.metrics.\(kind.version).\(kind.kind)", .metrics(kind))
+    }
+    return schema.type(of: kind).map { reference($0) } ?? ["type": "object"]
   }
 
   /// The next schema that is referred to and was not made yet.
@@ -54,6 +58,7 @@ struct OpenAPISchemas {
     switch source {
     case .plain(let schema): return (name, schema)
     case .type(let type): return (name, object(type))
+    case .metrics(let kind): return (name, metricsSchema(of: kind))
     case .custom(let version):
       _ = reference(meta: "ObjectMeta")
       return (name, version.openAPISchema(edition.published))
@@ -70,13 +75,9 @@ extension OpenAPISchemas {
     let info = schema[type]
     var properties = JSONObject(minimumCapacity: info.fields.count)
     var required: [JSONValue] = []
-    let descriptions = MetadataDescriptions.fields(of: info.name)
-    for field in info.fields {
-      var property = property(field)
-      if let description = descriptions[field.name] {
-        if edition == .v3, property["$ref"] != nil { property = ["allOf": [property]] }
-        property["description"] = .string(description)
-      }
+    let descriptions = Descriptions.texts(of: info)
+    for (field, description) in zip(info.fields, descriptions.fields) {
+      var property = property(field, description)
       if let values = FieldValues.all["\(info.name).\(field.name)"] { property["enum"] = values }
       properties[field.name] = property
       if field.isRequired { required.append(.string(field.name)) }
@@ -89,14 +90,27 @@ extension OpenAPISchemas {
     }
     if TypeExtensions.atomic.contains(info.name) { result["x-kubernetes-map-type"] = "atomic" }
     if let unions = TypeExtensions.unions[info.name] { result["x-kubernetes-unions"] = [unions] }
-    return .object(result)
+    return described(.object(result), descriptions.type)
   }
 
-  private mutating func property(_ field: FieldInfo) -> JSONValue {
-    var result = value(field.type)
-    // OpenAPI 3.0 has nothing beside a reference; clients of the older edition take defaults amiss.
+  /// OpenAPI 3.0 ignores whatever stands beside a reference, so there the reference is wrapped.
+  private func extensible(_ schema: JSONValue) -> JSONValue {
+    edition == .v3 && schema["$ref"] != nil ? ["allOf": [schema]] : schema
+  }
+
+  func described(_ schema: JSONValue, _ description: String?) -> JSONValue {
+    guard let description else { return schema }
+    var result = extensible(schema)
+    result["description"] = .string(description)
+    return result
+  }
+
+  private mutating func property(_ field: FieldInfo, _ description: String?) -> JSONValue {
+    let plain = value(field.type)
+    var result = described(plain, description)
+    // Clients of OpenAPI 2 mishandle defaults.
     if edition == .v3, let text = field.defaultValue, field.type != .quantity {
-      if result["$ref"] != nil { result = ["allOf": [result]] }
+      result = extensible(result)
       result["default"] = Self.parsed(text)
     }
     switch field.list {
@@ -127,7 +141,7 @@ extension OpenAPISchemas {
     switch field.type {
     case .map where field.isAtomicMap: result["x-kubernetes-map-type"] = "atomic"
     case .object(let type) where !field.isAtomicMap && TypeExtensions.atomic.contains(schema[type].name):
-      if edition == .v3, result["$ref"] != nil { result = ["allOf": [result]] }
+      result = extensible(result)
       result["x-kubernetes-map-type"] = "granular"
     default: break
     }
@@ -141,7 +155,7 @@ extension OpenAPISchemas {
     }
   }
 
-  private mutating func value(_ type: ValueType) -> JSONValue {
+  mutating func value(_ type: ValueType) -> JSONValue {
     switch type {
     case .string, .duration: ["type": "string"]
     case .boolean: ["type": "boolean"]
