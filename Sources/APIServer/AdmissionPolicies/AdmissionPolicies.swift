@@ -65,10 +65,21 @@ package final class AdmissionPolicies: DynamicAdmission {
       change { $0.mutating.setPolicy(name, policy) }
     case .validatingBindings:
       let binding = spec.map { PolicyBinding(name: name, spec: $0) }
-      change { $0.validating.setBinding(name, binding) }
+      bind(name, binding, in: \.validating)
     case .mutatingBindings:
       let binding = spec.map { PolicyBinding(name: name, spec: $0) }
-      change { $0.mutating.setBinding(name, binding) }
+      bind(name, binding, in: \.mutating)
+    }
+  }
+
+  private func bind<Rules>(
+    _ name: String, _ binding: PolicyBinding?, in set: WritableKeyPath<Objects, PolicySet<Rules>>
+  ) {
+    change { objects in
+      let former = objects[keyPath: set].policyNames[name]
+      objects[keyPath: set].setBinding(name, binding)
+      guard let former, former != binding?.policyName else { return }
+      metrics.keep { objects.validating.policyNames[$0] == $1 || objects.mutating.policyNames[$0] == $1 }
     }
   }
 

@@ -37,9 +37,6 @@ package final class PolicyMetrics: Sendable {
     let durations = Histogram(boundsInNanoseconds: [500, 1_000_000, 10_000_000, 100_000_000, 1_000_000_000])
   }
 
-  /// Deleted bindings keep their series, so at this number all start anew.
-  private static let maxSeries = 10_000
-
   private let series = Mutex<[Key: Series]>([:])
 
   /// The action is nil for a mutation.
@@ -47,13 +44,17 @@ package final class PolicyMetrics: Sendable {
     let key = Key(policy: binding.policyName, binding: binding.name, error: error, action: action)
     let found: Series = series.withLock { series in
       if let found = series[key] { return found }
-      if series.count >= Self.maxSeries { series.removeAll() }
       let new = Series()
       series[key] = new
       return new
     }
     found.count.add()
     found.durations.record(nanoseconds: UInt64(duration / .nanoseconds(1)))
+  }
+
+  /// Drops the series of all other bindings, including those that a request recorded after an earlier call.
+  func keep(where isBound: (_ binding: String, _ policy: String) -> Bool) {
+    series.withLock { $0 = $0.filter { isBound($0.key.binding, $0.key.policy) } }
   }
 
   package func write(into text: inout MetricText) {

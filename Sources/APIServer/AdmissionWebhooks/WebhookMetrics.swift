@@ -42,25 +42,40 @@ package final class WebhookMetrics: Sendable {
     }
   }
 
-  /// The series of each family, by the text of their labels.
-  private let counters = Mutex<[Family: [String: UInt64]]>([:])
-  private let histograms = Mutex<[Family: [String: Histogram]]>([:])
+  private struct Key: Hashable {
+    let webhook: String
+    let labels: String
+  }
+
+  private let counters = Mutex<[Family: [Key: UInt64]]>([:])
+  private let histograms = Mutex<[Family: [Key: Histogram]]>([:])
+
+  /// Drops the series of webhooks that are in none of the sets, including those of calls that outlasted theirs.
+  package func keep(only sets: [WebhookSet]) {
+    let names = Set(sets.flatMap(\.names))
+    counters.withLock { $0 = $0.mapValues { $0.filter { names.contains($0.key.webhook) } } }
+    histograms.withLock { $0 = $0.mapValues { $0.filter { names.contains($0.key.webhook) } } }
+  }
 
   func recordCall(_ labels: Labels, code: Int, rejection: Rejection?, duration: Duration) {
     let call = "\(labels.call),rejected=\"\(rejection != nil)\""
-    count(.requests, "code=\"\(min(code, 600))\",\(call)")
-    observe(.duration, call, duration, milliseconds: [5, 25, 100, 500, 1000, 2500, 10000, 25000])
+    count(.requests, of: labels.name, "code=\"\(min(code, 600))\",\(call)")
+    observe(
+      .duration, of: labels.name, call, duration, milliseconds: [5, 25, 100, 500, 1000, 2500, 10000, 25000])
     guard let rejection else { return }
     count(
-      .rejections, "error_type=\"\(rejection.rawValue)\",\(labels.call),rejection_code=\"\(min(code, 600))\"")
+      .rejections, of: labels.name,
+      "error_type=\"\(rejection.rawValue)\",\(labels.call),rejection_code=\"\(min(code, 600))\"")
   }
 
-  func recordFailOpen(_ labels: Labels) { count(.failOpen, labels.webhook) }
-  func recordConditionError(_ labels: Labels) { count(.conditionErrors, labels.condition) }
-  func recordExclusion(_ labels: Labels) { count(.exclusions, labels.condition) }
+  func recordFailOpen(_ labels: Labels) { count(.failOpen, of: labels.name, labels.webhook) }
+  func recordConditionError(_ labels: Labels) { count(.conditionErrors, of: labels.name, labels.condition) }
+  func recordExclusion(_ labels: Labels) { count(.exclusions, of: labels.name, labels.condition) }
 
   func recordConditions(_ labels: Labels, duration: Duration) {
-    observe(.conditionDuration, labels.condition, duration, milliseconds: [1, 5, 10, 25, 100, 200, 250])
+    observe(
+      .conditionDuration, of: labels.name, labels.condition, duration,
+      milliseconds: [1, 5, 10, 25, 100, 200, 250])
   }
 
   package func write(into text: inout MetricText) {
@@ -69,27 +84,30 @@ package final class WebhookMetrics: Sendable {
       let name = "apiserver_admission_" + family.rawValue
       if let series = counters[family] {
         text.family(name, .counter, family.help)
-        for (labels, count) in series.sorted(by: { $0.key < $1.key }) {
-          text.sample(name, labels, Double(count))
+        for (key, count) in series.sorted(by: { $0.key.labels < $1.key.labels }) {
+          text.sample(name, key.labels, Double(count))
         }
       } else if let series = histograms[family] {
         text.family(name, .histogram, family.help)
-        for (labels, histogram) in series.sorted(by: { $0.key < $1.key }) {
-          histogram.write(name, labels: labels, into: &text)
+        for (key, histogram) in series.sorted(by: { $0.key.labels < $1.key.labels }) {
+          histogram.write(name, labels: key.labels, into: &text)
         }
       }
     }
   }
 
-  private func count(_ family: Family, _ labels: String) {
-    counters.withLock { $0[family, default: [:]][labels, default: 0] += 1 }
+  private func count(_ family: Family, of webhook: String, _ labels: String) {
+    counters.withLock { $0[family, default: [:]][Key(webhook: webhook, labels: labels), default: 0] += 1 }
   }
 
-  private func observe(_ family: Family, _ labels: String, _ duration: Duration, milliseconds: [UInt64]) {
+  private func observe(
+    _ family: Family, of webhook: String, _ labels: String, _ duration: Duration, milliseconds: [UInt64]
+  ) {
+    let key = Key(webhook: webhook, labels: labels)
     let histogram = histograms.withLock { histograms in
-      if let known = histograms[family]?[labels] { return known }
+      if let known = histograms[family]?[key] { return known }
       let new = Histogram(boundsInNanoseconds: milliseconds.map { $0 * 1_000_000 })
-      histograms[family, default: [:]][labels] = new
+      histograms[family, default: [:]][key] = new
       return new
     }
     histogram.record(nanoseconds: UInt64(max(duration / .nanoseconds(1), 0)))

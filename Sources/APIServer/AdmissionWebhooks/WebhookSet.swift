@@ -23,12 +23,16 @@ package final class WebhookSet: Sendable {
 
   var isActive: Bool { !isKnownEmpty.load(ordering: .acquiring) }
 
-  /// A nil configuration has been deleted.
-  package func update(_ name: String, _ configuration: JSONValue?) {
+  var names: [String] { state.withLock { $0.configurations }.values.joined().map(\.name) }
+
+  /// A nil configuration has been deleted. Returns whether a webhook of the configuration is gone.
+  package func update(_ name: String, _ configuration: JSONValue?) -> Bool {
     let webhooks = configuration?.array(at: "webhooks").enumerated().map {
       Webhook($1, index: $0, configuration: name, credentials: credentials)
     }
-    change { $0.configurations[name] = webhooks?.isEmpty == false ? webhooks : nil }
+    var former: [Webhook]?
+    change { former = exchange(&$0.configurations[name], with: webhooks?.isEmpty == false ? webhooks : nil) }
+    return !Set((webhooks ?? []).map(\.name)).isSuperset(of: (former ?? []).map(\.name))
   }
 
   package func markSynced() { change { $0.hasSynced = true } }

@@ -65,6 +65,8 @@ final class CRDController: Sendable {
       }
       guard isReady else { return }
       serve()
+      // The decoded parameters of admission policies retain the schemas of their CRDs.
+      if object == nil { components.context.reader.forgetReads() }
       changed.yield()
     } hasSynced: {
       known.withLock { $0.hasSynced = true }

@@ -2,7 +2,6 @@ internal import Catalog
 internal import KubeObject
 internal import KubeSchema
 internal import KubeStorage
-internal import Synchronization
 
 /// The events of a watch, each framed as the client's encoding frames them: JSON in lines, protobuf with its
 /// length in four bytes before it.
@@ -102,25 +101,6 @@ extension ObjectWriter {
   /// The number of a form in which all clients get the same bytes; nil where they don't, as tables have ages.
   var sharedFormat: Int? {
     if case .table = format.shape { return nil }
-    return SharedFormats.number(of: served.kind, format)
-  }
-}
-
-/// Numbers for the forms that events and lists were ever asked for in: some few for each kind.
-private enum SharedFormats {
-  private struct Format: Hashable {
-    var kind: GroupVersionKind
-    var format: ResponseFormat
-  }
-
-  private static let numbers = Mutex<[Format: Int]>([:])
-
-  static func number(of kind: GroupVersionKind, _ format: ResponseFormat) -> Int {
-    numbers.withLock { numbers in
-      let key = Format(kind: kind, format: format)
-      if let known = numbers[key] { return known }
-      numbers[key] = numbers.count
-      return numbers.count - 1
-    }
+    return formats.number(of: served.kind, format)
   }
 }

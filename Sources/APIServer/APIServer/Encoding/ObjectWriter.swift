@@ -18,6 +18,7 @@ struct ObjectWriter: Sendable {
 
   let served: ServedResource
   let codec: ObjectCodec
+  let formats: SharedFormats
   let format: ResponseFormat
   /// What a table's rows carry beside their cells.
   var included: IncludedObject
@@ -27,11 +28,12 @@ struct ObjectWriter: Sendable {
   private var printed: (kind: GroupVersionKind, custom: CustomVersion?)
 
   init(
-    served: ServedResource, codec: ObjectCodec, format: ResponseFormat, included: IncludedObject = .metadata,
-    now: Timestamp
+    served: ServedResource, codec: ObjectCodec, formats: SharedFormats, format: ResponseFormat,
+    included: IncludedObject = .metadata, now: Timestamp
   ) {
     self.served = served
     self.codec = codec
+    self.formats = formats
     self.format = format
     self.included = included
     self.now = now

@@ -70,7 +70,13 @@ final class AdmissionComponents: ServerExtension {
   func run() async {
     await withDiscardingTaskGroup { group in
       for (informer, set) in webhooks {
-        group.addTask { await informer.run({ set.update($1, $2) }, onSync: set.markSynced) }
+        group.addTask { [self] in
+          await informer.run { _, name, object in
+            if set.update(name, object) { caller.metrics.keep(only: webhooks.map(\.set)) }
+          } onSync: {
+            set.markSynced()
+          }
+        }
       }
       if let (informer, addresses) = nodes {
         group.addTask { await informer.run({ addresses.update($1, $2) }, onSync: addresses.markSynced) }

@@ -93,7 +93,8 @@ final class RequestPipeline: Sendable {
         await trail.refuse(with: response)
       }
     }
-    return metrics.observed(response, counted(info, request), query, since: began, waited: progress.waited)
+    let (series, labelled) = counted(info, request)
+    return series.observed(response, labelled, query, since: began, waited: progress.waited)
   }
 
   private static func addingHeaders(of progress: Progress, to response: consuming WebResponse) -> WebResponse
@@ -127,19 +128,18 @@ final class RequestPipeline: Sendable {
     return .serviceUnavailable(cause)
   }
 
-  /// Names that clients make up would stay in the metrics for ever.
-  private func isServed(_ info: RequestInfo) -> Bool {
-    guard info.isResource else { return true }
-    guard let handler = router.handlers.current[info.resourceName] else { return false }
-    return info.subresource.isEmpty || handler.served.subresource(info.subresource) != nil
-  }
-
-  private func counted(_ info: RequestInfo, _ request: WebRequest) -> RequestInfo {
-    isServed(info) ? info : RequestInfo(method: request.method, path: "/", query: QueryItems(nil))
+  /// Returns where the request counts, and as what. Names that clients make up would stay in the metrics for ever.
+  private func counted(_ info: RequestInfo, _ request: WebRequest) -> (RequestSeries, RequestInfo) {
+    guard info.isResource else { return (metrics.others, info) }
+    guard let handler = router.handlers.current[info.resourceName],
+      info.subresource.isEmpty || handler.served.subresource(info.subresource) != nil
+    else { return (metrics.others, RequestInfo(method: request.method, path: "/", query: QueryItems(nil))) }
+    return (handler.series, info)
   }
 
   private func countTermination(of call: APICall, code: Int) {
-    metrics.terminated(RequestMetrics.Labels(counted(call.info, call.request), call.query), code: code)
+    let (series, labelled) = counted(call.info, call.request)
+    series.terminated(RequestMetrics.Labels(labelled, call.query), code: code)
   }
 
   private nonisolated(nonsending) func respond(

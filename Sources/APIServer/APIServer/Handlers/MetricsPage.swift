@@ -14,7 +14,7 @@ struct MetricsPage: Sendable {
 
   @Sendable func page() -> [UInt8] {
     var text = MetricText()
-    requests.write(into: &text)
+    requests.write(resources: handlers.current.series, into: &text)
     text.family("apiserver_resource_objects", .gauge, "Number of objects in the watch cache, by resource.")
     var figures: [(labels: String, figures: CacheFigures)] = []
     for group in handlers.current.catalog.groups {

@@ -11,17 +11,22 @@ final class ResourceHandler: Sendable {
   let served: ServedResource
   let registry: Registry
   let cache: any ResourceCache
+  let formats: SharedFormats
   let selectable: SelectableFields
+  let series: RequestSeries
   /// Set for a custom resource with a conversion webhook.
   let converted: ConvertedObjects?
 
   init(
-    served: ServedResource, registry: Registry, cache: any ResourceCache, selectable: SelectableFields
+    served: ServedResource, registry: Registry, cache: any ResourceCache, formats: SharedFormats,
+    selectable: SelectableFields, series: RequestSeries
   ) {
     self.served = served
     self.registry = registry
     self.cache = cache
+    self.formats = formats
     self.selectable = selectable
+    self.series = series
     converted = ConvertedObjects(served, registry.codec)
   }
 
@@ -45,7 +50,7 @@ final class ResourceHandler: Sendable {
       included = asked
     }
     return ObjectWriter(
-      served: served, codec: registry.codec, format: format, included: included,
+      served: served, codec: registry.codec, formats: formats, format: format, included: included,
       now: registry.environment.now())
   }
 

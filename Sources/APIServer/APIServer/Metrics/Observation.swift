@@ -1,7 +1,7 @@
 internal import HTTP
 internal import NIOCore
 
-extension RequestMetrics {
+extension RequestSeries {
   /// Records a response: at once if it is complete, and at its end if it is a stream or a tunnel.
   func observed(
     _ response: WebResponse, _ info: RequestInfo, _ query: QueryItems, since began: NIODeadline,

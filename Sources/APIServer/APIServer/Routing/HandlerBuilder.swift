@@ -24,6 +24,7 @@ final class HandlerBuilder: Sendable {
   private let builtIn: [ServedResource]
   private struct Known {
     var cache: any ResourceCache
+    let formats = SharedFormats()
     /// Of a custom resource's CRD. Open watches, and the events that are kept encoded, are pruned,
     /// defaulted and selected by the schema that they began with: they end with it, and clients go on where
     /// they were.
@@ -73,7 +74,7 @@ final class HandlerBuilder: Sendable {
       }
       let fields = Self.fields(new)
       removed += old.map(\.name)
-      added += new.map { handler($0, fields) }
+      added += new.map { handler($0, fields, replacing: state[$0.name]) }
     }
     table.replace(
       HandlerTable.State(state, removing: removed, adding: added),
@@ -111,23 +112,29 @@ final class HandlerBuilder: Sendable {
     for known in caches.withLock({ exchange(&$0, with: [:]) }).values { (known.cache as? StoreCache)?.stop() }
   }
 
-  private func handler(_ served: ServedResource, _ fields: [SelectableFields.Field]) -> ResourceHandler {
+  /// The new handler continues the metrics of the one that it replaces.
+  private func handler(
+    _ served: ServedResource, _ fields: [SelectableFields.Field], replacing former: ResourceHandler? = nil
+  ) -> ResourceHandler {
     let selectable = SelectableFields.of(served)
     let attributes = StoredAttributes(served: served, fields: fields)
     let specHash: Int? = served.custom?.specHash
     let store = stores.first { $0.prefixes.contains(served.storagePrefix) } ?? stores[0]
-    let cache = caches.withLock { (caches) -> any ResourceCache in
-      guard served.isStored else { return NoCache() }
-      if let known = caches[served.storagePrefix], known.specHash == specHash { return known.cache }
-      let made = makeCache(store.objects, served.storagePrefix + "/", attributes)
-      caches[served.storagePrefix] = Known(cache: made, specHash: specHash)
+    let known = caches.withLock { (caches) -> Known in
+      guard served.isStored else { return Known(cache: NoCache()) }
+      if let known = caches[served.storagePrefix], known.specHash == specHash { return known }
+      let made = Known(
+        cache: makeCache(store.objects, served.storagePrefix + "/", attributes), specHash: specHash)
+      caches[served.storagePrefix] = made
       return made
     }
     let registry = Registry(
-      served, storage: CachedStorage(store.objects, index: store.index, cache: cache),
+      served, storage: CachedStorage(store.objects, index: store.index, cache: known.cache),
       environment: environment,
       allocator: served.groupResource == GroupResource(group: "", resource: "services") ? allocator : nil)
-    return ResourceHandler(served: served, registry: registry, cache: cache, selectable: selectable)
+    return ResourceHandler(
+      served: served, registry: registry, cache: known.cache, formats: known.formats, selectable: selectable,
+      series: former?.series ?? RequestSeries())
   }
 }
 

@@ -13,6 +13,8 @@ final class HandlerTable: Sendable {
 
     subscript(_ name: GroupVersionResource) -> ResourceHandler? { handlers[name] }
 
+    var series: [RequestSeries] { handlers.values.map(\.series) }
+
     /// Each cache once, although the versions of a resource share it.
     func caches(of store: ConnectedStore) -> [StoreCache] {
       var seen: Set<ObjectIdentifier> = []

@@ -21,7 +21,6 @@ final class Router: Sendable {
   let watches: OpenWatches
   let gate: StartupGate
   let timers: any EventLoopGroup
-  let metrics: RequestMetrics
 
   init(
     _ context: ServerContext, documents: ServerDocuments, virtualResources: VirtualResources,
@@ -38,7 +37,6 @@ final class Router: Sendable {
     self.watches = watches
     gate = context.gate
     timers = context.group
-    metrics = context.metrics
   }
 
   nonisolated(nonsending) func respond(_ call: APICall, allows: @escaping Permission) async throws(APIStatus)
@@ -87,7 +85,7 @@ final class Router: Sendable {
     case "get": return try await handler.get(call)
     case "list": return try await handler.list(call)
     case "watch":
-      let sent = metrics.watchEvents(of: served.name)
+      let sent = handler.series.watchEvents(of: served.name)
       return call.carried(watch: try await handler.watch(call, on: timers, watches, counting: sent))
     case "create" where !info.name.isEmpty, "update" where info.name.isEmpty, "patch" where info.name.isEmpty:
       throw .methodNotAllowed

@@ -25,6 +25,8 @@ final class DecodedObjects: Sendable {
 
   private let state = Mutex<(entries: [Key: Entry], bytes: Int)>(([:], 0))
 
+  func removeAll() { state.withLock { $0 = ([:], 0) } }
+
   /// Returns the object in the version of the codec's resource.
   func tree(of object: CachedObject, _ handler: ResourceHandler) async throws(APIStatus) -> JSONValue {
     let codec = handler.registry.codec

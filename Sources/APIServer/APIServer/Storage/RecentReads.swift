@@ -53,6 +53,10 @@ final class RecentReads: Sendable {
     shard.state.withLock { state in state.entries[query].flatMap { $0.version.isCurrent ? $0.objects : nil } }
   }
 
+  func removeAll() {
+    for shard in shards { shard.state.withLock { $0 = ([:], 0) } }
+  }
+
   /// - version: taken before the objects were read, so that they are not older.
   func keep(_ objects: [JSONValue], storedBytes: Int, for query: Query, at version: Version) {
     let bytes = storedBytes + Self.entryBytes + query.namespace.utf8.count + (query.name?.utf8.count ?? 0)

@@ -13,7 +13,7 @@ struct PolicySet<Rules: PolicyRules>: Sendable {
   /// By the name of their policy, which need not exist. Each list is sorted and not empty.
   private var bindings: [String: [PolicyBinding]] = [:]
   /// By the name of the binding.
-  private var policyNames: [String: String] = [:]
+  private(set) var policyNames: [String: String] = [:]
 
   mutating func setPolicy(_ name: String, _ policy: AdmissionPolicy<Rules>?) {
     policies[name] = policy

@@ -16,6 +16,8 @@ final class OpenAPIHandler: Sendable {
     var oldName: String { rawValue.replacing(".v1.0+", with: "@v1.0+") }
   }
 
+  private typealias KeyedPart = (key: String, part: OpenAPIDocument.Part)
+
   private struct Known {
     /// What the document was made of.
     let versions: [ServedCatalog.Version]
@@ -51,20 +53,24 @@ final class OpenAPIHandler: Sendable {
     _ steps: [String], wantedHash: String?, _ accepted: AcceptedTypes, known: String,
     in catalog: ServedCatalog, _ aggregated: AggregatedAPIs
   ) throws(APIStatus) -> DiscoveryResponse? {
+    let parts = Self.parts(catalog, aggregated)
+    // A hash retains the schemas that it was made of, so those of deleted CRDs must go.
+    let keys = Set(parts.map(\.key))
+    state.withLock { state in
+      state.hashes = state.hashes.filter { keys.contains($0.key) || $0.key.hasPrefix("v2 ") }
+    }
     switch steps.first {
     case "v2" where steps.count == 1:
       let form = try choose(accepted, .protobuf2)
       let document = OpenAPIDocument(
-        edition: .v2, serverVersion: serverVersion, parts: Self.parts(catalog, aggregated).map(\.part),
+        edition: .v2, serverVersion: serverVersion, parts: parts.map(\.part),
         fragments: aggregated.entries.compactMap(\.remote?.openAPIV2))
       let hash = hash(of: document, key: "v2 " + form.rawValue, form)
       return response(document, hash, form, known)
-    case "v3" where steps.count == 1: return index(catalog, aggregated)
+    case "v3" where steps.count == 1: return index(parts, aggregated)
     case "v3":
       let key = steps.dropFirst().joined(separator: "/")
-      guard let part = Self.parts(catalog, aggregated).first(where: { $0.key == key })?.part else {
-        return nil
-      }
+      guard let part = parts.first(where: { $0.key == key })?.part else { return nil }
       let form = try choose(accepted, .protobuf3)
       let document = OpenAPIDocument(edition: .v3, serverVersion: serverVersion, parts: [part])
       let hash = hash(of: document, key: key, .json)
@@ -132,12 +138,8 @@ final class OpenAPIHandler: Sendable {
   }
 
   /// What documents there are, with the hash of each in its address.
-  private func index(_ catalog: ServedCatalog, _ aggregated: AggregatedAPIs) -> DiscoveryResponse {
-    let parts = Self.parts(catalog, aggregated).sorted { $0.key.utf8.lexicographicallyPrecedes($1.key.utf8) }
-    let keys = Set(parts.map(\.key))
-    state.withLock { state in
-      state.hashes = state.hashes.filter { keys.contains($0.key) || $0.key.hasPrefix("v2 ") }
-    }
+  private func index(_ parts: [KeyedPart], _ aggregated: AggregatedAPIs) -> DiscoveryResponse {
+    let parts = parts.sorted { $0.key.utf8.lexicographicallyPrecedes($1.key.utf8) }
     var paths = JSONObject(minimumCapacity: parts.count)
     func add(_ key: String, _ hash: String) {
       paths[key] = ["serverRelativeURL": .string("/openapi/v3/\(key)?hash=\(hash)")]
@@ -153,11 +155,8 @@ final class OpenAPIHandler: Sendable {
     return DiscoveryResponse(contentType: Form.json.rawValue, body: body.encoded())
   }
 
-  private static func parts(_ catalog: ServedCatalog, _ aggregated: AggregatedAPIs) -> [(
-    key: String, part: OpenAPIDocument.Part
-  )] {
-    typealias Part = OpenAPIDocument.Part
-    var parts: [(key: String, part: Part)] = [
+  private static func parts(_ catalog: ServedCatalog, _ aggregated: AggregatedAPIs) -> [KeyedPart] {
+    var parts: [KeyedPart] = [
       ("api", .listing(path: "/api/", OperationNames(group: "", version: ""), "APIVersions", "APIVersions")),
       ("apis", .listing(path: "/apis/", OperationNames(tag: "apis"), "APIVersions", "APIGroupList")),
       ("version", .listing(path: "/version/", OperationNames(tag: "version"), "CodeVersion", "Info")),

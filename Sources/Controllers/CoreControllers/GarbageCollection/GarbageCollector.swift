@@ -184,6 +184,7 @@ struct GarbageCollector: Reconciler {
   private mutating func monitor(_ discovery: Discovery, at uptime: Duration) -> ReconcilePlan<Step> {
     var plan = ReconcilePlan<Step>()
     let (removed, added) = resources.update(to: discovery)
+    graph.forgetResources { [resources] in resources.kind(of: $0) != nil }
     for resource in removed { plan.unsubscribe(resource) }
     for resource in added {
       plan.subscribe(resource, onlyOwnership: !Self.definitions.contains(resource))

@@ -8,17 +8,19 @@ internal import KubeTypes
 /// Invariants:
 /// - `dependents[owner]` has exactly the observed objects that name this owner, and is never empty.
 /// - `namespaces` has exactly the observed objects that are namespaced.
+/// - `resources` counts the entries of `dependents` that each resource has, and `resourceNumbers` is its inverse.
 struct OwnerGraph: Sendable {
   private struct Dependent: Hashable, Comparable {
-    /// An index into `resources`.
+    /// A key of `resources`.
     let resource: Int
     let key: ObjectKey
 
     static func < (one: Self, other: Self) -> Bool { (one.resource, one.key) < (other.resource, other.key) }
   }
 
-  private var resources: [GroupVersionResource] = []
-  private var resourceNumbers: [GroupVersionResource: Int] = [:]
+  private var resources: [Int: (name: GroupVersionResource, references: Int)] = [:]
+  private(set) var resourceNumbers: [GroupVersionResource: Int] = [:]
+  private var lastNumber = 0
   private var dependents: [ObjectID: Set<Dependent>] = [:]
   /// The hash of each object's namespace, which serves only to warn of references across namespaces.
   private var namespaces: [ObjectID: Int] = [:]
@@ -30,13 +32,24 @@ struct OwnerGraph: Sendable {
     if let old {
       namespaces[ObjectID(old.uid)] = nil
       for owner in old.ownerReferences.map({ ObjectID($0.uid) }) {
-        dependents[owner]?.remove(dependent)
+        if dependents[owner]?.remove(dependent) != nil { resources[dependent.resource]?.references -= 1 }
         if dependents[owner]?.isEmpty == true { dependents[owner] = nil }
       }
     }
     guard let new else { return }
     if !location.key.namespace.isEmpty { namespaces[ObjectID(new.uid)] = location.key.namespace.hashValue }
-    for owner in new.ownerReferences { dependents[ObjectID(owner.uid), default: []].insert(dependent) }
+    for owner in new.ownerReferences {
+      let isNew = dependents[ObjectID(owner.uid), default: []].insert(dependent).inserted
+      if isNew { resources[dependent.resource]?.references += 1 }
+    }
+  }
+
+  /// Forgets the names of resources that are not watched, once the last of their dependents is gone.
+  mutating func forgetResources(unless isWatched: (GroupVersionResource) -> Bool) {
+    for (number, resource) in resources where resource.references == 0 && !isWatched(resource.name) {
+      resources[number] = nil
+      resourceNumbers[resource.name] = nil
+    }
   }
 
   /// Returns the objects that name this owner, in a fixed order.
@@ -54,13 +67,17 @@ struct OwnerGraph: Sendable {
   }
 
   private func location(_ dependent: Dependent) -> ObjectLocation {
-    ObjectLocation(resource: resources[dependent.resource], key: dependent.key)
+    guard let resource = resources[dependent.resource] else {
+      preconditionFailure("a dependent has outlived its resource")
+    }
+    return ObjectLocation(resource: resource.name, key: dependent.key)
   }
 
   private mutating func number(of resource: GroupVersionResource) -> Int {
     if let number = resourceNumbers[resource] { return number }
-    resourceNumbers[resource] = resources.count
-    resources.append(resource)
-    return resources.count - 1
+    lastNumber += 1
+    resourceNumbers[resource] = lastNumber
+    resources[lastNumber] = (resource, 0)
+    return lastNumber
   }
 }

@@ -36,6 +36,19 @@ import Testing
     #expect(graph.isEmpty)
   }
 
+  @Test func `a resource that is not watched is forgotten after its last dependent`() {
+    var graph = OwnerGraph()
+    let dependent = object("a", owners: ["x", "x", "y"])
+    graph.update(location("a"), from: nil, to: dependent)
+
+    graph.forgetResources { _ in false }
+    #expect(graph.dependents(of: "x") == [location("a")])
+
+    graph.update(location("a"), from: dependent, to: nil)
+    graph.forgetResources { _ in false }
+    #expect(graph.resourceNumbers.isEmpty)
+  }
+
   @Test func `the states of its owners decide whether an object is kept, disowned or deleted`() {
     func verdict(_ owners: [OwnerState], _ finalizers: [String] = [], hasDependents: Bool = false)
       -> DependentVerdict
