@@ -271,7 +271,7 @@ let moduleTable = """
   Sources/Controllers/CloudController: Bytes ControllerRuntime HostNetworking KubeClient KubeObject KubeTypes
     NodeLiveness
   Sources/Controllers/ControllerSet: BatchControllers ControllerRuntime CoreControllers NetworkControllers
-    NodeControllers PolicyControllers StorageControllers WorkloadControllers
+    NodeControllers PolicyControllers ResourceClaims StorageControllers WorkloadControllers
   Sources/Controllers/CoreControllers: Certificates ControllerRuntime KubeClient KubeObject KubeSchema
     KubeTypes PKI PlantedBugs Timing
   Sources/Controllers/NetworkControllers: ControllerRuntime HostNetworking KubeClient KubeHelpers KubeObject
@@ -280,8 +280,10 @@ let moduleTable = """
     KubeSchema KubeTypes NodeLiveness PlantedBugs Scheduler SelfFencing
   Sources/Controllers/PolicyControllers: ControllerRuntime KubeClient KubeHelpers KubeObject KubeSchema
     KubeTypes PlantedBugs Quotas
+  Sources/Controllers/ResourceClaims: CEL ControllerRuntime KubeCEL KubeClient KubeHelpers KubeObject
+    KubeTypes
   Sources/Controllers/Scheduler: Bytes ComponentConfig ComponentMetrics ControllerRuntime HeapModule
-    KubeClient KubeHelpers KubeObject KubeSchema KubeTypes Metrics PlantedBugs Timing
+    KubeClient KubeHelpers KubeObject KubeSchema KubeTypes Metrics PlantedBugs ResourceClaims Timing
   Sources/Controllers/StorageControllers: ControllerRuntime HostNetworking KubeClient KubeHelpers KubeObject
     KubeTypes PKI PlantedBugs Primitives
   Sources/Controllers/WorkloadControllers: Bytes ControllerRuntime KubeClient KubeHelpers KubeObject
@@ -376,9 +378,9 @@ let moduleTable = """
   Sources/Node/ContainerStatistics: Metrics
   Sources/Node/CredentialProviders: ComponentConfig Host KubeObject KubeTypes Logging PodEnvironment
     Subprocess SystemPackage Timing
-  Sources/Node/DeviceAllocation: Bytes KubeObject KubeTypes
-  Sources/Node/DevicePlugins: DeviceAllocation HTTP2 Host KubeClient KubeObject KubeTypes Logging Metrics
-    NIOCore PluginRegistration PodEnvironment ProtobufRPC Sockets SwiftProtobuf
+  Sources/Node/DeviceAllocation: Bytes KubeHelpers KubeObject KubeTypes Timing
+  Sources/Node/DevicePlugins: ControllerRuntime DeviceAllocation HTTP2 Host KubeClient KubeObject KubeTypes
+    Logging Metrics NIOCore PluginRegistration PodEnvironment ProtobufRPC Sockets SwiftProtobuf Timing
   Sources/Node/Inotify: CLinux NIOCore NIOPosix
   Sources/Node/KubeProxy: Bytes ComponentHost ComponentMetrics ConnectionReset ControllerRuntime HTTP Host
     HostNetworking KubeObject KubeSchema KubeTypes LoadBalancer Logging Metrics NFTables NIOCore NIOPosix
@@ -548,8 +550,8 @@ let moduleTable = """
     NodeControllers
   Tests/Controllers/PolicyControllersTests: ControllerRuntime InMemoryCluster KubeClient KubeHelpers
     KubeObject KubeSchema KubeTypes PolicyControllers
-  Tests/Controllers/SchedulerTests: Bytes ComponentConfig ControllerRuntime InMemoryCluster KubeHelpers
-    KubeObject KubeTypes Metrics Scheduler
+  Tests/Controllers/SchedulerTests: Bytes ComponentConfig ControllerRuntime InMemoryCluster KubeClient
+    KubeHelpers KubeObject KubeSchema KubeTypes Metrics ResourceClaims Scheduler
   Tests/Controllers/StorageControllersTests: BatchControllers ControllerRuntime HostNetworking InMemoryCluster
     KubeHelpers KubeObject KubeTypes NodeControllers StorageControllers
   Tests/Controllers/WorkloadControllersTests: ControllerRuntime InMemoryCluster KubeHelpers KubeObject

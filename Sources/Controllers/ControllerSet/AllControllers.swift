@@ -4,6 +4,7 @@ package import CoreControllers
 package import NetworkControllers
 package import NodeControllers
 package import PolicyControllers
+internal import ResourceClaims
 package import StorageControllers
 package import WorkloadControllers
 
@@ -34,7 +35,7 @@ package enum AllControllers {
       WorkloadControllerSet.all(settings.workloads), NetworkControllerSet.all(settings.network),
       NodeControllerSet.all(settings.nodes), BatchControllerSet.all(settings.batch),
       PolicyControllerSet.all(settings.policy), StorageControllerSet.all(settings.storage),
-      CoreControllerSet.all(settings.core),
+      CoreControllerSet.all(settings.core), [ResourceClaimController()],
     ]
     return sets.flatMap { $0 }
   }

@@ -29,7 +29,7 @@ package struct ControllerSelection: Sendable {
       "bootstrap-signer", "cloud-node-lifecycle", "device-taint-eviction",
       "kube-apiserver-serving-clustertrustbundle-publisher", "legacy-serviceaccount-token-cleaner",
       "node-route",
-      "podcertificaterequest-cleaner", "podgroup-protection", "resourceclaim", "resourcepoolstatusrequest",
+      "podcertificaterequest-cleaner", "podgroup-protection", "resourcepoolstatusrequest",
       "selinux-warning", "service-lb", "storage-version-migrator", "storageversion-garbage-collector",
       "token-cleaner", "validatingadmissionpolicy-status",
     ].map { $0 + "-controller" })

@@ -33,6 +33,9 @@ package struct QuotaCharge: Sendable {
       case .services:
         subject = .other
         usage.add(Service(object))
+      case .resourceClaims:
+        subject = .other
+        usage.add(ResourceClaim(object))
       case .count:
         subject = .other
       }

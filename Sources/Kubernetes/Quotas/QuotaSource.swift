@@ -5,10 +5,13 @@ package enum QuotaSource: Hashable, Sendable {
   case pods
   case services
   case claims
+  case resourceClaims
   /// The number of objects of any other resource.
   case count(GroupResource)
 
   static let storageClassInfix = ".storageclass.storage.k8s.io/"
+  static let deviceClassSuffix = ".deviceclass.resource.k8s.io/devices"
+  static let resourceClaimCount = "count/resourceclaims.resource.k8s.io"
   static let computeResources = ["cpu", "memory", "ephemeral-storage"]
 
   /// Returns nil for a name that nothing counts.
@@ -17,6 +20,8 @@ package enum QuotaSource: Hashable, Sendable {
     case "pods", "count/pods": self = .pods
     case "services", "count/services", "services.nodeports", "services.loadbalancers": self = .services
     case "persistentvolumeclaims", "count/persistentvolumeclaims", "requests.storage": self = .claims
+    case Self.resourceClaimCount: self = .resourceClaims
+    case _ where name.hasSuffix(Self.deviceClassSuffix): self = .resourceClaims
     case "configmaps", "secrets", "resourcequotas", "replicationcontrollers":
       self = .count(GroupResource(group: "", resource: name))
     // There are too many events to watch them.

@@ -57,6 +57,19 @@ package struct QuotaUsage: Equatable, Sendable {
     }
   }
 
+  /// A claim counts with the most devices of each class that it could get, whether it is allocated or not.
+  package mutating func add(_ claim: ResourceClaim) {
+    add(1, to: QuotaSource.resourceClaimCount)
+    for request in claim.spec.devices.requests {
+      let counts = request.alternatives.map { _, devices in
+        (devices.deviceClassName, devices.allocationMode == "All" ? ResourceClaim.maxDevices : devices.count)
+      }
+      for (className, count) in Dictionary(counts, uniquingKeysWith: max) {
+        add(count, to: className + QuotaSource.deviceClassSuffix)
+      }
+    }
+  }
+
   private mutating func add(_ count: Int, to name: String) { add(Quantity(Int64(count)), to: name) }
 
   private mutating func add(_ amount: Quantity, to name: String) { amounts[name] = self[name] + amount }

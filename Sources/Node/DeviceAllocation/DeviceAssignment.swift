@@ -15,9 +15,10 @@ package struct DeviceAssignment: Equatable, Sendable {
   }
 }
 
-/// What a container that is about to be created gets from device plugins.
+/// What a container that is about to be created gets from device plugins and DRA drivers.
 package struct ContainerDevices: Equatable, Sendable {
   package var assignments: [DeviceAssignment] = []
+  package var claims: [ClaimRecord] = []
   /// Why it must not be created yet.
   package var problem: String?
 

@@ -1,6 +1,7 @@
+internal import DeviceAllocation
 package import PodEnvironment
 
-/// What device plugins add to a container. Where two want the same name or path, the first resource in the order
+/// What device plugins and DRA drivers add to a container. Where two want the same name or path, the first resource in the order
 /// of their names has its way.
 package struct ContainerEdits: Equatable, Sendable {
   package struct Mount: Equatable, Sendable {
@@ -27,7 +28,7 @@ package struct ContainerEdits: Equatable, Sendable {
       "the runtime ignores the container's CDI devices; use containerd 2, or 1.7 with enable_cdi")
   }
 
-  init(_ responses: [PluginContainerResponse]) {
+  init(_ responses: [PluginContainerResponse], claims: [ClaimRecord] = []) {
     var (mountPaths, devicePaths, cdiNames) = (Set<String>(), Set<String>(), Set<String>())
     for response in responses {
       environment.merge(response.envs) { first, _ in first }
@@ -40,6 +41,11 @@ package struct ContainerEdits: Equatable, Sendable {
       }
       cdiDevices += response.cdiDevices.map(\.name).filter { cdiNames.insert($0).inserted }
       if !response.cdiDevices.isEmpty, response.devices.isEmpty { needsCDI = true }
+    }
+    for claim in claims {
+      let names = claim.devices.sorted { $0.key < $1.key }.flatMap(\.value).flatMap(\.cdiNames)
+      cdiDevices += names.filter { cdiNames.insert($0).inserted }
+      if !names.isEmpty { needsCDI = true }
     }
   }
 }

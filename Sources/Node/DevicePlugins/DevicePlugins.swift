@@ -211,7 +211,7 @@ package actor DevicePlugins: PluginHandler {
       }
       responses.append(try PluginContainerResponse(serializedBytes: assignment.response))
     }
-    return ContainerEdits(responses)
+    return ContainerEdits(responses, claims: devices.claims)
   }
 
   package func writeMetrics(into text: inout MetricText) {

@@ -110,7 +110,7 @@ struct PluginConnection: Sendable {
   }
 
   /// It ends up in statuses and Events, so its length is bounded.
-  private static func describe(_ status: GRPCStatus) -> String {
+  static func describe(_ status: GRPCStatus) -> String {
     "rpc error: code = \(status.code) desc = \(String(decoding: status.message.utf8.prefix(1024), as: UTF8.self))"
   }
 }

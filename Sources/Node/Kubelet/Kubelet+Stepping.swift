@@ -17,6 +17,7 @@ extension Kubelet {
     var actions = PodActions(entry.worker.pod, at: time)
     change(&entry, &actions)
     requestDevices(for: &entry)
+    requestClaims(for: entry)
     entry.predecessors.removeAll { uid in
       entries[uid].map { $0.worker.hasEnded && !$0.worker.isRemoved } ?? true
     }
@@ -25,13 +26,14 @@ extension Kubelet {
       entry.budget.nextStepTime = time.uptime + stepPause(of: entry)
     }
     entry.timings.note(entry.worker, &actions)
-    effects.calls += actions.calls.map(addingDevices)
+    effects.calls += actions.calls.map { addingClaims(to: addingDevices(to: $0), of: entry) }
     effects.observations += actions.observations
     let events = actions.events.filter { entry.budget.takeEvent($0.type, at: time.uptime) }
     if !entry.isOrphan { record(events, about: entry.worker.pod, &effects) }
     let hasEnded = entry.worker.hasEnded
     if hasEnded {
       devices.release(podUID: uid)
+      releaseClaims(of: &entry)
     } else if entry.worker.ending != nil {
       devices.stop(podUID: uid)
     }
@@ -73,6 +75,7 @@ extension Kubelet {
     removeOrphans(at: time, &effects)
     addStaticPods(at: time, &effects)
     releaseDevicesOfLostPods()
+    releaseClaimsOfLostPods()
     for pod in staticPods ?? [] where entries[pod.uid]?.awaitsAdmission == true {
       let node = registration.node ?? registration.newNode(at: time)
       decideAdmission(of: pod.uid, on: node, isCurrent: true, at: time, &effects)
@@ -103,10 +106,10 @@ extension Kubelet {
     return PodWorker.StartConditions(
       mayStart: entry.references.isComplete && entry.predecessors.isEmpty && runtime?.runtimeProblem == nil
         && shutdown == nil && devices.mayStart(podUID: entry.worker.pod.uid)
-        && (entry.isStatic || bootGate.mayStart(entry.worker.pod)),
+        && (entry.isStatic || bootGate.mayStart(entry.worker.pod)) && !awaitsClaims(entry),
       networkProblem: runtime?.networkProblem, podCIDRs: podCIDRs,
       staleAddresses: registration.staleAddresses,
-      runtimeHandler: entry.references.runtimeHandler, assignsDevices: settings.capabilities.assignsDevices)
+      runtimeHandler: entry.references.runtimeHandler)
   }
 
   private func record(_ events: [PodActions.Event], about pod: Pod, _ effects: inout KubeletEffects) {

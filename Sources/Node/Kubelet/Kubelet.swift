@@ -61,6 +61,7 @@ package struct Kubelet: Sendable {
     case volumeHolds([String: Bool])
     /// A checkpoint has to be restored before the runtime reports.
     case devices(DeviceManager.Input)
+    case claims(ClaimManager.Input)
     case runtimeResult(RuntimeResult)
     /// The runtime's state of a pod has changed without a call, as when a container has exited.
     case runtimeChanged(podUID: String, PodRuntimeState)
@@ -94,6 +95,7 @@ package struct Kubelet: Sendable {
     var request: Request?
     var isStatic = false
     var isOrphan = false
+    let hasClaims: Bool
     /// The pods that have to make way before this one starts.
     var predecessors: [String] = []
     var hasRequestedDevices = false
@@ -108,6 +110,7 @@ package struct Kubelet: Sendable {
 
     init(_ pod: Pod) {
       worker = PodWorker(pod)
+      hasClaims = pod.hasResourceClaims
       timings = PodTimings(pod)
       references = PodReferences(pod)
       gate = RequestGate(.pod(uid: pod.uid))
@@ -124,6 +127,7 @@ package struct Kubelet: Sendable {
   var admission = PodAdmission()
   var devices = DeviceManager()
   var pressure = NodePressure()
+  package internal(set) var claims = ClaimManager()
   var eviction = EvictionProgress()
   var heldVolumes: Set<String> = []
   var shutdown: NodeShutdown?
@@ -182,6 +186,7 @@ package struct Kubelet: Sendable {
     case .heldVolumes(let names): observe(heldVolumes: names, &effects)
     case .volumeHolds(let holds): observe(volumeHolds: holds, &effects)
     case .devices(let input): devices.handle(input, at: time.uptime)
+    case .claims(let input): claims.handle(input, at: time.uptime)
     case .runtimeResult(let result):
       step(result.call.podUID, at: time, &effects) { entry, actions in
         entry.timings.finish(result.call)
@@ -197,6 +202,7 @@ package struct Kubelet: Sendable {
     case .timer(.node):
       registration.wake(at: time.uptime, &effects)
       devices.handle(.timer, at: time.uptime)
+      claims.handle(.timer, at: time.uptime)
     case .timer(.pod(let uid)):
       entries[uid]?.gate.wake(at: time.uptime, &effects)
       step(uid, at: time, &effects) { _, _ in }
@@ -209,7 +215,7 @@ package struct Kubelet: Sendable {
     repeat {
       while exchange(&needsReview, with: false) { review(at: time, &effects) }
       advanceShutdown(at: time, &effects)
-    } while applyDeviceOutputs(at: time, &effects)
+    } while applyDeviceOutputs(at: time, &effects) || applyClaimOutputs(at: time, &effects)
     let isWithheld = bootGate.withholdsStatus {
       guard hasListedPods else { return nil }
       return entries.values.filter { !$0.isStatic && !$0.worker.isRemoved }.map(\.worker.pod)

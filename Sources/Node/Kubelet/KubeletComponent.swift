@@ -13,6 +13,7 @@ package struct KubeletComponent: HostedComponent {
     case reclaimImages
     case unmount(podUID: String)
     case devices(DeviceManager.Effect)
+    case claims(ClaimManager.Effect)
   }
 
   static let nodeWatch = SubscriptionID(0)
@@ -68,6 +69,7 @@ package struct KubeletComponent: HostedComponent {
     kubelet.handle(input, at: time, &decided)
     effects += decided.calls.map { .call($0) } + (decided.reclaimImages ? [.reclaimImages] : [])
     effects += decided.devices.map { .devices($0) }
+    effects += decided.claims.map { .claims($0) }
     effects += decided.unmounts.map { .unmount(podUID: $0) }
     for observation in decided.observations { series.record(observation) }
     for (task, uptime) in decided.timers { timers.insert(task, at: uptime) }

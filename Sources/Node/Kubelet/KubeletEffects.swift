@@ -18,6 +18,7 @@ package struct KubeletEffects: Sendable {
 
   package var calls: [RuntimeCall] = []
   package var devices: [DeviceManager.Effect] = []
+  package var claims: [ClaimManager.Effect] = []
   /// Tasks that may have a request. The host calls `Kubelet.takeRequest` once for each, when it has room: a
   /// request is built only then, so changes that pile up in the meantime become one write.
   package var readyTasks: [KubeletTask] = []

@@ -119,15 +119,20 @@ package struct KubeletProcess: Sendable {
     let devices = DevicePlugins(rootDirectory: root, on: deviceLoop, logger: logger) {
       deliver(.devices($0))
     }
+    let drivers = ResourceDrivers(
+      rootDirectory: root, nodeName: node.name, on: deviceLoop, logger: logger,
+      send: { await link.client.perform($0) }, deliver: { deliver(.claims($0)) })
     for problem in PluginDirectories(root: root).label() {
       logger.warning("plugins in unprivileged containers may not work: \(problem)")
     }
     let podResources = PodResourcesServer(rootDirectory: root) {
-      let (pods, devices) = await link.read { component, _ in component.kubelet }.podResources
-      return PodResources(pods: pods, devices: devices)
+      let kubelet = await link.read { component, _ in component.kubelet }
+      let (pods, devices) = kubelet.podResources
+      return PodResources(pods: pods, devices: devices, claims: kubelet.claims)
     }
     let plugins = PluginWatcher(
-      directory: volumes.registryDirectory, handlers: ["CSIPlugin": volumes, "DevicePlugin": devices],
+      directory: volumes.registryDirectory,
+      handlers: ["CSIPlugin": volumes, "DevicePlugin": devices, "DRAPlugin": drivers],
       on: sources, logger: logger)
     var runtimeSettings = configuration.runtime
     runtimeSettings.nodeIPs = node.addresses
@@ -166,6 +171,7 @@ package struct KubeletProcess: Sendable {
       tasks.addTask(executorPreference: globalConcurrentExecutor) { await volumes.run() }
       tasks.addTask(executorPreference: globalConcurrentExecutor) { await plugins.run() }
       tasks.addTask(executorPreference: globalConcurrentExecutor) { await devices.run() }
+      tasks.addTask(executorPreference: globalConcurrentExecutor) { await drivers.run() }
       tasks.addTask(executorPreference: globalConcurrentExecutor) {
         await podResources.run(on: deviceLoop, logger: logger)
       }
@@ -179,6 +185,7 @@ package struct KubeletProcess: Sendable {
         case .call(let call): runtime.submit(call)
         case .reclaimImages: runtime.reclaimImages()
         case .devices(let effect): devices.submit(effect)
+        case .claims(let effect): drivers.submit(effect)
         case .unmount(let uid):
           tasks.addTask(executorPreference: globalConcurrentExecutor) {
             while (try? await environment.unmountVolumes(podUID: uid)) == nil {

@@ -18,12 +18,13 @@ package struct Scenario: Sendable {
     var random = SplitMix64(seed: seed)
     seconds = random.pick([30, 45, 60, 90])
     nodes = random.number(in: 2...4)
-    let optional = WorkloadKind.allCases.filter { $0 != .api && $0 != .csi && $0 != .silence }
+    let optional = WorkloadKind.allCases.filter { ![.api, .csi, .device, .silence].contains($0) }
     workloads = Set(optional.shuffled(using: &random).prefix(random.number(in: 2...4)) + [.api])
     // No other workload has init containers, probes or hooks.
     if random.chance(0.4) { workloads.insert(.pod) }
     faults = Set(ClusterFault.allCases.filter { !$0.needsDriver && random.chance(0.6) })
     if seed % 4 == 1 { workloads.insert(.silence) }
+    if seed % 4 == 2 { workloads.insert(.device) }
     guard random.chance(0.2) else { return }
     workloads.insert(.csi)
     faults.formUnion(ClusterFault.allCases.filter { $0.needsDriver && random.chance(0.7) })

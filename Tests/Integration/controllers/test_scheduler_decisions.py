@@ -1,6 +1,7 @@
 """Tern's scheduler and kube-scheduler decide about the same random pods in one cluster.
 
 Tern's must choose a node to which upstream's gives its highest score, or fail with the same summary.
+Both must allocate the same devices to a random ResourceClaim.
 """
 
 import json
@@ -22,6 +23,8 @@ pytestmark = [
 HOST, ZONE = "kubernetes.io/hostname", "topology.kubernetes.io/zone"
 KEYS = [HOST, ZONE, "rack"]
 PODS = "/api/v1/namespaces/default/pods"
+DEVICES = "/apis/resource.k8s.io/v1"
+CLAIMS = f"{DEVICES}/namespaces/default/resourceclaims"
 REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution"
 PREFERRED = "preferredDuringSchedulingIgnoredDuringExecution"
 STRATEGIES = {
@@ -176,3 +179,100 @@ def test_both_schedulers_decide_alike(api_server):
             if len(placed) > 30:
                 plane.api.done("DELETE", f"{PODS}/{placed.pop(rng.randrange(30))}?gracePeriodSeconds=0")
         assert 5 < failures < 60, "the pods should test both outcomes"
+
+
+def random_slice(rng):
+    devices = [
+        {
+            "name": f"d{number}",
+            "attributes": {"x.io/numa": {"int": rng.randrange(3)}} if rng.random() < 0.9 else {},
+            "capacity": {"x.io/memory": {"value": f"{rng.randint(1, 4)}Gi"}},
+        }
+        for number in range(rng.randint(4, 8))
+    ]
+    term = {"matchExpressions": [{"key": ZONE, "operator": "In", "values": ["a"]}]}
+    reach = rng.choice(
+        [{"nodeName": "n0"}, {"allNodes": True}, {"nodeSelector": {"nodeSelectorTerms": [term]}}]
+    )
+    return {"pool": {"name": "pool", "resourceSliceCount": 1}, "devices": devices, **reach}
+
+
+def random_claim(rng):
+    def devices():
+        expression = rng.choice(
+            [
+                "true",
+                f"device.attributes['x.io'].?numa.orValue(0) != {rng.randrange(3)}",
+                f"device.capacity['x.io'].memory.isGreaterThan(quantity('{rng.randint(1, 2)}Gi'))",
+            ]
+        )
+        return {
+            "deviceClassName": "CLASS",
+            "selectors": [{"cel": {"expression": expression}}],
+            "count": rng.choice([1, 1, 2, 3]),
+        }
+
+    names = list("abc"[: rng.randint(1, 3)])
+    requests = [
+        {"name": name, "exactly": devices() | {"adminAccess": rng.random() < 0.2}}
+        if rng.random() < 0.6
+        else {"name": name, "firstAvailable": [devices() | {"name": each} for each in "xy"]}
+        for name in names
+    ]
+    constraint = {"matchAttribute": "x.io/numa", "requests": names[rng.randrange(3) :]}
+    constraints = [constraint] if rng.random() < 0.5 else []
+    if not constraints and rng.random() < 0.3:
+        requests[0] = {"name": "a", "exactly": devices() | {"allocationMode": "All", "count": 0}}
+    config = {"requests": [rng.choice(names)], "opaque": {"driver": "x.io", "parameters": {"a": [1]}}}
+    return {"devices": {"requests": requests, "constraints": constraints, "config": [config]}}
+
+
+@pytest.mark.slow
+def test_both_schedulers_allocate_alike():
+    """Each round has one pool for each scheduler, since kube-scheduler 1.34 takes pools in any order."""
+    rng, systems, rounds = random.Random(1), ("upstream", "tern"), range(30)
+    with ControlPlane(components=None, nodes=0) as plane:
+
+        def create(collection, name, **fields):
+            plane.api.done("POST", collection, {"metadata": {"name": name}, **fields})
+
+        def allocate(system, driver, name, claim):
+            create(CLAIMS, name, spec=json.loads(json.dumps(claim).replace("CLASS", driver)))
+            spec = {
+                "schedulerName": f"{system}-leastallocated",
+                "containers": [{"name": "app", "image": "app:1"}],
+                "resourceClaims": [{"name": "c", "resourceClaimName": name}],
+            }
+            outcome = decide(plane, name, {}, spec)
+            allocation = plane.api.read(f"{CLAIMS}/{name}")["status"].get("allocation")
+            plane.api.done("DELETE", f"{PODS}/{name}?gracePeriodSeconds=0")
+            return outcome, json.loads(json.dumps(allocation).replace(driver, "DRIVER"))
+
+        namespace = "/api/v1/namespaces/default"
+        eventually(lambda: plane.api.send("GET", namespace)["code"] == 200, 90, "the default namespace")
+        plane.api.done(
+            "PATCH", namespace, {"metadata": {"labels": {"resource.kubernetes.io/admin-access": "true"}}}
+        )
+        create(f"{namespace}/serviceaccounts", "default")
+        create("/api/v1/nodes", "n0", status={"capacity": {"pods": "500"}})
+        plane.api.done(
+            "PATCH", "/api/v1/nodes/n0", {"metadata": {"labels": {ZONE: "a"}}, "spec": {"taints": []}}
+        )
+        for number in rounds:
+            published = random_slice(rng)
+            for driver in (f"{system}{number}.io" for system in systems):
+                selector = {"cel": {"expression": f"device.driver == '{driver}'"}}
+                create(f"{DEVICES}/deviceclasses", driver, spec={"selectors": [selector]})
+                create(f"{DEVICES}/resourceslices", driver, spec=published | {"driver": driver})
+        for system in systems:
+            start_scheduler(plane, system)
+
+        allocated = 0
+        for number in range(2 * len(rounds)):
+            claim = random_claim(rng)
+            expected, actual = (
+                allocate(each, f"{each}{number // 2}.io", f"{each}-{number}", claim) for each in systems
+            )
+            assert actual == expected, claim
+            allocated += actual[0] == "n0"
+        assert 15 < allocated < 50, "the claims should test both outcomes"

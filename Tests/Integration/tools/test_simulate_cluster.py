@@ -24,7 +24,7 @@ def report(*arguments, **environment):
 def test_a_seed_replays_in_a_process_whose_hash_tables_have_another_order():
     workloads = (
         "api,deployment,statefulset,daemonset,job,cronjob,service,drain,priority,deletion,"
-        "namespace,volume,node"
+        "namespace,volume,node,device"
     )
     arguments = ["--seed", "1", "--duration", "20", "--workloads", workloads]
 

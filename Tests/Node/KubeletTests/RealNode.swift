@@ -15,6 +15,7 @@ final class RealNode {
     var status = RuntimeStatus(name: "scripted", version: "1")
     var manifests: [Pod] = []
     var deviceCheckpoint = DeviceCheckpoint()
+    var driver = ScriptedDriver()
     var reachesAPI = true
     /// Calls of these operations get no result.
     var hangs: Set<String> = []
@@ -59,6 +60,7 @@ final class RealNode {
         timers += effects.timers
         ready += effects.readyTasks
         inputs += effects.devices.map { .devices(perform($0)) }
+        inputs += effects.claims.map { .claims(machine.driver.perform($0)) }
         for call in effects.calls where !machine.hangs.contains(call.name) {
           inputs.append(.runtimeResult(machine.runtime.perform(call, now: time.now)))
         }
@@ -87,6 +89,7 @@ final class RealNode {
       case .started:
         let pods = machine.runtime.pods.sorted { $0.key < $1.key }.map(\.value)
         return [
+          .claims(.restored(machine.driver.checkpoint)), .claims(.drivers(machine.driver.names)),
           .devices(.restored(machine.deviceCheckpoint)), .staticPods(machine.manifests),
           .runtimeStatus(machine.status), .runtimePods(pods),
         ]

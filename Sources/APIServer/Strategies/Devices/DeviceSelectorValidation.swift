@@ -13,33 +13,11 @@ enum DeviceSelectorValidation {
   private static let maxBytes = 10 * 1024
   private static let maxCost: UInt64 = 1_000_000
 
-  private static let attribute = DeclaredType(.dyn, maxElements: 64)
-  private static let device = DeclaredType.object(
-    "kubernetes.DRADevice",
-    [
-      ObjectType.Field("driver", DeclaredType(.string, maxElements: 63)),
-      ObjectType.Field("allowMultipleAllocations", DeclaredType(.bool, maxElements: 1)),
-      ObjectType.Field("attributes", byDomainAndName(attribute)),
-      ObjectType.Field("capacity", byDomainAndName(DeclaredType(KubeEnvironment.quantityType))),
-    ])
-
-  private static let environment = KubeEnvironment.base.extended(
-    variables: [Environment.Variable("device", device.type)], macros: [bind])
-
-  /// `cel.bind(name, value, body)`.
-  private static let bind = Macro("bind", argumentCount: 3) { builder, target, arguments throws(Issue) in
-    guard target?.identifier == "cel" else { return nil }
-    guard let name = arguments[0].identifier else {
-      throw Issue("cel.bind() variable names must be simple identifiers", at: arguments[0])
-    }
-    return builder.bind(name, to: arguments[1], in: arguments[2])
-  }
-
   static func check(_ source: String, _ path: FieldPath, _ errors: inout FieldErrors) {
     guard source.utf8.count <= maxBytes else { return Checks.maxLength(source, maxBytes, path, &errors) }
     let expression: CheckedExpression
     do {
-      expression = try environment.check(source)
+      expression = try DeviceEnvironment.environment.check(source)
     } catch {
       return errors.invalid(path, .string(source), "compilation failed: \(error)")
     }
@@ -58,13 +36,9 @@ enum DeviceSelectorValidation {
     return call.operands[1].literal?.string.flatMap(RegularExpression.syntaxError)
   }
 
-  private static func byDomainAndName(_ value: DeclaredType) -> DeclaredType {
-    let byName = DeclaredType.map(DeclaredType(.string, maxElements: 32), value, maxElements: 32)
-    return .map(DeclaredType(.string, maxElements: 63), byName, maxElements: 32)
-  }
-
   private static func maxSize(at path: [String]) -> UInt64? {
     guard path.first == "device" else { return nil }
+    let (device, attribute) = (DeviceEnvironment.device, DeviceEnvironment.attribute)
     // An attribute may be read like a field, as in `device.attributes["example.com"].model`.
     let isAttribute = path.count == 4 && path[1] == "attributes" && path[2] == "@values"
     return device.maxSize(at: path.dropFirst()) ?? (isAttribute ? UInt64(attribute.maxElements) : nil)

@@ -8,7 +8,7 @@ internal import Quotas
 
 /// Keeps `status.hard` and `status.used` of each ResourceQuota.
 ///
-/// Pods, Services and claims are always cached. Any other resource is watched only while a quota counts it.
+/// Pods, Services and both kinds of claims are always cached. Any other resource is watched only while a quota counts it.
 struct ResourceQuotaController: Reconciler {
   enum Step { case discover }
 
@@ -34,6 +34,7 @@ struct ResourceQuotaController: Reconciler {
     }
     Self.watch(in: &watches) { (old: Service, new) in old.spec != new.spec }
     Self.watch(in: &watches) { (_: PersistentVolumeClaim, _) in true }
+    Self.watch(in: &watches) { (_: ResourceClaim, _) in false }
   }
 
   mutating func observe(_ change: CacheChange, in context: ReconcileContext) -> [ObjectKey] {
@@ -111,6 +112,9 @@ struct ResourceQuotaController: Reconciler {
     for pod in pods where scope.contains(pod) { usage.add(pod, at: context.now) }
     for claim in claims where scope.contains(claim) { usage.add(claim) }
     for service in services { usage.add(service) }
+    if sources.contains(.resourceClaims), scope.isUnrestricted {
+      for claim in cache.list(ResourceClaim.self, in: namespace) { usage.add(claim) }
+    }
     return usage
   }
 

@@ -16,6 +16,7 @@ struct ClusterState: Sendable {
   private(set) var nominations: [String: [PodInfo]] = [:]
   var topology = TopologyIndex()
   var storage = StorageState()
+  var devices = DeviceState()
   var workloads = WorkloadSelectors()
   var budgets = DisruptionBudgets()
 

@@ -6,6 +6,11 @@ import KubeTypes
 enum Feed: Int, CaseIterable, Sendable {
   case nodes, pods, namespaces, services, replicationControllers, replicaSets, statefulSets, disruptionBudgets
   case claims, volumes, storageClasses, csiNodes, csiDrivers, storageCapacities, volumeAttachments
+  case resourceClaims, resourceSlices, deviceClasses
+
+  /// Only pods with ResourceClaims wait for these to be listed.
+  static let devices: [Feed] = [.resourceClaims, .resourceSlices, .deviceClasses]
+  static let required = allCases.filter { !devices.contains($0) }
 
   var id: SubscriptionID { SubscriptionID(rawValue) }
 
@@ -27,6 +32,9 @@ enum Feed: Int, CaseIterable, Sendable {
     case .csiDrivers: Subscription(CSIDriver.resource)
     case .storageCapacities: Subscription(CSIStorageCapacity.resource)
     case .volumeAttachments: Subscription(VolumeAttachment.resource)
+    case .resourceClaims: Subscription(ResourceClaim.resource)
+    case .resourceSlices: Subscription(ResourceSlice.resource)
+    case .deviceClasses: Subscription(DeviceClass.resource)
     }
   }
 }

@@ -5,13 +5,20 @@ import KubeTypes
 
 /// A pod of one of this scheduler's profiles that the watch shows without a node.
 struct PendingPod: Sendable {
-  /// In the last two states the pod is assumed: the cluster state has it on its node.
+  /// In the last three states the pod is assumed: the cluster state has it on its node.
   enum State: Sendable {
     case gated
     /// The pod is in the queue while the scheduler is active.
     case waiting
+    case bindingClaims(ClaimWait)
     case bindingVolumes(VolumeWait)
     case binding(BindingAttempt)
+  }
+
+  struct ClaimWait: Sendable {
+    var node: String
+    var claims: [PlannedClaim]
+    var hasVolumesToBind: Bool
   }
 
   struct VolumeWait: Sendable {
@@ -52,9 +59,18 @@ struct PendingPod: Sendable {
   var priority: Int { request.info.priority }
   var profile: Int { request.signature.value.profile }
 
+  /// Whether the pod is assumed, and no binding has been sent for it.
+  var isBeforeBinding: Bool {
+    switch state {
+    case .bindingClaims, .bindingVolumes: true
+    case .gated, .waiting, .binding: false
+    }
+  }
+
   var assumedNode: String? {
     switch state {
     case .gated, .waiting: nil
+    case .bindingClaims(let wait): wait.node
     case .bindingVolumes(let wait): wait.node
     case .binding(let attempt): attempt.node
     }

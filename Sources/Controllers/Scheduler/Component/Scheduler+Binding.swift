@@ -20,18 +20,29 @@ extension Scheduler {
     let elapsed = stopwatch() - start
     metrics.countDecision(taking: elapsed)
     switch decision {
-    case .place(let node, let volumes):
+    case .place(let node, let volumes, let claims):
       setNomination(of: key, to: "")
       pending[key]?.status.desired = nil
       if !PlantedControllerBug.schedulerForgetsAssumedPod.isPlanted { place(pod.request.info, on: node) }
+      guard areReserved(claims, for: pod) else {
+        return bindClaims(
+          of: key, .init(node: node, claims: claims, hasVolumesToBind: !volumes.claims.isEmpty))
+      }
       if volumes.claims.isEmpty { bind(key, to: node) } else { bindVolumes(of: pod, volumes, on: node) }
+    case .unschedulable(let failure) where failure.kind == .notYet:
+      pending[key]?.attempts -= 1
+      queue.park(key, priority: pod.priority, until: failure.remedies, backoffEnd: backoffEnd(after: 1))
     case .unschedulable(let failure):
-      metrics.countAttempt(.unschedulable, profile: pod.profile, taking: elapsed)
+      let isError = failure.kind == .error
+      metrics.countAttempt(isError ? .error : .unschedulable, profile: pod.profile, taking: elapsed)
       if failure.triedPreemption { metrics.preemptionAttempts += 1 }
       setNomination(of: key, to: failure.nominatedNode)
       queue.park(
         key, priority: pod.priority, until: failure.remedies, backoffEnd: backoffEnd(after: pod.attempts))
-      report(key, reason: "Unschedulable", failure.message, nominatedNode: failure.nominatedNode)
+      report(
+        key, reason: isError ? "SchedulerError" : "Unschedulable", failure.message,
+        nominatedNode: failure.nominatedNode)
+      if let claim = failure.releasedClaim { beginClaimWrite(.updateStatus(claim), for: nil) }
       if !failure.victims.isEmpty { preempt(failure.victims, on: failure.nominatedNode, for: pod) }
     }
   }

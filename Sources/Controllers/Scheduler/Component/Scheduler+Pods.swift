@@ -59,6 +59,7 @@ extension Scheduler {
     guard let pod = pending[key] else { return }
     setNomination(of: key, to: "")
     stopWaitingForVolumes(pod)
+    stopWaitingForClaims(pod)
     queue.remove(key)
     pending[key] = nil
     // A dictionary keeps the storage of its largest size.
@@ -92,7 +93,7 @@ extension Scheduler {
         (pod.state, needsAttempt) = (.gated, false)
         queue.remove(key)
       }
-    case .bindingVolumes: break
+    case .bindingClaims, .bindingVolumes: break
     // The binding required the former version, so it can no longer take effect.
     case .binding: needsAttempt = true
     }
@@ -119,6 +120,7 @@ extension Scheduler {
   mutating func forgetAssumption(_ key: ObjectKey) {
     guard let pod = pending[key], pod.assumedNode != nil else { return }
     stopWaitingForVolumes(pod)
+    stopWaitingForClaims(pod)
     pending[key]?.state = .waiting
     cluster.removePod(key)
     queue.wake(after: .podLeft)

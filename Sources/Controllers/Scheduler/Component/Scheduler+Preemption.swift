@@ -28,7 +28,7 @@ extension Scheduler {
       let removal = VictimRemoval(
         victim: victim.key, victimUID: victim.uid, preemptor: pod.key, preemptorUID: pod.uid,
         profile: pod.profile, node: node)
-      if case .bindingVolumes = pending[victim.key]?.state {
+      if pending[victim.key]?.isBeforeBinding == true {
         // It has not been bound, so it need only give up its room.
         abandonAttempt(victim.key, because: "preempted by DefaultPreemption")
         recordPreemption(removal)

@@ -15,9 +15,12 @@ extension Scheduler {
       let gone = Set(versions[feed.rawValue]?.keys ?? [:].keys).subtracting(keys)
       for key in gone.sorted() { remove(key, from: feed) }
       for (key, object) in zip(keys, objects) { put(object, key: key, from: feed) }
+    case .synchronized where feed == .resourceClaims:
+      unansweredClaimBarriers = max(unansweredClaimBarriers - 1, 0)
     case .synchronized: unansweredBarriers = max(unansweredBarriers - 1, 0)
     case .bookmark, .connected, .disconnected: break
     }
+    if !cluster.devices.isSynced { noteDeviceSync() }
   }
 
   private mutating func put(_ object: PackedObject, key: ObjectKey, from feed: Feed) {
@@ -58,6 +61,7 @@ extension Scheduler {
     case .claims, .volumes, .storageClasses, .csiNodes, .csiDrivers, .storageCapacities, .volumeAttachments:
       applyStorage(object, key: key, from: feed)
       queue.wake(after: .storage)
+    case .resourceClaims, .resourceSlices, .deviceClasses: applyDevices(object, key: key, from: feed)
     }
   }
 
@@ -65,7 +69,10 @@ extension Scheduler {
     let residents = node == nil ? cluster.nodes.slot(ofNode: name).map { cluster.nodes.pods[$0] } : nil
     let info = node.map { reader.info(of: $0) }
     if cluster.setNode(name, to: info) { queue.wake(after: .node) }
-    for pod in residents ?? [] { checkVolumes(of: pod.key) }
+    for pod in residents ?? [] {
+      checkClaims(of: pod.key)
+      checkVolumes(of: pod.key)
+    }
   }
 
   private mutating func setWorkload(_ key: WorkloadKey, _ selector: LabelSelector?) {

@@ -3,12 +3,14 @@ import HeapModule
 import KubeObject
 import KubeSchema
 package import Metrics
+import ResourceClaims
 
 /// The scheduler, without its I/O: it watches the cluster, and binds each pod that has no node.
 ///
 /// Invariants:
 /// - The cluster state has every pod that the watch shows on a node, and every assumed pod.
 /// - A pod stays assumed for as long as one of this term's bindings for it can take effect.
+/// - A device stays assumed for as long as one of this term's allocations of it can take effect.
 /// - Only the active scheduler has assumed pods, queued pods and requests in flight.
 package struct Scheduler: Component {
   enum Role: Sendable {
@@ -23,6 +25,7 @@ package struct Scheduler: Component {
     case bind(ObjectKey)
     case writeStatus(ObjectKey)
     case writeVolume(VolumePlan.Write)
+    case writeClaim(ObjectKey)
     case markVictim(VictimRemoval)
     case deleteVictim(VictimRemoval)
   }
@@ -51,11 +54,16 @@ package struct Scheduler: Component {
   var arrivals = 0
   /// The pods that wait for each claim to be bound.
   var volumeWaiters: [ObjectKey: Set<ObjectKey>] = [:]
+  /// By ResourceClaim: the pods that wait for it to be reserved, its write, and when that is to be sent again.
+  var claimWaiters: [ObjectKey: Set<ObjectKey>] = [:]
+  var claimWrites: [ObjectKey: ClaimWrite] = [:]
+  var claimResends: [ObjectKey: Duration] = [:]
   /// The UIDs of the pods that this scheduler has chosen as victims. The watch may not show it yet.
   var victims: [ObjectKey: String] = [:]
   /// The resource version of each object, by feed. It is nil until the feed has been listed.
   var versions = [[ObjectKey: String]?](repeating: nil, count: Feed.allCases.count)
   var unansweredBarriers = 0
+  var unansweredClaimBarriers = 0
   private(set) var role = Role.standby
   private(set) var time = ComponentTime(now: Timestamp(seconds: 0), uptime: .zero)
 
@@ -84,7 +92,11 @@ package struct Scheduler: Component {
       for feed in Feed.allCases { emit(.subscribe(feed.id, feed.subscription)) }
     case .watch(let id, let update):
       if let feed = Feed(rawValue: id.rawValue) { receive(update, from: feed) }
-      if role == .takingOver, unansweredBarriers == 0, !versions.contains(where: { $0 == nil }) { activate() }
+      if role == .takingOver, unansweredBarriers == 0,
+        Feed.required.allSatisfy({ versions[$0.rawValue] != nil })
+      {
+        activate()
+      }
     case .response(let id, let response):
       if let operation = operations.removeValue(forKey: id) { finish(operation, id, response) }
     case .timer:
@@ -95,6 +107,10 @@ package struct Scheduler: Component {
       role = .takingOver
       unansweredBarriers += 1
       emit(.synchronize(Feed.pods.id))
+      // Likewise, a device that it has allocated would look free.
+      cluster.devices.isSynced = false
+      unansweredClaimBarriers += 1
+      emit(.synchronize(Feed.resourceClaims.id))
     case .lostLeadership:
       standBy()
     }
@@ -105,12 +121,14 @@ package struct Scheduler: Component {
 
   package var deadline: Duration? {
     guard operations.count < Self.requestLimit else { return nil }
-    guard let next = queue.deadline else { return reminders.min?.time }
-    return min(next, reminders.min?.time ?? next)
+    var next = queue.deadline
+    if let time = reminders.min?.time { next = min(time, next ?? time) }
+    if let time = claimResends.values.min() { next = min(time, next ?? time) }
+    return next
   }
 
   package var unreadyReasons: [String] {
-    Feed.allCases.filter { versions[$0.rawValue] == nil }.map {
+    Feed.required.filter { versions[$0.rawValue] == nil }.map {
       "\($0.subscription.resource.groupResource) are not synced"
     }
   }
@@ -136,6 +154,7 @@ package struct Scheduler: Component {
     role = .standby
     for case .writeVolume(let write) in operations.values { cluster.storage.forget(write) }
     (operations, reminders, queue) = ([:], Heap(), SchedulingQueue())
+    for key in claimWrites.keys.sorted() { endClaimWrite(key) }
     for key in victims.keys.sorted() { spare(key) }
     for key in pending.keys.sorted() {
       forgetAssumption(key)
@@ -150,11 +169,19 @@ package struct Scheduler: Component {
   private mutating func runQueue() {
     for _ in 0..<Self.attemptsPerTimer {
       guard operations.count < Self.requestLimit, let key = queue.pop(at: time.uptime) else { return }
+      // A search for devices can take long, so the host gets its turn after each.
+      let isLast =
+        !cluster.devices.inventory.claims.isEmpty && pending[key]?.request.resourceClaims.isEmpty == false
       attempt(key)
+      if isLast { return }
     }
   }
 
   private mutating func runReminders() {
+    for key in claimResends.filter({ $0.value <= time.uptime }).keys.sorted()
+    where operations.count < Self.requestLimit {
+      sendClaimWrite(key)
+    }
     while operations.count < Self.requestLimit, let reminder = reminders.min, reminder.time <= time.uptime {
       reminders.removeMin()
       guard let pod = pending[reminder.pod] else { continue }
@@ -177,6 +204,7 @@ package struct Scheduler: Component {
     case .bind(let key): finishBinding(key, id, failure)
     case .writeStatus(let key): finishStatusWrite(key, id, failure)
     case .writeVolume(let write): finishVolumeWrite(write, failure)
+    case .writeClaim(let key): finishClaimWrite(key, id, response)
     case .markVictim(let removal): finishMarking(removal, failure)
     case .deleteVictim(let removal): finishDeleting(removal, failure)
     }

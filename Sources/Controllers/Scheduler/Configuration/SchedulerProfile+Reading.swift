@@ -18,7 +18,7 @@ extension SchedulerProfile {
     weights = Weights(plugins.weight(of:))
     honorsGates = plugins.has(.schedulingGates, at: .preEnqueue)
     preempts = plugins.has(.defaultPreemption, at: .postFilter)
-    mentionsClaims = plugins.has(.dynamicResources, at: .postFilter)
+    releasesClaims = plugins.has(.dynamicResources, at: .postFilter)
 
     var configured: Set<Plugin> = []
     for entry in try field["pluginConfig"].elements() {

@@ -11,6 +11,7 @@ struct SchedulerProfile: Sendable {
     let interPodAffinity: Int
     let balancedAllocation: Int
     let imageLocality: Int
+    let dynamicResources: Int
 
     init(_ weight: (Plugin) -> Int) {
       taintToleration = weight(.taintToleration)
@@ -20,6 +21,7 @@ struct SchedulerProfile: Sendable {
       interPodAffinity = weight(.interPodAffinity)
       balancedAllocation = weight(.nodeResourcesBalancedAllocation)
       imageLocality = weight(.imageLocality)
+      dynamicResources = weight(.dynamicResources)
     }
   }
 
@@ -30,8 +32,8 @@ struct SchedulerProfile: Sendable {
   var weights = Weights(\.defaultWeight)
   var honorsGates = true
   var preempts = true
-  /// Whether DynamicResources is among the post filters, which shows only in the summary of a failure.
-  var mentionsClaims = true
+  /// Whether DynamicResources is among the post filters.
+  var releasesClaims = true
 
   // NodeResourcesFit and NodeResourcesBalancedAllocation
   var strategy = ScoringStrategy.leastAllocated

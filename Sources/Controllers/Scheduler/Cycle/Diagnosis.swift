@@ -32,6 +32,14 @@ struct Diagnosis: Sendable {
 
 /// Something about the pod itself that keeps it off every node.
 struct PodProblem: Error, Sendable {
+  enum Kind: Sendable {
+    case unschedulable
+    case error
+    /// The pod waits for something that is under way. It is not reported, so that no autoscaler acts on it.
+    case notYet
+  }
+
   var message: String
   var remedies: ClusterChanges
+  var kind = Kind.unschedulable
 }

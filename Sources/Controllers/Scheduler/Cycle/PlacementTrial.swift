@@ -39,7 +39,7 @@ package struct PlacementTrial {
     cluster.place(reader.info(of: terminating), on: pod.spec.nodeName)
     var copy = reader.request(of: pod, profile: 0)
     copy.info.key = ObjectKey(namespace: pod.namespace, name: pod.name + "/replacement")
-    guard case .place(let node, _) = algorithm.decide(copy, in: &cluster), node != pod.spec.nodeName else {
+    guard case .place(let node, _, _) = algorithm.decide(copy, in: &cluster), node != pod.spec.nodeName else {
       cluster.place(reader.info(of: pod), on: pod.spec.nodeName)
       return false
     }

@@ -1,4 +1,6 @@
 import Bytes
+import KubeTypes
+import ResourceClaims
 
 /// What the algorithm decided for one pod.
 enum Decision: Sendable {
@@ -10,9 +12,12 @@ enum Decision: Sendable {
     /// The pods to remove from that node, the most important first.
     var victims: [PodInfo] = []
     var triedPreemption = false
+    var kind = PodProblem.Kind.unschedulable
+    /// A ResourceClaim whose status is to be written. See `PodDevices.releasedClaim`.
+    var releasedClaim: ResourceClaim?
   }
 
-  case place(node: String, volumes: VolumePlan)
+  case place(node: String, volumes: VolumePlan, claims: [PlannedClaim])
   case unschedulable(Failure)
 }
 
@@ -24,6 +29,7 @@ struct SchedulingAlgorithm: Sendable {
   let profiles: [SchedulerProfile]
   private var random: SplitMix64
   private var results: [Interned<PodSignature>: SignatureResults] = [:]
+  private var selectors = SelectorCache()
   /// Where the next search starts in the order of the nodes, so that every node gets its turn.
   private var cursor = 0
 
@@ -52,13 +58,17 @@ struct SchedulingAlgorithm: Sendable {
     } else {
       found = search(&cycle, in: &cluster)
     }
+    if let problem = cycle.devices?.problem {
+      return .unschedulable(failure(of: pod, because: problem, nodeCount: cluster.nodes.count))
+    }
     guard let first = found.slots.first else {
       return .unschedulable(failure(&cycle, found.rejected, nominatedNode: nominatedNode, in: &cluster))
     }
     let slot =
       found.slots.count == 1 ? first : cycle.scores(of: found.slots, in: &cluster).best(using: &random)
     return .place(
-      node: cluster.nodes.names[slot], volumes: cycle.volumes?.plan(on: slot, in: cluster) ?? .init())
+      node: cluster.nodes.names[slot], volumes: cycle.volumes?.plan(on: slot, in: cluster) ?? .init(),
+      claims: cycle.devices?.plan(on: slot) ?? [])
   }
 
   /// The cycle takes the cached results, so that it can change them in place, until `endCycle`.
@@ -68,10 +78,11 @@ struct SchedulingAlgorithm: Sendable {
     let profile = profiles[pod.signature.value.profile]
     let cached =
       results.removeValue(forKey: pod.signature) ?? SignatureResults(pod.signature.value, profile: profile)
-    return try SchedulingCycle(pod, profile: profile, results: cached, in: &cluster)
+    return try SchedulingCycle(pod, profile: profile, results: cached, selectors: selectors, in: &cluster)
   }
 
   mutating func endCycle(_ cycle: SchedulingCycle) {
+    if let devices = cycle.devices { selectors = devices.allocator.selectors }
     guard cycle.results.evaluator.nodeNames == nil else { return }
     if results.count >= Self.signatureLimit { results.removeAll() }
     results[cycle.pod.signature] = cycle.results
@@ -114,9 +125,12 @@ struct SchedulingAlgorithm: Sendable {
   // MARK: Failures
 
   private func failure(of pod: PodRequest, because problem: PodProblem, nodeCount: Int) -> Decision.Failure {
+    guard problem.kind == .unschedulable else {
+      return Decision.Failure(message: problem.message, remedies: problem.remedies, kind: problem.kind)
+    }
     let profile = profiles[pod.signature.value.profile]
     var message = Diagnosis.summary(nodeCount: nodeCount, problem.message)
-    if profile.preempts, !pod.constraints.value.hasResourceClaims {
+    if profile.preempts {
       let outcome = Preemption.outcomeWithoutCandidates(for: pod, nodeCount: nodeCount)
       message += Self.postFilterMessage(outcome, profile: profile)
     }
@@ -132,11 +146,18 @@ struct SchedulingAlgorithm: Sendable {
     diagnosis.add(.notNamed, nodes: cluster.nodes.count - rejected.count)
     var failure = Decision.Failure(
       message: diagnosis.summary(for: cycle.pod.info.footprint.value.requests), remedies: diagnosis.remedies)
+    if cycle.profile.releasesClaims, let claim = cycle.devices?.releasedClaim(forPod: cycle.pod.info.uid) {
+      // Some node fits the pod but for this claim, so no pod is preempted before the next attempt.
+      failure.releasedClaim = claim
+      failure.message += " releasing ResourceClaim \(claim.name)"
+      return failure
+    }
     guard cycle.profile.preempts else { return failure }
 
     failure.triedPreemption = true
     let outcome = Preemption.run(&cycle, rejected, nominatedNode: nominatedNode, in: &cluster, using: &random)
-    failure.message += Self.postFilterMessage(outcome, profile: cycle.profile)
+    failure.message += Self.postFilterMessage(
+      outcome, profile: cycle.profile, hasClaims: cycle.devices != nil)
     switch outcome {
     case .preempt(let slot, let victims):
       (failure.nominatedNode, failure.victims) = (cluster.nodes.names[slot], victims)
@@ -146,12 +167,15 @@ struct SchedulingAlgorithm: Sendable {
     return failure
   }
 
-  private static func postFilterMessage(_ outcome: Preemption.Outcome, profile: SchedulerProfile) -> String {
-    switch outcome {
+  private static func postFilterMessage(
+    _ outcome: Preemption.Outcome, profile: SchedulerProfile, hasClaims: Bool = false
+  ) -> String {
+    let claims = hasClaims ? " still not schedulable," : " no new claims to deallocate,"
+    return switch outcome {
     case .preempt: ""
     case .notEligible(let reason), .impossible(let reason, _):
       // Kubernetes' DynamicResources plugin puts these words into every summary, so readers expect them.
-      (profile.mentionsClaims ? " no new claims to deallocate," : "") + " preemption: \(reason)"
+      (profile.releasesClaims ? claims : "") + " preemption: \(reason)"
     }
   }
 }

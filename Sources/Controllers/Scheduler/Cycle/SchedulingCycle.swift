@@ -1,4 +1,5 @@
 import KubeObject
+import ResourceClaims
 
 /// The plugins, prepared for one pod. The cluster must not change while a cycle is in use, except for "what if".
 struct SchedulingCycle: Sendable {
@@ -6,10 +7,12 @@ struct SchedulingCycle: Sendable {
   private static let maximumTerms = 1000
   private static let maximumSpreadConstraints = 100
   private static let maximumInlineDisks = 256
+  private static let maximumResourceClaims = 256
 
   let pod: PodRequest
   let profile: SchedulerProfile
   let volumes: PodVolumes?
+  private(set) var devices: PodDevices?
   var results: SignatureResults
   private let spread: PodTopologySpread
   private let affinity: InterPodAffinity
@@ -19,18 +22,17 @@ struct SchedulingCycle: Sendable {
 
   init(
     _ pod: PodRequest, profile: SchedulerProfile, results: consuming SignatureResults,
+    selectors: SelectorCache,
     in cluster: inout ClusterState
   ) throws(PodProblem) {
     if results.evaluator.nodeNames?.isEmpty == true {
       throw PodProblem(message: "pod affinity terms conflict", remedies: [])
     }
-    if pod.constraints.value.hasResourceClaims {
-      throw PodProblem(
-        message: "the pod has resource claims, and dynamic resource allocation is not supported", remedies: []
-      )
-    }
     try Self.checkSize(of: pod)
     volumes = try PodVolumes(pod.info, filters: profile.filters, in: cluster.storage)
+    if !pod.resourceClaims.isEmpty, profile.filters.contains(.dynamicResources) {
+      devices = try PodDevices(pod, in: cluster.devices, selectors: selectors)
+    }
     self.pod = pod
     self.profile = profile
     self.results = results
@@ -44,6 +46,7 @@ struct SchedulingCycle: Sendable {
       ("pod affinity terms", pod.info.terms.count, maximumTerms),
       ("topology spread constraints", pod.constraints.value.spread.count, maximumSpreadConstraints),
       ("inline disks", pod.info.footprint.value.disks.count, maximumInlineDisks),
+      ("resource claims", pod.resourceClaims.count, maximumResourceClaims),
     ]
     for (name, count, limit) in sizes where count > limit {
       throw PodProblem(
@@ -83,6 +86,7 @@ struct SchedulingCycle: Sendable {
     volumes?.filter(&candidates, in: cluster)
     spread.filter(&candidates, in: cluster.topology)
     affinity.filter(&candidates, in: cluster.topology)
+    devices?.filter(&candidates, in: cluster.nodes)
     let features = pod.constraints.value.features
     if !features.isEmpty, profile.filters.contains(.nodeDeclaredFeatures) {
       candidates.filter {
@@ -103,6 +107,7 @@ struct SchedulingCycle: Sendable {
     if weights.imageLocality > 0 {
       ImageLocality.score(&scores, weight: weights.imageLocality, for: pod.constraints.value, in: cluster)
     }
+    devices?.score(&scores, weight: weights.dynamicResources)
     return scores
   }
 

@@ -68,10 +68,10 @@ struct ObjectReader: Sendable {
       },
       controller: controller, images: images.map(Self.tagged), containerCount: containers.count,
       features: DeclaredFeatures(requiredBy: spec, containers: containers),
-      mayPreempt: spec.preemptionPolicy != "Never", hasResourceClaims: !spec.resourceClaims.isEmpty)
+      mayPreempt: spec.preemptionPolicy != "Never")
     return PodRequest(
       info: info, signature: signatures.shared(Interned(signature)),
-      constraints: constraints.shared(Interned(rest)))
+      constraints: constraints.shared(Interned(rest)), resourceClaims: pod.claimReferences)
   }
 
   private static func tagged(_ image: String) -> String {

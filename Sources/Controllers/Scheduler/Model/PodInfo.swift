@@ -64,7 +64,6 @@ struct PodConstraints: Hashable, Sendable {
   var containerCount: Int
   var features: DeclaredFeatures
   var mayPreempt: Bool
-  var hasResourceClaims: Bool
 }
 
 /// A pod that is to be scheduled.
@@ -72,6 +71,7 @@ struct PodRequest: Equatable, Sendable {
   var info: PodInfo
   var signature: Interned<PodSignature>
   var constraints: Interned<PodConstraints>
+  var resourceClaims: [ClaimReference]
 }
 
 struct WorkloadKey: Hashable, Sendable {

@@ -34,6 +34,10 @@ struct Rejection: OptionSet, Hashable, Sendable {
   static let features = Rejection(bit: 24)
   static let noVictims = Rejection(bit: 25)
   static let preemptionNotHelpful = Rejection(bit: 26)
+  static let noDevices = Rejection(bit: 27)
+  static let invalidPool = Rejection(bit: 28)
+  static let deviceSearchLimit = Rejection(bit: 29)
+  static let claimElsewhere = Rejection(bit: 30)
 
   private static let scalarBits = 32
 
@@ -41,10 +45,11 @@ struct Rejection: OptionSet, Hashable, Sendable {
   static func scalar(at index: Int) -> Rejection { Rejection(bit: 32 + min(index, scalarBits - 1)) }
 
   private static let anyScalar = Rejection(rawValue: ~0 << 32)
+  private static let anyDevice: Rejection = [.noDevices, .invalidPool, .deviceSearchLimit, .claimElsewhere]
   private static let unresolvable: Rejection = [
     .notNamed, .unschedulable, .taint, .enforcedNodeAffinity, .nodeAffinity, .exceedsAllocatable,
     .volumeNodeAffinity, .noVolumeToBind, .storageCapacity, .missingVolume, .volumeZone, .spreadLabel,
-    .podAffinity, .features,
+    .podAffinity, .features, .anyDevice,
   ]
 
   /// Whether removing pods from the node could make the pod fit.
@@ -66,6 +71,7 @@ struct Rejection: OptionSet, Hashable, Sendable {
       changes.formUnion([.podLeft, .selectors])
     }
     if contains(.spreadLabel) { changes.insert(.selectors) }
+    if !isDisjoint(with: .anyDevice) { changes.insert(.devices) }
     return changes
   }
 
@@ -104,6 +110,10 @@ struct Rejection: OptionSet, Hashable, Sendable {
     (.podAntiAffinity, "node(s) didn't match pod anti-affinity rules"),
     (.existingAntiAffinity, "node(s) didn't satisfy existing pods anti-affinity rules"),
     (.features, "node(s) didn't match Pod's required features"),
+    (.noDevices, "cannot allocate all claims"),
+    (.invalidPool, "invalid resource pools were encountered"),
+    (.deviceSearchLimit, "node(s) took too much work to search for devices (simplify the pod's claims)"),
+    (.claimElsewhere, "resourceclaim not available on the node"),
     (.noVictims, "No preemption victims found for incoming pod"),
     (.preemptionNotHelpful, "Preemption is not helpful for scheduling"),
   ]
@@ -120,4 +130,5 @@ struct ClusterChanges: OptionSet, Hashable, Sendable {
   static let storage = ClusterChanges(rawValue: 8)
   /// What selects or is selected changed: the labels of a pod or namespace, or a Service or workload.
   static let selectors = ClusterChanges(rawValue: 16)
+  static let devices = ClusterChanges(rawValue: 32)
 }

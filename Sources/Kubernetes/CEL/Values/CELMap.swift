@@ -10,8 +10,10 @@ package struct CELMap: Sendable {
     let entries: [Entry]
     let positions: [ValueKey: Int]
     let depth: Int
+    let fallback: CELValue?
 
-    init(_ given: [Entry], typeName: String?) {
+    init(_ given: [Entry], typeName: String?, fallback: CELValue? = nil) {
+      self.fallback = fallback
       var entries: [Entry] = []
       var positions: [ValueKey: Int] = [:]
       var depth = 0
@@ -42,6 +44,11 @@ package struct CELMap: Sendable {
     storage = .table(Table(entries, typeName: typeName))
   }
 
+  /// A map in which a lookup of any other key finds `fallback`.
+  package init(_ entries: [Entry], fallback: CELValue) {
+    storage = .table(Table(entries, typeName: nil, fallback: fallback))
+  }
+
   package init(json object: JSONObject, as type: DeclaredType? = nil) { storage = .json(object, type) }
 
   /// The type of a constructed object, such as `Object.spec` or `JSONPatch`. It is nil for maps and views.
@@ -60,7 +67,7 @@ package struct CELMap: Sendable {
   package func value(for key: CELValue) throws(EvaluationError) -> CELValue? {
     switch storage {
     case .table(let table):
-      return ValueKey(key).flatMap { table.positions[$0] }.map { table.entries[$0].value }
+      return ValueKey(key).flatMap { table.positions[$0] }.map { table.entries[$0].value } ?? table.fallback
     case .json(let object, let type):
       guard case .string(let name) = key else { return nil }
       guard let fields = type?.object else {

@@ -78,7 +78,7 @@ struct QuantityValue: LibraryValue {
     throw .failed(QuantityError.format.message)
   }
 
-  private static func scale(of text: String, _ format: Quantity.Format) -> Int? {
+  static func scale(of text: String, _ format: Quantity.Format) -> Int? {
     let unsigned = text.drop { "+-0".contains($0) }
     let whole = unsigned.prefix(while: \.isNumber)
     let rest = unsigned.dropFirst(whole.count).drop { $0 == "." }

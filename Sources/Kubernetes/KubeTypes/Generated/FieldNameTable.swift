@@ -12,13 +12,20 @@ let fieldNameTable = """
   address
   addressType
   addresses
+  adminAccess
   affinity
   aggregationRule
+  allNodes
   allocatable
   allocateLoadBalancerNodePorts
   allocatedResourceStatuses
   allocatedResources
   allocatedResourcesStatus
+  allocation
+  allocationMode
+  allocationMultiplier
+  allocationTimestamp
+  allowMultipleAllocations
   allowPrivilegeEscalation
   allowVolumeExpansion
   allowed
@@ -37,6 +44,7 @@ let fieldNameTable = """
   attached
   attacher
   attachmentMetadata
+  attributes
   audience
   audiences
   authenticated
@@ -51,12 +59,19 @@ let fieldNameTable = """
   backoffLimitPerIndex
   behavior
   binaryData
+  bindingConditions
+  bindingFailureConditions
+  bindsToNode
   blockOwnerDeletion
+  bool
+  bools
   bootID
   boundObjectRef
   cachingMode
   capabilities
   capacity
+  capacityKey
+  cel
   cephfs
   certificate
   certificateChainPath
@@ -88,6 +103,9 @@ let fieldNameTable = """
   configMapKeyRef
   configMapRef
   configSource
+  constraints
+  consumedCapacity
+  consumesCounters
   container
   containerID
   containerName
@@ -100,6 +118,8 @@ let fieldNameTable = """
   controllerExpandSecretRef
   controllerPublishSecretRef
   count
+  counterSet
+  counters
   creationTimestamp
   credentialBundlePath
   csi
@@ -117,6 +137,7 @@ let fieldNameTable = """
   datasetName
   datasetUUID
   declaredFeatures
+  default
   defaultMode
   deleteOptions
   deletionGracePeriodSeconds
@@ -128,12 +149,16 @@ let fieldNameTable = """
   desiredNumberScheduled
   desiredReplicas
   detachError
+  device
+  deviceClassName
   devicePath
+  devices
   directory
   diskName
   diskURI
   disruptedPods
   disruptionsAllowed
+  distinctAttribute
   divisor
   dnsConfig
   dnsPolicy
@@ -159,6 +184,7 @@ let fieldNameTable = """
   errorCode
   evaluationError
   eventTime
+  exactly
   except
   exec
   exitCode
@@ -166,7 +192,9 @@ let fieldNameTable = """
   expectedPods
   expirationSeconds
   expirationTimestamp
+  expression
   extendedResourceClaimStatus
+  extendedResourceName
   external
   externalID
   externalIPs
@@ -185,6 +213,7 @@ let fieldNameTable = """
   fileKeyRef
   finalizers
   finishedAt
+  firstAvailable
   firstTimestamp
   flexVolume
   flocker
@@ -210,6 +239,7 @@ let fieldNameTable = """
   groups
   grpc
   hard
+  hardwareAddress
   health
   healthCheckNodePort
   hints
@@ -244,13 +274,17 @@ let fieldNameTable = """
   initialDelaySeconds
   initiatorName
   inlineVolumeSpec
+  int
+  interfaceName
   internalTrafficPolicy
+  ints
   involvedObject
   ip
   ipBlock
   ipFamilies
   ipFamilyPolicy
   ipMode
+  ips
   iqn
   iscsi
   iscsiInterface
@@ -297,11 +331,13 @@ let fieldNameTable = """
   machineID
   managedBy
   manualSelector
+  matchAttribute
   matchExpressions
   matchFields
   matchLabelExpressions
   matchLabelKeys
   matchLabels
+  max
   maxExpirationSeconds
   maxFailedIndexes
   maxReplicas
@@ -314,6 +350,7 @@ let fieldNameTable = """
   metadata
   metric
   metrics
+  min
   minAvailable
   minDomains
   minReadySeconds
@@ -331,10 +368,12 @@ let fieldNameTable = """
   namespace
   namespaceSelector
   namespaces
+  networkData
   nfs
   nodeAffinity
   nodeAffinityPolicy
   nodeAllocatableResourceClaimStatuses
+  nodeAllocatableResourceMappings
   nodeAllocatableUpdatePeriodSeconds
   nodeExpandSecretRef
   nodeID
@@ -359,6 +398,7 @@ let fieldNameTable = """
   observedGeneration
   onExitCodes
   onPodConditions
+  opaque
   operatingSystem
   operator
   optional
@@ -377,6 +417,7 @@ let fieldNameTable = """
   paused
   pdID
   pdName
+  perDeviceNodeSelection
   periodSeconds
   persistentVolumeClaim
   persistentVolumeClaimRetentionPolicy
@@ -453,11 +494,13 @@ let fieldNameTable = """
   request
   requestMappings
   requestName
+  requestPolicy
   requests
   required
   requiredDuringSchedulingIgnoredDuringExecution
   requirements
   requiresRepublish
+  reservedFor
   resize
   resizePolicy
   resource
@@ -470,11 +513,13 @@ let fieldNameTable = """
   resourceID
   resourceName
   resourceNames
+  resourceSliceCount
   resourceVersion
   resources
   restartCount
   restartPolicy
   restartPolicyRules
+  results
   revision
   revisionHistoryLimit
   role
@@ -516,6 +561,7 @@ let fieldNameTable = """
   securityContext
   selectPolicy
   selector
+  selectors
   selfLink
   series
   server
@@ -529,8 +575,10 @@ let fieldNameTable = """
   sessionAffinity
   sessionAffinityConfig
   setHostnameAsFQDN
+  shareID
   shareName
   shareProcessNamespace
+  sharedCounters
   signal
   signerName
   sizeBytes
@@ -551,6 +599,7 @@ let fieldNameTable = """
   status
   stdin
   stdinOnce
+  step
   stopSignal
   storageCapacity
   storageClassName
@@ -560,7 +609,9 @@ let fieldNameTable = """
   storagePool
   storageos
   strategy
+  string
   stringData
+  strings
   subPath
   subPathExpr
   subdomain
@@ -629,12 +680,15 @@ let fieldNameTable = """
   userAnnotations
   userNamespaces
   username
+  validRange
+  validValues
   value
   valueFrom
   values
   verb
   verbs
   version
+  versions
   volume
   volumeAttributes
   volumeAttributesClassName

@@ -7,21 +7,24 @@ internal import SwiftProtobuf
 package struct PodResources: Sendable {
   private let pods: [Pod]
   private let devices: DeviceManager
+  private let claims: ClaimManager
 
   /// The pods are those that have been admitted and have not ended.
-  package init(pods: [Pod], devices: DeviceManager) {
+  package init(pods: [Pod], devices: DeviceManager, claims: ClaimManager = ClaimManager()) {
     self.pods = pods
+    self.claims = claims
     self.devices = devices
   }
 
   var list: ListedPods { .with { $0.pods = pods.map(listed) } }
 
-  /// The messages of v1alpha1 are those of v1 without the topology, and it shows no sidecars.
+  /// The messages of v1alpha1 are those of v1 without the topology and claims, and it shows no sidecars.
   var alphaList: ListedPods {
     var list = list
     for (index, pod) in pods.enumerated() {
       list.pods[index].containers = list.pods[index].containers.suffix(pod.spec.containers.count).map {
         var container = $0
+        container.claims = []
         for index in container.devices.indices { container.devices[index].clearTopology() }
         return container
       }
@@ -48,6 +51,7 @@ package struct PodResources: Sendable {
     for spec in pod.spec.initContainers.filter({ $0.restartPolicy == .always }) + pod.spec.containers {
       var container = ListedContainer()
       container.name = spec.name
+      container.claims = claims.records(ofPod: pod.uid, container: spec).map(ListedClaim.init)
       container.devices = (assignments[spec.name] ?? []).flatMap { Self.listed($0.devices, of: $0.resource) }
       listed.containers.append(container)
     }
@@ -63,6 +67,23 @@ package struct PodResources: Sendable {
         var located = device
         located.topology.nodes = [.with { $0.id = node }]
         return located
+      }
+    }
+  }
+}
+
+extension ListedClaim {
+  fileprivate init(_ record: ClaimRecord) {
+    self.init()
+    (name, namespace) = (record.key.name, record.key.namespace)
+    for (driver, prepared) in record.devices.sorted(by: { $0.key < $1.key }) {
+      for device in prepared {
+        var listed = ListedClaimDevice()
+        (listed.driver, listed.pool, listed.name, listed.shareID) = (
+          driver, device.pool, device.name, device.shareID
+        )
+        listed.cdiDevices = device.cdiNames.map { name in .with { $0.name = name } }
+        devices.append(listed)
       }
     }
   }

@@ -1,7 +1,6 @@
-/// What the host of a kubelet can do for a pod beside running its containers. A pod that needs more waits. The
-/// defaults are those of `tern kubelet`.
+/// What the host of a kubelet can do for a pod beside running its containers. The defaults are those of `tern kubelet`.
 package struct HostCapabilities: Sendable {
-  /// It provides the devices behind resource claims.
+  /// It provides the devices behind resource claims itself, so no DRA driver is called.
   package var assignsDevices = false
 
   package init() {}

@@ -32,7 +32,7 @@ final class Auditor {
   private let audit: Audit
   private var checks: [any WriteCheck] = [
     PodCountCheck(), RolloutCheck(), OrdinalCheck(), BudgetCheck(), PlacementCheck(), DeletionCheck(),
-    JobCountCheck(), VolumeCheck(), PodCIDRCheck(), PodStatusCheck(), MountCheck(),
+    JobCountCheck(), VolumeCheck(), PodCIDRCheck(), PodStatusCheck(), MountCheck(), DeviceCheck(),
   ]
   private var evictions = NodeEvictionCheck()
 

@@ -9,6 +9,7 @@ struct Goals {
   let pods: [PodFacts]
   let nodes: [Node]
   private let machines: [Machine]
+  private let devices: DeviceFacts
   private var found: [Violation] = []
 
   init(_ cluster: InMemoryCluster, _ machines: [Machine]) {
@@ -16,12 +17,14 @@ struct Goals {
     self.machines = machines
     pods = cluster.list(Pod.self).map { PodFacts($0.json) }
     nodes = cluster.list(Node.self)
+    devices = DeviceFacts(cluster)
   }
 
   /// Returns the goals that are not met, causes before their effects.
   consuming func unmet() -> [Violation] {
     checkNodes()
     checkVolumes()
+    checkResourceClaims()
     checkPods()
     for machine in machines { check(machine) }
     checkGarbage()
@@ -71,7 +74,7 @@ struct Goals {
 
   /// Whether the node has room for the pod, if need be by preemption.
   private func fits(_ pod: PodFacts, on node: Node) -> Bool {
-    guard pod.pinnedNode ?? node.name == node.name else { return false }
+    guard pod.pinnedNode ?? node.name == node.name, devices.canServe(pod, on: node.name) else { return false }
     let staying = pods.filter { $0.node == node.name && !$0.isTerminal && $0.priority >= pod.priority }
     if pod.isAntiAffine, staying.contains(where: { $0.app == pod.app }) { return false }
     return pod.cpuMillis == 0 || staying.map(\.cpuMillis).reduce(pod.cpuMillis, +) <= Machines.cpuMillis
@@ -84,7 +87,7 @@ struct Goals {
       objects(Namespace.self), objects(Deployment.self), objects(ReplicaSet.self), objects(StatefulSet.self),
       objects(DaemonSet.self), objects(ControllerRevision.self), objects(CronJob.self), objects(Job.self),
       objects(ConfigMap.self), objects(Service.self), objects(EndpointSlice.self),
-      objects(PersistentVolumeClaim.self), objects(Node.self), objects(Pod.self),
+      objects(PersistentVolumeClaim.self), objects(Node.self), objects(Pod.self), objects(ResourceClaim.self),
     ].joined()
     uids.formUnion(all.map(\.uid))
     for object in all {
@@ -117,6 +120,16 @@ struct Goals {
       require(!isDue, of: volume, "has outlived its claim")
       require(volume.status.phase == phase, of: volume, "is \(volume.status.phase), not \(phase)")
       require(claim?.spec.volumeName ?? volume.name == volume.name, of: volume, "is reserved and not used")
+    }
+  }
+
+  private mutating func checkResourceClaims() {
+    let active = Set(pods.filter { !$0.isTerminal }.map(\.uid))
+    for claim in devices.claims where claim.status.allocation != nil {
+      let consumers = claim.status.reservedFor.map(\.uid)
+      require(
+        !consumers.isEmpty && active.isSuperset(of: consumers), of: claim,
+        "keeps devices for a pod that is done")
     }
   }
 

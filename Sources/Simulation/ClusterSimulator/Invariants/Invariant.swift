@@ -15,6 +15,7 @@ package enum Invariant: String, CaseIterable, Sendable {
   case namespaces
   case jobCount = "job-count"
   case volumes
+  case devices
   case podCIDRs = "pod-cidrs"
   case nodeEviction = "node-eviction"
   // On the machines.

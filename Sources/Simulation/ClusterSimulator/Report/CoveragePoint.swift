@@ -13,6 +13,7 @@ package enum CoveragePoint: String, CaseIterable, Sendable {
   case failedPodCounted = "failed-pod-counted"
   case cronJobRan = "cron-job-ran"
   case volumeBound = "volume-bound"
+  case deviceAllocated = "device-allocated"
   case nodeDeclaredSilent = "node-declared-silent"
   case taintEviction = "taint-eviction"
   case containerRestarted = "container-restarted"

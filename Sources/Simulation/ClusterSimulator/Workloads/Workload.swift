@@ -28,6 +28,7 @@ package enum WorkloadKind: String, CaseIterable, Sendable {
   case pod
   case staticPod = "static-pod"
   case csi
+  case device
   /// Clients of several API servers, in a simulation of their own. See `APIHistoryCheck`.
   case api
   /// Nodes that ping their neighbors, in a simulation of their own. See `SilenceSimulation`.
@@ -50,6 +51,7 @@ package enum WorkloadKind: String, CaseIterable, Sendable {
     case .pod: PodWorkload(world)
     case .staticPod: StaticPodWorkload(world)
     case .csi: CSIWorkload(world)
+    case .device: DeviceWorkload(world)
     case .api, .silence: nil
     }
   }

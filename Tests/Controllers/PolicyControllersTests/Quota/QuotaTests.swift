@@ -32,6 +32,25 @@ struct QuotaTests {
     try add("Pod", name, "spec: {containers: [{name: a, image: a, resources: {\(resources)}}], \(spec)}")
   }
 
+  @Test func `a resource claim uses the most devices of each class that it could get`() throws {
+    let expected = [
+      "count/resourceclaims.resource.k8s.io": "1", "gpu.deviceclass.resource.k8s.io/devices": "5",
+      "nic.deviceclass.resource.k8s.io/devices": "32",
+    ]
+    try addQuota(expected.keys)
+
+    try cluster.apply(
+      """
+      {apiVersion: resource.k8s.io/v1, kind: ResourceClaim, metadata: {name: a}, spec: {devices: {requests: [
+        {name: a, exactly: {deviceClassName: gpu, count: 2}},
+        {name: b, firstAvailable: [{name: c, deviceClassName: gpu}, {name: d, deviceClassName: gpu, count: 3},
+          {name: e, deviceClassName: nic, allocationMode: All}]}]}}}
+      """)
+    try cluster.settle()
+
+    #expect(used == expected)
+  }
+
   @Test("pods use compute resources until they end")
   func compute() throws {
     let expected = [

@@ -150,14 +150,6 @@ import Testing
     #expect(try cluster.outcome("web") == "n2")
   }
 
-  @Test func aPodWithResourceClaimsStaysPending() throws {
-    let cluster = try InMemoryCluster.withScheduler(nodes: 1)
-
-    let outcome = try cluster.schedule("web", spec: "resourceClaims: [{name: gpu, resourceClaimName: gpu}]")
-
-    #expect(outcome.hasSuffix("dynamic resource allocation is not supported."))
-  }
-
   @Test func aPodWithTooManyConstraintsIsUnschedulable() throws {
     let cluster = try InMemoryCluster.withScheduler(nodes: 1)
     let constraints = (0...100).map { "{maxSkew: 1, topologyKey: k\($0), whenUnsatisfiable: ScheduleAnyway}" }

@@ -1,0 +1,12 @@
+/// Why claims get no devices.
+package enum AllocationFailure: Error, Equatable, Sendable {
+  /// The node has no free devices that meet the claims.
+  case noDevices
+  /// Likewise, and a pool of the node could not be used because two of its devices have one name.
+  case invalidPool
+  /// The search has used up its budget, so it is unknown whether the node could meet the claims.
+  case tooMuchWork
+  case missingClass(String)
+  /// Something that a user has to see, such as a selector that fails. No other node is to be chosen instead.
+  case error(String)
+}

@@ -1,0 +1,114 @@
+internal import KubeHelpers
+package import KubeObject
+package import KubeTypes
+
+/// The devices that drivers have published, their classes, and the claims on them.
+///
+/// Invariant: a device is in use while a claim's allocation names it without admin access, or a `hold` of it lasts.
+package struct DeviceInventory: Sendable {
+  private struct Slice {
+    var pool: PoolID
+    var generation: Int
+    var sliceCount: Int
+    /// Empty if several nodes can reach the devices.
+    var node: String
+    var nodes: NodeMatcher
+    var devices: [PublishedDevice]
+  }
+
+  /// What one node can reach.
+  struct Offer {
+    /// In the order of drivers, pools, slices and devices, by which a driver states its preference.
+    var devices: [PublishedDevice] = []
+    /// The pools that are left out, because a slice is missing or two devices have one name.
+    var incompletePools: [PoolID] = []
+    var invalidPools: [PoolID] = []
+    /// How many slices and devices were read.
+    var steps = 0
+  }
+
+  package var classes: [String: DeviceClass] = [:]
+  package private(set) var claims: [ObjectKey: ResourceClaim] = [:]
+  private var slices: [String: Slice] = [:]
+  private var slicesByNode: [String: Set<String>] = [:]
+  /// How many slices each generation of a pool has.
+  private var generations: [PoolID: [Int: Int]] = [:]
+  private var uses: [DeviceID: Int] = [:]
+
+  package init() {}
+
+  package mutating func setClaim(_ key: ObjectKey, to claim: ResourceClaim?) {
+    hold(claims[key]?.status.allocation, sign: -1)
+    hold(claim?.status.allocation, sign: 1)
+    claims[key] = claim
+  }
+
+  /// Keeps the devices of an allocation from other claims, or with the sign -1 undoes that.
+  package mutating func hold(_ allocation: AllocationResult?, sign: Int) {
+    for result in allocation?.devices.results ?? [] where result.adminAccess != true {
+      let id = DeviceID(pool: PoolID(driver: result.driver, name: result.pool), name: result.device)
+      let count = uses[id, default: 0] + sign
+      assert(count >= 0, "a device was released more often than it was held")
+      uses[id] = count == 0 ? nil : count
+    }
+  }
+
+  /// Returns how many of the slice's devices are never allocated, because they need partitioning (KEP-4815) or
+  /// binding conditions (KEP-5007). kube-scheduler skips the same devices when those features are off.
+  package mutating func setSlice(_ name: String, to object: ResourceSlice?) -> Int {
+    if let old = slices.removeValue(forKey: name) {
+      slicesByNode[old.node]?.remove(name)
+      if slicesByNode[old.node]?.isEmpty == true { slicesByNode[old.node] = nil }
+      count(old, sign: -1)
+    }
+    guard let spec = object?.spec else { return 0 }
+    let pool = PoolID(driver: spec.driver, name: spec.pool.name)
+    let supported = spec.devices.filter {
+      spec.perDeviceNodeSelection != true && $0.consumesCounters.isEmpty && $0.bindingConditions.isEmpty
+    }
+    let slice = Slice(
+      pool: pool, generation: spec.pool.generation, sliceCount: spec.pool.resourceSliceCount,
+      node: spec.nodeName ?? "", nodes: NodeMatcher(spec.nodeSelector),
+      devices: supported.map { PublishedDevice($0, of: spec, pool: pool) })
+    slices[name] = slice
+    if spec.perDeviceNodeSelection != true { slicesByNode[slice.node, default: []].insert(name) }
+    count(slice, sign: 1)
+    return spec.devices.count - supported.count
+  }
+
+  private mutating func count(_ slice: Slice, sign: Int) {
+    var counts = generations[slice.pool] ?? [:]
+    counts[slice.generation, default: 0] += sign
+    if counts[slice.generation] == 0 { counts[slice.generation] = nil }
+    generations[slice.pool] = counts.isEmpty ? nil : counts
+  }
+
+  func isInUse(_ device: PublishedDevice) -> Bool { uses[device.id] != nil }
+
+  /// Only the newest generation of a pool counts, and only once all of its slices are there.
+  func offer(on node: String, label: (String) -> String?) -> Offer {
+    let names = (slicesByNode[node] ?? []).union(slicesByNode[""] ?? []).sorted()
+    let reachable = names.compactMap { slices[$0] }.filter { $0.nodes.matches(name: node, label: label) }
+    var offer = Offer(steps: names.count)
+    for (pool, all) in Dictionary(grouping: reachable, by: \.pool).sorted(by: { $0.key < $1.key }) {
+      guard let newest = all.max(by: { $0.generation < $1.generation }) else { continue }
+      let current = all.filter { $0.generation == newest.generation }
+      if current.count != newest.sliceCount {
+        // The pool's other slices may be those of other nodes.
+        guard generations[pool]?.keys.max() == newest.generation else { continue }
+        guard generations[pool]?[newest.generation] == newest.sliceCount else {
+          offer.incompletePools.append(pool)
+          continue
+        }
+      }
+      let devices = current.flatMap(\.devices)
+      offer.steps += devices.count
+      if current.count > 1, Set(devices.map(\.id.name)).count < devices.count {
+        offer.invalidPools.append(pool)
+      } else {
+        offer.devices += devices
+      }
+    }
+    return offer
+  }
+}

@@ -1,0 +1,185 @@
+import ControllerRuntime
+import KubeClient
+import KubeHelpers
+import KubeObject
+import KubeTypes
+import ResourceClaims
+
+/// A write to a ResourceClaim that can still take effect. It requires the version that the watch shows, so it is over
+/// as soon as the watch shows another.
+struct ClaimWrite: Sendable {
+  var request: APIRequest
+  /// What the write is for, or nil if it ends a reservation.
+  var plan: PlannedClaim?
+  var id: RequestID?
+  var failures = 0
+  /// The outcome of an earlier request is unknown, so a refusal of a later one proves nothing.
+  var isInDoubt = false
+}
+
+/// Gets the ResourceClaims of an assumed pod allocated and reserved before the pod is bound.
+///
+/// The API server does not compare the allocations of different claims, so the scheduler alone keeps a device from being
+/// given twice. A chosen device stays assumed while its pod waits, and also while a write of it can take effect. For
+/// example, a write times out and then its pod is deleted. The write is still repeated until the claim changes, and only
+/// then does the claim say whether the device is free.
+extension Scheduler {
+  mutating func applyDevices(_ object: PackedObject?, key: ObjectKey, from feed: Feed) {
+    switch feed {
+    case .resourceClaims: return setResourceClaim(key, to: object.map(ResourceClaim.init))
+    case .deviceClasses: cluster.devices.inventory.classes[key.name] = object.map(DeviceClass.init)
+    case .resourceSlices:
+      let skipped = cluster.devices.inventory.setSlice(key.name, to: object.map(ResourceSlice.init))
+      if skipped > 0 {
+        let reason =
+          "they need partitioning or binding conditions; turn that off in the driver, or run kube-scheduler"
+        emit(
+          .log(.warning, "\(skipped) devices of ResourceSlice \(key.name) will not be allocated: \(reason)"))
+      }
+    default: preconditionFailure("\(feed) are not about devices")
+    }
+    queue.wake(after: .devices)
+  }
+
+  mutating func noteDeviceSync() {
+    guard unansweredClaimBarriers == 0, Feed.devices.allSatisfy({ versions[$0.rawValue] != nil }) else {
+      return
+    }
+    if !exchange(&cluster.devices.isSynced, with: true) { queue.wake(after: .devices) }
+  }
+
+  private mutating func setResourceClaim(_ key: ObjectKey, to claim: ResourceClaim?) {
+    cluster.devices.inventory.setClaim(key, to: claim)
+    endClaimWrite(key)
+    for pod in claimWaiters[key]?.sorted() ?? [] { checkClaims(of: pod) }
+  }
+
+  // MARK: Pods
+
+  mutating func bindClaims(of key: ObjectKey, _ wait: PendingPod.ClaimWait) {
+    pending[key]?.state = .bindingClaims(wait)
+    for claim in wait.claims {
+      cluster.devices.assume(claim, sign: 1)
+      claimWaiters[claim.key, default: []].insert(key)
+    }
+    checkClaims(of: key)
+  }
+
+  /// Sends the next write for each of the pod's claims, and goes on with the pod once the watch shows them all reserved.
+  mutating func checkClaims(of key: ObjectKey) {
+    guard let pod = pending[key], case .bindingClaims(let wait) = pod.state else { return }
+    guard cluster.nodes.slot(ofNode: wait.node) != nil else {
+      return abandonClaims(of: key, because: "node \"\(wait.node)\" was deleted")
+    }
+    var isDone = true
+    for plan in wait.claims {
+      guard var claim = cluster.devices.inventory.claims[plan.key], claim.uid == plan.uid, !claim.isDeleting
+      else {
+        return abandonClaims(of: key, because: "claim \(plan.key) got deleted in the meantime")
+      }
+      guard claim.status.allocation.map(plan.isMet) ?? plan.isNew else {
+        return abandonClaims(of: key, because: "the allocation of claim \(plan.key) changed in the meantime")
+      }
+      if areReserved([plan], for: pod) { continue }
+      isDone = false
+      guard claimWrites[plan.key] == nil else { continue }
+      guard claim.canBeReserved else {
+        return abandonClaims(of: key, because: "claim \(plan.key) has too many consumers")
+      }
+      if claim.status.allocation == nil, !claim.hasFinalizer {
+        claim.metadata.finalizers.append(ResourceClaim.finalizer)
+        beginClaimWrite(.update(claim), for: plan)
+      } else {
+        claim.status.allocation = claim.status.allocation ?? plan.allocation
+        beginClaimWrite(.updateStatus(claim.reserved(for: pod.request.info.reference)), for: plan)
+      }
+    }
+    guard isDone else { return }
+    guard !wait.hasVolumesToBind else {
+      // Other pods may have taken the volumes by now, so a new attempt chooses them for the node that has the devices.
+      forgetAssumption(key)
+      setNomination(of: key, to: wait.node)
+      return queue.add(key, priority: pod.priority)
+    }
+    stopWaitingForClaims(pod)
+    pending[key]?.status.desired = nil
+    bind(key, to: wait.node)
+  }
+
+  /// Whether the pod can be bound without a write to any of these claims.
+  func areReserved(_ claims: [PlannedClaim], for pod: PendingPod) -> Bool {
+    claims.allSatisfy {
+      // A reservation does not count while a write that ends one can still take effect.
+      cluster.devices.inventory.claims[$0.key]?.isReserved(for: pod.uid) == true
+        && claimWrites[$0.key].map { $0.plan != nil } != false
+    }
+  }
+
+  mutating func stopWaitingForClaims(_ pod: PendingPod) {
+    guard case .bindingClaims(let wait) = pod.state else { return }
+    for claim in wait.claims {
+      cluster.devices.assume(claim, sign: -1)
+      claimWaiters.remove(pod.key, at: claim.key)
+    }
+    queue.wake(after: .devices)
+  }
+
+  private static let preBindFailure = "running PreBind plugin \"DynamicResources\": "
+
+  private mutating func abandonClaims(of key: ObjectKey, because problem: String) {
+    abandonAttempt(key, because: Self.preBindFailure + problem)
+  }
+
+  // MARK: Writes
+
+  /// Does nothing while the claim has another write, whose end wakes the pods that wait.
+  mutating func beginClaimWrite(_ request: APIRequest, for plan: PlannedClaim?) {
+    guard claimWrites[request.key] == nil else { return }
+    cluster.devices.assume(plan, sign: 1)
+    claimWrites[request.key] = ClaimWrite(request: request, plan: plan)
+    sendClaimWrite(request.key)
+  }
+
+  mutating func sendClaimWrite(_ key: ObjectKey) {
+    guard let write = claimWrites[key] else { preconditionFailure("a claim has no write to send") }
+    let id = send(write.request, for: .writeClaim(key))
+    claimWrites[key]?.id = id
+    claimResends[key] = nil
+  }
+
+  mutating func finishClaimWrite(_ key: ObjectKey, _ id: RequestID, _ response: APIResponse) {
+    guard var write = claimWrites[key], write.id == id else { return }
+    let problem: String
+    var isRefused = true
+    switch response {
+    case .success(let claim):
+      guard claim.resourceVersion == write.request.body?.resourceVersion else { return }
+      problem = "an admission webhook or policy has undone the change of claim \(key)"
+    case .failure(let failure):
+      problem = "cannot write claim \(key): \(failure.message)"
+      write.isInDoubt = write.isInDoubt || failure.isUnknownOutcome || failure.code >= 500
+      // After a conflict or NotFound the watch is about to show why.
+      isRefused = !(failure.isConflict || failure.isNotFound || failure.isUnreachable || failure.code == 429)
+    }
+    let waiters = claimWaiters[key]?.sorted() ?? []
+    if isRefused, !write.isInDoubt, write.plan != nil {
+      endClaimWrite(key)
+      for pod in waiters { abandonClaims(of: pod, because: problem) }
+      return
+    }
+    write.failures += 1
+    claimWrites[key] = write
+    claimResends[key] = resendTime(after: write.failures)
+    guard write.failures == 5 else { return }
+    emit(.log(.warning, problem))
+    for pod in waiters {
+      report(pod, reason: "SchedulerError", Self.preBindFailure + problem, nominatedNode: "")
+    }
+  }
+
+  mutating func endClaimWrite(_ key: ObjectKey) {
+    cluster.devices.assume(claimWrites.removeValue(forKey: key)?.plan, sign: -1)
+    claimResends[key] = nil
+    queue.wake(after: .devices)
+  }
+}

@@ -1,0 +1,19 @@
+internal import KubeHelpers
+internal import KubeObject
+package import KubeTypes
+
+extension Pod {
+  package var hasResourceClaims: Bool { !spec.resourceClaims.isEmpty || !claimsToPrepare.isEmpty }
+
+  /// A scheduler may also meet a request for an extended resource with a claim of its own (KEP-5004). A pod that names
+  /// a DeviceClass that way must not start without such a claim.
+  var claimsToPrepare: [ClaimReference] {
+    let namesClass = (spec.initContainers + spec.containers).contains { container in
+      container.resources.limits.contains {
+        $0.key.hasPrefix("deviceclass.resource.kubernetes.io/") && $0.value.sign > 0
+      }
+    }
+    guard namesClass || extendedResourceClaim != nil else { return claimReferences }
+    return claimReferences + [ClaimReference(entry: "extended resources", key: extendedResourceClaim)]
+  }
+}
