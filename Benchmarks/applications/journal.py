@@ -2,6 +2,7 @@
 
 import dataclasses
 import json
+import os
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
@@ -37,7 +38,7 @@ class Journal:
     ) -> None:
         file = self.file(system, index)
         file.parent.mkdir(parents=True, exist_ok=True)
-        document = {"settings": settings, "outcomes": outcomes}
+        document = {"settings": settings, "load_average": os.getloadavg()[0], "outcomes": outcomes}
         # An interruption must not leave half a file.
         partial = file.with_suffix(".partial")
         partial.write_text(json.dumps(document, default=dataclasses.asdict, indent=1))

@@ -21,6 +21,8 @@ class Outcome:
     lost_commits: int = 0
     # What was still wrong when the time for recovery had ended, and so needs a person. Otherwise it is empty.
     problem: str = ""
+    # What the clients have seen, with the seconds since the fault began. No verdict depends on it.
+    failures: list[str] = dataclasses.field(default_factory=list)
 
     @property
     def failed_requests(self) -> int:

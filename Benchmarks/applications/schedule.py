@@ -37,7 +37,8 @@ SILENCING = (Kind.OUTAGE, Kind.PAUSE, Kind.INCOMING, Kind.OUTGOING)
 # Thirty faults have every kind. The rest go to whole nodes, where Tern differs most from upstream.
 KINDS = [*Kind, *[Kind.OUTAGE, Kind.PAUSE] * 5]
 # None is near the applications' own timeouts of 30 and 60 s, where chance would decide about a failover.
-SECONDS = (1, 2, 3, 5, 5, 8, 15, 15, 45, 120)
+# Thirty faults go through these about twice. The long ones are few, because they take most of the time.
+SECONDS = (1, 2, 3, 3, 5, 5, 5, 8, 8, 15, 15, 15, 45, 120)
 
 
 @dataclasses.dataclass(frozen=True)

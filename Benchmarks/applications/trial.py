@@ -74,7 +74,7 @@ class Observation:
     def wait_for_pods(self, timeout: float) -> str:
         """Returns the problem that remains, if any."""
         try:
-            polling.eventually(lambda: not self.installation.problem(), timeout, interval=2)
+            polling.eventually(lambda: not self.installation.problem(), timeout, interval=1)
         except polling.WaitTimeoutError:
             return self.installation.problem()
         return ""

@@ -16,7 +16,7 @@ import time
 from collections.abc import Callable
 
 from .load import TIMEOUT, Client, Route, Traffic, within
-from .workload import Workload
+from .workload import PermanentError, Workload
 
 # For how many seconds all requests must have succeeded, before and after the fault.
 WARM_UP, QUIET = 1, 3
@@ -30,7 +30,7 @@ def retry(action: Callable[[], object], deadline: float) -> str:
             within(TIMEOUT, action)
             return ""
         except Exception as error:
-            if time.monotonic() > deadline:
+            if time.monotonic() > deadline or isinstance(error, PermanentError):
                 return " ".join(str(error).split()) if isinstance(error, AssertionError) else repr(error)
         time.sleep(pause)
         pause = min(pause * 1.1, 2)
@@ -56,13 +56,19 @@ class Agent:
         self.primary = self.first_primary = self.workload.primary()
         self.clients = self.workload.clients()
 
+    def begin(self) -> None:
+        self.began = time.monotonic()
+        for client in self.clients:
+            client.traffic, client.failures = Traffic(client.traffic.route), []
+
     def wait_for_health(self, quiet: float, deadline: float) -> str:
         began = time.monotonic()
 
         def check() -> None:
             for each in self.clients:
-                is_quiet = each.due > max(began, each.failed_at) + quiet
-                assert is_quiet, f"requests on {Route(each.traffic.route).value} fail: {each.error}"
+                moment, text = each.failures[-1] if each.failures else (began, "no response yet")
+                is_quiet = each.due > max(began, moment) + quiet
+                assert is_quiet, f"requests on {Route(each.traffic.route).value} fail: {text}"
             self.primary = self.workload.primary()
 
         time.sleep(quiet)
@@ -79,10 +85,16 @@ class Agent:
         for thread in self.threads:
             thread.join()
         leftover = retry(self.audit, max(deadline, time.monotonic() + QUIET))
+        failures = sorted(
+            (moment - self.began, number, text)
+            for number, client in enumerate(self.clients)
+            for moment, text in client.failures
+        )
         return {
             "traffic": [dataclasses.asdict(client.traffic) for client in self.clients],
             "lost_commits": self.lost_commits,
             "problem": problem or leftover,
+            "failures": ["{:.1f} s, client {}: {}".format(*each) for each in failures],
             "has_failed_over": self.primary != self.first_primary,
         }
 
@@ -92,8 +104,7 @@ def main(application: str, members: str) -> None:
     agent = Agent(importlib.import_module(f"pods.{application}").Application(int(members)))
     print(json.dumps(agent.start(float(input()) + time.monotonic())), flush=True)
     input()
-    for client in agent.clients:
-        client.traffic = Traffic(client.traffic.route)
+    agent.begin()
     print(json.dumps(agent.finish(float(input()) + time.monotonic())), flush=True)
 
 

@@ -6,6 +6,7 @@ import dataclasses
 import enum
 import functools
 import itertools
+import math
 import threading
 import time
 from collections.abc import Callable
@@ -73,9 +74,10 @@ class Client:
     def __init__(self, route: Route, connect: Callable[[], Session], session: Session | None = None) -> None:
         self.connect, self.session, self.traffic = connect, session, Traffic(route)
         self.acknowledged = set[int]()
-        # When the next request is due, and when the last failure was noticed.
-        self.due = self.failed_at = time.monotonic()
-        self.error = "no response yet"
+        # When the next request is due.
+        self.due = time.monotonic()
+        # When each failure was noticed, and what it was.
+        self.failures: list[tuple[float, str]] = []
 
     def run(self, stopping: threading.Event) -> None:
         while not stopping.wait(self.due - time.monotonic()):
@@ -89,7 +91,7 @@ class Client:
             self.session = self.session or within(TIMEOUT, self.connect)
             within(TIMEOUT, functools.partial(self.session.request, key))
         except Exception as error:
-            self.failed_at, self.error = time.monotonic(), repr(error)
+            self.failures.append((time.monotonic(), repr(error)))
             self.traffic.errors += 1
             self.due += INTERVAL
             if not isinstance(error, RefusalError):
@@ -100,10 +102,10 @@ class Client:
             if time.monotonic() - self.due <= DEADLINE:
                 self.traffic.served += 1
                 self.due += INTERVAL
-        while time.monotonic() - self.due > DEADLINE:
-            self.failed_at = time.monotonic()
-            self.traffic.late += 1
-            self.due += INTERVAL
+        if (late := math.ceil((time.monotonic() - self.due - DEADLINE) / INTERVAL)) > 0:
+            self.failures.append((time.monotonic(), f"{late} late"))
+            self.traffic.late += late
+            self.due += late * INTERVAL
         if self.traffic.route == Route.NEW:
             self.disconnect()
 

@@ -7,7 +7,7 @@ from typing import Any
 import pika  # type: ignore[import-not-found]
 
 from .load import DEADLINE, Client, RefusalError
-from .workload import Workload, client_for_each_endpoint
+from .workload import PermanentError, Workload, client_for_each_endpoint
 
 QUEUE = "ledger"
 
@@ -55,7 +55,7 @@ class Application(Workload):
                 with connect(member) as connection:
                     connection.channel().exchange_declare(name, passive=member != self.members[0])
             except pika.exceptions.ChannelClosedByBroker as error:
-                raise AssertionError(
+                raise PermanentError(
                     f"the cluster is split between {self.members[0]} and {member}"
                 ) from error
         return ""

@@ -7,6 +7,10 @@ from typing import Protocol
 from .load import Client, Route, Session
 
 
+class PermanentError(AssertionError):
+    """The application never leaves this state by itself, so waiting for its recovery is pointless."""
+
+
 class Workload(abc.ABC):
     """Each method raises an error while the application is not healthy, and can then be called again."""
 

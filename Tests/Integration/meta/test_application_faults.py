@@ -1,5 +1,6 @@
 """Benchmarks/applications: the parts whose mistakes would give a plausible but wrong verdict."""
 
+import time
 import types
 
 import pytest
@@ -7,8 +8,9 @@ import pytest
 from applications import report, verdict
 from applications.journal import Journal
 from applications.outcome import Outcome, Pair
-from applications.pods import load
+from applications.pods import agent, load
 from applications.pods.load import Client, RefusalError, Route, Traffic
+from applications.pods.workload import PermanentError
 from applications.schedule import SECONDS, SILENCING, Kind, parse_fault, schedule
 
 VICTIMS = ("master-1", "node-1", "node-2")
@@ -81,9 +83,31 @@ def test_the_cost_of_resets_has_only_services_and_silent_nodes():
 
     lines = report.report([pair(reset, outcome(7)), pair(reset, outcome(), "tcp:5:node-1")]).splitlines()
 
-    assert "| A node is silent for 5 s | **1**, 0 | **1**, 0 | 0, 7 |" in lines
-    assert "| RabbitMQ | 4, 7 | **4**, 0 | 0, 0 | 0, 0 | 0, 0 |" in lines
+    assert "| Silences of 5 s | **1** | 0 | **1** | 0 | 0 | 7 |" in lines
+    assert "| Broken connections | **4** | 0 |" in lines
     assert lines[-1] == "Tern is no worse than upstream beyond the noise."
+
+
+def test_each_time_that_a_fault_is_played_has_a_row_with_one_figure_in_a_cell():
+    fault = parse_fault("pause:5:node-1", VICTIMS)
+    counts = [("web", 1, 2), ("postgres", 4, 3), ("postgres", 5, 6), ("web", 7, 7)]
+    pairs = [Pair(fault, name, outcome(tern), outcome(upstream)) for name, tern, upstream in counts]
+
+    assert report.failed_requests(pairs).splitlines() == [
+        "| Failed requests | PostgreSQL: Tern | Upstream | Web: Tern | Upstream |",
+        "|---|--:|--:|--:|--:|",
+        "| `pause:5:node-1` | **4** | 3 | 1 | 2 |",
+        "| `pause:5:node-1` | 5 | 6 | 7 | 7 |",
+    ]
+
+
+def test_the_wait_for_recovery_ends_at_a_permanent_error():
+    errors = [ConnectionRefusedError(), PermanentError("split"), PermanentError("asked again")]
+
+    def check():
+        raise errors.pop(0)
+
+    assert agent.retry(check, time.monotonic() + 60) == "split"
 
 
 def test_a_run_resumes_only_with_its_own_settings(tmp_path):

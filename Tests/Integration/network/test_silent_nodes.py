@@ -220,10 +220,9 @@ def test_losing_all_masters_changes_no_traffic_between_nodes(app):
     assert ask(client) == "node-2"
 
 
-@pytest.mark.slow
-@pytest.mark.skipif(not testbed.PACKAGES.exists(), reason=f"needs {testbed.PACKAGES}")
+@pytest.mark.skipif(not testbed.PACKAGES.exists(), reason="needs Redis, which `scripts/setup test` unpacks")
 def test_a_short_outage_of_its_primary_only_delays_redis(app, request):
-    """The short form of scripts/application-faults."""
+    """The short form of scripts/application-faults. Load can add late requests, so they have no bound."""
     machines = testbed.Testbed(app.cluster, ["node-1", "node-2"])
     redis = installation.Installation(machines, "sentinel", machines.victims)
     request.addfinalizer(redis.remove)
