@@ -9,7 +9,8 @@ internal import ValidationCore
 /// What the type doesn't know falls away, with a warning or a refusal, as the client wants it
 /// (`fieldValidation`).
 package enum BodyCheck {
-  /// The warnings. Throws 400 for values of a wrong type, and for what strict clients don't want dropped.
+  /// Returns the warnings. Throws 400 for a value of the wrong type, and under strict validation for an
+  /// unknown field.
   package static func read(
     _ object: inout JSONValue, served: ServedResource, _ options: WriteOptions,
     parsed: ParseFindings = ParseFindings(), isWhole: Bool = true
@@ -57,7 +58,7 @@ package enum BodyCheck {
     }
   }
 
-  /// Throws 400 unless the object says of itself what the path says, or nothing.
+  /// Throws 400 if the object names another kind or version than the request's path.
   package static func checkKind(_ object: JSONValue, expected: GroupVersionKind) throws(APIStatus) {
     let kind = object["kind"]?.string ?? ""
     let version = object["apiVersion"]?.string ?? ""

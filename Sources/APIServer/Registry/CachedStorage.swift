@@ -75,7 +75,7 @@ package struct CachedStorage: Storage {
 }
 
 extension StoreFailure {
-  /// Of a read, or of a write that came no further: whatever was asked for, it can be asked for again.
+  /// The status for a failure that had no effect on the store, so that the client may retry.
   package var readStatus: APIStatus {
     guard case .unavailable(let why) = self else { return status }
     return StoreFailure.notWritten(why).status

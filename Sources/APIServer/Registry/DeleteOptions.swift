@@ -6,7 +6,7 @@ package struct DeleteOptions: Sendable {
     case foreground = "Foreground"
   }
 
-  /// Seconds; nil: as the object says.
+  /// Nil takes the object's own grace period.
   package var gracePeriodSeconds: Int64?
   package var propagation: Propagation?
   /// The older form of `propagation`.

@@ -4,16 +4,21 @@ package import KubeSchema
 internal import Strategies
 internal import ValidationCore
 
-/// What a deletion does to an object as it is now: a value, so that it can be told without a store. An object
-/// goes at once, or is marked and goes when its grace period is over and its finalizers are gone.
+/// Decides what a DELETE does to an object: it is removed at once, or is *terminating* until it has neither a grace
+/// period nor a finalizer.
+///
+/// For example, a running pod with a finalizer is marked with a grace period of 30 s. Its kubelet stops it and deletes it
+/// again with a period of 0, which only marks it again. The update that takes the finalizer away then removes the pod.
+///
+/// Invariant: an object that is marked and stays has something to wait for. Otherwise nothing would ever remove it.
 package enum DeletionPlan: Sendable {
-  /// It goes from the store in one step.
+  /// The object is removed from the store at once.
   case remove
-  /// It is written marked, and goes right after: only its last state differs.
+  /// The object is removed at once, and only the response shows it with a deletion timestamp.
   case markAndRemove(JSONValue)
-  /// It is written marked, and stays.
+  /// The object is written with a deletion timestamp, and stays.
   case mark(JSONValue)
-  /// It is going already, and this request hurries nothing.
+  /// The object is already terminating, and this request does not shorten its grace period.
   case isGoing
 
   package static let orphanFinalizer = "orphan"
@@ -24,6 +29,16 @@ package enum DeletionPlan: Sendable {
     _ object: JSONValue, _ options: DeleteOptions, kind: GroupVersionKind, now: Timestamp
   ) throws(PreconditionFailure) -> DeletionPlan {
     try check(object, options)
+    let plan = decide(object, options, kind, now)
+    if case .mark(let marked) = plan {
+      assert(!isEmptied(marked, kind: kind), "a terminating object has nothing to wait for")
+    }
+    return plan
+  }
+
+  private static func decide(
+    _ object: JSONValue, _ options: DeleteOptions, _ kind: GroupVersionKind, _ now: Timestamp
+  ) -> DeletionPlan {
     if kind.group.isEmpty, kind.kind == "Namespace" { return namespace(object, options, now) }
     var object = object
     if kind.isCRD, object.at("metadata", "deletionTimestamp")?.string == nil {
@@ -46,7 +61,8 @@ package enum DeletionPlan: Sendable {
     return .mark(object)
   }
 
-  /// An update that took the last finalizer from an object that is going removes it.
+  /// Whether a terminating object has no finalizer and no grace period left. The update that leads to this
+  /// removes it.
   package static func isEmptied(_ object: JSONValue, kind: GroupVersionKind) -> Bool {
     guard object.at("metadata", "deletionTimestamp")?.string != nil,
       object.at("metadata", "finalizers")?.array?.isEmpty ?? true
@@ -57,7 +73,7 @@ package enum DeletionPlan: Sendable {
     return (object.at("metadata", "deletionGracePeriodSeconds")?.int64 ?? 0) == 0
   }
 
-  /// The object isn't the one that was meant. Each part nil where it was not asked about.
+  /// The object's UID or resource version differs from the request's precondition.
   package struct PreconditionFailure: Error {
     package let message: String
   }
@@ -94,7 +110,7 @@ package enum DeletionPlan: Sendable {
       countGeneration(&object)
       return .period(wanted)
     }
-    // One of no seconds ended as it began: what marked it died before it removed it.
+    // With a period of zero, the request that marked the object was interrupted before it could remove it.
     guard let left = object.at("metadata", "deletionGracePeriodSeconds")?.int64, left > 0 else {
       return .none
     }

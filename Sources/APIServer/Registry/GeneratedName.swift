@@ -1,5 +1,5 @@
-/// Names that the server makes of a prefix which the client gives: the prefix and five random letters or
-/// digits, none of which makes a word, or is mistaken for another.
+/// Implements `metadata.generateName`: the client's prefix and five random characters. Their alphabet has no
+/// vowels and no look-alikes, so that the suffix spells no word.
 package enum GeneratedName {
   package static let alphabet = Array("bcdfghjklmnpqrstvwxz2456789".utf8)
   package static let suffixLength = 5

@@ -22,7 +22,7 @@ package final class ObjectCodec: Sendable {
   private let custom: CustomVersion?
   private let isText: Bool
 
-  /// The groups that upstream has servers of their own for, inside its own: those write JSON.
+  /// Upstream serves these groups from embedded servers, which store JSON instead of protobuf.
   private static let textGroups = ["apiextensions.k8s.io", "apiregistration.k8s.io"]
 
   package init(_ served: ServedResource) {
@@ -148,14 +148,14 @@ package final class ObjectCodec: Sendable {
     return result
   }
 
-  /// Whether two encodings of one object differ in nothing that a write should mend. Another storage version
-  /// is such a thing: storage is migrated by updates that change nothing.
+  /// Whether the stored encoding of an unchanged object can stay. One in another storage version cannot,
+  /// because storage is migrated by updates that change nothing.
   func isAsGood(_ stored: [UInt8], as new: [UInt8]) -> Bool {
     guard isText else { return (try? Protobuf.open(stored))?.kind == storedAs }
     return (try? JSONValue.parse(stored, limits: .stored))?.encodedSorted() == new
   }
 
-  /// What is stored: nothing in it tells its revision, which only the store knows.
+  /// Returns the bytes to store. They have no resource version, because the store assigns that.
   package func encode(_ object: JSONValue) throws(APIStatus) -> [UInt8] {
     var object = object
     object.remove("metadata", "resourceVersion")
@@ -182,7 +182,7 @@ extension WrittenObject {
 }
 
 extension GroupVersionKind {
-  /// As an object says of itself; nil where it doesn't.
+  /// Reads the object's `apiVersion` and `kind`. Returns nil if it lacks them.
   package init?(of object: JSONValue) {
     guard let kind = object["kind"]?.string, !kind.isEmpty,
       let version = object["apiVersion"]?.string, !version.isEmpty

@@ -34,8 +34,8 @@ final class ObjectStrategy: Sendable {
     custom?.prepareForUpdate(&new, old, subresource: context.subresource)
   }
 
-  /// Those of the fields that a write comes to own: a resource's own verbs leave its status alone, and those of
-  /// its status its spec.
+  /// Returns the fields that a write may own. A write to the resource owns none of the status, and a write to
+  /// the status subresource owns none of the spec.
   func owned(_ fields: FieldSet, subresource: String) -> FieldSet {
     let fields = custom == nil ? builtIn.resetFields(fields, subresource) : fields
     return switch subresource {
@@ -71,7 +71,7 @@ final class ObjectStrategy: Sendable {
   }
 }
 
-/// By group too: a custom kind may have any name.
+/// These compare the group too, because a custom kind may have the name of a built-in one.
 extension GroupVersionKind {
   var isEvent: Bool { kind == "Event" && (group.isEmpty || group == "events.k8s.io") }
   var isCRD: Bool { kind == "CustomResourceDefinition" && group == "apiextensions.k8s.io" }

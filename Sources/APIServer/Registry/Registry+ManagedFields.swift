@@ -7,7 +7,7 @@ internal import KubeSchema
 /// Who wrote which field (`metadata.managedFields`, KEP-555). Kept in the client's version of the object;
 /// what is stored carries it as it is.
 extension Registry {
-  /// The object, with its managed fields brought up to what the write changes. In the working version both.
+  /// Returns `new` with this write recorded in its managed fields. Both objects are in the working version.
   nonisolated(nonsending) func updateManagedFields(_ new: JSONValue, live: JSONValue?, _ call: WriteCall)
     async throws(APIStatus)
     -> JSONValue
@@ -47,8 +47,8 @@ extension Registry {
     return result
   }
 
-  /// What the intent makes of the live object, which is in the working version; the result and the intent are
-  /// in the client's.
+  /// Merges an applied configuration into the live object. `live` is in the working version, and `intent` and
+  /// the result are in the client's.
   func merge(_ intent: JSONValue, into live: JSONValue?, _ call: WriteCall) async throws(APIStatus)
     -> JSONValue
   {
@@ -89,7 +89,7 @@ extension ServedResource {
     }
   }
 
-  /// What creation is compared with.
+  /// The object with which a creation is compared, to find the fields that it sets.
   var emptyObject: JSONValue {
     switch shape {
     case .builtIn(let type): .empty(type)

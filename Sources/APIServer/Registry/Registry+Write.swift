@@ -31,6 +31,16 @@ extension Registry {
 
     let action: Action
     let warnings: [String]
+
+    /// Whether the invariants of `Registry` allow it.
+    func isAllowed(over stored: StoredObject?, isDryRun: Bool) -> Bool {
+      switch action {
+      case .dryRun: isDryRun
+      case .put: !isDryRun
+      case .delete(_, let revision): !isDryRun && revision == stored?.modRevision
+      case .unchanged(let same): !isDryRun && same.modRevision == stored?.modRevision
+      }
+    }
   }
 
   /// Makes one attempt to write what `change` returns: a creation if `stored` is nil, and otherwise an update
@@ -44,6 +54,7 @@ extension Registry {
     var claim: ServiceClaim?
     do throws(APIStatus) {
       let prepared = try await prepare(change, of: stored, at: key, call, &claim)
+      assert(prepared.isAllowed(over: stored, isDryRun: call.options.isDryRun), "the write differs from its request")
       let attempt = try await commit(prepared, at: key, over: stored, fence: call.options.fence)
       if let claim { await finish(claim, after: attempt) }
       if configuresAdmission, case .written(let written) = attempt {
@@ -139,8 +150,8 @@ extension Registry {
     return PreparedWrite(action: .put(bytes), warnings: warnings)
   }
 
-  /// The revision that the client read must be the one that is there; a client that names none takes what is
-  /// there, where its kind allows that.
+  /// Throws 409 unless the client names the stored revision. If it names none, and the kind allows unconditional
+  /// updates, the stored revision is filled in.
   private func checkRevision(
     _ new: inout JSONValue, _ stored: StoredObject, _ scope: ObjectScope
   ) throws(APIStatus) {

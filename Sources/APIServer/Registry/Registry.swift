@@ -8,8 +8,24 @@ package import KubeStorage
 package import ServiceAllocation
 internal import ValidationCore
 
-/// The verbs of one resource, on the bytes that the store has. It has no state of its own: what it knows of
-/// objects it reads for each request, and every write names the revision that it was made of.
+/// The verbs of one resource. It keeps no objects: each request reads what it needs, and each write is a
+/// compare-and-swap on the revision that was read. So API servers need no lock between them.
+///
+/// One attempt to create or update an object has these stages:
+///
+/// | Stage   | What happens | What follows |
+/// |---------|--------------|--------------|
+/// | Read    | An update takes the object from the watch cache, or else from the store | Prepare |
+/// | Prepare | The change, admission, allocation, validation and encoding | Commit, or an error |
+/// | Commit  | One transaction, unless it is a dry run or nothing has changed | The response, or a conflict |
+///
+/// For example, a patch finds revision 7 of a pod in the cache, while the store has revision 9. Its transaction fails
+/// and returns revision 9. The patch is prepared again from that and commits, so its client sees no conflict. A PUT
+/// that names revision 7 gets 409 in its second attempt. For deletions, see `DeletionPlan`.
+///
+/// Invariants, asserted before each commit:
+/// - a dry run never writes;
+/// - an update removes an object, or finds it unchanged, only at the revision that it has read.
 package final class Registry: Sendable {
   package let codec: ObjectCodec
   package let storage: any Storage
@@ -52,7 +68,7 @@ package final class Registry: Sendable {
     return context
   }
 
-  /// Events are forgotten after an hour, as upstream does; all else stays.
+  /// Events expire after an hour, as in upstream. No other kind expires.
   var ttl: Int64? { codec.storedAs.isEvent ? 3600 : nil }
 
   /// A client's version as the storage version.
@@ -65,14 +81,14 @@ package final class Registry: Sendable {
     try codec.versioned(object, as: kind)
   }
 
-  /// The newest, or 404.
+  /// Returns the latest version of the object. Throws 404 if there is none.
   package func read(_ scope: ObjectScope) async throws(APIStatus) -> StoredObject {
     guard let stored = try await storage.get(scope.key) else { throw scope.notFound() }
     try await RequestWork.offload(ifLarge: stored.value.count)
     return stored
   }
 
-  /// Throws 400 when an object says that it is another's than the request's path says.
+  /// Throws 400 if the object names another namespace than the request's path.
   func checkNamespace(_ object: inout JSONValue, _ scope: ObjectScope) throws(APIStatus) {
     if scope.served.isNamespaced {
       try object.place(in: scope.namespace)

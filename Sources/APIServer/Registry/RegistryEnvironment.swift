@@ -1,13 +1,12 @@
 package import Admission
 package import KubeObject
 
-/// All that the registry takes from outside besides the store: time, chance, and the steps that may change or
-/// refuse an object before it is stored.
+/// The registry's inputs besides the store: the clock, randomness and admission.
 package struct RegistryEnvironment: Sendable {
   package var now: @Sendable () -> Timestamp
   /// RFC 4122, version 4.
   package var makeUID: @Sendable () -> String
-  /// Below the number given.
+  /// Returns a random number below its argument.
   package var random: @Sendable (Int) -> Int
   package var admission: any AdmissionSteps
   /// Whether writes other than server-side apply record their managed fields. Simulations save that time.

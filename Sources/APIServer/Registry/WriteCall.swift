@@ -3,11 +3,12 @@ package import KubeAccess
 package import KubeObject
 package import KubeStorage
 
-/// Asks whether the caller may do what the request itself didn't tell of, as to create what a write finds missing.
-/// Throws 403.
+/// Authorizes a verb that the request's method does not imply, such as the creation of an object that an
+/// update finds missing. Throws 403.
 package typealias PermissionCheck = @Sendable () async throws(APIStatus) -> Void
 
-/// A request that writes: what, how, and on whose behalf. A class, for each step that waits would hold a copy.
+/// A write request: its object, its options and its user. It is a class, because each suspended step would
+/// otherwise hold a copy.
 package final class WriteCall: Sendable {
   package let scope: ObjectScope
   /// The name in the request's path, for which the request was authorized. It is empty for a POST to a
@@ -15,9 +16,9 @@ package final class WriteCall: Sendable {
   package let pathName: String
   package let options: WriteOptions
   package let user: UserInfo
-  /// Whom the fields belong to that it writes.
+  /// The field manager that comes to own the written fields.
   package let manager: String
-  /// Asked before an update or an apply creates what isn't there; nil: it may.
+  /// Runs before an update or an apply creates a missing object. Nil allows the creation.
   package let mayCreate: PermissionCheck?
   /// Whether admission has seen the request as another kind, a Scale or a Binding, and is not to see it again.
   let isAdmitted: Bool
@@ -56,7 +57,8 @@ package final class WriteCall: Sendable {
 package struct WrittenObject: Sendable {
   package enum Content: Sendable {
     case stored(StoredObject)
-    /// Of a dry run, or of an update that let it go. In the storage version.
+    /// The result of a dry run, or of an update that removed the last finalizer. It is in the storage
+    /// version.
     case notStored(JSONValue)
   }
 

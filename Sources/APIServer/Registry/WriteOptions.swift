@@ -7,10 +7,10 @@ package struct WriteOptions: Sendable {
   }
 
   package var isDryRun = false
-  /// Empty when the client did not say: then it is told from its user agent.
+  /// If this is empty, the manager's name is derived from the user agent.
   package var fieldManager = ""
   package var fieldValidation = FieldValidation.warn
-  /// Of an apply alone.
+  /// Whether an apply takes over the fields on which it conflicts with other managers.
   package var isForced = false
   /// Whether the request's verb is patch, which includes apply.
   package var isPatch = false

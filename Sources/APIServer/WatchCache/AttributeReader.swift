@@ -1,7 +1,6 @@
 package import KubeStorage
 
-/// What the objects of one cache have in common: how to read what they are selected by, and the memory for
-/// it.
+/// Reads the labels and selectable fields of one cache's objects. All its objects share it.
 package final class AttributeReader: Sendable {
   /// The field whose value each object has at hand, for example "spec.nodeName".
   package let indexedPath: String?

@@ -5,12 +5,14 @@ package struct CacheLimits: Sendable {
   /// A watch can resume for this long. Events beyond the two bounds below are read from the store.
   package var windowSeconds = 75
   package var windowEvents = 100_000
-  /// For what only the window still holds; a twelfth of what the objects take, where that is more.
+  /// The limit for old versions that only the window holds. It rises to a twelfth of the objects' size if
+  /// that is more.
   package var windowBytes = 8 << 20
   /// So much is kept even if it is older, for clients that come back late.
   package var quietEvents = 100
   package var quietBytes = 64 << 10
-  /// What a watcher may have waiting. One that has more reads on from the window instead, when it is ready.
+  /// The limit of a watcher's queue. A watcher that exceeds it falls behind, and later catches up from the
+  /// window.
   package var queuedEvents = 1_000
   package var queuedBytes = 1 << 20
   /// How many changes a watcher that is behind looks at in one step.

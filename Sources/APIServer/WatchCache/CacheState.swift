@@ -34,7 +34,7 @@ package struct CacheState: Sendable {
     }
   }
 
-  /// More changes than this aren't taken back to see an older state; the store can tell it as well.
+  /// An older state is rebuilt by undoing at most this many changes. Beyond that, it is read from the store.
   private static let maxUndone = 10_000
 
   private let limits: CacheLimits
@@ -69,8 +69,7 @@ package struct CacheState: Sendable {
 
   // MARK: What comes from the store
 
-  /// Begins anew with `loaded`. Who watches can't go on: what was written and overwritten in between is
-  /// unknown.
+  /// Replaces the content with `loaded`. All subscribers expire, because the changes in between are unknown.
   mutating func load(_ loaded: Snapshot) {
     snapshot = loaded
     loadCount += 1
@@ -86,8 +85,8 @@ package struct CacheState: Sendable {
     for subscriber in subscribers.all { subscriber.fail(.store(.refused(reason))) }
   }
 
-  /// Takes in what happened up to `revision`, in the order of revisions. What is known already is passed
-  /// over.
+  /// Applies the writes up to `revision`, which are in the order of their revisions. It skips those that it
+  /// has applied.
   package mutating func apply(_ writes: [Write], upTo revision: Int64, now: Int) -> Outcome {
     let known = snapshot.revision - (PlantedStoreClientBug.watchResumesEarly.isPlanted ? 1 : 0)
     guard revision > known else {
@@ -116,7 +115,7 @@ package struct CacheState: Sendable {
       bookmarks: subscribers.takeDue(now: now), revision: revision)
   }
 
-  /// Lets go what the window needn't hold.
+  /// Trims the window, and drops the lists' states and the subscribers that need what was trimmed.
   mutating func trim(now: Int) {
     window.trim(now: now, storedBytes: snapshot.bytes)
     let floor = window.floor
@@ -158,8 +157,8 @@ package struct CacheState: Sendable {
 
   // MARK: Older states
 
-  /// The state at `revision`, as one at hand and the changes to take back from it; nil where it can't be
-  /// told.
+  /// Returns a snapshot, and the changes to undo on it to get the state at `revision`. Returns nil if the
+  /// window lacks them.
   func past(_ revision: Int64) -> (Snapshot, undo: [Change])? {
     if revision == snapshot.revision { return (snapshot, []) }
     if let kept = paged.last(where: { $0.revision == revision }) { return (kept, []) }

@@ -43,7 +43,7 @@ package final class CachedObject: Sendable, Equatable {
   let fieldValue: [UInt8]?
 
   private let reader: AttributeReader
-  /// Keeps the forms whole while two watchers ask for them.
+  /// The lock lets several watchers read and add encoded forms at once.
   private let derived = Mutex(Derived())
 
   package convenience init(_ object: StoredObject, _ reader: AttributeReader) {
@@ -72,7 +72,7 @@ package final class CachedObject: Sendable, Equatable {
     return reader.read(stored)
   }
 
-  /// The same, kept for the next who asks: for objects in events, which many watchers look at.
+  /// Like `attributes`, but the result is cached. Use it for objects in events, which many watchers examine.
   var sharedAttributes: ObjectAttributes? {
     if let kept = derived.withLock({ $0.attributes }) { return kept.attributes }
     let made = CachedAttributes(reader.read(stored))

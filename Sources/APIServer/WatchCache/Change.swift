@@ -14,7 +14,7 @@ package struct Change: Sendable {
 
   var key: [UInt8] { object?.key ?? previous?.key ?? [] }
 
-  /// As it is seen by who sees every object; nil for none before and none after.
+  /// The event for a watcher without a selector. It is nil if the object existed neither before nor after.
   var event: CacheEvent? {
     guard let object else { return previous.map { .deleted($0, revision: revision) } }
     return previous == nil ? .added(object) : .modified(object)

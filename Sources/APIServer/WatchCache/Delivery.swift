@@ -1,6 +1,6 @@
 /// Changes of one batch for the subscribers that they may concern.
 package struct Delivery: Sendable {
-  /// Made once for all who select by key alone.
+  /// The events that all subscribers without a selector share, so that they are built once.
   struct Plain: Sendable {
     var events: [CacheEvent]
     var bytes: Int

@@ -36,7 +36,8 @@ package final class DerivedMemory: Sendable {
   private let limit: Int
   private let clock: SecondsClock
   private let timer: DeadlineTimer
-  /// Keeps the sum with its parts. Objects are told to drop what they have after it is released.
+  /// The lock keeps the total consistent with the entries. Objects drop their derived data only after it is
+  /// released.
   private let kept = Mutex(Retained())
 
   package init(bytes limit: Int = 16 << 20, items: ItemMemory = ItemMemory()) {

@@ -68,7 +68,8 @@ package struct EventWindow: Sendable {
     floor = start
   }
 
-  /// Lets go what is too much or too old, never a part of a revision only.
+  /// Evicts the changes that exceed the limits of size or age. The changes of one revision are evicted
+  /// together.
   mutating func trim(now: Int, storedBytes: Int) {
     peakCount = max(peakCount, entries.count)
     defer {

@@ -4,9 +4,9 @@ internal import Synchronization
 /// What is being read of the store's history, from before the cache began.
 struct History: Sendable {
   var task: Task<CacheFailure?, Never>?
-  /// The oldest revision that somebody waits for, besides the one that is being read from.
+  /// The oldest revision that a waiting watch needs. The next read of the history starts there.
   var wanted: Int64?
-  /// Nothing can be had from before this revision.
+  /// The window cannot be extended to before this revision.
   var oldest: Int64 = 0
   var replays = ReplayQueue()
 }
@@ -18,14 +18,14 @@ extension StoreCache {
   /// Up to so many old objects are asked for one by one.
   private static let singleReads = 50
 
-  /// Makes the event window reach back to `revision`. So a replica that has just started goes on with the
-  /// watches of one that died, where its clients would have to list all anew. Returns too where that can't be
-  /// had.
+  /// Extends the event window back to `revision`. An API server that has just started can then resume the
+  /// watches of one that has died, whose clients would otherwise list again. It returns without an error if
+  /// the store no longer has that history.
   func reachBack(to revision: Int64, for selection: Selection) async throws(CacheFailure) {
     var hasTried = false
     while revision < state.withLock({ $0.window.floor(resuming: selection) }) {
-      // Many come at once when a replica died, each with a revision of its own: one reads, and the next goes
-      // back as far as any of the others needs.
+      // When an API server dies, many watches arrive at once, each with its own revision. The first starts a
+      // read, and the next read goes back as far as any of the others needs.
       let task = history.withLock { history -> Task<CacheFailure?, Never>? in
         guard revision >= history.oldest, !hasTried else { return nil }
         let start = max(min(history.wanted ?? revision, revision), history.oldest)
@@ -120,8 +120,8 @@ extension StoreCache {
     return (found, end)
   }
 
-  /// A store's watch tells only what was written: what stood there before comes from the change before, or
-  /// for a key's first from the state at `start`.
+  /// Adds each change's previous object, which the store's watch does not send. It comes from the key's
+  /// preceding change or, for the first one, from the state at `start`.
   private func withPrevious(_ changes: [StoredChange], at start: Int64) async throws(StoreFailure) -> [Change]
   {
     var seen: Set<[UInt8]> = []

@@ -126,7 +126,8 @@ package struct OrderedObjects: Sendable {
     return ByteOrder.compare(object.key, position.key)
   }
 
-  /// The last chunk whose first object is not after the position, then the place in it; both by halving.
+  /// Finds the last chunk whose first object is not after the position, and then the place in it, both by
+  /// binary search.
   private func place(of position: Position) -> Place {
     let chunk = max(chunks.partitioningIndex { compare($0[0], position) > 0 } - 1, 0)
     guard chunk < chunks.count else { return Place(chunk: 0, index: 0, isThere: false) }

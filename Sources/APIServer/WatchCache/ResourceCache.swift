@@ -18,7 +18,7 @@ package struct ObjectAttributes: Sendable, Equatable {
   }
 }
 
-/// How a request's resourceVersion binds what a list may answer with.
+/// How new a list must be, according to the request's `resourceVersion`.
 package enum VersionMatch: Sendable, Equatable {
   /// Unset: at least as new as the store was when the request came.
   case consistent
@@ -61,7 +61,7 @@ package struct ListRequest: Sendable {
   package var version: VersionMatch
   /// 0: no limit.
   package var limit: Int
-  /// From a page before: its `continueKey`; goes with `.exact` of that page's revision.
+  /// The previous page's `continueKey`. The version must then be `.exact`, with that page's revision.
   package var continueKey: [UInt8]?
 
   package init(
@@ -102,7 +102,7 @@ package struct WatchRequest: Sendable {
 
   package var scope: CacheScope
   package var start: Start
-  /// Whether to tell, about once a minute, how far all was delivered.
+  /// Whether the watch gets a bookmark about once a minute.
   package var bookmarks: Bool
   /// When the caller will end the watch: a last bookmark comes shortly before.
   package var deadline: ContinuousClock.Instant?
@@ -125,7 +125,7 @@ package enum CacheEvent: Sendable, Equatable {
   case added(CachedObject)
   case modified(CachedObject)
   case replaced(CachedObject, by: CachedObject)
-  /// The object as it last matched, at `revision`: that of the write that took it out of sight.
+  /// The last version that matched. `revision` is that of the write that deleted it or made it stop matching.
   case deleted(CachedObject, revision: Int64)
   case bookmark(revision: Int64, endsInitialEvents: Bool)
 }
@@ -155,7 +155,7 @@ extension CacheWatcher {
   package func next() async throws(CacheFailure) -> [CacheEvent]? { try await next(outlet: nil) }
 }
 
-/// One resource's objects, kept in step with the store. This is all the registry calls.
+/// One resource's objects, synced with the store. The registry uses the cache only through this protocol.
 package protocol ResourceCache: Sendable {
   func get(
     _ key: [UInt8], version: VersionMatch

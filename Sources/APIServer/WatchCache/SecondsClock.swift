@@ -1,4 +1,4 @@
-/// Whole seconds since it was made: small enough to stand with each event.
+/// Counts whole seconds since its creation, which gives a timestamp small enough to keep with each event.
 struct SecondsClock: Sendable {
   let runtime: any CacheRuntime
   private let origin: ContinuousClock.Instant

@@ -23,7 +23,7 @@ package struct Selection: Sendable {
   /// Whether the key alone decides.
   var isByKey: Bool { field == nil && !hasSelector && hidesUpdate == nil && !includesPrevious }
 
-  /// Whether it costs something to decide.
+  /// Whether a selector must be evaluated for each object.
   var hasSelector: Bool { matches != nil || preselects != nil }
 
   /// Whether deciding on a change decodes its objects.
@@ -48,8 +48,8 @@ package struct Selection: Sendable {
     return change.object.map(isOfField) ?? false || change.previous.map(isOfField) ?? false
   }
 
-  /// The change as it is seen through the selection: an object that comes into sight is added, whatever it
-  /// was before, and one that goes out of it is deleted, as it last was in sight.
+  /// Returns the event that a watcher with this selection sees. An object that begins to match is added. One
+  /// that stops matching is deleted, with the last version that matched.
   func event(of change: Change) -> CacheEvent? {
     if isByKey { return contains(change.key) ? change.event : nil }
     let isSeen = change.object.map { admits($0, isShared: true) } ?? false

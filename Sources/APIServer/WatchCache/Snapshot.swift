@@ -65,8 +65,8 @@ package struct Snapshot: Sendable {
     return objects.count(prefix: selection.prefix, from: .init(field: field, key: start))
   }
 
-  /// What can't be decoded belongs to every selection, so that the index serves only where there is none of
-  /// it.
+  /// An object that cannot be decoded belongs to every selection. The index lacks those, so it is used only
+  /// if there are none.
   private func order(for selection: Selection) -> (OrderedObjects, field: [UInt8]) {
     if let byField, let field = selection.field, byField.count == objects.count { return (byField, field) }
     return (objects, [])

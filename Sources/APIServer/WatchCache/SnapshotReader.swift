@@ -1,5 +1,5 @@
-/// Reads what a selection admits of a snapshot, step by step, so that neither a long list nor a thousand
-/// watchers that begin at once need it all in memory, or a thread for long.
+/// Reads the selected objects of a snapshot in steps. Neither a long list nor a thousand watchers that begin
+/// at once then hold all objects in memory, or occupy a thread for long.
 struct SnapshotReader: Sendable {
   /// With a selector so many objects are looked at in one step: some milliseconds.
   private static let step = 1_000
@@ -17,13 +17,13 @@ struct SnapshotReader: Sendable {
     if let key, ByteOrder.compare(key, next) > 0 { next = key }
   }
 
-  /// Objects after this one; nil where a selector makes it unknown.
+  /// The number of objects still to be read, or nil if a selector makes that unknown.
   var remaining: Int64? {
     selection.isByKey ? (isFinished ? 0 : Int64(snapshot.count(selection, from: next))) : nil
   }
 
-  /// Some more objects, `count` at most, and none after they have more than `bytes`. None may come though it
-  /// is not finished.
+  /// Returns up to `count` objects, and stops once they exceed `bytes`. The result may be empty before the
+  /// end, if the selector rejects all objects of a step.
   mutating func read(count: Int, bytes: Int = .max) -> [CachedObject] {
     guard !selection.isSingleKey else {
       isFinished = true

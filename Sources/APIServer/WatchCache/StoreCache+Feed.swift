@@ -20,7 +20,7 @@ struct Feed: Sendable {
   var watch: (any StoreWatch)?
   /// A progress report was asked for and hasn't come.
   var isAsked = false
-  /// What is there can't be continued by a watch, or there is nothing yet.
+  /// Whether all objects must be loaded, because the cache is empty or no watch can resume from its revision.
   var mustLoad = true
   var isStopped = false
 }
@@ -51,7 +51,8 @@ extension StoreCache {
     for subscriber in state.withLock({ $0.subscribers.all }) { subscriber.fail(.stopped) }
   }
 
-  /// What is there isn't what the store has, and no watch will tell.
+  /// Reloads all objects. Call it if the cache differs from the store in a way that no watch reports, as
+  /// after a restore.
   func loadAnew() {
     let watch = feed.withLock { feed in
       feed.mustLoad = true
@@ -175,7 +176,7 @@ extension StoreCache {
     await watch?.requestProgress()
   }
 
-  // MARK: What time brings
+  // MARK: Timers
 
   func scheduleTick(at time: ContinuousClock.Instant) {
     timer.set(time) { [weak self] in await self?.tick() }
@@ -184,8 +185,8 @@ extension StoreCache {
   /// Call this when the window has grown, because a quiet resource has no later write that would trim it.
   func scheduleTrim() { scheduleTick(at: clock.instant(of: clock.now + limits.windowSeconds)) }
 
-  /// Ends what waited too long, asks the store how far it is where somebody needs to know, and lets old
-  /// changes go. Returns when there is something to do again; nil: when something happens.
+  /// Times out waiting requests, requests progress for waiters and bookmarks, and trims the window. Returns
+  /// the time of the next tick, or nil if none is needed.
   private func tick() async -> ContinuousClock.Instant? {
     gate.expire(runtime.now)
     if feed.withLock({ $0.isStopped }) { return nil }

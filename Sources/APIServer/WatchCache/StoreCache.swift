@@ -20,11 +20,12 @@ package final class StoreCache: ResourceCache {
   /// Keeps the objects, the window and the subscribers at one revision. Nothing slow is done under it:
   /// objects are made before, selectors are asked and watchers woken after.
   let state: Mutex<CacheState>
-  /// That of `state`. It is stored under that lock, so nobody sees a change and then the generation before it.
+  /// The generation of `state`. It is stored under that lock, so no reader sees a change with the generation
+  /// before it.
   private let publishedGeneration = Atomic(0)
   /// Follows `state`: a revision is reached here only after it can be read there.
   let gate = RevisionGate()
-  /// Keeps one feeding task and its present watch, and that neither outlives `stop`.
+  /// The lock ensures that there is one feeding task with one watch, and that neither outlives `stop`.
   let feed = Mutex(Feed())
   /// The revision up to which all changes have been offered to the subscribers. It follows `state`.
   let delivered = Atomic<Int64>(0)
@@ -89,7 +90,7 @@ package final class StoreCache: ResourceCache {
   package func get(
     _ key: [UInt8], version: VersionMatch
   ) async throws(CacheFailure) -> (object: CachedObject?, revision: Int64) {
-    // Under the lock: a write that finds a copy of the state about has to copy a part of it.
+    // This reads under the lock, because a copy of the snapshot would force the next write to copy a chunk.
     if case .any = version {
       let found = state.withLock { state -> (CachedObject?, Int64)? in
         state.revision > 0 && state.refusal == nil ? (state.snapshot.objects[key], state.revision) : nil
@@ -152,8 +153,8 @@ package final class StoreCache: ResourceCache {
     state.withLock { $0.revision >= revision ? $0.snapshot : nil }
   }
 
-  /// The state, when it is as new as `version` wants it. nil: it did not become so in time, though the store
-  /// may well be so far; throws where the client must come again.
+  /// Returns a snapshot that is as new as `version` demands. Returns nil if the cache has not caught up in
+  /// time, so that the caller reads from the store. Throws if the client must retry.
   func newEnough(_ version: VersionMatch) async throws(CacheFailure) -> Snapshot? {
     guard refusal == nil else { return nil }
     let revision: Int64
@@ -194,8 +195,8 @@ package final class StoreCache: ResourceCache {
     }
   }
 
-  /// nil: it is lower than it was. That happens only when the store was set back to a backup, and then
-  /// nothing here is true any more.
+  /// Returns the store's revision, or nil if that is below the cache's. The store was then restored from a
+  /// backup, and the cache's content is invalid.
   private func storeRevision() async throws(CacheFailure) -> Int64? {
     let known = state.withLock { $0.revision }
     do throws(StoreFailure) {
@@ -217,11 +218,12 @@ package final class StoreCache: ResourceCache {
     if let refusal { throw .store(.refused(refusal)) }
   }
 
-  /// Waits for the feed, and has the store asked how far it is: it says nothing by itself while the resource
-  /// is quiet.
+  /// Waits until the cache has reached `revision`. It requests progress notifications, because the store's
+  /// watch sends nothing while the resource is quiet.
   func wait(for revision: Int64, _ timeout: Duration) async -> Bool {
     await askProgress()
-    // Not before there is a waiter: a timer that finds none does not fire again.
+    // The timer is set only after the waiter is registered, because a timer that finds no waiter does not
+    // fire again.
     return await gate.wait(for: revision, until: runtime.now + timeout) {
       scheduleTick(at: runtime.now + Self.askAgain)
     }
@@ -240,11 +242,11 @@ package final class StoreCache: ResourceCache {
 package struct CacheFigures: Sendable, Equatable {
   package var revision: Int64
   package var objects: Int
-  /// Of the objects, with what comes with each.
+  /// The memory of the objects, including the overhead of each.
   package var bytes: Int
-  /// Of their keys and values alone.
+  /// The size of the objects' keys and values.
   package var storedBytes: Int
-  /// Since the start.
+  /// The number of changes since the cache started.
   package var changes: Int
   package var windowChanges: Int
   package var windowBytes: Int

@@ -61,7 +61,7 @@ extension StoreCache {
   }
 }
 
-/// What a client of the cache holds of its watch; the watch ends with it.
+/// A client's handle of its watch. Releasing the handle ends the watch.
 final class StoreCacheWatcher: CacheWatcher {
   private static let slicesPerTurn = 16
 

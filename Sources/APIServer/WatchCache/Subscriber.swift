@@ -26,7 +26,7 @@ package final class Subscriber: Sendable {
     var reader: SnapshotReader
     var endsWithBookmark: Bool
 
-    /// None may come though there is more.
+    /// The result may be empty although more objects follow.
     mutating func read() -> [CacheEvent] {
       var events = reader.read(count: 500, bytes: 64 << 10).map(CacheEvent.added)
       if reader.isFinished, endsWithBookmark {
@@ -67,7 +67,7 @@ package final class Subscriber: Sendable {
     var events: [CacheEvent] = []
     /// The sum of the sizes of `events`.
     var bytes = 0
-    /// All up to here was taken or is in `events`; what comes later isn't.
+    /// Every event up to this revision has been taken or is in `events`, and no later one.
     var revision: Int64
     /// A bookmark is due when the watcher has caught up.
     var reportsCatchUp: Bool
@@ -87,12 +87,12 @@ package final class Subscriber: Sendable {
     }
   }
 
-  /// So much is handed over at once.
+  /// The size of the events that the watcher takes in one turn.
   private static let turnBytes = 64 << 10
 
   let selection: Selection
   private let limits: CacheLimits
-  /// Keeps the queue in step with `revision`, and the sleeper with both. It may be taken while the cache's
+  /// The lock keeps the queue, the revision and the waiter consistent. It may be taken while the cache's
   /// state is locked, never the other way round.
   private let inbox: Mutex<Inbox>
 
@@ -230,8 +230,8 @@ package final class Subscriber: Sendable {
     waiting?.continuation.resume()
   }
 
-  /// Hands over what happened up to `revision`. `plain` are the events as who selects by key alone sees them.
-  /// Returns the watcher's task if it has to be woken.
+  /// Queues the changes up to `revision`. `plain` has their events for a watcher without a selector. Returns
+  /// the watcher's task if it has to be woken.
   func offer(_ changes: [Change], plain: Delivery.Plain, upTo revision: Int64) -> Waiter? {
     update { inbox in
       guard inbox.isLive, revision > inbox.revision, let first = changes.first else { return nil }
@@ -258,8 +258,8 @@ package final class Subscriber: Sendable {
     }
   }
 
-  /// Tells how far all was delivered: `revision`, when all up to there was offered. Returns whether the
-  /// bookmark was queued.
+  /// Queues a bookmark at `revision`, up to which all changes must have been offered. Returns whether it was
+  /// queued.
   @discardableResult
   func offerBookmark(_ revision: Int64) -> Bool {
     let (isQueued, waiting) = update { inbox -> (Bool, UnsafeContinuation<Void, Never>?) in
@@ -291,8 +291,8 @@ package final class Subscriber: Sendable {
     waiting?.resume()
   }
 
-  /// The history that it can go on from ends: an own failure for each, as it tells how far the watcher had
-  /// come.
+  /// Ends the watch, because the history that it needs is gone. The failure names the revision that it had
+  /// reached.
   func expire(oldest: Int64) {
     fail(.expired(requested: inbox.withLock { $0.revision }, oldest: oldest))
   }

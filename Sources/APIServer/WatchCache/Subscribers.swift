@@ -105,7 +105,8 @@ struct Subscribers: Sendable {
     key.indices.dropFirst(prefix.count).compactMap { key[$0] == UInt8(ascii: "/") ? Array(key[...$0]) : nil }
   }
 
-  /// The values that the change has to do with; an object that can't be decoded belongs to all of them.
+  /// Returns the values of the indexed field that the change concerns. An object that cannot be decoded
+  /// concerns all.
   private func fields(of change: Change) -> [[UInt8]] {
     let versions = [change.object, change.previous].compactMap { $0 }
     let values = versions.compactMap(\.fieldValue)

@@ -77,7 +77,7 @@ package enum Exclusion {
   private static func record(_ membership: MembershipState, on machine: Machine) {
     switch membership {
     case .superseded(let others), .removed(let others):
-      // On a full disk, the next start finds it out again.
+      // If the disk is full, the next start finds the exclusion again.
       try? SmallFile.replace(file(machine.layout), with: others.encoded(), mode: 0o600)
     case .clone: try? machine.recordClone(true)
     case .member: if machine.hasAddress { try? machine.recordClone(false) }

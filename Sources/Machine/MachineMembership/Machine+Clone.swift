@@ -3,7 +3,7 @@ internal import KubeObject
 package import MachineState
 
 extension Machine {
-  /// It is long, because a clone that takes a slow original for absent would start.
+  /// The timeout is long, because a clone that takes a slow original for absent would start.
   private static let timeout = Duration.seconds(5)
 
   package var cloneFile: String { layout.lastGoodDirectory + "/clone" }
@@ -17,7 +17,8 @@ extension Machine {
     return await originalResponds()
   }
 
-  /// For a machine of which `isClone` has just held. Without a record, that has already heard from the original.
+  /// Whether a clone's original is down. Call it only after `isClone()` was true. Without the clone file,
+  /// that was because the original responded.
   package func lacksOriginal() async -> Bool {
     guard isRecordedClone else { return false }
     return await !originalResponds()

@@ -7,7 +7,7 @@ package import MachineState
 ///
 /// A round that finds too few doubles the timeout of the next, up to `longestTimeout`.
 package struct MasterSearch: Sendable {
-  /// For a search whose miss would give a master up.
+  /// The timeout of a search after which a master that was not found counts as lost.
   package static let longestTimeout = Duration.seconds(12)
   private static let rounds = 3
   /// Other masters may be moving at the same moment, and are then down for a few seconds.
@@ -86,7 +86,7 @@ package struct MasterSearch: Sendable {
   }
 
   private func candidates() async throws -> Set<IPAddress> {
-    // It holds a thread, and cannot be cancelled.
+    // The search of the link blocks a thread and cannot be cancelled, so it gets only a part of the timeout.
     let duration = timeout / 4
     return Set(try await hints + BlockingThread.run { LinkSearch.apiServers(near: machine, for: duration) })
   }

@@ -38,7 +38,8 @@ extension MasterSurvey {
     var originals: [ClusterSettings.Master: MemberProbe] = [:]
     for stranger in try await search.strangers(besides: known) {
       let master = survey.original(of: stranger)
-      // Its first probe may have been too short, or older than the recovery.
+      // The original is asked again, because its first probe may have been too short, or older than the
+      // recovery.
       if let master, originals[master] == nil {
         originals[master] = try await MemberProbe.take(
           master, from: machine, .settings, timeout: originalTimeout)

@@ -12,8 +12,24 @@ import KubeObject
 /// Without the store a balancer holds the address *provisionally*, for as long as `LinkWatch` finds the link clear.
 /// Clients then get the API servers' errors in place of timeouts.
 ///
-/// Invariant: `lease` after a swap, no former holder has the address, unless it holds it provisionally. A provisional
-/// holder releases it as soon as it hears another.
+/// | State       | Condition               | What follows |
+/// |-------------|-------------------------|--------------|
+/// | Standby     | No `tenure`             | Holding when a response names it. Provisional without the store, on a clear link |
+/// | Holding     | A `tenure`              | Standby when the record names another. Without the store, provisional or suspended |
+/// | Provisional | `tenure.isProvisional`  | Holding when a response names it. Standby when it hears a rival. Else suspended |
+/// | Suspended   | `suspendedUntil != nil` | Its connections wait. They are reset unless it gets the address back in time |
+/// | Stopping    | `stoppingSince != nil`  | It exits once the address is handed over. Each other state can stop |
+///
+/// For example, a holds the address and is cut off after a read that it requested at 10 s. It hears no neighbor, so it
+/// is suspended at 13 s. The standbys b and c both find it silent and request the swap, and the store accepts that of b.
+/// b announces the address and resets a's clients. When a returns, it reads b's record, and becomes a standby.
+///
+/// So `lease` after a swap, no former holder has the address, unless it holds it provisionally. That rule spans
+/// machines. The invariants of one balancer are asserted after each input:
+/// - it holds the address only provisionally, unless its record names it;
+/// - it watches a holder exactly while it has a record that does not name it;
+/// - it is never both holding and suspended;
+/// - its peers fit into a status, and do not include itself.
 struct AddressElection: Sendable {
   private struct Tenure {
     var since: Duration
@@ -28,12 +44,13 @@ struct AddressElection: Sendable {
   static let lease = Duration.seconds(3)
   private static let provisionalLease = Duration.seconds(2)
   private static let handoverTime = Duration.seconds(1)
-  /// After a takeover. They go on until the former holder's kernel can no longer respond for the address.
+  /// When a new holder announces the address. It goes on until the former holder's kernel can no longer
+  /// respond for it.
   private static let announcementTimes = [0, 50, 150, 400, 1000, 2000, 3000, 4000, 5000].map {
     Duration.milliseconds($0)
   }
   private static let announcementInterval = Duration.seconds(10)
-  /// Of reads and swaps that are urgent or unanswered.
+  /// The time between reads or swaps that are urgent or have had no response.
   private static let retryInterval = Duration.milliseconds(100)
 
   private let own: IPAddress
@@ -59,7 +76,7 @@ struct AddressElection: Sendable {
   private var stoppingSince: Duration?
   private var lastClaimedAt: Duration?
   private var lastConflictAt: Duration?
-  /// When each was last heard, or nil for one that only others have named.
+  /// When each other balancer was last heard, or nil for one that only others have named.
   private var peers: [IPAddress: Duration?] = [:]
   private var lastTickAt: Duration
   private var outputs: [Output] = []
@@ -110,7 +127,15 @@ struct AddressElection: Sendable {
       (lastReadAt, nextReadAt) = (now, now + .milliseconds(250))
       outputs.append(.read)
     }
+    checkInvariants()
     return exchange(&outputs, with: [])
+  }
+
+  private func checkInvariants() {
+    assert(tenure?.isProvisional != false || record?.holder == own, "the record does not name the holder")
+    assert((watch != nil) == (record != nil && record?.holder != own), "the watch does not follow the record")
+    assert(tenure == nil || suspendedUntil == nil, "a holder is suspended")
+    assert(peers.count <= BalancerStatus.maxPeers && peers[own] == nil, "the list of peers is invalid")
   }
 
   // MARK: The store

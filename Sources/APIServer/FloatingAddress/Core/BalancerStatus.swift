@@ -14,7 +14,7 @@ struct BalancerStatus: Equatable, Sendable {
   static let maxPeers = 16
 
   var isRequest = false
-  /// That of the newest record that the sender has read.
+  /// The revision of the newest record that the sender has read.
   var revision: Int64
   var condition: Condition
   /// The time since a standby has last heard the holder.

@@ -36,7 +36,7 @@ struct HolderWatch: Sendable {
     var hasCheckedPort = false
     var isPortClosed = false
 
-    /// It has been looked into, and steps can be longer.
+    /// Whether the first probes have had a second for their responses, so that later steps can be longer.
     var isSettled: Bool { (sinceWitness ?? length) >= .seconds(1) }
   }
 

@@ -40,7 +40,7 @@ final class AddressKeeper: ChannelInboundHandler {
   private var nextDigestsAt = Duration.zero
   /// The last two neighbors that have responded. Each round of probes asks them again.
   private var liveNeighbors: [IPAddress] = []
-  /// The link's, at the last tick.
+  /// The interface's hardware address at the last tick.
   private var hardwareAddress: [UInt8]
   private var storeFailure: (since: Duration, isReported: Bool)?
   /// Set while this balancer's connections are being reset, which precedes the removal of the address.
@@ -231,7 +231,7 @@ final class AddressKeeper: ChannelInboundHandler {
     releasing = balancer.resetConnections().hop(to: loop).assumeIsolated().map { [self] in
       guard !election.isHolding else { return }
       removeAddress()
-      // Those that were accepted meanwhile.
+      // This resets the connections that were accepted during the first reset.
       _ = balancer.resetConnections()
     }.nonisolated()
   }

@@ -122,12 +122,12 @@ package struct FloatingLink: Sendable {
           .prefix(2))
     }
     let known = (try? NetworkLink.neighbors(on: entry.interface)) ?? []
-    // Those that the kernel still trusts get a share of their own, so that many dead ones do not hide them.
+    // Reachable neighbors are sampled separately, so that many dead entries cannot crowd them out.
     return sample(known.filter(\.isReachable).map(\.address)) + sample(known.map(\.address))
       + sample(clients.map(\.address))
   }
 
-  /// What other machines have said since the last call.
+  /// Returns the address claims that other machines have sent since the last call.
   func receive() -> [AddressClaim] {
     let ownHardwareAddress = hardwareAddress
     return socket.receiveClaims().filter { $0.hardwareAddress != ownHardwareAddress }

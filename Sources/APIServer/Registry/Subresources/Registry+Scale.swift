@@ -6,7 +6,7 @@ package import KubeObject
 internal import KubeSchema
 
 extension Registry {
-  /// A workload's scale, of the object as it is stored.
+  /// Returns the Scale of a stored workload.
   package func scale(_ object: JSONValue, _ scope: ObjectScope) throws(APIStatus) -> JSONValue {
     if let version = scope.served.custom {
       guard let scale = try version.readScale(of: object) else { throw scope.notFound() }
@@ -17,7 +17,7 @@ extension Registry {
     return scale
   }
 
-  /// Writes the replicas that the new scale asks for, `change` making it of the one that is there.
+  /// Passes the current Scale to `change`, and writes the replicas of the result to the workload.
   package func updateScale(
     _ call: WriteCall, isApply: Bool = false,
     _ change: @escaping @Sendable (JSONValue) throws(APIStatus) -> JSONValue
@@ -50,7 +50,7 @@ extension Registry {
       var result = old
       result["spec"] = scale["spec"] ?? [:]
       try await environment.admission.validate(result, request)
-      // Who applies a scale applies that one field of the object.
+      // An apply of a Scale owns only the workload's replicas field.
       var new: JSONValue = isApply ? ["metadata": [:]] : current
       if case .custom(let version) = scope.served.shape {
         version.apply(scale, to: &new)
@@ -62,7 +62,8 @@ extension Registry {
     }
   }
 
-  /// A custom object may not say how many it wants; a patch that doesn't either must not make that none.
+  /// A custom object may lack its replicas field. A patch that does not set it must not scale the object to
+  /// zero.
   private func changedScale(
     of object: JSONValue, _ scope: ObjectScope, _ change: (JSONValue) throws(APIStatus) -> JSONValue
   ) throws(APIStatus) -> JSONValue {

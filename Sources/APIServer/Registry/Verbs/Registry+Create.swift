@@ -5,7 +5,7 @@ package import KubeObject
 internal import KubeSchema
 
 extension Registry {
-  /// How often a name that the server made up is made up anew when it is taken (KEP-4420).
+  /// How many generated names a creation tries before it reports a conflict (KEP-4420).
   private static let maxNames = 8
   /// The metadata that a client cannot give a new object.
   private static let serversFields = [

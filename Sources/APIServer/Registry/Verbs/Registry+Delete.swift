@@ -6,9 +6,9 @@ internal import KubeSchema
 internal import KubeStorage
 internal import ServiceAllocation
 
-/// What became of an object that was to go.
+/// The result of a deletion.
 package struct DeletedObject: Sendable {
-  /// As it was last, in the storage version; nil for one that could not be read.
+  /// The object's last state in the storage version, or nil if it could not be decoded.
   package var object: JSONValue?
   /// False while it waits for its grace period or its finalizers.
   package var isGone: Bool
@@ -100,8 +100,8 @@ extension Registry {
     }
   }
 
-  /// What can't be read has no finalizers that could be honoured; who asks for this says that they know
-  /// (KEP-3926). Others are told how to ask, for kubectl has no option for it.
+  /// Deletes an object that cannot be decoded. That skips its finalizers, so the client must opt in
+  /// (KEP-3926). The refusal says how to do that, because kubectl has no flag for it.
   private func removeUnreadable(
     _ stored: StoredObject, _ scope: ObjectScope, _ options: DeleteOptions, why: APIStatus
   ) async throws(APIStatus) -> DeletedObject {

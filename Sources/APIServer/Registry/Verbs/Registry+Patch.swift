@@ -18,7 +18,7 @@ package struct PatchBody: Sendable {
   }
 
   package var format: Format
-  /// What was sent, read.
+  /// The parsed body.
   package var value: JSONValue
   package var findings: ParseFindings
 
@@ -50,7 +50,7 @@ extension Registry {
       let live = try versioned(current, as: call.scope.served.kind)
       var patched = try Self.patched(live, patch, call)
       try findings.note(of: patch) { () throws(APIStatus) in
-        // Upstream reads the result of a strategic merge into the type that it has, whatever it says.
+        // Upstream ignores `kind` and `apiVersion` in the result of a strategic merge.
         if patch.format != .strategic { try BodyCheck.checkKind(patched, expected: call.scope.served.kind) }
         return try BodyCheck.read(
           &patched, served: call.scope.served, call.options, parsed: patch.findings)
@@ -73,7 +73,7 @@ extension Registry {
     var intent = try Self.configuration(of: patch, call)
     let warnings = call.options.fieldValidation == .warn ? patch.findings.yamlKeys : []
     try Self.checkName(intent, scope)
-    // What is created is what was allowed, whatever `generateName` says.
+    // The request was authorized for the name in its path, so `generateName` must not choose another.
     intent.set("metadata", "name", to: .string(scope.name))
     let applied = intent
     let change: ObjectChange = { [self] (current) async throws(APIStatus) -> JSONValue in
@@ -110,7 +110,7 @@ extension Registry {
     if intent.at("metadata", "managedFields")?.array?.isEmpty == false {
       throw .badRequest("metadata.managedFields must be nil")
     }
-    // Nobody can own what the type doesn't know, whatever the client says of validation.
+    // No manager can own an unknown field, so one is refused whatever `fieldValidation` says.
     if let failure = ApplyTypeCheck.failure(in: intent, served.mergeSchema) {
       let name = shortened("\(intent.namespace)/\(intent.name)")
       throw .badRequest("failed to create typed patch object (\(name); \(kind)): \(failure)")
@@ -187,19 +187,20 @@ extension Registry {
     }
   }
 
-  /// Whether the client asked for one revision alone, so that trying again can't help.
+  /// Whether the patch names a resource version, so that a retry after a conflict would fail too.
   private static func namesRevision(_ patch: PatchBody) -> Bool {
     !(patch.value.at("metadata", "resourceVersion")?.string ?? "").isEmpty
   }
 }
 
-/// What reading a patched object had to say. Only the request's own task writes it, one try after the other.
+/// The warnings from decoding a patched object. Only the request's own task writes them, one attempt at a
+/// time.
 package final class PatchFindings: @unchecked Sendable {
   package private(set) var messages: [String] = []
 
   package init() {}
 
-  /// What can't be read is the patch's fault: 422.
+  /// Throws 422 if the patched object cannot be decoded, because the patch is then at fault.
   package func note(of patch: PatchBody, _ read: () throws(APIStatus) -> [String]) throws(APIStatus) {
     do {
       messages = try read()
@@ -211,7 +212,7 @@ package final class PatchFindings: @unchecked Sendable {
   }
 }
 
-/// As `PatchFindings`, of one task alone.
+/// Counts the attempts of a patch. Only the request's own task uses it.
 private final class PatchTries: @unchecked Sendable {
   private var count = 0
 

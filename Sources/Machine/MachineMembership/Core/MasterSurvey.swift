@@ -25,7 +25,7 @@ package struct MasterSurvey: Sendable {
   package var exclusion: ClusterSettings?
   /// An API server that has served a linearizable read, although no member has.
   package var serverWithQuorum: ServerAddress?
-  /// By name, what else has responded on masters whose members have not.
+  /// For each master whose member is silent, by name: which of its other servers has responded.
   var otherSigns: [String: String] = [:]
   /// See `Rehearsals`.
   var rehearsals: Set<Int> = []

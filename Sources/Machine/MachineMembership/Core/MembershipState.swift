@@ -1,6 +1,15 @@
 package import MachineState
 
 /// Whether a machine still belongs to the cluster that its files name.
+///
+/// | State      | Evidence | What the machine does |
+/// |------------|----------|-----------------------|
+/// | Member     | None of the below, also if no other master responds | It runs its roles, and keeps asking |
+/// | Superseded | Another master serves a later recovery of this cluster | It stops its roles |
+/// | Removed    | A linearizable read of the members lacks this master | It stops its roles |
+/// | Clone      | Another machine has this one's name and configured address | It stops its roles |
+///
+/// `MasterSurvey` decides, and has an example. `Exclusion` records the last three states, so that they outlast a reboot.
 package enum MembershipState: Equatable, Sendable {
   case member
   /// The cluster was recovered or restored without this master, and goes on with these settings.

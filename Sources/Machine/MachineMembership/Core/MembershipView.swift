@@ -9,6 +9,7 @@ internal import MemberTable
 /// that d was promoted and has then died. Two of three look like enough to stop a, but the store needs three of four.
 ///
 /// Invariant: a master may stop or be removed only if the voters that stay up and are not drained are a quorum afterwards.
+/// A confirmed view has its members from a store with a quorum, and never from the settings.
 package struct MembershipView: Sendable {
   package struct Member: Sendable, Equatable {
     package var id: UInt64
@@ -35,7 +36,8 @@ package struct MembershipView: Sendable {
   }
 
   package var members: [Member]
-  /// With `isConfirmed` they were read before `members`, so a master that is no member has been removed.
+  /// With `isConfirmed`, the settings were read before `members`, so a master that is no member has been
+  /// removed.
   package var settings: ClusterSettings
   /// The masters that may be switched off at any time.
   package var drained: Set<String> = []
@@ -76,7 +78,11 @@ package struct MembershipView: Sendable {
   }
 
   /// Whether the store and the API go on while this master is off, for however long.
-  package func mayStop(_ name: String) -> Bool { successors(of: name).count >= quorum }
+  package func mayStop(_ name: String) -> Bool {
+    let isSafe = Set(successors(of: name).map(\.name)).count >= quorum
+    assert(!isSafe || hasQuorum(without: name), "the quorum needs a master that may stop")
+    return isSafe
+  }
 
   package func objection(toStopping name: String) -> String? {
     guard !mayStop(name) else { return nil }
@@ -90,7 +96,7 @@ package struct MembershipView: Sendable {
 
   // MARK: - Removing a master
 
-  /// It needs no API server, since the removal may be the cure for one.
+  /// A removal does not need the other masters' API servers, because it may be part of their repair.
   func mayRemove(_ name: String) -> Bool {
     let rest = voters.filter { $0.name != name }
     return isConfirmed
@@ -144,6 +150,7 @@ extension MembershipView {
     let leaders = votes.map(\.leader).filter { $0 != 0 }
     hasQuorum = current != nil || leaders.contains { leader in leaders.count { $0 == leader } >= quorum }
     isConfirmed = current != nil && (members.allSatisfy(\.isUp) || votes.count { $0.peers != nil } >= quorum)
+    assert(!isConfirmed || (hasQuorum && listed != nil), "a confirmed view lacks the members of a quorum")
   }
 
   /// Continues the members' times from the view that was observed `elapsed` before this one.

@@ -50,7 +50,8 @@ package final class MaintenanceLock {
     }
   }
 
-  /// Returns the holder if that is another. Each call moves the key to a new lease, whose renewal has not given up.
+  /// Returns nil if it has taken the lock, and otherwise the holder. Each call moves the key to a new lease,
+  /// because the renewal of the previous lease may have failed for good.
   private func acquire() async throws -> String? {
     let stored = try await client.get(Self.key)
     if let stored, stored.value != holder { return String(decoding: stored.value.prefix(200), as: UTF8.self) }

@@ -49,7 +49,7 @@ extension ArchiveTerm {
     }
     state.audit(catalog, listedAfter: baseline, matches: matches, at: Clocks.uptime)
     guard !state.hasDiverged else { return catalog }
-    // They may take the space that the next backup needs.
+    // Abandoned uploads may take the space that the next backup needs.
     let others = catalog.timelines.filter { $0 != lineage.timeline }
     let abandoned = sizes.keys.filter { Archiver.isAbandonedUpload($0, sparing: others, at: .now()) }
     try? await archiver.delete(abandoned, of: lineage, purpose: "audit")
@@ -67,7 +67,7 @@ extension ArchiveTerm {
       let last = try await audit().entries(.backup, of: lineage.timeline).last
       guard !state.hasDiverged else { return }
       var verdict = Archiver.Verdict.intact
-      // Its archiver has ended between the upload and the report.
+      // The last backup is unverified if its archiver ended between the upload and the report.
       if let last, last.name != state.status.verified { verdict = try await verify(last) }
       if verdict != .intact { state.demandBackup() }
       var auth = try? await records.authState()

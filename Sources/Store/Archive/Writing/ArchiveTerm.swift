@@ -14,7 +14,7 @@ actor ArchiveTerm {
   struct Election {
     var lease: Int64
     var seconds: Int64
-    /// That of the holder's key.
+    /// The revision of the holder's key.
     var revision: Int64
   }
 
@@ -31,7 +31,7 @@ actor ArchiveTerm {
   var knownLeases: [Int64: Int64] = [:]
   var hashBudget = HashBudget()
   var isHashing = false
-  /// Those that no segment has yet, with the session of the watch in which they were taken.
+  /// The store's hashes that no segment has yet, each with the session of the watch in which it was taken.
   var hashes: [(hash: SegmentProvenance.StoreHash, session: Int)] = []
   /// The uptime of the pass of retention that follows a verified backup.
   var retentionDue: Duration?

@@ -96,7 +96,7 @@ package struct Archiver: Sendable {
   private func campaign(_ records: ArchiveRecords, _ spool: SegmentSpool) async throws -> ArchiveTerm? {
     let key = Data(ArchiveRecords.holderKey.utf8)
     guard try await records.client.get(key) == nil else { return nil }
-    // One that can upload should win.
+    // An archiver whose uploads fail campaigns late, so that one that can upload wins.
     if problems.text.contains(Self.uploadGoal) { try await Task.sleep(for: .seconds(2)) }
     let lineage = try await records.lineage()
     let previous = try await records.status()
@@ -133,7 +133,7 @@ package struct Archiver: Sendable {
     }
     guard let lease = try await failingLease() else { return }
     try await archive.claim(for: origin, through: directory + "/standby-identity")
-    // After an outage for all, the active one recovers meanwhile.
+    // If the outage affected all archivers, this pause lets the active one recover.
     try await Task.sleep(for: .seconds(10))
     guard try await failingLease() == lease else { return }
     logger.notice("the active archiver cannot upload, so another takes over")

@@ -10,7 +10,8 @@ internal import Synchronization
 final class ChangeFeed: Sendable {
   /// One watch at a time appends to it.
   let recorder: Mutex<ChangeRecorder>
-  /// That of the last watch. While it is open, its member has not restarted, so the store has the same history.
+  /// The connection of the last watch. While it is open, its member has not restarted, so the store has the
+  /// same history.
   fileprivate let connection = Mutex<NIOLoopBound<any ClientConnection>?>(nil)
 
   init(_ recorder: ChangeRecorder) { self.recorder = Mutex(recorder) }

@@ -31,7 +31,7 @@ actor SegmentSpool {
         entries.append(entry)
         bytes += entry.size
       } catch BackupProblem.wrongPassphrase {
-        // It stays for a start with the right one.
+        // The segment is kept for a start with the right passphrase.
         continue
       } catch is BackupProblem {
         try DurableFile.remove(directory + "/" + name)

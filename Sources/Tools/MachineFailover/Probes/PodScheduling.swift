@@ -18,7 +18,7 @@ enum PodScheduling {
     }
     probe.onStop {
       client.close()
-      // Those that stay go with the namespace.
+      // If this fails, deleting the namespace removes the pods.
       _ = try? await namespace.request("DELETE", pods + "?labelSelector=probe%3Dscheduling")
     }
     return probe

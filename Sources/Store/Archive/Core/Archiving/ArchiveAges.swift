@@ -12,7 +12,7 @@ struct ArchiveAges {
     var since: Duration
   }
 
-  /// For each timeline, so that reports stay small.
+  /// The limit for each timeline, which keeps reports small.
   private static let maxSightings = 32
 
   private var sightings: [Int64: [Sighting]] = [:]

@@ -7,7 +7,7 @@ struct ArchivePolicy: Sendable {
   var every: Duration
   var keep: Duration
 
-  /// Between two marks.
+  /// The time between two marks.
   var pace: Duration { min(flush, .seconds(1)) }
   /// Each report is a change, so the archive of an idle store advances this often.
   var reportInterval: Duration { min(.seconds(30), flush * 6) }

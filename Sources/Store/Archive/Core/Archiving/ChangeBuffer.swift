@@ -18,7 +18,7 @@ struct ChangeBuffer: Sendable {
 
   /// Why a watch cannot go on.
   enum Ending: Error, Equatable, Sendable {
-    /// The store keeps the history meanwhile.
+    /// The buffer is full. The store keeps the history until the watch resumes.
     case full
     /// The store cannot deliver the revisions up to this one, or cannot show that they are the buffer's.
     case lost(through: Int64)
@@ -115,7 +115,8 @@ struct ChangeBuffer: Sendable {
   }
 
   private func cancellation(_ response: Response) -> Ending {
-    // A revision may also be too large to be read from the history.
+    // A revision may also be too large to be read from the history. etcd's `WatchResponse` has no code for
+    // the cause of a cancellation, so only the text tells.
     let isTooLarge = response.compactRevision == 0 && response.reason.contains("response limit")
     let revision = isTooLarge ? response.revision : response.compactRevision
     guard (1..<Int64.max).contains(revision) else { return .failed(response.reason) }

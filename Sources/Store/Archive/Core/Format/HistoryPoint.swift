@@ -36,6 +36,7 @@ struct HistoryPoint: Equatable, Sendable {
       (anchor, digest) = (event.revision, 0)
     }
     revision = event.revision
+    assert(anchor <= revision && (digest == nil) == (anchor == 0), "the digest does not start at an anchor")
     guard var sum = digest else { return true }
     sum = SplitMix64.mixed(sum ^ (UInt64(revision) << 1 | (event.isDeletion ? 1 : 0)))
     sum = SplitMix64.mixed(sum ^ (UInt64(CRC32C.sum(event.key)) << 32 | UInt64(CRC32C.sum(event.value))))

@@ -49,7 +49,8 @@ struct GoalSearch {
     guard rivals.count <= 1 else {
       throw catalog.choice(among: rivals, because: "several timelines ran side by side at \(moment)")
     }
-    // If none was running, the replay of the last one before the moment says where that ends.
+    // If no timeline was running at the moment, the replay of the last one before it reports where that one
+    // ends.
     let candidates = begun.filter { rivals.isEmpty || rivals == [$0.clock.timeline] }
     guard let (clock, targets) = candidates.max(by: { $0.targets[0].moment < $1.targets[0].moment }) else {
       throw tooEarly(firstMoment)

@@ -19,7 +19,7 @@ struct ReplayPlan {
   /// History is kept for the next hash, as the store kept it, but no more than this if none comes.
   private static let maxUnhashedBytes = 2 << 30
 
-  /// All that it may read, in that order.
+  /// All segments that the plan may read, in that order.
   let segments: [ArchiveEntry]
   private let base: ArchiveEntry
   private let target: RestoreGoal.Target?

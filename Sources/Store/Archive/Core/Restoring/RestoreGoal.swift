@@ -4,7 +4,7 @@ struct RestoreGoal {
   struct Target {
     var requested: Moment
     var revision: Int64
-    /// That of the history in which the revision was dated.
+    /// The digest of the history in which the revision was dated.
     var digest: UInt64?
     /// The last time up to the requested one at which the store is known to have had no later revision.
     var moment: Moment
