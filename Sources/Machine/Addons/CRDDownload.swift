@@ -17,6 +17,11 @@ struct CRDDownload {
       + "dynamic-configuration/kubernetes-crd-definition-v1.yml",
     sha256: "1d5e8558803804562238b0d4a57174aadd6d87c36e3c4c55199ebcc356a9406c")
 
+  /// A slow link is no fault, so curl judges the progress: it gives up after 30 s below 1 KiB a second.
+  private static let limits = ["--connect-timeout", "20", "--speed-limit", "1024", "--speed-time", "30"]
+  /// This only ends a curl that hangs. At the lowest accepted speed, it allows a file of 3.5 MiB.
+  private static let timeout = Duration.seconds(3600)
+
   var title: String
   /// Its name in the folder of add-ons.
   var file: String
@@ -28,10 +33,10 @@ struct CRDDownload {
   /// Returns what to tell the user, also after a failure.
   func save(in directory: String) async -> String {
     let path = "\(directory)/\(file)"
+    StandardError.print("Downloading the CRDs of \(title)")
     do {
       let text = try await Program("curl").run(
-        ["-fsSL", "--proto", "=https", "--connect-timeout", "20", "--speed-time", "30", url],
-        timeout: .seconds(3600))
+        ["-fsSL", "--proto", "=https"] + Self.limits + [url], timeout: Self.timeout)
       try SmallFile.replace(path, with: verified(Array(text.utf8)))
       return "The CRDs of \(title) are in \(path)."
     } catch {

@@ -42,6 +42,8 @@ package struct ClusterBackup: Sendable {
   private let passphrase: String?
   private let manifest: BackupManifest
   private let sha256: [UInt8]
+  /// Nil until `inspect` has prepared them. A restore that resumes after an interruption does not call that.
+  private var trialEdits: Edits?
 
   /// With the masters of the time of the backup.
   package var settings: ClusterSettings { manifest.settings }
@@ -80,9 +82,15 @@ package struct ClusterBackup: Sendable {
     }
   }
 
-  /// Describes the objects that the backup's own keys cannot read, if there are any.
-  package func unreadableObjects(on layout: MachineLayout) async throws -> String? {
-    try await withContents(on: layout) { try $0.census(SnapshotCodec(manifest)).problem }
+  /// Describes the objects that the backup's own keys cannot read, if there are any. It also prepares a trial's edits,
+  /// which saves unpacking the backup again. If that fails, `restoreStore` reports why.
+  package mutating func inspect(on layout: MachineLayout) async throws -> String? {
+    let (codec, isTrial) = (try SnapshotCodec(manifest), isTrial)
+    let found = try await withContents(on: layout) { contents -> (problem: String?, edits: Edits?) in
+      (try contents.census(codec).problem, isTrial ? try? Self.isolation(of: contents, codec) : nil)
+    }
+    trialEdits = found.edits
+    return found.problem
   }
 
   private func withContents<Value: Sendable>(
@@ -114,11 +122,13 @@ package struct ClusterBackup: Sendable {
   }
 
   private func isolation(on layout: MachineLayout) async throws -> Edits {
-    let codec = try SnapshotCodec(manifest)
-    let edited = try await withContents(on: layout) { contents in
-      try contents.pairs(under: TrialIsolation.editedPrefixes(under: codec.prefix)).map {
-        (key: $0, value: try TrialIsolation.isolated($1, key: Array($0.utf8), codec: codec))
-      }
+    if let trialEdits { return trialEdits }
+    return try await withContents(on: layout) { try Self.isolation(of: $0, SnapshotCodec(manifest)) }
+  }
+
+  private static func isolation(of contents: SnapshotContents, _ codec: SnapshotCodec) throws -> Edits {
+    let edited = try contents.pairs(under: TrialIsolation.editedPrefixes(under: codec.prefix)).map {
+      (key: $0, value: try TrialIsolation.isolated($1, key: Array($0.utf8), codec: codec))
     }
     return Edits(
       removedPrefixes: TrialIsolation.droppedPrefixes(under: codec.prefix),

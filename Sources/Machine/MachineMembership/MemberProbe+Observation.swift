@@ -112,14 +112,7 @@ extension MemberProbe {
 
   private static func readStatus(_ client: EtcdClient) async -> Status? {
     guard let status = try? await client.status() else { return nil }
-    let response = try? await client.onLoop { loop in
-      let promise = loop.eventLoop.makePromise(of: ByteBuffer.self)
-      loop.call(RPC(path: MemberDiagnostics.path, kind: .unary), ByteBuffer(), kind: .read) {
-        promise.completeWith($0.mapError { $0 as any Error })
-      }
-      return promise.futureResult
-    }.get()
-    let diagnostics = response.flatMap { try? MemberDiagnostics(decoding: Array($0.readableBytesView)) }
+    let diagnostics = try? await client.diagnostics()
     return Status(
       id: status.header.memberID, leader: status.leader, isLearner: status.isLearner, errors: status.errors,
       peers: diagnostics?.peers.filter(\.isConnected).map(\.id))

@@ -10,19 +10,6 @@ extension SharedFlags {
 
   private var hasFormerValues: Bool { Self.formerDefaults.allSatisfy(self[.apiserver].contains) }
 
-  /// What the servers get. A pod does not show whether its toleration of 300 s was chosen, so the controller manager is
-  /// then told to wait as long as upstream: 50 s until the node is not ready, and the toleration.
-  package var inEffect: SharedFlags {
-    var flags = withoutFormerDefaults
-    let delay = "--lost-node-eviction-delay"
-    if self[.apiserver].contains("--default-unreachable-toleration-seconds=300"),
-      !self[.controllerManager].contains(where: { $0.hasPrefix(delay) })
-    {
-      flags[.controllerManager].append(delay + "=350s")
-    }
-    return flags
-  }
-
   /// The flags from which a change of the tolerations starts.
   package var withoutFormerDefaults: SharedFlags {
     guard hasFormerValues, !self[.controllerManager].contains(where: { $0.hasPrefix(Self.marker) }) else {

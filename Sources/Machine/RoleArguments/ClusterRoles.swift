@@ -147,9 +147,16 @@ package struct ClusterRoles: Sendable {
     }
   }
 
+  /// Returns the `--lost-node-eviction-delay` that a chosen default toleration needs, if any.
+  ///
+  /// A pod does not show whether its toleration of 300 s was chosen, so it would leave a lost node early. The controller
+  /// manager is therefore told to wait as long as upstream: 50 s until the node is not ready, and then the toleration.
+  package static func lostNodeDelay(forToleration toleration: Duration?) -> String? {
+    toleration == .seconds(300) ? "350s" : nil
+  }
+
   private var controllerManager: [String] {
-    // A chosen toleration of 300 s looks like the default, with which pods would leave a lost node early.
-    let lostNodeDelay: String? = evictionDelay == Duration.seconds(300) ? "350s" : nil
+    let lostNodeDelay = Self.lostNodeDelay(forToleration: evictionDelay)
     let flags = commandLine([
       "use-service-account-credentials": "true", "service-account-private-key-file": credentials + "/sa.key",
       "root-ca-file": caFile, "cluster-signing-cert-file": hasCAKey ? caFile : nil,

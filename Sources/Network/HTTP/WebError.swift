@@ -34,9 +34,13 @@ package struct ConnectError: Hashable, Sendable, CustomStringConvertible {
 
   package var description: String { target.map { "\($0): \(reason)" } ?? reason }
 
+  package var goText: String? { cause.goText }
+}
+
+extension ConnectionFailure {
   /// The cause in the words of Go's network library, which users search for.
   package var goText: String? {
-    switch cause {
+    switch self {
     case .refused: "connect: connection refused"
     case .noRouteToHost: "connect: no route to host"
     case .networkUnreachable: "connect: network is unreachable"

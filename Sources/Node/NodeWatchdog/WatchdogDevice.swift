@@ -14,7 +14,7 @@ package struct WatchdogDevice: Sendable {
   private static let getTimeout: UInt = 0x8004_5707
   private static let magicClose: Int32 = 0x100
 
-  private let descriptor: Int32
+  let descriptor: Int32
   /// In seconds, as the driver reports it.
   let timeout: Int
 

@@ -17,6 +17,8 @@ struct ElectionObserver: Sendable {
   }
 
   static let period: Duration = .milliseconds(2)
+  /// Reports show tenths of a millisecond.
+  private static let maxClockErrorNanoseconds: UInt64 = 50_000
 
   let survivors: StoreAccess
   let formerLeader: UInt64
@@ -27,20 +29,28 @@ struct ElectionObserver: Sendable {
   /// Returns the members' own times, once one of them knows another leader, or at `end`.
   func readRecords(until end: NIODeadline) async -> Observation {
     while true {
+      let before = Self.clockOffset
       let changes = await diagnostics().flatMap(\.leaderChanges)
-      // The members run on this machine, so their wall clock is this one.
-      let offset = NIODeadline.now().uptimeNanoseconds &- Clocks.realtimeNanoseconds()
-      let observation = Self.observation(of: changes, after: formerTerm, clockOffset: offset)
+      let observation = Self.observation(of: changes, after: formerTerm, clockOffsets: (before, Self.clockOffset))
       if observation.elected != nil || .now() >= end { return observation }
       try? await Task.sleep(for: .milliseconds(100))
     }
   }
 
+  /// What turns a time of the wall clock into an uptime. The members run on this machine, so they have the same.
+  private static var clockOffset: UInt64 { NIODeadline.now().uptimeNanoseconds &- Clocks.realtimeNanoseconds() }
+
   /// Takes the earliest suspicion and election that ended `term`. A leader that hands over is never suspected.
-  static func observation(of changes: [LeaderChange], after term: UInt64, clockOffset: UInt64) -> Observation
-  {
+  ///
+  /// A member records uptimes, and converts them to the wall clock as it responds. If the offsets from before and after
+  /// the requests differ, the clock was set meanwhile. The result is then empty, so that the caller asks again.
+  static func observation(
+    of changes: [LeaderChange], after term: UInt64, clockOffsets: (before: UInt64, after: UInt64)
+  ) -> Observation {
+    let step = Int64(bitPattern: clockOffsets.after &- clockOffsets.before)
+    guard step.magnitude <= maxClockErrorNanoseconds else { return Observation() }
     func time(_ wallClock: UInt64?) -> NIODeadline? {
-      wallClock.map { .uptimeNanoseconds($0 &+ clockOffset) }
+      wallClock.map { .uptimeNanoseconds($0 &+ clockOffsets.after) }
     }
     let changes = changes.filter { $0.old?.term == term }
     let first = changes.min { $0.elected ?? .max < $1.elected ?? .max }
@@ -53,14 +63,7 @@ struct ElectionObserver: Sendable {
     var reports: [MemberDiagnostics] = []
     for survivor in survivors.endpoints {
       let result = await ClusterSurvey.withClient(survivors.to([survivor]), .seconds(2)) { client in
-        let response = try? await client.onLoop { loop in
-          let promise = loop.eventLoop.makePromise(of: ByteBuffer.self)
-          loop.call(RPC(path: MemberDiagnostics.path, kind: .unary), ByteBuffer(), kind: .read) {
-            promise.completeWith($0.mapError { $0 as any Error })
-          }
-          return promise.futureResult
-        }.get()
-        return response.flatMap { try? MemberDiagnostics(decoding: Array($0.readableBytesView)) }
+        try? await client.diagnostics()
       }
       if case .success(let report?) = result { reports.append(report) }
     }

@@ -6,6 +6,7 @@ import Host
 import MemberHealth
 import NIOCore
 import Sockets
+import StoreAdministration
 import SwiftProtobuf
 
 /// Asks one endpoint for its samples, one at a time, over a connection that it keeps.
@@ -51,7 +52,7 @@ actor MemberProbe {
     let time = Int64(millisecondsOf: Clocks.realtimeNanoseconds())
     var sample = MemberSample(status, diagnostics: await diagnostics(client), at: time)
     if listsMembers,
-      let response = try? await Self.call(RPC.Cluster.memberList, client, seconds: timeoutSeconds),
+      let response = try? await client.read(RPC.Cluster.memberList, timeoutSeconds: timeoutSeconds),
       let list = try? ProtobufBytes.decode(Etcdserverpb_MemberListResponse.self, response)
     {
       sample.members = list.members.prefix(StoreModel.maxMembers).map { member in
@@ -75,7 +76,7 @@ actor MemberProbe {
       guard Self.asksForLogin(error) else { throw error }
     }
     let client = try await connectedClient()
-    let response = try await Self.call(RPC.Auth.authStatus, client, seconds: Self.loginSeconds)
+    let response = try await client.read(RPC.Auth.authStatus, timeoutSeconds: Self.loginSeconds)
     return try ProtobufBytes.decode(Etcdserverpb_AuthStatusResponse.self, response).header.clusterID
   }
 
@@ -89,7 +90,7 @@ actor MemberProbe {
   private func status(seconds: Int64) async throws(CallFailure) -> Etcdserverpb_StatusResponse {
     let client = try await connectedClient()
     do throws(CallFailure) {
-      let response = try await Self.call(RPC.Maintenance.status, client, seconds: seconds)
+      let response = try await client.read(RPC.Maintenance.status, timeoutSeconds: seconds)
       return try ProtobufBytes.decode(Etcdserverpb_StatusResponse.self, response)
     } catch {
       // A client backs off from a dead endpoint, which would hide the reason and delay the news of a restart.
@@ -113,33 +114,9 @@ actor MemberProbe {
     }
   }
 
-  /// Sends an empty request. The client's own timeout is longer, so that a slow login goes on after this one.
-  private static func call(_ rpc: RPC, _ client: EtcdClient, seconds: Int64)
-    async throws(CallFailure) -> ByteBuffer
-  {
-    do {
-      return try await client.onLoop { loop in
-        let promise = loop.eventLoop.makePromise(of: ByteBuffer.self)
-        let timer = loop.eventLoop.scheduleTask(in: .seconds(seconds)) {
-          let status = GRPCStatus(.deadlineExceeded, "no response within \(seconds) s")
-          promise.fail(CallFailure(status, isSurelyUndone: false))
-        }
-        loop.call(rpc, ByteBuffer(), kind: .read) { result in
-          timer.cancel()
-          promise.completeWith(result.mapError { $0 as any Error })
-        }
-        return promise.futureResult
-      }.get()
-    } catch {
-      throw error as? CallFailure ?? CallFailure(GRPCStatus(.cancelled, "\(error)"), isSurelyUndone: true)
-    }
-  }
-
   private func diagnostics(_ client: EtcdClient) async -> Result<MemberDiagnostics, Problem> {
     do {
-      let response = try await Self.call(
-        RPC(path: MemberDiagnostics.path, kind: .unary), client, seconds: timeoutSeconds)
-      return .success(try MemberDiagnostics(decoding: Array(response.readableBytesView)))
+      return .success(try await client.diagnostics(timeoutSeconds: timeoutSeconds))
     } catch let failure as CallFailure {
       switch failure.status.code {
       case .unimplemented: return .failure(Problem(text: "etcd, or an older Tern"))

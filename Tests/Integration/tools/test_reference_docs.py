@@ -19,6 +19,12 @@ def test_the_flag_reference_is_current():
     assert done.returncode == 0, done.stderr
 
 
+def test_the_phrases_of_support_bundles_are_current():
+    command = [ROOT / "scripts/generate-message-phrases", "--check"]
+    done = subprocess.run(command, capture_output=True, text=True)
+    assert done.returncode == 0, done.stderr
+
+
 def test_each_default_gate_is_listed_once():
     page = (ROOT / "docs/reference/differences.md").read_text()
     section = page.split("\n## Feature gates")[1].split("\n#")[0]

@@ -1,4 +1,5 @@
 import KubeObject
+import MachineService
 import MachineState
 import Testing
 

@@ -162,10 +162,10 @@ private func refusal(_ restore: @autoclosure () throws -> SimulatedBucket.Restor
   }
 
   @Test(arguments: [nil, moment(55)])
-  func `a drill that the original has outlasted needs no choice`(target: Moment?) throws {
+  func `a temporary copy that the original has outlasted needs no choice`(target: Moment?) throws {
     let goal = try fork(originalTo: 200).restore(to: target).goal
 
-    #expect(goal.timeline == 9000 && goal.warnings.joined().contains("50000 counts as a drill"))
+    #expect(goal.timeline == 9000 && goal.warnings.joined().contains("50000 counts as a temporary copy"))
   }
 
   @Test(arguments: [100, 200] as [Int64])
@@ -174,7 +174,7 @@ private func refusal(_ restore: @autoclosure () throws -> SimulatedBucket.Restor
 
     let text = refusal(try bucket.restore(to: moment(55)))
 
-    #expect(text.contains("may be a drill") && text.contains("--timeline 50000 "))
+    #expect(text.contains("may be a temporary copy") && text.contains("--timeline 50000 "))
     #expect(try bucket.restore(to: moment(55), timeline: 50_000).revision == 25)
   }
 

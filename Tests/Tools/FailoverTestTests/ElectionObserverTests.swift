@@ -17,8 +17,17 @@ import Testing
       change(from: 4, suspected: nil, elected: 15),
     ]
 
-    let seen = ElectionObserver.observation(of: changes, after: 4, clockOffset: 100)
+    let seen = ElectionObserver.observation(of: changes, after: 4, clockOffsets: (100, 100))
 
     #expect([seen.suspected, seen.elected].map { $0?.uptimeNanoseconds } == [110, 115] && seen.leader == 2)
+  }
+
+  @Test(arguments: [0, 2_000_000] as [UInt64])
+  func `times are discarded if the clock was set during the requests`(offset: UInt64) {
+    let changes = [change(from: 4, suspected: 10, elected: 16)]
+
+    let seen = ElectionObserver.observation(of: changes, after: 4, clockOffsets: (1_000_000, offset))
+
+    #expect(seen.suspected == nil && seen.elected == nil)
   }
 }

@@ -3,15 +3,37 @@ package import KubeAccess
 package import KubeObject
 internal import KubeSchema
 
-/// The budgets that stand over pods, which an eviction asks and takes from.
+/// An eviction's access to the PodDisruptionBudgets.
 package protocol DisruptionBudgets: Sendable {
-  /// Those of the pod's namespace whose selector matches it, in their storage version.
-  func covering(_ pod: JSONValue) async throws(APIStatus) -> [JSONValue]
+  /// Returns the latest versions, so that a budget protects its pods as soon as it is created.
+  func all(in namespace: String) async throws(APIStatus) -> [JSONValue]
+  func registry() throws(APIStatus) -> Registry
+}
+
+extension DisruptionBudgets {
+  fileprivate func covering(_ pod: JSONValue) async throws(APIStatus) -> [JSONValue] {
+    let labels = pod.labels
+    return try await all(in: pod.namespace).filter { budget in
+      // A missing selector matches no pod, and an empty one matches all.
+      guard let spec = budget.at("spec", "selector"), let selector = try? LabelSelector(spec) else {
+        return false
+      }
+      return selector.matches { labels[$0]?.string }
+    }
+  }
+
   /// Takes one disruption from the budget, by changing its status.
-  func take(
-    _ name: String, namespace: String, options: WriteOptions,
-    _ change: @escaping @Sendable (JSONValue) throws(APIStatus) -> JSONValue
-  ) async throws(APIStatus)
+  fileprivate func take(from name: String, for pod: ObjectScope, options: WriteOptions, now: Timestamp)
+    async throws(APIStatus)
+  {
+    let registry = try registry()
+    let scope = ObjectScope(registry.codec.served, subresource: "status", namespace: pod.namespace, name: name)
+    let call = WriteCall(scope, options: options, user: .server, manager: "tern")
+    _ = try await registry.guaranteedUpdate(call) { (current) async throws(APIStatus) -> JSONValue in
+      guard let current else { throw scope.notFound() }
+      return try Registry.disrupt(current, pod: pod.name, now: now)
+    }
+  }
 }
 
 extension DeleteOptions {
@@ -47,10 +69,7 @@ extension Registry {
       if options.isDryRun {
         _ = try Self.disrupt(budget, pod: scope.name, now: now)
       } else {
-        try await budgets.take(name, namespace: scope.namespace, options: options.ofSideEffects) {
-          (current) throws(APIStatus) in
-          try Self.disrupt(current, pod: scope.name, now: now)
-        }
+        try await budgets.take(from: name, for: scope, options: options.ofSideEffects, now: now)
       }
     }
     options.uid = options.uid ?? pod.at("metadata", "uid")?.string
@@ -88,7 +107,7 @@ extension Registry {
     if asked.resourceVersion != nil { options.resourceVersion = try written.object(codec).resourceVersion }
   }
 
-  /// Pods that do no work any more, or go already.
+  /// Whether the pod is not running, or is already terminating.
   private static func needsNoBudget(_ pod: JSONValue) -> Bool {
     switch pod.at("status", "phase")?.string {
     case "Succeeded", "Failed", "Pending": true

@@ -41,7 +41,7 @@ package struct MachineDrain {
       StandardError.print("Cordoning \(name)")
       try await node.mark(.draining)
       try await Task.sleep(for: Self.settlingTime)
-      try await moveWorkloads(node, deadline, isForced: isForced, into: &report)
+      let evicted = try await moveWorkloads(node, deadline, isForced: isForced, into: &report)
       if let master {
         // Another master may have failed while the pods moved.
         let plan = try await observe(node, master)
@@ -49,8 +49,10 @@ package struct MachineDrain {
         report.warnings += try await handOver(master, node, to: plan.successors.first, deadline)
       }
       try await Task.sleep(for: Self.settlingTime)
-      if try await !node.read().isReady {
-        report.warnings.append("its node is not ready, so its pods may not have stopped")
+      // A node that was down during the evictions may have returned since.
+      let hasPods = try await node.pods().contains { evicted.contains($0.uid) }
+      if try await node.read().isDown || hasPods {
+        report.warnings.append("its node was lost or not ready, so its pods may not have stopped")
       }
       try await node.mark(.drained)
       return report
@@ -131,12 +133,14 @@ package struct MachineDrain {
     )
   }
 
+  /// Returns the UIDs of the evicted pods.
   private func moveWorkloads(
     _ node: NodeDrain, _ deadline: DrainDeadline, isForced: Bool, into report: inout DrainReport
-  ) async throws {
+  ) async throws -> Set<String> {
     // They are chosen once, because the replacement of a pod that tolerates the cordon may come here again.
     let pods = try await observe(node, nil).podsToEvict
-    try await deadline.run("Evicting its pods") { try await node.evict(Set(pods.map(\.uid))) }
+    let uids = Set(pods.map(\.uid))
+    try await deadline.run("Evicting its pods") { try await node.evict(uids) }
     report.evictedPods = pods.map(\.key.description)
     // With `externalTrafficPolicy: Local`, an address can only follow the pods.
     report.warnings += try await deadline.run(
@@ -153,6 +157,7 @@ package struct MachineDrain {
       return release.obstacles
     }
     report.warnings += lasting.map(\.escapingControlCharacters)
+    return uids
   }
 
   /// Returns warnings.
@@ -168,7 +173,7 @@ package struct MachineDrain {
       "Handing over the API's address, the Leases, its clients and the store's leadership"
     ) {
       // A machine that is off has nothing to hand over.
-      if try await !node.read().isReady, try await !master.probe().responds { return [] }
+      if try await node.read().isDown, try await !master.probe().responds { return [] }
       guard try await master.settings().drains[name] == .drained else {
         return [
           "tern.service on \(name) has not stopped its servers yet; its log names the one that it waits for"

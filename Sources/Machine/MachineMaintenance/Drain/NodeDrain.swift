@@ -63,7 +63,7 @@ struct NodeDrain {
   /// Evicts those of the pods with these UIDs that are left, and returns what each of them waits for.
   func evict(_ uids: Set<String>) async throws -> [String] {
     // A node that is down never confirms that a pod has stopped.
-    let confirms = try await read().isReady
+    let confirms = try await !read().isDown
     var obstacles: [String] = []
     for pod in try await pods() where uids.contains(pod.uid) {
       if !pod.isDeleting, let refusal = await requestEviction(of: pod) {

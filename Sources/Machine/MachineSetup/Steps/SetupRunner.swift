@@ -27,7 +27,7 @@ struct SetupRunner {
   private let machine: Machine
   private let user: ServiceUser
   private let record: SetupRecord
-  private let backup: ClusterBackup?
+  private var backup: ClusterBackup?
   /// Empty except for a join.
   private var invitation = MachineSetup.Invitation(servers: [], pins: [], tokens: [])
   private var replaced: String?
@@ -157,11 +157,13 @@ struct SetupRunner {
     report.notes.append(SetupReport.note(onMasters: masters.map(\.name)))
   }
 
-  private func checkMachine() async throws {
-    async let original = Self.examine(backup, on: machine)
-    var findings = await Preflight.run(
-      machine.configuration, layout: layout, settings: settings, servers: invitation.servers)
-    findings += await original
+  private mutating func checkMachine() async throws {
+    let (machine, settings, servers) = (machine, settings, invitation.servers)
+    async let preflight = Preflight.run(
+      machine.configuration, layout: machine.layout, settings: settings, servers: servers)
+    var findings = await searchForOriginal()
+    if !findings.contains(where: { $0.severity == .error }) { findings += await inspectBackup() }
+    findings = await preflight + findings
     for finding in findings where finding.severity != .ok {
       let remedy = finding.remedy.split(separator: "\n").map { "\n    " + $0 }.joined()
       StandardError.print("  \(finding.severity.rawValue): \(finding.problem).\(remedy)")
@@ -174,21 +176,32 @@ struct SetupRunner {
     }
   }
 
-  /// Unreadable objects are only a warning, because this backup may be all that is left.
-  private static func examine(_ backup: ClusterBackup?, on machine: Machine) async -> [Finding] {
-    guard let backup else { return [] }
-    let servers = backup.isTrial ? [] : await machine.runningServers(of: backup.settings, keys: backup.keys)
-    guard servers.isEmpty else {
+  private func searchForOriginal() async -> [Finding] {
+    guard let backup, !backup.isTrial else { return [] }
+    let states = await machine.originalServers(of: backup.settings, keys: backup.keys)
+    func hosts(_ state: OriginalProbe.State) -> String {
+      states.filter { $0.value == state }.map(\.key.host).sorted().joined(separator: ", ")
+    }
+    if states.values.contains(.running) {
       let remedy = """
         A second one would take its addresses, nodes and volumes. To replace it, stop tern.service on all its masters.
         For a copy that is safe beside it, pass --trial. `tern backup verify` tests a backup, and starts nothing.
         If another cluster has that address now, hide it during the restore with `ip route add unreachable ADDRESS`.
         """
-      let hosts = servers.map(\.host).joined(separator: ", ")
-      return [Finding(.error, "backup", "the backup's cluster is running, at \(hosts)", remedy: remedy)]
+      return [Finding(.error, "backup", "the backup's cluster is running, at \(hosts(.running))", remedy: remedy)]
     }
+    guard states.values.contains(.silent) else { return [] }
+    return [
+      Finding(
+        .warning, "backup", "no response came in time from \(hosts(.silent)), so the backup's cluster counts as gone",
+        remedy: "If it still runs, as behind a firewall, stop tern.service on all its masters now.")
+    ]
+  }
+
+  /// Unreadable objects are only a warning, because this backup may be all that is left.
+  private mutating func inspectBackup() async -> [Finding] {
     do {
-      guard let problem = try await backup.unreadableObjects(on: machine.layout) else { return [] }
+      guard let problem = try await backup?.inspect(on: machine.layout) else { return [] }
       return [
         Finding(
           .warning, "backup", problem, remedy: "Add their key to \(machine.layout.encryptionFile) afterwards."

@@ -7,6 +7,7 @@ internal import Kubelet
 internal import NIOCore
 internal import NIOPosix
 internal import PodEnvironment
+internal import Sockets
 
 /// Runs the probes and hooks of one container. A failure has the reason `probeError` if it says nothing about the container.
 struct Prober: Sendable {
@@ -112,7 +113,7 @@ struct Prober: Sendable {
         .connect(host: host, port: port).get()
       channel.close(promise: nil)
     } catch {
-      throw RuntimeFailure("dial tcp \(host):\(port): \(Self.cause(ofConnectError: "\(error)"))")
+      throw RuntimeFailure("dial tcp \(host):\(port): \(ConnectionFailure(error).goText ?? "\(error)")")
     }
   }
 
@@ -184,13 +185,5 @@ struct Prober: Sendable {
       default: "\(error)"
       }
     return RuntimeFailure("Get \"\(url)\": \(cause)")
-  }
-
-  /// NIO's descriptions list every attempt, and are too long for an event.
-  private static func cause(ofConnectError text: String) -> String {
-    let lowercased = text.lowercased()
-    if lowercased.contains("connection refused") { return "connect: connection refused" }
-    if lowercased.contains("no route to host") { return "connect: no route to host" }
-    return lowercased.contains("timeout") || lowercased.contains("timed out") ? "i/o timeout" : text
   }
 }

@@ -123,7 +123,7 @@ extension MemoryAPIServer {
     guard
       let served = BuiltInResources.resource(GroupResource(group: "policy", resource: "poddisruptionbudgets"))
     else { throw .noSuchPath }
-    let budgets = StoredBudgets(store: store, served: served, registry: registry(served))
+    let budgets = MemoryBudgets(store: store, served: served, writer: registry(served))
     let (registry, call) = (registry(scope.served), call(scope, user))
     let options = deleteOptions(body["deleteOptions"] ?? [:])
     let pod = ObjectScope(scope.served, namespace: scope.namespace, name: scope.name)

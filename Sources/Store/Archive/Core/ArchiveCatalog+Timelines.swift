@@ -9,7 +9,7 @@ extension ArchiveCatalog {
     case superseded
     /// Both have grown, as when a cluster runs beside its restored copy.
     case ranBeside
-    /// It went on well past the end of the later one, which was therefore a drill.
+    /// It went on well past the end of the later one, which was therefore a temporary copy.
     case outlasted
 
     var wentOn: Bool { self != .ended }
@@ -51,7 +51,7 @@ extension ArchiveCatalog {
 
   /// Returns the timeline that has the cluster's latest state, and throws if that is open to doubt.
   func latestTimeline() throws(CommandFailure) -> Int64 {
-    let open = withoutDrills(timelines).filter { timeline in
+    let open = withoutCopies(timelines).filter { timeline in
       !timelines.contains { fate(of: timeline, after: $0)?.isReplaced == true }
     }
     guard open.count == 1, let latest = open.first else {
@@ -63,7 +63,7 @@ extension ArchiveCatalog {
     return latest
   }
 
-  func withoutDrills(_ candidates: [Int64]) -> [Int64] {
+  func withoutCopies(_ candidates: [Int64]) -> [Int64] {
     candidates.filter { timeline in !candidates.contains { fate(of: $0, after: timeline) == .outlasted } }
   }
 

@@ -20,6 +20,18 @@ import Testing
     #expect(found.warnings == ["volume kubernetes.io/csi/d^logs is still in use by a pod that stays"])
   }
 
+  @Test(arguments: [("avoided", false), ("lost", true)])
+  func `a silent node that is still ready is waited for until it is lost`(label: String, isDown: Bool) {
+    var node = Node()
+    node.status.conditions = [NodeCondition.with { ($0.type, $0.status) = ("Ready", .true) }]
+    node.status.volumesInUse = ["kubernetes.io/csi/d^db"]
+
+    node.metadata.labels["tern.dev/silent"] = label
+
+    #expect(node.isDown == isDown)
+    #expect(VolumeRelease(node, staying: []).obstacles.isEmpty == isDown)
+  }
+
   @Test func `an unreachable node is not waited for`() {
     let found = release(readiness: .unknown)
 

@@ -11,7 +11,7 @@ final class ArchiveSimulation {
   enum Fault: CaseIterable {
     case clockStep, rollback, takeover, brokenWatch, compaction, outage, corruption
     /// A restored copy, or a clone of the disks, archives to the same URL for a while.
-    case drill, clone
+    case restoredCopy, clone
   }
 
   /// What the seeds together must reach, or the checks would show little.
@@ -111,7 +111,7 @@ final class ArchiveSimulation {
     if random.chance(0.15) { images.append(clusters[0].store) }
     guard let image = random.chance(0.5) ? images.last : images.randomElement(using: &random) else { return }
     if strikes(.rollback, 0.01) { try rollBack(to: image) }
-    if strikes(.drill, 0.008) { startCopy(of: image, isRestored: true) }
+    if strikes(.restoredCopy, 0.008) { startCopy(of: image, isRestored: true) }
     if strikes(.clone, 0.008) { startCopy(of: image, isRestored: false) }
   }
 
@@ -157,10 +157,10 @@ final class ArchiveSimulation {
       // A refusal needs its cause among the faults. Above all, the hash must not hide a mistake of the archiver.
       let causes = [
         "is ambiguous": mayStrike(.clockStep, .rollback, .clone),
-        "side by side": mayStrike(.drill, .rollback, .clone),
+        "side by side": mayStrike(.restoredCopy, .rollback, .clone),
         "another history": mayStrike(.rollback, .clone), "two stores": mayStrike(.rollback, .clone),
         "own hash": mayStrike(.rollback, .clone), "corrupt": mayStrike(.corruption),
-        "has a gap": mayStrike(.compaction, .corruption, .takeover, .rollback, .clone, .drill),
+        "has a gap": mayStrike(.compaction, .corruption, .takeover, .rollback, .clone, .restoredCopy),
       ]
       for (words, isPossible) in causes where !isPossible {
         try check(!refusal.description.contains(words), "a restore fails without a cause: \(refusal)")
@@ -173,7 +173,7 @@ final class ArchiveSimulation {
   private func checkRecovery() throws {
     let store = clusters[0].store
     try check(
-      mayStrike(.rollback, .clone, .drill) || truth.keep.count == 1, "a timeline has begun without a cause")
+      mayStrike(.rollback, .clone, .restoredCopy) || truth.keep.count == 1, "a timeline has begun without a cause")
     for timeline in [store.lineage?.timeline, nil] {
       do {
         let restored = try bucket.restore(timeline: timeline)

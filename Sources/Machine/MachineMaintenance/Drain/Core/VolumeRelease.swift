@@ -15,7 +15,7 @@ struct VolumeRelease {
       let text = "volume \(name) is still in use"
       if suffixes.contains(where: name.hasSuffix) {
         warnings.append(text + " by a pod that stays")
-      } else if node.isUnreachable {
+      } else if node.isUnreachable || node.silence == .lost {
         warnings.append(text + ", and the node is unreachable")
       } else {
         obstacles.append(text)

@@ -45,7 +45,7 @@ struct GoalSearch {
     }
     let begun = clocks.map { (clock: $0, targets: $0.targets) }.filter { !$0.targets.isEmpty }
     let running = begun.filter(\.clock.reachesMoment).map(\.clock.timeline)
-    let rivals = catalog.withoutDrills(running)
+    let rivals = catalog.withoutCopies(running)
     guard rivals.count <= 1 else {
       throw catalog.choice(among: rivals, because: "several timelines ran side by side at \(moment)")
     }
@@ -59,7 +59,7 @@ struct GoalSearch {
     guard timeline != nil || originals.isEmpty else {
       throw catalog.choice(
         among: originals + [clock.timeline],
-        because: "only timeline \(clock.timeline) has \(moment), and it may be a drill")
+        because: "only timeline \(clock.timeline) has \(moment), and it may be a temporary copy")
     }
     let chosen = targets.filter { $0.revision == revision ?? $0.revision }
     guard chosen.count == 1 else {
@@ -82,7 +82,7 @@ struct GoalSearch {
       bases: backups.filter { $0.last <= target?.revision ?? .max }.reversed())
     guard !goal.bases.isEmpty else { throw tooEarly(backups.first?.time ?? firstMoment) }
     goal.warnings = others.filter { catalog.fate(of: timeline, after: $0) == .outlasted }.map {
-      "timeline \($0) counts as a drill, because timeline \(timeline) went on after it. For that one, pass --timeline."
+      "timeline \($0) counts as a temporary copy, because timeline \(timeline) went on after it. For that one, pass --timeline."
     }
     for other in others where catalog.fate(of: other, after: timeline) == .superseded {
       goal.warnings.append(
