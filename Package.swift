@@ -374,7 +374,7 @@ let moduleTable = """
     KubeObject KubeSchema KubeTypes Logging Metrics NIOCore NIOPosix Primitives Sockets
   Sources/Node/ContainerRuntime: Bytes CLinux CRI ContainerStatistics CredentialProviders DequeModule
     DeviceAllocation DevicePlugins HTTP HTTP2 Host KubeHelpers KubeObject KubeTypes Kubelet Logging Metrics
-    NIOCore NIOPosix PKI PodEnvironment Primitives Programs ProtobufRPC SwiftProtobuf TLS Timing
+    NIOCore NIOPosix PKI PodEnvironment Primitives Programs ProtobufRPC Sockets SwiftProtobuf TLS Timing
   Sources/Node/ContainerStatistics: Metrics
   Sources/Node/CredentialProviders: ComponentConfig Host KubeObject KubeTypes Logging PodEnvironment
     Subprocess SystemPackage Timing
@@ -455,7 +455,8 @@ let moduleTable = """
   Sources/Store/SnapshotFile: COpenSSL Primitives
   Sources/Store/Snapshots: Bytes EtcdAPI EtcdClient HTTP2 Host Keyspace MasterProcess Member NIOCore NIOPosix
     Raft Reporting SnapshotFile StoreAuthorization StoreConfiguration SwiftProtobuf WriteAheadLog
-  Sources/Store/StoreAdministration: EtcdAPI EtcdClient HTTP2 Host NIOCore Reporting SwiftProtobuf
+  Sources/Store/StoreAdministration: EtcdAPI EtcdClient HTTP2 Host MemberHealth NIOCore Reporting
+    SwiftProtobuf
   Sources/Store/StoreAuthentication: Bytes CCrypt PKI StoreAuthorization SwiftProtobuf
   Sources/Store/StoreAuthorization: Bytes Primitives
   Sources/Store/StoreCertificates: Certificates Host PKI Primitives Reporting StoreConfiguration
@@ -484,7 +485,8 @@ let moduleTable = """
   Sources/Tools/MachineFailover: APICredentials ClusterControl ComponentHost ControllerRuntime EtcdAPI
     EtcdClient FailoverTest HTTP Host HostNetworking Images KubeClient KubeObject KubeSchema KubeTypes
     LocalNodes NIOCore NIOPosix Reporting StoreConfiguration SwiftProtobuf Timing
-  Sources/Tools/StoreMonitor: Bytes EtcdAPI EtcdClient HTTP2 Host MemberHealth NIOCore Sockets SwiftProtobuf
+  Sources/Tools/StoreMonitor: Bytes EtcdAPI EtcdClient HTTP2 Host MemberHealth NIOCore Sockets
+    StoreAdministration SwiftProtobuf
   Sources/Tools/Top: Console EtcdClient Host Reporting StoreMonitor
   Tests/APIServer/APICredentialsTests: APICredentials Bytes Host PKI TLS
   Tests/APIServer/APIServerTests: APIServer Catalog EtcdClient FailureDetection HTTP KubeAccess KubeClient
@@ -601,7 +603,8 @@ let moduleTable = """
     NIOCore NIOPosix
   Tests/Machine/MachineServiceTests: HTTP Host KubeClient KubeObject KubeTypes Logging MachineService
     MachineState NFTables NIOCore NIOPosix StoreConfiguration TestSupport
-  Tests/Machine/MachineSetupTests: Host KubeClient KubeObject MachineMembership MachineSetup MachineState
+  Tests/Machine/MachineSetupTests: Host KubeClient KubeObject MachineMembership MachineService MachineSetup
+    MachineState
   Tests/Machine/MachineUpgradeTests: KubeObject MachineMembership MachineUpgrade
   Tests/Network/CertificatesTests: Certificates Host PKI
   Tests/Network/ConnectionResetTests: ConnectionReset NIOCore RawPackets
@@ -640,6 +643,7 @@ let moduleTable = """
   Tests/Node/NodeSupervisorTests: BootstrapTokens Host KubeClient KubeObject NodeSupervisor PKI
   Tests/Node/NodeVolumesTests: CLinux HTTP2 Host KubeClient KubeObject KubeTypes Logging NIOCore NIOPosix
     NodeVolumes Programs VolumeManager
+  Tests/Node/NodeWatchdogTests: Host HostNetworking KubeObject KubeTypes NodeWatchdog SelfFencing
   Tests/Node/PluginRegistrationTests: NIOCore NIOPosix PluginRegistration TestSupport
   Tests/Node/PodEnvironmentTests: CLinux ControllerRuntime HTTP KubeClient KubeObject KubeTypes Logging
     NIOCore NIOPosix PodEnvironment TestSupport VolumeManager

@@ -54,7 +54,9 @@ extension Registry {
     var claim: ServiceClaim?
     do throws(APIStatus) {
       let prepared = try await prepare(change, of: stored, at: key, call, &claim)
-      assert(prepared.isAllowed(over: stored, isDryRun: call.options.isDryRun), "the write differs from its request")
+      assert(
+        prepared.isAllowed(over: stored, isDryRun: call.options.isDryRun),
+        "the write differs from its request")
       let attempt = try await commit(prepared, at: key, over: stored, fence: call.options.fence)
       if let claim { await finish(claim, after: attempt) }
       if configuresAdmission, case .written(let written) = attempt {

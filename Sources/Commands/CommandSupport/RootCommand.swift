@@ -26,7 +26,10 @@ extension RootCommand {
     Heartbeat.start()
     do {
       if try await first() { return }
-      try UnknownSubcommand.check(arguments ?? Array(CommandLine.arguments.dropFirst()), of: self)
+      var arguments = arguments ?? Array(CommandLine.arguments.dropFirst())
+      // kubectl, kubeadm and etcdctl have it as a subcommand.
+      if arguments == ["version"] { arguments = ["--version"] }
+      try UnknownSubcommand.check(arguments, of: self)
       let command = try await asyncParseAsRoot(arguments)
       if var command = command as? any AsyncParsableCommand {
         try await command.run()

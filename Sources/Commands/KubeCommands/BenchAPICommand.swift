@@ -75,7 +75,9 @@ struct BenchAPICommand: AsyncParsableCommand {
   @Option(help: ArgumentHelp("Length of the measurement.", valueName: "duration"))
   var duration: DurationArgument = 10
 
-  @Option(help: ArgumentHelp("Output format. JSON is one object on standard output.", valueName: "format"))
+  @Option(
+    name: .shortAndLong,
+    help: ArgumentHelp("Output format. JSON is one object on standard output.", valueName: "format"))
   var output = OutputFormat.text
 
   func validate() throws {

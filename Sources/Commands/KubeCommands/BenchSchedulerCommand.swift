@@ -51,7 +51,9 @@ struct BenchSchedulerCommand: ParsableCommand {
   @Option(help: ArgumentHelp("KubeSchedulerConfiguration file.", valueName: "file"), completion: .file())
   var config: String?
 
-  @Option(help: ArgumentHelp("Output format. JSON is one object on standard output.", valueName: "format"))
+  @Option(
+    name: .shortAndLong,
+    help: ArgumentHelp("Output format. JSON is one object on standard output.", valueName: "format"))
   var output = OutputFormat.text
 
   func validate() throws {

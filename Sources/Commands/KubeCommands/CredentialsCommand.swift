@@ -23,7 +23,7 @@ struct CredentialsCommand: ParsableCommand {
   @Option(help: ArgumentHelp("URL of the API server in the kubeconfigs.", valueName: "url"))
   var server = "https://127.0.0.1:6443"
 
-  @Option(help: ArgumentHelp("Output format.", valueName: "format"))
+  @Option(name: .shortAndLong, help: ArgumentHelp("Output format.", valueName: "format"))
   var output = OutputFormat.text
 
   func run() throws {

@@ -62,7 +62,9 @@ struct ImageCommand: ParsableCommand {
 
     @OptionGroup var targets: ImageTargets
 
-    @Option(help: ArgumentHelp("Output format. JSON is one array on standard output.", valueName: "format"))
+    @Option(
+      name: .shortAndLong,
+      help: ArgumentHelp("Output format. JSON is one array on standard output.", valueName: "format"))
     var output = OutputFormat.text
 
     func run() async throws {

@@ -42,7 +42,9 @@ struct KubeconfigCommand: ParsableCommand {
     completion: .directory)
   var certDir: String?
 
-  @Option(help: ArgumentHelp("Output format. JSON has the kubeconfig and its expiry.", valueName: "format"))
+  @Option(
+    name: .shortAndLong,
+    help: ArgumentHelp("Output format. JSON has the kubeconfig and its expiry.", valueName: "format"))
   var output = OutputFormat.text
 
   func run() throws {

@@ -35,7 +35,7 @@ struct TokenCommand: AsyncParsableCommand {
       completion: .file())
     var kubeconfig: String?
 
-    @Option(help: ArgumentHelp("Output format.", valueName: "format"))
+    @Option(name: .shortAndLong, help: ArgumentHelp("Output format.", valueName: "format"))
     var output = OutputFormat.text
 
     /// Whether `tern init` or `tern join` has set up this machine.

@@ -21,7 +21,9 @@ struct TopCommand: AsyncParsableCommand {
   @Flag(help: "Print one report and exit, also on a terminal.")
   var once = false
 
-  @Option(help: ArgumentHelp("Output format. JSON is one object on standard output.", valueName: "format"))
+  @Option(
+    name: .shortAndLong,
+    help: ArgumentHelp("Output format. JSON is one object on standard output.", valueName: "format"))
   var output = OutputFormat.text
 
   func run() async throws {

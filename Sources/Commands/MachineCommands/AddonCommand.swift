@@ -30,7 +30,7 @@ struct AddonCommand: AsyncParsableCommand {
       }
     }
 
-    @Option(help: ArgumentHelp("Output format.", valueName: "format"))
+    @Option(name: .shortAndLong, help: ArgumentHelp("Output format.", valueName: "format"))
     var output = OutputFormat.text
 
     func run() async throws {

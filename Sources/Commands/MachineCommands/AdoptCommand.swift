@@ -30,7 +30,7 @@ struct AdoptCommand: AsyncParsableCommand {
   @Option(help: ArgumentHelp("Time for the machine to come back.", valueName: "duration"))
   var timeout: DurationArgument = 300
 
-  @Option(help: ArgumentHelp("Output format.", valueName: "format"))
+  @Option(name: .shortAndLong, help: ArgumentHelp("Output format.", valueName: "format"))
   var output = OutputFormat.text
 
   func validate() throws {

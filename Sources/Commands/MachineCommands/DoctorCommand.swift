@@ -35,7 +35,9 @@ struct DoctorCommand: AsyncParsableCommand {
       "Comma-separated API servers that a machine that has not joined should reach.", valueName: "urls"))
   var servers: String?
 
-  @Option(help: ArgumentHelp("Output format. JSON is one object on standard output.", valueName: "format"))
+  @Option(
+    name: .shortAndLong,
+    help: ArgumentHelp("Output format. JSON is one object on standard output.", valueName: "format"))
   var output = OutputFormat.text
 
   @Option(

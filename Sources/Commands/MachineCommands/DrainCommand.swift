@@ -61,7 +61,7 @@ struct DrainOptions: ParsableArguments {
   @Option(help: ArgumentHelp("Time after which it gives up waiting.", valueName: "duration"))
   var timeout: DurationArgument = 300
 
-  @Option(help: ArgumentHelp("Output format.", valueName: "format"))
+  @Option(name: .shortAndLong, help: ArgumentHelp("Output format.", valueName: "format"))
   var output = OutputFormat.text
 
   func validate() throws {

@@ -8,8 +8,10 @@ package enum MachineCommands {
     BackupCommand.self, RecoverCommand.self,
     ResetCommand.self, DoctorCommand.self, SettingsCommand.self, AddonCommand.self, MoveCommand.self,
     AdoptCommand.self,
-    MachineCommand.self, WatchdogCommand.self,
   ]
+
+  /// The subcommands that systemd starts.
+  package static let roles: [any ParsableCommand.Type] = [MachineCommand.self, WatchdogCommand.self]
 
   package static let member: any ParsableCommand.Type = MachineMemberCommand.self
 }

@@ -41,7 +41,7 @@ struct MoveCommand: AsyncParsableCommand {
     transform: SetupOptions.address)
   var address: IPAddress?
 
-  @Option(help: ArgumentHelp("Output format.", valueName: "format"))
+  @Option(name: .shortAndLong, help: ArgumentHelp("Output format.", valueName: "format"))
   var output = OutputFormat.text
 
   func run() async throws {

@@ -51,7 +51,7 @@ struct RecoverCommand: AsyncParsableCommand {
       valueName: "duration"))
   var timeout: DurationArgument = 12
 
-  @Option(help: ArgumentHelp("Output format.", valueName: "format"))
+  @Option(name: .shortAndLong, help: ArgumentHelp("Output format.", valueName: "format"))
   var output = OutputFormat.text
 
   func validate() throws {

@@ -37,7 +37,7 @@ struct ResetCommand: AsyncParsableCommand {
   @Flag(help: "Go on although the cluster or the container runtime does not respond.")
   var force = false
 
-  @Option(help: ArgumentHelp("Output format.", valueName: "format"))
+  @Option(name: .shortAndLong, help: ArgumentHelp("Output format.", valueName: "format"))
   var output = OutputFormat.text
 
   func run() async throws {

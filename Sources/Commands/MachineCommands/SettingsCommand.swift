@@ -84,6 +84,11 @@ struct SettingsCommand: AsyncParsableCommand {
       "Take an address that does not respond to this master, or change flags while a master does not work.")
   var force = false
 
+  enum Format: String, CaseIterable, ExpressibleByArgument { case json }
+
+  @Option(name: .shortAndLong, help: ArgumentHelp("Output format.", valueName: "format"))
+  var output = Format.json
+
   private static let roles = SharedFlags.roles.map(\.rawValue).joined(separator: ", ")
 
   private static func flag(_ text: String) throws -> SettingsRequest.Flag {

@@ -44,7 +44,7 @@ struct SetupOptions: ParsableArguments {
   @Flag(help: "Check the machine and list the steps, and change nothing.")
   var dryRun = false
 
-  @Option(help: ArgumentHelp("Output format.", valueName: "format"))
+  @Option(name: .shortAndLong, help: ArgumentHelp("Output format.", valueName: "format"))
   var output = OutputFormat.text
 
   static func address(_ text: String) throws -> IPAddress {

@@ -32,7 +32,7 @@ struct UpgradeCommand: AsyncParsableCommand {
   @Flag(help: "Go on although the installed version is older than one that runs.")
   var allowDowngrade = false
 
-  @Option(help: ArgumentHelp("Output format.", valueName: "format"))
+  @Option(name: .shortAndLong, help: ArgumentHelp("Output format.", valueName: "format"))
   var output = OutputFormat.text
 
   func validate() throws {

@@ -10,23 +10,23 @@ import SelfFencing
 struct WatchdogCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "watchdog",
-    abstract: "Reset this machine when it is cut off, so that its StatefulSets and volumes can move.",
+    abstract: "Reboot this machine when it is cut off, so that its StatefulSets and volumes can move.",
     discussion: """
       The unit tern-watchdog.service runs it, as root. It arms the kernel's watchdog, and promises on the Node to \
       feed it only while it reaches the API or one of its witnesses, which are two or three other nodes. When those \
       attest a long enough silence, the Node gets the out-of-service taint.
 
       On SIGTERM it withdraws the promise and disarms the watchdog, and keeps running until an API server allows \
-      that. If it is killed, the machine is reset.
+      that. If it is killed, the machine reboots.
       """)
 
   @Option(help: ArgumentHelp("The watchdog, as /dev/watchdogN.", valueName: "file"), completion: .file())
   var device = "/dev/watchdog0"
 
-  @Option(help: ArgumentHelp("How long the machine may be cut off before it is reset.", valueName: "seconds"))
+  @Option(help: ArgumentHelp("How long the machine may be cut off before it reboots.", valueName: "seconds"))
   var timeoutSeconds = 15
 
-  @Flag(help: "Promise even if all witnesses are masters. The loss of those machines then resets this one.")
+  @Flag(help: "Promise even if all witnesses are masters. The loss of those machines then reboots this one.")
   var allowOnlyMasters = false
 
   @OptionGroup var log: LoggingOptions

@@ -66,7 +66,7 @@ struct SnapshotListCommand: AsyncParsableCommand {
 
   @OptionGroup var bucket: BucketOptions
 
-  @Option(help: ArgumentHelp("Output format.", valueName: "format"))
+  @Option(name: .shortAndLong, help: ArgumentHelp("Output format.", valueName: "format"))
   var output = OutputFormat.text
 
   func run() async throws { try await output.printPeriods(at: bucket.location(url)) }
@@ -104,7 +104,7 @@ struct SnapshotFetchCommand: AsyncParsableCommand {
   @OptionGroup var bucket: BucketOptions
   @OptionGroup var moment: MomentOptions
 
-  @Option(help: ArgumentHelp("Output format.", valueName: "format"))
+  @Option(name: .shortAndLong, help: ArgumentHelp("Output format.", valueName: "format"))
   var output = OutputFormat.text
 
   func validate() throws {

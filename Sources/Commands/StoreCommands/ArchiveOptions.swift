@@ -139,7 +139,8 @@ package struct MomentOptions: ParsableArguments {
 
   @Option(
     help: ArgumentHelp(
-      "One of those of `tern snapshot list`. Needed if several fit, or for that of a temporary copy.", valueName: "number"))
+      "One of those of `tern snapshot list`. Needed if several fit, or for that of a temporary copy.",
+      valueName: "number"))
   var timeline: Int64?
 
   @Option(help: ArgumentHelp("If --to is refused as ambiguous, one of the choices.", valueName: "number"))

@@ -120,7 +120,9 @@ struct BenchCommand: AsyncParsableCommand {
   @Flag(inversion: .prefixedNo, help: "Write all keys before the `range` and `mixed` workloads.")
   var preload = true
 
-  @Option(help: ArgumentHelp("Output format. JSON is one object on standard output.", valueName: "format"))
+  @Option(
+    name: .shortAndLong,
+    help: ArgumentHelp("Output format. JSON is one object on standard output.", valueName: "format"))
   var output = OutputFormat.text
 
   @Option(

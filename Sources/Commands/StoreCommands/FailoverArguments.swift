@@ -65,7 +65,9 @@ package struct FailoverArguments: ParsableArguments {
     completion: .directory)
   var saveLogs: String?
 
-  @Option(help: ArgumentHelp("Output format. JSON is one array on standard output.", valueName: "format"))
+  @Option(
+    name: .shortAndLong,
+    help: ArgumentHelp("Output format. JSON is one array on standard output.", valueName: "format"))
   package var output = OutputFormat.text
 
   package init() {}

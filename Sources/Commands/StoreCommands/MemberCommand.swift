@@ -139,7 +139,7 @@ struct MemberOptions: ParsableArguments {
 
   @OptionGroup var store: StoreOptions
 
-  @Option(help: ArgumentHelp("Output format.", valueName: "format"))
+  @Option(name: .shortAndLong, help: ArgumentHelp("Output format.", valueName: "format"))
   var output = OutputFormat.text
 
   func run(_ action: (MemberAdministration) async throws -> MemberReport) async throws {

@@ -28,7 +28,7 @@ struct SnapshotStatusCommand: ParsableCommand {
   @Argument(help: "The snapshot file.", completion: .file())
   var file: String
 
-  @Option(help: ArgumentHelp("Output format.", valueName: "format"))
+  @Option(name: .shortAndLong, help: ArgumentHelp("Output format.", valueName: "format"))
   var output = OutputFormat.text
 
   func run() throws {
@@ -91,7 +91,7 @@ struct SnapshotRestoreCommand: ParsableCommand {
   @Flag(help: "Accepted for scripts that call etcdutl. A checksum is verified if the file has one.")
   var skipHashCheck = false
 
-  @Option(help: ArgumentHelp("Output format.", valueName: "format"))
+  @Option(name: .shortAndLong, help: ArgumentHelp("Output format.", valueName: "format"))
   var output = OutputFormat.text
 
   func validate() throws {

@@ -24,7 +24,7 @@ struct SnapshotSaveCommand: AsyncParsableCommand {
       valueName: "list"))
   var endpoints: String?
 
-  @Option(help: ArgumentHelp("Output format.", valueName: "format"))
+  @Option(name: .shortAndLong, help: ArgumentHelp("Output format.", valueName: "format"))
   var output = OutputFormat.text
 
   func validate() throws {

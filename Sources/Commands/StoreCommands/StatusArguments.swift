@@ -18,7 +18,9 @@ package struct StatusArguments: ParsableArguments {
   @Option(help: ArgumentHelp("Timeout for each request to a member or an API server.", valueName: "duration"))
   var timeout: DurationArgument = 2
 
-  @Option(help: ArgumentHelp("Output format. JSON is one object on standard output.", valueName: "format"))
+  @Option(
+    name: .shortAndLong,
+    help: ArgumentHelp("Output format. JSON is one object on standard output.", valueName: "format"))
   var output = OutputFormat.text
 
   package init() {}

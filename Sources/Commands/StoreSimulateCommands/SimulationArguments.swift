@@ -86,7 +86,9 @@ package struct SimulationArguments: ParsableArguments {
     completion: .directory)
   var folder = "/dev/shm"
 
-  @Option(help: ArgumentHelp("Output format. JSON is one object on standard output.", valueName: "format"))
+  @Option(
+    name: .shortAndLong,
+    help: ArgumentHelp("Output format. JSON is one object on standard output.", valueName: "format"))
   package var output = OutputFormat.text
 
   package init() {}

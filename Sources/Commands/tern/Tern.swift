@@ -16,14 +16,15 @@ struct Tern: RootCommand {
     abstract: "A highly available Kubernetes control plane on a replicated store with the etcd v3 API.",
     discussion: """
       Start with `tern up`, which runs three masters and two API servers on this machine with a live view. \
-      For a cluster of several machines, run `tern init` on the first and `tern join` on the others.
+      For a cluster of several machines, run `tern init` on the first and `tern join` on the others. \
+      The roles at the end of the list are usually started for you.
 
       \(exitCodesHelp)
       """,
     version: TernVersion.text(commit: String(cString: tern_build_commit())),
     groupedSubcommands: [
       CommandGroup(
-        name: "Local cluster", subcommands: [KubeCommand.up, KubeCommand.down, KubeCommand.nodeMachine]),
+        name: "Local cluster", subcommands: [KubeCommand.up, KubeCommand.down]),
       CommandGroup(
         name: "Machine",
         subcommands: MachineCommands.all + [
@@ -38,23 +39,24 @@ struct Tern: RootCommand {
           StoreSimulateCommand.check,
         ]),
       CommandGroup(
-        name: "Control plane",
-        subcommands: [
-          KubeCommand.apiServer, KubeCommand.scheduler, KubeCommand.controllerManager,
-          KubeCommand.cloudControllerManager, KubeCommand.balance, KubeCommand.credentials,
-        ]),
-      CommandGroup(
-        name: "Node",
-        subcommands: [
-          NodeSubcommand.node, NodeSubcommand.kubelet, NodeSubcommand.proxy, NodeSubcommand.nodeNetwork,
-          NodeSubcommand.dns,
-        ]),
-      CommandGroup(
         name: "Test and benchmark",
         subcommands: [
           KubeCommand.failover, StoreCommand.bench, KubeCommand.benchAPI, KubeCommand.benchScheduler,
           SimulateCommand.self,
         ]),
+      CommandGroup(
+        name: "Control plane role",
+        subcommands: [
+          KubeCommand.apiServer, KubeCommand.scheduler, KubeCommand.controllerManager,
+          KubeCommand.cloudControllerManager, KubeCommand.balance, KubeCommand.credentials,
+        ]),
+      CommandGroup(
+        name: "Node role",
+        subcommands: [
+          NodeSubcommand.node, NodeSubcommand.kubelet, NodeSubcommand.proxy, NodeSubcommand.nodeNetwork,
+          NodeSubcommand.dns,
+        ]),
+      CommandGroup(name: "Machine role", subcommands: MachineCommands.roles + [KubeCommand.nodeMachine]),
     ])
 
   static func main() async {

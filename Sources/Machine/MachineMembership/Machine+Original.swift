@@ -8,14 +8,17 @@ internal import NIOPosix
 extension Machine {
   /// Looks for the API servers of a backup's cluster, at its addresses and on this machine's link.
   /// This machine need not belong to a cluster.
-  package func originalServers(of settings: ClusterSettings, keys: SharedKeys) async -> [ServerAddress: OriginalProbe.State] {
+  package func originalServers(of settings: ClusterSettings, keys: SharedKeys) async -> [ServerAddress:
+    OriginalProbe.State]
+  {
     let nearby =
       (try? await BlockingThread.run { LinkSearch.apiServers(near: self, for: .milliseconds(600)) }) ?? []
     let servers =
       settings.apiServers + nearby.map { ServerAddress(host: $0.text, port: MachineLayout.apiServerPort) }
     return await withTaskGroup(of: (ServerAddress, OriginalProbe.State).self) { group in
       for server in Set(servers) {
-        let probe = OriginalProbe(server, known: settings.apiServers, ca: keys.files["kubernetes/ca.crt"] ?? [])
+        let probe = OriginalProbe(
+          server, known: settings.apiServers, ca: keys.files["kubernetes/ca.crt"] ?? [])
         group.addTask { (server, await probe.run()) }
       }
       return await group.reduce(into: [:]) { $0[$1.0] = $1.1 }
@@ -68,7 +71,8 @@ package struct OriginalProbe: Sendable {
 extension ServerAddress {
   /// The server's kernel accepts a connection however slow its process is.
   func acceptsConnections() async -> Bool {
-    let bootstrap = ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton).connectTimeout(TimeAmount(OriginalProbe.connectTimeout))
+    let bootstrap = ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton).connectTimeout(
+      TimeAmount(OriginalProbe.connectTimeout))
     let channel = try? await bootstrap.connect(host: host, port: port).get()
     channel?.close(promise: nil)
     return channel != nil

@@ -23,8 +23,15 @@ package struct Machine: Sendable {
   ) throws(CommandFailure) -> Machine {
     guard let configuration = try MachineConfiguration.load(layout) else {
       throw CommandFailure(
-        "this machine belongs to no cluster: \(layout.configurationFile) is missing. Run `tern init` or "
-          + "`tern join`.", status: .configuration)
+        """
+        this command needs a machine of `tern init` or `tern join`, but \(layout.configurationFile) is missing.
+        For a local cluster of `tern up`, use these instead:
+          a kubeconfig   tern kubeconfig --cert-dir DATA-DIR/kubernetes --user NAME
+          a backup       tern snapshot save FILE
+          an add-on      kubectl apply -f FILE
+          a drain        kubectl drain NODE
+          its settings   edit cluster.conf
+        """, status: .configuration)
     }
     if let kind, configuration.kind != kind {
       throw CommandFailure("this machine is a \(configuration.kind). Run the command on a \(kind).")

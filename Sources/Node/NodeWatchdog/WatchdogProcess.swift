@@ -19,7 +19,7 @@ package final class WatchdogProcess: Sendable {
   private let allowsOnlyMasters: Bool
   private let logger: Logger
   private let client: WatchdogClient
-  /// Unlike with a `Daemon`, a second signal does not end the process, since that would reset the machine.
+  /// Unlike with a `Daemon`, a second signal does not end the process, since that would reboot the machine.
   private let signals = Signals.pipe([SIGTERM, SIGINT, SIGHUP])
   private let hasSignal = Atomic(false)
   /// Of all tasks, which log outside the lock.
@@ -45,7 +45,7 @@ package final class WatchdogProcess: Sendable {
     try WatchdogDevice.check(devicePath)
     Signals.ignoreBrokenPipes()
     if mlockall(Self.lockingFlags) != 0 {
-      logger.warning("cannot lock this process's memory, so a shortage of memory may reset the machine")
+      logger.warning("cannot lock this process's memory, so a shortage of memory may reboot the machine")
     }
     let bootID = try SmallFile.readText(HostIdentifierFile.bootID).filter { !$0.isWhitespace }
     var nextAttempt = Duration.zero
@@ -165,7 +165,7 @@ package final class WatchdogProcess: Sendable {
 
   private func warn(_ cause: String, isStarving: Bool = false) {
     guard !Task.isCancelled else { return }
-    let outlook = isStarving ? "no witness responds, so the machine may be reset" : "the watchdog stays armed"
+    let outlook = isStarving ? "no witness responds, so the machine may reboot" : "the watchdog stays armed"
     report(.warning, "cannot check or change the promise; \(outlook): \(cause)")
   }
 
@@ -186,7 +186,7 @@ package final class WatchdogProcess: Sendable {
     guard feeder.state.isSettled else { return update }
     let names = promise.witnesses.map(\.name).joined(separator: ", ")
     report(
-      .info, "this node resets itself \(promise.timeout) s after it has lost the API and all of \(names)")
+      .info, "this node reboots itself \(promise.timeout) s after it has lost the API and all of \(names)")
     return update
   }
 

@@ -105,7 +105,7 @@ package struct CertificateIssuer {
     else {
       throw CommandFailure(
         "\(path) is not a certificate that \(directory.path(DirectoryCA.file)) has issued. To replace the CA "
-          + "itself, use --rotate-ca.", status: .usage)
+          + "itself, use `certs rotate`.", status: .usage)
     }
     return certificate
   }

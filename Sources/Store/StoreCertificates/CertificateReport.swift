@@ -47,3 +47,16 @@ package struct CertificateReport: Encodable, Sendable {
     return table.text()
   }
 }
+
+extension CertificateReport {
+  /// Reads the certificates of an existing directory, and changes nothing.
+  package init(listing path: String) throws {
+    let directory = try CertificateDirectory(path)
+    let users = LeafCertificate.usersFolder
+    let stems = try directory.stems(in: ".") + directory.stems(in: users).map { "\(users)/\($0)" }
+    let entries = try stems.map { $0 + ".crt" }.flatMap { file in
+      try (directory.certificates(file) ?? []).map { Entry(file, $0, .kept) }
+    }
+    self.init(directory: path, certificates: entries)
+  }
+}

@@ -46,7 +46,7 @@ struct DirectoryCA {
   func requireIssuer(for purpose: String) throws -> CertificateAuthority {
     guard let issuer = try issuer() else { throw missingKey(for: purpose) }
     guard now < issuer.certificate.notAfter else {
-      throw CommandFailure("cannot \(purpose): the CA has expired. Replace it with `--rotate-ca trust`.")
+      throw CommandFailure("cannot \(purpose): the CA has expired. Replace it with `certs rotate trust`.")
     }
     return issuer
   }
@@ -60,7 +60,7 @@ struct DirectoryCA {
     switch step {
     case .trust:
       guard !hasPrevious else {
-        throw CommandFailure("a rotation is under way. Complete it with `--rotate-ca issue` and `finish`.")
+        throw CommandFailure("a rotation is under way. Complete it with `certs rotate issue` and `finish`.")
       }
       guard try issuer() != nil else {
         throw CommandFailure("\(directory.path(Self.keyFile)) is missing. Rotate the CA where its key is.")
@@ -69,7 +69,7 @@ struct DirectoryCA {
     case .issue:
       if hasPrevious, !hasNext { return }
       guard try ca(keyFile: Self.nextKeyFile) != nil else {
-        throw CommandFailure("there is no new CA. Run `--rotate-ca trust` first, and distribute ca.crt.")
+        throw CommandFailure("there is no new CA. Run `certs rotate trust` first, and distribute ca.crt.")
       }
       if !hasPrevious { try directory.move(Self.keyFile, to: Self.previousKeyFile) }
       try directory.move(Self.nextKeyFile, to: Self.keyFile)
@@ -78,7 +78,7 @@ struct DirectoryCA {
         try !isOutdated(issuer.certificate)
       else {
         throw CommandFailure(
-          "the old CA is still in use. Run `--rotate-ca trust` and `--rotate-ca issue` first.")
+          "the old CA is still in use. Run `certs rotate trust` and `certs rotate issue` first.")
       }
       trusted.removeAll { $0.matches(key: previous) }
       try directory.write(trusted.map(\.pem).joined(), to: Self.file)

@@ -31,14 +31,17 @@ struct ElectionObserver: Sendable {
     while true {
       let before = Self.clockOffset
       let changes = await diagnostics().flatMap(\.leaderChanges)
-      let observation = Self.observation(of: changes, after: formerTerm, clockOffsets: (before, Self.clockOffset))
+      let observation = Self.observation(
+        of: changes, after: formerTerm, clockOffsets: (before, Self.clockOffset))
       if observation.elected != nil || .now() >= end { return observation }
       try? await Task.sleep(for: .milliseconds(100))
     }
   }
 
   /// What turns a time of the wall clock into an uptime. The members run on this machine, so they have the same.
-  private static var clockOffset: UInt64 { NIODeadline.now().uptimeNanoseconds &- Clocks.realtimeNanoseconds() }
+  private static var clockOffset: UInt64 {
+    NIODeadline.now().uptimeNanoseconds &- Clocks.realtimeNanoseconds()
+  }
 
   /// Takes the earliest suspicion and election that ended `term`. A leader that hands over is never suspected.
   ///

@@ -95,11 +95,11 @@ def test_a_rotation_waits_for_a_master_and_fails_no_request(cluster):
 
     with steady(cluster):
         hosts.run(["master-3"], "systemctl stop tern")
-        assert "from master master-3." in cluster.refusal(FIRST, "tern certs --rotate-ca all --timeout 30s")
-        assert "--rotate-ca all" in cluster.refusal(FIRST, "tern certs --rotate-ca store")
+        assert "from master master-3." in cluster.refusal(FIRST, "tern certs rotate all --timeout 30s")
+        assert "certs rotate all" in cluster.refusal(FIRST, "tern certs rotate store")
         hosts.run(["master-3"], "systemctl start tern")
 
-        report = hosts.run(["master-2"], "tern certs --rotate-ca all", 900)
+        report = hosts.run(["master-2"], "tern certs rotate all", 900)
 
         expect_all_components_to_work(cluster)
 
@@ -129,7 +129,7 @@ def test_a_revocation_reaches_all_masters(cluster):
     request = f"curl --silent --fail {client} https://{address_of('master-3')}:2379/version"
     hosts.run([FIRST], request)
 
-    hosts.run([FIRST], f"tern certs --revoke {STORE}/users/ann.crt")
+    hosts.run([FIRST], f"tern certs revoke {STORE}/users/ann.crt")
 
     eventually(lambda: cluster.refusal(FIRST, request) is not None, interval=0.5, ignoring=(AssertionError,))
 
@@ -144,7 +144,7 @@ def test_a_machine_renews_on_request(cluster, host):
 
 
 def test_flags_that_do_not_apply_to_a_machine_are_refused(cluster):
-    assert "takes all, store or kubernetes" in cluster.refusal(FIRST, "tern certs --rotate-ca trust")
-    assert "need --config" in cluster.refusal(FIRST, "tern certs --renew --days 9")
-    assert "Run the command on a master" in cluster.refusal(NODE, "tern certs --rotate-ca all")
-    assert "not a certificate that" in cluster.refusal(FIRST, f"tern certs --revoke {KUBERNETES}/admin.crt")
+    assert "takes all, store or kubernetes" in cluster.refusal(FIRST, "tern certs rotate trust")
+    assert "need --config" in cluster.refusal(FIRST, "tern certs renew --days 9")
+    assert "Run the command on a master" in cluster.refusal(NODE, "tern certs rotate all")
+    assert "not a certificate that" in cluster.refusal(FIRST, f"tern certs revoke {KUBERNETES}/admin.crt")

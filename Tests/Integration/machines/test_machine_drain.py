@@ -118,6 +118,19 @@ def test_a_node_drains_itself_and_no_other(cluster):
     assert not get(cluster, f"node/{NODE}")["spec"].get("unschedulable")
 
 
+def test_the_drain_of_a_lost_node_ends_before_it_is_not_ready(cluster):
+    spec = json.dumps({"spec": {"nodeName": NODE, "terminationGracePeriodSeconds": 1}})
+    cluster.kubectl(f"run stranded --image=localhost/tern-demo --overrides='{spec}'")
+    cluster.kubectl("wait pod/stranded --for=condition=Ready --timeout=3m")
+
+    with cluster.hosts.cut_off(NODE):
+        report = tern(cluster, FIRST, f"drain {NODE} --force")
+        assert NODE in cluster.ready_nodes()
+
+    assert "its pods may not have stopped" in report["warnings"][-1]
+    tern(cluster, FIRST, f"undrain {NODE}")
+
+
 def test_the_eviction_delay_reaches_the_controllers_and_new_pods_and_no_request_fails(cluster):
     assert "whole seconds" in cluster.refusal(FIRST, "tern settings --eviction-delay 1.5s")
 

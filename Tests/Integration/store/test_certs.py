@@ -60,6 +60,31 @@ def test_each_certificate_is_good_for_its_use_only_and_keys_are_private(cluster)
     assert {p.stat().st_mode & 0o777 for p in cluster.certs.glob("*.key")} == {0o600}
 
 
+def test_each_action_changes_only_its_files(cluster):
+    assert changes(cluster, "create", "--user", "alice") == {"users/alice.crt", "users/alice.key"}
+    assert changes(cluster, "revoke", "certs/users/alice.crt") == {"ca.crl"}
+    assert changes(cluster, "renew") == RENEWED
+    assert changes(cluster, "rotate", "trust") == {"ca.crt", "ca-next.key"}
+
+
+def test_a_list_creates_nothing(cluster):
+    (cluster.certs / "a.crt").unlink()
+
+    listed = {entry["file"] for entry in cluster.make_certs("list")["certificates"]}
+
+    assert listed == LEAVES - {"a.crt"} | {"ca.crt"} and "a.crt" not in contents(cluster)
+
+
+def test_a_mistaken_action_changes_nothing(cluster):
+    assert "certs create" in refusal(cluster, "renew", "--directory", "elsewhere")
+    assert not (cluster.directory / "elsewhere").exists()
+    assert "'list'" in refusal(cluster, "lsit")
+    assert "changes nothing" in refusal(cluster, "list", "--user", "alice")
+    assert "takes no argument" in refusal(cluster, "renew", "certs/a.crt")
+    assert "needs the file" in refusal(cluster, "revoke")
+    assert "trust, issue, finish" in refusal(cluster, "rotate")
+
+
 def test_another_run_adds_only_what_is_missing(cluster):
     assert changes(cluster) == set()
 
@@ -118,7 +143,7 @@ def test_a_lost_revocation_list_is_replaced_only_on_request(cluster):
 
 def test_the_ca_is_rotated_in_order(cluster):
     (cluster.directory / "old.crt").write_bytes(contents(cluster)["ca.crt"])
-    assert "--rotate-ca trust" in refusal(cluster, "--rotate-ca", "issue")
+    assert "certs rotate trust" in refusal(cluster, "--rotate-ca", "issue")
 
     assert changes(cluster, "--rotate-ca", "trust") == {"ca.crt", "ca-next.key"}
     assert "still in use" in refusal(cluster, "--rotate-ca", "finish")
@@ -137,7 +162,7 @@ def test_the_ca_is_rotated_in_order(cluster):
 def test_mistakes_are_refused_and_nothing_is_written(cluster):
     assert "cannot be a file name" in refusal(cluster, "--user", "../a")
     assert "without a port" in refusal(cluster, "--san", "a.example:2379")
-    assert "--rotate-ca" in refusal(cluster, "--revoke", "certs/ca.crt")
+    assert "certs rotate" in refusal(cluster, "--revoke", "certs/ca.crt")
     (cluster.certs / "ca.key").unlink()
     assert changes(cluster) == set()
     assert "without" in refusal(cluster, "--renew")

@@ -203,11 +203,17 @@ def test_an_unknown_member_and_a_missing_file(here):
 
 @pytest.mark.parametrize(("words", "meant"), [
     ("stauts", "status"), ("jion --help", "join"), ("help bakcup", "backup"), ("snapshot resotre", "restore"),
-    ("controller", "controller-manager"), ("frobnicate", None)])
+    ("controller", "controller-manager"), ("frobnicate", None), ("stop", "down"),
+    ("restore", "backup restore' or 'snapshot restore")])
 def test_a_misspelt_subcommand_gets_the_nearest(here, words, meant):
     done = tern(here, *words.split())
     assert done.returncode == 64 and "has no subcommand" in done.stderr
     assert re.findall(r"Did you mean '(.*)'", done.stderr) == ([meant] if meant else [])
+
+
+def test_the_spellings_of_kubectl_work(here):
+    assert tern(here, "version").stdout == tern(here, "--version").stdout != ""
+    assert json.loads(tern(here, "status", "-o", "json").stdout)["hasQuorum"] is False
 
 
 def test_the_help_groups_the_subcommands(here):

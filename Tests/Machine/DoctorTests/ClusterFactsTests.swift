@@ -57,10 +57,10 @@ private func days(_ count: Int64) -> Timestamp { now.adding(seconds: count * 864
   }
 
   @Test mutating func `an unfinished rotation comes with its command`() {
-    facts.rotationCommand = "tern certs --rotate-ca store"
+    facts.rotationCommand = "tern certs rotate store"
 
     #expect(facts.findings.faults == ["warning certificates"])
-    #expect(facts.findings.firstFault?.remedy.hasSuffix("\ntern certs --rotate-ca store") == true)
+    #expect(facts.findings.firstFault?.remedy.hasSuffix("\ntern certs rotate store") == true)
   }
 
   @Test mutating func `a learner does not count as the third master`() {

@@ -27,7 +27,8 @@ extension DisruptionBudgets {
     async throws(APIStatus)
   {
     let registry = try registry()
-    let scope = ObjectScope(registry.codec.served, subresource: "status", namespace: pod.namespace, name: name)
+    let scope = ObjectScope(
+      registry.codec.served, subresource: "status", namespace: pod.namespace, name: name)
     let call = WriteCall(scope, options: options, user: .server, manager: "tern")
     _ = try await registry.guaranteedUpdate(call) { (current) async throws(APIStatus) -> JSONValue in
       guard let current else { throw scope.notFound() }

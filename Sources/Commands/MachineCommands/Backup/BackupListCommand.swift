@@ -14,7 +14,7 @@ struct BackupListCommand: AsyncParsableCommand {
 
   @OptionGroup var bucket: BucketOptions
 
-  @Option(help: ArgumentHelp("Output format.", valueName: "format"))
+  @Option(name: .shortAndLong, help: ArgumentHelp("Output format.", valueName: "format"))
   var output = OutputFormat.text
 
   func validate() throws {

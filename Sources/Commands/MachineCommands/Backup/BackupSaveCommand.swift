@@ -32,7 +32,7 @@ struct BackupSaveCommand: AsyncParsableCommand {
       valueName: "file"), completion: .file())
   var snapshot: String?
 
-  @Option(help: ArgumentHelp("Output format.", valueName: "format"))
+  @Option(name: .shortAndLong, help: ArgumentHelp("Output format.", valueName: "format"))
   var output = OutputFormat.text
 
   func validate() throws {

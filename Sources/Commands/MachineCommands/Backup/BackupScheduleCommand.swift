@@ -24,7 +24,7 @@ struct BackupScheduleCommand: AsyncParsableCommand {
   @OptionGroup var bucket: BucketOptions
   @OptionGroup var intervals: ScheduleOptions
 
-  @Option(help: ArgumentHelp("Output format.", valueName: "format"))
+  @Option(name: .shortAndLong, help: ArgumentHelp("Output format.", valueName: "format"))
   var output = OutputFormat.text
 
   func run() async throws {
@@ -44,7 +44,7 @@ struct BackupUnscheduleCommand: AsyncParsableCommand {
     commandName: "unschedule", abstract: "End the schedule. Its backups stay.",
     discussion: "Run it as root on a master. It waits until the active archiver has stopped.")
 
-  @Option(help: ArgumentHelp("Output format.", valueName: "format"))
+  @Option(name: .shortAndLong, help: ArgumentHelp("Output format.", valueName: "format"))
   var output = OutputFormat.text
 
   func run() async throws {

@@ -26,7 +26,7 @@ struct BackupVerifyCommand: AsyncParsableCommand {
     completion: .directory)
   var workDir: String?
 
-  @Option(help: ArgumentHelp("Output format.", valueName: "format"))
+  @Option(name: .shortAndLong, help: ArgumentHelp("Output format.", valueName: "format"))
   var output = OutputFormat.text
 
   func validate() throws {

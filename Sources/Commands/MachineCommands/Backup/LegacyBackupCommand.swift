@@ -27,7 +27,7 @@ struct LegacyBackupCommand: AsyncParsableCommand {
   @Flag var unschedule = false
   @OptionGroup var bucket: BucketOptions
   @OptionGroup var intervals: ScheduleOptions
-  @Option var output = OutputFormat.text
+  @Option(name: .shortAndLong) var output = OutputFormat.text
 
   /// `tern machine` starts the archiver with this.
   @Option(help: .private)

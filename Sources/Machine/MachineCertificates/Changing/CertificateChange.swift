@@ -17,7 +17,7 @@ package struct CertificateChange: Sendable {
   private static let storeUserWarning =
     "a certificate of --user is for the store, not for kubectl. It gives full access to all of the cluster's data, "
     + "past RBAC, and so to root on every machine. For a colleague, use `tern kubeconfig`, and take this one back "
-    + "with `tern certs --revoke FILE`."
+    + "with `tern certs revoke FILE`."
 
   package init() {}
 

@@ -23,7 +23,7 @@ struct CARecord: Sendable, Equatable {
 
     /// The command that goes on with it.
     var command: String {
-      "tern certs --rotate-ca "
+      "tern certs rotate "
         + (!cas.contains(.kubernetes) ? "store" : cas.contains(.store) ? "all" : "kubernetes")
     }
 

@@ -37,7 +37,7 @@ package struct MachineCertificateReport: Encodable, Sendable {
         errors.append(problem.contains(entry.file) ? problem : "\(entry.file): \(problem)")
       } else if entry.kind == .ca, left < Certificate.renewalPeriod {
         self.warnings.append(
-          "the CA in \(entry.file) has \(max(left, 0) / 86400) days left. Run `tern certs --rotate-ca all` on a master."
+          "the CA in \(entry.file) has \(max(left, 0) / 86400) days left. Run `tern certs rotate all` on a master."
         )
       } else if left <= 0, entry.renews != nil {
         errors.append("\(entry.file) has expired. Start tern.service on a master; join a node again.")

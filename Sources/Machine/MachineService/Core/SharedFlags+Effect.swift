@@ -6,7 +6,9 @@ extension SharedFlags {
   package var inEffect: SharedFlags {
     var flags = withoutFormerDefaults
     let (toleration, delay) = ("--default-unreachable-toleration-seconds=", "--lost-node-eviction-delay")
-    let seconds = self[.apiserver].last { $0.hasPrefix(toleration) }.flatMap { Int($0.dropFirst(toleration.count)) }
+    let seconds = self[.apiserver].last { $0.hasPrefix(toleration) }.flatMap {
+      Int($0.dropFirst(toleration.count))
+    }
     if let seconds, let value = ClusterRoles.lostNodeDelay(forToleration: .seconds(seconds)),
       !self[.controllerManager].contains(where: { $0.hasPrefix(delay) })
     {

@@ -188,20 +188,24 @@ struct SetupRunner {
         For a copy that is safe beside it, pass --trial. `tern backup verify` tests a backup, and starts nothing.
         If another cluster has that address now, hide it during the restore with `ip route add unreachable ADDRESS`.
         """
-      return [Finding(.error, "backup", "the backup's cluster is running, at \(hosts(.running))", remedy: remedy)]
+      return [
+        Finding(.error, "backup", "the backup's cluster is running, at \(hosts(.running))", remedy: remedy)
+      ]
     }
     guard states.values.contains(.silent) else { return [] }
     return [
       Finding(
-        .warning, "backup", "no response came in time from \(hosts(.silent)), so the backup's cluster counts as gone",
+        .warning, "backup",
+        "no response came in time from \(hosts(.silent)), so the backup's cluster counts as gone",
         remedy: "If it still runs, as behind a firewall, stop tern.service on all its masters now.")
     ]
   }
 
   /// Unreadable objects are only a warning, because this backup may be all that is left.
   private mutating func inspectBackup() async -> [Finding] {
+    let layout = machine.layout
     do {
-      guard let problem = try await backup?.inspect(on: machine.layout) else { return [] }
+      guard let problem = try await backup?.inspect(on: layout) else { return [] }
       return [
         Finding(
           .warning, "backup", problem, remedy: "Add their key to \(machine.layout.encryptionFile) afterwards."

@@ -31,7 +31,8 @@ final class ReadAhead<Item: Sendable, Value: Sendable> {
       running.append((size(item), Task { [load] in try await load(item) }))
       bytes += size(waiting.removeFirst())
     }
-    assert(running.count == 1 || (running.count <= Self.maxCount && bytes <= maxBytes), "too much is read ahead")
+    assert(
+      running.count == 1 || (running.count <= Self.maxCount && bytes <= maxBytes), "too much is read ahead")
     let (count, task) = running.removeFirst()
     bytes -= count
     return try await withTaskCancellationHandler {

@@ -7,7 +7,8 @@ package import NIOCore
 extension EtcdClient {
   /// Throws a `CallFailure`, or the decoder's error. etcd responds with `unimplemented`.
   package func diagnostics(timeoutSeconds: Int64? = nil) async throws -> MemberDiagnostics {
-    let response = try await read(RPC(path: MemberDiagnostics.path, kind: .unary), timeoutSeconds: timeoutSeconds)
+    let response = try await read(
+      RPC(path: MemberDiagnostics.path, kind: .unary), timeoutSeconds: timeoutSeconds)
     return try MemberDiagnostics(decoding: Array(response.readableBytesView))
   }
 

@@ -91,7 +91,7 @@ package struct StatusReport: Codable, Sendable {
 
   package func text() -> String {
     var table = Table([
-      ("NAME", .left), ("ID", .left), ("ENDPOINT", .left), ("ROLE", .left), ("VERSION", .left),
+      ("NAME", .left), ("ID", .left), ("ENDPOINT", .left), ("ROLE", .left), ("ETCD API", .left),
       ("DB SIZE", .right), ("IN USE", .right), ("TERM", .right), ("INDEX", .right), ("APPLIED", .right),
       ("LAG", .right), ("ERRORS", .left),
     ])
@@ -107,9 +107,10 @@ package struct StatusReport: Codable, Sendable {
         ] + numbers + [member.errors.joined(separator: "; ")])
     }
     let responding = members.count { $0.role != "unreachable" }
+    let leaderName = members.first { $0.id == leader && !$0.name.isEmpty }?.name
     let verdict =
       if hasQuorum {
-        "quorum: \(responding) of \(members.count) members reachable; leader is \(leader ?? "-")"
+        "quorum: \(responding) of \(members.count) members reachable; leader is \(leaderName ?? leader ?? "-")"
       } else if accessDenied == true {
         "QUORUM UNKNOWN: the members are running, but refuse this client. "
           + "Check --cacert, --cert, --key and --user."

@@ -11,7 +11,7 @@ extension ClusterConfiguration {
     #      the same ports.
     #   2. Set data-dir to a directory on a local, durable disk with fast fdatasync.
     #   3. Copy the same file to all three machines, and run `tern master --name ...` on each.
-    #   4. Unless you trust everyone on the network, run `tern certs` and enable the [tls] section below.
+    #   4. Unless you trust everyone on the network, run `tern certs create` and enable the [tls] section below.
 
     # The cluster name. Members of clusters with different names reject each other's connections. Member IDs are
     # derived from the name, so it cannot be changed once there is data.
@@ -129,7 +129,7 @@ extension ClusterConfiguration {
 
     # TLS for clients and peers. Without this section there is none. The files are read again when they change.
     #[tls]
-    # What `tern certs` writes: ca.crt, NAME.crt and NAME-peer.crt for each member, client.crt, and their keys.
+    # What `tern certs create` writes: ca.crt, NAME.crt and NAME-peer.crt for each member, client.crt, and their keys.
     #directory = "certs"
     # To move a running cluster to TLS, restart its members one by one with each of these in turn:
     #   "optional" accepts both and advertises http, "preferred" accepts both and advertises https, and "required".

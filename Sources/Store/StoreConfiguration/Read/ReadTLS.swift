@@ -17,7 +17,7 @@ struct TLSReader {
   private(set) var configuration = TLSConfiguration()
   private(set) var clientMode = TLSMode.off
   private(set) var peerMode = TLSMode.off
-  /// As `tern certs` writes it.
+  /// As `tern certs create` writes it.
   private var directory: String?
 
   init(_ table: TableReader?, _ findings: inout Findings) {
@@ -29,7 +29,7 @@ struct TLSReader {
     if ["directory", "client", "peer"].allSatisfy({ table.value($0) == nil }), mode != .off {
       findings.add(
         .missingKey, table.path(of: "directory"), "is missing, and no [tls.client] or [tls.peer] names files",
-        "Create certificates with `tern certs`, and add a line such as directory = \"certs\".")
+        "Create certificates with `tern certs create`, and add a line such as directory = \"certs\".")
     }
     let tools = tools(table.section("tools", &findings), &findings)
     if clientMode != .off { configuration.tools = tools }
@@ -78,7 +78,7 @@ struct TLSReader {
     for key in needed where directory == nil && table.value(key) == nil {
       findings.add(
         .missingKey, table.path(of: key), "is missing",
-        "Name the PEM file, or set directory in [tls] to what `tern certs` has written.")
+        "Name the PEM file, or set directory in [tls] to what `tern certs create` has written.")
     }
     guard !settings.requiresClientCertificate else { return }
     for key in ["allowed-common-names", "allowed-hostnames"] where table.value(key) != nil {

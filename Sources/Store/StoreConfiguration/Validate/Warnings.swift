@@ -18,7 +18,7 @@ extension ClusterConfiguration {
       warnings.append(
         """
         listening without TLS on \(exposed.map(\.address.description).joined(separator: ", ")); whoever is on \
-        that network can read and change all data. Run `tern certs`, and see docs/etcd/tls-and-users.md
+        that network can read and change all data. Run `tern certs create`, and see docs/etcd/tls-and-users.md
         """)
     }
     return warnings

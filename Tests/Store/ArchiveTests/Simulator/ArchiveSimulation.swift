@@ -173,7 +173,8 @@ final class ArchiveSimulation {
   private func checkRecovery() throws {
     let store = clusters[0].store
     try check(
-      mayStrike(.rollback, .clone, .restoredCopy) || truth.keep.count == 1, "a timeline has begun without a cause")
+      mayStrike(.rollback, .clone, .restoredCopy) || truth.keep.count == 1,
+      "a timeline has begun without a cause")
     for timeline in [store.lineage?.timeline, nil] {
       do {
         let restored = try bucket.restore(timeline: timeline)
