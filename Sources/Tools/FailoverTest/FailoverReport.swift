@@ -75,7 +75,7 @@ extension FailoverReport.Round {
   /// over, so its row has the longest gap in place of the first write.
   func line(_ number: Int) -> String {
     func column(_ name: String, _ time: Double?) -> String {
-      name + Text.padded(time.map { " \(Text.fixed($0, 1)) ms" } ?? "-", 10, .right)
+      name + Text.padded(time.map { " \(Text.fixed($0, 1)) ms" } ?? " -", 10, .left)
     }
     return [
       "round " + Text.padded("\(number)", 2, .right), fault.title, "\(leader) → \(newLeader ?? "?")",

@@ -46,8 +46,8 @@ struct FailoverReportTests {
 
     #expect(
       rows == [
-        "round  9  SIGSTOP  a → b  suspected  100.0 ms  elected  104.3 ms  first write 1250.0 ms  1 failed",
-        "round 10  SIGTERM  a → ?  suspected         -  elected         -  longest gap    5.0 ms  0 failed",
+        "round  9  SIGSTOP  a → b  suspected 100.0 ms   elected 104.3 ms   first write 1250.0 ms  1 failed",
+        "round 10  SIGTERM  a → ?  suspected -          elected -          longest gap 5.0 ms     0 failed",
       ])
   }
 
