@@ -38,7 +38,9 @@ package struct ElectionOptions: ParsableArguments {
 
   @Option(
     name: .customLong("leader-elect-resource-name"),
-    help: ArgumentHelp("Name of the Lease. Defaults to upstream's.", valueName: "name"))
+    help: ArgumentHelp(
+      "Name of the Lease. Defaults to upstream's, except for the cloud controller manager.", valueName: "name"
+    ))
   package var resourceName: String?
 
   @Option(

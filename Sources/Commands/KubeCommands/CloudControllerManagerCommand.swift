@@ -1,8 +1,10 @@
 import ArgumentParser
 import CloudController
 import CommandSupport
+import ComponentHost
 import ComponentSupport
 import ControllerRuntime
+import HostNetworking
 import KubeObject
 import StoreConfiguration
 
@@ -12,8 +14,8 @@ struct CloudControllerManagerCommand: AsyncParsableCommand {
     abstract: "Run the node, route and load balancer controllers for plain Linux hosts.",
     discussion: """
       It records its decisions in the API, and `tern node-network` carries them out on each node. Any number of \
-      instances can run. The one that holds the Lease kube-system/cloud-controller-manager works. The default \
-      port is 10258.
+      instances can run. The one that holds the Lease kube-system/tern-cloud-controller-manager works. The \
+      default port is 10258, or 10261 with --cloud-provider=external.
 
       \(DurationArgument.help)
       """)
@@ -35,6 +37,11 @@ struct CloudControllerManagerCommand: AsyncParsableCommand {
       "Address of the API. No Service gets it, even if it is in the pool.", valueName: "host:port"))
   var controlPlaneEndpoint: String?
 
+  @Option(
+    help: ArgumentHelp(
+      "`external` leaves new Nodes and port 10258 to the cloud's own controller manager.", valueName: "name"))
+  var cloudProvider: CloudProviderArgument?
+
   @OptionGroup(title: "Connection") var connection: ConnectionOptions
   @OptionGroup(title: "Leader election") var election: ElectionOptions
   @OptionGroup(title: "Health, metrics and log") var serving: ServingOptions
@@ -50,11 +57,18 @@ struct CloudControllerManagerCommand: AsyncParsableCommand {
       }
       if let address = IPAddress(endpoint.host) { pool = pool.excluding(address) }
     }
-    let process = try ComponentProcess(
+    var election = election
+    election.resourceName = election.resourceName ?? ComponentRole.cloudControllerManager.lease
+    let isExternal = cloudProvider == .external
+    let port: ServerPort = isExternal ? .secondCloudControllerManager : .cloudControllerManager
+    var process = try ComponentProcess(
       name: "cloud-controller-manager", connection: connection, election: election, serving: serving,
-      defaultPort: 10258)
+      defaultPort: port.rawValue)
+    if self.election.resourceName == nil {
+      process.options.election?.formerLease = ComponentRole.formerCloudLease
+    }
     let reconcilers = CloudControllerSet.all(
-      LinuxHostProvider(pool: pool, usesNodeAddresses: nodeLoadBalancers))
+      LinuxHostProvider(pool: pool, usesNodeAddresses: nodeLoadBalancers), hasExternalProvider: isExternal)
     try await process.run(ControllerManager(reconcilers: reconcilers, seed: ComponentProcess.seed))
   }
 }

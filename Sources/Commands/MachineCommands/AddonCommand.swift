@@ -12,7 +12,7 @@ struct AddonCommand: AsyncParsableCommand {
     commandName: "addon",
     abstract: "Manage the add-ons that come from the masters' /etc/tern/addons.",
     discussion: "Run it as root on a master. To add, change or remove an add-on, do that to its file.",
-    subcommands: [List.self, Show.self, Remove.self, Ingress.self])
+    subcommands: [List.self, Show.self, Remove.self, Ingress.self, CoreDNS.self])
 
   struct List: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
@@ -95,6 +95,22 @@ struct AddonCommand: AsyncParsableCommand {
     func run() async throws {
       if print { return StandardOutput.print(String(IngressAddon.manifest.dropLast())) }
       StandardOutput.print(try await IngressAddon.install(on: master()))
+    }
+  }
+
+  struct CoreDNS: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "coredns", abstract: "Replace Tern's DNS with CoreDNS in pods.")
+
+    @Option(help: ArgumentHelp("Domain of the cluster's names, as the nodes have it.", valueName: "domain"))
+    var clusterDomain = "cluster.local"
+
+    func run() async throws {
+      guard NameRules.dnsSubdomain(clusterDomain).isEmpty else {
+        throw ValidationError(
+          "--cluster-domain: expected a domain such as cluster.local, not '\(clusterDomain)'")
+      }
+      StandardOutput.print(try await CoreDNSAddon.install(on: master(), domain: clusterDomain))
     }
   }
 

@@ -1,5 +1,6 @@
 import ArgumentParser
 import CommandSupport
+import ComponentSupport
 import Host
 import KubeObject
 import Logging
@@ -41,11 +42,30 @@ struct SetupOptions: ParsableArguments {
     ))
   var nodeTaints: [String] = []
 
+  @Option(
+    help: ArgumentHelp(
+      "`external` if your cloud's own controller manager initializes the Node.", valueName: "name"))
+  var cloudProvider: CloudProviderArgument?
+
+  @Option(
+    help: ArgumentHelp(
+      "The cloud's ID of this machine, if its controller manager cannot find it by name.", valueName: "id"))
+  var providerID: String?
+
   @Flag(help: "Check the machine and list the steps, and change nothing.")
   var dryRun = false
 
   @Option(name: .shortAndLong, help: ArgumentHelp("Output format.", valueName: "format"))
   var output = OutputFormat.text
+
+  func validate() throws {
+    guard cloudProvider == nil || nodeExternalIP == nil else {
+      throw ValidationError("the cloud provider sets the Node's addresses, so leave --node-external-ip out")
+    }
+    if let providerID, providerID.isEmpty || providerID.utf8.contains(where: { $0 <= 0x20 }) {
+      throw ValidationError("--provider-id: expected an ID without spaces, such as hcloud://1234")
+    }
+  }
 
   static func address(_ text: String) throws -> IPAddress {
     guard let address = IPAddress(text), address.isGlobalUnicast else {
@@ -71,6 +91,7 @@ struct SetupOptions: ParsableArguments {
     (setup.runtimeEndpoint, setup.isDryRun) = (containerRuntimeEndpoint, dryRun)
     setup.labelsAndTaints = try LabelsAndTaints(labels: nodeLabels, taints: nodeTaints)
     setup.externalAddresses = nodeExternalIP
+    setup.cloud = CloudInstance(isExternal: cloudProvider == .external, providerID: providerID)
     try await setup.run(goal) { try output.print($0, text: $0.text) }
   }
 }

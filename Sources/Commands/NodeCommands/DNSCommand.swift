@@ -13,7 +13,8 @@ struct DNSCommand: AsyncParsableCommand {
     discussion: """
       It runs on each node. Pods reach it through the Service kube-system/kube-dns, which `tern controller-manager \
       --cluster-dns` keeps for the nodes that have the label tern.dev/dns-port. It forwards only for the \
-      addresses of the cluster's pods and nodes, and keeps answering while no API server is reachable.
+      addresses of the cluster's pods and nodes, and keeps answering while no API server is reachable. The \
+      ConfigMap kube-system/kube-dns may have stubDomains, upstreamNameservers and hosts.
       """)
 
   @OptionGroup var node: NodeNetworkOptions
@@ -42,6 +43,12 @@ struct DNSCommand: AsyncParsableCommand {
     help: ArgumentHelp(
       "Comma-separated servers to use in place of --resolv-conf's.", valueName: "address[:port]"))
   var upstream: [String] = []
+
+  @Option(
+    help: ArgumentHelp(
+      "Longest time for which other servers' responses are cached, or 0 for no cache.", valueName: "duration")
+  )
+  var cacheTTL: DurationArgument = 30
 
   @Option(
     help: ArgumentHelp(
@@ -79,13 +86,13 @@ struct DNSCommand: AsyncParsableCommand {
       return address
     }
     let upstreams = try upstreams()
-    settings.hasUpstreams = !upstreams.isEmpty
+    (settings.upstreams, settings.hasOwnUpstreams) = (upstreams, !upstream.isEmpty)
     // --bind-address is the DNS server's here, so there are no health endpoints.
     var serving = try ServingOptions.parse([])
     serving.log = log
     let process = try ComponentProcess(
       name: "dns", connection: connection, election: nil, serving: serving, defaultPort: 0)
-    var options = DNSServer.Options(port: port, upstreams: upstreams)
+    var options = DNSServer.Options(port: port, cacheTTL: cacheTTL.duration)
     options.resolvConf = upstream.isEmpty && !resolvConf.isEmpty ? resolvConf : nil
     options.metricsPort = metricsPort
     options.runDirectory = runDir

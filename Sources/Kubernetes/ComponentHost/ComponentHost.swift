@@ -122,7 +122,7 @@ package struct ComponentHost: Sendable {
     let controlClients = try ComponentClients(election: options, on: control.loop)
     let election = options.election.map {
       ComponentDriver(
-        LeaderElection($0), clients: controlClients, executor: control, leadership: nil, logger: logger)
+        Candidacy($0), clients: controlClients, executor: control, leadership: nil, logger: logger)
     }
     let endpoints = StatusEndpoints(
       reviewer: controlClients,
@@ -167,7 +167,7 @@ package struct ComponentHost: Sendable {
     return { await sibling.executor.run { await sibling.detach() } }
   }
 
-  private static func resign(_ election: ComponentDriver<LeaderElection>) async {
+  private static func resign(_ election: ComponentDriver<Candidacy>) async {
     // A standby has nothing to release, and need not wait for a server to say so.
     let stopTimeout = election.component.term > 0 ? releaseTime : drainTime
     election.modify { $0.resign() }

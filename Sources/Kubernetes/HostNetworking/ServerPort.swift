@@ -16,4 +16,6 @@ package enum ServerPort: Int, CaseIterable, Sendable {
   case controllerManager = 10257
   case cloudControllerManager = 10258
   case scheduler = 10259
+  /// Tern's cloud controller manager, where the cloud's own needs the usual port.
+  case secondCloudControllerManager = 10261
 }

@@ -64,6 +64,7 @@ package enum MachineProcess {
       }
       group.addTask { await AddonUpkeep.publish(machine) }
       group.addTask { await AddonUpkeep.apply(machine) }
+      group.addTask { await FormerLeaseCleanup.run(machine, version: version) }
       await MasterUpkeep(machine: machine, user: user, inbox: inbox).run(from: plan)
     }
   }

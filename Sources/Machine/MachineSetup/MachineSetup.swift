@@ -40,6 +40,7 @@ package struct MachineSetup: Sendable {
   package var runtimeEndpoint: String?
   package var labelsAndTaints = LabelsAndTaints()
   package var externalAddresses: [IPAddress]?
+  package var cloud = CloudInstance()
   package var isDryRun = false
   private let layout: MachineLayout
   private let logger: Logger
@@ -119,6 +120,9 @@ package struct MachineSetup: Sendable {
         plan.configuration.arguments = backup.arguments
         // The backup's public address belongs to the machine that made it.
         ExternalAddresses.set(externalAddresses ?? [], in: &plan.configuration)
+        // A trial runs no cloud's manager, and a cloud's manager sets the Node's addresses itself.
+        CloudInstance.remove(from: &plan.configuration, keepingProvider: !isTrial && externalAddresses == nil)
+        cloud.apply(to: &plan.configuration)
       }
       labelsAndTaints.apply(to: &plan.configuration)
       plan.backupTime = backup.time.text
@@ -130,6 +134,8 @@ package struct MachineSetup: Sendable {
     _ operation: SetupRecord.Operation, _ choice: SettingsChoice, on base: ClusterSettings,
     _ found: SetupFacts
   ) throws -> SetupPlan {
+    var choice = choice
+    choice.hasExternalCloudProvider = cloud.isExternal
     let floating = choice.floatingAddress ?? base.floatingAddress
     let configuration = try configuration(.master, found, toward: floating.map { [$0.text] } ?? [])
     let settings = try choice.applied(
@@ -158,6 +164,7 @@ package struct MachineSetup: Sendable {
     configuration.runtimeEndpoint = runtimeEndpoint ?? stored?.runtimeEndpoint
     labelsAndTaints.apply(to: &configuration)
     if let externalAddresses { ExternalAddresses.set(externalAddresses, in: &configuration) }
+    cloud.apply(to: &configuration)
     return configuration
   }
 }

@@ -321,6 +321,28 @@ import Testing
     #expect(service("a").addressHolder == "node-2")
   }
 
+  @Test(arguments: [true, false])
+  func `an address leaves a lost or unreachable node once another's pings reach an endpoint`(isLost: Bool)
+    throws
+  {
+    try cluster.patch(
+      Node.self, "node-2",
+      "{spec: {unschedulable: true}, metadata: {annotations: {tern.dev/neighbors: node-3=lost}}}")
+    try cluster.addService("a")
+    try setEndpoint(on: "node-3")
+    if isLost {
+      _ = try holderAfterLabeling("node-1", "lost")
+    } else {
+      try cluster.setReady("node-1", "Unknown")
+    }
+    #expect(service("a").addressHolder == "node-1")
+
+    try cluster.patch(Node.self, "node-2", "metadata: {annotations: {tern.dev/neighbors: null}}")
+    try cluster.settle()
+
+    #expect(service("a").addressHolder == "node-2")
+  }
+
   @Test func `the address of a Service that keeps its connections stays on a lost node`() throws {
     try cluster.patch(Node.self, "node-2", "spec: {unschedulable: true}")
     try cluster.addService("a")

@@ -1,4 +1,5 @@
 import ControllerRuntime
+import HostNetworking
 import InMemoryCluster
 import KubeObject
 import KubeTypes
@@ -29,7 +30,7 @@ import Testing
     try cluster.addNode("node-1")
     try cluster.patch(
       Node.self, "node-1",
-      "spec: {taints: [{key: \(CloudNodeController.uninitializedTaint), effect: NoSchedule}]}")
+      "spec: {taints: [{key: \(ExternalCloud.uninitializedTaint), effect: NoSchedule}]}")
     try cluster.settle()
     #expect(node.spec.taints.count == 1 && cluster.events.map(\.reason).contains("UnknownAddress"))
 
@@ -73,5 +74,27 @@ import Testing
 
     try cluster.setReady("node-1", "Unknown")
     #expect(cluster.list(Node.self).isEmpty)
+  }
+
+  @Test(arguments: [(true, "", ""), (false, "\(ExternalCloud.label): 'true'", ""), (false, "", "fake://1")])
+  func `a node of another cloud stays uninitialized`(isExternal: Bool, label: String, id: String) throws {
+    let cluster = try InMemoryCluster()
+    let reconcilers = CloudControllerSet.all(
+      LinuxHostProvider(pool: try AddressPool("")), hasExternalProvider: isExternal)
+    _ = cluster.start("cloud", as: .cloudControllerManager) {
+      ControllerManager(reconcilers: reconcilers, seed: 1)
+    }
+    try cluster.addHost(1)
+
+    try cluster.patch(
+      Node.self, "node-1",
+      """
+      metadata: {labels: {\(label)}}
+      spec: {providerID: '\(id)', taints: [{key: \(ExternalCloud.uninitializedTaint), effect: NoSchedule}]}
+      """)
+    try cluster.settle()
+
+    let spec = try #require(cluster.get(Node.self, "node-1")).spec
+    #expect(spec.providerID == id && spec.taints.count == 1)
   }
 }

@@ -1,9 +1,15 @@
 """`tern dns` through restarts, hangs, outages of the API and lost datagrams. All of it runs on loopback."""
 
+import contextlib
+import itertools
+import json
 import os
 import signal
 import socket
+import socketserver
 import struct
+import threading
+import time
 import urllib.request
 from pathlib import Path
 
@@ -189,3 +195,68 @@ def test_a_lost_datagram_is_sent_again(plane, tmp_path):
         upstream.sendto(again[:2] + b"\x81\x80" + again[4:], sender)
 
         assert again == lost and client.recv(512)[:4] == b"\0\7\x81\x80"
+
+
+@contextlib.contextmanager
+def name_server(address):
+    """Gives every name the attribute `address`, and is silent while that is None."""
+
+    def respond(request, client, server):
+        (asked, listener), address = request, server.address
+        if address:
+            record = struct.pack("!3HIH", 0xC00C, 1, 1, 300, 4) + socket.inet_aton(address)
+            listener.sendto(asked[:2] + struct.pack("!5H", 0x8180, 1, 1, 0, 0) + asked[12:] + record, client)
+
+    with socketserver.UDPServer(("127.0.0.1", 0), respond) as server:
+        server.address, server.endpoint = address, f"127.0.0.1:{server.server_address[1]}"
+        threading.Thread(target=server.serve_forever, args=[0.05]).start()
+        try:
+            yield server
+        finally:
+            server.shutdown()
+
+
+def address_of(name, port):
+    with udp_socket() as client:
+        client.sendto(query(name), ("127.0.0.1", port))
+        response = client.recv(512)
+        return socket.inet_ntoa(response[-4:]) if response[7] else None
+
+
+def test_the_first_server_is_used_again_when_it_is_back_and_its_responses_are_cached(plane, tmp_path):
+    port, names = free_ports(1)[0], (f"n{number}.test" for number in itertools.count())
+
+    def is_passed_over():
+        begun = time.monotonic()
+        return address_of(next(names), port) == "192.0.2.2" and time.monotonic() - begun < 1.5
+
+    with name_server(None) as first, name_server("192.0.2.2") as second:
+        flags = [f"--upstream={first.endpoint},{second.endpoint}", "--cache-ttl=5m"]
+        start(plane, "dns", tmp_path, *dns_flags(port), *flags)
+        eventually(lambda: resolves(port) and is_passed_over(), 90, plane.logs)
+
+        first.address = "192.0.2.1"
+
+        eventually(lambda: address_of("n0.test", port) == "192.0.2.1", 90, plane.logs)
+    assert address_of("n0.test", port) == "192.0.2.1"
+
+
+def test_stub_domains_and_hosts_outlast_a_mistake_and_a_restart(plane, tmp_path):
+    port, system = free_ports(1)[0], "/api/v1/namespaces/kube-system"
+    server, saved = start(plane, "dns", tmp_path, *dns_flags(port)), tmp_path / "zone.json"
+    with name_server("192.0.2.1") as stub:
+        data = {"stubDomains": json.dumps({"corp.test": [stub.endpoint]}), "hosts": "192.0.2.9 nas.test"}
+        config = {"metadata": {"name": "kube-dns"}, "data": data}
+        plane.api.done("POST", f"{system}/configmaps", config)
+        eventually(lambda: saved.exists() and "nas.test" in saved.read_text(), 90, plane.logs)
+
+        plane.api.done("PUT", f"{system}/configmaps/kube-dns", config | {"data": {"hosts": "nas.test"}})
+        server.kill()
+        start(plane, "dns", tmp_path, *dns_flags(port))
+
+        eventually(lambda: resolves(port), 90, plane.logs)
+        found = [address_of(name, port) for name in ("a.corp.test", "nas.test", "other.test")]
+        assert found == ["192.0.2.1", "192.0.2.9", None]
+    eventually(lambda: "hosts: line 1" in str(plane.items(f"{system}/events")), 90, plane.logs)
+    plane.api.done("DELETE", f"{system}/configmaps/kube-dns")
+    eventually(lambda: address_of("nas.test", port) is None, 90, plane.logs)

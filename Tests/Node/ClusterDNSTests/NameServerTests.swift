@@ -34,7 +34,7 @@ import Testing
 
   private var server: NameServer
 
-  init() throws { server = try Self.server(syncing: [Self.nodes, Self.services, Self.slices]) }
+  init() throws { server = try Self.server(syncing: [Self.nodes, Self.services, Self.slices, "[]"]) }
 
   private static func objects(_ yaml: String) throws -> [PackedObject] {
     (try YAML.parse(Array(yaml.utf8)).array ?? []).map { PackedObject($0) }
@@ -42,7 +42,7 @@ import Testing
 
   private static func server(syncing lists: [String], hasUpstreams: Bool = true) throws -> NameServer {
     var settings = NameServer.Settings(nodeName: "a", domain: DomainName("cluster.local")!)
-    settings.hasUpstreams = hasUpstreams
+    settings.upstreams = hasUpstreams ? [UpstreamServer("192.0.2.53")!] : []
     var server = NameServer(settings)
     for (id, list) in lists.enumerated() {
       _ = server.handle(
@@ -312,5 +312,78 @@ import Testing
 
     #expect(servers.map(\.description) == ["[fe80::1%eth0]:53"])
     #expect(UpstreamServer("[fe80::1%2]:5353")?.description == "[fe80::1%2]:5353")
+  }
+
+  // MARK: The ConfigMap
+
+  private static let hosts =
+    #"hosts: "10.0.0.9 nas.test nas # storage\r\n\nfd00::9 nas.test\n10.0.0.8 example.com""#
+
+  @discardableResult
+  private mutating func configure(_ data: String) throws -> [ComponentOutput] {
+    server.handle(.watch(SubscriptionID(3), .put(try Self.objects("- data: {\(data)}")[0])), at: Self.time)
+  }
+
+  @Test(arguments: [
+    ("corp.test.", "10.0.0.1:53"), ("a.LAB.corp.test.", "10.0.0.2:54"), ("notcorp.test.", "10.0.0.4:53"),
+    ("out.shop.svc", "10.0.0.3:53"),
+  ])
+  mutating func `a name goes to the servers of its longest stub domain`(name: String, expected: String) throws
+  {
+    let stubs = #"{"corp.test": ["10.0.0.1"], "lab.corp.test.": ["10.0.0.2:54"], "com": ["10.0.0.3"]}"#
+
+    try configure(#"stubDomains: '\#(stubs)', upstreamNameservers: '["10.0.0.4"]'"#)
+
+    #expect(forwarded(Self.query(name))?.servers.map(\.description) == [expected])
+    #expect(forwarded(Self.query(name), from: "192.0.2.99") == nil)
+  }
+
+  @Test(
+    arguments: [
+      ("NAS.test.", .a, "10.0.0.9"), ("nas.test.", .aaaa, "fd00::9"), ("nas.", .aaaa, ""),
+      ("9.0.0.10.in-addr.arpa.", .ptr, "nas.test. nas."), ("out.shop.svc", .a, "example.com. 10.0.0.8"),
+    ] as [(String, RecordType, String)])
+  mutating func `host entries are answered here`(name: String, type: RecordType, expected: String) throws {
+    try configure(Self.hosts)
+
+    let response = try response(to: Self.query(name, type))
+
+    #expect(response?.code == .noError && Self.text(response?.answers) == expected)
+  }
+
+  @Test(arguments: [
+    "host: x", "hosts: nas 10.0.0.1", "hosts: 10.0.0.1", "hosts: '10.0.0.1 *.test'", "stubDomains: '{'",
+    #"stubDomains: '{"a": []}'"#, #"stubDomains: '{"svc.cluster.local": ["10.0.0.1"]}'"#,
+    #"upstreamNameservers: '["dns.test"]'"#, "upstreamNameservers: 10.0.0.1",
+  ])
+  mutating func `an invalid ConfigMap is reported, and changes nothing`(data: String) throws {
+    try configure(Self.hosts)
+
+    let outputs = try configure(data)
+
+    #expect(outputs.contains { if case .event = $0 { true } else { false } })
+    #expect(Self.text(try response(to: Self.query("nas."))?.answers) == "10.0.0.9")
+  }
+
+  @Test mutating func `a snapshot has the configuration, and an earlier release's opens without it`() throws {
+    try configure(Self.hosts)
+    let saved = server.snapshot.encoded()
+    server = try Self.server(syncing: [])
+
+    server.serveUnsynced(from: ZoneSnapshot.lists(in: saved))
+
+    #expect(Self.text(try response(to: Self.query("nas."))?.answers) == "10.0.0.9")
+    #expect(
+      ZoneSnapshot.lists(in: Array(#"{"nodes":[],"services":[],"endpointslices":[]}"#.utf8))?.count == 4)
+  }
+
+  @Test mutating func `it waits for the ConfigMap, unless it may not read it`() throws {
+    server = try Self.server(syncing: [Self.nodes, Self.services, Self.slices])
+    #expect(!server.isSynced)
+
+    let refusal = APIStatus(code: 403, reason: "Forbidden", message: "no")
+    _ = server.handle(.watch(SubscriptionID(3), .disconnected(refusal)), at: Self.time)
+
+    #expect(server.isSynced)
   }
 }

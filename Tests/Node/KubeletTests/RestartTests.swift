@@ -93,9 +93,11 @@ struct RestartTests {
       (description.usesExternalCloudProvider, description.hasProvidedAddress, description.port) = (
         true, true, 10250
       )
+      description.providerID = "fake://1"
     }
     let registered = try node.node()
     #expect(registered.spec.taints.contains { $0.key == "node.cloudprovider.kubernetes.io/uninitialized" })
+    #expect(registered.spec.providerID == "fake://1")
     #expect(registered.annotations["alpha.kubernetes.io/provided-node-ip"] == "192.0.2.1")
     #expect(registered.status.daemonEndpoints.kubeletEndpoint.Port == 10250)
 

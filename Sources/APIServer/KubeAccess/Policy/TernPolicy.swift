@@ -6,11 +6,13 @@ package enum TernPolicy {
   package typealias Objects = [(resource: GroupResource, object: JSONValue)]
 
   /// Every cluster has these. They grant rights only to identities of the control plane.
+  ///
+  /// The clouds' manifests overwrite the role and the binding `system:cloud-controller-manager`, so Tern's have other names.
   package static var controlPlane: Objects {
     BootstrapPolicy.objects(
       in: """
         B\ttern:kubelet-api-admin\tsystem:kubelet-api-admin\tU:kube-apiserver-kubelet-client
-        C\tsystem:cloud-controller-manager
+        C\ttern:cloud-controller-manager
         r\tdelete,get,list,patch,update,watch\t\tnodes
         r\tget,list,watch\t\tservices
         r\tpatch,update\t\tnodes/status,services/status
@@ -20,8 +22,8 @@ package enum TernPolicy {
         r\tcreate\tauthentication.k8s.io\ttokenreviews
         r\tcreate\tauthorization.k8s.io\tsubjectaccessreviews
         r\tcreate\tcoordination.k8s.io\tleases
-        r\tget,list,update,watch\tcoordination.k8s.io\tleases\tcloud-controller-manager
-        B\tsystem:cloud-controller-manager\tsystem:cloud-controller-manager\tU:system:cloud-controller-manager
+        r\tget,list,update,watch\tcoordination.k8s.io\tleases\tcloud-controller-manager,tern-cloud-controller-manager
+        B\ttern:cloud-controller-manager\ttern:cloud-controller-manager\tU:system:cloud-controller-manager
         R\tkube-system\tsystem:controller:cluster-dns-controller
         r\tcreate\t\tservices
         r\tupdate\t\tservices/finalizers
@@ -54,6 +56,9 @@ package enum TernPolicy {
         r\tlist,watch\tnetworking.k8s.io\tnetworkpolicies
         r\tlist,watch\t\tnamespaces,pods/addresses
         B\ttern:network-policy-enforcer\ttern:network-policy-enforcer\tG:system:nodes
+        R\tkube-system\ttern:dns-configuration-reader
+        r\tget,list,watch\t\tconfigmaps\tkube-dns
+        b\tkube-system\ttern:dns-configuration-reader\ttern:dns-configuration-reader\tG:system:nodes
         R\tkube-public\ttern:cluster-info-watcher
         r\tget,list,watch\t\tconfigmaps\tcluster-info
         b\tkube-public\ttern:cluster-info-watcher\ttern:cluster-info-watcher\tG:system:nodes

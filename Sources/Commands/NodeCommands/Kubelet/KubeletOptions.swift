@@ -76,6 +76,9 @@ struct KubeletNodeOptions: ParsableArguments {
     help: ArgumentHelp("`external` if a cloud controller manager initializes the Node.", valueName: "name"))
   var cloudProvider: String?
 
+  @Option(help: ArgumentHelp("The cloud's ID of this machine, for a new Node.", valueName: "id"))
+  var providerID: String?
+
   @Option(
     help: ArgumentHelp(
       "Defaults to 40s. Any other value replaces the controller's grace period for this node.",
@@ -112,6 +115,7 @@ struct KubeletNodeOptions: ParsableArguments {
       try KubeletFlag("--node-labels", pairs: nodeLabels.joined(separator: ",")),
       KubeletFlag("--register-with-taints", "registerWithTaints", json: try taints()),
       KubeletFlag("--cloud-provider", nil, cloudProvider),
+      KubeletFlag("--provider-id", "providerID", providerID),
       KubeletFlag("--node-lease-duration", "nodeLeaseDurationSeconds", nodeLeaseDuration?.wholeSeconds),
       KubeletFlag("--max-pods", "maxPods", maxPods),
       try KubeletFlag("--system-reserved", "systemReserved", pairs: systemReserved),

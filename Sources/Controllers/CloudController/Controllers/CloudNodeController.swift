@@ -1,21 +1,25 @@
 internal import ControllerRuntime
+internal import HostNetworking
 internal import KubeObject
 internal import KubeTypes
 
 /// Completes the Nodes of kubelets that run with `--cloud-provider=external`, and keeps their addresses current.
+/// It gives no provider ID to a Node that is meant for a cloud's own controller manager.
 struct CloudNodeController: Reconciler {
-  static let uninitializedTaint = "node.cloudprovider.kubernetes.io/uninitialized"
-
   let name = "cloud-node-controller"
   let serviceAccount = ""
   let provider: any CloudProvider
+  let hasExternalProvider: Bool
 
   func register(_ watches: inout Watches) { watches.reconcile(Node.self) }
 
   func reconcile(_ key: ObjectKey, in context: ReconcileContext) -> Plan {
     var plan = Plan()
     guard var node = context.cache.get(Node.self, key) else { return plan }
-    let isUninitialized = node.spec.taints.contains { $0.key == Self.uninitializedTaint }
+    if node.spec.providerID.isEmpty, hasExternalProvider || node.labels[ExternalCloud.label] != nil {
+      return plan
+    }
+    let isUninitialized = node.spec.taints.contains { $0.key == ExternalCloud.uninitializedTaint }
     guard let machine = provider.machine(of: node) else {
       if isUninitialized, node.spec.providerID.isEmpty {
         let message = "The address of the node is not known. Start its kubelet with --node-ip."
@@ -32,7 +36,7 @@ struct CloudNodeController: Reconciler {
       plan.send(.updateStatus(node))
     } else if isUninitialized {
       node.spec.providerID = machine.providerID
-      node.spec.taints.removeAll { $0.key == Self.uninitializedTaint }
+      node.spec.taints.removeAll { $0.key == ExternalCloud.uninitializedTaint }
       plan.send(
         .update(node), onSuccess: SuccessEvent(node, reason: "Synced", message: "Node synced successfully"))
     }

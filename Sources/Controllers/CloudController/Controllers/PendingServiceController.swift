@@ -14,6 +14,7 @@ struct PendingServiceController: Reconciler {
   let serviceAccount = ""
   let eventSource = "service-controller"
   let hasProvider: Bool
+  let hasExternalProvider: Bool
 
   func register(_ watches: inout Watches) {
     watches.watch(Service.self) { old, new, _ in
@@ -30,16 +31,20 @@ struct PendingServiceController: Reconciler {
     let age = context.now.seconds - (service.metadata.creationTimestamp?.seconds ?? 0)
     let wait = (isProvided ? Self.repeatSeconds : Self.graceSeconds) - age
     plan.requeue(after: .seconds(wait > 0 ? wait : Self.repeatSeconds))
-    if wait <= 0, let cause = isProvided ? service.addressCondition?.message : Self.cause(for: service) {
+    if wait <= 0, let cause = isProvided ? service.addressCondition?.message : self.cause(for: service) {
       plan.event(
         service, .warning, reason: "LoadBalancerPending", message: "The Service has no address: \(cause)")
     }
     return plan
   }
 
-  private static func cause(for service: Service) -> String {
-    service.spec.loadBalancerClass.map { "no controller of the loadBalancerClass \($0) has assigned one" }
-      ?? "the cluster has none to give. Set --load-balancer-pool or --node-load-balancers, as with `tern settings`"
+  private func cause(for service: Service) -> String {
+    if let name = service.spec.loadBalancerClass {
+      return "no controller of the loadBalancerClass \(name) has assigned one"
+    }
+    return hasExternalProvider
+      ? "the cloud's controller manager has not assigned one yet. If that lasts, see its log"
+      : "the cluster has none to give. Set --load-balancer-pool or --node-load-balancers, as with `tern settings`"
   }
 
   private static func isPending(_ service: Service) -> Bool {

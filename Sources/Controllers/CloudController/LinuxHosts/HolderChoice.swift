@@ -107,7 +107,7 @@ enum HolderChoice {
     cache.list(slicesByService, service.key.description).flatMap(\.endpoints)
   }
 
-  /// Those of the nodes that reach a ready endpoint, as far as pings tell.
+  /// Those of the nodes that reach a ready endpoint, as far as pings tell. See `PingDependents`.
   private static func reachingEndpoints(_ nodes: [String], of service: Service, in cache: Cache) -> [String] {
     let hosts = Set(
       endpoints(of: service, in: cache).filter { $0.conditions.ready != false }.map { $0.nodeName ?? "" }
@@ -118,11 +118,6 @@ enum HolderChoice {
       let report = NeighborReport(node.annotations[NeighborReport.annotation] ?? "")
       return hosts.contains { !report.callsSilent($0) }
     }
-  }
-
-  /// What `reachingEndpoints` reads of a node.
-  static func pingState(of node: Node) -> [String?] {
-    [node.silence?.rawValue, node.annotations[NeighborReport.annotation]]
   }
 
   private static func choice(among candidates: [String], for service: Service) -> String? {

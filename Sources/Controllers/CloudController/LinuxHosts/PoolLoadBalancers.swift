@@ -50,11 +50,11 @@ struct PoolLoadBalancers: LoadBalancerProvider {
     watches.index(nodesByListedAddress)
     watches.index(nodesByReservedAddress)
     watches.index(HolderChoice.slicesByService)
+    PingDependents.register(&watches)
     watches.watch(Node.self) { [pool] old, new, cache in
       let isSame =
         old.map(HolderChoice.families) == new.map(HolderChoice.families)
         && old.map(HolderChoice.drawbacks) == new.map(HolderChoice.drawbacks)
-        && old.map(HolderChoice.pingState) == new.map(HolderChoice.pingState)
         && old.map(HolderChoice.networks) == new.map(HolderChoice.networks)
         && old.map(HolderChoice.nextHops) == new.map(HolderChoice.nextHops)
       guard isSame else { return cache.keys(Self.services, "all") }

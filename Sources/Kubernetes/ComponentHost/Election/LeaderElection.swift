@@ -33,6 +33,8 @@ package struct LeaderElection: Component {
     /// Takes the Lease before it expires if its holder's node is silent. The holder may then still believe that it leads,
     /// so only the fence keeps its writes out, which kube-apiserver ignores.
     package var replacesSilentHolder = false
+    /// The name of the Lease by which earlier releases elect, in the same namespace. See `Candidacy`.
+    package var formerLease: String?
 
     package init(lease: ObjectKey, identity: String) {
       self.lease = lease
@@ -70,6 +72,8 @@ package struct LeaderElection: Component {
   private static let failurePause = Duration.milliseconds(100)
 
   private let settings: Settings
+  /// Whether it competes only for a Lease that exists and that no other software has held since Tern did.
+  private let yieldsToOtherSoftware: Bool
   private var timing: RenewalTiming
   private var knowledge = Knowledge.unknown
   private var seenVersion: UInt64?
@@ -86,7 +90,7 @@ package struct LeaderElection: Component {
   private var attempts: [RequestID: Attempt] = [:]
   private var isSuspended = false
   private var lastRequestID = 0
-  private var isResigning = false
+  private(set) var isResigning = false
   private var isFailing = false
 
   /// The uptime until which this process may work. It is past during a suspension, and nil outside a term.
@@ -96,8 +100,12 @@ package struct LeaderElection: Component {
   /// What the Lease says in that term.
   package private(set) var fence: LeaseFence?
 
-  package init(_ settings: Settings) {
+  /// With `yieldsToOtherSoftware`: whether the Lease was last seen absent, or in the use of other software.
+  private(set) var hasYielded = false
+
+  package init(_ settings: Settings, yieldsToOtherSoftware: Bool = false) {
     self.settings = settings
+    self.yieldsToOtherSoftware = yieldsToOtherSoftware
     timing = RenewalTiming(settings)
   }
 
@@ -107,12 +115,15 @@ package struct LeaderElection: Component {
   /// Stops leading, and releases the Lease so that a standby need not wait for it to expire.
   package mutating func resign() { (isResigning, leadsUntil, nextAttemptAt) = (true, nil, .zero) }
 
+  /// Competes again after `resign`. A release may still be on its way, so only a new claim can begin a term.
+  mutating func rejoin() { (isResigning, claims, nextAttemptAt) = (false, [], .zero) }
+
   package var deadline: Duration? { [requestTime, isSuspended ? nil : leadsUntil].compactMap(\.self).min() }
 
   private var requestTime: Duration? {
     guard unansweredCount < Self.maxUnanswered, attempts.count < Self.maxAttempts else { return nil }
     guard isKnown, !isHolder else { return nextAttemptAt }
-    guard !isResigning else { return nil }
+    guard !isResigning, !hasYielded else { return nil }
     let wouldDoBetter = silent.contains(seenSpec?.holderIdentity) && !silent.contains(settings.identity)
     return max(nextAttemptAt, wouldDoBetter ? min(mayReplaceAt, freeAt) : freeAt)
   }
@@ -205,6 +216,7 @@ package struct LeaderElection: Component {
       return observe(Lease(body), at: now)
     case .failure(let status) where attempt == .read && status.isNotFound:
       learn(.absent, at: now)
+      if yieldsToOtherSoftware { (hasYielded, leadsUntil) = (true, nil) }
       return []
     case .failure(let status) where status.isConflict || status.isAlreadyExists:
       (knowledge, nextAttemptAt) = (.unknown, now)
@@ -240,6 +252,11 @@ package struct LeaderElection: Component {
     let (spec, before) = (lease.spec, seenSpec)
     seenSpec = spec
     let holder = spec.holderIdentity ?? ""
+    if yieldsToOtherSoftware {
+      // client-go sets both times when it releases a Lease. Tern leaves them.
+      let wasOthers = before == nil ? spec.acquireTime == spec.renewTime : hasYielded
+      hasYielded = holder.isEmpty ? wasOthers : !Candidacy.isTerns(holder)
+    }
     if isHolder { return confirm(lease, isNew: spec != before, at: now) }
     timing = RenewalTiming(settings)
     let wasLeading = leadsUntil.take() != nil
@@ -247,7 +264,7 @@ package struct LeaderElection: Component {
     if spec != before {
       freeAt = holder.isEmpty ? now : now + .seconds(max(spec.leaseDurationSeconds ?? 0, 0))
     }
-    guard !holder.isEmpty, holder != before?.holderIdentity else { return [] }
+    guard !holder.isEmpty, holder != before?.holderIdentity, !hasYielded else { return [] }
     return [
       .log(wasLeading ? .warning : .info, "the Lease \(settings.lease) is held by \(holder); standing by")
     ]

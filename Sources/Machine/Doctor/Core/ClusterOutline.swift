@@ -12,6 +12,7 @@ struct ClusterOutline: Sendable {
   var externalEndpoint: ServerAddress?
   var networkMode = NetworkMode.auto
   var vxlanPort = Overlay.port
+  var cloudManagerPort = ServerPort.cloudControllerManager
   /// The addresses of the other machines that are known, of both families.
   var machines: [IPAddress] = []
 
@@ -20,5 +21,6 @@ struct ClusterOutline: Sendable {
     (masters, podNetwork, serviceNetwork) = (settings.masters, settings.podNetwork, settings.serviceNetwork)
     (floatingAddress, externalEndpoint) = (settings.floatingAddress, settings.externalEndpoint)
     networkMode = settings.networkMode
+    cloudManagerPort = settings.cloudManagerPort
   }
 }

@@ -61,7 +61,7 @@ struct NetworkFacts: Sendable {
     listeners.filter { !(hasJoined && $0.isTern) }.map { listener in
       // The role's arguments may move it to another port, and a server of ours may just have exited.
       let hasDefaults = configuration.arguments[listener.role, default: []].allSatisfy {
-        LabelsAndTaints.isArgument($0) || ExternalAddresses.isArgument($0)
+        LabelsAndTaints.isArgument($0) || ExternalAddresses.isArgument($0) || CloudInstance.isArgument($0)
       }
       let isCertain = hasDefaults && (listener.process != nil || !hasJoined)
       return Finding(

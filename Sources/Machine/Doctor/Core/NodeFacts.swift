@@ -22,6 +22,8 @@ struct NodeFacts: Sendable {
     var isSilent = false
     /// Whether it has a fencing promise for its present boot.
     var hasPromise = false
+    /// Whether it still waits for a cloud controller manager.
+    var isUninitialized = false
   }
 
   var ownName: String
@@ -32,12 +34,14 @@ struct NodeFacts: Sendable {
   var failure: String?
   /// Of tern-watchdog.service on this machine.
   var isWatchdogEnabled = false
+  /// Whether the API denies Tern's cloud controller manager its work. Only a master can tell.
+  var isCloudManagerDenied = false
 
   private static let namesShown = 5
 
   var findings: [Finding] {
     guard let failure else {
-      let checks: [[Finding]] = [readiness, drains, fencing, versions]
+      let checks: [[Finding]] = [readiness, drains, fencing, cloud, versions]
       return [Finding(.ok, "api", "it responds")] + checks.flatMap(\.self)
     }
     return [
@@ -102,6 +106,27 @@ struct NodeFacts: Sendable {
     ]
   }
 
+  private var cloud: [Finding] {
+    var findings: [Finding] = []
+    let waiting = nodes.filter(\.isUninitialized)
+    if !waiting.isEmpty {
+      findings.append(
+        Finding(
+          .warning, "cloud", "no cloud controller manager has initialized \(Self.names(of: waiting))",
+          remedy:
+            "Such a node gets no ordinary pods. Install your cloud's controller manager, or read its log."))
+    }
+    if isCloudManagerDenied {
+      findings.append(
+        Finding(
+          .error, "cloud", "Tern's cloud controller manager may not give addresses to LoadBalancers",
+          remedy:
+            "A restart restores the ClusterRole and ClusterRoleBinding tern:cloud-controller-manager:\nsystemctl restart tern"
+        ))
+    }
+    return findings
+  }
+
   private var versions: [Finding] {
     let reporting = nodes.filter { $0.running != nil }
     let groups = Dictionary(grouping: reporting) { $0.running ?? "" }.sorted { $0.key < $1.key }
@@ -139,6 +164,9 @@ extension NodeFacts.Node {
     addresses = entries.prefix(2).compactMap { IPAddress($0.string(at: "address")) }
     address = addresses.first
     drain = DrainState(node: node)
+    isUninitialized = node.array(at: "spec", "taints").contains {
+      $0.string(at: "key") == ExternalCloud.uninitializedTaint
+    }
     isSilent = node.labels[NodeSilence.label] != nil
     let promise = node.string(at: "metadata", "annotations", FencingKey.promise).split(separator: " ")
     hasPromise = promise.count > 1 && String(promise[1]) == node.string(at: "status", "nodeInfo", "bootID")

@@ -45,10 +45,21 @@ struct ClusterObserver {
       let list = try await get("/api/v1/nodes")
       facts.nodes = list.array(at: "items").compactMap(NodeFacts.Node.init)
       facts.simulatedCount = list.array(at: "items").count - facts.nodes.count
+      if machine.isMaster { facts.isCloudManagerDenied = await isCloudManagerDenied() }
     } catch {
       facts.failure = error.explanation.escapingControlCharacters
     }
     return facts
+  }
+
+  private func isCloudManagerDenied() async -> Bool {
+    let access: JSONValue = ["verb": "update", "resource": "services", "subresource": "status"]
+    let review: JSONValue = [
+      "spec": ["user": "system:cloud-controller-manager", "resourceAttributes": access]
+    ]
+    let response = try? await request(
+      "POST", "/apis/authorization.k8s.io/v1/subjectaccessreviews", body: review.encoded())
+    return response?["status"]?["allowed"] == .bool(false)
   }
 
   /// A node has no copy of the settings, but can learn the two ranges.
@@ -64,11 +75,13 @@ struct ClusterObserver {
     return outline
   }
 
-  private func get(_ path: String) async throws -> JSONValue {
+  private func get(_ path: String) async throws -> JSONValue { try await request("GET", path, body: []) }
+
+  private func request(_ method: String, _ path: String, body: [UInt8]) async throws -> JSONValue {
     try await withTimeout(
       Self.timeout, throwing: CommandFailure("no response within \(Self.timeout.rounded)")
     ) {
-      try await machine.withAPI { try await $0.raw("GET", path).json() }
+      try await machine.withAPI { try await $0.raw(method, path, body: body).json() }
     }
   }
 

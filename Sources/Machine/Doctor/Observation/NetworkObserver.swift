@@ -1,6 +1,7 @@
 internal import AddressAnnouncement
 internal import Glibc
 internal import Host
+internal import HostNetworking
 internal import KubeObject
 internal import MachineState
 internal import Netlink
@@ -100,7 +101,7 @@ enum NetworkObserver {
       ports[.apiserver] = [MachineLayout.apiServerPort]
       ports[.balance] = cluster.floatingAddress == nil ? [] : [MachineLayout.floatingPort]
       (ports[.controllerManager], ports[.cloudControllerManager], ports[.scheduler]) = (
-        [10257], [10258], [10259]
+        [10257], [cluster.cloudManagerPort.rawValue], [10259]
       )
     }
     var listeners = ports.flatMap { role, numbers in

@@ -18,8 +18,6 @@ struct ReservedPorts: Equatable, Sendable {
 
   private static let nodePorts = [ServerPort.dns, .kubeletHealth, .proxyMetrics, .kubelet, .proxyHealth]
     .map(\.rawValue)
-  private static let managerPorts = [ServerPort.controllerManager, .cloudControllerManager, .scheduler]
-    .map(\.rawValue)
   private static let loopback = ["127.0.0.1", "::1"].compactMap { IPAddress($0) }
 
   private var destinations: Set<Destination> = []
@@ -38,7 +36,8 @@ struct ReservedPorts: Equatable, Sendable {
   init(_ configuration: MachineConfiguration, settings: ClusterSettings) {
     self.init(configuration, servers: settings.apiServers)
     serviceNetworks = settings.serviceNetworks
-    reserve(Self.managerPorts + [MachineLayout.apiServerPort], on: configuration.addresses + Self.loopback)
+    let managerPorts = [ServerPort.controllerManager, settings.cloudManagerPort, .scheduler].map(\.rawValue)
+    reserve(managerPorts + [MachineLayout.apiServerPort], on: configuration.addresses + Self.loopback)
     let storePorts = [
       MachineLayout.storeClientPort, MachineLayout.storePeerPort, MachineLayout.storeMetricsPort,
     ]

@@ -18,6 +18,7 @@ package struct SettingsChoice: Sendable {
   package var podsOnMasters: ClusterSettings.PodsOnMasters?
   package var certificateLifetime: Duration?
   package var evictionDelay: EvictionDelay?
+  var hasExternalCloudProvider = false
 
   package init() {}
 
@@ -36,6 +37,11 @@ package struct SettingsChoice: Sendable {
     settings.networkMode = networkMode ?? base.networkMode
     settings.loadBalancerPool = loadBalancerPool ?? base.loadBalancerPool
     if base.masters.isEmpty { settings.nodeLoadBalancers = true }
+    if hasExternalCloudProvider, !base.hasExternalCloudProvider {
+      settings.flags[.cloudControllerManager].append(ExternalCloud.flag)
+      // The cloud's manager takes every Service without a class, so the two would overwrite each other's addresses.
+      settings.nodeLoadBalancers = false
+    }
     settings.podsOnMasters = podsOnMasters ?? base.podsOnMasters
     settings.certificateLifetime =
       certificateLifetime.map { .seconds($0.components.seconds) } ?? base.certificateLifetime

@@ -335,13 +335,14 @@ struct SetupRunner {
       }
     }
     report.masters = settings.masters.map(\.name)
-    report.joinNode = .init(command: node, expires: nodeExpiry.text)
-    report.joinMaster = .init(command: master, expires: masterExpiry.text)
+    let cloud = settings.hasExternalCloudProvider ? " " + ExternalCloud.flag : ""
+    report.joinNode = .init(command: node + cloud, expires: nodeExpiry.text)
+    report.joinMaster = .init(command: master + cloud, expires: masterExpiry.text)
   }
 
   private mutating func awaitNode() async throws {
     let path = RequestText.path(.nodes, namespace: "", name: machine.configuration.name)
-    let isReady = try await Retry.run("the node") { [machine] in
+    let (isReady, taints) = try await Retry.run("the node") { [machine] in
       let node = Node(try await machine.withAPI { try await $0.raw("GET", path).json() })
       let ready = node.status.conditions.first { $0.type == "Ready" }
       // Another plugin can only be installed once the cluster exists.
@@ -349,8 +350,11 @@ struct SetupRunner {
       else {
         throw CommandFailure(ready?.message ?? "it has no status yet")
       }
-      return ready?.status == .true
+      return (ready?.status == .true, node.spec.taints.map(\.key))
     }
     if !isReady { report.notes.append("Its node becomes ready once your network plugin runs on it.") }
+    if taints.contains(ExternalCloud.uninitializedTaint) {
+      report.notes.append("Its node gets pods once your cloud's controller manager has initialized it.")
+    }
   }
 }

@@ -17,17 +17,18 @@ package final class DNSServer: @unchecked Sendable {
     package var port: Int
     /// 0 for no metrics.
     package var metricsPort = 0
-    package var upstreams: [UpstreamServer]
-    /// The file that `upstreams` are from, which is read again as it changes.
+    /// The longest time for which a response of an upstream server is cached.
+    package var cacheTTL: Duration
+    /// The file that the upstream servers are from, which is read again as it changes.
     package var resolvConf: String?
     /// Shared with the previous and the next server. See `Handover` and `ZoneFile`.
     package var runDirectory: String?
     /// The parent process, if it wants a heartbeat.
     package var supervisor: Int32?
 
-    package init(port: Int, upstreams: [UpstreamServer]) {
+    package init(port: Int, cacheTTL: Duration) {
       self.port = port
-      self.upstreams = upstreams
+      self.cacheTTL = cacheTTL
     }
   }
 
@@ -53,7 +54,7 @@ package final class DNSServer: @unchecked Sendable {
     self.link = link
     self.options = options
     self.logger = logger
-    forwarder = QueryForwarder(options.upstreams, on: link.loop, logger: logger)
+    forwarder = QueryForwarder(cacheTTL: options.cacheTTL, on: link.loop, logger: logger)
     queue = QueryQueue(on: link.loop)
     file = options.runDirectory.map { ZoneFile(in: $0, on: link.loop, logger: logger) }
     handover = Handover(directory: options.runDirectory, supervisor: options.supervisor, logger: logger)
@@ -71,9 +72,10 @@ package final class DNSServer: @unchecked Sendable {
   }
 
   private func makeMetricsListeners() -> MetricsListeners {
-    MetricsListeners(port: options.metricsPort, logger: logger) { [link, metrics] in
+    MetricsListeners(port: options.metricsPort, logger: logger) { [link, metrics, forwarder] in
       var text = MetricText()
       metrics.write(into: &text)
+      await link.read { _, _ in forwarder.cache }.write(into: &text)
       return await link.metrics() + text.bytes
     }
   }
@@ -94,6 +96,7 @@ package final class DNSServer: @unchecked Sendable {
         reloadUpstreams()
         seconds += 1
       }
+      await followConfiguration()
       do { try await listen(on: addresses) } catch {
         // A saved address may no longer be the machine's.
         if isSynced { throw error }
@@ -130,18 +133,25 @@ package final class DNSServer: @unchecked Sendable {
     }
   }
 
+  private func followConfiguration() async {
+    let needsSaved = await link.read { [forwarder] server, _ in
+      forwarder.configuredServers = server.allUpstreams
+      return server.needsSavedConfiguration
+    }
+    guard needsSaved else { return }
+    let saved = file?.read()
+    link.send { server, _ in
+      server.restoreConfiguration(from: saved)
+      return []
+    }
+  }
+
   /// DHCP may write the file late. It is also empty for a moment while it is rewritten.
   private func reloadUpstreams() {
     guard let path = options.resolvConf, let servers = try? UpstreamServer.all(inFile: path),
-      !servers.isEmpty,
-      servers != forwarder.upstreams
+      !servers.isEmpty
     else { return }
-    forwarder.upstreams = servers
-    logger.info("forwarding other names to \(servers.map(\.description).joined(separator: ", "))")
-    link.send { server, _ in
-      server.enableForwarding()
-      return []
-    }
+    link.send { server, _ in server.setUpstreams(servers) }
   }
 
   /// `respond` is called once, and never before this returns. It gets nil for what is no query. A datagram of a
@@ -200,6 +210,7 @@ package final class DNSServer: @unchecked Sendable {
 
   /// Leaves new queries to the next server, and answers those that have arrived.
   private func drain() async {
+    forwarder.configuredServers = []
     for (tcp, udp) in listeners.values {
       tcp.close(promise: nil)
       // A socket that is connected to itself gets no more datagrams, but keeps those that it has, and can still send.

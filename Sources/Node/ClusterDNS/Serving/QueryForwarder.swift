@@ -4,7 +4,7 @@ internal import Logging
 internal import NIOCore
 internal import NIOPosix
 
-/// Asks the upstream servers in turn, starting with the one that answered last.
+/// Answers from the cache, or else asks the upstream servers in the order that `UpstreamHealth` gives.
 ///
 /// Each attempt has a socket and an ID of its own, both random, which makes a response hard to forge (RFC 5452).
 /// `@unchecked Sendable`: the state belongs to the loop.
@@ -14,31 +14,37 @@ final class QueryForwarder: @unchecked Sendable {
   /// The last server gets what is left of this time, if that is more.
   private static let totalTimeout = TimeAmount.milliseconds(4500)
   private static let maximumAttempts = 3
+  private static let checkInterval = TimeAmount.milliseconds(500)
+  private static let checkTimeout = TimeAmount.seconds(1)
 
-  var upstreams: [UpstreamServer]
+  /// The health checks of any other server end.
+  var configuredServers: [UpstreamServer] = []
+  private(set) var cache: UpstreamCache
   private let loop: any EventLoop
   private let logger: Logger
   private var inFlight = ClientLimit(total: 512, perClient: 128, reserve: 1024)
-  private var preferred: UpstreamServer?
+  private var health = UpstreamHealth()
   private var nextWarning = NIODeadline.distantPast
 
-  init(_ upstreams: [UpstreamServer], on loop: any EventLoop, logger: Logger) {
-    self.upstreams = upstreams
+  init(cacheTTL: Duration, on loop: any EventLoop, logger: Logger) {
+    cache = UpstreamCache(maximumTTL: cacheTTL)
     self.loop = loop
     self.logger = logger
   }
 
+  private var uptime: Duration { .nanoseconds(loop.now.uptimeNanoseconds) }
+
   func forward(_ query: ForwardedQuery, for client: IPAddress, respond: @escaping @Sendable ([UInt8]) -> Void)
   {
+    let order = health.order(of: query.servers).prefix(Self.maximumAttempts)
+    if let first = order.first, let cached = cache.response(to: query, from: first, at: uptime) {
+      return respond(cached)
+    }
     guard inFlight.acquire(for: client) else {
       warn("too many forwarded queries are in progress, so one of \(client.text) has failed")
       return respond(query.failure)
     }
-    let first = upstreams.firstIndex { $0 == preferred } ?? 0
-    let order = upstreams.indices.prefix(Self.maximumAttempts).map {
-      upstreams[(first + $0) % upstreams.count]
-    }
-    attempt(query, at: order[...], until: loop.now + Self.totalTimeout, fallback: query.failure) {
+    attempt(query, at: order, until: loop.now + Self.totalTimeout, fallback: query.failure) {
       self.inFlight.release(for: client)
       respond($0)
     }
@@ -53,15 +59,26 @@ final class QueryForwarder: @unchecked Sendable {
     let timeout = order.count == 1 ? max(deadline - loop.now, Self.timeout) : Self.timeout
     exchange(query, with: server, timeout: timeout).whenComplete { [self] result in
       switch result {
-      case .success((let bytes, isFailure: false)):
-        preferred = server
+      case .success((let bytes, isFailure: false, let received)):
+        cache.store(received, for: query, from: server, at: uptime)
         respond(bytes)
-      case .success((let bytes, isFailure: true)):
+      case .success((let bytes, isFailure: true, _)):
         attempt(query, at: order.dropFirst(), until: deadline, fallback: bytes, respond: respond)
       case .failure(let error):
         warn("no response from the upstream server \(server): \(error)")
+        if health.beginChecks(of: server) { check(server) }
         attempt(query, at: order.dropFirst(), until: deadline, fallback: fallback, respond: respond)
       }
+    }
+  }
+
+  private func check(_ server: UpstreamServer) {
+    exchange(.healthCheck, with: server, timeout: Self.checkTimeout).whenComplete { [self] result in
+      guard case .failure = result, configuredServers.contains(server) else {
+        return health.endChecks(of: server)
+      }
+      health.recordFailedCheck(of: server)
+      loop.scheduleTask(in: Self.checkInterval) { self.check(server) }
     }
   }
 
@@ -116,7 +133,8 @@ final class QueryForwarder: @unchecked Sendable {
 /// One query and its response, on a connected socket.
 private final class Exchange: ChannelInboundHandler {
   typealias InboundIn = ByteBuffer
-  typealias Response = (bytes: [UInt8], isFailure: Bool)
+  /// `bytes` are for the client, and `received` is what the server has sent.
+  typealias Response = (bytes: [UInt8], isFailure: Bool, received: [UInt8])
 
   /// A lost datagram should cost much less than the client's timeout, and not end in SERVFAIL.
   private static let retransmissionInterval = TimeAmount.milliseconds(600)
@@ -154,7 +172,9 @@ private final class Exchange: ChannelInboundHandler {
   }
 
   private func accept(_ bytes: [UInt8]) {
-    if let response = query.response(from: bytes, id: id) { promise.succeed(response) }
+    if let response = query.response(from: bytes, id: id) {
+      promise.succeed((response.bytes, response.isFailure, bytes))
+    }
   }
 
   func errorCaught(context: ChannelHandlerContext, error: any Error) { promise.fail(error) }

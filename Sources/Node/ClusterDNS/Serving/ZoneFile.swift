@@ -32,7 +32,9 @@ final class ZoneFile: @unchecked Sendable {
   }
 
   func saveIfDue(_ server: NameServer) {
-    guard server.isSynced, server.version != savedVersion, loop.now >= nextWrite else { return }
+    guard server.isSynced, !server.needsSavedConfiguration, server.version != savedVersion,
+      loop.now >= nextWrite
+    else { return }
     let (snapshot, version, start) = (server.snapshot, server.version, loop.now)
     nextWrite = .distantFuture
     thread.runIfActive(eventLoop: loop) { [path] in

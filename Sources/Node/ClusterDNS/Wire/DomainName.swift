@@ -28,6 +28,13 @@ package struct DomainName: Hashable, Sendable, CustomStringConvertible {
 
   package var description: String { words.joined(separator: ".") + "." }
 
+  /// As in a message, without compression.
+  var wireForm: [UInt8] { labels.flatMap { [UInt8($0.count)] + $0 } + [0] }
+
+  var inLowerCase: DomainName { DomainName(checked: labels.map { $0.map(Self.lowercased) }) }
+
+  var parent: DomainName? { labels.isEmpty ? nil : DomainName(checked: Array(labels.dropFirst())) }
+
   func prefixed(by words: String...) -> DomainName? {
     DomainName(labels: words.map { Array($0.utf8) } + labels)
   }

@@ -2,9 +2,26 @@ internal import KubeObject
 
 package struct MalformedMessage: Error {}
 
+/// Where a record of any type and class is in the bytes of its message.
+struct RecordPlace {
+  var owner: DomainName
+  var type: RecordType
+  var ttl: UInt32
+  var data: Range<Int>
+  var isAnswer: Bool
+
+  /// The TTL and the size of the data precede the data.
+  var ttlOffset: Int { data.lowerBound - 6 }
+}
+
 extension DNSMessage {
   /// Leaves out records of other classes, and those whose data it does not know but may have compressed names.
   package init(decoding bytes: [UInt8]) throws(MalformedMessage) {
+    try self.init(decoding: bytes) { _ in }
+  }
+
+  /// `visit` also gets the records that are left out.
+  init(decoding bytes: [UInt8], visiting visit: (RecordPlace) -> Void) throws(MalformedMessage) {
     var reader = MessageReader(bytes: bytes)
     self = try reader.header()
     let counts = [try reader.number(), try reader.number(), try reader.number(), try reader.number()]
@@ -14,7 +31,7 @@ extension DNSMessage {
     }
     for (section, count) in zip([\Self.answers, \.authorities, \.additionals], counts.dropFirst()) {
       for _ in 0..<count {
-        switch try reader.entry() {
+        switch try reader.entry(isAnswer: section == \.answers, visit) {
         case .record(let record): self[keyPath: section].append(record)
         case .edns(let edns, let upperCode):
           guard self.edns == nil, section == \.additionals else { throw MalformedMessage() }
@@ -97,12 +114,13 @@ private struct MessageReader {
     throw MalformedMessage()
   }
 
-  mutating func entry() throws(MalformedMessage) -> Entry {
+  mutating func entry(isAnswer: Bool, _ visit: (RecordPlace) -> Void) throws(MalformedMessage) -> Entry {
     let (owner, type) = (try name(), RecordType(rawValue: try number()))
     let (recordClass, ttl, size) = (try number(), try longNumber(), Int(try number()))
     let end = offset + size
     guard end <= bytes.count else { throw MalformedMessage() }
     defer { offset = end }
+    visit(RecordPlace(owner: owner, type: type, ttl: ttl, data: offset..<end, isAnswer: isAnswer))
     if type == .opt {
       guard owner == .root else { throw MalformedMessage() }
       let edns = DNSMessage.EDNS(

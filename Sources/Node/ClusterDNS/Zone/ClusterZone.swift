@@ -34,6 +34,7 @@ struct ClusterZone: Sendable {
 
   let domain: DomainName
   var directory = ServiceDirectory()
+  var configuration = DNSConfiguration()
   var isLoaded = false
   /// How many nodes have each address.
   var nodeAddresses: [IPAddress: Int] = [:]
@@ -52,6 +53,9 @@ struct ClusterZone: Sendable {
 
   /// Records of other types than the demanded one may be left out.
   func lookup(_ name: DomainName, for demand: Demand) -> Lookup {
+    if let records = configuration.hostRecords(of: name, for: demand) {
+      return .found(Contents(records: records))
+    }
     if let words = name.words(under: domain) {
       guard isLoaded else { return .unknown }
       return contents(of: words, for: demand).map(Lookup.found) ?? .missing

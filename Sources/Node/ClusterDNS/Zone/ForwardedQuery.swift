@@ -2,13 +2,24 @@
 ///
 /// The query is made anew, so nothing of the client's reaches the upstream server but the question and its flags.
 struct ForwardedQuery: Sendable {
+  /// CoreDNS asks the same. Any response shows that the server is up.
+  static let healthCheck = ForwardedQuery(
+    DNSMessage(flags: .recursionDesired, questions: [.init(name: .root, type: .ns)]), over: .udp, for: .root,
+    after: [], to: [])
+
   let transport: Transport
+  /// In the order of their configuration.
+  let servers: [UpstreamServer]
   private let original: DNSMessage
   private let question: DNSMessage.Question
   /// The ExternalName records that led out of the cluster.
   private let aliases: [Record]
 
-  init(_ original: DNSMessage, over transport: Transport, for name: DomainName, after aliases: [Record]) {
+  init(
+    _ original: DNSMessage, over transport: Transport, for name: DomainName, after aliases: [Record],
+    to servers: [UpstreamServer]
+  ) {
+    self.servers = servers
     self.original = original
     self.transport = transport
     self.aliases = aliases
@@ -17,11 +28,32 @@ struct ForwardedQuery: Sendable {
 
   private var limit: Int { original.responseLimit(over: transport) }
 
-  func query(id: UInt16) -> [UInt8] {
-    var query = DNSMessage(id: id, questions: [question], edns: original.edns)
+  private var message: DNSMessage {
+    var query = DNSMessage(questions: [question], edns: original.edns)
     query.flags = original.flags.intersection([.recursionDesired, .checkingDisabled, .authenticData])
+    return query
+  }
+
+  func query(id: UInt16) -> [UInt8] {
+    var query = message
+    query.id = id
     query.edns?.payloadSize = UInt16(original.responseLimit(over: .udp))
     return query.encoded()
+  }
+
+  /// Equal for queries that may share a response: those with the same question and the same flags, as for DNSSEC.
+  var cacheKey: [UInt8] {
+    var query = message
+    query.questions[0].name = question.name.inLowerCase
+    query.edns?.payloadSize = 0
+    return query.encoded()
+  }
+
+  func response(from cached: CachedResponse, age: UInt32) -> [UInt8]? {
+    // A server might fit its response into a smaller datagram, by leaving out additional records.
+    guard cached.bytes.count <= limit else { return nil }
+    return response(from: cached.replay(id: original.id, name: question.name, age: age), id: original.id)?
+      .bytes
   }
 
   /// Returns nil unless the bytes are a response to `query(id:)`.

@@ -23,7 +23,9 @@ package struct NameServer: HostedComponent {
     package var bindAddress: IPAddress?
     /// Pod addresses beyond the nodes' pod CIDRs.
     package var clusterRanges: [CIDR] = []
-    package var hasUpstreams = false
+    package var upstreams: [UpstreamServer] = []
+    /// Whether `upstreams` were chosen for this node, and so override those of the ConfigMap.
+    package var hasOwnUpstreams = false
 
     package init(nodeName: String, domain: DomainName) {
       self.nodeName = nodeName
@@ -45,16 +47,19 @@ package struct NameServer: HostedComponent {
   private static let nodes = SubscriptionID(0)
   private static let services = SubscriptionID(1)
   private static let slices = SubscriptionID(2)
+  private static let configMap = SubscriptionID(3)
 
   private var settings: Settings
   private var zone: ClusterZone
   private var members: [String: Member] = [:]
-  private var unsynced: Set = [nodes, services, slices]
+  private var unsynced: Set = [nodes, services, slices, configMap]
   /// They outlive the Node, whose pods may still run.
   private var ownAddresses: [IPAddress] = []
   private var listening: [IPAddress] = []
   private var servesUnsynced = false
   private var isTickDue = false
+  /// Whether the ConfigMap has been invalid or forbidden since the start, so that the saved one should stand in.
+  private(set) var needsSavedConfiguration = false
   /// Grows whenever `snapshot` may have changed.
   private(set) var version = 0
   package private(set) var deadline: Duration?
@@ -65,7 +70,10 @@ package struct NameServer: HostedComponent {
   }
 
   var isSynced: Bool { unsynced.isEmpty }
-  var snapshot: ZoneSnapshot { ZoneSnapshot(members: members, directory: zone.directory) }
+  var snapshot: ZoneSnapshot {
+    ZoneSnapshot(members: members, directory: zone.directory, configuration: zone.configuration.source)
+  }
+  var allUpstreams: [UpstreamServer] { settings.upstreams + zone.configuration.allServers }
 
   /// Stops waiting for the API servers. `saved`, from `ZoneSnapshot.lists`, stands in for what is not synced.
   mutating func serveUnsynced(from saved: [[PackedObject]]?) {
@@ -74,13 +82,29 @@ package struct NameServer: HostedComponent {
     for (id, objects) in zip([Self.nodes, Self.services, Self.slices], saved) where unsynced.contains(id) {
       for object in objects { put(object, id) }
     }
+    if unsynced.contains(Self.configMap) { restoreConfiguration(from: saved) }
     zone.isLoaded = true
   }
 
-  mutating func enableForwarding() { settings.hasUpstreams = true }
+  mutating func restoreConfiguration(from saved: [[PackedObject]]?) {
+    needsSavedConfiguration = false
+    guard zone.configuration.source == nil, let object = saved?.last?.first else { return }
+    zone.configuration =
+      (try? DNSConfiguration(ConfigMap(object), clusterDomain: zone.domain)) ?? DNSConfiguration()
+  }
+
+  mutating func setUpstreams(_ servers: [UpstreamServer]) -> [ComponentOutput] {
+    guard exchange(&settings.upstreams, with: servers) != servers else { return [] }
+    return [.log(.info, "forwarding other names to \(upstreams.map(\.description).joined(separator: ", "))")]
+  }
+
+  private var upstreams: [UpstreamServer] {
+    settings.hasOwnUpstreams || zone.configuration.upstreams.isEmpty
+      ? settings.upstreams : zone.configuration.upstreams
+  }
 
   package var unreadyReasons: [String] {
-    if !unsynced.isEmpty { return ["nodes, services or endpointslices are not synced"] }
+    if !unsynced.isEmpty { return ["nodes, services, endpointslices or configmaps are not synced"] }
     return listening.isEmpty ? ["node \(settings.nodeName) has no InternalIP address"] : []
   }
 
@@ -102,12 +126,23 @@ package struct NameServer: HostedComponent {
         .subscribe(Self.nodes, Subscription(Node.resource)),
         .subscribe(Self.services, Subscription(Service.resource)),
         .subscribe(Self.slices, Subscription(EndpointSlice.resource)),
+        .subscribe(
+          Self.configMap,
+          Subscription(
+            ConfigMap.resource, namespace: DNSConfiguration.key.namespace,
+            fieldSelector: "metadata.name=\(DNSConfiguration.key.name)")),
       ]
+    case .watch(Self.configMap, .replace(let objects, _)): return configure(by: objects.first)
+    case .watch(Self.configMap, .put(let object)): return configure(by: object)
+    case .watch(Self.configMap, .remove): return configure(by: nil)
+    case .watch(Self.configMap, .disconnected(let status)) where status.code == 403:
+      // The API servers of earlier releases give nodes no right to the ConfigMap.
+      if unsynced.remove(Self.configMap) != nil { needsSavedConfiguration = true }
     case .watch(let id, .replace(let objects, _)):
       removeAll(id)
       for object in objects { put(object, id) }
       let isFirst = unsynced.remove(id) != nil
-      if unsynced.isSubset(of: [Self.nodes]) { zone.isLoaded = true }
+      if unsynced.isSubset(of: [Self.nodes, Self.configMap]) { zone.isLoaded = true }
       if isFirst, id == Self.nodes, settings.bindAddress == nil, ownAddresses.isEmpty {
         return [.log(.info, "waiting for node \(settings.nodeName) to have an InternalIP address")]
       }
@@ -119,9 +154,31 @@ package struct NameServer: HostedComponent {
   }
 
   func resolve(_ query: [UInt8], from client: IPAddress, over transport: Transport) -> Resolution {
-    Resolution(of: query, over: transport, in: zone) {
-      !isInCluster(client.unmapped) ? .refused : settings.hasUpstreams ? .allowed : .noUpstream
+    Resolution(of: query, over: transport, in: zone) { name in
+      guard isInCluster(client.unmapped) else { return .refused }
+      let servers = zone.configuration.stubServers(for: name) ?? upstreams
+      return servers.isEmpty ? .noUpstream : .allowed(servers)
     }
+  }
+
+  /// An invalid ConfigMap changes nothing, like an invalid Corefile that CoreDNS reloads.
+  private mutating func configure(by packed: PackedObject?) -> [ComponentOutput] {
+    let isFirst = unsynced.remove(Self.configMap) != nil
+    var configuration = DNSConfiguration()
+    if let object = packed.map({ ConfigMap($0) }) {
+      do { configuration = try DNSConfiguration(object, clusterDomain: zone.domain) } catch {
+        if isFirst { needsSavedConfiguration = true }
+        let message = "\(error.message). The last valid configuration stays until you correct that"
+        return [
+          .log(.warning, "the ConfigMap \(DNSConfiguration.key) is invalid: \(message)"),
+          .event(
+            RecordedEvent(object, .warning, reason: "InvalidConfiguration", message: message, source: "dns")),
+        ]
+      }
+    }
+    (zone.configuration, needsSavedConfiguration) = (configuration, false)
+    version += 1
+    return []
   }
 
   private func isInCluster(_ client: IPAddress) -> Bool {

@@ -2,7 +2,8 @@
 enum Resolution: Sendable {
   /// What this server does about names outside the cluster, for the client that asks.
   enum Recursion: Sendable {
-    case allowed
+    /// The list is not empty.
+    case allowed([UpstreamServer])
     case refused
     /// There is no upstream server, so no other name exists.
     case noUpstream
@@ -18,7 +19,9 @@ enum Resolution: Sendable {
   static let maximumQuerySize = 1500
 
   /// `recursion` is asked only for names outside the cluster.
-  init(of bytes: [UInt8], over transport: Transport, in zone: ClusterZone, recursion: () -> Recursion) {
+  init(
+    of bytes: [UInt8], over transport: Transport, in zone: ClusterZone, recursion: (DomainName) -> Recursion
+  ) {
     // Answering a response could start an endless exchange with another server.
     guard let header = DNSMessage(headerOf: bytes), !header.flags.contains(.response) else {
       self = .ignore
@@ -31,9 +34,10 @@ enum Resolution: Sendable {
     var (response, external) =
       Self.rejection(of: query).map { (query.response($0), nil) } ?? Self.answer(query, zone, over: transport)
     if let external {
-      switch recursion() {
-      case .allowed:
-        self = .forward(ForwardedQuery(query, over: transport, for: external, after: response.answers))
+      switch recursion(external) {
+      case .allowed(let servers):
+        self = .forward(
+          ForwardedQuery(query, over: transport, for: external, after: response.answers, to: servers))
         return
       case .refused:
         response.flags.remove(.recursionAvailable)

@@ -2,7 +2,7 @@ package import KubeObject
 import Primitives
 
 /// A recursive DNS server for the names outside the cluster.
-package struct UpstreamServer: Equatable, Sendable, CustomStringConvertible {
+package struct UpstreamServer: Hashable, Sendable, CustomStringConvertible {
   package var address: IPAddress
   /// The name or number of the interface through which a link-local address is reached (RFC 4007, section 11).
   package var zone: String?

@@ -3,21 +3,23 @@ internal import KubeTypes
 
 /// What a DNS server knows, for its successor to answer from while no API server is reachable.
 ///
-/// It is encoded as three lists of API objects, with only the fields that DNS reads. So any release can read it.
+/// It is encoded as lists of API objects, with only the fields that DNS reads. So any release can read it.
 struct ZoneSnapshot: Sendable {
   static let sizeLimit = 64 << 20
   /// In the order of the server's subscriptions.
-  private static let listNames = ["nodes", "services", "endpointslices"]
+  private static let listNames = ["nodes", "services", "endpointslices", "configmaps"]
 
   var members: [String: NameServer.Member]
   var directory: ServiceDirectory
+  var configuration: ConfigMap?
 
-  /// Returns the Nodes, Services and EndpointSlices, or nil if the bytes are no snapshot.
+  /// Returns the Nodes, Services, EndpointSlices and ConfigMaps, or nil if the bytes are no snapshot.
   static func lists(in bytes: [UInt8]) -> [[PackedObject]]? {
     guard let json = try? JSONValue.parse(bytes, limits: JSONLimits(maxBytes: sizeLimit, maxDepth: 16)) else {
       return nil
     }
-    let lists = listNames.compactMap { json[$0]?.array }
+    // Releases up to 0.4.0 do not write the last list.
+    let lists = listNames.compactMap { json[$0]?.array ?? ($0 == listNames.last ? [] : nil) }
     return lists.count == listNames.count ? lists.map { $0.map { PackedObject($0) } } : nil
   }
 
@@ -35,6 +37,7 @@ struct ZoneSnapshot: Sendable {
     for (service, slices) in directory.slicesByService {
       for slice in slices { add(Self.endpointSlice(slice, of: service).json, to: 2) }
     }
+    if let configuration { add(configuration.json, to: 3) }
     var bytes: [UInt8] = []
     for (name, list) in zip(Self.listNames, lists) {
       let opening = bytes.isEmpty ? "{" : "],"

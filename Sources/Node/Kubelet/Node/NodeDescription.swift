@@ -16,6 +16,8 @@ package struct NodeDescription: Sendable {
   package var port = 0
   /// A cloud controller manager initializes the Node and owns its addresses.
   package var usesExternalCloudProvider = false
+  /// The cloud's name for the machine, or empty. It is set only when the Node is created.
+  package var providerID = ""
   /// The operator has chosen the addresses, so the cloud provider is told to keep them.
   package var hasProvidedAddress = false
   /// They are set only when the Node is created.
@@ -77,6 +79,7 @@ package struct NodeDescription: Sendable {
     node.metadata.name = name
     node.metadata.labels = allLabels
     node.metadata.annotations = annotations
+    if !providerID.isEmpty { node.spec.providerID = providerID }
     var taints = taints
     if usesExternalCloudProvider {
       let key = "node.cloudprovider.kubernetes.io/uninitialized"

@@ -20,6 +20,7 @@ struct NodeSettings: Sendable {
   private var reservations: [String: [(resource: String, amount: Quantity)]] = [:]
   private(set) var requiresAddresses = false
   private var usesExternalCloudProvider = false
+  private var providerID = ""
 
   var reservedPIDs: Int {
     reservations.values.joined().filter { $0.resource == "pid" }.reduce(0) {
@@ -42,6 +43,7 @@ struct NodeSettings: Sendable {
     case "--node-labels":
       for (name, value) in try field.members() { labels[name] = try value.string() }
     case "--cloud-provider": usesExternalCloudProvider = try field.choice(["external", ""]) == "external"
+    case "providerID": providerID = try field.string() ?? ""
     case "--require-node-ip": requiresAddresses = try field.bool() == true
     case "--node-ip":
       addresses = try field.elements().map { each throws(Failure) in try each.address() }
@@ -67,6 +69,7 @@ struct NodeSettings: Sendable {
     var node = NodeDescription(name: name, address: address)
     node.secondaryAddress = addresses.dropFirst().first
     node.externalAddresses = externalAddresses
+    node.providerID = providerID
     node.hasProvidedAddress = !addresses.isEmpty
     node.usesExternalCloudProvider = usesExternalCloudProvider
     (node.labels, node.taints, node.capacity) = (labels, taints, capacity)

@@ -1,0 +1,113 @@
+"""A cloud's own controller manager beside Tern's. The test writes as k8s.io/cloud-provider does."""
+
+import json
+import socket
+
+import pytest
+
+from machine_cluster import MachineCluster
+from namespace_hosts import network_of
+from polling import eventually
+
+pytestmark = [pytest.mark.real_nodes, pytest.mark.slow, pytest.mark.timeout(900)]
+
+TAINT = "node.cloudprovider.kubernetes.io/uninitialized"
+AS_PROVIDER = "--as=system:serviceaccount:kube-system:cloud-controller-manager"
+RBAC = """
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata: {name: "system:cloud-controller-manager"}
+rules: [{apiGroups: ["", coordination.k8s.io], resources: ["*"], verbs: [get, create, patch, update]}]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata: {name: "system:cloud-controller-manager"}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: "system:cloud-controller-manager"}
+subjects: [{kind: ServiceAccount, name: cloud-controller-manager, namespace: kube-system}]"""
+LEASE = """
+apiVersion: coordination.k8s.io/v1
+kind: Lease
+metadata: {name: cloud-controller-manager, namespace: kube-system}
+spec: {holderIdentity: %s, leaseDurationSeconds: 1}"""
+
+
+def get(cluster, what):
+    return json.loads(cluster.kubectl(f"get {what} -o json"))
+
+
+def holder(cluster, lease):
+    output = "--ignore-not-found -o jsonpath={.spec.holderIdentity}"
+    return cluster.kubectl(f"-n kube-system get lease {lease} {output}")
+
+
+def patch_status(cluster, what, status):
+    patch = json.dumps({"status": status})
+    cluster.kubectl(f"{AS_PROVIDER} patch {what} --subresource=status --type=merge -p '{patch}'")
+
+
+def doctor(cluster):
+    return cluster.hosts.run(["master-1"], "tern doctor || true")
+
+
+def test_the_provider_gets_its_names_port_nodes_and_services():
+    with MachineCluster(init_flags="--cloud-provider=external") as cluster:
+        cluster.join(
+            "node-1", None, cluster.report["joinNode"]["command"] + " --provider-id=fake://2", cluster.nodes
+        )
+        cluster.kubectl("create service loadbalancer web --tcp=80")
+        cluster.kubectl("wait node --all --for=condition=NetworkUnavailable=false --timeout=90s")
+        nodes = get(cluster, "nodes")["items"]
+        assert [node["spec"].get("providerID") for node in nodes] == [None, "fake://2"]
+        assert all(TAINT in str(node["spec"]["taints"]) for node in nodes)
+        assert "no cloud controller manager has initialized" in doctor(cluster)
+
+        # Each `create` fails if Tern has the name.
+        cluster.kubectl("create -f -", RBAC)
+        cluster.kubectl(f"{AS_PROVIDER} create -f -", LEASE % "master-1_uuid")
+        cluster.kubectl(
+            f"""{AS_PROVIDER} patch node master-1 -p '{{"spec": {{"providerID": "fake://1"}}}}'"""
+        )
+        cluster.kubectl(f"{AS_PROVIDER} taint node master-1 node-1 {TAINT}-")
+        addresses = [*nodes[1]["status"]["addresses"], {"type": "ExternalIP", "address": "10.0.0.121"}]
+        patch_status(cluster, "node node-1", {"addresses": addresses})
+        balancer = {"loadBalancer": {"ingress": [{"hostname": "balancer.test"}]}}
+        patch_status(cluster, "service web", balancer)
+
+        cluster.kubectl("run web --image=localhost/tern-demo")
+        cluster.kubectl("wait pod/web --for=condition=Ready --timeout=90s")
+        assert cluster.kubectl("exec web -- echo hello").strip() == "hello"
+        assert get(cluster, "node node-1")["status"]["addresses"] == addresses
+        assert get(cluster, "service web")["status"] == balancer
+        assert holder(cluster, "cloud-controller-manager") == "master-1_uuid"
+        assert holder(cluster, "tern-cloud-controller-manager").startswith("master-1_")
+        with network_of(cluster.hosts.processes["master-1"]):
+            listener = socket.create_server(("10.0.0.11", 10258))
+        with listener:
+            findings = doctor(cluster)
+        assert "10258" not in findings and "cloud controller manager" not in findings
+
+        cluster.kubectl("delete clusterrolebinding tern:cloud-controller-manager")
+        eventually(lambda: "may not give addresses" in doctor(cluster), 60, "the doctor's error")
+
+
+def test_an_upgraded_cluster_frees_the_lease_and_can_change_to_a_provider():
+    with MachineCluster() as cluster:
+        cluster.kubectl("create -f -", LEASE % "earlier_7_uuid")
+        cluster.hosts.run(["master-1"], "systemctl restart tern")
+
+        def is_free():
+            return "lease.coordination.k8s.io/cloud-" not in cluster.kubectl(
+                "-n kube-system get leases -o name"
+            )
+
+        eventually(is_free, 120, "the former Lease is deleted", interval=2, ignoring=(AssertionError,))
+        cluster.kubectl("create service loadbalancer web --tcp=80")
+        cluster.kubectl("wait service/web --for=jsonpath={.status.loadBalancer.ingress} --timeout=90s")
+
+        flags = "--node-load-balancers=false --set-flag cloud-controller-manager:--cloud-provider=external"
+        cluster.hosts.run(["master-1"], f"tern settings {flags}")
+
+        eventually(
+            lambda: not get(cluster, "service web")["status"]["loadBalancer"], 90, "the Service is let go"
+        )
+        assert is_free()
