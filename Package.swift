@@ -262,7 +262,7 @@ let moduleTable = """
   Sources/Commands/StoreSimulateCommands: ArgumentParser Checkers CommandSupport Host PlantedBugs
     SimulationRunner StoreCommands StoreSimulator
   Sources/Commands/tern: ArgumentParser CBuildInfo CommandSupport KubeCommands MachineCommands NodeCommands
-    SimulateCommands StoreCommands StoreSimulateCommands
+    SimulateCommands StoreCommands StoreSimulateCommands Supervision
   Sources/Commands/tern-masters: ArgumentParser CBuildInfo CommandSupport Host LocalMasters StoreCommands
     StoreConfiguration
   Sources/Commands/tern-store: ArgumentParser CBuildInfo CommandSupport StoreCommands StoreSimulateCommands
@@ -389,7 +389,7 @@ let moduleTable = """
     KubeClient KubeHelpers KubeObject KubeSchema KubeTypes Metrics NodeLiveness PlantedBugs SelfFencing Timing
   Sources/Node/KubeletHost: CLinux ComponentConfig ComponentHost ContainerRuntime ContainerStatistics
     ControllerRuntime CredentialProviders DeviceAllocation DevicePlugins HTTP Host KubeClient KubeObject
-    KubeTypes Kubelet KubeletServer Logging MachineIdentity Metrics NIOCore NIOPosix NodeCredentials
+    KubePatch KubeTypes Kubelet KubeletServer Logging MachineIdentity Metrics NIOCore NIOPosix NodeCredentials
     NodeVolumes PluginRegistration PodEnvironment Primitives RemoteCommand Sockets Supervision TLS
   Sources/Node/KubeletServer: ComponentMetrics ContainerStatistics HTTP Host Inotify KubeClient KubeObject
     KubeTypes Kubelet Logging Metrics NIOCore NIOPosix PKI RemoteCommand SystemPackage TLS Timing
@@ -618,9 +618,9 @@ let moduleTable = """
   Tests/Network/SocketsTests: Host NIOCore NIOEmbedded NIOPosix Sockets
   Tests/Network/TLSTests: Host Logging NIOCore NIOEmbedded PKI TLS
   Tests/Node/ClusterDNSTests: Bytes ClusterDNS ControllerRuntime KubeObject KubeTypes Metrics
-  Tests/Node/ContainerRuntimeTests: CRI ContainerRuntime ContainerStatistics CredentialProviders HTTP HTTP2
-    Images KubeHelpers KubeObject KubeTypes Kubelet Logging Metrics NIOCore NIOPosix PKI PodEnvironment
-    ProtobufRPC SwiftProtobuf TLS TestSupport
+  Tests/Node/ContainerRuntimeTests: CRI ContainerRuntime ContainerStatistics CredentialProviders
+    DeviceAllocation HTTP HTTP2 Images KubeHelpers KubeObject KubeTypes Kubelet Logging Metrics NIOCore
+    NIOPosix PKI PodEnvironment ProtobufRPC SwiftProtobuf TLS TestSupport
   Tests/Node/ContainerStatisticsTests: ContainerStatistics
   Tests/Node/CredentialProvidersTests: ComponentConfig CredentialProviders KubeObject KubeTypes Logging
     TestSupport
@@ -628,8 +628,8 @@ let moduleTable = """
   Tests/Node/DevicePluginsTests: DeviceAllocation DevicePlugins HTTP2 KubeObject KubeTypes Logging NIOCore
     NIOPosix PluginRegistration PodEnvironment ProtobufRPC SwiftProtobuf TestSupport
   Tests/Node/KubeProxyTests: Bytes ControllerRuntime KubeObject KubeProxy KubeTypes Metrics NFTables
-  Tests/Node/KubeletHostTests: CLinux ComponentConfig ContainerRuntime Host KubeObject KubeTypes Kubelet
-    KubeletHost KubeletServer NodeCredentials PodEnvironment TLS
+  Tests/Node/KubeletHostTests: CLinux ComponentConfig ContainerRuntime DeviceAllocation Host KubeObject
+    KubeTypes Kubelet KubeletHost KubeletServer NodeCredentials PodEnvironment TLS
   Tests/Node/KubeletServerTests: ContainerStatistics HTTP KubeClient KubeObject KubeTypes Kubelet
     KubeletServer Logging NIOCore NIOPosix PKI RemoteCommand TLS
   Tests/Node/KubeletTests: ControllerRuntime DeviceAllocation HostNetworking InMemoryCluster KubeClient

@@ -124,7 +124,7 @@ def remove(guest, image):
     guest.run("tern reset --yes; dpkg --purge tern")
 
     containers = "crun --root /run/crun list" if image == "crio" else "ctr --namespace k8s.io containers list"
-    assert guest.run(f"{containers} --quiet; pgrep -a 'tern|conmon|busybox|httpd' || true") == ""
+    assert guest.run(f"{containers} --quiet; pgrep -a 'tern|kube|conmon|busybox|httpd' || true") == ""
     assert guest.run("systemctl list-units --plain --no-legend 'tern*' 'kubepods*'") == ""
     assert guest.run("ls -d /sys/fs/cgroup/kubepods* /etc/tern /var/lib/tern* 2>/dev/null || true") == ""
     assert "tern" not in guest.run("nft list tables") and "cni0" not in guest.run("ip link")

@@ -30,7 +30,7 @@ def cpu_time(cluster: Cluster) -> collections.Counter[str]:
     for master in guide.MASTERS:
         for process in machine_clusters.processes_of(cluster.hosts, master):
             words = Path(f"/proc/{process}/cmdline").read_text().split("\0")
-            if words[0] == "tern":
+            if words[0] in ("tern", "kubelet") or words[0].startswith("kube-"):
                 used[words[1]] += round(cpu_seconds(process) * 1e9)
     return used
 

@@ -64,7 +64,8 @@ package struct ChildProcesses<Component: RawRepresentable<String> & Equatable> {
   package mutating func start(_ component: Component, arguments words: [String], options: ChildOptions)
     -> Bool
   {
-    let arguments = ([options.program ?? "tern"] + words).map { strdup($0) } + [nil]
+    let arguments =
+      ([options.program ?? ProcessName.of(subcommand: words.first)] + words).map { strdup($0) } + [nil]
     defer { for argument in arguments { free(argument) } }
     let heartbeats = options.hangTimeout.flatMap { watch(component, timeout: $0) }
     let process = options.workingDirectory.withCString { directory in

@@ -7,6 +7,7 @@ import NodeCommands
 import SimulateCommands
 import StoreCommands
 import StoreSimulateCommands
+import Supervision
 
 /// The executable that is shipped. Every role of Tern is one of its subcommands.
 @main
@@ -60,9 +61,9 @@ struct Tern: RootCommand {
     ])
 
   static func main() async {
-    // Under this name it takes kube-apiserver's place in kubeadm's manifest.
-    let isAPIServer = CommandLine.arguments.first?.split(separator: "/").last == "kube-apiserver"
-    await runSubcommand(arguments: isAPIServer ? ["apiserver"] + CommandLine.arguments.dropFirst() : nil) {
+    let arguments = ProcessName.arguments(in: CommandLine.arguments)
+    if let subcommand = arguments?.first { ProcessName.adopt(subcommand: subcommand) }
+    await runSubcommand(arguments: arguments) {
       try await StoreCommand.runEtcd(commit: String(cString: tern_build_commit()))
     }
   }

@@ -93,9 +93,15 @@ extension ContainerRuntime {
     }
   }
 
-  /// Those of the pod's Secrets come first.
+  /// Those of the pod's Secrets come first, then the node's, and then those of providers.
   private func credentials(of pod: Pod, image: String) async -> [PullCredential] {
-    let own = await environment.pullCredentials(of: pod, image: image).map { PullCredential($0) }
+    let ofNode = try? await Files.work { [settings, logger] in
+      settings.nodeLogins.credentials(for: image) {
+        logger.warning("ignoring a file of registry logins: \($0)")
+      }
+    }
+    let own =
+      await environment.pullCredentials(of: pod, image: image).map { PullCredential($0) } + (ofNode ?? [])
     guard providers.covers(image) else { return own }
     // Waiting for another pod's run takes no turn.
     if await providers.isRunning(for: image) {
@@ -143,7 +149,7 @@ extension ContainerRuntime {
   }
 
   private func translation(of pod: Pod) -> PodTranslation {
-    PodTranslation(pod: pod, settings: settings, node: node, cgroupDriver: cgroupDriver)
+    PodTranslation(pod: pod, settings: settings, node: node, cgroupDriver: cgroupDriver, cpuSets: cpuSets)
   }
 
   /// For a pod that has a sandbox, and so the cgroup driver that the runtime had when that started.
@@ -277,7 +283,8 @@ extension ContainerRuntime {
         metadata: ["pod": "\(pod.namespace)/\(pod.name)", "container": "\(container.name)"])
     }
     try await Files.work { try Files.createDirectories("\(sandboxConfig.logDirectory)/\(container.name)") }
-    _ = try await client.createContainer(config, inSandbox: sandboxID, sandboxConfig)
+    let id = try await client.createContainer(config, inSandbox: sandboxID, sandboxConfig)
+    if cpuSets != nil { appliedCPUs[id] = config.linux.resources.cpusetCpus }
   }
 
   /// The container whose process namespace an ephemeral container joins (KEP-277).

@@ -22,6 +22,10 @@ extension ContainerRuntime {
     package var allocatable: [String: Quantity] = [:]
     /// Whether CPU limits are enforced.
     package var cpuCFSQuota = true
+    /// `LimitedSwap`. It has no effect with cgroup v1.
+    package var allowsSwap = false
+    /// With cgroup v2, the OOM killer ends one process, and not its whole container.
+    package var singleProcessOOMKill = false
     package var podPIDsLimit: Int?
     /// How many of the machine's process IDs all pods together must leave.
     package var reservedPIDs = 0
@@ -31,6 +35,7 @@ extension ContainerRuntime {
     package var idsPerPod = 65536
     package var disabledGates: Set<FeatureGate> = []
     package var credentialProviders = CredentialProviderSettings()
+    package var nodeLogins = NodeLogins(paths: [])
     package var maxParallelImagePulls = 5
     /// Gets an image's name just before its pull, on a thread that may block.
     package var prepareImagePull: (@Sendable (String) throws -> Void)?
@@ -41,6 +46,8 @@ extension ContainerRuntime {
     package var imageGCHighThresholdPercent = 85
     package var imageGCLowThresholdPercent = 80
     package var imageMinimumGCAge = Duration.seconds(120)
+    /// An image that has not been used for this long is removed, however empty the disk is.
+    package var imageMaximumGCAge: Duration?
     package var containerLogMaxBytes = 10 << 20
     /// For each run of a container, the current file included. At least 2.
     package var containerLogMaxFiles = 5

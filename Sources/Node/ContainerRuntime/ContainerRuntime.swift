@@ -1,5 +1,6 @@
 internal import CRI
 internal import CredentialProviders
+internal import DeviceAllocation
 package import DevicePlugins
 internal import KubeObject
 internal import KubeTypes
@@ -75,6 +76,12 @@ package actor ContainerRuntime {
   var rotatingPods: Set<String> = []
   /// By pod, for the calls that wait for an exit to show.
   let exitPolls = ConcurrencyLimit(perOwner: 8)
+  /// Nil without the static CPU policy.
+  var cpuSets: CPUCheckpoint?
+  /// By container ID, the list of CPUs that the runtime has last accepted.
+  var appliedCPUs: [String: String] = [:]
+  /// Yields when those two may differ.
+  nonisolated let cpuChanges = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
   private(set) var records: [String: PodRecord] = [:]
   /// The state that the kubelet has of each pod. One that is missing is empty.
   private var delivered: [String: PodRuntimeState] = [:]
@@ -131,8 +138,13 @@ package actor ContainerRuntime {
   package func run() async {
     await withDiscardingTaskGroup { group in
       group.addTask { await self.monitor() }
+      group.addTask { await self.followCPUSets() }
       group.addTask { [interval = settings.housekeepingInterval] in
-        await repeating(every: interval) { self.deliver(.usage(await self.usage(onlyCPUAndMemory: false))) }
+        await repeating(every: interval) {
+          // This repeats the moves that have failed.
+          self.cpuChanges.continuation.yield()
+          self.deliver(.usage(await self.usage(onlyCPUAndMemory: false)))
+        }
       }
     }
     for uid in interruptibles.keys { interruptCalls(of: uid) }
@@ -242,6 +254,7 @@ package actor ContainerRuntime {
   private func store(_ record: PodRecord, for podUID: String) {
     let old = records[podUID]
     records[podUID] = record.isEmpty ? nil : record
+    if cpuSets != nil { cpuChanges.continuation.yield() }
     interruptCalls(of: podUID) { isOver($0, podUID: podUID) }
     for container in record.containers where container.state != old?.container(container.id)?.state {
       if container.state == .unknown {

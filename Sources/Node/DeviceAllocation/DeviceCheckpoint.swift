@@ -13,6 +13,8 @@ package struct DeviceCheckpoint: Equatable, Sendable {
   package var resources: [String: [String]] = [:]
   /// Running pods may have devices that it does not name. Upstream ignores this key.
   package var isIncomplete = false
+  /// Nil without the static CPU policy. It has a file of its own, and is no part of `json`.
+  package var cpus: CPUCheckpoint?
 
   package init() {}
 

@@ -8,18 +8,21 @@
 /// Upstream rejects a pod whose plugin is away, and counts the devices of a deleted pod as free while its
 /// containers still run. Here the pod waits in both cases. The messages of failures are upstream's.
 extension DeviceManager {
-  private enum Step {
+  enum Step {
     case confirm
     case call(PluginCall.Operation)
     /// The reason is nil if it is only another pod's turn.
     case wait(String?)
     case fail(String)
+    case pin(Set<Int>)
+    case reject(PodRejection)
   }
 
   /// Takes all steps that are possible now.
   mutating func advance() {
     // Pods do not pass one that waits for the same resource.
     var waits: [String: String?] = [:]
+    if let aligningPod { advance(aligningPod, waits: &waits) }
     for uid in queue { advance(uid, waits: &waits) }
     queue.removeAll { uid in claims[uid].map { $0.phase != .starting && $0.pending.isEmpty } ?? true }
     saveIfDue()
@@ -30,11 +33,14 @@ extension DeviceManager {
       let request = nextRequest(of: uid)
     {
       if let reason = waits[request.resource] { return warn(uid, reason) }
+      guard align(request, of: uid) else { return }
       switch step(for: request, of: uid, preferred: nil) {
       case .confirm: complete(request, of: uid)
       case .call(let operation): return call(operation, for: request, of: uid)
       case .wait(let reason): waits[request.resource] = .some(reason)
       case .fail(let message): fail(request, of: uid, message)
+      case .pin(let cpus): pin(cpus, for: request, of: uid)
+      case .reject(let rejection): reject(uid, rejection)
       }
     }
     guard let claim = claims[uid], claim.phase == .starting else { return }
@@ -76,11 +82,12 @@ extension DeviceManager {
     }
   }
 
-  private func nextRequest(of uid: String) -> DeviceRequest? {
-    claims[uid]?.pending.first { mayHavePlugin($0.resource) }
+  func nextRequest(of uid: String) -> DeviceRequest? {
+    claims[uid]?.pending.first { $0.isForCPUs || mayHavePlugin($0.resource) }
   }
 
-  private func step(for request: DeviceRequest, of uid: String, preferred: [String]?) -> Step {
+  func step(for request: DeviceRequest, of uid: String, preferred: [String]?) -> Step {
+    if request.isForCPUs, let cpuPolicy { return step(forCPUs: request, of: uid, cpuPolicy) }
     let name = request.resource
     if resources[name] == nil, mayHavePlugin(name) { return .wait(Self.waitForNode(about: name)) }
     guard let resource = resources[name], resource.state != .expired else {
@@ -101,28 +108,36 @@ extension DeviceManager {
     }
     if resource.hasCallInFlight { return .wait(nil) }
     if let reason = doubt(about: name) { return .wait(reason) }
-    let reused = Array(reusableIDs(among: own, of: uid).prefix(request.count))
-    let needed = request.count - reused.count
+    var required = Array(reusableIDs(among: own, of: uid).prefix(request.count))
+    var needed: Int { request.count - required.count }
     let taken = heldIDs(of: name) { _ in true }
-    let free = resource.list.healthyIDs.filter { !taken.contains($0) }
+    var free = resource.list.healthyIDs.filter { !taken.contains($0) }
     guard free.count >= needed else {
-      let leaving = heldIDs(of: name) { $0 == .leaving || $0 == .recorded }
+      let leaving = heldIDs(of: name, where: \.mayLeave)
       return free.count + leaving.count(where: { resource.list.devices[$0]?.isHealthy == true }) >= needed
         ? .wait("waiting for pods that are ending to give up their devices of \(name)")
         : .fail(
           "requested number of devices unavailable for \(name). Requested: \(needed), Available: \(free.count)"
         )
     }
+    if let nodes = claims[uid]?.nodes[request.container] {
+      func isNear(_ id: String) -> Bool {
+        !nodes.isDisjoint(with: NUMANodes(ids: resource.list.devices[id]?.numaNodes ?? []))
+      }
+      let near = free.filter(isNear)
+      (required, free) =
+        near.count > needed ? (required, near) : (required + near, free.filter { !isNear($0) })
+    }
     if hasPreferences, preferred == nil, needed > 0 {
-      return .call(.prefer(available: reused + free, required: reused, count: request.count))
+      return .call(.prefer(available: required + free, required: required, count: request.count))
     }
     // A plugin may name devices that were not offered, or one twice.
     var unchosen = Set(free)
     let ranked = ((preferred ?? []) + free).filter { unchosen.remove($0) != nil }
-    return .call(.allocate(reused + ranked.prefix(needed)))
+    return .call(.allocate(required + ranked.prefix(needed)))
   }
 
-  private func reusableIDs(among assignments: [DeviceAssignment], of uid: String) -> [String] {
+  func reusableIDs(among assignments: [DeviceAssignment], of uid: String) -> [String] {
     var (reusable, kept) = (Set<String>(), Set<String>())
     for assignment in assignments {
       if claims[uid]?.initializers.contains(assignment.container) == true {
@@ -134,7 +149,7 @@ extension DeviceManager {
     return reusable.subtracting(kept).sorted()
   }
 
-  private func heldIDs(of resource: String, where matches: (Claim.Phase) -> Bool) -> Set<String> {
+  func heldIDs(of resource: String, where matches: (Claim.Phase) -> Bool) -> Set<String> {
     var ids: Set<String> = []
     for claim in claims.values where matches(claim.phase) {
       for assignment in claim.assignments where assignment.resource == resource {
@@ -151,7 +166,7 @@ extension DeviceManager {
     outputs.append(.effect(.call(call)))
   }
 
-  private mutating func complete(_ request: DeviceRequest, of uid: String) {
+  mutating func complete(_ request: DeviceRequest, of uid: String) {
     guard let index = claims[uid]?.pending.firstIndex(of: request) else { return }
     claims[uid]?.pending.remove(at: index)
   }
@@ -169,7 +184,13 @@ extension DeviceManager {
     outputs.append(.podFailed(uid: uid, message))
   }
 
-  private mutating func warn(_ uid: String, _ reason: String?) {
+  mutating func reject(_ uid: String, _ rejection: PodRejection) {
+    claims[uid]?.phase = .leaving
+    claims[uid]?.pending = []
+    outputs.append(.podRejected(uid: uid, rejection))
+  }
+
+  mutating func warn(_ uid: String, _ reason: String?) {
     guard let reason, claims[uid]?.warning != reason else { return }
     claims[uid]?.warning = reason
     outputs.append(.podWarned(uid: uid, reason))

@@ -1,7 +1,7 @@
-/// Decides which container gets which devices of the node's device plugins (KEP-3573), without I/O.
+/// Decides which container gets which devices of the node's device plugins (KEP-3573), and which CPUs, without I/O.
 ///
 /// Invariants:
-/// - a device belongs to at most one pod, until that pod's last container has stopped;
+/// - a device or an exclusive CPU belongs to at most one pod, until that pod's last container has stopped;
 /// - a container is created with devices only after a checkpoint with them is on disk;
 /// - at most one call is in flight for each resource, and at most one checkpoint is being saved.
 package struct DeviceManager: Sendable {
@@ -33,6 +33,8 @@ package struct DeviceManager: Sendable {
     case podWarned(uid: String, String)
     /// The pod cannot have its devices, and must not start.
     case podFailed(uid: String, String)
+    /// The CPU policy or the topology policy does not admit the pod.
+    case podRejected(uid: String, PodRejection)
   }
 
   struct Resource: Sendable {
@@ -63,12 +65,19 @@ package struct DeviceManager: Sendable {
       case inherited
       /// It gets no more, and its devices are about to be free.
       case leaving
+
+      /// Whether what the pod holds is worth waiting for.
+      var mayLeave: Bool { self == .leaving || self == .recorded }
     }
 
     var phase: Phase
     /// As `namespace/name`.
     var name = ""
+    var requests: [DeviceRequest] = []
     var assignments: [DeviceAssignment] = []
+    /// The exclusive CPUs, and the NUMA nodes that the topology policy has chosen. Both are by container.
+    var cpus: [String: Set<Int>] = [:]
+    var nodes: [String: NUMANodes] = [:]
     /// The requests that have yet to be met or confirmed. Those of resources without a plugin stay here.
     var pending: [DeviceRequest] = []
     /// The requests that have failed after the pod's start, with the causes. Their containers are not created.
@@ -82,6 +91,8 @@ package struct DeviceManager: Sendable {
   /// For how long a resource keeps its capacity after its plugin has gone, and pods wait for that plugin.
   package static let gracePeriod = Duration.seconds(300)
 
+  package let cpuPolicy: CPUPolicy?
+  let topologyPolicy: TopologyPolicy?
   var resources: [String: Resource] = [:]
   /// By pod UID.
   var claims: [String: Claim] = [:]
@@ -96,7 +107,10 @@ package struct DeviceManager: Sendable {
   var recovery = Recovery()
   package internal(set) var hasSeenNode = false
 
-  package init() {}
+  package init(cpuPolicy: CPUPolicy? = nil, topologyPolicy: TopologyPolicy? = nil) {
+    self.cpuPolicy = cpuPolicy
+    self.topologyPolicy = topologyPolicy
+  }
 
   /// It has neither resources nor outputs, as on most nodes.
   package var isIdle: Bool { resources.isEmpty && outputs.isEmpty }
@@ -107,6 +121,7 @@ package struct DeviceManager: Sendable {
     switch input {
     case .restored(let checkpoint):
       restore(checkpoint, until: uptime + Self.gracePeriod)
+      restoreCPUs(from: checkpoint.cpus)
     case .listed(let name, let list, let hasPreferences):
       if resources[name]?.list.healthyIDs != list.healthyIDs { version += 1 }
       change(name, to: .served(hasPreferences: hasPreferences))
@@ -143,7 +158,9 @@ package struct DeviceManager: Sendable {
     claim.initializers = Set(requests.filter(\.isInitializer).map(\.container))
     let recorded = Set(claim.assignments.map { [$0.container, $0.resource] })
     claim.pending = requests.filter { !isRunning || !recorded.contains([$0.container, $0.resource]) }
+    claim.requests = requests
     claims[uid] = claim
+    adoptCPUs(of: uid)
     queue.append(uid)
     outputs.append(.podChanged(uid: uid))
     advance()
@@ -162,7 +179,7 @@ package struct DeviceManager: Sendable {
   package mutating func release(podUID uid: String) {
     let claim = claims.removeValue(forKey: uid)
     let wasUnknown = recovery.unknownPods.removeValue(forKey: uid) != nil
-    if claim?.assignments.isEmpty == false { version += 1 }
+    if claim?.assignments.isEmpty == false || claim?.cpus.isEmpty == false { version += 1 }
     if claim != nil || wasUnknown { advance() }
   }
 
@@ -230,6 +247,7 @@ package struct DeviceManager: Sendable {
     checkpoint.assignments = claims.mapValues(\.assignments).filter { !$0.value.isEmpty }
     checkpoint.resources = resources.mapValues(\.list.healthyIDs)
     checkpoint.isIncomplete = hasDoubts
+    checkpoint.cpus = cpuCheckpoint
     outputs.append(.effect(.save(checkpoint)))
   }
 }

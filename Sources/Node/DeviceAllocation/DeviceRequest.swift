@@ -1,8 +1,10 @@
 internal import KubeObject
 package import KubeTypes
 
-/// What one container wants of one extended resource.
+/// What one container wants of one extended resource, or of exclusive CPUs.
 package struct DeviceRequest: Equatable, Sendable {
+  static let cpu = "cpu"
+
   package var container: String
   package var resource: String
   package var count: Int
@@ -16,12 +18,16 @@ package struct DeviceRequest: Equatable, Sendable {
     self.isInitializer = isInitializer
   }
 
+  var isForCPUs: Bool { resource == Self.cpu }
+
+  static func containers(of pod: Pod) -> [(container: Container, isInitializer: Bool)] {
+    pod.spec.initContainers.map { ($0, $0.restartPolicy != .always) }
+      + pod.spec.containers.map { ($0, false) }
+  }
+
   /// In the order in which the containers start. The API makes requests of extended resources equal their limits.
   package static func all(of pod: Pod) -> [DeviceRequest] {
-    let containers =
-      pod.spec.initContainers.map { ($0, $0.restartPolicy != .always) }
-      + pod.spec.containers.map { ($0, false) }
-    return containers.flatMap { container, isInitializer in
+    containers(of: pod).flatMap { container, isInitializer in
       container.resources.limits.filter { $0.value.sign > 0 && NameRules.isExtendedResource($0.key) }
         .sorted { $0.key < $1.key }
         .map { resource, amount in

@@ -44,30 +44,37 @@ package actor DevicePlugins: PluginHandler {
     rootDirectory: String, on loop: any EventLoop, logger: Logger,
     deliver: @escaping @Sendable (DeviceManager.Input) -> Void
   ) {
-    let directory = PluginDirectory(path: rootDirectory + "/device-plugins")
+    let directory = PluginDirectory(root: rootDirectory)
     self.directory = directory
     self.loop = loop
     self.logger = logger
     self.deliver = deliver
+    var checkpoint = Self.open(directory, logger: logger)
+    do { checkpoint.cpus = try directory.readCPUs() } catch {
+      logger.warning("cannot read \(directory.cpuFile), so exclusive CPUs are chosen anew: \(error)")
+    }
+    deliver(.restored(checkpoint))
+  }
+
+  private static func open(_ directory: PluginDirectory, logger: Logger) -> DeviceCheckpoint {
     do {
       try DurableFile.createDirectory(directory.path)
     } catch {
       // On a full disk the kubelet must still start, so that it can evict pods.
       logger.warning("running without device plugins: \(error); mend that, and restart the kubelet")
-      deliver(.restored(.lost))
-      return
+      return .lost
     }
     do { try directory.removeSockets() } catch {
       logger.warning(
         "device plugins that are running may not register again: \(error); mend that, and restart them")
     }
     do {
-      deliver(.restored(try directory.readCheckpoint()))
+      return try directory.readCheckpoint()
     } catch {
       logger.error(
         "cannot read \(directory.checkpointFile), so new pods get no devices until those that have some are deleted",
         metadata: ["error": "\(error)"])
-      deliver(.restored(.lost))
+      return .lost
     }
   }
 

@@ -4,11 +4,14 @@ internal import Host
 internal import KubeObject
 
 /// `device-plugins` in the kubelet's root: the sockets of the plugins and of the kubelet, and the checkpoint.
+/// The checkpoint of CPUs lies beside it.
 struct PluginDirectory: Sendable {
   private static let maxCheckpointBytes = 256 << 20
 
-  let path: String
+  let root: String
 
+  var path: String { root + "/device-plugins" }
+  var cpuFile: String { root + "/cpu_manager_state" }
   var kubeletSocket: String { path + "/kubelet.sock" }
   var checkpointFile: String { path + "/kubelet_internal_checkpoint" }
 
@@ -34,7 +37,18 @@ struct PluginDirectory: Sendable {
     return checkpoint
   }
 
+  func readCPUs() throws -> CPUCheckpoint? {
+    guard let bytes = try SmallFile.readIfPresent(cpuFile) else { return nil }
+    guard let checkpoint = CPUCheckpoint(try JSONValue.parse(bytes)) else {
+      throw DeviceFailure("it has an unknown format or a wrong checksum")
+    }
+    return checkpoint
+  }
+
   func write(_ checkpoint: DeviceCheckpoint) throws {
+    if let cpus = checkpoint.cpus {
+      try SmallFile.replace(cpuFile, with: cpus.json.encodedSorted(), mode: 0o600)
+    }
     try SmallFile.replace(checkpointFile, with: checkpoint.json.encodedSorted(), mode: 0o600)
   }
 }

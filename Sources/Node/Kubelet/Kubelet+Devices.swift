@@ -43,7 +43,8 @@ extension Kubelet {
     let (pod, isRunning) = (entry.worker.pod, runtime.mayUseDevices)
     guard isRunning || (entry.worker.ending == nil && !pod.isTerminal) else { return }
     devices.add(
-      podUID: pod.uid, name: pod.key.description, requests: DeviceRequest.all(of: pod), isRunning: isRunning)
+      podUID: pod.uid, name: pod.key.description,
+      requests: devices.addingCPUs(of: pod, to: DeviceRequest.all(of: pod)), isRunning: isRunning)
   }
 
   func addingDevices(to call: RuntimeCall) -> RuntimeCall {
@@ -86,15 +87,21 @@ extension Kubelet {
       case .podWarned(let uid, let message):
         step(uid, at: time, &effects) { $1.event(.warning, "WaitingForDevices", message) }
       case .podFailed(let uid, let cause):
-        let failure = PodWorker.Failure(
-          reason: PodWorker.Failure.lacksDevices,
-          message: "Allocate failed due to \(cause), which is unexpected")
-        step(uid, at: time, &effects) { entry, actions in
-          if entry.worker.ending == nil { entry.worker.reject(failure, &actions) }
-        }
+        reject(uid, .unexpected(cause), at: time, &effects)
+      case .podRejected(let uid, let rejection):
+        reject(uid, rejection, at: time, &effects)
       }
     }
     return !outputs.isEmpty
+  }
+
+  private mutating func reject(
+    _ uid: String, _ rejection: PodRejection, at time: ComponentTime, _ effects: inout KubeletEffects
+  ) {
+    let failure = PodWorker.Failure(reason: rejection.reason.rawValue, message: rejection.message)
+    step(uid, at: time, &effects) { entry, actions in
+      if entry.worker.ending == nil { entry.worker.reject(failure, &actions) }
+    }
   }
 }
 

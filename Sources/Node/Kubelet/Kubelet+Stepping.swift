@@ -15,6 +15,7 @@ extension Kubelet {
     guard var entry = entries.removeValue(forKey: uid) else { return }
     let (hadEnded, wasTornDown) = (entry.worker.hasEnded, entry.worker.isTornDown)
     var actions = PodActions(entry.worker.pod, at: time)
+    actions.maxRestartDelay = settings.maxRestartDelay
     change(&entry, &actions)
     requestDevices(for: &entry)
     requestClaims(for: entry)

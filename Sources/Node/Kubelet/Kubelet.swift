@@ -34,6 +34,12 @@ package struct Kubelet: Sendable {
     package var shutdownStages = ShutdownStage.defaults
     /// A shutdown ends all pods for good (KEP-2000). Otherwise their containers start again after the boot.
     package var failsPodsAtShutdown = false
+    /// The longest crash back-off, if it is shorter than the default (KEP-5593).
+    package var maxRestartDelay: Duration?
+    package var cpuPolicy: CPUPolicy?
+    package var topologyPolicy: TopologyPolicy?
+    /// `LimitedSwap` is configured, and the machine can enforce it.
+    package var allowsSwap = false
 
     package init() {}
   }
@@ -125,7 +131,7 @@ package struct Kubelet: Sendable {
   private var lease: NodeLease
   private(set) var bootGate: BootGate
   var admission = PodAdmission()
-  var devices = DeviceManager()
+  var devices: DeviceManager
   var pressure = NodePressure()
   package internal(set) var claims = ClaimManager()
   var eviction = EvictionProgress()
@@ -148,6 +154,7 @@ package struct Kubelet: Sendable {
 
   package init(_ description: NodeDescription, settings: Settings) {
     self.settings = settings
+    devices = DeviceManager(cpuPolicy: settings.cpuPolicy, topologyPolicy: settings.topologyPolicy)
     registration = NodeRegistration(description)
     bootGate = BootGate(bootID: description.info.bootID)
     lease = NodeLease(duration: settings.leaseDuration, phase: settings.leasePhase)

@@ -1,8 +1,10 @@
+internal import ComponentConfig
 internal import ComponentHost
 internal import ContainerRuntime
 internal import ControllerRuntime
 internal import DeviceAllocation
 internal import DevicePlugins
+internal import Glibc
 internal import HTTP
 internal import Host
 internal import KubeClient
@@ -31,6 +33,7 @@ package struct KubeletProcess: Sendable {
   private static let manifestPeriod = Duration.seconds(1)
 
   private let configuration: KubeletConfiguration
+  private let kubeletSettings: Kubelet.Settings
   private let node: NodeDescription
   /// The hard limits of all pods. They are above the eviction thresholds, so eviction comes before the OOM killer.
   private let podLimits: FieldMap<Quantity>
@@ -50,6 +53,7 @@ package struct KubeletProcess: Sendable {
     guard problems.isEmpty else {
       throw CommandFailure(problems.joined(separator: "\n"), status: .configuration)
     }
+    kubeletSettings = try Self.kubeletSettings(configuration, logger: logger)
     guard let address = configuration.node.addresses.first ?? MachineIdentity.defaultAddress else {
       throw CommandFailure(
         "this machine has no default route to take its address from; give --node-ip", status: .configuration)
@@ -68,6 +72,25 @@ package struct KubeletProcess: Sendable {
     self.node = node
   }
 
+  /// Completes the settings that depend on the machine.
+  private static func kubeletSettings(_ configuration: KubeletConfiguration, logger: Logger) throws
+    -> Kubelet.Settings
+  {
+    var settings = configuration.kubelet
+    do {
+      (settings.cpuPolicy, settings.topologyPolicy) = try configuration.placement.policies(
+        configuration.node, readMachine: MachineInfo.topology)
+    } catch {
+      throw CommandFailure(error.description, status: .configuration)
+    }
+    guard configuration.runtime.allowsSwap else { return settings }
+    settings.allowsSwap = MachineInfo.limitsSwap(cgroupMountPoint: configuration.runtime.cgroupMountPoint)
+    if !settings.allowsSwap {
+      logger.warning("LimitedSwap has no effect; boot the machine with cgroup v2 and swap accounting")
+    }
+    return settings
+  }
+
   /// Runs until the task is cancelled. Throws only if it cannot start.
   package func run() async throws {
     // Clients of the HTTPS API must not take the descriptors that pods' files need.
@@ -81,6 +104,9 @@ package struct KubeletProcess: Sendable {
     // Two kubelets would remove each other's pods.
     let lock = try DirectoryLock(configuration.environment.rootDirectory)
     defer { withExtendedLifetime(lock) {} }
+    for error in KernelDefaults(processDirectory: "/proc").apply() {
+      logger.warning("\(error); set it on the machine")
+    }
     // Streams and certificates have a thread of their own, so that `kubectl cp` delays no Lease.
     let serving = MultiThreadedEventLoopGroup(numberOfThreads: 1)
     var settings = configuration.credentials
@@ -100,7 +126,7 @@ package struct KubeletProcess: Sendable {
       logger: logger)
     let environment = PodEnvironment(
       settings: environmentSettings, client: sourceClient, volumes: volumes, on: sourceLoop, logger: logger)
-    try await host.run(KubeletComponent(Kubelet(node, settings: configuration.kubelet))) { link in
+    try await host.run(KubeletComponent(Kubelet(node, settings: kubeletSettings))) { link in
       try await run(link, credentials, environment, volumes, sources: sourceLoop, serving: serving.next())
     }
   }
@@ -134,14 +160,6 @@ package struct KubeletProcess: Sendable {
       directory: volumes.registryDirectory,
       handlers: ["CSIPlugin": volumes, "DevicePlugin": devices, "DRAPlugin": drivers],
       on: sources, logger: logger)
-    var runtimeSettings = configuration.runtime
-    runtimeSettings.nodeIPs = node.addresses
-    if configuration.node.requiresAddresses {
-      runtimeSettings.linkProblem = { [addresses = node.addresses] in
-        MachineIdentity.problem(withOwn: addresses)
-      }
-    }
-    for (resource, amount) in podLimits { runtimeSettings.allocatable[resource] = amount }
     // Pods decide how many probes there are and how much they return, so those stay off the thread of the Lease.
     let runtimeLoop = MultiThreadedEventLoopGroup(numberOfThreads: 1).next()
     for loop in [runtimeLoop, deviceLoop, sources, serving] { loop.joinHeartbeat() }
@@ -184,7 +202,10 @@ package struct KubeletProcess: Sendable {
         switch effect {
         case .call(let call): runtime.submit(call)
         case .reclaimImages: runtime.reclaimImages()
-        case .devices(let effect): devices.submit(effect)
+        case .devices(let effect):
+          // A pod starts only when its checkpoint is saved, so by then the runtime knows its CPUs.
+          if case .save(let checkpoint) = effect, let cpus = checkpoint.cpus { await runtime.assign(cpus) }
+          devices.submit(effect)
         case .claims(let effect): drivers.submit(effect)
         case .unmount(let uid):
           tasks.addTask(executorPreference: globalConcurrentExecutor) {
@@ -198,6 +219,18 @@ package struct KubeletProcess: Sendable {
     }
     await server?.stop()
     await health?.drain(deadline: .now())
+  }
+
+  private var runtimeSettings: ContainerRuntime.Settings {
+    var settings = configuration.runtime
+    settings.nodeIPs = node.addresses
+    if configuration.node.requiresAddresses {
+      settings.linkProblem = { [addresses = node.addresses] in MachineIdentity.problem(withOwn: addresses) }
+    }
+    for (resource, amount) in podLimits { settings.allocatable[resource] = amount }
+    let home = getenv("HOME").map { String(cString: $0) } ?? ""
+    settings.nodeLogins = NodeLogins(rootDirectory: settings.rootDirectory, home: home)
+    return settings
   }
 
   private func forwardReports(of volumes: NodeVolumes, _ link: ComponentLink<KubeletComponent>) async {

@@ -13,7 +13,8 @@ DERIVED_FILES = (
     "kubernetes/apiserver.crt kubernetes/admin.crt ../tern-node/node.json ../tern-node/ca.crt"
 ).split()
 # They stop first, so that none has the time to take leave.
-CRASH = "pkill -STOP -x tern || true; pkill -KILL -x tern || true; systemctl kill --signal=KILL tern"
+PROCESSES = "-x 'tern|kube[l-].*'"
+CRASH = f"pkill -STOP {PROCESSES} || true; pkill -KILL {PROCESSES} || true; systemctl kill --signal=KILL tern"
 
 
 class Accidents:

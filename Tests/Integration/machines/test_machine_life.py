@@ -19,7 +19,7 @@ CONTAINERS = "ctr --namespace k8s.io tasks list | sort"
 TRACES = r"""
     ctr --namespace k8s.io containers list --quiet
     nft list tables | grep tern || true
-    cat /proc/[0-9]*/comm 2>&- | grep 'tern\|shim\|httpd' || true
+    cat /proc/[0-9]*/comm 2>&- | grep 'tern\|kubelet\|kube-\|shim\|httpd' || true
     find /etc/tern/machine.yaml /var/lib/tern-node /var/lib/tern/kubernetes 2>&- || true
 """
 # The API cannot remove the annotation, so only an edit of the restored store can.

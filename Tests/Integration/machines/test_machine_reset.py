@@ -16,7 +16,7 @@ STATE = r"""
     nft list tables | grep tern || true
     iptables-save | grep '^-A\|^:.* - ' || true
     cut -d' ' -f2 /proc/mounts | grep -v '^/run/netns$'
-    cat /proc/[0-9]*/comm 2>&- | grep 'tern\|shim\|httpd\|pause\|sleep' || true
+    cat /proc/[0-9]*/comm 2>&- | grep 'tern\|kubelet\|kube-\|shim\|httpd\|pause\|sleep' || true
     ctr --namespace k8s.io containers list --quiet
     find /sys/fs/cgroup -name 'kubepods*'
     find /etc/tern /etc/cni /etc/systemd /var/lib /var/log ~/.kube/config /run/tern* \

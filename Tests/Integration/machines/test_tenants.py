@@ -99,7 +99,7 @@ def test_the_audit_log_has_the_address_of_a_client_of_the_floating_address(clust
 
 
 def test_the_audit_log_has_the_address_of_the_first_client_of_a_new_server(cluster):
-    cluster.hosts.run([MASTER], "pkill -KILL -f 'tern [a]piserver'")
+    cluster.hosts.run([MASTER], "kill -KILL $(cat /run/tern-machine/apiserver.pid)")
     request = "curl -skf --max-time 20 --user-agent earliest https://10.0.0.10:8443/version"
 
     cluster.hosts.run([NODE], f"until {request}; do sleep 0.02; done")

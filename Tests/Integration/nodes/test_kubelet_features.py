@@ -106,6 +106,24 @@ def test_the_kubelet_counts_exits_and_probes(real_namespace):
     assert labels not in page(cluster, "metrics/probes")
 
 
+def test_the_processes_have_upstreams_names(real_cluster):
+    for component, name in [("kubelet", "kubelet"), ("proxy", "kube-proxy")]:
+        script = f"cd /proc/$(cat /run/tern/{component}.pid); cat comm cmdline"
+        assert real_cluster.output("sh", "-c", script, node="node-1").startswith(f"{name}\n{name}\0")
+
+
+def test_the_nodes_login_serves_a_pod_without_a_secret(real_namespace):
+    cluster, path = real_namespace, "/var/lib/kubelet/config.json"
+    with cluster.registry("node-1", {"of-node:1": Image(files={"of-node": b""})}, "me:word") as registry:
+        logins = {"auths": {f"{registry.address}/of-node": {"username": "me", "password": "word"}}}
+        cluster.output("tee", path, node="node-1", input=json.dumps(logins))
+
+        create(cluster, "private", container(image=f"{registry.address}/of-node:1"))
+
+        cluster.wait_ready("private")
+        cluster.output("rm", path, node="node-1")
+
+
 @pytest.mark.slow
 def test_a_provider_gives_the_login_for_a_service_account(tmp_path):
     version = "credentialprovider.kubelet.k8s.io/v1"

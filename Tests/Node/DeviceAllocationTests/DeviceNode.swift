@@ -89,6 +89,7 @@ struct DeviceNode {
       switch output {
       case .effect(let effect): if holds(effect) { held.append(effect) } else { perform(effect) }
       case .podFailed(let uid, let message): failures[uid] = message
+      case .podRejected(let uid, let rejection): failures[uid] = rejection.reason.rawValue
       case .podWarned(let uid, let message): warnings[uid, default: []].append(message)
       case .wake, .capacityChanged, .podChanged: break
       }

@@ -32,11 +32,19 @@ struct KubeletCommand: AsyncParsableCommand {
     completion: .file())
   var config: String?
 
+  @Option(
+    help: ArgumentHelp(
+      "Files named *.conf that are merged over --config, in the order of their names.", valueName: "directory"
+    ),
+    completion: .directory)
+  var configDir: String?
+
   @Option(help: ArgumentHelp("The node's name. Defaults to the host name.", valueName: "name"))
   var hostnameOverride: String?
 
   @OptionGroup(title: "Node") var node: KubeletNodeOptions
   @OptionGroup(title: "Pods") var pods: KubeletPodOptions
+  @OptionGroup(title: "CPUs and NUMA") var placement: KubeletPlacementOptions
   @OptionGroup(title: "API and certificates") var serving: KubeletServingOptions
 
   @OptionGroup var log: LoggingOptions
@@ -44,7 +52,7 @@ struct KubeletCommand: AsyncParsableCommand {
   func run() async throws {
     let daemon = Daemon()
     let logger = log.logger(name: "kubelet")
-    let configuration = try readConfiguration()
+    let configuration = try readConfiguration(logger: logger)
     if !configuration.ignoredKeys.isEmpty {
       logger.warning(
         "--config: these fields have no effect: \(configuration.ignoredKeys.joined(separator: ", "))")
@@ -60,18 +68,14 @@ struct KubeletCommand: AsyncParsableCommand {
     try await daemon.run(logger: logger) { try await process.run() }
   }
 
-  private func readConfiguration() throws -> KubeletConfiguration {
+  private func readConfiguration(logger: Logger) throws -> KubeletConfiguration {
     var configuration = KubeletConfiguration(
       nodeName: try MachineIdentity.nodeName(override: hostnameOverride), kubeconfig: kubeconfig)
-    if let config {
-      do {
-        try configuration.read(file: SmallFile.read(config, limit: 1 << 20))
-      } catch {
-        throw CommandFailure("--config: \(config): \(error)", status: .configuration)
-      }
+    for file in try configuration.read(path: config, directory: configDir) {
+      logger.warning("--config-dir: skipping \(file), because its name does not end in .conf")
     }
     do {
-      for flag in try node.flags() + pods.flags() + serving.flags() {
+      for flag in try node.flags() + pods.flags() + placement.flags() + serving.flags() {
         try configuration.set(flag.key, to: ConfigurationField(value: flag.value, path: flag.name))
       }
       try configuration.validate()

@@ -553,6 +553,8 @@ package nonisolated struct CRIResources: Sendable {
 
   package var oomScoreAdj: Int64 = 0
 
+  package var cpusetCpus: String = String()
+
   package var hugepageLimits: [CRIResources.HugepageLimit] = []
 
   package var unified: Dictionary<String,String> = [:]
@@ -3114,7 +3116,7 @@ nonisolated extension CRISecurityProfile.ProfileType: SwiftProtobuf._ProtoNamePr
 
 nonisolated extension CRIResources: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Resources"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cpu_period\0\u{3}cpu_quota\0\u{3}cpu_shares\0\u{3}memory_limit_in_bytes\0\u{3}oom_score_adj\0\u{4}\u{3}hugepage_limits\0\u{1}unified\0\u{3}memory_swap_limit_in_bytes\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cpu_period\0\u{3}cpu_quota\0\u{3}cpu_shares\0\u{3}memory_limit_in_bytes\0\u{3}oom_score_adj\0\u{3}cpuset_cpus\0\u{4}\u{2}hugepage_limits\0\u{1}unified\0\u{3}memory_swap_limit_in_bytes\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -3127,6 +3129,7 @@ nonisolated extension CRIResources: SwiftProtobuf.Message, SwiftProtobuf._Messag
       case 3: try { try decoder.decodeSingularInt64Field(value: &self.cpuShares) }()
       case 4: try { try decoder.decodeSingularInt64Field(value: &self.memoryLimitInBytes) }()
       case 5: try { try decoder.decodeSingularInt64Field(value: &self.oomScoreAdj) }()
+      case 6: try { try decoder.decodeSingularStringField(value: &self.cpusetCpus) }()
       case 8: try { try decoder.decodeRepeatedMessageField(value: &self.hugepageLimits) }()
       case 9: try { try decoder.decodeMapField(fieldType: SwiftProtobuf._ProtobufMap<SwiftProtobuf.ProtobufString,SwiftProtobuf.ProtobufString>.self, value: &self.unified) }()
       case 10: try { try decoder.decodeSingularInt64Field(value: &self.memorySwapLimitInBytes) }()
@@ -3151,6 +3154,9 @@ nonisolated extension CRIResources: SwiftProtobuf.Message, SwiftProtobuf._Messag
     if self.oomScoreAdj != 0 {
       try visitor.visitSingularInt64Field(value: self.oomScoreAdj, fieldNumber: 5)
     }
+    if !self.cpusetCpus.isEmpty {
+      try visitor.visitSingularStringField(value: self.cpusetCpus, fieldNumber: 6)
+    }
     if !self.hugepageLimits.isEmpty {
       try visitor.visitRepeatedMessageField(value: self.hugepageLimits, fieldNumber: 8)
     }
@@ -3169,6 +3175,7 @@ nonisolated extension CRIResources: SwiftProtobuf.Message, SwiftProtobuf._Messag
     if lhs.cpuShares != rhs.cpuShares {return false}
     if lhs.memoryLimitInBytes != rhs.memoryLimitInBytes {return false}
     if lhs.oomScoreAdj != rhs.oomScoreAdj {return false}
+    if lhs.cpusetCpus != rhs.cpusetCpus {return false}
     if lhs.hugepageLimits != rhs.hugepageLimits {return false}
     if lhs.unified != rhs.unified {return false}
     if lhs.memorySwapLimitInBytes != rhs.memorySwapLimitInBytes {return false}

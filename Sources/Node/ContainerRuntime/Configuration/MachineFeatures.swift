@@ -1,6 +1,7 @@
 /// What the machine offers to containers, as far as their configuration depends on it.
 struct MachineFeatures: Sendable {
   var memoryBytes = 1 << 30
+  var swapBytes = 0
   var isCgroupV2 = false
   /// Whether cgroups can limit swap.
   var hasSwapAccounting = false
@@ -13,7 +14,7 @@ struct MachineFeatures: Sendable {
 
   static func read(cgroups: CgroupTree) -> MachineFeatures {
     var features = MachineFeatures()
-    features.memoryBytes = MachineInfo.memory()?.bytes ?? features.memoryBytes
+    if let memory = MachineInfo.memory() { (features.memoryBytes, features.swapBytes) = memory }
     features.isCgroupV2 = cgroups.isV2
     features.hasSwapAccounting = cgroups.hasSwapAccounting
     features.hasAppArmor =

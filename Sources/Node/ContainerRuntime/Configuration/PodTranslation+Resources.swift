@@ -1,7 +1,9 @@
 internal import CRI
+internal import DeviceAllocation
 internal import KubeHelpers
 internal import KubeObject
 internal import KubeTypes
+internal import Kubelet
 internal import SwiftProtobuf
 
 extension PodTranslation {
@@ -17,6 +19,7 @@ extension PodTranslation {
       }
       if !isBounded { limits[name] = nil }
     }
+    if cpuSets?.exclusive[pod.uid] != nil { limits["cpu"] = nil }
     let isBestEffort = pod.qualityOfService == .bestEffort
     var result = cgroupLimits(cpuRequest: isBestEffort ? nil : pod.requests()["cpu"], limits: limits)
     result.processes = settings.podPIDsLimit.flatMap { $0 > 0 ? $0 : nil }
@@ -42,6 +45,8 @@ extension PodTranslation {
       .merging(own.limits.dictionary) { shared, own in own.isZero ? shared : own }
     let cgroup = cgroupLimits(cpuRequest: own.requests["cpu"] ?? limits["cpu"], limits: limits)
     var result = resources(cgroup)
+    // Its CPUs limit it already, and a quota would only throttle it now and then.
+    if settings.cpuCFSQuota, cpuSets?.exclusive[pod.uid]?[container.name] != nil { result.cpuQuota = -1 }
     result.oomScoreAdj = Int64(oomScoreAdjustment(of: container))
     result.hugepageLimits = cgroup.hugePages.map { page in
       .with {
@@ -50,13 +55,20 @@ extension PodTranslation {
       }
     }
     if node.isCgroupV2 {
-      // A container that has lost one of its processes is of no use.
-      result.unified["memory.oom.group"] = "1"
-      if node.hasSwapAccounting { result.unified["memory.swap.max"] = "0" }
+      // A container that has lost one of its processes is seldom of use.
+      if !settings.singleProcessOOMKill { result.unified["memory.oom.group"] = "1" }
+      if node.hasSwapAccounting { result.unified["memory.swap.max"] = String(swapBytes(of: container)) }
     } else if node.hasSwapAccounting {
       result.memorySwapLimitInBytes = result.memoryLimitInBytes
     }
     return result
+  }
+
+  /// A container gets the same share of the machine's swap as it requests of its memory.
+  private func swapBytes(of container: Container) -> Int {
+    guard settings.allowsSwap, pod.maySwap(container) else { return 0 }
+    let share = Double(container.resources.requests["memory"]?.value ?? 0) / Double(node.memoryBytes)
+    return (0...1).contains(share) ? Int(share * Double(node.swapBytes)) : 0
   }
 
   private func cgroupLimits(cpuRequest: Quantity?, limits: [String: Quantity]) -> CgroupLimits {

@@ -1,4 +1,5 @@
 internal import CRI
+internal import DeviceAllocation
 internal import DevicePlugins
 internal import KubeObject
 internal import KubeTypes
@@ -28,6 +29,8 @@ struct PodTranslation: Sendable {
   var cgroupDriver = CgroupDriver.cgroupfs
   /// The node's IDs that the pod's user namespace maps its own to, from 0 on.
   var hostIDs: Range<Int>?
+  /// Nil without the static CPU policy.
+  var cpuSets: CPUCheckpoint?
 
   var logDirectory: String { LogFiles(settings).directory(of: pod) }
 
@@ -91,6 +94,8 @@ struct PodTranslation: Sendable {
     config.stdinOnce = container.stdinOnce
     config.tty = container.tty
     config.linux.resources = resources(of: container)
+    config.linux.resources.cpusetCpus = CPUList.text(
+      cpuSets?.cpus(ofPod: pod.uid, container: container.name) ?? [])
     config.linux.securityContext = try securityContext(of: container, context)
     Self.apply(context.pluginEdits, to: &config)
     return config

@@ -15,7 +15,7 @@ struct ImageCollector: Sendable {
 
   let minimumAge: Duration
   private var histories: [String: History] = [:]
-  private var hasListed = false
+  private var firstListTime: Duration?
 
   init(minimumAge: Duration) { self.minimumAge = minimumAge }
 
@@ -31,8 +31,10 @@ struct ImageCollector: Sendable {
     let present = Set(images.map(\.id))
     // The list may be older than a pull that has just ended.
     histories = histories.filter { present.contains($0.key) || isClaimed($0.key, at: now) }
-    for id in present where histories[id] == nil { histories[id] = History(firstSeen: hasListed ? now : nil) }
-    hasListed = true
+    for id in present where histories[id] == nil {
+      histories[id] = History(firstSeen: firstListTime == nil ? nil : now)
+    }
+    firstListTime = firstListTime ?? now
   }
 
   mutating func use(_ id: String, at now: Duration) {
@@ -42,6 +44,11 @@ struct ImageCollector: Sendable {
 
   func isClaimed(_ id: String, at now: Duration) -> Bool {
     histories[id]?.lastClaimed.map { now - $0 < Self.claimDuration } ?? false
+  }
+
+  /// As upstream, the time before the kubelet's start does not count.
+  func idleTime(of id: String, at now: Duration) -> Duration {
+    now - (histories[id]?.lastUsed ?? histories[id]?.firstSeen ?? firstListTime ?? now)
   }
 
   /// The images that may be removed, least recently used first. `containers` includes those that have exited.

@@ -213,7 +213,7 @@ actor ImageManager {
     return images
   }
 
-  /// Removes unused images: all of them, or as many as the thresholds of the disk ask for.
+  /// Removes unused images: all of them, or those beyond the maximum age and as many as the thresholds of the disk ask for.
   func collect(all: Bool, sandboxImage: String?) async {
     // Eviction relies on its collection, so that waits for a periodic one and is not skipped.
     guard all || !isCollecting else { return }
@@ -231,15 +231,20 @@ actor ImageManager {
       let containers = try await allContainers()
       let candidates = collector.candidates(
         images, containers: containers, sandboxImageID: sandboxImageID, at: Clocks.uptime)
-      guard wanted > 0 else { return }
-      for image in candidates where wanted > 0 && !collector.isClaimed(image.id, at: Clocks.uptime) {
-        if try await remove(image) { wanted -= Int(clamping: image.size) }
+      guard wanted > 0 || candidates.contains(where: isExpired) else { return }
+      for image in candidates
+      where (wanted > 0 || isExpired(image)) && !collector.isClaimed(image.id, at: Clocks.uptime) {
+        if try await remove(image) { wanted = max(0, wanted - Int(clamping: image.size)) }
       }
       if !candidates.isEmpty { try await list() }
     } catch {
       guard !Task.isCancelled else { return }
       logger.warning("cannot remove unused images", metadata: ["error": "\(RuntimeFailure(error))"])
     }
+  }
+
+  private func isExpired(_ image: CRIImage) -> Bool {
+    settings.imageMaximumGCAge.map { collector.idleTime(of: image.id, at: Clocks.uptime) > $0 } ?? false
   }
 
   /// Pods' annotations can make one list too large for the runtime, which must not keep the disk full.

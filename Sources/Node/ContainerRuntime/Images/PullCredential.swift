@@ -21,6 +21,10 @@ struct PullCredential: Sendable {
     grants = credential.secretUID.isEmpty ? [hash] : [hash, "secret:" + credential.secretUID]
   }
 
+  init(ofNode credential: RegistryCredential) {
+    (username, password, grants) = (credential.username, credential.password, [Self.anyone])
+  }
+
   /// A provider's logins change all the time, so what counts is for whom it has given them (KEP-4412).
   init(_ credential: ProvidedCredential) {
     (username, password) = (credential.username, credential.password)

@@ -14,6 +14,7 @@ extension CgroupSample {
     var memory = ResourceUsage.Memory(time: time, workingSetBytes: workingSet)
     memory.usageBytes = number(.memoryUsage)
     memory.rssBytes = number(.rss)
+    memory.swapBytes = number(.swap)
     memory.pageFaults = number(.pageFaults)
     memory.majorPageFaults = number(.majorPageFaults)
     if let limit = number(.memoryLimit), limit > 0 { memory.availableBytes = max(0, limit - workingSet) }

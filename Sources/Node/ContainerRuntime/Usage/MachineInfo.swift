@@ -1,4 +1,5 @@
 internal import CLinux
+package import DeviceAllocation
 internal import Glibc
 internal import Host
 package import KubeObject
@@ -14,12 +15,12 @@ package struct MachineInfo: Sendable {
 
   /// Reads a few files of the kernel, and blocks meanwhile. Ephemeral storage is the file system of `rootDirectory`.
   package static func read(rootDirectory: String = "/var/lib/kubelet") throws -> MachineInfo {
-    guard let memory = memory()?.bytes else {
+    guard let memory = memory() else {
       throw RuntimeFailure("cannot read /proc/meminfo; is /proc mounted?")
     }
     var info = MachineInfo()
     info.capacity["cpu"] = Quantity(Int64(cores()))
-    info.capacity["memory"] = Quantity(Int64(memory), format: .binarySI)
+    info.capacity["memory"] = Quantity(Int64(memory.bytes), format: .binarySI)
     if let disk = Files.fileSystem(rootDirectory) {
       info.capacity["ephemeral-storage"] = Quantity(Int64(disk.capacityBytes), format: .binarySI)
     }
@@ -30,6 +31,7 @@ package struct MachineInfo: Sendable {
     (info.system.machineID, info.system.systemUUID, info.system.bootID) = identifiers
     info.system.kernelVersion = Files.text("/proc/sys/kernel/osrelease") ?? ""
     info.system.osImage = osImage() ?? "Linux"
+    if memory.swapBytes > 0 { info.system.swap = .with { $0.capacity = memory.swapBytes } }
     info.system.operatingSystem = "linux"
     info.system.architecture = architecture()
     return info
@@ -42,11 +44,29 @@ package struct MachineInfo: Sendable {
     return (machine, system, Files.text(HostIdentifierFile.bootID) ?? "")
   }()
 
+  /// It blocks.
+  package static func topology() -> MachineTopology? {
+    MachineTopology { Files.text("/sys/devices/system/" + $0) }
+  }
+
+  /// Whether swap can be limited apart from memory. It blocks.
+  package static func limitsSwap(cgroupMountPoint: String) -> Bool {
+    let tree = CgroupTree(mountPoint: cgroupMountPoint)
+    return tree.isV2 && tree.hasSwapAccounting
+  }
+
   static func cores() -> Int { max(1, sysconf(Int32(_SC_NPROCESSORS_ONLN))) }
 
   static func memory() -> (bytes: Int, swapBytes: Int)? {
     let table = Files.table("/proc/meminfo")
     return table["MemTotal:"].map { ($0 * 1024, (table["SwapTotal:"] ?? 0) * 1024) }
+  }
+
+  /// The root cgroup of v2 does not count it.
+  static func usedSwapBytes() -> Int? {
+    let table = Files.table("/proc/meminfo")
+    guard let total = table["SwapTotal:"], let free = table["SwapFree:"] else { return nil }
+    return (total - free) * 1024
   }
 
   static func hugePages() -> [(size: Int, count: Int)] {

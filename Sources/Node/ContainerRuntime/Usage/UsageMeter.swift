@@ -181,6 +181,7 @@ actor UsageMeter {
       if var memory = root?.memory(at: usage.time) {
         memory.availableBytes = min(
           max(0, memoryBytes - memory.workingSetBytes), memory.availableBytes ?? .max)
+        memory.swapBytes = MachineInfo.usedSwapBytes()
         usage.memory = memory
       }
       guard includingDisks else { return usage }

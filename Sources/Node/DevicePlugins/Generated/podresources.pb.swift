@@ -30,6 +30,8 @@ nonisolated struct ListedAllocatableResources: Sendable {
 
   var devices: [ListedDevices] = []
 
+  var cpus: [Int64] = []
+
   var unknownFields = SwiftProtobuf.UnknownStorage()
 
   init() {}
@@ -106,6 +108,8 @@ nonisolated struct ListedContainer: Sendable {
   var name: String = String()
 
   var devices: [ListedDevices] = []
+
+  var cpus: [Int64] = []
 
   var claims: [ListedClaim] = []
 
@@ -217,7 +221,7 @@ fileprivate nonisolated let _protobuf_package = "v1"
 
 nonisolated extension ListedAllocatableResources: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".AllocatableResources"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}devices\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}devices\0\u{1}cpus\0")
 
   mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -226,6 +230,7 @@ nonisolated extension ListedAllocatableResources: SwiftProtobuf.Message, SwiftPr
       // enabled. https://github.com/apple/swift-protobuf/issues/1034
       switch fieldNumber {
       case 1: try { try decoder.decodeRepeatedMessageField(value: &self.devices) }()
+      case 2: try { try decoder.decodeRepeatedInt64Field(value: &self.cpus) }()
       default: break
       }
     }
@@ -235,11 +240,15 @@ nonisolated extension ListedAllocatableResources: SwiftProtobuf.Message, SwiftPr
     if !self.devices.isEmpty {
       try visitor.visitRepeatedMessageField(value: self.devices, fieldNumber: 1)
     }
+    if !self.cpus.isEmpty {
+      try visitor.visitPackedInt64Field(value: self.cpus, fieldNumber: 2)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   static func ==(lhs: ListedAllocatableResources, rhs: ListedAllocatableResources) -> Bool {
     if lhs.devices != rhs.devices {return false}
+    if lhs.cpus != rhs.cpus {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -386,7 +395,7 @@ nonisolated extension ListedPod: SwiftProtobuf.Message, SwiftProtobuf._MessageIm
 
 nonisolated extension ListedContainer: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".Container"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{1}devices\0\u{2}\u{3}claims\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{1}devices\0\u{1}cpus\0\u{2}\u{2}claims\0")
 
   mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -396,6 +405,7 @@ nonisolated extension ListedContainer: SwiftProtobuf.Message, SwiftProtobuf._Mes
       switch fieldNumber {
       case 1: try { try decoder.decodeSingularStringField(value: &self.name) }()
       case 2: try { try decoder.decodeRepeatedMessageField(value: &self.devices) }()
+      case 3: try { try decoder.decodeRepeatedInt64Field(value: &self.cpus) }()
       case 5: try { try decoder.decodeRepeatedMessageField(value: &self.claims) }()
       default: break
       }
@@ -409,6 +419,9 @@ nonisolated extension ListedContainer: SwiftProtobuf.Message, SwiftProtobuf._Mes
     if !self.devices.isEmpty {
       try visitor.visitRepeatedMessageField(value: self.devices, fieldNumber: 2)
     }
+    if !self.cpus.isEmpty {
+      try visitor.visitPackedInt64Field(value: self.cpus, fieldNumber: 3)
+    }
     if !self.claims.isEmpty {
       try visitor.visitRepeatedMessageField(value: self.claims, fieldNumber: 5)
     }
@@ -418,6 +431,7 @@ nonisolated extension ListedContainer: SwiftProtobuf.Message, SwiftProtobuf._Mes
   static func ==(lhs: ListedContainer, rhs: ListedContainer) -> Bool {
     if lhs.name != rhs.name {return false}
     if lhs.devices != rhs.devices {return false}
+    if lhs.cpus != rhs.cpus {return false}
     if lhs.claims != rhs.claims {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true

@@ -18,13 +18,14 @@ package struct PodResources: Sendable {
 
   var list: ListedPods { .with { $0.pods = pods.map(listed) } }
 
-  /// The messages of v1alpha1 are those of v1 without the topology and claims, and it shows no sidecars.
+  /// The messages of v1alpha1 are those of v1 without the topology, CPUs and claims, and it shows no sidecars.
   var alphaList: ListedPods {
     var list = list
     for (index, pod) in pods.enumerated() {
       list.pods[index].containers = list.pods[index].containers.suffix(pod.spec.containers.count).map {
         var container = $0
         container.claims = []
+        container.cpus = []
         for index in container.devices.indices { container.devices[index].clearTopology() }
         return container
       }
@@ -36,7 +37,8 @@ package struct PodResources: Sendable {
     let all = devices.servedLists.sorted { $0.key < $1.key }.flatMap { resource, list in
       Self.listed(list.devices.filter(\.value.isHealthy).mapValues(\.numaNodes), of: resource)
     }
-    return .with { $0.devices = all }
+    let cpus = (devices.cpuPolicy?.allocatable ?? []).sorted().map { Int64($0) }
+    return .with { ($0.devices, $0.cpus) = (all, cpus) }
   }
 
   func pod(named name: String, in namespace: String) -> ListedPod? {
@@ -52,6 +54,7 @@ package struct PodResources: Sendable {
       var container = ListedContainer()
       container.name = spec.name
       container.claims = claims.records(ofPod: pod.uid, container: spec).map(ListedClaim.init)
+      container.cpus = devices.exclusiveCPUs(ofPod: pod.uid, container: spec.name).sorted().map { Int64($0) }
       container.devices = (assignments[spec.name] ?? []).flatMap { Self.listed($0.devices, of: $0.resource) }
       listed.containers.append(container)
     }

@@ -51,6 +51,11 @@ extension Kubelet {
     guard let wanted = entries[uid]?.worker.resize.wanted, entries[uid]?.worker.ending == nil,
       let node = registration.node
     else { return }
+    if let pod = entries[uid]?.worker.pod,
+      let obstacle = PodSupport.obstacle(toResizing: pod, to: wanted, settings)
+    {
+      return step(uid, at: time, &effects) { $0.worker.holdResize(obstacle, &$1) }
+    }
     let allocatable = registration.description.allocatable(of: node)
     guard let shortage = admission.shortage(for: wanted, allocatable: allocatable) else {
       admission.reserve(wanted)

@@ -367,7 +367,8 @@ struct ContainerWorker: Sendable {
     if runTime >= Self.stableRunTime || run.isOutdated || current.image != container.spec.image {
       recentRestarts = 0
     }
-    let delay = Backoff.restart.delay(afterFailures: recentRestarts)
+    let usual = Backoff.restart.delay(afterFailures: recentRestarts)
+    let delay = min(usual, actions.maxRestartDelay ?? usual)
     if delay == .zero || actions.hasReached(finished + delay) { return true }
     let text = GoDuration.text(delay.components.seconds * 1_000_000_000)
     let podName = "\(pod.name)_\(pod.namespace)(\(pod.uid))"

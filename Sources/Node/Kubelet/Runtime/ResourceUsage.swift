@@ -23,6 +23,7 @@ package struct ResourceUsage: Equatable, Sendable {
     package var availableBytes: Int?
     package var usageBytes: Int?
     package var rssBytes: Int?
+    package var swapBytes: Int?
     package var pageFaults: Int?
     package var majorPageFaults: Int?
 

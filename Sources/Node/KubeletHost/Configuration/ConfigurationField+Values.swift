@@ -1,4 +1,5 @@
 internal import ComponentConfig
+internal import DeviceAllocation
 internal import KubeObject
 
 extension ConfigurationField {
@@ -14,15 +15,9 @@ extension ConfigurationField {
     return path
   }
 
-  /// Reads the list format of cpuset(7).
   func cpuSet() throws(Failure) -> Set<Int> {
-    var cpus: Set<Int> = []
-    for part in try required(string()).split(separator: ",") {
-      let ends = part.split(separator: "-", maxSplits: 1, omittingEmptySubsequences: false).map { Int($0) }
-      guard let low = ends[0], let high = ends[ends.count - 1], low <= high, high < 8192 else {
-        throw failure("must be a list of CPUs such as 0-1,4")
-      }
-      cpus.formUnion(low...high)
+    guard let cpus = CPUList.parse(try required(string())) else {
+      throw failure("must be a list of CPUs such as 0-1,4")
     }
     return cpus
   }

@@ -42,6 +42,7 @@ package struct KubeletConfiguration: Sendable {
   private(set) var staticPodPath = ""
   private(set) var health = (address: "", port: 0)
   private(set) var machine = MachineRequirements()
+  private(set) var placement = PlacementSettings()
   private(set) var servesAPI = true
   /// Nil leaves the score that the process has inherited.
   private(set) var oomScoreAdjustment: Int?
@@ -75,14 +76,14 @@ package struct KubeletConfiguration: Sendable {
     }
   }
 
-  /// Takes the settings of a configuration file in YAML or JSON.
-  package mutating func read(file bytes: [UInt8]) throws(Failure) {
+  /// The settings of a configuration file in YAML or JSON.
+  static func settings(inFile bytes: [UInt8]) throws(Failure) -> JSONValue {
     let root = try ConfigurationField(file: bytes)
     var value = root.value
     _ = try root["apiVersion"].required(root["apiVersion"].choice([Self.apiVersion]))
     _ = try root["kind"].required(root["kind"].choice(["KubeletConfiguration"]))
     (value["apiVersion"], value["kind"]) = (nil, nil)
-    try read(section: ConfigurationField(value: value))
+    return value
   }
 
   /// Takes one setting. Errors name the path of `field`.
@@ -90,7 +91,8 @@ package struct KubeletConfiguration: Sendable {
     guard field.isPresent else { return }
     if try !setServing(key, field), try !setPods(key, field), try !setRuntime(key, field),
       try !node.set(key, to: field), try !eviction.set(key, to: field), try !machine.set(key, to: field),
-      try !shutdown.set(key, to: field), try UnsupportedSettings.verdict(on: key, field) == .ignored
+      try !shutdown.set(key, to: field), try !placement.set(key, to: field, ignored: &ignoredKeys),
+      try UnsupportedSettings.verdict(on: key, field) == .ignored
     {
       return ignoredKeys.append(key)
     }
@@ -111,6 +113,7 @@ package struct KubeletConfiguration: Sendable {
   package func validate() throws(Failure) {
     try eviction.validate()
     try shutdown.validate()
+    try placement.validate(node)
     try runtime.credentialProviders.validate()
     guard ["", runtime.socket, "unix://" + runtime.socket].contains(imageSocket) else {
       throw Failure(
@@ -120,12 +123,15 @@ package struct KubeletConfiguration: Sendable {
       throw Failure(description: "--tls-cert-file and --tls-private-key-file must be given together")
     }
     if let problem = runtime.imageVerification.problem { throw Failure(description: problem) }
+    if let age = runtime.imageMaximumGCAge, age <= runtime.imageMinimumGCAge {
+      throw Failure(description: "imageMaximumGCAge must be greater than imageMinimumGCAge")
+    }
     guard runtime.imageGCLowThresholdPercent < runtime.imageGCHighThresholdPercent else {
       throw Failure(description: "imageGCLowThresholdPercent must be less than imageGCHighThresholdPercent")
     }
   }
 
-  private mutating func read(section: ConfigurationField) throws(Failure) {
+  mutating func read(section: ConfigurationField) throws(Failure) {
     for (name, field) in try section.members() {
       // Such a key could override the nested one that it spells out.
       guard !name.contains(".") else { throw field.failure("unknown field; write it as nested mappings") }
@@ -208,6 +214,21 @@ package struct KubeletConfiguration: Sendable {
     // In kubeadm's files, `0s` stands for the default.
     case "evictionPressureTransitionPeriod" where field.value != "0s":
       kubelet.pressureTransitionPeriod = try field.required(field.duration())
+    case "crashLoopBackOff":
+      try field.allow(["maxContainerRestartPeriod"])
+      let period = field["maxContainerRestartPeriod"]
+      kubelet.maxRestartDelay = try period.duration()
+      if let delay = kubelet.maxRestartDelay, delay < .seconds(1) || delay > .seconds(300) {
+        throw period.failure("must be from 1s to 5m")
+      }
+    case "memorySwap":
+      try field.allow(["swapBehavior"])
+      let behavior = field["swapBehavior"]
+      runtime.allowsSwap =
+        behavior.value == "" ? false : try behavior.choice(["NoSwap", "LimitedSwap"]) == "LimitedSwap"
+    case "singleProcessOOMKill":
+      runtime.singleProcessOOMKill = try field.required(field.bool())
+      machine.needsGroupOOMKill = !runtime.singleProcessOOMKill
     case "--root-dir":
       environment.rootDirectory = try field.absolutePath()
       runtime.rootDirectory = environment.rootDirectory
@@ -258,6 +279,7 @@ package struct KubeletConfiguration: Sendable {
       runtime.imageGCLowThresholdPercent = try field.required(field.integer(in: 0...100))
     case "imageMinimumGCAge" where field.value != "0s":
       runtime.imageMinimumGCAge = try field.required(field.duration())
+    case "imageMaximumGCAge": runtime.imageMaximumGCAge = field.value == "0s" ? nil : try field.duration()
     case "containerLogMaxSize": runtime.containerLogMaxBytes = Int(try field.quantity().value)
     case "containerLogMaxFiles":
       runtime.containerLogMaxFiles = try field.required(field.integer(in: 2...1000))

@@ -4,15 +4,10 @@ internal import ComponentConfig
 struct MachineRequirements: Sendable {
   typealias Failure = ConfigurationFieldError
 
-  /// What upstream's kubelet needs. It sets them unless `protectKernelDefaults` is on, and this one never does.
-  private static let kernelDefaults: KeyValuePairs = [
-    "vm/overcommit_memory": 1, "vm/panic_on_oom": 0, "kernel/panic": 10, "kernel/panic_on_oops": 1,
-    "kernel/keys/root_maxkeys": 1_000_000, "kernel/keys/root_maxbytes": 25_000_000,
-  ]
-
   private var needsKernelDefaults = false
   private var refusesSwap = false
   private var refusesCgroupV1 = false
+  var needsGroupOOMKill = false
 
   /// Returns whether it knows the key.
   mutating func set(_ key: String, to field: ConfigurationField) throws(Failure) -> Bool {
@@ -28,7 +23,7 @@ struct MachineRequirements: Sendable {
   /// `read` returns one of the kernel's files, or nil if it is missing.
   func problems(limitsProcesses: Bool, read: (_ path: String) -> String?) -> [String] {
     var problems: [String] = []
-    for (name, wanted) in Self.kernelDefaults where needsKernelDefaults {
+    for (name, wanted) in KernelDefaults.values where needsKernelDefaults {
       let actual = read("/proc/sys/" + name)?.filter { !$0.isNewline } ?? "unreadable"
       guard actual != String(wanted) else { continue }
       problems.append("protectKernelDefaults: \(name) is \(actual); run `sysctl \(name)=\(wanted)`")
@@ -40,6 +35,10 @@ struct MachineRequirements: Sendable {
     let controllers = read("/sys/fs/cgroup/cgroup.controllers")?.split(whereSeparator: \.isWhitespace)
     if refusesCgroupV1, controllers == nil {
       problems.append("failCgroupV1: the machine has cgroup v1; boot it with v2, or set this to false")
+    }
+    if needsGroupOOMKill, controllers == nil {
+      problems.append(
+        "singleProcessOOMKill: cgroup v1 always kills single processes; boot with v2, or remove this")
     }
     if limitsProcesses,
       !(controllers?.contains("pids") ?? (read("/sys/fs/cgroup/pids/notify_on_release") != nil))

@@ -14,13 +14,23 @@ struct NodeSettings: Sendable {
   private var taints: [Taint] = []
   private var maxPods = 0
   private var podsPerCore = 0
-  /// If not 0, it replaces the CPU of `reservations`.
-  private var reservedCPUs = 0
+  /// If there are any, they replace the CPU of `reservations`.
+  private(set) var reservedCPUs: Set<Int> = []
   /// By the key that reserves them.
   private var reservations: [String: [(resource: String, amount: Quantity)]] = [:]
   private(set) var requiresAddresses = false
   private var usesExternalCloudProvider = false
   private var providerID = ""
+
+  /// What is kept from pods.
+  var reserved: FieldMap<Quantity> {
+    var reserved = FieldMap<Quantity>()
+    for (resource, amount) in reservations.sorted(by: { $0.key < $1.key }).flatMap(\.value) {
+      reserved[resource] = reserved[resource].map { $0 + amount } ?? amount
+    }
+    if !reservedCPUs.isEmpty { reserved["cpu"] = Quantity(Int64(reservedCPUs.count)) }
+    return reserved
+  }
 
   var reservedPIDs: Int {
     reservations.values.joined().filter { $0.resource == "pid" }.reduce(0) {
@@ -33,7 +43,7 @@ struct NodeSettings: Sendable {
     switch key {
     case "maxPods": maxPods = try field.required(field.integer(in: 1...10_000))
     case "podsPerCore": podsPerCore = try field.required(field.integer(in: 0...10_000))
-    case "reservedSystemCPUs": reservedCPUs = try field.cpuSet().count
+    case "reservedSystemCPUs": reservedCPUs = try field.cpuSet()
     case "registerWithTaints": taints = try field.elements().map(Self.taint)
     case "systemReserved", "kubeReserved":
       try field.allow(["cpu", "memory", "ephemeral-storage", "pid"])
@@ -75,11 +85,6 @@ struct NodeSettings: Sendable {
     (node.labels, node.taints, node.capacity) = (labels, taints, capacity)
     let byCores = podsPerCore * Int(capacity["cpu"]?.value ?? 0)
     node.capacity["pods"] = Quantity(Int64(byCores > 0 ? min(byCores, maxPods) : maxPods))
-    var reserved = FieldMap<Quantity>()
-    for (resource, amount) in reservations.sorted(by: { $0.key < $1.key }).flatMap(\.value) {
-      reserved[resource] = reserved[resource].map { $0 + amount } ?? amount
-    }
-    if reservedCPUs > 0 { reserved["cpu"] = Quantity(Int64(reservedCPUs)) }
     node.setAllocatable(reserved: reserved, thresholds: thresholds)
     return node
   }

@@ -35,7 +35,6 @@ enum UnsupportedSettings {
     case "cgroupsPerQOS", "localStorageCapacityIsolation":
       return try field.bool() == true ? .satisfied : .ignored
     case "readOnlyPort": return try field.integer(in: 0...65535) == 0 ? .satisfied : .ignored
-    case "memorySwap": return try field["swapBehavior"].string() == "NoSwap" ? .satisfied : .ignored
     case "registerNode":
       return try require(
         field.bool() == true, "this kubelet always registers its Node; use registerWithTaints")

@@ -36,6 +36,9 @@ enum ResourceMetrics {
       page += family("\(kind)_memory_working_set_bytes", .gauge, "Working set of the \(kind).", subjects) {
         $0.memory.map { "\($0.workingSetBytes) \(milliseconds($0.time))" }
       }
+      page += family("\(kind)_swap_usage_bytes", .gauge, "Swap that the \(kind) uses.", subjects) {
+        $0.memory.flatMap { memory in memory.swapBytes.map { "\($0) \(milliseconds(memory.time))" } }
+      }
     }
     page += family("container_start_time_seconds", .gauge, "Unix time of the container's start.", containers)
     {

@@ -102,6 +102,9 @@ struct StatsSummary {
     stats["cpu"] = cpu.map {
       sample(at: $0.time, ["usageNanoCores": $0.nanocores, "usageCoreNanoSeconds": $0.usageNanoseconds])
     }
+    if let memory, let bytes = memory.swapBytes {
+      stats["swap"] = sample(at: memory.time, ["swapUsageBytes": bytes])
+    }
     stats["memory"] = memory.map {
       sample(
         at: $0.time,

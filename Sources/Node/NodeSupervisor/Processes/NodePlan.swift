@@ -69,7 +69,9 @@ package struct NodePlan: Sendable {
   }
 
   var hasKubeletFile: Bool {
-    extraArguments[.kubelet, default: []].contains { $0 == "--config" || $0.hasPrefix("--config=") }
+    extraArguments[.kubelet, default: []].contains {
+      ["--config", "--config-dir"].contains($0.prefix { $0 != "=" })
+    }
   }
 
   private var kubeletFlags: [(name: String, value: String?)] {

@@ -6,6 +6,7 @@ protocol Mounter: Sendable {
   func isMemoryMounted(at path: String) -> Bool
   /// A size of nil leaves the kernel's default.
   func mountMemory(at path: String, bytes: Int64?) throws(PodEnvironmentError)
+  func mountHugePages(at path: String, size: Int64) throws(PodEnvironmentError)
   func bind(_ source: OpenFile, at path: String) throws(PodEnvironmentError)
   /// Detaches the topmost mount, and returns whether there was one.
   func unmount(_ name: OpenFile.Name, in directory: OpenFile) throws(PodEnvironmentError) -> Bool
@@ -22,6 +23,12 @@ struct LinuxMounter: Mounter {
     // Secrets must not reach the disk. Kernels before 6.4 don't know the option.
     if mount("tmpfs", path, "tmpfs", 0, options + ",noswap") == 0 { return }
     guard mount("tmpfs", path, "tmpfs", 0, options) == 0 else { throw .system("mount a tmpfs on", path) }
+  }
+
+  func mountHugePages(at path: String, size: Int64) throws(PodEnvironmentError) {
+    guard mount("nodev", path, "hugetlbfs", 0, "pagesize=\(size)") == 0 else {
+      throw .system("mount a hugetlbfs on", path)
+    }
   }
 
   func bind(_ source: OpenFile, at path: String) throws(PodEnvironmentError) {

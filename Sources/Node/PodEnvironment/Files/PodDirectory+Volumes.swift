@@ -117,10 +117,12 @@ extension PodDirectory {
     let directory = try parent.makeDirectory(name, mode: 0o777)
     // An earlier attempt may have ended before it set the mode.
     if try directory.status().permissions & 0o777 != 0o777 { try directory.set(mode: 0o777) }
-    guard case .memory(let bytes) = medium, !mounter.isMemoryMounted(at: directory.path) else {
-      return directory
+    switch medium {
+    case .disk: return directory
+    case _ where mounter.isMemoryMounted(at: directory.path): return directory
+    case .memory(let bytes): try mounter.mountMemory(at: directory.path, bytes: bytes)
+    case .hugePages(let size): try mounter.mountHugePages(at: directory.path, size: size)
     }
-    try mounter.mountMemory(at: directory.path, bytes: bytes)
     return try parent.open(name)
   }
 

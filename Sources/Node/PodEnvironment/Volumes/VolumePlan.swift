@@ -19,6 +19,7 @@ struct VolumePlan: Equatable, Sendable {
   enum Medium: Equatable, Sendable {
     case disk
     case memory(bytes: Int64?)
+    case hugePages(size: Int64)
   }
 
   /// What the plans need of the whole pod. It is found once, as a pod may have thousands of volumes.
@@ -117,8 +118,11 @@ struct VolumePlan: Equatable, Sendable {
       switch volume.emptyDir?.medium ?? "" {
       case "": source = .emptyDir(.disk)
       case "Memory": source = .emptyDir(memory(volume.emptyDir?.sizeLimit))
+      case let medium where medium == "HugePages" || medium.hasPrefix("HugePages-"):
+        source = .emptyDir(.hugePages(size: try pod.hugePageSize(forMedium: medium)))
       case let medium:
-        throw PodEnvironmentError("the medium \(goQuoted(medium)) is not supported. Use Memory, or none")
+        throw PodEnvironmentError(
+          "the medium \(goQuoted(medium)) is not supported. Use Memory, HugePages, or none")
       }
     }
   }

@@ -1,4 +1,5 @@
 import CRI
+import DeviceAllocation
 import KubeObject
 import KubeTypes
 import Kubelet
@@ -18,6 +19,38 @@ import Testing
   ) throws -> CRIContainerConfig {
     let translation = try translate(spec, node: node)
     return try translation.container(PodContainer.all(of: translation.pod)[0].spec, context)
+  }
+
+  @Test(
+    arguments: [
+      ("requests: {memory: 256Mi}", 0, 512 << 20), ("requests: {memory: 256Mi}", 2_000_000_000, 0),
+      ("", 0, 0),
+      ("requests: {memory: 1Mi}, limits: {memory: 1Mi}", 0, 0), ("requests: {memory: 2Gi}", 0, 0),
+    ] as [(String, Int, Int)])
+  func `a burstable container gets its share of swap`(resources: String, priority: Int, bytes: Int) throws {
+    var settings = ContainerRuntime.Settings()
+    (settings.allowsSwap, settings.singleProcessOOMKill) = (true, true)
+    let pod = try makePod("priority: \(priority), containers: [{name: a, resources: {\(resources)}}]")
+    let node = MachineFeatures(
+      memoryBytes: 1 << 30, swapBytes: 2 << 30, isCgroupV2: true, hasSwapAccounting: true)
+
+    let result = PodTranslation(pod: pod, settings: settings, node: node).resources(
+      of: pod.spec.containers[0])
+
+    #expect(result.unified == ["memory.swap.max": String(bytes)])
+  }
+
+  @Test func `exclusive CPUs take the place of the quotas of their container and its pod`() throws {
+    var translation = try translate(
+      "containers: [{name: a, resources: {limits: {cpu: 2}}}, {name: b, resources: {limits: {cpu: 500m}}}]")
+    translation.cpuSets = CPUCheckpoint(shared: [0, 3], exclusive: ["u1": ["a": [1, 2]]])
+
+    let all = try translation.pod.spec.containers.map {
+      try translation.container($0, .init()).linux.resources
+    }
+
+    #expect(all.map(\.cpusetCpus) == ["1-2", "0,3"] && all.map(\.cpuQuota) == [-1, 50_000])
+    #expect(translation.cgroupLimits.cpuQuota == nil)
   }
 
   @Test func `a sandbox has upstream's labels, paths, host ports and sysctls`() throws {

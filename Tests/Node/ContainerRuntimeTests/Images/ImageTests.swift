@@ -46,6 +46,8 @@ import Testing
       images, containers: [container], sandboxImageID: "sandbox", at: .seconds(1000))
 
     #expect(candidates.map(\.id) == ["never", "earlier"])
+    let idle = ["never", "earlier", "young", "running"].map { collector.idleTime(of: $0, at: .seconds(1000)) }
+    #expect(idle.map(\.components.seconds) == [999, 990, 100, 0])
     let afterRemoval = collector.candidates(
       images, containers: [], sandboxImageID: "sandbox", at: .seconds(1001))
     #expect(afterRemoval.map(\.id) == ["never", "earlier", "running"])

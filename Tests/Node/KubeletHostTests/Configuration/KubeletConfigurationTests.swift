@@ -1,5 +1,6 @@
 import ComponentConfig
 import ContainerRuntime
+import DeviceAllocation
 import KubeObject
 import KubeTypes
 import Kubelet
@@ -16,7 +17,8 @@ import Testing
 
   private mutating func read(_ yaml: String) throws {
     let header = "apiVersion: kubelet.config.k8s.io/v1beta1\nkind: KubeletConfiguration\n"
-    try configuration.read(file: Array((header + yaml).utf8))
+    let settings = try KubeletConfiguration.settings(inFile: Array((header + yaml).utf8))
+    try configuration.read(section: ConfigurationField(value: settings))
   }
 
   @Test func `by default the API refuses anonymous clients and asks for authorization`() {
@@ -66,7 +68,7 @@ import Testing
       evictionHard: {memory.available: 1Gi}
       imageMinimumGCAge: 0s
       serverTLSBootstrap: true
-      topologyManagerPolicy: none
+      memoryManagerPolicy: None
       """)
 
     #expect(configuration.credentials.clientCAFile == "/ca.crt")
@@ -76,7 +78,7 @@ import Testing
     #expect(configuration.kubelet.evictionThresholds == (try EvictionThreshold.parse("memory.available<1Gi")))
     #expect(
       configuration.ignoredKeys == [
-        "authentication.webhook.cacheTTL", "imageMinimumGCAge", "topologyManagerPolicy",
+        "authentication.webhook.cacheTTL", "imageMinimumGCAge", "memoryManagerPolicy",
       ])
     #expect(configuration.document["authentication"]?["x509"]?["clientCAFile"] == "/ca.crt")
   }
@@ -184,6 +186,26 @@ import Testing
     #expect(thresholds.map(\.minimumReclaim) == [nil, .percentage(5), nil, .percentage(5)])
   }
 
+  @Test mutating func `the policies must suit the machine`() throws {
+    try read(
+      """
+      cpuManagerPolicy: static
+      cpuManagerPolicyOptions: {distribute-cpus-across-numa: "true"}
+      kubeReserved: {cpu: 1100m}
+      topologyManagerPolicy: restricted
+      """)
+    let (placement, node) = (configuration.placement, configuration.node)
+    func allocatable(nodes: Int) throws -> Set<Int>? {
+      let machine = MachineTopology(
+        cpus: (0..<nodes).map { .init(id: $0, core: $0, cache: $0, socket: $0, node: $0) })
+      return try placement.policies(node) { machine }.0?.allocatable
+    }
+
+    #expect(try allocatable(nodes: 4) == [2, 3])
+    for nodes in [1, 9] { #expect(throws: ConfigurationFieldError.self) { try allocatable(nodes: nodes) } }
+    #expect(configuration.ignoredKeys == ["cpuManagerPolicyOptions.distribute-cpus-across-numa"])
+  }
+
   @Test mutating func `a machine is checked against what the file demands`() throws {
     try read("protectKernelDefaults: true\nfailSwapOn: true\nfailCgroupV1: true")
     var files = [
@@ -212,6 +234,13 @@ import Testing
     ("TLSMinVersion: VersionTLS13", "TLSMinVersion: unknown field; did you mean tlsMinVersion?"),
     ("authentication: {webhook: {enable: false}}", "authentication.webhook.enable: unknown field"),
     ("authorization.mode: AlwaysAllow", "authorization.mode: unknown field"),
+    ("cpuManagerPolicy: static", "cpuManagerPolicy: static needs a CPU"),
+    ("cpuManagerPolicyOptions: {full-pcpus-only: 'true'}", "cpuManagerPolicyOptions: needs cpuManagerPolicy"),
+    ("cpuManagerPolicyOptions: {full-cpus: 'true'}", "cpuManagerPolicyOptions.full-cpus: unknown field"),
+    ("topologyManagerPolicy: strict", "topologyManagerPolicy: must be none or"),
+    ("memorySwap: {swapBehavior: UnlimitedSwap}", "memorySwap.swapBehavior: must be NoSwap or"),
+    ("crashLoopBackOff: {maxContainerRestartPeriod: 6m}", "crashLoopBackOff.maxContainerRestartPeriod: must"),
+    ("imageMaximumGCAge: 1m", "imageMaximumGCAge must be greater"),
     ("registerNode: false", "registerNode: this kubelet always registers"),
     ("enforceNodeAllocatable: [pods, kube-reserved]", "enforceNodeAllocatable: only pods"),
     ("featureGates: {EnvFiles: false}", "featureGates.EnvFiles: cannot be turned off"),

@@ -68,6 +68,7 @@ final class FakeMounter: Mounter {
 
   func isMemoryMounted(at path: String) -> Bool { memory.withLock { $0[path] != nil } }
   func mountMemory(at path: String, bytes: Int64?) { memory.withLock { $0[path] = bytes } }
+  func mountHugePages(at path: String, size: Int64) { mountMemory(at: path, bytes: size) }
   func bind(_ source: OpenFile, at path: String) {}
   func unmount(_ name: OpenFile.Name, in directory: OpenFile) -> Bool { false }
 }

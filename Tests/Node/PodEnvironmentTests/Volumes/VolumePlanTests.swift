@@ -29,6 +29,21 @@ struct VolumePlanTests {
     #expect(try source(of: pod) == .emptyDir(.memory(bytes: bytes)))
   }
 
+  @Test(
+    arguments: [
+      ("HugePages", "hugepages-2Mi: 4Mi", 2 << 20),
+      ("HugePages-1Gi", "hugepages-2Mi: 4Mi, hugepages-1Gi: 1Gi", 1 << 30),
+      ("HugePages", "hugepages-2Mi: 4Mi, hugepages-1Gi: 1Gi", nil),
+      ("HugePages-1Gi", "hugepages-2Mi: 4Mi", nil),
+      ("HugePages-", "hugepages-2Mi: 4Mi", nil), ("HugePages", "", nil),
+    ] as [(String, String, Int64?)])
+  func theSizeOfHugePagesMustBeOneThatThePodRequests(medium: String, requests: String, size: Int64?) throws {
+    let pod = try makePod(
+      "volumes: [{name: v, emptyDir: {medium: \(medium)}}], containers: [{name: c, "
+        + "volumeMounts: [{name: v, mountPath: /v}], resources: {requests: {\(requests)}}}]")
+    #expect((try? source(of: pod)) == size.map { .emptyDir(.hugePages(size: $0)) })
+  }
+
   @Test func anUnsupportedVolumeIsNamedUnlessNoContainerUsesIt() throws {
     let message = failure { try source(of: makePod(volume: "rbd: {image: i}")) as Any }
     #expect(message?.contains("volume \"v\" : volumes of type rbd are not supported") == true)

@@ -59,7 +59,8 @@ struct CgroupHierarchy: Sendable {
         CgroupFile("memory.max", .limit(.memoryLimit), isBasic: true),
         CgroupFile("memory.peak", .number(.peakMemoryUsage)),
         CgroupFile("memory.min", .limit(.memoryReservation)),
-        CgroupFile("memory.swap.current", .number(.swap)), CgroupFile("memory.swap.max", .limit(.swapLimit)),
+        CgroupFile("memory.swap.current", .number(.swap), isBasic: true),
+        CgroupFile("memory.swap.max", .limit(.swapLimit)),
         CgroupFile("memory.events", .table([.init("max", .limitHits), .init("oom_kill", .oomKills)])),
         CgroupFile(
           "io.stat",
