@@ -3,40 +3,26 @@ import Testing
 
 @Suite struct PurityTests {
   /// Code that takes time and input as arguments, so that a seed can replay it.
+  /// Every folder named `Core` is such code too, and needs no entry.
   private static let pure = [
-    "Base/Timing/Backoff.swift", "Base/Timing/TimerQueue.swift", "Base/Primitives/Calendar",
-    "Store/Raft", "Store/Member/Consensus", "Store/Member/Apply", "Store/Member/Membership",
-    "Store/Member/Leases", "Store/Member/Checkpoint/CheckpointSchedule.swift",
-    "Store/StoreAuthorization", "Store/MemberTable", "Store/MemberHealth", "Store/Reconfiguration", "Store/EtcdFlags",
-    "Store/Keyspace/System",
-    "Store/Archive/Core", "Store/BackupFile/Format", "Store/ObjectStorage/Core",
-    "Store/Keyspace/Core", "Store/Keyspace/Apply", "Store/Keyspace/Lease", "Store/Keyspace/Watch",
-    "Store/EtcdClient/Balancing", "Store/EtcdClient/Retrying",
-    "Store/EtcdClient/Watching/WatchResumption.swift", "Store/EtcdClient/Leasing/LeaseKeeping.swift",
-    "Network/HTTP2/HPACK", "Network/HTTP2/Frames", "Network/FailureDetection/Core", "Simulation/Checkers",
-    "Network/ConnectionReset/Core", "Kubernetes/AddressAnnouncement/Packets",
-    "APIServer/FloatingAddress/Core", "APIServer/MasterJoin/Core", "APIServer/KubeStorage/Health/Core",
-    "APIServer/APIServer/Bootstrap/Core",
-    "Kubernetes/KubeSchema", "Kubernetes/KubeObject", "Kubernetes/KubePatch", "Kubernetes/Regex",
-    "Kubernetes/CEL", "Kubernetes/KubeCEL", "Kubernetes/CELCost", "Kubernetes/StringFormats",
-    "Kubernetes/LeaseFencing", "APIServer/ValidationRules", "APIServer/APIServer/Health/Core",
-    "APIServer/FlowControl/Bulk/Core",
-    "APIServer/ValidationCore", "APIServer/Strategies", "APIServer/WorkloadStrategies",
-    "APIServer/Conversions", "APIServer/Printers", "APIServer/CustomResources",
-    "Kubernetes/KubeTypes", "Kubernetes/KubeHelpers", "Kubernetes/Quotas", "Kubernetes/ControllerRuntime",
-    "Controllers", "Node/Kubelet", "Node/SimulatedNodes", "Node/KubeProxy/Core",
-    "Node/VolumeManager", "Node/DeviceAllocation", "Node/ContainerStatistics/Core",
-    "Node/NFTables/Core", "Node/NetworkPolicies/Core",
-    "Node/ClusterDNS/Wire", "Node/ClusterDNS/Zone", "Node/NodeNetwork/Core", "Kubernetes/NodeLiveness",
-    "Node/ContainerRuntime/Configuration", "Node/PodEnvironment/Volumes", "Node/PodEnvironment/Containers",
-    "Node/PodEnvironment/Network", "Node/PodEnvironment/Credentials", "Kubernetes/RemoteCommand/SPDY",
-    "Tools/StoreMonitor/Core", "Tools/KubeMonitor/Core", "Tools/KubeMonitor/View", "Tools/Top/Screen",
-    "Machine/MachineService/Core", "Kubernetes/SelfFencing",
-    "Tools/MachineFailover/Core", "Machine/MachineCertificates/Core", "Machine/MachineSetup/Core",
-    "Machine/Doctor/Core", "Machine/MachineUpgrade/Core", "Machine/Addons/Core",
-    "Machine/MachineMaintenance/Adoption/Core", "Machine/MachineMaintenance/Recovery/Core", "Machine/MachineMembership/Core",
-    "Machine/MachineBackup/Core",
-    "Machine/MachineBackup/Format", "Machine/MachineMaintenance/Reset/Core", "Machine/MachineMaintenance/Drain/Core",
+    "APIServer/Conversions", "APIServer/CustomResources", "APIServer/Printers", "APIServer/Strategies",
+    "APIServer/ValidationCore", "APIServer/ValidationRules", "APIServer/WorkloadStrategies",
+    "Base/Primitives/Calendar", "Base/Timing/Backoff.swift", "Base/Timing/TimerQueue.swift", "Controllers",
+    "Kubernetes/AddressAnnouncement/Packets", "Kubernetes/CEL", "Kubernetes/CELCost",
+    "Kubernetes/ControllerRuntime", "Kubernetes/KubeCEL", "Kubernetes/KubeHelpers", "Kubernetes/KubeObject",
+    "Kubernetes/KubePatch", "Kubernetes/KubeSchema", "Kubernetes/KubeTypes", "Kubernetes/LeaseFencing",
+    "Kubernetes/NodeLiveness", "Kubernetes/Quotas", "Kubernetes/Regex", "Kubernetes/RemoteCommand/SPDY",
+    "Kubernetes/SelfFencing", "Kubernetes/StringFormats", "Machine/MachineBackup/Format",
+    "Network/HTTP2/Frames", "Network/HTTP2/HPACK", "Node/ClusterDNS/Wire", "Node/ClusterDNS/Zone",
+    "Node/ContainerRuntime/Configuration", "Node/DeviceAllocation", "Node/Kubelet",
+    "Node/PodEnvironment/Containers", "Node/PodEnvironment/Credentials", "Node/PodEnvironment/Network",
+    "Node/PodEnvironment/Volumes", "Node/SimulatedNodes", "Node/VolumeManager", "Simulation/Checkers",
+    "Store/BackupFile/Format", "Store/EtcdClient/Balancing", "Store/EtcdClient/Leasing/LeaseKeeping.swift",
+    "Store/EtcdClient/Retrying", "Store/EtcdClient/Watching/WatchResumption.swift", "Store/EtcdFlags",
+    "Store/Keyspace/Apply", "Store/Keyspace/Lease", "Store/Keyspace/System", "Store/Keyspace/Watch",
+    "Store/Member/Apply", "Store/Member/Checkpoint/CheckpointSchedule.swift", "Store/Member/Consensus",
+    "Store/Member/Leases", "Store/Member/Membership", "Store/MemberHealth", "Store/MemberTable", "Store/Raft",
+    "Store/Reconfiguration", "Store/StoreAuthorization", "Tools/KubeMonitor/View", "Tools/Top/Screen",
   ]
 
   private static let forbidden = [
@@ -80,6 +66,12 @@ import Testing
       let found = Self.violations(in: file.code)
       #expect(found.isEmpty, "\(file.path): \(found)")
     }
+  }
+
+  @Test func `every folder named Core is pure`() throws {
+    let files = try Repository.swiftFiles(under: "Sources") { $0.contains("/Core/") }
+
+    for file in files { #expect(Self.violations(in: file.code) == [], "\(file.path)") }
   }
 
   @Test(arguments: [
