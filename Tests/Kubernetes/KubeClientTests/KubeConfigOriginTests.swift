@@ -47,6 +47,18 @@ import Testing
     #expect(try chosen.reloaded().servers == chosen.servers)
   }
 
+  @Test(arguments: [true, false])
+  func `a list of only new servers is followed if the CA is the same`(isSameCA: Bool) throws {
+    try write(1)
+    let loaded = try KubeConfig.load(path: file)
+
+    var changed = try write(isSameCA ? 1 : 2)
+    changed.servers = [ServerAddress(host: "127.0.0.1", port: 2)]
+    try SmallFile.replace(file, with: changed.fileContents(user: "user"))
+
+    #expect(try loaded.reloaded().servers == (isSameCA ? changed : loaded).servers)
+  }
+
   @Test func `the certificates of another context are not taken`() throws {
     try write(1)
     let loaded = try KubeConfig.load(path: file)

@@ -28,7 +28,9 @@ extension KubeConfig {
     guard let origin else { return self }
     let current = try origin.reload()
     var config = self
-    if followsServers, current.servers.allSatisfy(\.isSecure) { config.servers = current.servers }
+    // A component that moved to another cluster would act there on what it has cached of this one.
+    let isSameCluster = current.trust == origin.trust || current.servers.contains(where: servers.contains)
+    if followsServers, isSameCluster, current.servers.allSatisfy(\.isSecure) { config.servers = current.servers }
     if trust == origin.trust, case .caBundle = trust, case .caBundle = current.trust {
       config.trust = current.trust
     }
