@@ -1,3 +1,5 @@
+package import KubeTypes
+
 /// What a node says of its neighbors, in an annotation of its own Node: `b=avoided,c=heard`.
 ///
 /// It is empty while all is well, so it costs no write. A Node without it takes no part.
@@ -29,4 +31,9 @@ package struct NeighborReport: Equatable, Sendable {
   }
 
   package func callsSilent(_ node: String) -> Bool { findings[node].map { $0 != .heard } ?? false }
+}
+
+extension Node {
+  /// Nil for a node that takes no part in the pings.
+  package var neighborReport: NeighborReport? { annotations[NeighborReport.annotation].map(NeighborReport.init) }
 }

@@ -15,11 +15,10 @@ package struct Neighborhood: Sendable {
     var isExempt: Bool
 
     init(_ node: Node) {
-      let annotations = node.annotations
       (resourceVersion, silence) = (node.resourceVersion, node.silence)
-      report = annotations[NeighborReport.annotation].map(NeighborReport.init)
+      report = node.neighborReport
       isUnreachable = node.isUnreachable
-      isExempt = annotations[Neighborhood.watchedAnnotation] == "false"
+      isExempt = node.annotations[Neighborhood.watchedAnnotation] == "false"
     }
 
     var isMember: Bool { report != nil && !isUnreachable && !isExempt }

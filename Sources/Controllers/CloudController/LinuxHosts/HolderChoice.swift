@@ -115,7 +115,7 @@ enum HolderChoice {
     .filter { cache.get(Node.self, name: $0)?.silence == nil }
     return nodes.filter { name in
       guard let node = cache.get(Node.self, name: name), node.silence == nil else { return false }
-      let report = NeighborReport(node.annotations[NeighborReport.annotation] ?? "")
+      let report = node.neighborReport ?? NeighborReport()
       return hosts.contains { !report.callsSilent($0) }
     }
   }

@@ -107,8 +107,7 @@ struct LostNodeEvictionController: Reconciler {
     for node in cache.list(Node.self) {
       if node.silence != nil || node.isUnreachable {
         doubted.insert(node.name)
-      } else {
-        let report = NeighborReport(node.annotations[NeighborReport.annotation] ?? "")
+      } else if let report = node.neighborReport {
         for name in report.findings.keys where report.callsSilent(name) { doubted.insert(name) }
       }
     }
