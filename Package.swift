@@ -36,22 +36,45 @@ let strict: [SwiftSetting] =
     .unsafeFlags(["-enforce-exclusivity=unchecked"], .when(configuration: .release)),
   ]
 
-/// Modules that set things up, or wait for other programs, and are on no path that a benchmark measures. The release
-/// build leaves them unoptimized, which takes a quarter of the compiler's time.
-let unoptimized: Set<String> = [
-  "APICredentials", "Addons", "BootstrapTokens", "CSI", "Certificates", "CloudController", "ClusterControl",
-  "RoleArguments", "CommandSupport", "ComponentConfig", "ComponentSupport", "StoreConfiguration", "Console",
-  "CredentialProviders", "Dashboard", "DevicePlugins", "Doctor", "EtcdFlags", "Images",
-  "JoinTokens", "KubeCommands", "KubeletHost", "LocalCluster", "LocalMasters", "LocalNodes",
-  "MachineMaintenance", "MachineBackup", "MachineCertificates", "MachineCommands",
-  "MachineFailover",
-  "MachineIdentity", "MachineService", "MachineSetup", "MachineMembership",
-  "MachineState", "MachineUpgrade", "MasterJoin", "NodeCommands", "NodeCredentials", "NodeSupervisor",
-  "NodeVolumes", "NodeWatchdog", "PluginRegistration", "Reporting", "ScrapeTargets", "SimulateCommands",
-  "SimulationRunner",
-  "StoreAdministration", "StoreCertificates", "StoreCommands", "StoreSimulateCommands", "Supervision", "Top",
-  "tern", "tern-masters", "tern-store",
+/// The modules that the release build optimizes, under the part of `docs/benchmarks.md` that needs them. Any other
+/// module compiles in a quarter of the time.
+let optimized: Set<String> = [
+  // The store beside etcd.
+  "Bytes", "EtcdAPI", "EtcdClient", "EtcdGateway", "EtcdServer", "Failpoints", "HTTP", "HTTP2", "Host",
+  "Keyspace", "LMDB", "MasterProcess", "Member", "MemberHealth", "MemberTable", "Metrics", "PKI",
+  "PlantedBugs", "Primitives", "Raft", "Sockets", "StoreAuthentication", "StoreAuthorization", "TLS",
+  "Timing", "WriteAheadLog",
+  // Archiving, and the time of a restore.
+  "Archive", "BackupFile", "ObjectStorage", "SnapshotFile", "Snapshots",
+  // Losing a machine or a node, and a cluster at rest.
+  "ConnectionReset", "FailureDetection", "FloatingAddress", "LoadBalancer", "NodeLiveness", "RawPackets",
+  "SelfFencing",
+  // The API server beside kube-apiserver.
+  "APIServer", "Admission", "AdmissionExpressions", "AdmissionPolicies", "AdmissionWebhooks", "Aggregation",
+  "Audit", "CEL", "CELCost", "Catalog", "ComponentMetrics", "ConversionWebhooks", "Conversions",
+  "CustomResources", "Encryption", "ExternalAccess", "FlowControl", "Forwarding", "KubeAccess", "KubeCEL",
+  "KubeDiscovery", "KubeObject", "KubePatch", "KubeSchema", "KubeStorage", "LeaseFencing", "PodSecurity",
+  "Printers", "Quotas", "Regex", "Registry", "ResourceMetrics", "ServiceAllocation", "Strategies",
+  "StringFormats", "TimeZones", "ValidationCore", "ValidationRules", "WatchCache", "WebhookClient",
+  "WorkloadStrategies",
+  // The scheduler and the controller manager, and a large cluster.
+  "BatchControllers", "ComponentHost", "ControllerRuntime", "ControllerSet", "CoreControllers",
+  "HostNetworking", "KubeClient", "KubeHelpers", "KubeTypes", "NetworkControllers", "NodeControllers",
+  "PolicyControllers", "Scheduler", "StorageControllers", "WorkloadControllers",
+  // The kubelet, the proxy and network policies.
+  "CRI", "ClusterDNS", "ContainerRuntime", "ContainerStatistics", "DeviceAllocation", "KubeProxy", "Kubelet",
+  "NFTables", "Netlink", "NetworkPolicies", "NodeNetwork", "ProtobufRPC", "RemoteCommand", "SimulatedNodes",
+  "VolumeManager",
+  // The programs that measure, and the dashboard of a large cluster.
+  "APILoadGenerator", "FailoverTest", "KubeMonitor", "LoadGenerator",
+  // The searches of the store's seeds, crash images and states.
+  "Checkers", "StoreSimulator", "CrashImages", "RaftSearch",
 ]
+
+/// Only `make test-deep` runs enough seeds of these to repay the optimizer.
+let optimizedSimulators: Set<String> =
+  Context.environment["TERN_OPTIMIZE_SIMULATORS"] == nil
+  ? [] : ["APISimulator", "ClusterSimulator", "InMemoryCluster"]
 
 func swiftSettings(of name: String) -> [SwiftSetting] {
   // They go through millions of sectors or states, which is ten times as fast when optimized.
@@ -59,7 +82,7 @@ func swiftSettings(of name: String) -> [SwiftSetting] {
     return strict + [.unsafeFlags(["-O"], .when(configuration: .debug))]
   }
   if fuzzing != nil { return strict + (unfuzzed.contains(name) ? [.unsafeFlags(["-Onone"])] : fuzzed) }
-  guard unoptimized.contains(name) else { return strict }
+  if optimized.contains(name) || optimizedSimulators.contains(name) { return strict }
   return strict + [.unsafeFlags(["-Onone", "-assert-config", "Release"], .when(configuration: .release))]
 }
 

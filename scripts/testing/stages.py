@@ -270,8 +270,8 @@ def test_deep() -> list[Stage]:
     crash_images = [".build/release/crash-images", "--seed", seed]
     planted_faults = [".build/release/crash-images", "--faults"]
     search = [[".build/debug/raft-search", option] for option in ("--planted", "--deep")]
-    # As `make build` does, so that neither recompiles the other's objects. All other builds have folders of
-    # their own.
+    # As `make build` does, so that both share all objects but the simulators'. All other builds have folders
+    # of their own.
     release = [["scripts/build"], ["scripts/build", "crash-images"]]
     benchmarks = ["swift", "build", "--package-path", "Benchmarks", "--target", "Micro"]
     builds = {

@@ -14,7 +14,7 @@ import pytest
 
 from cluster import ROOT
 
-MANIFEST = 'let unoptimized: Set<String> = ["tern"]\n'
+MANIFEST = 'let optimized: Set<String> = ["Low", "Other"]\n'
 IMPORTS = {"Base/Low": "NIOCore", "Base/Other": "Glibc", "Commands/tern": "Low"}
 SWIFT = """#!/bin/sh
 [ "$1" != --version ] || exit 0
