@@ -35,11 +35,15 @@ enum Repository {
   }
 
   /// Returns the files in the folder and below it, or the one file that the path names.
-  static func swiftFiles(under path: String, where isWanted: (_ path: Substring) -> Bool = { _ in true }) throws -> [SwiftFile] {
+  static func swiftFiles(under path: String, where isWanted: (_ path: Substring) -> Bool = { _ in true })
+    throws -> [SwiftFile]
+  {
     let start = root.appending(path: path)
     if path.hasSuffix(".swift") { return try [swiftFile(start)] }
     let found = FileManager.default.enumerator(at: start, includingPropertiesForKeys: nil)
-    let files = (found?.compactMap { $0 as? URL } ?? []).filter { $0.pathExtension == "swift" && isWanted($0.path.dropFirst(root.path.count)) }
+    let files = (found?.compactMap { $0 as? URL } ?? []).filter {
+      $0.pathExtension == "swift" && isWanted($0.path.dropFirst(root.path.count))
+    }
     guard !files.isEmpty else { throw NoSwiftFiles(path: path) }
     return try files.map(swiftFile)
   }

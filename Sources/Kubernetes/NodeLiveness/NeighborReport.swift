@@ -35,5 +35,7 @@ package struct NeighborReport: Equatable, Sendable {
 
 extension Node {
   /// Nil for a node that takes no part in the pings.
-  package var neighborReport: NeighborReport? { annotations[NeighborReport.annotation].map(NeighborReport.init) }
+  package var neighborReport: NeighborReport? {
+    annotations[NeighborReport.annotation].map(NeighborReport.init)
+  }
 }

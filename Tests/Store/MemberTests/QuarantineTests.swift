@@ -101,6 +101,16 @@ struct QuarantineTests {
     }
   }
 
+  @Test func `is moved although an earlier one was replaced by a link`() throws {
+    try withDirectory { directory in
+      symlink("/elsewhere", directory + "/damaged-20250131T120000Z")
+
+      #expect(throws: Never.self) {
+        try Quarantine.checkMovable(directory, LostData("a test"), now: 1_769_860_800)
+      }
+    }
+  }
+
   @Test("is not set aside for the third time within a day")
   func isQuarantinedTwiceADay() throws {
     try withDirectory { directory in

@@ -110,6 +110,14 @@ struct SnapshotDeliveryTests {
     }
   }
 
+  @Test func `is given up after twenty connections without progress`() {
+    var delivery = delivery()
+
+    let retries = (0..<20).map { _ in delivery.interrupted(now: .uptimeNanoseconds(2)) }
+
+    #expect(retries.firstIndex(of: false) == 19)
+  }
+
   @Test("is given up when the receiver acknowledges nothing for a minute")
   func silent() throws {
     var delivery = delivery()

@@ -40,6 +40,19 @@ struct SnapshotWritingTests {
     }
   }
 
+  @Test func `is closed and removed when the next one begins`() throws {
+    try withTemporaryFolder { folder in
+      try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
+      let position = LogPosition(index: 7, term: 1)
+      let writing = SnapshotWriting(folder: folder) { _ in position }
+      try writing.perform([.begin(path: folder + "/first"), .chunk([1]) {}])
+
+      try writing.perform([.begin(path: folder + "/second"), .finish(position: position) { _ in }])
+
+      #expect(try FileManager.default.contentsOfDirectory(atPath: folder) == ["second"])
+    }
+  }
+
   @Test(
     "that waits for space gives way to the next one, whether they came in one batch or two",
     arguments: [1, 2])

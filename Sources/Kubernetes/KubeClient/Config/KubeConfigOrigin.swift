@@ -30,7 +30,9 @@ extension KubeConfig {
     var config = self
     // A component that moved to another cluster would act there on what it has cached of this one.
     let isSameCluster = current.trust == origin.trust || current.servers.contains(where: servers.contains)
-    if followsServers, isSameCluster, current.servers.allSatisfy(\.isSecure) { config.servers = current.servers }
+    if followsServers, isSameCluster, current.servers.allSatisfy(\.isSecure) {
+      config.servers = current.servers
+    }
     if trust == origin.trust, case .caBundle = trust, case .caBundle = current.trust {
       config.trust = current.trust
     }

@@ -214,6 +214,7 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
     switch hello.purpose {
     case .consensus:
       peers.announcements[hello.from] = nil
+      publishMembers()
       if peers.processes.updateValue(hello.process, forKey: hello.from) != hello.process {
         proposals.lastForwarded[hello.from] = nil
       }
@@ -230,6 +231,7 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
 
   func consensusConnectionClosed(from peer: MemberID) {
     peers.announcements[peer] = nil
+    publishMembers()
     stepNotingSuspicion(.connectionClosed(peer))
     endTurn()
   }

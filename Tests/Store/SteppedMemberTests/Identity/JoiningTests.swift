@@ -316,6 +316,17 @@ import Testing
     }
   }
 
+  @Test func `a member that has missed an addition learns it from a peer's table`() throws {
+    try MemberFixture.with { cluster in
+      try cluster.follow()
+      let copy = try cluster.table(at: 9, .add(id: Self.added, peerURLs: ["http://d:2380"], isLearner: false))
+
+      Self.redirect(cluster, to: copy)
+
+      #expect(TableCopy.read(in: cluster.folder) == copy)
+    }
+  }
+
   @Test(arguments: ["newer", "older", "other cluster", "other history"])
   func `a member learns of its removal only from a newer table of its own history`(kind: String) throws {
     try MemberFixture.with { cluster in

@@ -14,8 +14,8 @@ import Testing
 /// The real member `a`, among scripted peers. Heartbeats are 100 ms apart, the election timeout is 1 s, and requests
 /// time out after 600 ms.
 ///
-/// Every test also checks that each turn is finished, that no fatal error goes unexpected, and that each request
-/// completes exactly once and is then forgotten.
+/// Every test also checks that each turn is finished, that clients see the peers' present levels, that no fatal error
+/// goes unexpected, and that each request completes exactly once and is then forgotten.
 final class MemberFixture {
   typealias Reply<Value> = Recorder<Result<Value, RequestError>>
 
@@ -153,6 +153,10 @@ final class MemberFixture {
     let outputs = raft.takeOutputs()
     if !outputs.isEmpty || !loop.proposals.gathered.isEmpty {
       Issue.record("a turn was not finished: \(outputs)")
+    }
+    let (published, known) = (loop.published.withLock { $0.members }, loop.listedMembers)
+    if platform.held.isEmpty, published.map(\.level) != known.map(\.level) {
+      Issue.record("clients see \(published), but the member knows \(known)")
     }
   }
 
