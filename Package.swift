@@ -432,7 +432,7 @@ let moduleTable = """
     KubeSchema KubeTypes Logging Metrics NIOCore PKI PluginRegistration Programs SwiftProtobuf VolumeManager
   Sources/Node/NodeWatchdog: Host HostNetworking KubeClient KubeObject KubeTypes Logging NIOCore NIOPosix
     Netlink RawPackets SelfFencing Timing
-  Sources/Node/PluginRegistration: HTTP2 Inotify Logging NIOCore ProtobufRPC SwiftProtobuf Timing
+  Sources/Node/PluginRegistration: HTTP2 Host Inotify Logging NIOCore ProtobufRPC SwiftProtobuf Timing
   Sources/Node/PodEnvironment: Bytes CLinux ComponentHost ControllerRuntime Host KubeClient KubeHelpers
     KubeObject KubeSchema KubeTypes Logging NIOCore PKI Primitives Timing VolumeManager
   Sources/Node/SimulatedNodes: Bytes ControllerRuntime DequeModule KubeHelpers KubeObject KubeSchema KubeTypes
@@ -475,7 +475,7 @@ let moduleTable = """
   Sources/Store/ObjectStorage: Bytes COpenSSL HTTP Host NIOCore NIOPosix PKI SnapshotFile TLS Timing
   Sources/Store/Raft: DequeModule PlantedBugs
   Sources/Store/Reconfiguration: MemberTable PlantedBugs Raft StoreConfiguration
-  Sources/Store/SnapshotFile: COpenSSL Primitives
+  Sources/Store/SnapshotFile: COpenSSL Host Primitives
   Sources/Store/Snapshots: Bytes EtcdAPI EtcdClient HTTP2 Host Keyspace MasterProcess Member NIOCore NIOPosix
     Raft Reporting SnapshotFile StoreAuthorization StoreConfiguration SwiftProtobuf WriteAheadLog
   Sources/Store/StoreAdministration: EtcdAPI EtcdClient HTTP2 Host MemberHealth NIOCore Reporting

@@ -26,9 +26,15 @@ import Testing
     Rule(
       rawForm: " opendir(", replacement: "Directories.names(in:)",
       allowedIn: [
-        "Directories.swift", "DeletedFiles.swift", "Files.swift", "ListeningPorts.swift",
-        "ManifestDirectory.swift", "PluginSocket.swift", "ProcessMetrics.swift", "SystemCall.swift",
-        "TreeUsage.swift",
+        "Directories.swift", "DeletedFiles.swift", "ListeningPorts.swift",
+        "ManifestDirectory.swift", "PluginSocket.swift", "ProcessMetrics.swift", "TreeUsage.swift",
+      ]),
+    Rule(rawForm: "contentsOfDirectory(", replacement: "Directories.names(in:)", allowedIn: []),
+    Rule(
+      rawForm: " = stat()", replacement: "FileStatus",
+      allowedIn: [
+        "FileStatus.swift", "ConfinedFile.swift", "DeletedFiles.swift", "DirectoryACL.swift",
+        "FileStorage.swift", "OpenFile.swift", "SmallFile.swift", "TreeUsage.swift",
       ]),
   ]
 

@@ -206,8 +206,7 @@ package struct ChildProcesses<Component: RawRepresentable<String> & Equatable> {
   private static var runningProgram: String {
     let link = "/proc/self/exe"
     let path = Directories.absolute(link)
-    var (running, installed) = (stat(), stat())
-    guard stat(link, &running) == 0, stat(path, &installed) == 0 else { return link }
-    return (running.st_dev, running.st_ino) == (installed.st_dev, installed.st_ino) ? path : link
+    guard let running = try? FileStatus(link), let installed = try? FileStatus(path) else { return link }
+    return (running.device, running.inode) == (installed.device, installed.inode) ? path : link
   }
 }

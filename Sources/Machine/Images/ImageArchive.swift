@@ -17,15 +17,14 @@ package final class ImageArchive: Sendable {
   /// `source` is a file, a pipe, `-` for the standard input, or else the name of an image of Docker or Podman.
   package init(_ source: String) async throws {
     name = source == "-" ? "the standard input" : source
-    var status = stat()
     if source == "-" {
       guard isatty(STDIN_FILENO) == 0 else {
         throw CommandFailure("the standard input is a terminal. Pipe `docker save IMAGE` into it.")
       }
       descriptor = try await Self.keep { try Self.copy(STDIN_FILENO, to: $0) }
-    } else if stat(source, &status) != 0, errno == ENOENT, Self.mayNameImage(source) {
+    } else if access(source, F_OK) != 0, errno == ENOENT, Self.mayNameImage(source) {
       descriptor = try await Self.keep { try await Self.save(source, to: $0) }
-    } else if status.st_mode & S_IFMT == S_IFIFO {
+    } else if FileStatus.kind(of: source) == .pipe {
       let pipe = open(source, O_RDONLY | O_CLOEXEC)
       guard pipe >= 0 else { throw Self.failure("read \(source)") }
       defer { close(pipe) }
@@ -77,9 +76,9 @@ package final class ImageArchive: Sendable {
     throw CommandFailure((causes + [advice]).joined(separator: "\n"))
   }
 
-  /// Returns a descriptor of the file that `fill` creates. /tmp is often in memory, and images are large.
+  /// Returns a descriptor of the file that `fill` creates.
   private static func keep(_ fill: (String) async throws -> Void) async throws -> Int32 {
-    let parent = getenv("TMPDIR").map { String(cString: $0) } ?? "/var/tmp"
+    let parent = Directories.temporary
     var template = Array((parent + "/tern-image-XXXXXX").utf8CString)
     guard
       let directory = template.withUnsafeMutableBufferPointer({

@@ -1,4 +1,3 @@
-internal import FoundationEssentials
 internal import Host
 internal import MachineState
 
@@ -10,9 +9,7 @@ enum Rehearsals {
   private static func directory(_ layout: MachineLayout) -> String { layout.nodeDirectory + "/rehearsals" }
 
   static func read(_ layout: MachineLayout) -> Set<Int> {
-    Set(
-      ((try? FileManager.default.contentsOfDirectory(atPath: directory(layout))) ?? []).compactMap { Int($0) }
-    )
+    Set(MachineLayout.entries(of: directory(layout)).compactMap { Int($0) })
   }
 
   static func record(_ recoveries: Set<Int>, _ layout: MachineLayout) throws {

@@ -49,8 +49,7 @@ package enum OwnerFiles {
         let present = try? MachineConfiguration.parse(bytes),
         present.addresses != moved.addresses
       else { continue }
-      var status = stat()
-      let mode = stat(path, &status) == 0 ? status.st_mode & 0o777 : 0o600
+      let mode = (try? FileStatus(path).permissions) ?? 0o600
       try SmallFile.replace(path, with: text(bytes, of: present, movedTo: moved), mode: mode)
     }
   }

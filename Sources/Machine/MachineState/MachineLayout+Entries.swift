@@ -1,9 +1,9 @@
-internal import FoundationEssentials
+internal import Host
 
 extension MachineLayout {
   /// Returns the names in order. They are none for anything but a directory.
   package static func entries(of directory: String) -> [String] {
-    ((try? FileManager.default.contentsOfDirectory(atPath: directory)) ?? []).sorted()
+    (try? Directories.names(in: directory)) ?? []
   }
 
   /// Returns the names in `stateDirectory` that Tern does not create by default, such as an audit log or another

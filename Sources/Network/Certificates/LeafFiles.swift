@@ -76,9 +76,8 @@ package struct LeafFiles: Sendable {
   /// root renews keeps its owner.
   package static func replace(_ file: String, with text: String, mode: UInt32) throws {
     let path = Directories.absolute(file)
-    var before = stat()
-    let hasOwner = stat(path, &before) == 0
+    let before = try? FileStatus(path)
     try SmallFile.replace(path, with: Array(text.utf8), mode: mode)
-    if hasOwner, geteuid() == 0 { lchown(path, before.st_uid, before.st_gid) }
+    if let before, geteuid() == 0 { lchown(path, before.owner, before.group) }
   }
 }

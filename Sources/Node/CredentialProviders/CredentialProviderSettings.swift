@@ -54,8 +54,7 @@ package struct CredentialProviderSettings: Sendable {
 
   private static func files(at path: String) throws(Failure) -> [String] {
     func isDirectory(_ path: String) -> Bool {
-      var status = stat()
-      return stat(path, &status) == 0 && status.st_mode & S_IFMT == S_IFDIR
+      FileStatus.kind(of: path) == .directory
     }
     guard isDirectory(path) else { return [path] }
     let names: [String]

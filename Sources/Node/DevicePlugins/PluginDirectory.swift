@@ -19,8 +19,7 @@ struct PluginDirectory: Sendable {
   func removeSockets() throws(FileError) {
     for name in try Directories.names(in: path) {
       let file = path + "/" + name
-      var status = stat()
-      if stat(file, &status) == 0, status.st_mode & S_IFMT == S_IFSOCK { unlink(file) }
+      if FileStatus.kind(of: file) == .socket { unlink(file) }
     }
   }
 

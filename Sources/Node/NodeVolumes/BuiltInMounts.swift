@@ -115,8 +115,8 @@ struct BuiltInMounts: Sendable {
 
   static func usage(at path: String) async -> VolumeUsage? {
     try? await BlockingThread.run { () -> VolumeUsage? in
-      var (usage, status, system) = (VolumeUsage(), stat(), statvfs())
-      if stat(path, &status) == 0, status.st_mode & S_IFMT == S_IFBLK {
+      var (usage, system) = (VolumeUsage(), statvfs())
+      if FileStatus.kind(of: path) == .blockDevice {
         let descriptor = open(path, O_RDONLY | O_CLOEXEC)
         guard descriptor >= 0 else { return nil }
         defer { close(descriptor) }
@@ -215,9 +215,10 @@ struct BuiltInMounts: Sendable {
 
   private static func isDevice(_ path: String) async throws -> Bool {
     try await BlockingThread.run {
-      var status = stat()
-      guard stat(path, &status) == 0 else { throw Failure("path \"\(path)\" does not exist", isFinal: true) }
-      return status.st_mode & S_IFMT == S_IFBLK
+      guard let status = try? FileStatus(path) else {
+        throw Failure("path \"\(path)\" does not exist", isFinal: true)
+      }
+      return status.kind == .blockDevice
     }
   }
 

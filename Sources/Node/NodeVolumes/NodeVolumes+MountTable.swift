@@ -51,9 +51,8 @@ extension NodeVolumes {
     let (uid, name, path) = (use.pod.uid, use.record.name, layout.targetPath(use.record, use.pod.uid))
     let owner = try? await BlockingThread.run { () throws -> Int? in
       let table = LocalMountTable(try SmallFile.read(BuiltInMounts.mountTable, limit: 64 << 20))
-      var status = stat()
-      guard table.hasEarlierPod(than: uid, on: name), stat(path, &status) == 0 else { return nil }
-      return Int(status.st_gid)
+      guard table.hasEarlierPod(than: uid, on: name), let status = try? FileStatus(path) else { return nil }
+      return Int(status.group)
     }
     guard let owner else { return true }
     if owner != group {

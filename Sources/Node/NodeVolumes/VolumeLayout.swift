@@ -183,15 +183,7 @@ struct VolumeLayout: Sendable {
 
   // MARK: Files
 
-  static func makeDirectories(_ path: String) throws {
-    var built = ""
-    for name in path.split(separator: "/") {
-      built += "/\(name)"
-      guard mkdir(built, 0o750) == 0 || errno == EEXIST else {
-        throw FileError(action: "create", path: built, errno: errno)
-      }
-    }
-  }
+  static func makeDirectories(_ path: String) throws { try Directories.create(path, mode: 0o750) }
 
   private static func remove(_ path: String) throws {
     guard unlink(path) != 0, errno != ENOENT, errno != EISDIR || rmdir(path) != 0 else { return }
@@ -199,8 +191,7 @@ struct VolumeLayout: Sendable {
   }
 
   private static func exists(_ path: String) -> Bool {
-    var status = stat()
-    return lstat(path, &status) == 0
+    FileStatus.kind(of: path, followingLink: false) != nil
   }
 
   /// A stray file where a directory may be holds no volumes.

@@ -1,4 +1,5 @@
 internal import Glibc
+internal import Host
 internal import Inotify
 internal import NIOCore
 
@@ -67,12 +68,11 @@ struct PluginSocket: Hashable, Sendable {
         let bytes = UnsafeRawPointer(entry.pointer(to: \.d_name)!).assumingMemoryBound(to: CChar.self)
         let name = String(cString: bytes)
         let path = "\(parent)/\(name)"
-        var status = stat()
-        guard !name.hasPrefix("."), stat(path, &status) == 0 else { continue }
-        if status.st_mode & S_IFMT == S_IFSOCK {
-          let creation = [status.st_mtim.tv_sec, status.st_mtim.tv_nsec]
-          sockets.insert(PluginSocket(path: path, inode: status.st_ino, creation: creation))
-        } else if status.st_mode & S_IFMT == S_IFDIR, depth < maxDepth {
+        guard !name.hasPrefix("."), let status = try? FileStatus(path) else { continue }
+        if status.kind == .socket {
+          let creation = [status.modified.seconds, status.modified.nanoseconds]
+          sockets.insert(PluginSocket(path: path, inode: status.inode, creation: creation))
+        } else if status.kind == .directory, depth < maxDepth {
           pending.append((path, depth + 1))
         }
       }

@@ -17,9 +17,8 @@ final class CredentialSource: Sendable {
 
   /// The `fallback` is for a bucket that refuses the file's credentials, as when a master has an outdated copy.
   func read() -> (current: S3Credentials, fallback: S3Credentials?) {
-    var status = stat()
     // A pipe would block.
-    if let file, stat(file, &status) == 0, status.st_mode & S_IFMT == S_IFREG,
+    if let file, FileStatus.kind(of: file) == .regular,
       let text = try? SmallFile.readText(file, limit: 1 << 16),
       let renewed = S3Credentials(file: text, profile: profile)
     {

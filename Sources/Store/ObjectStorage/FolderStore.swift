@@ -13,11 +13,10 @@ struct FolderStore: ObjectStore {
       guard access(path, F_OK) == 0 else { throw FileError(action: "read", path: path, errno: errno) }
       var sizes: [String: Int] = [:]
       for name in try Directories.names(in: path) where name.hasPrefix(prefix) {
-        var status = stat()
-        if stat(path + "/" + name, &status) == 0 {
-          sizes[name] = Int(status.st_size)
-        } else if case let code = errno, code != ENOENT {
-          throw FileError(action: "read", path: path + "/" + name, errno: code)
+        do throws(FileError) {
+          sizes[name] = try FileStatus(path + "/" + name).size
+        } catch {
+          if error.code != ENOENT { throw FileError(action: "read", path: error.path, errno: error.code) }
         }
       }
       return sizes

@@ -1,4 +1,5 @@
 import Glibc
+import Host
 
 /// A file that is written as `PATH.part`, and gets its name only when it is complete and durable. Only its
 /// owner may read it, because a snapshot contains every Secret.
@@ -18,13 +19,12 @@ package final class PartialFile: @unchecked Sendable {
 
   /// Replaces a partial file that an interrupted process left, but not one that is being written.
   package init(path: String) throws(SnapshotFileError) {
-    var status = stat()
-    if stat(path, &status) == 0, status.st_mode & S_IFMT != S_IFREG {
+    if let status = try? FileStatus(path), status.kind != .regular {
       throw .unwritable(path: path, cause: "it exists and is not a regular file")
     }
     let partialPath = path + Self.suffix
     // A file that is there already may belong to another user, be open in their process, or have a second name.
-    if lstat(partialPath, &status) == 0 {
+    if FileStatus.kind(of: partialPath, followingLink: false) != nil {
       let stale = try Self.openLocked(partialPath, flags: O_NOFOLLOW | O_NONBLOCK)
       defer { Glibc.close(stale) }
       guard unlink(partialPath) == 0 else { throw .unwritable(path: partialPath, cause: systemError) }
@@ -58,8 +58,10 @@ package final class PartialFile: @unchecked Sendable {
   /// The previous holder of the lock may have committed the file since it was opened here.
   private static func lock(_ descriptor: Int32, at path: String) -> Bool {
     if flock(descriptor, LOCK_EX | LOCK_NB) != 0, errno == EWOULDBLOCK { return false }
-    var (opened, named) = (stat(), stat())
-    return fstat(descriptor, &opened) == 0 && stat(path, &named) == 0 && opened.st_ino == named.st_ino
+    guard let opened = FileStatus(descriptor: descriptor), let named = try? FileStatus(path) else {
+      return false
+    }
+    return opened.inode == named.inode
   }
 
   private var failure: SnapshotFileError { .unwritable(path: partialPath, cause: systemError) }

@@ -1,4 +1,5 @@
 import Glibc
+import Host
 
 /// Reads a snapshot file in pieces, and verifies its checksum.
 package final class SnapshotReader {
@@ -13,14 +14,13 @@ package final class SnapshotReader {
     // Opening a FIFO would otherwise wait for a writer.
     let descriptor = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK)
     guard descriptor >= 0 else { throw .unreadable(path: path, cause: systemError) }
-    var status = stat()
-    guard fstat(descriptor, &status) == 0, status.st_mode & S_IFMT == S_IFREG else {
+    guard let status = FileStatus(descriptor: descriptor), status.kind == .regular else {
       close(descriptor)
       throw .unreadable(path: path, cause: "it is not a regular file")
     }
     self.path = path
     self.descriptor = descriptor
-    size = Int(status.st_size)
+    size = status.size
   }
 
   deinit { close(descriptor) }

@@ -131,8 +131,7 @@ package struct MemberExport: Sendable {
     let input = open(source, O_RDONLY | O_NONBLOCK | O_CLOEXEC)
     guard input >= 0 else { throw FileError(action: "read", path: source, errno: errno) }
     defer { close(input) }
-    var status = stat()
-    guard fstat(input, &status) == 0, status.st_mode & S_IFMT == S_IFREG else {
+    guard let status = FileStatus(descriptor: input), status.kind == .regular else {
       throw CommandFailure("\(source) is not a regular file")
     }
     let output = open(target, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
@@ -146,8 +145,7 @@ package struct MemberExport: Sendable {
   }
 
   private func modificationTime(of name: String) -> [Int] {
-    var status = stat()
-    stat("\(directory)/\(name)", &status)
-    return [status.st_mtim.tv_sec, status.st_mtim.tv_nsec]
+    let time = (try? FileStatus("\(directory)/\(name)").modified) ?? (seconds: 0, nanoseconds: 0)
+    return [time.seconds, time.nanoseconds]
   }
 }

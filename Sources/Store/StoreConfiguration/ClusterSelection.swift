@@ -62,7 +62,6 @@ package struct ClusterSelection: Sendable {
 
   /// A dangling link counts, so that it is reported instead of being replaced by the example.
   private var hasDefaultFile: Bool {
-    var status = stat()
-    return lstat(Self.defaultFile, &status) == 0
+    FileStatus.kind(of: Self.defaultFile, followingLink: false) != nil
   }
 }

@@ -27,8 +27,7 @@ final class LocalMachine {
         let remedy = server.process == nil ? "Start it with `tern up --detach`." : "Resume it."
         throw CommandFailure("\(server.name) is not running; see \(server.logFile). \(remedy)")
       }
-      var file = stat()
-      guard stat("/proc/\(id)", &file) == 0, file.st_uid != geteuid() else { continue }
+      guard let file = try? FileStatus("/proc/\(id)"), file.owner != geteuid() else { continue }
       guard geteuid() == 0 else {
         throw CommandFailure("cannot signal \(server.name), which runs as another user. Run this with sudo.")
       }

@@ -2,23 +2,36 @@ import Glibc
 import Primitives
 
 package enum Directories {
-  /// What a listing tells about a name, without a stat(2). Neither links nor mount points are followed.
+  /// What a listing tells about a name. Neither links nor mount points are followed.
   package struct Entry: Sendable {
     package let name: String
-    /// Always false on a file system that lists no types, such as XFS without `ftype`.
     package let isDirectory: Bool
     package let inode: UInt64
   }
 
-  /// Creates the directory and any missing parents.
+  /// TMPDIR, or else /var/tmp. Unlike /tmp, which is often in memory, it suits files that are large or synced.
+  package static var temporary: String {
+    getenv("TMPDIR").flatMap { $0.pointee == 0 ? nil : String(cString: $0) } ?? "/var/tmp"
+  }
+
+  /// Creates a data directory and any missing parents, for their owner alone.
   package static func create(_ directory: String) throws(CommandFailure) {
+    do {
+      try create(directory, mode: 0o700)
+    } catch {
+      throw CommandFailure(
+        "cannot create directory \(error.path): \(errnoText(error.code)). "
+          + "Choose a writable directory in cluster.conf or with --data-dir.")
+    }
+  }
+
+  /// Creates the directory and any missing parents. The umask applies to `mode`.
+  package static func create(_ directory: String, mode: UInt32) throws(FileError) {
     var path = directory.hasPrefix("/") ? "/" : ""
     for part in directory.split(separator: "/") {
       path += path.isEmpty || path.hasSuffix("/") ? String(part) : "/" + part
-      guard mkdir(path, 0o700) != 0, errno != EEXIST else { continue }
-      throw CommandFailure(
-        "cannot create directory \(path): \(errnoText(errno)). "
-          + "Choose a writable directory in cluster.conf or with --data-dir.")
+      guard mkdir(path, mode) != 0, errno != EEXIST else { continue }
+      throw FileError(action: "create", path: path, errno: errno)
     }
   }
 
@@ -45,8 +58,12 @@ package enum Directories {
       let start = UnsafeRawPointer(entry) + (MemoryLayout<dirent>.offset(of: \.d_name) ?? 0)
       let name = String(cString: start.assumingMemoryBound(to: CChar.self))
       guard name != ".", name != ".." else { continue }
-      let type = entry.pointee.d_type
-      entries.append(Entry(name: name, isDirectory: type == DT_DIR, inode: UInt64(entry.pointee.d_ino)))
+      // Some file systems list no types, such as XFS without `ftype`.
+      let isDirectory =
+        entry.pointee.d_type == DT_UNKNOWN
+        ? FileStatus.kind(of: "\(directory)/\(name)", followingLink: false) == .directory
+        : entry.pointee.d_type == DT_DIR
+      entries.append(Entry(name: name, isDirectory: isDirectory, inode: UInt64(entry.pointee.d_ino)))
     }
     let code = errno
     // A directory of /proc disappears with its process.

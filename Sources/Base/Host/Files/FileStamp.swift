@@ -1,4 +1,4 @@
-package import Glibc
+import Glibc
 
 /// Tells that a file has changed or was replaced, without reading it. Take it before reading the file.
 ///
@@ -13,16 +13,15 @@ package struct FileStamp: Sendable, Equatable {
 
   /// Follows links. Fails for anything but a regular file.
   package init?(path: String) {
-    var status = stat()
-    guard stat(path, &status) == 0 else { return nil }
+    guard let status = try? FileStatus(path) else { return nil }
     self.init(status: status)
   }
 
   /// Fails for anything but a regular file.
-  package init?(status: stat) {
-    guard status.st_mode & S_IFMT == S_IFREG else { return nil }
-    (device, inode, size) = (status.st_dev, status.st_ino, status.st_size)
-    (seconds, nanoseconds) = (status.st_ctim.tv_sec, status.st_ctim.tv_nsec)
+  package init?(status: FileStatus) {
+    guard status.kind == .regular else { return nil }
+    (device, inode, size) = (status.device, status.inode, status.size)
+    (seconds, nanoseconds) = (status.raw.st_ctim.tv_sec, status.raw.st_ctim.tv_nsec)
   }
 
   /// Nodes have this on disk, so its format must stay. It lacks the device, whose number a reboot can change.

@@ -65,10 +65,7 @@ struct SigningOptions: ParsableArguments {
       clusterSigningKubeApiserverClientCertFile, clusterSigningKubeApiserverClientKeyFile,
       clusterSigningLegacyUnknownCertFile, clusterSigningLegacyUnknownKeyFile,
     ]
-    return files.compactMap(\.self).filter { path in
-      var status = stat()
-      return stat(path, &status) == 0 && status.st_mode & S_IFMT == S_IFREG
-    }
+    return files.compactMap(\.self).filter { FileStatus.kind(of: $0) == .regular }
   }
 
   func settings() throws -> CoreControllerSettings {

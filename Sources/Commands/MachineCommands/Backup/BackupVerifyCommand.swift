@@ -37,9 +37,7 @@ struct BackupVerifyCommand: AsyncParsableCommand {
 
   func run() async throws {
     let source = if let backup { try access.source(backup) } else { try await access.scheduledSource() }
-    let temporary = getenv("TMPDIR").map { String(cString: $0) } ?? ""
-    let result = try await BackupVerification.run(
-      source, in: workDir ?? (temporary.isEmpty ? "/var/tmp" : temporary))
+    let result = try await BackupVerification.run(source, in: workDir ?? Directories.temporary)
     try output.print(result, text: result.text)
     if let problem = result.problem {
       throw CommandFailure(

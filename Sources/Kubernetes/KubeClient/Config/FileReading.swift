@@ -10,8 +10,7 @@ enum FileReading {
 
   /// Also true of a path at which nothing exists, so that reading it fails.
   static func isRegular(_ path: String) -> Bool {
-    var status = stat()
-    return stat(path, &status) != 0 || status.st_mode & S_IFMT == S_IFREG
+    (FileStatus.kind(of: path) ?? .regular) == .regular
   }
 
   static func environment(_ name: String) -> String? {

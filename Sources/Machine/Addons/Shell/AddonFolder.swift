@@ -21,9 +21,8 @@ package struct AddonFolder: Sendable, Equatable {
 
   /// Fails if the folder is missing.
   package init?(_ directory: String) {
-    var status = stat()
-    guard stat(directory, &status) == 0 else { return nil }
-    (self.directory, inode) = (directory, status.st_ino)
+    guard let status = try? FileStatus(directory) else { return nil }
+    (self.directory, inode) = (directory, status.inode)
     scan("", within: [])
   }
 
@@ -45,22 +44,25 @@ package struct AddonFolder: Sendable, Equatable {
     }
   }
 
-  private mutating func scan(_ name: String, within parents: [[Int]]) {
+  private mutating func scan(_ name: String, within parents: [[UInt]]) {
     let path = "\(directory)/\(name)"
-    var status = stat()
     entries += 1
     guard entries <= Self.maxEntries else { return refuse("", "has over \(Self.maxEntries) entries") }
     // A dangling link of any name may have led to a folder of manifests.
-    guard stat(path, &status) == 0 else { return refuse(name, "cannot be read: \(errnoText(errno))") }
-    let identity = [Int(truncatingIfNeeded: status.st_dev), Int(truncatingIfNeeded: status.st_ino)]
-    if status.st_mode & S_IFMT == S_IFDIR {
+    let status: FileStatus
+    do {
+      status = try FileStatus(path)
+    } catch {
+      return refuse(name, "cannot be read: \(errnoText(error.code))")
+    }
+    let identity = [status.device, status.inode]
+    if status.kind == .directory {
       guard !parents.contains(identity) else { return }
       // Whoever can add a file can create any object.
-      guard status.st_mode & S_IWOTH == 0 else { return refuse(name, Self.writableByAll) }
+      guard status.permissions & S_IWOTH == 0 else { return refuse(name, Self.writableByAll) }
       let prefix = name.isEmpty ? "" : name + "/"
       if !name.isEmpty { subfolders.insert(prefix) }
-      var above = stat()
-      if stat(path + "/..", &above) == 0, above.st_dev != status.st_dev { mounts.insert(prefix) }
+      if let above = try? FileStatus(path + "/.."), above.device != status.device { mounts.insert(prefix) }
       do {
         for child in try Directories.names(in: path) where !child.hasPrefix(".") && child != "__MACOSX" {
           scan(prefix + child, within: parents + [identity])
@@ -70,7 +72,7 @@ package struct AddonFolder: Sendable, Equatable {
       }
     } else if Manifest.isManifest(String(name.split(separator: "/").last ?? "")) {
       guard let stamp = FileStamp(status: status) else { return refuse(name, "is not a regular file") }
-      guard status.st_mode & S_IWOTH == 0 else { return refuse(name, Self.writableByAll) }
+      guard status.permissions & S_IWOTH == 0 else { return refuse(name, Self.writableByAll) }
       guard !Self.hasWriter(path) else { return refuse(name, "a program is still writing it") }
       stamps[name] = .success(stamp)
     }
@@ -86,8 +88,7 @@ package struct AddonFolder: Sendable, Equatable {
     guard file >= 0 else { return false }
     defer { close(file) }
     // Network file systems refuse leases for other reasons too. Like overlays, they have the major number 0.
-    var status = stat()
-    guard fstat(file, &status) == 0, status.st_dev & 0xFFF00 != 0 else { return false }
+    guard let status = FileStatus(descriptor: file), status.device & 0xFFF00 != 0 else { return false }
     // A writer that comes meanwhile causes a signal. The default one would end this process.
     guard fcntl(file, setSignal, SIGURG) == 0 else { return false }
     return fcntl(file, setLease, F_RDLCK) != 0 && errno == EAGAIN

@@ -134,13 +134,12 @@ struct ClusterObserver {
     let directory =
       (schedule.directory.hasPrefix("/") ? "" : machine.layout.stateDirectory + "/") + schedule.directory
     let files = SystemObserver.entries(of: directory).compactMap { name -> (time: Timestamp, path: String)? in
-      var status = stat()
       // Releases up to 0.4.0 also saved a store at its first revision, which is empty.
       guard name.hasPrefix(machine.configuration.name + "-"), name.hasSuffix(".db"),
         !name.hasSuffix("-r1.db"),
-        stat("\(directory)/\(name)", &status) == 0
+        let status = try? FileStatus("\(directory)/\(name)")
       else { return nil }
-      return (Timestamp(seconds: Int64(status.st_mtim.tv_sec)), "\(directory)/\(name)")
+      return (Timestamp(seconds: Int64(status.modified.seconds)), "\(directory)/\(name)")
     }
     let newest = files.max { $0 < $1 }
     return StoreFacts.Snapshots(

@@ -126,7 +126,6 @@ enum NetworkObserver {
   }
 
   private static func namespace(of process: String) -> UInt? {
-    var status = stat()
-    return stat("/proc/\(process)/ns/net", &status) == 0 ? UInt(status.st_ino) : nil
+    try? FileStatus("/proc/\(process)/ns/net").inode
   }
 }

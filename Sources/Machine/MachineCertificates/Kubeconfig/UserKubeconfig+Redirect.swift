@@ -12,8 +12,7 @@ extension UserKubeconfig {
       let path = directory + "/.kube/config"
       try user.accessingFiles {
         // A link that the user has put there must not be replaced by a file.
-        var status = stat()
-        guard lstat(path, &status) == 0, status.st_mode & S_IFMT == S_IFREG else { return }
+        guard FileStatus.kind(of: path, followingLink: false) == .regular else { return }
         let present = try SmallFile.read(path, limit: 1 << 20)
         // With the end of the line, port 8443 does not match port 84430.
         let changed = present.replacing("server: \(old)\n".utf8, with: "server: \(new)\n".utf8)

@@ -52,8 +52,7 @@ package enum UserKubeconfig {
     let path = directory + "/.kube/config"
     try user.accessingFiles {
       // A link that the user has put there must not be replaced by a file.
-      var status = stat()
-      guard lstat(path, &status) == 0, status.st_mode & S_IFMT == S_IFREG,
+      guard FileStatus.kind(of: path, followingLink: false) == .regular,
         let renewed = KubeconfigCopy.renewing(try SmallFile.read(path, limit: 1 << 20), from: source)
       else { return }
       try SmallFile.replace(path, with: renewed, mode: 0o600)

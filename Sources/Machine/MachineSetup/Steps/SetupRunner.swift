@@ -275,9 +275,8 @@ struct SetupRunner {
       throw CommandFailure("cannot create \(path): \(errnoText(code))")
     }
     // A file system may refuse root even a change to the present owner, as NFS does.
-    var status = stat()
-    guard let owner, stat(path, &status) != 0 || status.st_uid != owner.user || status.st_gid != owner.group
-    else { return }
+    let status = try? FileStatus(path)
+    guard let owner, status?.owner != owner.user || status?.group != owner.group else { return }
     if chown(path, owner.user, owner.group) != 0, case let code = errno {
       throw CommandFailure("cannot give \(path) to the user \(ServiceUser.name): \(errnoText(code))")
     }

@@ -152,8 +152,8 @@ package struct ClusterUpgrade {
     let directory = machine.layout.nodeDirectory + "/upgrade"
     let words = report.version.split { !($0.isLetter || $0.isNumber || $0 == ".") }
     let file = "\(directory)/before-\(words.joined(separator: "-")).db"
-    var status = stat()
-    if !keepingEarlier || stat(file, &status) != 0 || time(nil) - status.st_mtim.tv_sec > 86400 {
+    let age = try? time(nil) - FileStatus(file).modified.seconds
+    if !keepingEarlier || age ?? .max > 86400 {
       StandardError.print("saving a snapshot as \(file)")
       try Directories.create(directory)
       _ = try await SnapshotSave.run(to: file, from: machine.store(on: observer.masters))

@@ -46,8 +46,7 @@ package struct WatchedFiles<Value: Sendable>: Sendable {
   }
 
   private static func isRegularFile(_ path: String) -> Bool {
-    var status = stat()
-    return stat(path, &status) != 0 || status.st_mode & S_IFMT == S_IFREG
+    (FileStatus.kind(of: path) ?? .regular) == .regular
   }
 
   private static func read(_ paths: [String], fixed: Contents) -> Result<Contents, FileError> {

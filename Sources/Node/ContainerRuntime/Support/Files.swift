@@ -70,50 +70,31 @@ enum Files {
   }
 
   static func createDirectories(_ path: String) throws(RuntimeFailure) {
-    if mkdir(path, 0o755) == 0 || errno == EEXIST { return }
-    guard errno == ENOENT, let slash = path.lastIndex(of: "/"), slash != path.startIndex else {
-      throw failure("create", path)
+    do {
+      try Directories.create(path, mode: 0o755)
+    } catch {
+      throw failure("create", error.path, code: error.code)
     }
-    try createDirectories(String(path[..<slash]))
-    guard mkdir(path, 0o755) == 0 || errno == EEXIST else { throw failure("create", path) }
   }
 
   /// Sorted by name. A symbolic link is never a directory. A missing directory has no entries.
   static func entries(of directory: String) throws(RuntimeFailure) -> [Entry] {
-    // `d_type` saves a system call for each of a cgroup's many files.
-    guard let stream = opendir(directory) else {
-      if errno == ENOENT { return [] }
-      throw failure("list", directory)
+    do {
+      return try Directories.entries(in: directory).sorted { $0.name < $1.name }.map {
+        Entry(path: "\(directory)/\($0.name)", name: $0.name, isDirectory: $0.isDirectory)
+      }
+    } catch {
+      throw failure("list", directory, code: error.code)
     }
-    defer { closedir(stream) }
-    var entries: [Entry] = []
-    while true {
-      errno = 0
-      guard let entry = readdir(stream) else { break }
-      let start = UnsafeRawPointer(entry) + (MemoryLayout<dirent>.offset(of: \.d_name) ?? 0)
-      let name = String(cString: start.assumingMemoryBound(to: CChar.self))
-      guard name != ".", name != ".." else { continue }
-      let path = "\(directory)/\(name)"
-      let type = Int(entry.pointee.d_type)
-      let isDirectory = type == DT_UNKNOWN ? status(path)?.isDirectory : type == DT_DIR
-      entries.append(Entry(path: path, name: name, isDirectory: isDirectory ?? false))
-    }
-    guard errno == 0 else { throw failure("list", directory) }
-    return entries.sorted { $0.name < $1.name }
   }
 
   /// For what is only measured or tidied, where a directory that cannot be read may count as empty.
   static func readableEntries(of directory: String) -> [Entry] { (try? entries(of: directory)) ?? [] }
 
-  static func status(_ path: String) -> (isDirectory: Bool, size: Int, bytesOnDisk: Int)? {
-    var status = stat()
-    guard lstat(path, &status) == 0 else { return nil }
-    return (status.st_mode & S_IFMT == S_IFDIR, Int(status.st_size), Int(status.st_blocks) * 512)
-  }
+  static func status(_ path: String) -> FileStatus? { try? FileStatus(path, followingLink: false) }
 
   static func device(_ path: String) -> UInt? {
-    var status = stat()
-    return stat(path, &status) == 0 ? status.st_dev : nil
+    try? FileStatus(path).device
   }
 
   static func removeDirectory(_ path: String) throws(RuntimeFailure) {
@@ -139,7 +120,7 @@ enum Files {
     name != "." && name != ".." && !name.utf8.contains { $0 == 0 || $0 == UInt8(ascii: "/") }
   }
 
-  static func failure(_ verb: String, _ path: String) -> RuntimeFailure {
-    RuntimeFailure("cannot \(verb) \(path): \(errnoText(errno))")
+  static func failure(_ verb: String, _ path: String, code: Int32 = errno) -> RuntimeFailure {
+    RuntimeFailure("cannot \(verb) \(path): \(errnoText(code))")
   }
 }

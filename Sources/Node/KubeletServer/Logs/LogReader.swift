@@ -1,4 +1,3 @@
-internal import Glibc
 internal import SystemPackage
 
 /// Reads a container's log file in pieces. All methods block.
@@ -18,7 +17,7 @@ final class LogReader: @unchecked Sendable {
     self.path = path
     formatter = LogFormatter(options)
     file = try Self.open(path)
-    var size = try Self.status(of: file).st_size
+    var size = Int(try Stat(file).size)
     if let lines = options.tailLines {
       // A record that is still being written doesn't count.
       size = try position(afterNewline: 0, before: Int64(size))
@@ -46,11 +45,10 @@ final class LogReader: @unchecked Sendable {
   /// The runtime creates the new file before it stops writing to the old one, so the old one is complete only
   /// when the new one is not empty.
   private func followRotation() -> Bool {
-    var new = stat()
-    guard stat(path, &new) == 0, new.st_size > 0, let old = try? Self.status(of: file),
-      (new.st_dev, new.st_ino) != (old.st_dev, old.st_ino)
+    guard let new = try? Stat(path), new.size > 0, let old = try? Stat(file),
+      (new.deviceID, new.inode) != (old.deviceID, old.inode)
     else { return false }
-    if old.st_size > offset { return true }
+    if old.size > offset { return true }
     guard let opened = try? Self.open(path) else { return false }
     try? file.close()
     (file, offset) = (opened, 0)
@@ -85,11 +83,5 @@ final class LogReader: @unchecked Sendable {
   private static func open(_ path: String) throws -> FileDescriptor {
     // Opening a named pipe must not block the thread that all logs share.
     try FileDescriptor.open(FilePath(path), .readOnly, options: [.closeOnExec, .nonBlocking])
-  }
-
-  private static func status(of file: FileDescriptor) throws -> stat {
-    var status = stat()
-    guard fstat(file.rawValue, &status) == 0 else { throw Errno(rawValue: errno) }
-    return status
   }
 }

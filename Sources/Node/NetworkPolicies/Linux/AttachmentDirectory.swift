@@ -62,9 +62,8 @@ struct AttachmentDirectory {
     guard let names = try? Directories.names(in: path) else { return nil }
     let old = exchange(&entries, with: [:])
     for name in names {
-      var status = stat()
-      guard !name.hasPrefix("."), stat("\(path)/\(name)", &status) == 0 else { continue }
-      let stamp = (status.st_mtim.tv_sec &* 1_000_000_000 &+ status.st_mtim.tv_nsec, status.st_size)
+      guard !name.hasPrefix("."), let status = try? FileStatus("\(path)/\(name)") else { continue }
+      let stamp = (status.modified.seconds &* 1_000_000_000 &+ status.modified.nanoseconds, status.size)
       if let entry = old[name], entry.stamp == stamp {
         entries[name] = entry
       } else if let bytes = try? SmallFile.read("\(path)/\(name)", limit: Self.maxBytes) {

@@ -93,8 +93,9 @@ package enum NodePreparation {
   /// containerd 1.7 then fails to remove the sandbox for ever, although it does without a file that is missing.
   static func removeEmptyResults(in directory: String) {
     for name in RegistryHosts.entries(of: directory) where name.hasPrefix("tern-") {
-      var status = stat()
-      if lstat(directory + "/" + name, &status) == 0, status.st_size == 0 { unlink(directory + "/" + name) }
+      if let status = try? FileStatus(directory + "/" + name, followingLink: false), status.size == 0 {
+        unlink(directory + "/" + name)
+      }
     }
   }
 

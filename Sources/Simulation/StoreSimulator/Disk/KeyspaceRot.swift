@@ -1,4 +1,5 @@
 internal import Bytes
+internal import Host
 
 #if canImport(Glibc)
   internal import Glibc
@@ -36,9 +37,10 @@ struct KeyspaceRot {
 
   /// nil: there is no file, or none of LMDB's.
   private init?(_ descriptor: Int32) {
-    var status = stat()
-    guard fstat(descriptor, &status) == 0, status.st_size >= 2 * Self.pageSize else { return nil }
-    var read = [UInt8](repeating: 0, count: Int(status.st_size))
+    guard let status = FileStatus(descriptor: descriptor), status.size >= 2 * Self.pageSize else {
+      return nil
+    }
+    var read = [UInt8](repeating: 0, count: status.size)
     guard pread(descriptor, &read, read.count, 0) == read.count else { return nil }
     bytes = read
     for meta in 0..<2 { findFreeList(number(meta * Self.pageSize + Self.freeListRoot, 8)) }

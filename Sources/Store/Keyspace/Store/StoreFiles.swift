@@ -13,8 +13,7 @@ package enum StoreFiles {
   static func lock(_ directory: String) -> String { directory + "/lock.mdb" }
 
   static func size(of path: String) -> Int? {
-    var status = stat()
-    return stat(path, &status) == 0 ? Int(status.st_size) : nil
+    try? FileStatus(path).size
   }
 
   /// A file that cannot be looked at is not missing.

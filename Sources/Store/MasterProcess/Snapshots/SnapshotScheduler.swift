@@ -75,10 +75,7 @@ final class SnapshotScheduler: Sendable {
     // If the directory cannot be read, a snapshot is due at once, and reports that.
     let snapshots = ((try? fileNames()) ?? []).compactMap(retention.snapshot(named:))
     growth.withLock { $0.revisions = snapshots.map(\.revision) }
-    let times = snapshots.compactMap { snapshot in
-      var status = stat()
-      return stat(path(snapshot.name), &status) == 0 ? Int(status.st_mtim.tv_sec) : nil
-    }
+    let times = snapshots.compactMap { try? FileStatus(path($0.name)).modified.seconds }
     guard let newest = times.max() else { return .zero }
     lastSuccess.store(newest, ordering: .relaxed)
     return max(.zero, configuration.interval - .seconds(max(0, Self.now - newest)))

@@ -142,19 +142,15 @@ package enum Quarantine {
   /// within a day, since more would only fill the disk.
   static func checkMovable(_ directory: String, _ cause: any Error, now: UInt64) throws {
     guard access(directory, F_OK) == 0 else { return }
-    var folder = stat()
-    guard stat(directory, &folder) == 0 else {
-      throw FileError(action: "stat", path: directory, errno: errno)
-    }
+    let folder = try FileStatus(directory)
     let names = try Directories.names(in: directory)
     for name in names where !staying.contains(name) && !name.hasPrefix(prefix) {
       let path = "\(directory)/\(name)"
-      var found = stat()
-      guard lstat(path, &found) == 0 else { throw FileError(action: "stat", path: path, errno: errno) }
-      if found.st_mode & S_IFMT == S_IFLNK {
+      let found = try FileStatus(path, followingLink: false)
+      if found.kind == .symbolicLink {
         throw Unmovable(cause: cause, path: path, what: "a symbolic link")
       }
-      if found.st_dev != folder.st_dev {
+      if found.device != folder.device {
         throw Unmovable(cause: cause, path: path, what: "on a different file system")
       }
     }

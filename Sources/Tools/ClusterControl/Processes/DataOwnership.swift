@@ -85,9 +85,8 @@ package struct DataOwnership {
   private var entries: [Entry] { directories.flatMap { Self.entries(at: $0, depth: 2) } }
 
   private static func entries(at path: String, depth: Int) -> [Entry] {
-    var status = stat()
-    guard stat(path, &status) == 0 else { return [] }
-    let entry = Entry(path: path, owner: status.st_uid, isDirectory: status.st_mode & S_IFMT == S_IFDIR)
+    guard let status = try? FileStatus(path) else { return [] }
+    let entry = Entry(path: path, owner: status.owner, isDirectory: status.kind == .directory)
     guard entry.isDirectory, depth > 0, let names = try? Directories.names(in: path) else { return [entry] }
     return [entry] + names.flatMap { entries(at: "\(path)/\($0)", depth: depth - 1) }
   }

@@ -30,8 +30,7 @@ package struct EtcdTarget: TargetCluster, Sendable {
   package init(executable: String?) throws {
     self.executable = try Self.locate(executable)
     // /tmp is often in memory, where a sync would cost etcd nothing.
-    let parent = ProcessInfo.processInfo.environment["TMPDIR"] ?? ""
-    directory = (parent.isEmpty ? "/var/tmp" : parent) + "/tern-etcd-\(UUID())"
+    directory = Directories.temporary + "/tern-etcd-\(UUID())"
     let ports = try Self.freePorts(6)
     peerPorts = Array(ports[3...])
     members = ["a", "b", "c"].enumerated().map { ($1, Endpoint(host: "127.0.0.1", port: ports[$0])) }

@@ -12,10 +12,9 @@ struct InvokingUser {
   /// root's own shell, or while real nodes run: a `tern up` that may well be refused must not take the store away.
   init?(dataDirectory: String, hasRealNodes: Bool) {
     credentials = ClusterCredentials(directory: dataDirectory + "/kubernetes")
-    var kubeconfig = stat()
-    stat(credentials.kubeconfigFile, &kubeconfig)
+    let owner = (try? FileStatus(credentials.kubeconfigFile).owner) ?? 0
     let caller = getenv("SUDO_UID").flatMap { UInt32(String(cString: $0)) } ?? 0
-    id = caller == 0 || (hasRealNodes && kubeconfig.st_uid != 0) ? kubeconfig.st_uid : caller
+    id = caller == 0 || (hasRealNodes && owner != 0) ? owner : caller
     guard geteuid() == 0, id != 0 else { return nil }
     guard caller != 0, caller != id else { return }
     StandardError.print(

@@ -113,8 +113,7 @@ struct LocalDashboard {
   /// The line that tells the user where it is. The token stays out of log files and the system's journal.
   var announcement: String? {
     guard let url else { return nil }
-    var output = stat()
-    let isPipe = fstat(STDOUT_FILENO, &output) == 0 && output.st_mode & S_IFMT == S_IFIFO
+    let isPipe = FileStatus(descriptor: STDOUT_FILENO)?.kind == .pipe
     let isLogged = !isPipe && isatty(STDOUT_FILENO) != 1
     return isLogged ? "the dashboard is ready; `tern status` shows its address" : "dashboard: \(url)"
   }

@@ -77,8 +77,7 @@ struct NodeFileSystem {
     try bind("/opt", at: original, flags: MS_REC)
     try mount("tmpfs", at: "/opt", options: "mode=755")
     for name in SystemFile.names(in: original) where name != "cni" {
-      var status = stat()
-      if stat("\(original)/\(name)", &status) == 0, status.st_mode & S_IFMT == S_IFDIR {
+      if FileStatus.kind(of: "\(original)/\(name)") == .directory {
         try bind("\(original)/\(name)", at: "/opt/" + name, flags: MS_REC)
       } else {
         symlink("\(original)/\(name)", "/opt/" + name)

@@ -28,15 +28,7 @@ enum SystemFile {
 
   /// The sorted names in a directory, or none if it cannot be read.
   static func names(in directory: String, onlyDirectories: Bool = false) -> [String] {
-    // Only `readdir` tells the type of an entry.
-    guard let stream = opendir(directory) else { return [] }
-    defer { closedir(stream) }
-    var names: [String] = []
-    while let entry = readdir(stream) {
-      guard !onlyDirectories || entry.pointee.d_type == DT_DIR else { continue }
-      let name = withUnsafePointer(to: &entry.pointee.d_name.0) { String(cString: $0) }
-      if name != ".", name != ".." { names.append(name) }
-    }
-    return names.sorted()
+    let entries = (try? Directories.entries(in: directory)) ?? []
+    return entries.filter { $0.isDirectory || !onlyDirectories }.map(\.name).sorted()
   }
 }

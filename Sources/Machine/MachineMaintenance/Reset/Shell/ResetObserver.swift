@@ -46,8 +46,9 @@ struct ResetObserver: Sendable {
     }
     for directory in facts.paths.directories {
       facts.entries[directory] = try FileTree.names(in: directory)
-      var status = stat()
-      if lstat(directory, &status) == 0, status.st_mode & S_IFMT == S_IFLNK { facts.links.insert(directory) }
+      if FileStatus.kind(of: directory, followingLink: false) == .symbolicLink {
+        facts.links.insert(directory)
+      }
     }
     // The kernel writes a space in a path as an escape, which does not matter for the prefixes that are compared.
     facts.mountPoints = String(
