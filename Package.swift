@@ -313,7 +313,7 @@ let moduleTable = """
     KubeSchema KubeTypes PlantedBugs Timing
   Sources/Kubernetes/AddressAnnouncement: KubeObject Netlink RawPackets
   Sources/Kubernetes/BootstrapTokens: Bytes KubeObject PKI
-  Sources/Kubernetes/CEL: Bytes KubeObject Regex TimeZones
+  Sources/Kubernetes/CEL: Bytes KubeObject Primitives Regex TimeZones
   Sources/Kubernetes/CELCost: CEL
   Sources/Kubernetes/ComponentConfig: KubeObject KubeTypes
   Sources/Kubernetes/ComponentHost: Bytes ComponentMetrics ControllerRuntime DequeModule HTTP Host
@@ -322,7 +322,7 @@ let moduleTable = """
   Sources/Kubernetes/ComponentMetrics: Metrics Primitives
   Sources/Kubernetes/ControllerRuntime: Bytes DequeModule KubeClient KubeHelpers KubeObject KubeSchema
     KubeTypes Metrics PlantedBugs Primitives Timing
-  Sources/Kubernetes/Cron: KubeObject TimeZones
+  Sources/Kubernetes/Cron: KubeObject Primitives TimeZones
   Sources/Kubernetes/HostNetworking: KubeObject KubeTypes
   Sources/Kubernetes/KubeCEL: CEL KubeObject Regex StringFormats TimeZones
   Sources/Kubernetes/KubeClient: Bytes ComponentConfig DequeModule FailureDetection HTTP Host KubeObject
@@ -341,7 +341,7 @@ let moduleTable = """
   Sources/Kubernetes/ScrapeTargets: KubeClient KubeObject
   Sources/Kubernetes/SelfFencing: Bytes ControllerRuntime HostNetworking KubeHelpers KubeObject KubeTypes
     NodeLiveness Primitives
-  Sources/Kubernetes/StringFormats: KubeObject Regex
+  Sources/Kubernetes/StringFormats: KubeObject Primitives Regex
   Sources/Kubernetes/TimeZones: Host KubeObject Primitives
   Sources/Machine/Addons: Bytes HTTP Host KubeClient KubeObject KubePatch KubeSchema Logging MachineState PKI
     Primitives Programs
@@ -415,7 +415,7 @@ let moduleTable = """
     KubePatch KubeTypes Kubelet KubeletServer Logging MachineIdentity Metrics NIOCore NIOPosix NodeCredentials
     NodeVolumes PluginRegistration PodEnvironment Primitives RemoteCommand Sockets Supervision TLS
   Sources/Node/KubeletServer: ComponentMetrics ContainerStatistics HTTP Host Inotify KubeClient KubeObject
-    KubeTypes Kubelet Logging Metrics NIOCore NIOPosix PKI RemoteCommand SystemPackage TLS Timing
+    KubeTypes Kubelet Logging Metrics NIOCore NIOPosix PKI Primitives RemoteCommand SystemPackage TLS Timing
   Sources/Node/MachineIdentity: Host KubeObject NIOCore Netlink
   Sources/Node/NFTables: KubeObject Netlink
   Sources/Node/NetworkPolicies: CLinux ComponentHost ControllerRuntime Host HostNetworking KubeClient
@@ -472,7 +472,8 @@ let moduleTable = """
     StoreAuthorization StoreConfiguration TLS Timing WriteAheadLog
   Sources/Store/MemberHealth: Bytes
   Sources/Store/MemberTable: Bytes
-  Sources/Store/ObjectStorage: Bytes COpenSSL HTTP Host NIOCore NIOPosix PKI SnapshotFile TLS Timing
+  Sources/Store/ObjectStorage: Bytes COpenSSL HTTP Host NIOCore NIOPosix PKI Primitives SnapshotFile TLS
+    Timing
   Sources/Store/Raft: DequeModule PlantedBugs
   Sources/Store/Reconfiguration: MemberTable PlantedBugs Raft StoreConfiguration
   Sources/Store/SnapshotFile: COpenSSL Host Primitives
@@ -500,7 +501,7 @@ let moduleTable = """
     StoreAdministration SwiftProtobuf
   Sources/Tools/LocalCluster: APICredentials Certificates ClusterControl ComponentHost EtcdClient HTTP Host
     KubeClient KubeMonitor KubeObject LocalMasters LocalNodes MachineState NIOCore NIOPosix NodeSupervisor PKI
-    RoleArguments ScrapeTargets StoreAdministration StoreConfiguration TLS
+    Primitives RoleArguments ScrapeTargets StoreAdministration StoreConfiguration TLS
   Sources/Tools/LocalMasters: ClusterControl Console HTTP Host NIOCore NIOPosix PKI StoreCertificates
     StoreConfiguration Supervision TLS Timing
   Sources/Tools/LocalNodes: CLinux Host Images KubeObject Logging Netlink PKI Primitives StoreConfiguration
@@ -612,7 +613,7 @@ let moduleTable = """
   Tests/Kubernetes/SelfFencingTests: Bytes ControllerRuntime HostNetworking KubeClient KubeObject KubeTypes
     Primitives SelfFencing
   Tests/Kubernetes/StringFormatsTests: StringFormats
-  Tests/Kubernetes/TimeZonesTests: Cron KubeObject TimeZones
+  Tests/Kubernetes/TimeZonesTests: Cron KubeObject Primitives TimeZones
   Tests/Machine/AddonsTests: Addons Bytes HTTP KubeClient KubeObject
   Tests/Machine/DoctorTests: Doctor KubeClient KubeObject MachineMembership MachineState
   Tests/Machine/ImagesTests: Images KubeObject PKI

@@ -1,4 +1,5 @@
 internal import KubeObject
+internal import Primitives
 
 /// The items of a request's query, decoded, in their order.
 package typealias QueryItem = (name: String, value: String)
@@ -46,18 +47,7 @@ package struct RequestQuery {
 
   /// Percent-encodes all but the unreserved characters, and writes a space as `+`.
   package static func escaped(_ text: String) -> String {
-    let digits = Array("0123456789ABCDEF".utf8)
-    var bytes: [UInt8] = []
-    bytes.reserveCapacity(text.utf8.count)
-    for byte in text.utf8 {
-      switch byte {
-      case 0x30...0x39, 0x41...0x5A, 0x61...0x7A, UInt8(ascii: "-"), UInt8(ascii: "_"), UInt8(ascii: "."),
-        UInt8(ascii: "~"):
-        bytes.append(byte)
-      case UInt8(ascii: " "): bytes.append(UInt8(ascii: "+"))
-      default: bytes += [UInt8(ascii: "%"), digits[Int(byte >> 4)], digits[Int(byte & 15)]]
-      }
-    }
-    return String(decoding: bytes, as: UTF8.self)
+    text.utf8.split(separator: UInt8(ascii: " "), omittingEmptySubsequences: false)
+      .map { PercentEncoding.encode($0) }.joined(separator: "+")
   }
 }

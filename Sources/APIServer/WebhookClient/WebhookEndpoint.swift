@@ -2,6 +2,7 @@ internal import Bytes
 internal import HTTP
 package import KubeClient
 package import KubeObject
+internal import Primitives
 
 /// Where a webhook is, how it is verified, and which credentials it gets.
 package struct WebhookEndpoint: Sendable {
@@ -114,10 +115,6 @@ package struct WebhookEndpoint: Sendable {
 
   /// Escapes the bytes that would break a request line.
   private static func escaped(_ path: String) -> String {
-    if path.isEmpty { return "/" }
-    return path.utf8.map { byte -> String in
-      if (0x21...0x7E).contains(byte) { return String(UnicodeScalar(byte)) }
-      return (byte < 16 ? "%0" : "%") + String(byte, radix: 16, uppercase: true)
-    }.joined()
+    path.isEmpty ? "/" : PercentEncoding.encode(path.utf8, keeping: PercentEncoding.isVisible)
   }
 }

@@ -1,4 +1,5 @@
 package import KubeObject
+internal import Primitives
 package import TimeZones
 
 /// A CronJob's schedule: five fields as in cron, a name such as `@daily`, or `@every` and a duration.
@@ -16,8 +17,8 @@ package struct CronSchedule: Sendable {
 
     func matches(day: Int64) -> Bool {
       let date = CivilDate(daysSinceEpoch: day)
-      guard month.contains(date.month) else { return false }
-      let byDate = dayOfMonth.contains(date.day)
+      guard month.contains(Int64(date.month)) else { return false }
+      let byDate = dayOfMonth.contains(Int64(date.day))
       let byWeekday = dayOfWeek.contains(CivilDate.weekday(ofDay: day))
       return dayOfMonth.isWildcard || dayOfWeek.isWildcard ? byDate && byWeekday : byDate || byWeekday
     }

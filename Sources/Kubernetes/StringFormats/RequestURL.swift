@@ -1,4 +1,5 @@
 internal import KubeObject
+internal import Primitives
 
 /// An absolute URL or an absolute path, parsed as Go's `net/url` parses it.
 package struct RequestURL: Equatable, Sendable {
@@ -166,14 +167,6 @@ package struct RequestURL: Equatable, Sendable {
   }
 
   private static func escaped(_ path: [UInt8]) -> String {
-    var result = ""
-    for byte in path {
-      if byte.isLetter || byte.isDigit || pathPunctuation.utf8.contains(byte) {
-        result.unicodeScalars.append(Unicode.Scalar(byte))
-      } else {
-        result += (byte < 16 ? "%0" : "%") + String(byte, radix: 16, uppercase: true)
-      }
-    }
-    return result
+    PercentEncoding.encode(path) { $0.isLetter || $0.isDigit || pathPunctuation.utf8.contains($0) }
   }
 }

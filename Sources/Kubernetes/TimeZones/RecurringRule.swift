@@ -1,3 +1,5 @@
+internal import Primitives
+
 /// A time zone's rule for every year, in the form of POSIX's TZ variable: `CET-1CEST,M3.5.0,M10.5.0/3`
 /// (RFC 8536, section 3.3).
 struct RecurringRule: Sendable {
@@ -8,8 +10,8 @@ struct RecurringRule: Sendable {
     case julian(Int64)
     case zeroBased(Int64)
 
-    func daysSinceEpoch(in year: Int64) -> Int64 {
-      func first(of month: Int64) -> Int64 { CivilDate(year: year, month: month, day: 1).daysSinceEpoch }
+    func daysSinceEpoch(in year: Int) -> Int64 {
+      func first(of month: Int64) -> Int64 { CivilDate(year: year, month: Int(month), day: 1).daysSinceEpoch }
       switch self {
       case .zeroBased(let day): return first(of: 1) + day
       case .julian(let day): return day < 60 ? first(of: 1) + day - 1 : first(of: 3) + day - 60
@@ -26,7 +28,7 @@ struct RecurringRule: Sendable {
     /// Seconds after midnight, by the clock before the change.
     let time: Int64
 
-    func localTime(in year: Int64) -> Int64 { day.daysSinceEpoch(in: year) * CivilDate.secondsPerDay + time }
+    func localTime(in year: Int) -> Int64 { day.daysSinceEpoch(in: year) * CivilDate.secondsPerDay + time }
   }
 
   private let standardOffset: Int64

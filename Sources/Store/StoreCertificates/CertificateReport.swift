@@ -1,5 +1,6 @@
 import Glibc
 import PKI
+import Primitives
 import Reporting
 
 /// What a certificate directory holds after a run, and what the run did.
@@ -25,11 +26,7 @@ package struct CertificateReport: Encodable, Sendable {
       commonName = certificate.subject.commonName
       hosts = certificate.alternativeNames.hosts
       serial = Hex.encode(certificate.serial)
-      var (seconds, parts) = (time_t(certificate.notAfter), tm())
-      var text = [CChar](repeating: 0, count: 32)
-      gmtime_r(&seconds, &parts)
-      let count = strftime(&text, text.count, "%Y-%m-%dT%H:%M:%SZ", &parts)
-      expires = String(decoding: text.prefix(count).map(UInt8.init(truncatingIfNeeded:)), as: UTF8.self)
+      expires = RFC3339.text(seconds: Int64(certificate.notAfter))
     }
   }
 

@@ -13,6 +13,26 @@ import Testing
     }
   }
 
+  @Test func `dates and their text agree with the C library from the year 1000 to 9999`() {
+    for seconds in stride(from: -30_610_224_000, to: 253_402_300_800, by: 59_999_999) {
+      var (time, parts, text) = (seconds, tm(), [UInt8](repeating: 0, count: 32))
+      gmtime_r(&time, &parts)
+      let count = strftime(&text, 32, "%FT%TZ", &parts)
+      let expected = String(decoding: text[..<count], as: UTF8.self)
+
+      #expect(RFC3339.text(seconds: Int64(seconds)) == expected)
+      #expect(RFC3339.parse(expected)?.seconds == Int64(seconds))
+    }
+    #expect(RFC3339.text(seconds: 951_782_400, milliseconds: 6) == "2000-02-29T00:00:00.006Z")
+  }
+
+  @Test func `percent-encoding escapes each byte that is not kept`() {
+    let bytes = "aZ9-._~ /%\né".utf8
+
+    #expect(PercentEncoding.encode(bytes) == "aZ9-._~%20%2F%25%0A%C3%A9")
+    #expect(PercentEncoding.encode(bytes, keeping: PercentEncoding.isVisible) == "aZ9-._~%20/%%0A%C3%A9")
+  }
+
   @Test func `a search of a slice or a range returns one of its own indices`() {
     #expect([0, 0, 5, 6, 7][2...].partitioningIndex { $0 > 5 } == 3)
     #expect((10..<Int.max).partitioningIndex { $0 >= Int.max - 3 } == Int.max - 3)

@@ -1,5 +1,6 @@
 import Cron
 import KubeObject
+import Primitives
 import Testing
 
 @testable import TimeZones
@@ -92,7 +93,7 @@ struct TimeZoneTests {
   func dates() {
     for day in stride(from: Int64(-25_000), to: 60_000, by: 59) {
       let date = CivilDate(daysSinceEpoch: day)
-      let numbers = Timestamp(seconds: day * 86_400).text.prefix(10).split(separator: "-").map { Int64($0) }
+      let numbers = Timestamp(seconds: day * 86_400).text.prefix(10).split(separator: "-").map { Int($0) }
       #expect(numbers == [date.year, date.month, date.day] && date.daysSinceEpoch == day)
     }
   }

@@ -1,12 +1,12 @@
 import Glibc
+import Primitives
 
 /// The current time as text.
 package enum CurrentTime {
   /// UTC with milliseconds, as RFC 3339 has it.
   package static func rfc3339() -> String {
-    let (parts, milliseconds) = parts(using: gmtime_r)
-    return "\(parts.tm_year + 1900)-\(padded(parts.tm_mon + 1))-\(padded(parts.tm_mday))T"
-      + "\(clock(parts, milliseconds))Z"
+    let now = Int(Clocks.realtimeNanoseconds() / 1_000_000)
+    return RFC3339.text(seconds: Int64(now / 1000), milliseconds: now % 1000)
   }
 
   /// The basic format of ISO 8601, such as `20260102T030405.000Z`, which sorts by age.
@@ -14,22 +14,12 @@ package enum CurrentTime {
 
   /// The local time of day, as `12:00:00.000`.
   package static func localTimeOfDay() -> String {
-    let (parts, milliseconds) = parts(using: localtime_r)
-    return clock(parts, milliseconds)
-  }
-
-  private static func parts(
-    using convert: (UnsafePointer<time_t>, UnsafeMutablePointer<tm>) -> UnsafeMutablePointer<tm>?
-  ) -> (tm, milliseconds: Int32) {
     var now = timespec()
     clock_gettime(CLOCK_REALTIME, &now)
     var parts = tm()
-    _ = convert(&now.tv_sec, &parts)
-    return (parts, Int32(now.tv_nsec / 1_000_000))
-  }
-
-  private static func clock(_ parts: tm, _ milliseconds: Int32) -> String {
-    "\(padded(parts.tm_hour)):\(padded(parts.tm_min)):\(padded(parts.tm_sec)).\(padded(milliseconds, to: 3))"
+    localtime_r(&now.tv_sec, &parts)
+    let milliseconds = padded(Int32(now.tv_nsec / 1_000_000), to: 3)
+    return "\(padded(parts.tm_hour)):\(padded(parts.tm_min)):\(padded(parts.tm_sec)).\(milliseconds)"
   }
 
   private static func padded(_ number: Int32, to width: Int = 2) -> String {

@@ -1,4 +1,4 @@
-/// The parser of RFC 3339 times.
+/// Reads and writes RFC 3339 times.
 package enum RFC3339 {
   /// Returns the time since 1970. It takes any offset and any fraction, of which nine digits count.
   package static func parse(_ text: String) -> (seconds: Int64, nanoseconds: Int)? {
@@ -21,18 +21,18 @@ package enum RFC3339 {
     }
     guard let offset = reader.offset(), reader.isAtEnd else { return nil }
     let clock = Int64(hour * 3600 + minute * 60 + second)
-    return (Self.day(year, month, day) * 86_400 + clock - Int64(offset), nanoseconds)
+    let date = CivilDate(year: year, month: month, day: day)
+    return (date.daysSinceEpoch * 86_400 + clock - Int64(offset), nanoseconds)
   }
 
-  /// Days since 1970-01-01, of the proleptic Gregorian calendar. Years begin in March here, so that a leap day is a
-  /// year's last.
-  package static func day(_ year: Int, _ month: Int, _ day: Int) -> Int64 {
-    let shifted = month <= 2 ? year - 1 : year
-    let era = (shifted >= 0 ? shifted : shifted - 399) / 400
-    let yearOfEra = shifted - era * 400
-    let dayOfYear = (153 * (month + (month > 2 ? -3 : 9)) + 2) / 5 + day - 1
-    let dayOfEra = yearOfEra * 365 + yearOfEra / 4 - yearOfEra / 100 + dayOfYear
-    return Int64(era * 146_097 + dayOfEra - 719_468)
+  /// Writes a time since 1970 in UTC, as `2026-01-02T03:04:05Z`, or with `milliseconds` as `2026-01-02T03:04:05.006Z`.
+  package static func text(seconds: Int64, milliseconds: Int? = nil) -> String {
+    let day = CivilDate.day(of: seconds)
+    let (date, clock) = (CivilDate(daysSinceEpoch: day), Int(seconds - day * CivilDate.secondsPerDay))
+    func padded(_ number: Int) -> Substring { String(100 + number).dropFirst() }
+    let fraction = milliseconds.map { ".\(String(1000 + $0).dropFirst())" } ?? ""
+    return "\(date.year)-\(padded(date.month))-\(padded(date.day))T"
+      + "\(padded(clock / 3600)):\(padded(clock / 60 % 60)):\(padded(clock % 60))\(fraction)Z"
   }
 
   private static func days(in month: Int, of year: Int) -> Int {

@@ -1,4 +1,5 @@
 internal import KubeObject
+internal import Primitives
 package import TimeZones
 
 /// The functions that return a part of a timestamp or a duration.
@@ -14,12 +15,12 @@ enum TimeFunctions {
 
     init(_ time: Timestamp, offset: Int64) {
       let seconds = time.seconds + offset
-      day = (seconds < 0 ? seconds - 86_399 : seconds) / 86_400
+      day = CivilDate.day(of: seconds)
       secondOfDay = Int(seconds - day * 86_400)
       nanoseconds = time.nanoseconds
     }
 
-    var date: (year: Int, month: Int, day: Int) { Timestamp.civil(day) }
+    var date: CivilDate { CivilDate(daysSinceEpoch: day) }
   }
 
   static func all(zones: @escaping Zones) -> [Function] {
@@ -42,10 +43,12 @@ enum TimeFunctions {
     return [
       function("getFullYear", "year") { $0.date.year },
       function("getMonth", "month") { $0.date.month - 1 },
-      function("getDayOfYear", "day_of_year") { Int($0.day - Timestamp.day($0.date.year, 1, 1)) },
+      function("getDayOfYear", "day_of_year") {
+        Int($0.day - CivilDate(year: $0.date.year, month: 1, day: 1).daysSinceEpoch)
+      },
       function("getDayOfMonth", "day_of_month") { $0.date.day - 1 },
       function("getDate", "day_of_month_1_based") { $0.date.day },
-      function("getDayOfWeek", "day_of_week") { (Int($0.day % 7) + 11) % 7 },
+      function("getDayOfWeek", "day_of_week") { Int(CivilDate.weekday(ofDay: $0.day)) },
       function("getHours", "hours", unit: 3_600_000_000_000) { $0.secondOfDay / 3600 },
       function("getMinutes", "minutes", unit: 60_000_000_000) { $0.secondOfDay / 60 % 60 },
       function("getSeconds", "seconds", unit: 1_000_000_000) { $0.secondOfDay % 60 },

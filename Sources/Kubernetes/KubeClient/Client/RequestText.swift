@@ -1,23 +1,14 @@
 package import KubeSchema
+internal import Primitives
 
 /// Paths and queries of the API.
 package enum RequestText {
-  private static let digits = Array("0123456789ABCDEF".utf8)
-
-  /// Unreserved characters of RFC 3986.
-  private static func isPlain(_ byte: UInt8) -> Bool {
-    switch byte {
-    case 0x30...0x39, 0x41...0x5A, 0x61...0x7A, 0x2D, 0x2E, 0x5F, 0x7E: true
-    default: false
-    }
-  }
-
   static func encode(_ text: String, keeping kept: StaticString = "", into bytes: inout [UInt8]) {
     for byte in text.utf8 {
-      if isPlain(byte) || kept.withUTF8Buffer({ $0.contains(byte) }) {
+      if PercentEncoding.isUnreserved(byte) || kept.withUTF8Buffer({ $0.contains(byte) }) {
         bytes.append(byte)
       } else {
-        bytes += [UInt8(ascii: "%"), digits[Int(byte >> 4)], digits[Int(byte & 15)]]
+        bytes += PercentEncoding.escape(byte)
       }
     }
   }

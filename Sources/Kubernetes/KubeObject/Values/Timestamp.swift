@@ -47,9 +47,9 @@ package struct Timestamp: Sendable, Hashable, Comparable {
   private func write(_ withFraction: Bool, _ bytes: UnsafeMutableBufferPointer<UInt8>) -> Int {
     // Years 0 to 9999 are what the form can say.
     let seconds = min(max(seconds, -62_167_219_200), 253_402_300_799)
-    let day = seconds >= 0 ? seconds / 86_400 : (seconds - 86_399) / 86_400
+    let day = CivilDate.day(of: seconds)
     let clock = Int(seconds - day * 86_400)
-    let (year, month, dayOfMonth) = Self.civil(day)
+    let date = CivilDate(daysSinceEpoch: day)
     var count = 0
     func put(_ value: Int, _ width: Int, then mark: Unicode.Scalar) {
       var rest = value.magnitude
@@ -60,28 +60,13 @@ package struct Timestamp: Sendable, Hashable, Comparable {
       bytes[count + width] = UInt8(ascii: mark)
       count += width + 1
     }
-    put(year, 4, then: "-")
-    put(month, 2, then: "-")
-    put(dayOfMonth, 2, then: "T")
+    put(date.year, 4, then: "-")
+    put(date.month, 2, then: "-")
+    put(date.day, 2, then: "T")
     put(clock / 3600, 2, then: ":")
     put(clock / 60 % 60, 2, then: ":")
     put(clock % 60, 2, then: withFraction ? "." : "Z")
     if withFraction { put(nanoseconds / 1000, 6, then: "Z") }
     return count
-  }
-
-  /// Days since 1970-01-01.
-  package static func day(_ year: Int, _ month: Int, _ day: Int) -> Int64 { RFC3339.day(year, month, day) }
-
-  /// The date of a day, counted from 1970-01-01.
-  package static func civil(_ day: Int64) -> (year: Int, month: Int, day: Int) {
-    let shifted = Int(day) + 719_468
-    let era = (shifted >= 0 ? shifted : shifted - 146_096) / 146_097
-    let dayOfEra = shifted - era * 146_097
-    let yearOfEra = (dayOfEra - dayOfEra / 1460 + dayOfEra / 36_524 - dayOfEra / 146_096) / 365
-    let dayOfYear = dayOfEra - (365 * yearOfEra + yearOfEra / 4 - yearOfEra / 100)
-    let part = (5 * dayOfYear + 2) / 153
-    let month = part < 10 ? part + 3 : part - 9
-    return (yearOfEra + era * 400 + (month <= 2 ? 1 : 0), month, dayOfYear - (153 * part + 2) / 5 + 1)
   }
 }

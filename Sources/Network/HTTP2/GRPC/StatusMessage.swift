@@ -1,3 +1,5 @@
+internal import Primitives
+
 /// `grpc-message`: percent-encoded UTF-8 (gRPC over HTTP2, "Responses").
 enum StatusMessage {
   static func encode(_ message: String) -> String {
@@ -5,17 +7,7 @@ enum StatusMessage {
     // A field value can't start or end with a space (RFC 9113 §8.2.1).
     let edgeSpace = message.utf8.first == 0x20 || message.utf8.last == 0x20
     if !edgeSpace, message.utf8.allSatisfy(isPlain) { return message }
-    let hex = Array("0123456789ABCDEF".utf8)
-    var encoded: [UInt8] = []
-    encoded.reserveCapacity(message.utf8.count + 16)
-    for byte in message.utf8 {
-      if isPlain(byte), !(edgeSpace && byte == 0x20) {
-        encoded.append(byte)
-      } else {
-        encoded += [UInt8(ascii: "%"), hex[Int(byte >> 4)], hex[Int(byte & 15)]]
-      }
-    }
-    return String(decoding: encoded, as: UTF8.self)
+    return PercentEncoding.encode(message.utf8) { isPlain($0) && !(edgeSpace && $0 == 0x20) }
   }
 
   /// Never fails: what isn't an escape stands for itself.

@@ -13,14 +13,9 @@ package struct ProbeURL: Equatable, Sendable, CustomStringConvertible {
     self.isSecure = isSecure
     self.host = host
     self.port = port
-    var encoded = path.utf8.first == UInt8(ascii: "/") ? "" : "/"
-    for byte in path.utf8.prefix(while: { $0 != UInt8(ascii: "#") }) {
-      let isPlain = (33...126).contains(byte)
-      encoded +=
-        isPlain
-        ? String(UnicodeScalar(byte)) : (byte < 16 ? "%0" : "%") + String(byte, radix: 16, uppercase: true)
-    }
-    self.path = encoded
+    let target = path.utf8.prefix { $0 != UInt8(ascii: "#") }
+    let slash = target.first == UInt8(ascii: "/") ? "" : "/"
+    self.path = slash + PercentEncoding.encode(target, keeping: PercentEncoding.isVisible)
   }
 
   package var description: String {

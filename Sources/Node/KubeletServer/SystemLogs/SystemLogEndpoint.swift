@@ -1,5 +1,6 @@
 internal import HTTP
 internal import NIOPosix
+internal import Primitives
 
 /// `/logs`: the files and directories of the node's own logs.
 struct SystemLogEndpoint: Sendable {
@@ -72,13 +73,7 @@ struct SystemLogEndpoint: Sendable {
     return Array((page + "</pre>\n").utf8)
   }
 
-  private static func inURL(_ name: String) -> String {
-    name.utf8.map { byte in
-      let character = Character(Unicode.Scalar(byte))
-      let isPlain = byte < 128 && (character.isLetter || character.isNumber || "-._~".utf8.contains(byte))
-      return isPlain ? String(character) : (byte < 16 ? "%0" : "%") + String(byte, radix: 16, uppercase: true)
-    }.joined()
-  }
+  private static func inURL(_ name: String) -> String { PercentEncoding.encode(name.utf8) }
 
   private static func inHTML(_ name: String) -> String {
     name.unicodeScalars.map { "<>&\"'".unicodeScalars.contains($0) ? "&#\($0.value);" : String($0) }.joined()

@@ -1,4 +1,4 @@
-internal import Glibc
+internal import Primitives
 
 /// A time of day on a date, to the millisecond.
 package struct Moment: Hashable, Comparable, Sendable, Encodable, CustomStringConvertible {
@@ -15,11 +15,7 @@ package struct Moment: Hashable, Comparable, Sendable, Encodable, CustomStringCo
   }
 
   package var description: String {
-    var (seconds, parts) = (time_t(milliseconds / 1000), tm())
-    gmtime_r(&seconds, &parts)
-    func two(_ number: Int32) -> Substring { String(100 + number).dropFirst() }
-    return "\(parts.tm_year + 1900)-\(two(parts.tm_mon + 1))-\(two(parts.tm_mday))T\(two(parts.tm_hour)):"
-      + "\(two(parts.tm_min)):\(two(parts.tm_sec)).\(String(1000 + milliseconds % 1000).dropFirst())Z"
+    RFC3339.text(seconds: milliseconds / 1000, milliseconds: Int(milliseconds % 1000))
   }
 
   package func encode(to encoder: any Encoder) throws { try description.encode(to: encoder) }

@@ -117,10 +117,11 @@ struct MomentText {
     let zone = (shift + [0]).prefix(2).map(Self.padded).joined(separator: ":")
     let text = "\(year)-\(Self.padded(month))-\(Self.padded(day))T\(timeOfDay)\(offset.prefix(1))\(zone)"
     guard shift.count < 3 || shift[2] == 0, let time = RFC3339.parse(text), time.seconds >= 0,
-      time.seconds < RFC3339.day(10000, 1, 1) * 86400
+      time.seconds < CivilDate(year: 10000, month: 1, day: 1).daysSinceEpoch * 86400
     else { return nil }
+    let date = CivilDate(year: year, month: month, day: day)
     // A weekday that does not fit shows a mistake in the date.
-    if let weekday = fields[.weekday], weekday != Self.weekdays[Int(RFC3339.day(year, month, day) + 7) % 7] {
+    if let weekday = fields[.weekday], weekday != Self.weekdays[Int(date.daysSinceEpoch + 7) % 7] {
       return nil
     }
     return time.seconds * 1000 + Int64(time.nanoseconds / 1_000_000)

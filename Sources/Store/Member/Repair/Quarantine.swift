@@ -2,6 +2,7 @@ internal import Failpoints
 internal import Host
 internal import Keyspace
 internal import Logging
+internal import Primitives
 internal import Raft
 internal import WriteAheadLog
 
@@ -175,12 +176,7 @@ package enum Quarantine {
 
   /// UTC, as `20260131T120000Z`: it sorts, and no shell needs it quoted.
   private static func timestamp(_ seconds: UInt64) -> String {
-    var time = time_t(truncatingIfNeeded: seconds & 0xFF_FFFF_FFFF)
-    var parts = tm()
-    gmtime_r(&time, &parts)
-    func padded(_ number: Int32) -> String { number < 10 ? "0\(number)" : "\(number)" }
-    let date = "\(parts.tm_year + 1900)\(padded(parts.tm_mon + 1))\(padded(parts.tm_mday))"
-    return "\(date)T\(padded(parts.tm_hour))\(padded(parts.tm_min))\(padded(parts.tm_sec))Z"
+    RFC3339.text(seconds: Int64(seconds & 0xFF_FFFF_FFFF)).filter { $0 != "-" && $0 != ":" }
   }
 }
 

@@ -1,4 +1,5 @@
 internal import PKI
+internal import Primitives
 
 /// AWS Signature Version 4. It covers the SHA-256 of the body.
 struct S3Signer: Sendable {
@@ -33,12 +34,5 @@ struct S3Signer: Sendable {
     return (query.isEmpty ? path : path + "?" + query, headers + [("authorization", authorization)])
   }
 
-  private static let unreserved = Set(
-    "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~".utf8)
-
-  static func escaped(_ text: some StringProtocol) -> String {
-    text.utf8.map {
-      unreserved.contains($0) ? String(UnicodeScalar($0)) : "%" + Hex.encode([$0]).uppercased()
-    }.joined()
-  }
+  static func escaped(_ text: some StringProtocol) -> String { PercentEncoding.encode(text.utf8) }
 }

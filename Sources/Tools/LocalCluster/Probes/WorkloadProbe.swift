@@ -1,6 +1,7 @@
 import ComponentHost
 import KubeClient
 import KubeObject
+import Primitives
 import StoreAdministration
 import StoreConfiguration
 
@@ -82,7 +83,7 @@ struct WorkloadProbe {
   private func list(_ path: String, _ visit: (JSONValue) -> Void) async throws {
     var token = ""
     repeat {
-      let escaped = token.utf8.map { "%" + ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
+      let escaped = PercentEncoding.encode(token.utf8)
       let page = try await probe.object("\(path)?limit=200&continue=\(escaped)", from: address)
       page.array(at: "items").forEach(visit)
       token = page.string(at: "metadata", "continue")
