@@ -1,3 +1,4 @@
+internal import HostNetworking
 internal import KubeObject
 
 /// Finds the node that has an address, or a pod range around it, in time that does not grow with the cluster.
@@ -71,10 +72,10 @@ struct NodeAddressIndex: Sendable {
 
   private static func entry(of node: JSONValue) -> Entry? {
     // Nothing is sent to a simulated node, and those of different processes may have the same address.
-    guard node.labels["tern.dev/simulated"]?.string != "true" else { return nil }
+    guard node.labels[WellKnownKey.simulated]?.string != "true" else { return nil }
     var entry = Entry(
       ranges: node.strings(at: "spec", "podCIDRs").compactMap { CIDR($0) },
-      usesRanges: node.annotations["tern.dev/configured-pod-cidrs"] != nil)
+      usesRanges: node.annotations[NodeNetworkKey.configuredRanges] != nil)
     // A new machine often inherits the address of one whose Node still exists.
     guard node.holds("Ready") else { return entry }
     // Nodes behind one NAT share their external address.

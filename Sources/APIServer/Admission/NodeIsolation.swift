@@ -12,10 +12,9 @@ struct NodeIsolation {
   /// Controllers delete a Node by the first, and order the allocation of pod ranges by the second. The third restarts
   /// the machine, and whoever has a node's token can get the credentials of a master's Node. The fourth starts fencing.
   private static let reservedAnnotations = [
-    "tern.dev/machine-state", "tern.dev/pod-cidr-fence", "tern.dev/restart-request", FencingKey.request,
+    WellKnownKey.machineState, WellKnownKey.podCIDRFence, "tern.dev/restart-request", FencingKey.request,
   ]
   /// Upgrades, the doctor and the rotation of the CAs leave out a Node with it.
-  private static let simulatedLabel = "tern.dev/simulated"
   /// A cloud controller manager copies these addresses into the status.
   private static let providedAddresses = "alpha.kubernetes.io/provided-node-ip"
   private static let serviceRanges = GroupResource(group: "networking.k8s.io", resource: "servicecidrs")
@@ -103,8 +102,8 @@ struct NodeIsolation {
     if let key = reservedAnnotations.first(where: { new.annotations[$0] != old.annotations[$0] }) {
       return "modify the annotation \(key)"
     }
-    if let value = new.labels[simulatedLabel], value != old.labels[simulatedLabel] {
-      return "set the label \(simulatedLabel)"
+    if let value = new.labels[WellKnownKey.simulated], value != old.labels[WellKnownKey.simulated] {
+      return "set the label \(WellKnownKey.simulated)"
     }
     if new.labels[NodeSilence.label] != old.labels[NodeSilence.label] {
       return "modify the label \(NodeSilence.label)"

@@ -1,3 +1,4 @@
+internal import HostNetworking
 internal import KubeAccess
 internal import KubeObject
 internal import KubeSchema
@@ -13,8 +14,8 @@ struct PolicyCoverage: Sendable {
     others.remove(name)
     guard let node else { return }
     // A node that has changed to another network plugin loses only the second annotation.
-    if node.annotations["tern.dev/network-policies"] == "enforced",
-      node.annotations["tern.dev/configured-pod-cidrs"] != nil
+    if node.annotations[NodeNetworkKey.policies] == "enforced",
+      node.annotations[NodeNetworkKey.configuredRanges] != nil
     {
       enforcing.insert(name)
     } else {

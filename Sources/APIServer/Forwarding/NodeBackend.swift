@@ -6,7 +6,7 @@ extension Backend {
   package static func kubelet(of node: JSONValue, _ options: ForwardingOptions, trust: Trust = .kubelet)
     async throws(APIStatus) -> Backend
   {
-    guard node.labels["tern.dev/simulated"]?.string != "true" else {
+    guard node.labels[WellKnownKey.simulated]?.string != "true" else {
       throw .badRequest(
         "node \(node.name) is simulated: no container runs there, so its pods have no logs, and nothing can "
           + "be executed in them or forwarded to them")

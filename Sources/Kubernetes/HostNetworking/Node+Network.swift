@@ -24,8 +24,6 @@ package enum NodeNetworkKey {
 }
 
 extension Node {
-  package var isReady: Bool { status.conditions.contains { $0.type == "Ready" && $0.status == .true } }
-
   /// Whether its Lease has expired.
   package var isUnreachable: Bool {
     status.conditions.contains { $0.type == "Ready" && $0.status == .unknown }

@@ -17,7 +17,7 @@ package struct ClusterBackup: Sendable {
   /// the next two are written anew, and the rest let the archive go on.
   /// A test refuses a key under /tern/ that is neither here nor dropped.
   static let keptKeys = [
-    "/tern/cluster/cas", SettingsStore.key, LastBackup.key, ArchiveRecords.lineageKey, ArchiveStatus.key,
+    SharedKeys.caRecordKey, SettingsStore.key, LastBackup.key, ArchiveRecords.lineageKey, ArchiveStatus.key,
     BackupSchedule.key,
   ]
   /// What belonged to the lost machines or to an operation that they had begun: the holder of the floating address,

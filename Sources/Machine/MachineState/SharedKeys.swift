@@ -11,6 +11,8 @@ package struct SharedKeys: Sendable, Equatable {
   /// Relative to `MachineLayout.stateDirectory`.
   package static let required = SharedFiles.requiredKeys
   package static let optional = SharedFiles.optionalKeys
+  /// The key in the store through which the masters share their CAs.
+  package static let caRecordKey = "/tern/cluster/cas"
 
   package private(set) var files: [String: [UInt8]] = [:]
 

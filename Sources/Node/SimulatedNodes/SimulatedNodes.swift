@@ -13,7 +13,7 @@ internal import Timing
 /// suspended would.
 package struct SimulatedNodes: Component {
   /// The label that all simulated nodes have, with the value `true`.
-  package static let label = "tern.dev/simulated"
+  package static let label = WellKnownKey.simulated
 
   private enum Task: Sendable {
     case kubelet(node: Int, KubeletTask)

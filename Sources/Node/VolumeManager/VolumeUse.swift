@@ -47,7 +47,7 @@ package struct VolumeUse: Sendable {
     self.pod = pod
     self.isReadOnly = isReadOnly || spec.nfs?.readOnly == true
     (self.claim, mountOptions) = (claim, spec.mountOptions)
-    canGrow = volume.annotations[VolumeAnnotation.provisionedBy] != "tern.dev/local-path"
+    canGrow = volume.annotations[VolumeAnnotation.provisionedBy] != WellKnownKey.localPathProvisioner
     if !spec.accessModes.isEmpty { accessModes = spec.accessModes }
   }
 

@@ -28,7 +28,7 @@ struct IdentityLease: Sendable {
       ]
     lease.set("metadata", "labels", "apiserver.kubernetes.io/identity", to: "kube-apiserver")
     lease.set("metadata", "labels", "kubernetes.io/hostname", to: .string(host))
-    lease.set("metadata", "annotations", "tern.dev/serving-names", to: .string(names.joined(separator: ",")))
+    lease.set("metadata", "annotations", WellKnownKey.servingNames, to: .string(names.joined(separator: ",")))
     lease.set("spec", "holderIdentity", to: .string(holder))
     lease.set("spec", "leaseDurationSeconds", to: 3600)
     lease.set("spec", "renewTime", to: .string(now.microText))

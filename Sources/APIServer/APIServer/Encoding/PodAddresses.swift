@@ -5,7 +5,7 @@ internal import KubeObject
 ///
 /// The numbers are those of the fields in Kubernetes' `generated.proto`.
 enum PodAddresses {
-  static let parameter = "tern.dev/onlyAddresses"
+  static let parameter = WellKnownParameter.onlyAddresses
   static let subresource = "addresses"
 
   /// Returns the reduced pod in protobuf.

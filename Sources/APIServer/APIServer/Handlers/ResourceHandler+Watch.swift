@@ -24,7 +24,7 @@ extension ResourceHandler {
     let options = try ListOptions(call.query, isWatch: true)
     var format = try call.format(offer(.many, isWatch: true))
     // They are often half of an object, and Tern's components do not read them.
-    format.omitsManagedFields = call.query["tern.dev/noManagedFields"] == "true"
+    format.omitsManagedFields = call.query[WellKnownParameter.noManagedFields] == "true"
     var scope = scope(call.info)
     scope.name = ""
     var cacheScope = try cacheScope(scope, options)
@@ -47,7 +47,7 @@ extension ResourceHandler {
     let events = CachedEvents(EventWriter(writer))
     var headers = Responses.headers(format.contentType(stream: true))
     // Tern's components ask for this to learn when their caches are current, which otherwise takes a relist.
-    if call.query["tern.dev/catchUp"] == "true", options.sendsBookmarks, case .after = request.start {
+    if call.query[WellKnownParameter.catchUp] == "true", options.sendsBookmarks, case .after = request.start {
       request.reportsCatchUp = true
       headers["tern-catch-up"] = "true"
     }

@@ -7,7 +7,7 @@ internal import WatchCache
 /// Selects by the name of a node, which the watch cache has at hand for each pod, so that no object is decoded.
 enum NodeFilter {
   private static let path = "spec.nodeName"
-  private static let parameter = "tern.dev/nodeRange"
+  private static let parameter = WellKnownParameter.nodeRange
 
   /// Takes the requirements on the node out of a selector of pods.
   static func move(from selector: inout FieldSelector, to scope: inout CacheScope) {

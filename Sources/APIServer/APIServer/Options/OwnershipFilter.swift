@@ -15,7 +15,7 @@ struct OwnershipFilter: Sendable {
 
   /// nil where it isn't asked for, and for custom resources, whose text would have to be read whole.
   init?(_ served: ServedResource, _ query: QueryItems) {
-    guard query["tern.dev/onlyOwnership"] == "true", case .builtIn(let type) = served.shape else {
+    guard query[WellKnownParameter.onlyOwnership] == "true", case .builtIn(let type) = served.shape else {
       return nil
     }
     kind = served.storedAs

@@ -177,7 +177,6 @@ extension Pod {
 
 extension Node {
   fileprivate var isOutOfService: Bool {
-    spec.taints.contains { $0.key == "node.kubernetes.io/out-of-service" }
-      && !status.conditions.contains { $0.type == "Ready" && $0.status == .true }
+    spec.taints.contains { $0.key == "node.kubernetes.io/out-of-service" } && !isReady
   }
 }

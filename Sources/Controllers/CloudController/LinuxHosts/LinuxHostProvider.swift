@@ -9,7 +9,7 @@ package struct LinuxHostProvider: CloudProvider {
   /// The kubelet's `--node-ip`.
   static let providedAddresses = "alpha.kubernetes.io/provided-node-ip"
   /// `shut-down` or `removed`, from whoever manages the machines. Silence alone proves neither.
-  static let machineState = "tern.dev/machine-state"
+  static let machineState = WellKnownKey.machineState
 
   private let pool: AddressPool
   private let usesNodeAddresses: Bool

@@ -108,7 +108,7 @@ struct KubeletServingApprover: Reconciler {
   private static func serverNames(in body: JSONValue) -> [String] {
     let leases = body.array(at: "items").map(Lease.init)
     return leases.flatMap {
-      ($0.annotations["tern.dev/serving-names"] ?? "").split(separator: ",").map(String.init)
+      ($0.annotations[WellKnownKey.servingNames] ?? "").split(separator: ",").map(String.init)
     }
       + leases.compactMap { $0.labels["kubernetes.io/hostname"] }
       + Endpoints(body).subsets.flatMap { $0.addresses.map(\.ip) }

@@ -13,7 +13,7 @@ struct ZoneShares: Sendable {
       let labels = node.labels
       guard labels[WellKnownKey.controlPlane] == nil,
         labels["node-role.kubernetes.io/master"] == nil,
-        node.status.conditions.first(where: { $0.type == "Ready" })?.status == .true
+        node.readyCondition?.status == .true
       else { return nil }
       zone = node.zone
       milliCPU = Double(node.status.allocatable["cpu"]?.milliValue ?? 0)

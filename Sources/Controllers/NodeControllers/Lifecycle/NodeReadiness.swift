@@ -21,8 +21,6 @@ enum NodeReadiness: Sendable {
 }
 
 extension Node {
-  var readyCondition: NodeCondition? { status.conditions.first { $0.type == "Ready" } }
-
   /// Identifies the node's zone. Zones of different regions may have the same name.
   var zoneKey: String {
     let labels = labels

@@ -12,7 +12,7 @@ internal import PlantedBugs
 /// chooses anything.
 struct NodeIPAMController: Reconciler {
   /// Written only to change the resource version, and removed when the node gets its CIDRs.
-  static let fenceAnnotation = "tern.dev/pod-cidr-fence"
+  static let fenceAnnotation = WellKnownKey.podCIDRFence
   /// Queued after the cached nodes have been replayed. No node has this name.
   static let startKey = ObjectKey(name: "/start")
 

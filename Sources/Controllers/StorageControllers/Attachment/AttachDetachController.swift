@@ -185,8 +185,7 @@ struct AttachDetachController: Reconciler {
   private func mayForceDetach(from node: Node, after time: Duration) -> Bool {
     // With this taint an administrator vouches that the node is shut down (KEP-2268).
     if node.spec.taints.contains(where: { $0.key == "node.kubernetes.io/out-of-service" }) { return true }
-    let isReady = node.status.conditions.contains { $0.type == "Ready" && $0.status == .true }
-    return !isReady && !settings.disableForceDetachOnTimeout && time >= Self.unmountTimeout
+    return !node.isReady && !settings.disableForceDetachOnTimeout && time >= Self.unmountTimeout
   }
 }
 

@@ -7,7 +7,7 @@ internal import KubeTypes
 /// when the volume is released. A key is the name of a volume, which need not exist yet, or stands for the class
 /// or for the queue of a node.
 struct LocalPathProvisioner: Reconciler {
-  static let provisioner = "tern.dev/local-path"
+  static let provisioner = WellKnownKey.localPathProvisioner
   static let nodeAnnotation = "tern.dev/local-path-node"
   /// Keeps a volume that is deleted before its claim until its data is gone (KEP-2644).
   static let finalizer = ProtectionFinalizer(name: "external-provisioner.volume.kubernetes.io/finalizer")

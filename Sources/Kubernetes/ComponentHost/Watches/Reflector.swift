@@ -94,8 +94,8 @@ final class Reflector: @unchecked Sendable {
     options.allowsBookmarks = true
     options.timeoutSeconds = state.watchTimeoutSeconds()
     let query =
-      [("watch", "true"), ("tern.dev/noManagedFields", "true")] + options.query
-      + (catchesUp ? [("tern.dev/catchUp", "true")] : [])
+      [("watch", "true"), (WellKnownParameter.noManagedFields, "true")] + options.query
+      + (catchesUp ? [(WellKnownParameter.catchUp, "true")] : [])
     isWatching = true
     let stream = try await client.counting("GET", isWatch: true) { () async throws(APIStatus) in
       (200, try await client.stream(path, query: query, accept: accept(isList: false)))

@@ -39,9 +39,9 @@ package struct ListOptions: Sendable, Equatable {
     if !continuation.isEmpty { query.append(("continue", continuation)) }
     if let timeoutSeconds { query.append(("timeoutSeconds", String(timeoutSeconds))) }
     if allowsBookmarks { query.append(("allowWatchBookmarks", "true")) }
-    if onlyOwnership { query.append(("tern.dev/onlyOwnership", "true")) }
-    if onlyAddresses { query.append(("tern.dev/onlyAddresses", "true")) }
-    if !nodeRange.isEmpty { query.append(("tern.dev/nodeRange", nodeRange.joined(separator: ","))) }
+    if onlyOwnership { query.append((WellKnownParameter.onlyOwnership, "true")) }
+    if onlyAddresses { query.append((WellKnownParameter.onlyAddresses, "true")) }
+    if !nodeRange.isEmpty { query.append((WellKnownParameter.nodeRange, nodeRange.joined(separator: ","))) }
     return query
   }
 }

@@ -12,7 +12,7 @@ package enum LocalPathPod {
 
   package static let namespace = "kube-system"
   /// Its value is the volume's name.
-  package static let label = "tern.dev/local-path-volume"
+  package static let label = WellKnownKey.localPathVolume
 
   /// Nil for any other pod.
   package static func job(of pod: Pod) -> Job? {

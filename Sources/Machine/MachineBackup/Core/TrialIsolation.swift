@@ -36,7 +36,7 @@ enum TrialIsolation {
       "configmaps/kube-public/cluster-info",
       "configmaps/kube-system/extension-apiserver-authentication", "secrets/kube-system/bootstrap-token-",
     ]
-    return ["/tern/cluster/cas", ArchiveRecords.lineageKey, ArchiveStatus.key]
+    return [SharedKeys.caRecordKey, ArchiveRecords.lineageKey, ArchiveStatus.key]
       + objects.map { "\(prefix)/\($0)" }
   }
 
@@ -73,7 +73,7 @@ enum TrialIsolation {
     let constraints: JSONValue = [
       "matchPolicy": "Equivalent", "resourceRules": [rule], "namespaceSelector": lacking(label),
       // The helper pods of the class local-path touch only their own machine.
-      "objectSelector": lacking("tern.dev/local-path-volume"),
+      "objectSelector": lacking(WellKnownKey.localPathVolume),
     ]
     let policy: JSONValue = [
       "failurePolicy": "Fail", "matchConstraints": constraints,

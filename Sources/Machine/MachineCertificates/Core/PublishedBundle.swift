@@ -95,10 +95,7 @@ struct PublishedBundle: Sendable {
         let file = state.dropFirst(digest.count + Self.exception.count)
         let text = "a pod on node \(node.name) with the previous bundle in \(quoted(file))"
         // Without its kubelet, no pod there gets the bundle.
-        let isReady = node.array(at: "status", "conditions").contains {
-          $0["type"] == "Ready" && $0["status"] == "True"
-        }
-        if isReady { late.optional.append(text) } else { late.required.append(text) }
+        if node.holds("Ready") { late.optional.append(text) } else { late.required.append(text) }
       } else if state != digest {
         let reason = state.isEmpty || state.hasPrefix("sha256:") ? "" : " " + quoted(state)
         late.required.append("node \(node.name)\(reason)")

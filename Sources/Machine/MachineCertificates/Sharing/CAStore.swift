@@ -10,7 +10,7 @@ internal import PKI
 ///
 /// The record is sealed with cluster.key, which only the masters' disks have, so a snapshot reveals no key.
 struct CAStore: Sendable {
-  private static let key = Data("/tern/cluster/cas".utf8)
+  private static let key = Data(SharedKeys.caRecordKey.utf8)
   /// It stands before the nonce and the ciphertext, and AES-GCM authenticates it.
   private static let header = Array("tern-cas 1\n".utf8)
 

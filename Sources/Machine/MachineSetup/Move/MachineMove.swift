@@ -291,7 +291,7 @@ package struct MachineMove: Sendable {
       if let missing = configuration.addresses.first(where: { !reported.contains($0) }) {
         throw CommandFailure("its Node does not have \(missing.text), which may still be another Node's")
       }
-      let ready = node.status.conditions.first { $0.type == "Ready" }
+      let ready = node.readyCondition
       guard ready?.status == .true else { throw CommandFailure(ready?.message ?? "it has no status yet") }
     }
   }

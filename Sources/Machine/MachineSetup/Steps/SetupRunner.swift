@@ -343,7 +343,7 @@ struct SetupRunner {
     let path = RequestText.path(.nodes, namespace: "", name: machine.configuration.name)
     let (isReady, taints) = try await Retry.run("the node") { [machine] in
       let node = Node(try await machine.withAPI { try await $0.raw("GET", path).json() })
-      let ready = node.status.conditions.first { $0.type == "Ready" }
+      let ready = node.readyCondition
       // Another plugin can only be installed once the cluster exists.
       guard ready?.status == .true || (ready?.status == .false && node.networkReport?.mode == .external)
       else {

@@ -139,9 +139,8 @@ struct StoreJoin {
     let own = admission.own
     let path = RequestText.path(.nodes, namespace: "", name: own.name)
     let found = try? await machine.withAPI(on: masters) { try await $0.raw("GET", path).json() }
-    guard let status = found.map({ Node($0).status }),
-      status.conditions.contains(where: { $0.type == "Ready" && $0.status == .true }),
-      !status.addresses.contains(where: { $0.address == own.address.text })
+    guard let node = found.map({ Node($0) }), node.isReady,
+      !node.status.addresses.contains(where: { $0.address == own.address.text })
     else { return }
     throw Refusal(
       reason:

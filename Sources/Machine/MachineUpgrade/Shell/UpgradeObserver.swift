@@ -72,6 +72,6 @@ package struct UpgradeObserver: Sendable {
   private static func observation(of node: JSONValue) -> UpgradeFacts {
     UpgradeFacts(
       name: node.name, report: UpgradeAnnotations(node: node),
-      isReady: Node(node).status.conditions.contains { $0.type == "Ready" && $0.status == .true })
+      isReady: Node(node).isReady)
   }
 }

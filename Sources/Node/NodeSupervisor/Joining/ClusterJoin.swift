@@ -94,9 +94,7 @@ package struct ClusterJoin: Sendable {
 
   private static func checkIsFree(_ name: String, _ client: KubeClient) async throws {
     let node = try await client.get(Node.self, ObjectKey(namespace: "", name: name))
-    guard node?.status.conditions.contains(where: { $0.type == "Ready" && $0.status == .true }) == true else {
-      return
-    }
+    guard node?.isReady == true else { return }
     throw CommandFailure(
       "the cluster has a ready node named \(name). Choose another name with --hostname-override, or delete that Node."
     )

@@ -8,7 +8,7 @@ package enum NodeComponent: String, CaseIterable, Sendable {
 
 /// Which components a node runs, and what they are told.
 package struct NodePlan: Sendable {
-  package static let dnsLabel = "tern.dev/dns-port=1053"
+  package static let dnsLabel = NodeNetworkKey.dnsPort + "=1053"
 
   package var components = NodeComponent.allCases
   package var kubeconfig = ""

@@ -17,7 +17,7 @@ struct NodeRecord: Sendable {
   private let digits: Int
 
   init(_ node: Node) {
-    let ready = node.status.conditions.first { $0.type == "Ready" }
+    let ready = node.readyCondition
     name = node.name.cut(to: TextLimit.name)
     isReady = ready?.status == ConditionStatus.true
     isUnschedulable = node.spec.unschedulable

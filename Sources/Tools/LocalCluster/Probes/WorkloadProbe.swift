@@ -53,7 +53,7 @@ struct WorkloadProbe {
     try await list("/api/v1/nodes") { node in
       var row = StatusReport.Node(
         name: node.name, ready: node.holds("Ready"),
-        simulated: node.labels["tern.dev/simulated"]?.string == "true", pods: 0)
+        simulated: node.labels[WellKnownKey.simulated]?.string == "true", pods: 0)
       row.runtime = node.optionalString(at: "status", "nodeInfo", "containerRuntimeVersion")
       row.address = node.array(at: "status", "addresses").first { $0.string(at: "type") == "InternalIP" }?
         .string(at: "address")
