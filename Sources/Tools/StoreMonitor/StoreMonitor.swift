@@ -40,13 +40,13 @@ package final class StoreMonitor: Sendable {
 
   /// Polls until the task is cancelled. Until `isWatched` holds, it polls only often enough for a coarse chart.
   package func run(isWatched: () -> Bool = { true }) async {
-    var probes: [String: MemberProbe] = [:]
+    var probes: [String: MemberSampler] = [:]
     await withDiscardingTaskGroup { polls in
       var round = 0
       while !Task.isCancelled {
         let (idle, wanted, hasList) = startRound()
         for (name, endpoint) in idle {
-          let probe = probes[name] ?? MemberProbe(access.to([endpoint]), timeoutSeconds: timeoutSeconds)
+          let probe = probes[name] ?? MemberSampler(access.to([endpoint]), timeoutSeconds: timeoutSeconds)
           probes[name] = probe
           let listsMembers = !hasList || round.isMultiple(of: Self.roundsPerList)
           polls.addTask { await self.poll(name, probe, listsMembers: listsMembers) }
@@ -94,12 +94,12 @@ package final class StoreMonitor: Sendable {
     }
   }
 
-  private func poll(_ name: String, _ probe: MemberProbe, listsMembers: Bool) async {
+  private func poll(_ name: String, _ probe: MemberSampler, listsMembers: Bool) async {
     do throws(CallFailure) {
       let outcome = try await ask(name, probe, listsMembers: listsMembers)
       state.withLock { $0.model.record(outcome, from: name) }
     } catch {
-      state.withLock { $0.model.record(.failure(MemberProbe.problem(error)), from: name) }
+      state.withLock { $0.model.record(.failure(MemberSampler.problem(error)), from: name) }
       if error.status.code == .invalidArgument, access.credentials != nil {
         try? await Task.sleep(for: Self.pauseAfterRefusal)
       }
@@ -107,7 +107,7 @@ package final class StoreMonitor: Sendable {
     state.withLock { _ = $0.busy.remove(name) }
   }
 
-  private func ask(_ name: String, _ probe: MemberProbe, listsMembers: Bool)
+  private func ask(_ name: String, _ probe: MemberSampler, listsMembers: Bool)
     async throws(CallFailure) -> Result<MemberSample, Problem>
   {
     let isSeed = state.withLock { $0.model.seeds.contains(name) }

@@ -7,7 +7,7 @@ import Testing
 struct OverviewTests {
   private func running(
     isLeader: Bool = false, hasLeader: Bool = true, term: Int = 1, applied: Int = 10
-  ) -> (state: ServerProcess.State, sample: MemberSample?) {
+  ) -> (state: ServerProcess.State, sample: MetricsSample?) {
     let page = """
       etcd_server_is_leader \(isLeader ? 1 : 0)
       etcd_server_has_leader \(hasLeader ? 1 : 0)
@@ -15,7 +15,7 @@ struct OverviewTests {
       etcd_server_proposals_committed_total \(applied)
       etcd_server_proposals_applied_total \(applied)
       """
-    return (.running(1), MemberSample(time: 0, isHealthy: hasLeader, metrics: PrometheusText(page)))
+    return (.running(1), MetricsSample(time: 0, isHealthy: hasLeader, metrics: PrometheusText(page)))
   }
 
   private let twoMembers = Overview(members: [("a", "host:1"), ("b", "host:2")])
@@ -49,7 +49,7 @@ struct OverviewTests {
   @Test("given an election between a member's metrics and its health, then it is not yet counted as serving")
   func electionWithinSample() {
     var overview = twoMembers
-    let sample = MemberSample(time: 0, isHealthy: true, metrics: PrometheusText("etcd_server_has_leader 0"))
+    let sample = MetricsSample(time: 0, isHealthy: true, metrics: PrometheusText("etcd_server_has_leader 0"))
 
     let events = overview.observe([(.running(1), sample), running()])
 

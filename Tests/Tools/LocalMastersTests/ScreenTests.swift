@@ -6,7 +6,7 @@ import Testing
 @Suite("The live view in a terminal")
 struct ScreenTests {
   private func lines(width: Int, events: [String] = []) -> [String] {
-    var sample = MemberSample(time: 0, isHealthy: true, metrics: PrometheusText("etcd_server_has_leader 1"))
+    var sample = MetricsSample(time: 0, isHealthy: true, metrics: PrometheusText("etcd_server_has_leader 1"))
     (sample.commitIndex, sample.appliedIndex, sample.residentBytes) = (123_456, 123_456, 321 << 20)
     var overview = Overview(members: [("a", "127.0.0.1:22379")])
     _ = overview.observe([(.running(1), sample)])

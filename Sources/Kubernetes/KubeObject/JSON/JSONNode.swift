@@ -25,8 +25,8 @@ package struct JSONNode: Sendable {
 
   package var string: String? {
     switch entry.form {
-    case .plainString: JSONText.plain(rawBytes)
-    case .escapedString: rawBytes.withUnsafeBufferPointer(JSONText.unescaped)
+    case .plainString: JSONString.plain(rawBytes)
+    case .escapedString: rawBytes.withUnsafeBufferPointer(JSONString.unescaped)
     default: nil
     }
   }
@@ -160,7 +160,7 @@ private struct JSONTreeBuilder {
 
   static func string(_ text: UnsafeBufferPointer<UInt8>, _ entry: JSONTape.Entry) -> String {
     let raw = UnsafeBufferPointer(rebasing: text[Int(entry.start)..<Int(entry.end)])
-    return entry.form == .escapedString ? JSONText.unescaped(raw) : JSONText.plain(raw)
+    return entry.form == .escapedString ? JSONString.unescaped(raw) : JSONString.plain(raw)
   }
 
   /// Duplicates found inside a value get the way to it put before them.
@@ -175,7 +175,7 @@ private struct JSONTreeBuilder {
 }
 
 /// The texts of JSON strings.
-enum JSONText {
+enum JSONString {
   static func hexDigit(_ byte: UInt8) -> UInt32? {
     switch byte {
     case UInt8(ascii: "0")...UInt8(ascii: "9"): UInt32(byte - UInt8(ascii: "0"))

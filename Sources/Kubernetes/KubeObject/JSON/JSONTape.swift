@@ -228,7 +228,7 @@ struct JSONScanner {
       for _ in 0..<4 {
         at += 1
         guard at < text.count else { throw JSONError(message: "unexpected end of JSON input", offset: at) }
-        guard JSONText.hexDigit(text[at]) != nil else {
+        guard JSONString.hexDigit(text[at]) != nil else {
           throw unexpected(text, at, "in \\u hexadecimal character escape")
         }
       }

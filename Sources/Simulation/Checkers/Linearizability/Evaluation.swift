@@ -9,7 +9,7 @@ struct Evaluation {
   private let revision: Int64
 
   /// `answer` nil: only the changes are wanted.
-  init(_ request: History.Request, response: History.Body?, on moment: borrowing Moment) {
+  init(_ request: History.Request, response: History.Body?, on moment: borrowing KeyspaceState) {
     revision = moment.revision + 1
     switch (request, response) {
     case (.put(let put), .put(let previous)): run(put, moment, previous, hasResponse: true)
@@ -49,7 +49,7 @@ struct Evaluation {
   }
 
   private mutating func run(
-    _ put: History.Put, _ moment: borrowing Moment, _ previous: History.KeyValue?, hasResponse: Bool
+    _ put: History.Put, _ moment: borrowing KeyspaceState, _ previous: History.KeyValue?, hasResponse: Bool
   ) {
     let before = overlay.live(put.key, in: moment)
     if before == nil, put.options.contains(.ignoresValue) || put.options.contains(.ignoresLease) {
@@ -77,7 +77,7 @@ struct Evaluation {
   }
 
   private mutating func run(
-    _ delete: History.DeleteRange, _ moment: borrowing Moment, _ result: History.DeleteResult?
+    _ delete: History.DeleteRange, _ moment: borrowing KeyspaceState, _ result: History.DeleteResult?
   ) {
     let gone: [History.KeyValue]
     if delete.keys.isSingle {
@@ -97,7 +97,7 @@ struct Evaluation {
   }
 
   private mutating func run(
-    _ range: History.Range, _ moment: borrowing Moment, _ result: History.RangeResult?
+    _ range: History.Range, _ moment: borrowing KeyspaceState, _ result: History.RangeResult?
   ) {
     guard let result else { return }
     let newest = overlay.isEmpty ? moment.revision : revision
@@ -119,7 +119,7 @@ struct Evaluation {
   /// All compares, those of nested transactions too, look at the moment before the whole transaction, as in
   /// etcd.
   private mutating func run(
-    _ txn: History.Txn, _ moment: borrowing Moment, _ result: History.TxnResult?
+    _ txn: History.Txn, _ moment: borrowing KeyspaceState, _ result: History.TxnResult?
   ) {
     var succeeded = true
     for compare in txn.compares where succeeded { succeeded = moment.holds(compare) }
@@ -161,7 +161,7 @@ struct Evaluation {
   }
 }
 
-extension Moment {
+extension KeyspaceState {
   /// What is wrong with the answer to a plain range at this moment; without gathering what is right.
   func firstDifference(_ range: History.Range, _ result: History.RangeResult) -> String? {
     let keysOnly = range.options.contains(.keysOnly)

@@ -21,7 +21,7 @@ package struct RevisionChecker {
   let outline: Outline
   let sightings: Sightings
   var violations = Violations()
-  var moment: Moment
+  var moment: KeyspaceState
 
   /// The operation, as a place in `history.operations`, that made each commit; negative: see `Origin`.
   var origins: [Int32]
@@ -85,7 +85,7 @@ package struct RevisionChecker {
     self.outline = outline
     self.sightings = sightings
     violations.add(timeline.violations.found)
-    moment = Moment(timeline)
+    moment = KeyspaceState(timeline)
     origins = Array(repeating: Origin.unknown, count: timeline.commitCount)
     firstResponse = Array(repeating: -1, count: timeline.commitCount + 1)
     nextResponse = Array(repeating: -1, count: history.operations.count)

@@ -45,7 +45,7 @@ final class MachineNemesis {
     }
   }
 
-  func observe(_ event: MachineEvent, on machine: Machine) {
+  func observe(_ event: MachineEvent, on machine: SimulatedMachine) {
     guard let fault = targeted[machine.name] else { return }
     switch event {
     case .submitted(let call), .performed(let call, _):
@@ -59,7 +59,7 @@ final class MachineNemesis {
     }
   }
 
-  private func interrupt(_ machine: Machine, by fault: ClusterFault) -> String? {
+  private func interrupt(_ machine: SimulatedMachine, by fault: ClusterFault) -> String? {
     if fault == .runtimeRestart {
       guard machine.isRuntimeUp else { return nil }
       let period = random.duration(seconds: random.chance(0.9) ? 0.1...6 : 30...40)
@@ -83,7 +83,7 @@ final class MachineNemesis {
   }
 
   private func degrade(
-    _ machine: Machine, _ description: String,
+    _ machine: SimulatedMachine, _ description: String,
     _ set: @escaping (inout RuntimeConditions, _ isOn: Bool) -> Void
   ) -> String {
     let period = random.duration(seconds: 3...15)
@@ -92,7 +92,7 @@ final class MachineNemesis {
     return "the runtime of \(machine.name) \(description) for \(period.text)"
   }
 
-  private func degradeDriver(of machine: Machine, by fault: ClusterFault) -> String {
+  private func degradeDriver(of machine: SimulatedMachine, by fault: ClusterFault) -> String {
     let period = random.duration(seconds: 3...15)
     func set(_ isOn: Bool) {
       switch fault {
@@ -106,7 +106,7 @@ final class MachineNemesis {
     return "\(fault.rawValue) on \(machine.name) for \(period.text)"
   }
 
-  private func killProcess(on machine: Machine) -> String? {
+  private func killProcess(on machine: SimulatedMachine) -> String? {
     guard random.chance(0.6), let pod = random.any(of: machine.runtime.inventory) else { return nil }
     if random.chance(0.4), pod.state.sandbox?.isReady == true {
       machine.killSandbox(of: pod.uid)
@@ -117,8 +117,9 @@ final class MachineNemesis {
     return "container \(container.name) of \(pod.name) is killed"
   }
 
-  private func after(_ delay: Duration, on machine: Machine, _ note: String?, _ action: @escaping () -> Void)
-  {
+  private func after(
+    _ delay: Duration, on machine: SimulatedMachine, _ note: String?, _ action: @escaping () -> Void
+  ) {
     busyUntil = max(busyUntil, world.cluster.uptime + delay)
     world.cluster.schedule(after: delay) { [unowned world] in
       // It may have been switched off for good meanwhile.

@@ -64,7 +64,7 @@ final class Auditor {
     }
   }
 
-  func observe(_ event: MachineEvent, on machine: Machine) {
+  func observe(_ event: MachineEvent, on machine: SimulatedMachine) {
     audit.world.story.record(event, on: machine.name)
     switch event {
     case .submitted(let call):

@@ -8,11 +8,11 @@ struct Goals {
   let cluster: InMemoryCluster
   let pods: [PodFacts]
   let nodes: [Node]
-  private let machines: [Machine]
+  private let machines: [SimulatedMachine]
   private let devices: DeviceFacts
   private var found: [Violation] = []
 
-  init(_ cluster: InMemoryCluster, _ machines: [Machine]) {
+  init(_ cluster: InMemoryCluster, _ machines: [SimulatedMachine]) {
     self.cluster = cluster
     self.machines = machines
     pods = cluster.list(Pod.self).map { PodFacts($0.json) }

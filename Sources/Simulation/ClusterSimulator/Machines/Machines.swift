@@ -11,11 +11,11 @@ final class Machines {
   static let cpuMillis = 4000
 
   /// Those that belong to the cluster, running or not.
-  private(set) var all: [Machine] = []
+  private(set) var all: [SimulatedMachine] = []
   /// Is called with whatever happens between a kubelet and its runtime.
-  var onEvent: ((MachineEvent, Machine) -> Void)?
+  var onEvent: ((MachineEvent, SimulatedMachine) -> Void)?
   /// Those that are switched off for good. Calls and timers of theirs may still be scheduled.
-  private var retired: [Machine] = []
+  private var retired: [SimulatedMachine] = []
   private var random: SplitMix64
   private unowned let cluster: InMemoryCluster
 
@@ -29,7 +29,7 @@ final class Machines {
   /// The kubelets. Each has the name of its node.
   var processes: [HostedProcess] { all.map(\.process) }
 
-  func machine(named name: String) -> Machine? { all.first { $0.name == name } }
+  func machine(named name: String) -> SimulatedMachine? { all.first { $0.name == name } }
 
   func add() {
     var settings = SimulatedNodes.Settings(count: 1)
@@ -37,14 +37,15 @@ final class Machines {
     settings.cpu = Quantity(milli: Int64(Self.cpuMillis))
     settings.leaseDuration = Self.leaseDuration
     settings.recordsNormalEvents = false
-    let machine = Machine(settings, in: cluster, random: random.split()) { [unowned self] in onEvent?($0, $1)
+    let machine = SimulatedMachine(settings, in: cluster, random: random.split()) { [unowned self] in
+      onEvent?($0, $1)
     }
     machine.process.network = all.first?.process.network ?? NetworkConditions()
     all.append(machine)
   }
 
   /// Switches a machine off for good. Its Node object stays.
-  func retire(_ machine: Machine) {
+  func retire(_ machine: SimulatedMachine) {
     machine.powerOff(losesState: true)
     all.removeAll { $0 === machine }
     retired.append(machine)

@@ -17,7 +17,7 @@ final class RuntimeConnection {
   private static let relistInterval = 10.0
   private static let unreachable = "connection refused"
 
-  unowned let machine: Machine
+  unowned let machine: SimulatedMachine
   let volumes: VolumeConnection
   private var isOpen = true
   private var inputs: [Kubelet.Input] = []
@@ -26,7 +26,7 @@ final class RuntimeConnection {
   /// The states that the kubelet has.
   private var delivered: [String: PodRuntimeState] = [:]
 
-  init(_ machine: Machine) {
+  init(_ machine: SimulatedMachine) {
     self.machine = machine
     volumes = VolumeConnection(machine)
   }

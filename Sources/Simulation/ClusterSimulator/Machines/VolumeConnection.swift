@@ -19,14 +19,14 @@ final class VolumeConnection {
   /// Far shorter than the real one, so that a run sees it.
   private static let timeout = Duration.seconds(4)
 
-  private unowned let machine: Machine
+  private unowned let machine: SimulatedMachine
   private var manager: VolumeManager
   private var wakeTime: Duration?
   private var lastNodeDelivery = Duration.zero
   /// Nil before the kubelet has started, and after it has died.
   private var deliver: ((Kubelet.Input) -> Void)?
 
-  init(_ machine: Machine) {
+  init(_ machine: SimulatedMachine) {
     self.machine = machine
     manager = VolumeManager(found: Array(machine.driver.records))
   }

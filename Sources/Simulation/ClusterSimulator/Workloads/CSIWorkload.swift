@@ -61,7 +61,7 @@ final class CSIWorkload: Workload {
     }
   }
 
-  private func takeOutOfService(_ machine: Machine) {
+  private func takeOutOfService(_ machine: SimulatedMachine) {
     let machines = world.machines.all
     guard !machines.contains(where: \.isOutOfService), world.machines.processes.count(where: \.isRunning) > 2
     else { return }
@@ -70,7 +70,7 @@ final class CSIWorkload: Workload {
     setTaint(on: machine, true)
   }
 
-  private func setTaint(on machine: Machine, _ isOn: Bool) {
+  private func setTaint(on machine: SimulatedMachine, _ isOn: Bool) {
     let key = "node.kubernetes.io/out-of-service"
     guard var node = world.cluster.get(Node.self, ObjectKey(name: machine.name)) else { return }
     node.spec.taints.removeAll { $0.key == key }

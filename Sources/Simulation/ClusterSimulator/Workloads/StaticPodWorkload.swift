@@ -27,7 +27,7 @@ final class StaticPodWorkload: Workload {
     }
   }
 
-  private func write(on machine: Machine) {
+  private func write(on machine: SimulatedMachine) {
     version += 1
     let yaml = """
       {metadata: {name: \(Self.name), labels: {app: \(Self.name)}, annotations: {simulated.tern.dev/stop-time: 2s}}, \

@@ -57,7 +57,7 @@ final class SimulatedClient {
   private func keepAlive(_ lease: Int64) {
     guard !isStopping, random.chance(0.75) else { return }
     world.timeline.plan(after: random.next() % 2_000_000_000) { [self] in
-      let moment = random.pick([Moment.write, .commit, .election])
+      let moment = random.pick([FaultMoment.write, .commit, .election])
       world.nemesis.moments.wait(for: moment, at: nil, timeout: 1_000_000_000) { [unowned self] in
         interject(.leaseKeepAlive(id: lease), at: random.pick(world.members))
         keepAlive(lease)

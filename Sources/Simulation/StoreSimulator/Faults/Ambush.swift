@@ -8,7 +8,7 @@ final class Ambush {
   }
 
   private struct Laid {
-    let moment: Moment
+    let moment: FaultMoment
     let strike: Strike
     /// Moments to let pass.
     var spared: Int
@@ -26,9 +26,9 @@ final class Ambush {
   }
 
   /// nil: any.
-  func lay(_ random: inout SplitMix64, _ strike: Strike? = nil, at moment: Moment? = nil) {
+  func lay(_ random: inout SplitMix64, _ strike: Strike? = nil, at moment: FaultMoment? = nil) {
     laid = Laid(
-      moment: moment ?? Moment.allCases[random.below(Moment.allCases.count)],
+      moment: moment ?? FaultMoment.allCases[random.below(FaultMoment.allCases.count)],
       strike: strike ?? Strike.allCases[random.below(Strike.allCases.count)],
       spared: random.below(4), repeats: random.chance(0.5) ? 0 : random.below(6), random: random.split())
   }
@@ -40,7 +40,7 @@ final class Ambush {
   }
 
   /// `duration`: nanoseconds that it is going to take.
-  func noticed(_ moment: Moment, _ member: SimulatedMember, within duration: UInt64) {
+  func noticed(_ moment: FaultMoment, _ member: SimulatedMember, within duration: UInt64) {
     guard var ambush = laid, ambush.moment == moment else { return }
     guard ambush.spared == 0 else {
       laid?.spared -= 1

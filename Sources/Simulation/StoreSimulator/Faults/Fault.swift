@@ -8,7 +8,7 @@ package enum Fault: String, CaseIterable, Sendable {
   case clockJump = "clock-jump", clockDrift = "clock-drift", mixedConfiguration = "mixed-configuration"
   case transfer
   case ambush
-  /// A kind of work, or one direction of a member's links, waits for a `Moment`.
+  /// A kind of work, or one direction of a member's links, waits for a `FaultMoment`.
   case hold
   /// Several faults strike one member in a row.
   case chain

@@ -1,13 +1,13 @@
 /// A point in a member's work that a fault can wait for.
-enum Moment: CaseIterable {
+enum FaultMoment: CaseIterable {
   case start, write, election, vote, leadership, commit, checkpoint, snapshot, membership
 }
 
-/// The faults that wait for a `Moment`.
+/// The faults that wait for a `FaultMoment`.
 final class Moments {
   private struct Waiter {
     let number: Int
-    let moment: Moment?
+    let moment: FaultMoment?
     let machine: Int?
     let action: () -> Void
   }
@@ -22,13 +22,15 @@ final class Moments {
 
   /// Runs `action` once, in an event of its own: after the moment, or after `timeout` nanoseconds. Without a `host`,
   /// any member's moment counts.
-  func wait(for moment: Moment?, at host: SimulatedMember?, timeout: UInt64, _ action: @escaping () -> Void) {
+  func wait(
+    for moment: FaultMoment?, at host: SimulatedMember?, timeout: UInt64, _ action: @escaping () -> Void
+  ) {
     count += 1
     waiters.append(Waiter(number: count, moment: moment, machine: host?.process.machine, action: action))
     timeline.plan(after: timeout) { [self, count] in wake { $0.number == count } }
   }
 
-  func noticed(_ moment: Moment, on machine: Int) {
+  func noticed(_ moment: FaultMoment, on machine: Int) {
     if !waiters.isEmpty { wake { $0.moment == moment && ($0.machine ?? machine) == machine } }
   }
 

@@ -3,7 +3,7 @@ internal import Bytes
 /// Holds, and chains of faults on one member.
 ///
 /// Independent faults seldom meet in the same member within the same election. A chain draws a few steps for one victim,
-/// each of which waits for a `Moment` or a time: for example, hold its log writer, make it the leader, and cut its power
+/// each of which waits for a `FaultMoment` or a time: for example, hold its log writer, make it the leader, and cut its power
 /// when it commits.
 extension Nemesis {
   private enum Step: CaseIterable {
@@ -22,7 +22,7 @@ extension Nemesis {
     _ = burst(at: victim, &random)
     guard steps > 1 else { return world.coverage.reach(.chainCompleted) }
     var own = random.split()
-    let moment = !victim.isRunning ? .start : random.chance(0.5) ? random.pick(Moment.allCases) : nil
+    let moment = !victim.isRunning ? .start : random.chance(0.5) ? random.pick(FaultMoment.allCases) : nil
     let timeout = victim.isRunning ? random.magnitude(in: Self.waits) : Self.waits.upperBound
     moments.wait(for: moment, at: victim, timeout: timeout) { [unowned self] in
       chain(on: victim, steps: steps - 1, &own)
@@ -56,7 +56,7 @@ extension Nemesis {
   }
 
   private func hold(_ gates: [Gate], _ name: String, of victim: SimulatedMember, _ random: inout SplitMix64) {
-    let moment = random.pick(Moment.allCases)
+    let moment = random.pick(FaultMoment.allCases)
     world.tell(victim.name, "has its \(name) held until the next \(moment)")
     for gate in gates { gate.hold() }
     let timeout = random.next() % Self.waits.upperBound

@@ -36,7 +36,7 @@ final class Nemesis {
   }
 
   /// `duration` is how many nanoseconds the moment is going to last.
-  func noticed(_ moment: Moment, _ host: SimulatedMember, within duration: UInt64 = 2_000_000) {
+  func noticed(_ moment: FaultMoment, _ host: SimulatedMember, within duration: UInt64 = 2_000_000) {
     ambush.noticed(moment, host, within: duration)
     moments.noticed(moment, on: host.process.machine)
   }

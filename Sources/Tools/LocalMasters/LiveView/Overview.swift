@@ -13,7 +13,7 @@ struct Overview {
     var name: String
     var endpoint: String
     var health = Health.starting
-    var sample: MemberSample?
+    var sample: MetricsSample?
     var writesPerSecond = 0.0
     /// Entries that the cluster has committed and this member hasn't applied.
     var lag: UInt64 = 0
@@ -32,7 +32,7 @@ struct Overview {
   var servingCount: Int { rows.count { $0.health == .serving } }
 
   /// Takes in one look at all members; what happened since the last one, in words.
-  mutating func observe(_ looks: [(state: ServerProcess.State, sample: MemberSample?)]) -> [String] {
+  mutating func observe(_ looks: [(state: ServerProcess.State, sample: MetricsSample?)]) -> [String] {
     precondition(looks.count == rows.count, "a look has one entry a member")
     for index in rows.indices {
       update(&rows[index], looks[index])
@@ -45,7 +45,7 @@ struct Overview {
     return leadershipEvents()
   }
 
-  private func update(_ row: inout Row, _ look: (state: ServerProcess.State, sample: MemberSample?)) {
+  private func update(_ row: inout Row, _ look: (state: ServerProcess.State, sample: MetricsSample?)) {
     switch look.state {
     case .notStarted:
       row.health = .starting

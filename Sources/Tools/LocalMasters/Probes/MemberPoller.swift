@@ -9,7 +9,7 @@ import TLS
 final class MemberPoller: Sendable {
   private let address: Address
   private let tls: TLSClientContext?
-  private let newest = Mutex<MemberSample?>(nil)
+  private let newest = Mutex<MetricsSample?>(nil)
 
   /// `files` are used if the member serves its metrics over TLS.
   init(_ member: MemberConfiguration, tls files: ClientTLSFiles?) throws(CommandFailure) {
@@ -29,7 +29,7 @@ final class MemberPoller: Sendable {
   }
 
   /// The latest sample; nil if the last request got no response.
-  var sample: MemberSample? { newest.withLock { $0 } }
+  var sample: MetricsSample? { newest.withLock { $0 } }
 
   /// Polls until the task is cancelled.
   func watch(_ pace: PollPace) -> Task<Void, Never> {
@@ -44,11 +44,11 @@ final class MemberPoller: Sendable {
     }
   }
 
-  private func ask(_ probe: HTTPProbe) async -> MemberSample? {
+  private func ask(_ probe: HTTPProbe) async -> MetricsSample? {
     guard let page = try? await probe.get("/metrics", from: address), page.status == 200 else { return nil }
     let health = try? await probe.get("/health", from: address)
     let isHealthy = health?.text.replacing(" ", with: "").contains("\"health\":\"true\"") ?? false
-    return MemberSample(
+    return MetricsSample(
       time: Clocks.monotonicNanoseconds(), isHealthy: isHealthy, metrics: PrometheusText(page.text))
   }
 }

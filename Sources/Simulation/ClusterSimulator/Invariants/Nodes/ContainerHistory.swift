@@ -55,7 +55,7 @@ final class ContainerHistory {
     set { pods[uid] = newValue }
   }
 
-  func add(_ event: MachineEvent, on machine: Machine, _ audit: Audit) {
+  func add(_ event: MachineEvent, on machine: SimulatedMachine, _ audit: Audit) {
     switch event {
     case .submitted(let call):
       switch call.operation {
@@ -84,7 +84,7 @@ final class ContainerHistory {
     }
   }
 
-  private func add(_ result: RuntimeResult, on machine: Machine, _ audit: Audit) {
+  private func add(_ result: RuntimeResult, on machine: SimulatedMachine, _ audit: Audit) {
     let (uid, hasFailed) = (result.call.podUID, result.error != nil)
     switch result.call.operation {
     case .probe(let id, let kind, _) where result.errorReason != .probeError:

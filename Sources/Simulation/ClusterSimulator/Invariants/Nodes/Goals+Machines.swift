@@ -6,7 +6,7 @@ internal import VolumeManager
 
 /// Each machine runs what the API and its manifests ask for, and keeps nothing else.
 extension Goals {
-  mutating func check(_ machine: Machine) {
+  mutating func check(_ machine: SimulatedMachine) {
     let bound = pods.filter { $0.node == machine.name }
     let mirrors = bound.filter { $0.app == StaticPodWorkload.name }
     if let node = nodes.first(where: { $0.name == machine.name }) {
@@ -30,7 +30,7 @@ extension Goals {
     for pod in bound { check(pod, on: machine) }
   }
 
-  private mutating func check(_ pod: PodFacts, on machine: Machine) {
+  private mutating func check(_ pod: PodFacts, on machine: SimulatedMachine) {
     let (view, state) = (Pod(pod.json), machine.runtime.state(of: pod.runtimeUID))
     let status = view.status
     let reported =

@@ -20,14 +20,14 @@ struct MountCheck: WriteCheck {
       .mounts, "\(name) is detached from \(old.spec.nodeName) while it is mounted", about: name)
   }
 
-  static func check(_ call: VolumeCall, problem: String?, on machine: Machine, _ audit: Audit) {
+  static func check(_ call: VolumeCall, problem: String?, on machine: SimulatedMachine, _ audit: Audit) {
     let name = call.record.name
     if let problem { audit.world.violate(.mounts, "on \(machine.name), \(name) \(problem)", about: name) }
     let holders = audit.world.machines.all.filter { $0.driver.isMounted(call.record.uniqueName) }.map(\.name)
     if holders.count > 1 { audit.world.violate(.mounts, "\(name) is mounted on \(holders)", about: name) }
   }
 
-  static func check(_ call: RuntimeCall, on machine: Machine, _ audit: Audit) {
+  static func check(_ call: RuntimeCall, on machine: SimulatedMachine, _ audit: Audit) {
     guard case .startContainer = call.operation else { return }
     for use in VolumeConnection.uses(of: call.pod, in: audit.cluster)
     where !machine.driver.mounts.contains(FoundVolume(use.record, podUID: call.podUID)) {

@@ -6,10 +6,10 @@ internal import SimulatedNodes
 /// Checks each start of a sandbox or a container at the moment at which it takes effect. Nothing here is relaxed.
 struct StartCheck {
   private let call: RuntimeCall
-  private let machine: Machine
+  private let machine: SimulatedMachine
   private let audit: Audit
 
-  init(_ call: RuntimeCall, on machine: Machine, _ audit: Audit) {
+  init(_ call: RuntimeCall, on machine: SimulatedMachine, _ audit: Audit) {
     self.call = call
     self.machine = machine
     self.audit = audit

@@ -8,10 +8,10 @@ internal import SimulatedNodes
 /// a restart of the kubelet or of the runtime is none. A deleted pod gets its grace period, and its sidecars stop last.
 struct StopCheck {
   private let call: RuntimeCall
-  private let machine: Machine
+  private let machine: SimulatedMachine
   private let audit: Audit
 
-  init(_ call: RuntimeCall, on machine: Machine, _ audit: Audit) {
+  init(_ call: RuntimeCall, on machine: SimulatedMachine, _ audit: Audit) {
     self.call = call
     self.machine = machine
     self.audit = audit

@@ -1,5 +1,5 @@
 /// What one member said of itself at one moment, from its /health and /metrics.
-struct MemberSample: Hashable, Sendable {
+struct MetricsSample: Hashable, Sendable {
   /// Nanoseconds of the monotonic clock.
   var time: UInt64
   /// It serves requests, which takes a leader that a majority follows.

@@ -10,7 +10,7 @@ import StoreAdministration
 import SwiftProtobuf
 
 /// Asks one endpoint for its samples, one at a time, over a connection that it keeps.
-actor MemberProbe {
+actor MemberSampler {
   /// The first call waits for the login, whose bcrypt hash takes long on a busy member.
   private static let loginSeconds: Int64 = 5
   private static let maxClientURLs = 16
@@ -33,7 +33,7 @@ actor MemberProbe {
     guard client == nil, access.credentials != nil else { return nil }
     var anonymous = access
     anonymous.credentials = nil
-    let probe = MemberProbe(anonymous, timeoutSeconds: timeoutSeconds)
+    let probe = MemberSampler(anonymous, timeoutSeconds: timeoutSeconds)
     do throws(CallFailure) {
       let id = try await probe.clusterID()
       await probe.close()

@@ -10,7 +10,7 @@ internal import VolumeManager
 /// One node: a kubelet, and the runtime, the static pod manifests and the clock that outlive it.
 ///
 /// Invariant: `connection` is set exactly while the kubelet runs.
-final class Machine {
+final class SimulatedMachine {
   let name: String
   unowned let cluster: InMemoryCluster
   private(set) var runtime: SimulatedRuntime
@@ -28,7 +28,7 @@ final class Machine {
   var random: SplitMix64
   private var connection: RuntimeConnection?
   private let settings: SimulatedNodes.Settings
-  private let onEvent: (MachineEvent, Machine) -> Void
+  private let onEvent: (MachineEvent, SimulatedMachine) -> Void
 
   /// The kubelet starts when this is first used.
   private(set) lazy var process: HostedProcess = cluster.start(name, as: .administrator) { [unowned self] in
@@ -40,7 +40,7 @@ final class Machine {
 
   init(
     _ settings: SimulatedNodes.Settings, in cluster: InMemoryCluster, random: SplitMix64,
-    onEvent: @escaping (MachineEvent, Machine) -> Void
+    onEvent: @escaping (MachineEvent, SimulatedMachine) -> Void
   ) {
     self.settings = settings
     self.cluster = cluster

@@ -1,6 +1,6 @@
 /// The keyspace at one moment of the timeline, moved on commit by commit: what a request means on it, in the
 /// plainest way.
-struct Moment {
+struct KeyspaceState {
   let timeline: Timeline
   /// By key: its newest change so far, in `timeline.changes`; -1: none.
   private var newest: [Int32]
@@ -113,14 +113,14 @@ struct Overlay {
   }
 
   /// The key as the moment with these writes has it.
-  func live(_ key: [UInt8], in moment: borrowing Moment) -> History.KeyValue? {
+  func live(_ key: [UInt8], in moment: borrowing KeyspaceState) -> History.KeyValue? {
     if let write = writes.last(where: { $0.keyValue.key.isSame(key) }) {
       return write.isDelete ? nil : write.keyValue
     }
     return moment.live(key)
   }
 
-  func live(in keys: History.Keys, in moment: borrowing Moment) -> [History.KeyValue] {
+  func live(in keys: History.Keys, in moment: borrowing KeyspaceState) -> [History.KeyValue] {
     var found = moment.live(in: keys)
     for write in writes where keys.contains(write.keyValue.key) {
       let place = found.firstIndex { $0.key.order(write.keyValue.key) >= 0 } ?? found.count
@@ -169,9 +169,9 @@ extension History.Range {
       let order =
         switch target {
         case .key: left.key.order(right.key)
-        case .version: Moment.sign(left.version, right.version)
-        case .create: Moment.sign(left.create, right.create)
-        case .mod: Moment.sign(left.mod, right.mod)
+        case .version: KeyspaceState.sign(left.version, right.version)
+        case .create: KeyspaceState.sign(left.create, right.create)
+        case .mod: KeyspaceState.sign(left.mod, right.mod)
         case .value: left.value.order(right.value)
         }
       if order != 0 { return self.order == .descend ? order > 0 : order < 0 }
