@@ -53,9 +53,7 @@ package struct CredentialProviderSettings: Sendable {
   }
 
   private static func files(at path: String) throws(Failure) -> [String] {
-    func isDirectory(_ path: String) -> Bool {
-      FileStatus.kind(of: path) == .directory
-    }
+    func isDirectory(_ path: String) -> Bool { FileStatus.kind(of: path) == .directory }
     guard isDirectory(path) else { return [path] }
     let names: [String]
     do { names = try Directories.names(in: path) } catch {

@@ -1,6 +1,5 @@
 internal import CLinux
 internal import ControllerRuntime
-internal import Glibc
 internal import Host
 internal import KubeObject
 internal import KubeTypes

@@ -1,4 +1,3 @@
-internal import Glibc
 internal import Host
 internal import Synchronization
 

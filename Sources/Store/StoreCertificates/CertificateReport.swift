@@ -1,4 +1,3 @@
-import Glibc
 import PKI
 import Primitives
 import Reporting

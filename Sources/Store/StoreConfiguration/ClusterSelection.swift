@@ -61,7 +61,5 @@ package struct ClusterSelection: Sendable {
   }
 
   /// A dangling link counts, so that it is reported instead of being replaced by the example.
-  private var hasDefaultFile: Bool {
-    FileStatus.kind(of: Self.defaultFile, followingLink: false) != nil
-  }
+  private var hasDefaultFile: Bool { FileStatus.kind(of: Self.defaultFile, followingLink: false) != nil }
 }

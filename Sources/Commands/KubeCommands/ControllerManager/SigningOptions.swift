@@ -2,7 +2,6 @@ import ArgumentParser
 import CommandSupport
 import ComponentSupport
 import CoreControllers
-import Glibc
 import Host
 import PKI
 

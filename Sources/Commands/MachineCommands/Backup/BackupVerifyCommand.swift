@@ -1,6 +1,5 @@
 import ArgumentParser
 import CommandSupport
-import Glibc
 import Host
 import MachineBackup
 import StoreCommands

@@ -9,9 +9,7 @@ enum FileReading {
   static func exists(_ path: String) -> Bool { access(path, F_OK) == 0 }
 
   /// Also true of a path at which nothing exists, so that reading it fails.
-  static func isRegular(_ path: String) -> Bool {
-    (FileStatus.kind(of: path) ?? .regular) == .regular
-  }
+  static func isRegular(_ path: String) -> Bool { (FileStatus.kind(of: path) ?? .regular) == .regular }
 
   static func environment(_ name: String) -> String? {
     guard let value = getenv(name) else { return nil }

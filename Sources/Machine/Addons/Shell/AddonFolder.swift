@@ -48,8 +48,8 @@ package struct AddonFolder: Sendable, Equatable {
     let path = "\(directory)/\(name)"
     entries += 1
     guard entries <= Self.maxEntries else { return refuse("", "has over \(Self.maxEntries) entries") }
-    // A dangling link of any name may have led to a folder of manifests.
     let status: FileStatus
+    // A dangling link of any name may have led to a folder of manifests.
     do {
       status = try FileStatus(path)
     } catch {

@@ -1,5 +1,4 @@
 internal import EtcdClient
-internal import Glibc
 internal import Host
 internal import HostNetworking
 internal import KubeClient

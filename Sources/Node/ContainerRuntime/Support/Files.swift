@@ -93,9 +93,7 @@ enum Files {
 
   static func status(_ path: String) -> FileStatus? { try? FileStatus(path, followingLink: false) }
 
-  static func device(_ path: String) -> UInt? {
-    try? FileStatus(path).device
-  }
+  static func device(_ path: String) -> UInt? { try? FileStatus(path).device }
 
   static func removeDirectory(_ path: String) throws(RuntimeFailure) {
     guard rmdir(path) == 0 || errno == ENOENT else { throw failure("remove", path) }

@@ -12,9 +12,7 @@ package enum StoreFiles {
   static func data(_ directory: String) -> String { directory + "/data.mdb" }
   static func lock(_ directory: String) -> String { directory + "/lock.mdb" }
 
-  static func size(of path: String) -> Int? {
-    try? FileStatus(path).size
-  }
+  static func size(of path: String) -> Int? { try? FileStatus(path).size }
 
   /// A file that cannot be looked at is not missing.
   static func isMissing(_ path: String) -> Bool {
