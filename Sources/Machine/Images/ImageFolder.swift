@@ -41,7 +41,8 @@ package enum ImageFolder {
       guard let store else { throw CommandFailure("that needs containerd. With CRI-O, use `podman load`.") }
       let paths = files.map { "\(directory)/\($0)" }
       let before = ((try? SmallFile.readText(record)) ?? "").split(separator: "\n").map(String.init)
-      var (images, lines) = (try await store.list(), [String]())
+      var all = try await store.listAll()
+      var (images, lines) = (StoredImage.shown(of: all), [String]())
       var archives: [(path: String, content: ImportPlan.Content)] = []
       for path in paths { archives.append((path, await content(of: path, record: before, images))) }
       for step in ImportPlan(archives).steps {
@@ -51,13 +52,15 @@ package enum ImageFolder {
           if let known = validLines(of: file, in: before, images) {
             lines += known
             // Releases before 0.5.0 imported without these names.
-            try await store.addDigestNames(to: images.filter { known.contains(line(file, $0)) }.map(\.name))
+            let names = images.filter { known.contains(line(file, $0)) }.map(\.name)
+            try await store.addDigestNames(to: names, among: all)
             continue
           }
           reportPending(step.pendingImages)
           let names = try await store.import(ImageArchive(path))
           logger.info("imported \(names.joined(separator: ", ")) from \(path)")
-          images = try await store.list()
+          all = try await store.listAll()
+          images = StoredImage.shown(of: all)
           lines += images.filter { names.contains($0.name) }.map { line(file, $0) }
         } catch {
           logger.error("cannot import \(path): \(error)")

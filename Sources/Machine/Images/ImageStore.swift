@@ -51,13 +51,12 @@ package struct ImageStore: Sendable {
       throw CommandFailure(
         "\(archive.name) holds no image with a name. Save the image by its name, not by its ID.")
     }
-    return try await addDigestNames(to: names)
+    return try await addDigestNames(to: names, among: listAll())
   }
 
   /// Lets pods find these imported images by their digests too. Returns the names under which `list` shows them.
   @discardableResult
-  func addDigestNames(to names: [String]) async throws -> [String] {
-    let images = StoredImage.all(in: try await run(["list"]))
+  func addDigestNames(to names: [String], among images: [StoredImage]) async throws -> [String] {
     var shown: [String] = []
     for name in names {
       let image = images.first { $0.name == name }
@@ -70,13 +69,14 @@ package struct ImageStore: Sendable {
     return shown
   }
 
-  package func list() async throws -> [StoredImage] {
-    StoredImage.shown(of: StoredImage.all(in: try await run(["list"])))
-  }
+  package func list() async throws -> [StoredImage] { StoredImage.shown(of: try await listAll()) }
+
+  /// Unlike `list`, it includes every alias.
+  func listAll() async throws -> [StoredImage] { StoredImage.all(in: try await run(["list"])) }
 
   /// Returns the image's whole name, or nil if containerd does not have it.
   package func remove(_ name: String) async throws -> String? {
-    let names = try StoredImage.removal(of: name, from: StoredImage.all(in: try await run(["list"])))
+    let names = try StoredImage.removal(of: name, from: try await listAll())
     if !names.isEmpty { try await run(["remove", "--sync"] + names) }
     return names.first
   }

@@ -1,6 +1,7 @@
 extension KubeConfig {
   /// What a configuration had when it was loaded, and the way to load it again.
   package struct Origin: Sendable {
+    let paths: [String]
     let servers: [ServerAddress]
     let reload: @Sendable () throws(KubeConfigError) -> KubeConfig
     let trust: Trust
@@ -8,6 +9,7 @@ extension KubeConfig {
 
     /// `context` stays, also if the user makes another context the current one.
     init(of config: KubeConfig, paths: [String], context: String) {
+      self.paths = paths
       (servers, trust, identity) = (config.servers, config.trust, config.identity)
       reload = { () throws(KubeConfigError) in
         // A pipe can be read only once.

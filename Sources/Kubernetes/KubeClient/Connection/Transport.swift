@@ -1,6 +1,7 @@
 internal import Bytes
 internal import FailureDetection
 internal import HTTP
+internal import Host
 internal import KubeObject
 internal import NIOCore
 internal import Synchronization
@@ -29,6 +30,8 @@ final class Transport: Sendable {
     var material: TLSMaterial
     var materialCheckedAt: ContinuousClock.Instant
     var bucket: TokenBucket?
+    /// Of the kubeconfig's files when `servers` was read from them. Nil if they must be read again.
+    var stamps: [FileStamp?]?
   }
 
   /// How often the files of certificates and keys are looked at.
@@ -70,8 +73,11 @@ final class Transport: Sendable {
   /// Takes the kubeconfig's present servers. Those that stay keep their connections. Those that have gone finish their
   /// writes, and lose their watches, because no ping would tell of their failure.
   func reloadServers() {
-    guard config.followsServers, let current = try? config.reloaded() else { return }
+    guard config.followsServers, let stamps = config.origin?.paths.map(FileStamp.init(path:)) else { return }
+    let now = Int(Clocks.realtimeNanoseconds() / 1_000_000_000)
+    guard stamps != state.withLock({ $0.stamps }), let current = try? config.reloaded() else { return }
     let former: ServerGroup? = state.withLock { state in
+      state.stamps = stamps.contains { $0?.isRecent(at: now) ?? true } ? nil : stamps
       guard current.servers != state.servers.addresses else { return nil }
       let next = ServerGroup(current, options: options)
       next.observePings(for: self)
