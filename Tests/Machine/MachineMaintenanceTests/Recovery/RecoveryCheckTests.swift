@@ -104,4 +104,11 @@ import Testing
   @Test func `a machine that is up is named before it is left out`() {
     #expect(check(serving(), .stopped, .silent).warnings.last?.hasPrefix("The machine b is up") == true)
   }
+
+  @Test func `going back in time does not advise starting the masters that were stopped for it`() {
+    var goingBack = check(serving(), .stopped, .stopped)
+    goingBack.replacesData = true
+
+    #expect(goingBack.warnings.map { $0.hasPrefix("The cluster goes on without") } == [true])
+  }
 }

@@ -80,7 +80,7 @@ struct RecoveryCheck {
     guard !others.isEmpty else { return [] }
     let names = others.map(\.master.name).joined(separator: ", ")
     return ["The cluster goes on without \(names), and without any writes that had not reached this master."]
-      + others.filter(\.isStopped).map {
+      + others.filter { $0.isStopped && !replacesData }.map {
         "The machine \($0.master.name) is up. If it still has its data, start tern.service there instead."
       }
   }
