@@ -60,7 +60,7 @@ let optimized: Set<String> = [
   // The scheduler and the controller manager, and a large cluster.
   "BatchControllers", "ComponentHost", "ControllerRuntime", "ControllerSet", "CoreControllers",
   "HostNetworking", "KubeClient", "KubeHelpers", "KubeTypes", "NetworkControllers", "NodeControllers",
-  "PolicyControllers", "Scheduler", "StorageControllers", "WorkloadControllers",
+  "PolicyControllers", "ResourceClaims", "Scheduler", "StorageControllers", "WorkloadControllers",
   // The kubelet, the proxy and network policies.
   "CRI", "ClusterDNS", "ContainerRuntime", "ContainerStatistics", "DeviceAllocation", "KubeProxy", "Kubelet",
   "NFTables", "Netlink", "NetworkPolicies", "NodeNetwork", "ProtobufRPC", "RemoteCommand", "SimulatedNodes",
