@@ -64,11 +64,12 @@ package struct ClaimAllocator: Sendable {
   package mutating func allocate(on node: String, label: (String) -> String?) throws(AllocationFailure)
     -> DeviceChoice
   {
+    guard !requests.isEmpty else { return DeviceChoice(claims: claims, node: node, picks: [], score: 0) }
     stepLimit = min(steps + Self.stepsPerNode, Self.stepsPerPod)
     try spend(1)
     (offer, picks) = (inventory.offer(on: node, label: label), [])
     try spend(offer.steps)
-    guard try isEachRequestPossible(), try meet(request: 0) else {
+    guard try isEachRequestPossible(), try hasEnoughDevices(), try meet(request: 0) else {
       throw offer.invalidPools.isEmpty ? .noDevices : .invalidPool
     }
     var score = 0
@@ -146,6 +147,23 @@ package struct ClaimAllocator: Sendable {
       return false
     }
     return true
+  }
+
+  /// Without this test, eight requests for one GPU each would try every permutation of seven free ones.
+  private mutating func hasEnoughDevices() throws(AllocationFailure) -> Bool {
+    let exclusive = requests.filter { !$0.contains(where: \.hasAdminAccess) }
+    guard exclusive.count > 1 else { return true }
+    var missing = 0
+    for demands in exclusive { missing += demands.map { $0.count ?? 1 }.min() ?? 0 }
+    for device in offer.devices where missing > 0 {
+      for demand in exclusive.joined() where try isFree(device, for: demand) {
+        guard let matches = try? matcher.matches(device, demand) else { return true }
+        guard matches else { continue }
+        missing -= 1
+        break
+      }
+    }
+    return missing == 0
   }
 
   /// Returns false only if too few devices are left. A selector's error counts only once the search gets there.

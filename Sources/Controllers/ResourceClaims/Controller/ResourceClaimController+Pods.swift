@@ -13,6 +13,12 @@ extension ResourceClaimController {
   /// One pass creates a missing claim, and the next one writes its name into the pod's status.
   func provideClaims(for pod: Pod, in cache: Cache) -> ReconcilePlan<Step> {
     var plan = ReconcilePlan<Step>()
+    guard pod.spec.resourceClaims.count <= ResourceClaim.maxPerPod else {
+      plan.event(
+        pod, .warning, reason: Self.failureReason,
+        message: "the pod has more than \(ResourceClaim.maxPerPod) resource claims, which is not supported")
+      return plan
+    }
     var generated: [String: String] = [:]
     for claim in cache.list(ResourceClaim.self, controlledBy: pod.uid) where claim.namespace == pod.namespace
     {

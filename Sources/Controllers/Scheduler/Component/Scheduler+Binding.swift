@@ -43,6 +43,7 @@ extension Scheduler {
         key, reason: isError ? "SchedulerError" : "Unschedulable", failure.message,
         nominatedNode: failure.nominatedNode)
       if let claim = failure.releasedClaim { beginClaimWrite(.updateStatus(claim), for: nil) }
+      if failure.nominatedNode.isEmpty { unreserveClaims(of: pod) }
       if !failure.victims.isEmpty { preempt(failure.victims, on: failure.nominatedNode, for: pod) }
     }
   }

@@ -49,8 +49,18 @@ extension Scheduler {
   }
 
   private mutating func setResourceClaim(_ key: ObjectKey, to claim: ResourceClaim?) {
+    let old = cluster.devices.inventory.claims[key]
     cluster.devices.inventory.setClaim(key, to: claim)
-    endClaimWrite(key)
+    // An annotation or a driver's status helps no pod, and must not repeat the searches that have failed.
+    let isSameClaim = old?.uid == claim?.uid && old?.controller?.uid == claim?.controller?.uid
+    let (before, after) = (old?.status, claim?.status)
+    if claimWrites[key] != nil {
+      endClaimWrite(key)
+    } else if !isSameClaim || before?.allocation != after?.allocation
+      || before?.reservedFor != after?.reservedFor
+    {
+      queue.wake(after: .devices)
+    }
     for pod in claimWaiters[key]?.sorted() ?? [] { checkClaims(of: pod) }
   }
 
@@ -122,6 +132,18 @@ extension Scheduler {
       claimWaiters.remove(pod.key, at: claim.key)
     }
     queue.wake(after: .devices)
+  }
+
+  /// Ends the reservations of an earlier attempt, as kube-scheduler's Unreserve does. Otherwise a pod that fits no node
+  /// would keep its claims from being moved or deleted.
+  mutating func unreserveClaims(of pod: PendingPod) {
+    for key in pod.request.resourceClaims.compactMap(\.key) {
+      guard var claim = cluster.devices.inventory.claims[key], claim.isReserved(for: pod.uid) else {
+        continue
+      }
+      claim.status.reservedFor.removeAll { $0.uid == pod.uid }
+      beginClaimWrite(.updateStatus(claim), for: nil)
+    }
   }
 
   private static let preBindFailure = "running PreBind plugin \"DynamicResources\": "

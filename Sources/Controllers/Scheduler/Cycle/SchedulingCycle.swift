@@ -1,4 +1,6 @@
+import KubeHelpers
 import KubeObject
+import KubeTypes
 import ResourceClaims
 
 /// The plugins, prepared for one pod. The cluster must not change while a cycle is in use, except for "what if".
@@ -7,7 +9,6 @@ struct SchedulingCycle: Sendable {
   private static let maximumTerms = 1000
   private static let maximumSpreadConstraints = 100
   private static let maximumInlineDisks = 256
-  private static let maximumResourceClaims = 256
 
   let pod: PodRequest
   let profile: SchedulerProfile
@@ -46,7 +47,7 @@ struct SchedulingCycle: Sendable {
       ("pod affinity terms", pod.info.terms.count, maximumTerms),
       ("topology spread constraints", pod.constraints.value.spread.count, maximumSpreadConstraints),
       ("inline disks", pod.info.footprint.value.disks.count, maximumInlineDisks),
-      ("resource claims", pod.resourceClaims.count, maximumResourceClaims),
+      ("resource claims", pod.resourceClaims.count, ResourceClaim.maxPerPod),
     ]
     for (name, count, limit) in sizes where count > limit {
       throw PodProblem(

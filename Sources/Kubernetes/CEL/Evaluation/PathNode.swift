@@ -114,7 +114,7 @@ extension PathNode.Step {
     switch value {
     case .map(let map):
       guard let known, case .json(let object, let type?) = map.storage, type.object === known.owner else {
-        return try map.value(for: key)
+        return try map.value(for: key) ?? map.fallback
       }
       guard let json = object[known.field.key], !json.isNull else { return nil }
       return try CELValue(json, as: known.field.type)

@@ -44,12 +44,14 @@ package struct CELMap: Sendable {
     storage = .table(Table(entries, typeName: typeName))
   }
 
-  /// A map in which a lookup of any other key finds `fallback`.
+  /// A map in which indexing with any other key finds `fallback`. The operator `in` does not find such a key.
   package init(_ entries: [Entry], fallback: CELValue) {
     storage = .table(Table(entries, typeName: nil, fallback: fallback))
   }
 
   package init(json object: JSONObject, as type: DeclaredType? = nil) { storage = .json(object, type) }
+
+  var fallback: CELValue? { if case .table(let table) = storage { table.fallback } else { nil } }
 
   /// The type of a constructed object, such as `Object.spec` or `JSONPatch`. It is nil for maps and views.
   package var typeName: String? { if case .table(let table) = storage { table.typeName } else { nil } }
@@ -67,7 +69,7 @@ package struct CELMap: Sendable {
   package func value(for key: CELValue) throws(EvaluationError) -> CELValue? {
     switch storage {
     case .table(let table):
-      return ValueKey(key).flatMap { table.positions[$0] }.map { table.entries[$0].value } ?? table.fallback
+      return ValueKey(key).flatMap { table.positions[$0] }.map { table.entries[$0].value }
     case .json(let object, let type):
       guard case .string(let name) = key else { return nil }
       guard let fields = type?.object else {

@@ -5,6 +5,8 @@ extension ResourceClaim {
   package static let finalizer = "resource.kubernetes.io/delete-protection"
   /// The API's limits on `status.allocation.devices.results` and `status.reservedFor`.
   package static let maxDevices = 32
+  /// A pod with more claims is not scheduled, and gets none generated.
+  package static let maxPerPod = 256
   package static let maxConsumers = 256
 
   package var hasFinalizer: Bool { metadata.finalizers.contains(Self.finalizer) }

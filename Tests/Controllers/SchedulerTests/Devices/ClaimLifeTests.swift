@@ -70,6 +70,18 @@ import Testing
     #expect(try cluster.outcome("one") == "n2" && cluster.devices(of: "one") == ["r=b"])
   }
 
+  @Test func `a pod that no longer fits any node gives up its reservation`() throws {
+    cluster.intercept = {
+      $0.subresource == "binding" ? APIStatus(code: 400, reason: "BadRequest", message: "no") : nil
+    }
+    _ = try cluster.claim("one")
+
+    for node in ["n2", "n1"] { try cluster.patch(Node.self, node, "spec: {unschedulable: true}") }
+    try cluster.advance(by: .seconds(20))
+
+    #expect(cluster.get(ResourceClaim.self, "one")?.status.reservedFor.isEmpty == true)
+  }
+
   @Test(arguments: [(400, true), (504, false)])
   func `a device is free after a refused write, but not while a write may take effect`(
     code: Int, isFree: Bool

@@ -10,6 +10,7 @@ import Testing
   @Test(arguments: [
     "device.attributes['x.io'].model == 'big'", "has(device.attributes['other.io'].fast)",
     "device.capacity['x.io'].memory.compareTo(quantity('2Gi')) >= 0",
+    "'other.io' in device.attributes",
     "cel.bind(a, device.attributes['x.io'], a.firmware.isGreaterThan(semver('1.9.0')))",
   ])
   func `a selector reads attributes and capacities`(expression: String) throws {
@@ -112,7 +113,8 @@ import Testing
   @Test(arguments: [
     (request("r", "count: 32"), "2 cannot allocate all claims"),
     (request("r", "count: 16") + "," + request("s", where: "false"), "2 cannot allocate all claims"),
-    (request("r", "count: 16") + "," + request("s", "count: 16"), "1 node(s) took too much work"),
+    (request("r", "count: 16") + "," + request("s", "count: 16"), "2 cannot allocate all claims"),
+    ((1...32).map { request("r\($0)") }.joined(separator: ","), "2 cannot allocate all claims"),
     (request("r", "count: 9223372036854775807"), "exceeds the claim limit of 32"),
     (request("r", "capacity: {requests: {memory: 1Gi}}"), "lacks DRAConsumableCapacity"),
     ("{name: r, exactly: {deviceClassName: none}}", "request r: device class none does not exist"),
@@ -121,5 +123,15 @@ import Testing
     try cluster.publish((1...31).map { "{name: d\($0)}" }.joined(separator: ","))
 
     #expect(try cluster.claim("one", requests).contains(reason))
+  }
+
+  @Test func `a search that no count cuts short ends at its budget`() throws {
+    try cluster.publish(
+      (1...31).map { "{name: d\($0), attributes: {rank: {int: \($0)}}}" }.joined(separator: ","))
+    let scarce = ["r", "s"].map { request($0, "count: 11", where: "device.attributes['x.io'].rank <= 21") }
+
+    let outcome = try cluster.claim("one", (scarce + [request("t")]).joined(separator: ","))
+
+    #expect(outcome.contains("1 node(s) took too much work"))
   }
 }
