@@ -14,7 +14,6 @@ struct NodeIsolation {
   private static let reservedAnnotations = [
     WellKnownKey.machineState, WellKnownKey.podCIDRFence, "tern.dev/restart-request", FencingKey.request,
   ]
-  /// Upgrades, the doctor and the rotation of the CAs leave out a Node with it.
   /// A cloud controller manager copies these addresses into the status.
   private static let providedAddresses = "alpha.kubernetes.io/provided-node-ip"
   private static let serviceRanges = GroupResource(group: "networking.k8s.io", resource: "servicecidrs")
@@ -102,6 +101,7 @@ struct NodeIsolation {
     if let key = reservedAnnotations.first(where: { new.annotations[$0] != old.annotations[$0] }) {
       return "modify the annotation \(key)"
     }
+    // Upgrades, the doctor and the rotation of the CAs leave out a Node with this label.
     if let value = new.labels[WellKnownKey.simulated], value != old.labels[WellKnownKey.simulated] {
       return "set the label \(WellKnownKey.simulated)"
     }
