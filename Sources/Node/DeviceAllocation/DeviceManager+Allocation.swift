@@ -33,7 +33,7 @@ extension DeviceManager {
       let request = nextRequest(of: uid)
     {
       if let reason = waits[request.resource] { return warn(uid, reason) }
-      guard align(request, of: uid) else { return }
+      guard align(request, of: uid, waits: &waits) else { return }
       switch step(for: request, of: uid, preferred: nil) {
       case .confirm: complete(request, of: uid)
       case .call(let operation): return call(operation, for: request, of: uid)

@@ -150,6 +150,13 @@ package struct DeviceManager: Sendable {
   package mutating func add(podUID uid: String, name: String, requests: [DeviceRequest], isRunning: Bool) {
     var claim = claims[uid] ?? Claim(phase: .recorded)
     let wasUnknown = recovery.unknownPods.removeValue(forKey: uid) != nil
+    // A pod can be resized while the CPU policy is off, and then no longer qualify for its recorded CPUs.
+    let pinned = Set(requests.filter(\.isForCPUs).map(\.container))
+    if claim.phase == .recorded, !pinned.isSuperset(of: claim.cpus.keys) {
+      if requests.isEmpty { return release(podUID: uid) }
+      claim.cpus = claim.cpus.filter { pinned.contains($0.key) }
+      version += 1
+    }
     guard claim.phase == .recorded, !requests.isEmpty else {
       if wasUnknown { advance() }
       return

@@ -14,7 +14,7 @@ struct NodeEnvironmentTests {
   func entries() {
     #expect(
       NodeEnvironment.entries(path: ["/bin", "/sbin"]) { login[$0] } == [
-        "PATH=/bin:/sbin", "HOME=/root", "HTTPS_PROXY=http://proxy:3128", "no_proxy=example.org",
+        "PATH=/bin:/sbin", "HOME=/var/lib/kubelet", "HTTPS_PROXY=http://proxy:3128", "no_proxy=example.org",
       ])
   }
 

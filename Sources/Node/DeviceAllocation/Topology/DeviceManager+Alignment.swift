@@ -10,7 +10,7 @@ extension DeviceManager {
   }
 
   /// Returns whether the request may be met now. Otherwise its pod waits, or has been rejected.
-  mutating func align(_ request: DeviceRequest, of uid: String) -> Bool {
+  mutating func align(_ request: DeviceRequest, of uid: String, waits: inout [String: String?]) -> Bool {
     guard let policy = topologyPolicy, let claim = claims[uid] else { return true }
     guard aligningPod ?? uid == uid else { return false }
     // What a pod had before a reboot is only confirmed.
@@ -32,7 +32,9 @@ extension DeviceManager {
     if policy.choose(hints(for: scope, of: uid, policy) { !$0.mayLeave }) == nil {
       reject(uid, .misaligned)
     } else {
-      warn(uid, "waiting for pods that are ending to make room on a NUMA node")
+      let reason = "waiting for pods that are ending to make room on a NUMA node"
+      for each in scope { waits[each.resource] = .some(reason) }
+      warn(uid, reason)
     }
     return false
   }

@@ -13,7 +13,8 @@ package enum NodeEnvironment {
 
   /// Returns entries of the form `NAME=value`.
   static func entries(path: [String], caller: (String) -> String? = variable) -> [String] {
-    ["PATH=" + path.joined(separator: ":"), "HOME=/root"]
+    // With the machine's /root, the kubelet would pull every pod's images with the user's Docker logins.
+    ["PATH=" + path.joined(separator: ":"), "HOME=/var/lib/kubelet"]
       + inherited.compactMap { name in caller(name).map { "\(name)=\($0)" } }
   }
 
