@@ -13,7 +13,9 @@ struct NodeLoadBalancers: LoadBalancerProvider {
   private static let maxPorts = 100
   private static let defaultNodePorts = 30000...32767
   /// SSH, DHCP's clients and Tern's servers keep their ports also while they are not listening.
-  private static let reserved = Set([22, 68, 546] + ServerPort.allCases.map(\.rawValue))
+  /// The second manager runs only beside a cloud's, which then provides the load balancers.
+  private static let reserved = Set(
+    [22, 68, 546] + ServerPort.allCases.filter { $0 != .secondCloudControllerManager }.map(\.rawValue))
 
   private static let byWantedPort = CacheIndex<Service>("load-balancer-wanted-port") {
     $0.wantsLoadBalancer ? ["all"] + wantedPorts(of: $0).prefix(maxPorts).map(\.label) : []

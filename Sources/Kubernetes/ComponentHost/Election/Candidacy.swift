@@ -24,6 +24,8 @@ package struct Candidacy: Component {
     var earlier = settings
     earlier.lease = ObjectKey(namespace: settings.lease.namespace, name: name)
     former = LeaderElection(earlier, yieldsToOtherSoftware: true)
+    // Only a process that may read the present Lease takes the former one. Otherwise it would block all others.
+    former?.resign()
   }
 
   /// Tern's identities are `NAME_PID_UUID`, and upstream's are `NAME_UUID`.
@@ -59,7 +61,9 @@ package struct Candidacy: Component {
     let competes = !isResigning && (prerequisite.map { $0.leadsUntil != nil } ?? true)
     if competes, present.isResigning { present.rejoin() }
     if !competes, !present.isResigning { present.resign() }
-    return outputs.map(Self.negatingID) + present.handle(inputs.present, at: time)
+    let presentOutputs = present.handle(inputs.present, at: time)
+    if !isResigning, present.isKnown, former?.isResigning == true { former?.rejoin() }
+    return outputs.map(Self.negatingID) + presentOutputs
   }
 
   /// The election that an input does not concern only learns the time.

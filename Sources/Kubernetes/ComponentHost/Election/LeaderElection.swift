@@ -146,7 +146,10 @@ package struct LeaderElection: Component {
     case .watch(_, .put(let object)): outputs += observeIfNewer(Lease(object), at: time.uptime)
     case .watch(_, .replace(let objects, _)):
       for object in objects { outputs += observeIfNewer(Lease(object), at: time.uptime) }
-    case .watch(_, .remove): knowledge = .unknown
+    case .watch(_, .remove):
+      knowledge = .unknown
+      // The deleted Lease would fence out every write until it is read again.
+      if yieldsToOtherSoftware { nextAttemptAt = time.uptime }
     case .response(let id, let response): outputs += receive(response, to: id, at: time.uptime)
     default: break
     }
@@ -162,7 +165,7 @@ package struct LeaderElection: Component {
 
   private var unansweredCount: Int { attempts.values.count { $0 != .superseded } }
 
-  private var isKnown: Bool { if case .unknown = knowledge { false } else { true } }
+  var isKnown: Bool { if case .unknown = knowledge { false } else { true } }
 
   private var isHolder: Bool {
     if case .present(let lease) = knowledge { lease.spec.holderIdentity == settings.identity } else { false }

@@ -47,8 +47,13 @@ struct WorkloadProbe {
     var sample = WorkloadSample()
     try await list("/apis/coordination.k8s.io/v1/namespaces/kube-system/leases") { lease in
       if Self.holder(of: lease, now: now) != nil { sample.heldLeases.insert(lease.name) }
+      if lease.name == ComponentRole.formerCloudLease,
+        Candidacy.isTerns(lease.string(at: "spec", "holderIdentity"))
+      {
+        sample.leaders[.cloudControllerManager] = Self.holder(of: lease, now: now)
+      }
       guard let role = ComponentRole.allCases.first(where: { $0.lease == lease.name }) else { return }
-      sample.leaders[role] = Self.holder(of: lease, now: now)
+      sample.leaders[role] = Self.holder(of: lease, now: now) ?? sample.leaders[role]
     }
     try await list("/api/v1/nodes") { node in
       var row = StatusReport.Node(

@@ -16,6 +16,7 @@ private final class Upgrade {
   }
 
   var processes: [String: Process] = [:]
+  var forbiddenLease: String?
   private(set) var leases: [String: Lease] = [:]
   private(set) var now = Duration.seconds(100)
   private(set) var mostLeaders = 0
@@ -79,6 +80,9 @@ private final class Upgrade {
   }
 
   private func serve(_ request: APIRequest) -> APIResponse {
+    if request.name == forbiddenLease {
+      return .failure(APIStatus(code: 403, reason: "Forbidden", message: "no"))
+    }
     if let body = request.body {
       guard body.resourceVersion == leases[body.name]?.resourceVersion ?? "" else {
         return .failure(APIStatus(code: 409, reason: "Conflict", message: "the Lease has changed"))
@@ -134,6 +138,16 @@ private final class Upgrade {
     #expect(upgrade.leaders == ["a"] && upgrade.mostLeaders == 1 && upgrade.leases["former"] == nil)
     #expect(
       upgrade.processes["a"]?.candidacy.fence == LeaseFence(of: try #require(upgrade.leases["present"]).json))
+  }
+
+  @Test func `a process without the right to the present Lease leaves the former one to others`() {
+    upgrade.forbiddenLease = "present"
+    start("a", isUpgraded: false)
+    start("a", isUpgraded: true)
+
+    start("b", isUpgraded: false)
+
+    #expect(upgrade.leaders == ["b"])
   }
 
   @Test func `the leader stands by for an earlier release that comes back`() {
