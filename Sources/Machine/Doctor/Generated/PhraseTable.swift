@@ -3,12 +3,14 @@
 
 let phraseTable = """
   --config these fields have no effect
+  --config-dir skipping
   --etcd-cafile and --etcd-certfile do not protect the --etcd-servers with http:// use https://
   --etcd-servers-overrides hides objects of the main store copy them to the other store or delete them
   /sys/fs/cgroup has no controller for
   1 failure
   A member stops writing when its disk is full
   A node that was off for that long has to run tern join again
+  A restart restores the ClusterRole and ClusterRoleBinding tern:cloud-controller-manager
   A snapshot needs a quorum and free space The log says why one has failed
   API server is ready again
   API server is silent or not ready routing to the others
@@ -20,6 +22,8 @@ let phraseTable = """
   Allow it on
   An address in both reaches only one of them Move or remove that network
   Before another master joins also allow TCP ports 2379 and 2380 and UDP port 2379 from its address
+  CEL compile error
+  CEL runtime error
   Change its image to the one that tern addon ingress --print shows
   Check the addresses in the join command and run tern doctor on a master
   Check the bucket or the folder and journalctl -u tern -g archiver on the masters
@@ -41,7 +45,6 @@ let phraseTable = """
   Drain the node and reboot it so that the bridge and the pods are created with the link's MTU
   Enough masters have the data Check the paths between them with tern doctor on each
   Failed to create pod sandbox
-  Failed to prepare dynamic resources this node's kubelet does not support resource claims
   Failed to pull image
   Failed to stop the container
   Failed to stop the pod sandbox
@@ -54,6 +57,7 @@ let phraseTable = """
   Hook failed
   If another Node has that address run tern move there or delete that Node if its machine is gone
   If it is a clone run tern reset If no other machine has its name
+  If it still runs as behind a firewall stop tern.service on all its masters now
   If that lasts allow pings between the nodes or leave the node to its Lease
   If the cluster has another pod network write that instead
   If the original still exists run tern reset here If it is lost for good take its place
@@ -66,6 +70,7 @@ let phraseTable = """
   It has to accept
   Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec
   Join a machine with that name and with the data in
+  LimitedSwap has no effect boot the machine with cgroup v2 and swap accounting
   Lower the MTU of the machines' links to that of the network between them The tunnel follows
   Make them the same
   Masters have moved
@@ -98,9 +103,11 @@ let phraseTable = """
   Start them If they have other addresses now run this on them and then here
   Stop a cluster of tern up with tern down For one of separate units run tern adopt
   Stop that program or move it to another port
+  Such a node gets no ordinary pods Install your cloud's controller manager or read its log
   Synchronize the clocks of all machines
   Tern keeps trying
   Tern's backups lack the contents of volumes so put it back from your own
+  Tern's cloud controller manager may not give addresses to LoadBalancers
   The kubelet evicts pods
   The kubelet has no --cluster-dns so the pod gets the DNS policy
   The machine may be overloaded Ask again
@@ -183,6 +190,7 @@ let phraseTable = """
   attaches pods to the network of
   availability of an APIService changed
   backups are no longer scheduled as after a restore
+  because its name does not end in conf
   because its settings have changed
   between the two machines in their firewalls and on the way
   bootstrapping a new cluster with a majority of its members
@@ -213,8 +221,9 @@ let phraseTable = """
   cannot listen for pings so clients will need seconds to notice a loss of this machine
   cannot listen on
   cannot load the sandbox image
-  cannot lock this process's memory so a shortage of memory may reset the machine
+  cannot lock this process's memory so a shortage of memory may reboot the machine
   cannot mark node
+  cannot move a container to its CPUs trying again
   cannot name the new client CAs in TLS handshakes
   cannot notify systemd at
   cannot point ~/.kube/config at
@@ -290,10 +299,13 @@ let phraseTable = """
   ct status dnat
   data before quarantining it and recovering from them Nothing was changed Start the other
   data integrity check passed
+  deleted pod
+  deleted the ResourceSlices of the DRA driver
   deleted the expired token in
   deleting volume
   device plugins cannot register at
   device plugins that are running may not register again
+  devices of ResourceSlice
   differs from the URLs of
   differs from the later file of
   discarded torn write at end of WAL
@@ -308,6 +320,7 @@ let phraseTable = """
   evicting pod
   eviction is suspended while most nodes are unhealthy
   eviction resumes
+  exceeds the claim limit of
   expected a line such as '2222 tcp 0.0.0.0 168h'
   expires in
   failed to close the WAL
@@ -347,6 +360,7 @@ let phraseTable = """
   hangs so it is killed and started again
   has Traefik
   has an invalid command line or configuration see its message above If the cause is in
+  has capacity requests but this scheduler lacks DRAConsumableCapacity
   has expired
   has failed
   has gone
@@ -368,6 +382,7 @@ let phraseTable = """
   if it is complete make
   ignored because there is data
   ignoring --force-new-cluster because this cluster was already forced or restored remove the flag
+  ignoring a file of registry logins
   ignoring a leader that lacks an entry that this member committed A member's data was probably put back
   ignoring a member in cluster.conf that is not part of the initial cluster Members cannot be
   ignoring the OpenAPI v2 document of an APIService
@@ -390,6 +405,7 @@ let phraseTable = """
   is held by
   is in use by
   is installed but not running on
+  is invalid
   is late work waits for it
   is missing so
   is needed to join a cluster etcdctl member add prints its value
@@ -461,6 +477,7 @@ let phraseTable = """
   nftables cannot be used so connections are forwarded in user space
   no API server has responded yet
   no add-on has a problem
+  no cloud controller manager has initialized
   no container can start
   no disk space for the WAL writes are paused until space is freed
   no disk space for the incoming snapshot the transfer is paused until space is freed
@@ -474,6 +491,7 @@ let phraseTable = """
   no other program has a port of Tern's
   no pod CIDR is left for node
   no promise is stored and the watchdog is disarmed
+  no response came in time from
   no response from
   no response from the upstream server
   none is on
@@ -483,6 +501,7 @@ let phraseTable = """
   not connected
   not ready
   nothing listens on port
+  number of requested devices
   of a drained master
   of node
   of the table
@@ -537,6 +556,7 @@ let phraseTable = """
   repair this machine's files
   repeated wrong passwords slowing down this client's logins Check its credentials
   replace it which needs no restart
+  requests which is not supported
   reset the servers' ends of
   restarting as tern upgrade has asked
   restored backup If
@@ -560,6 +580,7 @@ let phraseTable = """
   snapshot sent
   snapshot stream interrupted
   so a full backup follows
+  so exclusive CPUs are chosen anew
   so it is given up until an API server responds
   so it is set to 1 again
   so its loss would be noticed only after seconds
@@ -568,6 +589,8 @@ let phraseTable = """
   so pods are cut off until the NetworkPolicies are known
   so pods must pull the node's images again To let every pod use them instead stop
   so the API servers may not see the clients' addresses
+  so the backup's cluster counts as gone
+  so the claims of pods that have ended may stay prepared reboot the node to free them
   so the store now tolerates
   so the table
   so they are replaced
@@ -612,6 +635,7 @@ let phraseTable = """
   the API server does not accept this node's address
   the API servers have changed
   the CAs have changed so the controllers start again
+  the ConfigMap
   the KMS providers are healthy again
   the Lease
   the Node has been deleted restart this process to register it again
@@ -656,6 +680,7 @@ let phraseTable = """
   the plugin
   the pod network
   the pod network is left to another plugin
+  the pod's claims have more than
   the pod's volumes to be unmounted
   the pods have stopped
   the pods' bridge
@@ -688,7 +713,7 @@ let phraseTable = """
   this member's data is corrupt waiting for
   this node does not fence itself
   this node fences itself
-  this node resets itself
+  this node reboots itself
   this server is fit again
   this server is unfit
   this server is unfit and another is healthy so it ends its watches
@@ -724,12 +749,14 @@ let phraseTable = """
   was missing or corrupt and is written again
   was refused
   which failed
+  which has gone
   which has left the add-on
   which has not unmounted it
   which is in force
   which is not in the cluster
   which lacks the security fixes of
   which tern
+  will not be allocated
   with binding
   with data
   with tern member remove
