@@ -254,9 +254,9 @@ package actor ContainerRuntime {
   private func store(_ record: PodRecord, for podUID: String) {
     let old = records[podUID]
     records[podUID] = record.isEmpty ? nil : record
-    if cpuSets != nil { cpuChanges.continuation.yield() }
     interruptCalls(of: podUID) { isOver($0, podUID: podUID) }
     for container in record.containers where container.state != old?.container(container.id)?.state {
+      if cpuSets != nil, container.state == .running { cpuChanges.continuation.yield() }
       if container.state == .unknown {
         // The runtime has lost track of it. Stopping it gives it a state from which it can be restarted.
         Task {

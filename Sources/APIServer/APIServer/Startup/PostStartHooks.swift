@@ -42,7 +42,6 @@ struct PostStartHooks: Sendable {
     await withTaskGroup { group in
       for part in components.extensions { group.addTask { await part.run() } }
       group.addTask { await crdController.run() }
-      group.addTask { await components.context.reader.forgetDeletedNamespaces() }
       group.addTask { await credentials.run() }
       group.addTask {
         await untilDone("system objects") { () async throws(APIStatus) in

@@ -31,14 +31,6 @@ struct CachedObjectReader: ObjectReader {
     recent.removeAll()
   }
 
-  /// Frees what was kept for each namespace that is deleted, until the task is cancelled.
-  func forgetDeletedNamespaces() async {
-    guard let handler = handlers.current.handler(GroupResource(group: "", resource: "namespaces")) else {
-      return
-    }
-    await CacheInformer(handler: handler).run({ if $2 == nil { forgetReads() } }, hasSynced: {})
-  }
-
   func object(
     _ resource: GroupResource, namespace: String, name: String, isNewest: Bool
   ) async throws(APIStatus) -> JSONValue? {
