@@ -7,7 +7,7 @@ from control_plane import LEASES, ControlPlane
 from polling import eventually
 from released_binaries import released
 
-pytestmark = [pytest.mark.tern, pytest.mark.slow]
+pytestmark = [pytest.mark.tern, pytest.mark.slow, pytest.mark.timeout(900)]
 
 FORMER, PRESENT = "cloud-controller-manager", "tern-cloud-controller-manager"
 SERVICES = "/api/v1/namespaces/default/services"

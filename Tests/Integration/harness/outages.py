@@ -37,8 +37,11 @@ def assert_nodes_serve_without_the_api(app: Application, seconds: float) -> None
             time.sleep(0.1)
 
         assert app.cluster.ready_nodes() == sorted(app.pods) and app.holder() == holder
-        for machine in app.pods:
-            app.reach(app.outside, app.public_ip, machine).close()
+        responders = set()
+        for _ in range(50):
+            with connect(app.outside, app.public_ip) as client:
+                responders.add(ask(client))
+        assert responders == set(app.pods)
 
 
 def assert_pods_outlast_a_shutdown(cluster: MachineCluster, node: str, selector: str, count: int) -> None:

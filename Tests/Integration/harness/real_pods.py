@@ -1,6 +1,6 @@
 """Pods of the demo image on real nodes, and their status."""
 
-from real_nodes import DEMO
+from real_nodes import DEMO, wait_for
 
 SERVE = "trap exit TERM; sleep 3600 & wait"
 PROBE = {"exec": {"command": ["true"]}}
@@ -39,3 +39,9 @@ def main(cluster, name):
 
 def waiting(cluster, name):
     return main(cluster, name)["state"].get("waiting", {}).get("reason")
+
+
+def delete_pod(cluster, name):
+    path = f"/api/v1/namespaces/{cluster.namespace}/pods/{name}"
+    cluster.api("DELETE", path)
+    wait_for(lambda: cluster.api("GET", path)[0] == 404)

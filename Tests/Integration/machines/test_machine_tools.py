@@ -11,7 +11,7 @@ from cluster import ROOT
 from machine_cluster import MachineCluster
 from real_nodes import wait_for
 
-pytestmark = [pytest.mark.real_nodes, pytest.mark.slow]
+pytestmark = [pytest.mark.real_nodes, pytest.mark.slow, pytest.mark.timeout(900)]
 
 MASTER = "master-1"
 # Debian's Prometheus lacks the discovery of Kubernetes. This variable names one that has it.

@@ -13,6 +13,7 @@ from real_pods import container, create, main
 pytestmark = [
     pytest.mark.real_nodes,
     pytest.mark.slow,
+    pytest.mark.timeout(900),
     pytest.mark.skipif(not (KUBERNETES_BIN / "kubelet").exists(), reason="needs upstream's kubelet"),
 ]
 

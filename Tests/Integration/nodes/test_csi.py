@@ -10,6 +10,7 @@ import pytest
 
 from cluster import HARNESS
 from real_nodes import DEMO, RealCluster, is_ready, wait_for
+from real_pods import delete_pod
 
 pytestmark = pytest.mark.real_nodes
 
@@ -103,12 +104,6 @@ def add_pod(cluster, name, volume, is_block=False, **spec):
         use = {"volumeDevices": [{"name": "v", "devicePath": "/v"}]}
     spec = {"nodeName": "node-1", "containers": [MAIN | use], "volumes": [{"name": "v", **volume}], **spec}
     return create(cluster, "pods", name, spec=spec)["metadata"]["uid"]
-
-
-def delete_pod(cluster, name):
-    path = f"/api/v1/namespaces/{cluster.namespace}/pods/{name}"
-    cluster.api("DELETE", path)
-    wait_for(lambda: cluster.api("GET", path)[0] == 404)
 
 
 def shell(cluster, pod, script):

@@ -11,7 +11,7 @@ import pytest
 
 import dra_driver
 from real_nodes import wait_for
-from real_pods import container, create, main, status
+from real_pods import container, create, delete_pod, main, status
 
 pytestmark = pytest.mark.real_nodes
 
@@ -71,12 +71,6 @@ def create_pod(cluster, name):
         resourceClaims=claims,
         nodeName=None,
     )
-
-
-def delete_pod(cluster, name):
-    path = f"/api/v1/namespaces/{cluster.namespace}/pods/{name}"
-    cluster.api("DELETE", path)
-    wait_for(lambda: cluster.api("GET", path)[0] == 404)
 
 
 def claim_of(cluster, pod):
