@@ -43,7 +43,7 @@ extension ComponentRole {
     withRealNodes ? allCases : [.scheduler, .controllerManager]
   }
 
-  var user: String { "system:" + lease }
+  var user: String { (self == .cloudControllerManager ? "system:" : "system:kube-") + rawValue }
 
   var kind: ProcessList.Kind {
     switch self {
