@@ -43,17 +43,22 @@ package struct KubeletProcess: Sendable {
   package init(
     _ configuration: KubeletConfiguration, logger: Logger, readManifest: @escaping ManifestReader
   ) throws {
+    func read(_ path: String) -> String? {
+      (try? SmallFile.read(path, limit: 1 << 20)).map { String(decoding: $0, as: UTF8.self) }
+    }
+    var configuration = configuration
+    configuration.adapt(
+      hasCgroupV2: read(MachineRequirements.controllersFile) != nil, readTopology: MachineInfo.topology)
+    for warning in configuration.warnings { logger.warning("ignoring a setting: \(warning)") }
     self.configuration = configuration
     self.readManifest = readManifest
     self.logger = logger
     let limitsProcesses = configuration.runtime.podPIDsLimit != nil || configuration.runtime.reservedPIDs > 0
-    let problems = configuration.machine.problems(limitsProcesses: limitsProcesses) { path in
-      (try? SmallFile.read(path, limit: 1 << 20)).map { String(decoding: $0, as: UTF8.self) }
-    }
+    let problems = configuration.machine.problems(limitsProcesses: limitsProcesses, read: read)
     guard problems.isEmpty else {
       throw CommandFailure(problems.joined(separator: "\n"), status: .configuration)
     }
-    kubeletSettings = try Self.kubeletSettings(configuration, logger: logger)
+    kubeletSettings = Self.kubeletSettings(configuration, logger: logger)
     guard let address = configuration.node.addresses.first ?? MachineIdentity.defaultAddress else {
       throw CommandFailure(
         "this machine has no default route to take its address from; give --node-ip", status: .configuration)
@@ -72,17 +77,11 @@ package struct KubeletProcess: Sendable {
     self.node = node
   }
 
-  /// Completes the settings that depend on the machine.
-  private static func kubeletSettings(_ configuration: KubeletConfiguration, logger: Logger) throws
+  /// Allows swap only if the machine can limit it.
+  private static func kubeletSettings(_ configuration: KubeletConfiguration, logger: Logger)
     -> Kubelet.Settings
   {
     var settings = configuration.kubelet
-    do {
-      (settings.cpuPolicy, settings.topologyPolicy) = try configuration.placement.policies(
-        configuration.node, readMachine: MachineInfo.topology)
-    } catch {
-      throw CommandFailure(error.description, status: .configuration)
-    }
     guard configuration.runtime.allowsSwap else { return settings }
     settings.allowsSwap = MachineInfo.limitsSwap(cgroupMountPoint: configuration.runtime.cgroupMountPoint)
     if !settings.allowsSwap {

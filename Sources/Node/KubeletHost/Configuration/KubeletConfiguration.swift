@@ -1,6 +1,7 @@
 package import ComponentConfig
 internal import ContainerRuntime
 internal import CredentialProviders
+internal import DeviceAllocation
 internal import KubeObject
 internal import KubeTypes
 internal import Kubelet
@@ -27,10 +28,18 @@ package struct KubeletConfiguration: Sendable {
     "maxPods": 110,
     "clusterDomain": "cluster.local", "cgroupDriver": "cgroupfs", "nodeLeaseDurationSeconds": 40,
   ]
+  /// Up to 0.4.0 a file could have any value for these. They protect nothing, and an upgrade must not stop a
+  /// kubelet, so a value that cannot be used gets a warning where upstream refuses it.
+  private static let lenientKeys: Set = [
+    "cpuManagerPolicy", "cpuManagerPolicyOptions", "topologyManagerPolicy", "topologyManagerPolicyOptions",
+    "topologyManagerScope", "memorySwap", "singleProcessOOMKill", "crashLoopBackOff", "imageMaximumGCAge",
+  ]
 
   package let nodeName: String
   /// Keys of the file that have no effect here.
   package private(set) var ignoredKeys: [String] = []
+  /// Why values of `lenientKeys` are not in force.
+  private(set) var warnings: [String] = []
   /// What `/configz` shows.
   private(set) var document: JSONValue = ["kind": "KubeletConfiguration", "apiVersion": .string(apiVersion)]
   private(set) var kubelet = Kubelet.Settings()
@@ -42,10 +51,10 @@ package struct KubeletConfiguration: Sendable {
   private(set) var staticPodPath = ""
   private(set) var health = (address: "", port: 0)
   private(set) var machine = MachineRequirements()
-  private(set) var placement = PlacementSettings()
   private(set) var servesAPI = true
   /// Nil leaves the score that the process has inherited.
   private(set) var oomScoreAdjustment: Int?
+  private var placement = PlacementSettings()
   private var eviction = EvictionSettings()
   private var shutdown = ShutdownSettings()
   private var imageSocket = ""
@@ -113,7 +122,6 @@ package struct KubeletConfiguration: Sendable {
   package func validate() throws(Failure) {
     try eviction.validate()
     try shutdown.validate()
-    try placement.validate(node)
     try runtime.credentialProviders.validate()
     guard ["", runtime.socket, "unix://" + runtime.socket].contains(imageSocket) else {
       throw Failure(
@@ -123,12 +131,33 @@ package struct KubeletConfiguration: Sendable {
       throw Failure(description: "--tls-cert-file and --tls-private-key-file must be given together")
     }
     if let problem = runtime.imageVerification.problem { throw Failure(description: problem) }
-    if let age = runtime.imageMaximumGCAge, age <= runtime.imageMinimumGCAge {
-      throw Failure(description: "imageMaximumGCAge must be greater than imageMinimumGCAge")
-    }
     guard runtime.imageGCLowThresholdPercent < runtime.imageGCHighThresholdPercent else {
       throw Failure(description: "imageGCLowThresholdPercent must be less than imageGCHighThresholdPercent")
     }
+  }
+
+  /// Completes the settings that depend on the machine, and discards those of `lenientKeys` that cannot work.
+  mutating func adapt(hasCgroupV2: Bool, readTopology: () -> MachineTopology?) {
+    do { kubelet.cpuPolicy = try placement.cpuPolicy(node, readTopology) } catch {
+      discard("cpuManagerPolicy", "cpuManagerPolicyOptions", because: error.description)
+    }
+    do { kubelet.topologyPolicy = try placement.topologyPolicy(readTopology) } catch {
+      discard("topologyManagerPolicy", because: error.description)
+    }
+    if let age = runtime.imageMaximumGCAge, age <= runtime.imageMinimumGCAge {
+      runtime.imageMaximumGCAge = nil
+      discard("imageMaximumGCAge", because: "imageMaximumGCAge must be greater than imageMinimumGCAge")
+    }
+    if !hasCgroupV2, document["singleProcessOOMKill"] == .bool(false) {
+      discard(
+        "singleProcessOOMKill",
+        because: "singleProcessOOMKill: cgroup v1 always kills single processes; boot with v2, or remove this")
+    }
+  }
+
+  private mutating func discard(_ keys: String..., because reason: String) {
+    for key in keys { document[key] = nil }
+    warnings.append(reason)
   }
 
   mutating func read(section: ConfigurationField) throws(Failure) {
@@ -138,7 +167,10 @@ package struct KubeletConfiguration: Sendable {
       if Self.sections.contains(field.path) {
         try read(section: field)
       } else {
-        try set(field.path, to: field)
+        do { try set(field.path, to: field) } catch {
+          guard Self.lenientKeys.contains(field.path) else { throw error }
+          warnings.append(error.description)
+        }
       }
     }
   }
@@ -217,10 +249,11 @@ package struct KubeletConfiguration: Sendable {
     case "crashLoopBackOff":
       try field.allow(["maxContainerRestartPeriod"])
       let period = field["maxContainerRestartPeriod"]
-      kubelet.maxRestartDelay = try period.duration()
-      if let delay = kubelet.maxRestartDelay, delay < .seconds(1) || delay > .seconds(300) {
+      let delay = try period.duration()
+      if let delay, delay < .seconds(1) || delay > .seconds(300) {
         throw period.failure("must be from 1s to 5m")
       }
+      kubelet.maxRestartDelay = delay
     case "memorySwap":
       try field.allow(["swapBehavior"])
       let behavior = field["swapBehavior"]
@@ -228,7 +261,6 @@ package struct KubeletConfiguration: Sendable {
         behavior.value == "" ? false : try behavior.choice(["NoSwap", "LimitedSwap"]) == "LimitedSwap"
     case "singleProcessOOMKill":
       runtime.singleProcessOOMKill = try field.required(field.bool())
-      machine.needsGroupOOMKill = !runtime.singleProcessOOMKill
     case "--root-dir":
       environment.rootDirectory = try field.absolutePath()
       runtime.rootDirectory = environment.rootDirectory

@@ -4,10 +4,12 @@ internal import ComponentConfig
 struct MachineRequirements: Sendable {
   typealias Failure = ConfigurationFieldError
 
+  /// Only cgroup v2 has it.
+  static let controllersFile = "/sys/fs/cgroup/cgroup.controllers"
+
   private var needsKernelDefaults = false
   private var refusesSwap = false
   private var refusesCgroupV1 = false
-  var needsGroupOOMKill = false
 
   /// Returns whether it knows the key.
   mutating func set(_ key: String, to field: ConfigurationField) throws(Failure) -> Bool {
@@ -32,13 +34,9 @@ struct MachineRequirements: Sendable {
     if refusesSwap, let swaps = read("/proc/swaps"), swaps.split(separator: "\n").count > 1 {
       problems.append("failSwapOn: swap is on; run `swapoff -a`, or set this to false")
     }
-    let controllers = read("/sys/fs/cgroup/cgroup.controllers")?.split(whereSeparator: \.isWhitespace)
+    let controllers = read(Self.controllersFile)?.split(whereSeparator: \.isWhitespace)
     if refusesCgroupV1, controllers == nil {
       problems.append("failCgroupV1: the machine has cgroup v1; boot it with v2, or set this to false")
-    }
-    if needsGroupOOMKill, controllers == nil {
-      problems.append(
-        "singleProcessOOMKill: cgroup v1 always kills single processes; boot with v2, or remove this")
     }
     if limitsProcesses,
       !(controllers?.contains("pids") ?? (read("/sys/fs/cgroup/pids/notify_on_release") != nil))

@@ -46,31 +46,18 @@ struct PlacementSettings: Sendable {
     return true
   }
 
-  func validate(_ node: NodeSettings) throws(Failure) {
+  func cpuPolicy(_ node: NodeSettings, _ readTopology: () -> MachineTopology?) throws(Failure) -> CPUPolicy? {
     guard isStatic || cpuOptions.isEmpty else {
       throw Failure(description: "cpuManagerPolicyOptions: needs cpuManagerPolicy: static")
     }
-    guard !isStatic || node.reserved["cpu"]?.sign ?? 0 > 0 else {
+    guard isStatic else { return nil }
+    guard node.reserved["cpu"]?.sign ?? 0 > 0 else {
       throw Failure(
         description:
           "cpuManagerPolicy: static needs a CPU that no pod can take; set reservedSystemCPUs, or cpu in "
           + "systemReserved or kubeReserved")
     }
-  }
-
-  /// `readMachine` is called only if there is a policy.
-  func policies(_ node: NodeSettings, readMachine: () -> MachineTopology?) throws(Failure) -> (
-    CPUPolicy?, TopologyPolicy?
-  ) {
-    guard isStatic || topologyMode != nil else { return (nil, nil) }
-    guard let machine = readMachine() else {
-      throw Failure(description: "cannot read /sys/devices/system/cpu/online; is /sys mounted?")
-    }
-    return (try cpuPolicy(node, on: machine), try topologyPolicy(on: machine))
-  }
-
-  private func cpuPolicy(_ node: NodeSettings, on machine: MachineTopology) throws(Failure) -> CPUPolicy? {
-    guard isStatic else { return nil }
+    guard let machine = readTopology() else { throw Self.unreadableTopology(for: "cpuManagerPolicy") }
     // The value of a quantity is rounded up.
     let count = Int(node.reserved["cpu"]?.value ?? 0)
     guard node.reservedCPUs.isSubset(of: machine.ids), count <= machine.ids.count else {
@@ -83,8 +70,9 @@ struct PlacementSettings: Sendable {
       : CPUPolicy(machine, reserved: node.reservedCPUs, options: cpuOptions)
   }
 
-  private func topologyPolicy(on machine: MachineTopology) throws(Failure) -> TopologyPolicy? {
+  func topologyPolicy(_ readTopology: () -> MachineTopology?) throws(Failure) -> TopologyPolicy? {
     guard let topologyMode else { return nil }
+    guard let machine = readTopology() else { throw Self.unreadableTopology(for: "topologyManagerPolicy") }
     guard var policy = TopologyPolicy(topologyMode, on: machine) else {
       throw Failure(
         description:
@@ -93,6 +81,10 @@ struct PlacementSettings: Sendable {
     }
     (policy.alignsWholePods, policy.prefersClosestNodes) = (alignsWholePods, prefersClosestNodes)
     return policy
+  }
+
+  private static func unreadableTopology(for key: String) -> Failure {
+    Failure(description: "\(key): cannot read /sys/devices/system/cpu/online; is /sys mounted?")
   }
 
   /// The values of options are strings, in any of Go's spellings of a Boolean.

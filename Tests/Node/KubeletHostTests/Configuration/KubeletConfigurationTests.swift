@@ -194,16 +194,45 @@ import Testing
       kubeReserved: {cpu: 1100m}
       topologyManagerPolicy: restricted
       """)
-    let (placement, node) = (configuration.placement, configuration.node)
-    func allocatable(nodes: Int) throws -> Set<Int>? {
-      let machine = MachineTopology(
-        cpus: (0..<nodes).map { .init(id: $0, core: $0, cache: $0, socket: $0, node: $0) })
-      return try placement.policies(node) { machine }.0?.allocatable
+    let original = configuration
+    func adapted(nodes: Int) -> KubeletConfiguration {
+      var copy = original
+      copy.adapt(hasCgroupV2: true) {
+        MachineTopology(cpus: (0..<nodes).map { .init(id: $0, core: $0, cache: $0, socket: $0, node: $0) })
+      }
+      return copy
     }
+    let (small, suitable, large) = (adapted(nodes: 1), adapted(nodes: 4), adapted(nodes: 9))
 
-    #expect(try allocatable(nodes: 4) == [2, 3])
-    for nodes in [1, 9] { #expect(throws: ConfigurationFieldError.self) { try allocatable(nodes: nodes) } }
+    #expect(suitable.kubelet.cpuPolicy?.allocatable == [2, 3])
+    #expect(suitable.warnings == [])
+    #expect(small.kubelet.cpuPolicy == nil && small.warnings.count == 1)
+    #expect(large.kubelet.topologyPolicy == nil && large.warnings.count == 1)
     #expect(configuration.ignoredKeys == ["cpuManagerPolicyOptions.distribute-cpus-across-numa"])
+  }
+
+  @Test(arguments: [
+    ("cpuManagerPolicy: static", "cpuManagerPolicy: static needs a CPU"),
+    ("cpuManagerPolicyOptions: {full-pcpus-only: 'true'}", "cpuManagerPolicyOptions: needs cpuManagerPolicy"),
+    ("cpuManagerPolicyOptions: {full-cpus: 'true'}", "cpuManagerPolicyOptions.full-cpus: unknown field"),
+    ("topologyManagerPolicy: strict", "topologyManagerPolicy: must be none or"),
+    ("memorySwap: {swapBehavior: UnlimitedSwap}", "memorySwap.swapBehavior: must be NoSwap or"),
+    ("crashLoopBackOff: {maxContainerRestartPeriod: 6m}", "crashLoopBackOff.maxContainerRestartPeriod: must"),
+    ("imageMaximumGCAge: 1m", "imageMaximumGCAge must be greater"),
+    ("singleProcessOOMKill: false", "singleProcessOOMKill: cgroup v1"),
+  ])
+  mutating func `an unusable value that earlier releases ignored gets a warning`(yaml: String, message: String)
+    throws
+  {
+    let defaults = configuration.document
+
+    try read(yaml)
+    try configuration.validate()
+    configuration.adapt(hasCgroupV2: false) { nil }
+
+    #expect(configuration.warnings.map { $0.hasPrefix(message) } == [true])
+    #expect(configuration.document == defaults)
+    #expect(configuration.kubelet.maxRestartDelay == nil && configuration.runtime.imageMaximumGCAge == nil)
   }
 
   @Test mutating func `a machine is checked against what the file demands`() throws {
@@ -234,13 +263,6 @@ import Testing
     ("TLSMinVersion: VersionTLS13", "TLSMinVersion: unknown field; did you mean tlsMinVersion?"),
     ("authentication: {webhook: {enable: false}}", "authentication.webhook.enable: unknown field"),
     ("authorization.mode: AlwaysAllow", "authorization.mode: unknown field"),
-    ("cpuManagerPolicy: static", "cpuManagerPolicy: static needs a CPU"),
-    ("cpuManagerPolicyOptions: {full-pcpus-only: 'true'}", "cpuManagerPolicyOptions: needs cpuManagerPolicy"),
-    ("cpuManagerPolicyOptions: {full-cpus: 'true'}", "cpuManagerPolicyOptions.full-cpus: unknown field"),
-    ("topologyManagerPolicy: strict", "topologyManagerPolicy: must be none or"),
-    ("memorySwap: {swapBehavior: UnlimitedSwap}", "memorySwap.swapBehavior: must be NoSwap or"),
-    ("crashLoopBackOff: {maxContainerRestartPeriod: 6m}", "crashLoopBackOff.maxContainerRestartPeriod: must"),
-    ("imageMaximumGCAge: 1m", "imageMaximumGCAge must be greater"),
     ("registerNode: false", "registerNode: this kubelet always registers"),
     ("enforceNodeAllocatable: [pods, kube-reserved]", "enforceNodeAllocatable: only pods"),
     ("featureGates: {EnvFiles: false}", "featureGates.EnvFiles: cannot be turned off"),
