@@ -1,3 +1,4 @@
+internal import HostNetworking
 package import KubeObject
 package import KubeTypes
 
@@ -82,7 +83,7 @@ package struct NodeDescription: Sendable {
     if !providerID.isEmpty { node.spec.providerID = providerID }
     var taints = taints
     if usesExternalCloudProvider {
-      let key = "node.cloudprovider.kubernetes.io/uninitialized"
+      let key = ExternalCloud.uninitializedTaint
       taints.removeAll { $0.key == key }
       taints.append(.with { ($0.key, $0.value, $0.effect) = (key, "true", .noSchedule) })
     }

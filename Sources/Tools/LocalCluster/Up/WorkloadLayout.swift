@@ -1,3 +1,4 @@
+import APICredentials
 import ClusterControl
 import ComponentHost
 import StoreConfiguration
@@ -43,7 +44,12 @@ extension ComponentRole {
     withRealNodes ? allCases : [.scheduler, .controllerManager]
   }
 
-  var user: String { (self == .cloudControllerManager ? "system:" : "system:kube-") + rawValue }
+  var user: String {
+    guard let component = ClusterCredentials.components.first(where: { $0.name == rawValue }) else {
+      preconditionFailure("\(rawValue) has no credentials")
+    }
+    return component.user
+  }
 
   var kind: ProcessList.Kind {
     switch self {
