@@ -120,11 +120,12 @@ def test_the_address_of_a_silent_holder_moves_and_resets_its_clients_when_they_s
 def test_a_pause_breaks_no_connection(app):
     network, addresses = app.pods["node-1"].network, (app.cluster_ip, app.pods["node-2"].addresses[0])
     clients = [app.reach(network, address, "node-2") for address in addresses]
+    clients += [app.reach(network, app.cluster_ip, "node-2", socket.SOCK_DGRAM) for _ in range(3)]
 
     node_faults.pause(app.hosts, "node-2")
 
     app.wait_until_calm()
-    assert [ask(client) for client in clients] == ["node-2", "node-2"]
+    assert {ask(client) for client in clients} == {"node-2"}
 
 
 @pytest.mark.slow

@@ -34,24 +34,25 @@ extension Conntrack {
     return deletions.count
   }
 
-  /// Returns the deleted connections, as each of their ends sees them.
+  /// Returns the deleted TCP connections, as each of their ends sees them.
   func delete(_ lost: LostConnections) throws(NetlinkError) -> [(client: SocketEnds, server: SocketEnds)] {
     var connections: [(client: SocketEnds, server: SocketEnds)] = []
     var deletions: [NetlinkMessage] = []
     for family in Set(lost.frontends.map(\.address.family)) {
       try socket.dump(Self.listRequest(family)) { message in
         let flow = message.netfilterAttributes
-        // Most entries are of closed connections, so the state is read first.
-        guard let state = flow.nested(Self.protocolInfo).nested(1)[1]?.first, Self.openStates.contains(state)
-        else { return }
+        // Most entries are of closed connections, so the state is read first. Only TCP has this one.
+        let state = flow.nested(Self.protocolInfo).nested(1)[1]?.first
+        if let state, !Self.openStates.contains(state) { return }
+        let transport: TransportProtocol = state == nil ? .udp : .tcp
         // A connection that was not translated goes to a pod's own address, and no other pod can serve it.
-        guard let client = Self.ends(of: flow.nested(Attribute.original)),
-          let server = Self.ends(of: flow.nested(Attribute.reply)), client.remote != server.local,
+        guard let client = Self.ends(of: flow.nested(Attribute.original), transport),
+          let server = Self.ends(of: flow.nested(Attribute.reply), transport), client.remote != server.local,
           case let frontend = Frontend(
-            address: client.remote.address, transport: .tcp, port: client.remote.port),
+            address: client.remote.address, transport: transport, port: client.remote.port),
           lost.contains(server.local, through: frontend)
         else { return }
-        connections.append((client, server))
+        if transport == .tcp { connections.append((client, server)) }
         deletions.append(Self.deletion(of: flow, family))
       }
     }
@@ -75,8 +76,9 @@ extension Conntrack {
     return message
   }
 
-  private static func ends(of tuple: NetlinkAttributes) -> SocketEnds? {
-    guard let local = end(of: tuple, .tcp, source: true), let remote = end(of: tuple, .tcp, source: false)
+  private static func ends(of tuple: NetlinkAttributes, _ transport: TransportProtocol) -> SocketEnds? {
+    guard let local = end(of: tuple, transport, source: true),
+      let remote = end(of: tuple, transport, source: false)
     else { return nil }
     return (local, remote)
   }

@@ -55,6 +55,11 @@ final class UDPListener: ChannelInboundHandler, @unchecked Sendable {
     }
   }
 
+  func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
+    guard let lost = event as? LostConnections else { return }
+    for (client, flow) in flows where lost.contains(flow.endpoint, through: frontend) { end(client) }
+  }
+
   /// An error is about one datagram, and ends nothing.
   func errorCaught(context: ChannelHandlerContext, error: any Error) {}
 

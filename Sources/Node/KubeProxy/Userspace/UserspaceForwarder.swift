@@ -66,6 +66,11 @@ final class UserspaceForwarder: ServiceForwarder, @unchecked Sendable {
     let closing = loop.submit {
       let found = self.upstreams.values.filter { lost.contains($0.to, through: $0.from) }
       for upstream in found { upstream.channel.close(promise: nil) }
+      for (frontend, listeners) in self.listeners where frontend.transport == .udp {
+        for listener in listeners.values {
+          listener.whenSuccess { $0.pipeline.fireUserInboundEventTriggered(lost) }
+        }
+      }
       return found.count
     }
     return (try? await closing.get()) ?? 0

@@ -126,6 +126,23 @@ import Testing
     #expect(due?.lostServers != nil)
   }
 
+  @Test mutating func `a UDP flow stays with an avoided endpoint until its node is lost`() throws {
+    let udp = "port: 8080, protocol: UDP"
+    harness.change(.put(try service(port: "port: 80, protocol: UDP")), .services)
+    harness.change(.put(try slice("1", "4", port: udp)), .slices)
+    var endpoints = EndpointSlice(try slice("1", "4, conditions: {ready: false, serving: false}", port: udp))
+    endpoints.metadata.annotations["tern.dev/avoided-endpoints"] = "10.244.0.4"
+
+    let avoidance = harness.change(.put(endpoints.packed), .slices)
+    let loss = harness.change(.put(try Self.node()), .lostNodes)
+
+    #expect(harness.routes["10.96.0.1:80/udp"]?.endpoints.numbers == [1])
+    #expect(avoidance?.staleFlows.isEmpty == true)
+    let server = try Self.server("10.244.0.4")
+    let frontend = Frontend(address: Self.web.address, transport: .udp, port: 80)
+    #expect(loss?.lostServers?.contains(server, through: frontend) == true)
+  }
+
   @Test mutating func `a node goes on using its own avoided endpoints for the policy Local`() throws {
     let unready = "conditions: {ready: false, serving: false}"
     var endpoints = EndpointSlice(

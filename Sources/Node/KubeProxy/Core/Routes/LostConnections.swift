@@ -1,6 +1,6 @@
 internal import KubeObject
 
-/// The connections through Services that are to be reset, because their servers are gone and others can serve.
+/// The connections and UDP flows through Services that are to end, because their servers are gone and others can serve.
 struct LostConnections: Equatable, Sendable {
   var frontends: Set<Frontend>
   /// Frontends that keep their connections. Any other that is not in `frontends` may be a node port.

@@ -24,6 +24,8 @@ struct EndpointSelection {
   /// For the policy `Local`.
   let local: [Destination]
   let serving: [Destination]
+  /// The endpoints on silent nodes.
+  let avoided: [Destination]
   let hairpinAddresses: [IPAddress]
 
   /// Has an entry for each key. The work grows with the slices and with the result, but not with their product.
@@ -56,14 +58,16 @@ struct EndpointSelection {
   private static func rank(of member: SliceInfo.Member, zone: String, seed: UInt64) -> UInt64 {
     let isHinted = member.isHintedForNode == true || member.zoneHints.contains(zone)
     let distance: UInt64 = member.location == .thisNode ? 0 : isHinted ? 1 : 2
-    let group: UInt64 = member.isReady ? distance : distance + 3
+    let group: UInt64 = member.isAvoided ? 6 : member.isReady ? distance : distance + 3
     let number = member.address.number
     let hash = SplitMix64.mixed(
       SplitMix64.mixed(seed ^ UInt64(number >> 64)) ^ UInt64(truncatingIfNeeded: number))
     return group << 61 | hash >> 3
   }
 
-  private init(_ candidates: [Candidate], zone: String) {
+  private init(_ all: [Candidate], zone: String) {
+    let candidates = all.filter { !$0.member.isAvoided }
+    avoided = Self.destinations(all.filter(\.member.isAvoided))
     let ready = candidates.filter(\.member.isReady)
     let onNode = candidates.filter { $0.member.location == .thisNode }
     let readyOnNode = onNode.filter(\.member.isReady)

@@ -28,13 +28,15 @@ extension ServiceInfo {
       Frontend(address: address, transport: port.transport, port: number)
     }
     let family = clusterIP.family
+    // Moving a UDP flow ends its DTLS or QUIC session, so that is left to `LostNodes`, like the reset of a connection.
+    let serving = port.transport == .udp ? selection.serving + selection.avoided : selection.serving
     let inner = Route(
       kind: .clusterIP, endpoints: isInternalLocal ? selection.local : selection.cluster,
       hasEndpointsAnywhere: !selection.cluster.isEmpty,
       affinity: affinitySeconds.map {
         Route.Affinity(servicePort: "\(key):\(port.name)", timeoutSeconds: $0)
       },
-      hairpinAddresses: selection.hairpinAddresses, servingEndpoints: selection.serving,
+      hairpinAddresses: selection.hairpinAddresses, servingEndpoints: serving,
       namespace: key.namespace, keepsConnections: keepsConnections)
     var outer = inner
     outer.kind = isExternalLocal ? .externalLocal(inside: selection.cluster) : .external

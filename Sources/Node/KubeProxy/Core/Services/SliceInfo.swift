@@ -3,7 +3,7 @@ internal import KubeObject
 internal import KubeTypes
 internal import NFTables
 
-/// What the proxy keeps of an EndpointSlice: the endpoints that serve.
+/// What the proxy keeps of an EndpointSlice: the endpoints that serve, or would if their nodes were not silent.
 struct SliceInfo: Equatable, Sendable {
   struct Port: Equatable, Sendable {
     var name: String
@@ -23,8 +23,10 @@ struct SliceInfo: Equatable, Sendable {
     /// Whether the node hints name this node, or nil if there are none.
     var isHintedForNode: Bool?
     var location: Location
-    /// Otherwise it is terminating, and gets new connections only if no endpoint is ready (KEP-1669).
+    /// A terminating member gets new connections only if no endpoint is ready (KEP-1669).
     var isReady: Bool
+    /// Its node is silent, so it gets no new connections.
+    var isAvoided: Bool
   }
 
   var ports: [Port]
@@ -52,7 +54,8 @@ struct SliceInfo: Equatable, Sendable {
       // This node reaches its own pods, whoever else does not.
       let isReady = conditions.ready != false || (endpoint.isAmong(avoided) && endpoint.nodeName == nodeName)
       let isDraining = !isReady && conditions.serving != false && conditions.terminating == true
-      guard isReady || isDraining,
+      let isAvoided = !isReady && !isDraining && endpoint.isAmong(avoided)
+      guard isReady || isDraining || isAvoided,
         let address = endpoint.addresses.first.flatMap({ IPAddress($0) }),
         address.family == family
       else { return nil }
@@ -61,7 +64,7 @@ struct SliceInfo: Equatable, Sendable {
         address: address, zoneHints: endpoint.hints?.forZones.map(\.name) ?? [],
         isHintedForNode: nodeHints.isEmpty ? nil : nodeHints.contains(nodeName),
         location: endpoint.nodeName.map { $0 == nodeName ? .thisNode : .otherNode } ?? .unknown,
-        isReady: isReady)
+        isReady: isReady, isAvoided: isAvoided)
     }
   }
 }
