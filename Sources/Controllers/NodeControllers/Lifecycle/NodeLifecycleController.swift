@@ -162,7 +162,9 @@ struct NodeLifecycleController: Reconciler {
     guard let seconds = record.leaseSeconds, seconds > 0, .seconds(seconds) != LivenessTimes.lease else {
       return settings.nodeMonitorGracePeriod
     }
-    return .seconds(min(seconds, Int(Int32.max)))
+    let chosen = Duration.seconds(min(seconds, Int(Int32.max)))
+    let isLengthened = settings.nodeMonitorGracePeriod > LivenessTimes.notReady
+    return isLengthened ? max(chosen, settings.nodeMonitorGracePeriod) : chosen
   }
 
   // MARK: Plans

@@ -64,6 +64,17 @@ struct NodeFailureTests {
     #expect(fleet.readiness(of: "n1") == .unreachable)
   }
 
+  @Test func aShortLeaseDoesNotOverrideALengthenedGracePeriod() throws {
+    var settings = NodeControllerSet.Settings()
+    settings.nodeMonitorGracePeriod = .seconds(100)
+    let fleet = try NodeFleet(nodes: 3, leaseSeconds: 20, settings: settings)
+    fleet.silent = ["n1"]
+    try fleet.advance(90)
+    #expect(fleet.readiness(of: "n1") == .ready)
+    try fleet.advance(15)
+    #expect(fleet.readiness(of: "n1") == .unreachable)
+  }
+
   @Test func aNodeThatNeverReportsGetsTheStartupGracePeriod() throws {
     let fleet = try NodeFleet(nodes: 2, leaseSeconds: 40)
     try fleet.cluster.apply("{apiVersion: v1, kind: Node, metadata: {name: new}}")
