@@ -4,7 +4,6 @@ import pytest
 
 from kube import Kube
 from metric_series import parse_series
-from polling import eventually
 from tenants import Tenant, families, remove
 from upstream import Client
 
@@ -41,9 +40,9 @@ def test_series_end_with_their_tenant_and_survive_a_change_of_its_crd():
         api.done("PATCH", staying.crd, {"spec": {"names": {"shortNames": ["wd"]}}})
         kube.barrier()
 
-        # Then only the other has series, with their counts. A watch ends before its series do.
-        eventually(lambda: not families(api.read("/metrics").decode(), leaving.name), 30, "its series end")
+        # Then only the other has series, and they have kept their counts.
         after = api.read("/metrics").decode()
+        assert families(after, leaving.name) == set()
         assert families(after, staying.name) > admission
         creations = parse_series(after)("apiserver_request_total", group=staying.group, verb="POST")
         assert [count for _, count in creations] == [2]
