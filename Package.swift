@@ -606,8 +606,8 @@ let moduleTable = """
   Tests/Kubernetes/KubeSchemaTests: KubeSchema
   Tests/Kubernetes/KubeTypesTests: KubeObject KubeSchema KubeTypes
   Tests/Kubernetes/LeaseFencingTests: KubeObject LeaseFencing
-  Tests/Kubernetes/NodeLivenessTests: ControllerRuntime HostNetworking KubeObject KubeTypes NodeLiveness
-    Supervision
+  Tests/Kubernetes/NodeLivenessTests: ControllerRuntime FailureDetection HostNetworking KubeObject KubeTypes
+    NodeLiveness Supervision
   Tests/Kubernetes/RegexTests: Regex
   Tests/Kubernetes/RemoteCommandTests: HTTP NIOCore NIOPosix RemoteCommand
   Tests/Kubernetes/SelfFencingTests: Bytes ControllerRuntime HostNetworking KubeClient KubeObject KubeTypes

@@ -1,3 +1,4 @@
+import FailureDetection
 import NodeLiveness
 import Supervision
 import Testing
@@ -13,9 +14,10 @@ import Testing
       // A live kubelet gets two tries, and waiting for them does not delay the cut.
       [Times.urgentRenewal * 2, Times.leaseSilence, Times.minimumAvoidance, Times.cut],
       [Times.lease / 4, Times.leaseSilenceAfterRenewal, Times.lease, Times.notReady],
+      [Times.avoid, ServerTimes.settling, ServerTimes.unfit, ServerTimes.cut, ServerTimes.drain],
+      [ServerTimes.drain, ServerTimes.sharedCause.timeout, ServerTimes.sharedCause.memory, restartOfHungRole],
     ]
 
     for order in orders { #expect(zip(order, order.dropFirst()).allSatisfy(<), "\(order)") }
   }
-
 }

@@ -6,18 +6,20 @@ internal import KubeTypes
 /// `SilenceWorld` checks the silence of the pings.
 struct LivenessRuleCheck {
   static let evictionDelay = Duration.seconds(2)
+  /// An eviction may be in flight when its node returns.
+  private static let maxFlightTime = Duration.seconds(10)
 
   /// For each labeled node, when it got the label or last renewed its Lease.
   private var lastChances: [String: Duration] = [:]
-  /// The nodes that have let a second pass under the label without a renewal.
+  /// The nodes that have let a second pass under their present label without a renewal.
   private var lapsed: Set<String> = []
   private var lostSince: [String: Duration] = [:]
-  /// The nodes that have been lost for `evictionDelay` without a break. An eviction may be in flight when one returns.
-  private var abandoned: Set<String> = []
+  /// When each node had last been lost for `evictionDelay` without a break.
+  private var abandonedAt: [String: Duration] = [:]
 
   mutating func check(_ change: ObjectWrite, at now: Duration) -> (Invariant, String)? {
     lapsed.formUnion(lastChances.filter { now - $0.value >= .seconds(1) }.keys)
-    abandoned.formUnion(lostSince.filter { now - $0.value >= Self.evictionDelay }.keys)
+    for (name, since) in lostSince where now - since >= Self.evictionDelay { abandonedAt[name] = now }
     if let lease = change.views(Lease.self)?.new, lastChances[lease.name] != nil {
       lastChances[lease.name] = now
     }
@@ -25,6 +27,7 @@ struct LivenessRuleCheck {
       let (name, label) = (node.name, node.labels[SilenceWorld.label])
       lastChances[name] = label == nil ? nil : lastChances[name] ?? now
       lostSince[name] = label == "lost" ? lostSince[name] ?? now : nil
+      if label == nil { lapsed.remove(name) }
       if label == "lost", !lapsed.contains(name) {
         return (.proofOfLife, "\(name) is lost, although it renews its Lease")
       }
@@ -35,7 +38,7 @@ struct LivenessRuleCheck {
     guard old.controller?.name == "movable" else {
       return (.earlyEviction, "pod \(old.name) was evicted, although no replacement can run")
     }
-    guard !abandoned.contains(old.spec.nodeName) else { return nil }
+    if let time = abandonedAt[old.spec.nodeName], now - time <= Self.maxFlightTime { return nil }
     return (.earlyEviction, "pod \(old.name) was evicted from a node that was not lost for long enough")
   }
 }
