@@ -22,8 +22,14 @@ extension SnapshotContents {
 extension SnapshotCodec {
   /// An encryption configuration that the owner keeps elsewhere is in no backup, so it is read from this machine.
   init(_ manifest: BackupManifest) throws {
-    let encryption =
-      try manifest.ownersEncryptionFile.map { try SmallFile.read($0) } ?? manifest.keys.encryption
+    var encryption = manifest.keys.encryption
+    if let path = manifest.ownersEncryptionFile {
+      do { encryption = try SmallFile.read(path) } catch {
+        throw CommandFailure(
+          "\(error). A backup lacks the keys of your own --encryption-provider-config, so copy that file to the "
+            + "same path on this machine.", status: .unreadable)
+      }
+    }
     try self.init(encryption: encryption, prefix: manifest.storePrefix)
   }
 }

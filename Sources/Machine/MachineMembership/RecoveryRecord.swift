@@ -40,7 +40,7 @@ package struct RecoveryRecord: Equatable, Sendable {
     guard let record = parse(bytes) else {
       throw CommandFailure(
         "\(file(layout)) is corrupt or from a later release. Keep the newest recovery-TIME.backup of "
-          + "\(layout.stateDirectory), run `tern reset --force`, and restore that file with `tern init --restore`.",
+          + "\(layout.stateDirectory), run `tern reset --force`, and restore that file with `tern backup restore`.",
         status: .configuration)
     }
     return record

@@ -103,9 +103,10 @@ package struct MachineSetup: Sendable {
     case .restore(let choice, let file, let passphrase, let isTrial):
       var backup = try ClusterBackup(file: file, passphrase: passphrase)
       backup.isTrial = isTrial
-      if isTrial, let address = choice.floatingAddress, backup.settings.servedAddresses.contains(address) {
+      if isTrial, let address = choice.floatingAddress, backup.settings.uses(address) {
         throw CommandFailure(
-          "\(address.text) is the original's address. Leave --address out.", status: .usage)
+          "\(address.text) is the original's address, for its API, a master or its load balancer pool. "
+            + "Choose another, or leave --address out.", status: .usage)
       }
       var plan = try founding(.restore, choice, on: backup.initialSettings, found)
       guard plan.settings?.podNetworks == backup.settings.podNetworks,

@@ -22,9 +22,11 @@ package struct UploadRefusal: Error, CustomStringConvertible {
   package let description: String
 }
 
-/// The server has responded to a read that it is overloaded or has failed, so the read is worth repeating.
+/// The server is overloaded, has failed or has stopped responding, so the read is worth repeating.
 package struct StorageOutage: Error, CustomStringConvertible {
   package let description: String
+  /// Status 500, which one corrupt object can also cause.
+  package let isInternalError: Bool
 }
 
 extension ObjectStore {

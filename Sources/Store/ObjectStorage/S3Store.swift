@@ -22,8 +22,6 @@ final class S3Store: ObjectStore {
   private static let backoff = Backoff(initial: .milliseconds(100), maximum: .seconds(1))
   private static let maxParts = 10_000
   private static let maxPages = 10_000
-  /// Those of an outage or an overload. A 500 may also come from a full disk.
-  private static let transientStatuses = [408, 429, 502, 503, 504]
   private static let leastTimeout = Duration.seconds(20)
 
   private let address: S3Address
@@ -33,6 +31,7 @@ final class S3Store: ObjectStore {
   /// By method, the timeout of a first attempt. It doubles when it expires, so that no link is too slow.
   private let timeouts = Mutex<[String: Duration]>([:])
   private let isVersioned = Atomic(false)
+  private let hasResponded = Atomic(false)
 
   /// Whether a response has shown that the bucket keeps the versions of objects.
   var hasSeenVersions: Bool { isVersioned.load(ordering: .relaxed) }
@@ -111,7 +110,7 @@ final class S3Store: ObjectStore {
     var (keys, fallback) = credentials.read()
     var timeout = timeouts.withLock { $0[method] } ?? Self.leastTimeout
     var (cause, isRefusal) = ("", false)
-    var isOutage = false
+    var lastStatus: Int?
     for failures in 0..<Self.attempts {
       isRefusal = false
       try await Task.sleep(for: Self.backoff.delay(afterFailures: failures))
@@ -127,7 +126,7 @@ final class S3Store: ObjectStore {
         let started = Clocks.uptime
         let response = try await exchange(request, timeout: timeout)
         timeouts.withLock { $0[method] = max(Self.leastTimeout, timeout / 2, (Clocks.uptime - started) * 2) }
-        isOutage = response.status == 500 || Self.transientStatuses.contains(response.status)
+        lastStatus = response.status
         // The completion of an upload can fail after its status was sent.
         let hasFailed =
           response.status / 100 != 2 || (method == "POST" && S3Document(response.body)["Error"] != nil)
@@ -136,7 +135,7 @@ final class S3Store: ObjectStore {
         cause = explanation(of: response, document)
         // AWS reports a stalled upload with status 400.
         if document["Code"] == "RequestTimeout" { continue }
-        isRefusal = ["PUT", "POST"].contains(method) && !Self.transientStatuses.contains(response.status)
+        isRefusal = ["PUT", "POST"].contains(method) && !S3Status.transient.contains(response.status)
         if [400, 401, 403].contains(response.status), let other = fallback.take() {
           keys = other
           continue
@@ -153,7 +152,10 @@ final class S3Store: ObjectStore {
       }
     }
     let message = "\(method) \(address.authority)\(path) has failed: \(cause)"
-    if isOutage, method == "GET" { throw StorageOutage(description: message) }
+    let wasReached = hasResponded.load(ordering: .relaxed)
+    if method == "GET", S3Status.isOutage(lastStatus, isListing: name == nil, wasReached: wasReached) {
+      throw StorageOutage(description: message, isInternalError: lastStatus == 500)
+    }
     throw isRefusal ? UploadRefusal(description: message) : CommandFailure(message)
   }
 
@@ -167,6 +169,7 @@ final class S3Store: ObjectStore {
   private func exchange(_ request: WebClientRequest, timeout: Duration) async throws -> Response {
     try await withTimeout(timeout, throwing: WebError.timeout) { [self] in
       let head = try await client.send(request)
+      hasResponded.store(true, ordering: .relaxed)
       var response = Response(status: head.status, entityTag: head.headers["etag"])
       response.bucketRegion = head.headers["x-amz-bucket-region"]
       if let version = head.headers["x-amz-version-id"], version != "null" {

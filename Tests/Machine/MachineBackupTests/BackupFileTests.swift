@@ -165,6 +165,16 @@ import Testing
     #expect(others == Set(ClusterBackup.keptKeys))
   }
 
+  @Test func `a missing encryption configuration of the owner is explained`() {
+    let owned = BackupManifest(
+      time: manifest.time, settings: manifest.settings, keys: manifest.keys,
+      arguments: [.apiserver: ["--encryption-provider-config=\(directory)/absent.yaml"]])
+
+    let failure = #expect(throws: CommandFailure.self) { try SnapshotCodec(owned) }
+
+    #expect(failure?.description.contains("A backup lacks the keys") == true)
+  }
+
   @Test func `the paths in the arguments are found`() {
     #expect(manifest.namedPaths == ["/etc/audit.yaml", "/etc/ca.crt"])
   }

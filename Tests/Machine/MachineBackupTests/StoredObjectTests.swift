@@ -37,6 +37,18 @@ import Testing
     #expect(EncryptionMerge.adding(past, to: merged, for: ["secrets"]) == merged)
   }
 
+  @Test func `a retired KMS plugin is not merged, and its objects are unreadable`() throws {
+    let (past, present) = (
+      try configuration("secrets", letter: "a"), try configuration("secrets", letter: "b")
+    )
+    var census = ObjectCensus()
+
+    let merged = try codec(EncryptionMerge.adding(past, to: present, for: ["secrets"]))
+    census.add(key: key, value: Array("k8s:enc:kms:v2:vault-a:x".utf8), codec: merged)
+
+    #expect(census.problem?.contains("the KMS plugin vault-a. Start") == true)
+  }
+
   @Test func `a census tells readable objects from lost and unchecked ones`() throws {
     let (own, other) = (
       try codec(configuration("secrets", letter: "a")), try codec(configuration("secrets", letter: "b"))

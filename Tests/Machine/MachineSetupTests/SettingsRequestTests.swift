@@ -21,6 +21,16 @@ private func failure(_ body: () throws -> Any) -> String {
     (settings.floatingAddress, settings.loadBalancerPool) = (ip("10.0.0.10"), "10.0.0.200-10.0.0.210")
   }
 
+  @Test func `a cluster uses the addresses of its API, its masters and its pool`() {
+    var original = settings
+    original.externalEndpoint = ServerAddress(host: "10.0.0.9", port: 6443)
+    let addresses = ["10.0.0.9", "10.0.0.10", "10.0.0.11", "10.0.0.12", "10.0.0.205"]
+
+    let free = addresses.filter { !original.uses(ip($0)) }
+
+    #expect(free == ["10.0.0.12"])
+  }
+
   @Test(arguments: [("10.0.0.5-10.0.0.10", "the API's address"), ("10.0.0.11", "the address of m1")])
   mutating func `a pool with the API's or a master's address is refused, also by init`(
     pool: String, owner: String

@@ -132,6 +132,19 @@ private func refusal(_ restore: @autoclosure () throws -> SimulatedBucket.Restor
     #expect(try bucket.restore(to: moment(22)).revision == 22)
   }
 
+  @Test func `a corrupt segment that may hide a second state of the moment is named`() throws {
+    var archive = try ScriptedArchive()
+    archive.clock = { $0 > 60 ? $0 - 25 : $0 }
+    var bucket = archive.bucket(try archive.chain(11, 70))
+    let corrupt = try archive.changes(61, 70).entry
+    bucket.segments[corrupt] = nil
+
+    let restored = try bucket.restore(to: moment(42))
+
+    #expect(restored.revision == 42)
+    #expect(restored.goal.warnings.joined().contains(corrupt.name))
+  }
+
   /// A copy begins when the original is at revision 40, and runs for 20 s.
   private func fork(
     originalTo end: Int64, copyAt start: Int64 = 50, hasRecord: Bool = true, copyBackups: [Int64] = [20],
@@ -214,7 +227,7 @@ private func refusal(_ restore: @autoclosure () throws -> SimulatedBucket.Restor
 
 @Suite struct ReadRetriesTests {
   @Test(
-    arguments: [(.outage, 600...608), (.refusal, 7...8), (.permanent, 0...0)]
+    arguments: [(.outage, 600...608), (.refusal, 7...8), (.internalError, 55...56), (.permanent, 0...0)]
       as [(ReadRetries.Fault, ClosedRange<Double>)])
   func `a read is repeated for as long as its fault may pass`(
     fault: ReadRetries.Fault, seconds: ClosedRange<Double>

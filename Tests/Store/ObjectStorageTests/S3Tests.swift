@@ -8,6 +8,21 @@ import Testing
 @Suite struct S3Tests {
   private static let file = "AWS_ACCESS_KEY_ID=tern-test\nAWS_SECRET_ACCESS_KEY=secret/of+the-test\n"
 
+  @Test func `a transport error is an outage in a listing of a server that was reached`() {
+    #expect(S3Status.isOutage(nil, isListing: true, wasReached: true))
+    #expect(!S3Status.isOutage(nil, isListing: true, wasReached: false))
+    #expect(!S3Status.isOutage(nil, isListing: false, wasReached: true))
+    #expect(!S3Status.isOutage(403, isListing: true, wasReached: true))
+  }
+
+  @Test func `a skewed clock gets advice`() {
+    let error = S3Document(Array("<Error><Code>RequestTimeTooSkewed</Code></Error>".utf8))
+
+    let advice = S3Advice.text(for: error, bucketRegion: nil, region: "us-east-1")
+
+    #expect(advice?.contains("clock") == true)
+  }
+
   @Test func `the signatures are those of botocore`() throws {
     let signer = S3Signer(credentials: try #require(S3Credentials(file: Self.file)), region: "us-east-1")
     let (authority, time) = ("127.0.0.1:16479", "20270101T054709Z")

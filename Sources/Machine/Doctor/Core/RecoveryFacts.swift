@@ -71,7 +71,7 @@ struct RecoveryFacts: Sendable {
       }
       let remedy =
         "No master has the data. If a disk is missing, mount it. Otherwise go back to the newest snapshot of any "
-        + "master with `tern recover --snapshot FILE`, or to a newer backup with `tern init --restore`."
+        + "master with `tern recover --snapshot FILE`, or to a newer backup with `tern backup restore`."
       // Another master's snapshot may be newer.
       let snapshot = survey.probes.count == 1 ? snapshot : nil
       return Cure(

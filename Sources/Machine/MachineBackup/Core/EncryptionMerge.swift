@@ -4,6 +4,8 @@ internal import KubeObject
 ///
 /// The first provider of a resource writes and all of them read, so the past's providers go last. After a rotation from
 /// `key1` to `key2`, the Secrets get `[key2, identity, key1]`. Two keys may have one name, because each is tried.
+///
+/// A KMS provider is never added, because its plugin may be gone. Its objects then count as unreadable.
 enum EncryptionMerge {
   private static let identity: JSONValue = ["identity": [:]]
 
@@ -12,7 +14,9 @@ enum EncryptionMerge {
     var entries = present.array(at: "resources")
     for resource in resources {
       let known = providers(of: resource, in: entries)
-      let missing = providers(of: resource, in: past.array(at: "resources")).filter { !known.contains($0) }
+      let missing = providers(of: resource, in: past.array(at: "resources")).filter {
+        !known.contains($0) && $0["kms"]?.object == nil
+      }
       guard !missing.isEmpty else { continue }
       if let index = indices(of: resource, in: entries).last {
         entries[index]["providers"] = .array(entries[index].array(at: "providers") + missing)

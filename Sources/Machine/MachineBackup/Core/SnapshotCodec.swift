@@ -5,6 +5,8 @@ internal import KubeSchema
 
 /// Converts between the values of a snapshot and API objects, with a cluster's encryption keys.
 struct SnapshotCodec: Sendable {
+  private static let kmsPrefix = Array("k8s:enc:kms:v2:".utf8)
+
   /// What the keys of all API objects begin with, without a slash at its end.
   let prefix: String
   let cipher: OfflineCipher
@@ -25,6 +27,13 @@ struct SnapshotCodec: Sendable {
     switch cipher.decrypt(value, key: key) {
     case .needsPlugin: return nil
     case .failure(let cause):
+      if value.starts(with: Self.kmsPrefix) {
+        let name = value.dropFirst(Self.kmsPrefix.count).prefix(100).prefix(while: { $0 != UInt8(ascii: ":") }
+        )
+        throw CommandFailure(
+          "it needs the KMS plugin \(String(decoding: name, as: UTF8.self)). Start that plugin, and append its "
+            + "provider to the encryption configuration.")
+      }
       throw CommandFailure(cause.replacing("--encryption-provider-config", with: "encryption.yaml"))
     case .value(let plain):
       // A parser's message could quote a Secret.

@@ -18,6 +18,12 @@ extension ClusterSettings {
     }
   }
 
+  /// Whether the API, a master or a LoadBalancer may have the address.
+  func uses(_ address: IPAddress) -> Bool {
+    if let pool = try? AddressPool(loadBalancerPool ?? ""), pool.contains(address) { return true }
+    return masters.contains { $0.address == address } || apiHosts.contains { IPAddress($0) == address }
+  }
+
   /// Returns the range of pods or Services that has the address, as a noun phrase.
   func range(containing address: IPAddress) -> String? {
     podNetworks.first { $0.contains(address) }.map { "the pod network \($0.text)" }

@@ -29,8 +29,10 @@ final class RetryingStore: ObjectStore {
     var retries = ReadRetries()
     while true {
       do { return try await storage.read(name, range: range) } catch {
-        let listing = error is StorageOutage ? nil : try? await storage.list(prefix: name)
-        let fault: ReadRetries.Fault = listing.map { $0[name] == nil ? .permanent : .refusal } ?? .outage
+        let outage = error as? StorageOutage
+        let listing = outage?.isInternalError == false ? nil : try? await storage.list(prefix: name)
+        let ifListed: ReadRetries.Fault = outage == nil ? .refusal : .internalError
+        let fault: ReadRetries.Fault = listing.map { $0[name] == nil ? .permanent : ifListed } ?? .outage
         if try await waits(after: fault, error, &retries) { continue }
         throw fault == .outage ? error : UnreadableObject(description: "cannot be read: \(error)")
       }

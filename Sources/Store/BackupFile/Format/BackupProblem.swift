@@ -18,7 +18,7 @@ package enum BackupProblem: Error, Equatable, CustomStringConvertible {
     case .notBackup: "is not a backup. Use a file that `tern backup` has written."
     case .plainSnapshot:
       "is a snapshot of the store, without the cluster's keys and settings. On a master of that cluster, "
-        + "`tern backup FILE --snapshot SNAPSHOT` makes a backup of it."
+        + "`tern backup save FILE --snapshot SNAPSHOT` makes a backup of it."
     case .unknownVersion(let version):
       "has format version \(version), and this release reads version \(BackupHeader.version). Install the "
         + "release that wrote it, or a later one."

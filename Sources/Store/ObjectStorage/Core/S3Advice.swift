@@ -1,4 +1,4 @@
-/// What to do about the errors of S3 that a flag cures.
+/// What to do about the errors of S3 that the user can cure.
 enum S3Advice {
   private static let credentialCodes = [
     "ExpiredToken", "InvalidToken", "TokenRefreshRequired", "InvalidAccessKeyId", "SignatureDoesNotMatch",
@@ -10,6 +10,9 @@ enum S3Advice {
     let server = error["Endpoint"].map { "The bucket is served at \($0), so check --s3-endpoint" }
     if let right = bucketRegion ?? error["Region"], !right.isEmpty, right != region {
       return "Pass --s3-region \(right)" + (server.map { ". " + $0 } ?? "")
+    }
+    if code == "RequestTimeTooSkewed" {
+      return "This machine's clock differs from the server's. Check both with `timedatectl`, and turn on NTP"
     }
     if code.hasSuffix("DomainForbidden") || message.contains("virtual") {
       return "Pass --s3-addressing virtual"

@@ -87,7 +87,7 @@ struct ResetPlan: Equatable, Sendable {
     case .lastMaster(let cluster, _, _):
       warnings.append(
         "This is the last master, so the reset destroys the cluster \(cluster), with its objects and keys. "
-          + "`tern backup FILE` saves them.")
+          + "`tern backup save FILE` saves them.")
     case .masterWithoutQuorum(let name, let problem):
       needForce(
         "this master cannot leave its cluster, whose store does not respond: \(problem). The quorum may need "

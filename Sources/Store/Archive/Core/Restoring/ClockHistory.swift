@@ -29,6 +29,8 @@ struct ClockHistory {
   private var asked: Set<ArchiveEntry> = []
   /// The segments whose marks are still needed.
   private(set) var wanted: [ArchiveEntry] = []
+  /// The wanted segments that could not be read. Each may hide a pass.
+  private(set) var unreadable: [ArchiveEntry] = []
 
   init(_ catalog: ArchiveCatalog, timeline: Int64, around moment: Moment) {
     (self.timeline, self.moment, history) = (timeline, moment, catalog.history(of: timeline))
@@ -49,7 +51,7 @@ struct ClockHistory {
   /// `segment` is nil if it cannot be read. The replay reports that, if it needs the segment.
   mutating func record(_ segment: LinkedSegment?, for entry: ArchiveEntry) {
     if let index = wanted.firstIndex(of: entry) { wanted.remove(at: index) }
-    guard let segment else { return }
+    guard let segment else { return unreadable.append(entry) }
     ends[entry] = segment.end
     samples += segment.marks.map {
       Sample(

@@ -70,7 +70,14 @@ struct GoalSearch {
       throw CommandFailure(
         "\(reason). Add one of these, of which the first is the earliest:\(lines.joined())")
     }
-    return try goal(on: clock.timeline, at: chosen.first, passingOver: running)
+    var found = try goal(on: clock.timeline, at: chosen.first, passingOver: running)
+    // A refusal would also block the usual remedy for a corrupt segment, which is to restore the moment before it.
+    for entry in clock.unreadable where revision == nil {
+      found.warnings.append(
+        "\(entry.name) cannot be read. If an archiver's clock was set back, it may hold another state of \(moment). "
+          + "Check that revision \(chosen[0].revision) has the data that you expect.")
+    }
+    return found
   }
 
   private func goal(on timeline: Int64, at target: RestoreGoal.Target?, passingOver others: [Int64])
