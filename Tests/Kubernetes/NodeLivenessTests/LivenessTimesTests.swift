@@ -15,7 +15,9 @@ import Testing
       [Times.urgentRenewal * 2, Times.leaseSilence, Times.minimumAvoidance, Times.cut],
       [Times.lease / 4, Times.leaseSilenceAfterRenewal, Times.lease, Times.notReady],
       [Times.avoid, ServerTimes.settling, ServerTimes.unfit, ServerTimes.cut, ServerTimes.drain],
-      [ServerTimes.drain, ServerTimes.sharedCause.timeout, ServerTimes.sharedCause.memory, restartOfHungRole],
+      [
+        ServerTimes.drain, ServerTimes.sharedCause.timeout, ServerTimes.sharedCause.memory, restartOfHungRole,
+      ],
     ]
 
     for order in orders { #expect(zip(order, order.dropFirst()).allSatisfy(<), "\(order)") }

@@ -385,6 +385,7 @@ let phraseTable = """
   ignoring a file of registry logins
   ignoring a leader that lacks an entry that this member committed A member's data was probably put back
   ignoring a member in cluster.conf that is not part of the initial cluster Members cannot be
+  ignoring a setting
   ignoring the OpenAPI v2 document of an APIService
   iifname cni0
   in docs/etcd/members.md
@@ -460,7 +461,7 @@ let phraseTable = """
   looks to
   lost connection to peer
   master tolerates
-  master with tern recover --snapshot FILE or to a newer backup with tern init --restore
+  master with tern recover --snapshot FILE or to a newer backup with tern backup restore
   masters and otherwise choose an unused address
   masters tolerate
   members If their data is corrupt too undo the common cause such as a new version of Tern or a

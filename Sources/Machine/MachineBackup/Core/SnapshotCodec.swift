@@ -28,8 +28,7 @@ struct SnapshotCodec: Sendable {
     case .needsPlugin: return nil
     case .failure(let cause):
       if value.starts(with: Self.kmsPrefix) {
-        let name = value.dropFirst(Self.kmsPrefix.count).prefix(100).prefix(while: { $0 != UInt8(ascii: ":") }
-        )
+        let name = value.dropFirst(Self.kmsPrefix.count).prefix(100).prefix { $0 != UInt8(ascii: ":") }
         throw CommandFailure(
           "it needs the KMS plugin \(String(decoding: name, as: UTF8.self)). Start that plugin, and append its "
             + "provider to the encryption configuration.")

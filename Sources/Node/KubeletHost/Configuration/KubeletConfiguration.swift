@@ -151,7 +151,8 @@ package struct KubeletConfiguration: Sendable {
     if !hasCgroupV2, document["singleProcessOOMKill"] == .bool(false) {
       discard(
         "singleProcessOOMKill",
-        because: "singleProcessOOMKill: cgroup v1 always kills single processes; boot with v2, or remove this")
+        because: "singleProcessOOMKill: cgroup v1 always kills single processes; boot with v2, or remove this"
+      )
     }
   }
 

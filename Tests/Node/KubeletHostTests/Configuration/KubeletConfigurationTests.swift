@@ -221,7 +221,9 @@ import Testing
     ("imageMaximumGCAge: 1m", "imageMaximumGCAge must be greater"),
     ("singleProcessOOMKill: false", "singleProcessOOMKill: cgroup v1"),
   ])
-  mutating func `an unusable value that earlier releases ignored gets a warning`(yaml: String, message: String)
+  mutating func `an unusable value that earlier releases ignored gets a warning`(
+    yaml: String, message: String
+  )
     throws
   {
     let defaults = configuration.document
