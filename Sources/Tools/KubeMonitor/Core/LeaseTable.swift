@@ -20,6 +20,8 @@ struct LeaseRecord: Sendable {
   let name: String
   /// The name of the instance that holds it, or nil if it was released.
   let holder: String?
+  /// A cloud's own manager may hold the former Lease, too.
+  let isTerns: Bool
   let acquireTime: Int64?
   let renewTime: Int64
   /// In milliseconds.
@@ -35,6 +37,7 @@ struct LeaseRecord: Sendable {
       $0.isEmpty
         ? nil : InstanceLease.instanceName(in: $0.cut(to: 2 * TextLimit.name)).cut(to: TextLimit.name)
     }
+    isTerns = Candidacy.isTerns(spec.holderIdentity ?? "")
     acquireTime = spec.acquireTime?.milliseconds
     renewTime = spec.renewTime?.milliseconds ?? 0
     duration = Int64(min(max(spec.leaseDurationSeconds ?? 0, 0), 86_400)) * 1000
@@ -82,7 +85,9 @@ struct LeaseTable: Sendable {
   }
 
   private mutating func put(_ lease: LeaseRecord, after old: LeaseRecord?, seenAt: Int64) {
-    let isElection = ComponentRole.allCases.contains { $0.lease == lease.name }
+    let isElection =
+      lease.name == ComponentRole.formerCloudLease
+      || ComponentRole.allCases.contains { $0.lease == lease.name }
     let isInstance = ComponentRole.allCases.contains {
       lease.name.hasPrefix(InstanceLease.prefix(for: $0.lease))
     }
@@ -103,7 +108,9 @@ struct LeaseTable: Sendable {
     let known = knownInstances.filter { $0.role == role }
     for instance in known { states[instance.name] = isCurrent ? .standby : .unknown }
     let standbysKnown = !states.isEmpty
-    let election = records[role.lease]
+    let former = role == .cloudControllerManager ? records[ComponentRole.formerCloudLease] : nil
+    var election = records[role.lease]
+    if let former, former.isTerns, election?.isHeld(at: now) != true { election = former }
     if let election, let holder = election.holder {
       states[holder] = !isCurrent ? .unknown : election.isHeld(at: now) ? .active : .expired
     }

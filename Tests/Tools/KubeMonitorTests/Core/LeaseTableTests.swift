@@ -30,6 +30,20 @@ import Testing
     #expect(!cluster.view.components[0].standbysKnown)
   }
 
+  @Test func `the former cloud Lease shows a leader only while Tern holds it`() {
+    var cluster = Cluster()
+    var former = lease(ComponentRole.formerCloudLease, heldBy: "a", renewed: cluster.time)
+
+    cluster.put(.leases, former)
+    let shown = cluster.view.components.flatMap(\.instances).map { "\($0.name) \($0.state.rawValue)" }
+    #expect(shown == ["a active"] && cluster.view.components.count == 3)
+
+    let foreign: JSONValue = ["holderIdentity": "a_uuid", "leaseDurationSeconds": 10]
+    former["spec"] = foreign
+    cluster.put(.leases, former)
+    #expect(cluster.view.components.count == 2)
+  }
+
   @Test func `a Lease expires by the monitor's clock, whatever the holder's says`() {
     var cluster = Cluster()
     let behind = lease("kube-scheduler", heldBy: "a", renewed: cluster.time.adding(seconds: -9999))
