@@ -81,6 +81,33 @@ import Testing
     #expect(outcome("new") == "4-7,12-15" && node.manager.mayStart(podUID: "new"))
   }
 
+  @Test mutating func `no pod passes one that waits for room on a NUMA node`() {
+    start(mode: .singleNode)
+    node.add("old", [request(8)])
+    node.stop("old")
+    node.add("first", [request(8)])
+
+    node.add("second", [request(2)])
+    #expect(outcome("first") == nil && outcome("second") == nil)
+    node.release("old")
+
+    #expect(outcome("first") == "4-7,12-15" && outcome("second") == "1,9")
+  }
+
+  @Test(arguments: [(false, "0-15"), (true, "0,2-8,10-15")])
+  mutating func `recorded CPUs are freed if their container no longer qualifies`(
+    keepsMain: Bool, pool: String
+  ) {
+    start()
+    node.add("a", [request(2), request(2, in: "other")])
+    let resized: [DeviceRequest] = keepsMain ? [request(2)] : []
+
+    start()
+    node.add("a", resized, isRunning: true)
+
+    #expect(outcome("a", "other") == nil && shared == pool)
+  }
+
   @Test mutating func `a restart keeps CPUs that still suit the machine, and rejects no running pod`() {
     start()
     for uid in ["moved", "kept"] { node.add(uid, [request(2)]) }
