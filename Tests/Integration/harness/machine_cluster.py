@@ -120,6 +120,9 @@ class MachineCluster:
         script = f"kubectl --kubeconfig {ADMIN_KUBECONFIG} {arguments}{document}"
         return self.hosts.run([on or self.masters[0]], script)
 
+    def get(self, arguments: str) -> Any:
+        return json.loads(self.kubectl(f"get {arguments} --output json"))
+
     def refusal(self, host: str, script: str) -> str:
         """Runs a script that has to fail, and returns its output."""
         process = self.hosts.start(host, script)

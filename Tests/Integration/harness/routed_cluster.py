@@ -8,7 +8,6 @@ with RoutedCluster({"master-1": "10.0.0.11", "node-1": "10.0.1.21"}) as cluster:
 import dataclasses
 import functools
 import http.client
-import json
 import os
 from collections.abc import Mapping, Sequence
 from typing import Any
@@ -70,9 +69,6 @@ class RoutedCluster(MachineCluster):
     def networks(self) -> dict[str, Any]:
         """The network namespace of each host."""
         return {name: self.enter(f"/proc/{process}/ns/net") for name, process in self.hosts.processes.items()}
-
-    def get(self, arguments: str) -> Any:
-        return json.loads(self.kubectl(f"get {arguments} --output json"))
 
     def start_pods(self) -> dict[str, Pod]:
         """By the names of their machines."""

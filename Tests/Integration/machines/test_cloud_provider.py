@@ -9,7 +9,7 @@ from machine_cluster import MachineCluster
 from namespace_hosts import network_of
 from polling import eventually
 
-pytestmark = [pytest.mark.real_nodes, pytest.mark.slow, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.real_nodes, pytest.mark.timeout(900)]
 
 TAINT = "node.cloudprovider.kubernetes.io/uninitialized"
 AS_PROVIDER = "--as=system:serviceaccount:kube-system:cloud-controller-manager"
@@ -31,10 +31,6 @@ metadata: {name: cloud-controller-manager, namespace: kube-system}
 spec: {holderIdentity: %s, leaseDurationSeconds: 1}"""
 
 
-def get(cluster, what):
-    return json.loads(cluster.kubectl(f"get {what} -o json"))
-
-
 def holder(cluster, lease):
     output = "--ignore-not-found -o jsonpath={.spec.holderIdentity}"
     return cluster.kubectl(f"-n kube-system get lease {lease} {output}")
@@ -49,21 +45,49 @@ def doctor(cluster):
     return cluster.hosts.run(["master-1"], "tern doctor || true")
 
 
+def uninitialized_nodes(cluster):
+    cluster.kubectl("wait node --all --for=condition=NetworkUnavailable=false --timeout=90s")
+    nodes = cluster.get("nodes")["items"]
+    assert all(TAINT in str(node["spec"]["taints"]) for node in nodes)
+    return nodes
+
+
+def take_the_providers_names(cluster):
+    """Each `create` fails if Tern has the name."""
+    cluster.kubectl("create -f -", RBAC)
+    # The authorizer learns of the binding through a watch.
+    allowed = f"{AS_PROVIDER} -n kube-system auth can-i create leases"
+    eventually(lambda: cluster.kubectl(allowed), ignoring=(AssertionError,))
+    cluster.kubectl(f"{AS_PROVIDER} create -f -", LEASE % "master-1_uuid")
+
+
+def listen_on_the_providers_port(cluster):
+    with network_of(cluster.hosts.processes["master-1"]):
+        return socket.create_server(("10.0.0.11", 10258))
+
+
+def test_init_leaves_the_node_the_names_and_the_port_to_the_provider():
+    with MachineCluster(init_flags="--cloud-provider=external", floating=False) as cluster:
+        eventually(lambda: holder(cluster, "tern-cloud-controller-manager"), 90, interval=0.5)
+
+        take_the_providers_names(cluster)
+        listen_on_the_providers_port(cluster).close()
+
+        assert [node["spec"].get("providerID") for node in uninitialized_nodes(cluster)] == [None]
+
+
+@pytest.mark.slow
 def test_the_provider_gets_its_names_port_nodes_and_services():
     with MachineCluster(init_flags="--cloud-provider=external") as cluster:
         cluster.join(
             "node-1", None, cluster.report["joinNode"]["command"] + " --provider-id=fake://2", cluster.nodes
         )
         cluster.kubectl("create service loadbalancer web --tcp=80")
-        cluster.kubectl("wait node --all --for=condition=NetworkUnavailable=false --timeout=90s")
-        nodes = get(cluster, "nodes")["items"]
+        nodes = uninitialized_nodes(cluster)
         assert [node["spec"].get("providerID") for node in nodes] == [None, "fake://2"]
-        assert all(TAINT in str(node["spec"]["taints"]) for node in nodes)
         assert "no cloud controller manager has initialized" in doctor(cluster)
 
-        # Each `create` fails if Tern has the name.
-        cluster.kubectl("create -f -", RBAC)
-        cluster.kubectl(f"{AS_PROVIDER} create -f -", LEASE % "master-1_uuid")
+        take_the_providers_names(cluster)
         cluster.kubectl(
             f"""{AS_PROVIDER} patch node master-1 -p '{{"spec": {{"providerID": "fake://1"}}}}'"""
         )
@@ -76,13 +100,11 @@ def test_the_provider_gets_its_names_port_nodes_and_services():
         cluster.kubectl("run web --image=localhost/tern-demo")
         cluster.kubectl("wait pod/web --for=condition=Ready --timeout=90s")
         assert cluster.kubectl("exec web -- echo hello").strip() == "hello"
-        assert get(cluster, "node node-1")["status"]["addresses"] == addresses
-        assert get(cluster, "service web")["status"] == balancer
+        assert cluster.get("node node-1")["status"]["addresses"] == addresses
+        assert cluster.get("service web")["status"] == balancer
         assert holder(cluster, "cloud-controller-manager") == "master-1_uuid"
         assert holder(cluster, "tern-cloud-controller-manager").startswith("master-1_")
-        with network_of(cluster.hosts.processes["master-1"]):
-            listener = socket.create_server(("10.0.0.11", 10258))
-        with listener:
+        with listen_on_the_providers_port(cluster):
             findings = doctor(cluster)
         assert "10258" not in findings and "cloud controller manager" not in findings
 
@@ -90,6 +112,7 @@ def test_the_provider_gets_its_names_port_nodes_and_services():
         eventually(lambda: "may not give addresses" in doctor(cluster), 60, "the doctor's error")
 
 
+@pytest.mark.slow
 def test_an_upgraded_cluster_frees_the_lease_and_can_change_to_a_provider():
     with MachineCluster() as cluster:
         cluster.kubectl("create -f -", LEASE % "earlier_7_uuid")
@@ -108,6 +131,6 @@ def test_an_upgraded_cluster_frees_the_lease_and_can_change_to_a_provider():
         cluster.hosts.run(["master-1"], f"tern settings {flags}")
 
         eventually(
-            lambda: not get(cluster, "service web")["status"]["loadBalancer"], 90, "the Service is let go"
+            lambda: not cluster.get("service web")["status"]["loadBalancer"], 90, "the Service is let go"
         )
         assert is_free()

@@ -8,11 +8,13 @@ import socket
 
 import pytest
 
+from coredns_addon import add_coredns, assert_coredns_serves
 from machine_cluster import MachineCluster
 from namespace_hosts import network_of
 from node_images import Image
 from polling import eventually
 from reference_data.location import reference_folder
+from scrape_jobs import SERIES, chart_jobs, scrape
 
 pytestmark = [pytest.mark.real_nodes, pytest.mark.timeout(900)]
 
@@ -250,6 +252,23 @@ class TestOneMachine:
         assert "kubectl is not on root's PATH" in cluster.init_output
         assert "install-kubectl-linux" in cluster.init_output
 
+    def test_ps_finds_the_components_by_upstreams_names(self, cluster):
+        for name in ["kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubelet", "kube-proxy"]:
+            line = until(lambda name=name: cluster.hosts.run([FIRST], f"ps -C {name} -o cmd --no-headers"))
+
+            assert line.split()[0] == name
+
+    def test_the_scrape_jobs_ports_serve_their_series(self, cluster):
+        cluster.kubectl("create serviceaccount scraper")
+        binding = "--clusterrole=system:monitoring --serviceaccount=default:scraper"
+        cluster.kubectl(f"create clusterrolebinding scraper {binding}")
+        token = cluster.kubectl("create token scraper").strip()
+        # Opening the proxy's port takes a restart, which is left to test_machine_tools.py.
+        jobs = [job for job in chart_jobs() if job["job_name"] != "kube-proxy"]
+
+        for job in jobs:
+            until(lambda job=job: SERIES[job["job_name"]] in scrape(cluster, FIRST, job, token))
+
     def test_a_large_crd_is_applied(self, cluster):
         until(lambda: addons(cluster).get("large.json", {}).get("state") == "applied")
 
@@ -369,6 +388,14 @@ class TestOneMachine:
         until(lambda: all(addons(cluster).get(name, {}).get("state") == "applied" for name in names))
 
         assert field(cluster, "crd/certificates.cert-manager.io")
+
+    # It comes last, because the stand-in for CoreDNS resolves no names.
+    def test_coredns_takes_over_the_dns_address(self, cluster):
+        until(lambda: is_served(cluster, FIRST, 80))
+
+        add_coredns(cluster)
+
+        assert_coredns_serves(cluster, "web")
 
 
 @pytest.mark.slow

@@ -1,28 +1,20 @@
-"""A machine of `tern init` as other software finds it: by its processes' names, and with Prometheus."""
+"""A machine of `tern init` as Prometheus finds it. test_machine_addons.py has the short form."""
 
 import json
 import os
 import re
 
 import pytest
-import yaml
 
-from cluster import ROOT
 from machine_cluster import MachineCluster
 from real_nodes import wait_for
+from scrape_jobs import SERIES, chart_jobs
 
 pytestmark = [pytest.mark.real_nodes, pytest.mark.slow, pytest.mark.timeout(900)]
 
 MASTER = "master-1"
 # Debian's Prometheus lacks the discovery of Kubernetes. This variable names one that has it.
 PROMETHEUS = os.environ.get("PROMETHEUS")
-SERIES = {
-    "kube-controller-manager": "workqueue_depth",
-    "kube-scheduler": "rest_client_requests_total",
-    "kube-etcd": "etcd_server_has_leader",
-    "coredns": "process_cpu_seconds_total",
-    "kube-proxy": "kubeproxy_sync_proxy_rules_duration_seconds_count",
-}
 OPEN_PROXY = """
 echo 'arguments: {node: ["--proxy-arg=--metrics-bind-address=0.0.0.0:10249"]}' >>/etc/tern/machine.yaml
 systemctl restart tern
@@ -35,11 +27,6 @@ def machine():
         yield cluster
 
 
-def test_ps_finds_the_components_by_upstreams_names(machine):
-    for name in ["kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubelet", "kube-proxy"]:
-        assert machine.hosts.run([MASTER], f"ps -C {name} -o cmd --no-headers").split()[0] == name
-
-
 def discovered(node):
     """What the role `node` would find."""
     labels = node["metadata"]["labels"]
@@ -48,8 +35,7 @@ def discovered(node):
 
 
 def test_each_job_of_the_charts_values_gets_its_series(machine):
-    values = yaml.safe_load((ROOT / "monitoring/kube-prometheus-stack.yaml").read_text())
-    jobs = values["prometheus"]["prometheusSpec"]["additionalScrapeConfigs"]
+    jobs = chart_jobs()
     machine.kubectl("create serviceaccount prometheus")
     machine.kubectl("create clusterrole prometheus --verb=get,list,watch --resource=nodes")
     for role in ("prometheus", "system:monitoring"):

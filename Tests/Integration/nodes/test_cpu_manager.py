@@ -10,12 +10,13 @@ import pytest
 from real_nodes import KUBERNETES_BIN, UPSTREAM_NODE, RealCluster, wait_for
 from real_pods import container, create, main
 
-pytestmark = [
-    pytest.mark.real_nodes,
-    pytest.mark.slow,
-    pytest.mark.timeout(900),
-    pytest.mark.skipif(not (KUBERNETES_BIN / "kubelet").exists(), reason="needs upstream's kubelet"),
-]
+pytestmark = [pytest.mark.real_nodes, pytest.mark.timeout(900)]
+needs_upstream = pytest.mark.skipif(
+    not (KUBERNETES_BIN / "kubelet").exists(), reason="needs upstream's kubelet"
+)
+needs_all_cpus = pytest.mark.skipif(
+    len(os.sched_getaffinity(0)) < max(os.cpu_count() or 0, 2), reason="needs two or more CPUs, and all"
+)
 
 STATE = "/var/lib/kubelet/cpu_manager_state"
 HEADER = {"apiVersion": "kubelet.config.k8s.io/v1beta1", "kind": "KubeletConfiguration"}
@@ -24,18 +25,17 @@ CORES = 24
 
 
 @contextlib.contextmanager
-def both_kubelets(directory, settings, prelude=""):
+def static_kubelets(directory, settings, prelude="", with_upstream=True):
     drop_ins = directory / "kubelet.d"
     drop_ins.mkdir()
     static = {"cpuManagerPolicy": "static", "kubeReserved": {"cpu": "500m"}}
     (drop_ins / "cpus.conf").write_text(json.dumps({**HEADER, **static, **settings}))
     flag = f"--config-dir={drop_ins}"
-    scripts = {
-        "node-1": f'exec "$@" --kubelet-arg={flag}',
-        "node-2": UPSTREAM_NODE.replace("--config ", f"{flag} --config "),
-    }
+    scripts = {"node-1": f'exec "$@" --kubelet-arg={flag}'}
+    if with_upstream:
+        scripts["node-2"] = UPSTREAM_NODE.replace("--config ", f"{flag} --config ")
     commands = {node: f"#!/bin/sh -e\n{prelude}\n{script}" for node, script in scripts.items()}
-    with RealCluster(commands=commands) as cluster:
+    with RealCluster(nodes=len(commands), commands=commands) as cluster:
         wait_for(
             lambda: cluster.get("serviceaccounts/default") and cluster.get("configmaps/kube-root-ca.crt")
         )
@@ -74,11 +74,24 @@ def agreed_cpus(cluster, name):
     return ours[0]
 
 
-@pytest.mark.skipif(
-    len(os.sched_getaffinity(0)) < max(os.cpu_count() or 0, 2), reason="needs two or more CPUs, and all"
-)
+@needs_all_cpus
+def test_a_guaranteed_pod_takes_a_cpu_out_of_the_shared_pool(tmp_path):
+    with static_kubelets(tmp_path, {}, with_upstream=False) as cluster:
+        create(cluster, "shared-node-1", guaranteed("300m"))
+        everything = kernel_view(cluster, "shared", "node-1")[0]
+
+        create(cluster, "pinned-node-1", guaranteed(1))
+
+        own = kernel_view(cluster, "pinned", "node-1")[0]
+        assert own.isdigit() and decision(cluster, "pinned", "node-1") == {"main": own}
+        wait_for(lambda: kernel_view(cluster, "shared", "node-1")[0] not in (everything, own))
+
+
+@pytest.mark.slow
+@needs_upstream
+@needs_all_cpus
 def test_the_kernel_shows_the_same_cpu_sets_quotas_and_huge_page_mounts(tmp_path):
-    with both_kubelets(tmp_path, {}) as cluster:
+    with static_kubelets(tmp_path, {}) as cluster:
         # A request for no huge pages is enough for the mount, and needs none on the machine.
         shared = guaranteed("300m", volumeMounts=[{"name": "v", "mountPath": "/huge"}])
         shared["resources"]["limits"]["hugepages-2Mi"] = 0
@@ -149,6 +162,8 @@ def holders(cluster, node):
     return len(json.loads(cluster.output("cat", STATE, node=node)).get("entries", {}))
 
 
+@pytest.mark.slow
+@needs_upstream
 @pytest.mark.parametrize(
     ("sockets", "nodes", "policy", "scope", "option"),
     [
@@ -171,7 +186,7 @@ def test_random_pods_get_the_same_cpus_of_a_large_machine(tmp_path, sockets, nod
     prelude = (
         f"mount -B {tmp_path}/system /sys/devices/system; mount -B {tmp_path}/system/cpuinfo /proc/cpuinfo"
     )
-    with both_kubelets(tmp_path, settings, prelude) as cluster:
+    with static_kubelets(tmp_path, settings, prelude) as cluster:
         for name in (f"p{number}" for number in range(20)):
             first, second, third = generator.choices([1, 2, 2, 2, 3, 4, 4, 6, 8, 14], k=3)
             size = max(first, second + third)
