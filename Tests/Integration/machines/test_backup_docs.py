@@ -22,8 +22,30 @@ def copy(hosts, target, *names):
         (hosts.directory / target / "home" / name).write_bytes(content)
 
 
+def go_back_in_time(cluster):
+    hosts, (first, *others) = cluster.hosts, cluster.masters
+    (script,) = scripts("backup.md", "Going back in time")
+    sudo, stop, recover = script.splitlines()
+    hosts.run([first], *scripts("backup.md", "Making a backup"))
+    cluster.kubectl("delete secret kept")
+    cluster.kubectl("create configmap after-the-backup")
+
+    hosts.run(cluster.masters, f"{sudo}\n{stop}")
+    assert f"{first} is its only master" in hosts.run([first], f"{sudo}\n{recover}", timeout=900)
+    # The page promises that this needs no --force. There is no terminal to confirm on, hence --yes.
+    hosts.run(others, "sudo tern reset --yes")
+    invitation = hosts.run([first], "sudo tern token create --master --count 2")
+    hosts.run(others, re.search(r"sudo tern join --master.*", invitation)[0], timeout=900)
+
+    assert "3 masters tolerate 1 failure" in hosts.run([first], "sudo tern doctor")
+    assert cluster.ready_nodes() == cluster.masters
+    for master in cluster.masters:
+        assert cluster.kubectl(SECRET, on=master) == "swordfish"
+        assert "after-the-backup" not in cluster.kubectl("get configmaps", on=master)
+
+
 @pytest.mark.skipif(not WEED.exists(), reason="needs SeaweedFS, which scripts/setup installs")
-def test_three_masters_are_restored_from_a_bucket(tmp_path):
+def test_three_masters_are_restored_from_a_bucket_and_go_back_in_time(tmp_path):
     with MachineCluster(masters=3) as cluster, contextlib.ExitStack() as stack:
         hosts, new = cluster.hosts, ["master-4", "master-5", "master-6"]
         with network_of(hosts.switch.pid):
@@ -57,6 +79,7 @@ def test_three_masters_are_restored_from_a_bucket(tmp_path):
         assert "3 masters tolerate 1 failure" in run(new[0], check)
         assert cluster.ready_nodes() == new
         assert cluster.kubectl(SECRET, on=new[2]) == "swordfish"
+        go_back_in_time(cluster)
 
 
 def test_a_file_serves_a_trial_going_back_and_a_restore():
