@@ -8,6 +8,7 @@ from pathlib import Path
 
 import namespace_hosts  # type: ignore[import-not-found]
 import node_faults  # type: ignore[import-not-found]
+from namespace_hosts import cgroup_file
 
 from .schedule import Fault, Kind
 from .testbed import Testbed
@@ -76,17 +77,6 @@ def overwritten(file: Path, value: str) -> Iterator[None]:
         yield
     finally:
         file.write_text(original)
-
-
-def cgroup_file(host: str, *names: str) -> Path:
-    """The first that exists, because cgroup v1 and v2 differ in their names."""
-    for _, _, parent in namespace_hosts.hierarchies():
-        for name in names:
-            if (file := Path(parent, namespace_hosts.cgroup_name(host), name)).exists():
-                return file
-    raise FileNotFoundError(
-        f"the cgroups of {host} have no {names[0]}. Enable its controller in their parent"
-    )
 
 
 @contextlib.contextmanager

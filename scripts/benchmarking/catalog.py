@@ -9,7 +9,7 @@ from pathlib import Path
 # In the order of a run. Those at the end need root. Every Python file in these folders is a benchmark.
 FOLDERS = ("store", "api", "control-plane", "nodes", "machines")
 # These take an hour, or need valgrind or 20 GiB of disk, or answer a question of design.
-ON_REQUEST = frozenset({"api_cores", "counts", "growth", "large", "stability", "steady"})
+ON_REQUEST = frozenset({"api_cores", "counts", "growth", "large", "small_machines", "stability", "steady"})
 SHARED_OPTIONS = ("--quick", "--keep")
 
 

@@ -90,6 +90,17 @@ def cgroup_name(host: str) -> str:
     return f"tern-host-{os.getpid()}-{host}"
 
 
+def cgroup_file(host: str, *names: str) -> Path:
+    """The first that exists, because cgroup v1 and v2 differ in their names."""
+    for _, _, parent in hierarchies():
+        for name in names:
+            if (file := Path(parent, cgroup_name(host), name)).exists():
+                return file
+    raise FileNotFoundError(
+        f"the cgroups of {host} have no {names[0]}. Enable its controller in their parent"
+    )
+
+
 def remove_cgroup(cgroup: Path) -> None:
     """Processes that were killed take a moment to leave."""
 
