@@ -118,6 +118,9 @@ def test_the_address_of_a_silent_holder_moves_and_resets_its_clients_when_they_s
 
 
 def test_a_pause_breaks_no_connection(app):
+    # The flows are idle during the pause, and the kernel would forget them after 30 s.
+    with app.cluster.networks["node-1"].entered():
+        Path("/proc/sys/net/netfilter/nf_conntrack_udp_timeout").write_text("600")
     network, addresses = app.pods["node-1"].network, (app.cluster_ip, app.pods["node-2"].addresses[0])
     clients = [app.reach(network, address, "node-2") for address in addresses]
     clients += [app.reach(network, app.cluster_ip, "node-2", socket.SOCK_DGRAM) for _ in range(3)]
