@@ -170,7 +170,7 @@ package struct KubeletConfiguration: Sendable {
       } else {
         do { try set(field.path, to: field) } catch {
           guard Self.lenientKeys.contains(field.path) else { throw error }
-          warnings.append(error.description)
+          warnings.append("\(error.description); nothing of \(field.path) is in force")
         }
       }
     }
