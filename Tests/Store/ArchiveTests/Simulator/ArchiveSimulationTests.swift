@@ -21,4 +21,8 @@ import Testing
 
     if count >= 60 { #expect(reached == Set(ArchiveSimulation.Coverage.allCases)) }
   }
+
+  @Test func `a moment is found in a segment whose date and neighbors are from a wrong clock`() throws {
+    try ArchiveSimulation(seed: 701_696_800_150).run()
+  }
 }

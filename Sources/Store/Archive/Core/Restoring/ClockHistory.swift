@@ -19,6 +19,9 @@ struct ClockHistory {
 
   /// A segment's marks are this near to its own date or to that of the one before it, unless the watch was behind.
   private static let window = Duration.seconds(60)
+  /// A clock that was wrong at both ends of a segment may have been right in between. So if the segments with near
+  /// dates do not show the moment, this many more are read on each side of the place where the dates pass it.
+  private static let neighborCount = 50
 
   let timeline: Int64
   private let moment: Moment
@@ -27,6 +30,7 @@ struct ClockHistory {
   /// The ends of the segments that have been read.
   private var ends: [ArchiveEntry: HistoryPoint] = [:]
   private var asked: Set<ArchiveEntry> = []
+  private var neighbors: [ArchiveEntry] = []
   /// The segments whose marks are still needed.
   private(set) var wanted: [ArchiveEntry] = []
   /// The wanted segments that could not be read. Each may hide a pass.
@@ -41,6 +45,10 @@ struct ClockHistory {
       let isLastBefore =
         segment.time <= moment && !pair.dropFirst().contains { (segment.time...moment).contains($0.time) }
       if isLastBefore || max(segment.time - moment, moment - segment.time) <= Self.window { want(pair) }
+      if isLastBefore, pair.count == 2 {
+        neighbors += segments[..<index].suffix(Self.neighborCount)
+        neighbors += segments[(index + 2)...].prefix(Self.neighborCount)
+      }
     }
   }
 
@@ -51,7 +59,11 @@ struct ClockHistory {
   /// `segment` is nil if it cannot be read. The replay reports that, if it needs the segment.
   mutating func record(_ segment: LinkedSegment?, for entry: ArchiveEntry) {
     if let index = wanted.firstIndex(of: entry) { wanted.remove(at: index) }
-    guard let segment else { return unreadable.append(entry) }
+    if let segment { addMarks(of: segment, for: entry) } else { unreadable.append(entry) }
+    if wanted.isEmpty, !samples.contains(where: { isShown(by: $0.time) }) { want(neighbors) }
+  }
+
+  private mutating func addMarks(of segment: LinkedSegment, for entry: ArchiveEntry) {
     ends[entry] = segment.end
     samples += segment.marks.map {
       Sample(
