@@ -1,4 +1,5 @@
 internal import EtcdAPI
+internal import FoundationEssentials
 internal import Host
 internal import Logging
 internal import Synchronization
@@ -9,7 +10,7 @@ extension ArchiveTerm {
 
   private var session: Int? { feed.recorder.withLock { $0.session } }
 
-  /// Returns when another archiver is elected, or the store has gone back.
+  /// Returns when another archiver is elected or has abandoned the timeline, or the store has gone back.
   func recordMarks() async throws {
     while true {
       let (started, session, known) = (Clocks.uptime, session, feed.end.revision)
@@ -20,9 +21,18 @@ extension ArchiveTerm {
         guard response.kvs.first?.lease == election.lease else { return }
         readManifest(after: revision)
         feed.recorder.withLock { if $0.session == session { $0.mark(revision, readFrom: started, to: now) } }
+        if await isAbandoned() { return state.recordDivergence() }
       }
       try await Task.sleep(for: policy.pace)
     }
+  }
+
+  /// An archiver that was paused and replaced may be the only one to notice that the timeline has two histories.
+  private func isAbandoned() async -> Bool {
+    guard let stored = try? await records.read(ArchiveLineage.key).kvs.first,
+      let current = ArchiveLineage.parse(Array(stored.value))
+    else { return false }
+    return current.timeline != lineage.timeline
   }
 
   private func readManifest(after revision: Int64) {

@@ -25,4 +25,8 @@ import Testing
   @Test func `a moment is found in a segment whose date and neighbors are from a wrong clock`() throws {
     try ArchiveSimulation(seed: 701_696_800_150).run()
   }
+
+  @Test func `the active archiver leaves a timeline that its predecessor has abandoned`() throws {
+    try ArchiveSimulation(seed: 702_700_002_330).run()
+  }
 }

@@ -140,6 +140,9 @@ final class SimulatedArchiver {
     }
     guard cluster.store.holder?.lease == term.lease else { return self.term = nil }
     term.recorder.mark(cluster.store.revision, readFrom: uptime, to: readClocks())
+    if let current = cluster.store.lineage, current.timeline != term.timeline {
+      term.state.recordDivergence()
+    }
   }
 
   private func cut(_ term: Term) throws {
