@@ -29,4 +29,12 @@ import Testing
   @Test func `the active archiver leaves a timeline that its predecessor has abandoned`() throws {
     try ArchiveSimulation(seed: 702_700_002_330).run()
   }
+
+  @Test func `a step back between two distant marks restores no later write`() throws {
+    try ArchiveSimulation(seed: 702_700_003_041).run()
+  }
+
+  @Test func `a revision that a full backup dates is not taken from another history`() throws {
+    try ArchiveSimulation(seed: 702_700_003_521).run()
+  }
 }

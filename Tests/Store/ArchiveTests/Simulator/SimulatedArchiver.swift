@@ -139,7 +139,10 @@ final class SimulatedArchiver {
       return term.state.recordDivergence()
     }
     guard cluster.store.holder?.lease == term.lease else { return self.term = nil }
-    term.recorder.mark(cluster.store.revision, readFrom: uptime, to: readClocks())
+    let (started, now) = (uptime, readClocks())
+    // At a step back, the clock counts as having shown its old time too.
+    world.truth.readings.append((term.recorder.date(at: now), world.now))
+    term.recorder.mark(cluster.store.revision, readFrom: started, to: now)
     if let current = cluster.store.lineage, current.timeline != term.timeline {
       term.state.recordDivergence()
     }

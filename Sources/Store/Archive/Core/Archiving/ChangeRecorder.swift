@@ -14,6 +14,8 @@ struct ChangeRecorder: Sendable {
   }
 
   private static let maxMarks = 3600
+  /// Marks are about this far apart, so a smaller step is within their precision.
+  private static let smallestStep = Duration.seconds(1)
 
   private let timeline: Int64
   private let term: Int64
@@ -66,6 +68,11 @@ struct ChangeRecorder: Sendable {
     guard session != nil, !manifest.isPending, marks.count < Self.maxMarks,
       now.uptime - started < ChangeSegment.Mark.reach
     else { return }
+    // A step back that is shorter than the time since the last mark would leave the times in order. A mark by the
+    // old clock makes it visible: 0:10, 0:13 and 0:11 in place of 0:10 and 0:11.
+    if let lastMarked, now.wall >= lastMarked.wall, date(at: now) - now.wall >= Self.smallestStep {
+      marks.append(.init(time: date(at: now), revision: revision))
+    }
     marks.append(.init(time: now.wall, revision: revision))
     lastMarked = now
   }

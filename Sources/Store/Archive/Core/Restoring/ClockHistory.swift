@@ -141,7 +141,8 @@ struct ClockHistory {
       let marked = samples.filter { $0.time <= moment && $0.revision <= entry.last }.map(\.time).max()
       target = RestoreGoal.Target(
         requested: moment, revision: entry.last, digest: ends[entry]?.digest,
-        moment: entry.kind == .backup ? entry.time : marked ?? entry.time)
+        moment: entry.kind == .backup ? entry.time : marked ?? entry.time,
+        backup: entry.kind == .backup ? entry : nil)
     }
     guard var target else { return nil }
     target.isFinal = earlier.contains {

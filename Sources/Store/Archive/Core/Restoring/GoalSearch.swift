@@ -87,6 +87,7 @@ struct GoalSearch {
     var goal = RestoreGoal(
       timeline: timeline, target: target,
       bases: backups.filter { $0.last <= target?.revision ?? .max }.reversed())
+    if let backup = target?.backup { goal.bases = [backup] }
     guard !goal.bases.isEmpty else { throw tooEarly(backups.first?.time ?? firstMoment) }
     goal.warnings = others.filter { catalog.fate(of: timeline, after: $0) == .outlasted }.map {
       "timeline \($0) counts as a temporary copy, because timeline \(timeline) went on after it. For that one, pass --timeline."

@@ -11,6 +11,9 @@ struct RestoreGoal {
     /// If false, the archive must have the next revision, or a missing segment could hold writes from before the moment.
     var isFinal = false
     var followsClockStep = false
+    /// Set if only the name of this full backup dates the revision. A name has no digest, so a replay from an earlier
+    /// backup could reach the same revision of another history unnoticed.
+    var backup: ArchiveEntry?
   }
 
   var timeline: Int64
