@@ -37,4 +37,8 @@ import Testing
   @Test func `a revision that a full backup dates is not taken from another history`() throws {
     try ArchiveSimulation(seed: 702_700_003_521).run()
   }
+
+  @Test func `a clone's mark without a digest does not date the original's history`() throws {
+    try ArchiveSimulation(seed: 703_700_000_590).run()
+  }
 }

@@ -64,11 +64,19 @@ struct ClockHistory {
   }
 
   private mutating func addMarks(of segment: LinkedSegment, for entry: ArchiveEntry) {
-    ends[entry] = segment.end
-    samples += segment.marks.map {
+    let marks = segment.marks.map {
       Sample(
         time: $0.time, revision: $0.revision, digest: segment.digest(at: $0.revision), source: entry.last)
     }
+    // Of two segments with the same revisions, one may be a clone's. Only a digest lets the replay notice that.
+    // Segments of 0.4.0 have none at all.
+    let needsDigests =
+      segment.content.provenance != nil
+      && history.contains {
+        $0.kind == .changes && $0 != entry && $0.first <= entry.last && $0.last >= entry.first
+      }
+    if !needsDigests || segment.end.digest != nil { ends[entry] = segment.end }
+    samples += marks.filter { !needsDigests || $0.digest != nil }
     if let ahead = segment.content.marks.last(where: { $0.time <= moment })?.revision, ahead > entry.last {
       want(history.filter { $0.kind == .changes && ($0.first...$0.last).contains(ahead) })
     }
