@@ -41,4 +41,8 @@ import Testing
   @Test func `a clone's mark without a digest does not date the original's history`() throws {
     try ArchiveSimulation(seed: 703_700_000_590).run()
   }
+
+  @Test func `a segment that is named after a step back does not hide that a moment is ambiguous`() throws {
+    try ArchiveSimulation(seed: 704_700_002_036).run()
+  }
 }

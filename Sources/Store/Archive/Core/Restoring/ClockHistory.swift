@@ -122,7 +122,7 @@ struct ClockHistory {
       if showing.contains(index) || objects,
         var target = target(
           from: readings[index] ?? next, before: next ?? passes.dropFirst(index + 1).first?.first,
-          isSameClock: next != nil || index == passes.count - 1)
+          isSameClock: index == passes.count - 1)
       {
         target.followsClockStep = followsStep
         targets = targets.filter { $0.revision != target.revision } + [target]
@@ -133,6 +133,7 @@ struct ClockHistory {
   }
 
   /// An object's date also says that its revisions were committed by then, which may lead beyond the last mark.
+  /// That holds only in the last pass, because an object is named after its writes, perhaps by the next pass's clock.
   private func target(from reading: Sample?, before next: Sample?, isSameClock: Bool) -> RestoreGoal.Target? {
     let earlier = history.filter { $0.last <= next?.revision ?? .max }
     var target = reading.map {
