@@ -154,13 +154,16 @@ final class ArchiveSimulation {
       try truth.checkRestore(bucket.restore(to: target, timeline: timeline), to: target, from: bucket)
       if target != nil { reached.insert(.restoredMoment) }
     } catch let refusal as CommandFailure {
+      // A full backup may arrive some seconds before the segment that leads to it.
+      let uploaded = bucket.segments.keys.map(\.last).max() ?? 0
       // A refusal needs its cause among the faults. Above all, the hash must not hide a mistake of the archiver.
       let causes = [
         "is ambiguous": mayStrike(.clockStep, .rollback, .clone),
         "side by side": mayStrike(.restoredCopy, .rollback, .clone),
         "another history": mayStrike(.rollback, .clone), "two stores": mayStrike(.rollback, .clone),
         "own hash": mayStrike(.rollback, .clone), "corrupt": mayStrike(.corruption),
-        "has a gap": mayStrike(.compaction, .corruption, .takeover, .rollback, .clone, .restoredCopy),
+        "has a gap": mayStrike(.compaction, .corruption, .takeover, .rollback, .clone, .restoredCopy)
+          || refusal.description.contains("revisions \(uploaded + 1) to "),
       ]
       for (words, isPossible) in causes where !isPossible {
         try check(!refusal.description.contains(words), "a restore fails without a cause: \(refusal)")

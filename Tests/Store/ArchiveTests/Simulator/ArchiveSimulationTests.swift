@@ -45,4 +45,8 @@ import Testing
   @Test func `a segment that is named after a step back does not hide that a moment is ambiguous`() throws {
     try ArchiveSimulation(seed: 704_700_002_036).run()
   }
+
+  @Test func `a moment whose segment is not uploaded yet may be refused`() throws {
+    try ArchiveSimulation(seed: 705_700_000_517).run()
+  }
 }
