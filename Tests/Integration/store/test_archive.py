@@ -330,6 +330,17 @@ def test_a_standby_watches_and_does_not_poll(archive):
     eventually(lambda: "archiving" in archive.logs(), 30)
 
 
+def test_the_active_archiver_leaves_a_timeline_that_another_has_abandoned(archive):
+    ctl = archive.cluster.etcdctl()
+    archive.start("first", FAST)
+    archive.wait(archive.verified)
+    origin, cluster_id, timeline = ctl("get", "/tern/archive/lineage")[1].split()
+
+    ctl("put", "/tern/archive/lineage", f"{origin} {cluster_id} {int(timeline) + 1}")
+
+    archive.wait(lambda: int(archive.periods()[-1]["timeline"]) == int(timeline) + 1)
+
+
 def test_the_wait_for_a_key_outlasts_a_restore_to_a_lower_revision(archive):
     cluster = archive.cluster
     archive.start("first", FAST)

@@ -32,6 +32,16 @@ package struct ArchiveRecords: Sendable {
     try await client.range(.with { $0.key = Data(key.utf8) })
   }
 
+  /// Reads the holder and the lineage, whose keys are neighbors, at one revision.
+  func observation(for lease: Int64) async throws -> (clusterID: UInt64, store: TermState.Observation) {
+    let (holder, lineage) = (Data(Self.holderKey.utf8), Data(Self.lineageKey.utf8))
+    let response = try await client.range(.with { ($0.key, $0.rangeEnd) = (holder, lineage + [0]) })
+    let store = TermState.Observation(
+      revision: response.header.revision, isHolder: response.kvs.first { $0.key == holder }?.lease == lease,
+      lineage: response.kvs.first { $0.key == lineage }.flatMap { ArchiveLineage.parse(Array($0.value)) })
+    return (response.header.clusterID, store)
+  }
+
   /// Returns when no archiver is active.
   func waitForVacancy() async throws { try await wait(for: Self.holderKey) { $0 == nil } }
 

@@ -14,25 +14,14 @@ extension ArchiveTerm {
   func recordMarks() async throws {
     while true {
       let (started, session, known) = (Clocks.uptime, session, feed.end.revision)
-      if let response = try? await records.read(ArchiveRecords.holderKey) {
-        let (now, revision) = (ClockReading.now(), response.header.revision)
-        guard response.header.clusterID == lineage.clusterID else { return }
-        guard revision >= known else { return state.recordDivergence() }
-        guard response.kvs.first?.lease == election.lease else { return }
+      if let (clusterID, store) = try? await records.observation(for: election.lease) {
+        let (now, revision) = (ClockReading.now(), store.revision)
+        guard clusterID == lineage.clusterID, state.observe(store, after: known) else { return }
         readManifest(after: revision)
         feed.recorder.withLock { if $0.session == session { $0.mark(revision, readFrom: started, to: now) } }
-        if await isAbandoned() { return state.recordDivergence() }
       }
       try await Task.sleep(for: policy.pace)
     }
-  }
-
-  /// An archiver that was paused and replaced may be the only one to notice that the timeline has two histories.
-  private func isAbandoned() async -> Bool {
-    guard let stored = try? await records.read(ArchiveLineage.key).kvs.first,
-      let current = ArchiveLineage.parse(Array(stored.value))
-    else { return false }
-    return current.timeline != lineage.timeline
   }
 
   private func readManifest(after revision: Int64) {

@@ -17,7 +17,7 @@ final class ArchiveSimulation {
   /// What the seeds together must reach, or the checks would show little.
   enum Coverage: CaseIterable {
     case divergence, lostHistory, restoredMoment, ambiguousMoment, ambiguousTimeline, expiredBackup,
-      expiredTimeline
+      expiredTimeline, advisedMoment
   }
 
   private static let start: Int64 = 1_800_000_000_000
@@ -147,6 +147,28 @@ final class ArchiveSimulation {
 
   private func mayStrike(_ some: Fault...) -> Bool { some.contains(where: faults.contains) }
 
+  /// A full backup may arrive some seconds before the segment that leads to it. This is that segment's first revision.
+  private var pendingRevision: Int64? {
+    let end = bucket.segments.keys.map(\.last).max() ?? bucket.entries.map(\.last).min() ?? 0
+    guard let time = bucket.entries.filter({ $0.last > end }).compactMap({ truth.created[$0] }).min()
+    else { return nil }
+    let isPending = clusters[0].archivers.contains { $0.isAboutToUpload(end + 1, committedBy: time) }
+    return isPending ? end + 1 : nil
+  }
+
+  /// A refusal may name an object's date as the moment to restore instead. Random moments never equal such a date.
+  private func followAdvice(of refusal: CommandFailure, timeline: Int64?) throws {
+    let dates = bucket.entries.map(\.time).sorted()
+    guard let advised = dates.first(where: { refusal.description.contains("--to \($0)") }) else { return }
+    do {
+      try truth.checkRestore(bucket.restore(to: advised, timeline: timeline), to: advised, from: bucket)
+      reached.insert(.advisedMoment)
+    } catch let second as CommandFailure {
+      let hasCause = mayStrike(.clockStep, .corruption, .rollback, .clone, .restoredCopy)
+      try check(hasCause, "the advised moment cannot be restored: \(second)")
+    }
+  }
+
   private func tryRestore() throws {
     let target = random.chance(0.8) ? Moment(milliseconds: now - 1 - 2 * Int64(random.below(60_000))) : nil
     let timeline = random.chance(0.3) ? truth.keep.keys.sorted().randomElement(using: &random) : nil
@@ -154,8 +176,6 @@ final class ArchiveSimulation {
       try truth.checkRestore(bucket.restore(to: target, timeline: timeline), to: target, from: bucket)
       if target != nil { reached.insert(.restoredMoment) }
     } catch let refusal as CommandFailure {
-      // A full backup may arrive some seconds before the segment that leads to it.
-      let uploaded = bucket.segments.keys.map(\.last).max() ?? 0
       // A refusal needs its cause among the faults. Above all, the hash must not hide a mistake of the archiver.
       let causes = [
         "is ambiguous": mayStrike(.clockStep, .rollback, .clone),
@@ -163,13 +183,14 @@ final class ArchiveSimulation {
         "another history": mayStrike(.rollback, .clone), "two stores": mayStrike(.rollback, .clone),
         "own hash": mayStrike(.rollback, .clone), "corrupt": mayStrike(.corruption),
         "has a gap": mayStrike(.compaction, .corruption, .takeover, .rollback, .clone, .restoredCopy)
-          || refusal.description.contains("revisions \(uploaded + 1) to "),
+          || pendingRevision.map { refusal.description.contains("revisions \($0) to ") } == true,
       ]
       for (words, isPossible) in causes where !isPossible {
         try check(!refusal.description.contains(words), "a restore fails without a cause: \(refusal)")
       }
       if refusal.description.contains("is ambiguous") { reached.insert(.ambiguousMoment) }
       if refusal.description.contains("side by side") { reached.insert(.ambiguousTimeline) }
+      try followAdvice(of: refusal, timeline: timeline)
     }
   }
 

@@ -16,7 +16,7 @@ struct ReferenceHistory {
   var keep: [Int64: Duration] = [:]
   /// For each state, the first and the last time at which a store had it.
   private(set) var periods: [UInt64: ClosedRange<Int64>] = [:]
-  private var created: [ArchiveEntry: Int64] = [:]
+  private(set) var created: [ArchiveEntry: Int64] = [:]
 
   mutating func record(_ state: UInt64, at now: Int64) {
     periods[state] = (periods[state]?.lowerBound ?? now)...now

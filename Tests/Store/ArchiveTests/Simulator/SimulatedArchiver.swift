@@ -13,6 +13,7 @@ final class SimulatedArchiver {
     var watch: Int64?
     var lost: Int64?
     var mayCut = false
+    var lastMark: (time: Moment, offset: Int64)?
     var backup: (entry: ArchiveEntry, baseline: TermState.Baseline, unsent: SimulatedBucket.Snapshot?)?
     var isRetentionDue = false
     var reportDue = Duration.zero
@@ -39,6 +40,12 @@ final class SimulatedArchiver {
 
   init(of cluster: SimulatedCluster, in world: ArchiveSimulation) {
     (self.cluster, self.world, boot) = (cluster, world, world.now)
+  }
+
+  /// Whether the segment with this revision, which was committed by `time`, waits for its upload or is not overdue.
+  func isAboutToUpload(_ revision: Int64, committedBy time: Int64) -> Bool {
+    let isInTime = .milliseconds(world.now - max(time, watchStalledUntil)) <= cluster.policy.flush * 3
+    return spool.first?.entry.first == revision || (isInTime && term?.state.position == revision - 1)
   }
 
   func crash(losingDisk: Bool) {
@@ -135,16 +142,19 @@ final class SimulatedArchiver {
   }
 
   private func mark(_ term: Term) throws {
-    guard cluster.store.revision >= term.recorder.buffer.end.revision else {
-      return term.state.recordDivergence()
-    }
-    guard cluster.store.holder?.lease == term.lease else { return self.term = nil }
+    let store = TermState.Observation(
+      revision: cluster.store.revision, isHolder: cluster.store.holder?.lease == term.lease,
+      lineage: cluster.store.lineage)
+    guard term.state.observe(store, after: term.recorder.buffer.end.revision) else { return self.term = nil }
     let (started, now) = (uptime, readClocks())
-    // At a step back, the clock counts as having shown its old time too.
-    world.truth.readings.append((term.recorder.date(at: now), world.now))
-    term.recorder.mark(cluster.store.revision, readFrom: started, to: now)
-    if let current = cluster.store.lineage, current.timeline != term.timeline {
-      term.state.recordDivergence()
+    term.recorder.mark(store.revision, readFrom: started, to: now)
+    guard term.recorder.session != nil else { return }
+    // If a step back leaves two marks in order, the clock counts as having shown its old time too.
+    let offset = now.wall.milliseconds - world.now
+    if let last = exchange(&term.lastMark, with: (now.wall, offset)), offset < last.offset,
+      now.wall >= last.time
+    {
+      world.truth.readings.append((Moment(milliseconds: world.now + last.offset), world.now))
     }
   }
 

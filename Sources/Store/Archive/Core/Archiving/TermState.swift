@@ -26,6 +26,14 @@ struct TermState {
     fileprivate var demands: Int
   }
 
+  /// The result of one linearizable read of the archivers' keys.
+  struct Observation {
+    var revision: Int64
+    /// Whether the holder's key has this term's lease.
+    var isHolder: Bool
+    var lineage: ArchiveLineage?
+  }
+
   private static let maxComparisons = 8
 
   let policy: ArchivePolicy
@@ -96,6 +104,14 @@ struct TermState {
   }
 
   mutating func recordDivergence() { phase = .diverged }
+
+  /// Returns whether the term goes on. `watched` is the revision that the watch had reached before the read.
+  mutating func observe(_ store: Observation, after watched: Int64) -> Bool {
+    // A predecessor that was paused may be the only one to notice two histories, and then abandons the timeline.
+    let isAbandoned = store.lineage.map { $0.timeline != status.timeline } ?? false
+    if store.revision < watched || (store.isHolder && isAbandoned) { recordDivergence() }
+    return store.isHolder && !hasDiverged
+  }
 
   // MARK: - Audits
 

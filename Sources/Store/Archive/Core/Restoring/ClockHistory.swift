@@ -71,7 +71,7 @@ struct ClockHistory {
     // Of two segments with the same revisions, one may be a clone's. Only a digest lets the replay notice that.
     // Segments of 0.4.0 have none at all.
     let needsDigests =
-      segment.content.provenance != nil
+      segment.content.provenance != nil && (segment.end.digest == nil || marks.contains { $0.digest == nil })
       && history.contains {
         $0.kind == .changes && $0 != entry && $0.first <= entry.last && $0.last >= entry.first
       }
