@@ -33,7 +33,6 @@ package struct KubeletProcess: Sendable {
   private static let manifestPeriod = Duration.seconds(1)
 
   private let configuration: KubeletConfiguration
-  private let kubeletSettings: Kubelet.Settings
   private let node: NodeDescription
   /// The hard limits of all pods. They are above the eviction thresholds, so eviction comes before the OOM killer.
   private let podLimits: FieldMap<Quantity>
@@ -48,7 +47,9 @@ package struct KubeletProcess: Sendable {
     }
     var configuration = configuration
     configuration.adapt(
-      hasCgroupV2: read(MachineRequirements.controllersFile) != nil, readTopology: MachineInfo.topology)
+      hasCgroupV2: read(MachineRequirements.controllersFile) != nil,
+      limitsSwap: MachineInfo.limitsSwap(cgroupMountPoint: configuration.runtime.cgroupMountPoint),
+      topology: MachineInfo.topology())
     for warning in configuration.warnings { logger.warning("ignoring a setting: \(warning)") }
     self.configuration = configuration
     self.readManifest = readManifest
@@ -58,7 +59,6 @@ package struct KubeletProcess: Sendable {
     guard problems.isEmpty else {
       throw CommandFailure(problems.joined(separator: "\n"), status: .configuration)
     }
-    kubeletSettings = Self.kubeletSettings(configuration, logger: logger)
     guard let address = configuration.node.addresses.first ?? MachineIdentity.defaultAddress else {
       throw CommandFailure(
         "this machine has no default route to take its address from; give --node-ip", status: .configuration)
@@ -75,19 +75,6 @@ package struct KubeletProcess: Sendable {
     node.port = configuration.server.port
     node.info = machine.system.with { $0.kubeletVersion = NodeDescription.kubeletVersion }
     self.node = node
-  }
-
-  /// Allows swap only if the machine can limit it.
-  private static func kubeletSettings(_ configuration: KubeletConfiguration, logger: Logger)
-    -> Kubelet.Settings
-  {
-    var settings = configuration.kubelet
-    guard configuration.runtime.allowsSwap else { return settings }
-    settings.allowsSwap = MachineInfo.limitsSwap(cgroupMountPoint: configuration.runtime.cgroupMountPoint)
-    if !settings.allowsSwap {
-      logger.warning("LimitedSwap has no effect; boot the machine with cgroup v2 and swap accounting")
-    }
-    return settings
   }
 
   /// Runs until the task is cancelled. Throws only if it cannot start.
@@ -125,7 +112,7 @@ package struct KubeletProcess: Sendable {
       logger: logger)
     let environment = PodEnvironment(
       settings: environmentSettings, client: sourceClient, volumes: volumes, on: sourceLoop, logger: logger)
-    try await host.run(KubeletComponent(Kubelet(node, settings: kubeletSettings))) { link in
+    try await host.run(KubeletComponent(Kubelet(node, settings: configuration.kubelet))) { link in
       try await run(link, credentials, environment, volumes, sources: sourceLoop, serving: serving.next())
     }
   }

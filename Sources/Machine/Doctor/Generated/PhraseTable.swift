@@ -70,7 +70,6 @@ let phraseTable = """
   It has to accept
   Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec
   Join a machine with that name and with the data in
-  LimitedSwap has no effect boot the machine with cgroup v2 and swap accounting
   Lower the MTU of the machines' links to that of the network between them The tunnel follows
   Make them the same
   Masters have moved

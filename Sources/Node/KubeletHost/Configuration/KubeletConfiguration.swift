@@ -137,13 +137,22 @@ package struct KubeletConfiguration: Sendable {
   }
 
   /// Completes the settings that depend on the machine, and discards those of `lenientKeys` that cannot work.
-  mutating func adapt(hasCgroupV2: Bool, readTopology: () -> MachineTopology?) {
-    do { kubelet.cpuPolicy = try placement.cpuPolicy(node, readTopology) } catch {
+  mutating func adapt(hasCgroupV2: Bool, limitsSwap: Bool, topology: MachineTopology?) {
+    do { kubelet.cpuPolicy = try placement.cpuPolicy(node, on: topology) } catch {
       discard("cpuManagerPolicy", "cpuManagerPolicyOptions", because: error.description)
     }
-    do { kubelet.topologyPolicy = try placement.topologyPolicy(readTopology) } catch {
-      discard("topologyManagerPolicy", because: error.description)
+    do { kubelet.topologyPolicy = try placement.topologyPolicy(on: topology) } catch {
+      discard(
+        "topologyManagerPolicy", "topologyManagerPolicyOptions", "topologyManagerScope",
+        because: error.description)
     }
+    if runtime.allowsSwap, !limitsSwap {
+      runtime.allowsSwap = false
+      discard(
+        "memorySwap",
+        because: "memorySwap: LimitedSwap needs a machine booted with cgroup v2 and swap accounting")
+    }
+    kubelet.allowsSwap = runtime.allowsSwap
     if let age = runtime.imageMaximumGCAge, age <= runtime.imageMinimumGCAge {
       runtime.imageMaximumGCAge = nil
       discard("imageMaximumGCAge", because: "imageMaximumGCAge must be greater than imageMinimumGCAge")

@@ -46,7 +46,7 @@ struct PlacementSettings: Sendable {
     return true
   }
 
-  func cpuPolicy(_ node: NodeSettings, _ readTopology: () -> MachineTopology?) throws(Failure) -> CPUPolicy? {
+  func cpuPolicy(_ node: NodeSettings, on machine: MachineTopology?) throws(Failure) -> CPUPolicy? {
     guard isStatic || cpuOptions.isEmpty else {
       throw Failure(description: "cpuManagerPolicyOptions: needs cpuManagerPolicy: static")
     }
@@ -57,7 +57,7 @@ struct PlacementSettings: Sendable {
           "cpuManagerPolicy: static needs a CPU that no pod can take; set reservedSystemCPUs, or cpu in "
           + "systemReserved or kubeReserved")
     }
-    guard let machine = readTopology() else { throw Self.unreadableTopology(for: "cpuManagerPolicy") }
+    guard let machine else { throw Self.unreadableTopology(for: "cpuManagerPolicy") }
     // The value of a quantity is rounded up.
     let count = Int(node.reserved["cpu"]?.value ?? 0)
     guard node.reservedCPUs.isSubset(of: machine.ids), count <= machine.ids.count else {
@@ -70,9 +70,9 @@ struct PlacementSettings: Sendable {
       : CPUPolicy(machine, reserved: node.reservedCPUs, options: cpuOptions)
   }
 
-  func topologyPolicy(_ readTopology: () -> MachineTopology?) throws(Failure) -> TopologyPolicy? {
+  func topologyPolicy(on machine: MachineTopology?) throws(Failure) -> TopologyPolicy? {
     guard let topologyMode else { return nil }
-    guard let machine = readTopology() else { throw Self.unreadableTopology(for: "topologyManagerPolicy") }
+    guard let machine else { throw Self.unreadableTopology(for: "topologyManagerPolicy") }
     guard var policy = TopologyPolicy(topologyMode, on: machine) else {
       throw Failure(
         description:

@@ -197,9 +197,9 @@ import Testing
     let original = configuration
     func adapted(nodes: Int) -> KubeletConfiguration {
       var copy = original
-      copy.adapt(hasCgroupV2: true) {
-        MachineTopology(cpus: (0..<nodes).map { .init(id: $0, core: $0, cache: $0, socket: $0, node: $0) })
-      }
+      let topology = MachineTopology(
+        cpus: (0..<nodes).map { .init(id: $0, core: $0, cache: $0, socket: $0, node: $0) })
+      copy.adapt(hasCgroupV2: true, limitsSwap: true, topology: topology)
       return copy
     }
     let (small, suitable, large) = (adapted(nodes: 1), adapted(nodes: 4), adapted(nodes: 9))
@@ -216,6 +216,8 @@ import Testing
     ("cpuManagerPolicyOptions: {full-pcpus-only: 'true'}", "cpuManagerPolicyOptions: needs cpuManagerPolicy"),
     ("cpuManagerPolicyOptions: {full-cpus: 'true'}", "cpuManagerPolicyOptions.full-cpus: unknown field"),
     ("topologyManagerPolicy: strict", "topologyManagerPolicy: must be none or"),
+    ("topologyManagerPolicy: restricted\ntopologyManagerScope: pod", "topologyManagerPolicy: cannot read"),
+    ("memorySwap: {swapBehavior: LimitedSwap}", "memorySwap: LimitedSwap needs"),
     ("memorySwap: {swapBehavior: UnlimitedSwap}", "memorySwap.swapBehavior: must be NoSwap or"),
     ("crashLoopBackOff: {maxContainerRestartPeriod: 6m}", "crashLoopBackOff.maxContainerRestartPeriod: must"),
     ("imageMaximumGCAge: 1m", "imageMaximumGCAge must be greater"),
@@ -230,11 +232,21 @@ import Testing
 
     try read(yaml)
     try configuration.validate()
-    configuration.adapt(hasCgroupV2: false) { nil }
+    configuration.adapt(hasCgroupV2: false, limitsSwap: false, topology: nil)
 
     #expect(configuration.warnings.map { $0.hasPrefix(message) } == [true])
     #expect(configuration.document == defaults)
     #expect(configuration.kubelet.maxRestartDelay == nil && configuration.runtime.imageMaximumGCAge == nil)
+  }
+
+  @Test(arguments: [false, true])
+  mutating func `swap is allowed only if the machine can limit it`(limitsSwap: Bool) throws {
+    try read("memorySwap: {swapBehavior: LimitedSwap}")
+
+    configuration.adapt(hasCgroupV2: true, limitsSwap: limitsSwap, topology: nil)
+
+    #expect(configuration.kubelet.allowsSwap == limitsSwap)
+    #expect(configuration.runtime.allowsSwap == limitsSwap)
   }
 
   @Test mutating func `a machine is checked against what the file demands`() throws {
