@@ -210,6 +210,29 @@ def test_a_udp_flow_leaves_an_endpoint_that_is_gone(net):
             net.until(lambda flow=flow: exchange(flow)[0] == "host", "the flow moves")
 
 
+@systems("nftables", "userspace")
+def test_a_udp_flow_stays_on_an_avoided_node_until_it_is_lost(net, request):
+    address = net.create("silent-node", ["remote"])["clusterIP"]
+    reaches(net, net.a, address, "remote", protocol="UDP")
+    avoided = endpoint_slice("silent-node", ["b", endpoint("remote", ready=False, serving=False)])
+    avoided["metadata"]["annotations"] = {"tern.dev/avoided-endpoints": ADDRESSES["IPv4"]["remote"]}
+    lost = {
+        "metadata": {"name": "other", "labels": {"tern.dev/silent": "lost"}},
+        "spec": {"podCIDR": "10.244.2.0/24", "podCIDRs": ["10.244.2.0/24"]},
+    }
+    with net.a.connect(address, 80, "UDP") as flow:
+        assert exchange(flow)[0] == "remote"
+
+        net.api.done("PATCH", f"{SLICES}/silent-node-ipv4", avoided)
+        reaches(net, net.a, address, "b")
+        assert exchange(flow)[0] == "remote"
+
+        net.api.done("POST", "/api/v1/nodes", lost)
+        request.addfinalizer(lambda: net.api.done("DELETE", "/api/v1/nodes/other"))
+        flow.settimeout(BRIEFLY)
+        net.until(lambda: exchange(flow)[0] == "b", "the flow moves")
+
+
 @systems("nftables")
 def test_a_port_that_a_dead_endpoint_never_answered_reaches_the_next_endpoint(net):
     address = net.create("dead", ["b"])["clusterIP"]

@@ -29,7 +29,7 @@ struct HealthCheck: Equatable, Sendable {
   init?(_ service: ServiceInfo, slices: [SliceInfo]) {
     guard let port = service.healthCheckPort else { return nil }
     self.port = port
-    let local = slices.flatMap(\.members).filter { $0.isReady && $0.location == .thisNode }
+    let local = slices.flatMap(\.members).filter { $0.state == .ready && $0.location == .thisNode }
     // A dual-stack pod has an endpoint in each family.
     localEndpoints =
       service.clusterIPs.map { ip in Set(local.map(\.address).filter { $0.family == ip.family }).count }.max()

@@ -34,8 +34,10 @@ extension Conntrack {
     return deletions.count
   }
 
-  /// Returns the deleted TCP connections, as each of their ends sees them.
-  func delete(_ lost: LostConnections) throws(NetlinkError) -> [(client: SocketEnds, server: SocketEnds)] {
+  /// Returns how many flows were deleted, and the TCP connections among them as each of their ends sees them.
+  func delete(_ lost: LostConnections) throws(NetlinkError) -> (
+    count: Int, connections: [(client: SocketEnds, server: SocketEnds)]
+  ) {
     var connections: [(client: SocketEnds, server: SocketEnds)] = []
     var deletions: [NetlinkMessage] = []
     for family in Set(lost.frontends.map(\.address.family)) {
@@ -57,7 +59,7 @@ extension Conntrack {
       }
     }
     try perform(deletions)
-    return connections
+    return (deletions.count, connections)
   }
 
   /// Linux ignores the protocol before 5.8, and the status before 5.15.

@@ -85,8 +85,8 @@ final class NFTablesForwarder: ServiceForwarder {
   /// A tickle makes an idle client send one.
   func reset(_ lost: LostConnections) -> Int {
     do {
-      let connections = try Conntrack(socket: table.socket).delete(lost)
-      metrics.deletedFlows.add(connections.count)
+      let (count, connections) = try Conntrack(socket: table.socket).delete(lost)
+      metrics.deletedFlows.add(count)
       halfOpen = (halfOpen + connections.map(\.server)).suffix(ResetTable.maxFlows)
       try Self.startTickling(connections.map(\.client))
       return connections.count

@@ -143,6 +143,22 @@ import Testing
     #expect(loss?.lostServers?.contains(server, through: frontend) == true)
   }
 
+  @Test func `an avoided endpoint of a subset keeps its UDP flows, and another takes new ones`() throws {
+    let endpoints = EndpointSlice(try slice("1", "2", "3", port: "port: 8080, protocol: UDP"))
+    var info = SliceInfo(endpoints, nodeName: "node")
+    func select(from info: SliceInfo) -> EndpointSelection? {
+      let key = EndpointSelection.Key(name: "", transport: .udp, family: .v4)
+      return EndpointSelection.all([key], from: [info], zone: "", subset: .init(count: 1, seed: 0))[key]
+    }
+    let before = try #require(select(from: info))
+
+    for number in before.cluster.numbers { info.members[number - 1].state = .avoided }
+    let after = try #require(select(from: info))
+
+    #expect(after.avoided == before.cluster)
+    #expect(after.cluster.count == 1 && after.cluster != before.cluster)
+  }
+
   @Test mutating func `a node goes on using its own avoided endpoints for the policy Local`() throws {
     let unready = "conditions: {ready: false, serving: false}"
     var endpoints = EndpointSlice(

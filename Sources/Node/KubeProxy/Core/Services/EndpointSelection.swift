@@ -33,9 +33,7 @@ struct EndpointSelection {
     EndpointSelection]
   {
     let indexes = Dictionary(zip(keys, 0...)) { first, _ in first }
-    var candidates = [[Candidate]](repeating: [], count: keys.count)
-    // For each slice, the ports that take further endpoints.
-    var open: [[(index: Int, port: UInt16)]] = slices.map { slice in
+    let targets: [[(index: Int, port: UInt16)]] = slices.map { slice in
       slice.targets.compactMap { target in indexes[target.key].map { ($0, target.port) } }
     }
     var members: [(rank: UInt64, slice: Int, member: SliceInfo.Member)] = []
@@ -45,32 +43,39 @@ struct EndpointSelection {
       }
     }
     if subset != nil { members.sort { $0.rank < $1.rank } }
-    for (_, slice, member) in members {
-      if let subset { open[slice].removeAll { candidates[$0.index].count >= subset.count } }
-      for (index, port) in open[slice] {
-        candidates[index].append((Destination(address: member.address, port: port), member))
+    func select(avoided: Bool) -> [[Candidate]] {
+      var candidates = [[Candidate]](repeating: [], count: keys.count)
+      // For each slice, the ports that take further endpoints.
+      var open = targets
+      for (_, slice, member) in members where (member.state == .avoided) == avoided {
+        if let subset { open[slice].removeAll { candidates[$0.index].count >= subset.count } }
+        for (index, port) in open[slice] {
+          candidates[index].append((Destination(address: member.address, port: port), member))
+        }
       }
+      return candidates
     }
-    return indexes.mapValues { EndpointSelection(candidates[$0], zone: zone) }
+    // Avoided endpoints have a subset of their own, or their substitutes would end their UDP flows.
+    let (usable, silent) = (select(avoided: false), select(avoided: true))
+    return indexes.mapValues { EndpointSelection(usable[$0], avoided: silent[$0], zone: zone) }
   }
 
   /// What the traffic policies and hints prefer comes first. The hash keeps a subset while other endpoints change.
   private static func rank(of member: SliceInfo.Member, zone: String, seed: UInt64) -> UInt64 {
     let isHinted = member.isHintedForNode == true || member.zoneHints.contains(zone)
     let distance: UInt64 = member.location == .thisNode ? 0 : isHinted ? 1 : 2
-    let group: UInt64 = member.isAvoided ? 6 : member.isReady ? distance : distance + 3
+    let group: UInt64 = member.state == .terminating ? distance + 3 : distance
     let number = member.address.number
     let hash = SplitMix64.mixed(
       SplitMix64.mixed(seed ^ UInt64(number >> 64)) ^ UInt64(truncatingIfNeeded: number))
     return group << 61 | hash >> 3
   }
 
-  private init(_ all: [Candidate], zone: String) {
-    let candidates = all.filter { !$0.member.isAvoided }
-    avoided = Self.destinations(all.filter(\.member.isAvoided))
-    let ready = candidates.filter(\.member.isReady)
+  private init(_ candidates: [Candidate], avoided: [Candidate], zone: String) {
+    self.avoided = Self.destinations(avoided)
+    let ready = candidates.filter { $0.member.state == .ready }
     let onNode = candidates.filter { $0.member.location == .thisNode }
-    let readyOnNode = onNode.filter(\.member.isReady)
+    let readyOnNode = onNode.filter { $0.member.state == .ready }
     cluster = Self.destinations(ready.isEmpty ? candidates : Self.hinted(ready, zone: zone))
     local = Self.destinations(readyOnNode.isEmpty ? onNode : readyOnNode)
     serving = Self.destinations(candidates)

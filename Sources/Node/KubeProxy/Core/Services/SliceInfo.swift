@@ -18,15 +18,20 @@ struct SliceInfo: Equatable, Sendable {
       case unknown
     }
 
+    enum State: Sendable {
+      case ready
+      /// It gets new connections only if no endpoint is ready (KEP-1669).
+      case terminating
+      /// Its node is silent, so it gets no new connections.
+      case avoided
+    }
+
     var address: IPAddress
     var zoneHints: [String]
     /// Whether the node hints name this node, or nil if there are none.
     var isHintedForNode: Bool?
     var location: Location
-    /// A terminating member gets new connections only if no endpoint is ready (KEP-1669).
-    var isReady: Bool
-    /// Its node is silent, so it gets no new connections.
-    var isAvoided: Bool
+    var state: State
   }
 
   var ports: [Port]
@@ -49,14 +54,20 @@ struct SliceInfo: Equatable, Sendable {
     }
     let family = IPAddress.Family(rawValue: slice.addressType)
     let avoided = slice.avoidedAddresses
-    members = slice.endpoints.compactMap { endpoint in
+    members = slice.endpoints.compactMap { endpoint -> Member? in
       let conditions = endpoint.conditions
+      let state: Member.State
       // This node reaches its own pods, whoever else does not.
-      let isReady = conditions.ready != false || (endpoint.isAmong(avoided) && endpoint.nodeName == nodeName)
-      let isDraining = !isReady && conditions.serving != false && conditions.terminating == true
-      let isAvoided = !isReady && !isDraining && endpoint.isAmong(avoided)
-      guard isReady || isDraining || isAvoided,
-        let address = endpoint.addresses.first.flatMap({ IPAddress($0) }),
+      if conditions.ready != false || (endpoint.isAmong(avoided) && endpoint.nodeName == nodeName) {
+        state = .ready
+      } else if conditions.serving != false, conditions.terminating == true {
+        state = .terminating
+      } else if endpoint.isAmong(avoided) {
+        state = .avoided
+      } else {
+        return nil
+      }
+      guard let address = endpoint.addresses.first.flatMap({ IPAddress($0) }),
         address.family == family
       else { return nil }
       let nodeHints = endpoint.hints?.forNodes.map(\.name) ?? []
@@ -64,7 +75,7 @@ struct SliceInfo: Equatable, Sendable {
         address: address, zoneHints: endpoint.hints?.forZones.map(\.name) ?? [],
         isHintedForNode: nodeHints.isEmpty ? nil : nodeHints.contains(nodeName),
         location: endpoint.nodeName.map { $0 == nodeName ? .thisNode : .otherNode } ?? .unknown,
-        isReady: isReady, isAvoided: isAvoided)
+        state: state)
     }
   }
 }
