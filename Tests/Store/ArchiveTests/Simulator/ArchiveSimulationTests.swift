@@ -46,6 +46,11 @@ import Testing
     try ArchiveSimulation(seed: 704_700_002_036).run()
   }
 
+  @Test(arguments: [841_700_001_321, 841_700_002_257] as [UInt64])
+  func `a moment that equals an object's date is still ambiguous after a step back`(seed: UInt64) throws {
+    try ArchiveSimulation(seed: seed).run()
+  }
+
   @Test func `a moment whose segment is not uploaded yet may be refused`() throws {
     try ArchiveSimulation(seed: 705_700_000_517).run()
   }

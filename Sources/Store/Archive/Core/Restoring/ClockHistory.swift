@@ -106,7 +106,7 @@ struct ClockHistory {
     let passes = passes
     let readings = passes.map { $0.last { $0.time <= moment } }
     guard let nearest = readings.compactMap({ $0?.time }).max() else {
-      let first = target(from: nil, before: passes.first?.first, isSameClock: true)
+      let first = target(from: nil, before: passes.first?.first, since: 0, isSameClock: true)
       return first.map { [$0] } ?? []
     }
     let showing = passes.indices.filter {
@@ -122,7 +122,7 @@ struct ClockHistory {
       if showing.contains(index) || objects,
         var target = target(
           from: readings[index] ?? next, before: next ?? passes.dropFirst(index + 1).first?.first,
-          isSameClock: index == passes.count - 1)
+          since: index == 0 ? 0 : pass[0].revision, isSameClock: index == passes.count - 1)
       {
         target.followsClockStep = followsStep
         targets = targets.filter { $0.revision != target.revision } + [target]
@@ -134,8 +134,11 @@ struct ClockHistory {
 
   /// An object's date also says that its revisions were committed by then, which may lead beyond the last mark.
   /// That holds only in the last pass, because an object is named after its writes, perhaps by the next pass's clock.
-  private func target(from reading: Sample?, before next: Sample?, isSameClock: Bool) -> RestoreGoal.Target? {
-    let earlier = history.filter { $0.last <= next?.revision ?? .max }
+  /// The pass begins at the revision `start`, and the objects before that have another pass's dates.
+  private func target(from reading: Sample?, before next: Sample?, since start: Int64, isSameClock: Bool)
+    -> RestoreGoal.Target?
+  {
+    let earlier = history.filter { $0.last >= start && $0.last <= next?.revision ?? .max }
     var target = reading.map {
       RestoreGoal.Target(requested: moment, revision: $0.revision, digest: $0.digest, moment: $0.time)
     }
