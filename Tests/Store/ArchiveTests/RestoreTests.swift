@@ -145,6 +145,17 @@ private func refusal(_ restore: @autoclosure () throws -> SimulatedBucket.Restor
     #expect(restored.goal.warnings.joined().contains(corrupt.name))
   }
 
+  @Test func `the date of a segment that ends at a step back is ambiguous`() throws {
+    var archive = try ScriptedArchive()
+    archive.clock = { $0 >= 20 ? $0 - 5 : $0 }
+    let bucket = archive.bucket(try archive.chain(11, 40))
+
+    let choices = try [15, 20].map { try bucket.restore(to: moment(15), revision: $0).revision }
+
+    #expect(choices == [15, 20])
+    #expect(throws: (any Error).self) { try bucket.restore(to: moment(15)) }
+  }
+
   /// A copy begins when the original is at revision 40, and runs for 20 s.
   private func fork(
     originalTo end: Int64, copyAt start: Int64 = 50, hasRecord: Bool = true, copyBackups: [Int64] = [20],

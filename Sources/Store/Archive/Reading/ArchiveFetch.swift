@@ -66,7 +66,9 @@ package struct ArchiveFetch: Sendable {
         return (report, manifest)
       }
     }
-    throw CommandFailure("\(archive.url) has no intact full backup for that moment")
+    let advice =
+      goal.target?.backup == nil ? "" : ". Only that backup dates it, so try a moment some seconds later"
+    throw CommandFailure("\(archive.url) has no intact full backup for that moment\(advice)")
   }
 
   private func goal(in catalog: ArchiveCatalog) async throws -> RestoreGoal {

@@ -164,8 +164,24 @@ final class ArchiveSimulation {
       try truth.checkRestore(bucket.restore(to: advised, timeline: timeline), to: advised, from: bucket)
       reached.insert(.advisedMoment)
     } catch let second as CommandFailure {
+      try checkCause(of: second)
       let hasCause = mayStrike(.clockStep, .corruption, .rollback, .clone, .restoredCopy)
       try check(hasCause, "the advised moment cannot be restored: \(second)")
+    }
+  }
+
+  /// A refusal needs its cause among the faults. Above all, the hash must not hide a mistake of the archiver.
+  private func checkCause(of refusal: CommandFailure) throws {
+    let causes = [
+      "is ambiguous": mayStrike(.clockStep, .rollback, .clone),
+      "side by side": mayStrike(.restoredCopy, .rollback, .clone),
+      "another history": mayStrike(.rollback, .clone), "two stores": mayStrike(.rollback, .clone),
+      "own hash": mayStrike(.rollback, .clone), "corrupt": mayStrike(.corruption),
+      "has a gap": mayStrike(.compaction, .corruption, .takeover, .rollback, .clone, .restoredCopy)
+        || pendingRevision.map { refusal.description.contains("revisions \($0) to ") } == true,
+    ]
+    for (words, isPossible) in causes where !isPossible {
+      try check(!refusal.description.contains(words), "a restore fails without a cause: \(refusal)")
     }
   }
 
@@ -176,18 +192,7 @@ final class ArchiveSimulation {
       try truth.checkRestore(bucket.restore(to: target, timeline: timeline), to: target, from: bucket)
       if target != nil { reached.insert(.restoredMoment) }
     } catch let refusal as CommandFailure {
-      // A refusal needs its cause among the faults. Above all, the hash must not hide a mistake of the archiver.
-      let causes = [
-        "is ambiguous": mayStrike(.clockStep, .rollback, .clone),
-        "side by side": mayStrike(.restoredCopy, .rollback, .clone),
-        "another history": mayStrike(.rollback, .clone), "two stores": mayStrike(.rollback, .clone),
-        "own hash": mayStrike(.rollback, .clone), "corrupt": mayStrike(.corruption),
-        "has a gap": mayStrike(.compaction, .corruption, .takeover, .rollback, .clone, .restoredCopy)
-          || pendingRevision.map { refusal.description.contains("revisions \($0) to ") } == true,
-      ]
-      for (words, isPossible) in causes where !isPossible {
-        try check(!refusal.description.contains(words), "a restore fails without a cause: \(refusal)")
-      }
+      try checkCause(of: refusal)
       if refusal.description.contains("is ambiguous") { reached.insert(.ambiguousMoment) }
       if refusal.description.contains("side by side") { reached.insert(.ambiguousTimeline) }
       try followAdvice(of: refusal, timeline: timeline)

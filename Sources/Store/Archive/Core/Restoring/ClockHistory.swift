@@ -33,8 +33,8 @@ struct ClockHistory {
   private var neighbors: [ArchiveEntry] = []
   /// The segments whose marks are still needed.
   private(set) var wanted: [ArchiveEntry] = []
-  /// The wanted segments that could not be read. Each may hide a pass.
-  private(set) var unreadable: [ArchiveEntry] = []
+  /// The wanted segments that could not be read, or whose marks of the moment were left out. Each may hide a pass.
+  private(set) var unverified: [ArchiveEntry] = []
 
   init(_ catalog: ArchiveCatalog, timeline: Int64, around moment: Moment) {
     (self.timeline, self.moment, history) = (timeline, moment, catalog.history(of: timeline))
@@ -45,7 +45,10 @@ struct ClockHistory {
       let isLastBefore =
         segment.time <= moment && !pair.dropFirst().contains { (segment.time...moment).contains($0.time) }
       if isLastBefore || max(segment.time - moment, moment - segment.time) <= Self.window { want(pair) }
-      if isLastBefore, pair.count == 2 {
+      // The segments of two terms may be a little out of order without any wrong clock.
+      if isLastBefore, let next = pair.dropFirst().first,
+        next.time > moment || segment.time - next.time > Self.window
+      {
         neighbors += segments[..<index].suffix(Self.neighborCount)
         neighbors += segments[(index + 2)...].prefix(Self.neighborCount)
       }
@@ -59,7 +62,7 @@ struct ClockHistory {
   /// `segment` is nil if it cannot be read. The replay reports that, if it needs the segment.
   mutating func record(_ segment: LinkedSegment?, for entry: ArchiveEntry) {
     if let index = wanted.firstIndex(of: entry) { wanted.remove(at: index) }
-    if let segment { addMarks(of: segment, for: entry) } else { unreadable.append(entry) }
+    if let segment { addMarks(of: segment, for: entry) } else { unverified.append(entry) }
     if wanted.isEmpty, !samples.contains(where: { isShown(by: $0.time) }) { want(neighbors) }
   }
 
@@ -77,6 +80,9 @@ struct ClockHistory {
       }
     if !needsDigests || segment.end.digest != nil { ends[entry] = segment.end }
     samples += marks.filter { !needsDigests || $0.digest != nil }
+    if needsDigests, marks.contains(where: { $0.digest == nil && isShown(by: $0.time) }) {
+      unverified.append(entry)
+    }
     if let ahead = segment.content.marks.last(where: { $0.time <= moment })?.revision, ahead > entry.last {
       want(history.filter { $0.kind == .changes && ($0.first...$0.last).contains(ahead) })
     }
@@ -106,7 +112,7 @@ struct ClockHistory {
     let passes = passes
     let readings = passes.map { $0.last { $0.time <= moment } }
     guard let nearest = readings.compactMap({ $0?.time }).max() else {
-      let first = target(from: nil, before: passes.first?.first, since: 0, isSameClock: true)
+      let first = target(from: nil, before: passes.first?.first, in: Int64.min..<Int64.max)
       return first.map { [$0] } ?? []
     }
     let showing = passes.indices.filter {
@@ -119,10 +125,10 @@ struct ClockHistory {
       // far beyond, and a later one shows the moment.
       let next = pass.first { $0.time > moment }
       let objects = next.map { !isShown(by: nearest) || $0.time - moment <= Self.window } ?? false
+      let following = passes.dropFirst(index + 1).first?.first
+      let revisions = (index == 0 ? .min : pass[0].revision)..<(following?.revision ?? .max)
       if showing.contains(index) || objects,
-        var target = target(
-          from: readings[index] ?? next, before: next ?? passes.dropFirst(index + 1).first?.first,
-          since: index == 0 ? 0 : pass[0].revision, isSameClock: index == passes.count - 1)
+        var target = target(from: readings[index] ?? next, before: next ?? following, in: revisions)
       {
         target.followsClockStep = followsStep
         targets = targets.filter { $0.revision != target.revision } + [target]
@@ -134,19 +140,19 @@ struct ClockHistory {
 
   /// An object's date also says that its revisions were committed by then, which may lead beyond the last mark.
   /// That holds only in the last pass, because an object is named after its writes, perhaps by the next pass's clock.
-  /// The pass begins at the revision `start`, and the objects before that have another pass's dates.
-  private func target(from reading: Sample?, before next: Sample?, since start: Int64, isSameClock: Bool)
-    -> RestoreGoal.Target?
+  /// `pass` has the revisions from its first mark up to the next pass's.
+  private func target(from reading: Sample?, before next: Sample?, in pass: Range<Int64>) -> RestoreGoal
+    .Target?
   {
-    let earlier = history.filter { $0.last >= start && $0.last <= next?.revision ?? .max }
+    let earlier = history.filter { $0.last <= next?.revision ?? .max }
+    let objects = earlier.filter { pass.contains($0.last) && ($0.kind == .backup || ends[$0] != nil) }
     var target = reading.map {
       RestoreGoal.Target(requested: moment, revision: $0.revision, digest: $0.digest, moment: $0.time)
     }
     // Messages name the date of an object as the last moment before a gap, so that must lead to exactly its end.
-    let named = earlier.last { $0.time == moment }
-    let dated = earlier.last {
-      isSameClock && ($0.kind == .backup || ends[$0] != nil) && $0.time <= moment
-        && $0.time >= reading?.time ?? $0.time
+    let named = objects.last { $0.time == moment }
+    let dated = objects.last {
+      pass.upperBound == .max && $0.time <= moment && $0.time >= reading?.time ?? $0.time
         && $0.last > reading?.revision ?? 0
     }
     if let entry = named ?? dated {

@@ -72,9 +72,9 @@ struct GoalSearch {
     }
     var found = try goal(on: clock.timeline, at: chosen.first, passingOver: running)
     // A refusal would also block the usual remedy for a corrupt segment, which is to restore the moment before it.
-    for entry in clock.unreadable where revision == nil {
+    for entry in clock.unverified where revision == nil {
       found.warnings.append(
-        "\(entry.name) cannot be read. If an archiver's clock was set back, it may hold another state of \(moment). "
+        "\(entry.name) cannot be read or verified. If an archiver's clock was set back, it may hold another state of \(moment). "
           + "Check that revision \(chosen[0].revision) has the data that you expect.")
     }
     return found
