@@ -6,6 +6,8 @@ internal import Netlink
 extension Conntrack {
   private static let filterByProtocol: UInt32 = 1 << 3
   private static let hasSeenReply: UInt32 = 1 << 1
+  /// `IPS_DST_NAT`.
+  private static let hasDestinationNAT: UInt32 = 1 << 5
   private static let protocolInfo: UInt16 = 4
   /// From SYN_SENT to CLOSE_WAIT.
   private static let openStates: ClosedRange<UInt8> = 1...5
@@ -41,7 +43,10 @@ extension Conntrack {
     var connections: [(client: SocketEnds, server: SocketEnds)] = []
     var deletions: [NetlinkMessage] = []
     for family in Set(lost.frontends.map(\.address.family)) {
-      try socket.dump(Self.listRequest(family)) { message in
+      // From Linux 5.15 on, this spares us the entries that are not of a Service.
+      var request = Self.listRequest(family)
+      request.add(Attribute.status, Self.hasDestinationNAT.bigEndian.hostBytes)
+      try socket.dump(request) { message in
         let flow = message.netfilterAttributes
         // Most entries are of closed connections, so the state is read first. Only TCP has this one.
         let state = flow.nested(Self.protocolInfo).nested(1)[1]?.first
