@@ -164,6 +164,14 @@ final class ArchiveSimulation {
       try truth.checkRestore(bucket.restore(to: advised, timeline: timeline), to: advised, from: bucket)
       reached.insert(.advisedMoment)
     } catch let second as CommandFailure {
+      // The date of a segment that was cut late also stands for a newer state. Its own end must be among the choices.
+      if mayStrike(.takeover, .brokenWatch), second.description.contains("is ambiguous"),
+        bucket.entries.contains(where: {
+          $0.time == advised && second.description.contains("--revision \($0.last) ")
+        })
+      {
+        return
+      }
       try checkCause(of: second)
       let hasCause = mayStrike(.clockStep, .corruption, .rollback, .clone, .restoredCopy)
       try check(hasCause, "the advised moment cannot be restored: \(second)")

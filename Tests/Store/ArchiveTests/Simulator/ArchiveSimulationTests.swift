@@ -51,6 +51,14 @@ import Testing
     try ArchiveSimulation(seed: seed).run()
   }
 
+  @Test func `a restore that passes over a clone's mark names its segment`() throws {
+    try ArchiveSimulation(seed: 843_700_003_144).run()
+  }
+
+  @Test func `the late date of a paused archiver's segment does not hide the state of that moment`() throws {
+    try ArchiveSimulation(seed: 843_700_003_742).run()
+  }
+
   @Test func `a moment whose segment is not uploaded yet may be refused`() throws {
     try ArchiveSimulation(seed: 705_700_000_517).run()
   }

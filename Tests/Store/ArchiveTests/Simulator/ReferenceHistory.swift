@@ -46,7 +46,12 @@ struct ReferenceHistory {
         $0.shown.milliseconds == $0.time && (0...3000).contains(target.milliseconds - $0.time)
       }.map(\.shown))
     let wrong = readings.filter { $0.shown.milliseconds != $0.time && right.contains($0.shown) }.map(\.shown)
-    let marks = bucket.segments.values.filter { $0.entry.timeline == restored.goal.timeline }.flatMap(\.marks)
+    let marks = bucket.segments.values.filter { $0.entry.timeline == restored.goal.timeline }.flatMap {
+      segment in
+      // A mark without a digest may be a clone's. The restore may pass over it, if it says so.
+      let isNamed = restored.goal.warnings.contains { $0.contains(segment.entry.name) }
+      return segment.marks.filter { !isNamed || segment.digest(at: $0.revision) != nil }
+    }
     guard let mark = marks.map(\.time).filter({ right.contains($0) && !wrong.contains($0) }).max() else {
       return
     }

@@ -132,10 +132,20 @@ struct ClockHistory {
       {
         target.followsClockStep = followsStep
         targets = targets.filter { $0.revision != target.revision } + [target]
+        // An archiver that was paused dates old revisions late, when its successor has marked newer ones.
+        if let reading = readings[index], isShown(by: reading.time), !isShown(by: target.moment),
+          reading.revision > target.revision
+        {
+          targets.append(self.target(at: reading))
+        }
       }
       followsStep = followsStep || pass.contains { moment - $0.time <= Self.window }
     }
     return targets
+  }
+
+  private func target(at mark: Sample) -> RestoreGoal.Target {
+    RestoreGoal.Target(requested: moment, revision: mark.revision, digest: mark.digest, moment: mark.time)
   }
 
   /// An object's date also says that its revisions were committed by then, which may lead beyond the last mark.
@@ -146,9 +156,7 @@ struct ClockHistory {
   {
     let earlier = history.filter { $0.last <= next?.revision ?? .max }
     let objects = earlier.filter { pass.contains($0.last) && ($0.kind == .backup || ends[$0] != nil) }
-    var target = reading.map {
-      RestoreGoal.Target(requested: moment, revision: $0.revision, digest: $0.digest, moment: $0.time)
-    }
+    var target = reading.map(self.target(at:))
     // Messages name the date of an object as the last moment before a gap, so that must lead to exactly its end.
     let named = objects.last { $0.time == moment }
     let dated = objects.last {

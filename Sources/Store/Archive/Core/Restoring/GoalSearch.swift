@@ -65,7 +65,7 @@ struct GoalSearch {
     guard chosen.count == 1 else {
       let reason =
         revision.map { "revision \($0) is not a state of \(moment)" }
-        ?? "\(moment) is ambiguous, because an archiver's clock was set back"
+        ?? "\(moment) is ambiguous, because an archiver's clock was set back, or an archiver was behind"
       let lines = targets.map { "\n  --revision \($0.revision)   when the clock showed \($0.moment)" }
       throw CommandFailure(
         "\(reason). Add one of these, of which the first is the earliest:\(lines.joined())")
