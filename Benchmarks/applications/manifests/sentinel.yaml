@@ -22,6 +22,8 @@ spec:
           dir /data
           protected-mode no
           appendonly yes
+          # A periodic snapshot forks. Chance would decide on which side one meets the limit of processes.
+          save ""
           repl-diskless-sync-delay 0
           replica-announce-ip $HOSTNAME.members
           `[ $HOSTNAME = member-0 ] || echo replicaof member-0.members 6379`

@@ -9,7 +9,9 @@ import pika  # type: ignore[import-not-found]
 from .load import DEADLINE, Client, RefusalError
 from .workload import PermanentError, Workload, client_for_each_endpoint
 
-QUEUE = "ledger"
+# Each fault gets a new name. Deleting a quorum queue is asynchronous, so a successor of the same name could
+# lack a replica, and with it a majority during the fault.
+QUEUE = f"ledger-{uuid.uuid4().hex}"
 
 
 def connect(host: str) -> Any:
@@ -43,7 +45,6 @@ class Application(Workload):
         # A new queue's leader is the member that declares it, so each fault finds the leader there.
         with connect(self.members[0]) as connection:
             channel = connection.channel()
-            channel.queue_delete(QUEUE)
             channel.queue_declare(QUEUE, durable=True, arguments={"x-queue-type": "quorum"})
         return client_for_each_endpoint(Publisher, len(self.members))
 
