@@ -51,8 +51,9 @@ import Testing
     try ArchiveSimulation(seed: seed).run()
   }
 
-  @Test func `a restore that passes over a clone's mark names its segment`() throws {
-    try ArchiveSimulation(seed: 843_700_003_144).run()
+  @Test(arguments: [843_700_003_144, 844_700_001_663] as [UInt64])
+  func `a restore goes by its own store's mark, although a clone has a later one`(seed: UInt64) throws {
+    try ArchiveSimulation(seed: seed).run()
   }
 
   @Test func `the late date of a paused archiver's segment does not hide the state of that moment`() throws {

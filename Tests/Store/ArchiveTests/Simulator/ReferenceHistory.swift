@@ -11,7 +11,7 @@ func check(_ condition: Bool, _ message: @autoclosure () -> String) throws {
 /// What has really happened in a simulation, by the true time in milliseconds. Restores and deletions are held against it.
 struct ReferenceHistory {
   /// Every reading of an archiver's wall clock.
-  var readings: [(shown: Moment, time: Int64)] = []
+  var readings: [(shown: Moment, time: Int64, cluster: SimulatedCluster)] = []
   /// The `--keep` of each timeline's cluster.
   var keep: [Int64: Duration] = [:]
   /// For each state, the first and the last time at which a store had it.
@@ -41,17 +41,14 @@ struct ReferenceHistory {
       times.contains { $0 <= period.upperBound }, "it lacks writes from before its moment: \(restored)")
 
     // If the archive has a mark of that moment by a right clock, no wrong clock may have any effect.
-    let right = Set(
-      readings.filter {
-        $0.shown.milliseconds == $0.time && (0...3000).contains(target.milliseconds - $0.time)
-      }.map(\.shown))
-    let wrong = readings.filter { $0.shown.milliseconds != $0.time && right.contains($0.shown) }.map(\.shown)
-    let marks = bucket.segments.values.filter { $0.entry.timeline == restored.goal.timeline }.flatMap {
-      segment in
-      // A mark without a digest may be a clone's. The restore may pass over it, if it says so.
-      let isNamed = restored.goal.warnings.contains { $0.contains(segment.entry.name) }
-      return segment.marks.filter { !isNamed || segment.digest(at: $0.revision) != nil }
+    let near = readings.filter {
+      $0.shown.milliseconds == $0.time && (0...3000).contains(target.milliseconds - $0.time)
     }
+    // A clone marks the same timeline. If a right clock dates the restore, only that store's marks can be better.
+    let source = near.first { $0.shown == restored.moment }?.cluster
+    let right = Set(near.filter { source == nil || $0.cluster === source }.map(\.shown))
+    let wrong = readings.filter { $0.shown.milliseconds != $0.time && right.contains($0.shown) }.map(\.shown)
+    let marks = bucket.segments.values.filter { $0.entry.timeline == restored.goal.timeline }.flatMap(\.marks)
     guard let mark = marks.map(\.time).filter({ right.contains($0) && !wrong.contains($0) }).max() else {
       return
     }

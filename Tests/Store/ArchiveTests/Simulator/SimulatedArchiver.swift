@@ -82,7 +82,7 @@ final class SimulatedArchiver {
   private func readClocks() -> ClockReading {
     world.now += 2
     let wall = Moment(milliseconds: world.now + (world.now < clockError.until ? clockError.offset : 0))
-    world.truth.readings.append((wall, world.now))
+    world.truth.readings.append((wall, world.now, cluster))
     return ClockReading(wall: wall, uptime: uptime)
   }
 
@@ -154,7 +154,7 @@ final class SimulatedArchiver {
     if let last = exchange(&term.lastMark, with: (now.wall, offset)), offset < last.offset,
       now.wall >= last.time
     {
-      world.truth.readings.append((Moment(milliseconds: world.now + last.offset), world.now))
+      world.truth.readings.append((Moment(milliseconds: world.now + last.offset), world.now, cluster))
     }
   }
 
