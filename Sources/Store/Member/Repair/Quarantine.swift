@@ -103,6 +103,8 @@ package enum Quarantine {
     }
     Failpoints.reach(.setAsideFilesMoved)
     try DurableFile.copy("\(directory)/identity", to: "\(folder)/identity")
+    // `checkMovable` counts the folders that have this file, so an empty one stands for a missing identity.
+    if access("\(folder)/identity", F_OK) != 0 { try DurableFile.write([], to: "\(folder)/identity") }
     try DurableFile.syncDirectory(of: folder + "/log")
     try DurableFile.syncDirectory(of: folder)
     Failpoints.reach(.setAsideIdentityCopied)
