@@ -60,7 +60,10 @@ package enum Simulation {
     if world.violations.isEmpty { ReportedElections.check(world) }
     let watches = Liveness.finish(world)
     if world.violations.isEmpty { judge(world, watches) }
+    if world.violations.isEmpty { ReportedMetrics.check(world) }
+    if world.violations.isEmpty { CrowdedStream(world, random: random.split())?.run() }
     if world.violations.isEmpty { Disaster(world).strike() }
+    if world.violations.isEmpty { BadDirectory(world, random: random.split())?.strike() }
     world.dismantle()
     var violations = world.violations.found.map(\.description)
     if violations.isEmpty, options.faults.contains(.slowness) {
@@ -80,6 +83,13 @@ package enum Simulation {
   static func run(_ world: World, for duration: UInt64) {
     let end = world.now + duration
     while world.violations.isEmpty, world.step(until: end) {}
+  }
+
+  /// Returns whether the condition came to hold within a minute.
+  static func run(_ world: World, until condition: () -> Bool) -> Bool {
+    let end = world.now + 60 * second
+    while world.violations.isEmpty, !condition(), world.step(until: end) {}
+    return condition()
   }
 
   private static func judge(_ world: World, _ watches: [History.Watch]) {

@@ -96,6 +96,11 @@ package struct SimulationOptions: Sendable, Hashable {
     }
     if hasFixedMembers, random.chance(0.4) { faults.insert(pick(Fault.disasters)) }
     if random.chance(0.25) { faults.insert(.terminate) }
+    for fault in [Fault.coldCache, .delayedApply] where random.chance(0.06) { faults.insert(fault) }
+    if random.chance(0.2), faults.isDisjoint(with: CrowdedStream.conflicts) { faults.insert(.crowdedStream) }
+    if random.chance(0.25), hasFixedMembers, faults.isDisjoint(with: Fault.disasters) {
+      faults.insert(.badDirectory)
+    }
   }
 
   var hasFixedMembers: Bool { !faults.contains(.membership) }

@@ -26,7 +26,9 @@ package struct ServiceLimits: Sendable {
   package var leaderLossTolerance: TimeAmount = .seconds(3)
   /// Bytes of one watch answer above which a fragmenting watch's answer is split: etcd's bound, a request and
   /// 512 KiB.
-  package var watchFragmentBytes: Int { maxRequestBytes + (512 << 10) }
+  package var watchFragmentBytes: Int { min(maxRequestBytes + (512 << 10), maxWatchFragmentBytes) }
+  /// The simulator lowers it, because its data is small.
+  package var maxWatchFragmentBytes = Int.max
   /// Bytes of one watch answer that can't be split, above which its watch ends; as other answers.
   package var watchResponseBytes = RangeScan.maxResponseBytes
   /// Bytes of one stream of answers that may wait for its client before it gets no more for now; no less than

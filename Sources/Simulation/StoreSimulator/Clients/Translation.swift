@@ -183,12 +183,13 @@ extension History.Compare {
 }
 
 extension History.Watch {
-  func createRequest(from revision: Int64) -> ByteBuffer {
+  func createRequest(from revision: Int64, watchID: Int64 = 0) -> ByteBuffer {
     var create = Etcdserverpb_WatchCreateRequest()
     (create.key, create.rangeEnd, create.startRevision) = (Data(keys.key), Data(keys.end), revision)
     if options.contains(.skipsPuts) { create.filters.append(.noput) }
     if options.contains(.skipsDeletes) { create.filters.append(.nodelete) }
     create.prevKv = options.contains(.previous)
+    (create.watchID, create.fragment) = (watchID, options.contains(.fragments))
     create.progressNotify = options.contains(.progress)
     return ProtobufBytes.encode(Etcdserverpb_WatchRequest.with { $0.createRequest = create })
   }

@@ -26,7 +26,7 @@ final class SimulatedMember {
   private(set) var configuration: MemberConfiguration
   let disk: MemberDisk
   private(set) var member: Member?
-  private var server: SimulatedServer?
+  private(set) var server: SimulatedServer?
   /// The calls that it has taken and not ended, in the order of their arrival.
   var calls: [SimulatedCall] = []
   var standing: Standing
@@ -42,6 +42,11 @@ final class SimulatedMember {
   /// Faults that let it end by itself.
   var mayFail: Set<Fault> = []
   var isPowered = true
+  /// While this is set, it takes the error with which the member exits, and no fault needs to explain that.
+  var onExit: ((any Error) -> Void)?
+  /// Takes effect at the next start.
+  var hasSmallWatchLimits = false
+  var expectedMetrics = ReportedMetrics()
   /// Whether the rules of each step apply to it, as they do until a `Disaster`.
   var isChecked = true
   /// It has voted or may: all its peers know its data directory.
@@ -155,7 +160,7 @@ final class SimulatedMember {
   /// It runs, and doesn't wait with damaged data for the others.
   var isServing: Bool { isRunning && member != nil }
 
-  func start(forcingNewCluster: Bool = false) {
+  func start(forcingNewCluster: Bool = false, adjust: (inout Member.Options) -> Void = { _ in }) {
     guard !process.isRunning, standing == .member || standing == .removed else { return }
     isPowered = true
     process.begin()
@@ -167,6 +172,7 @@ final class SimulatedMember {
     }
     updateMembers()
     world.tell(name, "starts")
+    expectedMetrics = ReportedMetrics()
     startRevision = world.truth.lastRevision
     process.pace = Pace(
       mayBeSlow: world.options.faults.contains(.slowWork) && !world.nemesis.isStopped, &random)
@@ -187,6 +193,7 @@ final class SimulatedMember {
       })
     if isOld { options.maxLevel = .v1 }
     if world.options.drawsTuning { options.tuning = Tuning(drawnBy: &random) }
+    adjust(&options)
     open(options, on: platform)
   }
 
@@ -220,7 +227,9 @@ final class SimulatedMember {
   /// It ended by its own decision, or could not start.
   private func failed(_ error: any Error) {
     world.tell(name, "exits: \(error)")
-    if let corruption = error as? CorruptionInUse {
+    if let onExit {
+      onExit(error)
+    } else if let corruption = error as? CorruptionInUse {
       explain("exited: \(error)", by: Fault.corrupting)
       if case StoreError.corrupt = corruption.cause { world.coverage.reach(.keyspaceRotInUse) }
       // Whoever watches over the process starts it again, which nothing else may be about to do.

@@ -12,7 +12,7 @@ internal import StoreConfiguration
 /// The real etcd services of one life of a member, with the simulation's time and randomness, and without threads.
 final class SimulatedServer {
   let services: Services
-  private let registry = MetricsRegistry()
+  let registry = MetricsRegistry()
   private let innerCalls = Unchecked(InnerCalls())
 
   init(_ host: SimulatedMember, _ member: Member, _ options: Member.Options, random: SplitMix64) {
@@ -23,6 +23,15 @@ final class SimulatedServer {
     limits.minLeaseTTL = 1
     limits.progressInterval = .seconds(1)
     limits.watchBufferBytes = host.world.options.watchBufferBytes
+    if host.hasSmallWatchLimits {
+      limits.maxWatchFragmentBytes = CrowdedStream.fragmentBytes
+      limits.watchResponseBytes = CrowdedStream.responseBytes
+    }
+    var majorFaults: (@Sendable () -> Int)?
+    if host.world.options.faults.contains(.coldCache) {
+      majorFaults = { Int(pool.process.world.now / 500_000_000) }
+    }
+    member.metrics.register(in: registry)
     var authentication = StoreAuthenticator.Options()
     authentication.passwords = PlainPasswords()
     authentication.tokenTTL = .seconds(20)
@@ -30,7 +39,8 @@ final class SimulatedServer {
     authentication.randomBytes = { count in (0..<count).map { _ in UInt8(pool.random.below(256)) } }
     services = Services(
       member: member, loops: member.eventLoop, limits: limits, logger: options.logger,
-      pools: WorkerPools(all: pool), registry: registry, authenticator: StoreAuthenticator(authentication),
+      pools: WorkerPools(all: pool, majorFaults: majorFaults), registry: registry,
+      authenticator: StoreAuthenticator(authentication),
       onInnerCall: { [innerCalls] in
         innerCalls.value.open = innerCalls.value.open.filter { !$0.isEnded } + [$0]
       })

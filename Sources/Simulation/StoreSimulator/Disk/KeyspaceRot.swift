@@ -56,6 +56,18 @@ struct KeyspaceRot {
     pwrite(descriptor, &byte, 1, off_t(place))
   }
 
+  /// Flips a bit in each copy of `value`, and returns whether there was one.
+  static func strike(_ path: String, value: [UInt8]) -> Bool {
+    let descriptor = open(path, O_RDWR | O_CLOEXEC)
+    guard descriptor >= 0 else { return false }
+    defer { close(descriptor) }
+    guard let bytes = KeyspaceRot(descriptor)?.bytes else { return false }
+    let places = bytes.indices.filter { bytes[$0] == value[0] && bytes[$0...].starts(with: value) }
+    var byte = value[0] ^ 1
+    for place in places { pwrite(descriptor, &byte, 1, off_t(place)) }
+    return !places.isEmpty
+  }
+
   private func place(_ extent: Extent, _ random: inout SplitMix64) -> Int? {
     let isMeta = extent == .anything && random.chance(0.1)
     for _ in 0..<100 {

@@ -10,6 +10,20 @@ extension MemberDisk {
     var files: [String: [UInt8]] = [:]
   }
 
+  var identity: [UInt8]? {
+    get throws { try DurableFile.contents(of: directory + "/identity") }
+  }
+
+  var keyspaceFile: String { directory + "/keyspace/data.mdb" }
+
+  /// Runs `body` while the log is in the directory, where offline tools look for it.
+  func withLogFiles<T>(_ body: () throws -> T) throws -> T {
+    Files.make(directory + "/log")
+    defer { Files.remove(directory + "/log") }
+    for (name, bytes) in log.contents { try DurableFile.write(bytes, to: "\(directory)/log/\(name)") }
+    return try body()
+  }
+
   func image() throws -> Image {
     var image = Image(segments: log.contents)
     for name in ["identity", "members", "keyspace/data.mdb"] {

@@ -68,6 +68,13 @@ final class Disaster {
     if !expected.isSubset(of: keys) {
       world.violated("RecoveryKeepsData", "keys of revision \(kept) are missing")
     }
+    survivor.kill()
+    let identity = try survivor.disk.identity
+    survivor.start(forcingNewCluster: true)
+    Simulation.run(world, for: 1)
+    if try survivor.disk.identity != identity {
+      world.violated("OneHistory", "a flag that was left on forced another cluster")
+    }
   }
 
   private func restore(from source: SimulatedMember) throws {
@@ -87,8 +94,14 @@ final class Disaster {
     }
     guard let keys = try recover() else { return }
     world.coverage.reach(.clusterRestored)
-    guard keys.filter({ $0.mod <= revision + bump }) != expected else { return }
-    world.violated("RecoveryKeepsData", "the restored keys are not those of revision \(revision)")
+    if keys.filter({ $0.mod <= revision + bump }) != expected {
+      world.violated("RecoveryKeepsData", "the restored keys are not those of revision \(revision)")
+    }
+    // A member that is restored once more has forgotten its votes.
+    guard let host = world.members.dropFirst().last else { return }
+    empty(host)
+    try host.disk.restore(snapshot, as: host.configuration, of: cluster, incarnation: random.next())
+    host.expectRejection()
   }
 
   /// The members that missed the writes since the copy start first. With the victim they may be a majority.
@@ -116,7 +129,7 @@ final class Disaster {
   // MARK: Steps
 
   /// Leases go on expiring, so only the keys without one can be compared with an earlier revision's.
-  private static func lasting(_ keys: Set<History.KeyValue>) -> Set<History.KeyValue> {
+  static func lasting(_ keys: Set<History.KeyValue>) -> Set<History.KeyValue> {
     keys.filter { $0.lease == 0 }
   }
 
@@ -148,14 +161,14 @@ final class Disaster {
     }
   }
 
-  private func propose(_ command: Command) {
+  func propose(_ command: Command) {
     guard let member = world.leader?.member else { return }
     let command = member.keyspace.isAuthEnabled ? .asUser(.system, command) : command
     member.propose(command, timeout: .seconds(1), on: member.eventLoop) { _ in }
   }
 
   /// Starts all members, and returns their keys once all vote, have the same data, and have applied a new write.
-  private func recover() throws -> Set<History.KeyValue>? {
+  func recover() throws -> Set<History.KeyValue>? {
     for _ in 0..<60 where world.violations.isEmpty {
       for host in world.members { host.start() }
       let alarms = world.leader?.member?.keyspace.system.alarms ?? []

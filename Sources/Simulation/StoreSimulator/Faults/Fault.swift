@@ -24,13 +24,24 @@ package enum Fault: String, CaseIterable, Sendable {
   case slowness
   /// A member gets SIGTERM: see `Termination`.
   case terminate
+  /// Members often wait for the disk in a page fault, so they prefetch what a read needs.
+  case coldCache = "cold-cache"
+  /// Followers apply late, unless a client waits: see `Platform.applyDelay`.
+  case delayedApply = "delayed-apply"
+  /// Many watches share one stream with small limits: see `CrowdedStream`.
+  case crowdedStream = "crowded-stream"
+  /// A member is started on data that it must not use: see `BadDirectory`.
+  case badDirectory = "bad-directory"
 
   static let administrative: [Fault] = [
     .membership, .authentication, .upgrade, .downgrade, .alarms, .defragmentation,
   ]
   static let disasters: [Fault] = [.forcedCluster, .restore, .rolledBackDisk]
   /// These are drawn with chances of their own, and the nemesis does not inject them.
-  static let separate = administrative + disasters + [.locks, .slowness]
+  static let separate =
+    administrative + disasters + [
+      .locks, .slowness, .coldCache, .delayedApply, .crowdedStream, .badDirectory,
+    ]
 
   /// After these, what a disk holds is not what was written there.
   static let corrupting: Set<Fault> = [.bitRot, .misdirectedWrite, .rolledBackDisk]

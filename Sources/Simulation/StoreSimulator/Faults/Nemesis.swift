@@ -135,6 +135,7 @@ final class Nemesis {
     case .lossyNetwork, .narrowNetwork, .slowWork, .clockDrift, .mixedConfiguration: return false
     case .membership, .authentication, .upgrade, .downgrade, .alarms, .defragmentation: return false
     case .locks, .slowness, .forcedCluster, .restore, .rolledBackDisk: return false
+    case .coldCache, .delayedApply, .crowdedStream, .badDirectory: return false
     case .diskStall where options.isAdaptive && random.chance(0.5): slowDisk(&random)
     case .diskStall: member(&random).disk.stallOnce(UInt64(1 + random.below(4000)) * 1_000_000)
     case .syncFailure, .bitRot, .misdirectedWrite, .loseData: return corrupt(fault, &random)

@@ -79,6 +79,11 @@ package struct Coverage: Sendable {
     case clusterForced = "a new cluster was forced from one member"
     case clusterRestored = "a cluster was restored from a snapshot"
     case diskRolledBack = "a cluster recovered from a rolled-back disk"
+    case watchFragmented = "a watch response was split into fragments"
+    case watchTooLarge = "a watch was ended by a revision that was too large"
+    case directoryRejected = "the peers rejected an outdated data directory"
+    case quarantineRefused = "a third quarantine within a day was refused"
+    case dataSuspected = "a member marked its data as suspect"
     case livenessReached = "a majority recovered once the faults stopped"
   }
 

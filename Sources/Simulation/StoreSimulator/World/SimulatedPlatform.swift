@@ -10,6 +10,7 @@ final class SimulatedPlatform: Platform, @unchecked Sendable {
   // Unchecked: used by the simulation's one thread.
   let eventLoop: any EventLoop
   let network: any PeerNetwork
+  let applyDelay: Duration?
   private let process: SimulatedProcess
   private let disk: MemberDisk
   private var random: SplitMix64
@@ -24,6 +25,7 @@ final class SimulatedPlatform: Platform, @unchecked Sendable {
     self.process = process
     self.disk = disk
     random = SplitMix64(seed: seed)
+    applyDelay = process.world.options.faults.contains(.delayedApply) ? .milliseconds(1 + seed % 200) : nil
     eventLoop = SimulatedEventLoop(process)
     network = ProcessNetwork(network: process.world.network, process: process)
   }
@@ -93,6 +95,7 @@ final class SimulatedPlatform: Platform, @unchecked Sendable {
   func applied(_ entries: [Entry], _ batch: AppliedBatch) {
     guard owner.isChecked else { return }
     let world = process.world
+    owner.expectedMetrics.count(batch)
     world.invariants.applied(entries, at: owner)
     world.truth.add(entries, batch, from: process.name)
   }

@@ -13,7 +13,7 @@ extension ServiceContext {
     then body: @escaping @Sendable () -> Void
   ) -> Bool {
     let (store, reads, permissions) = (keyspace.store, uncachedReads, permissions(of: caller))
-    let now = NIODeadline.now()
+    let now = loop.now
     let missing = queries.filter { query in
       if reads.wasPrefetched(query, at: now) { return false }
       if query.range.end == .single, query.revision <= 0, store.isInDelta(query.range.start) { return false }

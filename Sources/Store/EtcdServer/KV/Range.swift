@@ -25,7 +25,7 @@ extension KVService {
     let stale = Planted.has(.authorizesBeforeConfirm) ? call.context.permissions(of: call.caller) : nil
     let isLocal = fields.serializable && (call.context.member.hasCaughtUp || query.range == settingsKey)
     try call.confirmRead(serializable: isLocal) { call throws(GRPCStatus) in
-      if call.context.uncachedReads.isActive {
+      if call.context.uncachedReads.isActive(at: call.eventLoop.now) {
         return try call.prefetch([query]) { call throws(GRPCStatus) in try read(query, for: call, stale) }
       }
       try read(query, for: call, stale)

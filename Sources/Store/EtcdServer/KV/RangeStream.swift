@@ -93,7 +93,7 @@ final class RangeStream: EndableStream {
     guard let call else { return }
     guard call.bufferedBytes < context.limits.watchBufferBytes else { return state = .awaitingClient(pages) }
     if let refusal = authorization.update(context) { return end(refusal) }
-    if !isPrefetched, context.uncachedReads.isActive, let next = pages.nextQuery {
+    if !isPrefetched, context.uncachedReads.isActive(at: eventLoop.now), let next = pages.nextQuery {
       let bound = NIOLoopBound(self, eventLoop: eventLoop)
       let waits = context.prefetch([next], for: authorization.caller, on: eventLoop) {
         bound.value.send(pages, isPrefetched: true)

@@ -23,7 +23,7 @@ extension KVService {
       }
     }
     try call.confirmRead(serializable: fields.isSerializable) { call throws(GRPCStatus) in
-      if request.readsSingleKeysOnly, call.context.uncachedReads.isActive {
+      if request.readsSingleKeysOnly, call.context.uncachedReads.isActive(at: call.eventLoop.now) {
         return try call.prefetch(request.queries) { call throws(GRPCStatus) in try read(request, for: call) }
       }
       try read(request, for: call)

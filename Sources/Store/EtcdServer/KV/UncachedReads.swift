@@ -32,8 +32,6 @@ final class UncachedReads: Sendable {
     lastCount.store(majorFaults?() ?? 0, ordering: .relaxed)
   }
 
-  var isActive: Bool { isActive(at: .now()) }
-
   /// Returns whether the process has lately waited for the disk. Call it once for each read.
   func isActive(at time: NIODeadline) -> Bool {
     let now = time.uptimeNanoseconds

@@ -1,13 +1,13 @@
 import HTTP2
 import Member
 import Metrics
-import NIOCore
+package import NIOCore
 import NIOPosix
 import Raft
 
 /// What plain HTTP shows on the metrics address, and on the client address beside gRPC as etcd does:
 /// `/version`, `/metrics`, `/debug/vars` and the `HealthPages`.
-enum StatusPages {
+package enum StatusPages {
   static func responder(_ services: Services, loops: any EventLoopGroup) -> PlainHTTPResponder {
     { request, answer in
       let (context, loop) = (services.context, loops.any())
@@ -27,7 +27,7 @@ enum StatusPages {
   }
 
   /// Takes the readings that only other threads can take.
-  private static func updateGauges(_ services: Services, on loop: any EventLoop) -> EventLoopFuture<Void> {
+  package static func updateGauges(_ services: Services, on loop: any EventLoop) -> EventLoopFuture<Void> {
     let context = services.context
     var updates = services.watches.countSlowWatchers()
     if context.metrics.keys.current(of: context.member) == nil {
