@@ -63,7 +63,8 @@ final class PeerListener {
   private let traffic: PeerTraffic?
   private let speaksVersion4: Bool
   private var acceptors: [any PeerAcceptor] = []
-  private var connections: [ObjectIdentifier: Connection] = [:]
+  /// In the order of their arrival. They are closed in that order, so that a simulated run replays.
+  private var connections: [Connection] = []
   /// The last consensus connection of each peer.
   private var newest: [MemberID: Connection] = [:]
   /// Anybody can send invalid frames, and the log is written on the consensus loop, so its rate is bounded.
@@ -97,7 +98,7 @@ final class PeerListener {
 
   /// Closes all connections, to force new handshakes.
   func dropConnections() {
-    for connection in connections.values { connection.close() }
+    for connection in connections { connection.close() }
   }
 
   func dropConnections(from slot: MemberSlot) {
@@ -106,7 +107,7 @@ final class PeerListener {
 
   func stop() {
     for acceptor in acceptors { acceptor.close() }
-    for connection in connections.values { connection.close() }
+    for connection in connections { connection.close() }
     abandon()
   }
 
@@ -120,8 +121,7 @@ final class PeerListener {
     let connection = Connection(stream)
     let receiver = FrameReceiver()
     receiver.connection = stream
-    let key = ObjectIdentifier(connection)
-    connections[key] = connection
+    connections.append(connection)
     receiver.maximumFrameLength = Self.handshakeFrameLength
     receiver.onFrame = { [unowned self, unowned receiver] frame in
       let wasGreeted = connection.hello != nil
@@ -155,7 +155,7 @@ final class PeerListener {
           "peer": "\(connection.hello.map { "\($0.from)" } ?? "unknown (no handshake)")",
         ])
     }
-    connections[ObjectIdentifier(connection)] = nil
+    connections.removeAll { $0 === connection }
     connection.onClose?()
     // An older connection that closes late says nothing about a peer that has come back.
     if let hello = connection.hello, newest[hello.from] === connection {
