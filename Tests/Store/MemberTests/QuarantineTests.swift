@@ -111,9 +111,10 @@ struct QuarantineTests {
     }
   }
 
-  @Test("is not set aside for the third time within a day")
-  func isQuarantinedTwiceADay() throws {
+  @Test("is not set aside for the third time within a day", arguments: [true, false])
+  func isQuarantinedTwiceADay(hasIdentity: Bool) throws {
     try withDirectory { directory in
+      if !hasIdentity { try FileManager.default.removeItem(atPath: directory + "/identity") }
       for _ in 0..<2 {
         try Quarantine.checkMovable(directory, LostData("a test"), now: 1_769_860_800 + 80_000)
         _ = try quarantine(directory)
