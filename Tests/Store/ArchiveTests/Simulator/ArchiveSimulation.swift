@@ -164,13 +164,14 @@ final class ArchiveSimulation {
       try truth.checkRestore(bucket.restore(to: advised, timeline: timeline), to: advised, from: bucket)
       reached.insert(.advisedMoment)
     } catch let second as CommandFailure {
-      // The date of a segment that was cut late also stands for a newer state. Its own end must be among the choices.
+      // The date of a segment that was cut late also stands for a newer state, so a user would choose its end.
+      let ends = bucket.entries.filter { $0.time == advised }.map(\.last).sorted()
       if mayStrike(.takeover, .brokenWatch), second.description.contains("is ambiguous"),
-        bucket.entries.contains(where: {
-          $0.time == advised && second.description.contains("--revision \($0.last) ")
-        })
+        let end = ends.first(where: { second.description.contains("--revision \($0) ") }),
+        let chosen = try? bucket.restore(to: advised, timeline: timeline, revision: end)
       {
-        return
+        try check(chosen.revision == end, "revision \(end) was chosen, and it restores \(chosen)")
+        return try truth.checkRestore(chosen, to: nil, from: bucket)
       }
       try checkCause(of: second)
       let hasCause = mayStrike(.clockStep, .corruption, .rollback, .clone, .restoredCopy)
