@@ -13,6 +13,7 @@ final class SimulatedArchiver {
     var watch: Int64?
     var lost: Int64?
     var mayCut = false
+    var lastCut: Duration?
     var lastMark: (time: Moment, offset: Int64)?
     var backup: (entry: ArchiveEntry, baseline: TermState.Baseline, unsent: SimulatedBucket.Snapshot?)?
     var isRetentionDue = false
@@ -167,6 +168,9 @@ final class SimulatedArchiver {
       }
     }
     guard term.recorder.isCutDue(at: uptime) else { return }
+    if let last = exchange(&term.lastCut, with: uptime) {
+      try check(uptime - last >= cluster.policy.flush, "a small segment is cut before the flush interval")
+    }
     var cut = term.recorder.cut(at: readClocks())
     if term.recorder.session != nil, world.random.chance(world.hashRate) {
       let hashes = HashBudget.revisions(of: cut).compactMap(cluster.store.hash)
