@@ -36,7 +36,7 @@ package enum Simulation {
     let number = numbers.wrappingAdd(1, ordering: .relaxed).newValue
     let own = "\(folder)/tern-simulation-\(getpid())-\(number)"
     defer { Files.remove(own) }
-    let story = Story(limit: storyLines)
+    let story = Story(limit: storyLines, folder: own)
     story.echo = echo
     let world = try World(options, folder: own, story: story)
     for member in world.members.dropLast(options.lateFounders) { member.start() }
@@ -81,13 +81,13 @@ package enum Simulation {
   }
 
   static func run(_ world: World, for duration: UInt64) {
-    let end = world.now + duration
-    while world.violations.isEmpty, world.step(until: end) {}
+    run(world, timeout: duration, until: { false })
   }
 
-  /// Returns whether the condition came to hold within a minute.
-  static func run(_ world: World, until condition: () -> Bool) -> Bool {
-    let end = world.now + 60 * second
+  /// Returns whether the condition came to hold within `timeout`.
+  @discardableResult
+  static func run(_ world: World, timeout: UInt64 = 60 * second, until condition: () -> Bool) -> Bool {
+    let end = world.now + timeout
     while world.violations.isEmpty, !condition(), world.step(until: end) {}
     return condition()
   }

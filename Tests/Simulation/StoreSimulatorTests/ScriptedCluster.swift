@@ -22,7 +22,7 @@ func violations(members: Int, seed: UInt64 = 1, _ script: (World) throws -> Void
   (options.heartbeatMilliseconds, options.electionMilliseconds, options.isAdaptive) = (100, 500, false)
   (options.latencyMicroseconds, options.drawsTuning, options.limits.logKeepEntries) = (200, false, 1000)
   let folder = NSTemporaryDirectory() + "tern-test-\(UUID().uuidString)"
-  let world = try World(options, folder: folder, story: Story(limit: 0))
+  let world = try World(options, folder: folder, story: Story(limit: 0, folder: folder))
   defer {
     world.dismantle()
     Files.remove(folder)

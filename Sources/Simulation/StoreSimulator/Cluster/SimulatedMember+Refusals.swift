@@ -11,7 +11,7 @@ extension SimulatedMember {
     onExit = { message = "\($0)" }
     defer { onExit = nil }
     cause()
-    _ = Simulation.run(world, until: { message != nil })
+    Simulation.run(world, until: { message != nil })
     kill()
     // The keyspace's file is closed only after this event.
     Simulation.run(world, for: 1)
@@ -30,10 +30,9 @@ extension SimulatedMember {
     onExit = { error = $0 }
     defer { onExit = nil }
     start()
-    _ = Simulation.run(world, until: { error != nil || member?.hasCaughtUp == true })
-    world.coverage.reach(.directoryRejected)
+    Simulation.run(world, until: { error != nil || member?.hasCaughtUp == true })
     let message = error.map { "\($0)" } ?? "it runs"
-    guard !message.hasPrefix("member \(name) was rejected") else { return }
+    if message.hasPrefix("member \(name) was rejected") { return world.coverage.reach(.directoryRejected) }
     world.violated("RefusesBadData", "the peers should reject the directory of \(name), but: \(message)")
   }
 }

@@ -147,8 +147,7 @@ final class Disaster {
   }
 
   private func run(untilLeaderOr seconds: UInt64) {
-    let end = world.now + seconds * Self.second
-    while world.violations.isEmpty, world.leader == nil, world.step(until: end) {}
+    Simulation.run(world, timeout: seconds * Self.second, until: { world.leader != nil })
   }
 
   /// Has the leader put a few new keys. The last ones may still be under way afterwards.

@@ -25,18 +25,15 @@ enum Liveness {
     Simulation.run(world, for: 7 * second)
     for host in world.hosts { host.start() }
     let slowest = world.members.map(\.electionTimeout).max() ?? .zero
-    let end = world.now + 5 * UInt64(slowest / .nanoseconds(1)) + 2 * second
-    while world.violations.isEmpty, world.leader == nil, world.step(until: end) {}
+    let timeout = 5 * UInt64(slowest / .nanoseconds(1)) + 2 * second
+    Simulation.run(world, timeout: timeout, until: { world.leader != nil })
     guard world.violations.isEmpty else { return }
     if world.leader == nil {
       return world.violated("Liveness", "no leader within five election timeouts after the faults ended")
     }
     world.coverage.reach(.livenessReached)
     for client in world.clients { client.stop() }
-    let last = world.now + 8 * second
-    while world.violations.isEmpty, world.clients.contains(where: { $0.underWay != nil }),
-      world.step(until: last)
-    {}
+    Simulation.run(world, timeout: 8 * second, until: { world.clients.allSatisfy { $0.underWay == nil } })
     for client in world.clients {
       if let since = client.underWay {
         world.violated("Liveness", "a call started at \(since / 1_000_000) ms has not completed")

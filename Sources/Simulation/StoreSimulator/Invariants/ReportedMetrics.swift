@@ -68,6 +68,7 @@ struct ReportedMetrics {
     // Events reach the watches at the instant at which they are applied.
     Simulation.run(world, for: 1)
     guard host.process.life == life, let text = host.server?.registry.text() else { return nil }
+    if !isReady { world.violated("MetricsAsApplied", "\(host.name) did not update its gauges within 10 s") }
     var values: [String: Double] = [:]
     for line in text.utf8.split(separator: UInt8(ascii: "\n")) where line.starts(with: "etcd_".utf8) {
       let fields = line.split(separator: UInt8(ascii: " ")).map { String(decoding: $0, as: UTF8.self) }

@@ -1,19 +1,22 @@
 /// The last events of a run, for who reads a failure. Lines are only made while they are wanted.
 final class Story {
   private let limit: Int
+  /// Left out of paths, because it differs between runs of one seed.
+  private let folder: String
   private var lines: [String] = []
   private var next = 0
   /// Each line, as it happens.
   var echo: ((String) -> Void)?
 
-  init(limit: Int) {
+  init(limit: Int, folder: String) {
     self.limit = limit
+    self.folder = folder + "/"
   }
 
   func tell(_ time: UInt64, _ who: String, _ what: @autoclosure () -> String) {
     guard limit > 0 || echo != nil else { return }
     let line = "\(Self.seconds(time))  \(who)  \(what())"
-    echo?(line)
+    echo?(line.replacing(folder, with: ""))
     guard limit > 0 else { return }
     if lines.count < limit {
       lines.append(line)
@@ -24,7 +27,7 @@ final class Story {
   }
 
   var last: [String] {
-    lines.count < limit ? lines : Array(lines[next...] + lines[..<next])
+    (lines[next...] + lines[..<next]).map { $0.replacing(folder, with: "") }
   }
 
   /// With six digits of a second.

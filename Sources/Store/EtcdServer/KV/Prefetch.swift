@@ -27,7 +27,7 @@ extension ServiceContext {
     reads.waiting.wrappingAdd(1, ordering: .relaxed)
     pools.prefetches.submit { state in
       // Clients that retry after their deadline would otherwise keep lengthening the queue.
-      if case .active = state, .now() < deadline ?? .distantFuture {
+      if case .active = state, loop.now < deadline ?? .distantFuture {
         store.prefetch(missing)
         for query in missing { reads.recordPrefetch(query, at: now) }
       }
