@@ -9,9 +9,10 @@ import pika  # type: ignore[import-not-found]
 from .load import DEADLINE, Client, RefusalError
 from .workload import PermanentError, Workload, client_for_each_endpoint
 
-# Each fault gets a new name. Deleting a quorum queue is asynchronous, so a successor of the same name could
-# lack a replica, and with it a majority during the fault.
+# Each fault gets a new queue, so that the state of an earlier one cannot affect it.
 QUEUE = f"ledger-{uuid.uuid4().hex}"
+# An unused queue expires after this many milliseconds, which outlasts a fault and the recovery from it.
+QUEUE_ARGUMENTS = {"x-queue-type": "quorum", "x-expires": 15 * 60_000}
 
 
 def connect(host: str) -> Any:
@@ -45,7 +46,7 @@ class Application(Workload):
         # A new queue's leader is the member that declares it, so each fault finds the leader there.
         with connect(self.members[0]) as connection:
             channel = connection.channel()
-            channel.queue_declare(QUEUE, durable=True, arguments={"x-queue-type": "quorum"})
+            channel.queue_declare(QUEUE, durable=True, arguments=QUEUE_ARGUMENTS)
         return client_for_each_endpoint(Publisher, len(self.members))
 
     def primary(self) -> str:
