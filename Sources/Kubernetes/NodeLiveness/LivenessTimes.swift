@@ -14,6 +14,8 @@ package enum LivenessTimes {
   package static let minimumAvoidance = Duration.milliseconds(1500)
   /// The silence after which a neighbor reports a node as lost.
   package static let cut = FailureDetector.Bounds().cut
+  /// The time between the pings of a lost node that has become unreachable.
+  static let absentPing = Duration.seconds(1)
 
   // MARK: The Lease
 

@@ -8,6 +8,7 @@ package struct NeighborReport: Equatable, Sendable {
     case avoided
     case lost
     /// That neighbor calls this node silent, but responds to its pings. So the path works in both directions.
+    /// Of an unreachable node, it says only that the node responds again.
     case heard
   }
 

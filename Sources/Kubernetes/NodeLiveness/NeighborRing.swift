@@ -30,6 +30,13 @@ package struct NeighborRing: Sendable {
     return Set([-2, -1, 1, 2].map { places[(index + $0 + count) % count].name }).sorted()
   }
 
+  /// The members on either side of the place of a node that has left the ring.
+  func members(around name: String) -> [String] {
+    guard count > 0 else { return [] }
+    let index = find(name).index
+    return [places[(index + count - 1) % count].name, places[index % count].name]
+  }
+
   /// All other members, in the order in which they follow this one.
   func members(after name: String) -> some Collection<String> {
     let index = find(name).index

@@ -18,7 +18,9 @@ internal import PlantedBugs
 /// For example, b pauses from 0 s to 1.5 s. The report is `b=avoided` from about 0.3 s, and empty again at 2 s, when b
 /// has responded for half a second. Had the pause gone on, it would have become `b=lost` then.
 ///
-/// Invariant: the report and all state name only present neighbors, so they do not grow with the cluster.
+/// It also pings the absent nodes beside it in the ring, and reports one as `heard` once that has responded.
+///
+/// Invariant: the report and all state name only present neighbors and `absent`, so they do not grow with the cluster.
 ///
 /// The host calls `tick` at `nextTick`. Responses wait in their sockets until then, so they wake nobody.
 package struct NeighborWatch: Component {
@@ -28,6 +30,8 @@ package struct NeighborWatch: Component {
   }
 
   package static let subscription = SubscriptionID(0)
+  /// Each one takes sockets, and the Nodes of dead machines can pile up.
+  private static let maxAbsent = 16
 
   private let nodeName: String
   private let isEnabled: Bool
@@ -41,6 +45,10 @@ package struct NeighborWatch: Component {
   private var avoidedSince: [String: Duration] = [:]
   /// Those that a former process has reported as avoided, and that have not responded since.
   private var inherited: Set<String> = []
+  /// This node's share of `Neighborhood.absent`, and those of them that have responded.
+  private var absent: [Neighbor] = []
+  private var returned: Set<String> = []
+  private var nextAbsentPing = Duration.zero
   private var patches = NodePatches()
   private var lastTick = Duration.zero
 
@@ -59,7 +67,7 @@ package struct NeighborWatch: Component {
   }
 
   /// The addresses that may be pinged.
-  package var targets: [IPAddress] { neighbors.flatMap(\.addresses) }
+  package var targets: [IPAddress] { (neighbors + absent).flatMap(\.addresses) }
 
   /// By the name of each other node, an address of its kernel in each IP family, which is reached like its pods. A verdict
   /// affects both families, so a response in either counts. At rest only the first is pinged.
@@ -103,6 +111,13 @@ package struct NeighborWatch: Component {
     for case .ping(let index) in liveness.deadline <= uptime ? liveness.tick(at: uptime) : [] {
       pings += neighbors[index].addresses.prefix(liveness.detector(index).isPunctual ? 1 : 2)
     }
+    for node in absent where node.addresses.contains(where: responders.contains) {
+      returned.insert(node.name)
+    }
+    if nextAbsentPing <= uptime {
+      nextAbsentPing = uptime + LivenessTimes.absentPing
+      for node in absent { pings += node.addresses }
+    }
     let report = isEnabled ? report(at: uptime) : nil
     guard let own = neighborhood.nodes[nodeName], own.report != report else {
       return (pings, patches.send([:], at: uptime))
@@ -114,6 +129,11 @@ package struct NeighborWatch: Component {
   }
 
   private mutating func regroup() {
+    let share: [String] = neighborhood.absent.sorted().filter {
+      isEnabled && neighborhood.ring.members(around: $0).contains(nodeName)
+    }
+    absent = share.prefix(Self.maxAbsent).map { Neighbor(name: $0, addresses: addresses[$0] ?? []) }
+    returned.formIntersection(absent.map(\.name))
     let names = isEnabled ? neighborhood.ring.neighbors(of: nodeName) : []
     let new = names.map { Neighbor(name: $0, addresses: addresses[$0] ?? []) }
     guard new != neighbors else { return }
@@ -152,6 +172,9 @@ package struct NeighborWatch: Component {
       neighbors.count <= NeighborRing.maxNeighbors
         && inherited.union(report.findings.keys).isSubset(of: neighbors.map(\.name)),
       "a node keeps state only of its neighbors")
+    // Readers ignore the findings beyond this number.
+    let room = NeighborRing.maxNeighbors - report.findings.count
+    for name in returned.sorted().prefix(room) { report.findings[name] = .heard }
     return report
   }
 }

@@ -34,13 +34,15 @@ package struct Neighborhood: Sendable {
   /// The nodes that have the label, apart from the unreachable ones. Those keep it, or their endpoints would be ready
   /// again until their pods are marked.
   private(set) var labeled: Set<String> = []
+  /// The nodes that are lost and unreachable. Their pods may yet be evicted early, so they are still pinged.
+  private(set) var absent: Set<String> = []
 
   package init() {}
 
-  /// Takes an update of a watch of all Nodes, and returns whether the ring may have changed.
+  /// Takes an update of a watch of all Nodes, and returns whether the ring or `absent` may have changed.
   @discardableResult
   package mutating func apply(_ update: WatchUpdate) -> Bool {
-    let count = ring.count
+    let before = (ring.count, absent.count)
     switch update {
     case .replace(let objects, _):
       self = Neighborhood()
@@ -50,7 +52,7 @@ package struct Neighborhood: Sendable {
     case .remove(let object): set(nil, for: Node(object).name)
     case .bookmark, .synchronized, .connected, .disconnected: break
     }
-    return ring.count != count
+    return (ring.count, absent.count) != before
   }
 
   private mutating func set(_ entry: Entry?, for name: String) {
@@ -58,9 +60,16 @@ package struct Neighborhood: Sendable {
     ring.set(name, isMember: entry?.isMember == true)
     reporters.remove(name)
     labeled.remove(name)
+    absent.remove(name)
     guard let entry else { return }
     if entry.isMember, entry.report != NeighborReport() { reporters.insert(name) }
     if entry.silence != nil, !entry.isUnreachable { labeled.insert(name) }
+    if entry.silence == .lost, entry.isUnreachable, !entry.isExempt { absent.insert(name) }
+  }
+
+  /// The absent nodes that respond again. One report is enough, because it only gives them upstream's times.
+  var returned: Set<String> {
+    absent.filter { name in ring.members(around: name).contains { finding(of: $0, on: name) == .heard } }
   }
 
   /// The members that are to be avoided or are lost.

@@ -9,7 +9,7 @@ internal import KubeTypes
 /// |-----------|-----------|------|
 /// | None      | `avoided` | Two neighbors miss the node's pings |
 /// | `avoided` | `lost`    | Most of them report it as lost, and its Lease is not renewed |
-/// | `lost`    | `avoided` | Its Lease is renewed, or it responds while `FlapDamping` holds it |
+/// | `lost`    | `avoided` | Its Lease is renewed, or it responds while it is unreachable or `FlapDamping` holds it |
 /// | Either    | None      | It responds |
 ///
 /// For example, a node that loses power is `avoided` after 0.4 s and `lost` after 2 s. One that a firewall parts from its
@@ -78,6 +78,7 @@ package struct NodeSilenceController: Component {
     }
     heldUntil = held?.value
     if let held { verdicts[held.key] = .avoided }
+    for name in neighborhood.returned { verdicts[name] = .avoided }
     var wanted: [String: NodePatches.Patch] = [:]
     for name in neighborhood.labeled.union(verdicts.keys) {
       guard let node = neighborhood.nodes[name], node.silence != verdicts[name] else { continue }

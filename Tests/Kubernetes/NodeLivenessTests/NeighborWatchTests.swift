@@ -185,6 +185,23 @@ private final class WatchHarness {
     #expect(harness.reports == ["b=avoided"])
   }
 
+  @Test func `a lost node that has left the ring is pinged until its return is known`() {
+    let harness = WatchHarness(silent: ["c"])
+    harness.deliver(.put(node("c", label: "lost", isUnreachable: true).packed))
+    harness.run(for: .seconds(60))
+    #expect(harness.reports.isEmpty)
+
+    harness.silent = []
+    harness.run(for: .seconds(3))
+    #expect(harness.reports == ["c=heard"])
+
+    harness.deliver(.put(node("c", label: "avoided", isUnreachable: true).packed))
+    let before = harness.pingCount
+    harness.run(for: .seconds(3))
+    #expect(harness.reports == ["c=heard", ""])
+    #expect(harness.pingCount == before)
+  }
+
   @Test func `a disabled watch removes its report and pings nobody`() {
     let harness = WatchHarness(stored: "c=lost", isEnabled: false)
 

@@ -85,6 +85,13 @@ import Testing
     #expect(unreachable.isEmpty && withdrawn == ["c removed"])
   }
 
+  @Test mutating func `an unreachable node that responds again is only avoided`() {
+    let returned = writes(for: node("c", label: "lost", isUnreachable: true), reported: "c=heard")
+    let later = writes(for: node("c", label: "avoided", isUnreachable: true), reported: "")
+
+    #expect(returned == ["c avoided"] && later.isEmpty)
+  }
+
   /// Node c is lost and returns. Returns what is then written.
   private mutating func flap() -> [String] {
     _ = writes(for: node("c", label: "lost"), reported: "c=lost")

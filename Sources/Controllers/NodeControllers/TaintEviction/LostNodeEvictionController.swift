@@ -23,9 +23,6 @@ struct LostNodeEvictionController: Reconciler {
   private let settings: NodeControllerSet.Settings
   /// When the pods of each lost node are next looked at. A new leader counts the delay anew.
   private var dueTimes: [String: Duration] = [:]
-  /// The lost nodes whose pods have been looked at. Nobody pings an unreachable node, so its label may be outdated, and
-  /// its pods are not looked at again.
-  private var examined: Set<String> = []
   /// By then the rate limit has passed, and the last replacements have taken their room.
   private var nextEviction = Duration.zero
 
@@ -44,7 +41,6 @@ struct LostNodeEvictionController: Reconciler {
     let name = change.key.name
     let isLost = change.new(Node.self).map(Self.isLost) == true && settings.nodeEvictionRate > 0
     dueTimes[name] = isLost ? dueTimes[name] ?? context.uptime + settings.lostNodeEvictionDelay : nil
-    if !isLost { examined.remove(name) }
     return isLost ? [change.key] : []
   }
 
@@ -73,7 +69,6 @@ struct LostNodeEvictionController: Reconciler {
     guard case .success(let node) = responses.first, Self.isLost(Node(node)),
       context.uptime - step.sentAt <= TaintEvictionController.maxDelay
     else { return plan }
-    examined.insert(key.name)
     let doubted = Self.doubtedNodes(in: context.cache)
     guard doubted.count * 2 <= context.cache.count(Node.self),
       PodWebhooks.canRespond(Array(responses.dropFirst()), without: doubted, in: context.cache)
@@ -94,7 +89,9 @@ struct LostNodeEvictionController: Reconciler {
 
   /// An owner who has lengthened the grace period or the node's Lease wants its pods to outlast longer outages.
   private func mayEvict(from node: String, in cache: Cache) -> Bool {
-    if examined.contains(node), cache.get(Node.self, name: node)?.isUnreachable == true { return false }
+    // An unreachable node keeps its label even if no node is left to ping it.
+    let isPinged = cache.list(Node.self).contains { $0.neighborReport != nil && !$0.isUnreachable }
+    if !isPinged, cache.get(Node.self, name: node)?.isUnreachable == true { return false }
     let lease = cache.get(Lease.self, namespace: NodeLifecycleController.leaseNamespace, name: node)
     let seconds: Int = lease?.spec.leaseDurationSeconds ?? 0
     return Duration.seconds(seconds) <= LivenessTimes.lease

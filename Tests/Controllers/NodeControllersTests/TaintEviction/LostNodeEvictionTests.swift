@@ -168,6 +168,27 @@ import Testing
     #expect(fleet.evictedPods == [])
   }
 
+  @Test(arguments: ["lost", "avoided"], [true, false])
+  mutating func `a delay beyond the grace period evicts only while pings find the node lost`(
+    last: String, isPinged: Bool
+  ) throws {
+    var settings = NodeControllerSet.Settings()
+    settings.lostNodeEvictionDelay = .seconds(120)
+    fleet = try NodeFleet(nodes: 2, leaseSeconds: 40, tolerationSeconds: 9999, settings: settings)
+    try add("web")
+    if isPinged {
+      try fleet.cluster.patch(Node.self, "n1", "metadata: {annotations: {tern.dev/neighbors: ''}}")
+    }
+    fleet.silent = ["n0"]
+    try label("lost", for: 115)
+    #expect(fleet.evictedPods == [])
+
+    try label(last, for: 10)
+
+    let expected: [String] = isPinged && last == "lost" ? ["web"] : []
+    #expect(fleet.evictedPods == expected)
+  }
+
   @Test func `a pod without a template keeps its own toleration of 30 s`() throws {
     try add("chosen", of: nil, spec: Self.toleration(30))
     try add("former", of: nil, admitted: Self.formerDefaults)
