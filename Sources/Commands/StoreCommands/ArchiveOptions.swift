@@ -143,7 +143,7 @@ package struct MomentOptions: ParsableArguments {
       valueName: "number"))
   var timeline: Int64?
 
-  @Option(help: ArgumentHelp("If --to is refused as ambiguous, one of the choices.", valueName: "number"))
+  @Option(help: ArgumentHelp("With --to, the revision that a refusal has offered.", valueName: "number"))
   var revision: Int64?
 
   package init() {}

@@ -29,7 +29,7 @@ private func refusal(_ restore: @autoclosure () throws -> SimulatedBucket.Restor
 
     for target in [nil, moment(22), moment(28)] {
       let text = refusal(try archive.bucket(segments).restore(to: target))
-      #expect(text.contains("revisions 21 to 25") && text.hasSuffix("--to \(moment(20))"))
+      #expect(text.contains("revisions 21 to 25") && text.hasSuffix("--to \(moment(20)) --revision 20"))
     }
     #expect(try archive.bucket(segments).restore(to: moment(20)).revision == 20)
     #expect(try archive.bucket(backups: [10, 27], segments).restore().revision == 30)
@@ -154,6 +154,22 @@ private func refusal(_ restore: @autoclosure () throws -> SimulatedBucket.Restor
 
     #expect(choices == [15, 20])
     #expect(throws: (any Error).self) { try bucket.restore(to: moment(15)) }
+  }
+
+  @Test func `the late date of a segment stands for its end only together with its revision`() throws {
+    let archive = try ScriptedArchive()
+    var late = archive
+    late.clock = { $0 + 15 }
+    let segment = try LinkedSegment(archive.changes(11, 20).content, as: late.changes(11, 20).entry)
+    var bucket = archive.bucket(try [segment] + archive.chain(11, 40))
+
+    let end = try bucket.restore(to: moment(35), revision: 20)
+
+    #expect(end.revision == 20 && end.moment == moment(20))
+    #expect(try bucket.restore(to: moment(35)).revision == 35)
+    #expect(refusal(try bucket.restore(to: moment(19), revision: 20)).contains("is not a state of"))
+    bucket.segments[segment.entry] = nil
+    #expect(refusal(try bucket.restore(to: moment(35), revision: 20)).contains("is not a state of"))
   }
 
   /// A copy begins when the original is at revision 40, and runs for 20 s.

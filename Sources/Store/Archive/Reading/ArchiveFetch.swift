@@ -25,7 +25,7 @@ package struct ArchiveFetch: Sendable {
   private let timeline: Int64?
   private let revision: Int64?
 
-  /// Without a target, it goes to the latest moment. `revision` chooses among the states of an ambiguous one.
+  /// Without a target, it goes to the latest moment. `revision` chooses among the states of a moment.
   package init(_ settings: ArchiveSettings, to target: Moment?, timeline: Int64?, revision: Int64? = nil)
     throws
   {
@@ -92,13 +92,14 @@ package struct ArchiveFetch: Sendable {
     let downloads = downloads(of: plan.segments)
     var progress = FetchProgress("applying changes", total: plan.segments.count)
     while true {
-      let passed = plan.passed
+      let lastGood = plan.lastGood
       switch try plan.next() {
       case .read: plan.record(try await downloads.next())
       case .apply(let segment, let last, let compactRevision):
         do { try replay.apply(segment.content, through: last, compactingTo: compactRevision) } catch {
           throw CommandFailure(
-            "cannot apply \(segment.entry.name): \(error)\nThe last moment before it: --to \(passed)")
+            "cannot apply \(segment.entry.name): \(error)\nThe last moment before it: \(lastGood.restoreFlags)"
+          )
         }
         // New keys end a segment, so they hold from its last revision on.
         if !segment.content.manifest.isEmpty, last == segment.entry.last {

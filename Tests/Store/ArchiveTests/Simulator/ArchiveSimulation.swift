@@ -156,27 +156,18 @@ final class ArchiveSimulation {
     return isPending ? end + 1 : nil
   }
 
-  /// A refusal may name an object's date as the moment to restore instead. Random moments never equal such a date.
+  /// A refusal may name the end of an object to restore instead, which must succeed whatever the faults are.
   private func followAdvice(of refusal: CommandFailure, timeline: Int64?) throws {
-    let dates = bucket.entries.map(\.time).sorted()
-    guard let advised = dates.first(where: { refusal.description.contains("--to \($0)") }) else { return }
-    do {
-      try truth.checkRestore(bucket.restore(to: advised, timeline: timeline), to: advised, from: bucket)
-      reached.insert(.advisedMoment)
-    } catch let second as CommandFailure {
-      // The date of a segment that was cut late also stands for a newer state, so a user would choose its end.
-      let ends = bucket.entries.filter { $0.time == advised }.map(\.last).sorted()
-      if mayStrike(.takeover, .brokenWatch), second.description.contains("is ambiguous"),
-        let end = ends.first(where: { second.description.contains("--revision \($0) ") }),
-        let chosen = try? bucket.restore(to: advised, timeline: timeline, revision: end)
-      {
-        try check(chosen.revision == end, "revision \(end) was chosen, and it restores \(chosen)")
-        return try truth.checkRestore(chosen, to: nil, from: bucket)
-      }
-      try checkCause(of: second)
-      let hasCause = mayStrike(.clockStep, .corruption, .rollback, .clone, .restoredCopy)
-      try check(hasCause, "the advised moment cannot be restored: \(second)")
+    guard let advice = refusal.description.split(separator: "\n").first(where: { $0.contains("--to ") })
+    else { return }
+    guard let entry = bucket.entries.filter({ advice.hasSuffix($0.restoreFlags) }).min() else {
+      throw Violation(description: "the advice names no object: \(refusal)")
     }
+    let restored = try bucket.restore(to: entry.time, timeline: timeline, revision: entry.last)
+    try truth.checkRestore(restored, toEndOf: entry)
+    reached.insert(.advisedMoment)
+    // The date alone is a moment like any other, but the random ones never equal it.
+    _ = try checkRestore(to: entry.time, timeline: timeline)
   }
 
   /// A refusal needs its cause among the faults. Above all, the hash must not hide a mistake of the archiver.
@@ -197,14 +188,22 @@ final class ArchiveSimulation {
   private func tryRestore() throws {
     let target = random.chance(0.8) ? Moment(milliseconds: now - 1 - 2 * Int64(random.below(60_000))) : nil
     let timeline = random.chance(0.3) ? truth.keep.keys.sorted().randomElement(using: &random) : nil
+    if let refusal = try checkRestore(to: target, timeline: timeline) {
+      try followAdvice(of: refusal, timeline: timeline)
+    }
+  }
+
+  /// Returns the refusal, if there is one.
+  private func checkRestore(to target: Moment?, timeline: Int64?) throws -> CommandFailure? {
     do {
       try truth.checkRestore(bucket.restore(to: target, timeline: timeline), to: target, from: bucket)
       if target != nil { reached.insert(.restoredMoment) }
+      return nil
     } catch let refusal as CommandFailure {
       try checkCause(of: refusal)
       if refusal.description.contains("is ambiguous") { reached.insert(.ambiguousMoment) }
       if refusal.description.contains("side by side") { reached.insert(.ambiguousTimeline) }
-      try followAdvice(of: refusal, timeline: timeline)
+      return refusal
     }
   }
 

@@ -57,6 +57,13 @@ struct ReferenceHistory {
       "a wrong clock has led to \(restored) of \(period)")
   }
 
+  func checkRestore(_ restored: SimulatedBucket.Restored, toEndOf entry: ArchiveEntry) throws {
+    let isInTime = periods[restored.state]?.lowerBound ?? .max <= created[entry] ?? 0
+    try check(
+      restored.revision == entry.last && restored.moment <= entry.time && isInTime,
+      "the end of \(entry.name) is restored as \(restored)")
+  }
+
   /// The entry may go if an intact later backup is older than `--keep`, or the end of its whole timeline is.
   func checkDeletion(of entry: ArchiveEntry, for timeline: Int64, from bucket: SimulatedBucket, at now: Int64)
     throws

@@ -124,28 +124,27 @@ struct ClockHistory {
       // An earlier pass that was beyond the moment says that all later writes are too. It is overruled only if it was
       // far beyond, and a later one shows the moment.
       let next = pass.first { $0.time > moment }
-      let objects = next.map { !isShown(by: nearest) || $0.time - moment <= Self.window } ?? false
+      let contradicts = next.map { !isShown(by: nearest) || $0.time - moment <= Self.window } ?? false
       let following = passes.dropFirst(index + 1).first?.first
       let revisions = (index == 0 ? .min : pass[0].revision)..<(following?.revision ?? .max)
-      if showing.contains(index) || objects,
+      if showing.contains(index) || contradicts,
         var target = target(from: readings[index] ?? next, before: next ?? following, in: revisions)
       {
         target.followsClockStep = followsStep
         targets = targets.filter { $0.revision != target.revision } + [target]
-        // An archiver that was paused dates old revisions late, when its successor has marked newer ones.
-        if let reading = readings[index], isShown(by: reading.time), !isShown(by: target.moment),
-          reading.revision > target.revision
-        {
-          targets.append(self.target(at: reading))
-        }
       }
       followsStep = followsStep || pass.contains { moment - $0.time <= Self.window }
     }
     return targets
   }
 
-  private func target(at mark: Sample) -> RestoreGoal.Target {
-    RestoreGoal.Target(requested: moment, revision: mark.revision, digest: mark.digest, moment: mark.time)
+  /// The state after the last revision of an object that is dated no later than the moment.
+  func target(atEndOf entry: ArchiveEntry) -> RestoreGoal.Target {
+    let marked = samples.filter { $0.time <= moment && $0.revision <= entry.last }.map(\.time).max()
+    return RestoreGoal.Target(
+      requested: moment, revision: entry.last, digest: ends[entry]?.digest,
+      moment: entry.kind == .backup ? entry.time : marked ?? entry.time,
+      backup: entry.kind == .backup ? entry : nil)
   }
 
   /// An object's date also says that its revisions were committed by then, which may lead beyond the last mark.
@@ -156,21 +155,14 @@ struct ClockHistory {
   {
     let earlier = history.filter { $0.last <= next?.revision ?? .max }
     let objects = earlier.filter { pass.contains($0.last) && ($0.kind == .backup || ends[$0] != nil) }
-    var target = reading.map(self.target(at:))
-    // Messages name the date of an object as the last moment before a gap, so that must lead to exactly its end.
-    let named = objects.last { $0.time == moment }
     let dated = objects.last {
       pass.upperBound == .max && $0.time <= moment && $0.time >= reading?.time ?? $0.time
         && $0.last > reading?.revision ?? 0
     }
-    if let entry = named ?? dated {
-      let marked = samples.filter { $0.time <= moment && $0.revision <= entry.last }.map(\.time).max()
-      target = RestoreGoal.Target(
-        requested: moment, revision: entry.last, digest: ends[entry]?.digest,
-        moment: entry.kind == .backup ? entry.time : marked ?? entry.time,
-        backup: entry.kind == .backup ? entry : nil)
+    let marked = reading.map {
+      RestoreGoal.Target(requested: moment, revision: $0.revision, digest: $0.digest, moment: $0.time)
     }
-    guard var target else { return nil }
+    guard var target = dated.map(target(atEndOf:)) ?? marked else { return nil }
     target.isFinal = earlier.contains {
       $0.last == target.revision && $0.time >= moment && $0.time - moment <= Self.window
     }

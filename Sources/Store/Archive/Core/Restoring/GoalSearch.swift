@@ -10,6 +10,8 @@ struct GoalSearch {
   private let revision: Int64?
   private let firstMoment: Moment
   private var clocks: [ClockHistory] = []
+  /// The readable objects whose `restoreFlags` were given, as a refusal advises.
+  private var named: [ArchiveEntry] = []
 
   init(_ catalog: ArchiveCatalog, to moment: Moment?, timeline: Int64? = nil, revision: Int64? = nil)
     throws(CommandFailure)
@@ -24,6 +26,8 @@ struct GoalSearch {
     firstMoment = first
     if let moment {
       clocks = oldest.map { ClockHistory(catalog, timeline: $0.timeline, around: moment) }
+      named = oldest.flatMap { catalog.history(of: $0.timeline) }
+        .filter { $0.time == moment && $0.last == revision }
     } else if revision != nil {
       throw CommandFailure(
         "--revision chooses among the states of one moment, so it needs --to", status: .usage)
@@ -33,6 +37,7 @@ struct GoalSearch {
   var wanted: [ArchiveEntry] { clocks.flatMap(\.wanted) }
 
   mutating func record(_ segment: LinkedSegment?, for entry: ArchiveEntry) {
+    if segment == nil { named.removeAll { $0 == entry } }
     for index in clocks.indices where clocks[index].timeline == entry.timeline {
       clocks[index].record(segment, for: entry)
     }
@@ -42,6 +47,13 @@ struct GoalSearch {
     guard let moment else {
       if let timeline { return try goal(on: timeline, at: nil, passingOver: []) }
       return try goal(on: catalog.latestTimeline(), at: nil, passingOver: catalog.timelines)
+    }
+    if let entry = named.first,
+      let clock = clocks.first(where: { clock in named.allSatisfy { $0.timeline == clock.timeline } })
+    {
+      var target = clock.target(atEndOf: entry)
+      target.isFinal = true
+      return try goal(on: entry.timeline, at: target, passingOver: [])
     }
     let begun = clocks.map { (clock: $0, targets: $0.targets) }.filter { !$0.targets.isEmpty }
     let running = begun.filter(\.clock.reachesMoment).map(\.clock.timeline)
@@ -112,4 +124,9 @@ struct GoalSearch {
   private func tooEarly(_ first: Moment) -> CommandFailure {
     CommandFailure("no backup is that old. The first moment that can be restored is \(first).")
   }
+}
+
+extension ArchiveEntry {
+  /// The flags that lead to exactly its end. The date alone may stand for a later state, or for several.
+  var restoreFlags: String { "--to \(time) --revision \(last)" }
 }

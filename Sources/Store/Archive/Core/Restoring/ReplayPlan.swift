@@ -32,15 +32,15 @@ struct ReplayPlan {
   private var hash: SegmentProvenance.StoreHash?
   private var unhashedBytes = 0
   /// The last place at which two pieces were joined without digests, and `passed` at the first that no hash covers.
-  private var unproven: (revision: Int64, passed: Moment)?
+  private var unproven: (revision: Int64, passed: ArchiveEntry)?
   private var hasOldSegments = false
   /// The term of the first segment that was applied.
   private var firstTerm: Int64?
   /// Whether an earlier term has another history than the backup, which may then be a clone's. If the plan fails, one
   /// from the backup before may succeed.
   private(set) var isBaseSuspect = false
-  /// The date of the last object that was applied completely.
-  private(set) var passed: Moment
+  /// The last object that was applied completely.
+  private var passed: ArchiveEntry
   private(set) var revision: Int64
   /// The last time at which the store is known to have had no later revision.
   private(set) var moment: Moment
@@ -56,8 +56,11 @@ struct ReplayPlan {
       $0.last > base.last && $0.first - 1 <= goal.target?.revision ?? .max
     }
     (self.digest, self.compactRevision) = (digest, compactRevision)
-    (revision, moment, passed) = (base.last, base.time, base.time)
+    (revision, moment, passed) = (base.last, base.time, base)
   }
+
+  /// The last object so far at whose end a restore can stop.
+  var lastGood: ArchiveEntry { doubt?.passed ?? passed }
 
   mutating func record(_ result: Result<LinkedSegment, CommandFailure>) {
     switch result {
@@ -85,14 +88,14 @@ struct ReplayPlan {
     }
     let end = target.map { "the archive ends before \($0.requested)." }
     guard let cause = rejections.last?.cause ?? gap ?? end else { return try finish() }
-    throw failure(cause, lastGood: doubt?.passed ?? passed)
+    throw failure(cause, lastGood: lastGood)
   }
 
   /// Returns the error for a keyspace that does not have the hash of `finish`.
   func mismatch(with hash: SegmentProvenance.StoreHash) -> CommandFailure {
     CommandFailure(
       "the restored data differs from the store's own hash of revision \(hash.revision), so it is not used.\n"
-        + "Try an earlier moment. The full backup alone is --to \(base.time)")
+        + "Try an earlier moment. The full backup alone is \(base.restoreFlags)")
   }
 
   private mutating func dropUnfitCandidates() {
@@ -128,10 +131,10 @@ struct ReplayPlan {
   private mutating func advance(with segment: LinkedSegment) -> Step {
     let last = min(segment.entry.last, target?.revision ?? .max)
     assert(last > revision && segment.entry.first <= revision + 1, "the segment lacks the next revision")
-    if match(segment) == .unknown { unproven = (revision, doubt?.passed ?? passed) }
+    if match(segment) == .unknown { unproven = (revision, lastGood) }
     (revision, digest) = (last, segment.digest(at: last))
     firstTerm = firstTerm ?? segment.term
-    if last == segment.entry.last { passed = segment.entry.time }
+    if last == segment.entry.last { passed = segment.entry }
     moment = segment.marks.last { $0.revision > base.last && $0.revision <= last }?.time ?? moment
 
     let provenance = segment.content.provenance
@@ -149,7 +152,7 @@ struct ReplayPlan {
   }
 
   /// The unproven join, unless the hash covers it.
-  private var doubt: (revision: Int64, passed: Moment)? {
+  private var doubt: (revision: Int64, passed: ArchiveEntry)? {
     unproven.flatMap { $0.revision < hash?.revision ?? 0 ? nil : $0 }
   }
 
@@ -160,16 +163,16 @@ struct ReplayPlan {
         lastGood: doubt.passed)
     }
     guard HistoryMatch(target?.digest, digest) != .different else {
-      throw failure("two stores have written revision \(revision) of this timeline.", lastGood: base.time)
+      throw failure("two stores have written revision \(revision) of this timeline.", lastGood: base)
     }
     moment = target?.moment ?? moment
     return .finish(hash)
   }
 
-  private func failure(_ cause: String, lastGood: Moment) -> CommandFailure {
+  private func failure(_ cause: String, lastGood: ArchiveEntry) -> CommandFailure {
     let later = history.first { $0.kind == .backup && $0.last > revision }
     return CommandFailure(
-      "\(cause)\nThe last moment before that which can be restored: --to \(lastGood)"
+      "\(cause)\nThe last moment before that which can be restored: \(lastGood.restoreFlags)"
         + (later.map { "\nThe next full backup is from \($0.time)." } ?? ""))
   }
 }
