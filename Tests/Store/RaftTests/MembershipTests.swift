@@ -5,6 +5,10 @@ import Testing
 @Suite struct MembershipTests {
   private func ids(_ numbers: UInt64...) -> [MemberID] { numbers.map { MemberID($0) } }
 
+  @Test func `IDs are ordered by their numbers`() {
+    #expect(ids(1, 2, 3).map { $0 < MemberID(2) } == [true, false, false])
+  }
+
   @Test func `a quorum is a majority of the voters, and one of the outgoing voters`() throws {
     for voters in [ids(0), ids(0, 1), ids(0, 1, 2), ids(0, 1, 2, 3)] {
       for outgoing in [[], ids(1, 2, 3)] {

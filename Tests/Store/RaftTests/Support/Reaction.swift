@@ -22,7 +22,7 @@ extension Raft {
 }
 
 extension Output {
-  fileprivate var text: String {
+  var text: String {
     switch self {
     case .persist(let write):
       "write \(write.hardState.map { $0.text + ", " } ?? "")\(write.entries.text), commit \(write.commit)"
