@@ -141,4 +141,17 @@ import WriteAheadLog
       #expect(try WriteAheadLog.inspect(directory: path)?.commit == 5)
     }
   }
+
+  @Test func `fails an inspection if its first segment is missing`() throws {
+    try withDirectory { path in
+      let (log, _) = try WriteAheadLog.open(directory: path, options: .tiny())
+      try log.append(hardState: nil, entries: [entry(1, zeros(5000)), entry(2, zeros(5000))], commit: 0)
+      try log.close()
+
+      try FileStorage(path: path).remove("0000000000000001.log")
+
+      let error = #expect(throws: LogError.self) { try WriteAheadLog.inspect(directory: path) }
+      #expect(error?.description.contains("entries 1 to 1 are missing") == true)
+    }
+  }
 }

@@ -128,6 +128,16 @@ import Testing
     #expect(try recover(batch(records { $0.append(reset: header.state.cut) }), header) == "clean at 8")
   }
 
+  @Test func `a segment with a batch in its last block is continued without growing`() throws {
+    let (disk, name) = (CrashDisk(), Segment.name(2))
+    _ = try disk.create(name)
+    disk.edit(name) { $0 = header.encoded + zeros(384) + batch(records { $0.append(entry(9, zeros(1474))) }) }
+
+    try WriteAheadLog.open(storage: disk, options: .tiny()).log.close()
+
+    #expect(disk.segments.map { disk.bytes($0).count } == [2048, 8192])
+  }
+
   @Test func `a segment must repeat what the one before has settled`() {
     let changes: [(inout SegmentHeader) -> Void] = [
       { $0.nonce += 1 }, { $0.logID += 1 }, { $0.firstBatch += 1 }, { $0.previousChecksum += 1 },

@@ -57,6 +57,18 @@ import Testing
     #expect(log.sizeInUse == 2 * 2048)
   }
 
+  @Test func `zero-fills its first segment, and a spare whose space cannot be reserved`() throws {
+    let disk = TracedDisk()
+    let options = LogOptions(segmentBytes: 1 << 20 + 4096)
+    _ = try WriteAheadLog.open(storage: disk, options: options)
+
+    _ = try WriteAheadLog.open(storage: disk.base, options: options).log.prepareSpare { _ in .allocate }
+
+    #expect(disk.takeOperations().contains("direct write 4096 at 1048576"))
+    #expect(
+      try disk.list().map { disk.base.bytes($0).count } == [options.segmentBytes, options.segmentBytes])
+  }
+
   @Test func `uses only sizes within its options, and recycles those near the next one`() {
     var options = LogOptions(segmentBytes: 24 * 512, blockBytes: 512)
     options.firstSegmentBytes = 1

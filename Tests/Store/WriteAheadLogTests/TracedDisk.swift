@@ -8,6 +8,8 @@ final class TracedDisk: LogStorage {
     var operations: [String] = []
     /// The operation at this place in the list fails with this errno.
     var failure: (place: Int, code: Int32)?
+    /// Runs once, before the first operation with this prefix, as another thread might.
+    var interruption: (prefix: String, action: @Sendable () -> Void)?
   }
 
   private final class File: LogFile {
@@ -52,6 +54,10 @@ final class TracedDisk: LogStorage {
   func takeOperations() -> [String] { state.withLock { exchange(&$0.operations, with: []) } }
 
   private func enter(_ operation: String) throws(LogError) {
+    let interruption = state.withLock { state in
+      state.interruption.map { operation.hasPrefix($0.prefix) } == true ? state.interruption.take() : nil
+    }
+    interruption?.action()
     let code = state.withLock { state in
       defer { state.operations.append(operation) }
       return state.failure?.place == state.operations.count ? state.failure.take()?.code : nil
