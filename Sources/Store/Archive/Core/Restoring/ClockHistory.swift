@@ -112,7 +112,7 @@ struct ClockHistory {
     let passes = passes
     let readings = passes.map { $0.last { $0.time <= moment } }
     guard let nearest = readings.compactMap({ $0?.time }).max() else {
-      let first = target(from: nil, before: passes.first?.first, in: Int64.min..<Int64.max)
+      let first = target(from: nil, before: passes.first?.first, isInLastPass: true)
       return first.map { [$0] } ?? []
     }
     let showing = passes.indices.filter {
@@ -126,9 +126,9 @@ struct ClockHistory {
       let next = pass.first { $0.time > moment }
       let contradicts = next.map { !isShown(by: nearest) || $0.time - moment <= Self.window } ?? false
       let following = passes.dropFirst(index + 1).first?.first
-      let revisions = (index == 0 ? .min : pass[0].revision)..<(following?.revision ?? .max)
       if showing.contains(index) || contradicts,
-        var target = target(from: readings[index] ?? next, before: next ?? following, in: revisions)
+        var target = target(
+          from: readings[index] ?? next, before: next ?? following, isInLastPass: following == nil)
       {
         target.followsClockStep = followsStep
         targets = targets.filter { $0.revision != target.revision } + [target]
@@ -149,14 +149,12 @@ struct ClockHistory {
 
   /// An object's date also says that its revisions were committed by then, which may lead beyond the last mark.
   /// That holds only in the last pass, because an object is named after its writes, perhaps by the next pass's clock.
-  /// `pass` has the revisions from its first mark up to the next pass's.
-  private func target(from reading: Sample?, before next: Sample?, in pass: Range<Int64>) -> RestoreGoal
-    .Target?
+  private func target(from reading: Sample?, before next: Sample?, isInLastPass: Bool) -> RestoreGoal.Target?
   {
     let earlier = history.filter { $0.last <= next?.revision ?? .max }
-    let objects = earlier.filter { pass.contains($0.last) && ($0.kind == .backup || ends[$0] != nil) }
+    let objects = earlier.filter { $0.kind == .backup || ends[$0] != nil }
     let dated = objects.last {
-      pass.upperBound == .max && $0.time <= moment && $0.time >= reading?.time ?? $0.time
+      isInLastPass && $0.time <= moment && $0.time >= reading?.time ?? $0.time
         && $0.last > reading?.revision ?? 0
     }
     let marked = reading.map {
