@@ -80,4 +80,29 @@ import Testing
 
     #expect(throws: CommandFailure.self) { try replay.apply(segment(), through: 8, compactingTo: 8) }
   }
+
+  @Test func `a segment keeps its provenance, and one of a later version is refused`() throws {
+    let provenance = SegmentProvenance(
+      previous: HistoryPoint(revision: 3, anchor: 2, digest: 1), term: 4, keepSeconds: 5,
+      hashes: [.init(revision: 8, compactRevision: 7, value: 6)])
+    let segment = ChangeSegment(manifest: [9], responses: [10], provenance: provenance)
+
+    #expect(try ChangeSegment.parse(segment.encoded) == segment)
+    #expect(throws: BackupProblem.self) { try ChangeSegment.parse([2] + segment.encoded.dropFirst()) }
+  }
+
+  @Test(arguments: [
+    ("o 1", false), ("o 1 -1", false), ("o 1 \(1 << 62)", false), ("o 1 \(1 << 62 - 1) more", true),
+  ])
+  func `a lineage needs a timeline with room for later ones`(text: String, isValid: Bool) {
+    #expect((ArchiveLineage.parse(Array(text.utf8)) != nil) == isValid)
+  }
+
+  @Test func `a new timeline has a higher number, whatever the clock shows`() {
+    let lineage = ArchiveLineage(origin: "o", clusterID: 1, timeline: 5000)
+
+    let numbers = [4, 5, 6].map { lineage.branched(clusterID: 2, at: moment($0), random: 0).timeline }
+
+    #expect(numbers == [5001, 5001, 6000])
+  }
 }

@@ -31,5 +31,7 @@ import Timing
 
     #expect(times == [0, 10, 30])
     #expect(verdicts.isIntact("a") == (verdict == .intact))
+    verdicts.remove("a")
+    #expect(verdicts.shouldVerify("a", at: .zero))
   }
 }

@@ -17,7 +17,9 @@ private func refusal(_ restore: @autoclosure () throws -> SimulatedBucket.Restor
     let bucket = archive.bucket(backups: [10, 25], segments)
 
     for target: Int64 in 10...40 {
-      #expect(try bucket.restore(to: moment(target)).state == archive.store[target].state)
+      let restored = try bucket.restore(to: moment(target))
+      #expect(restored.state == archive.store[target].state && restored.goal.warnings.isEmpty)
+      #expect(restored.goal.bases[0] == archive.backup(target < 25 ? 10 : 25))
     }
     #expect(try bucket.restore().revision == 40)
     #expect(refusal(try bucket.restore(to: moment(9))).contains("no backup is that old"))
@@ -31,7 +33,9 @@ private func refusal(_ restore: @autoclosure () throws -> SimulatedBucket.Restor
       let text = refusal(try archive.bucket(segments).restore(to: target))
       #expect(text.contains("revisions 21 to 25") && text.hasSuffix("--to \(moment(20)) --revision 20"))
     }
-    #expect(try archive.bucket(segments).restore(to: moment(20)).revision == 20)
+    for revision: Int64? in [nil, 20] {
+      #expect(try archive.bucket(segments).restore(to: moment(20), revision: revision).revision == 20)
+    }
     #expect(try archive.bucket(backups: [10, 27], segments).restore().revision == 30)
     #expect(archive.bucket(backups: [10, 15, 27], segments).catalog().spans.map(\.lastRevision) == [20, 30])
   }
@@ -51,6 +55,7 @@ private func refusal(_ restore: @autoclosure () throws -> SimulatedBucket.Restor
     let restored = try bucket.restore(to: moment(20))
 
     #expect(restored.revision == 10 && restored.moment == moment(10) && restored.goal.warnings.count == 1)
+    #expect(try bucket.restore(to: moment(13)).goal.warnings.isEmpty)
   }
 
   @Test(arguments: [8, 15] as [Int64])
@@ -73,7 +78,7 @@ private func refusal(_ restore: @autoclosure () throws -> SimulatedBucket.Restor
   func `pieces without a link need the store's hash`(fork: Int64, hasHash: Bool, outcome: String) throws {
     let later = try ScriptedArchive(forkingAt: fork)
     let unlinked = try later.changes(21, 30) {
-      $0.provenance?.previous = HistoryPoint(revision: 20)
+      $0.unlink()
       if hasHash, let hash = later.store.hash(at: 25) { $0.provenance?.hashes = [hash] }
     }
 
@@ -125,7 +130,9 @@ private func refusal(_ restore: @autoclosure () throws -> SimulatedBucket.Restor
     #expect(
       text.contains("is ambiguous") && text.contains("--revision 42 ") && text.contains("--revision 72 "))
     for choice: Int64 in [42, 72] {
-      #expect(try bucket.restore(to: moment(42), revision: choice).revision == choice)
+      let restored = try bucket.restore(to: moment(42), revision: choice)
+      #expect(restored.revision == choice)
+      #expect(restored.goal.warnings.joined().contains("set back") == (choice == 72))
     }
     #expect(refusal(try bucket.restore(to: moment(42), revision: 50)).contains("is not a state of"))
     #expect(refusal(try bucket.restore(revision: 42)).contains("needs --to"))
@@ -143,6 +150,7 @@ private func refusal(_ restore: @autoclosure () throws -> SimulatedBucket.Restor
 
     #expect(restored.revision == 42)
     #expect(restored.goal.warnings.joined().contains(corrupt.name))
+    #expect(try bucket.restore(to: moment(42), revision: 42).goal.warnings.isEmpty)
   }
 
   @Test func `the date of a segment that ends at a step back is ambiguous`() throws {
@@ -199,6 +207,9 @@ private func refusal(_ restore: @autoclosure () throws -> SimulatedBucket.Restor
       #expect(text.contains("--timeline 9000 ") && text.contains("--timeline 50000 "))
     }
     #expect(try forked.restore(timeline: 9000).revision == 80)
+    #expect(try forked.restore(to: moment(60), revision: 30).goal.timeline == 50_000)
+    #expect(refusal(try succeeded.restore(to: moment(5))).hasSuffix("restored is \(moment(10))."))
+    #expect(refusal(try succeeded.restore(to: moment(45))).contains("ends before"))
   }
 
   @Test(arguments: [nil, moment(55)])
@@ -264,5 +275,13 @@ private func refusal(_ restore: @autoclosure () throws -> SimulatedBucket.Restor
     while let delay = retries.delay(after: fault, at: now) { now += delay }
 
     #expect(seconds.contains(now / .seconds(1)))
+  }
+
+  @Test func `an outage is given up after ten minutes`() {
+    var retries = ReadRetries()
+
+    let repeats = [5, 604, 605].map { retries.delay(after: .outage, at: .seconds($0)) != nil }
+
+    #expect(repeats == [true, true, false])
   }
 }

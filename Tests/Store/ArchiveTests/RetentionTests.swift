@@ -49,7 +49,7 @@ import Testing
     var other = archive
     other.timeline = 7
     bucket = other.bucket(try other.chain(11, 20), addedTo: bucket)
-    bucket.branches = [BranchRecord(timeline: 0, earlier: 7, revision: 20)]
+    bucket.branches = ["0-7-20.branch", "0-3-5.branch", "7-3-5.branch"].compactMap(BranchRecord.init(name:))
     let provenance = SegmentProvenance(previous: HistoryPoint(revision: 10), term: 1, keepSeconds: 50)
 
     #expect([34, 35].map { plan(keep: 15, now: $0).endedTimelines } == [[], [7]])
@@ -57,7 +57,7 @@ import Testing
     #expect(plan(keep: 15, now: 70).expired(timeline: 7, provenance: nil) == [])
     #expect(
       plan(keep: 15, now: 70).expired(timeline: 7, provenance: provenance)
-        == ["7-10000-10-10.backup", "7-20000-11-20.changes", "0-7-20.branch"])
+        == ["7-10000-10-10.backup", "7-20000-11-20.changes", "0-7-20.branch", "7-3-5.branch"])
     bucket.branches[0].revision = 19
     #expect(plan(keep: 15, now: 9999).endedTimelines == [])
   }
@@ -111,5 +111,52 @@ import Testing
   ])
   func `other objects are not the archive's`(name: String) {
     #expect(ArchiveEntry(name: name, size: 1) == nil && BranchRecord(name: name) == nil)
+  }
+
+  @Test func `a report has the ages of the own backups and of the other timelines' ends`() {
+    var ages = ArchiveAges(parsing: "0:5:9 0:10:8 0:10:7 1:10:6 2:20:5 3:10:4", at: .zero)
+    let catalog = ArchiveCatalog([
+      .backup(10), .backup(20), .changes(11, 30), .backup(10, of: 1), .changes(11, 30, of: 1),
+      .backup(20, of: 2),
+    ])
+
+    ages.observe(catalog, own: 0, at: .zero)
+    #expect(ages.encoded(at: .zero) == "0:10:8 0:20:0 1:30:0 2:20:5")
+
+    ages.observe(ArchiveCatalog([]), own: 0, at: .zero)
+    #expect(ages.encoded(at: .zero) == "0:10:8 0:20:0")
+  }
+
+  @Test func `malformed ages are skipped`() {
+    let valid = "4:1:\(1 << 50 - 1)"
+
+    let ages = ArchiveAges(parsing: "x 0:1 1:1:1:1 2:1:-1 3:1:\(1 << 50) \(valid)", at: .zero)
+
+    #expect(ages.encoded(at: .zero).split(separator: ":").dropLast() == ["4", "1"])
+  }
+
+  @Test(arguments: [2, 17, 32] as [Int64])
+  func `a full report drops the age whose neighbors are closest`(dense: Int64) {
+    var (ages, now) = (ArchiveAges(parsing: "", at: .zero), Duration.zero)
+
+    for revision: Int64 in 1...33 {
+      now += .seconds([dense: 2, dense + 1: 1][revision] ?? 10)
+      ages.record(revision, of: 0, at: now)
+    }
+
+    #expect(ages.age(of: .backup(dense), at: now) == ages.age(of: .backup(dense + 1), at: now))
+  }
+
+  @Test(
+    arguments: [(0.5, 1, [0.5, 3, 11]), (10, 500, [1, 30, 500]), (10, 1e10, [1, 30, 4_294_967_295])]
+      as [(Double, Double, [Double])])
+  func `marks, reports and the period that others must keep follow from the flags`(
+    flush: Double, keep: Double, expected: [Double]
+  ) {
+    let policy = ArchivePolicy(flush: .seconds(flush), every: .zero, keep: .seconds(keep))
+
+    let intervals: [Duration] = [policy.pace, policy.reportInterval, .seconds(policy.keepSeconds)]
+
+    #expect(intervals == expected.map(Duration.seconds))
   }
 }

@@ -1,8 +1,28 @@
 import BackupFile
+import Bytes
 
 @testable import Archive
 
 func moment(_ seconds: Int64) -> Moment { Moment(milliseconds: seconds * 1000) }
+
+extension ArchiveEntry {
+  static func backup(_ revision: Int64, at seconds: Int64 = 0, of timeline: Int64 = 0) -> Self {
+    Self(kind: .backup, timeline: timeline, time: moment(seconds), first: revision, last: revision)
+  }
+
+  static func changes(_ first: Int64, _ last: Int64, at seconds: Int64 = 0, of timeline: Int64 = 0) -> Self {
+    Self(kind: .changes, timeline: timeline, time: moment(seconds), first: first, last: last)
+  }
+}
+
+extension ChangeSegment {
+  /// As after a compaction, it has no digests.
+  mutating func unlink() {
+    if let revision = provenance?.previous.revision {
+      provenance?.previous = HistoryPoint(revision: revision)
+    }
+  }
+}
 
 /// Builds objects of one history. Unless `clock` says otherwise, revision N is written and marked in second N.
 struct ScriptedArchive {
@@ -33,6 +53,19 @@ struct ScriptedArchive {
       segment,
       as: ArchiveEntry(
         kind: .changes, timeline: timeline, time: moment(clock(last)), first: first, last: last))
+  }
+
+  /// A watch's response. An unknown field pads it to `size`, which is some MiB.
+  func response(_ first: Int64, _ last: Int64, size: Int? = nil) -> [UInt8] {
+    var writer = ByteWriter()
+    writer.raw(store.responses(from: first, through: last)[0])
+    guard let size else { return writer.bytes }
+    writer.raw([15 << 3 | 2])
+    writer.varint(UInt64(size - writer.bytes.count - 4))
+    // In a debug build, doubling is much faster than `init(repeating:count:)`.
+    var bytes = writer.bytes
+    while bytes.count < size { bytes += bytes.prefix(size - bytes.count) }
+    return bytes
   }
 
   /// Segments of ten revisions each.
