@@ -12,7 +12,7 @@ import Testing
   @Test mutating func `lasts from a late ping until pongs have confirmed the data`() {
     backlog.sent(bytes: 1 << 20)
     backlog.sentPing(at: time(0))
-    var delays = [backlog.isDelaying(at: time(1)), backlog.isDelaying(at: time(100))]
+    var delays = [backlog.isDelaying(at: time(19)), backlog.isDelaying(at: time(20))]
     backlog.sent(bytes: 1 << 20)
     backlog.sentPing(at: time(300))
 
@@ -38,12 +38,13 @@ import Testing
   }
 
   @Test mutating func `explains a short silence, but not a retransmission timeout`() {
+    backlog.sent(bytes: (32 << 10) - 1)
     #expect(!backlog.explains(silence: .milliseconds(80)))
 
-    backlog.sent(bytes: 1 << 20)
+    backlog.sent(bytes: 1)
 
-    #expect(backlog.explains(silence: .milliseconds(80)))
-    #expect(!backlog.explains(silence: .milliseconds(200)))
+    #expect(backlog.explains(silence: .milliseconds(149)))
+    #expect(!backlog.explains(silence: .milliseconds(150)))
   }
 
   @Test mutating func `does not drain to a peer that only campaigns`() {
@@ -59,5 +60,30 @@ import Testing
   @Test func `is bypassed after an offer whose bytes are those of release 0.4.0`() {
     #expect(
       Array(PeerFrame.report(PeerSet.controlLaneOffer).encoded.dropFirst(PeerFrame.headerLength)) == [15, 4])
+  }
+
+  @Test mutating func `drains since the last pong, and is not delayed by a ping that has its pong`() {
+    backlog.sentPing(at: time(0))
+    backlog.receivedPong(toPingAt: time(0), at: time(100))
+    #expect(!backlog.isDraining(since: time(99)))
+
+    backlog.sent(bytes: 1 << 20)
+
+    #expect([99, 100].map { backlog.isDraining(since: time($0)) } == [true, false])
+    #expect(!backlog.isDelaying(at: time(200)))
+  }
+
+  @Test mutating func `remembers only the oldest pings and the newest for a silent peer`() {
+    for ping in UInt64(1)...200 {
+      if ping == 150 { backlog.sent(bytes: 1 << 20) }
+      backlog.sentPing(at: time(ping))
+    }
+
+    let hasData = [time(199), time(200)].map {
+      backlog.receivedPong(toPingAt: $0, at: time(300))
+      return backlog.hasData
+    }
+
+    #expect(hasData == [true, false])
   }
 }

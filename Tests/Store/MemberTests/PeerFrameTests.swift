@@ -143,6 +143,8 @@ struct PeerFrameTests {
     #expect(throws: PeerFrameError.unknownType(99)) { try decode([99]) }
     #expect(throws: PeerFrameError.malformed(.invalid("not a Tern peer handshake"))) { try decode(foreign) }
     #expect(throws: PeerFrameError.self) { try decode([11, 0]) }
+    let longHello = Array(Self.examples[0].encoded.dropFirst(PeerFrame.headerLength)) + [0]
+    #expect(throws: PeerFrameError.self) { try decode(longHello) }
   }
 
   @Test(arguments: [0, 3, 99])
@@ -165,7 +167,17 @@ struct PeerFrameTests {
     for bytes in [valid, valid.dropLast() + [12], valid] { receiver.received(ByteBuffer(bytes: bytes)) }
     for _ in 0..<2 { receiver.closed() }
     receiver.receivedAll()
+    #expect(receiver.onFrame == nil)
 
     #expect(events == ["snapshotDone", "closed: true"])
+  }
+
+  @Test(arguments: [(FeatureLevel.v1.rawValue, FeatureLevel.v1), (255, .latest)])
+  func `announce no level above the latest of this release`(sent: UInt8, level: FeatureLevel) throws {
+    var expected = Self.announcement
+    var body = Array(PeerFrame.announce(expected).encoded.dropFirst(PeerFrame.headerLength))
+    (body[1], expected.level) = (sent, level)
+
+    #expect(try decode(body) == .announce(expected))
   }
 }

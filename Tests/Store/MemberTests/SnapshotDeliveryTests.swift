@@ -52,6 +52,18 @@ struct SnapshotDeliveryTests {
     return heard
   }
 
+  private func delivery(acknowledged offsets: [UInt64]) throws -> SnapshotDelivery {
+    var delivery = delivery()
+    _ = try said(&delivery) + hear(welcome, by: &delivery)
+    for offset in offsets { _ = try hear(.snapshotResume(offset: offset), by: &delivery) }
+    return delivery
+  }
+
+  private func reconnect(_ delivery: inout SnapshotDelivery) throws {
+    _ = delivery.interrupted(now: .uptimeNanoseconds(1))
+    _ = try said(&delivery) + hear(welcome, by: &delivery)
+  }
+
   @Test("is a handshake, an offer, chunks within the window, and that it is done")
   func whole() throws {
     var delivery = delivery()
@@ -146,5 +158,45 @@ struct SnapshotDeliveryTests {
     _ = try said(&delivery)
     _ = try hear(welcome, .snapshotResume(offset: 0), by: &delivery)
     #expect(throws: SnapshotDelivery.Broken.self) { try hear(.snapshotResume(offset: 30), by: &delivery) }
+    var waiting = try self.delivery(acknowledged: [0, 20, 30])
+    #expect(throws: SnapshotDelivery.Broken.self) { try hear(.snapshotResume(offset: 41), by: &waiting) }
+  }
+
+  @Test(
+    arguments: [
+      ([0], "0 10|10 20|20 30|-|-"), ([0, 10], "-|10 20|20 30|30 done|-"),
+      ([0, 20, 30], "-|-|-|30 done|done"), ([0, 20, 40], "-|-|-|30 done|done"),
+    ] as [([UInt64], String)])
+  func `resumes at any chunk that is unacknowledged or the last`(offsets: [UInt64], expected: String) throws {
+    let responses = try [0, 10, 20, 30, 40].map { (offset: UInt64) in
+      var delivery = try delivery(acknowledged: offsets)
+      // One connection breaks before it has sent a chunk.
+      try reconnect(&delivery)
+      try delivery.received(.snapshotResume(offset: offsets.last ?? 0), now: .uptimeNanoseconds(1))
+      try reconnect(&delivery)
+      return (try? hear(.snapshotResume(offset: offset), by: &delivery))?.joined(separator: " ") ?? "-"
+    }
+
+    #expect(responses.joined(separator: "|") == expected)
+  }
+
+  @Test(arguments: [UInt64(0), 10, 20])
+  func `gets more time only for a higher acknowledgement`(offset: UInt64) throws {
+    var delivery = try delivery(acknowledged: [0, 10])
+
+    try delivery.received(.snapshotResume(offset: offset), now: .uptimeNanoseconds(50_000_000_000))
+
+    let retries = delivery.interrupted(now: .uptimeNanoseconds(100_000_000_000))
+    #expect(retries == (offset > 10))
+  }
+
+  @Test func `gets new attempts when the last chunk is acknowledged`() throws {
+    var delivery = try delivery(acknowledged: [0, 20, 30])
+    try reconnect(&delivery)
+
+    _ = try hear(.snapshotResume(offset: 30), .snapshotResume(offset: 40), by: &delivery)
+
+    let retries = (0..<20).map { _ in delivery.interrupted(now: .uptimeNanoseconds(2)) }
+    #expect(retries.firstIndex(of: false) == 19)
   }
 }

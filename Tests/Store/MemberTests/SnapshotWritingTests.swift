@@ -90,4 +90,17 @@ struct SnapshotWritingTests {
         ])
     }
   }
+
+  @Test func `of an earlier process is removed, but the downgrade marker stays`() throws {
+    try withTemporaryFolder { folder in
+      try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
+      for name in ["1-1.snapshot", DowngradeMarker.name] {
+        try Data().write(to: URL(filePath: "\(folder)/\(name)"))
+      }
+
+      _ = SnapshotWriting(folder: folder) { _ in .origin }
+
+      #expect(try FileManager.default.contentsOfDirectory(atPath: folder) == [DowngradeMarker.name])
+    }
+  }
 }

@@ -62,11 +62,14 @@ import Testing
 
   @Test func `a thread has its name, and a stack for signals`() {
     let seen = Mutex<(name: String?, stack: Int)>((nil, 0))
+    let leaked = Mutex<[String]>([])
     let thread = PosixThread(name: "named")
 
     thread.start {
       var stack = stack_t()
       sigaltstack(nil, &stack)
+      let task = try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/thread-self")
+      leaked.withLock { $0 = openFiles(in: "/proc/\(task ?? "")") }
       seen.withLock {
         $0 = (try? String(contentsOfFile: "/proc/thread-self/comm", encoding: .utf8), stack.ss_size)
       }
@@ -74,5 +77,42 @@ import Testing
     thread.join()
 
     #expect(seen.withLock { $0 == ("named\n", 64 << 10) })
+    #expect(leaked.withLock { $0 } == [])
+  }
+
+  @Test func `a second join does not wait for a later thread that has the same handle`() {
+    let (first, second) = (PosixThread(name: "first"), PosixThread(name: "second"))
+    let proceed = DispatchSemaphore(value: 0)
+    let wasSignaled = Mutex(false)
+    first.start {}
+    first.join()
+    second.start { wasSignaled.withLock { $0 = proceed.wait(timeout: .now() + 60) == .success } }
+
+    first.join()
+    proceed.signal()
+    second.join()
+
+    #expect(wasSignaled.withLock { $0 })
+  }
+
+  @Test func `a lock admits one thread at a time`() {
+    let lock = ConditionLock()
+    let count = Mutex(0)
+    let threads = (0..<4).map { _ in PosixThread(name: "test") }
+
+    for thread in threads {
+      thread.start {
+        for _ in 0..<10 {
+          lock.withLock {
+            let seen = count.withLock { $0 }
+            sched_yield()
+            count.withLock { $0 = seen + 1 }
+          }
+        }
+      }
+    }
+    for thread in threads { thread.join() }
+
+    #expect(count.withLock { $0 } == 40)
   }
 }

@@ -102,4 +102,69 @@ import Testing
       await platform.shutDown()
     }
   }
+
+  @Test func `a dialer hears the response, the end of the read, and the close, which frees the connection`()
+    async throws
+  {
+    struct Reference: @unchecked Sendable { weak var connection: (any PeerConnection)? }
+    let accepted = Mutex(Reference())
+    let respond: PeerServer.Responder = { frame, connection in
+      let reference = Reference(connection: connection)
+      accepted.withLock { $0 = reference }
+      PeerServer.echo(frame, connection)
+    }
+    try await PeerServer.with(respond: respond) { server in
+      let events = try await server.ping()
+
+      #expect(events == ["ping(1)"])
+      try await eventually { accepted.withLock { $0.connection == nil } }
+    }
+  }
+
+  @Test func `a dial without the certificate that it needs is logged, and leaves no socket`() async throws {
+    try await PeerServer.with { server in
+      let events = try await server.ping(usingTLS: true)
+
+      #expect(events == ["the peer URL is https, but this member has no peer certificate"])
+      try await eventually { sockets(withStallTimeout: 66) == 0 }
+    }
+  }
+
+  @Test func `a peer's connection is not closed to make room for another`() async throws {
+    try await PeerServer.with { server in
+      func connect() throws -> PeerSocket {
+        let socket = try PeerSocket(host: "127.0.0.1", port: server.address.port, timeoutSeconds: 30)
+        try socket.send(.ping(1))
+        _ = try socket.receive()
+        return socket
+      }
+      let peers = try (0..<DescriptorBudget.current.peerConnections).map { _ in try connect() }
+      defer { withExtendedLifetime(peers) {} }
+
+      #expect(throws: PeerSocket.Failure.self) { try connect() }
+    }
+  }
+
+  @Test func `a snapshot connection has a timeout for sending, and one that is refused leaves no socket`()
+    throws
+  {
+    func count() -> Int {
+      (Int32(0)..<4096).count { descriptor in
+        var (value, size) = (timeval(), socklen_t(MemoryLayout<timeval>.size))
+        return getsockopt(descriptor, SOL_SOCKET, SO_SNDTIMEO, &value, &size) == 0 && value.tv_sec == 77
+      }
+    }
+    let (server, port) = (socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0), try InProcessCluster.freePort())
+    defer { close(server) }
+    let address = try SocketAddress(ipAddress: "127.0.0.1", port: port)
+    try #require(address.withSockAddr { bind(server, $0, socklen_t($1)) } == 0)
+
+    #expect(throws: PeerSocket.Failure.self) {
+      try PeerSocket(host: "127.0.0.1", port: port, timeoutSeconds: 77)
+    }
+    listen(server, 1)
+    let connection = try PeerSocket(host: "127.0.0.1", port: port, timeoutSeconds: 77)
+
+    withExtendedLifetime(connection) { #expect(count() == 1) }
+  }
 }

@@ -17,13 +17,16 @@ import Testing
     let cluster: MemberFixture
     /// The index of each snapshot that was handed on.
     let received = Recorder<LogIndex>()
+    /// What happens while the next snapshot is verified.
+    let duringCheck = Recorder<() -> Void>()
 
     init(_ cluster: MemberFixture) throws {
       self.cluster = cluster
       try cluster.join()
       cluster.member.loop.snapshots.receiver = SnapshotReceiver(
         folder: cluster.folder + "/snapshots", platform: cluster.platform, logger: cluster.log.logger,
-        inspect: { path in
+        inspect: { [duringCheck] path in
+          for action in duringCheck.take() { action() }
           guard let bytes = FileManager.default.contents(atPath: path), bytes.starts(with: [1, 2]) else {
             throw Corruption()
           }
@@ -170,6 +173,37 @@ import Testing
       _ = transfers.offer()
 
       #expect(cluster.fatal.take().count == 1)
+    }
+  }
+
+  @Test(arguments: [false, true])
+  func `a sender hears every five seconds of a long verification, until the stop`(stops: Bool) throws {
+    try MemberFixture.with { cluster in
+      let transfers = try Transfers(cluster)
+      var connection: ScriptedConnection?
+      transfers.duringCheck.add {
+        cluster.run()
+        connection = transfers.offer()
+        cluster.run(5000)
+        if stops { cluster.member.loop.snapshots.receiver?.stop() }
+        cluster.run(5000)
+      }
+
+      _ = transfers.offer(then: Self.whole)
+      cluster.run(15_000)
+
+      #expect(connection?.frames == (stops ? resumes(2, 2) : resumes(2, 2, 2) + [.snapshotAccepted]))
+      #expect(
+        transfers.received.values.isEmpty == stops && cluster.platform.stopped.contains("snapshot") == stops)
+    }
+  }
+
+  @Test func `another snapshot of the same sender begins at its start`() throws {
+    try MemberFixture.with { cluster in
+      let transfers = try Transfers(cluster)
+      _ = transfers.offer(then: [Self.first])
+
+      #expect(transfers.offer(2, then: Self.whole).frames == resumes(0, 1, 2, 2) + [.snapshotAccepted])
     }
   }
 }

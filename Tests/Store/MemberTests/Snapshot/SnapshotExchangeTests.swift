@@ -1,0 +1,92 @@
+import Foundation
+import Keyspace
+import Logging
+import NIOCore
+import Raft
+import StoreConfiguration
+import Synchronization
+import TestSupport
+import Testing
+
+@testable import Member
+
+@Suite struct SnapshotExchangeTests {
+  /// What goes wrong before or on the first connection.
+  enum Fault {
+    case nothing, closed, refused, garbled, unknownOffset, stopped, stoppedBefore, noThreads, noCertificate
+  }
+
+  private final class Follower: Sendable {
+    let fault: Fault
+    let hellos = Atomic(0)
+    let sender = Mutex<(any SnapshotSender)?>(nil)
+
+    init(_ fault: Fault) { self.fault = fault }
+
+    func respond(to frame: PeerFrame, over connection: any PeerConnection) {
+      func send(_ frame: PeerFrame) { connection.write(ByteBuffer(bytes: frame.encoded), taken: nil) }
+      if case .hello = frame { hellos.add(1, ordering: .relaxed) }
+      switch (frame, hellos.load(ordering: .relaxed) == 1 ? fault : .nothing) {
+      case (.hello, .closed): connection.close()
+      case (.hello, .refused): send(.welcome(.refused(reason: "no")))
+      case (.hello, .garbled): connection.write(ByteBuffer(repeating: 0, count: 9), taken: nil)
+      case (.hello, _): send(.welcome(.accepted(MemberID(2), .joining, incarnation: 1)))
+      case (.snapshotOffer, let fault):
+        if fault == .stopped { sender.withLock { $0?.stop() } }
+        send(.snapshotResume(offset: fault == .unknownOffset ? 1 : 0))
+      case (.snapshotDone, _): send(.snapshotAccepted)
+      default: break
+      }
+    }
+  }
+
+  /// Sends a snapshot of an empty keyspace, and returns the outcome and the number of connections.
+  private func transfer(with fault: Fault) async throws -> String {
+    let folder = NSTemporaryDirectory() + "tern-test-\(UUID())"
+    defer { try? FileManager.default.removeItem(atPath: folder) }
+    let source = SnapshotSource(
+      keyspace: Keyspace(store: try VersionStore.open(directory: folder, options: StoreOptions())),
+      chunkBytes: 4096, logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
+    let hello = Hello(
+      clusterID: 1, from: MemberID(1), to: MemberID(2), membershipState: .joining, incarnation: 1, process: 1,
+      purpose: .snapshot)
+    let (follower, platform) = (Follower(fault), ProcessPlatform())
+    let sender = platform.makeSnapshotSender(source)
+    follower.sender.withLock { $0 = sender }
+    if fault == .stoppedBefore { sender.stop() }
+    if fault == .noThreads { await platform.shutDown() }
+    let outcomes = Mutex("")
+    try await PeerServer.with(respond: follower.respond) { server in
+      let order = SnapshotOrder(
+        target: server.address, usesTLS: fault == .noCertificate, hello: hello, term: 1, name: 1
+      ) { .none }
+      sender.send(order) { isSent in outcomes.withLock { $0 += isSent ? "sent" : "failed" } }
+      try await eventually { outcomes.withLock { !$0.isEmpty } }
+    }
+    if fault != .noThreads { await platform.shutDown() }
+    return "\(outcomes.withLock { $0 }) \(follower.hellos.load(ordering: .relaxed))"
+  }
+
+  @Test(arguments: [
+    (Fault.nothing, "sent 1"), (.garbled, "failed 1"), (.unknownOffset, "failed 1"), (.stopped, "failed 1"),
+  ])
+  func `a transfer ends with its connection if another would not help`(fault: Fault, outcome: String)
+    async throws
+  {
+    #expect(try await transfer(with: fault) == outcome)
+  }
+
+  @Test(arguments: [Fault.stoppedBefore, .noThreads, .noCertificate])
+  func `nothing is sent after a stop, or in plain to an https URL`(fault: Fault) async throws {
+    #expect(try await transfer(with: fault) == "failed 0")
+  }
+
+  @Test(arguments: [Fault.closed, .refused])
+  func `an interrupted transfer goes on after a pause`(fault: Fault) async throws {
+    let start = ContinuousClock.now
+
+    #expect(try await transfer(with: fault) == "sent 2")
+
+    #expect(start.duration(to: .now) >= .milliseconds(200))
+  }
+}
