@@ -702,7 +702,7 @@ let moduleTable = """
   Tests/Store/MemberHealthTests: Bytes MemberHealth
   Tests/Store/MemberTableTests: Bytes MemberTable
   Tests/Store/MemberTests: Bytes Host Keyspace Logging Member MemberHealth MemberTable Metrics NIOCore
-    NIOEmbedded NIOPosix Raft Sockets StoreAuthorization StoreConfiguration TestSupport WriteAheadLog
+    NIOEmbedded NIOPosix Raft Sockets StoreAuthorization StoreConfiguration TLS TestSupport WriteAheadLog
   Tests/Store/ObjectStorageTests: Host ObjectStorage PKI
   Tests/Store/RaftTests: Bytes Raft RaftSearch TestSupport
   Tests/Store/ReconfigurationTests: MemberTable Raft Reconfiguration StoreConfiguration
