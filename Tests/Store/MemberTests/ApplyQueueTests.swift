@@ -52,4 +52,14 @@ import Testing
 
     #expect(queue.stall(at: start + .seconds(9)) == .seconds(1))
   }
+
+  @Test func `a snapshot is work until it is applied`() {
+    var queue = ApplyQueue(applied: 10, limit: 4000, now: start)
+
+    queue.submitSnapshot(at: 50, now: start + .seconds(5))
+    #expect(queue.stall(at: start + .seconds(8)) == .seconds(3))
+    queue.recordApplied(through: 50, at: start + .seconds(8))
+
+    #expect(queue.isIdle)
+  }
 }

@@ -14,4 +14,15 @@ import Testing
       #expect(throws: FileError.self) { try ChecksummedFile.replace(folder + "/file", with: [1]) }
     }
   }
+
+  @Test(arguments: [[], [UInt8(1)]])
+  func `a file reads back as it was written`(body: [UInt8]) throws {
+    try withTemporaryFolder { folder in
+      try DurableFile.createDirectory(folder)
+
+      try ChecksummedFile.replace(folder + "/file", with: body)
+
+      #expect(try ChecksummedFile.read(folder + "/file") == body)
+    }
+  }
 }

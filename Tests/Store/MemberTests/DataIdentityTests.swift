@@ -1,3 +1,4 @@
+import Bytes
 import Foundation
 import Host
 import Raft
@@ -18,6 +19,7 @@ struct DataIdentityTests {
     try withTemporaryFolder { folder in
       var first = try open(folder, incarnation: 100)
       try first.admit(initialVoters: [MemberID(1), MemberID(2)])
+      try first.admit(initialVoters: [MemberID(3)])
       #expect(try first.meet(MemberID(2), incarnation: 7) == .known)
 
       let second = try open(folder, incarnation: 200)
@@ -53,6 +55,7 @@ struct DataIdentityTests {
       try FileManager.default.createDirectory(atPath: obstacle, withIntermediateDirectories: true)
       #expect(throws: FileError.self) { try identity.forget(MemberID(2), incarnation: 8) }
       #expect(identity.knownPeers == [MemberID(2): 8])
+      #expect(try identity.meet(MemberID(2), incarnation: 8, overrules: true) == .known)
     }
   }
 
@@ -134,5 +137,65 @@ struct DataIdentityTests {
         #expect(needed <= members - 1)
       }
     }
+  }
+
+  @Test(arguments: [false, true])
+  func `is read under another slot or cluster only if it is trusted`(hasOwnID: Bool) throws {
+    try withTemporaryFolder { folder in
+      var written = try open(folder, member: 0xABCD_EF00_0000_0001, incarnation: 1)
+      if hasOwnID { try written.takeOwnID() }
+
+      for (cluster, slot) in [(UInt64.max, written.slot), (9, MemberSlot(initialID: MemberID(2)))] {
+        let read = try DataIdentity.read(directory: folder, clusterID: cluster, slot: slot, isTrusted: true)
+
+        #expect(read?.memberID == written.memberID && read?.hasInitialID == !hasOwnID)
+        if slot == written.slot { #expect(read?.slot == slot) }
+        #expect(throws: ForeignData.self) {
+          try DataIdentity.read(directory: folder, clusterID: cluster, slot: slot)
+        }
+      }
+    }
+  }
+
+  @Test(arguments: [false, true])
+  func `is no founder in the slot of an added member, and is known by its name`(claims: Bool) throws {
+    try withTemporaryFolder { folder in
+      var identity = try open(folder, incarnation: 1)
+      let (old, new) = (identity.slot, MemberSlot(initialID: MemberID(0xABCD_EF00_0000_0001)))
+      _ = try identity.meet(MemberID(2), incarnation: 7)
+
+      try identity.move(to: new, cluster: 9, claims: claims, addedName: "d")
+      try identity.admit(initialVoters: [MemberID(2)])
+
+      let read = try #require(try DataIdentity.read(directory: folder, clusterID: 9, slot: old, name: "d"))
+      #expect(
+        read.slot == new && read.hasInitialID == claims && read.knownPeers.isEmpty
+          && read.initialVoters == nil)
+      #expect(throws: ForeignData.self) {
+        try DataIdentity.read(directory: folder, clusterID: 9, slot: old, name: "e")
+      }
+    }
+  }
+
+  @Test func `is refused with an unknown format or further bytes`() throws {
+    try withTemporaryFolder { folder in
+      _ = try open(folder, incarnation: 1)
+      let body = try #require(try ChecksummedFile.read(folder + "/identity"))
+
+      try ChecksummedFile.replace(folder + "/identity", with: [4] + body.dropFirst())
+      #expect(throws: UnknownIdentity.self) { try open(folder, incarnation: 1) }
+      try ChecksummedFile.replace(folder + "/identity", with: body + [0])
+      #expect(throws: ByteReaderError.self) { try open(folder, incarnation: 1) }
+    }
+  }
+
+  @Test func `never derives the ID that it replaces`() {
+    // Zero is mixed to zero, which gives the lower bits of this ID.
+    let id: UInt64 = 0xABCD_EF00_0000_0000
+
+    #expect(MemberSlot(initialID: MemberID(id)).id(ofDirectory: 0) != MemberID(id))
+    #expect(ClusterID.replacing(id, entropy: id) != id)
+    // Members that different releases have restored must agree on it.
+    #expect(ClusterID.replacing(id + 5, entropy: id + 5) == id)
   }
 }

@@ -1,3 +1,4 @@
+import Keyspace
 import MemberTable
 import Raft
 import StoreConfiguration
@@ -45,5 +46,25 @@ import Testing
     }
 
     #expect(table.members.map(\.peerURLs) == [["http://b:2380"], ["http://a:2380"]])
+  }
+
+  @Test func `a member publishes a new name, and keeps peer URLs that no other member needs`() throws {
+    var (table, housekeeping) = (try table("a", "b"), Housekeeping())
+    try table.apply(.publish(id: ids[0], name: "old", clientURLs: ["http://a:2379"], peerURLs: nil))
+    let own = MemberConfiguration(
+      name: "new", listenClientURLs: [MemberURL(Address(host: "a", port: 2379))],
+      listenPeerURLs: [MemberURL(Address(host: "b", port: 2380))])
+
+    let change = housekeeping.publication(of: own, as: MemberID(ids[0]), in: table, includesPeerURLs: true)
+
+    #expect(change == .publish(id: ids[0], name: "new", clientURLs: ["http://a:2379"], peerURLs: nil))
+  }
+
+  @Test(arguments: [FeatureLevel.v1, .latest])
+  func `the latest level is not raised`(level: FeatureLevel) {
+    var system = SystemState()
+    system.level = level
+
+    #expect(Housekeeping.mayRaiseLevel(system, announcements: []) == (level == .v1))
   }
 }

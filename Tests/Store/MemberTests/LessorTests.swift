@@ -114,4 +114,13 @@ import Testing
     lessor.loaded([], term: 3, at: second(0), electionTimeout: 0)
     #expect(lessor.timeToLive(of: 7, at: second(0)) == .notFound)
   }
+
+  @Test mutating func `a lease does not expire a nanosecond early`() {
+    lead(term: 2)
+
+    _ = lessor.renew(7, at: second(1).advanced(by: 1))
+    let work = [0, 1_000_000].map { lessor.dueWork(at: second(306).advanced(by: $0), appliedIndex: 1) }
+
+    #expect(work.map(\.expired) == [[], [7]])
+  }
 }

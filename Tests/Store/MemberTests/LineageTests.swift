@@ -55,7 +55,8 @@ struct LineageTests {
     ofFive.founders += [MemberID(4 << 40), MemberID(5 << 40)]
     let refused: [[Lineage?]] = [[], [nil], [old], [new, old], [ofFive]]
 
-    #expect(new.isNewMajority(with: [new]))
+    #expect(new.isNewMajority(with: [new]) && !old.isNewMajority(with: [new]))
+    #expect(try lineage(listed: [1], hasEntries: false).hasHistory && !new.contradicts(initialVoters: []))
     for peers in refused { #expect(!new.isNewMajority(with: peers)) }
     #expect(ofFive.isNewMajority(with: [ofFive, ofFive]) && !ofFive.isNewMajority(with: [ofFive]))
     #expect(
@@ -71,5 +72,18 @@ struct LineageTests {
     }
     #expect((try? HashReport(decoding: sent.report)) == nil)
     #expect((try? Lineage(report: HashReport().encoded)) == nil)
+    #expect((try? Lineage(report: [3] + sent.report.dropFirst())) == nil)
+  }
+
+  @Test func `the claim of an added member changes no lineage`() throws {
+    var table = MemberTable()
+    try table.apply(
+      .bootstrap([MemberRecord(id: ids[0].rawValue, peerURLs: ["http://a:1"], isInitial: true)]))
+
+    try table.apply(.add(id: 1, peerURLs: ["http://d:1"], isLearner: false))
+    try table.apply(.claim(id: 1, incarnation: 7))
+
+    let claimed = Lineage(founders: ids, hasEntries: true, table: table, met: [:], isRestored: false)
+    #expect(try claimed == lineage(listed: [nil]))
   }
 }

@@ -23,6 +23,9 @@ import Testing
       Period(checkpoint: 10, maintenance: 1, resident: 50),
       Period(checkpoint: 10, maintenance: 1, resident: 50),
     ],
+    "a burst without a checkpoint": [
+      Period(delta: 1, resident: 60), Period(delta: 1, resident: 60, step: .release(checkpoints: true)),
+    ],
     "reads alone": [Period(resident: 500), Period(resident: 900)],
     "a check": [
       Period(maintenance: 5, resident: 57),

@@ -101,9 +101,11 @@ struct QuarantineTests {
     }
   }
 
-  @Test func `is moved although an earlier one was replaced by a link`() throws {
+  @Test func `is moved despite interrupted attempts, and links among what stays`() throws {
     try withDirectory { directory in
       symlink("/elsewhere", directory + "/damaged-20250131T120000Z")
+      symlink("/elsewhere", directory + "/members")
+      for suffix in ["", "-2"] { mkdir(directory + "/damaged-20260131T120000Z" + suffix, 0o700) }
 
       #expect(throws: Never.self) {
         try Quarantine.checkMovable(directory, LostData("a test"), now: 1_769_860_800)
@@ -169,5 +171,23 @@ struct QuarantineTests {
     for error in others { #expect(!Quarantine.isCorruption(error)) }
     #expect(Quarantine.isCorruption(LogError.corrupted(segment: "x", offset: 1, detail: "y")))
     #expect(Quarantine.isCorruption(CorruptFile(path: "x")))
+  }
+
+  @Test func `is suspect if no marker can be written`() throws {
+    try withTemporaryFolder { directory in
+      try DurableFile.createDirectory(directory + "/damage")
+
+      Quarantine.note("a page", in: directory, Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
+
+      #expect(try Suspicion.read(in: directory) == "a page")
+    }
+  }
+
+  @Test func `may be missing, but a move that fails is an error`() throws {
+    try withDirectory { directory in
+      try Quarantine.checkMovable(directory + "/missing", LostData("a test"), now: 0)
+
+      #expect(throws: FileError.self) { try Quarantine.move(directory + "/log", to: directory + "/keyspace") }
+    }
   }
 }

@@ -1,4 +1,5 @@
 import Keyspace
+import Metrics
 import NIOCore
 import NIOEmbedded
 import Synchronization
@@ -41,7 +42,9 @@ struct WatchFeedsTests {
   }
 
   @Test func `a loop that is far behind gets only positions, until it has run`() {
-    let feeds = WatchFeeds(revision: 1, compactRevision: -1, limit: 20_000)
+    let metrics = MemberMetrics()
+    var pendingEvents: [Int64] = []
+    let feeds = WatchFeeds(revision: 1, compactRevision: -1, limit: 20_000, metrics: metrics)
     let seen = Mutex<[Int64: Int]>([:])
     _ = feeds.join(eventLoop: loops[0]) { batch in seen.withLock { $0[batch.revision] = batch.changes.count }
     }
@@ -56,10 +59,12 @@ struct WatchFeedsTests {
         [RevisionEvents(revision: revision, events: [event])], position: StorePosition(revision: revision),
         system: nil, into: &completions)
       completions.dispatch()
+      pendingEvents.append(metrics.pendingEvents.current)
       if revision >= 5 { loops[0].run() }
     }
 
     #expect(seen.withLock { $0 } == [2: 1, 3: 1, 4: 0, 5: 0, 6: 1])
+    #expect(pendingEvents == [1, 2, 2, 2, 1])
   }
 
   @Test("each completion runs once, on its own loop and in order")
@@ -69,7 +74,7 @@ struct WatchFeedsTests {
     completions.add(each: [0, 2, 1, 4, 3], on: { [loops] in loops[$0 % 2] }) { item in
       seen.withLock { $0.append(item) }
     }
-    completions.dispatch()
+    for _ in 0..<2 { completions.dispatch() }
     for loop in loops.reversed() { loop.run() }
 
     #expect(seen.withLock { $0 } == [1, 3, 0, 2, 4])

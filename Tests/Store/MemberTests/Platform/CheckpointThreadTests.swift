@@ -23,11 +23,13 @@ import Testing
 
     var checkpointIndex: LogIndex { keyspace.store.checkpointPosition.appliedIndex }
 
-    func start(interval: TimeAmount = .hours(1)) -> CheckpointThread {
+    func start(interval: TimeAmount = .hours(1), checkpointed: @escaping @Sendable () -> Void = {})
+      -> CheckpointThread
+    {
       var tuning = Tuning()
       tuning.checkpointInterval = interval
       let sinks = Checkpointing.Sinks(
-        checkpointed: { _, _ in }, failed: { Issue.record($0) }, waitsForSpace: { _ in },
+        checkpointed: { _, _ in checkpointed() }, failed: { Issue.record($0) }, waitsForSpace: { _ in },
         blocksApply: { isBlocked in self.blocks.withLock { $0.append(isBlocked) } })
       return CheckpointThread(
         Checkpointing(
@@ -59,6 +61,22 @@ import Testing
     thread.stop()
 
     #expect(subject.checkpointIndex == 2)
+  }
+
+  @Test func `a pause waits for the end of a round`() throws {
+    let (subject, inRound, inPause) = (
+      try Subject(), DispatchSemaphore(value: 0), DispatchSemaphore(value: 0)
+    )
+    let thread = subject.start {
+      inRound.signal()
+      #expect(inPause.wait(timeout: .now() + .milliseconds(50)) == .timedOut)
+    }
+    defer { thread.stop() }
+    try subject.write()
+    thread.want()
+    inRound.wait()
+
+    try thread.whilePaused { inPause.signal() }
   }
 
   @Test func `a change is checkpointed after the interval`() async throws {

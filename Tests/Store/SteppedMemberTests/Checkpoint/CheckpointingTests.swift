@@ -205,4 +205,39 @@ import Testing
           && cluster.log.count("checked=all") == 1)
     }
   }
+
+  @Test func `a start verifies the keyspace for less than 200 ms`() throws {
+    try MemberFixture.with { cluster in
+      cluster.adjust = { $0.tuning.steps.checkRecords = 1 }
+      try cluster.follow()
+      for key in ["x", "y", "z"] { cluster.b.append(.put(key)) }
+      try cluster.checkpoint()
+      let store = cluster.member.keyspace.store
+      let before = store.maintenanceCount
+
+      let isDone = try KeyspaceCheck.begin(store, on: InterceptingPlatform(base: cluster.platform, tick: 100))
+
+      #expect(!isDone && store.maintenanceCount == before + 1)
+    }
+  }
+
+  @Test func `only changes are frozen, and a checkpoint has the applied membership`() throws {
+    try MemberFixture.with { cluster in
+      try cluster.follow(atLevel: .v1)
+      try cluster.checkpoint()
+      let (store, membership) = (
+        cluster.member.keyspace.store, Membership(voters: [cluster.id, cluster.b.id])
+      )
+
+      let before = store.maintenanceCount
+      cluster.platform.checkpointer?.checkpointing.freeze()
+      cluster.b.append(.membership, membership.encoded)
+      cluster.platform.checkpointer?.checkpointing.freeze()
+      #expect(store.maintenanceCount == before + 1)
+      try cluster.checkpoint()
+
+      #expect(try Membership(stored: store.blob("membership")) == membership)
+      #expect(try Membership(stored: Membership.none.encoded) == nil)
+    }
+  }
 }

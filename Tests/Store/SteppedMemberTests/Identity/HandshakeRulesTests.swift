@@ -134,6 +134,7 @@ import Testing
       expect(call.since(1).from(successor.rawValue), "acceptSuccessor.")
       expect(call.since(1).from(successor.rawValue ^ 1), "other directory")
       expect(replaced, "other directory")
+      expect(replaced.from(successor.rawValue), "other directory")
       expect(replaced.since(5), "replaced")
       expect(replaced.since(6), "meet.")
     }

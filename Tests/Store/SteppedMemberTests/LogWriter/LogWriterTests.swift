@@ -7,21 +7,41 @@ import WriteAheadLog
 @testable import Member
 
 @Suite struct LogWriterTests {
+  private final class File: LogFile {
+    private let file: any LogFile
+    private let storage: Storage
+
+    init(_ file: any LogFile, in storage: Storage) { (self.file, self.storage) = (file, storage) }
+
+    var count: Int { get throws(LogError) { try file.count } }
+
+    func read(into bytes: UnsafeMutableRawBufferPointer, at offset: Int) throws(LogError) -> Int {
+      try file.read(into: bytes, at: offset)
+    }
+
+    func write(_ bytes: UnsafeRawBufferPointer, at offset: Int) throws(LogError) {
+      try file.write(bytes, at: offset)
+    }
+
+    func sync() { storage.onSync() }
+  }
+
   /// Files whose creation fails on demand.
   private final class Storage: LogStorage, @unchecked Sendable {
     var failure: Int32?
+    var onSync = {}
     private let files: FileStorage
 
     init(_ files: FileStorage) { self.files = files }
 
     func create(_ name: String) throws(LogError) -> any LogFile {
       if let failure { throw .io(operation: "open", path: name, code: failure) }
-      return try files.create(name)
+      return File(try files.create(name), in: self)
     }
 
     var path: String { files.path }
     func list() throws(LogError) -> [String] { try files.list() }
-    func open(_ name: String) throws(LogError) -> any LogFile { try files.open(name) }
+    func open(_ name: String) throws(LogError) -> any LogFile { File(try files.open(name), in: self) }
     func rename(_ name: String, to newName: String) throws(LogError) { try files.rename(name, to: newName) }
     func remove(_ name: String) throws(LogError) { try files.remove(name) }
     func syncDirectory() throws(LogError) { try files.syncDirectory() }
@@ -41,7 +61,8 @@ import WriteAheadLog
         storage: storage, options: LogOptions(segmentBytes: blocks * 4096, spareSegments: spares))
       writer = LogWriter(
         log: log, hardState: HardState(), timing: DiskTiming(synced: syncs.add), logger: cluster.log.logger,
-        platform: cluster.platform, onDurable: durable.add, onFailure: cluster.fatal.add)
+        platform: InterceptingPlatform(base: cluster.platform), onDurable: durable.add,
+        onFailure: cluster.fatal.add)
     }
 
     /// Submits the entry with its index as the ticket.
@@ -66,6 +87,7 @@ import WriteAheadLog
 
       #expect(
         disk.durable.values == [3, 4] && disk.syncs.values.count == 1 && disk.log.durablePosition.index == 2)
+      #expect(cluster.platform.calls["log-spares"] == nil)
     }
   }
 
@@ -162,6 +184,63 @@ import WriteAheadLog
       cluster.run()
 
       #expect(disk.log.metrics.spares == 1)
+    }
+  }
+
+  @Test func `in a trickle each batch is proven once`() throws {
+    try MemberFixture.with { cluster in
+      var syncs = 0
+      let disk = try Disk(cluster)
+      for index: LogIndex in 1...17 {
+        disk.write(index)
+        cluster.run(100)
+      }
+      disk.storage.onSync = { syncs += 1 }
+
+      disk.write(18)
+      cluster.run(100)
+      #expect(syncs == 2)
+      disk.writer.submit(.persist(Persist(ticket: 19, hardState: nil, entries: [], commit: 18)))
+      cluster.run(100)
+
+      #expect(syncs == 2)
+    }
+  }
+
+  @Test func `a slow sync postpones the mark`() throws {
+    try MemberFixture.with { cluster in
+      let disk = try Disk(cluster)
+      disk.storage.onSync = { cluster.run(100) }
+
+      disk.write(1)
+      cluster.run(399)
+
+      #expect(disk.syncs.values == [.milliseconds(100)] && disk.log.needsMark)
+    }
+  }
+
+  @Test func `a stop does not wait for space`() throws {
+    try MemberFixture.with { cluster in
+      let disk = try Disk(cluster, blocks: 4)
+      disk.storage.failure = ENOSPC
+
+      for index: LogIndex in [1, 2] { disk.write(index, bytes: 6000) }
+      disk.writer.stop()
+
+      #expect(cluster.fatal.take().count == 1 && disk.durable.values == [])
+    }
+  }
+
+  @Test func `a failed read is fatal, and is not taken for a compaction`() throws {
+    try MemberFixture.with { cluster in
+      let (disk, loaded) = (try Disk(cluster), Recorder<[Entry]?>())
+      let loader = EntryLoader(log: disk.log, platform: cluster.platform, onFailure: cluster.fatal.add)
+      try disk.log.close()
+
+      loader.load(1...1, maxBytes: 1000, completion: loaded.add)
+      cluster.run()
+
+      #expect(cluster.fatal.take().count == 1 && loaded.values.isEmpty)
     }
   }
 }

@@ -1,16 +1,19 @@
 import Keyspace
 import MemberTable
 import Raft
+import Reconfiguration
 import StoreConfiguration
 import Testing
 
 @testable import Member
 
 @Suite struct MemberViewTests {
-  private func view(_ cluster: MemberFixture, cached: TableCopy? = nil) -> MemberView {
+  private func view(_ cluster: MemberFixture, cached: TableCopy? = nil, system: SystemState = SystemState())
+    -> MemberView
+  {
     MemberView(
       configuration: cluster.configuration, own: cluster.options.member,
-      identity: cluster.member.loop.identity, system: SystemState(), appliedIndex: 4, cached: cached,
+      identity: cluster.member.loop.identity, system: system, appliedIndex: 4, cached: cached,
       hasDowngradeMarker: false)
   }
 
@@ -64,6 +67,8 @@ import Testing
       }
 
       #expect(indexes == [5, 5, nil])
+      system.isDowngrading = true
+      #expect(self.view(cluster, system: system).downgradeIndex == 4)
     }
   }
 
@@ -109,5 +114,34 @@ import Testing
     }
 
     #expect(proposed == [true, true, false, true, false])
+  }
+
+  @Test func `the list of a restore stands in for etcd's flags, but an outdated table does not`() throws {
+    try MemberFixture.with { cluster in
+      cluster.configuration.isOnlyInitial = true
+      try cluster.start()
+
+      let views = try [0, 3].map {
+        view(cluster, cached: try cluster.table(at: $0, .remove(id: cluster.c.id.rawValue)))
+      }
+
+      #expect(views.map(\.directory.records.count) == [2, 3])
+    }
+  }
+
+  @Test func `a directory that moves to another slot keeps the table only within its cluster`() throws {
+    try MemberFixture.with { cluster in
+      try cluster.start()
+      let table = try cluster.table(at: 5)
+      var (view, identity) = (view(cluster, cached: table), cluster.member.loop.identity)
+
+      let known = try [table.clusterID, 1].map {
+        try identity.move(to: MemberSlot(initialID: MemberID(9)), cluster: $0, claims: true, addedName: "a")
+        view.moved(identity)
+        return view.known
+      }
+
+      #expect(known == [table, TableCopy(clusterID: 1)] && view.directory.name(of: MemberID(9)) == "a")
+    }
   }
 }

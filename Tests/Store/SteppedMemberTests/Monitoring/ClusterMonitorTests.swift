@@ -113,4 +113,18 @@ import Testing
           && cluster.b.link.frames.forwards == [])
     }
   }
+
+  @Test func `a learner is compared with the voters`() throws {
+    try MemberFixture.with { cluster in
+      try cluster.follow()
+      cluster.b.append(
+        .membership, Membership(voters: [cluster.id, cluster.b.id], learners: [cluster.c.id]).encoded)
+      cluster.c.acknowledges = false
+      try cluster.lead()
+
+      try report(differences: [0, 1], cluster)
+
+      #expect(cluster.member.keyspace.system.alarms.map(\.member) == [cluster.c.id.rawValue])
+    }
+  }
 }

@@ -4,6 +4,7 @@ import MemberTable
 import Raft
 import StoreConfiguration
 import Testing
+import WriteAheadLog
 
 @testable import Member
 
@@ -42,8 +43,10 @@ import Testing
 
       let pending = #expect(throws: PendingQuarantine.self) { try cluster.start() }
       #expect(try quarantines(cluster) == [])
+      cluster.adjust = { _ in }
       try cluster.start(quarantining: pending)
 
+      #expect(cluster.member.loop.appliedMembership == .none)
       #expect(
         try quarantines(cluster) == ["damaged-20270115T080003Z"]
           && cluster.exists("damaged-20270115T080003Z/keyspace"))
@@ -60,6 +63,8 @@ import Testing
       cluster.kill()
 
       try Quarantine.note("noted", in: cluster.folder)
+      try remove("log", cluster)
+      mkdir(cluster.folder + "/log", 0o700)
       try cluster.start()
 
       #expect(try cluster.id == id && quarantines(cluster).count == 1)
@@ -116,6 +121,7 @@ import Testing
       cluster.adjust = { $0.forcesNewCluster = true }
 
       #expect(failure { try cluster.start() }.contains("contains no data"))
+      #expect(failure { _ = try DataCheck.run(directory: cluster.folder) } == "none")
     }
   }
 
@@ -190,6 +196,8 @@ import Testing
         #expect(try FileManager.default.contentsOfDirectory(atPath: cluster.folder) == ["lost+found"])
       }
       try data.commit()
+      let log = try WriteAheadLog.inspect(directory: cluster.folder + "/log", locks: true)
+      #expect(log?.cut == LogPosition(index: 6, term: 2) && log?.hardState == HardState(term: 2))
       try data.rollBack()
       #expect(failure { _ = try data.begin() }.contains("is not empty"))
       if usesFlags { cluster.configuration.members.removeLast(2) }
@@ -231,6 +239,8 @@ import Testing
       cluster.kill()
 
       rename(cluster.folder + "/old", cluster.folder + "/keyspace/data.mdb")
+      // An earlier call's error must not make the log look missing.
+      errno = ENOENT
       #expect(
         failure { _ = try DataCheck.run(directory: cluster.folder) }.contains("compacted up to index 4"))
       truncate(cluster.folder + "/identity", 3)
@@ -249,6 +259,84 @@ import Testing
       try Suspicion.remove(in: cluster.folder)
 
       #expect(try Suspicion.read(in: cluster.folder) == nil)
+    }
+  }
+
+  @Test(arguments: ["term", "entry", "keyspace"])
+  func `any data is foreign to an identity that was never admitted`(part: String) throws {
+    try MemberFixture.with { cluster in
+      try cluster.start()
+      if part == "keyspace" {
+        _ = try cluster.member.keyspace.apply(
+          [CommittedEntry(index: 1, term: 1, payload: [], start: 0)], collectsPrevious: false)
+        _ = try cluster.member.keyspace.store.checkpoint()
+      } else {
+        try cluster.platform.log?.append(
+          hardState: part == "term" ? HardState(term: 1) : nil,
+          entries: part == "term" ? [] : [Entry(index: 1, term: 1, kind: .empty, payload: [])], commit: 0)
+      }
+      cluster.kill()
+
+      #expect(failure { try cluster.start() }.contains("does not belong to that data"))
+      cluster.adjust = { $0.forcesNewCluster = true }
+      #expect(failure { try cluster.start() }.contains("contains no data"))
+    }
+  }
+
+  @Test(arguments: [false, true])
+  func `an identity is replaced before the log moves only if the data is not its own`(isOwn: Bool) throws {
+    try MemberFixture.with { cluster in
+      try isOwn ? cluster.join() : cluster.start()
+      cluster.kill()
+      let platform = InterceptingPlatform(base: cluster.platform, moveFailure: CancellationError())
+
+      #expect(throws: CancellationError.self) {
+        try Member(cluster.options, on: platform, quarantining: PendingQuarantine(cause: LostData("lost")))
+      }
+
+      #expect(try cluster.options.readIdentity()?.hasInitialID == isOwn)
+    }
+  }
+
+  @Test func `neither an I/O error nor data behind a link leads to a quarantine`() throws {
+    try MemberFixture.with { cluster in
+      try cluster.join()
+      cluster.kill()
+      try remove("log", cluster)
+      symlink("log", cluster.folder + "/log")
+
+      #expect(failure { _ = try DataCheck.run(directory: cluster.folder) }.hasPrefix("LogError"))
+      #expect(
+        failure { try RestoredData(directory: cluster.folder + "/log").checkVacant() }.hasPrefix("FileError"))
+      #expect(failure { try cluster.start() }.hasPrefix("LogError"))
+      cluster.adjust = { $0.knownCorruption = "checked" }
+      #expect(failure { try cluster.start() }.hasPrefix("Unmovable"))
+    }
+  }
+
+  @Test(arguments: [false, true])
+  func `a cluster is forced only after the whole keyspace is verified, however long that takes`(
+    isCorrupt: Bool
+  ) throws {
+    try MemberFixture.with { cluster in
+      try cluster.follow()
+      cluster.b.append(.put(PutRequest(key: [1], value: Array("needle".utf8))))
+      try cluster.checkpoint()
+      cluster.kill()
+      if isCorrupt {
+        let file = try FileHandle(forUpdating: URL(filePath: cluster.folder + "/keyspace/data.mdb"))
+        let value = try #require(try file.read(upToCount: 1 << 20)?.range(of: Data("needle".utf8)))
+        pwrite(file.fileDescriptor, "N", 1, value.lowerBound)
+      }
+      cluster.adjust = { ($0.forcesNewCluster, $0.tuning.steps.checkRecords) = (true, 1) }
+
+      let error = failure {
+        try ForcedCluster.prepare(
+          cluster.options, on: InterceptingPlatform(base: cluster.platform, tick: 200))
+        #expect(try DataCheck.run(directory: cluster.folder).entries == 5)
+      }
+
+      #expect(error.hasPrefix(isCorrupt ? "RecoveryError" : "none"))
     }
   }
 }

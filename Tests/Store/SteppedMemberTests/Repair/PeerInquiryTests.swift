@@ -37,7 +37,8 @@ import Testing
   }
 
   @Test(arguments: [
-    ("down", "does not respond"), ("closes", "does not respond"), ("new", "has no data yet"),
+    ("down", "does not respond"), ("closes", "does not respond"), ("garbles", "does not respond"),
+    ("new", "has no data yet"),
     ("other", "has no data yet"), ("refuses", "rejected the connection (no)"),
     ("mismatch", "rejected the connection (data directory"),
   ])
@@ -49,6 +50,13 @@ import Testing
       let (_, results) = try inquire(cluster) {
         for peer in cluster.peers.prefix(state == "down" ? 1 : 2) { peer.listen() }
         if state == "closes" { cluster.platform.sockets.servers["c"] = { $0.close() } }
+        if state == "garbles" {
+          cluster.platform.sockets.servers["c"] = { connection in
+            connection.onFrame = { [unowned connection] _ in
+              connection.send(bytes: repeatElement(255, count: 16))
+            }
+          }
+        }
         if state == "new" { cluster.c.state = .joining }
         if state == "other" { cluster.c.id = cluster.b.id }
         cluster.c.refusal = ["refuses": .refused(reason: "no"), "mismatch": .refusedIncarnation][state]
@@ -82,6 +90,8 @@ import Testing
       cluster.run(1)
 
       #expect(cluster.c.link.frames.hello != nil && results.values == [])
+      // After each round, the peer that has the data is asked for its table.
+      #expect(cluster.platform.sockets.dialed == ["b", "c", "b", "b", "c", "c"])
     }
   }
 
@@ -101,16 +111,19 @@ import Testing
   func `a learner counts once it says that it votes`(isLearner: Bool, votes: Bool) throws {
     try MemberFixture.with { cluster in
       let id = MemberID(0x1234_5600_0000_0001)
+      var changes = [
+        MemberTableChange.add(id: id.rawValue, peerURLs: ["http://d:2380"], isLearner: isLearner)
+      ]
+      if isLearner { changes.append(.claim(id: id.rawValue, incarnation: 7)) }
 
-      let (_, results) = try inquire(
-        cluster, after: [.add(id: id.rawValue, peerURLs: ["http://d:2380"], isLearner: isLearner)]
-      ) {
+      let (_, results) = try inquire(cluster, after: changes) {
         let added = cluster.addPeer("d", id: id)
         added.state = votes ? .member(since: 9) : .joining
         for peer in [cluster.b, added] { peer.listen() }
       }
 
       #expect(results.values == (votes ? [true] : []))
+      #expect(cluster.options.storedVoters.quorum == 2)
     }
   }
 
@@ -144,6 +157,65 @@ import Testing
       cluster.run(1000)
 
       #expect(results.values == [true])
+    }
+  }
+
+  @Test func `a response still counts after its connection has closed`() throws {
+    try MemberFixture.with { cluster in
+      let (_, results) = try inquire(cluster) {
+        cluster.b.listen()
+        cluster.platform.sockets.servers["c"] = { _ in }
+      }
+
+      cluster.b.disconnect()
+      cluster.platform.sockets.connections.last?.send(
+        .welcome(.accepted(cluster.c.id, cluster.c.state, incarnation: 7)))
+
+      #expect(results.values == [true])
+    }
+  }
+
+  @Test func `a dial that succeeds after a stop is closed`() throws {
+    try MemberFixture.with { cluster in
+      let inquiry = PeerInquiry(
+        cluster.options, PendingQuarantine(cause: LostData("lost")), on: cluster.platform)
+      cluster.b.listen()
+
+      inquiry.start { _ in }
+      inquiry.stop()
+      cluster.run()
+
+      #expect(cluster.platform.sockets.connections.map(\.isActive) == [false])
+    }
+  }
+
+  @Test func `a peer without a valid URL is silent, and an empty table lowers no quorum`() throws {
+    try MemberFixture.with { cluster in
+      let (_, results) = try inquire(
+        cluster, after: [.add(id: 1, peerURLs: ["?"], isLearner: false), .claim(id: 1, incarnation: 7)]
+      ) {
+        for peer in cluster.peers {
+          show(TableCopy(clusterID: cluster.configuration.clusterID, index: 9), at: peer, cluster)
+        }
+      }
+
+      cluster.run(3000)
+
+      #expect(results.values == [] && cluster.log.count("waiting for 3 peers", "does not respond") == 1)
+    }
+  }
+
+  @Test(arguments: [false, true])
+  func `a learner does not ask itself, and the table of another cluster is ignored`(isForeign: Bool) throws {
+    try MemberFixture.with { cluster in
+      var records = cluster.records
+      (records[0].isLearner, records[2].peerURLs) = (true, ["http://moved:2380"])
+      var copy = TableCopy(clusterID: isForeign ? 1 : cluster.configuration.clusterID, index: 9)
+      try copy.table.apply(.bootstrap(records))
+
+      _ = try inquire(cluster) { try copy.save(in: cluster.folder) }
+
+      #expect(cluster.platform.sockets.dialed == ["b", isForeign ? "c" : "moved"])
     }
   }
 }
