@@ -116,6 +116,12 @@ import Testing
     #expect([[1, 2], [1, 0xFF], [0xFF], []].map(KeyRange.end) == [[1, 3], [2], [0], [0]])
   }
 
+  @Test func `An event whose default type is written out is a put`() throws {
+    let response = try WatchResponse(decoding: ByteBuffer(bytes: [0x5A, 2, 0x08, 0]))
+
+    #expect(response.changes.map(\.kind) == [.put])
+  }
+
   /// Adds field 15 of a later etcd. Its content is no valid field, so a reader fails unless it skips that.
   private func extended<Value: Message>(_: Value.Type, _ fill: (inout Value) -> Void) throws -> Value {
     var message = try Value(serializedBytes: [0x7A, 1, 0xFF] as [UInt8])

@@ -114,6 +114,16 @@ import Testing
     #expect(test.time.timers == [])
   }
 
+  @Test func `a later bookmark does not delay the progress requests of a waiting read`() {
+    _ = test.watch { $0.bookmarks = true }
+    test.calls()
+    test.store.holdUp(true)
+
+    _ = test.list(.notOlderThan(test.putOther()))
+
+    #expect(test.calls(after: .milliseconds(200)) == ["progress", "progress", "progress"])
+  }
+
   @Test func `progress that falls short is requested again at once only if it was news`() {
     test.load()
     let list = test.list(.notOlderThan(test.putOther() + 2))

@@ -48,6 +48,16 @@ import Testing
     #expect(!task.isWaiting && cluster.time.timers.count == timers - 1)
   }
 
+  @Test func `a failed probe is not repeated before the next round`() throws {
+    let task = monitor()
+    defer { task.cancel() }
+
+    try #require(reads(areProbes: true).first).end(.unavailable, "etcdserver: no leader")
+    cluster.time.advance(by: .milliseconds(150))
+
+    #expect(reads(areProbes: true).count == 2)
+  }
+
   @Test(arguments: [true, false])
   func `calls avoid a silent member, which is reported once if it responds to pings`(missesPings: Bool) throws
   {

@@ -33,6 +33,23 @@ struct ApplyTests {
     #expect(store.position.revision == 1)
   }
 
+  @Test(arguments: [
+    (Int64(1), KeyspaceError.compacted(compactRevision: 2)), (3, .futureRevision(current: 2)),
+  ])
+  func `a nested range at a missing revision refuses the whole txn`(revision: Int64, error: KeyspaceError)
+    throws
+  {
+    var (store, query) = (ModelStore(), RangeQuery(range: .key("a")))
+    store.setPosition(StorePosition(revision: 2, compactRevision: 2))
+    (query.revision, query.countOnly) = (revision, true)
+    let nested = TxnRequest(compares: [], success: [.range(query)], failure: [])
+
+    let applied = try Apply.apply(
+      .txn(of: [.put(PutRequest("a")), .txn(nested)]), to: &store, collectsPrevious: false)
+
+    #expect(applied.result == .failure(error) && store.position.revision == 2)
+  }
+
   @Test("lets a transaction see its own writes, but its compares only what was before")
   func visibility() throws {
     var store = ModelStore()

@@ -10,6 +10,7 @@ struct CommandCodecTests {
       let command = commands.next()
       let bytes = try CommandCodec.encode(command)
       #expect(try CommandCodec.decode(bytes) == command)
+      #expect((try? CommandCodec.decode(bytes + [0])) == nil)
       #expect(try CommandCodec.encode(command) == bytes)
     }
   }

@@ -62,6 +62,7 @@ struct TxnValidationTests {
     let compares = ["a", ""].map { Compare(range: .key($0), result: .equal, target: .version(0)) }
     let parts: [(TxnRequest, KeyspaceError?)] = [
       (txn([put("a")]), nil), (txn([put("")]), .emptyKey), (txn([delete("")]), .emptyKey),
+      (txn([.range(RangeQuery(range: .key("a")))]), nil),
       (txn([.range(RangeQuery(range: .key("")))]), .emptyKey),
       (TxnRequest(compares: compares, success: [], failure: []), .emptyKey),
       (txn([.put(withValue)]), .valueProvided), (txn([.put(withLease)]), .leaseProvided),

@@ -28,7 +28,7 @@ struct LeaseClockTests {
     let ids: [LeaseID] = [5, 9, 1, 7, 3, 8, 2]
     for id in ids { clock.granted(id, ttl: 1, at: 0) }
 
-    #expect(clock.expired(at: 1000, limit: 10) == ids)
+    #expect([3, 10].map { clock.expired(at: 1000, limit: $0) } == [[5, 9, 1], [7, 3, 8, 2]])
   }
 
   @Test("counts anew after a renewal, and refuses one that comes too late")
@@ -51,6 +51,8 @@ struct LeaseClockTests {
     var clock = leading()
     clock.granted(7, ttl: 1, at: 0)
     #expect(clock.expired(at: 1_000, limit: 10) == [7])
+    #expect(clock.renewed(7, at: 1_000) == .expired)
+    #expect(clock.remaining(7, at: 2_000)?.remaining == 0)
     #expect(clock.expired(at: 2_000, limit: 10) == [])
     #expect(clock.nextDeadline == 4_000)
     #expect(clock.expired(at: 4_000, limit: 10) == [7])
@@ -92,6 +94,90 @@ struct LeaseClockTests {
     #expect(clock.checkpoints(at: 300_000) == [LeaseRemaining(id: 1, seconds: 600)])
     #expect(clock.checkpoints(at: 499_999) == [])
     #expect(clock.checkpoints(at: 600_000).count == 2)
+  }
+
+  @Test func `a checkpoint does not outlast a renewal, even before it is applied`() {
+    var clock = leading()
+    clock.apply(.granted(id: 1, ttl: 1_000), at: 0)
+    for now: LeaseInstant in [300_000, 600_000] { _ = clock.checkpoints(at: now) }
+
+    let renewals = [0, 700, 0, 400, 0].map { (seconds: Int64) in
+      clock.apply(.checkpointed(LeaseRemaining(id: 1, seconds: seconds)), at: 600_000)
+      return clock.renewed(1, at: 600_000)
+    }
+
+    #expect(renewals == [true, true, true, true, false].map { .renewed(ttl: 1_000, clearsCheckpoint: $0) })
+  }
+
+  @Test(
+    arguments: [(300_000, 300), (300_999, 300), (301_000, 299), (600_000, nil), (600_001, nil)]
+      as [(LeaseInstant, Int64?)])
+  func `a checkpoint rounds up, and none is made of an expired lease`(now: LeaseInstant, seconds: Int64?) {
+    var clock = leading([StoredLease(id: 1, ttl: 600, remaining: 0)])
+    #expect(clock.nextDeadline == 300_000)
+
+    #expect(clock.checkpoints(at: now).first?.seconds == seconds)
+    #expect(clock.nextDeadline == 600_000)
+  }
+
+  @Test func `checkpoints end in the last five minutes, and a renewal starts them again`() {
+    var clock = leading([StoredLease(id: 1, ttl: 600, remaining: 300)], extension: 1_000)
+    #expect(clock.nextDeadline == 301_000)
+
+    for now: LeaseInstant in [1_000, 302_000] {
+      _ = clock.renewed(1, at: now)
+      #expect(clock.checkpoints(at: now + 300_000) == [LeaseRemaining(id: 1, seconds: 300)])
+    }
+  }
+
+  @Test func `checkpoints come in batches, and skip leases that are being revoked or have their whole TTL`() {
+    var clock = leading([StoredLease(id: 9, ttl: 900, remaining: 0)], extension: 300_000)
+    for id: LeaseID in 1...4 { clock.granted(id, ttl: 900, at: 0) }
+
+    let batches = (0..<3).map { _ in clock.checkpoints(at: 300_000, limit: 2) { $0 == 2 }.map(\.id) }
+
+    #expect(batches == [[1, 3], [4], []])
+    #expect(clock.checkpoints(at: 600_000).map(\.id) == [9, 1, 2, 3, 4])
+  }
+
+  @Test func `a lease does not take the turn of a revoked one with the same ID`() {
+    var clock = leading()
+    for id: LeaseID in 1...3 { clock.apply(.granted(id: id, ttl: 400), at: 0) }
+    for id: LeaseID in [1, 3] { clock.apply(.revoked(id: id), at: 0) }
+
+    clock.apply(.granted(id: 1, ttl: 400), at: 0)
+
+    #expect(clock.checkpoints(at: 300_000).map(\.id) == [2, 1])
+    #expect(clock.expired(at: 400_000, limit: 10) == [2, 1])
+  }
+
+  @Test func `a lease that is being revoked is postponed briefly`() {
+    var clock = leading([1, 2].map { StoredLease(id: $0, ttl: 1, remaining: 0) })
+
+    #expect(clock.expired(at: 1_000, limit: 10) { $0 == 1 } == [2])
+    #expect([1, 2, 3].map(clock.isPostponed) == [true, false, false])
+    #expect(clock.expired(at: 1_020, limit: 10) == [1])
+    #expect(!clock.isPostponed(1))
+  }
+
+  @Test(arguments: [(2, 1_500), (3, 1_167)] as [(Int, LeaseInstant)])
+  func `the next deadline is when the rate allows another revocation`(rate: Int, next: LeaseInstant) {
+    var timing = LeaseTiming()
+    timing.revocationsPerSecond = rate
+    var clock = leading([1, 2].map { StoredLease(id: $0, ttl: 1, remaining: 0) }, timing: timing)
+
+    #expect(clock.expired(at: 1_000, limit: 10) == [1])
+    #expect(clock.nextDeadline == next)
+    #expect([999, next - 1, next].map { clock.expired(at: $0, limit: 10) } == [[], [], [2]])
+  }
+
+  @Test(arguments: [300, 900]) func `few deadlines of revoked leases are kept`(ttl: Int64) {
+    var clock = leading()
+    for id: LeaseID in 1...200 { clock.granted(id, ttl: ttl, at: LeaseInstant(id)) }
+
+    for id: LeaseID in 1...200 { clock.revoked(id) }
+
+    #expect(clock.nextDeadline ?? .max > 300_100)
   }
 
   @Test("does nothing on a follower")

@@ -35,6 +35,10 @@ import Testing
     }
   }
 
+  @Test func `a state with trailing bytes does not decode`() {
+    #expect((try? SystemState(decoding: SystemState().encoded + [0])) == nil)
+  }
+
   @Test func `both branches of a txn need permissions, whoever the command names`() throws {
     let fixture = try SystemFixture(
       [.setLevel(.v2), .auth(.addUser("bob", password: nil))] + SystemFixture.enabling)

@@ -103,21 +103,23 @@ struct WatchShardTests {
       ])
   }
 
-  @Test("gives a watch that keeps up what was compacted at once, without the version before if need be")
-  func compactedAtOnce() throws {
+  @Test(
+    "gives a watch that keeps up what was compacted at once, without the version before if need be",
+    arguments: [Int64(3), 5], ["aba", "baa"])
+  func compactedAtOnce(revision: Int64, keys: String) throws {
     var world = WatchWorld()
     try world.put("a")
     world.publish()
     var wantsPrevious = request(.key("a"))
     wantsPrevious.wantsPrevious = true
     world.create(1, wantsPrevious)
-    for _ in 0..<2 {
-      try world.apply(.put(PutRequest(key: bytes("a"), value: bytes("v"))), tellsPrevious: false)
-    }
-    try world.apply(.compact(revision: 4))
+    for key in keys { try world.apply(.put("\(key)", "v"), tellsPrevious: false) }
+    try world.apply(.compact(revision: revision))
     world.publish()
     try world.catchUp()
-    #expect(texts(&world) == ["created 0 at 2", "0: put a through 3", "0: put a through 4"])
+    let responses =
+      revision == 3 ? ["0: put a, put a through 5"] : ["0: put a through 4", "0: put a through 5"]
+    #expect(texts(&world) == ["created 0 at 2"] + responses)
   }
 
   @Test("ends a slow watch when what it misses is compacted")
@@ -226,6 +228,18 @@ struct WatchShardTests {
         "0: delete a1, put a1 through 6",
       ])
     #expect(world.shard.watchCount == 2)
+  }
+
+  @Test func `an event above the response limit ends only a watch that allows no fragments`() throws {
+    var (limits, fragmented) = (WatchLimits(), request(.key("a")))
+    (limits.fragmentBytes, limits.responseBytes, fragmented.allowsFragments) = (10, 20, true)
+    var world = WatchWorld(limits: limits)
+    for watch in [fragmented, request(.key("a"))] { world.create(1, watch) }
+
+    try world.put("a")
+    world.publish()
+
+    #expect(texts(&world).dropFirst(2).sorted() == ["0: put a through 2", "ended 1"])
   }
 
   private func put(_ key: String, _ value: String) -> TxnRequest.Operation {
