@@ -98,7 +98,7 @@ struct InboxTests {
 
   @Test("waits only once for a crowd that has left")
   func departure() {
-    var inbox = inbox(afterReads: 16)
+    var inbox = inbox(afterReads: 32)
     _ = turn(&inbox, reads: 1, at: 0)
     let early = inbox.timerFired(on: ObjectIdentifier(loop), at: start.advanced(by: 3_500_000))
     let due = inbox.timerFired(on: ObjectIdentifier(loop), at: start.advanced(by: 4_000_000))
@@ -139,7 +139,7 @@ struct InboxTests {
     "refuses proposals beyond its limit until others have their response, and everything once it is closed")
   func refusals() {
     var inbox = Inbox()
-    let large = proposal(bytes: 1 << 20)
+    let large = proposal(bytes: (1 << 20) - proposal(bytes: 0).size)
     let accepted = (0..<200).count { _ in inbox.add(large) != .failure(.overloaded) }
     inbox.complete(proposals: 1, bytes: large.size)
     _ = inbox.add(large)
@@ -148,5 +148,58 @@ struct InboxTests {
 
     #expect(accepted == Inbox.proposalBytesLimit / large.size && left.proposals.count == accepted + 1)
     #expect(late == (.failure(.stopping), nil, nil))
+  }
+
+  @Test(
+    "counts those that come before the responses into a crowd, and forgets it in time",
+    arguments: [false, true])
+  func growth(proposes: Bool) {
+    var inbox = Inbox()
+    func turn(_ count: Int, at milliseconds: UInt64, completing done: Int) -> Inbox.Action {
+      let now = start.advanced(by: milliseconds * 1_000_000)
+      for _ in 0..<count { if proposes { _ = inbox.add(proposal()) } else { _ = inbox.add(read) } }
+      let action = inbox.endTurn(of: ObjectIdentifier(loop), at: now)
+      _ = inbox.take(at: now)
+      if proposes {
+        inbox.complete(proposals: done, bytes: done * proposal().size)
+      } else {
+        inbox.complete(reads: done)
+      }
+      return action
+    }
+
+    let actions = [
+      turn(48, at: 100, completing: 0), turn(16, at: 100, completing: 48), turn(39, at: 101, completing: 0),
+      turn(1, at: 101, completing: 56), turn(1, at: 122, completing: 0),
+    ]
+
+    #expect(actions == [.wake, .setTimer(4_000_000), .nothing, .wake, .wake] && !inbox.isIdle)
+  }
+
+  @Test("hands over a full batch whatever the crowd, and then begins an empty one")
+  func fullBatch() throws {
+    var inbox = inbox(afterReads: 16)
+    for _ in 0..<16 { _ = inbox.add(proposal()) }
+    _ = turn(&inbox, reads: 0, at: 0)
+    _ = inbox.take(at: start)
+    let half = proposal(bytes: Inbox.batchBytes / 2 - proposal(bytes: 0).size)
+
+    let full = try [inbox.add(half).get(), inbox.add(half).get(), turn(&inbox, reads: 0, at: 0)]
+    let taken = inbox.take(at: start)
+    let next = try [inbox.add(half).get(), inbox.add(proposal()).get()]
+
+    #expect(
+      full == [.finishTurn, .wake, .nothing] && taken.proposals.count == 2 && next == [.finishTurn, .nothing])
+  }
+
+  @Test("wakes nobody for a report that is not both there and awaited")
+  func noReport() {
+    var inbox = Inbox()
+    let actions = [
+      inbox.setAwaitsApply(true), inbox.setAwaitsApply(false), inbox.add(applied(1)),
+      inbox.setAwaitsApply(false),
+    ]
+
+    #expect(actions.allSatisfy { $0 == .nothing })
   }
 }

@@ -3,6 +3,7 @@ import MemberHealth
 import MemberTable
 import Metrics
 import NIOCore
+import NIOEmbedded
 import Raft
 import StoreConfiguration
 import Testing
@@ -11,6 +12,10 @@ import Testing
 
 @Suite struct DelayTests {
   private static let fast = PeerFrame.report(DelayReport(sustained: 0, longest: 0).encoded)
+
+  private static func sustainedDelay(of cluster: MemberFixture) -> UInt64? {
+    cluster.b.link.frames.reports.compactMap { try? DelayReport(decoding: $0) }.last?.sustained
+  }
 
   /// Makes each write take 60 ms in one worker for two seconds, beside followers that report no delays.
   private static func slowDown(_ worker: String, of cluster: MemberFixture) {
@@ -96,18 +101,22 @@ import Testing
     }
   }
 
-  @Test(arguments: ["time", "read", "office", "retry", "level"])
+  @Test(arguments: ["time", "read", "office", "retry", "level", "stop"])
   func `a test's delay holds a follower's entries back until something needs them`(need: String) throws {
     try MemberFixture.with { cluster in
       cluster.platform.applyDelay = .milliseconds(305)
       try cluster.follow(atLevel: .v1)
       if need == "retry" { cluster.propose(.put("lost")) }
       cluster.b.append(.put("k"))
+      if need == "time" { cluster.b.lead(term: 2) }
       cluster.run(304)
       #expect(cluster.member.keyspace.position.revision == 1)
 
       switch need {
       case "time": cluster.run(1)
+      case "stop":
+        cluster.member.loop.stop()
+        cluster.run()
       case "read": _ = cluster.read()
       case "level": cluster.propose(.noSpaceAlarm)
       case "retry": cluster.c.lead(term: 2, after: cluster.b)
@@ -117,6 +126,108 @@ import Testing
       }
 
       #expect(cluster.member.keyspace.position.revision == 2)
+    }
+  }
+
+  @Test(arguments: [
+    ("log-writer", false, false), ("apply", false, false), ("apply", false, true), ("apply", true, true),
+  ])
+  func `a stalled worker counts until it recovers, except for an applier that a test delays`(
+    worker: String, leads: Bool, isDelayed: Bool
+  ) throws {
+    try MemberFixture.with { cluster in
+      cluster.configuration.timing = Timing()
+      cluster.platform.applyDelay = isDelayed ? .milliseconds(1) : nil
+      if leads { try cluster.lead() } else { try cluster.follow() }
+
+      let isSlow = [Set([worker]), []].map { held in
+        cluster.platform.held = held
+        for _ in 0..<5 {
+          if leads { cluster.propose(.put("k")) } else { cluster.b.append(.put("k")) }
+          cluster.run(400)
+        }
+        return Self.sustainedDelay(of: cluster).map { $0 >= 50_000_000 }
+      }
+
+      #expect(isSlow == [leads || !isDelayed, false])
+    }
+  }
+
+  @Test func `a late timer raises the election timeout, and is reported`() throws {
+    try MemberFixture.with { cluster in
+      cluster.configuration.timing = Timing()
+      try cluster.lead()
+      cluster.run(2000)
+      let (loop, before) = (cluster.platform.loop, cluster.member.status.electionTimeout)
+
+      // This task runs just before the timer of the heartbeat after the next one, and takes 60 ms.
+      let due = NIODeadline.uptimeNanoseconds(cluster.member.loop.timerDue) + .milliseconds(40)
+      loop.assumeIsolated().scheduleTask(deadline: due) { loop.advanceTime(by: .milliseconds(60)) }
+      cluster.run(200)
+      #expect(before < 250_000_000 && cluster.member.status.electionTimeout > 250_000_000)
+      for _ in 0..<10 {
+        cluster.member.loop.measureDelays(lateness: 60_000_000)
+        cluster.run(200)
+      }
+
+      #expect(Self.sustainedDelay(of: cluster) == 60_000_000)
+    }
+  }
+
+  @Test(arguments: [false, true])
+  func `short silences of the followers count, unless data is under way to them`(hasArrived: Bool) throws {
+    try MemberFixture.with { cluster in
+      cluster.configuration.timing = Timing()
+      try cluster.lead()
+      for peer in cluster.peers { peer.respondsToPings = hasArrived }
+      cluster.propose(.put("k", bytes: 40_000))
+
+      for _ in 0..<15 {
+        for peer in cluster.peers { peer.role = .follower }
+        cluster.run(60)
+        for peer in cluster.peers { peer.role = .silent }
+        cluster.run(80)
+      }
+
+      #expect(Self.sustainedDelay(of: cluster).map { $0 > 0 } == hasArrived)
+    }
+  }
+
+  @Test(arguments: [false, true])
+  func `a slow leader counts on no silent follower, and lets an operator's transfer go first`(isSilent: Bool)
+    throws
+  {
+    try MemberFixture.with { cluster in
+      cluster.configuration.timing = Timing()
+      try cluster.lead()
+      if isSilent {
+        cluster.c.role = .silent
+        cluster.run(1000)
+      } else {
+        cluster.member.transferLeadership(to: cluster.b.id, timeout: .seconds(3), on: cluster.platform.loop) {
+          _ in
+        }
+      }
+
+      Self.slowDown("log-writer", of: cluster)
+
+      #expect(cluster.log.count("much slower") == 0 && Self.sustainedDelay(of: cluster) == 60_000_000)
+    }
+  }
+
+  @Test func `a slow follower is passed over as a successor, whatever its priority`() throws {
+    try MemberFixture.with { cluster in
+      cluster.configuration.timing = Timing()
+      cluster.configuration.members[1].priority = 5
+      try cluster.lead()
+      cluster.b.send(.report(DelayReport(sustained: 90_000_000, longest: 90_000_000).encoded))
+      cluster.c.send(Self.fast)
+      cluster.run(400)
+
+      cluster.member.loop.step(.transferLeadership(to: nil))
+      cluster.run(40)
+
+      #expect(cluster.peers.map { $0.link.frames.messages.contains(.timeoutNow) } == [false, true])
     }
   }
 }

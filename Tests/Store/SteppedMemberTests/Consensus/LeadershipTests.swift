@@ -87,7 +87,7 @@ import Testing
           .init(id: cluster.b.id.rawValue, isConnected: true, matchIndex: 4),
           .init(id: cluster.c.id.rawValue, isConnected: false, matchIndex: 3),
         ])
-      #expect(report.startTime > 0)
+      #expect(report.startTime > 0 && report.leaderChanges.map(\.new?.id) == [cluster.id.rawValue])
     }
   }
 
@@ -113,6 +113,7 @@ import Testing
     try MemberFixture.with { cluster in
       try cluster.follow()
       cluster.run(21_000)
+      #expect(try Self.diagnostics(cluster).leaderChanges.isEmpty)
       #expect(cluster.log.count("no leader") == 0)
 
       cluster.b.disconnect()
@@ -166,6 +167,67 @@ import Testing
       }
 
       #expect(counts == [0, 1, 1] && cluster.log.count("two processes", "member=c") == 1)
+    }
+  }
+
+  @Test func `a transfer goes on waiting if the same member is elected again`() throws {
+    try MemberFixture.with { cluster in
+      try cluster.lead()
+      let transfer = cluster.request {
+        cluster.member.transferLeadership(to: cluster.b.id, timeout: $0 * 15, on: $1, completion: $2)
+      }
+
+      for peer in cluster.peers { peer.role = .silent }
+      cluster.run(2500)
+      try cluster.lead()
+
+      #expect(cluster.member.raftStatus.term == 2 && transfer.state() == .waiting)
+    }
+  }
+
+  @Test(arguments: ["admitted", "connected", "has followed"])
+  func `a member that is past the first step of joining is not advised to take it`(situation: String) throws {
+    try MemberFixture.with { cluster in
+      cluster.configuration.isOnlyInitial = true
+      if situation == "connected" { cluster.configuration.members[0].initialClusterState = .existing }
+      try cluster.start()
+      if situation == "has followed" { cluster.member.loop.takeOwnID(refusedBy: "b") }
+      for peer in cluster.peers { peer.connect() }
+      if situation == "has followed" {
+        cluster.b.lead(term: 1)
+        for peer in cluster.peers { peer.disconnect() }
+      }
+
+      cluster.run(10_000)
+
+      #expect(cluster.log.count("an election needs") == 1)
+    }
+  }
+
+  @Test func `a peer that was promoted since its handshake counts as having the data`() throws {
+    try MemberFixture.with { cluster in
+      try cluster.follow()
+      cluster.c.disconnect()
+      (cluster.c.id, cluster.c.state) = (MemberSlot(initialID: cluster.c.id).id(ofDirectory: 7), .joining)
+      cluster.c.connect()
+      cluster.b.append(.membership, Membership(voters: [cluster.id, cluster.b.id, cluster.c.id]).encoded)
+
+      cluster.b.disconnect()
+      cluster.run(10_000)
+
+      #expect(cluster.log.count("with data=a c without=none") == 1)
+    }
+  }
+
+  @Test func `a new directory under the ID of a voter does not count as having the data`() throws {
+    try MemberFixture.with { cluster in
+      cluster.b.state = .bootstrapping
+      try cluster.start()
+      cluster.b.connect()
+
+      cluster.run(10_000)
+
+      #expect(cluster.log.count("with data=none without=a b") == 1)
     }
   }
 }

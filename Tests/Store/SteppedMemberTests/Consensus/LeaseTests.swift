@@ -206,4 +206,18 @@ import Testing
       #expect(renewal.value() == 9)
     }
   }
+
+  @Test func `a deposed leader expires no lease`() throws {
+    try MemberFixture.with { cluster in
+      try cluster.lead()
+      cluster.propose(.leaseGrant(id: 7, ttl: 2))
+
+      cluster.b.lead(term: 2)
+      cluster.run(2500)
+
+      let registry = MetricsRegistry()
+      cluster.member.metrics.register(in: registry)
+      #expect(registry.text().contains("lease_expired_total 0\n"))
+    }
+  }
 }

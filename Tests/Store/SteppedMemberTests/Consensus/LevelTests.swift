@@ -186,4 +186,109 @@ import Testing
     #expect(headers.map(\.newLevel) == [nil, nil, nil, .v1, .v2, .v2])
     #expect(headers.map(\.needsLevel2) == [false, true, false, true, false, true])
   }
+
+  @Test(arguments: [false, true])
+  func `a connected member of the previous release holds the level, even against its removal`(usesFlags: Bool)
+    throws
+  {
+    try MemberFixture.with { cluster in
+      (cluster.configuration.isOnlyInitial, cluster.c.isOld) = (usesFlags, true)
+      try cluster.lead()
+
+      let removal = cluster.change(.remove(id: cluster.c.id.rawValue))
+      cluster.run(3000)
+
+      #expect(cluster.b.commands == [] && removal.state() == .failed(.keyspace(.levelTooLow)))
+    }
+  }
+
+  @Test(arguments: ["apply", "announcement", "link"])
+  func `the level rises as soon as its last condition is met, and only once`(last: String) throws {
+    try MemberFixture.with { cluster in
+      try cluster.join()
+      switch last {
+      case "apply": cluster.platform.held = ["apply"]
+      case "announcement": cluster.c.connect(announces: false)
+      default:
+        cluster.platform.sockets.servers["c"] = nil
+        cluster.c.link.close()
+      }
+      try cluster.lead()
+      #expect(cluster.b.commands == [])
+
+      switch last {
+      case "apply": cluster.platform.held = []
+      case "announcement": cluster.c.send(.announce(cluster.c.announcement))
+      default:
+        cluster.c.listen()
+        cluster.member.loop.peers.link(toSlotOf: cluster.c.id)?.dial()
+        cluster.run()
+      }
+      let commands = cluster.c.commands
+      cluster.run(2000)
+
+      #expect(commands.first == .setLevel(.v2) && commands.count == 2 && cluster.c.commands == commands)
+    }
+  }
+
+  @Test func `a member that is limited to the first level offers and proposes nothing newer`() throws {
+    try MemberFixture.with { cluster in
+      cluster.adjust = { $0.maxLevel = .v1 }
+      try cluster.join()
+      let hello = cluster.b.link.frames.hello
+
+      try cluster.lead()
+
+      #expect(hello?.offersVersion4 == false && cluster.b.commands == [])
+    }
+  }
+
+  @Test(arguments: ["follower", "raised", "downgraded"])
+  func `only a leader that would raise the level warns of a member that is down`(situation: String) throws {
+    try MemberFixture.with { cluster in
+      if situation == "follower" { try cluster.follow(atLevel: .v1) } else { try cluster.lead() }
+      if situation == "downgraded" { cluster.propose(.setLevel(.v1)) }
+      cluster.c.disconnect()
+
+      cluster.member.loop.reconfiguration.ticks = 59
+      cluster.run(1000)
+
+      #expect(cluster.log.count("keeps the old formats") == 0)
+    }
+  }
+
+  @Test func `a refused command of the old format is retried after a downgrade`() throws {
+    try MemberFixture.with { cluster in
+      try cluster.follow()
+      cluster.b.append(.setLevel(.v1))
+      cluster.propose(.put("k"))
+
+      cluster.b.send(
+        .forwardRefused(id: try #require(cluster.b.link.take().forwards.first).id, isOverload: false))
+      cluster.run(20)
+
+      #expect(cluster.b.link.frames.forwards.map(\.command) == [.put("k")])
+    }
+  }
+
+  @Test func `the gate is closed from a downgrade until its index or an entry of a later term is applied`() {
+    var gate = LevelGate()
+    func admits(_ command: Command = .noSpaceAlarm, in term: Term, applied: (LogIndex, Term)) -> Bool {
+      gate.admits(CommandHeader(command.bytes, from: 0), in: term) {
+        (LogPosition(index: applied.0, term: applied.1), .v2)
+      }
+    }
+
+    let before = [Command.noSpaceAlarm, .setLevel(.v1), .noSpaceAlarm].map {
+      admits($0, in: 1, applied: (3, 1))
+    }
+    gate.appended(through: 6)
+    gate.appended(through: 7)
+    let after = [
+      admits(in: 1, applied: (5, 1)), admits(in: 1, applied: (6, 1)), admits(in: 3, applied: (4, 2)),
+      admits(in: 3, applied: (5, 3)),
+    ]
+
+    #expect(before == [true, true, false] && after == [false, true, false, true])
+  }
 }

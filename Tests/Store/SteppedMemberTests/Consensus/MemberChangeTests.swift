@@ -1,3 +1,4 @@
+import Glibc
 import Keyspace
 import MemberTable
 import NIOCore
@@ -191,6 +192,7 @@ import Testing
 
       let connection = cluster.platform.sockets.connect()
       connection.send(.hello(hello))
+      #expect(cluster.platform.sockets.dialed.last == "d")
       cluster.b.append(isListed ? .members(Self.addition) : .noSpaceAlarm)
       #expect(connection.isActive && cluster.member.loop.link(to: guest.id) != nil)
       cluster.b.append()
@@ -231,6 +233,86 @@ import Testing
       #expect(
         cluster.member.status.members.map(\.id) == [cluster.id, cluster.b.id, successor]
           && cluster.member.loop.reconfiguration.planTimer == nil)
+    }
+  }
+
+  @Test func `removing a member that is down takes two commands and one logged change`() throws {
+    try MemberFixture.with { cluster in
+      try cluster.lead()
+      cluster.c.disconnect()
+      let id = cluster.c.id.rawValue
+      cluster.log.values = []
+
+      cluster.change(.remove(id: id))
+      cluster.run(1100)
+
+      #expect(cluster.b.commands.dropFirst(2) == [.members(.remove(id: id)), .members(.forget(id: id))])
+      #expect(cluster.log.count("id=\(cluster.c.id) peer=c") == 1)
+    }
+  }
+
+  @Test func `an addition first removes an unlisted member that has its URL`() throws {
+    try MemberFixture.with { cluster in
+      try cluster.follow()
+      cluster.b.append(
+        .membership,
+        Membership(voters: [cluster.id, cluster.b.id], learners: [cluster.c.id.placeholder]).encoded)
+
+      cluster.change(.add(peerURLs: [cluster.c.url], isLearner: true))
+
+      let commands = cluster.b.link.frames.forwards.map(\.command)
+      #expect(commands.count == 2 && commands.first == .members(.remove(id: cluster.c.id.rawValue)))
+    }
+  }
+
+  @Test(arguments: [false, true])
+  func `a member publishes its URLs only when it is in the membership, and has applied its leader's term`(
+    isListed: Bool
+  ) throws {
+    try MemberFixture.with { cluster in
+      try cluster.follow(atLevel: .v1)
+      var records = cluster.records
+      records[0].clientURLs = []
+      cluster.b.append(.setLevel(.v2))
+      cluster.b.append(.members(.bootstrap(records)))
+
+      cluster.c.lead(term: 2, after: cluster.b)
+      cluster.run(3000)
+      #expect(cluster.member.status.proposalsPending == 0)
+      cluster.c.append(
+        .membership, Membership(voters: cluster.peers.map(\.id) + (isListed ? [cluster.id] : [])).encoded)
+
+      #expect(cluster.c.link.frames.forwards.count == (isListed ? 1 : 0))
+    }
+  }
+
+  @Test func `the table is saved only when it changes`() throws {
+    try MemberFixture.with { cluster in
+      try cluster.follow()
+      unlink(cluster.folder + "/members")
+
+      let isSaved = [Command.noSpaceAlarm, .members(Self.addition)].map {
+        cluster.b.append($0)
+        return cluster.exists("members")
+      }
+
+      #expect(isSaved == [false, true])
+    }
+  }
+
+  @Test func `a member gets the priority of the name that it publishes`() throws {
+    try MemberFixture.with { cluster in
+      cluster.configuration.members[1].priority = 5
+      cluster.configuration.members[2].priority = 3
+      try cluster.lead()
+      cluster.propose(
+        .members(.publish(id: cluster.b.id.rawValue, name: "x", clientURLs: ["http://b:2379"], peerURLs: nil))
+      )
+
+      cluster.member.loop.step(.transferLeadership(to: nil))
+      cluster.run(100)
+
+      #expect(cluster.peers.map { $0.link.frames.messages.contains(.timeoutNow) } == [false, true])
     }
   }
 }

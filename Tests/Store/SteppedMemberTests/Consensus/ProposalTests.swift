@@ -1,6 +1,7 @@
 import Keyspace
 import MemberTable
 import NIOCore
+import NIOEmbedded
 import Raft
 import StoreAuthorization
 import StoreConfiguration
@@ -238,5 +239,51 @@ import Testing
 
       #expect(cluster.b.link.frames.forwards.map(\.command) == [.put("k")])
     }
+  }
+
+  @Test func `proposals leave at the end of their client's turn, and wait 4 ms at most for a crowd`() throws {
+    try MemberFixture.with { cluster in
+      try cluster.follow()
+      let client = EmbeddedEventLoop()
+      defer { try? client.syncShutdownGracefully() }
+      var forwarded: [Int] = []
+
+      for count in [16, 1] {
+        for _ in 0..<count { cluster.member.propose(.put("k"), timeout: .seconds(1), on: client) { _ in } }
+        for milliseconds: Int64 in [0, 4, 0] {
+          cluster.run(milliseconds)
+          forwarded.append(cluster.b.link.take().forwards.count)
+          client.advanceTime(by: .milliseconds(milliseconds))
+        }
+      }
+
+      #expect(forwarded == [0, 16, 0, 0, 0, 1])
+    }
+  }
+
+  @Test func `each forwarded command of a turn gets its own refusal`() throws {
+    try MemberFixture.with { cluster in
+      try cluster.lead()
+      _ = cluster.transfer(to: cluster.b.id)
+      let put = Command.put("k").bytes
+
+      cluster.c.incoming.send(.forward(term: 1, id: 8, payload: put), .forward(term: 1, id: 9, payload: put))
+
+      #expect(
+        cluster.c.link.frames.suffix(2) == [
+          .forwardRefused(id: 8, isOverload: false), .forwardRefused(id: 9, isOverload: false),
+        ])
+    }
+  }
+
+  @Test func `a forwarded ID is a duplicate only in its term`() {
+    var state = ProposalState()
+    state.lastForwarded[MemberID(1)] = (term: 1, id: 5)
+
+    let duplicates = [1, 2].map { (term: Term) in
+      [4, 5, 6].filter { state.isDuplicate($0, term: term, from: MemberID(1)) }
+    }
+
+    #expect(duplicates == [[4, 5], []])
   }
 }

@@ -114,4 +114,18 @@ import Testing
       #expect(cluster.member.hasCaughtUp && cluster.log.count("caught up") == 2)
     }
   }
+
+  @Test func `a read times out if only the entries before its index are committed`() throws {
+    try MemberFixture.with { cluster in
+      try cluster.follow(atLevel: .v1)
+      #expect(cluster.member.hasCaughtUp)
+      for _ in 2...3 { cluster.b.append(.put("k"), commits: false) }
+      let read = cluster.read()
+
+      cluster.b.send(cluster.b.frame(.heartbeat(Heartbeat(commit: 2, sent: 3, round: 0))))
+      cluster.run(600)
+
+      #expect(cluster.member.status.appliedIndex == 2 && read.state() == .failed(.timedOut))
+    }
+  }
 }

@@ -96,4 +96,85 @@ import Testing
       #expect([cluster.exists("damage"), cluster.exists("suspect")] == [isCertain, !isCertain])
     }
   }
+
+  @Test(arguments: [false, true])
+  func `a member that ends cancels its timers, and keeps no request`(crashes: Bool) throws {
+    try MemberFixture.with { cluster in
+      cluster.c.isOld = true
+      try cluster.lead()
+      cluster.platform.held = ["apply"]
+      let (member, client) = (cluster.member, cluster.platform.loop)
+      var replies = Recorder<Void>()
+      member.propose(.put("pending"), timeout: .seconds(1), on: client) { [replies] _ in replies.add(()) }
+      for _ in 0..<3 {
+        cluster.run()
+        member.confirmRead(timeout: .seconds(1), on: client) { [replies] _ in replies.add(()) }
+        cluster.run()
+        for peer in cluster.peers { peer.role = .silent }
+      }
+      member.transferLeadership(to: cluster.b.id, timeout: .seconds(1), on: client) { [replies] _ in
+        replies.add(())
+      }
+      for command in [Command.put("waiting"), .noSpaceAlarm] {
+        member.propose(command, timeout: .seconds(1), on: client) { [replies] _ in replies.add(()) }
+      }
+      cluster.run()
+      let (loop, cancellations) = (member.loop, Recorder<any Error>())
+      for timer in [loop.timer, loop.sweeper, loop.reconfiguration.tickTimer, loop.warnings.timer] {
+        timer?.futureResult.whenFailure(cancellations.add)
+      }
+
+      if crashes { member.abandon() } else { loop.stop() }
+      cluster.run()
+
+      let isReleased = isKnownUniquelyReferenced(&replies)
+      #expect(isReleased && replies.values.count == (crashes ? 0 : 7))
+      #expect(cancellations.values.count == 4 && loop.monitor == nil)
+    }
+  }
+
+  @Test func `a crashed member falls silent, and can be freed`() throws {
+    try MemberFixture.with { cluster in
+      try cluster.follow()
+      var replies = Recorder<Void>()
+      cluster.member.renewLease(7, timeout: .seconds(1), on: cluster.platform.loop) { [replies] _ in
+        replies.add(())
+      }
+      cluster.c.disconnect()
+      (cluster.platform.sockets.dialed, cluster.b.link.frames) = ([], [])
+
+      cluster.member.abandon()
+      cluster.run(2000)
+
+      let isReleased = isKnownUniquelyReferenced(&replies)
+      #expect(cluster.platform.sockets.dialed == [] && cluster.b.link.frames == [] && cluster.b.link.isActive)
+      #expect(isReleased && cluster.member.loop.snapshots.receiver == nil)
+    }
+  }
+
+  @Test func `a member that stops after its removal reports no error`() throws {
+    try MemberFixture.with { cluster in
+      try cluster.follow()
+      cluster.b.append(.members(.remove(id: cluster.id.rawValue)))
+      cluster.b.append(.members(.forget(id: cluster.id.rawValue)))
+
+      cluster.member.loop.stop()
+      cluster.run(500)
+
+      #expect(cluster.fatal.values.isEmpty)
+    }
+  }
+
+  @Test func `a member ends if a leader with a quorum lacks an entry that it has committed`() throws {
+    try MemberFixture.with { cluster in
+      try cluster.follow()
+      cluster.c.log = [Entry(index: 3, term: 2, kind: .empty, payload: [])]
+
+      cluster.c.lead(term: 2)
+      cluster.c.append()
+      cluster.run(500)
+
+      #expect(cluster.fatal.take().map { ($0 as? CorruptionInUse)?.cause is Divergence } == [true])
+    }
+  }
 }

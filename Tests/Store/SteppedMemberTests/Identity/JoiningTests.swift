@@ -61,7 +61,7 @@ import Testing
     }
   }
 
-  @Test(arguments: ["quiet", "refusal", "member", "history"])
+  @Test(arguments: ["quiet", "misdialed", "refusal", "member", "history"])
   func `under etcd's flags a new majority starts after three quiet seconds`(event: String) throws {
     try MemberFixture.with { cluster in
       cluster.configuration.isOnlyInitial = true
@@ -77,6 +77,10 @@ import Testing
         (cluster.c.state, cluster.c.refusal) = (.bootstrapping, .refused(reason: "no"))
         cluster.c.connect()
       case "member": cluster.platform.sockets.connect().send(.hello(cluster.c.hello(.inquiry)))
+      case "misdialed":
+        var hello = cluster.c.hello()
+        hello.to = cluster.b.id
+        cluster.platform.sockets.connect().send(.hello(hello))
       case "history":
         cluster.platform.sockets.connect().send(
           .hello(cluster.c.hello()), .report(Self.lineage([], hasEntries: true).report))
@@ -88,7 +92,7 @@ import Testing
         return cluster.member.mayVote
       }
 
-      #expect(votes == [false, event == "quiet", event != "history"])
+      #expect(votes == [false, ["quiet", "misdialed"].contains(event), event != "history"])
       #expect(cluster.log.count("bootstrapping a new cluster", "absent=c") == (event == "history" ? 0 : 1))
     }
   }
@@ -245,6 +249,7 @@ import Testing
       #expect(hello.incarnation != cluster.options.seed && hello.introduction?.tableIndex == 5)
       try copy.table.apply(.claim(id: Self.added, incarnation: isOwnClaim ? hello.incarnation : 1))
       copy.index = 6
+      #expect(cluster.log.count("was recovered") == 0)
       Self.redirect(cluster, to: copy)
       let id = cluster.id
       #expect(
@@ -316,12 +321,16 @@ import Testing
     }
   }
 
-  @Test func `a member that has missed an addition learns it from a peer's table`() throws {
+  @Test func `a member that has missed an addition learns it from a peer's table that lists it`() throws {
     try MemberFixture.with { cluster in
       try cluster.follow()
       let copy = try cluster.table(at: 9, .add(id: Self.added, peerURLs: ["http://d:2380"], isLearner: false))
 
       Self.redirect(cluster, to: copy)
+
+      var unrelated = TableCopy(clusterID: copy.clusterID, index: 10)
+      try unrelated.table.apply(.bootstrap(Array(cluster.records.dropFirst())))
+      Self.redirect(cluster, to: unrelated)
 
       #expect(TableCopy.read(in: cluster.folder) == copy)
     }
@@ -373,6 +382,163 @@ import Testing
       cluster.run(10_000)
 
       #expect(cluster.log.count("started twice") == 2 && cluster.c.link.frames.lineages.count == 2)
+    }
+  }
+
+  @Test func `a leader of another history gets no snapshot installed, and no patience for long frames`()
+    throws
+  {
+    try MemberFixture.with { cluster in
+      cluster.configuration.isOnlyInitial = true
+      try cluster.follow(atLevel: .v1)
+      let (loop, path) = (cluster.member.loop, cluster.folder + "/snapshots/new")
+      close(creat(path, 0o600))
+      cluster.b.send(.report(Self.lineage([], hasEntries: true, met: [cluster.id: 1]).report))
+
+      let descriptor = SnapshotDescriptor(
+        position: LogPosition(index: 9, term: 1), membership: loop.appliedMembership)
+      loop.post(
+        .snapshotReceived(ReceivedSnapshot(descriptor: descriptor, term: 1, path: path), from: cluster.b.id))
+      for _ in 0..<5 {
+        loop.receivedPartOfFrame(from: cluster.b.id, isLast: false)
+        cluster.run(500)
+      }
+
+      #expect(!cluster.exists("snapshots/new") && cluster.member.raftStatus.leader == nil)
+    }
+  }
+
+  @Test(arguments: [false, true])
+  func `a directory that is a member or has had a leader joins no recovered cluster`(isMember: Bool) throws {
+    try MemberFixture.with { cluster in
+      try cluster.start()
+      if !isMember { cluster.member.loop.takeOwnID(refusedBy: "b") }
+      for peer in cluster.peers { peer.connect() }
+      if !isMember { cluster.b.lead(term: 1) }
+      var hello = cluster.c.hello()
+      hello.clusterID ^= 1
+
+      cluster.platform.sockets.connect().send(.hello(hello))
+
+      #expect(cluster.member.identity.clusterID == cluster.configuration.clusterID)
+    }
+  }
+
+  @Test(arguments: ["admitted", "file"])
+  func `other founders in a peer's lineage matter only to a new founder under etcd's flags`(situation: String)
+    throws
+  {
+    try MemberFixture.with { cluster in
+      cluster.configuration.isOnlyInitial = situation != "file"
+      if situation == "admitted" { try cluster.join() } else { try cluster.start() }
+      let id = cluster.id
+
+      cluster.b.lineage = Self.lineage([cluster.b.id], hasEntries: true)
+      cluster.b.connect()
+      cluster.run(1000)
+
+      #expect(cluster.id == id)
+    }
+  }
+
+  @Test func `a directory with an ID of its own starts at once, and calls its peers`() throws {
+    try MemberFixture.with { cluster in
+      cluster.platform.sockets.servers["c"] = { _ in }
+      try cluster.start()
+      cluster.platform.sockets.dialed = []
+
+      cluster.member.loop.takeOwnID(refusedBy: "b")
+
+      #expect(cluster.member.mayVote && cluster.platform.sockets.dialed.contains("b"))
+      #expect(cluster.member.status.members.first?.id == cluster.id)
+    }
+  }
+
+  @Test func `a peer that takes an ID of its own frees its initial one`() throws {
+    try MemberFixture.with { cluster in
+      try cluster.join()
+
+      (cluster.c.id, cluster.c.state) = (MemberSlot(initialID: cluster.c.id).id(ofDirectory: 7), .joining)
+      cluster.c.connect()
+
+      #expect(cluster.member.loop.identity.knownPeers == [cluster.b.id: 7])
+    }
+  }
+
+  @Test(arguments: ["older", "newer", "recovered"])
+  func `a blank directory goes by the newest table that it has seen of a cluster`(kind: String) throws {
+    try MemberFixture.with { cluster in
+      cluster.configuration.isOnlyInitial = true
+      try cluster.start()
+      let own = cluster.id.rawValue
+      Self.redirect(cluster, to: try cluster.table(at: 5))
+      #expect(cluster.member.loop.lineage?.hasHistory == true)
+
+      var copy = try cluster.table(at: kind == "newer" ? 6 : 4, .remove(id: own), .forget(id: own))
+      if kind == "recovered" { copy.clusterID ^= 1 }
+      let complaint = cluster.member.loop.follow(copy, from: "b", reason: "exists")
+
+      #expect(complaint?.contains("no member with the name a") == (kind == "older" ? nil : true))
+    }
+  }
+
+  @Test(arguments: [false, true])
+  func `a directory records its name unless it has its configured slot as an initial member`(isInitial: Bool)
+    throws
+  {
+    try MemberFixture.with { cluster in
+      try cluster.start()
+      var records = cluster.records
+      if isInitial { records[0].id = Self.added }
+      var copy = TableCopy(clusterID: cluster.configuration.clusterID ^ 1, index: 5)
+      try copy.table.apply(.bootstrap(Array(records.dropFirst(isInitial ? 0 : 1))))
+      if !isInitial {
+        try copy.table.apply(.add(id: records[0].id, peerURLs: records[0].peerURLs, isLearner: false))
+      }
+
+      Self.redirect(cluster, to: copy)
+
+      #expect(cluster.member.loop.identity.addedName == "a")
+    }
+  }
+
+  @Test func `a directory that cannot record its new cluster ends`() throws {
+    try MemberFixture.with { cluster in
+      try cluster.start()
+      var copy = try cluster.table(at: 5)
+      copy.clusterID ^= 1
+      mkdir(cluster.folder + "/identity.new", 0o700)
+
+      Self.redirect(cluster, to: copy)
+
+      #expect(cluster.fatal.take().count == 1)
+    }
+  }
+
+  @Test func `a member that waits for its claim is not treated as a founder`() throws {
+    try MemberFixture.with { cluster in
+      let own = cluster.configuration.members.removeFirst()
+      let copy = try cluster.table(at: 5, .add(id: Self.added, peerURLs: [own.peerURL], isLearner: false))
+      cluster.configuration.members.insert(own, at: 0)
+      (cluster.configuration.isOnlyInitial, cluster.configuration.members[0].initialClusterState) = (
+        true, .existing
+      )
+      try cluster.start()
+      _ = cluster.member.loop.follow(copy, from: "b", reason: "exists")
+      cluster.b.lineage = Self.lineage([cluster.b.id], hasEntries: true)
+
+      cluster.b.connect()
+      cluster.run(10_000)
+
+      #expect(cluster.id.rawValue == Self.added && cluster.log.count("an election needs") == 1)
+    }
+  }
+
+  @Test func `the only founder leads at once`() throws {
+    try MemberFixture.with(members: 1) { cluster in
+      try cluster.start()
+
+      #expect(cluster.member.raftStatus.role == .leader)
     }
   }
 }

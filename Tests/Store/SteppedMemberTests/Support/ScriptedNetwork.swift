@@ -12,6 +12,7 @@ final class ScriptedNetwork: PeerNetwork, PeerAcceptor, @unchecked Sendable {
   var servers: [String: (ScriptedConnection) -> Void] = [:]
   /// The hosts that the member has dialed, in order.
   var dialed: [String] = []
+  var canListen = true
   private(set) var connections: [ScriptedConnection] = []
   private var accept: ((any PeerConnection) -> (any PeerReceiver)?)?
   private let loop: EmbeddedEventLoop
@@ -51,6 +52,7 @@ final class ScriptedNetwork: PeerNetwork, PeerAcceptor, @unchecked Sendable {
     _ address: Address, on eventLoop: any EventLoop,
     accept: @escaping (any PeerConnection) -> (any PeerReceiver)?
   ) -> EventLoopFuture<any PeerAcceptor> {
+    guard canListen else { return eventLoop.makeFailedFuture(Refusal()) }
     self.accept = accept
     return eventLoop.makeSucceededFuture(self)
   }

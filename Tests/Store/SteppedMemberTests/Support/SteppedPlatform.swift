@@ -15,6 +15,8 @@ final class SteppedPlatform: Platform, @unchecked Sendable {
   var applyDelay: Duration?
   private(set) var checkpointer: SteppedCheckpointer?
   private(set) var log: WriteAheadLog?
+  /// The last of each that the member has reported for the simulator's checks.
+  private(set) var reported: (sent: Message?, received: Message?, readBack: LogIndex?)
   /// The names of the workers that do nothing for now.
   var held: Set<String> = [] {
     didSet {
@@ -77,7 +79,9 @@ final class SteppedPlatform: Platform, @unchecked Sendable {
 
   func makeSnapshotSender(_ source: SnapshotSource) -> any SnapshotSender { snapshots }
   func applied(_ entries: [Entry], _ batch: AppliedBatch) {}
-  func sends(_ message: Message, to peer: MemberID) {}
+  func sends(_ message: Message, to peer: MemberID) { reported.sent = message }
+  func receives(_ message: Message, from peer: MemberID) { reported.received = message }
+  func readsBack(through index: LogIndex) { reported.readBack = index }
   func shutDown() async {}
 }
 
