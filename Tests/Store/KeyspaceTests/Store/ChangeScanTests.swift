@@ -75,6 +75,28 @@ import Testing
     #expect(ends == [5, 6])
   }
 
+  @Test func `previous versions count across steps that end with a revision`() throws {
+    var options = SystemFixture.options
+    options.steps.read.keys = 1
+    let fixture = try SystemFixture(
+      ["a", "b", "c"].map { .put($0, "1234") } + ["a", "b", "c"].map { .put($0, "") }, options: options)
+
+    let read = try fixture.keyspace.changes(
+      from: 5, through: 7, range: nil, wantsPrevious: true, maxBytes: 10)
+
+    #expect(read.next == 7)
+  }
+
+  @Test func `a scan passes revisions that have no changes`() throws {
+    let fixture = try SystemFixture([.put("a", "v")])
+    try fixture.store.write { $0.setPosition(StorePosition(revision: 9, appliedIndex: 2)) }
+
+    let read = try fixture.keyspace.changes(
+      from: 2, through: 9, range: nil, wantsPrevious: false, maxBytes: 99)
+
+    #expect(read.next == 10)
+  }
+
   @Test func `a compaction beyond its start refuses a scan, and ends one that has begun`() throws {
     let fixture = try SystemFixture([.put("a", "1"), .put("a", "2")])
     func begin() throws -> ChangeScan {

@@ -137,4 +137,29 @@ import Testing
 
     #expect(opens == [false, true, false] && (try? PagedReader(fixture.store).value(of: version)) == nil)
   }
+
+  @Test func `a snapshot whose format calls for a system state must have one`() throws {
+    let fixture = try SystemFixture()
+    var meta = fixture.store.meta
+    meta.level = .v2
+    try fixture.store.writing { (transaction, databases) throws(LMDBError) in
+      try meta.write(transaction, databases.meta)
+    }
+    let path = StoreFiles.data(fixture.directory.path)
+
+    #expect(
+      (try? SnapshotSummary(verifying: path)) == nil && (try? VersionStore.inspectSnapshot(path)) == nil)
+  }
+
+  @Test func `a branch record is refused for its type, or for its checksum with its key in the message`() {
+    var record = ByteWriter()
+    record.raw([UInt8](repeating: 0, count: 9))
+    RecordChecksum.append(key: [1], to: &record)
+
+    let errors = [[1], [0x1F, 0xA0]].map { (key: [UInt8]) in
+      "\(outcome { try withBytes(key, record.bytes, IndexRecord.branch) })"
+    }
+
+    #expect(errors[0].contains("invalid index branch") && errors[1].contains("with key 1fa0"))
+  }
 }

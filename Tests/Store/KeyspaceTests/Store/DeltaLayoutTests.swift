@@ -50,4 +50,17 @@ import Testing
 
     #expect(jumps == (1..<17).map { $0 & ($0 - 1) })
   }
+
+  @Test func `keys have different hashes, and are told apart if they do not`() {
+    var (table, tags) = (KeyTable(), [UInt64]())
+
+    // Another key takes the hash of each.
+    for key: UInt8 in [1, 1, 2, 3] {
+      guard case .free(let place, let tag) = table.find([key]) else { continue }
+      table.insert([0, UInt8(tags.count)], head: 0, at: place, tag: tag)
+      tags.append(tag)
+    }
+
+    #expect(tags.count == 4 && Set(tags).count > 1)
+  }
 }

@@ -47,4 +47,8 @@ import Testing
     KeyEncoding.encode(key, into: &result)
     return result
   }
+
+  @Test func `a key is not equal to its prefix`() {
+    #expect([UInt8]([1, 2]).withUnsafeBytes { !equal(UnsafeRawBufferPointer(rebasing: $0[..<1]), $0) })
+  }
 }

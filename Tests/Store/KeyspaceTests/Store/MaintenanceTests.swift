@@ -128,6 +128,25 @@ import Testing
     }
   }
 
+  @Test func `a check counts a change to a database that it has finished`() throws {
+    var options = SystemFixture.options
+    options.steps.checkRecords = 2
+    let fixture = try SystemFixture([.put("a", "v")], options: options)
+    _ = try fixture.store.checkpoint()
+    _ = try fixture.store.verifyStep()
+
+    _ = try fixture.apply(.put("b", "v"))
+    _ = try fixture.store.checkpoint()
+
+    #expect(fixture.store.scan?.checksums == fixture.store.meta.content)
+  }
+
+  @Test func `a defragmentation excludes another between its steps`() throws {
+    let fixture = try SystemFixture()
+
+    try fixture.store.defragment { #expect(!fixture.store.defragmenting.tryLockAlone()) }
+  }
+
   @Test func `steps over large values end at 256 KiB for a check, and at 4 MiB for a copy`() throws {
     let fixture = try SystemFixture([
       .put("a", String(repeating: String(repeating: "v", count: 1024), count: 4200))
@@ -233,6 +252,22 @@ extension StoreDirectory {
     #expect(
       reports.withLock { $0 } == (isCorrupt ? ["early", "late"] : error == .keyNotFound ? [] : ["early"]))
     #expect(outcome { try fixture.keyspace.leases() } == (isCorrupt ? .failure(error) : .success([])))
+  }
+
+  @Test func `reads name the first corruption, and the file is not reopened`() throws {
+    let fixture = try SystemFixture(options: StoreOptions(initialMapSize: 1 << 20, fullBelow: 0))
+
+    try? fixture.store.read { (_) throws(KeyspaceError) -> Void in throw .corrupt("first") }
+    try? fixture.store.maintain { () throws(StoreError) -> Void in throw .corrupt("second") }
+
+    #expect(outcome { try fixture.keyspace.leases() } == .failure(.corrupt("first")))
+    #expect(!fixture.store.reopenFile())
+  }
+
+  @Test func `an I/O error is not taken for corruption`() {
+    let error = LMDBError(code: 5, operation: "reading")
+
+    #expect(KeyspaceError(error) == .unreadable(error.description))
   }
 
   @Test func `records that contradict their checksums are not copied, and stop the store when checked`()

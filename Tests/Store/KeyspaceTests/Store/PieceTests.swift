@@ -55,6 +55,8 @@ import Testing
   }
 
   @Test func `a defragmentation drops the ends that an earlier release's compaction has left`() throws {
+    var options = options
+    options.steps.checkRecords = 2
     let store = try VersionStore.open(directory: directory.path, options: options)
     var model = StoreModel()
     let value = [UInt8](repeating: 1, count: 8192)
@@ -74,7 +76,10 @@ import Testing
     store.meta = meta
     #expect(try VersionStore.check(directory: directory.path)?.records == 4)
 
+    // A check that has counted such an end must not miss it afterwards.
+    _ = try store.verifyStep()
     try store.defragment()
+    while try !store.verifyStep() {}
     try model.apply([.put([2], [2], lease: 0)], to: [store])
     _ = try store.checkpoint()
 

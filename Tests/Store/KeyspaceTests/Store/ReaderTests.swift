@@ -14,6 +14,23 @@ import Testing
     try compare(PagedReader(layered.store), layered.model, at: [24])
   }
 
+  @Test func `reads and writes use one session and one cursor again`() throws {
+    let fixture = try SystemFixture()
+    func cursor() throws -> IndexCursor {
+      try fixture.store.inspect { reader in
+        let cursor = try reader.session.indexCursor()
+        reader.session.giveBack(cursor)
+        return cursor
+      }
+    }
+    let first = try cursor()
+
+    _ = try fixture.apply(.put("a", "v"))
+    _ = try fixture.keyspace.count(.all, revision: 0)
+
+    #expect(try cursor() === first)
+  }
+
   @Test func `keys that only one layer has are merged in order`() throws {
     let fixture = try SystemFixture([.put("b", "")])
     _ = try fixture.store.checkpoint()
@@ -156,6 +173,16 @@ import Testing
     #expect(outside == [.failure(.compacted(compactRevision: 21)), .failure(.futureRevision(current: 25))])
   }
 
+  @Test func `a deletion at the compact revision is part of the hash`() throws {
+    var model = StoreModel()
+    let fixture = try SystemFixture()
+    try model.apply([.put([1], [], lease: 0)], to: [fixture.store])
+    model.position.compactRevision = 3
+    try model.apply([.delete([1])], to: [fixture.store])
+
+    #expect(try fixture.store.hashKV(at: 3).hash == hash(of: model, at: 3))
+  }
+
   @Test func `a hash pauses after each page, and is void after a compaction`() throws {
     let fixture = try SystemFixture("aaabcde".map { .put("\($0)", "v") })
     func pauses(from compacted: Int64 = -1, _ page: PageBudget) throws -> Int? {
@@ -166,6 +193,7 @@ import Testing
 
     #expect(try pauses(PageBudget(keys: 2, bytes: .max)) == 3)
     #expect(try pauses(PageBudget(keys: .max, bytes: .max, scanned: 1)) == 5)
+    #expect(try pauses(PageBudget(keys: .max, bytes: .max, scanned: 2)) == 2)
     #expect(try pauses(PageBudget(keys: 1, bytes: .max)) == 7)
     #expect(try pauses(from: 1, .page) == nil)
   }

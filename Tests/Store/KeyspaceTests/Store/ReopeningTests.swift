@@ -50,6 +50,16 @@ import Testing
     #expect(try VersionStore.inspectSnapshot(directory.path + "/snapshot") == stream.position)
   }
 
+  @Test(.enabled(if: access("/dev/shm", W_OK) == 0), arguments: [false, true])
+  func `the lock file on disk is empty if locks are kept in memory`(locksInMemory: Bool) throws {
+    var options = options
+    options.locksInMemory = locksInMemory
+
+    _ = try VersionStore.open(directory: directory.path, options: options)
+
+    #expect(directory.read("lock.mdb").isEmpty == locksInMemory)
+  }
+
   @Test func `a compaction step without work is no reason to release memory`() throws {
     let (store, _) = try filled(options)
     let count = store.maintenanceCount
@@ -73,6 +83,7 @@ import Testing
 
     #expect(!store.reopenFile())
 
+    #expect((access(directory.path + "/data.mdb", F_OK) != 0) == (obstacle == "missing file"))
     #expect(try valueLengths(store) == [2 << 20, 1])
   }
 }

@@ -17,11 +17,24 @@ import Testing
     for meta in [0, pageSize] { bytes[meta + lastPageOffset] = lastPage }
     directory.write("data.mdb", bytes)
 
-    if opensFirst { _ = try VersionStore.open(directory: directory.path, options: options) }
+    if opensFirst {
+      _ = try VersionStore.open(directory: directory.path, options: options)
+      #expect(directory.read("data.mdb").count >= bytes.count + 2 * pageSize)
+    }
     let checked = try VersionStore.check(directory: directory.path)
 
     #expect(checked?.membership == [9])
     #expect(directory.read("data.mdb").count >= bytes.count + 2 * pageSize)
+  }
+
+  @Test func `a file that is longer than its header says is not cut`() throws {
+    let directory = try written()
+    let bytes = directory.read("data.mdb") + [0]
+    directory.write("data.mdb", bytes)
+
+    _ = try VersionStore.check(directory: directory.path)
+
+    #expect(directory.read("data.mdb").count == bytes.count)
   }
 
   private func written() throws -> StoreDirectory {
