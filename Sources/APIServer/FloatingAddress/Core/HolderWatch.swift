@@ -88,7 +88,9 @@ struct HolderWatch: Sendable {
   }
 
   private var stepLength: Duration {
-    silence?.isSettled == true && detector.isSuspected ? Self.interval : Self.step
+    guard let silence, silence.isSettled, detector.isSuspected else { return Self.step }
+    // Clients wait for the cut, so no step reaches beyond it.
+    return silence.length < cutTime ? min(Self.interval, cutTime - silence.length) : Self.interval
   }
 
   mutating func advance(to now: Duration) -> Actions {
