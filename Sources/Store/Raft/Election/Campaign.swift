@@ -205,31 +205,24 @@ extension Raft {
   }
 
   mutating func becomeFollower(of leader: MemberID?, until deadline: MonotonicTime) {
-    let reads = leaveRole(toFollow: leader)
-    var follower = Follower(
+    leaveRole()
+    let follower = Follower(
       contact: leader.map { .heard($0, at: now, wakesAt: wakeTime) } ?? .none, deadline: deadline,
       agreed: initialAgreement)
-    follower.reads.queued = reads
     state = .follower(follower)
   }
 
   /// Refuses the reads that only the current role could have served.
-  ///
-  /// A follower's reads are not refused if it is about to follow `leader`. They are returned instead, to be
-  /// forwarded to that leader.
-  @discardableResult
-  mutating func leaveRole(toFollow leader: MemberID? = nil) -> [RequestID] {
+  mutating func leaveRole() {
     switch state {
     case .follower:
       let reads = state.follower?.reads.takeAll() ?? []
-      guard leader == nil, !reads.isEmpty else { return reads }
+      guard !reads.isEmpty else { return }
       outputs.append(.readRefused(reads, .notLeader(leader: nil, term: hardState.term)))
-      return []
     case .leader(let role):
-      refuseReads(of: role, leader: leader)
-      return []
+      refuseReads(of: role)
     case .preCandidate, .candidate:
-      return []
+      break
     }
   }
 

@@ -113,10 +113,7 @@ struct EntryLog: Hashable, Sendable {
   mutating func cut(to descriptor: SnapshotDescriptor) {
     let position = descriptor.position
     precondition(agrees(with: position), "the checkpoint does not match this log")
-    while let first = runs.first, runs.count > 1, runs[1].firstIndex <= position.index + 1 {
-      _ = first
-      runs.removeFirst()
-    }
+    while runs.count > 1, runs[1].firstIndex <= position.index + 1 { runs.removeFirst() }
     if position.index == lastIndex {
       runs.removeAll()
     } else if !runs.isEmpty, runs[0].firstIndex <= position.index {

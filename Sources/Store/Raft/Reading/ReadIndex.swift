@@ -75,7 +75,7 @@ extension Raft {
     if !local.isEmpty { outputs.append(.readReady(local, at: round.index)) }
   }
 
-  mutating func refuseReads(of role: Leader, leader: MemberID?) {
+  mutating func refuseReads(of role: Leader) {
     var local: [RequestID] = []
     for reader in (role.reads.current?.readers ?? []) + role.reads.waiting {
       switch reader {
@@ -85,7 +85,7 @@ extension Raft {
       }
     }
     if !local.isEmpty {
-      outputs.append(.readRefused(local, .notLeader(leader: leader, term: hardState.term)))
+      outputs.append(.readRefused(local, .notLeader(leader: nil, term: hardState.term)))
     }
   }
 

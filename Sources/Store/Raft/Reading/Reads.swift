@@ -29,7 +29,7 @@ struct ForwardedReads: Hashable, Sendable {
   var queued: [RequestID] = []
   var underWay: Batch?
 
-  /// Removes and returns all reads, to be refused or forwarded again with a new context.
+  /// Removes and returns all reads, to be refused.
   mutating func takeAll() -> [RequestID] {
     defer { self = ForwardedReads() }
     return (underWay?.requests ?? []) + queued
