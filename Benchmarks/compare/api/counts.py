@@ -10,10 +10,11 @@ import re
 import shutil
 import subprocess
 import sys
+import time
 from collections.abc import Callable
 from functools import partial
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 
 import api_objects
 import clusters
@@ -24,7 +25,7 @@ from clusters import Failure, Member
 
 RECORDED = Path(__file__).with_suffix(".json")
 TOLERANCE = 0.1
-# Timers and first uses only ever add to a batch, so the least of them counts.
+# Rare timers and first uses only ever add to a batch, so the least of them counts.
 BATCHES = 4
 # A batch lasts longer on a busy machine, and would then include more of the member's heartbeats.
 RARE_HEARTBEATS = ('heartbeat-interval = "2s"', 'election-timeout = "10s"')
@@ -33,6 +34,12 @@ LEASES = "/apis/coordination.k8s.io/v1/namespaces/bench/leases"
 CONTAINER = {"name": "main", "image": "bench:1", "resources": {"limits": {"cpu": "100m", "memory": "64Mi"}}}
 
 Counts = dict[str, dict[str, int]]
+
+
+class Batch(NamedTuple):
+    instructions: int
+    allocations: int
+    seconds: float
 
 
 class Callgrind:
@@ -58,23 +65,31 @@ class Callgrind:
         if result.returncode != 0:
             raise Failure(f"`{' '.join(command)}` failed: {result.stderr}\n{self.server.last_words()}")
 
+    def measure(self, run: Callable[[], object]) -> Batch:
+        self.control("zero")
+        began = time.monotonic()
+        run()
+        seconds = time.monotonic() - began
+        self.control("dump")
+        (dump,) = self.output.parent.glob(f"{self.output.name}.*")
+        text = dump.read_text()
+        dump.unlink()
+        return Batch(int(text.rpartition("\ntotals:")[2]), sum(map(int, ALLOCATIONS.findall(text))), seconds)
+
+    def least(self, run: Callable[[], object], count: int) -> Batch:
+        batches = [self.measure(run) for _ in range(count)]
+        return Batch(*map(min, zip(*batches, strict=True)))
+
     def count(self, operations: int, run: Callable[[int], object], batches: int = BATCHES) -> dict[str, int]:
         self.control("instrumentation", "on")
-        instructions, allocations = [], []
-        for _ in range(batches):
-            self.control("zero")
-            run(operations)
-            self.control("dump")
-            (dump,) = self.output.parent.glob(f"{self.output.name}.*")
-            text = dump.read_text()
-            dump.unlink()
-            instructions.append(int(text.rpartition("\ntotals:")[2]))
-            allocations.append(sum(map(int, ALLOCATIONS.findall(text))))
-        if min(allocations) == 0:
+        busy = self.least(partial(run, operations), batches)
+        if busy.allocations == 0:
             raise Failure("callgrind saw no call of malloc: is the allocator still a shared library?")
+        # Frequent timers are in every batch, and the more so the slower the machine is.
+        idle = self.least(partial(time.sleep, busy.seconds), BATCHES)
         return {
-            "instructions": round(min(instructions) / operations),
-            "allocations": round(min(allocations) / operations),
+            "instructions": round((busy.instructions - idle.instructions) / operations),
+            "allocations": round((busy.allocations - idle.allocations) / operations),
         }
 
 
@@ -143,8 +158,8 @@ def api_counts(tern: str, directory: Path) -> Counts:
         creates: dict[str, tuple[int, str, dict[str, Any]]] = {
             "ConfigMap": (50, "configmaps", {"data": {"key": "value"}}),
             "pod": (30, "pods", {"spec": {"containers": [CONTAINER]}}),
-            "ConfigMap of 100 KB": (5, "configmaps", {"data": {"key": api_objects.random_lines(100_000)}}),
-            "Secret of 100 KB": (5, "secrets", {"data": {"key": api_objects.random_base64(100_000)}}),
+            "ConfigMap of 100 KB": (10, "configmaps", {"data": {"key": api_objects.random_lines(100_000)}}),
+            "Secret of 100 KB": (10, "secrets", {"data": {"key": api_objects.random_base64(100_000)}}),
         }
         counts = {"API: update a Lease": callgrind.count(50, client.renew)}
         for name, (total, resource, fields) in creates.items():
