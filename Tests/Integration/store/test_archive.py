@@ -194,8 +194,8 @@ def test_a_deletion_is_undone_from_a_folder_and_a_broken_archive_names_its_last_
     segment.write_bytes(segment.read_bytes()[:-40] + bytes(40))
     assert f"{segment.name} is damaged" in archive.refusal()
     segment.unlink()
-    last = re.search(r"has a gap.*\n.*--to (\S+)", archive.refusal())[1]
-    assert archive.fetch(f"--to={last}")["snapshot"]["revision"] == int(segment.stem.split("-")[2]) - 1
+    advice = re.search(r"has a gap.*\n.*(--to \S+ --revision \d+)", archive.refusal())[1].split()
+    assert archive.fetch(*advice)["snapshot"]["revision"] == int(segment.stem.split("-")[2]) - 1
 
 
 @pytest.mark.slow

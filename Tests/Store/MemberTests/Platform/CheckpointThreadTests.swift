@@ -67,16 +67,23 @@ import Testing
     let (subject, inRound, inPause) = (
       try Subject(), DispatchSemaphore(value: 0), DispatchSemaphore(value: 0)
     )
+    // An expectation on the checkpoint thread would belong to no test.
+    let overlaps = Mutex<[Bool]>([])
     let thread = subject.start {
       inRound.signal()
-      #expect(inPause.wait(timeout: .now() + .milliseconds(50)) == .timedOut)
+      let isPaused = inPause.wait(timeout: .now() + .milliseconds(50)) == .success
+      overlaps.withLock { $0.append(isPaused) }
     }
     defer { thread.stop() }
     try subject.write()
     thread.want()
-    inRound.wait()
+    let hasBegun = inRound.wait(timeout: .now() + 60) == .success
+    try #require(hasBegun)
 
     try thread.whilePaused { inPause.signal() }
+
+    let seen = overlaps.withLock { $0 }
+    #expect(seen == [false])
   }
 
   @Test func `a change is checkpointed after the interval`() async throws {
