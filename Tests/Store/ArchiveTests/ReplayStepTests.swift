@@ -87,7 +87,7 @@ import Testing
     let expected = """
       the archive has a gap: revisions 21 to 24 are missing.
       The last moment before that which can be restored: --to \(moment(20)) --revision 20
-      The next full backup is from \(moment(24)).
+      The next full backup is from \(moment(24)) (--revision 24).
       """
 
     #expect(try replay(archive.chain(11, 20), beside: others).end == expected)

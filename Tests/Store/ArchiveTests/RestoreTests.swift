@@ -208,7 +208,7 @@ private func refusal(_ restore: @autoclosure () throws -> SimulatedBucket.Restor
     }
     #expect(try forked.restore(timeline: 9000).revision == 80)
     #expect(try forked.restore(to: moment(60), revision: 30).goal.timeline == 50_000)
-    #expect(refusal(try succeeded.restore(to: moment(5))).hasSuffix("restored is \(moment(10))."))
+    #expect(refusal(try succeeded.restore(to: moment(5))).hasSuffix("is \(moment(10)) (--revision 10)."))
     #expect(refusal(try succeeded.restore(to: moment(45))).contains("ends before"))
   }
 

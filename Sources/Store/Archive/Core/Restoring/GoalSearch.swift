@@ -8,7 +8,7 @@ struct GoalSearch {
   private let moment: Moment?
   private let timeline: Int64?
   private let revision: Int64?
-  private let firstMoment: Moment
+  private let firstBackup: ArchiveEntry
   private var clocks: [ClockHistory] = []
   /// The readable objects whose `restoreFlags` were given, as a refusal advises.
   private var named: [ArchiveEntry] = []
@@ -20,10 +20,10 @@ struct GoalSearch {
     let oldest = (timeline.map { [$0] } ?? catalog.timelines).compactMap {
       catalog.entries(.backup, of: $0).first
     }
-    guard let first = oldest.map(\.time).min() else {
+    guard let first = oldest.min(by: { $0.time < $1.time }) else {
       throw CommandFailure("there is no backup\(timeline.map { " of timeline \($0)" } ?? "") at this URL")
     }
-    firstMoment = first
+    firstBackup = first
     if let moment {
       clocks = oldest.map { ClockHistory(catalog, timeline: $0.timeline, around: moment) }
       named = oldest.flatMap { catalog.history(of: $0.timeline) }
@@ -65,7 +65,7 @@ struct GoalSearch {
     // ends.
     let candidates = begun.filter { rivals.isEmpty || rivals == [$0.clock.timeline] }
     guard let (clock, targets) = candidates.max(by: { $0.targets[0].moment < $1.targets[0].moment }) else {
-      throw tooEarly(firstMoment)
+      throw tooEarly(firstBackup)
     }
     let originals = catalog.originals(of: clock.timeline, at: moment)
     guard timeline != nil || originals.isEmpty else {
@@ -100,7 +100,7 @@ struct GoalSearch {
       timeline: timeline, target: target,
       bases: backups.filter { $0.last <= target?.revision ?? .max }.reversed())
     if let backup = target?.backup { goal.bases = [backup] }
-    guard !goal.bases.isEmpty else { throw tooEarly(backups.first?.time ?? firstMoment) }
+    guard !goal.bases.isEmpty else { throw tooEarly(backups.first ?? firstBackup) }
     goal.warnings = others.filter { catalog.fate(of: timeline, after: $0) == .outlasted }.map {
       "timeline \($0) counts as a temporary copy, because timeline \(timeline) went on after it. For that one, pass --timeline."
     }
@@ -121,8 +121,10 @@ struct GoalSearch {
     return goal
   }
 
-  private func tooEarly(_ first: Moment) -> CommandFailure {
-    CommandFailure("no backup is that old. The first moment that can be restored is \(first).")
+  private func tooEarly(_ first: ArchiveEntry) -> CommandFailure {
+    CommandFailure(
+      "no backup is that old. The first moment that can be restored is \(first.time) (--revision \(first.last))."
+    )
   }
 }
 

@@ -173,6 +173,6 @@ struct ReplayPlan {
     let later = history.first { $0.kind == .backup && $0.last > revision }
     return CommandFailure(
       "\(cause)\nThe last moment before that which can be restored: \(lastGood.restoreFlags)"
-        + (later.map { "\nThe next full backup is from \($0.time)." } ?? ""))
+        + (later.map { "\nThe next full backup is from \($0.time) (--revision \($0.last))." } ?? ""))
   }
 }
