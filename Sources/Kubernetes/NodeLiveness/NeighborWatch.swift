@@ -30,8 +30,6 @@ package struct NeighborWatch: Component {
   }
 
   package static let subscription = SubscriptionID(0)
-  /// Each one takes sockets, and the Nodes of dead machines can pile up.
-  private static let maxAbsent = 16
 
   private let nodeName: String
   private let isEnabled: Bool
@@ -129,10 +127,8 @@ package struct NeighborWatch: Component {
   }
 
   private mutating func regroup() {
-    let share: [String] = neighborhood.absent.sorted().filter {
-      isEnabled && neighborhood.ring.members(around: $0).contains(nodeName)
-    }
-    absent = share.prefix(Self.maxAbsent).map { Neighbor(name: $0, addresses: addresses[$0] ?? []) }
+    let share = isEnabled ? neighborhood.absent(beside: nodeName) : []
+    absent = share.map { Neighbor(name: $0, addresses: addresses[$0] ?? []) }
     returned.formIntersection(absent.map(\.name))
     let names = isEnabled ? neighborhood.ring.neighbors(of: nodeName) : []
     let new = names.map { Neighbor(name: $0, addresses: addresses[$0] ?? []) }

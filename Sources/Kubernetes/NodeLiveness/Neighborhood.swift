@@ -1,7 +1,7 @@
 package import ControllerRuntime
 package import HostNetworking
 internal import KubeObject
-internal import KubeTypes
+package import KubeTypes
 internal import PlantedBugs
 
 /// What the Nodes say of each other, and the verdicts that follow from pings alone.
@@ -26,6 +26,8 @@ package struct Neighborhood: Sendable {
 
   /// With the value `false`, an administrator leaves a Node to its Lease alone.
   package static let watchedAnnotation = "tern.dev/watched"
+  /// Each absent node takes sockets of those that ping it, and the Nodes of dead machines can pile up.
+  private static let maxAbsentPerMember = 16
 
   private(set) var nodes: [String: Entry] = [:]
   package private(set) var ring = NeighborRing()
@@ -37,7 +39,9 @@ package struct Neighborhood: Sendable {
   /// The nodes that are lost and unreachable. Their pods may yet be evicted early, so they are still pinged.
   private(set) var absent: Set<String> = []
 
-  package init() {}
+  package init(_ nodes: [Node] = []) {
+    for node in nodes { set(Entry(node), for: node.name) }
+  }
 
   /// Takes an update of a watch of all Nodes, and returns whether the ring or `absent` may have changed.
   @discardableResult
@@ -65,6 +69,17 @@ package struct Neighborhood: Sendable {
     if entry.isMember, entry.report != NeighborReport() { reporters.insert(name) }
     if entry.silence != nil, !entry.isUnreachable { labeled.insert(name) }
     if entry.silence == .lost, entry.isUnreachable, !entry.isExempt { absent.insert(name) }
+  }
+
+  /// The absent nodes that this member pings.
+  func absent(beside member: String) -> [String] {
+    let names: [String] = absent.sorted().filter { ring.members(around: $0).contains(member) }
+    return Array(names.prefix(Self.maxAbsentPerMember))
+  }
+
+  /// Whether a responsive member would report the return of this node. Otherwise its label may be outdated.
+  package func isPinged(absent name: String) -> Bool {
+    ring.members(around: name).contains { nodes[$0]?.silence == nil && absent(beside: $0).contains(name) }
   }
 
   /// The absent nodes that respond again. One report is enough, because it only gives them upstream's times.

@@ -93,6 +93,8 @@ package struct NodeSilenceController: Component {
   private static func announce(_ node: Node) -> [ComponentOutput] {
     let (reason, change) =
       switch node.silence {
+      case .avoided where node.isUnreachable:
+        ("NodeAvoided", "responds to pings again, but is avoided until it renews its Lease")
       case .avoided: ("NodeAvoided", "has missed its neighbors' pings, so new connections avoid it")
       case .lost:
         ("NodeLost", "misses pings and does not renew its Lease, so its Services and addresses move on")

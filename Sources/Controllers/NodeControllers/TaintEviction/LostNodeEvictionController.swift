@@ -90,8 +90,11 @@ struct LostNodeEvictionController: Reconciler {
   /// An owner who has lengthened the grace period or the node's Lease wants its pods to outlast longer outages.
   private func mayEvict(from node: String, in cache: Cache) -> Bool {
     // An unreachable node keeps its label even if no node is left to ping it.
-    let isPinged = cache.list(Node.self).contains { $0.neighborReport != nil && !$0.isUnreachable }
-    if !isPinged, cache.get(Node.self, name: node)?.isUnreachable == true { return false }
+    if cache.get(Node.self, name: node)?.isUnreachable == true,
+      !Neighborhood(cache.list(Node.self)).isPinged(absent: node)
+    {
+      return false
+    }
     let lease = cache.get(Lease.self, namespace: NodeLifecycleController.leaseNamespace, name: node)
     let seconds: Int = lease?.spec.leaseDurationSeconds ?? 0
     return Duration.seconds(seconds) <= LivenessTimes.lease

@@ -168,16 +168,18 @@ import Testing
     #expect(fleet.evictedPods == [])
   }
 
-  @Test(arguments: ["lost", "avoided"], [true, false])
+  @Test(arguments: ["lost", "avoided"], ["", "tern.dev/watched: 'false'", nil])
   mutating func `a delay beyond the grace period evicts only while pings find the node lost`(
-    last: String, isPinged: Bool
+    last: String, ofPinger annotation: String?
   ) throws {
     var settings = NodeControllerSet.Settings()
     settings.lostNodeEvictionDelay = .seconds(120)
     fleet = try NodeFleet(nodes: 2, leaseSeconds: 40, tolerationSeconds: 9999, settings: settings)
     try add("web")
-    if isPinged {
-      try fleet.cluster.patch(Node.self, "n1", "metadata: {annotations: {tern.dev/neighbors: ''}}")
+    if let annotation {
+      let annotations = annotation.isEmpty ? "" : ", \(annotation)"
+      try fleet.cluster.patch(
+        Node.self, "n1", "metadata: {annotations: {tern.dev/neighbors: ''\(annotations)}}")
     }
     fleet.silent = ["n0"]
     try label("lost", for: 115)
@@ -185,7 +187,7 @@ import Testing
 
     try label(last, for: 10)
 
-    let expected: [String] = isPinged && last == "lost" ? ["web"] : []
+    let expected: [String] = annotation == "" && last == "lost" ? ["web"] : []
     #expect(fleet.evictedPods == expected)
   }
 
