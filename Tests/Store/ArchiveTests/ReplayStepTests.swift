@@ -26,16 +26,15 @@ import Testing
       from: base, digest: archive.store[10].point.digest, compactRevision: 5)
     var steps: [String] = []
     while true {
-      do {
-        switch try plan.next() {
-        case .read(let entry):
-          plan.record(
-            segments.first { $0.entry == entry }.map { .success($0) } ?? .failure(CommandFailure("corrupt")))
-        case .apply(_, let last, let compacted):
-          steps.append("\(last) at \(plan.moment.milliseconds / 1000), compacted to \(compacted)")
-        case .finish(let hash): return (plan, steps, hash.map { "hash of \($0.revision)" } ?? "no hash")
-        }
-      } catch { return (plan, steps, error.description) }
+      switch plan.next() {
+      case .read(let entry):
+        plan.record(
+          segments.first { $0.entry == entry }.map { .success($0) } ?? .failure(CommandFailure("corrupt")))
+      case .apply(_, let last, let compacted):
+        steps.append("\(last) at \(plan.moment.milliseconds / 1000), compacted to \(compacted)")
+      case .finish(let hash, let refusal):
+        return (plan, steps, refusal?.description ?? hash.map { "hash of \($0.revision)" } ?? "no hash")
+      }
     }
   }
 

@@ -93,7 +93,7 @@ package struct ArchiveFetch: Sendable {
     var progress = FetchProgress("applying changes", total: plan.segments.count)
     while true {
       let lastGood = plan.lastGood
-      switch try plan.next() {
+      switch plan.next() {
       case .read: plan.record(try await downloads.next())
       case .apply(let segment, let last, let compactRevision):
         do { try replay.apply(segment.content, through: last, compactingTo: compactRevision) } catch {
@@ -106,8 +106,9 @@ package struct ArchiveFetch: Sendable {
           manifest = segment.content.manifest
         }
         progress.show(plan.readCount, detail: ", at \(plan.moment)")
-      case .finish(let hash):
+      case .finish(let hash, let refusal):
         if let hash, try !replay.has(hash) { throw plan.mismatch(with: hash) }
+        if let refusal { throw refusal }
         return hash?.revision
       }
     }

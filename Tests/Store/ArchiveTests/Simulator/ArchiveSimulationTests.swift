@@ -60,6 +60,14 @@ import Testing
     try ArchiveSimulation(seed: 843_700_003_742).run()
   }
 
+  @Test func `a refusal advises no state that fails the store's hash`() throws {
+    try ArchiveSimulation(seed: 851_000_000_970).run()
+  }
+
+  @Test func `a successor's late clock counts if the takeover leaves the marks in order`() throws {
+    try ArchiveSimulation(seed: 851_000_000_925).run()
+  }
+
   @Test func `a moment whose segment is not uploaded yet may be refused`() throws {
     try ArchiveSimulation(seed: 705_700_000_517).run()
   }

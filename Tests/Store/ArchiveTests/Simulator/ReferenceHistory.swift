@@ -53,8 +53,23 @@ struct ReferenceHistory {
       return
     }
     try check(
-      period.overlaps(mark.milliseconds...target.milliseconds),
+      period.overlaps(mark.milliseconds...target.milliseconds)
+        || Self.isHandedOverInOrder(after: mark, to: restored, in: bucket),
       "a wrong clock has led to \(restored) of \(period)")
+  }
+
+  /// Whether `time` is the last mark of its term, and all marks from there to the restored one are later. A successor
+  /// whose clock is behind by less than the takeover took then writes what a right clock would after a faster takeover.
+  private static func isHandedOverInOrder(
+    after time: Moment, to restored: SimulatedBucket.Restored, in bucket: SimulatedBucket
+  ) -> Bool {
+    let segments = bucket.segments.values.filter { $0.entry.timeline == restored.goal.timeline }
+    guard let term = segments.filter({ $0.marks.contains { $0.time == time } }).map(\.term).min(),
+      segments.filter({ $0.term == term }).max(by: { $0.entry < $1.entry })?.marks.last?.time == time
+    else { return false }
+    let later: [Moment] = segments.filter { $0.term > term }.flatMap(\.marks)
+      .filter { $0.revision <= restored.revision }.map(\.time)
+    return later.contains(restored.moment) && later.allSatisfy { $0 >= time }
   }
 
   func checkRestore(_ restored: SimulatedBucket.Restored, toEndOf entry: ArchiveEntry) throws {

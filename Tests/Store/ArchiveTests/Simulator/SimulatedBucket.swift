@@ -85,7 +85,7 @@ struct SimulatedBucket {
     var (states, compacted) = ([plan.revision: snapshot.state], snapshot.compactRevision)
     while true {
       let start = plan.revision
-      switch try plan.next() {
+      switch plan.next() {
       case .read(let entry):
         plan.record(
           segments[entry].map { .success($0) } ?? .failure(CommandFailure("\(entry.name) is corrupt")))
@@ -93,13 +93,14 @@ struct SimulatedBucket {
         try check((compacted...last).contains(compactRevision), "the replay compacts to \(compactRevision)")
         compacted = compactRevision
         try Self.apply(segment, start + 1...last, to: &states)
-      case .finish(let hash):
+      case .finish(let hash, let refusal):
         if let hash {
           try check(hash.compactRevision == compacted, "the hash covers a history that the replay lacks")
           guard states[hash.revision].map({ UInt32($0 >> 32) }) == hash.value else {
             throw plan.mismatch(with: hash)
           }
         }
+        if let refusal { throw refusal }
         return Restored(state: states[start] ?? 0, revision: start, moment: plan.moment, goal: goal)
       }
     }

@@ -12,8 +12,9 @@ struct ReplayPlan {
     /// The next of `segments`. `record` must follow.
     case read(ArchiveEntry)
     case apply(LinkedSegment, through: Int64, compactingTo: Int64)
-    /// The keyspace must have this hash, if there is one.
-    case finish(SegmentProvenance.StoreHash?)
+    /// The keyspace must have this hash, if there is one. If the goal was not reached, `refusal` follows that check,
+    /// because its advice holds only for a keyspace that passes.
+    case finish(SegmentProvenance.StoreHash?, refusal: CommandFailure?)
   }
 
   /// History is kept for the next hash, as the store kept it, but no more than this if none comes.
@@ -72,11 +73,10 @@ struct ReplayPlan {
     readCount += 1
   }
 
-  /// Throws if the goal cannot be reached.
-  mutating func next() throws(CommandFailure) -> Step {
+  mutating func next() -> Step {
     let hasArrived = revision == target?.revision
     dropUnfitCandidates()
-    if hasArrived, target?.isFinal == true || !candidates.isEmpty { return try finish() }
+    if hasArrived, target?.isFinal == true || !candidates.isEmpty { return finish() }
     if readCount < segments.count, segments[readCount].first <= revision + 1 {
       return .read(segments[readCount])
     }
@@ -87,8 +87,8 @@ struct ReplayPlan {
       "the archive has a gap: revisions \(revision + 1) to \($0) are missing."
     }
     let end = target.map { "the archive ends before \($0.requested)." }
-    guard let cause = rejections.last?.cause ?? gap ?? end else { return try finish() }
-    throw failure(cause, lastGood: lastGood)
+    guard let cause = rejections.last?.cause ?? gap ?? end else { return finish() }
+    return refuse(cause, lastGood: lastGood)
   }
 
   /// Returns the error for a keyspace that does not have the hash of `finish`.
@@ -156,23 +156,24 @@ struct ReplayPlan {
     unproven.flatMap { $0.revision < hash?.revision ?? 0 ? nil : $0 }
   }
 
-  private mutating func finish() throws(CommandFailure) -> Step {
+  private mutating func finish() -> Step {
     if let doubt {
-      throw failure(
+      return refuse(
         "nothing shows that the changes after revision \(doubt.revision) continue those before it.",
         lastGood: doubt.passed)
     }
     guard HistoryMatch(target?.digest, digest) != .different else {
-      throw failure("two stores have written revision \(revision) of this timeline.", lastGood: base)
+      return refuse("two stores have written revision \(revision) of this timeline.", lastGood: base)
     }
     moment = target?.moment ?? moment
-    return .finish(hash)
+    return .finish(hash, refusal: nil)
   }
 
-  private func failure(_ cause: String, lastGood: ArchiveEntry) -> CommandFailure {
+  private func refuse(_ cause: String, lastGood: ArchiveEntry) -> Step {
     let later = history.first { $0.kind == .backup && $0.last > revision }
-    return CommandFailure(
+    let refusal = CommandFailure(
       "\(cause)\nThe last moment before that which can be restored: \(lastGood.restoreFlags)"
         + (later.map { "\nThe next full backup is from \($0.time) (--revision \($0.last))." } ?? ""))
+    return .finish(hash, refusal: refusal)
   }
 }
