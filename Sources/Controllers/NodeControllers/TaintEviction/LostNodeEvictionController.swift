@@ -69,6 +69,10 @@ struct LostNodeEvictionController: Reconciler {
     guard case .success(let node) = responses.first, Self.isLost(Node(node)),
       context.uptime - step.sentAt <= TaintEvictionController.maxDelay
     else { return plan }
+    // An unreachable node keeps its label even if no node is left to ping it.
+    if Node(node).isUnreachable, !Neighborhood(context.cache.list(Node.self)).isPinged(absent: key.name) {
+      return plan
+    }
     let doubted = Self.doubtedNodes(in: context.cache)
     guard doubted.count * 2 <= context.cache.count(Node.self),
       PodWebhooks.canRespond(Array(responses.dropFirst()), without: doubted, in: context.cache)
@@ -89,12 +93,6 @@ struct LostNodeEvictionController: Reconciler {
 
   /// An owner who has lengthened the grace period or the node's Lease wants its pods to outlast longer outages.
   private func mayEvict(from node: String, in cache: Cache) -> Bool {
-    // An unreachable node keeps its label even if no node is left to ping it.
-    if cache.get(Node.self, name: node)?.isUnreachable == true,
-      !Neighborhood(cache.list(Node.self)).isPinged(absent: node)
-    {
-      return false
-    }
     let lease = cache.get(Lease.self, namespace: NodeLifecycleController.leaseNamespace, name: node)
     let seconds: Int = lease?.spec.leaseDurationSeconds ?? 0
     return Duration.seconds(seconds) <= LivenessTimes.lease

@@ -189,6 +189,12 @@ import Testing
 
     let expected: [String] = annotation == "" && last == "lost" ? ["web"] : []
     #expect(fleet.evictedPods == expected)
+
+    try fleet.cluster.patch(
+      Node.self, "n1", "metadata: {annotations: {tern.dev/neighbors: '', tern.dev/watched: 'true'}}")
+    try label(last, for: 11)
+
+    #expect(fleet.evictedPods.isEmpty == (last == "avoided"))
   }
 
   @Test func `a pod without a template keeps its own toleration of 30 s`() throws {
