@@ -95,7 +95,7 @@ struct ReplayPlan {
   func mismatch(with hash: SegmentProvenance.StoreHash) -> CommandFailure {
     CommandFailure(
       "the restored data differs from the store's own hash of revision \(hash.revision), so it is not used.\n"
-        + "Try an earlier moment. The full backup alone is \(base.restoreFlags)")
+        + "Try an earlier moment. The full backup alone is \(base.restoreFlags)\(nextBackupLine)")
   }
 
   private mutating func dropUnfitCandidates() {
@@ -170,10 +170,14 @@ struct ReplayPlan {
   }
 
   private func refuse(_ cause: String, lastGood: ArchiveEntry) -> Step {
-    let later = history.first { $0.kind == .backup && $0.last > revision }
     let refusal = CommandFailure(
-      "\(cause)\nThe last moment before that which can be restored: \(lastGood.restoreFlags)"
-        + (later.map { "\nThe next full backup is from \($0.time) (--revision \($0.last))." } ?? ""))
+      "\(cause)\nThe last moment before that which can be restored: \(lastGood.restoreFlags)\(nextBackupLine)"
+    )
     return .finish(hash, refusal: refusal)
+  }
+
+  private var nextBackupLine: String {
+    let later = history.first { $0.kind == .backup && $0.last > revision }
+    return later.map { "\nThe next full backup is from \($0.time) (--revision \($0.last))." } ?? ""
   }
 }
