@@ -67,7 +67,7 @@ import Testing
       (unlinked, .backup(15, at: 99), "[] [14] [20]"), (old, .changes(5, 11), "[] [14] [20]"),
       (unlinked, .changes(5, 11), "[] []? []"), (unlinked, .changes(20, 30), "[] []? []"),
       (unmarked, .changes(5, 11), "[] [] []"), (anchored, .changes(5, 11), "[]? [14] [20]"),
-      (markedBeforeAnchor, .changes(5, 11), "[]? [] [20]"),
+      (markedBeforeAnchor, .changes(5, 11), "[]? [] []"),
     ]
 
     for (segment, other, expected) in cases {

@@ -68,6 +68,10 @@ import Testing
     try ArchiveSimulation(seed: 851_000_000_925).run()
   }
 
+  @Test func `a segment's date gives no state to a moment before all marks`() throws {
+    try ArchiveSimulation(seed: 852_000_001_600).run()
+  }
+
   @Test func `a moment whose segment is not uploaded yet may be refused`() throws {
     try ArchiveSimulation(seed: 705_700_000_517).run()
   }

@@ -140,11 +140,17 @@ struct ClockHistory {
 
   /// The state after the last revision of an object that is dated no later than the moment.
   func target(atEndOf entry: ArchiveEntry) -> RestoreGoal.Target {
-    let marked = samples.filter { $0.time <= moment && $0.revision <= entry.last }.map(\.time).max()
-    return RestoreGoal.Target(
+    RestoreGoal.Target(
       requested: moment, revision: entry.last, digest: ends[entry]?.digest,
-      moment: entry.kind == .backup ? entry.time : marked ?? entry.time,
+      moment: entry.kind == .backup ? entry.time : lastTime(notBeyond: entry.last) ?? entry.time,
       backup: entry.kind == .backup ? entry : nil)
+  }
+
+  /// The last time up to the moment at which the store had no later revision. A segment's date does not say that,
+  /// because the watch may have been behind.
+  private func lastTime(notBeyond revision: Int64) -> Moment? {
+    samples.filter { $0.time <= moment && $0.revision <= revision }.map(\.time).max()
+      ?? history.last { $0.kind == .backup && $0.time <= moment && $0.last <= revision }?.time
   }
 
   /// An object's date also says that its revisions were committed by then, which may lead beyond the last mark.
@@ -155,7 +161,7 @@ struct ClockHistory {
     let objects = earlier.filter { $0.kind == .backup || ends[$0] != nil }
     let dated = objects.last {
       isInLastPass && $0.time <= moment && $0.time >= reading?.time ?? $0.time
-        && $0.last > reading?.revision ?? 0
+        && $0.last > reading?.revision ?? 0 && lastTime(notBeyond: $0.last) != nil
     }
     let marked = reading.map {
       RestoreGoal.Target(requested: moment, revision: $0.revision, digest: $0.digest, moment: $0.time)
