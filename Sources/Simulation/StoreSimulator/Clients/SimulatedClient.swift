@@ -18,7 +18,11 @@ final class SimulatedClient {
   private let thinkTime: UInt64
   private var random: SplitMix64
   private var isStopping = false
-  private(set) var underWay: UInt64?
+  /// When each unfinished operation began, including the interjected ones.
+  private var startTimes: [Int: UInt64] = [:]
+
+  /// When the oldest unfinished operation began.
+  var underWay: UInt64? { startTimes.values.min() }
 
   init(_ world: World, number: Int, machine: Int, options: SimulationOptions, random: SplitMix64) {
     self.world = world
@@ -39,7 +43,7 @@ final class SimulatedClient {
     think()
   }
 
-  /// Makes no further call; the one under way goes on to its end.
+  /// Makes no further call; those under way go on to their end.
   func stop() {
     isStopping = true
   }
@@ -69,7 +73,6 @@ final class SimulatedClient {
     guard !isStopping else { return }
     world.timeline.plan(after: random.next() % (2 * thinkTime)) { [self] in
       guard !isStopping else { return }
-      underWay = world.now
       tryNext(begin(nil, as: number))
     }
   }
@@ -99,6 +102,7 @@ final class SimulatedClient {
     let request = request ?? workload.next(knownRevision: world.truth.lastRevision)
     let operation = world.recorder.begin(client: client, request, at: world.now)
     world.tell("client \(number)", "request \(operation): \(request)")
+    startTimes[operation] = world.now
     let attempt = Attempt(operation, request, deadline: world.now + Self.timeout)
     world.timeline.plan(at: attempt.deadline) { [self] in
       guard !attempt.isDone else { return }
@@ -192,13 +196,13 @@ final class SimulatedClient {
 
   private func finish(_ attempt: Attempt, _ outcome: History.Outcome) {
     attempt.isDone = true
+    startTimes[attempt.operation] = nil
     world.tell("client \(number)", "response \(attempt.operation): \(outcome)")
     world.recorder.end(attempt.operation, outcome, at: world.now)
     workload.learn(attempt.request, outcome)
     world.noteOutcome(attempt.request, outcome)
     if case .leaseGrant(let id, _) = attempt.request, case .ok = outcome { keepAlive(id) }
     guard !attempt.isExtra else { return }
-    underWay = nil
     think()
   }
 }
