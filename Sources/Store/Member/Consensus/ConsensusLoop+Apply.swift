@@ -126,14 +126,14 @@ extension ConsensusLoop {
     guard let target = peers.link(toSlotOf: peer)?.target else {
       return step(.snapshotStreamEnded(to: peer, delivered: false))
     }
-    let applier = parts.applier
-    snapshots.pinLog(at: parts.checkpointIndex(), for: peer)
+    let (applier, name) = (parts.applier, newRequestID())
+    snapshots.pinLog(at: parts.checkpointIndex(), for: peer, stream: name)
     parts.snapshots.send(
       SnapshotOrder(
         target: target.address, usesTLS: target.usesTLS, hello: hello(to: peer, .snapshot),
-        term: status.term, name: newRequestID(),
+        term: status.term, name: name,
         membership: { applier.appliedMembership.withLock { $0.membership } }),
-      completion: { [weak self] in self?.post(.snapshotStreamEnded(to: peer, delivered: $0)) })
+      completion: { [weak self] in self?.post(.snapshotStreamEnded(name: name, to: peer, delivered: $0)) })
   }
 
   func receiveSnapshot(over connection: PeerListener.Connection, from peer: MemberID) {
@@ -141,8 +141,10 @@ extension ConsensusLoop {
     snapshots.receiver?.take(connection, from: peer)
   }
 
-  func snapshotStreamEnded(to peer: MemberID, delivered: Bool) {
-    snapshots.streamEnded(to: peer, now: eventLoop.now)
+  /// Raft asks for a new stream when a follower reconnects, while the old one may still be retrying. A follower takes
+  /// one at a time, so they interrupt each other. If the old one's failure started a third, that would never end.
+  func snapshotStreamEnded(name: UInt64, to peer: MemberID, delivered: Bool) {
+    guard snapshots.endStream(name, to: peer, now: eventLoop.now) else { return }
     step(.snapshotStreamEnded(to: peer, delivered: delivered))
   }
 

@@ -28,7 +28,7 @@ final class ConsensusLoop: @unchecked Sendable {
     case entriesLoaded(for: MemberID, from: LogIndex, entries: [Entry]?)
     case committedEntriesLoaded(from: LogIndex, entries: [Entry]?)
     case checkpointed(SnapshotDescriptor)
-    case snapshotStreamEnded(to: MemberID, delivered: Bool)
+    case snapshotStreamEnded(name: UInt64, to: MemberID, delivered: Bool)
     case snapshotReceived(ReceivedSnapshot, from: MemberID)
     case snapshotInstalled(SnapshotDescriptor)
     case leasesRead([StoredLease], term: Term)
@@ -215,8 +215,8 @@ final class ConsensusLoop: @unchecked Sendable {
       step(.entriesLoaded(for: peer, from: from, entries: entries))
     case .committedEntriesLoaded(let from, let entries): committedEntriesLoaded(entries, from: from)
     case .checkpointed(let descriptor): cutLog(below: descriptor)
-    case .snapshotStreamEnded(let peer, let delivered):
-      snapshotStreamEnded(to: peer, delivered: delivered)
+    case .snapshotStreamEnded(let name, let peer, let delivered):
+      snapshotStreamEnded(name: name, to: peer, delivered: delivered)
     case .snapshotReceived(let snapshot, let leader):
       received(snapshot, from: leader)
     case .snapshotInstalled(let descriptor):

@@ -9,21 +9,24 @@ struct SnapshotState {
   var receiver: SnapshotReceiver?
   /// A snapshot that was received and offered to Raft, which has not asked to install it yet.
   var pendingInstall: ReceivedSnapshot?
-  /// For each follower that is sent a snapshot, the index after which it will need the log. `until` is nil while
-  /// the stream is open.
-  private var pins: [MemberID: (index: LogIndex, until: NIODeadline?)] = [:]
+  /// For each follower that is sent a snapshot, the index after which it will need the log. `stream` names its
+  /// latest stream, and `until` is nil while that is open.
+  private var pins: [MemberID: (index: LogIndex, stream: UInt64, until: NIODeadline?)] = [:]
 
   init() {}
 
   /// The index beyond which the log should not be compacted, or nil if no follower needs it.
   var lowestPin: LogIndex? { pins.values.map(\.index).min() }
 
-  mutating func pinLog(at index: LogIndex, for peer: MemberID) {
-    pins[peer] = (index, nil)
+  mutating func pinLog(at index: LogIndex, for peer: MemberID, stream: UInt64) {
+    pins[peer] = (index, stream, nil)
   }
 
-  mutating func streamEnded(to peer: MemberID, now: NIODeadline) {
-    if let pin = pins[peer] { pins[peer] = (pin.index, now + Self.catchUpTime) }
+  /// Returns false, and changes nothing, if a later stream has replaced this one.
+  mutating func endStream(_ stream: UInt64, to peer: MemberID, now: NIODeadline) -> Bool {
+    guard pins[peer]?.stream == stream else { return false }
+    pins[peer]?.until = now + Self.catchUpTime
+    return true
   }
 
   mutating func removeExpiredPins(now: NIODeadline) {

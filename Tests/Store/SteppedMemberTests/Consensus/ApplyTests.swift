@@ -73,7 +73,7 @@ import Testing
 
   @Test func `the log stays for the receiver of the oldest snapshot`() {
     var state = SnapshotState()
-    for index: LogIndex in [5, 3, 7] { state.pinLog(at: index, for: MemberID(index)) }
+    for index: LogIndex in [5, 3, 7] { state.pinLog(at: index, for: MemberID(index), stream: 1) }
 
     #expect(state.lowestPin == 3)
   }

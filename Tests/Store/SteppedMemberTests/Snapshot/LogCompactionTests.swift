@@ -107,6 +107,27 @@ import WriteAheadLog
     }
   }
 
+  @Test func `the failure of a stream that has been replaced starts no further one`() throws {
+    try MemberFixture.with { cluster in
+      cluster.configuration.limits.logKeepEntries = 0
+      try cluster.lead()
+      cluster.c.disconnect()
+      _ = try write(2, cluster)
+      cluster.c.connect()
+      cluster.c.disconnect()
+      cluster.c.connect()
+      try #require(cluster.platform.snapshots.orders.count == 2)
+
+      let counts: [Int] = cluster.platform.snapshots.orders.map { _, completion in
+        completion(false)
+        cluster.run(2000)
+        return cluster.platform.snapshots.orders.count
+      }
+
+      #expect(counts == [2, 3])
+    }
+  }
+
   @Test(arguments: [nil, Duration.seconds(1)])
   func `an installed snapshot replaces the keyspace, the members and the log`(delay: Duration?) throws {
     try MemberFixture.with { cluster in
