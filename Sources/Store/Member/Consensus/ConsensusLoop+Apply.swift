@@ -141,8 +141,8 @@ extension ConsensusLoop {
     snapshots.receiver?.take(connection, from: peer)
   }
 
-  /// Raft asks for a new stream when a follower reconnects, while the old one may still be retrying. A follower takes
-  /// one at a time, so they interrupt each other. If the old one's failure started a third, that would never end.
+  /// Raft may ask for a new stream while an old one still retries, as after a re-election. A follower takes one at a
+  /// time, so they interrupt each other. If each failure started another stream, that would never end.
   func snapshotStreamEnded(name: UInt64, to peer: MemberID, delivered: Bool) {
     guard snapshots.endStream(name, to: peer, now: eventLoop.now) else { return }
     step(.snapshotStreamEnded(to: peer, delivered: delivered))

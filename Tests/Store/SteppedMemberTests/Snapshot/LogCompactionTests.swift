@@ -114,8 +114,9 @@ import WriteAheadLog
       cluster.c.disconnect()
       _ = try write(2, cluster)
       cluster.c.connect()
-      cluster.c.disconnect()
-      cluster.c.connect()
+      for peer in cluster.peers { peer.role = .silent }
+      cluster.run(3000)
+      try cluster.lead()
       try #require(cluster.platform.snapshots.orders.count == 2)
 
       let counts: [Int] = cluster.platform.snapshots.orders.map { _, completion in
