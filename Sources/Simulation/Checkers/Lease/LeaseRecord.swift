@@ -100,7 +100,7 @@ package struct LeaseRecord: Sendable {
         gone.append(
           Sight(
             operation: operation.id, invoked: operation.invoked, returned: returned,
-            what: "a keep-alive returned TTL \(ttl)", isFinal: false))
+            what: "a keep-alive returned TTL \(ttl)"))
       }
     case .refused(let refusal): noteRefusal(operation, refusal)
     }

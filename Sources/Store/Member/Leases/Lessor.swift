@@ -7,7 +7,7 @@ internal import Raft
 /// earlier entries are applied too. From there on it follows each applied change.
 ///
 /// Invariants: the timers run exactly in the state `leading`, which ends with the leadership. A renewal is acknowledged
-/// only in the term whose timers it has reset.
+/// only in the term whose timers it has reset. A lease is reported as not found only once its revocation is applied.
 struct Lessor {
   enum Reply: Equatable {
     case now(PeerFrame.LeaseResponse)
@@ -107,10 +107,14 @@ struct Lessor {
 
   mutating func renew(_ id: LeaseID, at now: MonotonicTime) -> Reply {
     guard case .leading(let term) = state else { return .now(.notLeader) }
-    guard case .renewed(let ttl, let clears) = clock.renewed(id, at: now.millisecondsUp) else {
-      return .now(.notFound)
+    switch clock.renewed(id, at: now.millisecondsUp) {
+    case .renewed(let ttl, clearsCheckpoint: false): return .now(.time(remaining: ttl, granted: ttl))
+    case .renewed(let ttl, clearsCheckpoint: true): return .afterClearing(Renewal(ttl: ttl, term: term))
+    case .notFound: return .now(.notFound)
+    // If the revocation is lost with this leader, the next one starts the timer again. So the response waits until
+    // the revocation is applied, as in etcd.
+    case .expired, .notLeading: return .now(.notLeader)
     }
-    return clears ? .afterClearing(Renewal(ttl: ttl, term: term)) : .now(.time(remaining: ttl, granted: ttl))
   }
 
   /// A proposal outlives its leader. If the next one has committed it, that leader's timer has started from the short

@@ -39,6 +39,7 @@ package enum PeerFrame: Hashable, Sendable {
   package enum LeaseResponse: Hashable, Sendable {
     case time(remaining: Int64, granted: Int64)
     case notFound
+    /// The member cannot tell, at least not yet. The query is repeated until its deadline.
     case notLeader
   }
 }

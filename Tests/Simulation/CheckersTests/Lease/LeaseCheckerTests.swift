@@ -115,6 +115,18 @@ struct LeaseCheckerTests {
     #expect(story.broken == ["Lease.GoneForGood"])
   }
 
+  @Test("A lease that comes back after a keep-alive has returned TTL 0")
+  func comesBackAfterKeepAlive() {
+    var story = granted()
+    for (ttl, time): (Int64, Int64) in [(0, 12), (10, 14)] {
+      story.ok(
+        .leaseKeepAlive(id: 7), .leaseKeepAlive(ttl: ttl), at: 2, from: time * Self.second,
+        to: (time + 1) * Self.second)
+    }
+
+    #expect(story.broken == ["Lease.GoneForGood"])
+  }
+
   @Test("A lease that ends with only some of its keys")
   func partialEnd() {
     var story = granted()

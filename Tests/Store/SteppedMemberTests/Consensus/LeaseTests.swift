@@ -58,6 +58,27 @@ import Testing
     }
   }
 
+  @Test(arguments: [false, true])
+  func `an expired lease is reported as gone only once its revocation is applied`(isApplied: Bool) throws {
+    try MemberFixture.with { cluster in
+      try cluster.lead()
+      cluster.propose(.leaseGrant(id: 7, ttl: 2))
+      cluster.run(1990)
+      cluster.c.disconnect()
+      cluster.platform.held = ["log-writer"]
+      cluster.run(20)
+
+      let renewal = cluster.renew(7)
+      cluster.run(100)
+      #expect(cluster.timeToLive(7).value() == LeaseTime(remaining: 0, granted: 2))
+      #expect(cluster.b.commands.last == .leaseRevoke(id: 7) && renewal.state() == .waiting)
+      if isApplied { cluster.platform.held = [] }
+      cluster.run(isApplied ? 40 : 540)
+
+      #expect(renewal.state() == .failed(isApplied ? .keyspace(.leaseNotFound) : .timedOut))
+    }
+  }
+
   @Test func `a leader without a quorum promises nothing`() throws {
     try MemberFixture.with { cluster in
       try cluster.lead()
