@@ -26,8 +26,8 @@ package enum Input: Hashable, Sendable {
   case entriesLoaded(for: MemberID, from: LogIndex, entries: [Entry]?)
   /// A checkpoint is durable at the descriptor's position, so the log may be compacted up to there.
   case logCut(SnapshotDescriptor)
-  /// The snapshot stream that `sendSnapshot` asked for has ended.
-  case snapshotStreamEnded(to: MemberID, delivered: Bool)
+  /// The snapshot stream that `sendSnapshot` asked for has ended, successfully or not.
+  case snapshotStreamEnded(to: MemberID)
   /// A complete snapshot has arrived from the leader and has been verified. The shell installs it only if the
   /// core responds with `installSnapshot`.
   case snapshotReceived(SnapshotDescriptor, from: MemberID, term: Term)

@@ -117,7 +117,7 @@ package struct Raft: Hashable, Sendable {
     case .stateMachineBlocked(let isBlocked): blockedSince = isBlocked ? blockedSince ?? now : nil
     case .entriesLoaded(let peer, let from, let entries): loaded(entries, from: from, for: peer)
     case .logCut(let descriptor): cutLog(to: descriptor)
-    case .snapshotStreamEnded(let peer, let delivered): snapshotStreamEnded(to: peer, delivered: delivered)
+    case .snapshotStreamEnded(let peer): snapshotStreamEnded(to: peer)
     case .snapshotReceived(let descriptor, let sender, let term):
       snapshotReceived(descriptor, from: sender, term: term)
     case .snapshotInstalled(let descriptor): snapshotInstalled(descriptor)

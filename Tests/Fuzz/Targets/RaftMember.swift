@@ -85,7 +85,7 @@ private struct LiedTo {
       guard installing.isEmpty, applied >= raft.firstIndex, let term = raft.term(at: applied) else { return }
       let position = LogPosition(index: applied, term: term)
       take(.logCut(SnapshotDescriptor(position: position, membership: Self.membership)))
-    default: take(.snapshotStreamEnded(to: peer(&script), delivered: script.byte() & 1 == 1))
+    default: take(.snapshotStreamEnded(to: peer(&script)))
     }
     try check(raft.commitIndex >= committed, "the commit index fell")
     try check(raft.commitIndex <= raft.lastIndex, "committed beyond the log")

@@ -154,7 +154,7 @@ import Testing
       ("snapshot 6@3 in term 4", snapshot(6, 3, term: 4)),
       ("snapshot 6@3 in the last term", snapshot(6, 3, term: .max)),
       ("snapshot 6@3 from itself", snapshot(6, 3, from: a)),
-      ("the snapshot for b is sent", .snapshotStreamEnded(to: b, delivered: true)),
+      ("the snapshot for b is sent", .snapshotStreamEnded(to: b)),
       ("compaction at 1@1", .logCut(SnapshotDescriptor(position: at(1, 1), membership: .none))),
       ("compaction at 2@1", .logCut(SnapshotDescriptor(position: at(2, 1), membership: .none))),
     ]

@@ -21,7 +21,7 @@ final class SimulatedSnapshotSender: SnapshotSender, @unchecked Sendable {
     self.source = source
   }
 
-  func send(_ order: SnapshotOrder, completion: @escaping @Sendable (Bool) -> Void) {
+  func send(_ order: SnapshotOrder, completion: @escaping @Sendable () -> Void) {
     do {
       let (stream, offer) = try source.begin(order)
       // Real time must not tell what the bytes of a copy are: it is taken at once.
@@ -34,43 +34,42 @@ final class SimulatedSnapshotSender: SnapshotSender, @unchecked Sendable {
         hello: order.hello, offer: offer, window: 4 * UInt64(chunks.first?.bytes.count ?? 1),
         now: eventLoop.now
       ) { rest.popFirst() }
-      Stream(eventLoop, network, order.target, delivery, completion).dial()
+      Stream(eventLoop, network, order, delivery, completion).dial()
     } catch {
       source.logger.warning("failed to send snapshot: \(error)")
-      completion(false)
+      completion()
     }
   }
-
-  func stop() {}
 
   /// One snapshot on its way.
   private final class Stream: @unchecked Sendable {
     // Unchecked: used by the simulation's one thread.
     private let eventLoop: any EventLoop
     private let network: any PeerNetwork
-    private let target: Address
+    private let order: SnapshotOrder
     private var delivery: SnapshotDelivery
-    private let completion: @Sendable (Bool) -> Void
+    private let completion: @Sendable () -> Void
     private var connection: (any PeerConnection)?
     private var silence: Scheduled<Void>?
     private var isDone = false
 
     init(
-      _ eventLoop: any EventLoop, _ network: any PeerNetwork, _ target: Address,
-      _ delivery: SnapshotDelivery, _ completion: @escaping @Sendable (Bool) -> Void
+      _ eventLoop: any EventLoop, _ network: any PeerNetwork, _ order: SnapshotOrder,
+      _ delivery: SnapshotDelivery, _ completion: @escaping @Sendable () -> Void
     ) {
       self.eventLoop = eventLoop
       self.network = network
-      self.target = target
+      self.order = order
       self.delivery = delivery
       self.completion = completion
     }
 
     func dial() {
+      guard !order.cancellation.isCancelled else { return finish() }
       let receiver = FrameReceiver()
       receiver.onFrame = { self.received($0) }
       receiver.onClose = { _ in self.closed() }
-      network.dial(target, on: eventLoop, receiver: receiver) { result in
+      network.dial(order.target, on: eventLoop, receiver: receiver) { result in
         switch result {
         case .success(let connection):
           self.connection = connection
@@ -83,6 +82,7 @@ final class SimulatedSnapshotSender: SnapshotSender, @unchecked Sendable {
     }
 
     private func goOn() {
+      guard !order.cancellation.isCancelled else { return finish() }
       silence?.cancel()
       silence = eventLoop.scheduleTask(in: .seconds(Int64(SnapshotOrder.timeoutSeconds))) {
         self.connection?.close()
@@ -92,11 +92,11 @@ final class SimulatedSnapshotSender: SnapshotSender, @unchecked Sendable {
           switch try delivery.next() {
           case .send(let frame): connection?.write(ByteBuffer(bytes: frame.encoded), taken: nil)
           case .listen: return
-          case .finished: return finish(true)
+          case .finished: return finish()
           }
         }
       } catch {
-        finish(false)
+        finish()
       }
     }
 
@@ -113,16 +113,16 @@ final class SimulatedSnapshotSender: SnapshotSender, @unchecked Sendable {
       connection = nil
       silence?.cancel()
       guard !isDone else { return }
-      guard delivery.interrupted(now: eventLoop.now) else { return finish(false) }
+      guard delivery.interrupted(now: eventLoop.now) else { return finish() }
       eventLoop.scheduleTask(in: .milliseconds(Int64(SnapshotOrder.pauseMilliseconds))) { self.dial() }
     }
 
-    private func finish(_ delivered: Bool) {
+    private func finish() {
       guard !isDone else { return }
       isDone = true
       silence?.cancel()
       connection?.close()
-      completion(delivered)
+      completion()
     }
   }
 }

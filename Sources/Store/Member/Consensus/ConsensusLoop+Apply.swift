@@ -124,16 +124,14 @@ extension ConsensusLoop {
 
   func sendSnapshot(to peer: MemberID) {
     guard let target = peers.link(toSlotOf: peer)?.target else {
-      return step(.snapshotStreamEnded(to: peer, delivered: false))
+      return step(.snapshotStreamEnded(to: peer))
     }
     let (applier, name) = (parts.applier, newRequestID())
-    snapshots.pinLog(at: parts.checkpointIndex(), for: peer, stream: name)
-    parts.snapshots.send(
-      SnapshotOrder(
-        target: target.address, usesTLS: target.usesTLS, hello: hello(to: peer, .snapshot),
-        term: status.term, name: name,
-        membership: { applier.appliedMembership.withLock { $0.membership } }),
-      completion: { [weak self] in self?.post(.snapshotStreamEnded(name: name, to: peer, delivered: $0)) })
+    let order = SnapshotOrder(
+      target: target.address, usesTLS: target.usesTLS, hello: hello(to: peer, .snapshot), term: status.term,
+      name: name, membership: { applier.appliedMembership.withLock { $0.membership } })
+    snapshots.beginStream(name, to: peer, pinning: parts.checkpointIndex(), cancellation: order.cancellation)
+    parts.snapshots.send(order) { [weak self] in self?.post(.snapshotStreamEnded(name: name, to: peer)) }
   }
 
   func receiveSnapshot(over connection: PeerListener.Connection, from peer: MemberID) {
@@ -141,11 +139,11 @@ extension ConsensusLoop {
     snapshots.receiver?.take(connection, from: peer)
   }
 
-  /// Raft may ask for a new stream while an old one still retries, as after a re-election. A follower takes one at a
-  /// time, so they interrupt each other. If each failure started another stream, that would never end.
-  func snapshotStreamEnded(name: UInt64, to peer: MemberID, delivered: Bool) {
+  /// The end of a replaced stream is ignored. Raft would take it for the end of its successor and replace that too,
+  /// and so on for ever.
+  func snapshotStreamEnded(name: UInt64, to peer: MemberID) {
     guard snapshots.endStream(name, to: peer, now: eventLoop.now) else { return }
-    step(.snapshotStreamEnded(to: peer, delivered: delivered))
+    step(.snapshotStreamEnded(to: peer))
   }
 
   func received(_ snapshot: ReceivedSnapshot, from leader: MemberID) {

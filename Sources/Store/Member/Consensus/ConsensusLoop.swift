@@ -28,7 +28,7 @@ final class ConsensusLoop: @unchecked Sendable {
     case entriesLoaded(for: MemberID, from: LogIndex, entries: [Entry]?)
     case committedEntriesLoaded(from: LogIndex, entries: [Entry]?)
     case checkpointed(SnapshotDescriptor)
-    case snapshotStreamEnded(name: UInt64, to: MemberID, delivered: Bool)
+    case snapshotStreamEnded(name: UInt64, to: MemberID)
     case snapshotReceived(ReceivedSnapshot, from: MemberID)
     case snapshotInstalled(SnapshotDescriptor)
     case leasesRead([StoredLease], term: Term)
@@ -215,8 +215,7 @@ final class ConsensusLoop: @unchecked Sendable {
       step(.entriesLoaded(for: peer, from: from, entries: entries))
     case .committedEntriesLoaded(let from, let entries): committedEntriesLoaded(entries, from: from)
     case .checkpointed(let descriptor): cutLog(below: descriptor)
-    case .snapshotStreamEnded(let name, let peer, let delivered):
-      snapshotStreamEnded(name: name, to: peer, delivered: delivered)
+    case .snapshotStreamEnded(let name, let peer): snapshotStreamEnded(name: name, to: peer)
     case .snapshotReceived(let snapshot, let leader):
       received(snapshot, from: leader)
     case .snapshotInstalled(let descriptor):
@@ -234,7 +233,7 @@ final class ConsensusLoop: @unchecked Sendable {
     let unseen = close()
     peers.stop()
     settleWaiters()
-    parts.snapshots.stop()
+    snapshots.cancelStreams()
     snapshots.receiver?.stop()
     var completions = CompletionBatch()
     proposals.waiting += unseen.proposals
@@ -447,6 +446,8 @@ final class ConsensusLoop: @unchecked Sendable {
       lessor.demote()
       reconciler.demote()
     }
+    // A follower ignores a snapshot of an earlier term.
+    if new.term != old.term { snapshots.cancelStreams() }
     if Failpoints.isPossible { reachFailpoint(between: old, new) }
     if new.leader == nil || new.leader != old.leader || new.term != old.term { reads.requeueRound() }
     settleTransfers()

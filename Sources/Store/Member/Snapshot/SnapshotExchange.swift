@@ -5,7 +5,6 @@ internal import NIOCore
 internal import NIOPosix
 internal import Raft
 internal import StoreConfiguration
-internal import Synchronization
 
 #if canImport(Glibc)
   internal import Glibc
@@ -17,7 +16,6 @@ final class SnapshotExchange: SnapshotSender {
   private let source: SnapshotSource
   private let pool: NIOThreadPool
   private let tls: PeerTLS?
-  private let isStopped = Atomic(false)
 
   init(_ source: SnapshotSource, pool: NIOThreadPool, tls: PeerTLS?) {
     self.tls = tls
@@ -27,49 +25,47 @@ final class SnapshotExchange: SnapshotSender {
 
   private var logger: Logger { source.logger }
 
-  func send(
-    _ order: SnapshotOrder, completion: @escaping @Sendable (Bool) -> Void
-  ) {
+  func send(_ order: SnapshotOrder, completion: @escaping @Sendable () -> Void) {
     pool.submit { state in
-      guard case .active = state else { return completion(false) }
+      defer { completion() }
+      guard case .active = state else { return }
       do {
         let (stream, offer) = try self.source.begin(order)
         defer { stream.cancel() }
         Failpoints.reach(.snapshotOpened)
         var delivery = SnapshotDelivery(hello: order.hello, offer: offer, now: .now()) { try stream.next() }
-        try self.deliver(&delivery, to: order.target, usingTLS: order.usesTLS)
+        try self.deliver(&delivery, for: order)
         Failpoints.reach(.snapshotDelivered)
         self.logger.info("snapshot sent", metadata: ["index": "\(offer.position.index)"])
-        completion(true)
+      } catch is CancellationError {
+        self.logger.info("cancelled a snapshot that is no longer needed", metadata: ["term": "\(order.term)"])
       } catch {
         self.logger.warning("failed to send snapshot", metadata: ["error": "\(error)"])
-        completion(false)
       }
     }
   }
 
-  func stop() {
-    isStopped.store(true, ordering: .relaxed)
-  }
-
-  private func deliver(_ delivery: inout SnapshotDelivery, to target: Address, usingTLS: Bool) throws {
-    while !isStopped.load(ordering: .relaxed) {
+  private func deliver(_ delivery: inout SnapshotDelivery, for order: SnapshotOrder) throws {
+    while !order.cancellation.isCancelled {
       do {
         let socket = try PeerSocket(
-          host: target.host, port: target.port, timeoutSeconds: SnapshotOrder.timeoutSeconds,
-          tls: usingTLS ? PeerTLS.require(tls).client : nil)
-        return try converse(&delivery, over: socket)
+          host: order.target.host, port: order.target.port, timeoutSeconds: SnapshotOrder.timeoutSeconds,
+          tls: order.usesTLS ? PeerTLS.require(tls).client : nil)
+        return try converse(&delivery, over: socket, until: order.cancellation)
       } catch let error where error is PeerSocket.Failure || error is SnapshotDelivery.Broken {
         logger.info("snapshot stream interrupted", metadata: ["error": "\(error)"])
         guard delivery.interrupted(now: .now()) else { throw error }
         usleep(SnapshotOrder.pauseMilliseconds * 1000)
       }
     }
-    throw PeerSocket.Failure(description: "this member is shutting down")
+    throw CancellationError()
   }
 
-  private func converse(_ delivery: inout SnapshotDelivery, over socket: PeerSocket) throws {
-    while !isStopped.load(ordering: .relaxed) {
+  private func converse(
+    _ delivery: inout SnapshotDelivery, over socket: PeerSocket,
+    until cancellation: SnapshotOrder.Cancellation
+  ) throws {
+    while !cancellation.isCancelled {
       switch try delivery.next() {
       case .send(let frame):
         try socket.send(frame)
@@ -78,7 +74,7 @@ final class SnapshotExchange: SnapshotSender {
       case .finished: return
       }
     }
-    throw PeerSocket.Failure(description: "this member is shutting down")
+    throw CancellationError()
   }
 
   private func reach(_ sent: PeerFrame) {

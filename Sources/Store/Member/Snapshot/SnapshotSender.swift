@@ -2,6 +2,7 @@ package import Keyspace
 package import Logging
 package import Raft
 package import StoreConfiguration
+internal import Synchronization
 
 /// A snapshot that was completely received into a file.
 struct ReceivedSnapshot: Sendable {
@@ -12,6 +13,15 @@ struct ReceivedSnapshot: Sendable {
 
 /// A request to send a snapshot to one follower.
 package struct SnapshotOrder: Sendable {
+  /// Ends a stream before its next chunk or connection. Any thread may use it.
+  package final class Cancellation: Sendable {
+    private let flag = Atomic(false)
+
+    package var isCancelled: Bool { flag.load(ordering: .relaxed) }
+
+    func cancel() { flag.store(true, ordering: .relaxed) }
+  }
+
   /// A connection fails if the receiver is silent for this long.
   package static let timeoutSeconds = 30
   /// The pause before another connection is tried.
@@ -24,15 +34,15 @@ package struct SnapshotOrder: Sendable {
   /// Identifies the stream. A partial transfer resumes only under the same name.
   package var name: UInt64
   package var membership: @Sendable () -> Membership
+  package let cancellation = Cancellation()
 }
 
 /// Sends checkpoints to followers that need entries that were compacted (InstallSnapshot, §7 of the Raft
 /// paper).
 package protocol SnapshotSender: Sendable {
-  /// Streams the newest checkpoint; `completion` runs on any thread.
-  func send(_ order: SnapshotOrder, completion: @escaping @Sendable (Bool) -> Void)
-  /// Ends streams at their next chunk.
-  func stop()
+  /// Streams the newest checkpoint. `completion` runs once, on any thread, whether or not the snapshot has arrived:
+  /// Raft learns that from the follower.
+  func send(_ order: SnapshotOrder, completion: @escaping @Sendable () -> Void)
 }
 
 /// Where the bytes of a snapshot come from.

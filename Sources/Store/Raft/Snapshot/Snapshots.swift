@@ -4,7 +4,7 @@
 extension Raft {
   // MARK: Leading
 
-  mutating func snapshotStreamEnded(to id: MemberID, delivered: Bool) {
+  mutating func snapshotStreamEnded(to id: MemberID) {
     guard case .leader(let leader) = state, let at = leader.position(of: id),
       case .snapshot = leader.peers[at].mode
     else { return }

@@ -122,7 +122,7 @@ package struct Node: Hashable, Sendable {
       post(.entriesLoaded(for: peer, from: from, entries: disk.read(from...from + count - 1)), to: id)
     case .sendSnapshot(let peer):
       post(.snapshotReceived(disk.checkpoint, from: id, term: term), to: peer)
-      post(.snapshotStreamEnded(to: peer, delivered: true), to: id)
+      post(.snapshotStreamEnded(to: peer), to: id)
     case .installSnapshot(let descriptor): snapshotToInstall = descriptor
     case .lostEntries(let last, let promised):
       effects.violate(.ackedIsDurable, "its log ends at \(last), but it has acknowledged \(promised)")

@@ -13,13 +13,15 @@ import Testing
 @Suite struct SnapshotExchangeTests {
   /// What goes wrong before or on the first connection.
   enum Fault {
-    case nothing, closed, refused, garbled, unknownOffset, stopped, stoppedBefore, noThreads, noCertificate
+    case nothing, closed, refused, garbled, unknownOffset, cancelled, cancelledBefore, noThreads,
+      noCertificate
   }
 
   private final class Follower: Sendable {
     let fault: Fault
     let hellos = Atomic(0)
-    let sender = Mutex<(any SnapshotSender)?>(nil)
+    let hasSnapshot = Atomic(false)
+    let cancellation = Mutex<SnapshotOrder.Cancellation?>(nil)
 
     init(_ fault: Fault) { self.fault = fault }
 
@@ -32,9 +34,11 @@ import Testing
       case (.hello, .garbled): connection.write(ByteBuffer(repeating: 0, count: 9), taken: nil)
       case (.hello, _): send(.welcome(.accepted(MemberID(2), .joining, incarnation: 1)))
       case (.snapshotOffer, let fault):
-        if fault == .stopped { sender.withLock { $0?.stop() } }
+        if fault == .cancelled { cancellation.withLock { $0?.cancel() } }
         send(.snapshotResume(offset: fault == .unknownOffset ? 1 : 0))
-      case (.snapshotDone, _): send(.snapshotAccepted)
+      case (.snapshotDone, _):
+        hasSnapshot.store(true, ordering: .relaxed)
+        send(.snapshotAccepted)
       default: break
       }
     }
@@ -52,15 +56,17 @@ import Testing
       purpose: .snapshot)
     let (follower, platform) = (Follower(fault), ProcessPlatform())
     let sender = platform.makeSnapshotSender(source)
-    follower.sender.withLock { $0 = sender }
-    if fault == .stoppedBefore { sender.stop() }
     if fault == .noThreads { await platform.shutDown() }
     let outcomes = Mutex("")
     try await PeerServer.with(respond: follower.respond) { server in
       let order = SnapshotOrder(
         target: server.address, usesTLS: fault == .noCertificate, hello: hello, term: 1, name: 1
       ) { .none }
-      sender.send(order) { isSent in outcomes.withLock { $0 += isSent ? "sent" : "failed" } }
+      follower.cancellation.withLock { $0 = order.cancellation }
+      if fault == .cancelledBefore { order.cancellation.cancel() }
+      sender.send(order) {
+        outcomes.withLock { $0 += follower.hasSnapshot.load(ordering: .relaxed) ? "sent" : "failed" }
+      }
       try await eventually { outcomes.withLock { !$0.isEmpty } }
     }
     if fault != .noThreads { await platform.shutDown() }
@@ -68,7 +74,7 @@ import Testing
   }
 
   @Test(arguments: [
-    (Fault.nothing, "sent 1"), (.garbled, "failed 1"), (.unknownOffset, "failed 1"), (.stopped, "failed 1"),
+    (Fault.nothing, "sent 1"), (.garbled, "failed 1"), (.unknownOffset, "failed 1"), (.cancelled, "failed 1"),
   ])
   func `a transfer ends with its connection if another would not help`(fault: Fault, outcome: String)
     async throws
@@ -76,8 +82,8 @@ import Testing
     #expect(try await transfer(with: fault) == outcome)
   }
 
-  @Test(arguments: [Fault.stoppedBefore, .noThreads, .noCertificate])
-  func `nothing is sent after a stop, or in plain to an https URL`(fault: Fault) async throws {
+  @Test(arguments: [Fault.cancelledBefore, .noThreads, .noCertificate])
+  func `nothing is sent after a cancellation, or in plain to an https URL`(fault: Fault) async throws {
     #expect(try await transfer(with: fault) == "failed 0")
   }
 

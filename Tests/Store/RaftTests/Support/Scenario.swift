@@ -155,7 +155,7 @@ struct Scenario {
       nodes[to]!.commands = source.commands
       step(.snapshotReceived(source.disk.snapshot, from: id(from), term: source.raft.status.term), on: to)
     }
-    step(.snapshotStreamEnded(to: id(to), delivered: reaches), on: from)
+    step(.snapshotStreamEnded(to: id(to)), on: from)
   }
 
   private mutating func install(_ descriptor: SnapshotDescriptor, on name: String) {

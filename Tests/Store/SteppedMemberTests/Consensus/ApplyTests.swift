@@ -73,7 +73,9 @@ import Testing
 
   @Test func `the log stays for the receiver of the oldest snapshot`() {
     var state = SnapshotState()
-    for index: LogIndex in [5, 3, 7] { state.pinLog(at: index, for: MemberID(index), stream: 1) }
+    for index: LogIndex in [5, 3, 7] {
+      state.beginStream(1, to: MemberID(index), pinning: index, cancellation: .init())
+    }
 
     #expect(state.lowestPin == 3)
   }

@@ -57,7 +57,7 @@ import Testing
         !cluster.platform.sockets.connect().isActive
           && !cluster.platform.sockets.connections.contains { $0.isActive })
       #expect(
-        cluster.platform.snapshots.isStopped && cluster.platform.stopped == ["snapshot"]
+        cluster.platform.stopped == ["snapshot"]
           && !cluster.member.mayVote)
       #expect(cluster.platform.sockets.dialed == [] && cluster.log.values == lines)
     }

@@ -82,7 +82,7 @@ import WriteAheadLog
           && order.membership() == cluster.member.membership)
       cluster.c.disconnect()
       var firsts = [try write(1, cluster)]
-      completion(true)
+      completion()
       for milliseconds: Int64 in [59_999, 1] {
         cluster.run(milliseconds)
         firsts.append(try write(1, cluster))
@@ -100,10 +100,40 @@ import WriteAheadLog
       _ = try write(2, cluster)
       cluster.c.connect()
 
-      cluster.platform.snapshots.orders.first?.completion(false)
+      cluster.platform.snapshots.orders.first?.completion()
       cluster.run(2000)
 
       #expect(Set(cluster.platform.snapshots.orders.map(\.order.name)).count == 2)
+    }
+  }
+
+  @Test func `a stream cancels the earlier one to the same follower`() {
+    var state = SnapshotState()
+
+    let cancellations: [SnapshotOrder.Cancellation] = [MemberID(1), MemberID(2), MemberID(1)].map { peer in
+      let cancellation = SnapshotOrder.Cancellation()
+      state.beginStream(1, to: peer, pinning: 1, cancellation: cancellation)
+      return cancellation
+    }
+
+    #expect(cancellations.map(\.isCancelled) == [true, false, false])
+  }
+
+  @Test(arguments: [false, true])
+  func `a stream is cancelled when its term ends or the member stops`(stops: Bool) throws {
+    try MemberFixture.with { cluster in
+      cluster.configuration.limits.logKeepEntries = 0
+      try cluster.lead()
+      cluster.c.disconnect()
+      _ = try write(2, cluster)
+      cluster.c.connect()
+      let cancellation = try #require(cluster.platform.snapshots.orders.first).order.cancellation
+      #expect(!cancellation.isCancelled)
+
+      if stops { cluster.member.loop.stop() } else { cluster.b.lead(term: 9) }
+      cluster.run()
+
+      #expect(cancellation.isCancelled)
     }
   }
 
@@ -120,7 +150,7 @@ import WriteAheadLog
       try #require(cluster.platform.snapshots.orders.count == 2)
 
       let counts: [Int] = cluster.platform.snapshots.orders.map { _, completion in
-        completion(false)
+        completion()
         cluster.run(2000)
         return cluster.platform.snapshots.orders.count
       }

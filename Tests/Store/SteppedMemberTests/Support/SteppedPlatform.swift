@@ -137,12 +137,9 @@ final class SteppedCheckpointer: Checkpointer, @unchecked Sendable {
 }
 
 final class RecordingSnapshotSender: SnapshotSender, @unchecked Sendable {
-  var orders: [(order: SnapshotOrder, completion: (Bool) -> Void)] = []
-  private(set) var isStopped = false
+  var orders: [(order: SnapshotOrder, completion: () -> Void)] = []
 
-  func send(_ order: SnapshotOrder, completion: @escaping @Sendable (Bool) -> Void) {
+  func send(_ order: SnapshotOrder, completion: @escaping @Sendable () -> Void) {
     orders.append((order, completion))
   }
-
-  func stop() { isStopped = true }
 }
