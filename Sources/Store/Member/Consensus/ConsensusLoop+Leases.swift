@@ -107,7 +107,7 @@ extension ConsensusLoop {
   }
 
   func sweepLeaseQueries(now: NIODeadline, into completions: inout CompletionBatch) {
-    var again = leaseQueries.takeWaiting()
+    var again = leaseQueries.takeWaiting(at: now)
     for (id, query) in leaseQueries.takeOverdue(at: now) {
       if let leader = status.leader, leader != myself, now < query.deadline,
         !Planted.has(.retryCancelsRenewal)
@@ -134,9 +134,7 @@ extension ConsensusLoop {
       result = .success(LeaseTime(remaining: remaining, granted: granted))
     case .notFound: result = .failure(.keyspace(.leaseNotFound))
     case .notLeader where hasStopped: result = .failure(.stopping)
-    case .notLeader:
-      leaseQueries.addWaiting(query)
-      return
+    case .notLeader: return leaseQueries.addRefused(query, at: eventLoop.now)
     }
     query.eventLoop.execute { query.completion(result) }
   }

@@ -8,6 +8,8 @@ struct PendingLeaseQuery: Sendable {
   var deadline: NIODeadline
   var eventLoop: any EventLoop
   var completion: @Sendable (Result<LeaseTime, RequestError>) -> Void
+  /// The least time that it waits after its next refusal.
+  var backoff = TimeAmount.zero
 }
 
 /// The renewals and TTL requests of this member's clients that wait for a leader or for its response.
@@ -18,19 +20,32 @@ struct LeaseQueries {
   /// the response to any attempt counts.
   static let responseTimeout = TimeAmount.milliseconds(500)
 
+  private static let backoffStep = TimeAmount.milliseconds(20)
+
   private var forwarded: [RequestID: (query: PendingLeaseQuery, at: NIODeadline)] = [:]
-  private var waiting: [PendingLeaseQuery] = []
+  private var waiting: [(query: PendingLeaseQuery, until: NIODeadline)] = []
 
   var isEmpty: Bool { forwarded.isEmpty && waiting.isEmpty }
 
-  mutating func addWaiting(_ query: PendingLeaseQuery) { waiting.append(query) }
+  mutating func addWaiting(_ query: PendingLeaseQuery) { waiting.append((query, .distantPast)) }
+
+  /// Each refusal lengthens the wait. When thousands of leases expire at once, their renewals are refused for seconds.
+  mutating func addRefused(_ query: PendingLeaseQuery, at now: NIODeadline) {
+    var refused = query
+    refused.backoff += Self.backoffStep
+    waiting.append((refused, min(now + query.backoff, query.deadline)))
+  }
 
   mutating func addForwarded(_ query: PendingLeaseQuery, id: RequestID, at now: NIODeadline) {
     let replaced = forwarded.updateValue((query, now), forKey: id)
     precondition(replaced == nil, "two lease queries have the same ID")
   }
 
-  mutating func takeWaiting() -> [PendingLeaseQuery] { exchange(&waiting, with: []) }
+  mutating func takeWaiting(at now: NIODeadline) -> [PendingLeaseQuery] {
+    let due = waiting.filter { $0.until <= now }
+    waiting.removeAll { $0.until <= now }
+    return due.map(\.query)
+  }
 
   mutating func takeForwarded(_ id: RequestID) -> PendingLeaseQuery? {
     forwarded.removeValue(forKey: id)?.query
@@ -43,6 +58,6 @@ struct LeaseQueries {
   }
 
   mutating func takeAll() -> [PendingLeaseQuery] {
-    exchange(&forwarded, with: [:]).values.map(\.query) + takeWaiting()
+    exchange(&forwarded, with: [:]).values.map(\.query) + takeWaiting(at: .distantFuture)
   }
 }

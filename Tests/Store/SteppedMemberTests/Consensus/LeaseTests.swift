@@ -73,7 +73,7 @@ import Testing
       #expect(cluster.timeToLive(7).value() == LeaseTime(remaining: 0, granted: 2))
       #expect(cluster.b.commands.last == .leaseRevoke(id: 7) && renewal.state() == .waiting)
       if isApplied { cluster.platform.held = [] }
-      cluster.run(isApplied ? 40 : 540)
+      cluster.run(isApplied ? 100 : 540)
 
       #expect(renewal.state() == .failed(isApplied ? .keyspace(.leaseNotFound) : .timedOut))
     }
