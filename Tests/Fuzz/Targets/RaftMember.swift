@@ -85,7 +85,10 @@ private struct LiedTo {
       guard installing.isEmpty, applied >= raft.firstIndex, let term = raft.term(at: applied) else { return }
       let position = LogPosition(index: applied, term: term)
       take(.logCut(SnapshotDescriptor(position: position, membership: Self.membership)))
-    default: take(.snapshotStreamEnded(to: peer(&script)))
+    default:
+      take(.snapshotStreamEnded(to: peer(&script)))
+      // The inputs of the corpus have another byte here.
+      _ = script.byte()
     }
     try check(raft.commitIndex >= committed, "the commit index fell")
     try check(raft.commitIndex <= raft.lastIndex, "committed beyond the log")

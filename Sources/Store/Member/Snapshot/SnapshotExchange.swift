@@ -28,7 +28,7 @@ final class SnapshotExchange: SnapshotSender {
   func send(_ order: SnapshotOrder, completion: @escaping @Sendable () -> Void) {
     pool.submit { state in
       defer { completion() }
-      guard case .active = state else { return }
+      guard case .active = state, !order.cancellation.isCancelled else { return }
       do {
         let (stream, offer) = try self.source.begin(order)
         defer { stream.cancel() }
