@@ -139,6 +139,9 @@ struct ClockHistory {
   }
 
   /// The state after the last revision of an object that is dated no later than the moment.
+  ///
+  /// A segment that no mark or backup dates is chosen only if the user names it by its date and revision. The restore
+  /// then repeats that date, and decides nothing by it.
   func target(atEndOf entry: ArchiveEntry) -> RestoreGoal.Target {
     RestoreGoal.Target(
       requested: moment, revision: entry.last, digest: ends[entry]?.digest,
