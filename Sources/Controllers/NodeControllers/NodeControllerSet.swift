@@ -48,6 +48,16 @@ package enum NodeControllerSet {
       return nil
     }
 
+    /// Names a setting that another one overrides, or is nil.
+    package var warning: String? {
+      guard hasLongerGracePeriod else { return nil }
+      return
+        "--lost-node-eviction-delay has no effect, because --node-monitor-grace-period is above its default; "
+        + "pods stay on a lost node for as long as they tolerate it"
+    }
+
+    var hasLongerGracePeriod: Bool { nodeMonitorGracePeriod > LivenessTimes.notReady }
+
     var defaultTolerations: DefaultTolerations { DefaultTolerations(extendsFormer: extendsFormerTolerations) }
 
     func maskSize(for range: CIDR) -> Int {

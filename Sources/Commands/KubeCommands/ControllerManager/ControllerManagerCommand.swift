@@ -151,6 +151,7 @@ struct ControllerManagerCommand: AsyncParsableCommand {
     }
     let reconcilers = AllControllers.all(settings).filter { selection.includes($0.name) }
     for name in selection.unsupported { process.logger.warning("\(name) is not supported, and will not run") }
+    if let warning = settings.nodes.warning { process.logger.warning("\(warning)") }
     if useServiceAccountCredentials?.isTrue == true {
       process.options.serviceAccounts = reconcilers.map(\.serviceAccount).filter { !$0.isEmpty }
     }

@@ -163,8 +163,7 @@ struct NodeLifecycleController: Reconciler {
       return settings.nodeMonitorGracePeriod
     }
     let chosen = Duration.seconds(min(seconds, Int(Int32.max)))
-    let isLengthened = settings.nodeMonitorGracePeriod > LivenessTimes.notReady
-    return isLengthened ? max(chosen, settings.nodeMonitorGracePeriod) : chosen
+    return settings.hasLongerGracePeriod ? max(chosen, settings.nodeMonitorGracePeriod) : chosen
   }
 
   // MARK: Plans

@@ -95,8 +95,7 @@ struct LostNodeEvictionController: Reconciler {
   private func mayEvict(from node: String, in cache: Cache) -> Bool {
     let lease = cache.get(Lease.self, namespace: NodeLifecycleController.leaseNamespace, name: node)
     let seconds: Int = lease?.spec.leaseDurationSeconds ?? 0
-    return Duration.seconds(seconds) <= LivenessTimes.lease
-      && settings.nodeMonitorGracePeriod <= LivenessTimes.notReady
+    return Duration.seconds(seconds) <= LivenessTimes.lease && !settings.hasLongerGracePeriod
   }
 
   /// The nodes that may be down. One report is enough, because a dead node may have only one live neighbor left.

@@ -196,6 +196,7 @@ let phraseTable = """
   but small ones do
   bytes do not reach
   can't follow the store and keeps trying
+  cancelled a snapshot that is no longer needed
   cannot admit a master
   cannot annotate node
   cannot ask the store

@@ -153,6 +153,7 @@ import Testing
 
     try label("lost", for: 60)
 
+    #expect((settings.warning != nil) == (grace > 50))
     #expect(fleet.evictedPods == [])
   }
 
