@@ -190,4 +190,18 @@ import Testing
 
     #expect(watch.failure == .expired(requested: 4, oldest: 9) && watches(test.calls()) == [4])
   }
+
+  @Test func `history that took two reads is read again once the window has lost it`() {
+    let test = lateCache()
+    test.store.pause(.page)
+    let first = test.watch(.after(4))
+    test.put()
+    test.cache.changeState { $0.load($0.snapshot) }
+    test.store.resume(.page)
+    #expect(watches(test.calls()) == [4, 4] && first.revisions.count == 6)
+
+    test.cache.changeState { $0.load($0.snapshot) }
+
+    #expect(test.watch(.after(4)).revisions.count == 6 && watches(test.calls()) == [4])
+  }
 }

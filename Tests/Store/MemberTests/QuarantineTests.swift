@@ -190,4 +190,27 @@ struct QuarantineTests {
       #expect(throws: FileError.self) { try Quarantine.move(directory + "/log", to: directory + "/keyspace") }
     }
   }
+
+  @Test func `stays as it is if the quarantine directory cannot be created`() throws {
+    try withDirectory { directory in
+      let before = try names(directory)
+      // The marker's path fits, and the new directory's does not. A missing permission would not stop root.
+      let padded = directory + String(repeating: "/", count: Int(PATH_MAX) - 16 - directory.utf8.count)
+
+      let error = #expect(throws: FileError.self) { try quarantine(padded) }
+
+      #expect(error?.action == "create directory" && error?.code == ENAMETOOLONG)
+      #expect(try names(directory) == before)
+    }
+  }
+
+  @Test func `gets a numbered directory for each further quarantine within a second`() throws {
+    try withDirectory { directory in
+      let base = directory + "/damaged-20260131T120000Z"
+
+      let folders = try (0..<3).map { _ in try quarantine(directory) }
+
+      #expect(folders == [base, "\(base)-2", "\(base)-3"])
+    }
+  }
 }

@@ -13,7 +13,8 @@ import Testing
 @Suite struct SnapshotExchangeTests {
   /// What goes wrong before or on the first connection.
   enum Fault {
-    case nothing, closed, refused, garbled, unknownOffset, cancelled, cancelledBefore, noThreads,
+    case nothing, closed, refused, garbled, unknownOffset, cancelled, cancelledAndClosed, cancelledBefore,
+      noThreads,
       noCertificate
   }
 
@@ -30,6 +31,9 @@ import Testing
       if case .hello = frame { hellos.add(1, ordering: .relaxed) }
       switch (frame, hellos.load(ordering: .relaxed) == 1 ? fault : .nothing) {
       case (.hello, .closed): connection.close()
+      case (.hello, .cancelledAndClosed):
+        cancellation.withLock { $0?.cancel() }
+        connection.close()
       case (.hello, .refused): send(.welcome(.refused(reason: "no")))
       case (.hello, .garbled): connection.write(ByteBuffer(repeating: 0, count: 9), taken: nil)
       case (.hello, _): send(.welcome(.accepted(MemberID(2), .joining, incarnation: 1)))
@@ -44,13 +48,35 @@ import Testing
     }
   }
 
+  /// The sender's log messages, and `opened` for each snapshot that it opens.
+  private final class Trace: Sendable {
+    private let recorded = Mutex<[String]>([])
+
+    var lines: [String] { recorded.withLock { $0 } }
+
+    func add(_ line: String) { recorded.withLock { $0.append(line) } }
+  }
+
+  private struct TraceHandler: LogHandler {
+    let trace: Trace
+    var metadata: Logger.Metadata = [:]
+    var logLevel = Logger.Level.info
+
+    subscript(metadataKey key: String) -> Logger.Metadata.Value? {
+      get { metadata[key] }
+      set { metadata[key] = newValue }
+    }
+
+    func log(event: LogEvent) { trace.add("\(event.message)") }
+  }
+
   /// Sends a snapshot of an empty keyspace, and returns the outcome and the number of connections.
-  private func transfer(with fault: Fault) async throws -> String {
+  private func transfer(with fault: Fault, trace: Trace = Trace()) async throws -> String {
     let folder = NSTemporaryDirectory() + "tern-test-\(UUID())"
     defer { try? FileManager.default.removeItem(atPath: folder) }
     let source = SnapshotSource(
       keyspace: Keyspace(store: try VersionStore.open(directory: folder, options: StoreOptions())),
-      chunkBytes: 4096, logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
+      chunkBytes: 4096, logger: Logger(label: "test") { _ in TraceHandler(trace: trace) })
     let hello = Hello(
       clusterID: 1, from: MemberID(1), to: MemberID(2), membershipState: .joining, incarnation: 1, process: 1,
       purpose: .snapshot)
@@ -61,7 +87,10 @@ import Testing
     try await PeerServer.with(respond: follower.respond) { server in
       let order = SnapshotOrder(
         target: server.address, usesTLS: fault == .noCertificate, hello: hello, term: 1, name: 1
-      ) { .none }
+      ) {
+        trace.add("opened")
+        return .none
+      }
       follower.cancellation.withLock { $0 = order.cancellation }
       if fault == .cancelledBefore { order.cancellation.cancel() }
       sender.send(order) {
@@ -75,6 +104,7 @@ import Testing
 
   @Test(arguments: [
     (Fault.nothing, "sent 1"), (.garbled, "failed 1"), (.unknownOffset, "failed 1"), (.cancelled, "failed 1"),
+    (.cancelledAndClosed, "failed 1"),
   ])
   func `a transfer ends with its connection if another would not help`(fault: Fault, outcome: String)
     async throws
@@ -94,5 +124,27 @@ import Testing
     #expect(try await transfer(with: fault) == "sent 2")
 
     #expect(start.duration(to: .now) >= .milliseconds(200))
+  }
+
+  @Test(arguments: [
+    (Fault.nothing, "snapshot sent"), (.garbled, "failed to send snapshot"),
+    (.cancelled, "cancelled a snapshot that is no longer needed"),
+    (.cancelledAndClosed, "cancelled a snapshot that is no longer needed"),
+  ])
+  func `the log tells a cancellation from a success and a failure`(fault: Fault, message: String) async throws
+  {
+    let trace = Trace()
+
+    _ = try await transfer(with: fault, trace: trace)
+
+    #expect(trace.lines.first == "opened" && trace.lines.last == message)
+  }
+
+  @Test func `no snapshot is opened for a stream that was cancelled in the queue`() async throws {
+    let trace = Trace()
+
+    _ = try await transfer(with: .cancelledBefore, trace: trace)
+
+    #expect(trace.lines == [])
   }
 }

@@ -206,4 +206,21 @@ import Testing
       #expect(transfers.offer(2, then: Self.whole).frames == resumes(0, 1, 2, 2) + [.snapshotAccepted])
     }
   }
+
+  @Test(arguments: [second, PeerFrame.snapshotDone])
+  func `a late frame of a replaced connection does not disturb the transfer`(late: PeerFrame) throws {
+    try MemberFixture.with { cluster in
+      let transfers = try Transfers(cluster)
+      let old = transfers.offer(then: [Self.first])
+
+      // This runs after the new offer, and before the old connection has finished closing.
+      cluster.platform.eventLoop.assumeIsolated().execute { old.deliver(late.encoded) }
+      let new = transfers.offer()
+      new.send(Self.second, .snapshotDone)
+      cluster.run()
+
+      #expect(new.frames == resumes(1, 2, 2) + [.snapshotAccepted])
+      #expect(transfers.received.values == [2])
+    }
+  }
 }

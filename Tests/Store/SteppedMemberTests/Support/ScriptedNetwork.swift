@@ -82,7 +82,11 @@ final class ScriptedConnection: PeerConnection {
   func send(_ frames: PeerFrame...) { send(bytes: frames.flatMap(\.encoded)) }
 
   func send(bytes: some Sequence<UInt8>) {
-    guard isActive else { return }
+    if isActive { deliver(bytes) }
+  }
+
+  /// Reaches the member even while the connection is closing, as bytes do that were already read.
+  func deliver(_ bytes: some Sequence<UInt8>) {
     receiver?.received(ByteBuffer(bytes: bytes))
     receiver?.receivedAll()
   }
