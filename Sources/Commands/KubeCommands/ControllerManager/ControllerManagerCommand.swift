@@ -11,6 +11,7 @@ import KubeClient
 import KubeObject
 import Logging
 import NetworkControllers
+import NodeControllers
 import NodeLiveness
 import PolicyControllers
 import StorageControllers
