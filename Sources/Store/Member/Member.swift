@@ -121,6 +121,7 @@ package final class Member: Sendable {
 
     let snapshotFolder = options.dataDirectory + "/snapshots"
     try DurableFile.createDirectory(snapshotFolder)
+    DowngradeMarker.prepare(in: snapshotFolder, isDowngrading: opened.keyspace.system.isDowngrading)
     let fatal = OnceFatal { error in
       guard Quarantine.isCorruption(error) else { return options.onFatal(error) }
       // A check would find nothing wrong with a log that has lost its end.

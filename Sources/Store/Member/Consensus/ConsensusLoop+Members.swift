@@ -27,7 +27,7 @@ extension ConsensusLoop {
     if let system, system.level != before.level {
       logger.notice("feature level changed", metadata: ["level": "\(system.level.rawValue)"])
     }
-    if system?.isDowngrading == true, !before.isDowngrading {
+    if view.system.isDowngrading != before.isDowngrading {
       save { [folder = parts.snapshotFolder] in try DowngradeMarker.write(in: folder) }
     }
     let membershipIndex = parts.applier.appliedMembership.withLock { $0.index }

@@ -6,8 +6,16 @@ internal import Host
 
 /// Tells whether the previous release has run on a data directory since a downgrade began. The marker lies in the
 /// folder for incoming snapshots, which that release empties when it starts and this one does not.
+///
+/// It is written in advance. Otherwise a member that crashed right after it had stored a downgrade would miss its
+/// marker, and the leader would raise the level again while the user installs the previous release.
 enum DowngradeMarker {
   static let name = "downgrade"
+
+  /// To be called at each start. A full disk must not prevent that, and the downgrade itself writes the marker again.
+  static func prepare(in snapshotFolder: String, isDowngrading: Bool) {
+    if !isDowngrading, !exists(in: snapshotFolder) { try? write(in: snapshotFolder) }
+  }
 
   static func write(in snapshotFolder: String) throws {
     try DurableFile.write([], to: "\(snapshotFolder)/\(name)")
