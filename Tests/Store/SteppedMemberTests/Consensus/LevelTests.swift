@@ -138,7 +138,6 @@ import Testing
       try cluster.follow()
       let checkpointer = try #require(cluster.platform.checkpointer)
       checkpointer.requests = 0
-      #expect(!cluster.exists("snapshots/downgrade"))
 
       cluster.b.append(.setLevel(.v1))
       #expect(cluster.member.keyspace.store.storageLevel == .v2 && checkpointer.requests == 1)
@@ -150,6 +149,20 @@ import Testing
       let alarm = cluster.propose(.noSpaceAlarm)
       cluster.run(20)
       #expect(alarm.state() == .failed(.keyspace(.levelTooLow)))
+    }
+  }
+
+  @Test func `the marker exists before a downgrade, so that no crash can come between them`() throws {
+    try MemberFixture.with { cluster in
+      try cluster.follow()
+      #expect(cluster.exists("snapshots/downgrade"))
+
+      for level in [FeatureLevel.v1, .v2] {
+        unlink(cluster.folder + "/snapshots/downgrade")
+        cluster.b.append(.setLevel(level))
+
+        #expect(cluster.exists("snapshots/downgrade"))
+      }
     }
   }
 

@@ -36,7 +36,8 @@ import Testing
     }
 
     var files: Int? {
-      try? FileManager.default.contentsOfDirectory(atPath: cluster.folder + "/snapshots").count
+      try? FileManager.default.contentsOfDirectory(atPath: cluster.folder + "/snapshots")
+        .count { $0 != DowngradeMarker.name }
     }
 
     /// Offers a snapshot on a new connection, sends the frames, and drops the welcome.
@@ -168,7 +169,7 @@ import Testing
   @Test func `any other error of the disk is fatal`() throws {
     try MemberFixture.with { cluster in
       let transfers = try Transfers(cluster)
-      rmdir(cluster.folder + "/snapshots")
+      try FileManager.default.removeItem(atPath: cluster.folder + "/snapshots")
 
       _ = transfers.offer()
 
