@@ -42,13 +42,15 @@ enum Liveness {
     converge(world)
   }
 
-  /// All have applied the same in the end, at the newest level, and Raft's membership is the table's.
+  /// All have applied the same in the end, at the newest level, and Raft's membership is the table's. No proposal
+  /// is pending: one whose client has given up could still change a key after the history has been checked.
   private static func converge(_ world: World) {
     let end = world.now + 60 * second
     func applied() -> Set<UInt64> {
       Set(world.members.map { $0.member?.keyspace.position.appliedIndex ?? 0 })
     }
-    func areTogether() -> Bool { applied().count == 1 && disagreement(world) == nil }
+    func pending() -> Int { world.members.compactMap { $0.member?.status.proposalsPending }.reduce(0, +) }
+    func areTogether() -> Bool { applied().count == 1 && pending() == 0 && disagreement(world) == nil }
     while world.violations.isEmpty, world.now < end, !areTogether() {
       // Damage may show only when what is damaged is read.
       for host in world.hosts where !host.isRunning { host.start() }
@@ -58,7 +60,8 @@ enum Liveness {
     guard world.violations.isEmpty, !areTogether() else { return }
     world.violated(
       "Liveness",
-      "members did not converge: applied indexes \(applied().sorted()); \(disagreement(world) ?? "")")
+      "members did not converge: applied indexes \(applied().sorted()); \(pending()) pending proposals; "
+        + (disagreement(world) ?? ""))
   }
 
   /// Says how the leader's membership differs from the table and from the members that run, if it does.
