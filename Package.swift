@@ -709,13 +709,13 @@ let moduleTable = """
   Tests/Store/SnapshotFileTests: SnapshotFile
   Tests/Store/SnapshotsTests: Bytes Host Keyspace Member Raft Snapshots StoreConfiguration WriteAheadLog
   Tests/Store/SteppedMemberTests: Keyspace Logging Member MemberHealth MemberTable Metrics NIOCore NIOEmbedded
-    Raft Reconfiguration StoreAuthorization StoreConfiguration WriteAheadLog
+    Raft Reconfiguration StoreAuthorization StoreConfiguration TestSupport WriteAheadLog
   Tests/Store/StoreAdministrationTests: EtcdAPI EtcdClient HTTP2 StoreAdministration SwiftProtobuf
   Tests/Store/StoreAuthenticationTests: PKI StoreAuthentication StoreAuthorization
   Tests/Store/StoreAuthorizationTests: Bytes StoreAuthorization
   Tests/Store/StoreConfigurationTests: StoreConfiguration TestSupport
   Tests/Store/WriteAheadLogTests: Bytes Raft TestSupport WriteAheadLog
-  Tests/TestSupport:
+  Tests/TestSupport: Logging
   Tests/Tools/ClusterControlTests: ClusterControl
   Tests/Tools/ConsoleTests: Console
   Tests/Tools/DashboardTests: Dashboard HTTP KubeMonitor

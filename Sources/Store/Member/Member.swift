@@ -73,7 +73,7 @@ package final class Member: Sendable {
   private let monitor: ClusterMonitor
   let logger: Logger
   let startTime = Clocks.realtimeNanoseconds()
-  private let waitsForSpace = Flag()
+  private let waitsForSpace = SharedFlag()
   private let loopReference = Reference<ConsensusLoop>()
   private let applierReference = Reference<Applier>()
 
@@ -121,7 +121,8 @@ package final class Member: Sendable {
 
     let snapshotFolder = options.dataDirectory + "/snapshots"
     try DurableFile.createDirectory(snapshotFolder)
-    DowngradeMarker.prepare(in: snapshotFolder, isDowngrading: opened.keyspace.system.isDowngrading)
+    let hasDowngradeMarker = DowngradeMarker.prepare(
+      in: snapshotFolder, isDowngrading: opened.keyspace.system.isDowngrading, logger: options.logger)
     let fatal = OnceFatal { error in
       guard Quarantine.isCorruption(error) else { return options.onFatal(error) }
       // A check would find nothing wrong with a log that has lost its end.
@@ -154,7 +155,7 @@ package final class Member: Sendable {
             reference.object?.post(.checkpointed(SnapshotDescriptor(position: $0, membership: $1)))
           }, failed: fatal.call,
           waitsForSpace: { [waitsForSpace, logger = options.logger] reason in
-            waitsForSpace.value.store(reason != nil, ordering: .relaxed)
+            waitsForSpace.set(to: reason != nil)
             if let reason {
               logger.error(
                 """
@@ -199,7 +200,7 @@ package final class Member: Sendable {
             keyspace: opened.keyspace, chunkBytes: configuration.limits.snapshotChunkBytes,
             logger: options.logger)),
         snapshotFolder: snapshotFolder, cachedTable: TableCopy.read(in: options.dataDirectory),
-        hasDowngradeMarker: DowngradeMarker.exists(in: snapshotFolder),
+        hasDowngradeMarker: hasDowngradeMarker,
         inspectSnapshot: options.inspectSnapshot,
         logSize: { [log = opened.log] in log.sizeInUse },
         checkpointIndex: { [store = opened.keyspace.store] in store.checkpointPosition.appliedIndex },
@@ -280,7 +281,7 @@ package final class Member: Sendable {
   package var cachedEntryBytes: Int { loop.core?.read { $0.cachedBytes } ?? 0 }
 
   /// Whether checkpoints are waiting for disk space.
-  package var lacksSpace: Bool { waitsForSpace.value.load(ordering: .relaxed) }
+  package var lacksSpace: Bool { waitsForSpace.isSet }
 
   package var logSizeOnDisk: Int { log.sizeOnDisk }
 
@@ -293,10 +294,6 @@ private final class Reference<Object: AnyObject & Sendable>: Sendable {
   private let box = Mutex<Object?>(nil)
   var object: Object? { box.withLock { $0 } }
   func set(_ object: Object?) { box.withLock { $0 = object } }
-}
-
-private final class Flag: Sendable {
-  let value = Atomic(false)
 }
 
 /// Passes the first fatal error on, and swallows those that follow from it.

@@ -22,7 +22,9 @@ struct SnapshotDeliveryTests {
     var rest = (0..<4).map {
       SnapshotChunk(offset: $0 * 10, bytes: [UInt8](repeating: UInt8($0), count: 10), checksum: 0)
     }[...]
-    return SnapshotDelivery(hello: hello, offer: offer, window: 20, now: .uptimeNanoseconds(0)) {
+    return SnapshotDelivery(
+      hello: hello, offer: offer, cancellation: SharedFlag(), window: 20, now: .uptimeNanoseconds(0)
+    ) {
       rest.popFirst()
     }
   }

@@ -339,6 +339,7 @@ let phraseTable = """
   failed to update the status of an admission policy
   failed to write a local APIService retrying
   failed to write the corruption marker for the next start
+  failed to write the downgrade marker
   feature level changed
   fencing is requested and no witness responds so the promise is withdrawn
   fetched an issuer's keys again

@@ -31,7 +31,8 @@ final class SimulatedSnapshotSender: SnapshotSender, @unchecked Sendable {
       process.world.coverage.reach(.snapshotSent)
       var rest = chunks[...]
       let delivery = SnapshotDelivery(
-        hello: order.hello, offer: offer, window: 4 * UInt64(chunks.first?.bytes.count ?? 1),
+        hello: order.hello, offer: offer, cancellation: order.cancellation,
+        window: 4 * UInt64(chunks.first?.bytes.count ?? 1),
         now: eventLoop.now
       ) { rest.popFirst() }
       Stream(eventLoop, network, order, delivery, completion).dial()
@@ -65,7 +66,7 @@ final class SimulatedSnapshotSender: SnapshotSender, @unchecked Sendable {
     }
 
     func dial() {
-      guard !order.cancellation.isCancelled else { return finish() }
+      guard !order.cancellation.isSet else { return finish() }
       let receiver = FrameReceiver()
       receiver.onFrame = { self.received($0) }
       receiver.onClose = { _ in self.closed() }
@@ -82,7 +83,6 @@ final class SimulatedSnapshotSender: SnapshotSender, @unchecked Sendable {
     }
 
     private func goOn() {
-      guard !order.cancellation.isCancelled else { return finish() }
       silence?.cancel()
       silence = eventLoop.scheduleTask(in: .seconds(Int64(SnapshotOrder.timeoutSeconds))) {
         self.connection?.close()

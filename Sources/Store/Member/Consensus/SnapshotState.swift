@@ -8,7 +8,7 @@ internal import Raft
 struct SnapshotState {
   private struct Stream {
     var name: UInt64
-    var cancellation: SnapshotOrder.Cancellation
+    var cancellation: SharedFlag
     /// The index after which the follower will need the log.
     var pin: LogIndex
     /// Nil while the stream is open.
@@ -30,14 +30,14 @@ struct SnapshotState {
   var lowestPin: LogIndex? { streams.values.map(\.pin).min() }
 
   mutating func beginStream(
-    _ name: UInt64, to peer: MemberID, pinning index: LogIndex, cancellation: SnapshotOrder.Cancellation
+    _ name: UInt64, to peer: MemberID, pinning index: LogIndex, cancellation: SharedFlag
   ) {
-    streams[peer]?.cancellation.cancel()
+    streams[peer]?.cancellation.set()
     streams[peer] = Stream(name: name, cancellation: cancellation, pin: index)
   }
 
   func cancelStreams() {
-    for stream in streams.values { stream.cancellation.cancel() }
+    for stream in streams.values { stream.cancellation.set() }
   }
 
   /// Returns false, and changes nothing, if a later stream has replaced this one.

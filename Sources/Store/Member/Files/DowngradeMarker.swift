@@ -1,4 +1,5 @@
 internal import Host
+internal import Logging
 
 #if canImport(Glibc)
   internal import Glibc
@@ -12,17 +13,20 @@ internal import Host
 enum DowngradeMarker {
   static let name = "downgrade"
 
-  /// To be called at each start. A full disk must not prevent that, and the downgrade itself writes the marker again.
-  static func prepare(in snapshotFolder: String, isDowngrading: Bool) {
-    if !isDowngrading, !exists(in: snapshotFolder) { try? write(in: snapshotFolder) }
+  /// To be called at each start. Returns whether the marker was there before.
+  static func prepare(in snapshotFolder: String, isDowngrading: Bool, logger: Logger) -> Bool {
+    if access("\(snapshotFolder)/\(name)", F_OK) == 0 { return true }
+    do {
+      if !isDowngrading { try write(in: snapshotFolder) }
+    } catch {
+      // A full disk must not prevent a start, and the downgrade itself writes the marker again.
+      logger.warning("failed to write the downgrade marker", metadata: ["error": "\(error)"])
+    }
+    return false
   }
 
   static func write(in snapshotFolder: String) throws {
     try DurableFile.write([], to: "\(snapshotFolder)/\(name)")
     try DurableFile.syncDirectory(of: "\(snapshotFolder)/\(name)")
-  }
-
-  static func exists(in snapshotFolder: String) -> Bool {
-    access("\(snapshotFolder)/\(name)", F_OK) == 0
   }
 }

@@ -42,8 +42,8 @@ struct LeaseQueries {
   }
 
   mutating func takeWaiting(at now: NIODeadline) -> [PendingLeaseQuery] {
-    let due = waiting.filter { $0.until <= now }
-    waiting.removeAll { $0.until <= now }
+    let (due, later) = waiting.partitioned { $0.until <= now }
+    waiting = later
     return due.map(\.query)
   }
 

@@ -3,7 +3,6 @@ internal import Logging
 internal import NIOCore
 internal import PlantedBugs
 internal import Raft
-internal import Synchronization
 internal import WriteAheadLog
 
 #if canImport(Glibc)
@@ -27,7 +26,7 @@ final class LogWriter: Sendable {
   }
 
   private let worker: any Worker<Job>
-  private let isStopping: StopFlag
+  private let isStopping: SharedFlag
   /// Zero-fills spare segments on another thread, because that takes long.
   private let spares: any Worker<Void>
 
@@ -48,7 +47,7 @@ final class LogWriter: Sendable {
       return nil
     }
     self.spares = spares
-    let isStopping = StopFlag()
+    let isStopping = SharedFlag()
     self.isStopping = isStopping
     let writing = Writing(
       isStopping: isStopping, log: log, hardState: hardState, spares: spares, timing: timing,
@@ -77,7 +76,7 @@ final class LogWriter: Sendable {
 
   /// The state that only the writer's thread touches.
   private final class Writing {
-    private let isStopping: StopFlag
+    private let isStopping: SharedFlag
     private let log: WriteAheadLog
     private let spares: any Worker<Void>
     private let timing: DiskTiming
@@ -99,7 +98,7 @@ final class LogWriter: Sendable {
     private var isResetBuffered = false
 
     init(
-      isStopping: StopFlag, log: WriteAheadLog, hardState: HardState, spares: any Worker<Void>,
+      isStopping: SharedFlag, log: WriteAheadLog, hardState: HardState, spares: any Worker<Void>,
       timing: DiskTiming, logger: Logger, clock: any EventLoop,
       onDurable: @escaping @Sendable (PersistTicket) -> Void
     ) {
@@ -196,10 +195,4 @@ final class LogWriter: Sendable {
       if log.needsSpare { spares.submit(()) }
     }
   }
-}
-
-private final class StopFlag: Sendable {
-  private let flag = Atomic(false)
-  var isSet: Bool { flag.load(ordering: .relaxed) }
-  func set() { flag.store(true, ordering: .relaxed) }
 }

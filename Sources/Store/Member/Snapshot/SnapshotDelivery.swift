@@ -41,6 +41,7 @@ package struct SnapshotDelivery {
 
   private let hello: Hello
   private let offer: SnapshotOffer
+  private let cancellation: SharedFlag
   private let window: UInt64
   private let nextChunk: () throws -> SnapshotChunk?
   private var state = State.handshake
@@ -55,18 +56,21 @@ package struct SnapshotDelivery {
   private var lastProgress: NIODeadline
 
   package init(
-    hello: Hello, offer: SnapshotOffer, window: UInt64 = Self.window, now: NIODeadline,
+    hello: Hello, offer: SnapshotOffer, cancellation: SharedFlag, window: UInt64 = Self.window,
+    now: NIODeadline,
     nextChunk: @escaping () throws -> SnapshotChunk?
   ) {
     self.hello = hello
     self.offer = offer
+    self.cancellation = cancellation
     self.window = window
     self.nextChunk = nextChunk
     lastProgress = now
   }
 
-  /// Returns the next step on the current connection. Rethrows errors of `nextChunk`.
+  /// Returns the next step on the current connection. Throws a `CancellationError`, or an error of `nextChunk`.
   package mutating func next() throws -> Step {
+    guard !cancellation.isSet else { throw CancellationError() }
     switch state {
     case .handshake:
       state = .receivedHello

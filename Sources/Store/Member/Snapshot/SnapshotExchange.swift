@@ -28,12 +28,14 @@ final class SnapshotExchange: SnapshotSender {
   func send(_ order: SnapshotOrder, completion: @escaping @Sendable () -> Void) {
     pool.submit { state in
       defer { completion() }
-      guard case .active = state, !order.cancellation.isCancelled else { return }
+      guard case .active = state, !order.cancellation.isSet else { return }
       do {
         let (stream, offer) = try self.source.begin(order)
         defer { stream.cancel() }
         Failpoints.reach(.snapshotOpened)
-        var delivery = SnapshotDelivery(hello: order.hello, offer: offer, now: .now()) { try stream.next() }
+        var delivery = SnapshotDelivery(
+          hello: order.hello, offer: offer, cancellation: order.cancellation, now: .now()
+        ) { try stream.next() }
         try self.deliver(&delivery, for: order)
         Failpoints.reach(.snapshotDelivered)
         self.logger.info("snapshot sent", metadata: ["index": "\(offer.position.index)"])
@@ -46,12 +48,12 @@ final class SnapshotExchange: SnapshotSender {
   }
 
   private func deliver(_ delivery: inout SnapshotDelivery, for order: SnapshotOrder) throws {
-    while !order.cancellation.isCancelled {
+    while !order.cancellation.isSet {
       do {
         let socket = try PeerSocket(
           host: order.target.host, port: order.target.port, timeoutSeconds: SnapshotOrder.timeoutSeconds,
           tls: order.usesTLS ? PeerTLS.require(tls).client : nil)
-        return try converse(&delivery, over: socket, until: order.cancellation)
+        return try converse(&delivery, over: socket)
       } catch let error where error is PeerSocket.Failure || error is SnapshotDelivery.Broken {
         logger.info("snapshot stream interrupted", metadata: ["error": "\(error)"])
         guard delivery.interrupted(now: .now()) else { throw error }
@@ -61,11 +63,8 @@ final class SnapshotExchange: SnapshotSender {
     throw CancellationError()
   }
 
-  private func converse(
-    _ delivery: inout SnapshotDelivery, over socket: PeerSocket,
-    until cancellation: SnapshotOrder.Cancellation
-  ) throws {
-    while !cancellation.isCancelled {
+  private func converse(_ delivery: inout SnapshotDelivery, over socket: PeerSocket) throws {
+    while true {
       switch try delivery.next() {
       case .send(let frame):
         try socket.send(frame)
@@ -74,7 +73,6 @@ final class SnapshotExchange: SnapshotSender {
       case .finished: return
       }
     }
-    throw CancellationError()
   }
 
   private func reach(_ sent: PeerFrame) {

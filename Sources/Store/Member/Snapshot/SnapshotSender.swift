@@ -2,7 +2,6 @@ package import Keyspace
 package import Logging
 package import Raft
 package import StoreConfiguration
-internal import Synchronization
 
 /// A snapshot that was completely received into a file.
 struct ReceivedSnapshot: Sendable {
@@ -13,15 +12,6 @@ struct ReceivedSnapshot: Sendable {
 
 /// A request to send a snapshot to one follower.
 package struct SnapshotOrder: Sendable {
-  /// Ends a stream before its next chunk or connection. Any thread may use it.
-  package final class Cancellation: Sendable {
-    private let flag = Atomic(false)
-
-    package var isCancelled: Bool { flag.load(ordering: .relaxed) }
-
-    func cancel() { flag.store(true, ordering: .relaxed) }
-  }
-
   /// A connection fails if the receiver is silent for this long.
   package static let timeoutSeconds = 30
   /// The pause before another connection is tried.
@@ -34,7 +24,8 @@ package struct SnapshotOrder: Sendable {
   /// Identifies the stream. A partial transfer resumes only under the same name.
   package var name: UInt64
   package var membership: @Sendable () -> Membership
-  package let cancellation = Cancellation()
+  /// Ends the stream before its next chunk or connection.
+  package let cancellation = SharedFlag()
 }
 
 /// Sends checkpoints to followers that need entries that were compacted (InstallSnapshot, §7 of the Raft

@@ -22,7 +22,7 @@ import Testing
     let fault: Fault
     let hellos = Atomic(0)
     let hasSnapshot = Atomic(false)
-    let cancellation = Mutex<SnapshotOrder.Cancellation?>(nil)
+    let cancellation = Mutex<SharedFlag?>(nil)
 
     init(_ fault: Fault) { self.fault = fault }
 
@@ -32,13 +32,13 @@ import Testing
       switch (frame, hellos.load(ordering: .relaxed) == 1 ? fault : .nothing) {
       case (.hello, .closed): connection.close()
       case (.hello, .cancelledAndClosed):
-        cancellation.withLock { $0?.cancel() }
+        cancellation.withLock { $0?.set() }
         connection.close()
       case (.hello, .refused): send(.welcome(.refused(reason: "no")))
       case (.hello, .garbled): connection.write(ByteBuffer(repeating: 0, count: 9), taken: nil)
       case (.hello, _): send(.welcome(.accepted(MemberID(2), .joining, incarnation: 1)))
       case (.snapshotOffer, let fault):
-        if fault == .cancelled { cancellation.withLock { $0?.cancel() } }
+        if fault == .cancelled { cancellation.withLock { $0?.set() } }
         send(.snapshotResume(offset: fault == .unknownOffset ? 1 : 0))
       case (.snapshotDone, _):
         hasSnapshot.store(true, ordering: .relaxed)
@@ -57,26 +57,13 @@ import Testing
     func add(_ line: String) { recorded.withLock { $0.append(line) } }
   }
 
-  private struct TraceHandler: LogHandler {
-    let trace: Trace
-    var metadata: Logger.Metadata = [:]
-    var logLevel = Logger.Level.info
-
-    subscript(metadataKey key: String) -> Logger.Metadata.Value? {
-      get { metadata[key] }
-      set { metadata[key] = newValue }
-    }
-
-    func log(event: LogEvent) { trace.add("\(event.message)") }
-  }
-
   /// Sends a snapshot of an empty keyspace, and returns the outcome and the number of connections.
   private func transfer(with fault: Fault, trace: Trace = Trace()) async throws -> String {
     let folder = NSTemporaryDirectory() + "tern-test-\(UUID())"
     defer { try? FileManager.default.removeItem(atPath: folder) }
     let source = SnapshotSource(
       keyspace: Keyspace(store: try VersionStore.open(directory: folder, options: StoreOptions())),
-      chunkBytes: 4096, logger: Logger(label: "test") { _ in TraceHandler(trace: trace) })
+      chunkBytes: 4096, logger: .calling { trace.add("\($0.message)") })
     let hello = Hello(
       clusterID: 1, from: MemberID(1), to: MemberID(2), membershipState: .joining, incarnation: 1, process: 1,
       purpose: .snapshot)
@@ -92,7 +79,7 @@ import Testing
         return .none
       }
       follower.cancellation.withLock { $0 = order.cancellation }
-      if fault == .cancelledBefore { order.cancellation.cancel() }
+      if fault == .cancelledBefore { order.cancellation.set() }
       sender.send(order) {
         outcomes.withLock { $0 += follower.hasSnapshot.load(ordering: .relaxed) ? "sent" : "failed" }
       }

@@ -17,19 +17,6 @@ struct PeerServer {
     func add(_ event: String) { values.withLock { $0.append(event) } }
   }
 
-  private struct Handler: LogHandler {
-    let events: Events
-    var metadata: Logger.Metadata = [:]
-    var logLevel = Logger.Level.info
-
-    subscript(metadataKey key: String) -> Logger.Metadata.Value? {
-      get { metadata[key] }
-      set { metadata[key] = newValue }
-    }
-
-    func log(event: LogEvent) { events.add("\(event.metadata?["error"] ?? "")") }
-  }
-
   /// Accepts the sender as a peer, and returns its frame.
   static let echo: Responder = { frame, connection in
     connection.markEstablished()
@@ -64,7 +51,7 @@ struct PeerServer {
   /// Dials as a link does, sends a ping, and closes after the response. Returns what the dialer has heard and logged.
   func ping(tls: PeerTLS? = nil, usingTLS: Bool = false) async throws -> [String] {
     let (events, loop) = (Events(), platform.eventLoop)
-    let network = SocketNetwork(tls: tls, logger: Logger(label: "test") { _ in Handler(events: events) })
+    let network = SocketNetwork(tls: tls, logger: .calling { events.add("\($0.metadata?["error"] ?? "")") })
       .transport(usingTLS: usingTLS).allowing(roundTrip: .seconds(33))
     loop.execute {
       let receiver = FrameReceiver()

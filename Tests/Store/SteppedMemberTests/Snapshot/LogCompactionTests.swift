@@ -110,13 +110,13 @@ import WriteAheadLog
   @Test func `a stream cancels the earlier one to the same follower`() {
     var state = SnapshotState()
 
-    let cancellations: [SnapshotOrder.Cancellation] = [MemberID(1), MemberID(2), MemberID(1)].map { peer in
-      let cancellation = SnapshotOrder.Cancellation()
+    let cancellations: [SharedFlag] = [MemberID(1), MemberID(2), MemberID(1)].map { peer in
+      let cancellation = SharedFlag()
       state.beginStream(1, to: peer, pinning: 1, cancellation: cancellation)
       return cancellation
     }
 
-    #expect(cancellations.map(\.isCancelled) == [true, false, false])
+    #expect(cancellations.map(\.isSet) == [true, false, false])
   }
 
   @Test(arguments: [false, true])
@@ -128,12 +128,12 @@ import WriteAheadLog
       _ = try write(2, cluster)
       cluster.c.connect()
       let cancellation = try #require(cluster.platform.snapshots.orders.first).order.cancellation
-      #expect(!cancellation.isCancelled)
+      #expect(!cancellation.isSet)
 
       if stops { cluster.member.loop.stop() } else { cluster.b.lead(term: 9) }
       cluster.run()
 
-      #expect(cancellation.isCancelled)
+      #expect(cancellation.isSet)
     }
   }
 
