@@ -275,7 +275,10 @@ package final class Member: Sendable {
   }
 
   /// For tests that check the limits; on the event loop.
-  package var queueSizes: [QueueSize] { [loop.applyQueue.size] }
+  package var queueSizes: [QueueSize] {
+    let raft: [QueueSize] = loop.core?.read { $0.queueSizes } ?? []
+    return raft + [loop.inbox.withLock { $0.size }, loop.applyQueue.size, feeds.size]
+  }
 
   /// The bytes of memory that Raft's cached entries take; on the event loop.
   package var cachedEntryBytes: Int { loop.core?.read { $0.cachedBytes } ?? 0 }

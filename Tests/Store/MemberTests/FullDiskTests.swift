@@ -41,7 +41,9 @@ struct FullDiskTests {
       try await eventually { full.status.commitIndex >= writer.keyspace.position.appliedIndex }
 
       try await eventually {
-        let held = full.eventLoop.submit { full.queueSizes.reduce(full.cachedEntryBytes) { $0 + $1.bytes } }
+        let held = full.eventLoop.submit {
+          full.queueSizes.filter { $0.name == "apply" }.reduce(full.cachedEntryBytes) { $0 + $1.bytes }
+        }
         return try await held.get() <= 60_000
       }
       room.isFull.store(false, ordering: .relaxed)

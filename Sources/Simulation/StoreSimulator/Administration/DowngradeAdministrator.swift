@@ -37,6 +37,7 @@ final class DowngradeAdministrator {
     guard isReady else { return pause(then: proceed) }
     wantsPreviousRelease = false
     let host = random.pick(world.members)
+    world.invariants.mayEndDowngrade = true
     host.changeRelease(toOld: true)
     world.coverage.reach(.previousReleaseRan)
     pause { [self] in
@@ -46,6 +47,7 @@ final class DowngradeAdministrator {
   }
 
   private func call(_ action: Etcdserverpb_DowngradeRequest.DowngradeAction) {
+    if action == .cancel { world.invariants.mayEndDowngrade = true }
     let request = Etcdserverpb_DowngradeRequest.with { ($0.action, $0.version) = (action, "3.6") }
     console.call(RPC.Maintenance.downgrade, request) { [self] _, _ in pause(then: proceed) }
   }

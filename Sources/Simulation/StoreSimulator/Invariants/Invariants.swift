@@ -25,6 +25,8 @@ final class Invariants {
   private var hashes: [LogIndex: UInt64] = [:]
   /// The state beside the keys at the same indexes.
   private var systems: [LogIndex: SystemState] = [:]
+  /// Set once the administrator has cancelled the downgrade, or has started the previous release.
+  var mayEndDowngrade = false
 
   init(_ world: World, members: Int) {
     self.world = world
@@ -141,6 +143,9 @@ final class Invariants {
       if !mayLeaveBehind, let behind = world.members.first(where: \.isOld) {
         world.violated("LevelUnderstood", "the feature level was raised before \(behind.name) was upgraded")
       }
+    }
+    if old.isDowngrading, !new.isDowngrading, !mayEndDowngrade, !world.hosts.contains(where: \.mayBeRemoved) {
+      world.violated("DowngradeLasts", "the downgrade ended by itself before the previous release had run")
     }
     for alarm in new.alarms where !old.alarms.contains(alarm) && alarm.member != AlarmAdministrator.subject {
       let isExplained = world.hosts.contains {

@@ -1,6 +1,7 @@
 internal import Keyspace
 internal import Metrics
 internal import NIOCore
+internal import Raft
 internal import Synchronization
 
 /// The event loops that follow the keyspace's changes, each with one watch shard.
@@ -23,6 +24,7 @@ final class WatchFeeds: Sendable {
     var revision: Int64
     var compactRevision: Int64
     var counts = ChangeCounts()
+    var largestBatchBytes = 0
   }
 
   private let state: Mutex<State>
@@ -41,6 +43,14 @@ final class WatchFeeds: Sendable {
   }
 
   var counts: ChangeCounts { state.withLock { $0.counts } }
+
+  /// The events that wait for the slowest loop.
+  var size: QueueSize {
+    state.withLock { state in
+      let bytes = state.feeds.lazy.map(\.waitingBytes.current).max() ?? 0
+      return QueueSize(name: "events", bytes: Int(bytes) - state.largestBatchBytes, limit: limit)
+    }
+  }
 
   /// Whether events should carry the previous key-value pair, which costs each put a read of the old value.
   var wantsPrevious: Bool { previousWanted.load(ordering: .relaxed) > 0 }
@@ -100,6 +110,7 @@ final class WatchFeeds: Sendable {
       state.counts.putBytes += counts.putBytes
       state.counts.puts += counts.puts
       state.counts.deletes += counts.deletes
+      state.largestBatchBytes = max(state.largestBatchBytes, memory)
       return state.feeds.filter { !$0.isPaused }
     }
     let size = (events: Int64(counts.puts + counts.deletes), bytes: Int64(memory))

@@ -27,6 +27,7 @@ extension ConsensusLoop {
     if let system, system.level != before.level {
       logger.notice("feature level changed", metadata: ["level": "\(system.level.rawValue)"])
     }
+    // The end of a downgrade restores the marker for the next one.
     if view.system.isDowngrading != before.isDowngrading {
       save { [folder = parts.snapshotFolder] in try DowngradeMarker.write(in: folder) }
     }

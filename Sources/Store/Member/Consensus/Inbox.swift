@@ -59,6 +59,8 @@ struct Inbox {
   /// Whether every request that was accepted has its response.
   var isIdle: Bool { outstanding == (0, 0) && proposalBytes == 0 }
 
+  var size: QueueSize { QueueSize(name: "inbox", bytes: proposalBytes, limit: Self.proposalBytesLimit) }
+
   // MARK: Other threads
 
   /// Returns nil if the inbox is closed.

@@ -77,6 +77,7 @@ struct MemberView {
   }
 
   private mutating func replace(_ copy: TableCopy) {
+    assert(copy.index > appliedIndex || copy.table == system.members, "an old table replaces the applied one")
     known = copy
     directory = MemberDirectory(
       table: copy.table, configuration: configuration, own: own, ownSlot: ownSlot.initialID,

@@ -28,6 +28,8 @@ struct Durability: Hashable, Sendable {
   /// The payloads of the writes that are not durable yet.
   private(set) var pendingBytes = 0
 
+  var largestPendingBytes: Int { pending.lazy.map(\.bytes).max() ?? 0 }
+
   init(index: LogIndex, hardState: HardState, commit: LogIndex) {
     self.index = index
     self.hardState = hardState
