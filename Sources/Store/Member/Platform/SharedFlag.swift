@@ -4,6 +4,8 @@ internal import Synchronization
 package final class SharedFlag: Sendable {
   private let value = Atomic(false)
 
+  package init() {}
+
   package var isSet: Bool { value.load(ordering: .relaxed) }
 
   func set(to isSet: Bool = true) { value.store(isSet, ordering: .relaxed) }
