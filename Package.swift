@@ -668,7 +668,7 @@ let moduleTable = """
   Tests/Node/NodeVolumesTests: CLinux HTTP2 Host KubeClient KubeObject KubeTypes Logging NIOCore NIOPosix
     NodeVolumes Programs VolumeManager
   Tests/Node/NodeWatchdogTests: Host HostNetworking KubeObject KubeTypes NodeWatchdog SelfFencing
-  Tests/Node/PluginRegistrationTests: NIOCore NIOPosix PluginRegistration TestSupport
+  Tests/Node/PluginRegistrationTests: HTTP2 NIOCore NIOPosix PluginRegistration TestSupport
   Tests/Node/PodEnvironmentTests: CLinux ControllerRuntime HTTP KubeClient KubeObject KubeTypes Logging
     NIOCore NIOPosix PodEnvironment TestSupport VolumeManager
   Tests/Node/SimulatedNodesTests: ControllerRuntime InMemoryCluster KubeHelpers KubeObject KubeTypes

@@ -1,6 +1,7 @@
 internal import DeviceAllocation
 internal import HTTP2
 internal import NIOCore
+internal import PluginRegistration
 internal import ProtobufRPC
 internal import SwiftProtobuf
 
@@ -35,7 +36,7 @@ struct PluginConnection: Sendable {
       } catch {
         channel.close()
         guard error.code == .unavailable, ContinuousClock.now < deadline else {
-          throw DeviceFailure("failed to get device plugin options: \(Self.describe(error))")
+          throw DeviceFailure("failed to get device plugin options: \(Plugin.describe(error))")
         }
         try await Task.sleep(for: .milliseconds(100))
       }
@@ -67,7 +68,7 @@ struct PluginConnection: Sendable {
       try? await Task.sleep(for: Self.listPeriod)
     }
     stream.cancel()
-    return Self.describe(await stream.value)
+    return Plugin.describe(await stream.value)
   }
 
   func perform(_ operation: PluginCall.Operation) async -> PluginCall.Result {
@@ -82,7 +83,7 @@ struct PluginConnection: Sendable {
           Self.service + "GetPreferredAllocation", request, timeout: Self.allocationTimeout)
         return .preferred(response.containers.first?.ids ?? [])
       } catch {
-        return .failed("device plugin GetPreferredAllocation rpc failed with err: \(Self.describe(error))")
+        return .failed("device plugin GetPreferredAllocation rpc failed with err: \(Plugin.describe(error))")
       }
     case .allocate(let ids):
       let request = PluginIDsOfContainers.with { $0.containers = [.with { $0.ids = ids }] }
@@ -94,7 +95,7 @@ struct PluginConnection: Sendable {
         }
         return .allocated(bytes)
       } catch {
-        return .failed(Self.describe(error))
+        return .failed(Plugin.describe(error))
       }
     }
   }
@@ -105,13 +106,8 @@ struct PluginConnection: Sendable {
       let _: PluginEmpty = try await channel.call(
         Self.service + "PreStartContainer", request, timeout: Self.preStartTimeout)
     } catch {
-      throw DeviceFailure("device plugin PreStartContainer rpc failed with err: \(Self.describe(error))")
+      throw DeviceFailure("device plugin PreStartContainer rpc failed with err: \(Plugin.describe(error))")
     }
-  }
-
-  /// It ends up in statuses and Events, so its length is bounded.
-  static func describe(_ status: GRPCStatus) -> String {
-    "rpc error: code = \(status.code) desc = \(String(decoding: status.message.utf8.prefix(1024), as: UTF8.self))"
   }
 }
 

@@ -63,8 +63,9 @@ package struct PluginWatcher: Sendable {
     var (failures, lastProblem) = (0, "")
     while !Task.isCancelled {
       do { return try await register(socket) } catch {
-        if "\(error)" != lastProblem, !Task.isCancelled {
-          lastProblem = "\(error)"
+        let problem = Plugin.describe(error)
+        if problem != lastProblem, !Task.isCancelled {
+          lastProblem = problem
           logger.warning(
             "cannot register a plugin, and keeps trying",
             metadata: ["socket": "\(socket)", "error": "\(lastProblem)"])

@@ -138,7 +138,7 @@ package actor ResourceDrivers: PluginHandler {
     var problem = "DRA driver \(call.driver) is not registered"
     for connection in (instances[call.driver] ?? []).reversed() {
       do { return try await connection.perform(call) } catch {
-        problem = "\(call.operation.rawValue): \(PluginConnection.describe(error))"
+        problem = "\(call.operation.rawValue): \(Plugin.describe(error))"
         guard error.code == .unavailable else { break }
       }
     }
