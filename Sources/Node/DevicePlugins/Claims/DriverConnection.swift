@@ -31,6 +31,7 @@ struct DriverConnection: Sendable {
   func close() { channel.close() }
 
   /// A driver that was killed leaves its sockets behind. Any response shows that it is alive, even `Unimplemented`.
+  /// A timeout counts too: upstream takes a driver for connected as soon as its socket accepts.
   var isReachable: Bool {
     get async {
       let status = await channel.stream("/grpc.health.v1.Health/Check", PluginEmpty(), timeout: .seconds(2)) {
