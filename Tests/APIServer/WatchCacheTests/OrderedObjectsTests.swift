@@ -38,6 +38,7 @@ import Testing
         }
         #expect(found.elementsEqual(expected) && objects.count(prefix: prefix, from: start) == expected.count)
         #expect((objects[start.key] != nil) == isPresent[index])
+        if index > 0 { #expect(objects.count(prefix: all[0].key, from: start) == 0) }
       }
     }
   }

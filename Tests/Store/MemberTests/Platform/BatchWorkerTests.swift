@@ -46,6 +46,29 @@ import Testing
     #expect(batches.withLock { $0 } == (endsWithJob ? [[1], [2], [3], []] : [[1], [2, 3]]))
   }
 
+  @Test func `a job that is waiting already does not shorten a pause`() async throws {
+    let calls = Mutex<[ContinuousClock.Instant]>([])
+    let hasBegun = Mutex(false)
+    let proceed = DispatchSemaphore(value: 0)
+    let worker = BatchWorker<Int>(name: "test") { jobs in
+      if jobs == [1] {
+        hasBegun.withLock { $0 = true }
+        proceed.wait()
+      }
+      calls.withLock { $0.append(.now) }
+      return jobs == [1] ? WorkerPause(milliseconds: 50, endsWithJob: false) : nil
+    }
+    defer { worker.stop() }
+
+    worker.submit(1)
+    try await eventually { hasBegun.withLock { $0 } }
+    worker.submit(2)
+    proceed.signal()
+    try await eventually { calls.withLock { $0.count } == 2 }
+
+    #expect(calls.withLock { $0[1] - $0[0] } >= .milliseconds(50))
+  }
+
   @Test func `a pause ends by itself, and not early`() async throws {
     let calls = Mutex<[ContinuousClock.Instant]>([])
     let worker = BatchWorker<Int>(name: "test") { jobs in
