@@ -110,6 +110,7 @@ extension JSONValue {
   }
 
   /// What a path of fields leads to.
+  @_disfavoredOverload
   package func at(_ path: String...) -> JSONValue? {
     var value = self
     for name in path {
