@@ -26,21 +26,21 @@ struct NodeFileSystem {
     defer { close(plugins) }
     let hasAppArmor = access("/sys/kernel/security/apparmor", F_OK) == 0
     // Nothing that is mounted from here on may reach the machine.
-    try mount("none", at: "/", flags: MS_REC | MS_SLAVE)
+    try mount("none", at: "/", flags: UInt(MS_REC | MS_SLAVE))
     try check(chdir(node.directory), "enter \(node.directory)")
     umount2("/sys", Int32(MNT_DETACH))
-    try mount("sysfs", at: "/sys", flags: MS_NOSUID | MS_NODEV | MS_NOEXEC)
+    try mount("sysfs", at: "/sys", flags: UInt(MS_NOSUID | MS_NODEV | MS_NOEXEC))
     // Without it, containerd and the kubelet conclude that the kernel has no AppArmor.
     if hasAppArmor {
       do {
-        try mount("securityfs", at: "/sys/kernel/security", flags: MS_NOSUID | MS_NODEV | MS_NOEXEC)
+        try mount("securityfs", at: "/sys/kernel/security", flags: UInt(MS_NOSUID | MS_NODEV | MS_NOEXEC))
       } catch {
         // A user namespace may not mount it. The kubelet then refuses the pods that ask for a profile.
         StandardError.print("warning: this node runs pods without AppArmor: \(error)")
       }
     }
     try mountCgroups(hierarchies)
-    try mount("tmpfs", at: "/run", flags: MS_NOSUID | MS_NODEV, options: "mode=755")
+    try mount("tmpfs", at: "/run", flags: UInt(MS_NOSUID | MS_NODEV), options: "mode=755")
     try bind(".", at: Self.nodeDirectory)
     try bind("/proc/self/fd/\(plugins)", at: Self.standardPlugins)
     try mountOverlay(of: "/etc", at: "/etc", workingIn: "/run/tern/etc")
@@ -67,18 +67,18 @@ struct NodeFileSystem {
       try SystemFile.write(text, to: "/etc/" + name)
     }
     // Mount propagation of volumes needs this. The peer groups are new, and the node's alone.
-    try mount("none", at: "/", flags: MS_REC | MS_SHARED)
+    try mount("none", at: "/", flags: UInt(MS_REC | MS_SHARED))
   }
 
   /// Add-ons install their CNI plugins in /opt/cni/bin, which gets a layer of the node's over the standard ones. The
   /// machine may lack that directory, so /opt is rebuilt from its other entries.
   private func mountPlugins() throws(CommandFailure) {
     let original = "/run/tern/cni/opt"
-    try bind("/opt", at: original, flags: MS_REC)
+    try bind("/opt", at: original, flags: UInt(MS_REC))
     try mount("tmpfs", at: "/opt", options: "mode=755")
     for name in SystemFile.names(in: original) where name != "cni" {
       if FileStatus.kind(of: "\(original)/\(name)") == .directory {
-        try bind("\(original)/\(name)", at: "/opt/" + name, flags: MS_REC)
+        try bind("\(original)/\(name)", at: "/opt/" + name, flags: UInt(MS_REC))
       } else {
         symlink("\(original)/\(name)", "/opt/" + name)
       }
@@ -132,18 +132,18 @@ struct NodeFileSystem {
       "overlay", at: path, options: "lowerdir=\(lower),upperdir=\(directory)/upper,workdir=\(directory)/work")
   }
 
-  private func bind(_ source: String, at path: String, flags: Int = 0) throws(CommandFailure) {
+  private func bind(_ source: String, at path: String, flags: UInt = 0) throws(CommandFailure) {
     try createDirectory(source)
     try createDirectory(path)
     try check(
-      CLinux.mount(source, path, nil, UInt(MS_BIND | flags), nil),
+      CLinux.mount(source, path, nil, UInt(MS_BIND) | flags, nil),
       "mount \(source) of \(node.name) at \(path)")
   }
 
-  private func mount(_ type: String, at path: String, flags: Int = 0, options: String = "")
+  private func mount(_ type: String, at path: String, flags: UInt = 0, options: String = "")
     throws(CommandFailure)
   {
-    try check(CLinux.mount(type, path, type, UInt(flags), options), "mount \(type) at \(path)")
+    try check(CLinux.mount(type, path, type, flags, options), "mount \(type) at \(path)")
   }
 
   /// Unlike `Directories.create`, it lets other users in, as containers need.
