@@ -105,7 +105,7 @@ package struct OrderedObjects: Sendable {
     let first = place(of: start)
     var end = Place(chunk: chunks.count, index: 0, isThere: false)
     if let key = ByteOrder.end(of: prefix) { end = place(of: Position(field: start.field, key: key)) }
-    guard first.chunk < end.chunk else { return max(end.index - first.index, 0) }
+    guard (first.chunk, first.index) < (end.chunk, end.index) else { return 0 }
     let between = chunks[first.chunk..<end.chunk].reduce(0) { $0 + $1.count }
     return between - first.index + end.index
   }
