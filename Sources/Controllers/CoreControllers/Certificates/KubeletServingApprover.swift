@@ -107,8 +107,9 @@ struct KubeletServingApprover: Reconciler {
   /// Reads a list of identity Leases, or an Endpoints.
   private static func serverNames(in body: JSONValue) -> [String] {
     let leases = body.array(at: "items").map(Lease.init)
-    return leases.flatMap {
-      ($0.annotations[WellKnownKey.servingNames] ?? "").split(separator: ",").map(String.init)
+    return leases.flatMap { (lease: Lease) -> [String] in
+      let names: String = lease.annotations[WellKnownKey.servingNames] ?? ""
+      return names.split(separator: ",").map { String($0) }
     }
       + leases.compactMap { $0.labels["kubernetes.io/hostname"] }
       + Endpoints(body).subsets.flatMap { $0.addresses.map(\.ip) }
