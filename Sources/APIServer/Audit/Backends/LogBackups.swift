@@ -20,7 +20,8 @@ struct LogBackups: Sendable {
   }
 
   func path(at time: Timestamp) -> String {
-    directory.appending(prefix + time.microText.dropLast(4).map { $0 == ":" ? "-" : $0 } + suffix).string
+    let stamp: [Character] = time.microText.dropLast(4).map { $0 == ":" ? "-" : $0 }
+    return directory.appending("\(prefix)\(String(stamp))\(suffix)").string
   }
 
   /// Divides the backups among `names` into those to keep and those that are too old or too many.
