@@ -48,7 +48,8 @@ actor NodePortAllocator {
       do throws(APIStatus) {
         results = try await write(batch.map(\.order))
       } catch {
-        results = batch.map { _ in .failure(error) }
+        // A closure that captures the error crashes Swift 6.2.3.
+        results = Array(repeating: .failure(error), count: batch.count)
       }
       for (item, result) in zip(batch, results) { item.done.resume(returning: result) }
     }
