@@ -79,7 +79,9 @@ package struct MachineSetup: Sendable {
   }
 
   static func lock(_ layout: MachineLayout) throws -> DirectoryLock {
-    do { return try DirectoryLock(layout.setupLockDirectory) } catch  where error.status == .busy {
+    do { return try DirectoryLock(layout.setupLockDirectory) } catch {
+      // A `where` clause crashes Swift 6.2.3 here.
+      guard error.status == .busy else { throw error }
       throw CommandFailure(
         "another `tern init`, `join`, `move` or `reset` is running on this machine", status: .busy)
     }
