@@ -46,7 +46,9 @@ struct NodeDrain {
       guard !volume.isEmpty else { return nil }
       let volumePath = RequestText.path(PersistentVolume.resource, namespace: "", name: volume)
       return PersistentVolume(try await client.raw("GET", volumePath).json())
-    } catch  where error.isNotFound {
+    } catch {
+      // A `where` clause crashes Swift 6.2.3 here.
+      guard error.isNotFound else { throw error }
       return nil
     }
   }
