@@ -150,6 +150,11 @@ final class BadDirectory {
     Simulation.run(world, for: 1)
     // An alarm or an election may have kept the value from being written.
     guard KeyspaceRot.strike(disk.keyspaceFile, value: Self.value) else { return }
+    // A member that lags may replace its file with a snapshot before its first check. Only then is there an intact
+    // copy left to damage.
+    world.timeline.plan(after: 30_000_000_000) { [file = disk.keyspaceFile] in
+      _ = KeyspaceRot.strike(file, value: Self.value)
+    }
     try host.expectExit(saying: advice) {}
     world.coverage.reach(.dataSuspected)
     if try Suspicion.read(in: disk.directory)?.isEmpty != false {
