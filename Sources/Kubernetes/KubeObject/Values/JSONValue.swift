@@ -110,7 +110,9 @@ extension JSONValue {
   }
 
   /// What a path of fields leads to.
-  @_disfavoredOverload
+  #if compiler(<6.3)
+    @_disfavoredOverload
+  #endif
   package func at(_ path: String...) -> JSONValue? {
     var value = self
     for name in path {
