@@ -1,7 +1,9 @@
 internal import Bytes
 internal import Checkers
+internal import Keyspace
 internal import Logging
 internal import Member
+internal import MemberTable
 internal import NIOCore
 internal import Raft
 internal import StoreConfiguration
@@ -167,7 +169,12 @@ final class World {
       promises.forget(member)
     case .memberIDChanged:
       coverage.reach(.ownIdentity)
-      member.explain("started without its data", by: [.loseData])
+      // A founder that the table has never seen gets a new ID once members have been added or removed.
+      let table = truth.system.members
+      let isUnseen = table.members.contains {
+        $0.isInitial && $0.incarnation == nil && member.holds(MemberID($0.id))
+      }
+      if table.isInitial || !isUnseen { member.explain("started without its data", by: [.loseData]) }
     }
   }
 
