@@ -53,6 +53,8 @@ final class SimulatedMember {
   private(set) var hasJoined = false
   /// The ID of its present data directory, or of the last one that it had.
   private(set) var lastID = MemberID(0)
+  /// Whether any directory on this machine has been admitted.
+  private(set) var hasEverJoined = false
   /// The cluster's revision when its present life began.
   private(set) var startRevision: Int64 = 0
   /// What its machine's cluster.conf says.
@@ -303,6 +305,7 @@ final class SimulatedMember {
       world.responses.runs(lastID, on: process.machine)
     }
     guard !hasJoined, member.mayVote else { return }
+    hasEverJoined = true
     // Under etcd's flags, a member without history would bootstrap the cluster again with one that lost its data.
     hasJoined = !settings.isOnlyInitial || !member.keyspace.system.members.isEmpty
   }

@@ -169,12 +169,12 @@ final class World {
       promises.forget(member)
     case .memberIDChanged:
       coverage.reach(.ownIdentity)
-      // A founder that the table has never seen gets a new ID once members have been added or removed.
+      // A founder that was never admitted gets a new ID once members have been added or removed.
       let table = truth.system.members
-      let isUnseen = table.members.contains {
-        $0.isInitial && $0.incarnation == nil && member.holds(MemberID($0.id))
-      }
-      if table.isInitial || !isUnseen { member.explain("started without its data", by: [.loseData]) }
+      let isLate =
+        !member.hasEverJoined && !table.isInitial
+        && table.members.contains { $0.isInitial && member.holds(MemberID($0.id)) }
+      if !isLate { member.explain("started without its data", by: [.loseData]) }
     }
   }
 
