@@ -110,9 +110,7 @@ extension JSONValue {
   }
 
   /// What a path of fields leads to.
-  #if compiler(<6.3)
-    @_disfavoredOverload
-  #endif
+  @_disfavoredOverload
   package func at(_ path: String...) -> JSONValue? {
     var value = self
     for name in path {
