@@ -147,14 +147,12 @@ final class BadDirectory {
   /// Without a quarantine, the member must leave a reason for the next start to check all data.
   private func rotInUse() throws {
     start(repair: .manual)
+    // A member that lags could replace the damaged file with a snapshot before its first check.
+    let index = world.members.compactMap { $0.member?.keyspace.position.appliedIndex }.max() ?? 0
     Simulation.run(world, for: 1)
+    Simulation.run(world, until: { host.member?.keyspace.position.appliedIndex ?? index >= index })
     // An alarm or an election may have kept the value from being written.
     guard KeyspaceRot.strike(disk.keyspaceFile, value: Self.value) else { return }
-    // A member that lags may replace its file with a snapshot before its first check. Only then is there an intact
-    // copy left to damage.
-    world.timeline.plan(after: 30_000_000_000) { [file = disk.keyspaceFile] in
-      _ = KeyspaceRot.strike(file, value: Self.value)
-    }
     try host.expectExit(saying: advice) {}
     world.coverage.reach(.dataSuspected)
     if try Suspicion.read(in: disk.directory)?.isEmpty != false {

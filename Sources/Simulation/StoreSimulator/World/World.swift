@@ -170,10 +170,8 @@ final class World {
     case .memberIDChanged:
       coverage.reach(.ownIdentity)
       // A founder that was never admitted gets a new ID once members have been added or removed.
-      let table = truth.system.members
       let isLate =
-        !member.hasEverJoined && !table.isInitial
-        && table.members.contains { $0.isInitial && member.holds(MemberID($0.id)) }
+        !member.hasEverJoined && member.record?.isInitial == true && !truth.system.members.isInitial
       if !isLate { member.explain("started without its data", by: [.loseData]) }
     }
   }
