@@ -705,7 +705,7 @@ let phraseTable = """
   then finds the data intact delete the file named damage in
   there is no upstream server so only the cluster's names exist
   they differ
-  this data directory is new but a peer has recorded an earlier one rejoining with a new member ID
+  this data directory is new and an earlier one may have voted rejoining with a new member ID
   this machine is a clone and its original does not respond
   this machine lacks its address
   this machine's clock is

@@ -211,7 +211,7 @@ extension ConsensusLoop {
   }
 
   /// Switches to a new member ID, because a peer knows an earlier directory that may have voted under this
-  /// one.
+  /// one, or cannot rule that out after a change of members.
   func takeOwnID(refusedBy peer: String) {
     precondition(core == nil, "cannot change the member ID after Raft has started")
     do {
@@ -220,7 +220,7 @@ extension ConsensusLoop {
       return parts.onFatal(error)
     }
     logger.notice(
-      "this data directory is new, but a peer has recorded an earlier one; rejoining with a new member ID",
+      "this data directory is new, and an earlier one may have voted; rejoining with a new member ID",
       metadata: MemberEvent.memberIDChanged.metadata(["peer": "\(peer)", "id": "\(myself)"]))
     restartHandshakes()
   }
