@@ -78,14 +78,4 @@ extension GRPCStatus.Code {
   package var isFinal: Bool {
     ![.cancelled, .deadlineExceeded, .unavailable, .resourceExhausted, .aborted].contains(self)
   }
-
-  /// As Go's gRPC writes it, in events and metrics.
-  package var goName: String {
-    switch self {
-    case .ok: "OK"
-    case .cancelled: "Canceled"
-    case .internalError: "Internal"
-    default: "\(self)".prefix(1).uppercased() + "\(self)".dropFirst()
-    }
-  }
 }

@@ -5,17 +5,12 @@ internal import Programs
 internal import VolumeManager
 
 extension VolumeCall.Failure {
-  /// A driver decides how long its message is.
-  private static let maxLength = 1024
-
   /// Errors of files and of the API come before the driver or the program is called, and so are final.
   init(_ error: any Error) {
     switch error {
     case let failure as Self: self = failure
     case let status as GRPCStatus:
-      self.init(
-        "rpc error: code = \(status.code.goName) desc = \(status.message.prefix(Self.maxLength))",
-        isFinal: status.code.isFinal || status.isUnprocessed)
+      self.init(status.goDescription, isFinal: status.code.isFinal || status.isUnprocessed)
     case let status as APIStatus: self.init(status.message, isFinal: true)
     case let failure as Program.Failure: self.init(failure.description, isFinal: failure.exitCode != nil)
     default: self.init("\(error)", isFinal: true)

@@ -9,13 +9,13 @@ struct PluginErrorTests {
 
   @Test func aStatusShowsOnlyItsCodeAndMessage() {
     let status = GRPCStatus(.unavailable, "Connection refused", isUnprocessed: true)
-    #expect(Plugin.describe(status) == "rpc error: code = unavailable desc = Connection refused")
+    #expect(Plugin.describe(status) == "rpc error: code = Unavailable desc = Connection refused")
   }
 
   @Test func aLongMessageIsTruncated() {
     let kept = String(repeating: "x", count: 1024)
     let status = GRPCStatus(.unknown, kept + "y")
-    #expect(Plugin.describe(status) == "rpc error: code = unknown desc = \(kept)")
+    #expect(Plugin.describe(status) == "rpc error: code = Unknown desc = \(kept)")
   }
 
   @Test func otherErrorsKeepTheirDescription() {

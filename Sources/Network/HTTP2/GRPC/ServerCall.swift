@@ -75,36 +75,6 @@ extension CallRouter {
   package var traffic: ClientTraffic? { nil }
 }
 
-/// A gRPC status (https://grpc.github.io/grpc/core/md_doc_statuscodes.html).
-package struct GRPCStatus: Hashable, Sendable, Error {
-  package enum Code: Int, Sendable {
-    case ok = 0, cancelled, unknown, invalidArgument, deadlineExceeded, notFound, alreadyExists
-    case permissionDenied, resourceExhausted, failedPrecondition, aborted, outOfRange, unimplemented
-    case internalError, unavailable, dataLoss, unauthenticated
-  }
-
-  package var code: Code
-  package var message: String
-  /// A client's: whether it is certain that no server acted on the call, so that any call may be tried again.
-  package var isUnprocessed = false
-  /// A client's: set if the call has failed with its connection, and not by the server's response.
-  package var connectionFailure: ConnectionFailure?
-
-  package init(_ code: Code, _ message: String = "", isUnprocessed: Bool = false) {
-    self.code = code
-    self.message = message
-    self.isUnprocessed = isUnprocessed
-  }
-
-  package static let ok = GRPCStatus(.ok)
-
-  func caused(by failure: ConnectionFailure) -> GRPCStatus {
-    var status = self
-    status.connectionFailure = failure
-    return status
-  }
-}
-
 /// Header fields in order, names in lower case.
 package struct Headers: Hashable, Sendable {
   package var fields: [(name: String, value: String)]

@@ -60,32 +60,7 @@ package final class MethodCounters: Sendable {
       let current = counter.current
       guard let code = GRPCStatus.Code(rawValue: index), current > 0 || code == .ok || code == .unavailable
       else { return nil }
-      return ("grpc_code=\"\(code.prometheusName)\",\(labels)", "\(current)")
-    }
-  }
-}
-
-extension GRPCStatus.Code {
-  /// As Go's gRPC names it, and dashboards expect it.
-  var prometheusName: String {
-    switch self {
-    case .ok: "OK"
-    case .cancelled: "Canceled"
-    case .unknown: "Unknown"
-    case .invalidArgument: "InvalidArgument"
-    case .deadlineExceeded: "DeadlineExceeded"
-    case .notFound: "NotFound"
-    case .alreadyExists: "AlreadyExists"
-    case .permissionDenied: "PermissionDenied"
-    case .resourceExhausted: "ResourceExhausted"
-    case .failedPrecondition: "FailedPrecondition"
-    case .aborted: "Aborted"
-    case .outOfRange: "OutOfRange"
-    case .unimplemented: "Unimplemented"
-    case .internalError: "Internal"
-    case .unavailable: "Unavailable"
-    case .dataLoss: "DataLoss"
-    case .unauthenticated: "Unauthenticated"
+      return ("grpc_code=\"\(code.goName)\",\(labels)", "\(current)")
     }
   }
 }

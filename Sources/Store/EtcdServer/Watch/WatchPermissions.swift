@@ -22,8 +22,7 @@ struct WatchPermissions {
       try Permissions(state, caller: caller).check(.read, range)
       return nil
     } catch {
-      let status = GRPCStatus(error)
-      return "rpc error: code = \(status.code.prometheusName) desc = \(status.message)"
+      return GRPCStatus(error).goDescription
     }
   }
 }
