@@ -1,3 +1,5 @@
+package import Sockets
+
 /// A gRPC status (https://grpc.github.io/grpc/core/md_doc_statuscodes.html).
 package struct GRPCStatus: Hashable, Sendable, Error {
   package enum Code: Int, Sendable {

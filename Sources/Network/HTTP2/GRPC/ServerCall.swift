@@ -1,5 +1,4 @@
 package import NIOCore
-package import Sockets
 
 /// One gRPC call as the server sees it. It lives on its connection's event loop: every member of it is to be
 /// used there, and none is Sendable for that reason.
