@@ -59,7 +59,11 @@ struct CgroupTree: Sendable {
     if has("memory") { try setLimit(memoryFile, limits.memoryBytes) }
     if has("pids"), let processes = limits.processes { try set("pids.max", String(processes)) }
     for pages in limits.hugePages {
-      try set("hugetlb.\(pages.name).\(isV2 ? "max" : "limit_in_bytes")", String(pages.limitBytes))
+      let (suffix, bytes) = (isV2 ? "max" : "limit_in_bytes", String(pages.limitBytes))
+      try set("hugetlb.\(pages.name).\(suffix)", bytes)
+      // With this limit of Linux 5.7, `mmap` fails. Without it, the process gets SIGBUS when it touches the page.
+      let reservations = "hugetlb.\(pages.name).rsvd.\(suffix)"
+      if Files.exists(file(reservations, of: cgroup)) { try set(reservations, bytes) }
     }
   }
 
