@@ -20,7 +20,9 @@ struct DNSCommand: AsyncParsableCommand {
   @OptionGroup var node: NodeNetworkOptions
 
   @Option(
-    help: ArgumentHelp("IP address to listen on. Defaults to the Node's InternalIP.", valueName: "address"))
+    help: ArgumentHelp(
+      "IP address to listen on. Defaults to the Node's InternalIP, or else its ExternalIP.",
+      valueName: "address"))
   var bindAddress: String?
 
   @Option(help: ArgumentHelp("Port for UDP and TCP.", valueName: "port"))

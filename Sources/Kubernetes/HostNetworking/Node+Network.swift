@@ -47,6 +47,13 @@ extension Node {
     ipAddresses(ofType: "InternalIP") + ipAddresses(ofType: "ExternalIP")
   }
 
+  /// Where the node's own servers listen. A cloud may list only external addresses for a machine without a private
+  /// network. Otherwise those may belong to a NAT.
+  package var hostAddresses: [IPAddress] {
+    let internals = ipAddresses(ofType: "InternalIP")
+    return internals.isEmpty ? ipAddresses(ofType: "ExternalIP") : internals
+  }
+
   package func ipAddresses(ofType type: String) -> [IPAddress] {
     status.addresses.filter { $0.type == type }.compactMap { IPAddress($0.address) }.filter(\.isRoutable)
   }

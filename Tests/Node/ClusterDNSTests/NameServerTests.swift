@@ -180,6 +180,15 @@ import Testing
     #expect(before == [] && after == [.listen([IPAddress("192.0.2.11")!])])
   }
 
+  @Test mutating func `it listens on the external address of a node without an internal one`() throws {
+    let nodes = "- {metadata: {name: a}, status: {addresses: [{type: ExternalIP, address: 203.0.113.1}]}}"
+    server = try Self.server(syncing: [nodes, "[]", "[]", "[]"])
+
+    let effects = server.takeEffects()
+
+    #expect(effects == [.listen([IPAddress("203.0.113.1")!])])
+  }
+
   @Test func `it forwards only for pods and nodes`() throws {
     let query = Self.query("example.com.")
 

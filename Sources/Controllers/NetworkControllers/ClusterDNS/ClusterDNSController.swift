@@ -105,7 +105,7 @@ struct ClusterDNSController: Reconciler {
       !node.status.conditions.contains(where: {
         $0.type == NodeNetworkKey.dnsUnavailable && $0.status == .true
       }),
-      let address = node.ipAddresses(ofType: "InternalIP").first(where: { $0.family == address.family })
+      let address = node.hostAddresses.first(where: { $0.family == address.family })
     else { return nil }
     return Server(node: node.name, address: address, port: port)
   }

@@ -14,7 +14,7 @@ struct NodeFacts: Sendable {
     var unreadiness: String?
     var running: String?
     var installed: String?
-    /// All its internal addresses.
+    /// Its internal addresses, or the external ones if its cloud lists no others.
     var addresses: [IPAddress] = []
     var podRanges: [CIDR] = []
     var vxlanPort = Overlay.port
@@ -160,7 +160,9 @@ extension NodeFacts.Node {
     guard !node.isSimulatedNode else { return nil }
     let report = UpgradeAnnotations(node: node)
     self.init(name: node.string(at: "metadata", "name"), running: report.running, installed: report.installed)
-    let entries = node.array(at: "status", "addresses").filter { $0.string(at: "type") == "InternalIP" }
+    let listed = node.array(at: "status", "addresses")
+    var entries = listed.filter { $0.string(at: "type") == "InternalIP" }
+    if entries.isEmpty { entries = listed.filter { $0.string(at: "type") == "ExternalIP" } }
     addresses = entries.prefix(2).compactMap { IPAddress($0.string(at: "address")) }
     address = addresses.first
     drain = DrainState(node: node)

@@ -726,7 +726,7 @@ let phraseTable = """
   to an older copy Start all members those whose data differs from the majority's then stop
   to any port
   to be approved and signed
-  to have an InternalIP address
+  to have an IP address
   to stop
   to the kernel's command line and reboot
   too many connections closing idle ones or refusing new ones

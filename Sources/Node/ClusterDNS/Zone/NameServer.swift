@@ -105,7 +105,7 @@ package struct NameServer: HostedComponent {
 
   package var unreadyReasons: [String] {
     if !unsynced.isEmpty { return ["nodes, services, endpointslices or configmaps are not synced"] }
-    return listening.isEmpty ? ["node \(settings.nodeName) has no InternalIP address"] : []
+    return listening.isEmpty ? ["node \(settings.nodeName) has no IP address"] : []
   }
 
   package mutating func takeEffects() -> [Effect] {
@@ -144,7 +144,7 @@ package struct NameServer: HostedComponent {
       let isFirst = unsynced.remove(id) != nil
       if unsynced.isSubset(of: [Self.nodes, Self.configMap]) { zone.isLoaded = true }
       if isFirst, id == Self.nodes, settings.bindAddress == nil, ownAddresses.isEmpty {
-        return [.log(.info, "waiting for node \(settings.nodeName) to have an InternalIP address")]
+        return [.log(.info, "waiting for node \(settings.nodeName) to have an IP address")]
       }
     case .watch(let id, .put(let object)): put(object, id)
     case .watch(let id, .remove(let object)): remove(Unstructured(object).key, id)
@@ -196,13 +196,13 @@ package struct NameServer: HostedComponent {
     case Self.slices: zone.directory.put(EndpointSlice(object))
     default:
       let node = Node(object)
-      let addresses = node.ipAddresses(ofType: "InternalIP")
+      let internals = node.ipAddresses(ofType: "InternalIP")
       setMember(
         node.name,
-        to: Member(addresses: node.ipAddresses, internalCount: addresses.count, podRanges: node.podRanges))
+        to: Member(addresses: node.ipAddresses, internalCount: internals.count, podRanges: node.podRanges))
       guard node.name == settings.nodeName else { return }
       // The first of each family, as in the EndpointSlices of kube-dns.
-      let firsts = [false, true].compactMap { isIPv6 in addresses.first { $0.isIPv6 == isIPv6 } }
+      let firsts = [false, true].compactMap { isIPv6 in node.hostAddresses.first { $0.isIPv6 == isIPv6 } }
       if !firsts.isEmpty { ownAddresses = firsts }
     }
   }

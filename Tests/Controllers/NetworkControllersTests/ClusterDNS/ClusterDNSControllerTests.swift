@@ -42,6 +42,17 @@ import Testing
     #expect(endpoints == ["192.0.2.2:1053 node-2"])
   }
 
+  @Test func `an external address counts only on a node without an internal one`() throws {
+    try cluster.patch(
+      Node.self, "node-1", subresource: "status", type: .merge,
+      "status: {addresses: [{type: ExternalIP, address: 203.0.113.1}]}")
+    try setStatus(
+      "node-2",
+      "addresses: [{type: ExternalIP, address: 203.0.113.2}, {type: InternalIP, address: 192.0.2.2}]")
+
+    #expect(endpoints == ["203.0.113.1:1053 node-1", "192.0.2.2:1053 node-2"])
+  }
+
   @Test func `the slices name the port of the metrics`() {
     let ports = cluster.list(EndpointSlice.self, in: "kube-system").flatMap(\.ports)
 
