@@ -143,7 +143,7 @@ struct TokenCommand: AsyncParsableCommand {
       let servers = given ?? settings?.apiServers
       let ttl = ttl ?? (master ? 7200 : 86_400)
       let expiration = Timestamp.now().adding(seconds: Int64(ttl.wholeSeconds))
-      let invitation =
+      var invitation =
         if master {
           try await inviteMasters(servers, until: expiration)
         } else {
@@ -151,6 +151,7 @@ struct TokenCommand: AsyncParsableCommand {
             servers, until: ttl.duration > .zero ? expiration : nil,
             pods: clusterCidr ?? settings?.podNetworks.commaSeparated, mode: settings?.chosenNetworkMode)
         }
+      if settings?.hasExternalCloudProvider == true { invitation.append(flag: ExternalCloud.flag) }
       try options.output.print(
         invitation, text: options.isOnMachine ? invitation.joinCommand : invitation.command)
     }

@@ -20,9 +20,9 @@ package struct JoinTokens: Sendable {
     /// In RFC 3339. Nil if the token never expires.
     package let expires: String?
     /// `tern node --join`, or for a master the same as `joinCommand`.
-    package let command: String
+    package private(set) var command: String
     /// `sudo tern join`.
-    package let joinCommand: String
+    package private(set) var joinCommand: String
 
     init(
       _ tokens: [String], _ cluster: JoinCommand, _ expiration: Timestamp?, command: String,
@@ -35,6 +35,11 @@ package struct JoinTokens: Sendable {
       expires = expiration?.text
       self.command = command
       self.joinCommand = joinCommand
+    }
+
+    package mutating func append(flag: String) {
+      command += " " + flag
+      joinCommand += " " + flag
     }
   }
 

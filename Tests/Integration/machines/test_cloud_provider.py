@@ -74,6 +74,7 @@ def test_init_leaves_the_node_the_names_and_the_port_to_the_provider():
         listen_on_the_providers_port(cluster).close()
 
         assert [node["spec"].get("providerID") for node in uninitialized_nodes(cluster)] == [None]
+        assert "--cloud-provider=external" in cluster.hosts.run(["master-1"], "tern token create")
 
 
 @pytest.mark.slow

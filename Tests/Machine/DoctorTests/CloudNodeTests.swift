@@ -16,4 +16,16 @@ import Testing
 
     #expect(NodeFacts.Node(object)?.address?.text == "203.0.113.1")
   }
+
+  @Test func `a node that lacks the cloud provider of the others is named`() {
+    var (external, identified) = (node("a"), node("b"))
+    external.set("metadata", "labels", "tern.dev/external-cloud-provider", to: "true")
+    identified.set("spec", "providerID", to: "fake://2")
+
+    let nodes = [external, identified, node("c")].compactMap { NodeFacts.Node($0) }
+    let findings = NodeFacts(ownName: "a", nodes: nodes).findings
+
+    #expect(findings.faults == ["warning cloud"])
+    #expect(findings.firstFault?.problem.hasSuffix("nodes: c") == true)
+  }
 }

@@ -24,6 +24,9 @@ struct NodeFacts: Sendable {
     var hasPromise = false
     /// Whether it still waits for a cloud controller manager.
     var isUninitialized = false
+    /// Whether it has joined with `--cloud-provider=external`.
+    var usesExternalCloud = false
+    var hasProviderID = false
   }
 
   var ownName: String
@@ -116,6 +119,15 @@ struct NodeFacts: Sendable {
           remedy:
             "Such a node gets no ordinary pods. Install your cloud's controller manager, or read its log."))
     }
+    // The cloud's manager and the kubelet of such a node keep overwriting each other's addresses.
+    let unmanaged = nodes.filter { !$0.usesExternalCloud && !$0.hasProviderID && !$0.isUninitialized }
+    if !unmanaged.isEmpty, nodes.contains(where: \.usesExternalCloud) {
+      findings.append(
+        Finding(
+          .warning, "cloud",
+          "set up without --cloud-provider=external, unlike other nodes: \(Self.names(of: unmanaged))",
+          remedy: "Such a node gets no provider ID or zone. Reset its machine, and join it with that flag."))
+    }
     if isCloudManagerDenied {
       findings.append(
         Finding(
@@ -169,6 +181,8 @@ extension NodeFacts.Node {
     isUninitialized = node.array(at: "spec", "taints").contains {
       $0.string(at: "key") == ExternalCloud.uninitializedTaint
     }
+    usesExternalCloud = node.labels[ExternalCloud.label] != nil
+    hasProviderID = !node.string(at: "spec", "providerID").isEmpty
     isSilent = node.labels[NodeSilence.label] != nil
     let promise = node.string(at: "metadata", "annotations", FencingKey.promise).split(separator: " ")
     hasPromise = promise.count > 1 && String(promise[1]) == node.string(at: "status", "nodeInfo", "bootID")

@@ -103,6 +103,7 @@ let phraseTable = """
   Stop a cluster of tern up with tern down For one of separate units run tern adopt
   Stop that program or move it to another port
   Such a node gets no ordinary pods Install your cloud's controller manager or read its log
+  Such a node gets no provider ID or zone Reset its machine and join it with that flag
   Synchronize the clocks of all machines
   Tern keeps trying
   Tern's backups lack the contents of volumes so put it back from your own
@@ -577,6 +578,7 @@ let phraseTable = """
   set --advertise-address to an address that nodes can reach
   set it in the machine's first network namespace or give --conntrack-max-per-core=0
   set it on the machine
+  set up without --cloud-provider=external unlike other nodes
   snapshot installed
   snapshot saved
   snapshot sent
