@@ -25,6 +25,14 @@ import Testing
     #expect(facts.findings.map(\.command) == [nil] && facts.findings[0].remedy.contains("tern reset"))
   }
 
+  @Test mutating func `a machine is told to move to the address that its cloud lists as internal`() {
+    facts.configuration.arguments[.node] = ["--cloud-provider=external"]
+    facts.local = [Self.old, Self.new]
+    facts.registered = [Self.new]
+
+    #expect(facts.findings.first?.remedy.hasSuffix("tern move --node-ip 10.0.0.51") == true)
+  }
+
   @Test mutating func `a node that has lost its masters, or whose Node has another address, has an error`() {
     facts.registered = [Self.new]
     #expect(facts.findings.map(\.severity) == [.error])

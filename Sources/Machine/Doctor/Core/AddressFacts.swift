@@ -1,3 +1,4 @@
+internal import HostNetworking
 internal import KubeObject
 internal import MachineState
 
@@ -43,10 +44,21 @@ struct AddressFacts: Sendable {
       ]
     }
     guard let registered, !registered.isEmpty, !registered.contains(configuration.address) else { return [] }
+    let problem = "its Node has \(registered.map(\.text).listed), and not \(configuration.address.text)"
+    // The cloud decides which address is internal, and the kubelet's certificate has only the configured one.
+    if configuration.arguments[.node, default: []].contains(ExternalCloud.flag),
+      let chosen = registered.first(where: { local.contains($0) })
+    {
+      return [
+        Finding(
+          .error, check, problem,
+          remedy: "`kubectl logs` and `exec` fail until this machine uses the cloud's InternalIP:\n"
+            + "\(Self.command) --node-ip \(chosen.text)")
+      ]
+    }
     return [
       Finding(
-        .error, check,
-        "its Node has \(registered.map(\.text).listed), and not \(configuration.address.text)",
+        .error, check, problem,
         remedy:
           "If another Node has that address, run `tern move` there, or delete that Node if its machine is gone. "
           + "After an edit of machine.yaml:\nsystemctl restart tern")

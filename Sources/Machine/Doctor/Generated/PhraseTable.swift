@@ -454,6 +454,7 @@ let phraseTable = """
   keyspace integrity check passed
   known by
   kubectl annotate node NAME tern.dev/watched=false
+  kubectl logs and exec fail until this machine uses the cloud's InternalIP
   labeled as simulated
   leadership transfer failed
   leadership transferred
