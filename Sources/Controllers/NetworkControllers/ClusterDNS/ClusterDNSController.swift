@@ -6,7 +6,7 @@ internal import KubeTypes
 /// Keeps the Service kube-system/kube-dns, whose endpoints are the ready nodes that run `tern dns`. A node
 /// that reports its server as unavailable is left out.
 ///
-/// Once the Service selects a ready pod, such as CoreDNS's, the controller removes its slices.
+/// Once the Service selects a ready pod, such as CoreDNS's, the controller removes its endpoints.
 ///
 /// A node writes its own label and address. So it cannot take another server's address, and cannot join while the
 /// Service has a selector, when it might be the only endpoint for all nodes.
@@ -15,6 +15,8 @@ struct ClusterDNSController: Reconciler {
   private static let manager = "cluster-dns.tern.dev"
   /// The names in CoreDNS's manifest, so that it can be applied over this Service.
   private static let ports = [(name: "dns", transport: "UDP"), (name: "dns-tcp", transport: "TCP")]
+  /// An annotation with the comma-separated `formerServers`.
+  private static let standbyKey = "tern.dev/standby-nodes"
   private static let metricsPort = 9153
   private static let endpointsPerSlice = 1000
 
@@ -48,7 +50,7 @@ struct ClusterDNSController: Reconciler {
     }
     let all = context.cache.list(EndpointSlice.self, in: Self.key.namespace)
     let servers = servers(of: service, slices: all, nodes: context.cache.list(Node.self))
-    let wanted = service.isDeleting ? [] : slices(of: service, servers: servers)
+    let wanted = service.isDeleting ? [] : slices(of: service, servers: servers) + standbyRecord(of: service)
     let present = all.filter(Self.isOurs)
     for slice in wanted {
       guard let old = present.first(where: { $0.name == slice.name }) else {
@@ -57,6 +59,7 @@ struct ClusterDNSController: Reconciler {
       }
       let new = old.with {
         $0.metadata.labels.merge(slice.labels)
+        $0.metadata.annotations.merge(slice.annotations)
         $0.metadata.ownerReferences = slice.metadata.ownerReferences
         $0.ports = slice.ports
         $0.endpoints = slice.endpoints
@@ -91,6 +94,10 @@ struct ClusterDNSController: Reconciler {
       return servers
     }
     formerServers.formUnion(holders.values)
+    for slice in slices where Self.isOurs(slice) {
+      let names: String = slice.annotations[Self.standbyKey] ?? ""
+      formerServers.formUnion(names.split(separator: ",").map { String($0) })
+    }
     let isServedByPods = slices.contains { slice in
       Self.isOfService(slice) && !Self.isOurs(slice) && slice.addressType == address.family.rawValue
         && slice.ports.contains { $0.protocol == "UDP" }
@@ -135,6 +142,18 @@ struct ClusterDNSController: Reconciler {
         return slice
       }
     }
+  }
+
+  /// A slice without endpoints, from which the next leader learns `formerServers`.
+  private func standbyRecord(of service: Service) -> [EndpointSlice] {
+    guard !service.spec.selector.isEmpty, !formerServers.isEmpty else { return [] }
+    var slice = emptySlice(of: service, port: 0, number: 0)
+    slice.metadata.name = "\(service.name)-standby"
+    slice.ports = []
+    // That many names always fit into the 256 KiB of annotations.
+    let names: [String] = Array(formerServers.sorted().prefix(Self.endpointsPerSlice))
+    slice.metadata.annotations[Self.standbyKey] = names.joined(separator: ",")
+    return [slice]
   }
 
   private func emptySlice(of service: Service, port: Int, number: Int) -> EndpointSlice {

@@ -8,12 +8,14 @@ import Testing
 
 @Suite struct ClusterDNSControllerTests {
   private let cluster: InMemoryCluster
+  private let manager: HostedProcess
 
   /// Two nodes that run `tern dns`, and one that does not.
   init() throws {
     var settings = NetworkControllerSettings()
     settings.clusterDNS = IPAddress("10.96.0.10")
-    cluster = try InMemoryCluster(controllers: NetworkControllerSet.all(settings))
+    cluster = try InMemoryCluster()
+    manager = cluster.start(NetworkControllerSet.all(settings))
     for number in 1...3 {
       try cluster.addNode("node-\(number)", labels: number < 3 ? ["tern.dev/dns-port": "1053"] : [:])
       try setStatus("node-\(number)", "addresses: [{type: InternalIP, address: 192.0.2.\(number)}]")
@@ -102,6 +104,17 @@ import Testing
     try cluster.settle()
 
     #expect(counts == [2, 0, 2, 0])
+    #expect(endpoints.count { $0.contains(":1053") } == 2)
+  }
+
+  @Test func `the nodes still stand in after a restart of the manager`() throws {
+    try addSelector()
+    try setCoreDNS(ready: true)
+    manager.restart()
+    try cluster.settle()
+
+    try setCoreDNS(ready: false)
+
     #expect(endpoints.count { $0.contains(":1053") } == 2)
   }
 
