@@ -126,7 +126,10 @@ struct NodeFacts: Sendable {
         Finding(
           .warning, "cloud",
           "set up without --cloud-provider=external, unlike other nodes: \(Self.names(of: unmanaged))",
-          remedy: "Such a node gets no provider ID or zone. Reset its machine, and join it with that flag."))
+          remedy:
+            "Such a node gets no provider ID or zone. Add the flag to the arguments of `node` in its machine.yaml, "
+            + "restart tern.service there, and then run:\n"
+            + "kubectl taint node NAME \(ExternalCloud.uninitializedTaint)=true:NoSchedule"))
     }
     if isCloudManagerDenied {
       findings.append(

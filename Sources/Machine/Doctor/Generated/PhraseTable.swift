@@ -103,7 +103,7 @@ let phraseTable = """
   Stop a cluster of tern up with tern down For one of separate units run tern adopt
   Stop that program or move it to another port
   Such a node gets no ordinary pods Install your cloud's controller manager or read its log
-  Such a node gets no provider ID or zone Reset its machine and join it with that flag
+  Such a node gets no provider ID or zone Add the flag to the arguments of node in its machine.yaml
   Synchronize the clocks of all machines
   Tern keeps trying
   Tern's backups lack the contents of volumes so put it back from your own
@@ -455,6 +455,7 @@ let phraseTable = """
   known by
   kubectl annotate node NAME tern.dev/watched=false
   kubectl logs and exec fail until this machine uses the cloud's InternalIP
+  kubectl taint node NAME
   labeled as simulated
   leadership transfer failed
   leadership transferred
@@ -562,6 +563,7 @@ let phraseTable = """
   replace it which needs no restart
   requests which is not supported
   reset the servers' ends of
+  restart tern.service there and then run
   restarting as tern upgrade has asked
   restored backup If
   retrying proposals lost in a leader change
