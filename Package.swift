@@ -570,8 +570,8 @@ let moduleTable = """
   Tests/Controllers/ControllerSetTests: ControllerSet
   Tests/Controllers/CoreControllersTests: ControllerRuntime CoreControllers InMemoryCluster KubeClient
     KubeObject KubeSchema KubeTypes PKI
-  Tests/Controllers/NetworkControllersTests: Bytes ControllerRuntime InMemoryCluster KubeHelpers KubeObject
-    KubeSchema KubeTypes NetworkControllers
+  Tests/Controllers/NetworkControllersTests: Bytes ControllerRuntime InMemoryCluster KubeClient KubeHelpers
+    KubeObject KubeSchema KubeTypes NetworkControllers
   Tests/Controllers/NodeControllersTests: ControllerRuntime InMemoryCluster KubeHelpers KubeObject KubeTypes
     NodeControllers
   Tests/Controllers/PolicyControllersTests: ControllerRuntime InMemoryCluster KubeClient KubeHelpers

@@ -1,5 +1,6 @@
 import ControllerRuntime
 import InMemoryCluster
+import KubeClient
 import KubeObject
 import KubeTypes
 import Testing
