@@ -129,6 +129,7 @@ struct NodeFacts: Sendable {
           remedy:
             "Such a node gets no provider ID or zone. Add the flag to the arguments of `node` in its machine.yaml, "
             + "restart tern.service there, and then run:\n"
+            + "kubectl label node NAME \(ExternalCloud.label)=true\n"
             + "kubectl taint node NAME \(ExternalCloud.uninitializedTaint)=true:NoSchedule"))
     }
     if isCloudManagerDenied {

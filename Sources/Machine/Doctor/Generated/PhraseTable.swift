@@ -454,6 +454,7 @@ let phraseTable = """
   keyspace integrity check passed
   known by
   kubectl annotate node NAME tern.dev/watched=false
+  kubectl label node NAME
   kubectl logs and exec fail until this machine uses the cloud's InternalIP
   kubectl taint node NAME
   labeled as simulated
