@@ -48,7 +48,9 @@ extension PodTranslation {
     // Its CPUs limit it already, and a quota would only throttle it now and then.
     if settings.cpuCFSQuota, cpuSets?.exclusive[pod.uid]?[container.name] != nil { result.cpuQuota = -1 }
     result.oomScoreAdj = Int64(oomScoreAdjustment(of: container))
-    result.hugepageLimits = cgroup.hugePages.map { page in
+    // Unlike for CPU and memory, a container's limit of 0 is a limit.
+    let pages = hugePages(CgroupLimits.HugePages.named(in: own.limits.dictionary) + cgroup.hugePages)
+    result.hugepageLimits = pages.map { page in
       .with {
         $0.pageSize = page.name
         $0.limit = UInt64(page.limitBytes)
@@ -74,13 +76,15 @@ extension PodTranslation {
   private func cgroupLimits(cpuRequest: Quantity?, limits: [String: Quantity]) -> CgroupLimits {
     var result = CgroupLimits(cpuRequest: cpuRequest, memoryLimit: limits["memory"])
     if settings.cpuCFSQuota { result.cpuQuota = limits["cpu"].flatMap(CgroupLimits.quota) }
-    result.hugePages = node.hugePageSizes.map { size in
-      let limit = limits.first {
-        $0.key.hasPrefix("hugepages-") && Quantity(String($0.key.dropFirst(10)))?.value == Int64(size)
-      }
-      return CgroupLimits.HugePages(size: size, limitBytes: max(0, Int(limit?.value.value ?? 0)))
-    }
+    result.hugePages = hugePages(CgroupLimits.HugePages.named(in: limits))
     return result
+  }
+
+  /// For each size that the machine has, the first of `limits` with that size, or else no pages.
+  private func hugePages(_ limits: [CgroupLimits.HugePages]) -> [CgroupLimits.HugePages] {
+    node.hugePageSizes.map { size in
+      limits.first { $0.size == size } ?? CgroupLimits.HugePages(size: size, limitBytes: 0)
+    }
   }
 
   private func resources(_ limits: CgroupLimits) -> CRIResources {

@@ -222,6 +222,19 @@ import Testing
     #expect(new.unified == ["memory.oom.group": "1", "memory.swap.max": "0"])
   }
 
+  @Test(arguments: [("{}", 4 << 20), ("{hugepages-2Mi: 0}", 0)])
+  func `a container has its pod's limit of huge pages unless it names one`(limits: String, bytes: Int) throws
+  {
+    let spec = """
+      resources: {limits: {memory: 1Gi, hugepages-2Mi: 4Mi}}
+      containers: [{name: a, resources: {limits: \(limits)}}]
+      """
+
+    let resources = try container(spec, node: MachineFeatures(hugePageSizes: [2 << 20])).linux.resources
+
+    #expect(resources.hugepageLimits.map(\.limit) == [UInt64(bytes)])
+  }
+
   @Test func `absurd amounts are clamped`() throws {
     let resources = try container(
       "containers: [{name: a, resources: {requests: {cpu: 9E, memory: 7Ei}, limits: {cpu: 9E}}}]"
