@@ -226,7 +226,7 @@ import Testing
   func `a container has its pod's limit of huge pages unless it names one`(limits: String, bytes: Int) throws
   {
     let spec = """
-      resources: {limits: {memory: 1Gi, hugepages-2Mi: 4Mi}}
+      resources: {limits: {memory: 1Gi, hugepages-2Mi: 4Mi}},
       containers: [{name: a, resources: {limits: \(limits)}}]
       """
 
