@@ -32,4 +32,4 @@ def test_every_thread_of_a_server_keeps_a_raised_priority():
 
     for values in servers:
         # Background workers lower their own priority by 10.
-        assert values.count(-15) > 2 and max(values) <= -5, values
+        assert values.count(-15) > 2 and min(values) == -15 and max(values) <= -5, values
