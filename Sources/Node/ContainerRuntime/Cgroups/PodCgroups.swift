@@ -35,7 +35,6 @@ struct PodCgroups: Sendable {
     }
     if !allocatable.isEmpty {
       var limits = CgroupLimits(cpuRequest: allocatable["cpu"], memoryLimit: allocatable["memory"])
-      if tree.has("hugetlb") { limits.hugePages = CgroupLimits.HugePages.named(in: allocatable) }
       if reservedPIDs > 0 {
         limits.processes = try await Files.work {
           MachineInfo.processes().map { max($0.limit - reservedPIDs, 0) }
