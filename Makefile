@@ -21,7 +21,7 @@
 # make failpoints    Crash a real member at each failpoint (ARGS="-k snapshot" goes to pytest).
 # make crash-images  Recover a member from disk states that a power loss can leave (CRASH_IMAGES=100000).
 # make nemesis       Run real members under network, disk, clock and power faults; needs root (ROUNDS=10).
-# make test-guest    Take the .deb from installation to purge in an emulated Debian with systemd; needs root.
+# make test-guest    Run the .deb on emulated Debian machines with systemd, alone and as three masters; needs root.
 # make fuzz          Run each fuzz target for ten minutes (ARGS="--seconds 60 hpack").
 # make bench         Compare Tern with etcd and with each component of Kubernetes; the last parts need root and perf.
 #                    It resumes where it stopped. BENCHMARKS="store scrape" selects some (scripts/bench --list).
@@ -102,6 +102,7 @@ nemesis: build
 
 test-guest: build
 	scripts/setup guest
+	scripts/build-released 0.4.0
 	PATH="$$PATH:/usr/sbin:/sbin" TERN="$(CURDIR)/.build/release/tern" .build-venv/bin/python -m pytest -p no:cacheprovider Tests/Guest $(ARGS)
 
 fuzz:

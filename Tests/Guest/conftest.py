@@ -4,10 +4,30 @@ import subprocess
 import pytest
 
 from cluster import ROOT
+from released_binaries import released
+
+
+def package(checkout, dist, **environment):
+    subprocess.run(
+        [checkout / "scripts/package"],
+        env={**os.environ, "DIST": str(dist), "COMPRESSION": "1", **environment},
+        check=True,
+    )
+    return next(dist.glob("*.deb"))
 
 
 @pytest.fixture(scope="session")
 def deb(tmp_path_factory):
-    dist = tmp_path_factory.mktemp("dist")
-    subprocess.run([ROOT / "scripts/package"], env={**os.environ, "DIST": str(dist)}, check=True)
-    return next(dist.glob("*.deb"))
+    return package(ROOT, tmp_path_factory.mktemp("dist"))
+
+
+@pytest.fixture(scope="session")
+def previous_deb(tmp_path_factory):
+    """Release 0.4.0, with the units and maintainer scripts of its own commit."""
+    program, checkout = released("0.4.0"), tmp_path_factory.mktemp("previous")
+    commit = (ROOT / ".build/released/0.4.0/commit").read_text().strip()
+    files = subprocess.run(["git", "archive", commit], cwd=ROOT, capture_output=True, check=True).stdout
+    subprocess.run(["tar", "-x"], cwd=checkout, input=files, check=True)
+    # The package has the licenses of the dependencies.
+    (checkout / ".build").symlink_to(ROOT / ".build")
+    return package(checkout, checkout / "dist", TERN=program)

@@ -8,6 +8,7 @@ import json
 import os
 import socket
 import subprocess
+import time
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
@@ -18,9 +19,10 @@ from namespace_hosts import Hosts
 from polling import eventually
 
 IMAGES = Path(os.environ.get("TERN_GUEST_IMAGES", ROOT / ".build-tools/guest"))
+FAKETIME = "/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1"
 ADDRESS = "10.0.0.21"
 # Seconds for any one step. An emulated guest on a busy host is very slow.
-PATIENCE = 600
+PATIENCE = 1200
 # The emulator translates code once for each address. With `norandmaps`, Tern's processes share that work.
 KERNEL_ARGUMENTS = (
     "root=/dev/nvme0n1 rootwait rw console=ttyS0 quiet mitigations=off norandmaps "
@@ -28,29 +30,58 @@ KERNEL_ARGUMENTS = (
 )
 
 
+class SlowClock:
+    """One time for several guests, which passes `factor` times slower than the host's.
+
+    Clocks that count instructions would drift apart. With this one, all timeouts and periods in the guests
+    are longer by the same factor, so Tern needs no setting. libfaketime shows it to the emulator.
+    """
+
+    def __init__(self, factor: int) -> None:
+        self.factor, self.start = factor, time.monotonic()
+
+    def environment(self) -> dict[str, str]:
+        """For an emulator that starts now."""
+        lag = (time.monotonic() - self.start) * (1 - 1 / self.factor)
+        return {
+            "LD_PRELOAD": FAKETIME,
+            "FAKETIME": f"-{lag:.2f} x{1 / self.factor}",
+            "FAKETIME_DONT_FAKE_MONOTONIC": "0",
+        }
+
+
 class Guest:
-    def __init__(self, directory: Path, switch: int) -> None:
-        self.directory = directory
+    def __init__(self, directory: Path, switch: int, name: str, address: str) -> None:
+        self.directory, self.name, self.address = directory, name, address
         self.inside = ["nsenter", f"--target={switch}", "--net"]
-        self.kernel_arguments = KERNEL_ARGUMENTS
+        self.kernel_arguments = f"{KERNEL_ARGUMENTS} systemd.hostname={name}"
+        if address != ADDRESS:
+            # systemd makes a network file of this, which precedes the image's.
+            self.kernel_arguments += f" net.ifnames=0 ip={address}::10.0.0.1:255.255.255.0::eth0:off"
         # While the CPU is busy, the guest's clock counts 2 ns an instruction. So it is like a slow real
         # machine, however much slower the emulator is, and whatever else the host runs.
         self.options = "-icount shift=1"
-        self.server = f"{ADDRESS}:6443"
+        self.clock: SlowClock | None = None
+        self.server = f"{address}:6443"
         self.process: subprocess.Popen[bytes] | None = None
 
     def power_on(self) -> None:
+        self.start_emulator()
+        self.await_boot()
+
+    def start_emulator(self) -> None:
         # With two CPUs, the emulator races with the kernel's code patching.
         machine = "-accel tcg -cpu Nehalem -smp 1 -m 2048 -nodefaults -display none -device virtio-rng-pci"
         disk = "-drive file=disk.qcow2,if=none,id=d -device nvme,drive=d,serial=d"
-        network = "-netdev tap,id=n,ifname=tap0,script=no,downscript=no -device virtio-net-pci,netdev=n"
+        tap = f"-netdev tap,id=n,ifname={self.name},script=no,downscript=no"
+        network = f"{tap} -device virtio-net-pci,netdev=n,mac=52:54:{socket.inet_aton(self.address).hex(':')}"
         console = "-chardev file,id=c,path=console.log,append=on -serial chardev:c"
         monitor = "-qmp unix:qmp,server=on,wait=off"
         kernel = ["-kernel", str(IMAGES / "vmlinuz"), "-append", self.kernel_arguments]
         options = f"{machine} {self.options} {disk} {network} {console} {monitor}".split()
-        command = ["setpriv", "--pdeathsig=KILL", "qemu-system-x86_64", *options, *kernel]
+        clock = [f"{name}={value}" for name, value in self.clock.environment().items()] if self.clock else []
+        command = ["setpriv", "--pdeathsig=KILL", "env", *clock, "qemu-system-x86_64", *options, *kernel]
         self.process = subprocess.Popen([*self.inside, *command], cwd=self.directory)
-        self.await_boot()
 
     def lose_power(self) -> None:
         if self.process:
@@ -119,7 +150,8 @@ class Guest:
             "ServerAliveInterval=30 ControlMaster=auto ControlPersist=yes ControlPath=ssh"
         )
         options = ["-F", os.devnull, "-i", str(IMAGES / "key"), *(f"-o{each}" for each in settings.split())]
-        command = [*self.inside, "ssh", *options, *flags, f"root@{ADDRESS}", *([script] if script else [])]
+        target = [f"root@{self.address}", *([script] if script else [])]
+        command = [*self.inside, "ssh", *options, *flags, *target]
         return subprocess.run(
             command, cwd=self.directory, stdin=stdin, capture_output=True, text=True, timeout=PATIENCE
         )
@@ -153,14 +185,16 @@ def new_guest(image: str, directory: Path) -> Iterator[Guest]:
 
 
 @contextlib.contextmanager
-def guest_on(hosts: Hosts, image: str, directory: Path) -> Iterator[Guest]:
+def guest_on(
+    hosts: Hosts, image: str, directory: Path, name: str = "guest", address: str = ADDRESS
+) -> Iterator[Guest]:
     """It is not powered on yet. Its disk records only what differs from the image."""
     backing = ["-b", str(IMAGES / f"{image}.img"), "-F", "raw"]
     subprocess.run(
         ["qemu-img", "create", "-q", "-f", "qcow2", *backing, directory / "disk.qcow2"], check=True
     )
-    hosts.configure(hosts.switch.pid, "tuntap add tap0 mode tap", "link set tap0 master br0 up")
-    guest = Guest(directory, hosts.switch.pid)
+    hosts.configure(hosts.switch.pid, f"tuntap add {name} mode tap", f"link set {name} master br0 up")
+    guest = Guest(directory, hosts.switch.pid, name, address)
     try:
         yield guest
     except BaseException:

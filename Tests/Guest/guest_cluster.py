@@ -31,8 +31,8 @@ def create(guest, manifest):
     guest.kubectl("create", "--validate=false", "-f", "-", manifest=manifest)
 
 
-def wait_for(condition, what):
-    return eventually(condition, PATIENCE, what, interval=2, ignoring=(AssertionError,))
+def wait_for(condition, what, interval=2):
+    return eventually(condition, PATIENCE, what, interval=interval, ignoring=(AssertionError,))
 
 
 def pods(guest, app):
