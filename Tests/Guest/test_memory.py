@@ -1,19 +1,26 @@
-"""What needs a kernel of the node's own: the kubelet's sysctls, swap and huge pages."""
+"""What needs a kernel of the node's own: the kubelet's sysctls, swap and huge pages.
+
+The guest is a node of a master in namespaces. Tern's kubelet runs some pods, and then upstream's does.
+"""
 
 import json
 import re
 
-from guest import new_guest
-from guest_cluster import create, install, ready_pod, wait_for
+from guest import guest_on
+from guest_cluster import container, instance, wait_for
+from machine_cluster import MachineCluster
+from real_nodes import KUBERNETES_BIN
 
 MIB = 1 << 20
+SYSCTLS = "vm/overcommit_memory kernel/panic kernel/panic_on_oops"
 PREPARATION = """
-cd /proc/sys; echo 0 | tee vm/overcommit_memory kernel/panic kernel/panic_on_oops; echo 4 >vm/nr_hugepages
+echo 4 >/proc/sys/vm/nr_hugepages
 dd if=/dev/zero of=/swap bs=1M count=128; chmod 600 /swap; mkswap /swap; swapon /swap
 mkdir /etc/kubelet.d
 cat >/etc/kubelet.d/memory.conf <<END
 apiVersion: kubelet.config.k8s.io/v1beta1
 kind: KubeletConfiguration
+failSwapOn: false
 memorySwap: {swapBehavior: LimitedSwap}
 singleProcessOOMKill: true
 END
@@ -22,44 +29,115 @@ CONFIGURATION = """
 echo 'arguments: {node: [--kubelet-arg=--config-dir=/etc/kubelet.d]}' >>/etc/tern/machine.yaml
 systemctl restart tern
 """
-POD = """
-apiVersion: v1
-kind: Pod
-metadata: {name: web, labels: {app: web}}
-spec:
-  volumes: [{name: huge, emptyDir: {medium: HugePages}}]
-  containers:
-  - name: main
-    image: localhost/tern-demo:latest
-    resources: {requests: {memory: 256Mi}, limits: {hugepages-2Mi: 4Mi}}
-    volumeMounts: [{name: huge, mountPath: /huge}]
+# It must inherit no limit from Tern's kubelet.
+UPSTREAM = """
+chmod +x kubelet
+find /sys/fs/cgroup/kubepods -depth -type d -delete
+systemd-run /root/kubelet --config-dir=/etc/kubelet.d --kubeconfig=/var/lib/tern-node/node.conf \
+  --root-dir=/var/lib/upstream
 """
+RESOURCES = {
+    "burstable": {"requests": {"memory": "256Mi"}, "limits": {"hugepages-2Mi": "4Mi"}},
+    "at-limit": {"limits": {"memory": "64Mi"}},
+    "guaranteed": {"limits": {"cpu": "200m", "memory": "64Mi", "hugepages-2Mi": "2Mi"}},
+    "best-effort": {},
+}
+FILES = "memory.swap.max memory.oom.group hugetlb.2MB.max hugetlb.2MB.rsvd.max"
+FREE_PAGES = "cat /sys/kernel/mm/hugepages/hugepages-2048kB/free_hugepages"
 
 
-def test_the_kernel_has_the_sysctls_swap_limit_and_huge_pages(deb, tmp_path):
-    with new_guest("containerd-2", tmp_path) as guest:
+def manifest(name):
+    main = {"name": "main", "image": "localhost/tern-demo:latest", "imagePullPolicy": "Never"}
+    spec = {"nodeName": "guest", "terminationGracePeriodSeconds": 1}
+    if name == "burstable":
+        spec["volumes"] = [{"name": "huge", "emptyDir": {"medium": "HugePages"}}]
+        main["volumeMounts"] = [{"name": "huge", "mountPath": "/huge"}]
+    spec["containers"] = [{**main, "resources": RESOURCES[name]}]
+    return {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": name}, "spec": spec}
+
+
+def run_pods(cluster):
+    def ready():
+        pods = cluster.get("pods")["items"]
+        return all(container(pod).get("ready") for pod in pods) and pods
+
+    cluster.kubectl("create -f -", "\n".join(json.dumps(manifest(name)) for name in RESOURCES))
+    return {pod["metadata"]["name"]: pod for pod in wait_for(ready, "all pods are ready")}
+
+
+def limits(guest, cgroup):
+    """For "no limit", upstream writes 4 EiB to a class of pods, and a new cgroup shows `max` or 8 EiB."""
+    values = guest.run(f"cd {cgroup}; cat {FILES}").split()
+    return [None if value == "max" or int(value) >= 1 << 62 else int(value) for value in values]
+
+
+def observe(cluster, guest, kubelet_directory):
+    """Runs the pods, uses the huge pages, and deletes the pods. Returns what the kernel has shown."""
+    pods = run_pods(cluster)
+
+    cgroups = {name: f"/sys/fs/cgroup/{name}" for name in ("kubepods", "kubepods/burstable")}
+    for name, pod in pods.items():
+        own = guest.run(f"find /sys/fs/cgroup/kubepods -name {instance(pod).split('://')[1]}").strip()
+        cgroups |= {name: own.rpartition("/")[0], f"{name}/main": own}
+    seen = {name: limits(guest, path) for name, path in cgroups.items()}
+    uid = pods["burstable"]["metadata"]["uid"]
+    volume = f"{kubelet_directory}/pods/{uid}/volumes/kubernetes.io~empty-dir/huge"
+    seen["mount"] = guest.run(f"findmnt --noheadings --output FSTYPE,OPTIONS {volume}").split()
+    seen["sysctls"] = guest.run(f"cd /proc/sys; cat {SYSCTLS}").split()
+    status = cluster.get("node guest")["status"]
+    seen["node"] = [status["nodeInfo"]["swap"], status["allocatable"]["hugepages-2Mi"]]
+
+    guest.run(f"fallocate -l 4M {volume}/file")
+    assert int(guest.run(FREE_PAGES)) == 2
+    cluster.kubectl("delete pods --all")
+    wait_for(lambda: int(guest.run(FREE_PAGES)) == 4, "the volume's pages are free")
+    return seen
+
+
+def clear_sysctls(guest):
+    guest.run(f"cd /proc/sys; echo 0 | tee {SYSCTLS}")
+
+
+def start_tern(cluster, guest, deb):
+    clear_sysctls(guest)
+    guest.upload(deb, "/root/tern.deb")
+    guest.run(f"dpkg -i tern.deb; {cluster.join_command().removeprefix('sudo ')}")
+    guest.run(CONFIGURATION)
+    configz = "get --raw /api/v1/nodes/guest/proxy/configz"
+    wait_for(lambda: "LimitedSwap" in cluster.kubectl(configz), "the kubelet has its settings")
+
+
+def start_upstream(cluster, guest):
+    def version():
+        return cluster.get("node guest")["status"]["nodeInfo"]["kubeletVersion"]
+
+    ours = version()
+    guest.run("systemctl stop tern")
+    clear_sysctls(guest)
+    guest.upload(KUBERNETES_BIN / "kubelet", "/root/kubelet")
+    guest.run(UPSTREAM)
+    wait_for(lambda: version() != ours and "guest" in cluster.ready_nodes(), "upstream's kubelet is ready")
+
+
+def test_the_kernel_shows_the_same_sysctls_swap_limits_and_huge_pages_as_under_upstream(deb, tmp_path):
+    with (
+        MachineCluster(floating=False) as cluster,
+        guest_on(cluster.hosts, "containerd-2", tmp_path) as guest,
+    ):
+        # Its clock must keep pace with the master's.
+        guest.options = ""
         guest.power_on()
         guest.run(PREPARATION)
-        install(guest, deb)
-        guest.run(CONFIGURATION)
-        configz = "/api/v1/nodes/guest/proxy/configz"
-        wait_for(lambda: "LimitedSwap" in json.dumps(guest.get(configz)), "the kubelet has its settings")
+        totals = re.findall(r"(?:Mem|Swap)Total: +(\d+)", guest.run("cat /proc/meminfo"))
+        memory, swap = (int(kibibytes) << 10 for kibibytes in totals)
 
-        create(guest, POD)
-        uid = ready_pod(guest, "web")["metadata"]["uid"]
+        start_tern(cluster, guest, deb)
+        ours = observe(cluster, guest, "/var/lib/kubelet")
+        start_upstream(cluster, guest)
+        theirs = observe(cluster, guest, "/var/lib/upstream")
 
-        sysctls = guest.run("cd /proc/sys; cat vm/overcommit_memory kernel/panic kernel/panic_on_oops")
-        assert sysctls.split() == ["1", "10", "1"]
-        memory, swap = (
-            int(n) << 10 for n in re.findall(r"(?:Mem|Swap)Total: +(\d+)", guest.run("cat /proc/meminfo"))
-        )
-        assert guest.get("/api/v1/nodes/guest")["status"]["nodeInfo"]["swap"] == {"capacity": swap}
-        script = "cd /sys/fs/cgroup; cat memory.swap.max memory.oom.group hugetlb.2MB.max"
-        limits = [int(word) for word in guest.kubectl("exec", "web", "--", "sh", "-c", script).split()]
+        assert ours == theirs
+        assert ours["sysctls"] == ["1", "10", "1"] and ours["node"] == [{"capacity": swap}, "8Mi"]
         # The kernel rounds down to whole pages.
-        assert limits == [256 * MIB * swap // memory // 4096 * 4096, 0, 4 * MIB]
-        guest.run(f"fallocate -l 4M /var/lib/kubelet/pods/{uid}/volumes/kubernetes.io~empty-dir/huge/file")
-        free = "cat /sys/kernel/mm/hugepages/hugepages-2048kB/free_hugepages"
-        assert int(guest.run(free)) == 2
-        guest.kubectl("delete", "pod", "web")
-        wait_for(lambda: int(guest.run(free)) == 4, "the volume's pages are free")
+        share = 256 * MIB * swap // memory // 4096 * 4096
+        assert ours["burstable/main"][:3] == [share, 0, 4 * MIB]
