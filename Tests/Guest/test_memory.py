@@ -140,4 +140,6 @@ def test_the_kernel_shows_the_same_sysctls_swap_limits_and_huge_pages_as_under_u
         assert ours["sysctls"] == ["1", "10", "1"] and ours["node"] == [{"capacity": swap}, "8Mi"]
         # The kernel rounds down to whole pages.
         share = 256 * MIB * swap // memory // 4096 * 4096
-        assert ours["burstable/main"][:3] == [share, 0, 4 * MIB]
+        assert ours["burstable/main"][:2] == [share, 0]
+        # Under both kubelets, this containerd leaves huge pages to the pod's cgroup.
+        assert ours["burstable"][2:] == [4 * MIB, 4 * MIB]
