@@ -10,17 +10,6 @@ struct CgroupLimits: Equatable, Sendable {
     var name: String {
       size >= 1 << 30 ? "\(size >> 30)GB" : size >= 1 << 20 ? "\(size >> 20)MB" : "\(size >> 10)KB"
     }
-
-    /// One limit for each size that `resources` names, as in `hugepages-2Mi`.
-    static func named(in resources: [String: Quantity]) -> [HugePages] {
-      let prefix = "hugepages-"
-      return resources.compactMap { name, amount in
-        guard name.hasPrefix(prefix), let size = Quantity(String(name.dropFirst(prefix.count))) else {
-          return nil
-        }
-        return HugePages(size: Int(size.value), limitBytes: max(0, Int(amount.value)))
-      }
-    }
   }
 
   /// In microseconds, like the quota.

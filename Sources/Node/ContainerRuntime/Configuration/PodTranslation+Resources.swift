@@ -21,7 +21,10 @@ extension PodTranslation {
     }
     if cpuSets?.exclusive[pod.uid] != nil { limits["cpu"] = nil }
     let isBestEffort = pod.qualityOfService == .bestEffort
-    var result = cgroupLimits(cpuRequest: isBestEffort ? nil : pod.requests()["cpu"], limits: limits)
+    let requests = pod.requests()
+    var result = cgroupLimits(cpuRequest: isBestEffort ? nil : requests["cpu"], limits: limits)
+    // Requests of huge pages equal their limits, but also have the pages that only the overhead names.
+    result.hugePages = hugePageLimits(requests)
     result.processes = settings.podPIDsLimit.flatMap { $0 > 0 ? $0 : nil }
     return result
   }
@@ -40,17 +43,17 @@ extension PodTranslation {
 
   func resources(of container: Container) -> CRIResources {
     let own = container.resources
-    // A container without a limit has the pod's (KEP-2837).
-    let limits = (pod.spec.resources?.limits.dictionary ?? [:])
-      .merging(own.limits.dictionary) { shared, own in own.isZero ? shared : own }
-    let cgroup = cgroupLimits(cpuRequest: own.requests["cpu"] ?? limits["cpu"], limits: limits)
-    var result = resources(cgroup)
+    // A container without a limit has the pod's (KEP-2837). For CPU and memory, 0 means no limit.
+    var limits = pod.spec.resources?.limits.dictionary ?? [:]
+    for (name, amount) in own.limits.dictionary {
+      if amount.isZero, name == "cpu" || name == "memory", limits[name] != nil { continue }
+      limits[name] = amount
+    }
+    var result = resources(cgroupLimits(cpuRequest: own.requests["cpu"] ?? limits["cpu"], limits: limits))
     // Its CPUs limit it already, and a quota would only throttle it now and then.
     if settings.cpuCFSQuota, cpuSets?.exclusive[pod.uid]?[container.name] != nil { result.cpuQuota = -1 }
     result.oomScoreAdj = Int64(oomScoreAdjustment(of: container))
-    // Unlike for CPU and memory, a container's limit of 0 is a limit.
-    let pages = hugePages(CgroupLimits.HugePages.named(in: own.limits.dictionary) + cgroup.hugePages)
-    result.hugepageLimits = pages.map { page in
+    result.hugepageLimits = hugePageLimits(limits).map { page in
       .with {
         $0.pageSize = page.name
         $0.limit = UInt64(page.limitBytes)
@@ -76,14 +79,14 @@ extension PodTranslation {
   private func cgroupLimits(cpuRequest: Quantity?, limits: [String: Quantity]) -> CgroupLimits {
     var result = CgroupLimits(cpuRequest: cpuRequest, memoryLimit: limits["memory"])
     if settings.cpuCFSQuota { result.cpuQuota = limits["cpu"].flatMap(CgroupLimits.quota) }
-    result.hugePages = hugePages(CgroupLimits.HugePages.named(in: limits))
     return result
   }
 
-  /// For each size that the machine has, the first of `limits` with that size, or else no pages.
-  private func hugePages(_ limits: [CgroupLimits.HugePages]) -> [CgroupLimits.HugePages] {
+  /// One limit for each size that the machine has. A size that `amounts` does not name gets no pages.
+  private func hugePageLimits(_ amounts: [String: Quantity]) -> [CgroupLimits.HugePages] {
     node.hugePageSizes.map { size in
-      limits.first { $0.size == size } ?? CgroupLimits.HugePages(size: size, limitBytes: 0)
+      let amount = amounts.first { Quantity(hugePageResource: $0.key)?.value == Int64(size) }?.value
+      return CgroupLimits.HugePages(size: size, limitBytes: max(0, Int(amount?.value ?? 0)))
     }
   }
 

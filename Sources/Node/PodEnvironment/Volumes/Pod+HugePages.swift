@@ -1,14 +1,15 @@
+internal import KubeHelpers
 internal import KubeObject
 internal import KubeTypes
 
 extension Pod {
   /// The size of a page, in bytes, of an `emptyDir` with the medium `HugePages` or `HugePages-SIZE`.
   func hugePageSize(forMedium medium: String) throws(PodEnvironmentError) -> Int64 {
-    func size(in name: String) -> Int64? { Quantity(String(name.dropFirst("hugepages-".count)))?.value }
+    let named = Quantity(hugePageResource: medium.replacing("HugePages-", with: "hugepages-"))?.value
     let requests =
       (spec.initContainers + spec.containers).map(\.resources.requests) + [spec.resources?.requests ?? [:]]
-    let names = requests.joined().map(\.key).filter { $0.hasPrefix("hugepages-") }
-    let sizes = Set(names.compactMap(size)).filter { medium == "HugePages" || $0 == size(in: medium) }
+    let sizes = Set(requests.joined().compactMap { Quantity(hugePageResource: $0.key)?.value })
+      .filter { medium == "HugePages" || $0 == named }
     guard let only = sizes.first else {
       throw PodEnvironmentError(
         "the medium \(goQuoted(medium)) needs a request for such huge pages. Add one to a container")

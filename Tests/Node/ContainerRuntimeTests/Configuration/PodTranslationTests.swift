@@ -235,6 +235,14 @@ import Testing
     #expect(resources.hugepageLimits.map(\.limit) == [UInt64(bytes)])
   }
 
+  @Test func `a pod may use the huge pages that only its overhead names`() throws {
+    let spec = "overhead: {hugepages-2Mi: 4Mi}, containers: [{name: a}]"
+
+    let limits = try translate(spec, node: MachineFeatures(hugePageSizes: [2 << 20])).cgroupLimits
+
+    #expect(limits.hugePages.map(\.limitBytes) == [4 << 20])
+  }
+
   @Test func `absurd amounts are clamped`() throws {
     let resources = try container(
       "containers: [{name: a, resources: {requests: {cpu: 9E, memory: 7Ei}, limits: {cpu: 9E}}}]"
