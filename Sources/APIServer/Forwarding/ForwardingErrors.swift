@@ -57,7 +57,8 @@ package enum DialFailure {
     case .connect(let failure):
       if failure.cause == .unknownHost { return "dial tcp: lookup \(backend.host): no such host" }
       return dial + (failure.goText ?? "connect: \(failure)")
-    case .timeout: return dial + "i/o timeout"
+    // The connection, the TLS handshake or the response may have been late.
+    case .timeout: return "no response from \(backend.address): i/o timeout"
     case .tls(let reason): return "tls: \(reason)"
     case .disconnected, .refused: return "EOF"
     case .malformed(let reason): return "malformed HTTP response: \(reason)"
