@@ -8,21 +8,18 @@ import json
 import os
 import socket
 import subprocess
-import time
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
 from cluster import ROOT
+from guest_clocks import PATIENCE, Clock, InstructionClock
 from kube import KUBECTL
 from namespace_hosts import Hosts
 from polling import eventually
 
 IMAGES = Path(os.environ.get("TERN_GUEST_IMAGES", ROOT / ".build-tools/guest"))
-FAKETIME = "/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1"
 ADDRESS = "10.0.0.21"
-# Seconds for any one step. An emulated guest on a busy host is very slow.
-PATIENCE = 1200
 # The emulator translates code once for each address. With `norandmaps`, Tern's processes share that work.
 KERNEL_ARGUMENTS = (
     "root=/dev/nvme0n1 rootwait rw console=ttyS0 quiet mitigations=off norandmaps "
@@ -30,38 +27,14 @@ KERNEL_ARGUMENTS = (
 )
 
 
-class SlowClock:
-    """One time for several guests, which passes `factor` times slower than the host's.
-
-    Clocks that count instructions would drift apart. With this one, all timeouts and periods in the guests
-    are longer by the same factor, so Tern needs no setting. libfaketime shows it to the emulator.
-    """
-
-    def __init__(self, factor: int) -> None:
-        self.factor, self.start = factor, time.monotonic()
-
-    def environment(self) -> dict[str, str]:
-        """For an emulator that starts now."""
-        lag = (time.monotonic() - self.start) * (1 - 1 / self.factor)
-        return {
-            "LD_PRELOAD": FAKETIME,
-            "FAKETIME": f"-{lag:.2f} x{1 / self.factor}",
-            "FAKETIME_DONT_FAKE_MONOTONIC": "0",
-        }
-
-
 class Guest:
-    def __init__(self, directory: Path, switch: int, name: str, address: str) -> None:
-        self.directory, self.name, self.address = directory, name, address
+    def __init__(self, directory: Path, switch: int, name: str, address: str, clock: Clock) -> None:
+        self.directory, self.name, self.address, self.clock = directory, name, address, clock
         self.inside = ["nsenter", f"--target={switch}", "--net"]
-        self.kernel_arguments = f"{KERNEL_ARGUMENTS} systemd.hostname={name}"
-        if address != ADDRESS:
-            # systemd makes a network file of this, which precedes the image's.
-            self.kernel_arguments += f" net.ifnames=0 ip={address}::10.0.0.1:255.255.255.0::eth0:off"
-        # While the CPU is busy, the guest's clock counts 2 ns an instruction. So it is like a slow real
-        # machine, however much slower the emulator is, and whatever else the host runs.
-        self.options = "-icount shift=1"
-        self.clock: SlowClock | None = None
+        # systemd makes a network file of `ip=`.
+        network = f"net.ifnames=0 ip={address}::10.0.0.1:255.255.255.0::eth0:off"
+        self.kernel_arguments = f"{KERNEL_ARGUMENTS} systemd.hostname={name} {network}"
+        self.stops_at_reset = False
         self.server = f"{address}:6443"
         self.process: subprocess.Popen[bytes] | None = None
 
@@ -78,9 +51,9 @@ class Guest:
         console = "-chardev file,id=c,path=console.log,append=on -serial chardev:c"
         monitor = "-qmp unix:qmp,server=on,wait=off"
         kernel = ["-kernel", str(IMAGES / "vmlinuz"), "-append", self.kernel_arguments]
-        options = f"{machine} {self.options} {disk} {network} {console} {monitor}".split()
-        clock = [f"{name}={value}" for name, value in self.clock.environment().items()] if self.clock else []
-        command = ["setpriv", "--pdeathsig=KILL", "env", *clock, "qemu-system-x86_64", *options, *kernel]
+        reset = "-no-reboot" if self.stops_at_reset else ""
+        options = f"{machine} {reset} {disk} {network} {console} {monitor}".split()
+        command = ["setpriv", "--pdeathsig=KILL", *self.clock.emulator(), *options, *kernel]
         self.process = subprocess.Popen([*self.inside, *command], cwd=self.directory)
 
     def lose_power(self) -> None:
@@ -98,7 +71,7 @@ class Guest:
     def control(self, command: str, arguments: dict[str, Any]) -> None:
         """Runs a command of the QEMU Machine Protocol. It has to succeed."""
         with socket.socket(socket.AF_UNIX) as monitor, monitor.makefile() as lines:
-            monitor.settimeout(PATIENCE)
+            monitor.settimeout(self.clock.patience)
             # The whole path may be too long for a socket.
             with contextlib.chdir(self.directory):
                 monitor.connect("qmp")
@@ -136,7 +109,7 @@ class Guest:
                 self.disconnect()
             return "" if boot == after else boot
 
-        return eventually(new_boot, PATIENCE, "the guest has booted", interval=3)
+        return eventually(new_boot, self.clock.patience, "the guest has booted", interval=3)
 
     def disconnect(self) -> None:
         self.ssh("", "-O", "exit")
@@ -152,8 +125,9 @@ class Guest:
         options = ["-F", os.devnull, "-i", str(IMAGES / "key"), *(f"-o{each}" for each in settings.split())]
         target = [f"root@{self.address}", *([script] if script else [])]
         command = [*self.inside, "ssh", *options, *flags, *target]
+        patience = self.clock.patience
         return subprocess.run(
-            command, cwd=self.directory, stdin=stdin, capture_output=True, text=True, timeout=PATIENCE
+            command, cwd=self.directory, stdin=stdin, capture_output=True, text=True, timeout=patience
         )
 
     def run(self, script: str) -> str:
@@ -170,7 +144,9 @@ class Guest:
         """It runs outside the guest, with the file `kubeconfig` of the guest's directory."""
         connection = [f"--kubeconfig={self.directory}/kubeconfig", f"--server=https://{self.server}"]
         command = [*self.inside, KUBECTL, *connection, f"--cache-dir={self.directory}/cache", *words]
-        done = subprocess.run(command, input=manifest, capture_output=True, text=True, timeout=PATIENCE)
+        done = subprocess.run(
+            command, input=manifest, capture_output=True, text=True, timeout=self.clock.patience
+        )
         assert done.returncode == 0, f"kubectl {words}: {done.stderr}"
         return done.stdout
 
@@ -180,13 +156,13 @@ class Guest:
 
 @contextlib.contextmanager
 def new_guest(image: str, directory: Path) -> Iterator[Guest]:
-    with Hosts({}) as hosts, guest_on(hosts, image, directory) as guest:
+    with Hosts({}) as hosts, guest_on(hosts, image, directory, InstructionClock()) as guest:
         yield guest
 
 
 @contextlib.contextmanager
 def guest_on(
-    hosts: Hosts, image: str, directory: Path, name: str = "guest", address: str = ADDRESS
+    hosts: Hosts, image: str, directory: Path, clock: Clock, name: str = "guest", address: str = ADDRESS
 ) -> Iterator[Guest]:
     """It is not powered on yet. Its disk records only what differs from the image."""
     backing = ["-b", str(IMAGES / f"{image}.img"), "-F", "raw"]
@@ -194,7 +170,7 @@ def guest_on(
         ["qemu-img", "create", "-q", "-f", "qcow2", *backing, directory / "disk.qcow2"], check=True
     )
     hosts.configure(hosts.switch.pid, f"tuntap add {name} mode tap", f"link set {name} master br0 up")
-    guest = Guest(directory, hosts.switch.pid, name, address)
+    guest = Guest(directory, hosts.switch.pid, name, address, clock)
     try:
         yield guest
     except BaseException:

@@ -1,6 +1,6 @@
 """Installs Tern in a guest, and follows its pods. Each has a label `app` and serves its name on port 8080."""
 
-from guest import PATIENCE
+from guest_clocks import PATIENCE
 from polling import eventually
 
 CREDENTIALS = "/var/lib/tern/kubernetes/"
@@ -21,18 +21,29 @@ def fetch_kubeconfig(guest):
     (guest.directory / "kubeconfig").write_text(guest.run("cat .kube/config").replace(CREDENTIALS, ""))
 
 
-def install(guest, deb, flags=""):
+def install(guest, deb):
     guest.upload(deb, "/root/tern.deb")
-    guest.run(f"dpkg -i tern.deb; tern init {flags}")
+    guest.run("dpkg -i tern.deb")
+
+
+def init(guest, deb, flags=""):
+    install(guest, deb)
+    guest.run(f"tern init {flags}")
     fetch_kubeconfig(guest)
+
+
+def join(guest, deb, cluster):
+    """Makes the guest a node of a cluster in namespaces."""
+    install(guest, deb)
+    guest.run(cluster.join_command().removeprefix("sudo "))
 
 
 def create(guest, manifest):
     guest.kubectl("create", "--validate=false", "-f", "-", manifest=manifest)
 
 
-def wait_for(condition, what, interval=2):
-    return eventually(condition, PATIENCE, what, interval=interval, ignoring=(AssertionError,))
+def wait_for(condition, what, interval=2, patience=PATIENCE):
+    return eventually(condition, patience, what, interval=interval, ignoring=(AssertionError,))
 
 
 def pods(guest, app):

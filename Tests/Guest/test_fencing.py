@@ -6,8 +6,9 @@ Only that node is a guest, and only it has a watchdog. Its witnesses, a master a
 import json
 import time
 
-from guest import PATIENCE, guest_on
-from guest_cluster import container, wait_for
+from guest import guest_on
+from guest_clocks import PATIENCE, Clock
+from guest_cluster import container, join, wait_for
 from machine_cluster import MachineCluster
 from polling import eventually
 
@@ -63,8 +64,7 @@ def await_promise(cluster, guest):
 
 
 def set_up(cluster, guest, deb):
-    guest.upload(deb, "/root/tern.deb")
-    guest.run(f"dpkg -i tern.deb; {cluster.join_command().removeprefix('sudo ')}")
+    join(guest, deb, cluster)
     cluster.kubectl("cordon master-1 node-2")
     cluster.kubectl("create -f -", STATEFUL_SET)
     wait_for(lambda: running_on(cluster) == "guest", "the pod runs on the guest")
@@ -121,9 +121,8 @@ def test_a_node_fences_itself_only_when_it_is_cut_off(deb, tmp_path):
     with MachineCluster(floating=False) as cluster:
         # The guest has the address of node-1.
         cluster.add_node("node-2")
-        with guest_on(cluster.hosts, "containerd-1", tmp_path) as guest:
-            # Its watchdog must keep pace with the witnesses' clocks. At a reset, qemu exits.
-            guest.options = "-no-reboot"
+        with guest_on(cluster.hosts, "containerd-1", tmp_path, Clock()) as guest:
+            guest.stops_at_reset = True
             guest.power_on()
             set_up(cluster, guest, deb)
             lose_masters(cluster, guest)

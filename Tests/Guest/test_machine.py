@@ -6,7 +6,7 @@ import os
 import pytest
 
 from guest import IMAGES, new_guest
-from guest_cluster import SYSTEMD_DRIVER, create, install, instance, pods, ready_pod, wait_for
+from guest_cluster import SYSTEMD_DRIVER, create, init, instance, pods, ready_pod, wait_for
 
 # Each pod records how it was stopped. After SIGTERM it takes a moment, which a kill would cut short.
 DEPLOYMENT = """
@@ -140,7 +140,7 @@ needs_crio = pytest.mark.skipif(
 def test_a_machine_from_installation_to_purge(image, deb, tmp_path):
     with new_guest(image, tmp_path) as guest:
         guest.power_on()
-        install(guest, deb)
+        init(guest, deb)
         node = guest.get("/api/v1/nodes/guest")["status"]["nodeInfo"]
         assert node["containerRuntimeVersion"].startswith(RUNTIMES[image])
         # CRI-O's default is the systemd driver.

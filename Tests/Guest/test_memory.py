@@ -6,8 +6,11 @@ The guest is a node of a master in namespaces. Tern's kubelet runs some pods, an
 import json
 import re
 
+import pytest
+
 from guest import guest_on
-from guest_cluster import container, instance, wait_for
+from guest_clocks import Clock
+from guest_cluster import container, instance, join, wait_for
 from machine_cluster import MachineCluster
 from real_nodes import KUBERNETES_BIN
 
@@ -22,7 +25,7 @@ apiVersion: kubelet.config.k8s.io/v1beta1
 kind: KubeletConfiguration
 failSwapOn: false
 memorySwap: {swapBehavior: LimitedSwap}
-singleProcessOOMKill: true
+singleProcessOOMKill: SINGLE
 END
 """
 CONFIGURATION = """
@@ -100,8 +103,7 @@ def clear_sysctls(guest):
 
 def start_tern(cluster, guest, deb):
     clear_sysctls(guest)
-    guest.upload(deb, "/root/tern.deb")
-    guest.run(f"dpkg -i tern.deb; {cluster.join_command().removeprefix('sudo ')}")
+    join(guest, deb, cluster)
     guest.run(CONFIGURATION)
     configz = "get --raw /api/v1/nodes/guest/proxy/configz"
     wait_for(lambda: "LimitedSwap" in cluster.kubectl(configz), "the kubelet has its settings")
@@ -119,15 +121,16 @@ def start_upstream(cluster, guest):
     wait_for(lambda: version() != ours and "guest" in cluster.ready_nodes(), "upstream's kubelet is ready")
 
 
-def test_the_kernel_shows_the_same_sysctls_swap_limits_and_huge_pages_as_under_upstream(deb, tmp_path):
+@pytest.mark.parametrize("kills_single_process", [None, True], ids=["default", "single-process"])
+def test_the_kernel_shows_the_same_sysctls_swap_limits_and_huge_pages_as_under_upstream(
+    kills_single_process, deb, tmp_path
+):
     with (
         MachineCluster(floating=False) as cluster,
-        guest_on(cluster.hosts, "containerd-2", tmp_path) as guest,
+        guest_on(cluster.hosts, "containerd-2", tmp_path, Clock()) as guest,
     ):
-        # Its clock must keep pace with the master's.
-        guest.options = ""
         guest.power_on()
-        guest.run(PREPARATION)
+        guest.run(PREPARATION.replace("SINGLE", json.dumps(kills_single_process)))
         totals = re.findall(r"(?:Mem|Swap)Total: +(\d+)", guest.run("cat /proc/meminfo"))
         memory, swap = (int(kibibytes) << 10 for kibibytes in totals)
 
@@ -140,6 +143,6 @@ def test_the_kernel_shows_the_same_sysctls_swap_limits_and_huge_pages_as_under_u
         assert ours["sysctls"] == ["1", "10", "1"] and ours["node"] == [{"capacity": swap}, "8Mi"]
         # The kernel rounds down to whole pages.
         share = 256 * MIB * swap // memory // 4096 * 4096
-        assert ours["burstable/main"][:2] == [share, 0]
+        assert ours["burstable/main"][:2] == [share, 0 if kills_single_process else 1]
         # Under both kubelets, this containerd leaves huge pages to the pod's cgroup.
         assert ours["burstable"][2:] == [4 * MIB, 4 * MIB]

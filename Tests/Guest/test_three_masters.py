@@ -8,8 +8,9 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 
 from cluster import tern_binary
-from guest import SlowClock, guest_on
-from guest_cluster import container, create, fetch_kubeconfig, instance, pods, wait_for
+from guest import guest_on
+from guest_clocks import SlowClock
+from guest_cluster import container, create, fetch_kubeconfig, install, instance, pods, wait_for
 from machine_cluster import API_ADDRESS, address_of
 from namespace_hosts import Hosts
 from released_binaries import version_of
@@ -58,8 +59,8 @@ def announce(step):
 class Masters:
     """kubectl uses the API's address, so `api` also works while its own guest is off."""
 
-    def __init__(self, hosts, guests, slowdown):
-        self.hosts, self.guests, self.api, self.slowdown = hosts, guests, guests[0], slowdown
+    def __init__(self, hosts, guests, clock):
+        self.hosts, self.guests, self.api, self.clock = hosts, guests, guests[0], clock
         self.api.server = "{}:{}".format(*API_ADDRESS)
 
     def on_each(self, action):
@@ -73,8 +74,7 @@ class Masters:
         self.on_each(lambda guest: guest.await_boot())
 
     def install(self, deb):
-        self.on_each(lambda guest: guest.upload(deb, "/root/tern.deb"))
-        self.on_each(lambda guest: guest.run("dpkg -i tern.deb"))
+        self.on_each(lambda guest: install(guest, deb))
 
     def form(self, deb):
         announce("booting")
@@ -88,6 +88,9 @@ class Masters:
             announce(f"joining {guest.name}")
             guest.run(join)
         create(self.api, APPLICATION)
+
+    def wait_for(self, condition, what):
+        return wait_for(condition, what, interval=self.clock.factor, patience=self.clock.patience)
 
     def web_pods(self):
         return {pod["spec"].get("nodeName"): pod for pod in pods(self.api, "web")}
@@ -103,8 +106,8 @@ class Masters:
             are_new = not {*map(instance, found.values())} & {*map(instance, replacing)}
             return len(found) == len(NAMES) and are_new and found
 
-        found = wait_for(ready, "each machine has a ready pod", interval=self.slowdown)
-        wait_for(self.is_redundant, "the doctor finds no error", interval=self.slowdown)
+        found = self.wait_for(ready, "each machine has a ready pod")
+        self.wait_for(self.is_redundant, "the doctor finds no error")
         for guest in self.guests:
             assert guest.run("systemctl list-units --failed --plain --no-legend 'tern*'") == ""
         return found
@@ -113,7 +116,7 @@ class Masters:
         """No request to the node port of these machines may fail."""
         clients = [ServiceClient((guest.address, NODE_PORT)) for guest in guests]
         for client in clients:
-            client.pause *= self.slowdown
+            client.pause *= self.clock.factor
         return without_failure([(self.hosts.switch.pid, client) for client in clients])
 
 
@@ -125,14 +128,13 @@ def three_guests(tmp_path, slowdown):
         for name in NAMES:
             (tmp_path / name).mkdir()
             guest = stack.enter_context(
-                guest_on(hosts, "containerd-1", tmp_path / name, name, address_of(name))
+                guest_on(hosts, "containerd-1", tmp_path / name, clock, name, address_of(name))
             )
-            guest.options, guest.clock = "", clock
             # Compiling Debian's own profiles would double the time of a boot. The kernel checks its timer by
             # counting CPU cycles, which are not slowed.
             guest.kernel_arguments += " systemd.mask=apparmor.service no_timer_check"
             guests.append(guest)
-        yield Masters(hosts, guests, slowdown)
+        yield Masters(hosts, guests, clock)
 
 
 def identities(web_pods):

@@ -10,8 +10,9 @@ import time
 
 import pytest
 
-from guest import ADDRESS, PATIENCE, new_guest
-from guest_cluster import SYSTEMD_DRIVER, container, create, install, instance, pods, ready_pod, wait_for
+from guest import ADDRESS, new_guest
+from guest_clocks import PATIENCE
+from guest_cluster import SYSTEMD_DRIVER, container, create, init, instance, pods, ready_pod, wait_for
 from metric_series import parse_series
 from polling import eventually
 
@@ -178,6 +179,13 @@ def kernel_counters(guest, cgroup):
     }
 
 
+def disk_counters(guest, cgroup):
+    """The same for the cgroup's traffic on `DEVICE`."""
+    line = guest.run(f"grep ^$(stat -Lc %Hr:%Lr {DEVICE})' ' /sys/fs/cgroup{cgroup}/io.stat")
+    series = {"rios": "reads", "wios": "writes", "rbytes": "reads_bytes", "wbytes": "writes_bytes"}
+    return {f"fs_{name}_total": int(re.search(rf" {key}=(\d+)", line)[1]) for key, name in series.items()}
+
+
 def check_cadvisor(guest, pod, top):
     """`top` is the cgroup of all pods, whose name depends on the driver."""
     fill = "dd if=/dev/zero bs=1M count=8 conv=fsync"
@@ -185,9 +193,9 @@ def check_cadvisor(guest, pod, top):
     identifier, name = instance(pod).split("://")[1], pod["metadata"]["name"]
     cgroup = guest.run(f"find /sys/fs/cgroup{top} -name '*{identifier}*' -printf {top}/%P")
 
-    before = kernel_counters(guest, cgroup)
+    before, disk_before = kernel_counters(guest, cgroup), disk_counters(guest, cgroup)
     page = parse_series(guest.kubectl("get", "--raw", "/api/v1/nodes/guest/proxy/metrics/cadvisor"))
-    after = kernel_counters(guest, cgroup)
+    after, disk_after = kernel_counters(guest, cgroup), disk_counters(guest, cgroup)
 
     def value(series, **labels):
         [(_, number)] = page(f"container_{series}", id=cgroup, pod=name, container="main", **labels)
@@ -198,7 +206,10 @@ def check_cadvisor(guest, pod, top):
     memory = guest.run(f"cd /sys/fs/cgroup{cgroup}; cat memory.current; grep ^inactive_file memory.stat")
     usage, _, inactive = memory.split()
     assert 8 * MIB < value("memory_working_set_bytes") == pytest.approx(int(usage) - int(inactive), abs=MIB)
-    assert value("fs_writes_bytes_total", device=guest.run(f"realpath {DEVICE}").strip()) >= 8 * MIB
+    device = guest.run(f"realpath {DEVICE}").strip()
+    for series in disk_before:
+        assert disk_before[series] <= value(series, device=device) <= disk_after[series], series
+    assert value("fs_writes_bytes_total", device=device) >= 8 * MIB
     assert (value("spec_memory_limit_bytes"), value("spec_cpu_quota")) == (64 * MIB, 50_000)
     assert value("processes") == value("threads") == 2
     [(_, sent)] = page("container_network_transmit_bytes_total", pod=name, interface="eth0")
@@ -305,7 +316,7 @@ def test_pods_keep_their_data_through_accidents(deb, tmp_path):
     with new_guest("containerd-1", tmp_path) as guest:
         guest.power_on()
         prepare_storage(guest)
-        install(guest, deb, f"--address {FLOATING}")
+        init(guest, deb, f"--address {FLOATING}")
         guest.server = f"{FLOATING}:8443"
         running = deploy(guest)
         grow_device(guest, running["device"])
