@@ -85,8 +85,10 @@ extension PodTranslation {
   /// One limit for each size that the machine has. A size that `amounts` does not name gets no pages.
   private func hugePageLimits(_ amounts: [String: Quantity]) -> [CgroupLimits.HugePages] {
     node.hugePageSizes.map { size in
-      let amount = amounts.first { Quantity(hugePageResource: $0.key)?.value == Int64(size) }?.value
-      return CgroupLimits.HugePages(size: size, limitBytes: max(0, Int(amount?.value ?? 0)))
+      // One size has several names, such as 2Mi and 2048Ki.
+      let named = amounts.filter { Quantity(hugePageResource: $0.key)?.value == Int64(size) }
+      let amount = named.values.reduce(Quantity(0), +)
+      return CgroupLimits.HugePages(size: size, limitBytes: max(0, Int(amount.value)))
     }
   }
 
