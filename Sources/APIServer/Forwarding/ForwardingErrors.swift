@@ -49,7 +49,7 @@ extension APIStatus {
   }
 }
 
-/// Why a backend could not be asked, in the words of Go's network library: they are what users search for.
+/// Why a backend could not be asked, with the phrases of Go's network library, which users search for.
 package enum DialFailure {
   package static func text(_ error: any Error, _ backend: Backend) -> String {
     let dial = "dial tcp \(backend.address): "
