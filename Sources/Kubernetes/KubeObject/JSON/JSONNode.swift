@@ -190,7 +190,15 @@ enum JSONString {
 
   /// Of a text whose escapes the scanner has checked. Halves of surrogate pairs that stand alone become U+FFFD.
   static func unescaped(_ raw: UnsafeBufferPointer<UInt8>) -> String {
-    var bytes = TextBuffer(capacity: raw.count)
+    // No escape is shorter than what it stands for.
+    String(unsafeUninitializedCapacity: raw.count) { unescape(raw, into: $0) }
+  }
+
+  /// Returns how many bytes it has written.
+  private static func unescape(
+    _ raw: UnsafeBufferPointer<UInt8>, into target: UnsafeMutableBufferPointer<UInt8>
+  ) -> Int {
+    var bytes = FixedText(target: target)
     var at = raw.startIndex
     func unit(_ from: Int) -> UInt32? {
       guard let end = raw.index(from, offsetBy: 4, limitedBy: raw.endIndex) else { return nil }
@@ -229,10 +237,26 @@ enum JSONString {
           scalar = 0x10000 + ((high - 0xD800) << 10) + (low - 0xDC00)
           at = raw.index(after, offsetBy: 4)
         }
-        bytes.append(text: String(Unicode.Scalar(scalar) ?? "\u{FFFD}"))
+        for byte in (Unicode.Scalar(scalar) ?? "\u{FFFD}").utf8 { bytes.append(byte) }
       default: bytes.append(escaped)
       }
     }
-    return bytes.string
+    return bytes.count
+  }
+
+  private struct FixedText {
+    let target: UnsafeMutableBufferPointer<UInt8>
+    var count = 0
+
+    mutating func append(_ byte: UInt8) {
+      precondition(count < target.count)
+      target[count] = byte
+      count += 1
+    }
+
+    mutating func append(contentsOf bytes: UnsafeBufferPointer<UInt8>) {
+      precondition(bytes.count <= target.count - count)
+      count += target.extracting(count...).initialize(fromContentsOf: bytes)
+    }
   }
 }

@@ -1,11 +1,16 @@
 /// Bytes that are appended a few at a time. An array asks the runtime at each append whether it is shared,
 /// which takes longer than the append; this can't be shared.
 ///
-/// Invariant: `count <= capacity`, and the first `count` bytes at `start` are written.
+/// Invariant: `count <= capacity`, and the first `count` bytes at `start` are written. The allocation begins
+/// `headroom` bytes before `start`.
 struct TextBuffer: ~Copyable {
   private var start: UnsafeMutablePointer<UInt8>
   private var capacity: Int
   private(set) var count = 0
+  private var headroom = 0
+
+  /// Enough for the long lengths of some twenty nested protobuf messages.
+  private static let maxHeadroom = 64
 
   /// The default is what the allocator still has at hand for each thread.
   init(capacity: Int = 1000) {
@@ -13,7 +18,7 @@ struct TextBuffer: ~Copyable {
     start = .allocate(capacity: capacity)
   }
 
-  deinit { start.deallocate() }
+  deinit { (start - headroom).deallocate() }
 
   @inline(__always)
   mutating func append(_ byte: UInt8) {
@@ -73,12 +78,20 @@ struct TextBuffer: ~Copyable {
   }
 
   /// Puts the last `length` bytes in the place of the one at `index`.
+  ///
+  /// To make room, either the bytes after it move up or those before it move down into the headroom, whichever
+  /// are fewer. So a large value stays in place while each message around it gets its length.
   mutating func replace(at index: Int, withLast length: Int) {
     precondition(index >= 0 && length > 0 && index + length < count)
     withUnsafeTemporaryAllocation(of: UInt8.self, capacity: length) { last in
       for offset in 0..<length { last[offset] = start[count - length + offset] }
       count -= 1
-      if length > 1 {
+      if length - 1 <= headroom, index < count - index {
+        (start - (length - 1)).update(from: start, count: index)
+        start -= length - 1
+        headroom -= length - 1
+        capacity += length - 1
+      } else {
         (start + index + length).update(from: start + index + 1, count: count - index - length)
       }
       for offset in 0..<length { start[index + offset] = last[offset] }
@@ -97,10 +110,11 @@ struct TextBuffer: ~Copyable {
   private mutating func grow(by more: Int) {
     // The few bytes that follow one large value must not copy it again.
     capacity = max(capacity * 2, count + more + more / 8)
-    let larger = UnsafeMutablePointer<UInt8>.allocate(capacity: capacity)
+    let larger =
+      UnsafeMutablePointer<UInt8>.allocate(capacity: Self.maxHeadroom + capacity) + Self.maxHeadroom
     larger.initialize(from: start, count: count)
-    start.deallocate()
-    start = larger
+    (start - headroom).deallocate()
+    (start, headroom) = (larger, Self.maxHeadroom)
   }
 }
 

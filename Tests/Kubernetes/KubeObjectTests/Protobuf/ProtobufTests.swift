@@ -29,6 +29,24 @@ struct ProtobufTests {
     #expect(try Protobuf.open(bytes, likely: .init(apiVersion: apiVersion, kind: kind)).kind == deployment)
   }
 
+  @Test(arguments: [1, 3, 60], [0, 30_000])
+  func `nested blocks around a large value are whole, also beyond the headroom`(depth: Int, leadBytes: Int) {
+    let (lead, value) = ([UInt8](repeating: 7, count: leadBytes), (0..<20_000).map { UInt8($0 % 251) })
+    func write(_ depth: Int, into buffer: inout TextBuffer) {
+      guard depth > 0 else { return value.withUnsafeBufferPointer { buffer.append(contentsOf: $0) } }
+      buffer.appendBlock(depth) { write(depth - 1, into: &$0) }
+      buffer.append(UInt8(depth))
+    }
+    var buffer = TextBuffer()
+    lead.withUnsafeBufferPointer { buffer.append(contentsOf: $0) }
+
+    write(depth, into: &buffer)
+
+    let isSame =
+      buffer.array == lead + (1...depth).reduce(value) { Protobuf.field($1, $0[...]) + [UInt8($1)] }
+    #expect(isSame)
+  }
+
   @Test(
     "a block is whole however many bytes its length takes",
     arguments: [0, 1, 127, 128, 998, 16_383, 16_384, 1 << 21])
