@@ -1,3 +1,4 @@
+import NIOCore
 import Raft
 import Testing
 
@@ -37,6 +38,22 @@ struct MessageCodecTests {
   func roundTrip(content: Message.Content) throws {
     let message = Message(term: 11, content: content)
     #expect(try MessageCodec.decode(MessageCodec.encode(message)) == message)
+  }
+
+  @Test func `an append in parts makes the frame of its whole bytes`() throws {
+    let entries = [5000, 3, 2047, 2048, 70_000].enumerated().map { offset, size in
+      let payload = (0..<size).map { UInt8($0 % 251) }
+      return Entry(index: 301 + UInt64(offset), term: 7, kind: .command, payload: payload)
+    }
+    let append = Append(previous: Self.position, entries: entries, commit: 299)
+    let message = Message(term: 11, content: .append(append))
+    var frame = ByteBuffer()
+
+    PeerFrame.writeConsensus(MessageCodec.parts(of: append, term: 11), to: &frame)
+
+    let bytes = MessageCodec.encode(message)
+    #expect(Array(buffer: frame) == PeerFrame.consensus(bytes).encoded)
+    #expect(try MessageCodec.decode(bytes) == message)
   }
 
   @Test("that end early or go on are refused", arguments: messages)

@@ -31,10 +31,13 @@ package enum MessageCodec {
   /// The minimum size of an encoded entry: its term, kind and length.
   private static let smallestEntry = 3
 
+  /// From this size on, an entry's payload is a part of its own. Smaller ones are cheaper to copy.
+  private static let largePayloadBytes = 2048
+
   // MARK: Writing
 
   package static func encode(_ message: Message) -> [UInt8] {
-    var writer = ByteWriter(capacity: capacity(for: message))
+    var writer = ByteWriter(capacity: 48)
     func begin(_ tag: Tag) {
       writer.fixed(tag.rawValue)
       writer.varint(message.term)
@@ -54,8 +57,7 @@ package enum MessageCodec {
       begin(.voteResponse)
       writer.flag(granted)
     case .append(let append):
-      begin(.append)
-      write(append, &writer)
+      for part in parts(of: append, term: message.term) { writer.raw(part) }
     case .appendResponse(.accepted(let agreed, let durable)):
       begin(.appendAccepted)
       writer.varint(agreed)
@@ -89,11 +91,6 @@ package enum MessageCodec {
     return writer.bytes
   }
 
-  private static func capacity(for message: Message) -> Int {
-    guard case .append(let append) = message.content else { return 48 }
-    return append.entries.reduce(64) { $0 + $1.payload.count + 16 }
-  }
-
   private static func write(_ position: LogPosition, _ writer: inout ByteWriter) {
     writer.varint(position.index)
     writer.varint(position.term)
@@ -104,15 +101,32 @@ package enum MessageCodec {
     writer.flag(request.isTransfer)
   }
 
-  private static func write(_ append: Append, _ writer: inout ByteWriter) {
+  /// The bytes of an append, to be sent one part after the other. Large payloads are shared with their entries.
+  static func parts(of append: Append, term: Term) -> [[UInt8]] {
+    let copiedBytes = append.entries.reduce(64) {
+      $0 + 16 + ($1.payload.count < largePayloadBytes ? $1.payload.count : 0)
+    }
+    var parts: [[UInt8]] = []
+    var writer = ByteWriter(capacity: copiedBytes)
+    writer.fixed(Tag.append.rawValue)
+    writer.varint(term)
     write(append.previous, &writer)
     writer.varint(append.commit)
     writer.varint(UInt64(append.entries.count))
     for entry in append.entries {
       writer.varint(entry.term)
       writer.fixed(entry.kind.rawValue)
-      writer.prefixed(entry.payload)
+      writer.varint(UInt64(entry.payload.count))
+      if entry.payload.count < largePayloadBytes {
+        writer.raw(entry.payload)
+      } else {
+        parts.append(writer.bytes)
+        parts.append(entry.payload)
+        writer = ByteWriter(capacity: 32)
+      }
     }
+    parts.append(writer.bytes)
+    return parts
   }
 
   // MARK: Reading

@@ -81,16 +81,24 @@ extension PeerFrame {
     return Array(buffer: buffer)
   }
 
-  func write(to buffer: inout ByteBuffer) {
+  func write(to buffer: inout ByteBuffer) { write(to: &buffer, payload: CollectionOfOne(payload)) }
+
+  /// Writes the frame of a consensus message that is the concatenation of `parts`.
+  static func writeConsensus(_ parts: [[UInt8]], to buffer: inout ByteBuffer) {
+    consensus([]).write(to: &buffer, payload: parts)
+  }
+
+  private func write(to buffer: inout ByteBuffer, payload: some Collection<[UInt8]>) {
     var writer = ByteWriter(capacity: 64)
     encodeFields(into: &writer)
-    let (fields, payload) = (writer.bytes, payload)
-    let length = fields.count + payload.count
+    let fields = writer.bytes
+    let length = payload.reduce(fields.count) { $0 + $1.count }
+    let checksum = payload.reduce(CRC32C.sum(fields)) { CRC32C.sum($1, seed: $0) }
     buffer.reserveCapacity(minimumWritableBytes: Self.headerLength + length)
     buffer.writeInteger(UInt32(length), endianness: .little)
-    buffer.writeInteger(CRC32C.sum(payload, seed: CRC32C.sum(fields)), endianness: .little)
+    buffer.writeInteger(checksum, endianness: .little)
     fields.withUnsafeBytes { _ = buffer.writeBytes($0) }
-    payload.withUnsafeBytes { _ = buffer.writeBytes($0) }
+    for part in payload { part.withUnsafeBytes { _ = buffer.writeBytes($0) } }
   }
 
   /// The bytes that follow the fields to the end of the frame.

@@ -68,11 +68,13 @@ final class PeerSet {
       // The original goes too, because only a heartbeat in order reveals a lost append.
       link.send(.consensus(MessageCodec.encode(copy)), over: lane)
     }
-    guard case .append = message.content else { return link.send(.consensus(MessageCodec.encode(message))) }
+    guard case .append(let append) = message.content else {
+      return link.send(.consensus(MessageCodec.encode(message)))
+    }
     // Equal appends share their array of entries, so comparing them reads no payload.
     if let lastAppend, lastAppend.message == message { return link.send(encoded: lastAppend.frame) }
     var frame = ByteBuffer()
-    PeerFrame.consensus(MessageCodec.encode(message)).write(to: &frame)
+    PeerFrame.writeConsensus(MessageCodec.parts(of: append, term: message.term), to: &frame)
     lastAppend = (message, frame)
     link.send(encoded: frame)
   }
