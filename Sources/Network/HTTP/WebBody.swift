@@ -1,3 +1,4 @@
+internal import Bytes
 internal import DequeModule
 package import NIOCore
 
@@ -5,11 +6,13 @@ package import NIOCore
 ///
 /// `@unchecked Sendable`: the state belongs to `loop`; without a loop nothing ever changes but what is read.
 package final class WebBody: @unchecked Sendable {
+  private typealias Waiter = CheckedContinuation<[UInt8]?, any Error>
+
   private let loop: (any EventLoop)?
   private var chunks = Deque<[UInt8]>()
   private var buffered = 0
   private var end: Result<Void, WebError>?
-  private var waiter: CheckedContinuation<[UInt8]?, any Error>?
+  private var waiter: Waiter?
   /// Hears whether more is wanted for now; on the loop.
   var onDemand: ((Bool) -> Void)?
   /// The reader is gone before the end; on the loop.
@@ -17,6 +20,11 @@ package final class WebBody: @unchecked Sendable {
   private var isHeld = false
   /// Set during `forEach`. It gets the bytes in place of the waiter.
   private var consumer: (@Sendable (ByteBuffer) -> Void)?
+  /// Set while `collect` waits. The bytes are joined in `collected`, and the waiter is resumed only at the end.
+  private var collectLimit: Int?
+  private var collected: [UInt8] = []
+  /// The message's Content-Length, or 0 if it has none.
+  var announcedBytes = 0
 
   /// Bytes that may wait for the reader.
   private static let high = 128 << 10
@@ -45,11 +53,13 @@ package final class WebBody: @unchecked Sendable {
   /// Copies the bytes only if they have to wait for the reader.
   func feed(buffer: ByteBuffer) {
     if let consumer, waiter != nil { return consumer(buffer) }
+    if collectLimit != nil { return buffer.withUnsafeReadableBytes(join) }
     feed(buffer.getBytes(at: buffer.readerIndex, length: buffer.readableBytes) ?? [])
   }
 
   func feed(_ bytes: [UInt8]) {
     guard end == nil, !bytes.isEmpty else { return }
+    if collectLimit != nil { return bytes.withUnsafeBytes(join) }
     if let waiting = waiter.take() {
       waiting.resume(returning: bytes)
       return
@@ -75,11 +85,22 @@ package final class WebBody: @unchecked Sendable {
     end = result
     onDemand = nil
     onAbandon = nil
-    guard let waiting = waiter.take() else { return }
-    switch result {
-    case .success: waiting.resume(returning: nil)
-    case .failure(let error): waiting.resume(throwing: error)
+    endWait(result.mapError { $0 })
+  }
+
+  private func endWait(_ result: Result<Void, any Error>) {
+    let bytes = collectLimit.take().map { _ in exchange(&collected, with: []) }
+    waiter.take()?.resume(with: result.map { bytes })
+  }
+
+  private func join(_ bytes: UnsafeRawBufferPointer) {
+    guard let limit = collectLimit else { return }
+    guard bytes.count <= limit - collected.count else { return endWait(.failure(WebError.bodyTooLarge)) }
+    let count = collected.count + bytes.count
+    if count > collected.capacity, count <= announcedBytes {
+      collected.reserveCapacity(ReceiveCapacity.holding(count, ofAnnounced: min(announcedBytes, limit)))
     }
+    collected.append(contentsOf: bytes)
   }
 
   // MARK: For the reader
@@ -88,9 +109,20 @@ package final class WebBody: @unchecked Sendable {
   /// cancelled.
   package func next() async throws -> [UInt8]? {
     guard let loop else { return chunks.popFirst() }
-    return try await withTaskCancellationHandler {
+    return try await wait(on: loop) { self.take($0) }
+  }
+
+  private func wait(on loop: any EventLoop, _ begin: @escaping @Sendable (Waiter) -> Void) async throws
+    -> [UInt8]?
+  {
+    try await withTaskCancellationHandler {
       try await withCheckedThrowingContinuation { continuation in
-        loop.run { self.take(continuation) }
+        loop.run {
+          guard self.waiter == nil else {
+            return continuation.resume(throwing: WebError.malformed("two readers of one body"))
+          }
+          begin(continuation)
+        }
         // Whoever cancelled the task before there was a waiter found none.
         if Task.isCancelled { leave(loop) }
       }
@@ -108,10 +140,10 @@ package final class WebBody: @unchecked Sendable {
   }
 
   private func leave(_ loop: any EventLoop) {
-    loop.execute { self.waiter.take()?.resume(throwing: CancellationError()) }
+    loop.execute { self.endWait(.failure(CancellationError())) }
   }
 
-  private func take(_ continuation: CheckedContinuation<[UInt8]?, any Error>) {
+  private func take(_ continuation: Waiter) {
     if let chunk = chunks.popFirst() {
       buffered -= chunk.count
       if isHeld, buffered <= Self.high / 2 {
@@ -125,13 +157,21 @@ package final class WebBody: @unchecked Sendable {
     case .success: continuation.resume(returning: nil)
     case .failure(let error): continuation.resume(throwing: error)
     case nil:
-      if waiter != nil {
-        continuation.resume(throwing: WebError.malformed("two readers of one body"))
-      } else {
-        waiter = continuation
-        onDemand?(true)
-      }
+      waiter = continuation
+      onDemand?(true)
     }
+  }
+
+  private func takeAll(upTo limit: Int, _ continuation: Waiter) {
+    (waiter, collectLimit) = (continuation, limit)
+    while collectLimit != nil, let chunk = chunks.popFirst() {
+      buffered -= chunk.count
+      chunk.withUnsafeBytes(join)
+    }
+    guard collectLimit != nil else { return }
+    if let end { return endWait(end.mapError { $0 }) }
+    isHeld = false
+    onDemand?(true)
   }
 
   /// Who stops in the middle of a body must not hold for ever what was set aside for the request.
@@ -139,33 +179,22 @@ package final class WebBody: @unchecked Sendable {
 
   /// All of it, at most `limit` bytes. Throws when it isn't whole within a minute.
   package func collect(upTo limit: Int) async throws -> [UInt8] {
+    guard let loop else {
+      let bytes = chunks.popFirst() ?? []
+      guard bytes.count <= limit else { throw WebError.bodyTooLarge }
+      return bytes
+    }
     // A small body came with its head: nothing is to wait for.
-    if loop?.inEventLoop ?? false, case .success = end, chunks.count <= 1, buffered <= limit {
+    if loop.inEventLoop, case .success = end, chunks.count <= 1, buffered <= limit {
       buffered = 0
       return chunks.popFirst() ?? []
     }
     var timer: Scheduled<Void>?
-    if let loop, !loop.inEventLoop || end == nil {
+    if !loop.inEventLoop || end == nil {
       timer = loop.scheduleTask(in: Self.stallTimeout) { self.fail(.timeout) }
     }
     defer { timer?.cancel() }
-    // They are joined at the end, because a growing array would copy a large body twice.
-    var pieces: [[UInt8]] = []
-    var count = 0
-    while let chunk = try await next() {
-      guard chunk.count <= limit - count else { throw WebError.bodyTooLarge }
-      count += chunk.count
-      if pieces.last?.count ?? .max < Self.joinedChunkBytes {
-        pieces[pieces.count - 1] += chunk
-      } else {
-        pieces.append(chunk)
-      }
-    }
-    if pieces.count == 1 { return pieces[0] }
-    var bytes: [UInt8] = []
-    bytes.reserveCapacity(count)
-    for piece in pieces { bytes += piece }
-    return bytes
+    return try await wait(on: loop) { self.takeAll(upTo: limit, $0) } ?? []
   }
 
   /// Says that nothing more will be read: a connection that has no end in sight closes.

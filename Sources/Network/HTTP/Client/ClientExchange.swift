@@ -47,6 +47,7 @@ final class ClientExchange: DeadlineHolder, @unchecked Sendable {
     guard let waiting = waiter.take(), let body = waitingBody else { return }
     deadlines?.remove(self)
     body.onAbandon = { self.cancel(WebError.disconnected) }
+    body.announcedBytes = headers["content-length"].flatMap { Int($0) } ?? 0
     waitingBody = nil
     readBody = body
     waiting.resume(returning: WebClientResponse(status: status, headers: headers, body: body, tunnel: tunnel))

@@ -14,7 +14,7 @@ final class HTTP2ClientHandler: ChannelInboundHandler, ClientConnection, @unchec
   let isHTTP2 = true
   private var session: HTTP2Session
   private var context: ChannelHandlerContext?
-  private var unread: ByteBuffer?
+  private var partialFrame = PartialFrame()
   private var waiting = Deque<ClientExchange>()
   private var isReading = false
   private var isFlushing = false
@@ -163,18 +163,11 @@ final class HTTP2ClientHandler: ChannelInboundHandler, ClientConnection, @unchec
     lastHeard = .now()
     silentChecks = 0
     guard !isClosed else { return }
-    var input = unwrapInboundIn(data)
+    var read = unwrapInboundIn(data)
     isReading = true
-    if var earlier = unread.take() {
-      earlier.writeBuffer(&input)
-      input = earlier
-    }
-    receive(&input)
-    if input.readableBytes > 0, !isClosed {
-      var rest = ByteBuffer()
-      rest.reserveCapacity(max(input.readableBytes * 2, 4096))
-      rest.writeImmutableBuffer(input)
-      unread = rest
+    while !isClosed, var input = partialFrame.nextInput(from: &read) {
+      receive(&input)
+      partialFrame.keep(input)
     }
   }
 

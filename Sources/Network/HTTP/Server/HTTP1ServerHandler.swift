@@ -234,6 +234,7 @@ final class HTTP1ServerHandler: ChannelDuplexHandler, ExchangeSink {
     bodyBytesLeft = if case .length(let length) = head.framing { length } else { 0 }
     discardedBytes = 0
     let content = hasBody ? WebBody(loop: context.eventLoop) : WebBody()
+    content.announcedBytes = bodyBytesLeft
     if hasBody { content.onDemand = { [weak self] wanted in self?.demand(wanted) } }
     let request = WebRequest(
       method: head.method, path: path, query: query, headers: headers, version: .http1, secure: info.secure,

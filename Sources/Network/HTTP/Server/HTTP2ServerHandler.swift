@@ -15,7 +15,7 @@ final class HTTP2ServerHandler: ChannelDuplexHandler, ExchangeSink {
   private let outboundMark: Int
   private var session: HTTP2Session
   private var context: ChannelHandlerContext?
-  private var unread: ByteBuffer?
+  private var partialFrame = PartialFrame()
   private var isReading = false
   private var isFlushing = false
   private var isFlushScheduled = false
@@ -64,19 +64,11 @@ final class HTTP2ServerHandler: ChannelDuplexHandler, ExchangeSink {
   func channelRead(context: ChannelHandlerContext, data: NIOAny) {
     lastHeard = .now()
     guard !isClosing else { return }
-    var input = unwrapInboundIn(data)
+    var read = unwrapInboundIn(data)
     isReading = true
-    if var earlier = unread.take() {
-      earlier.writeBuffer(&input)
-      input = earlier
-    }
-    receive(&input)
-    if input.readableBytes > 0, !isClosing {
-      // Its own storage: a slice would keep the whole read.
-      var rest = ByteBuffer()
-      rest.reserveCapacity(max(input.readableBytes * 2, 4096))
-      rest.writeImmutableBuffer(input)
-      unread = rest
+    while !isClosing, var input = partialFrame.nextInput(from: &read) {
+      receive(&input)
+      partialFrame.keep(input)
     }
   }
 
@@ -159,6 +151,7 @@ final class HTTP2ServerHandler: ChannelDuplexHandler, ExchangeSink {
     let owner = HTTP2StreamOwner()
     session.attach(owner, to: slot, id: id)
     let body = endStream ? WebBody() : WebBody(loop: context.eventLoop)
+    body.announcedBytes = head.contentLength ?? 0
     let headers = WebHeaders(lowercased: head.headers.fields)
     let isValid = head.path.utf8.first == UInt8(ascii: "/") || head.method == "CONNECT" || head.path == "*"
     let target = isValid ? try? WebTarget.split(head.path, method: head.method) : nil

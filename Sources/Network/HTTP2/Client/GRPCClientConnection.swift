@@ -29,7 +29,7 @@ package final class GRPCClientConnection: ClientConnection, ChannelInboundHandle
   var http2: HTTP2Connection<ClientStream>
   private var phase = Phase.open
   private var context: ChannelHandlerContext?
-  private var unread: ByteBuffer?
+  private var partialFrame = PartialFrame()
   private var waiting = Deque<ClientStream>()
   private var isReading = false
   private var isFlushScheduled = false
@@ -200,23 +200,17 @@ package final class GRPCClientConnection: ClientConnection, ChannelInboundHandle
   }
 
   package func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-    var input = unwrapInboundIn(data)
-    if ready != nil, !usesTLS, TLSError.isResponseToPlainText(input.readableBytesView) {
+    var read = unwrapInboundIn(data)
+    if ready != nil, !usesTLS, TLSError.isResponseToPlainText(read.readableBytesView) {
       return refuse(.failedPrecondition, "it requires TLS; use https:// and name its CA certificate")
     }
     isReading = true
     lastHeard = NIODeadline.now()
-    if var earlier = unread.take() {
-      earlier.writeBuffer(&input)
-      input = earlier
+    while var input = partialFrame.nextInput(from: &read) {
+      receive(&input)
+      partialFrame.keep(input)
     }
-    receive(&input)
     openWaiting()
-    guard input.readableBytes > 0 else { return }
-    var rest = ByteBuffer()
-    rest.reserveCapacity(max(input.readableBytes * 2, 4096))
-    rest.writeImmutableBuffer(input)
-    unread = rest
   }
 
   package func channelReadComplete(context: ChannelHandlerContext) {

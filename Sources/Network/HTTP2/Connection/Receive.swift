@@ -8,12 +8,14 @@ extension HTTP2Connection {
       while true {
         switch reading {
         case .stopped:
+          // Bytes still come: NIO drains the socket when writing the GOAWAY fails. The caller must not keep them.
+          input.moveReaderIndex(to: input.writerIndex)
           return .needMoreBytes
         case .preface:
           if let event = readPreface(&input) { return event }
         case .settings, .frames, .headerBlock:
           guard let header = FrameHeader.peek(input) else { return .needMoreBytes }
-          guard header.payloadLength <= 16_384 else {
+          guard header.payloadLength <= FrameHeader.maxPayloadLength else {
             throw ConnectionError(.frameSizeError, "frame of \(header.payloadLength) bytes")
           }
           guard input.readableBytes >= FrameHeader.length + header.payloadLength else {

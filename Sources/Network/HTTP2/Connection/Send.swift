@@ -159,7 +159,7 @@ extension HTTP2Connection {
     if left == 0, case .ending(let wanted) = streams[slot].sending { end = wanted }
     var flags: UInt8 = 0
     if case .data = end { flags = FrameFlags.endStream }
-    outbound.reserveCapacity(minimumWritableBytes: bytes + FrameHeader.length)
+    if outbound.writableBytes < bytes + FrameHeader.length { reserveTurn(beginningWith: bytes) }
     outbound.writeFrameHeader(.data, flags: flags, stream: streams[slot].id, length: bytes)
     moveQueued(slot, bytes)
     sendWindow -= bytes
@@ -179,6 +179,15 @@ extension HTTP2Connection {
       takeTurn(slot)
       returnStreamWindow(slot)
     }
+  }
+
+  /// Makes room for the rest of the turn at once, since a buffer that grows frame by frame is copied repeatedly.
+  /// A short frame gets only its own room: a peer may open its window one byte at a time.
+  private mutating func reserveTurn(beginningWith bytes: Int) {
+    let turn = min(queuedBytes, sendWindow, configuration.outboundTurnBytes - outbound.readableBytes)
+    let rest = bytes < FrameHeader.maxPayloadLength ? bytes : max(bytes, turn)
+    let frames = rest / peer.maxFrameBytes + 1
+    outbound.reserveCapacity(minimumWritableBytes: rest + frames * FrameHeader.length)
   }
 
   private mutating func moveQueued(_ slot: Int, _ bytes: Int) {

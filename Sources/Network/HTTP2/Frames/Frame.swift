@@ -18,6 +18,8 @@ enum FrameFlags {
 /// RFC 9113 §4.1: nine bytes before each payload.
 struct FrameHeader: Hashable {
   static let length = 9
+  /// Of a frame that is received. It is the default of SETTINGS_MAX_FRAME_SIZE.
+  static let maxPayloadLength = 16_384
 
   var payloadLength: Int
   /// nil for a type that is to be ignored (§5.5).

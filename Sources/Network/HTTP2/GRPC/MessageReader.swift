@@ -1,3 +1,4 @@
+internal import Bytes
 internal import NIOCore
 
 /// Cuts a call's bytes into length-prefixed messages.
@@ -13,7 +14,7 @@ struct MessageReader {
   private var buffered = ByteBuffer()
 
   /// - maxReservedBytes: how much of a message's announced length is allocated before its bytes arrive, so that
-  ///   the buffer is not copied as it grows. A server reserves nothing, since any client can announce a length.
+  ///   the buffer is not copied as it grows. A server passes 0, since any client can announce a length.
   init(maxMessageBytes: Int, maxReservedBytes: Int = 0) {
     self.maxMessageBytes = maxMessageBytes
     self.maxReservedBytes = maxReservedBytes
@@ -55,10 +56,16 @@ struct MessageReader {
 
   /// A buffer of its own, so that a partial message neither holds nor copies the socket's buffers each time.
   private func compacted(_ more: ByteBuffer) -> ByteBuffer {
-    let announced = buffered.getInteger(at: buffered.readerIndex + 1, as: UInt32.self) ?? 0
-    let grown = buffered.readableBytes + max(buffered.readableBytes, more.readableBytes)
+    let length = buffered.getInteger(at: buffered.readerIndex + 1, as: UInt32.self) ?? 0
+    let announced = 5 + min(Int(length), maxMessageBytes)
+    let count = buffered.readableBytes + more.readableBytes
+    // The messages of a call that has not started gather here, beyond the length of the first.
+    let grown =
+      count <= announced
+      ? ReceiveCapacity.holding(count, ofAnnounced: announced) : max(count, 2 * buffered.readableBytes)
+    // NIO rounds up to a power of two, so this is at most 16 times what has arrived. The rest is not touched.
     var copy = ByteBuffer()
-    copy.reserveCapacity(max(grown, min(5 + Int(announced), maxReservedBytes)))
+    copy.reserveCapacity(max(grown, min(announced, maxReservedBytes)))
     copy.writeImmutableBuffer(buffered)
     return copy
   }

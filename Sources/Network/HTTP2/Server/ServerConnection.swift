@@ -26,8 +26,7 @@ final class ServerConnection: ChannelDuplexHandler, RemovableChannelHandler {
 
   var http2: HTTP2Connection<ServerStream>
   private var context: ChannelHandlerContext?
-  /// Bytes of an incomplete frame.
-  private var unread: ByteBuffer?
+  private var partialFrame = PartialFrame()
   private var partialMessageBytes = 0
   private var inflater: MessageInflater
   private var hasReceivedMessage = false
@@ -92,15 +91,13 @@ final class ServerConnection: ChannelDuplexHandler, RemovableChannelHandler {
   func channelRead(context: ChannelHandlerContext, data: NIOAny) {
     lastHeard = NIODeadline.now()
     guard !isClosing else { return }
-    var input = unwrapInboundIn(data)
-    traffic?.received.wrappingAdd(input.readableBytes, ordering: .relaxed)
+    var read = unwrapInboundIn(data)
+    traffic?.received.wrappingAdd(read.readableBytes, ordering: .relaxed)
     isReading = true
-    if var earlier = unread.take() {
-      earlier.writeBuffer(&input)
-      input = earlier
+    while !isClosing, var input = partialFrame.nextInput(from: &read) {
+      receive(&input)
+      partialFrame.keep(input)
     }
-    receive(&input)
-    if input.readableBytes > 0, !isClosing { keep(input) }
   }
 
   func channelReadComplete(context: ChannelHandlerContext) {
@@ -151,14 +148,6 @@ final class ServerConnection: ChannelDuplexHandler, RemovableChannelHandler {
     default: break
     }
     context.fireUserInboundEventTriggered(event)
-  }
-
-  /// A buffer of its own, so that the socket's buffer, which messages may be slices of, isn't copied whole.
-  private func keep(_ input: ByteBuffer) {
-    var rest = ByteBuffer()
-    rest.reserveCapacity(max(input.readableBytes * 2, 4096))
-    rest.writeImmutableBuffer(input)
-    unread = rest
   }
 
   // MARK: Receiving

@@ -43,4 +43,19 @@ struct SendDataTests {
     #expect(frames.indices.filter { frames[$0].flags == FrameFlags.endStream } == [frames.count - 1])
     #expect(conversation.connection.streams.count == 0 && conversation.connection.queuedBytes == 0)
   }
+
+  @Test func `a window of one byte reserves no room for the rest of the body`() {
+    var conversation = Conversation()
+    conversation.peer.settings([(.initialWindowSize, 1)])
+    conversation.peer.request(1, end: true)
+    _ = conversation.hear()
+    let slot = conversation.slots[1] ?? 0
+    conversation.connection.sendHead(slot, ResponseTemplates.head)
+    _ = conversation.connection.takeOutbound()
+
+    conversation.connection.sendData(slot, ByteBuffer(repeating: 0, count: 1 << 20), last: true)
+
+    let frames = conversation.connection.takeOutbound()
+    #expect(frames.readableBytes == FrameHeader.length + 1 && frames.capacity < 1024)
+  }
 }

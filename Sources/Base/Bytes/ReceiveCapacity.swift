@@ -1,0 +1,13 @@
+/// How much memory to reserve for a message that arrives in pieces.
+///
+/// A buffer that doubles copies each byte once more on average. Reserving the announced length copies nothing, but
+/// anyone can announce a length and send no more. So the capacity rises to that length in steps of eight: a message
+/// of 1 MB gets 16 kB, 125 kB and 1 MB. Growing then copies at most a seventh of the message, and the capacity is
+/// never above eight times what has arrived.
+package enum ReceiveCapacity {
+  package static func holding(_ count: Int, ofAnnounced length: Int) -> Int {
+    var capacity = max(length, count)
+    while capacity / 8 >= max(count, 1) { capacity /= 8 }
+    return capacity
+  }
+}
