@@ -634,7 +634,7 @@ let moduleTable = """
   Tests/Network/ConnectionResetTests: ConnectionReset NIOCore RawPackets
   Tests/Network/FailureDetectionTests: FailureDetection Logging NIOCore NIOPosix Sockets TestSupport
   Tests/Network/HTTP2Tests: HTTP2 NIOCore NIOEmbedded NIOPosix TestSupport
-  Tests/Network/HTTPTests: HTTP NIOCore NIOPosix PKI TLS TestSupport
+  Tests/Network/HTTPTests: HTTP HTTP2 NIOCore NIOEmbedded NIOPosix PKI TLS TestSupport
   Tests/Network/LoadBalancerTests: FailureDetection HTTP LoadBalancer Logging NIOCore NIOPosix PKI TLS
     TestSupport
   Tests/Network/NetlinkTests: Netlink

@@ -10,4 +10,10 @@ package enum ReceiveCapacity {
     while capacity / 8 >= max(count, 1) { capacity /= 8 }
     return capacity
   }
+
+  /// For a buffer that would round its capacity up to a power of two, as SwiftNIO's does.
+  package static func powerOfTwo(holding count: Int, ofAnnounced length: Int) -> Int {
+    let largest = max(length, count, 1)
+    return holding(count, ofAnnounced: 1 << (Int.bitWidth - (largest - 1).leadingZeroBitCount))
+  }
 }

@@ -1,4 +1,3 @@
-internal import Bytes
 internal import DequeModule
 package import NIOCore
 
@@ -20,11 +19,10 @@ package final class WebBody: @unchecked Sendable {
   private var isHeld = false
   /// Set during `forEach`. It gets the bytes in place of the waiter.
   private var consumer: (@Sendable (ByteBuffer) -> Void)?
-  /// Set while `collect` waits. The bytes are joined in `collected`, and the waiter is resumed only at the end.
-  private var collectLimit: Int?
-  private var collected: [UInt8] = []
-  /// The message's Content-Length, or 0 if it has none.
-  var announcedBytes = 0
+  /// Set while `collect` waits. The waiter is then resumed only at the end.
+  private var collector: BodyCollector?
+  /// A client's body exists before its head, so it gets the length later.
+  var contentLength: Int?
 
   /// Bytes that may wait for the reader.
   private static let high = 128 << 10
@@ -32,13 +30,14 @@ package final class WebBody: @unchecked Sendable {
 
   /// A body that is whole. It is meant for tests and for messages of one's own.
   package init(_ bytes: [UInt8] = []) {
-    loop = nil
+    (loop, contentLength) = (nil, bytes.count)
     if !bytes.isEmpty { chunks.append(bytes) }
     end = .success(())
   }
 
-  init(loop: any EventLoop) {
+  init(loop: any EventLoop, contentLength: Int? = nil) {
     self.loop = loop
+    self.contentLength = contentLength
   }
 
   deinit {
@@ -53,13 +52,13 @@ package final class WebBody: @unchecked Sendable {
   /// Copies the bytes only if they have to wait for the reader.
   func feed(buffer: ByteBuffer) {
     if let consumer, waiter != nil { return consumer(buffer) }
-    if collectLimit != nil { return buffer.withUnsafeReadableBytes(join) }
+    if collector != nil { return buffer.withUnsafeReadableBytes(join) }
     feed(buffer.getBytes(at: buffer.readerIndex, length: buffer.readableBytes) ?? [])
   }
 
   func feed(_ bytes: [UInt8]) {
     guard end == nil, !bytes.isEmpty else { return }
-    if collectLimit != nil { return bytes.withUnsafeBytes(join) }
+    if collector != nil { return bytes.withUnsafeBytes(join) }
     if let waiting = waiter.take() {
       waiting.resume(returning: bytes)
       return
@@ -89,18 +88,12 @@ package final class WebBody: @unchecked Sendable {
   }
 
   private func endWait(_ result: Result<Void, any Error>) {
-    let bytes = collectLimit.take().map { _ in exchange(&collected, with: []) }
-    waiter.take()?.resume(with: result.map { bytes })
+    let collected = collector.take()
+    waiter.take()?.resume(with: result.map { collected?.bytes })
   }
 
   private func join(_ bytes: UnsafeRawBufferPointer) {
-    guard let limit = collectLimit else { return }
-    guard bytes.count <= limit - collected.count else { return endWait(.failure(WebError.bodyTooLarge)) }
-    let count = collected.count + bytes.count
-    if count > collected.capacity, count <= announcedBytes {
-      collected.reserveCapacity(ReceiveCapacity.holding(count, ofAnnounced: min(announcedBytes, limit)))
-    }
-    collected.append(contentsOf: bytes)
+    if collector?.append(bytes) == false { endWait(.failure(WebError.bodyTooLarge)) }
   }
 
   // MARK: For the reader
@@ -163,12 +156,12 @@ package final class WebBody: @unchecked Sendable {
   }
 
   private func takeAll(upTo limit: Int, _ continuation: Waiter) {
-    (waiter, collectLimit) = (continuation, limit)
-    while collectLimit != nil, let chunk = chunks.popFirst() {
+    (waiter, collector) = (continuation, BodyCollector(limit: limit, contentLength: contentLength))
+    while collector != nil, let chunk = chunks.popFirst() {
       buffered -= chunk.count
       chunk.withUnsafeBytes(join)
     }
-    guard collectLimit != nil else { return }
+    guard collector != nil else { return }
     if let end { return endWait(end.mapError { $0 }) }
     isHeld = false
     onDemand?(true)

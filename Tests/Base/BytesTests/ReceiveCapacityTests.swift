@@ -11,6 +11,13 @@ import Testing
     }
   }
 
+  @Test(arguments: [9, 1000, 16_393, 1_000_000])
+  func `a power of two is also below eight times what has arrived`(count: Int) {
+    let capacity = ReceiveCapacity.powerOfTwo(holding: count, ofAnnounced: 1_000_005)
+
+    #expect((count..<8 * count).contains(capacity) && capacity.nonzeroBitCount == 1)
+  }
+
   @Test func `growing copies at most a seventh of a message`() {
     var (capacity, copied) = (0, 0)
 

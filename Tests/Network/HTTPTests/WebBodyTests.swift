@@ -8,20 +8,20 @@ import Testing
   private let loop = MultiThreadedEventLoopGroup.singleton.any()
 
   /// A body that has the bytes 1 and 2. `connection` runs once its reader waits for more.
-  private func body(announcing length: Int = 0, then connection: @escaping @Sendable (WebBody) -> Void)
+  private func body(announcing length: Int? = nil, then connection: @escaping @Sendable (WebBody) -> Void)
     async throws -> WebBody
   {
     try await loop.submit { [loop] in
-      let body = WebBody(loop: loop)
-      body.announcedBytes = length
+      let body = WebBody(loop: loop, contentLength: length)
       body.feed([1, 2])
       body.onDemand = { [weak body] _ in if let body { loop.execute { connection(body) } } }
       return body
     }.get()
   }
 
-  @Test(arguments: [0, 3, 5, Int.max])
-  func `bytes from before and during the wait are collected, whatever was announced`(length: Int) async throws
+  @Test(arguments: [nil, 3, 5, Int.max])
+  func `bytes from before and during the wait are collected, whatever was announced`(length: Int?)
+    async throws
   {
     let body = try await body(announcing: length) {
       $0.feed(buffer: ByteBuffer(bytes: [3, 4]))

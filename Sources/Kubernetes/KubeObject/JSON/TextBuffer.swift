@@ -109,12 +109,11 @@ struct TextBuffer: ~Copyable {
   @inline(never)
   private mutating func grow(by more: Int) {
     // The few bytes that follow one large value must not copy it again.
-    capacity = max(capacity * 2, count + more + more / 8)
-    let larger =
-      UnsafeMutablePointer<UInt8>.allocate(capacity: Self.maxHeadroom + capacity) + Self.maxHeadroom
+    let size = max((headroom + capacity) * 2, Self.maxHeadroom + count + more + more / 8)
+    let larger = UnsafeMutablePointer<UInt8>.allocate(capacity: size) + Self.maxHeadroom
     larger.initialize(from: start, count: count)
     (start - headroom).deallocate()
-    (start, headroom) = (larger, Self.maxHeadroom)
+    (start, headroom, capacity) = (larger, Self.maxHeadroom, size - Self.maxHeadroom)
   }
 }
 

@@ -43,11 +43,11 @@ final class ClientExchange: DeadlineHolder, @unchecked Sendable {
 
   func deadlinePassed() { cancel(WebError.timeout) }
 
-  func receive(status: Int, _ headers: WebHeaders, tunnel: WebTunnel? = nil) {
+  func receive(status: Int, _ headers: WebHeaders, contentLength: Int?, tunnel: WebTunnel? = nil) {
     guard let waiting = waiter.take(), let body = waitingBody else { return }
     deadlines?.remove(self)
     body.onAbandon = { self.cancel(WebError.disconnected) }
-    body.announcedBytes = headers["content-length"].flatMap { Int($0) } ?? 0
+    body.contentLength = contentLength
     waitingBody = nil
     readBody = body
     waiting.resume(returning: WebClientResponse(status: status, headers: headers, body: body, tunnel: tunnel))

@@ -124,7 +124,9 @@ final class HTTP1ClientHandler: ChannelInboundHandler, ClientConnection, WebWrit
     if isTunnel, let content = exchange.body {
       tunnel = WebTunnel(reader: content, writer: self) { self.loop.run { self.close() } }
     }
-    exchange.receive(status: head.status, WebHeaders(lowercased: head.headers.fields), tunnel: tunnel)
+    exchange.receive(
+      status: head.status, WebHeaders(lowercased: head.headers.fields), contentLength: head.framing.length,
+      tunnel: tunnel)
   }
 
   private func end(_ exchange: ClientExchange, isLastInput: Bool) {

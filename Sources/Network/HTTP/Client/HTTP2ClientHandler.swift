@@ -167,7 +167,7 @@ final class HTTP2ClientHandler: ChannelInboundHandler, ClientConnection, @unchec
     isReading = true
     while !isClosed, var input = partialFrame.nextInput(from: &read) {
       receive(&input)
-      partialFrame.keep(input)
+      if !isClosed { partialFrame.keep(input) }
     }
   }
 
@@ -217,7 +217,7 @@ final class HTTP2ClientHandler: ChannelInboundHandler, ClientConnection, @unchec
       case .needMoreBytes: return
       case .response(let owner, let head, let endStream):
         (owner.user as? ClientExchange)?.receive(
-          status: head.status, WebHeaders(lowercased: head.headers.fields))
+          status: head.status, WebHeaders(lowercased: head.headers.fields), contentLength: head.contentLength)
         if endStream { take(owner)?.finish() }
       case .data(let owner, let bytes, let endStream):
         (owner.user as? ClientExchange)?.body?.feed(buffer: bytes)

@@ -231,10 +231,9 @@ final class HTTP1ServerHandler: ChannelDuplexHandler, ExchangeSink {
     // Parsers disagree about whether CONNECT has a body, so no request may follow one that announces it.
     keepsAlive = head.keepsAlive && !(hasBody && head.method == "CONNECT")
     owesContinue = isVersion11 && hasBody && headers.has("expect", token: "100-continue")
-    bodyBytesLeft = if case .length(let length) = head.framing { length } else { 0 }
+    bodyBytesLeft = head.framing.length ?? 0
     discardedBytes = 0
-    let content = hasBody ? WebBody(loop: context.eventLoop) : WebBody()
-    content.announcedBytes = bodyBytesLeft
+    let content = hasBody ? WebBody(loop: context.eventLoop, contentLength: head.framing.length) : WebBody()
     if hasBody { content.onDemand = { [weak self] wanted in self?.demand(wanted) } }
     let request = WebRequest(
       method: head.method, path: path, query: query, headers: headers, version: .http1, secure: info.secure,

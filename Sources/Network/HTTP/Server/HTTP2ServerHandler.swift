@@ -68,7 +68,7 @@ final class HTTP2ServerHandler: ChannelDuplexHandler, ExchangeSink {
     isReading = true
     while !isClosing, var input = partialFrame.nextInput(from: &read) {
       receive(&input)
-      partialFrame.keep(input)
+      if !isClosing { partialFrame.keep(input) }
     }
   }
 
@@ -150,8 +150,7 @@ final class HTTP2ServerHandler: ChannelDuplexHandler, ExchangeSink {
     guard let context else { return }
     let owner = HTTP2StreamOwner()
     session.attach(owner, to: slot, id: id)
-    let body = endStream ? WebBody() : WebBody(loop: context.eventLoop)
-    body.announcedBytes = head.contentLength ?? 0
+    let body = endStream ? WebBody() : WebBody(loop: context.eventLoop, contentLength: head.contentLength)
     let headers = WebHeaders(lowercased: head.headers.fields)
     let isValid = head.path.utf8.first == UInt8(ascii: "/") || head.method == "CONNECT" || head.path == "*"
     let target = isValid ? try? WebTarget.split(head.path, method: head.method) : nil

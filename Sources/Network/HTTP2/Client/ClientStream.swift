@@ -31,7 +31,7 @@ final class ClientStream: ClientCall {
     self.receiver = receiver
     self.deadline = deadline
     self.state = state
-    reader = MessageReader(maxMessageBytes: maxMessageBytes, maxReservedBytes: 4 << 20)
+    reader = MessageReader(maxMessageBytes: maxMessageBytes)
   }
 
   var isEnded: Bool {

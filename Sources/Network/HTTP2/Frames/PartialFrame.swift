@@ -1,3 +1,4 @@
+internal import Bytes
 package import NIOCore
 
 /// The start of a frame whose end has not been read from the socket yet.
@@ -33,7 +34,8 @@ package struct PartialFrame {
   package mutating func keep(_ rest: ByteBuffer) {
     guard rest.readableBytes > 0 else { return }
     var frame = ByteBuffer()
-    frame.reserveCapacity(max(rest.readableBytes, Self.length(ofFrameIn: rest) ?? 0))
+    let length = Self.length(ofFrameIn: rest) ?? 0
+    frame.reserveCapacity(ReceiveCapacity.powerOfTwo(holding: rest.readableBytes, ofAnnounced: length))
     frame.writeImmutableBuffer(rest)
     start = frame
   }

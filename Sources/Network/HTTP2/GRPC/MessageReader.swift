@@ -10,15 +10,9 @@ struct MessageReader {
   }
 
   let maxMessageBytes: Int
-  private let maxReservedBytes: Int
   private var buffered = ByteBuffer()
 
-  /// - maxReservedBytes: how much of a message's announced length is allocated before its bytes arrive, so that
-  ///   the buffer is not copied as it grows. A server passes 0, since any client can announce a length.
-  init(maxMessageBytes: Int, maxReservedBytes: Int = 0) {
-    self.maxMessageBytes = maxMessageBytes
-    self.maxReservedBytes = maxReservedBytes
-  }
+  init(maxMessageBytes: Int) { self.maxMessageBytes = maxMessageBytes }
 
   /// Bytes of a message that isn't whole yet.
   var partialBytes: Int { buffered.readableBytes }
@@ -62,10 +56,10 @@ struct MessageReader {
     // The messages of a call that has not started gather here, beyond the length of the first.
     let grown =
       count <= announced
-      ? ReceiveCapacity.holding(count, ofAnnounced: announced) : max(count, 2 * buffered.readableBytes)
-    // NIO rounds up to a power of two, so this is at most 16 times what has arrived. The rest is not touched.
+      ? ReceiveCapacity.powerOfTwo(holding: count, ofAnnounced: announced)
+      : max(count, 2 * buffered.readableBytes)
     var copy = ByteBuffer()
-    copy.reserveCapacity(max(grown, min(announced, maxReservedBytes)))
+    copy.reserveCapacity(grown)
     copy.writeImmutableBuffer(buffered)
     return copy
   }

@@ -20,6 +20,8 @@ package struct HTTP1Head {
     case length(Int)
     case chunked
     case untilClose
+
+    package var length: Int? { if case .length(let length) = self { length } else { nil } }
   }
 
   /// The method and the target are empty in a response, and the status is zero in a request.

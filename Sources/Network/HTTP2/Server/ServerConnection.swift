@@ -4,10 +4,6 @@ internal import Sockets
 internal import Synchronization
 internal import TLS
 
-#if canImport(Glibc)
-  internal import Glibc
-#endif
-
 /// The handler of one client's connection: the only one behind TLS. All of it runs on the channel's loop.
 final class ServerConnection: ChannelDuplexHandler, RemovableChannelHandler {
   typealias InboundIn = ByteBuffer
@@ -25,24 +21,24 @@ final class ServerConnection: ChannelDuplexHandler, RemovableChannelHandler {
   private let traffic: ClientTraffic?
 
   var http2: HTTP2Connection<ServerStream>
-  private var context: ChannelHandlerContext?
+  var context: ChannelHandlerContext?
   private var partialFrame = PartialFrame()
   private var partialMessageBytes = 0
   private var inflater: MessageInflater
-  private var hasReceivedMessage = false
+  var hasReceivedMessage = false
   /// Calls that start when answers have drained, in their order. To read nothing more from the socket would
   /// not do: the client's WINDOW_UPDATE, without which no answer drains, comes by it too.
   private var held = Deque<ServerStream>()
-  private var isReading = false
+  var isReading = false
   private var isFlushScheduled = false
   private var isFlushing = false
   private var isReadHeld = false
-  private var isClosing = false
-  private var lastHeard: NIODeadline
-  private var deadlineTimer = DeadlineTimer()
-  private var pingTimer = DeadlineTimer()
+  var isClosing = false
+  var lastHeard: NIODeadline
+  var deadlineTimer = DeadlineTimer()
+  var pingTimer = DeadlineTimer()
   /// The preface's, then the first call's, then keepalive's, then the shutdown's.
-  private var timer: Scheduled<Void>?
+  var timer: Scheduled<Void>?
 
   init(
     channel: any Channel, router: any CallRouter, limits: ServerLimits, plainHTTP: PlainHTTPResponder?,
@@ -96,7 +92,7 @@ final class ServerConnection: ChannelDuplexHandler, RemovableChannelHandler {
     isReading = true
     while !isClosing, var input = partialFrame.nextInput(from: &read) {
       receive(&input)
-      partialFrame.keep(input)
+      if !isClosing { partialFrame.keep(input) }
     }
   }
 
@@ -288,7 +284,7 @@ final class ServerConnection: ChannelDuplexHandler, RemovableChannelHandler {
   }
 
   /// Ends a call on behalf of the transport, and tells its handler, which may hold watches or timers.
-  private func abort(_ call: ServerStream, _ status: GRPCStatus) {
+  func abort(_ call: ServerStream, _ status: GRPCStatus) {
     let handler = call.handler
     finish(status, on: call)
     handler?.cancelled()
@@ -302,7 +298,7 @@ final class ServerConnection: ChannelDuplexHandler, RemovableChannelHandler {
   }
 
   /// The stream is gone already, or `http2` sends nothing more.
-  private func cancel(_ call: ServerStream) {
+  func cancel(_ call: ServerStream) {
     guard let handler = endCall(call) else { return }
     handler.cancelled()
   }
@@ -379,7 +375,7 @@ final class ServerConnection: ChannelDuplexHandler, RemovableChannelHandler {
     }
   }
 
-  private func scheduleFlush() {
+  func scheduleFlush() {
     guard !isReading, !isFlushing, !isFlushScheduled else { return }
     isFlushScheduled = true
     eventLoop.assumeIsolated().execute {
@@ -388,7 +384,7 @@ final class ServerConnection: ChannelDuplexHandler, RemovableChannelHandler {
     }
   }
 
-  private func flush() {
+  func flush() {
     guard let context, !isFlushing else { return }
     isFlushing = true
     startHeld()
@@ -406,170 +402,5 @@ final class ServerConnection: ChannelDuplexHandler, RemovableChannelHandler {
     isFlushing = false
     if http2.streams.count == 0 { slot?.markIdle() }
     closeIfDone()
-  }
-
-  // MARK: Ending
-
-  private func fail(_ error: ConnectionError) {
-    isClosing = true
-    isReading = false
-    let open = http2.owners
-    flush()
-    for call in open { cancel(call) }
-    closeWhenSent(by: .now() + .seconds(1))
-  }
-
-  private func end(_ status: GRPCStatus) {
-    isClosing = true
-    let open = http2.owners
-    for call in open { cancel(call) }
-    http2.stop(ConnectionError(.noError, status.message))
-  }
-
-  /// What is on its way to this server is still taken, until the client knows or `shutdownTimeout` is over.
-  private func beginShutdown() {
-    guard !isClosing else { return }
-    http2.beginShutdown()
-    scheduleFlush()
-    timer?.cancel()
-    timer = eventLoop.assumeIsolated().scheduleTask(in: limits.shutdownTimeout) { self.goAway() }
-  }
-
-  /// A client that said nothing yet gets no more time, nor one that didn't answer the PING: what comes from it
-  /// now, it knows to be unprocessed.
-  private func goAway() {
-    guard !isClosing else { return }
-    if http2.isAwaitingPreface {
-      context?.close(promise: nil)
-    } else {
-      http2.goAway()
-      flush()
-    }
-  }
-
-  /// Tells each open call, save those whose client hasn't taken their messages yet: they end with the
-  /// connection.
-  private func closeNow() {
-    guard !isClosing, !http2.isAwaitingPreface else {
-      context?.close(promise: nil)
-      return
-    }
-    isClosing = true
-    let status = GRPCStatus(.unavailable, "the server is shutting down")
-    for call in http2.owners where !call.isEnded && bufferedBytes(of: call) == 0 {
-      abort(call, status)
-    }
-    end(status)
-    flush()
-    closeWhenSent(by: .now() + .seconds(1))
-  }
-
-  private func closeIfDone() {
-    guard http2.hasGoneAway, http2.streams.count == 0, http2.outbound.readableBytes == 0, !isClosing else {
-      return
-    }
-    closeWhenSent(by: .distantFuture)
-  }
-
-  /// Ends this side once the socket took what was written. What the client still sends is read until it closes
-  /// too, or its side has acknowledged all: closing on it would discard what it hasn't got yet (RST).
-  private func closeWhenSent(by end: NIODeadline) {
-    guard let context else { return }
-    isClosing = true
-    context.writeAndFlush(wrapOutboundOut(ByteBuffer())).assumeIsolated().whenSuccess { _ in
-      context.close(mode: .output, promise: nil)
-    }
-    linger(until: end)
-  }
-
-  /// Most clients close when they hear of the end, and this isn't needed.
-  private func linger(until end: NIODeadline) {
-    timer?.cancel()
-    timer = eventLoop.assumeIsolated().scheduleTask(in: .milliseconds(50)) {
-      guard let context = self.context else { return }
-      guard NIODeadline.now() < end, let socket = context.channel as? any SocketOptionProvider else {
-        context.close(promise: nil)
-        return
-      }
-      socket.getTCPInfo().assumeIsolated().whenComplete { info in
-        switch (try? info.get()).map({ Int($0.tcpi_state) }) {
-        case TCP_ESTABLISHED, TCP_FIN_WAIT1: self.linger(until: end)
-        // A moment more for the client itself to take it.
-        default: self.linger(until: min(end, .now()))
-        }
-      }
-    }
-  }
-
-  // MARK: Time
-
-  private func setTimer(_ deadline: NIODeadline) {
-    deadlineTimer.set(deadline, on: eventLoop) { self.timerFired() }
-  }
-
-  private func timerFired() {
-    deadlineTimer.rang()
-    let now = NIODeadline.now()
-    var next = NIODeadline.distantFuture
-    for call in http2.owners {
-      guard !call.isEnded, let deadline = call.deadline else { continue }
-      if deadline <= now {
-        abort(call, GRPCStatus(.deadlineExceeded, "context deadline exceeded"))
-      } else {
-        next = min(next, deadline)
-      }
-    }
-    if next < .distantFuture { setTimer(next) }
-  }
-
-  private func pingTimerFired() {
-    pingTimer.rang()
-    guard !isClosing else { return }
-    http2.acknowledgeBandwidthPing(evenWithoutBulk: true)
-    flush()
-  }
-
-  private func checkPreface() {
-    guard !isClosing else { return }
-    if http2.isAwaitingPreface {
-      context?.close(promise: nil)
-    } else if hasReceivedMessage {
-      checkKeepalive()
-    } else {
-      scheduleFirstCallCheck(after: limits.firstCallTimeout - limits.prefaceTimeout)
-    }
-  }
-
-  private func scheduleFirstCallCheck(after delay: TimeAmount) {
-    timer = eventLoop.assumeIsolated().scheduleTask(in: delay) { [self] in
-      if hasReceivedMessage {
-        checkKeepalive()
-      } else if http2.streams.count == 0 {
-        beginShutdown()
-      } else {
-        // A client may open a watch stream long before its first watch.
-        scheduleFirstCallCheck(after: limits.firstCallTimeout)
-      }
-    }
-  }
-
-  private func scheduleKeepalive(after delay: TimeAmount) {
-    timer = eventLoop.assumeIsolated().scheduleTask(in: delay) { self.checkKeepalive() }
-  }
-
-  /// Closes a connection that did not respond to a keepalive PING, pings a silent one.
-  private func checkKeepalive() {
-    guard !isClosing else { return }
-    let silence = NIODeadline.now() - lastHeard
-    if silence < limits.keepaliveInterval {
-      scheduleKeepalive(after: limits.keepaliveInterval - silence)
-    } else if silence < limits.keepaliveInterval + limits.keepaliveTimeout {
-      http2.ping(0)
-      scheduleFlush()
-      scheduleKeepalive(after: limits.keepaliveInterval + limits.keepaliveTimeout - silence)
-    } else {
-      end(.init(.unavailable, "keepalive"))
-      context?.close(promise: nil)
-    }
   }
 }

@@ -1,4 +1,3 @@
-internal import KubeHelpers
 internal import KubeObject
 internal import KubeTypes
 

@@ -19,31 +19,13 @@ struct FramingTests {
       var reader = MessageReader(maxMessageBytes: 3000)
       var heard: [ByteBuffer] = []
       while wire.readableBytes > 0 {
-        let part = min(wire.readableBytes, Int.random(in: 1...900, using: &random))
+        let part = min(
+          wire.readableBytes, Int.random(in: 1...(Bool.random(using: &random) ? 4 : 900), using: &random))
         if let slice = wire.readSlice(length: part) { reader.append(slice) }
         while let message = try reader.next() { heard.append(message) }
       }
       #expect(heard == messages)
       #expect(reader.partialBytes == 0)
-    }
-  }
-
-  @Test("a message survives any cut, however much is reserved for it", arguments: [3, 64, 4096])
-  func reserved(bytes: Int) throws {
-    let message = ByteBuffer(bytes: (0..<200).map { UInt8($0) })
-    for cut in 1...210 {
-      var wire = ByteBuffer()
-      for _ in 0..<2 {
-        wire.writeMultipleIntegers(UInt8(0), UInt32(message.readableBytes))
-        wire.writeImmutableBuffer(message)
-      }
-      var reader = MessageReader(maxMessageBytes: 200, maxReservedBytes: bytes)
-      var received: [ByteBuffer] = []
-      while wire.readableBytes > 0, let slice = wire.readSlice(length: min(cut, wire.readableBytes)) {
-        reader.append(slice)
-        while let next = try reader.next() { received.append(next) }
-      }
-      #expect(received == [message, message])
     }
   }
 

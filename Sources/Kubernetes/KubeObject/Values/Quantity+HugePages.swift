@@ -1,5 +1,3 @@
-package import KubeObject
-
 extension Quantity {
   /// The size of a page that a name such as `hugepages-2Mi` gives, or nil for the name of another resource.
   package init?(hugePageResource name: String) {
