@@ -54,7 +54,7 @@ let optimized: Set<String> = [
   "Audit", "CEL", "CELCost", "Catalog", "ComponentMetrics", "ConversionWebhooks", "Conversions",
   "CustomResources", "Encryption", "ExternalAccess", "FlowControl", "Forwarding", "KubeAccess", "KubeCEL",
   "KubeDiscovery", "KubeObject", "KubePatch", "KubeSchema", "KubeStorage", "LeaseFencing", "PodSecurity",
-  "Printers", "Quotas", "Regex", "Registry", "ResourceMetrics", "ServiceAllocation", "Strategies",
+  "Printers", "Quotas", "Regex", "Registry", "ResourceMetrics", "ServiceAllocation", "Sharding", "Strategies",
   "StringFormats", "TimeZones", "ValidationCore", "ValidationRules", "WatchCache", "WebhookClient",
   "WorkloadStrategies",
   // The scheduler and the controller manager, and a large cluster.
@@ -198,10 +198,10 @@ let moduleTable = """
     BootstrapTokens Bytes Catalog Certificates ComponentConfig ComponentMetrics ConversionWebhooks Conversions
     CustomResources Encryption EtcdClient ExternalAccess FailureDetection FlowControl Forwarding HTTP Host
     KubeAccess KubeDiscovery KubeObject KubePatch KubeSchema KubeStorage LeaseFencing Logging MasterJoin
-    Metrics NIOConcurrencyHelpers NIOCore NIOPosix PKI PodSecurity Primitives Printers Registry
-    ResourceMetrics ServiceAllocation Sockets Strategies TLS Timing ValidationCore WatchCache WebhookClient
+    Metrics NIOCore NIOPosix PKI PodSecurity Primitives Printers Registry ResourceMetrics ServiceAllocation
+    Sharding Sockets Strategies TLS Timing ValidationCore WatchCache WebhookClient
   Sources/APIServer/Admission: Bytes Catalog ComponentConfig Host HostNetworking KubeAccess KubeHelpers
-    KubeObject KubeSchema KubeTypes PKI Quotas ValidationCore
+    KubeObject KubeSchema KubeTypes PKI Quotas Sharding ValidationCore
   Sources/APIServer/AdmissionExpressions: CEL KubeAccess KubeCEL KubeObject ValidationCore
   Sources/APIServer/AdmissionPolicies: Admission AdmissionExpressions CEL Catalog CustomResources KubeAccess
     KubeCEL KubeObject KubePatch KubeSchema Metrics Primitives ValidationCore ValidationRules
@@ -218,22 +218,22 @@ let moduleTable = """
   Sources/APIServer/CustomResources: Conversions KubeObject KubePatch KubeSchema Printers Regex StringFormats
     ValidationCore ValidationRules
   Sources/APIServer/Encryption: Bytes CCiphers ComponentConfig HTTP2 Host KubeObject KubeSchema KubeStorage
-    Metrics NIOCore PKI ProtobufRPC SwiftProtobuf
+    Metrics NIOCore PKI ProtobufRPC Sharding SwiftProtobuf
   Sources/APIServer/ExternalAccess: Bytes CEL ComponentConfig Host KubeAccess KubeCEL KubeObject Logging
     Metrics PKI TLS Timing WebhookClient
   Sources/APIServer/FloatingAddress: AddressAnnouncement Bytes CScheduling ConnectionReset EtcdAPI EtcdClient
     FailureDetection Host KubeObject LoadBalancer Logging NIOCore NIOPosix Netlink PKI RawPackets Sockets
     SwiftProtobuf Timing
-  Sources/APIServer/FlowControl: Bytes DequeModule HTTP Host KubeAccess KubeObject Metrics
-    NIOConcurrencyHelpers NIOCore NIOPosix
+  Sources/APIServer/FlowControl: Bytes ComponentMetrics DequeModule HTTP Host KubeAccess KubeObject Metrics
+    NIOConcurrencyHelpers NIOCore NIOPosix Sharding
   Sources/APIServer/Forwarding: HTTP Host KubeObject KubeSchema NIOCore PKI Primitives RemoteCommand Sockets
     TLS Timing
-  Sources/APIServer/KubeAccess: BootstrapTokens Bytes KubeObject KubeSchema Metrics PKI Timing
+  Sources/APIServer/KubeAccess: BootstrapTokens Bytes KubeObject KubeSchema Metrics PKI Sharding Timing
   Sources/APIServer/KubeDiscovery: Bytes Catalog CustomResources KubeObject KubeSchema PKI
   Sources/APIServer/KubeStorage: Bytes EtcdAPI EtcdClient HTTP2 Host NIOCore PlantedBugs SwiftProtobuf Timing
   Sources/APIServer/MasterJoin: BootstrapTokens Bytes Host KubeClient KubeObject PKI
   Sources/APIServer/PodSecurity: Admission Catalog ComponentConfig KubeAccess KubeObject KubeSchema Metrics
-    ValidationCore
+    Sharding ValidationCore
   Sources/APIServer/Printers: Conversions KubeObject KubeSchema Primitives ValidationCore
   Sources/APIServer/Registry: Admission Catalog Conversions CustomResources KubeAccess KubeObject KubePatch
     KubeSchema KubeStorage LeaseFencing PlantedBugs ServiceAllocation Strategies ValidationCore WatchCache
@@ -243,7 +243,8 @@ let moduleTable = """
     KubePatch KubeSchema PKI Regex StringFormats ValidationCore WorkloadStrategies
   Sources/APIServer/ValidationCore: Bytes KubeObject KubePatch KubeSchema
   Sources/APIServer/ValidationRules: CEL CELCost KubeCEL KubeObject StringFormats
-  Sources/APIServer/WatchCache: DequeModule KubeStorage NIOCore PlantedBugs Primitives Timing
+  Sources/APIServer/WatchCache: DequeModule KubeStorage NIOConcurrencyHelpers NIOCore PlantedBugs Primitives
+    Timing
   Sources/APIServer/WebhookClient: Bytes HTTP HostNetworking KubeAccess KubeClient KubeObject KubeSchema
     NIOCore Primitives Timing
   Sources/APIServer/WorkloadStrategies: Cron KubeObject KubePatch KubeSchema Regex TimeZones ValidationCore
@@ -255,6 +256,7 @@ let moduleTable = """
   Sources/Base/Primitives:
   Sources/Base/Programs: Subprocess SystemPackage Timing
   Sources/Base/Reporting:
+  Sources/Base/Sharding: CScheduling
   Sources/Base/Supervision: CLinux Host Logging Primitives Timing
   Sources/Base/Timing: HeapModule
   Sources/Commands/CommandSupport: ArgumentParser EtcdClient Host Logging Reporting StoreConfiguration TLS
@@ -329,7 +331,7 @@ let moduleTable = """
     KubeSchema KubeTypes NIOCore PKI Primitives TLS Timing
   Sources/Kubernetes/KubeHelpers: KubeObject KubeSchema KubeTypes PlantedBugs
   Sources/Kubernetes/KubeObject: Bytes CLibYAML KubeSchema Primitives
-  Sources/Kubernetes/KubePatch: KubeObject KubeSchema Primitives
+  Sources/Kubernetes/KubePatch: KubeObject KubeSchema Primitives Sharding
   Sources/Kubernetes/KubeSchema:
   Sources/Kubernetes/KubeTypes: Bytes KubeObject KubeSchema
   Sources/Kubernetes/LeaseFencing: Bytes KubeObject
@@ -381,8 +383,8 @@ let moduleTable = """
   Sources/Network/Certificates: Host PKI
   Sources/Network/ConnectionReset: NIOCore RawPackets
   Sources/Network/FailureDetection: CScheduling Host Logging NIOCore NIOPosix Sockets Timing
-  Sources/Network/HTTP: Bytes COpenSSL CZlib DequeModule HTTP2 Host NIOCore NIOPosix PKI Primitives Sockets
-    TLS
+  Sources/Network/HTTP: Bytes COpenSSL CZlib DequeModule HTTP2 Host NIOCore NIOPosix PKI Primitives Sharding
+    Sockets TLS
   Sources/Network/HTTP2: Bytes CZlib DequeModule NIOCore NIOHTTP1 NIOPosix Primitives Sockets TLS
   Sources/Network/LoadBalancer: FailureDetection HTTP Host NIOCore NIOPosix Netlink Sockets TLS Timing
   Sources/Network/Netlink: NIOCore NIOPosix Primitives
@@ -549,8 +551,8 @@ let moduleTable = """
     ValidationCore
   Tests/APIServer/ValidationCoreTests: KubeObject KubeSchema ValidationCore
   Tests/APIServer/ValidationRulesTests: CEL KubeObject ValidationRules
-  Tests/APIServer/WatchCacheTests: Bytes DequeModule EtcdClient KubeStorage NIOCore NIOEmbedded NIOPosix
-    TestSupport WatchCache
+  Tests/APIServer/WatchCacheTests: Bytes DequeModule EtcdClient KubeStorage NIOConcurrencyHelpers NIOCore
+    NIOEmbedded NIOPosix TestSupport WatchCache
   Tests/APIServer/WebhookClientTests: HTTP KubeAccess KubeClient KubeObject KubeSchema NIOCore NIOPosix
     WebhookClient
   Tests/APIServer/WorkloadStrategiesTests: KubeObject KubeSchema ValidationCore WorkloadStrategies
@@ -560,6 +562,7 @@ let moduleTable = """
   Tests/Base/PrimitivesTests: Primitives
   Tests/Base/ProgramsTests: Programs
   Tests/Base/ReportingTests: Reporting
+  Tests/Base/ShardingTests: Sharding
   Tests/Base/SupervisionTests: Host Logging Supervision Timing
   Tests/Base/TimingTests: Timing
   Tests/Commands/CommandSupportTests: CommandSupport

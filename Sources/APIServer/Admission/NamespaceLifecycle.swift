@@ -2,7 +2,7 @@ internal import Catalog
 internal import KubeAccess
 internal import KubeObject
 internal import KubeSchema
-internal import Synchronization
+internal import Sharding
 
 /// Nothing new comes into a namespace that isn't there or is going, and those of the system stay.
 final class NamespaceLifecycle: AdmissionPlugin {
@@ -12,7 +12,7 @@ final class NamespaceLifecycle: AdmissionPlugin {
 
   private let reader: any ObjectReader
   /// Namespaces whose deletion went through this replica, until its cache knows of that too.
-  private let deleted = Mutex<Set<String>>([])
+  private let deleted = Published<Set<String>>([])
 
   init(reader: any ObjectReader) { self.reader = reader }
 
@@ -26,11 +26,11 @@ final class NamespaceLifecycle: AdmissionPlugin {
     else { return }
     let name = request.scope.namespace
     var namespace = try await reader.object(.namespaces, namespace: "", name: name, isNewest: false)
-    let isSuspect = deleted.withLock { !$0.isEmpty && $0.contains(name) }
+    let isSuspect = deleted.read { !$0.isEmpty && $0.contains(name) }
     if namespace == nil || (isSuspect && namespace?.string(at: "status", "phase") != "Terminating") {
       namespace = try await reader.object(.namespaces, namespace: "", name: name, isNewest: true)
     } else if isSuspect {
-      deleted.withLock { _ = $0.remove(name) }
+      deleted.update { _ = $0.remove(name) }
     }
     guard let namespace else { throw .notFound(.namespaces, name) }
     guard namespace.string(at: "status", "phase") == "Terminating" else { return }
@@ -50,7 +50,7 @@ final class NamespaceLifecycle: AdmissionPlugin {
       throw .forbidden(.namespaces, name, "this namespace may not be deleted")
     }
     guard !request.isDryRun else { return }
-    deleted.withLock {
+    deleted.update {
       if $0.count >= Self.maxDeleted { $0.removeAll() }
       $0.insert(name)
     }

@@ -1,4 +1,5 @@
 package import KubeStorage
+internal import Sharding
 internal import Synchronization
 
 /// Encrypts values on their way to a store, and decrypts them on their way back. Caches above it hold plaintext.
@@ -23,8 +24,8 @@ package final class EncryptedStore: ObjectStore {
 
   private let base: any ObjectStore
   private let layout: KeyLayout
-  private let configuration = Mutex((rules: EncryptionConfiguration(), kms: [KMSProvider]()))
-  /// Keeps the lock off the path of a server that encrypts nothing.
+  private let configuration = Published((rules: EncryptionConfiguration(), kms: [KMSProvider]()))
+  /// Spares a server that encrypts nothing the parsing of each key.
   private let isConfigured = Atomic(false)
 
   /// - prefix: what all keys begin with, without a slash at its end.
@@ -34,7 +35,7 @@ package final class EncryptedStore: ObjectStore {
   }
 
   func configure(_ new: EncryptionConfiguration, kms: [KMSProvider]) {
-    configuration.withLock { $0 = (new, kms) }
+    configuration.update { $0 = (new, kms) }
     isConfigured.store(!new.isEmpty, ordering: .releasing)
   }
 
@@ -42,7 +43,7 @@ package final class EncryptedStore: ObjectStore {
     guard isConfigured.load(ordering: .acquiring), let resource = layout.resource(of: key) else {
       return Providers()
     }
-    return configuration.withLock { Providers(list: $0.rules.providers(of: resource), running: $0.kms) }
+    return configuration.read { Providers(list: $0.rules.providers(of: resource), running: $0.kms) }
   }
 
   /// Whether a plugin of the resource under `prefix` is decrypting a seed, which may hold up that resource's pages

@@ -1,4 +1,5 @@
 package import KubeStorage
+internal import NIOConcurrencyHelpers
 internal import Synchronization
 internal import Timing
 
@@ -61,7 +62,7 @@ extension StoreCache {
     guard isRunning else { return [] }
     let registered = consumers.withLock { $0 }
     // The lock keeps a reload from coming between reading `delivered` and queueing a bookmark for it.
-    return state.withLock { state -> [String] in
+    return state.withLockedValue { state -> [String] in
       guard state.refusal == nil else { return [] }
       guard !mustLoad, state.revision >= revision else {
         return ["the watch cache of \(String(decoding: prefix, as: UTF8.self))"]

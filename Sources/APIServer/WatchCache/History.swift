@@ -1,4 +1,5 @@
 internal import KubeStorage
+internal import NIOConcurrencyHelpers
 internal import Synchronization
 
 /// What is being read of the store's history, from before the cache began.
@@ -23,7 +24,7 @@ extension StoreCache {
   /// the store no longer has that history.
   func reachBack(to revision: Int64, for selection: Selection) async throws(CacheFailure) {
     var hasTried = false
-    while revision < state.withLock({ $0.window.floor(resuming: selection) }) {
+    while revision < state.withLockedValue({ $0.window.floor(resuming: selection) }) {
       // When an API server dies, many watches arrive at once, each with its own revision. The first starts a
       // read, and the next read goes back as far as any of the others needs.
       let task = history.withLock { history -> Task<CacheFailure?, Never>? in
@@ -55,15 +56,17 @@ extension StoreCache {
     do throws(StoreFailure) {
       // The window's lower end may rise meanwhile; under much load it does so all the time.
       for _ in 0..<2 {
-        let end = state.withLock { $0.window.floor }
+        let end = state.withLockedValue { $0.window.floor }
         guard start < end else { return nil }
         let (found, reached) = try await storedChanges(prefix, after: start, upTo: end)
         guard reached == end else {
-          state.withLock { $0.includeEarlierHistory(now: clock.now) }
+          state.withLockedValue { $0.includeEarlierHistory(now: clock.now) }
           break
         }
         let changes = try await withPrevious(found, at: start)
-        if state.withLock({ $0.extend(changes, after: start, upTo: end, now: clock.now) }) { return nil }
+        if state.withLockedValue({ $0.extend(changes, after: start, upTo: end, now: clock.now) }) {
+          return nil
+        }
       }
     } catch .compacted(let left) {
       oldest = max(oldest, left)
@@ -128,7 +131,7 @@ extension StoreCache {
     let firsts = changes.filter { seen.insert($0.object.key).inserted }
     let old = firsts.filter { $0.object.createRevision <= start }
     var versions = try await objects(Set(old.map(\.object.key)), at: start)
-    let current = state.withLock { $0.snapshot.objects }
+    let current = state.withLockedValue { $0.snapshot.objects }
     return changes.compactMap { change in
       let key = change.object.key
       let previous = versions[key]

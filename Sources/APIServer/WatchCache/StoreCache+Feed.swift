@@ -1,4 +1,5 @@
 internal import KubeStorage
+internal import NIOConcurrencyHelpers
 internal import Synchronization
 internal import Timing
 
@@ -48,7 +49,7 @@ extension StoreCache {
     watch?.cancel()
     timer.cancel()
     gate.close()
-    for subscriber in state.withLock({ $0.subscribers.all }) { subscriber.fail(.stopped) }
+    for subscriber in state.withLockedValue({ $0.subscribers.all }) { subscriber.fail(.stopped) }
   }
 
   /// Reloads all objects. Call it if the cache differs from the store in a way that no watch reports, as
@@ -88,7 +89,7 @@ extension StoreCache {
 
   /// Reads all objects at one revision. Those that are known already are not kept twice.
   private func load() async throws(StoreFailure) {
-    let known = state.withLock { $0.snapshot.objects }
+    let known = state.withLockedValue { $0.snapshot.objects }
     var loaded = Snapshot(hasIndex: reader.indexedPath != nil)
     var next: [UInt8]?
     repeat {
@@ -110,7 +111,7 @@ extension StoreCache {
   }
 
   private func openWatch() async throws(StoreFailure) -> any StoreWatch {
-    let watch = try await store.watch(prefix: prefix, after: state.withLock { $0.revision })
+    let watch = try await store.watch(prefix: prefix, after: state.withLockedValue { $0.revision })
     guard let delay = limits.deliveryDelay else { return watch }
     return DelayedStoreWatch(watch, by: delay, on: runtime)
   }
@@ -141,7 +142,7 @@ extension StoreCache {
     switch event {
     case .changes(let changes, let revision):
       reached = revision
-      let storedBytes = state.withLock { $0.snapshot.storedBytes }
+      let storedBytes = state.withLockedValue { $0.snapshot.storedBytes }
       writes = changes.map { change in
         change.kind == .delete
           ? .delete(change.object.key, revision: change.object.modRevision)
@@ -191,7 +192,7 @@ extension StoreCache {
     gate.expire(runtime.now)
     if feed.withLock({ $0.isStopped }) { return nil }
     let now = clock.now
-    let (trim, bookmark) = state.withLock { state in
+    let (trim, bookmark) = state.withLockedValue { state in
       state.trim(now: now)
       return (state.window.nextTrim, state.subscribers.nextBookmark)
     }

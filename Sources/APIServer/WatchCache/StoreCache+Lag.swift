@@ -1,3 +1,4 @@
+internal import NIOConcurrencyHelpers
 internal import Synchronization
 
 extension StoreCache {
@@ -5,7 +6,7 @@ extension StoreCache {
   /// `requestProgress` has had its effect. A cache that is empty, stopped or refused by the store is not behind.
   package func isBehind(_ revision: Int64) -> Bool {
     let isFed = feed.withLock { !$0.isStopped && ($0.watch != nil || $0.mustLoad) }
-    return isFed && state.withLock { $0.refusal == nil && $0.revision > 0 && $0.revision < revision }
+    return isFed && state.withLockedValue { $0.refusal == nil && $0.revision > 0 && $0.revision < revision }
   }
 
   /// Asks the store for its revision, which the cache reaches once it has all changes before it.

@@ -1,4 +1,5 @@
 internal import KubeStorage
+internal import NIOConcurrencyHelpers
 internal import Synchronization
 
 /// Serves a resuming watcher the `EvictedChanges` from the store's history.
@@ -12,7 +13,7 @@ extension StoreCache {
   /// One that gets no turn within `revisionTimeout` expires, so that its client lists and does not stay stale.
   func replay(to subscriber: Subscriber, after start: Int64, limiter: (any CatchUpLimiter)? = nil) async {
     let selection = subscriber.selection
-    let (oldest, end, partition, isConcerned) = state.withLock { state in
+    let (oldest, end, partition, isConcerned) = state.withLockedValue { state in
       let evicted = state.window.evicted
       let current = selection.isSingleKey ? state.snapshot.objects[selection.prefix] : nil
       return (

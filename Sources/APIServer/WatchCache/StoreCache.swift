@@ -1,4 +1,5 @@
 package import KubeStorage
+internal import NIOConcurrencyHelpers
 internal import PlantedBugs
 internal import Synchronization
 
@@ -19,7 +20,10 @@ package final class StoreCache: ResourceCache {
 
   /// Keeps the objects, the window and the subscribers at one revision. Nothing slow is done under it:
   /// objects are made before, selectors are asked and watchers woken after.
-  let state: Mutex<CacheState>
+  ///
+  /// Every update reads its object here. A `Mutex` is handed to a sleeping waiter, so after one preemption all threads
+  /// would queue for it.
+  let state: NIOLockedValueBox<CacheState>
   /// The generation of `state`. It is stored under that lock, so no reader sees a change with the generation
   /// before it.
   private let publishedGeneration = Atomic(0)
@@ -54,21 +58,21 @@ package final class StoreCache: ResourceCache {
     timer = DeadlineTimer(runtime)
     reader = AttributeReader(
       indexedPath: indexedField, memory: memory, attributes: attributes, indexedAttributes: indexedAttributes)
-    state = Mutex(CacheState(prefix: prefix, limits))
+    state = NIOLockedValueBox(CacheState(prefix: prefix, limits))
   }
 
   /// Whether there is a state to answer from.
-  package var isReady: Bool { state.withLock { $0.revision } > 0 }
+  package var isReady: Bool { state.withLockedValue { $0.revision } > 0 }
 
   /// Why the cache can't be loaded. Meanwhile reads go to the store, and watches fail.
-  package var refusal: String? { state.withLock { $0.refusal } }
+  package var refusal: String? { state.withLockedValue { $0.refusal } }
 
   /// Identifies the content without taking a lock. It is 0 while reads go to the store.
   package var generation: Int { publishedGeneration.load(ordering: .acquiring) }
 
   /// Every change to the objects or to the refusal goes through here.
   func changeState<Result: Sendable>(_ change: (inout CacheState) -> Result) -> Result {
-    state.withLock { state in
+    state.withLockedValue { state in
       let result = change(&state)
       publishedGeneration.store(state.generation, ordering: .releasing)
       return result
@@ -76,7 +80,7 @@ package final class StoreCache: ResourceCache {
   }
 
   package var figures: CacheFigures {
-    state.withLock { state in
+    state.withLockedValue { state in
       CacheFigures(
         revision: state.revision, objects: state.snapshot.objects.count, bytes: state.snapshot.bytes,
         storedBytes: state.snapshot.storedBytes,
@@ -92,7 +96,7 @@ package final class StoreCache: ResourceCache {
   ) async throws(CacheFailure) -> (object: CachedObject?, revision: Int64) {
     // This reads under the lock, because a copy of the snapshot would force the next write to copy a chunk.
     if case .any = version {
-      let found = state.withLock { state -> (CachedObject?, Int64)? in
+      let found = state.withLockedValue { state -> (CachedObject?, Int64)? in
         state.revision > 0 && state.refusal == nil ? (state.snapshot.objects[key], state.revision) : nil
       }
       if let found { return found }
@@ -120,7 +124,7 @@ package final class StoreCache: ResourceCache {
     if case .notOlderThan(let wanted) = version, result.revision < wanted {
       throw .tooLargeVersion(requested: wanted, current: result.revision)
     }
-    let known = state.withLock { $0.snapshot.objects[key] }
+    let known = state.withLockedValue { $0.snapshot.objects[key] }
     return (result.object.map { cached($0, known) }, result.revision)
   }
 
@@ -143,14 +147,14 @@ package final class StoreCache: ResourceCache {
       items += reading.read(count: request.limit > 0 ? request.limit - items.count : .max)
       if selection.hasSelector { await Task.yield() }
     }
-    if !reading.isFinished { state.withLock { $0.keep(snapshot) } }
+    if !reading.isFinished { state.withLockedValue { $0.keep(snapshot) } }
     return ListPage(
       items: items, revision: snapshot.revision, continueKey: reading.isFinished ? nil : reading.next,
       remaining: reading.isFinished ? nil : reading.remaining)
   }
 
   func current(atLeast revision: Int64) -> Snapshot? {
-    state.withLock { $0.revision >= revision ? $0.snapshot : nil }
+    state.withLockedValue { $0.revision >= revision ? $0.snapshot : nil }
   }
 
   /// Returns a snapshot that is as new as `version` demands. Returns nil if the cache has not caught up in
@@ -166,11 +170,11 @@ package final class StoreCache: ResourceCache {
       revision = PlantedCacheBug.skipsRevisionWait.isPlanted ? 1 : stored
     }
     if let snapshot = current(atLeast: revision) { return snapshot }
-    if await wait(for: revision, limits.revisionTimeout) { return state.withLock { $0.snapshot } }
+    if await wait(for: revision, limits.revisionTimeout) { return state.withLockedValue { $0.snapshot } }
     if Task.isCancelled { throw .store(.cancelled) }
     // A request that began before its CRD changed still holds the old cache.
     if feed.withLock({ $0.isStopped }) { return nil }
-    let current = state.withLock { $0.revision }
+    let current = state.withLockedValue { $0.revision }
     if current > 0, version != .consistent { throw .tooLargeVersion(requested: revision, current: current) }
     return nil
   }
@@ -178,7 +182,7 @@ package final class StoreCache: ResourceCache {
   /// The state at exactly `revision`; nil where only the store may know it.
   private func past(_ revision: Int64) async throws(CacheFailure) -> Snapshot? {
     if isReady { _ = try await newEnough(.notOlderThan(revision)) }
-    guard case (var snapshot, let undo)? = state.withLock({ $0.past(revision) }) else { return nil }
+    guard case (var snapshot, let undo)? = state.withLockedValue({ $0.past(revision) }) else { return nil }
     snapshot.undo(PlantedCacheBug.pagesFromLaterState.isPlanted ? [] : undo, to: revision)
     return snapshot
   }
@@ -198,7 +202,7 @@ package final class StoreCache: ResourceCache {
   /// Returns the store's revision, or nil if that is below the cache's. The store was then restored from a
   /// backup, and the cache's content is invalid.
   private func storeRevision() async throws(CacheFailure) -> Int64? {
-    let known = state.withLock { $0.revision }
+    let known = state.withLockedValue { $0.revision }
     do throws(StoreFailure) {
       let revision = try await store.currentRevision()
       if revision >= known { return max(revision, 1) }

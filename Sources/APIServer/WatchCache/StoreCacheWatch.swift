@@ -1,6 +1,6 @@
 internal import KubeStorage
+internal import NIOConcurrencyHelpers
 internal import PlantedBugs
-internal import Synchronization
 
 extension StoreCache {
   package func watch(_ request: WatchRequest) async throws(CacheFailure) -> any CacheWatcher {
@@ -19,7 +19,7 @@ extension StoreCache {
     case .after(let revision):
       if revision > 0 { try await reachBack(to: revision, for: selection) }
       if request.reportsCatchUp { try await reach(.consistent) }
-      let begun = state.withLock { state -> Subscriber? in
+      let begun = state.withLockedValue { state -> Subscriber? in
         var start = revision > 0 ? revision : state.revision
         if PlantedCacheBug.repeatsEvent.isPlanted, start > state.window.floor { start -= 1 }
         guard start >= state.window.floor(resuming: selection) else { return nil }
@@ -29,12 +29,13 @@ extension StoreCache {
         return subscriber
       }
       guard let begun else {
-        throw .expired(requested: revision, oldest: state.withLock { $0.window.floor(resuming: selection) })
+        throw .expired(
+          requested: revision, oldest: state.withLockedValue { $0.window.floor(resuming: selection) })
       }
       subscriber = begun
     case .state(let version, let endBookmark):
       try await reach(version)
-      subscriber = state.withLock { state in
+      subscriber = state.withLockedValue { state in
         let reader = SnapshotReader(state.snapshot, selection)
         let subscriber = Subscriber(
           selection, after: state.revision, limits,
@@ -44,7 +45,7 @@ extension StoreCache {
       }
     }
     let watcher = StoreCacheWatcher(self, subscriber, limiter: request.limiter)
-    if request.bookmarks, let next = state.withLock({ $0.subscribers.nextBookmark }) {
+    if request.bookmarks, let next = state.withLockedValue({ $0.subscribers.nextBookmark }) {
       scheduleTick(at: clock.instant(of: next))
     }
     // Either may have come about before there was a subscriber to fail.
@@ -84,7 +85,7 @@ final class StoreCacheWatcher: CacheWatcher {
       case .events(let queued): events = queued
       case .nothing: await subscriber.wait(outlet: outlet)
       case .ended(let failure):
-        cache.state.withLock { $0.unsubscribe(subscriber) }
+        cache.state.withLockedValue { $0.unsubscribe(subscriber) }
         if let failure { throw failure }
         return nil
       case .initial(var initial):
@@ -92,7 +93,7 @@ final class StoreCacheWatcher: CacheWatcher {
         subscriber.resume(initial)
         if events.isEmpty { await Task.yield() }
       case .behind(let revision):
-        guard let changes = cache.state.withLock({ $0.catchUp(subscriber, after: revision) }) else {
+        guard let changes = cache.state.withLockedValue({ $0.catchUp(subscriber, after: revision) }) else {
           await cache.replay(to: subscriber, after: revision, limiter: limiter)
           continue
         }
@@ -113,7 +114,7 @@ final class StoreCacheWatcher: CacheWatcher {
       // A turn of the workers for each slice might not keep up with the writes.
       for _ in 1..<Self.slicesPerTurn where events.reduce(0, { $0 + $1.size }) < CacheEvent.largeBytes / 2 {
         guard let revision = subscriber.catchUpPosition,
-          let more = cache.state.withLock({ $0.catchUp(subscriber, after: revision) })
+          let more = cache.state.withLockedValue({ $0.catchUp(subscriber, after: revision) })
         else { break }
         events += more.compactMap(selection.event)
       }
@@ -123,6 +124,6 @@ final class StoreCacheWatcher: CacheWatcher {
 
   func cancel() {
     subscriber.cancel()
-    cache.state.withLock { $0.unsubscribe(subscriber) }
+    cache.state.withLockedValue { $0.unsubscribe(subscriber) }
   }
 }

@@ -1,5 +1,5 @@
 internal import KubeStorage
-internal import Synchronization
+internal import NIOConcurrencyHelpers
 
 extension StoreCache {
   /// So many objects are asked for at once where a selector may reject most of them.
@@ -8,7 +8,7 @@ extension StoreCache {
   /// The page as the store has it at `revision` (0: now).
   func storedPage(_ request: ListRequest, at revision: Int64) async throws(CacheFailure) -> ListPage {
     let selection = Selection(request.scope, indexedPath: reader.indexedPath)
-    let known = state.withLock { $0.snapshot }
+    let known = state.withLockedValue { $0.snapshot }
     var page = ListPage(items: [], revision: revision, continueKey: nil, remaining: nil)
     var next = request.continueKey
     repeat {
@@ -47,7 +47,8 @@ extension StoreCache {
   func failure(_ error: StoreFailure, at revision: Int64) -> CacheFailure {
     switch error {
     case .compacted(let oldest): .expired(requested: revision, oldest: oldest)
-    case .futureRevision: .tooLargeVersion(requested: revision, current: state.withLock { $0.revision })
+    case .futureRevision:
+      .tooLargeVersion(requested: revision, current: state.withLockedValue { $0.revision })
     default: .store(error)
     }
   }

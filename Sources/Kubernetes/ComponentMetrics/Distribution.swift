@@ -25,6 +25,14 @@ package struct Distribution: Sendable {
     count += 1
   }
 
+  /// Adds the values of a distribution with the same bounds.
+  package mutating func add(_ other: Distribution) {
+    precondition(other.bounds == bounds)
+    for index in buckets.indices { buckets[index] += other.buckets[index] }
+    sum += other.sum
+    count += other.count
+  }
+
   package func write(_ name: String, _ labels: String = "", into text: inout MetricText) {
     let prefix = labels.isEmpty ? "" : labels + ","
     var total = 0

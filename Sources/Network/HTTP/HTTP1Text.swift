@@ -1,6 +1,6 @@
 internal import Glibc
 internal import NIOCore
-internal import Synchronization
+internal import Sharding
 
 /// What HTTP/1.1 writes beside bodies.
 enum HTTP1Text {
@@ -103,12 +103,12 @@ enum HTTP1Text {
 
 /// The time as RFC 9110 §5.6.7 writes it.
 enum HTTPDate {
-  /// The text of the latest second, which all answers of it share.
-  private static let latest = Mutex((second: Int64(-1), text: ""))
+  /// The text of the latest second, which all responses of a thread share.
+  private static let latest = PerThread((second: Int64(-1), text: ""))
 
   static func now() -> String {
     let second = Int64(time(nil))
-    return latest.withLock { latest in
+    return latest.withOwn { latest in
       if latest.second != second { latest = (second, text(second)) }
       return latest.text
     }

@@ -1,5 +1,5 @@
 import KubeStorage
-import Synchronization
+import NIOConcurrencyHelpers
 import TestSupport
 import Testing
 
@@ -105,7 +105,7 @@ import Testing
 
     test.time.advance(by: .seconds(75))
 
-    #expect(test.cache.state.withLock { $0.window.floor(resuming: Things.selection()) } == 9)
+    #expect(test.cache.state.withLockedValue { $0.window.floor(resuming: Things.selection()) } == 9)
   }
 
   @Test func `a node's watch gets no replay from before the load`() {

@@ -1,5 +1,6 @@
 import Bytes
 import KubeStorage
+import NIOConcurrencyHelpers
 import Synchronization
 import TestSupport
 import Testing
@@ -94,7 +95,7 @@ import Testing
 
     test.put()
 
-    #expect(test.cache.state.withLock { $0.past(revision)?.undo.isEmpty } == (limit == 1))
+    #expect(test.cache.state.withLockedValue { $0.past(revision)?.undo.isEmpty } == (limit == 1))
   }
 
   @Test func `a read waits three seconds for its revision, and a consistent one then asks the store`() {

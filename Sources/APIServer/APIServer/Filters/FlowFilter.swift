@@ -3,6 +3,7 @@ internal import FlowControl
 internal import HTTP
 internal import KubeAccess
 internal import KubeObject
+internal import Metrics
 internal import WatchCache
 
 /// Limits the requests in flight, by priority and fairness or by two plain limits.
@@ -14,6 +15,8 @@ struct FlowFilter: Sendable {
   private let options: FlowControlOptions
   private let handlers: HandlerTable
   private let metrics: RequestMetrics
+  /// The requests that count against the two plain limits.
+  private let inFlight = (readOnly: Gauge(), mutating: Gauge())
 
   init(_ context: ServerContext, _ components: FlowControlComponents) {
     controller = components.controller
@@ -38,10 +41,12 @@ struct FlowFilter: Sendable {
     let seats = try await flow?.takeSeats(cost?.seats ?? 1, for: attributes, timeout: timeout)
     let kind: RequestMetrics.Kind? =
       call.info.isLongRunning ? nil : call.info.isReadOnly ? .readOnly : .mutating
-    let inFlight = kind.map(metrics.begins) ?? 0
-    defer { kind.map(metrics.ends) }
-    let limit = kind == .readOnly ? options.maxReadOnlyInFlight : options.maxMutatingInFlight
-    guard controller != nil || limit == 0 || inFlight <= limit else { throw .overloaded(retryAfter: 1) }
+    let place = if let kind { try takePlace(for: kind) } else { Gauge?.none }
+    kind.map(metrics.begins)
+    defer {
+      kind.map(metrics.ends)
+      place?.leave()
+    }
     var key = flow?.key(of: attributes) ?? FlowKey(name: call.user.name)
     let isBulk = cost?.isBulk == true
     if isBulk, call.info.verb == "list" {
@@ -61,6 +66,15 @@ struct FlowFilter: Sendable {
     }
     key.isLease = call.info.isSingleLease
     return try await serve(call, for: key, handler)
+  }
+
+  /// Returns the gauge to leave, or nil if no plain limit applies. Throws 429.
+  private func takePlace(for kind: RequestMetrics.Kind) throws(APIStatus) -> Gauge? {
+    let limit = kind == .readOnly ? options.maxReadOnlyInFlight : options.maxMutatingInFlight
+    guard controller == nil, limit != 0 else { return nil }
+    let gauge = kind == .readOnly ? inFlight.readOnly : inFlight.mutating
+    guard gauge.enter(limit: limit) else { throw .overloaded(retryAfter: 1) }
+    return gauge
   }
 
   /// Runs the handler of a request for logs, exec or a proxy, which takes no seats but passes admission.

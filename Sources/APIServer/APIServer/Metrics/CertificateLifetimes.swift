@@ -2,7 +2,7 @@ internal import ComponentMetrics
 internal import KubeAccess
 internal import Metrics
 internal import PKI
-internal import Synchronization
+internal import Sharding
 
 /// How long the client certificate of each request stays valid.
 ///
@@ -20,12 +20,12 @@ final class CertificateLifetimes: Sendable {
 
   private static let maxKnown = 16_384
 
-  private let state = Mutex(State())
+  private let state = PerThread(State())
 
   /// `leaf` is the DER that the connection of a request by `user` has shown.
   func record(_ leaf: [UInt8], of user: UserInfo, now: Int64) {
     let key = leaf.suffix(8).reduce(UInt64(0)) { $0 << 8 | UInt64($1) }
-    let isKnown = state.withLock { state in
+    let isKnown = state.withOwn { state in
       guard let expiry = state.expiries[key], expiry >= now else { return false }
       state.remaining.record(Double(expiry - now))
       return true
@@ -34,7 +34,7 @@ final class CertificateLifetimes: Sendable {
     guard !isKnown, user.extra[KnownExtra.credential]?.first?.hasPrefix("X509SHA256=") == true,
       let expiry = (try? Certificate(der: leaf))?.notAfter
     else { return }
-    state.withLock { state in
+    state.withOwn { state in
       if state.expiries.count >= Self.maxKnown { state.expiries = [:] }
       state.expiries[key] = expiry
       state.remaining.record(Double(expiry - now))
@@ -44,6 +44,6 @@ final class CertificateLifetimes: Sendable {
   func write(into text: inout MetricText) {
     let name = "apiserver_client_certificate_expiration_seconds"
     text.family(name, .histogram, "Remaining lifetime of the client certificate of each request.")
-    state.withLock { $0.remaining }.write(name, into: &text)
+    state.merged { $0.remaining.add($1.remaining) }.remaining.write(name, into: &text)
   }
 }

@@ -1,6 +1,7 @@
+internal import ComponentMetrics
 internal import KubeSchema
 internal import Metrics
-internal import NIOConcurrencyHelpers
+internal import Sharding
 
 /// The request metrics of an API server, under upstream's names.
 final class RequestMetrics: Sendable {
@@ -36,19 +37,12 @@ final class RequestMetrics: Sendable {
 
   /// The series of all requests that are for no served resource.
   let others = RequestSeries()
-  /// By kind. `PriorityLevel` says why it is not a `Mutex`.
-  private let inFlight = NIOLockedValueBox([0, 0])
+  /// By kind. A request may end on another thread than it began on, so only the sum means anything.
+  private let inFlight = PerThread(SIMD2<Int>.zero)
 
-  /// How many are under way now, this one included.
-  @discardableResult
-  func begins(_ kind: Kind) -> Int {
-    inFlight.withLockedValue { inFlight in
-      inFlight[kind.rawValue] += 1
-      return inFlight[kind.rawValue]
-    }
-  }
+  func begins(_ kind: Kind) { inFlight.withOwn { $0[kind.rawValue] += 1 } }
 
-  func ends(_ kind: Kind) { inFlight.withLockedValue { $0[kind.rawValue] -= 1 } }
+  func ends(_ kind: Kind) { inFlight.withOwn { $0[kind.rawValue] -= 1 } }
 
   func write(resources: [RequestSeries], into text: inout MetricText) {
     let tables = (resources + [others]).map(\.tables)
@@ -62,14 +56,14 @@ final class RequestMetrics: Sendable {
     text.family(
       "apiserver_request_duration_seconds", .histogram, "Response latency in seconds.")
     for (labels, series) in finished {
-      series.durations.write("apiserver_request_duration_seconds", labels: labels.textWithDryRun, into: &text)
+      series.durations.write("apiserver_request_duration_seconds", labels.textWithDryRun, into: &text)
     }
     let (sli, terminations) = (
       "apiserver_request_sli_duration_seconds", "apiserver_request_terminations_total"
     )
     text.family(sli, .histogram, "Response latency in seconds, without webhooks and waiting in queues.")
     for (labels, series) in finished where !labels.isDryRun {
-      series.sliDurations.write(sli, labels: labels.text, into: &text)
+      series.sliDurations.write(sli, labels.text, into: &text)
     }
     text.family(terminations, .counter, "Requests that the server refused or cut off to protect itself.")
     for (labels, counts) in tables.flatMap(\.terminations) {
@@ -81,7 +75,7 @@ final class RequestMetrics: Sendable {
     for (kind, name) in [(Kind.readOnly, "readOnly"), (.mutating, "mutating")] {
       text.sample(
         "apiserver_current_inflight_requests", "request_kind=\"\(name)\"",
-        Double(inFlight.withLockedValue { $0[kind.rawValue] }))
+        Double(max(inFlight.merged(by: &+=)[kind.rawValue], 0)))
     }
     text.family("apiserver_longrunning_requests", .gauge, "Watches, logs and tunnels that are open.")
     for (labels, count) in tables.flatMap(\.longRunning) {

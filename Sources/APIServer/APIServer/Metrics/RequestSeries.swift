@@ -1,6 +1,8 @@
+internal import ComponentMetrics
 internal import KubeSchema
 internal import Metrics
-internal import NIOConcurrencyHelpers
+internal import Sharding
+internal import Synchronization
 
 /// The request metrics of one resource in one version.
 ///
@@ -12,13 +14,22 @@ final class RequestSeries: Sendable {
   struct Finished {
     /// By response code.
     var counts: [Int: UInt64] = [:]
-    let durations = Histogram(boundsInNanoseconds: RequestSeries.durationBounds)
+    var durations = Distribution(bounds: RequestSeries.durationBounds)
     /// Upstream's buckets, which begin at 50 ms.
-    let sliDurations = Histogram(boundsInNanoseconds: Array(RequestSeries.durationBounds.dropFirst(2)))
+    var sliDurations = Distribution(bounds: Array(RequestSeries.durationBounds.dropFirst(2)))
 
-    fileprivate mutating func count(_ code: Int) -> (all: Histogram, sli: Histogram) {
+    fileprivate mutating func record(code: Int, seconds: Double, sliSeconds: Double) {
       counts[code, default: 0] += 1
-      return (durations, sliDurations)
+      durations.record(seconds)
+      sliDurations.record(sliSeconds)
+    }
+
+    fileprivate func adding(_ other: Finished) -> Finished {
+      var sum = self
+      sum.counts.merge(other.counts, uniquingKeysWith: +)
+      sum.durations.add(other.durations)
+      sum.sliDurations.add(other.sliDurations)
+      return sum
     }
   }
 
@@ -33,28 +44,28 @@ final class RequestSeries: Sendable {
 
   /// Upstream's buckets of `apiserver_request_duration_seconds`.
   private static let durationBounds = [
-    5, 25, 50, 100, 200, 400, 600, 800, 1000, 1250, 1500, 2000, 3000, 4000, 5000, 6000, 8000, 10_000, 15_000,
-    20_000, 30_000, 45_000, 60_000,
-  ].map { (milliseconds: UInt64) in milliseconds * 1_000_000 }
+    0.005, 0.025, 0.05, 0.1, 0.2, 0.4, 0.6, 0.8, 1, 1.25, 1.5, 2, 3, 4, 5, 6, 8, 10, 15, 20, 30, 45, 60,
+  ]
 
-  /// Guards the tables. A scrape copies them, and reads the histograms without the lock. `PriorityLevel` says
-  /// why it is not a `Mutex`.
-  private let state = NIOLockedValueBox(Tables())
+  /// Every request counts here, so each thread has a table of its own. A scrape adds them up.
+  private let finished = PerThread<[Labels: Finished]>([:])
+  /// The other tables, which change seldom.
+  private let state = Mutex(Tables())
 
-  var tables: Tables { state.withLockedValue { $0 } }
+  var tables: Tables {
+    var tables = state.withLock { $0 }
+    tables.finished = finished.merged { $0.merge($1) { $0.adding($1) } }
+    return tables
+  }
 
   /// Watches, logs, tunnels: what has no time in which it should end.
-  func beginsLongRunning(_ labels: Labels) {
-    state.withLockedValue { $0.longRunning[labels, default: 0] += 1 }
-  }
+  func beginsLongRunning(_ labels: Labels) { state.withLock { $0.longRunning[labels, default: 0] += 1 } }
 
-  func endsLongRunning(_ labels: Labels) {
-    state.withLockedValue { $0.longRunning[labels, default: 0] -= 1 }
-  }
+  func endsLongRunning(_ labels: Labels) { state.withLock { $0.longRunning[labels, default: 0] -= 1 } }
 
   /// The counter of a resource's watch events. A watch keeps it, so that sending takes no lock.
   func watchEvents(of resource: GroupVersionResource) -> Counter {
-    state.withLockedValue { state in
+    state.withLock { state in
       let counter = state.watchEvents?.counter ?? Counter()
       state.watchEvents = (resource, counter)
       return counter
@@ -63,15 +74,18 @@ final class RequestSeries: Sendable {
 
   /// `waited` is the part of `nanoseconds` that was spent in webhooks and in the queues of priority and fairness.
   func finished(_ labels: Labels, code: Int, nanoseconds: UInt64, waited: UInt64 = 0) {
-    let durations = state.withLockedValue { $0.finished[labels, default: Finished()].count(code) }
-    durations.all.record(nanoseconds: nanoseconds)
-    durations.sli.record(nanoseconds: nanoseconds - min(waited, nanoseconds))
+    let (seconds, sliSeconds) = (
+      Double(nanoseconds) / 1e9, Double(nanoseconds - min(waited, nanoseconds)) / 1e9
+    )
+    finished.withOwn {
+      $0[labels, default: Finished()].record(code: code, seconds: seconds, sliSeconds: sliSeconds)
+    }
   }
 
   /// The server has refused the request, or cut it off, to protect itself.
   func terminated(_ labels: Labels, code: Int) {
     var labels = labels
     labels.isDryRun = false
-    state.withLockedValue { $0.terminations[labels, default: [:]][code, default: 0] += 1 }
+    state.withLock { $0.terminations[labels, default: [:]][code, default: 0] += 1 }
   }
 }

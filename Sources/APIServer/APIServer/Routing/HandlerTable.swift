@@ -1,6 +1,7 @@
 internal import Catalog
 internal import KubeSchema
 internal import Registry
+internal import Sharding
 internal import Synchronization
 internal import WatchCache
 
@@ -55,17 +56,17 @@ final class HandlerTable: Sendable {
   }
 
   /// Invariant: catalog and handlers are of one state.
-  private let state: Mutex<State>
+  private let state: Published<State>
   /// Yields the custom resources that each replacement has changed, for one consumer.
   let replacements = AsyncStream<[GroupVersionResource]>.makeStream()
   private let waiters = Mutex((nextID: 0, sinks: [Int: AsyncStream<Void>.Continuation]()))
 
-  init(_ state: State) { self.state = Mutex(state) }
+  init(_ state: State) { self.state = Published(state) }
 
-  var current: State { state.withLock { $0 } }
+  var current: State { state.current }
 
   func replace(_ new: State, changing names: [GroupVersionResource] = []) {
-    state.withLock { $0 = new }
+    state.update { $0 = new }
     replacements.continuation.yield(names)
     for sink in waiters.withLock({ Array($0.sinks.values) }) { sink.yield() }
   }

@@ -1,9 +1,9 @@
 internal import PKI
-internal import Synchronization
+internal import Sharding
 
 /// Random numbers for generated names. The system's generator makes a system call for each letter.
 struct BufferedRandom: RandomNumberGenerator {
-  private static let unused = Mutex<[UInt8]>([])
+  private static let unused = PerThread<[UInt8]>([])
 
   static func number(below limit: Int) -> Int {
     var generator = BufferedRandom()
@@ -11,7 +11,7 @@ struct BufferedRandom: RandomNumberGenerator {
   }
 
   func next() -> UInt64 {
-    Self.unused.withLock { bytes in
+    Self.unused.withOwn { bytes in
       if bytes.isEmpty { bytes = SecureRandom.bytes(1024) }
       defer { bytes.removeLast(8) }
       return bytes.suffix(8).reduce(0) { $0 << 8 | UInt64($1) }

@@ -1,13 +1,7 @@
 internal import KubeObject
 internal import KubeSchema
-internal import Synchronization
+internal import Sharding
 internal import WatchCache
-
-#if canImport(Glibc)
-  internal import Glibc
-#else
-  internal import Musl
-#endif
 
 /// The results of reads from watch caches, each valid until its cache changes.
 ///
@@ -34,34 +28,25 @@ final class RecentReads: Sendable {
     fileprivate var isCurrent: Bool { cache.generation == generation }
   }
 
-  private final class Shard: Sendable {
-    /// `bytes` is at least the size of the entries.
-    let state = Mutex<(entries: [Query: (version: Version, objects: [JSONValue])], bytes: Int)>(([:], 0))
-  }
-
-  /// Of stored bytes and names in one shard. Beyond it all of its entries are dropped.
+  /// Of stored bytes and names for one thread. Beyond it all of its entries are dropped.
   private static let maxBytes = 1 << 20
   private static let entryBytes = 256
-  private static let shardCount: UInt = 64
 
-  private let shards = (0..<shardCount).map { _ in Shard() }
-
-  /// All event loops ask the same questions at once, so the shard goes by the thread and not by the query.
-  private var shard: Shard { shards[Int(pthread_self().hashValue.magnitude % Self.shardCount)] }
+  /// `bytes` is at least the size of the entries.
+  private let state = PerThread<(entries: [Query: (version: Version, objects: [JSONValue])], bytes: Int)>(
+    ([:], 0))
 
   subscript(_ query: Query) -> [JSONValue]? {
-    shard.state.withLock { state in state.entries[query].flatMap { $0.version.isCurrent ? $0.objects : nil } }
+    state.withOwn { state in state.entries[query].flatMap { $0.version.isCurrent ? $0.objects : nil } }
   }
 
-  func removeAll() {
-    for shard in shards { shard.state.withLock { $0 = ([:], 0) } }
-  }
+  func removeAll() { state.forEach { $0 = ([:], 0) } }
 
   /// - version: taken before the objects were read, so that they are not older.
   func keep(_ objects: [JSONValue], storedBytes: Int, for query: Query, at version: Version) {
     let bytes = storedBytes + Self.entryBytes + query.namespace.utf8.count + (query.name?.utf8.count ?? 0)
     guard bytes <= Self.maxBytes else { return }
-    shard.state.withLock { state in
+    state.withOwn { state in
       if state.bytes + bytes > Self.maxBytes { state = ([:], 0) }
       state.entries[query] = (version, objects)
       state.bytes += bytes

@@ -1,6 +1,7 @@
 package import KubeAccess
 internal import KubeObject
 internal import NIOConcurrencyHelpers
+internal import Sharding
 internal import Synchronization
 
 /// API Priority and Fairness of one API server: classifies requests, and divides the seats among the levels.
@@ -20,7 +21,7 @@ package final class FlowController: Sendable {
   private let mandatorySchemas: [FlowSchema]
   private let levels = Mutex<[String: Level]>([:])
   /// In the order of matching.
-  private let flows = Mutex<[Flow]>([])
+  private let flows = Published<[Flow]>([])
 
   /// The mandatory objects are in force while the API has none of their names. They must include `catch-all`.
   package init(seats: Int, mandatoryLevels: [LevelConfiguration], mandatorySchemas: [FlowSchema]) {
@@ -31,11 +32,11 @@ package final class FlowController: Sendable {
   }
 
   package func classify(_ request: RequestAttributes) -> Flow {
-    let flows = flows.withLock { $0 }
-    // An impersonated user may be in neither of the groups that catch-all names.
-    guard
-      let flow = flows.first(where: { $0.schema.matches(request) })
-        ?? flows.first(where: { $0.schema.name == "catch-all" })
+    let flow = flows.read { flows in
+      // An impersonated user may be in neither of the groups that catch-all names.
+      flows.first { $0.schema.matches(request) } ?? flows.first { $0.schema.name == "catch-all" }
+    }
+    guard let flow
     else { preconditionFailure("the FlowSchema catch-all is missing") }
     return flow
   }
@@ -68,7 +69,7 @@ package final class FlowController: Sendable {
           [weak self] demand in self?.reallocate(for: demand, of: schema.levelName)
         }
       }
-      flows.withLock { $0 = ordered }
+      flows.update { $0 = ordered }
     }
   }
 

@@ -67,31 +67,31 @@ final class PriorityLevel: Sendable {
     }
   }
 
+  /// Fair queuing needs one order of all requests, so the level's lock is the one that they share. Whatever can be
+  /// done outside of it is.
   func arrive(_ flow: Flow, _ attributes: RequestAttributes, seats: Int) -> QueueSet.Arrival {
-    state.withLockedValue { state in
+    let hash = flow.hash(attributes)
+    let arrival = state.withLockedValue { state in
       let now = Clocks.monotonicSeconds()
       state.nextID += 1
       let (arrival, started) = state.queues.arrive(
-        id: state.nextID, flow: flow.hash(attributes), seats: min(seats, state.maxSeats), now: now)
+        id: state.nextID, flow: hash, seats: min(seats, state.maxSeats), now: now)
       switch arrival {
-      case .rejected(let reason):
-        state.hasRejected = true
-        flow.metrics.rejected(reason)
+      case .rejected: state.hasRejected = true
       case .executing(let request), .waiting(let request):
-        if request.started == nil {
-          flow.metrics.enqueued(request)
-        } else {
-          flow.metrics.started(request, afterWaiting: nil)
-        }
         // Exempt requests are only counted, which keeps them cheap.
-        if state.queues.overflow != .exempt {
-          state.entries[request.id] = Entry(
-            request: request, flow: flow, attributes: attributes, arrived: now)
-        }
+        guard state.queues.overflow != .exempt else { break }
+        state.entries[request.id] = Entry(request: request, flow: flow, attributes: attributes, arrived: now)
       }
       state.resume(started)
       return arrival
     }
+    switch arrival {
+    case .rejected(let reason): flow.metrics.rejected(reason)
+    case .executing(let request): flow.metrics.started(request, afterWaiting: nil)
+    case .waiting(let request): flow.metrics.enqueued(request)
+    }
+    return arrival
   }
 
   func wait(for id: UInt64, timeout: Duration) async -> Outcome {
@@ -118,12 +118,14 @@ final class PriorityLevel: Sendable {
   }
 
   func finish(_ request: QueueSet.Request, _ flow: Flow) {
-    state.withLockedValue { state in
+    // The entry is freed after the lock is released.
+    let (now, _) = state.withLockedValue { state in
       let now = Clocks.monotonicSeconds()
-      if !state.entries.isEmpty { state.entries[request.id] = nil }
-      flow.metrics.finished(request, now: now)
+      let entry = state.entries.isEmpty ? nil : state.entries.removeValue(forKey: request.id)
       state.resume(state.queues.finish(request, now: now))
+      return (now, entry)
     }
+    flow.metrics.finished(request, now: now)
   }
 
   private func withdraw(_ id: UInt64, _ reason: QueueSet.Rejection) {

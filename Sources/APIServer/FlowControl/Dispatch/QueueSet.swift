@@ -74,7 +74,7 @@ struct QueueSet {
 
   /// Also returns the waiting requests that start, as a new queue can change which one goes next.
   mutating func arrive(
-    id: UInt64, flow: @autoclosure () -> UInt64, seats: Int, now: Double
+    id: UInt64, flow: UInt64, seats: Int, now: Double
   ) -> (arrival: Arrival, started: [Request]) {
     precondition(seats > 0)
     advance(to: now)
@@ -83,7 +83,7 @@ struct QueueSet {
     guard case .queue(let queuing) = overflow else {
       return (hasRoom(for: seats) ? .executing(start(request, now)) : .rejected(.concurrencyLimit), [])
     }
-    let index = shortestQueue(of: flow(), queuing)
+    let index = shortestQueue(of: flow, queuing)
     guard queues[index]?.waiting.count ?? 0 < queuing.lengthLimit else { return (.rejected(.queueFull), []) }
     request.queue = index
     if waiting == 0, hasRoom(for: seats) { return (.executing(start(request, now)), []) }
@@ -125,16 +125,22 @@ struct QueueSet {
     var random = SplitMix64(seed: flow)
     var hand: [Int] = []
     while hand.count < queuing.handSize {
-      let card = Int(random.next() % UInt64(queuing.queues))
+      let card = draw(from: queuing, &random)
       if !hand.contains(card) { hand.append(card) }
     }
     return hand
   }
 
+  private static func draw(from queuing: LevelConfiguration.Queuing, _ random: inout SplitMix64) -> Int {
+    Int(random.next() % UInt64(queuing.queues))
+  }
+
   private func shortestQueue(of flow: UInt64, _ queuing: LevelConfiguration.Queuing) -> Int {
-    var queuing = queuing
-    // All queues are equally short then.
-    if waiting == 0 { queuing.handSize = 1 }
+    // All queues are equally short then, so the first of the hand will do.
+    guard waiting > 0 else {
+      var random = SplitMix64(seed: flow)
+      return Self.draw(from: queuing, &random)
+    }
     let lengths = Self.hand(of: flow, queuing).map { (index: $0, seats: queues[$0]?.waitingSeats ?? 0) }
     return lengths.min { $0.seats < $1.seats }?.index ?? 0
   }

@@ -34,14 +34,14 @@ extension FlowController {
 
   private static func levelRow(_ level: Level) -> [String] {
     let queues = level.level.state.withLockedValue { $0.queues }
-    func total(_ count: (FlowMetrics) -> UInt64) -> String {
-      String(level.metrics.values.reduce(0) { $0 + count($1) })
+    func total(_ count: (FlowMetrics.Counts) -> Int) -> String {
+      String(level.metrics.values.reduce(0) { $0 + count($1.total) })
     }
     return [
       level.level.name, "\(queues.queues.values.count { !$0.waiting.isEmpty })", "\(queues.isIdle)",
-      "\(level.isQuiescing)", "\(queues.waiting)", "\(queues.executing)", total(\.dispatched.current),
-      total { $0.rejections(for: .concurrencyLimit) + $0.rejections(for: .queueFull) },
-      total { $0.rejections(for: .timeOut) }, total { $0.rejections(for: .cancelled) },
+      "\(level.isQuiescing)", "\(queues.waiting)", "\(queues.executing)", total(\.dispatched),
+      total { $0.rejections[.concurrencyLimit, default: 0] + $0.rejections[.queueFull, default: 0] },
+      total { $0.rejections[.timeOut, default: 0] }, total { $0.rejections[.cancelled, default: 0] },
     ]
   }
 

@@ -1,8 +1,7 @@
 internal import BootstrapTokens
 package import KubeObject
 package import PKI
-internal import Synchronization
-internal import Timing
+internal import Sharding
 
 /// What a request brings to show who sends it.
 package struct AuthenticationInput: Sendable {
@@ -40,7 +39,7 @@ package final class Authenticator: Sendable {
   private final class Tokens: Sendable {
     let fixed: StaticTokens?
     let external: [any TokenAuthenticator]
-    let known = Mutex(ExpiringCache<Digest, TokenIdentity>(capacity: 4096))
+    let known = CredentialCache<Digest, TokenIdentity>(capacity: 4096)
 
     init(_ fixed: StaticTokens?, _ external: [any TokenAuthenticator]) {
       self.fixed = fixed
@@ -63,9 +62,9 @@ package final class Authenticator: Sendable {
     }
   }
 
-  private let certificates: Mutex<Certificates>
+  private let certificates: Published<Certificates>
   private let requestHeader: RequestHeaderOptions
-  private let tokens: Mutex<Tokens>
+  private let tokens: Published<Tokens>
   private let serviceAccounts: ServiceAccountTokens
   private let bootstrapTokens: BootstrapTokenAuthenticator?
   private let audiences: [String]
@@ -85,9 +84,9 @@ package final class Authenticator: Sendable {
     acceptsBootstrapTokens: Bool = false, requestHeader: RequestHeaderOptions = RequestHeaderOptions(),
     requestHeaderCAs: [Certificate] = [], onRejection: @escaping @Sendable (String) -> Void = { _ in }
   ) {
-    certificates = Mutex(Certificates(clientCAs: clientCAs, proxyCAs: requestHeaderCAs, requestHeader))
+    certificates = Published(Certificates(clientCAs: clientCAs, proxyCAs: requestHeaderCAs, requestHeader))
     self.requestHeader = requestHeader
-    tokens = Mutex(Tokens(staticTokens, []))
+    tokens = Published(Tokens(staticTokens, []))
     self.onRejection = onRejection
     self.audiences = audiences ?? issuers
     serviceAccounts = ServiceAccountTokens(
@@ -99,22 +98,22 @@ package final class Authenticator: Sendable {
 
   /// Takes effect with the next request, on open connections too.
   package func reload(clientCAs: [Certificate]) {
-    certificates.withLock { $0 = Certificates(clientCAs: clientCAs, proxyCAs: $0.proxyCAs, requestHeader) }
+    certificates.update { $0 = Certificates(clientCAs: clientCAs, proxyCAs: $0.proxyCAs, requestHeader) }
   }
 
   package func reload(requestHeaderCAs: [Certificate]) {
-    certificates.withLock {
+    certificates.update {
       $0 = Certificates(clientCAs: $0.clientCAs, proxyCAs: requestHeaderCAs, requestHeader)
     }
   }
 
   package func reload(staticTokens: StaticTokens) {
-    tokens.withLock { $0 = Tokens(staticTokens, $0.external) }
+    tokens.update { $0 = Tokens(staticTokens, $0.external) }
   }
 
   /// Sets the authenticators that are asked, in order, about tokens that this server does not accept by itself.
   package func reload(external: [any TokenAuthenticator]) {
-    tokens.withLock { $0 = Tokens($0.fixed, external) }
+    tokens.update { $0 = Tokens($0.fixed, external) }
   }
 
   /// Replaces the content of the `TokenKeys` that this authenticator was created with.
@@ -125,13 +124,13 @@ package final class Authenticator: Sendable {
 
   /// Makes the next request with each token verify it again.
   package func forgetVerifiedTokens() {
-    tokens.withLock { $0 = Tokens($0.fixed, $0.external) }
+    tokens.update { $0 = Tokens($0.fixed, $0.external) }
   }
 
   /// Throws 401 for credentials that are wrong, and where there are none but somebody must show some.
   package func user(_ input: AuthenticationInput) async throws(APIStatus) -> UserInfo {
     var failure: CredentialError?
-    let certificates = certificates.withLock { $0 }
+    let certificates = certificates.current
     do {
       if let user = try certificates.proxies?.user(of: input) { return user.asAuthenticated }
     } catch {
@@ -185,12 +184,12 @@ package final class Authenticator: Sendable {
     of token: String, for requested: [String], _ now: Timestamp
   ) async throws(CredentialError) -> TokenIdentity {
     let digest = Digest(of: [token] + requested)
-    let tokens = tokens.withLock { $0 }
-    if let identity = tokens.known.withLock({ $0.value(digest, now: now.seconds) }) { return identity }
+    let tokens = tokens.current
+    if let identity = tokens.known.value(digest, now: now.seconds) { return identity }
     let identity = try await verify(token, for: requested, tokens, now)
     let until = min(now.adding(seconds: Self.tokenSeconds).seconds, identity.expires)
     if until > now.seconds {
-      tokens.known.withLock { $0.set(digest, identity, now: now.seconds, until: until) }
+      tokens.known.set(digest, identity, now: now.seconds, until: until)
     }
     return identity
   }

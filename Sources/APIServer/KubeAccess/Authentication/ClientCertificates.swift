@@ -1,7 +1,5 @@
 internal import KubeObject
 internal import PKI
-internal import Synchronization
-internal import Timing
 
 #if canImport(Glibc)
   internal import Glibc
@@ -31,7 +29,7 @@ final class ClientCertificates: Sendable {
   }
 
   private let caBundle: [Certificate]
-  private let known = Mutex(ExpiringCache<Leaf, UserInfo>(capacity: 2048))
+  private let known = CredentialCache<Leaf, UserInfo>(capacity: 2048)
 
   init(caBundle: [Certificate]) { self.caBundle = caBundle }
 
@@ -41,7 +39,7 @@ final class ClientCertificates: Sendable {
   /// - chain: DER, the leaf first.
   func user(of chain: [[UInt8]], now: Int64) throws(CredentialError) -> UserInfo? {
     guard let first = chain.first, !caBundle.isEmpty else { return nil }
-    if let user = known.withLock({ $0.value(Leaf(der: first), now: now) }) { return user }
+    if let user = known.value(Leaf(der: first), now: now) { return user }
     let leaf: Certificate
     var between: [Certificate] = []
     do {
@@ -71,7 +69,7 @@ final class ClientCertificates: Sendable {
       extra: [KnownExtra.credential: ["X509SHA256=" + Hex.encode(SHA256.hash(first))]])
     let expiries = ([leaf] + between + caBundle).map(\.notAfter).filter { $0 >= now }
     let until = expiries.reduce(now + Self.trustedSeconds, min)
-    known.withLock { $0.set(Leaf(der: first), user, now: now, until: until) }
+    known.set(Leaf(der: first), user, now: now, until: until)
     return user
   }
 }

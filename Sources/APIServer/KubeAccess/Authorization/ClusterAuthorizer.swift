@@ -1,7 +1,7 @@
 package import KubeObject
 package import KubeSchema
 package import Metrics
-internal import Synchronization
+internal import Sharding
 
 /// A cluster's authorizers in their order. Members of `system:masters` may do everything. For all others the
 /// first authorizer that allows or denies decides.
@@ -14,15 +14,17 @@ package final class ClusterAuthorizer: Authorizer {
 
   package let nodes = NodeAuthorizer()
   package let roles = RBACAuthorizer()
-  private let chain: Mutex<[AuthorizerStep]>
+  private let chain: Published<[AuthorizerStep]>
 
-  package init(modes: [AuthorizationMode] = [.node, .rbac]) { chain = Mutex(modes.map(AuthorizerStep.init)) }
+  package init(modes: [AuthorizationMode] = [.node, .rbac]) {
+    chain = Published(modes.map(AuthorizerStep.init))
+  }
 
-  var steps: [AuthorizerStep] { chain.withLock { $0 } }
+  var steps: [AuthorizerStep] { chain.current }
 
   /// A request that is being authorized finishes with the previous steps.
   package func replace(steps: [AuthorizerStep]) {
-    chain.withLock { old in old = steps.map { $0.continuing(old) } }
+    chain.update { old in old = steps.map { $0.continuing(old) } }
   }
 
   /// Takes in an object as it is now; nil: it is deleted.

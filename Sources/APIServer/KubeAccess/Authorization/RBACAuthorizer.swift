@@ -1,6 +1,6 @@
 package import KubeObject
 package import KubeSchema
-internal import Synchronization
+internal import Sharding
 
 /// Allows what roles allow that are bound to the user or to one of its groups (rbac.authorization.k8s.io). It
 /// knows the roles and bindings that `apply` told it of.
@@ -9,7 +9,7 @@ package final class RBACAuthorizer: Authorizer {
     GroupResource(group: "rbac.authorization.k8s.io", resource: $0)
   }
 
-  private let index = Mutex(RBACIndex())
+  private let index = Published(RBACIndex())
 
   package init() {}
 
@@ -20,10 +20,10 @@ package final class RBACAuthorizer: Authorizer {
     switch resource.resource {
     case "clusterroles", "roles":
       let rules = object.map(PolicyRule.all)
-      index.withLock { $0.setRole(key, rules) }
+      index.update { $0.setRole(key, rules) }
     case "clusterrolebindings", "rolebindings":
       let content = object.map { RBACIndex.BindingContent($0, namespace: namespace) }
-      index.withLock { $0.setBinding(key, content) }
+      index.update { $0.setBinding(key, content) }
     default: return
     }
   }
@@ -34,12 +34,12 @@ package final class RBACAuthorizer: Authorizer {
 
   package func decide(_ attributes: RequestAttributes) -> Decision {
     let question = RuleQuestion(attributes)
-    return index.withLock { $0.decide(question, attributes.user, attributes.namespace) }
+    return index.read { $0.decide(question, attributes.user, attributes.namespace) }
   }
 
   /// All rules that a user has in a namespace, those of the whole cluster among them; an empty namespace:
   /// only those.
   func rules(of user: UserInfo, in namespace: String) -> (rules: [PolicyRule], missing: [String]) {
-    index.withLock { $0.rules(of: user, in: namespace) }
+    index.read { $0.rules(of: user, in: namespace) }
   }
 }

@@ -1,7 +1,7 @@
 internal import KubeObject
 
 /// Roles and bindings, found by whom they are bound to: a decision looks at no others.
-struct RBACIndex {
+struct RBACIndex: Sendable {
   /// Of a role or binding. The namespace is empty for those of the cluster.
   struct Key: Hashable, Sendable {
     let namespace: ExactText
@@ -42,54 +42,47 @@ struct RBACIndex {
     }
   }
 
-  /// A role that is there, or that a binding waits for: then it has no rules.
-  private final class Role {
-    var rules: [PolicyRule]?
+  private final class Role: Sendable {
+    let rules: [PolicyRule]
     /// The same, ready for decisions.
-    var set: RuleSet?
-    var bindings = 0
+    let set: RuleSet
+
+    init(_ rules: [PolicyRule]) { (self.rules, set) = (rules, RuleSet(rules)) }
   }
 
-  private final class Binding {
+  private final class Binding: Sendable {
     let key: Key
     let content: BindingContent
-    let role: Role
-    /// Wording a reason takes longer than deciding, and most bindings have one subject.
-    var lastReason: (subject: Subject, isAccount: Bool, text: String)?
+    /// That of the first subject. Wording a reason takes longer than deciding, and most bindings have one subject.
+    let firstReason: String
 
-    init(_ key: Key, _ content: BindingContent, _ role: Role) {
+    init(_ key: Key, _ content: BindingContent) {
       self.key = key
       self.content = content
-      self.role = role
+      firstReason =
+        content.subjects.first.map { RBACIndex.reason(key, content.role, $0.subject, $0.isAccount) } ?? ""
     }
   }
 
   private struct Grant {
     let binding: Binding
     let isAccount: Bool
+    let isFirst: Bool
   }
 
   private var roles: [Key: Role] = [:]
   private var bindings: [Key: Binding] = [:]
   private var grants: [Subject: [Grant]] = [:]
 
-  mutating func setRole(_ key: Key, _ rules: [PolicyRule]?) {
-    let role = roles[key] ?? Role()
-    role.rules = rules
-    role.set = rules.map(RuleSet.init)
-    roles[key] = rules == nil && role.bindings == 0 ? nil : role
-  }
+  mutating func setRole(_ key: Key, _ rules: [PolicyRule]?) { roles[key] = rules.map(Role.init) }
 
   mutating func setBinding(_ key: Key, _ content: BindingContent?) {
     if let old = bindings.removeValue(forKey: key) { remove(old) }
     guard let content else { return }
-    let role = roles[content.role] ?? Role()
-    role.bindings += 1
-    roles[content.role] = role
-    let binding = Binding(key, content, role)
+    let binding = Binding(key, content)
     bindings[key] = binding
-    for (subject, isAccount) in content.subjects {
-      grants[subject, default: []].append(Grant(binding: binding, isAccount: isAccount))
+    for (index, (subject, isAccount)) in content.subjects.enumerated() {
+      grants[subject, default: []].append(Grant(binding: binding, isAccount: isAccount, isFirst: index == 0))
     }
   }
 
@@ -98,8 +91,6 @@ struct RBACIndex {
       grants[subject]?.removeAll { $0.binding === binding }
       if grants[subject]?.isEmpty == true { grants[subject] = nil }
     }
-    binding.role.bindings -= 1
-    if binding.role.bindings == 0, binding.role.rules == nil { roles[binding.content.role] = nil }
   }
 
   /// Calls `body` with what is bound to the user, first for the whole cluster; ends when that returns true.
@@ -121,12 +112,15 @@ struct RBACIndex {
     var allowed: String?
     var missing: [String] = []
     visit(user, namespace) { grant, subject in
-      guard let rules = grant.binding.role.set else {
+      guard let rules = roles[grant.binding.content.role]?.set else {
         missing.append(Self.missing(grant.binding.content.role))
         return false
       }
       guard rules.allows(question) else { return false }
-      allowed = Self.cachedReason(grant, subject)
+      let binding = grant.binding
+      allowed =
+        grant.isFirst
+        ? binding.firstReason : Self.reason(binding.key, binding.content.role, subject, grant.isAccount)
       return true
     }
     if let allowed { return .allow(allowed) }
@@ -139,7 +133,7 @@ struct RBACIndex {
     var known: Set<ObjectIdentifier> = []
     visit(user, namespace) { grant, _ in
       guard known.insert(ObjectIdentifier(grant.binding)).inserted else { return false }
-      if let own = grant.binding.role.rules {
+      if let own = roles[grant.binding.content.role]?.rules {
         rules += own
       } else {
         missing.append(Self.missing(grant.binding.content.role))
@@ -154,19 +148,8 @@ struct RBACIndex {
     return "\(kind).rbac.authorization.k8s.io \"\(role.name)\" not found"
   }
 
-  private static func cachedReason(_ grant: Grant, _ subject: Subject) -> String {
-    if let last = grant.binding.lastReason, last.subject == subject, last.isAccount == grant.isAccount {
-      return last.text
-    }
-    let text = reason(grant, subject)
-    grant.binding.lastReason = (subject, grant.isAccount, text)
-    return text
-  }
-
   /// Which binding it is that allows, in upstream's words; logs of audits have them, and answers to reviews.
-  private static func reason(_ grant: Grant, _ subject: Subject) -> String {
-    let key = grant.binding.key
-    let role = grant.binding.content.role
+  private static func reason(_ key: Key, _ role: Key, _ subject: Subject, _ isAccount: Bool) -> String {
     let isOfCluster = key.namespace.text.isEmpty
     var reason = ""
     reason.reserveCapacity(200)
@@ -175,7 +158,7 @@ struct RBACIndex {
     if !isOfCluster { reason += "/" + key.namespace.text }
     reason += role.namespace.text.isEmpty ? "\" of ClusterRole \"" : "\" of Role \""
     reason += role.name.text
-    if grant.isAccount, let account = ServiceAccountName(userName: subject.name.text) {
+    if isAccount, let account = ServiceAccountName(userName: subject.name.text) {
       reason += "\" to ServiceAccount \"" + account.name + "/" + account.namespace + "\""
     } else {
       reason += (subject.isGroup ? "\" to Group \"" : "\" to User \"") + subject.name.text + "\""

@@ -1,5 +1,5 @@
 package import Metrics
-internal import Synchronization
+internal import Sharding
 
 /// The `pod_security_*` counters.
 package final class PodSecurityMetrics: Sendable {
@@ -28,7 +28,7 @@ package final class PodSecurityMetrics: Sendable {
   /// It stands for all later releases, so that labels can't make series without limit.
   private static let future = SecurityProfile.Version(minor: SecurityProfile.Version.current.minor + 1)
 
-  private let counts = Mutex<[Series: UInt64]>([:])
+  private let counts = PerThread<[Series: UInt64]>([:])
 
   func count(_ event: Event, _ subject: Subject) {
     var event = event
@@ -37,14 +37,14 @@ package final class PodSecurityMetrics: Sendable {
       if profile.level == .privileged { profile.version = .latest }
       event = .evaluation(mode, profile, isAllowed: isAllowed)
     }
-    counts.withLock { $0[Series(event: event, subject: subject), default: 0] += 1 }
+    counts.withOwn { $0[Series(event: event, subject: subject), default: 0] += 1 }
   }
 
   package func write(into text: inout MetricText) {
     var (evaluations, exemptions, errors): ([String: UInt64], [String: UInt64], [String: UInt64]) = (
       [:], [:], [:]
     )
-    for (series, count) in counts.withLock({ $0 }) {
+    for (series, count) in counts.merged(by: { $0.merge($1, uniquingKeysWith: +) }) {
       let labels = series.subject.labels
       switch series.event {
       case .exemption: exemptions[labels] = count

@@ -7,4 +7,7 @@
 /// take it and do nothing.
 int tern_run_soon(void);
 
+/// A number of the calling thread. Threads get 1, 2, 3 and so on, in the order of their first calls.
+unsigned tern_thread_number(void);
+
 #endif

@@ -1,5 +1,5 @@
 package import KubeObject
-internal import Synchronization
+internal import Sharding
 
 /// The fields that the creators of recent objects came to own. The pods of a ReplicaSet all have the same, and so
 /// do most Events.
@@ -9,11 +9,11 @@ internal import Synchronization
 package final class CreatedFieldsCache: Sendable {
   private typealias Entry = (shape: [UInt8], fields: JSONValue)
 
-  private static let slotCount: UInt = 32
+  private static let slotCount: UInt = 16
   private static let maxShapeBytes = 8192
 
   /// The last entry for each hash of a shape. It is empty until the first is kept.
-  private let slots = Mutex<[Entry?]>([])
+  private let slots = PerThread<[Entry?]>([])
 
   package init() {}
 
@@ -28,16 +28,15 @@ package final class CreatedFieldsCache: Sendable {
     var hasher = Hasher()
     shape.withUnsafeBytes { hasher.combine(bytes: $0) }
     let slot = Int(hasher.finalize().magnitude % Self.slotCount)
-    if let known = slots.withLock({ $0.isEmpty ? nil : $0[slot] }), known.shape == shape {
+    if let known = slots.withOwn({ $0.isEmpty ? nil : $0[slot] }), known.shape == shape {
       let entry = ManagedFields.entry(of: manager, time: now.text, fields: known.fields)
       return object.set("metadata", "managedFields", to: .array([entry]))
     }
     update(&object)
     guard let fields = object.at("metadata", "managedFields")?.array?.first?["fieldsV1"] else { return }
-    // What was there is freed after the lock is released.
-    _ = slots.withLock { slots in
+    slots.withOwn { slots in
       if slots.isEmpty { slots = Array(repeating: nil, count: Int(Self.slotCount)) }
-      return exchange(&slots[slot], with: (shape, fields))
+      slots[slot] = (shape, fields)
     }
   }
 }

@@ -1,6 +1,6 @@
 package import KubeObject
 package import KubeSchema
-internal import Synchronization
+internal import Sharding
 
 /// Who writes, and how.
 package struct FieldManager: Sendable {
@@ -343,15 +343,15 @@ extension JSONValue {
   /// An object of a type as Go has it before anyone sets a field: what isn't a pointer is there. It is what creation
   /// is compared with.
   package static func empty(_ type: TypeID) -> JSONValue {
-    if let known = emptyObjects.withLock({ $0[type] }) { return known }
+    if let known = emptyObjects.read({ $0[type] }) { return known }
     var object = (try? Protobuf.decode([][...], as: type)) ?? [:]
     fillLists(&object, type, depth: 0)
-    emptyObjects.withLock { [object] in $0[type] = object }
+    emptyObjects.update { $0[type] = object }
     return object
   }
 
   /// At most one for each built-in type.
-  private static let emptyObjects = Mutex<[TypeID: JSONValue]>([:])
+  private static let emptyObjects = Published<[TypeID: JSONValue]>([:])
 
   /// Go writes an empty list of a field that must be there as null.
   private static func fillLists(_ object: inout JSONValue, _ type: TypeID, depth: Int) {
