@@ -530,8 +530,8 @@ let moduleTable = """
   Tests/APIServer/ExternalAccessTests: Bytes ComponentConfig ExternalAccess KubeAccess KubeObject
   Tests/APIServer/FloatingAddressTests: Bytes ConnectionReset FailureDetection FloatingAddress KubeObject
     NIOCore
-  Tests/APIServer/FlowControlTests: Bytes FlowControl HTTP KubeAccess KubeObject NIOConcurrencyHelpers NIOCore
-    NIOPosix Strategies
+  Tests/APIServer/FlowControlTests: Bytes FlowControl HTTP KubeAccess KubeObject Metrics NIOConcurrencyHelpers
+    NIOCore NIOPosix Strategies
   Tests/APIServer/ForwardingTests: Forwarding HTTP KubeObject NIOCore NIOPosix PKI TLS TestSupport
   Tests/APIServer/KubeAccessTests: BootstrapTokens Bytes CoreControllers KubeAccess KubeObject KubeSchema PKI
     TestSupport

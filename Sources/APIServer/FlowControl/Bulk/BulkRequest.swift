@@ -1,6 +1,7 @@
 package import HTTP
 internal import Host
 package import KubeObject
+internal import Metrics
 internal import NIOPosix
 internal import Synchronization
 
@@ -54,7 +55,7 @@ package struct BulkRequest: Sendable {
     let timed = TimedWriter(out)
     return try await withThrowingTaskGroup { group in
       defer { group.cancelAll() }
-      group.addTask { try await workers.run(for: flow) { try await produce(timed) } }
+      group.addTask { try await workers.run(for: flow, output: timed.output) { try await produce(timed) } }
       group.addTask {
         while timed.waits.current < Self.stallLimit {
           try await Task.sleep(for: .milliseconds(500))
@@ -117,6 +118,7 @@ private final class BufferedWriter: WebWriter {
 
 /// Measures how long writes wait for the client. It must be made on the connection's event loop.
 private final class TimedWriter: WebWriter {
+  let output = Counter()
   private let out: any WebWriter
   private let loop = MultiThreadedEventLoopGroup.currentEventLoop.map(LoopTaskExecutor.init)
   private let state = Mutex<(finished: Double, since: Double?)>((0, nil))
@@ -132,6 +134,7 @@ private final class TimedWriter: WebWriter {
   }
 
   func write(_ bytes: [UInt8]) async throws {
+    output.add(UInt64(bytes.count))
     // On the loop, so that the wait for the flow's next turn does not count as the client's.
     try await withTaskExecutorPreference(loop) {
       state.withLock { $0.since = Clocks.monotonicSeconds() }

@@ -1,4 +1,5 @@
 internal import KubeAccess
+package import Metrics
 package import NIOCore
 internal import NIOPosix
 internal import Synchronization
@@ -44,11 +45,11 @@ package final class BulkWorkers: Sendable {
   }
 
   /// Runs all of `body` on the workers. If it is called on an event loop, each turn ends only after that loop has
-  /// sent the output and has read from its sockets.
+  /// sent the output and has read from its sockets. `body` counts the bytes of that output in `output`.
   package func run<Value, Failure>(
-    for flow: FlowKey, _ body: () async throws(Failure) -> Value
+    for flow: FlowKey, output: Counter? = nil, _ body: () async throws(Failure) -> Value
   ) async throws(Failure) -> Value {
-    let executor = RequestExecutor(self, flow: flow, home: nil, gate: currentLoop?.gate)
+    let executor = RequestExecutor(self, flow: flow, home: nil, gate: currentLoop?.gate, output: output)
     defer { executor.finish() }
     return try await withTaskExecutorPreference(executor, operation: body)
   }

@@ -1,3 +1,4 @@
+internal import Metrics
 internal import NIOCore
 internal import NIOPosix
 internal import Synchronization
@@ -8,6 +9,9 @@ final class FairPool: Sendable {
 
   /// A turn begins no job after this time. A job is never interrupted.
   private static let turn = TimeAmount.milliseconds(4)
+  /// Nor after so much output. Joining cached items takes a worker almost no time, and the event loop must then encrypt
+  /// and send them. In 4 ms, a hundred lists would leave it a tenth of a second of work.
+  private static let turnBytes = UInt64(BulkRequest.pieceBytes)
 
   private let threads: NIOThreadPool
   /// Each turn that it counts is in `threads` or at a gate. No job runs under the lock.
@@ -34,10 +38,13 @@ final class FairPool: Sendable {
   private func runTurn(of flow: FlowKey) {
     let end = NIODeadline.now() + Self.turn
     var gates: [LoopGate] = []
+    var bytes: UInt64 = 0
     while let (job, executor) = queue.withLock({ $0.popFirst(of: flow) }) {
+      let before = executor.output?.current ?? 0
       job.runSynchronously(on: executor.asUnownedTaskExecutor())
+      bytes += (executor.output?.current ?? 0) - before
       if let gate = executor.gate, !gates.contains(where: { $0 === gate }) { gates.append(gate) }
-      if NIODeadline.now() >= end { break }
+      if bytes >= Self.turnBytes || NIODeadline.now() >= end { break }
     }
     endTurn(of: flow, after: gates[...])
   }

@@ -1,5 +1,6 @@
 internal import HTTP
 internal import KubeAccess
+internal import Metrics
 internal import NIOCore
 internal import Synchronization
 
@@ -12,17 +13,22 @@ final class RequestExecutor: TaskExecutor, RequestPlacement {
   let flow: FlowKey
   /// Set if the work produces a stream for the loop to send.
   let gate: LoopGate?
+  /// The bytes of that stream so far, if they are counted.
+  let output: Counter?
   private let workers: BulkWorkers
   private let home: MeteredLoop?
   /// It only advances. `workers` counts the request while it is between `loop` and `finished`.
   private let place = Mutex(Place.loop)
 
   /// - home: nil to begin on the workers.
-  init(_ workers: BulkWorkers, flow: FlowKey, home: MeteredLoop?, gate: LoopGate? = nil) {
+  init(
+    _ workers: BulkWorkers, flow: FlowKey, home: MeteredLoop?, gate: LoopGate? = nil, output: Counter? = nil
+  ) {
     self.workers = workers
     self.flow = flow
     self.home = home
     self.gate = gate
+    self.output = output
     if home == nil { advance(for: .size) }
   }
 

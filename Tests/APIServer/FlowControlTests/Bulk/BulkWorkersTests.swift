@@ -2,6 +2,7 @@ import Dispatch
 import FlowControl
 import HTTP
 import KubeAccess
+import Metrics
 import NIOCore
 import NIOPosix
 import Synchronization
@@ -52,6 +53,27 @@ struct BulkWorkersTests {
     }
     await workers.shutDown()
     try await group.shutdownGracefully()
+  }
+
+  @Test func `many fast streams leave their loop only one piece for each core at a time`() async throws {
+    let pieces = Mutex((waiting: 0, most: 0))
+
+    try await onLoop { workers, loop in
+      await withDiscardingTaskGroup { group in
+        for _ in 0..<100 {
+          group.addTask {
+            let output = Counter()
+            await workers.run(for: FlowKey(name: "a"), output: output) {
+              output.add(UInt64(BulkRequest.pieceBytes))
+              pieces.withLock { $0 = ($0.waiting + 1, max($0.most, $0.waiting + 1)) }
+              loop.execute { pieces.withLock { $0.waiting -= 1 } }
+            }
+          }
+        }
+      }
+    }
+
+    #expect(pieces.withLock { $0.most } <= 2)
   }
 
   @Test func `a request leaves its loop at its first large step, and returns at its end`() async throws {
