@@ -466,8 +466,8 @@ let moduleTable = """
   Sources/Store/Keyspace: Bytes DequeModule Failpoints HeapModule Host LMDB MemberTable PlantedBugs Primitives
     StoreAuthorization
   Sources/Store/LMDB: CLMDB
-  Sources/Store/MasterProcess: BackupFile CCrash EtcdFlags EtcdServer Failpoints FailureDetection HTTP2 Host
-    Keyspace LMDB Logging Member MemberHealth MemberTable Metrics NIOCore NIOPosix PKI Primitives Raft
+  Sources/Store/MasterProcess: BackupFile Bytes CCrash EtcdFlags EtcdServer Failpoints FailureDetection HTTP2
+    Host Keyspace LMDB Logging Member MemberHealth MemberTable Metrics NIOCore NIOPosix PKI Primitives Raft
     SnapshotFile Sockets StoreAuthentication StoreAuthorization StoreConfiguration TLS
   Sources/Store/Member: Bytes CScheduling DequeModule Failpoints Host Keyspace Logging MemberHealth
     MemberTable Metrics NIOCore NIOPosix PlantedBugs Primitives Raft Reconfiguration Sockets
@@ -476,7 +476,7 @@ let moduleTable = """
   Sources/Store/MemberTable: Bytes
   Sources/Store/ObjectStorage: Bytes COpenSSL HTTP Host NIOCore NIOPosix PKI Primitives SnapshotFile TLS
     Timing
-  Sources/Store/Raft: DequeModule PlantedBugs
+  Sources/Store/Raft: Bytes DequeModule PlantedBugs
   Sources/Store/Reconfiguration: MemberTable PlantedBugs Raft StoreConfiguration
   Sources/Store/SnapshotFile: COpenSSL Host Primitives
   Sources/Store/Snapshots: Bytes EtcdAPI EtcdClient HTTP2 Host Keyspace MasterProcess Member NIOCore NIOPosix
@@ -677,7 +677,7 @@ let moduleTable = """
   Tests/Node/SimulatedNodesTests: ControllerRuntime InMemoryCluster KubeHelpers KubeObject KubeTypes
     SimulatedNodes
   Tests/Node/VolumeManagerTests: KubeObject KubeTypes VolumeManager
-  Tests/PowerLoss/CrashImages: CFileRecorder Host Keyspace Member Primitives Raft WriteAheadLog
+  Tests/PowerLoss/CrashImages: Bytes CFileRecorder Host Keyspace Member Primitives Raft WriteAheadLog
   Tests/PowerLoss/CrashImagesTests: CrashImages
   Tests/PowerLoss/SystemCallTests: CFileRecorder Keyspace LMDB Raft TestSupport WriteAheadLog
   Tests/PowerLoss/crash-images: CrashImages
@@ -711,8 +711,8 @@ let moduleTable = """
   Tests/Store/ReconfigurationTests: MemberTable Raft Reconfiguration StoreConfiguration
   Tests/Store/SnapshotFileTests: SnapshotFile
   Tests/Store/SnapshotsTests: Bytes Host Keyspace Member Raft Snapshots StoreConfiguration WriteAheadLog
-  Tests/Store/SteppedMemberTests: Keyspace Logging Member MemberHealth MemberTable Metrics NIOCore NIOEmbedded
-    Raft Reconfiguration StoreAuthorization StoreConfiguration TestSupport WriteAheadLog
+  Tests/Store/SteppedMemberTests: Bytes Keyspace Logging Member MemberHealth MemberTable Metrics NIOCore
+    NIOEmbedded Raft Reconfiguration StoreAuthorization StoreConfiguration TestSupport WriteAheadLog
   Tests/Store/StoreAdministrationTests: EtcdAPI EtcdClient HTTP2 StoreAdministration SwiftProtobuf
   Tests/Store/StoreAuthenticationTests: PKI StoreAuthentication StoreAuthorization
   Tests/Store/StoreAuthorizationTests: Bytes StoreAuthorization

@@ -32,7 +32,7 @@ let moduleTable = """
     StoreAuthorization
   Sources/Store/LMDB: CLMDB
   Sources/Store/MemberTable: Bytes
-  Sources/Store/Raft: DequeModule PlantedBugs
+  Sources/Store/Raft: Bytes DequeModule PlantedBugs
   Sources/Store/StoreAuthorization: Bytes Primitives
   Sources/Store/WriteAheadLog: Bytes Failpoints Host PlantedBugs Primitives Raft
   """

@@ -12,6 +12,8 @@ public enum ByteReaderError: Error, Equatable {
 /// would look its types up at each call.
 public struct ByteReader: Sendable {
   @usableFromInline let bytes: [UInt8]
+  /// Indexes of `bytes`, of which the reader may see only a part.
+  @usableFromInline let start: Int
   @usableFromInline var position: Int
   @usableFromInline let end: Int
 
@@ -23,24 +25,31 @@ public struct ByteReader: Sendable {
   @inlinable public init(_ bytes: [UInt8], from start: Int) {
     precondition(start >= 0 && start <= bytes.count, "a reader that begins outside of its bytes")
     self.bytes = bytes
-    position = start
-    end = bytes.count
+    (self.start, position, end) = (0, start, bytes.count)
+  }
+
+  @_disfavoredOverload
+  @inlinable public init(_ part: SharedBytes, from offset: Int = 0) {
+    precondition(offset >= 0 && offset <= part.count, "a reader that begins outside of its bytes")
+    bytes = part.storage
+    start = Int(part.start)
+    (position, end) = (start + offset, start + part.count)
   }
 
   @inlinable public init(_ bytes: ArraySlice<UInt8>) {
     self.init(Array(bytes))
   }
 
-  @inlinable public var offset: Int { position }
-  @inlinable public var remaining: Int { end - offset }
-  @inlinable public var isAtEnd: Bool { offset == end }
+  @inlinable public var offset: Int { position - start }
+  @inlinable public var remaining: Int { end - position }
+  @inlinable public var isAtEnd: Bool { position == end }
 
   @inlinable public mutating func fixed<Integer: FixedWidthInteger>(
     _ type: Integer.Type = Integer.self
   ) throws(ByteReaderError) -> Integer {
     let size = MemoryLayout<Integer>.size
     guard remaining >= size else { throw .truncated(needed: size, available: remaining) }
-    let at = offset
+    let at = position
     position += size
     return bytes.withUnsafeBytes {
       Integer(littleEndian: $0.loadUnaligned(fromByteOffset: at, as: Integer.self))
@@ -51,8 +60,8 @@ public struct ByteReader: Sendable {
     var result: UInt64 = 0
     var shift: UInt64 = 0
     while true {
-      guard offset < end else { throw .truncated(needed: 1, available: 0) }
-      let byte = bytes[offset]
+      guard position < end else { throw .truncated(needed: 1, available: 0) }
+      let byte = bytes[position]
       position += 1
       if shift == 63 && byte > 1 { throw .varintTooLong }
       result |= UInt64(byte & 0x7F) << shift
@@ -99,7 +108,21 @@ public struct ByteReader: Sendable {
 
   @inlinable public mutating func rest() -> [UInt8] {
     defer { position = end }
-    return Array(bytes[offset..<end])
+    return Array(bytes[position..<end])
+  }
+
+  /// Like `prefixed`, without a copy.
+  @inlinable public mutating func prefixedShared() throws(ByteReaderError) -> SharedBytes {
+    let length = try count()
+    guard remaining >= length else { throw .truncated(needed: length, available: remaining) }
+    defer { position += length }
+    return SharedBytes(bytes, position..<position + length)
+  }
+
+  /// Like `rest`, without a copy.
+  @inlinable public mutating func restShared() -> SharedBytes {
+    defer { position = end }
+    return SharedBytes(bytes, position..<end)
   }
 
   /// Throws unless all bytes were read; the last call of a decoder.

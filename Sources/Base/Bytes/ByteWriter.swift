@@ -43,6 +43,10 @@ public struct ByteWriter: Sendable {
     contents.append(contentsOf: value)
   }
 
+  @inlinable public mutating func raw(shared value: SharedBytes) {
+    value.withUnsafeBytes { contents.append(contentsOf: $0) }
+  }
+
   /// Writes `value` over the fixed-width integer that starts at `offset`; for lengths and sums known only
   /// when what they cover has been written.
   @inlinable public mutating func overwrite<Integer: FixedWidthInteger>(_ value: Integer, at offset: Int) {

@@ -15,6 +15,11 @@ package enum CRC32C {
     bytes.withUnsafeBytes { sum($0, seed: seed) }
   }
 
+  @_disfavoredOverload
+  package static func sum(_ bytes: SharedBytes, seed: UInt32 = 0) -> UInt32 {
+    bytes.withUnsafeBytes { sum($0, seed: seed) }
+  }
+
   /// The table-driven sum, for the test that compares it with the instruction's.
   package static func portableChecksum(_ bytes: [UInt8], seed: UInt32 = 0) -> UInt32 {
     bytes.withUnsafeBytes { tern_crc32c_portable(seed, $0.baseAddress, $0.count) }

@@ -1,3 +1,5 @@
+package import Bytes
+
 /// One entry of the replicated log.
 package struct Entry: Hashable, Sendable {
   package enum Kind: UInt8, Sendable {
@@ -13,9 +15,13 @@ package struct Entry: Hashable, Sendable {
   package var index: LogIndex
   package var term: Term
   package var kind: Kind
-  package var payload: [UInt8]
+  package var payload: SharedBytes
 
   package init(index: LogIndex, term: Term, kind: Kind, payload: [UInt8]) {
+    self.init(index: index, term: term, kind: kind, shared: SharedBytes(payload))
+  }
+
+  package init(index: LogIndex, term: Term, kind: Kind, shared payload: SharedBytes) {
     self.index = index
     self.term = term
     self.kind = kind

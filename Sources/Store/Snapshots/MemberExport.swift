@@ -1,3 +1,4 @@
+internal import Bytes
 import FoundationEssentials
 import Glibc
 import Host
@@ -98,7 +99,7 @@ package struct MemberExport: Sendable {
       let committed = entries.map { entry in
         let start = entry.kind == .command ? CommandEnvelope.headerLength : .max
         return CommittedEntry(
-          index: entry.index, term: entry.term, payload: entry.payload, start: min(start, entry.payload.count)
+          index: entry.index, term: entry.term, shared: entry.payload, start: min(start, entry.payload.count)
         )
       }
       _ = try keyspace.apply(committed, collectsPrevious: false)

@@ -1,3 +1,4 @@
+internal import Bytes
 import Keyspace
 import SnapshotFile
 
@@ -34,12 +35,12 @@ package struct SnapshotContents {
     for first in stride(from: 0, to: keys.count, by: Self.keysPerRead) {
       let last = keys[min(first + Self.keysPerRead, keys.count) - 1]
       let page = RangeQuery(range: KeyRange(start: keys[first], end: .before(last + [0])))
-      for pair in try keyspace.range(page).result.keyValues { try body(pair.key, pair.value) }
+      for pair in try keyspace.range(page).result.keyValues { try body(pair.key, pair.value.array) }
     }
   }
 
   package func value(of key: String) throws -> [UInt8]? {
     try keyspace.range(RangeQuery(range: KeyRange(start: Array(key.utf8), end: .single))).result.keyValues
-      .first?.value
+      .first?.value.array
   }
 }

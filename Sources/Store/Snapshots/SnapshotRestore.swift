@@ -174,7 +174,7 @@ package struct SnapshotRestore {
     var commands: [Command] = []
     for (prefix, edit) in editedPrefixes {
       for stored in try Keyspace(store: store).range(RangeQuery(range: range(prefix))).result.keyValues {
-        guard let value = try edit(stored.value) else { continue }
+        guard let value = try edit(stored.value.array) else { continue }
         var put = PutRequest(key: stored.key, value: value)
         put.lease = stored.lease
         commands.append(.put(put))

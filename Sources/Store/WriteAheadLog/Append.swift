@@ -1,3 +1,4 @@
+internal import Bytes
 internal import Failpoints
 internal import PlantedBugs
 package import Raft

@@ -9,12 +9,12 @@ import StoreAuthorization
 extension FuzzTarget {
   /// An entry's payload, from the envelope to the command: what decodes is what was written.
   static let commands = FuzzTarget(name: "commands", maxBytes: 4096) { bytes in
-    guard let (origin, id, start) = try? CommandEnvelope.decode(bytes) else { return }
+    guard let (origin, id, start) = try? CommandEnvelope.decode(SharedBytes(bytes)) else { return }
     guard let command = try? CommandCodec.decode(bytes, from: start) else { return }
     let encoded = try CommandCodec.encode(command)
     try checkEqual(try CommandCodec.decode(encoded), command, "a command decoded from what it was encoded as")
     let envelope = CommandEnvelope.encode(origin: origin, id: id, command: encoded)
-    let again = try CommandEnvelope.decode(envelope)
+    let again = try CommandEnvelope.decode(SharedBytes(envelope))
     try check(
       again.origin == origin && again.id == id && Array(envelope[again.start...]) == encoded,
       "an envelope that decodes to another")

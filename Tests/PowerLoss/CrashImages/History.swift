@@ -1,3 +1,4 @@
+import Bytes
 import Keyspace
 import Primitives
 import Raft
@@ -61,8 +62,8 @@ final class History {
     var membership = moments[moments.count - 1].membership
     switch entry.kind {
     case .empty: break
-    case .command: events += naive.apply(try CommandCodec.decode(entry.payload)).1.map(Self.plain)
-    case .membership: membership = try Membership(decoding: entry.payload)
+    case .command: events += naive.apply(try CommandCodec.decode(entry.payload.array)).1.map(Self.plain)
+    case .membership: membership = try Membership(decoding: entry.payload.array)
     }
     let position = try reference.apply([Self.committed(entry)]).position
     guard position.revision == naive.revision, position.compactRevision == naive.compactRevision else {
@@ -88,7 +89,7 @@ final class History {
 
   static func committed(_ entry: Entry) -> CommittedEntry {
     CommittedEntry(
-      index: entry.index, term: entry.term, payload: entry.payload,
+      index: entry.index, term: entry.term, shared: entry.payload,
       start: entry.kind == .command ? 0 : entry.payload.count)
   }
 

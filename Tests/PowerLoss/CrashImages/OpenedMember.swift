@@ -1,3 +1,4 @@
+import Bytes
 import Keyspace
 import Member
 import Raft

@@ -1,3 +1,4 @@
+import Bytes
 import Keyspace
 import Member
 import Raft
@@ -234,7 +235,7 @@ final class RecordedMember {
       let length = [5, 5, 40, 300, 3000, largest][min(random.below(12), 5)]
       let byte = UInt8(truncatingIfNeeded: random.next())
       if random.chance(40) {
-        put.value = [UInt8](repeating: byte, count: min(largest, random.below(length) + 1))
+        put.value = SharedBytes([UInt8](repeating: byte, count: min(largest, random.below(length) + 1)))
       }
       if random.chance(4) { put.key += [UInt8](repeating: 0x6B, count: 500 + random.below(700)) }
       command = .put(put)
@@ -450,13 +451,13 @@ private struct LateWriter: VersionWriting {
     try inner.count(range, at: revision)
   }
 
-  func value(of version: VersionInfo) throws(KeyspaceError) -> [UInt8] { try inner.value(of: version) }
+  func value(of version: VersionInfo) throws(KeyspaceError) -> SharedBytes { try inner.value(of: version) }
   func lease(_ id: LeaseID) throws(KeyspaceError) -> StoredLease? { try inner.lease(id) }
   func leases() throws(KeyspaceError) -> [StoredLease] { try inner.leases() }
   func keys(of lease: LeaseID) throws(KeyspaceError) -> [[UInt8]] { try inner.keys(of: lease) }
 
   mutating func append(
-    _ info: VersionInfo, value: [UInt8], replacing before: VersionInfo?
+    _ info: VersionInfo, value: SharedBytes, replacing before: VersionInfo?
   ) throws(KeyspaceError) {
     try inner.append(info, value: value, replacing: before)
   }

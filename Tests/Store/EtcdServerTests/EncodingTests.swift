@@ -14,7 +14,8 @@ import Testing
 struct EncodingTests {
   private let header = Header(clusterID: .max, memberID: 0x1234_5678_9ABC, revision: 300, term: 7)
   private let sample = KeyValue(
-    key: Array("key".utf8), value: [UInt8](repeating: 9, count: 300), createRevision: 2, modRevision: 299,
+    key: Array("key".utf8), value: SharedBytes([UInt8](repeating: 9, count: 300)), createRevision: 2,
+    modRevision: 299,
     version: 128, lease: -5)
   private let bare = KeyValue(key: [1], value: [], createRevision: 3, modRevision: 3, version: 1, lease: 0)
 
@@ -101,7 +102,8 @@ struct EncodingTests {
     try expect(WatchEncoder.compacted(header, watchID: 5, compactRevision: 200), compacted)
 
     let long = KeyValue(
-      key: [1], value: [UInt8](repeating: 1, count: 900), createRevision: 4, modRevision: 4, version: 1,
+      key: [1], value: SharedBytes([UInt8](repeating: 1, count: 900)), createRevision: 4, modRevision: 4,
+      version: 1,
       lease: 0)
     let gone = KeyValue(key: [1], value: [], createRevision: 0, modRevision: 5, version: 0, lease: 0)
     let events = [

@@ -1,3 +1,4 @@
+import Bytes
 import Keyspace
 import Metrics
 import NIOCore
@@ -51,7 +52,8 @@ struct WatchFeedsTests {
 
     for revision: Int64 in 2...6 {
       let pair = KeyValue(
-        key: [1], value: Array(repeating: 0, count: 5000), createRevision: 1, modRevision: revision,
+        key: [1], value: SharedBytes(Array(repeating: 0, count: 5000)), createRevision: 1,
+        modRevision: revision,
         version: 2, lease: 0)
       let event = Event(kind: .put, keyValue: pair, revision: Revision(main: revision), previous: pair)
       var completions = CompletionBatch()

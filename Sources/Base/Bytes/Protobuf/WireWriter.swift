@@ -68,6 +68,12 @@ public struct WireWriter {
     raw(value)
   }
 
+  @inlinable public mutating func field(_ tag: UInt8, shared value: SharedBytes) {
+    guard !value.isEmpty else { return }
+    message(tag, size: value.count)
+    value.withUnsafeBytes { raw($0) }
+  }
+
   /// Writes the tag and the length of a nested message of `size` bytes, which must follow.
   @inlinable public mutating func message(_ tag: UInt8, size: Int) {
     byte(tag)
@@ -98,6 +104,10 @@ public enum WireSize {
   }
 
   @inlinable public static func field(_ value: [UInt8]) -> Int {
+    value.isEmpty ? 0 : message(value.count)
+  }
+
+  @inlinable public static func field(shared value: SharedBytes) -> Int {
     value.isEmpty ? 0 : message(value.count)
   }
 

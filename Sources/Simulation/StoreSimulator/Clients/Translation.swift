@@ -1,3 +1,4 @@
+internal import Bytes
 internal import Checkers
 internal import EtcdAPI
 internal import EtcdClient
@@ -206,7 +207,7 @@ extension History.KeyValue {
 
   init(_ version: KeyValue) {
     self.init(
-      version.key, version.value, create: version.createRevision, mod: version.modRevision,
+      version.key, version.value.array, create: version.createRevision, mod: version.modRevision,
       version: version.version, lease: version.lease)
   }
 }

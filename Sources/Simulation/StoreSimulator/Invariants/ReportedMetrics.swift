@@ -1,3 +1,4 @@
+internal import Bytes
 internal import EtcdServer
 internal import Keyspace
 internal import Member

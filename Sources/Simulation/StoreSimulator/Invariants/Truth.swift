@@ -1,3 +1,4 @@
+internal import Bytes
 internal import Checkers
 internal import Keyspace
 internal import Member
@@ -73,7 +74,7 @@ final class Truth {
     guard let last = entries.last, last.index > appliedIndex else { return }
     for (entry, outcome) in zip(entries, batch.outcomes) where entry.index > appliedIndex {
       positions.append((entry.position, outcome.revision))
-      if entry.kind == .membership, let next = try? Membership(decoding: entry.payload) {
+      if entry.kind == .membership, let next = try? Membership(decoding: entry.payload.array) {
         membership = next
         world.tell("log", "membership at index \(entry.index): \(next)")
       } else if let command = Self.command(of: entry) {
@@ -99,7 +100,7 @@ final class Truth {
 
   static func command(of entry: Entry) -> Command? {
     guard entry.kind == .command else { return nil }
-    let command = try? CommandCodec.decode(entry.payload, from: CommandEnvelope.headerLength)
+    let command = try? CommandCodec.decode(shared: entry.payload, from: CommandEnvelope.headerLength)
     if case .asUser(_, let inner) = command { return inner }
     return command
   }

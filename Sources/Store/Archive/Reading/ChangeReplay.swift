@@ -1,4 +1,5 @@
 internal import BackupFile
+internal import Bytes
 internal import EtcdAPI
 internal import FoundationEssentials
 internal import Host
@@ -79,7 +80,7 @@ struct ChangeReplay {
           key: key, revision: revision, createRevision: pair.createRevision, version: pair.version,
           lease: pair.lease,
           valueLength: pair.value.count, isDeletion: isDeletion)
-        try writer.append(info, value: Array(pair.value), replacing: before)
+        try writer.append(info, value: SharedBytes(Array(pair.value)), replacing: before)
       }
       // A watch shows the end of a lease only as the deletion of its keys.
       for lease in detached where try writer.keys(of: lease).isEmpty {

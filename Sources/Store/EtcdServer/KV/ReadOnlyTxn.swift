@@ -1,3 +1,4 @@
+internal import Bytes
 import Keyspace
 import StoreAuthorization
 
@@ -68,7 +69,7 @@ private struct ReadOnlyView<Reader: VersionReading>: VersionWriting {
     try reader.count(range, at: revision)
   }
 
-  func value(of version: VersionInfo) throws(KeyspaceError) -> [UInt8] {
+  func value(of version: VersionInfo) throws(KeyspaceError) -> SharedBytes {
     try reader.value(of: version)
   }
 
@@ -77,7 +78,7 @@ private struct ReadOnlyView<Reader: VersionReading>: VersionWriting {
   func keys(of lease: LeaseID) throws(KeyspaceError) -> [[UInt8]] { try reader.keys(of: lease) }
 
   mutating func append(
-    _ info: VersionInfo, value: [UInt8], replacing before: VersionInfo?
+    _ info: VersionInfo, value: SharedBytes, replacing before: VersionInfo?
   ) throws(KeyspaceError) { refuse() }
   mutating func setLease(_ lease: StoredLease) throws(KeyspaceError) { refuse() }
   mutating func removeLease(_ id: LeaseID) throws(KeyspaceError) { refuse() }

@@ -1,3 +1,4 @@
+internal import Bytes
 import HTTP2
 import Keyspace
 import Logging

@@ -6,7 +6,7 @@ extension KeyValue {
   /// Bytes of `mvccpb.KeyValue`; `withValue` is false for a range that wants keys only.
   func wireSize(withValue: Bool = true) -> Int {
     WireSize.field(key) + WireSize.field(createRevision) + WireSize.field(modRevision)
-      + WireSize.field(version) + (withValue ? WireSize.field(value) : 0) + WireSize.field(lease)
+      + WireSize.field(version) + (withValue ? WireSize.field(shared: value) : 0) + WireSize.field(lease)
   }
 
   func write(to writer: inout WireWriter, withValue: Bool = true) {
@@ -14,7 +14,7 @@ extension KeyValue {
     writer.field(0x10, createRevision)
     writer.field(0x18, modRevision)
     writer.field(0x20, version)
-    if withValue { writer.field(0x2A, value) }
+    if withValue { writer.field(0x2A, shared: value) }
     writer.field(0x30, lease)
   }
 }

@@ -1,13 +1,19 @@
+package import Bytes
+
 /// One committed entry of the log; an entry without a command (a new leader's first) has an empty payload.
 package struct CommittedEntry: Sendable {
   package var index: UInt64
   package var term: UInt64
   /// Ends with a command as `CommandCodec` wrote it, or with nothing.
-  package var payload: [UInt8]
+  package var payload: SharedBytes
   /// Where in `payload` the command begins.
   package var start: Int
 
   package init(index: UInt64, term: UInt64, payload: [UInt8], start: Int = 0) {
+    self.init(index: index, term: term, shared: SharedBytes(payload), start: start)
+  }
+
+  package init(index: UInt64, term: UInt64, shared payload: SharedBytes, start: Int) {
     precondition(start <= payload.count, "the command offset is beyond the end of its entry")
     self.index = index
     self.term = term
@@ -63,7 +69,7 @@ extension Apply {
       var isAccepted = false
       var position = writer.position
       if entry.start < entry.payload.count {
-        let command = try CommandCodec.decode(entry.payload, from: entry.start)
+        let command = try CommandCodec.decode(shared: entry.payload, from: entry.start)
         let applied = try apply(
           command, to: &writer, system: system,
           collectsPrevious: collectsPrevious && previousBytes < WriteRun.maxPreviousBytes)
@@ -81,9 +87,12 @@ extension Apply {
       }
       position.appliedIndex = entry.index
       position.appliedTerm = entry.term
-      position.rollingHash = RollingHash.continued(
-        position.rollingHash, index: entry.index, term: entry.term, payload: entry.payload[entry.start...],
-        position: position, accepted: isAccepted)
+      position.rollingHash = entry.payload.withUnsafeBytes {
+        RollingHash.continued(
+          position.rollingHash, index: entry.index, term: entry.term,
+          payload: UnsafeRawBufferPointer(rebasing: $0[entry.start...]), position: position,
+          accepted: isAccepted)
+      }
       writer.setPosition(position)
       batch.outcomes.append(
         EntryOutcome(index: entry.index, term: entry.term, result: result, revision: position.revision))

@@ -1,4 +1,4 @@
-internal import Bytes
+package import Bytes
 internal import MemberTable
 internal import StoreAuthorization
 
@@ -69,6 +69,11 @@ package enum CommandCodec {
   /// Throws `unreadable` for bytes that `encode` cannot have written; never traps. The log's checksums cover them, so
   /// it is no damage: a newer program wrote them.
   package static func decode(_ bytes: [UInt8], from start: Int = 0) throws(KeyspaceError) -> Command {
+    try decode(shared: SharedBytes(bytes), from: start)
+  }
+
+  /// The values that the command puts are parts of `bytes`.
+  package static func decode(shared bytes: SharedBytes, from start: Int) throws(KeyspaceError) -> Command {
     var reader = ByteReader(bytes, from: start)
     do {
       let command = try reader.command()
@@ -148,7 +153,8 @@ extension ByteWriter {
     if put.lease != 0 { flags |= CommandCodec.PutFlag.hasLease }
     fixed(flags)
     prefixed(put.key)
-    prefixed(put.value)
+    varint(UInt64(put.value.count))
+    raw(shared: put.value)
     if put.lease != 0 { fixed(put.lease) }
   }
 

@@ -1,3 +1,4 @@
+internal import Bytes
 internal import PlantedBugs
 
 /// How much of a range one step may go through.
@@ -35,7 +36,7 @@ package struct RangeScan: Sendable {
 
   private struct Candidate {
     var info: VersionInfo
-    var value: [UInt8]?
+    var value: SharedBytes?
   }
 
   /// Bytes that one answer may have; far below the 4 GiB at which no message can be written. The same on
@@ -280,7 +281,7 @@ package struct RangeScan: Sendable {
         case .version: Self.order(left.info.version, right.info.version)
         case .create: Self.order(left.info.createRevision, right.info.createRevision)
         case .mod: Self.order(left.info.revision.main, right.info.revision.main)
-        case .value: KeyOrder.compare(left.value ?? [], right.value ?? [])
+        case .value: KeyOrder.compare(shared: left.value ?? [], right.value ?? [])
         }
       if order != 0 { return descends ? order > 0 : order < 0 }
       return KeyOrder.precedes(left.info.key, right.info.key)

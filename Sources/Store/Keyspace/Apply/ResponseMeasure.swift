@@ -1,3 +1,5 @@
+internal import Bytes
+
 /// Bounds what a command answers before it writes, since it must not refuse later.
 ///
 /// What it counts is at least what the answer takes: each read within a transaction might also see all that

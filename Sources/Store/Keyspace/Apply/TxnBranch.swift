@@ -1,3 +1,4 @@
+internal import Bytes
 internal import PlantedBugs
 
 /// A transaction with its branches chosen. As in etcd all compares, those of nested transactions too, look at
@@ -102,7 +103,8 @@ extension Compare {
     case .create(let wanted): holds(version.createRevision, wanted)
     case .mod(let wanted): holds(version.revision.main, wanted)
     case .lease(let wanted): holds(version.lease, wanted)
-    case .value(let wanted): holds(KeyOrder.compare(try reader.value(of: version), wanted), 0)
+    case .value(let wanted):
+      holds(KeyOrder.compare(shared: try reader.value(of: version), SharedBytes(wanted)), 0)
     }
   }
 

@@ -1,3 +1,5 @@
+internal import Bytes
+
 /// What a request must hold before it is proposed, whatever the keyspace's state is; as etcd's front end
 /// checks.
 package enum TxnValidation {

@@ -1,3 +1,4 @@
+package import Bytes
 internal import PlantedBugs
 
 /// The writes of one command under one main revision.
@@ -112,7 +113,7 @@ struct WriteRun {
 }
 
 extension KeyValue {
-  package init(_ info: VersionInfo, value: [UInt8]) {
+  package init(_ info: VersionInfo, value: SharedBytes) {
     self.init(
       key: info.key, value: value, createRevision: info.createRevision, modRevision: info.revision.main,
       version: info.version, lease: info.lease)

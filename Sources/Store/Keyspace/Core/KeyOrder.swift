@@ -1,3 +1,5 @@
+internal import Bytes
+
 #if canImport(Glibc)
   internal import Glibc
 #else
@@ -12,6 +14,10 @@ package enum KeyOrder {
 
   /// Negative, zero or positive as `left` comes before, is, or comes after `right`.
   package static func compare(_ left: [UInt8], _ right: [UInt8]) -> Int {
+    left.withUnsafeBytes { left in right.withUnsafeBytes { compare(left, $0) } }
+  }
+
+  static func compare(shared left: SharedBytes, _ right: SharedBytes) -> Int {
     left.withUnsafeBytes { left in right.withUnsafeBytes { compare(left, $0) } }
   }
 

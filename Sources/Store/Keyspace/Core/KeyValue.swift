@@ -1,7 +1,9 @@
+package import Bytes
+
 /// One version of a key, with what etcd's `mvccpb.KeyValue` says of it.
 package struct KeyValue: Hashable, Sendable {
   package var key: [UInt8]
-  package var value: [UInt8]
+  package var value: SharedBytes
   /// The main revision at which the key came to be; it starts anew after a deletion.
   package var createRevision: Int64
   package var modRevision: Int64
@@ -11,7 +13,8 @@ package struct KeyValue: Hashable, Sendable {
   package var lease: LeaseID
 
   package init(
-    key: [UInt8], value: [UInt8], createRevision: Int64, modRevision: Int64, version: Int64, lease: LeaseID
+    key: [UInt8], value: SharedBytes, createRevision: Int64, modRevision: Int64, version: Int64,
+    lease: LeaseID
   ) {
     self.key = key
     self.value = value

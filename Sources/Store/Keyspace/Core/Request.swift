@@ -1,3 +1,5 @@
+package import Bytes
+
 /// A read of a range at one revision.
 package struct RangeQuery: Hashable, Sendable {
   package enum SortOrder: UInt8, Sendable { case none = 0, ascend = 1, descend = 2 }
@@ -38,13 +40,15 @@ package struct RangeResult: Hashable, Sendable {
 
 package struct PutRequest: Hashable, Sendable {
   package var key: [UInt8]
-  package var value: [UInt8]
+  package var value: SharedBytes
   package var lease: LeaseID = 0
   package var wantsPrevious = false
   package var ignoresValue = false
   package var ignoresLease = false
 
-  package init(key: [UInt8], value: [UInt8]) {
+  package init(key: [UInt8], value: [UInt8]) { self.init(key: key, shared: SharedBytes(value)) }
+
+  package init(key: [UInt8], shared value: SharedBytes) {
     self.key = key
     self.value = value
   }

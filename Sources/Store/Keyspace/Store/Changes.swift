@@ -1,3 +1,4 @@
+internal import Bytes
 internal import LMDB
 
 /// A read of past changes, done in steps, so that nobody holds the store's lock longer than for a page. It gives
@@ -118,7 +119,7 @@ struct ChangeScan {
     pageRest.scanned -= 1 + size / 1024
   }
 
-  fileprivate mutating func add(_ info: VersionInfo, _ value: [UInt8]) {
+  fileprivate mutating func add(_ info: VersionInfo, _ value: SharedBytes) {
     let size = info.key.count + value.count
     bytes += size
     revisionBytes += size + Self.overhead
@@ -221,7 +222,7 @@ extension StoreReader {
           let record = try RevisionRecord.decode(
             revision, first: first, wants: [.key, .value], handle, session.databases)
           if scan.wants(record.info.key) {
-            scan.add(record.info, record.value)
+            scan.add(record.info, SharedBytes(record.value))
           } else {
             scan.skip(record.info.key.count + record.value.count)
           }

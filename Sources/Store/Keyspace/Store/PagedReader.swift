@@ -1,3 +1,5 @@
+package import Bytes
+
 /// The keyspace at one revision, for reads of any length: no call holds the store for longer than a page, so
 /// between two calls, and within one, the store moves on and checkpoints and compactions run. A compaction past
 /// a revision that was read from ends the reading with `compacted`.
@@ -69,9 +71,9 @@ package final class PagedReader: VersionReading {
     return count
   }
 
-  package func value(of version: VersionInfo) throws(KeyspaceError) -> [UInt8] {
+  package func value(of version: VersionInfo) throws(KeyspaceError) -> SharedBytes {
     if version.valueLength == 0 { return [] }
-    if let value = checkpoint.value(of: version) { return value }
+    if let value = checkpoint.value(of: version) { return SharedBytes(value) }
     return try read(at: oldest) { (reader) throws(KeyspaceError) in try reader.value(of: version) }
   }
 

@@ -1,3 +1,5 @@
+package import Bytes
+
 /// A version of a key without its value: what the key index holds, and enough for counts and most compares.
 package struct VersionInfo: Hashable, Sendable {
   package var key: [UInt8]
@@ -78,7 +80,7 @@ package protocol VersionReading {
   /// How many keys of `range` live at `revision`.
   func count(_ range: KeyRange, at revision: Int64) throws(KeyspaceError) -> Int64
 
-  func value(of version: VersionInfo) throws(KeyspaceError) -> [UInt8]
+  func value(of version: VersionInfo) throws(KeyspaceError) -> SharedBytes
 
   func lease(_ id: LeaseID) throws(KeyspaceError) -> StoredLease?
   func leases() throws(KeyspaceError) -> [StoredLease]
@@ -100,7 +102,7 @@ package protocol VersionWriting: VersionReading {
   /// Stores a version; `info.key` moves from the lease of its version before to `info.lease` (0: to none).
   /// `before` is the living version of the key that this one takes the place of, if there is one.
   mutating func append(
-    _ info: VersionInfo, value: [UInt8], replacing before: VersionInfo?
+    _ info: VersionInfo, value: SharedBytes, replacing before: VersionInfo?
   ) throws(KeyspaceError)
   mutating func setLease(_ lease: StoredLease) throws(KeyspaceError)
   /// Forgets the lease; its keys have been deleted before.

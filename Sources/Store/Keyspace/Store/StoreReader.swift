@@ -1,3 +1,4 @@
+package import Bytes
 internal import LMDB
 
 /// The keyspace at one moment: two generations in memory over a checkpoint. Given to the body of
@@ -86,13 +87,13 @@ package struct StoreReader: VersionReading {
     }
   }
 
-  package func value(of version: VersionInfo) throws(KeyspaceError) -> [UInt8] {
+  package func value(of version: VersionInfo) throws(KeyspaceError) -> SharedBytes {
     if version.isDeletion || version.valueLength == 0 { return [] }
     if let index = active.log.find(version.revision) { return active.value(at: index) }
     if let frozen, let index = frozen.log.find(version.revision) { return frozen.value(at: index) }
     return try reading { () throws(LMDBError) in
       let handle = try session.handle()
-      return try RevisionRecord.value(of: version, handle, session.databases)
+      return SharedBytes(try RevisionRecord.value(of: version, handle, session.databases))
     }
   }
 

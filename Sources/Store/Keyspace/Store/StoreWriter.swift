@@ -1,3 +1,4 @@
+package import Bytes
 internal import Failpoints
 internal import LMDB
 
@@ -43,7 +44,7 @@ package struct StoreWriter: VersionWriting {
     try below.count(range, at: revision)
   }
 
-  package func value(of version: VersionInfo) throws(KeyspaceError) -> [UInt8] {
+  package func value(of version: VersionInfo) throws(KeyspaceError) -> SharedBytes {
     if let place = memory.place, place.revision == version.revision,
       let generation = place.isActive ? below.active : below.frozen
     {
@@ -59,7 +60,7 @@ package struct StoreWriter: VersionWriting {
   // MARK: Write
 
   package mutating func append(
-    _ info: VersionInfo, value: [UInt8], replacing before: VersionInfo?
+    _ info: VersionInfo, value: SharedBytes, replacing before: VersionInfo?
   ) throws(KeyspaceError) {
     precondition(
       info.revision.main > below.position.revision && info.revision.sub >= 0

@@ -1,4 +1,5 @@
 import BackupFile
+import Bytes
 import Keyspace
 import Metrics
 
@@ -7,7 +8,9 @@ enum ArchiveMetrics {
   static func register(_ keyspace: Keyspace, in registry: MetricsRegistry) {
     @Sendable func status() -> ArchiveStatus? {
       let query = RangeQuery(range: KeyRange(start: Array(ArchiveStatus.key.utf8), end: .single))
-      return (try? keyspace.range(query))?.result.keyValues.first.map { ArchiveStatus(parsing: $0.value) }
+      return (try? keyspace.range(query))?.result.keyValues.first.map {
+        ArchiveStatus(parsing: $0.value.array)
+      }
     }
     registry.register(
       "tern_archive_restorable_timestamp_seconds",

@@ -1,3 +1,4 @@
+internal import Bytes
 internal import Failpoints
 package import Keyspace
 internal import NIOCore
@@ -139,13 +140,13 @@ package final class Applier: Sendable {
           start = envelope.start
           if envelope.origin == myself { origins.append((envelope.id, index)) }
         case .membership:
-          let membership = try Membership(decoding: entry.payload)
+          let membership = try Membership(decoding: entry.payload.array)
           owner?.appliedMembership.withLock { $0 = (membership, entry.index) }
           changesMembership = true
           Failpoints.reach(.applyMembership)
         }
         committed.append(
-          CommittedEntry(index: entry.index, term: entry.term, payload: entry.payload, start: start))
+          CommittedEntry(index: entry.index, term: entry.term, shared: entry.payload, start: start))
       }
       let compactRevision = keyspace.position.compactRevision
       Failpoints.reach(.applyBeforeBatch)

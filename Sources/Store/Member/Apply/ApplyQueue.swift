@@ -1,3 +1,4 @@
+internal import Bytes
 internal import DequeModule
 internal import NIOCore
 internal import Raft

@@ -7,17 +7,21 @@ package enum CommandEnvelope {
   package static let headerLength = 17
 
   static func encode(origin: MemberID, id: RequestID, command: [UInt8]) -> [UInt8] {
+    encode(origin: origin, id: id, shared: SharedBytes(command))
+  }
+
+  static func encode(origin: MemberID, id: RequestID, shared command: SharedBytes) -> [UInt8] {
     var writer = ByteWriter(capacity: headerLength + command.count)
     writer.fixed(version)
     writer.fixed(origin.rawValue)
     writer.fixed(id)
-    writer.raw(command)
+    writer.raw(shared: command)
     return writer.bytes
   }
 
   /// `start` is the offset of the command in the payload.
   static func decode(
-    _ payload: [UInt8]
+    _ payload: SharedBytes
   ) throws(ByteReaderError) -> (origin: MemberID, id: RequestID, start: Int) {
     var reader = ByteReader(payload)
     guard try reader.fixed(UInt8.self) == version else { throw .invalid("unknown command version") }

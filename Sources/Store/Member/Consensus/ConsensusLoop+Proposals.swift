@@ -1,3 +1,4 @@
+internal import Bytes
 internal import Failpoints
 internal import Keyspace
 internal import Logging
@@ -67,13 +68,14 @@ extension ConsensusLoop {
     nextRequestID += RequestID(batch.count)
     parts.pending.add(batch, from: first, term: term)
     for (id, proposal) in zip(first..., batch) {
+      let command = SharedBytes(proposal.command)
       if let link {
         // A closed link drops the frame. `resendForwarded` sends it again when the link opens.
-        link.send(.forward(term: term, id: id, payload: proposal.command))
+        link.send(.forward(term: term, id: id, payload: command))
         Failpoints.reach(.forwardSent)
       } else {
         proposals.gathered.append(
-          Proposal(id: id, payload: CommandEnvelope.encode(origin: myself, id: id, command: proposal.command))
+          Proposal(id: id, payload: CommandEnvelope.encode(origin: myself, id: id, shared: command))
         )
       }
     }
@@ -111,7 +113,7 @@ extension ConsensusLoop {
   }
 
   /// Accepts a command that a follower forwarded. It is appended at most once, and only in `term`.
-  func takeForwarded(_ payload: [UInt8], id: RequestID, term: Term, from peer: MemberID) {
+  func takeForwarded(_ payload: SharedBytes, id: RequestID, term: Term, from peer: MemberID) {
     guard let now = core?.status, now.role == .leader, now.term == term else {
       // No refusal is needed: the sender retries once it applies an entry of the new term.
       return
@@ -122,14 +124,14 @@ extension ConsensusLoop {
     proposals.forwarded[local] = (peer, id)
     Failpoints.reach(.forwardTaken)
     proposals.gathered.append(
-      Proposal(id: local, payload: CommandEnvelope.encode(origin: peer, id: id, command: payload)))
+      Proposal(id: local, payload: CommandEnvelope.encode(origin: peer, id: id, shared: payload)))
   }
 
   /// Resends the pending proposals over a new connection to the same leader, which drops any duplicates.
   func resendForwarded(to leader: MemberID) {
     guard status.leader == leader, leader != myself, let link = link(to: leader) else { return }
     for (id, command) in parts.pending.payloads(of: status.term) {
-      link.send(.forward(term: status.term, id: id, payload: command))
+      link.send(.forward(term: status.term, id: id, payload: SharedBytes(command)))
     }
   }
 

@@ -31,7 +31,8 @@ package enum MessageCodec {
   /// The minimum size of an encoded entry: its term, kind and length.
   private static let smallestEntry = 3
 
-  /// From this size on, an entry's payload is a part of its own. Smaller ones are cheaper to copy.
+  /// From this size on, an entry's payload is sent as a part of its own, and stays in the frame that brought it.
+  /// Smaller ones are cheaper to copy than to share between threads.
   private static let largePayloadBytes = 2048
 
   // MARK: Writing
@@ -57,7 +58,7 @@ package enum MessageCodec {
       begin(.voteResponse)
       writer.flag(granted)
     case .append(let append):
-      for part in parts(of: append, term: message.term) { writer.raw(part) }
+      for part in parts(of: append, term: message.term) { writer.raw(shared: part) }
     case .appendResponse(.accepted(let agreed, let durable)):
       begin(.appendAccepted)
       writer.varint(agreed)
@@ -102,11 +103,11 @@ package enum MessageCodec {
   }
 
   /// The bytes of an append, to be sent one part after the other. Large payloads are shared with their entries.
-  static func parts(of append: Append, term: Term) -> [[UInt8]] {
+  static func parts(of append: Append, term: Term) -> [SharedBytes] {
     let copiedBytes = append.entries.reduce(64) {
       $0 + 16 + ($1.payload.count < largePayloadBytes ? $1.payload.count : 0)
     }
-    var parts: [[UInt8]] = []
+    var parts: [SharedBytes] = []
     var writer = ByteWriter(capacity: copiedBytes)
     writer.fixed(Tag.append.rawValue)
     writer.varint(term)
@@ -118,14 +119,14 @@ package enum MessageCodec {
       writer.fixed(entry.kind.rawValue)
       writer.varint(UInt64(entry.payload.count))
       if entry.payload.count < largePayloadBytes {
-        writer.raw(entry.payload)
+        writer.raw(shared: entry.payload)
       } else {
-        parts.append(writer.bytes)
+        parts.append(SharedBytes(writer.bytes))
         parts.append(entry.payload)
         writer = ByteWriter(capacity: 32)
       }
     }
-    parts.append(writer.bytes)
+    parts.append(SharedBytes(writer.bytes))
     return parts
   }
 
@@ -198,8 +199,9 @@ package enum MessageCodec {
       term = own
       let kind = try reader.fixed(UInt8.self)
       guard let kind = Entry.Kind(rawValue: kind) else { throw .invalid("unknown entry type \(kind)") }
-      entries.append(
-        Entry(index: previous.index + 1 + offset, term: term, kind: kind, payload: try reader.prefixed()))
+      var payload = try reader.prefixedShared()
+      if payload.count < largePayloadBytes { payload = SharedBytes(payload.array) }
+      entries.append(Entry(index: previous.index + 1 + offset, term: term, kind: kind, shared: payload))
     }
     return Append(previous: previous, entries: entries, commit: commit)
   }

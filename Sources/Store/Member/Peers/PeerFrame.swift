@@ -13,7 +13,7 @@ package enum PeerFrame: Hashable, Sendable {
   case consensus([UInt8])
   /// A command for the leader of `term` only. If it is not appended in that term, the sender knows that it is
   /// lost once it applies an entry of a later term. A member's IDs ascend, and a leader accepts each once.
-  case forward(term: Term, id: RequestID, payload: [UInt8])
+  case forward(term: Term, id: RequestID, payload: SharedBytes)
   case forwardRefused(id: RequestID, isOverload: Bool)
   /// A query to the leader about a lease, and its response.
   case leaseQuery(id: RequestID, lease: Int64, renews: Bool)
@@ -84,11 +84,11 @@ extension PeerFrame {
   func write(to buffer: inout ByteBuffer) { write(to: &buffer, payload: CollectionOfOne(payload)) }
 
   /// Writes the frame of a consensus message that is the concatenation of `parts`.
-  static func writeConsensus(_ parts: [[UInt8]], to buffer: inout ByteBuffer) {
+  static func writeConsensus(_ parts: [SharedBytes], to buffer: inout ByteBuffer) {
     consensus([]).write(to: &buffer, payload: parts)
   }
 
-  private func write(to buffer: inout ByteBuffer, payload: some Collection<[UInt8]>) {
+  private func write(to buffer: inout ByteBuffer, payload: some Collection<SharedBytes>) {
     var writer = ByteWriter(capacity: 64)
     encodeFields(into: &writer)
     let fields = writer.bytes
@@ -102,10 +102,10 @@ extension PeerFrame {
   }
 
   /// The bytes that follow the fields to the end of the frame.
-  private var payload: [UInt8] {
+  private var payload: SharedBytes {
     switch self {
-    case .consensus(let bytes), .forward(_, _, let bytes), .snapshotChunk(_, let bytes), .report(let bytes):
-      bytes
+    case .consensus(let bytes), .snapshotChunk(_, let bytes), .report(let bytes): SharedBytes(bytes)
+    case .forward(_, _, let bytes): bytes
     default: []
     }
   }
@@ -185,7 +185,7 @@ extension PeerFrame {
     switch type {
     case 1: frame = .hello(try Hello(from: &reader))
     case 2: frame = .welcome(try Welcome(from: &reader))
-    case 4: frame = .forward(term: try reader.fixed(), id: try reader.fixed(), payload: reader.rest())
+    case 4: frame = .forward(term: try reader.fixed(), id: try reader.fixed(), payload: reader.restShared())
     case 5: frame = .forwardRefused(id: try reader.fixed(), isOverload: try reader.flag())
     case 6:
       frame = .leaseQuery(id: try reader.fixed(), lease: try reader.fixed(), renews: try reader.flag())

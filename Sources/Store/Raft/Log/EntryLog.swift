@@ -1,3 +1,4 @@
+internal import Bytes
 internal import DequeModule
 
 /// The core's view of the log: its compaction point (`cut`), the term of every later entry, the membership

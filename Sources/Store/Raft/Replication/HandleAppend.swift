@@ -1,5 +1,6 @@
 // The follower's side of log replication (§5.3).
 
+internal import Bytes
 internal import PlantedBugs
 
 extension Raft {
@@ -57,7 +58,7 @@ extension Raft {
     guard let first = new.first else { return true }
     var memberships: [Membership] = []
     for entry in new where entry.kind == .membership {
-      guard let membership = try? Membership(decoding: entry.payload) else { return false }
+      guard let membership = try? Membership(decoding: entry.payload.array) else { return false }
       memberships.append(membership)
     }
     if first.index <= log.lastIndex { truncate(from: first.index) }

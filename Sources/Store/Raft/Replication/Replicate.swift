@@ -1,3 +1,5 @@
+internal import Bytes
+
 // The leader's side of log replication (§5.3), with pipelining (§10.2.2 of the thesis): a peer in `replicate`
 // mode is sent each `Batch` at once.
 

@@ -1,3 +1,4 @@
+internal import Bytes
 internal import DequeModule
 
 /// Tracks which writes have been handed to storage, and which of them are durable.

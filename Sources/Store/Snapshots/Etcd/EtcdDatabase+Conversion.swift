@@ -1,3 +1,4 @@
+internal import Bytes
 package import Keyspace
 
 extension EtcdDatabase {
@@ -27,7 +28,8 @@ extension EtcdDatabase {
     // The position stays behind until the end, so a checkpoint may fall between the changes of one revision.
     let revision = try forEachVersion { info, value in
       try write { (writer) throws(KeyspaceError) in
-        try writer.append(info, value: value, replacing: writer.version(of: info.key, at: info.revision.main))
+        try writer.append(
+          info, value: SharedBytes(value), replacing: writer.version(of: info.key, at: info.revision.main))
       }
     }
     var system = SystemState()

@@ -44,7 +44,7 @@ enum EtcdRecords {
       case .number(2, let number) where !isDeletion: stored.createRevision = number
       case .number(3, let number): stored.modRevision = number
       case .number(4, let number) where !isDeletion: stored.version = number
-      case .bytes(5, let value) where !isDeletion: stored.value = value
+      case .bytes(5, let value) where !isDeletion: stored.value = SharedBytes(value)
       case .number(6, let lease) where !isDeletion: stored.lease = lease
       default: break
       }
@@ -60,7 +60,7 @@ enum EtcdRecords {
     let info = VersionInfo(
       key: stored.key, revision: revision, createRevision: stored.createRevision, version: stored.version,
       lease: stored.lease, valueLength: stored.value.count, isDeletion: isDeletion)
-    return (info, stored.value)
+    return (info, stored.value.array)
   }
 
   /// Decodes a `leasepb.Lease`, whose key is its ID.

@@ -1,3 +1,4 @@
+internal import Bytes
 internal import Raft
 
 /// Where batches are put together, headers and padding included, so that each leaves in one write. Reused from

@@ -1,3 +1,4 @@
+internal import Bytes
 package import Raft
 
 /// What a member does with its log, given the checkpoint that its state machine starts from.
@@ -31,7 +32,7 @@ extension RecoveredLog {
     var changes: [MembershipEntry] = []
     for entry in memberships where entry.index > cut.index {
       changes.append(
-        MembershipEntry(index: entry.index, membership: try Membership(decoding: entry.payload)))
+        MembershipEntry(index: entry.index, membership: try Membership(decoding: entry.payload.array)))
     }
     return .keep(
       RestoredState(

@@ -1,3 +1,4 @@
+internal import Bytes
 package import Raft
 
 /// What a member keeps across a crash.
@@ -75,5 +76,5 @@ package struct Disk: Hashable, Sendable {
 }
 
 extension Entry {
-  var membership: Membership? { kind == .membership ? try? Membership(decoding: payload) : nil }
+  var membership: Membership? { kind == .membership ? try? Membership(decoding: payload.array) : nil }
 }

@@ -1,3 +1,4 @@
+import Bytes
 import Glibc
 import Testing
 
@@ -56,7 +57,7 @@ import Testing
     let single = (1...66).map { Command.delete(DeleteRequest(range: KeyRange(start: [$0], end: .single))) }
     for commands in [single, [.delete(DeleteRequest(range: .all))]] {
       var store = ModelStore()
-      for key: UInt8 in 1...66 { try store.pretendPut([key], length: value.count, value: value) }
+      for key: UInt8 in 1...66 { try store.pretendPut([key], length: value.count, value: SharedBytes(value)) }
       let entries = try zip(1..., commands).map {
         CommittedEntry(index: $0, term: 1, payload: try CommandCodec.encode($1))
       }

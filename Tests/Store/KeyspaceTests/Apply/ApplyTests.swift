@@ -1,3 +1,4 @@
+import Bytes
 import Keyspace
 import Testing
 
@@ -19,7 +20,8 @@ struct ApplyTests {
     #expect(
       result.keyValues == [
         KeyValue(
-          key: bytes("a"), value: bytes("3"), createRevision: 5, modRevision: 5, version: 1, lease: 0)
+          key: bytes("a"), value: SharedBytes(bytes("3")), createRevision: 5, modRevision: 5, version: 1,
+          lease: 0)
       ])
   }
 

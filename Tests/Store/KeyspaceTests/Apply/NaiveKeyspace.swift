@@ -1,3 +1,4 @@
+import Bytes
 import Keyspace
 
 /// etcd's semantics once more, in the plainest way: a whole copy of the keyspace for each revision.
@@ -167,7 +168,7 @@ struct NaiveKeyspace {
     case .lease(let wanted): order = sign(keyValue.lease, wanted)
     case .value(let wanted):
       order =
-        keyValue.value == wanted ? 0 : keyValue.value.lexicographicallyPrecedes(wanted) ? -1 : 1
+        keyValue.value.array == wanted ? 0 : keyValue.value.lexicographicallyPrecedes(wanted) ? -1 : 1
     }
     switch compare.result {
     case .equal: return order == 0

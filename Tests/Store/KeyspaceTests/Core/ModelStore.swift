@@ -1,16 +1,17 @@
+import Bytes
 import Keyspace
 
 /// A store in plain dictionaries, to test decisions without a disk.
 struct ModelStore: VersionWriting {
   private(set) var position = StorePosition()
-  private var versions: [[UInt8]: [(info: VersionInfo, value: [UInt8])]] = [:]
+  private var versions: [[UInt8]: [(info: VersionInfo, value: SharedBytes)]] = [:]
   private var storedLeases: [LeaseID: StoredLease] = [:]
   private var attached: [LeaseID: Set<[UInt8]>] = [:]
   /// How often a value was asked for.
   final class Counter: @unchecked Sendable { var values = 0, visits = 0, scanned = 0 }
   let counter = Counter()
 
-  private func newest(_ key: [UInt8], _ revision: Int64) -> (info: VersionInfo, value: [UInt8])? {
+  private func newest(_ key: [UInt8], _ revision: Int64) -> (info: VersionInfo, value: SharedBytes)? {
     versions[key]?.last { $0.info.revision.main <= revision }
   }
 
@@ -41,7 +42,7 @@ struct ModelStore: VersionWriting {
       versions.keys.filter { range.contains($0) && newest($0, revision)?.info.isDeletion == false }.count)
   }
 
-  func value(of version: VersionInfo) throws(KeyspaceError) -> [UInt8] {
+  func value(of version: VersionInfo) throws(KeyspaceError) -> SharedBytes {
     counter.values += 1
     guard let found = versions[version.key]?.first(where: { $0.info.revision == version.revision }) else {
       throw .corrupt("no version \(version.revision) of \(version.key)")
@@ -94,7 +95,7 @@ struct ModelStore: VersionWriting {
   }
 
   mutating func append(
-    _ info: VersionInfo, value: [UInt8], replacing before: VersionInfo?
+    _ info: VersionInfo, value: SharedBytes, replacing before: VersionInfo?
   ) throws(KeyspaceError) {
     if let before = versions[info.key]?.last { attached[before.info.lease]?.remove(info.key) }
     if info.lease != 0 { attached[info.lease, default: []].insert(info.key) }
@@ -108,7 +109,7 @@ struct ModelStore: VersionWriting {
 
 extension ModelStore {
   /// Adds a key whose index entry claims a value of this length, without the memory for one.
-  mutating func pretendPut(_ key: [UInt8], length: Int, value: [UInt8] = []) throws {
+  mutating func pretendPut(_ key: [UInt8], length: Int, value: SharedBytes = []) throws {
     position.revision += 1
     let info = VersionInfo(
       key: key, revision: Revision(main: position.revision), createRevision: position.revision, version: 1,

@@ -1,3 +1,4 @@
+import Bytes
 import Keyspace
 
 extension [UInt8] {

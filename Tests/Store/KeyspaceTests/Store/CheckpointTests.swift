@@ -1,3 +1,4 @@
+import Bytes
 import Testing
 
 @testable import Keyspace
@@ -52,7 +53,7 @@ import Testing
 
     // Neither needs the store's lock.
     let values = try fixture.store.write { _ in
-      [try? paged.value(of: version), prefetching.value(of: version)]
+      [try? paged.value(of: version).array, prefetching.value(of: version)]
     }
     #expect(values == [bytes("v"), bytes("v")])
   }

@@ -1,3 +1,4 @@
+import Bytes
 import Testing
 
 @testable import Keyspace
@@ -35,12 +36,36 @@ import Testing
     let long = [UInt8](repeating: 1, count: 1025)
 
     _ = arena.add([])
-    let location = arena.add(long)
+    let location = arena.add(SharedBytes(long))
     let read = arena.value(location)
-    for count in Array(repeating: 1024, count: 63) + [960, 1] { _ = arena.add(Array(long[..<count])) }
+    for count in Array(repeating: 1024, count: 63) + [960, 1] {
+      _ = arena.add(SharedBytes(Array(long[..<count])))
+    }
 
-    #expect(arena.blocks.map(\.count) == [0, 1025, 65_472, 1] && arena.blocks[3].capacity >= 65_472)
+    #expect(arena.blocks.map(\.count) == [0, 65_472, 1] && arena.blocks[2].capacity >= 65_472)
     #expect(read.withUnsafeBytes(\.baseAddress) == long.withUnsafeBytes(\.baseAddress))
+  }
+
+  @Test(arguments: [(puts: 50, isShared: true), (puts: 1, isShared: false)])
+  func `long values stay in their frames, unless those are mostly failed commands`(puts: Int, isShared: Bool)
+    throws
+  {
+    var (arena, writer) = (ByteArena(), ByteWriter())
+    for _ in 0..<50 { writer.prefixed([UInt8](repeating: 7, count: 2000)) }
+    var (sharing, valueBytes) = (0, 0)
+
+    for number in UInt8(0)..<100 {
+      var frame = ByteReader(writer.bytes + [number])
+      for _ in 0..<puts {
+        let value = try frame.prefixedShared()
+        let location = arena.add(value)
+        sharing += arena.value(location).sharesStorage(with: value) ? 1 : 0
+        valueBytes += value.count
+      }
+    }
+
+    #expect(isShared ? sharing == 100 * puts : sharing == 1)
+    #expect(arena.retainedBytes <= valueBytes * 9 / 8 + writer.count + 1)
   }
 
   @Test func `a version links to the one at its depth without the lowest bit`() throws {

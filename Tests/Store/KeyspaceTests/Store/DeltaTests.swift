@@ -43,10 +43,11 @@ import Testing
     let values = lengths.enumerated().map { Array(source[$0..<$0 + $1]) }
     var arena = ByteArena()
 
-    let locations = values.map { arena.add($0) }
+    let locations = values.map { arena.add(SharedBytes($0)) }
 
     let isEqual =
-      locations.map(arena.value) == values && locations.map { arena.withBytes($0) { Array($0) } } == values
+      locations.map { arena.value($0).array } == values
+      && locations.map { arena.withBytes($0) { Array($0) } } == values
     #expect(isEqual)
   }
 
@@ -75,6 +76,6 @@ extension Generation {
       key: key, revision: Revision(main: main), createRevision: 2, version: 1, lease: 0,
       valueLength: value.count,
       isDeletion: false)
-    append(info, value: value)
+    append(info, value: SharedBytes(value))
   }
 }

@@ -1,3 +1,4 @@
+import Bytes
 import LMDB
 import Testing
 
@@ -51,7 +52,7 @@ import Testing
     // One version in the index, and its two pieces.
     #expect(try VersionStore.check(directory: directory.path)?.records == 3)
     let query = RangeQuery(range: KeyRange(start: [1], end: .single))
-    #expect(try Keyspace(store: store).range(query).result.keyValues.map(\.value) == [value])
+    #expect(try Keyspace(store: store).range(query).result.keyValues.map(\.value.array) == [value])
   }
 
   @Test func `a defragmentation drops the ends that an earlier release's compaction has left`() throws {

@@ -1,3 +1,4 @@
+import Bytes
 import Keyspace
 import Testing
 
@@ -221,7 +222,7 @@ import Testing
           let values = try store.read { (reader) throws(KeyspaceError) in
             var values: [[UInt8]] = []
             try reader.visit(everything, at: reader.position.revision) { (info) throws(KeyspaceError) in
-              values.append(try reader.value(of: info))
+              values.append(try reader.value(of: info).array)
               return true
             }
             return values

@@ -1,3 +1,4 @@
+import Bytes
 import Keyspace
 
 #if canImport(Glibc)
@@ -10,7 +11,7 @@ import Keyspace
 struct StoreModel {
   struct Stored: Equatable {
     var info: VersionInfo
-    var value: [UInt8]
+    var value: SharedBytes
   }
 
   var versions: [[UInt8]: [Stored]] = [:]
@@ -81,7 +82,7 @@ struct StoreModel {
         let info = VersionInfo(
           key: key, revision: revision, createRevision: before?.info.createRevision ?? main,
           version: (before?.info.version ?? 0) + 1, lease: lease, valueLength: value.count, isDeletion: false)
-        appended.append(Stored(info: info, value: value))
+        appended.append(Stored(info: info, value: SharedBytes(value)))
       case .delete(let key):
         guard version(of: key, at: Int64.max) != nil else { continue }
         let info = VersionInfo(

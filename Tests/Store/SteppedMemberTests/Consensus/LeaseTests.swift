@@ -136,7 +136,7 @@ import Testing
       cluster.propose(.leaseGrant(id: 7, ttl: 60))
 
       cluster.run(200)
-      cluster.b.send(.forward(term: 1, id: 3, payload: Command.leaseRevoke(id: 7).bytes))
+      cluster.b.send(.forward(term: 1, id: 3, payload: Command.leaseRevoke(id: 7).payload))
       cluster.platform.held = []
 
       #expect(

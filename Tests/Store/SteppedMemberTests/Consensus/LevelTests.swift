@@ -96,9 +96,9 @@ import Testing
 
       cluster.propose(.setLevel(.v1), runs: !isSameTurn)
       let (alarm, put) = (cluster.propose(.noSpaceAlarm), cluster.propose(.put("k")))
-      cluster.b.send(.forward(term: 1, id: 1, payload: Command.noSpaceAlarm.bytes))
+      cluster.b.send(.forward(term: 1, id: 1, payload: Command.noSpaceAlarm.payload))
       cluster.platform.held = []
-      cluster.b.send(.forward(term: 1, id: 2, payload: Command.setLevel(.v1).bytes))
+      cluster.b.send(.forward(term: 1, id: 2, payload: Command.setLevel(.v1).payload))
       cluster.run(2000)
 
       #expect(cluster.c.commands.suffix(2) == [.setLevel(.v1), .put("k")])

@@ -185,7 +185,7 @@ import Testing
       try cluster.lead()
       let before = cluster.c.commands.count
       func forward(_ key: String, id: RequestID, term: Term = 1) {
-        cluster.b.send(.forward(term: term, id: id, payload: Command.put(key).bytes))
+        cluster.b.send(.forward(term: term, id: id, payload: Command.put(key).payload))
       }
 
       forward("first", id: 5)
@@ -206,7 +206,7 @@ import Testing
     try MemberFixture.with { cluster in
       try cluster.follow()
 
-      cluster.c.send(.forward(term: 1, id: 1, payload: Command.put("k").bytes))
+      cluster.c.send(.forward(term: 1, id: 1, payload: Command.put("k").payload))
 
       #expect(cluster.c.link.frames == [] && cluster.b.link.frames == [])
     }
@@ -220,7 +220,7 @@ import Testing
       cluster.propose(.put("k", bytes: 900))
 
       let own = cluster.propose(.put("k", bytes: 900))
-      cluster.b.send(.forward(term: 1, id: 9, payload: Command.put("k", bytes: 900).bytes))
+      cluster.b.send(.forward(term: 1, id: 9, payload: Command.put("k", bytes: 900).payload))
 
       #expect(own.state() == .failed(.overloaded))
       #expect(cluster.b.link.frames.last == .forwardRefused(id: 9, isOverload: true))
@@ -233,7 +233,7 @@ import Testing
       _ = cluster.transfer(to: cluster.b.id)
 
       cluster.propose(.put("k"))
-      cluster.c.send(.forward(term: 1, id: 9, payload: Command.put("k").bytes))
+      cluster.c.send(.forward(term: 1, id: 9, payload: Command.put("k").payload))
       #expect(cluster.c.link.frames.last == .forwardRefused(id: 9, isOverload: false))
       cluster.b.lead(term: 2)
 
@@ -265,7 +265,7 @@ import Testing
     try MemberFixture.with { cluster in
       try cluster.lead()
       _ = cluster.transfer(to: cluster.b.id)
-      let put = Command.put("k").bytes
+      let put = Command.put("k").payload
 
       cluster.c.incoming.send(.forward(term: 1, id: 8, payload: put), .forward(term: 1, id: 9, payload: put))
 

@@ -1,3 +1,4 @@
+import Bytes
 import Keyspace
 import Raft
 
@@ -13,7 +14,7 @@ extension [PeerFrame] {
   var forwards: [Forward] {
     compactMap {
       guard case .forward(let term, let id, let payload) = $0 else { return nil }
-      return try? Forward(term: term, id: id, command: CommandCodec.decode(payload))
+      return try? Forward(term: term, id: id, command: CommandCodec.decode(payload.array))
     }
   }
 
@@ -61,4 +62,5 @@ extension Command {
   }
 
   var bytes: [UInt8] { (try? CommandCodec.encode(self)) ?? [] }
+  var payload: SharedBytes { SharedBytes(bytes) }
 }

@@ -1,3 +1,4 @@
+import Bytes
 import Keyspace
 import NIOCore
 import NIOEmbedded
@@ -44,7 +45,7 @@ final class ScriptedPeer {
 
   var commands: [Command] {
     log.filter { $0.kind == .command }.compactMap {
-      try? CommandCodec.decode($0.payload, from: CommandEnvelope.headerLength)
+      try? CommandCodec.decode(shared: $0.payload, from: CommandEnvelope.headerLength)
     }
   }
 

@@ -1,7 +1,13 @@
+internal import Bytes
+
 /// The keys or the values of one generation. Short ones are packed into blocks, so that none costs an allocation,
-/// a header and a reference count of its own. A long one is its own block, which readers share without copying it.
+/// a header and a reference count of its own. A long one stays where it arrived, and readers share it.
+///
+/// That keeps the rest of its array alive, which may hold commands that have failed. So a long value is copied after
+/// all while such bytes exceed an eighth of the long values.
 struct ByteArena {
   struct Location {
+    /// An index of `shared` for a long value, and otherwise of `blocks`.
     fileprivate var block: Int32
     fileprivate var offset: Int32
     var count: Int32
@@ -10,40 +16,52 @@ struct ByteArena {
   private static let blockBytes = 64 << 10
   private static let maxPackedBytes = 1 << 10
 
-  /// The first one is empty, and holds the empty values.
+  /// The first one is empty, and holds the empty values. Short values are added to the last.
   private(set) var blocks: ContiguousArray<[UInt8]> = [[]]
-  /// The block that short values are added to, and the room that is left in it.
-  private var open = 0
   private var room = 0
+  private var shared: ContiguousArray<SharedBytes> = []
+  private var sharedBytes = 0
+  /// At least the size of the arrays that `shared` keeps in memory.
+  private(set) var retainedBytes = 0
 
-  mutating func add(_ value: [UInt8]) -> Location {
+  mutating func add(_ value: SharedBytes) -> Location {
     if value.isEmpty { return Location(block: 0, offset: 0, count: 0) }
-    if value.count > Self.maxPackedBytes {
-      blocks.append(value)
-      return Location(block: Int32(blocks.count - 1), offset: 0, count: Int32(value.count))
-    }
+    if value.count > Self.maxPackedBytes { return share(value) }
     if value.count > room {
-      open = blocks.count
       // The array's header comes out of the same allocation.
       room = Self.blockBytes - 64
       blocks.append([])
-      blocks[open].reserveCapacity(room)
+      blocks[blocks.count - 1].reserveCapacity(room)
     }
+    let open = blocks.count - 1
     let location = Location(block: Int32(open), offset: Int32(blocks[open].count), count: Int32(value.count))
-    blocks[open].append(contentsOf: value)
+    value.withUnsafeBytes { blocks[open].append(contentsOf: $0) }
     room -= value.count
     return location
   }
 
+  private mutating func share(_ value: SharedBytes) -> Location {
+    var value = value
+    if shared.last?.sharesStorage(with: value) != true {
+      if retainedBytes - sharedBytes > sharedBytes / 8 { value = SharedBytes(value.array) }
+      retainedBytes += value.retainedBytes
+    }
+    shared.append(value)
+    sharedBytes += value.count
+    return Location(block: Int32(shared.count - 1), offset: 0, count: Int32(value.count))
+  }
+
   /// The pointer is valid only within `body`.
   func withBytes<R>(_ location: Location, _ body: (UnsafeRawBufferPointer) -> R) -> R {
-    blocks[Int(location.block)].withUnsafeBytes {
+    if location.count > Self.maxPackedBytes { return shared[Int(location.block)].withUnsafeBytes(body) }
+    return blocks[Int(location.block)].withUnsafeBytes {
       body(UnsafeRawBufferPointer(rebasing: $0[Int(location.offset)..<Int(location.offset + location.count)]))
     }
   }
 
-  func value(_ location: Location) -> [UInt8] {
-    if location.count > Self.maxPackedBytes { return blocks[Int(location.block)] }
-    return withBytes(location) { [UInt8]($0) }
+  /// A short value is copied, because a reader that shared its block would make the next `add` copy all of that.
+  func value(_ location: Location) -> SharedBytes {
+    if location.count > Self.maxPackedBytes { return shared[Int(location.block)] }
+    return SharedBytes(withBytes(location) { [UInt8]($0) })
   }
 }

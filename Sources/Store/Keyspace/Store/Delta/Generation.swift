@@ -32,7 +32,7 @@ final class Generation: @unchecked Sendable {
   private(set) var bytes = 0
 
   /// Versions are appended in the order of their revisions; revisions and depths are the log's to keep.
-  func append(_ info: VersionInfo, value: [UInt8]) {
+  func append(_ info: VersionInfo, value: SharedBytes) {
     precondition(log.isEmpty || log.revision(log.count - 1) < info.revision, "versions appended out of order")
     let (key, previous) = tree.exchange(info.key, head: log.nextIndex)
     bytes += info.key.count + value.count + Self.versionOverhead + (previous < 0 ? Self.keyOverhead : 0)
@@ -43,7 +43,7 @@ final class Generation: @unchecked Sendable {
   }
 
   /// Returns the value of the version at `index` in `log`.
-  func value(at index: Int) -> [UInt8] { values.value(log[index].value) }
+  func value(at index: Int) -> SharedBytes { values.value(log[index].value) }
 
   /// Returns whether to checkpoint this generation, in a Delta that may take `limit` bytes. A checkpoint rewrites
   /// up to one index page for each key, and waiting spreads those pages over more versions. The rest of the Delta

@@ -1,3 +1,5 @@
+internal import Bytes
+
 /// Finds a key's number without going through the order: open addressing over the keys of one `KeyTree`, which
 /// only ever gains keys. Looking a key up is the most frequent thing that applying a command does.
 ///
@@ -35,7 +37,7 @@ struct KeyTable {
     }
   }
 
-  func key(_ number: Int) -> [UInt8] { keys.value(entries[number].key) }
+  func key(_ number: Int) -> [UInt8] { keys.value(entries[number].key).array }
 
   /// The pointer is valid only within `body`.
   func withKey<R>(_ number: Int, _ body: (UnsafeRawBufferPointer) -> R) -> R {
@@ -54,7 +56,7 @@ struct KeyTable {
 
   /// Gives `key` the next number. `place` and `tag` are what `find` returned for it.
   mutating func insert(_ key: [UInt8], head: Int32, at place: Int, tag: UInt64) {
-    entries.append((keys.add(key), head))
+    entries.append((keys.add(SharedBytes(key)), head))
     let held = tag | UInt64(entries.count)
     if entries.count * 2 > places.count {
       grow()
