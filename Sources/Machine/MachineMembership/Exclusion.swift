@@ -43,13 +43,17 @@ package enum Exclusion {
       for interval in intervals.prefix(machine.isMaster ? 2 : 1) {
         group.addTask {
           var membership = MembershipState.member
+          // The slow survey stays independent of any old connection.
+          let isSlow = interval == intervals.last
+          let clients = isSlow ? nil : ProbeClients()
           while membership == .member, (try? await Task.sleep(for: interval)) != nil {
-            let found = await observe(machine, timeout: interval, seeksRehearsals: interval == intervals.last)
+            let found = await observe(machine, timeout: interval, seeksRehearsals: isSlow, clients: clients)
             // On a full disk, a later survey finds them again.
             try? Rehearsals.record(found.rehearsals, machine.layout)
             // A probe that was cancelled looks like one of a silent master.
             if !Task.isCancelled { membership = found.membership }
           }
+          await clients?.close()
           return membership
         }
       }
@@ -91,7 +95,9 @@ package enum Exclusion {
     await observe(machine, timeout: timeout, seeksRehearsals: false).membership
   }
 
-  private static func observe(_ machine: Machine, timeout: Duration, seeksRehearsals: Bool) async
+  private static func observe(
+    _ machine: Machine, timeout: Duration, seeksRehearsals: Bool, clients: ProbeClients? = nil
+  ) async
     -> (membership: MembershipState, rehearsals: Set<Int>)
   {
     guard machine.isMaster else { return (await machine.isClone() ? .clone : .member, []) }
@@ -104,7 +110,9 @@ package enum Exclusion {
     guard survey.exclusion == nil else { return (survey.membership, []) }
     let taken = try? await MasterSurvey.take(
       machine, settings: settings, checksQuorum: false,
-      seeksRehearsals: seeksRehearsals && settings.masters.count > 1, timeout: timeout, searchTimeout: timeout
+      seeksRehearsals: seeksRehearsals && settings.masters.count > 1, timeout: timeout,
+      searchTimeout: timeout,
+      clients: clients
     )
     return (taken?.membership ?? .member, taken?.rehearsals ?? [])
   }

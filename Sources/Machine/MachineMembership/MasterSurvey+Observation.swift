@@ -13,7 +13,8 @@ extension MasterSurvey {
   /// `checksQuorum` it asks for no more than `membership` needs. Throws if this master's client certificate cannot be read.
   package static func take(
     _ machine: Machine, settings: ClusterSettings, checksQuorum: Bool = true, seeksRehearsals: Bool = false,
-    timeout: Duration = .seconds(3), searchTimeout: Duration = MasterSearch.longestTimeout
+    timeout: Duration = .seconds(3), searchTimeout: Duration = MasterSearch.longestTimeout,
+    clients: ProbeClients? = nil
   ) async throws -> MasterSurvey {
     var survey = MasterSurvey(own: machine.asMaster, settings: settings, probes: [])
     survey.hasAddress = machine.hasAddress
@@ -28,7 +29,7 @@ extension MasterSurvey {
     if !checksQuorum { masters.removeFirst() }
     let known = masters.map(\.address) + [survey.own.address]
     survey.probes = try await MemberProbe.takeAll(
-      masters, from: machine, checksQuorum ? .store : .exclusion, timeout: timeout)
+      masters, from: machine, checksQuorum ? .store : .exclusion, timeout: timeout, clients: clients)
     if checksQuorum {
       try await survey.askOtherChannels(from: machine, timeout: max(timeout / 2, .seconds(3)))
     }

@@ -30,14 +30,13 @@ extension MemberProbe {
   /// Throws only if this master's client certificate cannot be read.
   package static func take(
     _ master: ClusterSettings.Master, from machine: Machine, _ scope: Scope = .apiServer,
-    timeout: Duration = usualTimeout
+    timeout: Duration = usualTimeout, clients kept: ProbeClients? = nil
   ) async throws -> MemberProbe {
-    let store = try machine.store(on: [master])
     async let problem =
       scope == .apiServer
       ? machine.failure(ofReading: "/readyz", at: master.apiServer, timeout: timeout) : nil
-    let result = await ClusterSurvey.withClient(store, TimeAmount(timeout)) {
-      client throws(CallFailure) -> MemberProbe in
+    let clients = kept ?? ProbeClients()
+    var probe = try await clients.run(on: master, from: machine, timeout: timeout) { client in
       async let status = scope >= .store ? readStatus(client) : nil
       var probe = MemberProbe(master, await readState(client))
       probe.status = await status
@@ -47,23 +46,25 @@ extension MemberProbe {
       }
       return probe
     }
-    var probe = (try? result.get()) ?? MemberProbe(master, .silent)
+    if kept == nil { await clients.close() }
     probe.apiServerProblem = await problem
     return probe
   }
 
   /// Asks the masters at once, and then the members that those list at other addresses, such as one that is joining.
   static func takeAll(
-    _ masters: [ClusterSettings.Master], from machine: Machine, _ scope: Scope, timeout: Duration
+    _ masters: [ClusterSettings.Master], from machine: Machine, _ scope: Scope, timeout: Duration,
+    clients: ProbeClients? = nil
   ) async throws -> [MemberProbe] {
     func ask(_ masters: Set<ClusterSettings.Master>) async throws -> [MemberProbe] {
       try await withThrowingTaskGroup(of: MemberProbe.self) { group in
         for master in masters {
-          group.addTask { try await take(master, from: machine, scope, timeout: timeout) }
+          group.addTask { try await take(master, from: machine, scope, timeout: timeout, clients: clients) }
         }
         return try await group.reduce(into: []) { $0.append($1) }.sorted { $0.master.name < $1.master.name }
       }
     }
+    await clients?.close(except: masters)
     let probes = try await ask(Set(masters))
     // A list without a quorum keeps the old addresses of masters that have moved.
     let listed = probes.flatMap { probe in

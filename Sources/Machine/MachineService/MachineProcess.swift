@@ -1,3 +1,4 @@
+internal import FailureDetection
 internal import Glibc
 internal import Host
 internal import Logging
@@ -16,6 +17,7 @@ package enum MachineProcess {
     guard geteuid() == 0 else {
       throw CommandFailure("`tern machine` needs root. Run `sudo systemctl start tern`.", status: .usage)
     }
+    let sharesPings = PingExchange.announce(path: machine.layout.pingSocket)
     let signals = Signals.pipe(MachineSupervisor.signalNumbers)
     Signals.ignoreBrokenPipes()
     let lock = try DirectoryLock(machine.layout.runDirectory)
@@ -35,7 +37,7 @@ package enum MachineProcess {
       var supervisor = MachineSupervisor(
         plan, user: user, signals: signals, inbox: inbox, logger: machine.logger)
       defer { archiver.stop() }
-      return supervisor.run()
+      return supervisor.run(sharesPings: sharesPings)
     }
     if let cluster = Exclusion.read(machine.layout) {
       await Exclusion.deleteOwnNode(of: machine, through: cluster.masters)
@@ -108,6 +110,11 @@ package enum MachineProcess {
     var none = sigset_t()
     sigemptyset(&none)
     pthread_sigmask(SIG_SETMASK, &none, nil)
+    // SwiftNIO's sockets would stay open, and nothing would ever close them.
+    for descriptor in ((try? Directories.names(in: "/proc/self/fd")) ?? []).compactMap({ Int32($0) })
+    where descriptor > STDERR_FILENO {
+      _ = fcntl(descriptor, F_SETFD, FD_CLOEXEC)
+    }
     execv(Program(name).path ?? name, CommandLine.unsafeArgv)
     throw CommandFailure("cannot run the installed \(name): \(errnoText(errno))")
   }

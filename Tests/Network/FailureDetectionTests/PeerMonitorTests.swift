@@ -1,3 +1,4 @@
+import Host
 import Logging
 import NIOCore
 import NIOPosix
@@ -40,6 +41,28 @@ struct PeerMonitorTests {
 
     try await eventually { changes.withLock { $0.contains(.cut) && $0.last == .use } }
     for server in servers { await server.responder.stop() }
+  }
+
+  @Test func `a monitor sleeps behind the exchange, and still finds a server that stops`() async throws {
+    let path = "/tmp/tern-pings-\(UInt64.random(in: 0...UInt64.max)).sock"
+    let exchange = try await BlockingThread.run { try PingExchange.listen(at: path, group: nil) }
+    let address = try await freeAddress()
+    var server = await PingResponder.start(on: [address], logger: Logger(label: "test"))
+    var settings = PeerLiveness.Settings(isUrgent: true)
+    settings.needsWitness = false
+    let monitor = PeerMonitor(
+      [.init(host: "127.0.0.1", port: address.port ?? 0)], settings: settings, exchangePath: path, onTick: nil
+    )
+    try await eventually { monitor.isAsleep }
+
+    await server.stop()
+
+    try await eventually { monitor.verdicts == [.cut] }
+    server = await PingResponder.start(on: [address], logger: Logger(label: "test"))
+    try await eventually { monitor.isAsleep && monitor.verdicts == [.use] }
+    await server.stop()
+    try await BlockingThread.run { exchange.close() }
+    #expect(FileStatus.kind(of: path) == nil)
   }
 
   @Test("The clients of one group of servers share a monitor")

@@ -54,7 +54,7 @@ final class LiveCredentials<Context: Sendable>: Sendable {
     sources = Mutex(read)
     guard files != TLSFiles() else { return }
     Task.detached { [weak self] in
-      while self?.poll() != nil { await Task.nextRound(of: .milliseconds(250)) }
+      while self?.poll() != nil { await Task.nextRound(of: .milliseconds(500)) }
     }
   }
 

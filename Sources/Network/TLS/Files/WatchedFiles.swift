@@ -11,8 +11,8 @@ package struct WatchedFiles<Value: Sendable>: Sendable {
   package private(set) var value: Value
   private let parse: @Sendable (Contents) throws -> Value
   /// What was last parsed, with or without success, and what the last poll found.
-  private var handled: Result<Contents, FileError>
-  private var polled: Result<Contents, FileError>
+  private var handled: FileContents
+  private var polled: FileContents
   /// The content of pipes, such as `<(decrypt tokens.csv)`, which can be read only once.
   private let fixed: Contents
 
@@ -23,9 +23,9 @@ package struct WatchedFiles<Value: Sendable>: Sendable {
   ) throws {
     self.paths = paths.filter { !$0.isEmpty }
     self.parse = parse
-    handled = Self.read(self.paths, fixed: [:])
+    handled = FileContents(self.paths, fixed: [:])
     polled = handled
-    let contents = try handled.flatMapError {
+    let contents = try handled.result.flatMapError {
       mayBeMissing && $0.code == ENOENT ? .success([:]) : .failure($0)
     }.get()
     fixed = contents.filter { !Self.isRegularFile($0.key) }
@@ -35,11 +35,11 @@ package struct WatchedFiles<Value: Sendable>: Sendable {
   /// Returns whether there is a new value. A change counts once two polls in a row have seen it, so that a
   /// file is not used while it is being written. Content that cannot be used throws once, and changes nothing.
   package mutating func poll(apply: (Value) throws -> Void) throws -> Bool {
-    let contents = Self.read(paths, fixed: fixed)
+    let contents = FileContents(paths, fixed: fixed)
     defer { polled = contents }
     guard contents != handled, contents == polled else { return false }
     handled = contents
-    let new = try parse(try contents.get())
+    let new = try parse(try contents.result.get())
     try apply(new)
     value = new
     return true
@@ -48,14 +48,29 @@ package struct WatchedFiles<Value: Sendable>: Sendable {
   private static func isRegularFile(_ path: String) -> Bool {
     (FileStatus.kind(of: path) ?? .regular) == .regular
   }
+}
 
-  private static func read(_ paths: [String], fixed: Contents) -> Result<Contents, FileError> {
+/// What one poll has read. It is no part of the generic type, whose code would compare each byte through a call.
+private struct FileContents: Equatable, Sendable {
+  let result: Result<[String: [UInt8]], FileError>
+
+  init(_ paths: [String], fixed: [String: [UInt8]]) {
     var contents = fixed
     do {
       for path in paths where contents[path] == nil { contents[path] = try SmallFile.read(path) }
+      result = .success(contents)
     } catch {
-      return .failure(error)
+      result = .failure(error)
     }
-    return .success(contents)
+  }
+
+  static func == (one: FileContents, other: FileContents) -> Bool {
+    guard case .success(let own) = one.result, case .success(let others) = other.result else {
+      return one.result == other.result
+    }
+    return own.count == others.count
+      && own.allSatisfy { path, bytes in
+        others[path].map { $0.count == bytes.count && memcmp($0, bytes, bytes.count) == 0 } ?? false
+      }
   }
 }

@@ -100,17 +100,22 @@ package struct ClusterSurvey: Sendable {
     _ store: StoreAccess, _ timeout: TimeAmount,
     _ body: @Sendable (EtcdClient) async throws(CallFailure) -> Response
   ) async -> Result<Response, CallFailure> {
-    var options = store.options
-    options.retries.maxTries = 1
-    options.timeout = timeout
-    options.connectTimeout = timeout
     let client: EtcdClient
-    do { client = try await EtcdClient.make(endpoints: store.endpoints, options: options) } catch {
+    do { client = try await makeClient(store, timeout) } catch {
       return .failure(CallFailure(GRPCStatus(.cancelled, "\(error)"), isSurelyUndone: true))
     }
     let result: Result<Response, CallFailure>
     do throws(CallFailure) { result = .success(try await body(client)) } catch { result = .failure(error) }
     await client.shutdown()
     return result
+  }
+
+  /// A client that tries each request once.
+  package static func makeClient(_ store: StoreAccess, _ timeout: TimeAmount) async throws -> EtcdClient {
+    var options = store.options
+    options.retries.maxTries = 1
+    options.timeout = timeout
+    options.connectTimeout = timeout
+    return try await EtcdClient.make(endpoints: store.endpoints, options: options)
   }
 }
