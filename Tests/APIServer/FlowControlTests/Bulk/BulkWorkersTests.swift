@@ -3,6 +3,7 @@ import FlowControl
 import HTTP
 import KubeAccess
 import Metrics
+import NIOConcurrencyHelpers
 import NIOCore
 import NIOPosix
 import Synchronization
@@ -56,7 +57,7 @@ struct BulkWorkersTests {
   }
 
   @Test func `many fast streams leave their loop only one piece for each core at a time`() async throws {
-    let pieces = Mutex((waiting: 0, most: 0))
+    let pieces = NIOLockedValueBox((waiting: 0, most: 0))
 
     try await onLoop { workers, loop in
       await withDiscardingTaskGroup { group in
@@ -65,15 +66,15 @@ struct BulkWorkersTests {
             let output = Counter()
             await workers.run(for: FlowKey(name: "a"), output: output) {
               output.add(UInt64(BulkRequest.pieceBytes))
-              pieces.withLock { $0 = ($0.waiting + 1, max($0.most, $0.waiting + 1)) }
-              loop.execute { pieces.withLock { $0.waiting -= 1 } }
+              pieces.withLockedValue { $0 = ($0.waiting + 1, max($0.most, $0.waiting + 1)) }
+              loop.execute { pieces.withLockedValue { $0.waiting -= 1 } }
             }
           }
         }
       }
     }
 
-    #expect(pieces.withLock { $0.most } <= 2)
+    #expect(pieces.withLockedValue { $0.most } <= 2)
   }
 
   @Test func `a request leaves its loop at its first large step, and returns at its end`() async throws {
