@@ -1,7 +1,7 @@
 """What three idle masters cost in CPU time, wake-ups and disk writes, beside kubeadm's control plane.
 
-Each side is a new cluster, measured for several periods in a row. kubeadm's masters have no kubelet here, so the
-roles of a node are summed separately. It needs root. TERN in the environment names the program's file.
+Each side is a new cluster, measured for several periods in a row. kubeadm's masters have no kubelet here, so
+the roles of a node are summed separately. It needs root. TERN in the environment names the program's file.
 """
 
 import argparse

@@ -219,6 +219,7 @@ let phraseTable = """
   cannot link a container's log
   cannot list the CSI drivers in the CSINode and keeps trying
   cannot list the nodes
+  cannot listen at
   cannot listen for pings so clients will need seconds to notice a loss of this machine
   cannot listen on
   cannot load the sandbox image
@@ -588,6 +589,7 @@ let phraseTable = """
   snapshot sent
   snapshot stream interrupted
   so a full backup follows
+  so each role sends its own pings
   so exclusive CPUs are chosen anew
   so it is given up until an API server responds
   so it is set to 1 again
