@@ -88,6 +88,8 @@ extension WriteAheadLog {
         isProven: recovery.isProven))
     try supply.recycle(leftovers(sequences[..<firstNeeded], storage))
     try log.recycleSegments()
+    // No sync waits yet, and the disk may be full.
+    supply.removed.freeAll()
     // A new segment, which may find no room, is not worth failing for.
     if !log.writer.isFull, recovery.end < active.header.endOfBatches { try log.mark() }
     Failpoints.reach(.logRecovered)

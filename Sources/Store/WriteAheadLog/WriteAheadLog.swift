@@ -39,6 +39,12 @@ package final class WriteAheadLog: @unchecked Sendable {
   /// Whether `prepareSpare` has something to do. Any thread.
   package var needsSpare: Bool { supply.needsSpare }
 
+  /// Frees a piece of the space of the segments that `cut` and `reset` have removed. Any thread.
+  package func freeRemovedSpace() { supply.removed.freePiece() }
+
+  /// Whether `freeRemovedSpace` has something to do. Any thread.
+  package var holdsRemovedSpace: Bool { !supply.removed.isEmpty }
+
   /// Bytes of all segments, spares too. Any thread.
   package var sizeOnDisk: Int { sizeInUse + supply.readyBytes }
 

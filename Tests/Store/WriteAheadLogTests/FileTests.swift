@@ -86,6 +86,26 @@ import WriteAheadLog
     }
   }
 
+  @Test(arguments: [false, true])
+  func `truncates a removed segment, unless it has another name`(isLinked: Bool) throws {
+    try withDirectory { path in
+      let options = LogOptions(segmentBytes: 4 << 20, spareSegments: 0)
+      let (log, _) = try WriteAheadLog.open(directory: path, options: options)
+      let storage = try FileStorage(path: path, locks: false)
+      let name = try #require(try storage.list().first { $0.hasSuffix(".log") })
+      let first = try storage.open(name)
+      if isLinked { try #require(link("\(path)/\(name)", "\(path)/copy") == 0) }
+      let entries = (LogIndex(1)...2).map { entry($0, .init(repeating: 7, count: 3 << 20)) }
+      try log.append(hardState: nil, entries: entries, commit: 2)
+
+      try log.cut(through: LogPosition(index: 1, term: 1))
+      #expect(try first.count == 4 << 20 && !storage.list().contains(name))
+      log.freeRemovedSpace()
+
+      #expect(try first.count == (isLinked ? 4 << 20 : 2 << 20))
+    }
+  }
+
   @Test func `is open once at a time`() throws {
     try withDirectory { path in
       let (log, _) = try WriteAheadLog.open(directory: path, options: options)

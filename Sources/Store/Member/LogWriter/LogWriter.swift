@@ -25,9 +25,12 @@ final class LogWriter: Sendable {
     case reset(LogPosition, completion: @Sendable () -> Void)
   }
 
+  /// Leaves the disk to the log's syncs between two pieces of a removed segment.
+  private static let pauseAfterFreeing = WorkerPause(milliseconds: 5)
+
   private let worker: any Worker<Job>
   private let isStopping: SharedFlag
-  /// Zero-fills spare segments on another thread, because that takes long.
+  /// Frees removed segments and zero-fills spare ones on another thread, because both take long.
   private let spares: any Worker<Void>
 
   /// `onDurable` and `onFailure` are called on the writer's thread.
@@ -36,16 +39,7 @@ final class LogWriter: Sendable {
     onDurable: @escaping @Sendable (PersistTicket) -> Void,
     onFailure: @escaping @Sendable (any Error) -> Void
   ) {
-    var pacer = SparePacer(metrics: { log.metrics }, sleep: { usleep(10_000) })
-    let spares: any Worker<Void> = platform.startWorker("log-spares") { _ in
-      do throws(LogError) {
-        pacer.resume()
-        while try log.prepareSpare(next: { pacer.next(after: $0) }) {}
-      } catch {
-        logger.warning("failed to preallocate a WAL segment", metadata: ["error": "\(error)"])
-      }
-      return nil
-    }
+    let spares = Self.startSpares(of: log, logger: logger, platform: platform)
     self.spares = spares
     let isStopping = SharedFlag()
     self.isStopping = isStopping
@@ -61,6 +55,33 @@ final class LogWriter: Sendable {
         return nil
       }
     }
+  }
+
+  private static func startSpares(
+    of log: WriteAheadLog, logger: Logger, platform: any Platform
+  ) -> any Worker<Void> {
+    // Filling one spare can take many seconds, so freeing goes on between its pieces and in its pauses.
+    var pacer = SparePacer(metrics: { log.metrics }) {
+      log.freeRemovedSpace()
+      usleep(10_000)
+    }
+    func nextStep(after pieceBytes: Int) -> SpareStep {
+      log.freeRemovedSpace()
+      return pacer.next(after: pieceBytes)
+    }
+    let worker: any Worker<Void> = platform.startWorker("log-spares") { _ in
+      log.freeRemovedSpace()
+      do throws(LogError) {
+        pacer.resume()
+        while try log.prepareSpare(next: nextStep) {}
+      } catch {
+        logger.warning("failed to preallocate a WAL segment", metadata: ["error": "\(error)"])
+      }
+      return log.holdsRemovedSpace ? pauseAfterFreeing : nil
+    }
+    // The start may have reset the log.
+    if log.holdsRemovedSpace { worker.submit(()) }
+    return worker
   }
 
   func submit(_ job: Job) {
@@ -162,6 +183,7 @@ final class LogWriter: Sendable {
         case .cut(let position):
           try sync()
           try log.cut(through: position)
+          freeRemovedSpace()
         case .reset(let position, let completion):
           try sync()
           if isResetBuffered {
@@ -171,6 +193,7 @@ final class LogWriter: Sendable {
             try log.reset(to: position, hardState: hardState)
           }
           isResetBuffered = false
+          freeRemovedSpace()
           completion()
         }
         jobs.removeFirst()
@@ -189,6 +212,10 @@ final class LogWriter: Sendable {
       timing.synced(duration)
       markDelay.synced(in: duration)
       prepareSpares()
+    }
+
+    private func freeRemovedSpace() {
+      if log.holdsRemovedSpace { spares.submit(()) }
     }
 
     private func prepareSpares() {

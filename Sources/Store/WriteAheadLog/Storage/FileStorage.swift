@@ -136,6 +136,12 @@ final class PosixFile: LogFile {
     return true
   }
 
+  func truncateRemoved(to count: Int) -> Bool {
+    var status = stat()
+    // Someone may have made a hard link to it, as a copy.
+    return fstat(descriptor, &status) == 0 && status.st_nlink == 0 && ftruncate(descriptor, off_t(count)) == 0
+  }
+
   func dropCache() {
     posix_fadvise(descriptor, 0, 0, POSIX_FADV_DONTNEED)
   }

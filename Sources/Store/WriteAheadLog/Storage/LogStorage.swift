@@ -28,12 +28,15 @@ package protocol LogFile: SegmentBytes, AnyObject {
   func sync() throws(LogError)
   /// Extends the file with zeros whose space is reserved but not written; false if this kind of file cannot.
   func allocate(upTo count: Int) throws(LogError) -> Bool
+  /// Shortens a file that has no name any more; false if that fails, or if this kind of file cannot.
+  func truncateRemoved(to count: Int) -> Bool
   /// Makes later reads come from the device, but for what has not been written to it yet. See `DirectFile`.
   func dropCache()
 }
 
 extension LogFile {
   package func allocate(upTo count: Int) throws(LogError) -> Bool { false }
+  package func truncateRemoved(to count: Int) -> Bool { false }
   package func dropCache() {}
 }
 

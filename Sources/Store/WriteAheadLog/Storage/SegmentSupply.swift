@@ -31,6 +31,7 @@ final class SegmentSupply: Sendable {
   private let storage: any LogStorage
   private let wanted: Int
   private let state: Mutex<State>
+  let removed = RemovedSegments()
   private static let pieceBytes = 1 << 20
   static let temporarySuffix = ".tmp"
 
@@ -95,6 +96,7 @@ final class SegmentSupply: Sendable {
   func recycle(_ segments: [Spare]) throws(LogError) {
     guard !segments.isEmpty else { return }
     var recycled: [Spare] = []
+    var surplus: [Spare] = []
     var missing = 2 * wanted - readyCount
     for segment in segments {
       if missing > 0, sizing.recycles(segment.bytes), try segment.file.count == segment.bytes {
@@ -105,11 +107,13 @@ final class SegmentSupply: Sendable {
         missing -= 1
       } else {
         try storage.remove(segment.name)
+        surplus.append(segment)
       }
     }
     try storage.syncDirectory()
     Failpoints.reach(.logRecycled)
     state.withLock { $0.ready.append(contentsOf: recycled) }
+    for segment in surplus { removed.add(segment.file, bytes: segment.bytes) }
   }
 
   static func isSpare(_ name: String) -> Bool { number(name) != nil }
@@ -160,6 +164,10 @@ final class SegmentSupply: Sendable {
       // What is left of it only takes room; the first error is the one that matters.
       try? storage.remove(temporary)
       if case .io(_, _, let code) = error, code == ENOSPC || code == EDQUOT {
+        guard removed.isEmpty else {
+          removed.freeAll()
+          return try make(segmentBytes, point, next: next)
+        }
         throw .outOfSpace(path: storage.path, bytes: segmentBytes)
       }
       throw error

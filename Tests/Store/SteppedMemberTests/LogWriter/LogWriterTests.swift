@@ -24,12 +24,21 @@ import WriteAheadLog
     }
 
     func sync() { storage.onSync() }
+
+    func truncateRemoved(to count: Int) -> Bool {
+      storage.truncations.append(count)
+      storage.onTruncate()
+      return file.truncateRemoved(to: count)
+    }
   }
 
   /// Files whose creation fails on demand.
   private final class Storage: LogStorage, @unchecked Sendable {
     var failure: Int32?
     var onSync = {}
+    var onSyncDirectory = {}
+    var onTruncate = {}
+    var truncations: [Int] = []
     private let files: FileStorage
 
     init(_ files: FileStorage) { self.files = files }
@@ -39,12 +48,16 @@ import WriteAheadLog
       return File(try files.create(name), in: self)
     }
 
+    func syncDirectory() throws(LogError) {
+      onSyncDirectory()
+      try files.syncDirectory()
+    }
+
     var path: String { files.path }
     func list() throws(LogError) -> [String] { try files.list() }
     func open(_ name: String) throws(LogError) -> any LogFile { File(try files.open(name), in: self) }
     func rename(_ name: String, to newName: String) throws(LogError) { try files.rename(name, to: newName) }
     func remove(_ name: String) throws(LogError) { try files.remove(name) }
-    func syncDirectory() throws(LogError) { try files.syncDirectory() }
     func close() { files.close() }
   }
 
@@ -173,6 +186,45 @@ import WriteAheadLog
 
       #expect(loaded.values.map { $0?.map(\.index) } == [nil, [2, 3]])
       #expect(cluster.platform.stopped == ["log-reader", "log-writer", "log-spares"])
+    }
+  }
+
+  @Test func `a cut frees the space of its segments in pieces, and a write does not wait for that`() throws {
+    try MemberFixture.with { cluster in
+      let disk = try Disk(cluster, blocks: 1024)
+      for index: LogIndex in 1...3 { disk.write(index, bytes: 3 << 20) }
+      cluster.run()
+
+      disk.writer.submit(.cut(LogPosition(index: 2, term: 1)))
+      disk.write(4)
+      cluster.run()
+
+      #expect(disk.durable.values.last == 4 && disk.storage.truncations == [2 << 20])
+      #expect(disk.log.holdsRemovedSpace)
+      cluster.run(100)
+      #expect(disk.storage.truncations == [2 << 20, 2 << 20] && !disk.log.holdsRemovedSpace)
+    }
+  }
+
+  @Test func `a removed segment is freed only after its removal is durable, and at once on a full disk`()
+    throws
+  {
+    try MemberFixture.with { cluster in
+      let disk = try Disk(cluster, blocks: 1024)
+      for index: LogIndex in 1...3 { disk.write(index, bytes: 3 << 20) }
+      cluster.run()
+      var heldAtSync: [Bool] = []
+      disk.storage.onSyncDirectory = { heldAtSync.append(disk.log.holdsRemovedSpace) }
+      try disk.log.cut(through: LogPosition(index: 2, term: 1))
+      #expect(heldAtSync == [false] && disk.log.holdsRemovedSpace)
+      disk.storage.onSyncDirectory = {}
+
+      disk.storage.failure = ENOSPC
+      disk.storage.onTruncate = { disk.storage.failure = nil }
+      disk.write(4, bytes: 3 << 20)
+      cluster.run()
+
+      #expect(disk.durable.values.last == 4 && !disk.log.holdsRemovedSpace)
     }
   }
 
