@@ -172,10 +172,11 @@ package final class PeerMonitor: Sendable {
   }
 
   private func subscribeIfHealthy() {
-    guard let exchangePath, let request = state.withLock({ $0.subscription(at: PingSocket.uptime) })?.encoded
+    guard let exchangePath, let subscription = state.withLock({ $0.subscription(at: PingSocket.uptime) }),
+      let request = subscription.encoded
     else { return }
     let connection = PingExchangeConnection(to: exchangePath, request: request) { [weak self] in
-      self?.state.withLock { $0.liveness.recordSubscription() }
+      self?.state.withLock { if $0.watched == subscription { $0.liveness.recordSubscription() } }
     } onEnd: { [weak self] in
       self?.endSubscription($0)
     }

@@ -19,6 +19,15 @@ struct PeerMonitorTests {
     return address
   }
 
+  /// At its pace a client sleeps for longer than `eventually` waits, so only an alert wakes it in time.
+  private func startSlowServer(on address: SocketAddress) async throws -> any Channel {
+    try await PingSocket.bind(to: address) { datagram, sender, socket in
+      guard let ping = Ping(decoding: datagram) else { return }
+      let response = Ping.Response(condition: .fit, pace: .seconds(1))
+      socket.send(Ping(token: ping.token, response: response).encoded, to: sender)
+    }.get().channel
+  }
+
   @Test("A server that stops responding fails, and recovers when it is back")
   func failure() async throws {
     let logger = Logger(label: "test")
@@ -47,20 +56,20 @@ struct PeerMonitorTests {
     let path = "/tmp/tern-pings-\(UInt64.random(in: 0...UInt64.max)).sock"
     let exchange = try await BlockingThread.run { try PingExchange.listen(at: path, group: nil) }
     let address = try await freeAddress()
-    var server = await PingResponder.start(on: [address], logger: Logger(label: "test"))
-    var settings = PeerLiveness.Settings(isUrgent: true)
+    var server = try await startSlowServer(on: address)
+    var settings = PeerLiveness.Settings()
     settings.needsWitness = false
     let monitor = PeerMonitor(
       [.init(host: "127.0.0.1", port: address.port ?? 0)], settings: settings, exchangePath: path, onTick: nil
     )
     try await eventually { monitor.isAsleep }
 
-    await server.stop()
+    try await server.close()
 
     try await eventually { monitor.verdicts == [.cut] }
-    server = await PingResponder.start(on: [address], logger: Logger(label: "test"))
+    server = try await startSlowServer(on: address)
     try await eventually { monitor.isAsleep && monitor.verdicts == [.use] }
-    await server.stop()
+    try await server.close()
     try await BlockingThread.run { exchange.close() }
     #expect(FileStatus.kind(of: path) == nil)
   }

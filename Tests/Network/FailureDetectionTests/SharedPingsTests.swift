@@ -119,6 +119,24 @@ private struct Machine {
     #expect(delays.allSatisfy { $0 <= .milliseconds(condition == nil ? 0 : 200) }, "\(delays.max() ?? .zero)")
   }
 
+  @Test func `a client does not sleep on a subscription from before a server's first response`() {
+    var client = PeerLiveness(count: 2, settings: .init())
+    func run(_ milliseconds: Range<Int>, responding servers: Int) {
+      for now in milliseconds.map(Duration.milliseconds) where client.deadline <= now {
+        for case .ping(let server) in client.tick(at: now) where server < servers {
+          client.receiveEcho(from: server, at: now)
+        }
+      }
+    }
+    run(1000..<3000, responding: 1)
+    client.recordSubscription()
+
+    client.receiveEcho(from: 1, at: .seconds(3))
+    run(3000..<6000, responding: 2)
+
+    #expect(!client.isAsleep && client.maySubscribe(at: .seconds(6)))
+  }
+
   @Test(arguments: [false, true])
   func `lost packets wake the client, and cause no verdict`(isUrgent: Bool) {
     var (machine, random) = (Machine(sharesPings: true, isUrgent: isUrgent), SplitMix64(seed: 2))

@@ -197,6 +197,8 @@ package struct PeerLiveness: Sendable {
   }
 
   mutating func receive(_ response: Ping.Response, from index: Int, at now: Duration) {
+    // `SharedPings` would not miss a server that had never responded when the client subscribed.
+    if sharing == .subscribed, !peers[index].detector.isKnown { sharing = .none }
     responding.insert(index)
     if peers[index].detector.isSuspected { returnedAt = now }
     peers[index].detector.recordResponse(at: now)
