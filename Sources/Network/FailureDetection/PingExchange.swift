@@ -32,10 +32,10 @@ package final class PingExchange: @unchecked Sendable {
   /// Where this process finds the exchange. Nil if its machine has none.
   static let path = getenv(variable).flatMap { $0.pointee == 0 ? nil : String(cString: $0) }
 
-  /// Names `path` to the processes that this one will start, unless the owner has turned the exchange off with an empty
+  /// Names `path` to the processes that this one will start, if the owner has turned the exchange on by setting its
   /// variable. Returns whether it has. No other thread may read the environment meanwhile.
   package static func announce(path: String) -> Bool {
-    getenv(variable)?.pointee != 0 && setenv(variable, path, 1) == 0
+    getenv(variable).map { $0.pointee != 0 } == true && setenv(variable, path, 1) == 0
   }
 
   /// Listens at `path` for root and for `group`, until the result is closed. It blocks. The pings get the calling
