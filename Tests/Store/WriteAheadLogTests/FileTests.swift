@@ -106,6 +106,21 @@ import WriteAheadLog
     }
   }
 
+  @Test func `leaves the space of a spare that is too small to be freed later`() throws {
+    try withDirectory { path in
+      let options = LogOptions(segmentBytes: 1 << 20, spareSegments: 1)
+      let (log, _) = try WriteAheadLog.open(directory: path, options: options)
+      try #require(try log.prepareSpare())
+
+      try log.append(hardState: nil, entries: [entry(1, .init(repeating: 7, count: 3 << 20))], commit: 1)
+      try log.sync()
+
+      #expect(log.holdsRemovedSpace && log.metrics.spares == 0)
+      log.freeRemovedSpace()
+      #expect(!log.holdsRemovedSpace)
+    }
+  }
+
   @Test func `is open once at a time`() throws {
     try withDirectory { path in
       let (log, _) = try WriteAheadLog.open(directory: path, options: options)

@@ -69,7 +69,7 @@ final class LogWriter: Sendable {
       log.freeRemovedSpace()
       return pacer.next(after: pieceBytes)
     }
-    let worker: any Worker<Void> = platform.startWorker("log-spares") { _ in
+    return platform.startWorker("log-spares") { _ in
       log.freeRemovedSpace()
       do throws(LogError) {
         pacer.resume()
@@ -79,9 +79,6 @@ final class LogWriter: Sendable {
       }
       return log.holdsRemovedSpace ? pauseAfterFreeing : nil
     }
-    // The start may have reset the log.
-    if log.holdsRemovedSpace { worker.submit(()) }
-    return worker
   }
 
   func submit(_ job: Job) {
@@ -167,7 +164,7 @@ final class LogWriter: Sendable {
       } catch .outOfSpace {
         return WorkerPause(milliseconds: 500, endsWithJob: true)
       }
-      prepareSpares()
+      wakeSpares()
       return nil
     }
 
@@ -183,7 +180,7 @@ final class LogWriter: Sendable {
         case .cut(let position):
           try sync()
           try log.cut(through: position)
-          freeRemovedSpace()
+          wakeSpares()
         case .reset(let position, let completion):
           try sync()
           if isResetBuffered {
@@ -193,7 +190,7 @@ final class LogWriter: Sendable {
             try log.reset(to: position, hardState: hardState)
           }
           isResetBuffered = false
-          freeRemovedSpace()
+          wakeSpares()
           completion()
         }
         jobs.removeFirst()
@@ -211,15 +208,11 @@ final class LogWriter: Sendable {
       let duration = clock.now - started
       timing.synced(duration)
       markDelay.synced(in: duration)
-      prepareSpares()
+      wakeSpares()
     }
 
-    private func freeRemovedSpace() {
-      if log.holdsRemovedSpace { spares.submit(()) }
-    }
-
-    private func prepareSpares() {
-      if log.needsSpare { spares.submit(()) }
+    private func wakeSpares() {
+      if log.needsSpare || log.holdsRemovedSpace { spares.submit(()) }
     }
   }
 }

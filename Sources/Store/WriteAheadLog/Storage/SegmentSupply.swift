@@ -56,6 +56,8 @@ final class SegmentSupply: Sendable {
     while let ready = state.withLock({ $0.ready.isEmpty ? nil : $0.ready.removeFirst() }) {
       if ready.bytes >= bytes { return ready }
       try storage.remove(ready.name)
+      try storage.syncDirectory()
+      removed.add(ready.file, bytes: ready.bytes)
     }
     let (size, least) = (max(bytes, sizing.next), max(bytes, sizing.smallest))
     // Writes wait for this.
