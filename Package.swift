@@ -367,10 +367,10 @@ let moduleTable = """
   Sources/Machine/MachineMembership: EtcdAPI EtcdClient FailureDetection HTTP2 Host HostNetworking KubeClient
     KubeObject KubeSchema KubeTypes MachineState MemberHealth MemberTable NIOCore NIOPosix Sockets
     StoreAdministration StoreConfiguration SwiftProtobuf Timing
-  Sources/Machine/MachineService: APICredentials Addons BootstrapTokens ComponentHost EtcdClient
-    FailureDetection Host HostNetworking KubeClient KubeObject KubeSchema KubeTypes Logging MachineBackup
-    MachineCertificates MachineMembership MachineState MachineUpgrade NFTables Netlink PKI Primitives Programs
-    RoleArguments ScrapeTargets StoreConfiguration Supervision Timing
+  Sources/Machine/MachineService: APICredentials Addons BootstrapTokens ComponentHost EtcdClient Host
+    HostNetworking KubeClient KubeObject KubeSchema KubeTypes Logging MachineBackup MachineCertificates
+    MachineMembership MachineState MachineUpgrade NFTables Netlink PKI Primitives Programs RoleArguments
+    ScrapeTargets StoreConfiguration Supervision Timing
   Sources/Machine/MachineSetup: BootstrapTokens Bytes CloudController Doctor EtcdAPI EtcdClient HTTP Host
     HostNetworking JoinTokens KubeClient KubeObject KubeSchema KubeTypes Logging MachineBackup
     MachineCertificates MachineIdentity MachineMembership MachineService MachineState NIOCore NIOPosix
@@ -635,8 +635,7 @@ let moduleTable = """
   Tests/Machine/MachineUpgradeTests: KubeObject MachineMembership MachineUpgrade
   Tests/Network/CertificatesTests: Certificates Host PKI
   Tests/Network/ConnectionResetTests: ConnectionReset NIOCore RawPackets
-  Tests/Network/FailureDetectionTests: Bytes FailureDetection Host Logging NIOCore NIOPosix Sockets
-    TestSupport
+  Tests/Network/FailureDetectionTests: FailureDetection Logging NIOCore NIOPosix Sockets TestSupport
   Tests/Network/HTTP2Tests: HTTP2 NIOCore NIOEmbedded NIOPosix TestSupport
   Tests/Network/HTTPTests: HTTP HTTP2 NIOCore NIOEmbedded NIOPosix PKI TLS TestSupport
   Tests/Network/LoadBalancerTests: FailureDetection HTTP LoadBalancer Logging NIOCore NIOPosix PKI TLS

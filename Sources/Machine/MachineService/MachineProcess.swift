@@ -1,4 +1,3 @@
-internal import FailureDetection
 internal import Glibc
 internal import Host
 internal import Logging
@@ -17,7 +16,10 @@ package enum MachineProcess {
     guard geteuid() == 0 else {
       throw CommandFailure("`tern machine` needs root. Run `sudo systemctl start tern`.", status: .usage)
     }
-    let sharesPings = PingExchange.announce(path: machine.layout.pingSocket)
+    if getenv("TERN_PING_EXCHANGE") != nil {
+      machine.logger.warning(
+        "TERN_PING_EXCHANGE has no effect, because each role sends its own pings. Unset it.")
+    }
     let signals = Signals.pipe(MachineSupervisor.signalNumbers)
     Signals.ignoreBrokenPipes()
     let lock = try DirectoryLock(machine.layout.runDirectory)
@@ -37,7 +39,7 @@ package enum MachineProcess {
       var supervisor = MachineSupervisor(
         plan, user: user, signals: signals, inbox: inbox, logger: machine.logger)
       defer { archiver.stop() }
-      return supervisor.run(sharesPings: sharesPings)
+      return supervisor.run()
     }
     if let cluster = Exclusion.read(machine.layout) {
       await Exclusion.deleteOwnNode(of: machine, through: cluster.masters)

@@ -28,8 +28,6 @@ package struct MachineLayout: Sendable, Equatable {
   package var addonStateFile: String { nodeDirectory + "/addons.json" }
   /// Process IDs and locks. It is gone after a reboot.
   package var runDirectory: String { root + "/run/tern-machine" }
-  /// Outside of `runDirectory`, which only root may enter.
-  package var pingSocket: String { root + "/run/tern-pings.sock" }
   /// `init`, `join` and `reset` lock it, so that only one of them runs.
   package var setupLockDirectory: String { runDirectory + "-setup" }
   /// The volumes of the storage class `local-path`, on any machine. They outlast `tern reset`.

@@ -2,7 +2,6 @@ import Host
 import NIOCore
 import Sockets
 import Synchronization
-import Timing
 
 /// Pings a group of servers for as long as it is referenced, and reports what `PeerLiveness` decides.
 package final class PeerMonitor: Sendable {
@@ -29,27 +28,6 @@ package final class PeerMonitor: Sendable {
     var timer: Scheduled<Void>?
     var observers: [Int: Observer] = [:]
     var lastObserver = 0
-    /// Whether the sockets wake the thread for each response.
-    var readsAtOnce = true
-    /// It exists from the request of a subscription to the end of the sleep.
-    var exchange: PingExchangeConnection?
-    var nextSubscriptionAt = Duration.zero
-
-    /// Nil while a name has no address.
-    var watched: PingSubscription? {
-      let servers = addresses.enumerated().compactMap { index, address in
-        address.map { PingSubscription.Server(address: $0, responds: liveness.detector(index).isKnown) }
-      }
-      return servers.count == addresses.count
-        ? PingSubscription(servers: servers, isUrgent: liveness.isUrgent) : nil
-    }
-
-    /// Returns the subscription to ask for, if that is due.
-    mutating func subscription(at now: Duration) -> PingSubscription? {
-      guard exchange == nil, now >= nextSubscriptionAt, liveness.maySubscribe(at: now) else { return nil }
-      nextSubscriptionAt = now + PeerMonitor.subscriptionInterval
-      return watched
-    }
   }
 
   private struct Shared {
@@ -58,26 +36,17 @@ package final class PeerMonitor: Sendable {
 
   private static let monitors = Mutex<[[Peer]: Shared]>([:])
   private static let lookupInterval = Duration.seconds(30)
-  private static let subscriptionInterval = Duration.seconds(1)
 
   package let peers: [Peer]
   /// A ping's token is this plus the index of its peer. Whoever does not see the pings cannot forge a response.
   private let firstToken = UInt64.random(in: 0...UInt64.max)
   private let state: Mutex<State>
-  private let onTick: (@Sendable () -> Void)?
-  private let exchangePath: String?
+  private let onTick: @Sendable () -> Void
 
-  /// `onTick` runs on the thread of the pings, at least once in each round, also during a sleep. It must not block.
-  package convenience init(
-    _ peers: [Peer], settings: PeerLiveness.Settings, onTick: (@Sendable () -> Void)? = nil
+  /// `onTick` runs on the thread of the pings, at least once in each round. It must not block.
+  package init(
+    _ peers: [Peer], settings: PeerLiveness.Settings, onTick: @escaping @Sendable () -> Void = {}
   ) {
-    self.init(peers, settings: settings, exchangePath: PingExchange.path, onTick: onTick)
-  }
-
-  init(
-    _ peers: [Peer], settings: PeerLiveness.Settings, exchangePath: String?, onTick: (@Sendable () -> Void)?
-  ) {
-    self.exchangePath = exchangePath
     self.onTick = onTick
     self.peers = peers
     let addresses = peers.map { try? SocketAddress(ipAddress: $0.host, port: $0.port) }
@@ -87,10 +56,7 @@ package final class PeerMonitor: Sendable {
     PingSocket.loop.execute { [weak self] in self?.tick() }
   }
 
-  deinit {
-    forEachSocket { $0.channel.close(promise: nil) }
-    if let connection = state.withLock({ $0.exchange }) { PingSocket.loop.execute { connection.close() } }
-  }
+  deinit { forEachSocket { $0.channel.close(promise: nil) } }
 
   /// The one monitor of this process for these servers, with the default settings.
   package static func shared(_ peers: [Peer]) -> PeerMonitor {
@@ -147,13 +113,11 @@ package final class PeerMonitor: Sendable {
 
   package func removeObserver(_ id: Int) { _ = state.withLock { $0.observers.removeValue(forKey: id) } }
 
-  var isAsleep: Bool { state.withLock { $0.liveness.isAsleep } }
-
   // MARK: On the thread of the pings
 
   private func tick() {
-    let (wasIdle, wasAsleep) = state.withLock { ($0.liveness.isIdle, $0.liveness.isAsleep) }
-    if wasIdle, !wasAsleep { forEachSocket { self.receiveWaiting(from: $0) } }
+    let wasIdle = state.withLock { $0.liveness.isIdle }
+    if wasIdle { forEachSocket { self.receiveWaiting(from: $0) } }
     for output in update({ $0.tick(at: PingSocket.uptime) }) {
       switch output {
       case .ping(let index): ping(index)
@@ -161,37 +125,12 @@ package final class PeerMonitor: Sendable {
         for observer in state.withLock({ $0.observers.values }) { observer.onVerdict(index, verdict) }
       }
     }
-    let isIdle = state.withLock { $0.liveness.isIdle }
-    if state.withLock({ Swift.exchange(&$0.readsAtOnce, with: !isIdle) }) == isIdle {
-      forEachSocket { try? $0.channel.syncOptions?.setOption(.autoRead, value: !isIdle) }
+    if state.withLock({ $0.liveness.isIdle }) != wasIdle {
+      forEachSocket { try? $0.channel.syncOptions?.setOption(.autoRead, value: wasIdle) }
     }
-    if wasAsleep, !isAsleep { closeExchange() }
-    subscribeIfHealthy()
-    onTick?()
+    onTick()
     scheduleTick()
   }
-
-  private func subscribeIfHealthy() {
-    guard let exchangePath, let subscription = state.withLock({ $0.subscription(at: PingSocket.uptime) }),
-      let request = subscription.encoded
-    else { return }
-    let connection = PingExchangeConnection(to: exchangePath, request: request) { [weak self] in
-      self?.state.withLock { if $0.watched == subscription { $0.liveness.recordSubscription() } }
-    } onEnd: { [weak self] in
-      self?.endSubscription($0)
-    }
-    state.withLock { $0.exchange = connection }
-  }
-
-  private func endSubscription(_ alert: PingAlert) {
-    closeExchange()
-    let wasAsleep = isAsleep
-    if wasAsleep { forEachSocket { self.receiveWaiting(from: $0) } }
-    state.withLock { $0.liveness.wake(alert, at: PingSocket.uptime) }
-    if wasAsleep { tick() }
-  }
-
-  private func closeExchange() { state.withLock { $0.exchange.take() }?.close() }
 
   private func forEachSocket(_ body: @escaping @Sendable (DatagramSender) -> Void) {
     for socket in state.withLock({ $0.sockets.values }) { socket.whenSuccess(body) }
@@ -206,13 +145,11 @@ package final class PeerMonitor: Sendable {
   }
 
   private func scheduleTick() {
-    let now = PingSocket.uptime
-    var deadline = state.withLock { $0.liveness.deadline }
-    if onTick != nil, isAsleep { deadline = min(deadline, now.nextMultiple(of: PingPace.minimum)) }
-    let timer = PingSocket.loop.scheduleTask(in: TimeAmount(deadline - now)) { [weak self] in
+    let delay = TimeAmount(state.withLock { $0.liveness.deadline } - PingSocket.uptime)
+    let timer = PingSocket.loop.scheduleTask(in: delay) { [weak self] in
       if let self { tick() }
     }
-    state.withLock { Swift.exchange(&$0.timer, with: timer) }?.cancel()
+    state.withLock { exchange(&$0.timer, with: timer) }?.cancel()
   }
 
   private func ping(_ index: Int) {
@@ -257,18 +194,13 @@ package final class PeerMonitor: Sendable {
     return value
   }
 
-  private func setAddress(_ address: SocketAddress, of index: Int) {
-    guard state.withLock({ Swift.exchange(&$0.addresses[index], with: address) }) != address else { return }
-    PingSocket.loop.execute { [weak self] in self?.endSubscription(PingAlert()) }
-  }
-
   private func keepResolving(_ index: Int) {
     Task { [weak self, peer = peers[index]] in
       while self != nil {
         let address = try? await BlockingThread.run {
           try SocketAddress.makeAddressResolvingHost(peer.host, port: peer.port)
         }
-        if let address { self?.setAddress(address, of: index) }
+        if let address { self?.state.withLock { $0.addresses[index] = address } }
         try? await Task.sleep(for: address == nil ? .seconds(1) : Self.lookupInterval)
       }
     }

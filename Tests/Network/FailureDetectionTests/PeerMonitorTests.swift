@@ -1,4 +1,3 @@
-import Host
 import Logging
 import NIOCore
 import NIOPosix
@@ -17,15 +16,6 @@ struct PeerMonitorTests {
     let address = try #require(socket.localAddress)
     try await socket.close()
     return address
-  }
-
-  /// At its pace a client sleeps for longer than `eventually` waits, so only an alert wakes it in time.
-  private func startSlowServer(on address: SocketAddress) async throws -> any Channel {
-    try await PingSocket.bind(to: address) { datagram, sender, socket in
-      guard let ping = Ping(decoding: datagram) else { return }
-      let response = Ping.Response(condition: .fit, pace: .seconds(1))
-      socket.send(Ping(token: ping.token, response: response).encoded, to: sender)
-    }.get().channel
   }
 
   @Test("A server that stops responding fails, and recovers when it is back")
@@ -50,28 +40,6 @@ struct PeerMonitorTests {
 
     try await eventually { changes.withLock { $0.contains(.cut) && $0.last == .use } }
     for server in servers { await server.responder.stop() }
-  }
-
-  @Test func `a monitor sleeps behind the exchange, and still finds a server that stops`() async throws {
-    let path = "/tmp/tern-pings-\(UInt64.random(in: 0...UInt64.max)).sock"
-    let exchange = try await BlockingThread.run { try PingExchange.listen(at: path, group: nil) }
-    let address = try await freeAddress()
-    var server = try await startSlowServer(on: address)
-    var settings = PeerLiveness.Settings()
-    settings.needsWitness = false
-    let monitor = PeerMonitor(
-      [.init(host: "127.0.0.1", port: address.port ?? 0)], settings: settings, exchangePath: path, onTick: nil
-    )
-    try await eventually { monitor.isAsleep }
-
-    try await server.close()
-
-    try await eventually { monitor.verdicts == [.cut] }
-    server = try await startSlowServer(on: address)
-    try await eventually { monitor.isAsleep && monitor.verdicts == [.use] }
-    try await server.close()
-    try await BlockingThread.run { exchange.close() }
-    #expect(FileStatus.kind(of: path) == nil)
   }
 
   @Test("The clients of one group of servers share a monitor")

@@ -105,6 +105,7 @@ let phraseTable = """
   Such a node gets no ordinary pods Install your cloud's controller manager or read its log
   Such a node gets no provider ID or zone Add the flag to the arguments of node in its machine.yaml
   Synchronize the clocks of all machines
+  TERN_PING_EXCHANGE has no effect because each role sends its own pings Unset it
   Tern keeps trying
   Tern's backups lack the contents of volumes so put it back from your own
   Tern's cloud controller manager may not give addresses to LoadBalancers
@@ -219,7 +220,6 @@ let phraseTable = """
   cannot link a container's log
   cannot list the CSI drivers in the CSINode and keeps trying
   cannot list the nodes
-  cannot listen at
   cannot listen for pings so clients will need seconds to notice a loss of this machine
   cannot listen on
   cannot load the sandbox image
@@ -589,7 +589,6 @@ let phraseTable = """
   snapshot sent
   snapshot stream interrupted
   so a full backup follows
-  so each role sends its own pings
   so exclusive CPUs are chosen anew
   so it is given up until an API server responds
   so it is set to 1 again

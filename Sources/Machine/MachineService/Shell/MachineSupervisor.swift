@@ -1,4 +1,3 @@
-internal import FailureDetection
 internal import Glibc
 internal import Host
 internal import Logging
@@ -83,10 +82,8 @@ struct MachineSupervisor: Supervisor {
   }
 
   /// Blocks the calling thread, to which the children's lives are tied. All roles have stopped when it returns.
-  mutating func run(sharesPings: Bool) -> Ending {
+  mutating func run() -> Ending {
     raisePriority()
-    let exchange = sharesPings ? startPingExchange() : nil
-    defer { exchange?.close() }
     let isAsked = supervise() != nil
     let order = MachinePlan.stopOrder.map { roles in RoleProcess.all.filter { roles.contains($0.role) } }
     let wasAsked = children.stop(order, isAsked: isAsked) { _ in Self.stopTimeout }
@@ -145,16 +142,6 @@ struct MachineSupervisor: Supervisor {
     // PRIO_PROCESS, which on Linux is one thread: the main one, and then this one.
     guard getpriority(0, id_t(getpid())) == 0, setpriority(0, 0, Self.niceness) != 0 else { return }
     logger.info("cannot raise the CPU priority without CAP_SYS_NICE, so busy pods may delay the roles")
-  }
-
-  /// Without the exchange each role pings by itself, which only takes more CPU time.
-  private func startPingExchange() -> PingExchange.Listener? {
-    do {
-      return try PingExchange.listen(at: plan.layout.pingSocket, group: user?.group)
-    } catch {
-      logger.warning("cannot listen at \(plan.layout.pingSocket), so each role sends its own pings: \(error)")
-      return nil
-    }
   }
 
   private func options(of role: Role) -> ChildOptions {

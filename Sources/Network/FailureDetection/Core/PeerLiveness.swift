@@ -15,9 +15,6 @@ internal import Timing
 /// round, and need not read the responses before. If one is missing then, the other half of the timeout has two pings
 /// in each step. So a server is suspected at the same time, and after as many pings.
 ///
-/// If `SharedPings` watches its servers, a client *sleeps* after a round in which all were healthy, until it is alerted.
-/// It also wakes by itself now and then, in case its own pings fare differently, or the process that pings for it hangs.
-///
 /// Invariant: two verdicts in a row on one server differ, and the first is not `.use`.
 package struct PeerLiveness: Sendable {
   package struct Settings: Sendable, Hashable {
@@ -38,14 +35,6 @@ package struct PeerLiveness: Sendable {
     case verdict(Int, PeerVerdict)
   }
 
-  private enum Sharing {
-    case none
-    /// `SharedPings` watches the servers, and this client still pings them too.
-    case subscribed
-    /// No tick is due before `nextRoundAt`.
-    case asleep
-  }
-
   private struct Peer {
     var detector: FailureDetector
     var lastPingAt: Duration?
@@ -64,9 +53,7 @@ package struct PeerLiveness: Sendable {
   }
 
   /// For a server that has never responded, such as etcd or kube-apiserver.
-  static let discoveryInterval = Duration.seconds(1)
-  /// A sleep lasts for so many rounds, within these bounds.
-  private static let sleep = (rounds: 50, shortest: Duration.seconds(10), longest: Duration.seconds(120))
+  private static let discoveryInterval = Duration.seconds(1)
 
   private let settings: Settings
   /// This client's factor for a slow pace. Without it, many clients that learn the pace together would ping in bursts.
@@ -80,7 +67,6 @@ package struct PeerLiveness: Sendable {
   package private(set) var responding: Set<Int> = []
   /// Whether responses may wait until just before the next tick.
   private(set) var isIdle = false
-  private var sharing = Sharing.none
 
   package init(count: Int, settings: Settings, jitter: Double = 1) {
     self.settings = settings
@@ -115,47 +101,7 @@ package struct PeerLiveness: Sendable {
       ? ServerTimes.sharedCause.timeout : ServerTimes.unfit
   }
 
-  var isUrgent: Bool { settings.isUrgent }
-  var isAsleep: Bool { sharing == .asleep }
-
-  /// Whether all servers that have ever responded are healthy.
-  func maySubscribe(at now: Duration) -> Bool {
-    settings.bounds.minimum >= SharedPings.patience * 2 && !responding.isEmpty
-      && peers.allSatisfy { !$0.detector.isKnown || ($0.verdict == .use && $0.isHealthy(at: now)) }
-  }
-
-  mutating func recordSubscription() { sharing = .subscribed }
-
-  /// Ends the subscription. If the client slept, a round is due. Responses that wait must be received first.
-  mutating func wake(_ alert: PingAlert, at now: Duration) {
-    guard exchange(&sharing, with: .none) == .asleep else { return }
-    if alert.wasPaused || now - nextRoundAt >= ServerTimes.settling { returnedAt = now }
-    // The pace may have fallen meanwhile.
-    for index in peers.indices { peers[index].pace = .zero }
-    for silence in alert.silences where peers.indices.contains(silence.index) {
-      peers[silence.index].detector.recordRequest()
-      peers[silence.index].detector.wait(silence.length, planned: silence.length, at: now)
-      peers[silence.index].owedPings = max(Int((silence.length / FailureDetector.step).rounded()) - 1, 0)
-    }
-    (lastTickAt, nextRoundAt, isIdle) = (now, now, false)
-  }
-
-  /// Returns whether the client is asleep. It falls asleep in place of a round, if the last one had all its responses.
-  private mutating func sleeps(at now: Duration) -> Bool {
-    guard now >= nextRoundAt else { return isAsleep }
-    if isAsleep { wake(PingAlert(), at: now) }
-    guard sharing == .subscribed, maySubscribe(at: now), !peers.contains(where: \.detector.isWaiting) else {
-      return false
-    }
-    if now - nextRoundAt >= ServerTimes.settling { returnedAt = now }
-    nextRoundAt =
-      now + min(max(interval * Self.sleep.rounds, Self.sleep.shortest), Self.sleep.longest) * jitter
-    sharing = .asleep
-    return true
-  }
-
   package mutating func tick(at now: Duration) -> [Output] {
-    guard !sleeps(at: now) else { return [] }
     if lastTickAt > .zero, now - deadline >= ServerTimes.settling { returnedAt = now }
     let step = isIdle ? nextRoundAt - lastTickAt : FailureDetector.step
     let isRound = now >= nextRoundAt
@@ -197,8 +143,6 @@ package struct PeerLiveness: Sendable {
   }
 
   mutating func receive(_ response: Ping.Response, from index: Int, at now: Duration) {
-    // `SharedPings` would not miss a server that had never responded when the client subscribed.
-    if sharing == .subscribed, !peers[index].detector.isKnown { sharing = .none }
     responding.insert(index)
     if peers[index].detector.isSuspected { returnedAt = now }
     peers[index].detector.recordResponse(at: now)
