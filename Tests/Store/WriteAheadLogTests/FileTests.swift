@@ -108,7 +108,8 @@ import WriteAheadLog
 
   @Test func `leaves the space of a spare that is too small to be freed later`() throws {
     try withDirectory { path in
-      let options = LogOptions(segmentBytes: 1 << 20, spareSegments: 1)
+      var options = LogOptions(segmentBytes: 8 << 20, spareSegments: 1)
+      options.firstSegmentBytes = 1 << 20
       let (log, _) = try WriteAheadLog.open(directory: path, options: options)
       try #require(try log.prepareSpare())
 
