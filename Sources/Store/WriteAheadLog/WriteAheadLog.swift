@@ -39,7 +39,7 @@ package final class WriteAheadLog: @unchecked Sendable {
   /// Whether `prepareSpare` has something to do. Any thread.
   package var needsSpare: Bool { supply.needsSpare }
 
-  /// Frees a piece of the space of the segments that `cut` and `reset` have removed. Any thread.
+  /// Frees a piece of the space of the segments and spares that the log has removed. Any thread.
   package func freeRemovedSpace() { supply.removed.freePiece() }
 
   /// Whether `freeRemovedSpace` has something to do. Any thread.

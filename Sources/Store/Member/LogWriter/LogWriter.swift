@@ -41,6 +41,8 @@ final class LogWriter: Sendable {
   ) {
     let spares = Self.startSpares(of: log, logger: logger, platform: platform)
     self.spares = spares
+    // The start may have reset the log, and a member without a leader has no job that would free that space.
+    if log.holdsRemovedSpace { spares.submit(()) }
     let isStopping = SharedFlag()
     self.isStopping = isStopping
     let writing = Writing(

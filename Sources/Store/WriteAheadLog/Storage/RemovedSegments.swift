@@ -18,7 +18,7 @@ final class RemovedSegments: Sendable {
 
   var isEmpty: Bool { files.withLock { $0.isEmpty } }
 
-  /// The removal must be durable. Otherwise a crash could bring back a truncated segment.
+  /// The file's name as a segment must be durably gone. Otherwise a crash could bring back a truncated segment.
   func add(_ file: any LogFile, bytes: Int) {
     files.withLock { $0.append((file, bytes)) }
   }

@@ -56,7 +56,7 @@ final class SegmentSupply: Sendable {
     while let ready = state.withLock({ $0.ready.isEmpty ? nil : $0.ready.removeFirst() }) {
       if ready.bytes >= bytes { return ready }
       try storage.remove(ready.name)
-      try storage.syncDirectory()
+      // This needs no sync: if a crash brings back a truncated spare, `adopt` goes by its new size.
       removed.add(ready.file, bytes: ready.bytes)
     }
     let (size, least) = (max(bytes, sizing.next), max(bytes, sizing.smallest))

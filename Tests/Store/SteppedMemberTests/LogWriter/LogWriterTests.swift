@@ -228,6 +228,26 @@ import WriteAheadLog
     }
   }
 
+  @Test func `a new writer frees the space of an earlier reset, even without a job`() throws {
+    try MemberFixture.with { cluster in
+      let disk = try Disk(cluster, blocks: 1024)
+      for index: LogIndex in 1...3 { disk.write(index, bytes: 3 << 20) }
+      cluster.run()
+      disk.writer.stop()
+      try disk.log.reset(to: LogPosition(index: 9, term: 1), hardState: HardState(term: 1))
+      try #require(disk.log.holdsRemovedSpace)
+
+      let writer = LogWriter(
+        log: disk.log, hardState: HardState(term: 1), timing: DiskTiming(synced: { _ in }),
+        logger: cluster.log.logger, platform: cluster.platform, onDurable: { _ in },
+        onFailure: cluster.fatal.add)
+      cluster.run(100)
+
+      #expect(!disk.log.holdsRemovedSpace)
+      writer.stop()
+    }
+  }
+
   @Test func `a spare segment is prepared as the log fills`() throws {
     try MemberFixture.with { cluster in
       let disk = try Disk(cluster, blocks: 8, spares: 1)
