@@ -271,8 +271,8 @@ def test_deep() -> list[Stage]:
     planted_faults = [".build/release/crash-images", "--faults"]
     search = [[".build/debug/raft-search", option] for option in ("--planted", "--deep")]
     # As `make build` does, so that both share all objects but the simulators'. All other builds have folders
-    # of their own.
-    release = [["scripts/build"], ["scripts/build", "crash-images"]]
+    # of their own. The test of the README's commands runs tern-masters.
+    release = [["scripts/build", product] for product in ("tern", "crash-images", "tern-masters")]
     benchmarks = ["swift", "build", "--package-path", "Benchmarks", "--target", "Micro"]
     builds = {
         "release": release,
