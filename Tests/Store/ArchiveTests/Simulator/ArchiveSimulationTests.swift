@@ -72,6 +72,10 @@ import Testing
     try ArchiveSimulation(seed: 852_000_001_600).run()
   }
 
+  @Test func `the original's wrong clock dates its history, although a clone's clock is right`() throws {
+    try ArchiveSimulation(seed: 92_298_037_700_239).run()
+  }
+
   @Test func `a moment whose segment is not uploaded yet may be refused`() throws {
     try ArchiveSimulation(seed: 705_700_000_517).run()
   }

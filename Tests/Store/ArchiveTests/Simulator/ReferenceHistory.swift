@@ -45,7 +45,9 @@ struct ReferenceHistory {
       $0.shown.milliseconds == $0.time && (0...3000).contains(target.milliseconds - $0.time)
     }
     // A clone marks the same timeline. If a right clock dates the restore, only that store's marks can be better.
-    let source = near.first { $0.shown == restored.moment }?.cluster
+    // Nor can a clone's marks overrule the original's, whose history counts also by a wrong clock.
+    let dating = near + readings.filter(\.cluster.isOriginal)
+    let source = dating.first { $0.shown == restored.moment }?.cluster
     let right = Set(near.filter { source == nil || $0.cluster === source }.map(\.shown))
     let wrong = readings.filter { $0.shown.milliseconds != $0.time && right.contains($0.shown) }.map(\.shown)
     let marks = bucket.segments.values.filter { $0.entry.timeline == restored.goal.timeline }.flatMap(\.marks)

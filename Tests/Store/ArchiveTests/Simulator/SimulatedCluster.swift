@@ -15,6 +15,9 @@ final class SimulatedCluster {
     archivers = (0..<2).map { _ in SimulatedArchiver(of: self, in: world) }
   }
 
+  /// Copies and clones run only for a while.
+  var isOriginal: Bool { end == .max }
+
   func step() throws {
     try writeAsClients()
     for archiver in archivers { try archiver.step() }
