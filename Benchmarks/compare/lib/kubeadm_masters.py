@@ -107,13 +107,14 @@ def deploy(hosts: Any, api: tuple[str, int]) -> ssl.SSLContext:
             hosts.run([host], f"{PROGRAMS}/kubeadm init phase {phase} --config /etc/kubeadm.yaml")
     for host in hosts.addresses:
         start_balancer(hosts, host, *api)
+        # Benchmarks find its process by name, and the variable ETCD may name a file that has another.
+        hosts.run([host], f'ln -s "$(command -v {shlex.quote(etcd)})" /run/etcd')
         for manifest in hosts.path(host, "/etc/kubernetes/manifests").iterdir():
             name, *arguments = yaml.safe_load(manifest.read_text())["spec"]["containers"][0]["command"]
             # The kubelet restarts a scheduler or controller manager that exits on losing its Lease.
             restarting = ["sh", "-c", 'while true; do "$@"; sleep 1; done', "sh"]
-            start(
-                hosts, host, name, [*restarting, etcd if name == "etcd" else f"{PROGRAMS}/{name}", *arguments]
-            )
+            program = "/run/etcd" if name == "etcd" else f"{PROGRAMS}/{name}"
+            start(hosts, host, name, [*restarting, program, *arguments])
     hosts.run(
         ["master-1"],
         "sed -n 's/.*client-.*-data: //p' /etc/kubernetes/super-admin.conf | base64 -d >/etc/admin.pem",

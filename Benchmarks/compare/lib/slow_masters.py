@@ -4,7 +4,6 @@ import contextlib
 import http
 import json
 import math
-import shlex
 import socket
 import time
 from collections.abc import Iterator
@@ -149,10 +148,7 @@ class Masters:
         for client in clients:
             client.start()
         # Each host has its own process IDs, and starts its member again.
-        member = "cat /run/tern-machine/master.pid"
-        if not self.is_tern:
-            # The variable ETCD may name a file that is not called etcd.
-            member = f"pidof {shlex.quote(executables.etcd()[0])}"
+        member = "cat /run/tern-machine/master.pid" if self.is_tern else "pidof etcd"
         for number in range(3 * self.rounds):
             self.hosts.run([MASTERS[number % len(MASTERS)]], f"kill -KILL $({member})")
             self.wait_until_ready()
