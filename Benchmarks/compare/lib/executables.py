@@ -34,7 +34,7 @@ def etcd():
     if not versions:
         raise Failure("no etcd found. Install one (Debian: apt-get install etcd-server) or name it with ETCD=FILE.")
     newest = max(versions, key=lambda each: numbers(versions[each]))
-    return newest, versions[newest]
+    return os.path.abspath(shutil.which(newest)), versions[newest]
 
 
 def etcdctl():

@@ -108,12 +108,12 @@ def deploy(hosts: Any, api: tuple[str, int]) -> ssl.SSLContext:
     for host in hosts.addresses:
         start_balancer(hosts, host, *api)
         # Benchmarks find its process by name, and the variable ETCD may name a file that has another.
-        hosts.run([host], f'ln -s "$(command -v {shlex.quote(etcd)})" /run/etcd')
+        hosts.run([host], f"ln -s {shlex.quote(etcd)} /run/bin/etcd")
         for manifest in hosts.path(host, "/etc/kubernetes/manifests").iterdir():
             name, *arguments = yaml.safe_load(manifest.read_text())["spec"]["containers"][0]["command"]
             # The kubelet restarts a scheduler or controller manager that exits on losing its Lease.
             restarting = ["sh", "-c", 'while true; do "$@"; sleep 1; done', "sh"]
-            program = "/run/etcd" if name == "etcd" else f"{PROGRAMS}/{name}"
+            program = "/run/bin/etcd" if name == "etcd" else f"{PROGRAMS}/{name}"
             start(hosts, host, name, [*restarting, program, *arguments])
     hosts.run(
         ["master-1"],
