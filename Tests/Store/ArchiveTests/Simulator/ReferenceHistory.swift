@@ -46,8 +46,10 @@ struct ReferenceHistory {
     }
     // A clone marks the same timeline. If a right clock dates the restore, only that store's marks can be better.
     // Nor can a clone's marks overrule the original's, whose history counts also by a wrong clock.
-    let dating = near + readings.filter(\.cluster.isOriginal)
-    let source = dating.first { $0.shown == restored.moment }?.cluster
+    let dating =
+      near.first { $0.shown == restored.moment }
+      ?? readings.first { $0.cluster.isOriginal && $0.shown == restored.moment }
+    let source = dating?.cluster
     let right = Set(near.filter { source == nil || $0.cluster === source }.map(\.shown))
     let wrong = readings.filter { $0.shown.milliseconds != $0.time && right.contains($0.shown) }.map(\.shown)
     let marks = bucket.segments.values.filter { $0.entry.timeline == restored.goal.timeline }.flatMap(\.marks)
