@@ -71,7 +71,7 @@ def perf(*arguments: str, attempts: int = 5) -> str:
 
 
 def trace(processes: Sequence[int], seconds: float) -> list[Call]:
-    """The successful calls on the descriptors that were open at the start, in the order of their ends."""
+    """The successful calls on files, and on the connections that were open at the start, by their ends."""
     if not (numbers := NUMBERS.get(platform.machine())):
         raise Failure(f"the system calls of {platform.machine()} are not known. Add them to {__file__}.")
     kinds = {number: kind for kind, each in numbers.items() for number in each}
@@ -82,13 +82,21 @@ def trace(processes: Sequence[int], seconds: float) -> list[Call]:
         data, pids = f"{directory}/perf.data", ",".join(map(str, processes))
         perf("record", "-N", "-B", "-m", "1024", "-o", data, *events, "-p", pids, "sleep", str(seconds))
         text = perf("script", "-i", data, "--ns", "-F", "pid,tid,time,event,trace")
-    calls = []
+    return parse(text, kinds, known)
+
+
+def parse(text: str, kinds: dict[int, str], at_start: dict[tuple[int, int], int]) -> list[Call]:
+    """The calls in the output of `perf script`. `at_start` is the result of `targets`."""
+    calls, known = [], dict(at_start)
     entered: dict[str, tuple[int, float]] = {}
     for process, thread, moment, number, argument, result in EVENT.findall(text):
         if argument:
             entered[thread] = (int(argument, 16), float(moment))
         elif (entry := entered.pop(thread, None)) and int(result) >= 0:
             descriptor, start = entry
+            # A log opens new segments during the trace. Only a file can be synced.
+            if kinds[int(number)] == "sync":
+                known[int(process), descriptor] = DISK
             if (target := known.get((int(process), descriptor))) is not None:
                 calls.append(
                     Call(int(process), target, kinds[int(number)], int(result), start, float(moment))

@@ -15,6 +15,7 @@ sys.path.append(str(ROOT / "Benchmarks/compare/lib"))
 
 import plot
 import put_path
+import syscalls
 import tcp_relay
 from api_clients import ConnectingWriter, Server
 from syscalls import DISK, Call
@@ -62,6 +63,20 @@ def test_a_put_is_followed_through_the_first_follower_to_the_second_durable_copy
 
     assert (puts, count) == ([[0, 2, 12, 14, 15, 30, 31, 33, quorum, 60, 62]], 3)
     assert len(puts[0]) == len(put_path.HOPS) + 1
+
+
+def test_a_trace_follows_the_log_into_a_segment_that_was_opened_after_its_start():
+    write, sync, segment, event_counter = 1, 75, 26, 27
+    made = [(sync, segment, 0), (write, event_counter, 8), (write, segment, 4096)]
+    text = "".join(
+        f"{LEADER}/9 {index}.0: raw_syscalls:sys_enter: NR {number} ({descriptor:x}, 0, 0)\n"
+        f"{LEADER}/9 {index}.5: raw_syscalls:sys_exit: NR {number} = {result}\n"
+        for index, (number, descriptor, result) in enumerate(made)
+    )
+
+    calls = syscalls.parse(text, {write: "write", sync: "sync"}, at_start={})
+
+    assert calls == [Call(LEADER, DISK, "sync", 0, 0, 0.5), Call(LEADER, DISK, "write", 4096, 2, 2.5)]
 
 
 def test_the_gap_of_new_connections_does_not_end_with_a_lucky_one():
