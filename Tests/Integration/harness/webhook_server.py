@@ -8,6 +8,7 @@ import multiprocessing
 import pathlib
 import ssl
 import subprocess
+import sys
 import tempfile
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
@@ -168,6 +169,11 @@ def call_through_admission(kube: Kube, client_config: Mapping[str, str]) -> str:
 class _Server(http.server.ThreadingHTTPServer):
     request_queue_size = 128
     respond: Callable[[Call], tuple[int, bytes]]
+
+    def handle_error(self, request: Any, client_address: Any) -> None:
+        """An API server closes the connection when a call times out. Other errors are still printed."""
+        if not isinstance(sys.exc_info()[1], ConnectionError | ssl.SSLEOFError):
+            super().handle_error(request, client_address)
 
 
 class _RequestHandler(http.server.BaseHTTPRequestHandler):
