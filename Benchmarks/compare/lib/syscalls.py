@@ -71,7 +71,8 @@ def perf(*arguments: str, attempts: int = 5) -> str:
 
 
 def trace(processes: Sequence[int], seconds: float) -> list[Call]:
-    """The successful calls on files, and on the connections that were open at the start, by their ends."""
+    """The successful calls in the order of their ends. Of the descriptors that were not open at the start,
+    only files are followed, from their first sync on."""
     if not (numbers := NUMBERS.get(platform.machine())):
         raise Failure(f"the system calls of {platform.machine()} are not known. Add them to {__file__}.")
     kinds = {number: kind for kind, each in numbers.items() for number in each}
