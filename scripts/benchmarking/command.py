@@ -34,8 +34,11 @@ def environment() -> dict[str, str]:
     modules = [f"Benchmarks/compare/{name}" for name in ("lib", *FOLDERS)]
     modules += ["Tests/Integration/harness", "Tests/Nemesis"]
     tools = ROOT / ".build-tools"
+    folder = os.environ.get("KUBERNETES_BIN")
     return {
         **os.environ,
+        # The paths are absolute, because benchmarks also run these programs from other directories.
+        **({"KUBERNETES_BIN": os.path.abspath(folder)} if folder else {}),
         "TERN": os.path.abspath(os.environ.get("TERN") or ROOT / ".build/release/tern"),
         "PATH": f"{tools}/kubernetes/bin:{tools}/usr/bin:{os.environ['PATH']}",
         "PYTHONPATH": ":".join(str(ROOT / folder) for folder in modules),

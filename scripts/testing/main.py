@@ -19,7 +19,8 @@ from runner import LOGS, ROOT, Runner, Stage, select
 
 def prepare_environment() -> None:
     os.environ["PATH"] = f"{ROOT}/.build-tools/usr/bin:{os.environ['PATH']}"
-    os.environ.setdefault("KUBERNETES_BIN", f"{ROOT}/.build-tools/kubernetes/bin")
+    programs = os.environ.get("KUBERNETES_BIN") or ROOT / ".build-tools/kubernetes/bin"
+    os.environ["KUBERNETES_BIN"] = os.path.abspath(programs)
     # Package.swift reads these. The stages that need them set them.
     for variable in ("TERN_WARNINGS_AS_ERRORS", "TERN_FAULTS", "TERN_TEST_GROUP"):
         os.environ.pop(variable, None)

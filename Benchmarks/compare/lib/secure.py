@@ -3,11 +3,11 @@
 import contextlib
 import os
 import pathlib
-import shutil
 import subprocess
 from collections.abc import Iterator, Sequence
 
 import clusters
+import executables
 from clusters import NAMES, Cluster, Failure, Member
 
 USER = "bench:secret"
@@ -63,8 +63,7 @@ def started(
     tern: str, etcd: str | None, names: Sequence[str], directory: pathlib.Path
 ) -> Iterator[list[Cluster]]:
     """Both sides use the same certificates, which `tern certs` makes."""
-    if not (etcdctl := shutil.which("etcdctl")):
-        raise Failure("etcdctl is not in PATH; it is needed to enable auth. `make bench` provides it")
+    etcdctl = executables.etcdctl()
     certs = directory / "certs"
     ours = clusters.tern(tern, directory / "tern")
     configuration = directory / "tern/cluster.conf"

@@ -71,3 +71,10 @@ def test_only_an_unfinished_run_with_the_same_arguments_and_program_is_resumed(t
     assert run() == (1, "ab")
     (folder / "a.py").write_text("print('ran a')")
     assert [run(), run()] == [(0, "a"), (0, "ab")]
+
+
+def test_a_benchmark_gets_an_absolute_path_for_upstreams_programs(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setenv("KUBERNETES_BIN", "bin")
+
+    assert command.environment()["KUBERNETES_BIN"] == str(tmp_path / "bin")

@@ -13,11 +13,13 @@ from cluster import ROOT
 
 sys.path.append(str(ROOT / "Benchmarks/compare/lib"))
 
+import executables
 import plot
 import put_path
 import syscalls
 import tcp_relay
 from api_clients import ConnectingWriter, Server
+from clusters import Failure
 from syscalls import DISK, Call
 
 CLIENT, LEADER, SLOW, FAST = 1, 2, 3, 4
@@ -116,3 +118,20 @@ def test_a_plot_keeps_its_points_inside_its_axes(values, is_logarithmic):
     points = [(int(each.get("cx")), int(each.get("cy"))) for each in document.findall(".//{*}circle")]
     inside = [plot.LEFT <= x <= plot.RIGHT and plot.TOP <= y <= plot.BOTTOM for x, y in points]
     assert inside == [True] * len(values)
+
+
+@pytest.mark.parametrize(
+    ("variable", "find"),
+    [("TERN", executables.tern), ("ETCDCTL", executables.etcdctl), ("ETCD", lambda: executables.etcd()[0])],
+)
+def test_a_program_with_a_relative_name_gets_an_absolute_path(variable, find, tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setenv(variable, "./program")
+    with pytest.raises(Failure, match=f"{variable}=FILE"):
+        find()
+
+    program = tmp_path / "program"
+    program.write_text("#!/bin/sh\necho etcd Version: 3.6.0\n")
+    program.chmod(0o755)
+
+    assert find() == str(program)
