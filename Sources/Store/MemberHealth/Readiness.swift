@@ -1,0 +1,42 @@
+/// Whether a write through a member would commit and be applied, and if not, why.
+///
+/// The member decides this, and everyone who judges it reads the result: a member that responds, or that serves a
+/// serializable read, may still be unable to write. It travels in the `errors` of etcd's `Status`, so that
+/// `etcdctl endpoint status` shows it too. The raw values are part of JSON output and of a metric's labels.
+package enum Readiness: String, CaseIterable, Codable, Sendable {
+  case ready
+  /// It has not yet applied what was committed before it started.
+  case starting
+  case noLeader = "no-leader"
+  case diskFull = "disk-full"
+  case logStalled = "log-stalled"
+  case applierStalled = "applier-stalled"
+  /// The cluster has removed it, or never added it.
+  case notAMember = "not-a-member"
+
+  package var isReady: Bool { self == .ready }
+
+  /// A few words for a table's cell.
+  package var summary: String {
+    switch self {
+    case .ready: "ready"
+    case .starting: "starting"
+    case .noLeader: "no leader"
+    case .diskFull: "disk full"
+    case .logStalled: "log stalled"
+    case .applierStalled: "applier stalled"
+    case .notAMember: "not a member"
+    }
+  }
+
+  /// What the member puts into the `errors` of its status. For a missing leader, that is etcd's text.
+  package var statusError: String? { isReady ? nil : "etcdserver: \(summary)" }
+
+  /// Reads a member's status. etcd and earlier releases report only a missing leader.
+  package init(statusErrors: [String], hasLeader: Bool) {
+    // A member that has no leader says so beside any other cause, and the other is the more precise.
+    let causes = Self.allCases.filter { $0 != .noLeader && $0.statusError.map(statusErrors.contains) == true }
+    let lacksLeader = !hasLeader || statusErrors.contains { $0 == Self.noLeader.statusError }
+    self = causes.first ?? (lacksLeader ? .noLeader : .ready)
+  }
+}
