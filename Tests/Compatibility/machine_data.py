@@ -3,6 +3,7 @@
 `machine` has all of Tern's files with their owners and modes, and nothing of containerd's. A start from it is
 therefore a reboot after which the runtime has lost its state. From 0.4.0 on, the master has add-ons and
 scheduled backups. `archive` has those backups, and `recovery` what an interrupted `tern recover` has added.
+From 0.5.0 on, the master has gone back in time once, so its archive has two timelines.
 """
 
 import hashlib
@@ -34,6 +35,10 @@ ADDON_FOLDER = "/etc/tern/addons"
 # Each is the file NAME.yaml, with a ConfigMap of that name.
 ADDONS = ["kept", "removed"]
 ADDON = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: NAME}\ndata: {addon: NAME}\n"
+# It is the file namespace=NAME/NAME.yaml.
+NAMESPACED_ADDON = "shop"
+# Only the archive's first timeline has this ConfigMap.
+ABANDONED = "abandoned"
 KINDS = "secrets,services,networkpolicies,persistentvolumes,controllerrevisions,nodes,pods"
 POLICY = """apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -91,7 +96,8 @@ def periods(cluster: Any) -> Any:
 
 def describe(cluster: Any) -> Iterator[str]:
     """The reports of a master's commands, and its roles, as facts of interface.py."""
-    for command in ("certs", "backup /run/backup", "reset --dry-run", "addon list"):
+    backup = ("backup /run/backup", "backup verify /run/backup")
+    for command in ("certs", *backup, "reset --dry-run", "addon list"):
         yield from interface.json_keys(command.split()[0], report(cluster, command))
     for file in cluster.hosts.run([MASTER], "ls /run/tern-machine/*.pid").split():
         yield f"file {file}"
@@ -137,7 +143,7 @@ def lengthen_cas(cluster: Any) -> None:
 
 
 def schedule_backups(cluster: Any) -> None:
-    """Returns after the full backup, so that the archive has all later writes only as changes."""
+    """Returns after the full backup."""
     script = f"""
         mkdir {ARCHIVE}
         (umask 077; echo 'a fixture, not a secret' >{PASSPHRASE_FILE})
@@ -147,11 +153,29 @@ def schedule_backups(cluster: Any) -> None:
     eventually(lambda: periods(cluster), 120, interval=1)
 
 
+def go_back(cluster: Any) -> None:
+    """Returns after the new timeline's full backup, so that the archive has later writes only as changes."""
+    cluster.hosts.run([MASTER], "tern backup save /run/earlier.backup")
+    revision = cluster.kubectl(f"create configmap {ABANDONED} -o jsonpath={{.metadata.resourceVersion}}")
+    eventually(lambda: periods(cluster)[0]["lastRevision"] >= int(revision), 120, interval=1)
+    script = """
+        systemctl stop tern
+        tern recover --yes --snapshot /run/earlier.backup
+        rm /var/lib/tern/*recovery-*.backup
+    """
+    cluster.hosts.run([MASTER], script)
+    eventually(lambda: len(periods(cluster)) == 2, 120, interval=1)
+    assert cluster.hosts.run([MASTER], f"ls {ARCHIVE}/*.branch")
+
+
 def create_objects(cluster: Any) -> None:
     folder = cluster.hosts.path(MASTER, ADDON_FOLDER)
     folder.mkdir(exist_ok=True)
     for name in ADDONS:
         (folder / f"{name}.yaml").write_text(ADDON.replace("NAME", name))
+    namespaced = folder / f"namespace={NAMESPACED_ADDON}"
+    namespaced.mkdir()
+    (namespaced / f"{NAMESPACED_ADDON}.yaml").write_text(ADDON.replace("NAME", NAMESPACED_ADDON))
     cluster.kubectl("create -f -", Path(__file__).with_name("node.yaml").read_text() + "---\n" + POLICY)
     cluster.kubectl("create service loadbalancer db --tcp=80:8080")
     # A restore has to replay a deletion too.
@@ -162,7 +186,8 @@ def create_objects(cluster: Any) -> None:
     cluster.kubectl("delete configmap deleted")
     for file in WRITTEN_FILES:
         cluster.kubectl(f"exec db-0 -- sh -c 'echo written to {file} >{file}'")
-    eventually(lambda: list(addon_states(cluster).values()) == ["applied"] * len(ADDONS), 120, interval=1)
+    applied = ["applied"] * (len(ADDONS) + 1)
+    eventually(lambda: list(addon_states(cluster).values()) == applied, 120, interval=1)
 
 
 def interrupt_recovery(cluster: Any) -> str:
@@ -186,10 +211,11 @@ def record(release: Path) -> None:
         hosts.run([MASTER], INIT)
         lengthen_cas(cluster)
         schedule_backups(cluster)
+        go_back(cluster)
         create_objects(cluster)
         now = datetime.now(UTC)
         expected = {"state": observe(cluster), "interface": sorted(set(describe(cluster)))}
-        state = observe_restorable(cluster)
+        state, addons = observe_restorable(cluster), addon_states(cluster)
         eventually(lambda: datetime.fromisoformat(periods(cluster)[-1]["to"]) > now, 120, interval=1)
         # The pods still run, so their mounts are detached as a reboot would.
         script = f"""
@@ -199,7 +225,7 @@ def record(release: Path) -> None:
         """
         hosts.run([MASTER], script)
         save(release / "machine", cluster, PATHS, expected)
-        archived = {"state": state, "periods": periods(cluster)}
+        archived = {"state": state, "periods": periods(cluster), "addons": addons}
         save(release / "archive", cluster, f".{ARCHIVE} .{PASSPHRASE_FILE}", archived)
         backup = interrupt_recovery(cluster)
         save(

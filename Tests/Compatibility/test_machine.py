@@ -24,14 +24,24 @@ def each_release_with(fixture):
 
 def assert_continues_archive(cluster, released):
     """A period grows only by changes of its timeline that follow without a gap, whatever the date is."""
-    wait_for_success(lambda: machine_data.periods(cluster)[0]["lastRevision"] > released["lastRevision"])
-    assert machine_data.periods(cluster)[0]["from"] == released["from"]
+    index, last = len(released) - 1, released[-1]
+    wait_for_success(lambda: machine_data.periods(cluster)[index]["lastRevision"] > last["lastRevision"])
+    assert machine_data.periods(cluster)[index]["from"] == last["from"]
 
 
-def assert_prunes_only_the_removed_addon(cluster, released):
-    wait_for_success(lambda: machine_data.addon_states(cluster) == {"kept.yaml": "applied"})
+def assert_prunes_only_the_removed_addon(cluster, archived):
+    released = archived["state"]
+    remaining = {name: "applied" for name in archived.get("addons", ["kept.yaml"]) if name != "removed.yaml"}
+    wait_for_success(lambda: machine_data.addon_states(cluster) == remaining)
     assert cluster.kubectl("get configmap removed --ignore-not-found") == ""
     assert cluster.kubectl("get configmap kept -o jsonpath={.metadata.uid}") == released["ConfigMap/kept"][0]
+
+
+def assert_restores_each_timeline_to_its_last_hash(cluster, periods):
+    for period in periods:
+        flags = f"{machine_data.ARCHIVE_ARGUMENTS} --timeline {period['timeline']}"
+        report = machine_data.report(cluster, f"snapshot fetch {flags} /run/{period['timeline']}.db")
+        assert report["verifiedRevision"] == report["snapshot"]["revision"] == period["lastRevision"]
 
 
 @each_release_with("machine")
@@ -51,8 +61,8 @@ def test_released_master_keeps_its_keys_objects_and_volumes_and_runs_a_new_pod(r
         assert {key: state.get(key) for key in expected["state"]} == expected["state"]
         if (release / "archive").exists():
             archived = archives.expectation(release / "archive")
-            assert_continues_archive(cluster, *archived["periods"])
-            assert_prunes_only_the_removed_addon(cluster, archived["state"])
+            assert_continues_archive(cluster, archived["periods"])
+            assert_prunes_only_the_removed_addon(cluster, archived)
         facts = set(machine_data.describe(cluster))
         assert interface.incompatibilities(set(expected["interface"]), facts) == []
 
@@ -66,8 +76,10 @@ def test_released_archive_restores_objects_and_addons(release):
     with MachineCluster(masters=0) as cluster:
         machine_data.add_machine(cluster)
         machine_data.extract(release / "archive", cluster)
-        (period,) = machine_data.periods(cluster)
-        assert period.items() >= expected["periods"][0].items()
+        for period, released in zip(machine_data.periods(cluster), expected["periods"], strict=True):
+            assert period.items() >= released.items()
+        if len(expected["periods"]) > 1:
+            assert_restores_each_timeline_to_its_last_hash(cluster, expected["periods"])
 
         cluster.hosts.run([MASTER], f"tern init --restore {machine_data.ARCHIVE_ARGUMENTS}")
 
@@ -78,6 +90,10 @@ def test_released_archive_restores_objects_and_addons(release):
             wait_for_success(lambda: cluster.kubectl("get configmap kept -o jsonpath={.data.addon}"))
             == "kept"
         )
+        if "addons" in expected:
+            name = machine_data.NAMESPACED_ADDON
+            cluster.kubectl(f"delete configmap {name} --namespace {name} --wait=false")
+            wait_for_success(lambda: cluster.kubectl(f"get configmap {name} --namespace {name}"))
 
 
 @each_release_with("recovery")

@@ -11,6 +11,7 @@ VARIABLES = {
     "0.2.0": "TERN_RELEASED_0_2",
     "0.3.0": "TERN_RELEASED_0_3",
     "0.4.0": "TERN_RELEASED_0_4",
+    "0.5.0": "TERN_RELEASED_0_5",
 }
 
 

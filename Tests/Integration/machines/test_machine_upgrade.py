@@ -110,7 +110,7 @@ def test_an_upgrade_stops_at_a_broken_master_goes_on_later_and_fails_no_request(
         assert set(states(upgrade(hosts)).values()) == {"current"}
 
 
-@pytest.mark.parametrize(("version", "http2"), [("0.3.0", False), ("0.4.0", True)])
+@pytest.mark.parametrize(("version", "http2"), [("0.3.0", False), ("0.4.0", True), ("0.5.0", True)])
 def test_a_released_cluster_is_upgraded_and_fails_no_request(version, http2, monkeypatch):
     current = Path(tern_binary()).resolve()
     monkeypatch.setenv("TERN", released(version))

@@ -1,7 +1,7 @@
 """Clusters of the earlier releases are upgraded while they serve.
 
 scripts/build-released builds those releases. TERN_RELEASED names another binary of 0.1.0,
-TERN_RELEASED_0_2 one of 0.2.0, TERN_RELEASED_0_3 one of 0.3.0, and TERN_RELEASED_0_4 one of 0.4.0.
+TERN_RELEASED_0_2 one of 0.2.0, and so on up to TERN_RELEASED_0_5.
 """
 
 import os
@@ -25,7 +25,7 @@ CONTROL_PLANE = ["a", "b", "c", "apiserver-1", "scheduler-1", "scheduler-2", "co
 # It outlasts a node's restart on a busy machine. A longer one is slow: `tern up` waits for its next renewal.
 NODE_LEASE = 'lease-duration = "30s"'
 
-since_0_2 = pytest.mark.parametrize("version", ["0.2.0", "0.3.0", "0.4.0"])
+since_0_2 = pytest.mark.parametrize("version", ["0.2.0", "0.3.0", "0.4.0", "0.5.0"])
 
 
 class MixedCluster(Cluster):
