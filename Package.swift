@@ -349,7 +349,8 @@ let moduleTable = """
     Primitives Programs
   Sources/Machine/Doctor: Addons AddressAnnouncement Encryption EtcdClient HTTP Host HostNetworking KubeClient
     KubeObject MachineBackup MachineCertificates MachineMembership MachineService MachineState MachineUpgrade
-    NIOCore NIOPosix Netlink NodeSupervisor Primitives Programs Reporting StoreConfiguration TLS Timing
+    MemberHealth NIOCore NIOPosix Netlink NodeSupervisor Primitives Programs Reporting StoreConfiguration TLS
+    Timing
   Sources/Machine/Images: Host KubeObject Logging PKI Primitives Programs
   Sources/Machine/JoinTokens: BootstrapTokens Host HostNetworking KubeAccess KubeClient KubeObject KubeSchema
     KubeTypes MasterJoin NodeSupervisor PKI
@@ -361,9 +362,9 @@ let moduleTable = """
     NodeSupervisor PKI Reporting StoreCertificates Timing
   Sources/Machine/MachineMaintenance: CRI ContainerRuntime EtcdAPI EtcdClient HTTP2 Host HostNetworking
     KubeClient KubeHelpers KubeObject KubeProxy KubeSchema KubeTypes Logging MachineBackup MachineCertificates
-    MachineMembership MachineService MachineSetup MachineState MachineUpgrade NFTables NIOCore NIOPosix
-    Netlink NetworkPolicies NodeNetwork NodeSupervisor NodeWatchdog PodEnvironment Programs ProtobufRPC
-    StoreConfiguration Timing
+    MachineMembership MachineService MachineSetup MachineState MachineUpgrade MemberHealth NFTables NIOCore
+    NIOPosix Netlink NetworkPolicies NodeNetwork NodeSupervisor NodeWatchdog PodEnvironment Programs
+    ProtobufRPC StoreConfiguration Timing
   Sources/Machine/MachineMembership: EtcdAPI EtcdClient FailureDetection HTTP2 Host HostNetworking KubeClient
     KubeObject KubeSchema KubeTypes MachineState MemberHealth MemberTable NIOCore NIOPosix Sockets
     StoreAdministration StoreConfiguration SwiftProtobuf Timing
@@ -504,8 +505,8 @@ let moduleTable = """
   Sources/Tools/LocalCluster: APICredentials Certificates ClusterControl ComponentHost EtcdClient HTTP Host
     KubeClient KubeMonitor KubeObject LocalMasters LocalNodes MachineState NIOCore NIOPosix NodeSupervisor PKI
     Primitives RoleArguments ScrapeTargets StoreAdministration StoreConfiguration TLS
-  Sources/Tools/LocalMasters: ClusterControl Console HTTP Host NIOCore NIOPosix PKI StoreCertificates
-    StoreConfiguration Supervision TLS Timing
+  Sources/Tools/LocalMasters: ClusterControl Console HTTP Host MemberHealth NIOCore NIOPosix PKI
+    StoreCertificates StoreConfiguration Supervision TLS Timing
   Sources/Tools/LocalNodes: CLinux Host Images KubeObject Logging Netlink PKI Primitives StoreConfiguration
     Supervision
   Sources/Tools/MachineFailover: APICredentials ClusterControl ComponentHost ControllerRuntime EtcdAPI
@@ -513,7 +514,7 @@ let moduleTable = """
     LocalNodes NIOCore NIOPosix Reporting StoreConfiguration SwiftProtobuf Timing
   Sources/Tools/StoreMonitor: Bytes EtcdAPI EtcdClient HTTP2 Host MemberHealth NIOCore Sockets
     StoreAdministration SwiftProtobuf
-  Sources/Tools/Top: Console EtcdClient Host Reporting StoreMonitor
+  Sources/Tools/Top: Console EtcdClient Host MemberHealth Reporting StoreMonitor
   Tests/APIServer/APICredentialsTests: APICredentials Bytes Host PKI TLS
   Tests/APIServer/APIServerTests: APIServer Catalog EtcdClient FailureDetection HTTP KubeAccess KubeClient
     KubeObject KubeSchema KubeStorage NIOCore NIOPosix Strategies ValidationCore WatchCache
@@ -618,16 +619,16 @@ let moduleTable = """
   Tests/Kubernetes/StringFormatsTests: StringFormats
   Tests/Kubernetes/TimeZonesTests: Cron KubeObject Primitives TimeZones
   Tests/Machine/AddonsTests: Addons Bytes HTTP KubeClient KubeObject
-  Tests/Machine/DoctorTests: Doctor KubeClient KubeObject MachineMembership MachineState
+  Tests/Machine/DoctorTests: Doctor KubeClient KubeObject MachineMembership MachineState MemberHealth
   Tests/Machine/ImagesTests: Images KubeObject PKI
   Tests/Machine/MachineBackupTests: BackupFile Bytes Host KubeObject Logging MachineBackup MachineState
     SnapshotFile TestSupport
   Tests/Machine/MachineCertificatesTests: Bytes Host KubeClient KubeObject Logging MachineCertificates
     MachineState PKI StoreCertificates TestSupport
   Tests/Machine/MachineMaintenanceTests: Host KubeClient KubeObject KubeTypes MachineMaintenance
-    MachineMembership MachineState
+    MachineMembership MachineState MemberHealth
   Tests/Machine/MachineMembershipTests: KubeClient KubeObject KubeSchema MachineMembership MachineState
-    NIOCore NIOPosix
+    MemberHealth NIOCore NIOPosix
   Tests/Machine/MachineServiceTests: HTTP Host KubeClient KubeObject KubeTypes Logging MachineService
     MachineState NFTables NIOCore NIOPosix StoreConfiguration TestSupport
   Tests/Machine/MachineSetupTests: Host KubeClient KubeObject MachineMembership MachineService MachineSetup
@@ -713,7 +714,8 @@ let moduleTable = """
   Tests/Store/SnapshotsTests: Bytes Host Keyspace Member Raft Snapshots StoreConfiguration WriteAheadLog
   Tests/Store/SteppedMemberTests: Bytes Keyspace Logging Member MemberHealth MemberTable Metrics NIOCore
     NIOEmbedded Raft Reconfiguration StoreAuthorization StoreConfiguration TestSupport WriteAheadLog
-  Tests/Store/StoreAdministrationTests: EtcdAPI EtcdClient HTTP2 StoreAdministration SwiftProtobuf
+  Tests/Store/StoreAdministrationTests: EtcdAPI EtcdClient HTTP2 MemberHealth StoreAdministration
+    SwiftProtobuf
   Tests/Store/StoreAuthenticationTests: PKI StoreAuthentication StoreAuthorization
   Tests/Store/StoreAuthorizationTests: Bytes StoreAuthorization
   Tests/Store/StoreConfigurationTests: StoreConfiguration TestSupport

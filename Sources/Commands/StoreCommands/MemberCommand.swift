@@ -17,7 +17,7 @@ struct MemberCommand: AsyncParsableCommand {
 
   struct List: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      commandName: "list", abstract: "List the members, as the first endpoint that responds knows them.")
+      commandName: "list", abstract: "List the members, as the leader knows them.")
 
     @OptionGroup var options: MemberOptions
 
@@ -145,7 +145,7 @@ struct MemberOptions: ParsableArguments {
   func run(_ action: (MemberAdministration) async throws -> MemberReport) async throws {
     let access = try store.access(endpoints: endpoints, orMembersOf: cluster)
     let client = try await EtcdClient.make(endpoints: access.endpoints, options: access.options)
-    let report = try await action(MemberAdministration(client))
+    let report = try await action(MemberAdministration(client, of: access))
     await client.shutdown()
     try output.print(report, text: report.text)
   }

@@ -7,8 +7,8 @@ package import StoreAdministration
 /// The flags of `tern status`, which `tern-masters status` has too.
 package struct StatusArguments: ParsableArguments {
   package static let exitHelp = """
-    Exits with 0 if a majority of the members responds and agrees on a leader, and with 1 otherwise. Exits with \
-    74 if this machine does not let the user connect to them.
+    Exits with 0 if a majority of the voters is ready and agrees on a leader, and no alarm restricts writes, and \
+    with 1 otherwise. Exits with 74 if this machine does not let the user connect to them.
 
     \(DurationArgument.help)
     """
@@ -43,9 +43,9 @@ package struct StatusArguments: ParsableArguments {
     return StatusReport(await ClusterSurvey.take(store, timeout: requestTimeout))
   }
 
-  /// Prints the report, and fails unless there is a quorum.
+  /// Prints the report, and fails unless the store accepts writes.
   package func finish(with report: StatusReport) throws {
     try output.print(report, text: report.text())
-    guard report.hasQuorum else { throw ExitCode.failure }
+    guard report.acceptsWrites else { throw ExitCode.failure }
   }
 }

@@ -98,8 +98,11 @@ extension MemberProbe {
   private mutating func readMembers(_ client: EtcdClient) async {
     // A member that waits for its first data would only let the read time out.
     guard !isEmpty || status?.leader != 0 else { return }
-    let current = MemberProbe(master, await Self.readState(client, isLinearizable: true))
+    let mayServe = readiness?.isLocalFault != true && readiness != .notAMember
+    let current = MemberProbe(master, mayServe ? await Self.readState(client, isLinearizable: true) : .silent)
     if current.responds { state = current.state }
+    // The read has waited for the end of an election or of a start, which the status is older than.
+    if current.responds, readiness?.isReady == false { status = await Self.readStatus(client) ?? status }
     let request = Etcdserverpb_MemberListRequest.with { $0.linearizable = current.responds }
     let list: Etcdserverpb_MemberListResponse? = try? await client.unary(
       RPC.Cluster.memberList, request, kind: .read)
@@ -115,7 +118,8 @@ extension MemberProbe {
     guard let status = try? await client.status() else { return nil }
     let diagnostics = try? await client.diagnostics()
     return Status(
-      id: status.header.memberID, leader: status.leader, isLearner: status.isLearner, errors: status.errors,
+      id: status.header.memberID, leader: status.leader, isLearner: status.isLearner,
+      readiness: status.readiness, errors: status.errors,
       peers: diagnostics?.peers.filter(\.isConnected).map(\.id))
   }
 }

@@ -1,6 +1,7 @@
 import EtcdAPI
 package import EtcdClient
 import Host
+import MemberHealth
 import NIOCore
 import StoreAdministration
 
@@ -24,14 +25,15 @@ package struct Leadership {
     }.get()
   }
 
-  /// Waits until every member responds and follows one leader.
+  /// Waits until every member is ready and follows one leader.
   package static func stable(in store: StoreAccess) async throws -> Leadership {
     let end = NIODeadline.now() + FailoverRun.timeout
     var problem = ""
     while NIODeadline.now() < end {
       let survey = await ClusterSurvey.take(store, timeout: .seconds(1))
       let responses = survey.members.compactMap { try? $0.response.get() }
-      if responses.count == store.endpoints.count, let first = responses.first, first.leader != 0,
+      if responses.count == store.endpoints.count, let first = responses.first,
+        responses.allSatisfy(\.readiness.isReady),
         responses.allSatisfy({ $0.leader == first.leader && $0.raftTerm == first.raftTerm })
       {
         let names = Dictionary(survey.members.map { ($0.id, $0.name) }) { first, _ in first }
@@ -40,6 +42,7 @@ package struct Leadership {
       problem = StatusReport(survey).text()
       try await Task.sleep(for: .milliseconds(50))
     }
-    throw CommandFailure("timed out waiting for all members to agree on a leader:\n\(problem)")
+    throw CommandFailure(
+      "timed out waiting for all members to be ready and to agree on a leader:\n\(problem)")
   }
 }

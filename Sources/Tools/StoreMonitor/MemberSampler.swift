@@ -148,10 +148,11 @@ extension MemberSample {
     self.init(
       time: time, clusterID: status.header.clusterID, id: id,
       role: status.isLearner ? .learner : status.leader == id ? .leader : .follower,
+      readiness: status.readiness, knowsLeader: status.leader != 0,
       term: status.raftTerm, commitIndex: status.raftIndex, appliedIndex: status.raftAppliedIndex,
       revision: UInt64(clamping: status.header.revision), databaseBytes: UInt64(clamping: status.dbSize),
       version: String(status.version.prefix(64)),
-      alarms: status.errors.prefix(64).compactMap(Alarm.init(statusError:)), diagnostics: diagnostics)
+      alarms: ReportedAlarm.all(in: status.errors), diagnostics: diagnostics)
     guard let report else { return }
     (term, commitIndex, appliedIndex) = (report.term, report.commitIndex, report.appliedIndex)
     role =

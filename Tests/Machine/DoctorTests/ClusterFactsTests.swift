@@ -1,5 +1,6 @@
 import KubeObject
 import MachineMembership
+import MemberHealth
 import Testing
 
 @testable import Doctor
@@ -15,6 +16,14 @@ private func days(_ count: Int64) -> Timestamp { now.adding(seconds: count * 864
 
     #expect(findings.faults == ["error service"])
     #expect(findings[0].problem.hasSuffix(text))
+  }
+
+  @Test(arguments: [(100, []), (1023, ["error service"])] as [(Int, [String])])
+  func `a role at its limit of open files is named`(count: Int, faults: [String]) throws {
+    let limits = "Max processes   50   60   processes\nMax open files   1024   4096   files\n"
+    let files = try #require(ServiceFacts.OpenFiles(role: "master", count: count, limits: limits))
+
+    #expect(ServiceFacts(now: now, isActive: true, openFiles: [files]).findings.faults == faults)
   }
 
   @Test func `a service whose state is unknown is not reported as stopped`() {
@@ -70,7 +79,9 @@ private func days(_ count: Int64) -> Timestamp { now.adding(seconds: count * 864
   }
 
   @Test mutating func `an alarm is named once, beside an old backup and an old snapshot`() {
-    for index in facts.view.members.indices { facts.view.members[index].alarms = ["NOSPACE"] }
+    for index in facts.view.members.indices {
+      facts.view.members[index].alarms = ReportedAlarm.all(in: ["alarm:NOSPACE"])
+    }
     facts.backup = .made(days(-8))
     facts.snapshots?.newest = days(-1)
 

@@ -43,4 +43,11 @@ extension [Finding] {
       facts.findings.firstFault
         == Finding(.error, "runtime", "nft is missing", remedy: "Install the package nftables."))
   }
+
+  @Test func `a read-only file system is an error, however much of it is free`() {
+    let disk = SystemFacts.Disk(
+      directory: "/var/lib/tern", holdsStore: true, freeBytes: 1 << 40, totalBytes: 1 << 40, isReadOnly: true)
+
+    #expect(SystemFacts(disks: [disk]).findings.faults.contains("error disk-space"))
+  }
 }

@@ -1,5 +1,6 @@
 import KubeObject
 import MachineState
+import MemberHealth
 import Testing
 
 @testable import MachineMembership
@@ -101,6 +102,38 @@ private func outnumber(_ running: Set<Int>, among voters: Set<Int>) -> Bool {
 
     #expect(view.objection(toRemoving: "b")?.hasSuffix(cure) == true)
     #expect(view.objection(toRemoving: "c") == nil)
+  }
+
+  @Test(arguments: Readiness.allCases.filter { !$0.isReady })
+  func `a member that is not ready may go, and the others may not`(cause: Readiness) {
+    let view = three.view { $0[2].status?.readiness = cause }
+
+    #expect(view.mayStop("c") && view.mayRemove("c") && view.hasQuorum(without: "c"))
+    #expect(!view.mayStop("a") && !view.mayRemove("a") && !view.hasQuorum(without: "a"))
+    for objection in [view.objection(toStopping: "a"), view.objection(toRemoving: "a")] {
+      #expect(objection?.contains("(c is not ready: \(cause.summary))") == true)
+    }
+    #expect(view.problem(of: "c") == "its member is not ready: \(cause.summary)")
+    #expect(view.reachable.map(\.name) == ["a", "b"])
+    #expect(view.members[2].isUp, "so no join removes it")
+  }
+
+  @Test func `no member is removed while too few are ready to commit that`() {
+    let view = Cluster(states: [.up, .up]).view { $0[1].status?.readiness = .diskFull }
+
+    #expect(view.hasQuorum && !view.hasReadyQuorum)
+    #expect(view.objection(toRemoving: "b")?.contains("b is not ready: disk full") == true)
+  }
+
+  @Test func `a member that responds and serves no read is a sign of life`() {
+    var starting = MemberProbe(masters[1], .silent)
+    starting.status = .init(id: 2 << 56, readiness: .starting)
+
+    let survey = MasterSurvey(
+      own: masters[0], settings: three.settings,
+      probes: [MemberProbe(masters[0], .stopped), starting, MemberProbe(masters[2], .silent)])
+
+    #expect(survey.signsOfLife.map(\.name) == ["b"])
   }
 
   @Test func `a master whose API server fails cannot take over, but counts for a removal`() {

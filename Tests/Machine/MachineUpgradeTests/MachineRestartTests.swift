@@ -17,7 +17,7 @@ import Testing
     #expect(restart.next(machine) == .wait("its new kubelet has not renewed its Lease"))
 
     (machine.master, machine.leaseRenewal) = (.init(memberProblem: "behind"), "4")
-    #expect(restart.next(machine) == .wait("its member is not in sync: behind"))
+    #expect(restart.next(machine) == .wait("its member is not ready: behind"))
 
     machine.master?.memberProblem = nil
     #expect(restart.next(machine) == .finish)

@@ -1,6 +1,7 @@
 import EtcdAPI
 import EtcdClient
 import HTTP2
+import MemberHealth
 import SwiftProtobuf
 import Testing
 
@@ -9,7 +10,8 @@ import Testing
 @Suite("Status report")
 struct StatusReportTests {
   private func member(
-    _ id: UInt64, leader: UInt64, term: UInt64 = 2, index: UInt64 = 10, isLearner: Bool = false
+    _ id: UInt64, leader: UInt64, term: UInt64 = 2, index: UInt64 = 10, isLearner: Bool = false,
+    errors: [String?] = []
   ) -> ClusterSurvey.Member {
     let response = Etcdserverpb_StatusResponse.with {
       $0.header.memberID = id
@@ -17,6 +19,7 @@ struct StatusReportTests {
       $0.raftTerm = term
       $0.raftIndex = index
       $0.raftAppliedIndex = index
+      $0.errors = errors.compactMap(\.self)
     }
     return .init(name: "m\(id)", id: id, endpoint: nil, isLearner: isLearner, response: .success(response))
   }
@@ -64,5 +67,32 @@ struct StatusReportTests {
     #expect(!report(member(1, leader: 1), member(2, leader: 1, term: 1), unreachable).hasQuorum)
     #expect(!report(member(1, leader: 0), member(2, leader: 0), member(3, leader: 0)).hasQuorum)
     #expect(!report(member(1, leader: 1), member(2, leader: 1, isLearner: true), unreachable).hasQuorum)
+  }
+
+  @Test(arguments: Readiness.allCases.filter { !$0.isReady })
+  func `a member that is not ready is named with its cause, and counts for no quorum`(cause: Readiness) {
+    let sick = member(3, leader: 1, errors: [cause.statusError])
+
+    let withTwo = report(member(1, leader: 1), member(2, leader: 1), sick)
+    let withOne = report(member(1, leader: 1), unreachable, sick)
+
+    #expect(withTwo.acceptsWrites && withTwo.members.map(\.readiness) == [.ready, .ready, cause])
+    #expect(
+      withTwo.text().contains(
+        "quorum: 2 of 3 members ready; leader is m1\nm3 is not ready: \(cause.summary). "))
+    #expect(!withOne.hasQuorum && !withOne.acceptsWrites && withOne.text().contains("NO QUORUM"))
+  }
+
+  @Test(
+    arguments: [
+      (["memberID:2 alarm:NOSPACE "], false), (["alarm:CORRUPT"], false),
+      (["memberID:9 alarm:CORRUPT", ReportedAlarm.statusError(ofFenced: 9)], true),
+    ] as [([String], Bool)])
+  func `an alarm stops writes unless its member was fenced`(errors: [String], acceptsWrites: Bool) {
+    let report = report(
+      member(1, leader: 1, errors: errors), member(2, leader: 1, errors: errors), unreachable)
+
+    #expect(report.hasQuorum && report.acceptsWrites == acceptsWrites)
+    #expect(report.text().contains("NO WRITES") == !acceptsWrites)
   }
 }

@@ -63,4 +63,26 @@ struct OverviewTests {
 
     #expect(lines.map(\.count).max() == 30)
   }
+
+  @Test(
+    "given a member whose disk fills and is freed, then it is named with its cause, and not counted meanwhile"
+  )
+  func readiness() {
+    var overview = twoMembers
+    var full = running()
+    let page = """
+      etcd_server_has_leader 1
+      tern_member_readiness{state="ready"} 0
+      tern_member_readiness{state="disk-full"} 1
+      tern_member_readiness{state="log-stalled"} 0
+      """
+    full.sample = MetricsSample(time: 0, isHealthy: true, metrics: PrometheusText(page))
+    _ = overview.observe([running(isLeader: true), running()])
+
+    let events = [full, full].flatMap { overview.observe([running(isLeader: true), $0]) }
+
+    #expect(events.map { $0.hasPrefix("b is not ready: disk full. Free") } == [true])
+    #expect(overview.servingCount == 1 && Screen(hasColor: false).summary(overview).contains("b disk full"))
+    #expect(overview.observe([running(isLeader: true), running()]) == ["b is ready again"])
+  }
 }

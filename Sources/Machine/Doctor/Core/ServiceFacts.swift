@@ -11,17 +11,45 @@ struct ServiceFacts: Sendable {
     var problem: String?
   }
 
+  struct OpenFiles: Sendable {
+    var role: String
+    var count: Int
+    var limit: Int
+
+    /// `limits` is the text of `/proc/PID/limits`. Returns nil if that has no number.
+    init?(role: String, count: Int, limits: String) {
+      let line = limits.split(separator: "\n").first { $0.hasPrefix("Max open files") }
+      guard let limit = line?.split(separator: " ").dropFirst(3).first.flatMap({ Int($0) }) else {
+        return nil
+      }
+      (self.role, self.count, self.limit) = (role, count, limit)
+    }
+  }
+
   var now: Timestamp
   /// Nil if systemd has not said.
   var isActive: Bool?
   var stoppedRoles: [String] = []
   var certificates: [Certificate] = []
   var isDrained = false
+  var openFiles: [OpenFiles] = []
 
   /// A CA is rotated by hand, which needs some notice.
   private static let caNotice: Int64 = 180 * 86400
 
-  var findings: [Finding] { [service] + expiry }
+  var findings: [Finding] { [service] + descriptors + expiry }
+
+  /// A process at its limit opens and closes files all the time, so the count may be a little below it.
+  private var descriptors: [Finding] {
+    openFiles.filter { $0.count >= $0.limit - $0.limit / 50 }.map {
+      Finding(
+        .error, "service",
+        "the role \($0.role) is out of file descriptors: \($0.count) of \($0.limit) are open",
+        remedy:
+          "Find the client that holds the connections with `ss -tnp`, or raise LimitNOFILE, and restart:\n"
+          + "systemctl edit tern && systemctl restart tern")
+    }
+  }
 
   private var service: Finding {
     guard let isActive else {

@@ -2,6 +2,7 @@ internal import KubeClient
 internal import KubeObject
 internal import MachineMembership
 internal import MachineState
+internal import MemberHealth
 
 /// The store, as a master sees it.
 struct StoreFacts: Sendable {
@@ -32,11 +33,10 @@ struct StoreFacts: Sendable {
   private static let oldBackup: Int64 = 7 * 86400
 
   private var members: [MembershipView.Member] { view.members }
-  /// The masters that may be switched off, because their drain is complete.
-  private var drained: Set<String> { view.drained.filter { view.settings.drains[$0] != .draining } }
 
   var findings: [Finding] {
-    quorum + (recovery?.leftovers ?? []) + alarms + rotation + backupAge + snapshotAge
+    QuorumFacts(view: view, recovery: recovery).findings + (recovery?.leftovers ?? []) + alarms + rotation
+      + backupAge + snapshotAge
       + archiveState + unchecked
   }
 
@@ -54,69 +54,18 @@ struct StoreFacts: Sendable {
     ]
   }
 
-  private var quorum: [Finding] {
-    let check = "quorum"
-    let silent = members.filter { !$0.responds }.map(\.label)
-    guard view.hasQuorum else {
-      let cure = recovery?.cureWithoutQuorum
-      let subject = recovery?.survey.serverWithQuorum == nil ? "the store" : "this master"
-      return [
-        Finding(
-          .error, check,
-          "\(subject) has no quorum" + (silent.isEmpty ? "" : ", and no response from \(silent.listed)"),
-          remedy: cure?.remedy ?? "Run `tern doctor` on each master.", command: cure?.command,
-          ifLost: cure?.ifLost)
-      ]
-    }
-    let voters = view.voters
-    var findings: [Finding] = []
-    let spare = max(voters.count(where: \.responds) - view.quorum, 0)
-    // One finding each, because one may be lost for good while another returns.
-    for name in silent where !drained.contains(name) {
-      findings.append(
-        Finding(
-          .error, check,
-          "no response from \(name), so the store now tolerates \(Self.failures(spare))",
-          remedy:
-            "Start that master. If it is gone for good, replace it with `tern join --master`, or remove it:\n"
-            + "tern member remove NAME", ifLost: recovery?.removal(of: name)))
-    }
-    for name in silent where drained.contains(name) {
-      findings.append(
-        Finding(
-          .warning, check, "\(name) is drained and off, so the store now tolerates \(Self.failures(spare))",
-          remedy: "Start it before you take another master out of use.", ifLost: recovery?.removal(of: name)))
-    }
-    for member in members where member.isLearner {
-      findings.append(
-        Finding(
-          .warning, check, "\(member.label) is a learner, and does not vote",
-          remedy: "Unless it is joining now, run its `tern join --master` again."))
-    }
-    let tolerance =
-      "\(voters.count) \(voters.count == 1 ? "master tolerates" : "masters tolerate") "
-      + Self.failures(voters.count - view.quorum)
-    if voters.count.isMultiple(of: 2) {
-      findings.append(
-        Finding(
-          .warning, check, "\(tolerance), like one master less", remedy: "Add one with `tern join --master`.")
-      )
-    }
-    return findings.orPassed(check, tolerance)
-  }
-
-  private static func failures(_ count: Int) -> String {
-    count < 1 ? "no failure" : count == 1 ? "1 failure" : "\(count) failures"
-  }
-
   private var alarms: [Finding] {
     guard members.contains(where: \.responds) else { return [] }
-    return Set(members.flatMap(\.alarms)).sorted().map { alarm in
-      Finding(
-        .error, "alarms", "the store has raised the alarm \(alarm), and refuses writes",
-        remedy: alarm == "NOSPACE"
-          ? "Compact, defragment and disarm the alarm, as under \"Quota\" in docs/etcd/recovery.md."
-          : "Replace the member that differs, as under \"Diverging members\" in docs/etcd/members.md.")
+    // A member that is behind may still have an alarm that was disarmed.
+    let ready = members.filter { $0.responds && $0.isReady }
+    let raised = (ready.isEmpty ? members : ready).flatMap(\.alarms)
+    return Set(raised.map(\.name)).sorted().map { name in
+      let restricts = raised.contains { $0.name == name && $0.restrictsWrites }
+      return Finding(
+        .error, "alarms",
+        "the store has raised the alarm \(name), and "
+          + (restricts ? "refuses writes" : "has stopped a member"),
+        remedy: ReportedAlarm.advice(for: name))
     }.orPassed("alarms", "none is raised")
   }
 

@@ -7,6 +7,7 @@ struct SystemFacts: Sendable {
     var holdsStore: Bool
     var freeBytes: Int64
     var totalBytes: Int64
+    var isReadOnly = false
   }
 
   /// From `NodeRequirements`. Each is a problem, a colon and its remedy.
@@ -76,6 +77,13 @@ struct SystemFacts: Sendable {
 
   private var space: [Finding] {
     disks.map { disk in
+      guard !disk.isReadOnly else {
+        return Finding(
+          .error, "disk-space", "\(disk.directory) is on a read-only file system",
+          remedy:
+            "The kernel does that after an error of the disk, which `dmesg` shows. Repair the file system, and "
+            + "mount it for writing.")
+      }
       let text = "\(disk.directory) has \(Text.bytes(disk.freeBytes)) of \(Text.bytes(disk.totalBytes)) free"
       // Below a tenth, the kubelet's default threshold evicts pods.
       let isLow = disk.freeBytes < (disk.holdsStore ? Self.comfortableBytes : disk.totalBytes / 10)

@@ -31,7 +31,6 @@ let phraseTable = """
   Choose a free address of the link that all masters share or use a load balancer
   Choose an address that no machine has and no DHCP server gives out or take it from that machine
   Choose one of those that ip address shows
-  Compact defragment and disarm the alarm as under
   Complete its removal
   Copy that file here or delete this one
   Correct that and run systemctl restart tern Until then its earlier text applies
@@ -41,13 +40,13 @@ let phraseTable = """
   Cure the other errors first here and on the masters the API needs the store's quorum
   Cure the other errors first journalctl -u tern has the kubelet's log
   Cure the other findings and run tern doctor again
-  Diverging members
   Drain the node and reboot it so that the bridge and the pods are created with the link's MTU
   Enough masters have the data Check the paths between them with tern doctor on each
   Failed to create pod sandbox
   Failed to pull image
   Failed to stop the container
   Failed to stop the pod sandbox
+  Find the client that holds the connections with ss -tnp or raise LimitNOFILE and restart
   Follow them
   Free some space or enlarge the file system
   Give all machines the same MTU and none above that of the network between them
@@ -57,6 +56,7 @@ let phraseTable = """
   Hook failed
   If another Node has that address run tern move there or delete that Node if its machine is gone
   If it is a clone run tern reset If no other machine has its name
+  If it is gone for good replace it with tern join --master or remove it
   If it still runs as behind a firewall stop tern.service on all its masters now
   If that lasts allow pings between the nodes or leave the node to its Lease
   If the cluster has another pod network write that instead
@@ -68,11 +68,15 @@ let phraseTable = """
   Install the modules of the running kernel After an upgrade of the kernel reboot
   Install the package there again before the machine or its service restarts
   It has to accept
+  Its machine is up and its member does not run tern doctor and journalctl -u tern there say why
+  Its member runs and refuses this master
+  Its peers are still connected to it Start that master or if it runs run tern doctor there its member
   Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec
   Join a machine with that name and with the data in
   Lower the MTU of the machines' links to that of the network between them The tunnel follows
   Make them the same
   Masters have moved
+  Max open files
   Mount the cgroup file system add
   Nameserver limits were exceeded some nameservers have been omitted the applied nameserver line is
   New size
@@ -81,22 +85,24 @@ let phraseTable = """
   Pod resize error
   Put /var/lib/tern on a local SSD that nothing else keeps busy
   Raft state changed
-  Replace the member that differs as under
+  Repair the members that are not ready and start those that are down
   Rotate the CA see tern certs --help
   Run swapoff -a and remove the swap from /etc/fstab
   Run tern backup schedule URL again or tern backup unschedule
   Run tern backup schedule URL or copy files of tern backup save off the masters
+  Run tern doctor on both and check port 2380 in both directions
   Run tern doctor on each master
   Run tern doctor there
   Run tern doctor there If the machine is gone remove it with kubectl delete node or a master
   Run tern doctor there and check the ports 2379 and 2380
   Run tern doctor there and compare the clocks
+  Run tern doctor there which checks its disk paths and certificates
   Search Line limits were exceeded some search paths have been omitted the applied search line is
   Service network
   Start it If it stops again journalctl -u tern says why
   Start it before you take another master out of use
   Start that machine or check the network and the firewalls on the way
-  Start that master If it is gone for good replace it with tern join --master or remove it
+  Start that master
   Start the masters that are down and run tern doctor on each
   Start the unit if it is stopped Otherwise journalctl -u tern-watchdog says why
   Start them If they have other addresses now run this on them and then here
@@ -109,6 +115,7 @@ let phraseTable = """
   Tern keeps trying
   Tern's backups lack the contents of volumes so put it back from your own
   Tern's cloud controller manager may not give addresses to LoadBalancers
+  The kernel does that after an error of the disk which dmesg shows Repair the file system and
   The kubelet evicts pods
   The kubelet has no --cluster-dns so the pod gets the DNS policy
   The machine may be overloaded Ask again
@@ -166,11 +173,11 @@ let phraseTable = """
   and has another UUID or machine ID
   and is kept
   and keeps trying
+  and no link to
   and no majority has agreed so far Start any member that is
   and no response from
   and not
   and not to Tern's Remove that file
-  and refuses writes
   and the archiver
   and will retry
   and will try again
@@ -377,8 +384,10 @@ let phraseTable = """
   has no quorum
   has none
   has registered
+  has stopped a member
   has stopped sending heartbeats and is marked as unreachable
   has the MTU
+  have no link so they cannot form a quorum with each other
   holding the LoadBalancer address
   holding the address
   if it exists and restart
@@ -391,8 +400,6 @@ let phraseTable = """
   ignoring a setting
   ignoring the OpenAPI v2 document of an APIService
   iifname cni0
-  in docs/etcd/members.md
-  in docs/etcd/recovery.md
   in place of
   in the mode
   in time standing by
@@ -404,7 +411,7 @@ let phraseTable = """
   is a learner and does not vote
   is at
   is drained
-  is drained and off so the store now tolerates
+  is drained and off
   is gone
   is held by
   is in use by
@@ -418,10 +425,13 @@ let phraseTable = """
   is not UTF-8 text
   is not in
   is not pruned yet
+  is not ready
   is not supported and will not run
   is not valid Write NAME=http://HOST:PORT or https
   is on
+  is on a read-only file system
   is on and may close ports that the cluster needs
+  is out of file descriptors
   is partly drained
   is replaced
   is revoked
@@ -470,11 +480,13 @@ let phraseTable = """
   master with tern recover --snapshot FILE or to a newer backup with tern backup restore
   masters and otherwise choose an unused address
   masters tolerate
+  may be out of file descriptors or a firewall may block port 2379
   members If their data is corrupt too undo the common cause such as a new version of Tern or a
   mend that and restart the kubelet
   mend that and restart them
   metadata.managedFields was in an invalid state after admission this could be caused by an outdated
   metric value
+  mount it for writing
   mutating admission controller please fix your requests
   needs a link from
   network is not ready
@@ -547,6 +559,7 @@ let phraseTable = """
   ready but silent to other nodes and so avoided
   ready to serve client requests
   receiving snapshot
+  refuses writes
   registered the plugin
   rejected invalid snapshot from peer
   rejected peer its data directory is not the one recorded for it
@@ -616,6 +629,7 @@ let phraseTable = """
   swap is on and a server that is swapped out misses its heartbeats
   swapoff -a
   switching to the new formats in order to remove a member that is down
+  systemctl edit tern systemctl restart tern
   systemctl enable --now tern
   systemctl restart tern
   systemctl status tern
@@ -696,12 +710,14 @@ let phraseTable = """
   the ports of
   the record of a recovery cannot be read
   the renewal of the Lease
+  the role
   the runtime cannot stack the layers of images
   the runtime has no event stream listing its containers each second
   the runtime ignores a container's CDI devices use containerd 2 or 1.7 with enable_cdi
   the shutdown goes on although volumes are still in use
   the store
   the store confirms this machine as the holder
+  the store has no quorum of ready members so no write can succeed
   the store has raised the alarm
   the store lacks writes of timeline
   the store no longer has the history that leads on from revision

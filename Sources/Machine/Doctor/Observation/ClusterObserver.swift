@@ -26,9 +26,17 @@ struct ClusterObserver {
       MachineConfiguration.Role.allCases.filter { $0 != .balance || settings.floatingAddress != nil }
     }
     var facts = ServiceFacts(now: .now(), isActive: try? await MachineUnit.isActive())
-    facts.stoppedRoles = (roles ?? [.node]).map(\.rawValue).filter { role in
+    for role in (roles ?? [.node]).map(\.rawValue) {
       let file = SystemObserver.text("\(machine.layout.runDirectory)/\(role).pid")
-      return Int32(file.prefix { $0 != "\n" }).map { !SystemObserver.exists("/proc/\($0)") } ?? true
+      guard let process = Int32(file.prefix { $0 != "\n" }), SystemObserver.exists("/proc/\(process)") else {
+        facts.stoppedRoles.append(role)
+        continue
+      }
+      facts.openFiles += [
+        ServiceFacts.OpenFiles(
+          role: role, count: SystemObserver.entries(of: "/proc/\(process)/fd").count,
+          limits: SystemObserver.text("/proc/\(process)/limits"))
+      ].compactMap(\.self)
     }
     facts.certificates = ((try? MachineCertificates.list(machine.layout)) ?? []).map {
       ServiceFacts.Certificate(file: $0.file, expires: $0.expires, renews: $0.renews, problem: $0.problem)
@@ -93,7 +101,8 @@ struct ClusterObserver {
     var facts = StoreFacts(now: .now(), view: view)
     facts.snapshots = snapshots()
     facts.recovery = masters.map { RecoveryFacts(survey: $0, snapshot: facts.snapshots?.newestFile) }
-    guard view.hasQuorum else { return facts }
+    // Members that are not ready would refuse the reads, or let them time out.
+    guard view.hasQuorum, view.hasReadyQuorum else { return facts }
     let deadline = ContinuousClock.now + Self.slowTimeout
     var unread: [String: String] = [:]
     func read<Value: Sendable>(_ check: String, _ body: @escaping @Sendable () async throws -> Value?) async

@@ -58,7 +58,8 @@ enum SystemObserver {
     return SystemFacts.Disk(
       directory: directory, holdsStore: holdsStore,
       freeBytes: Int64(clamping: status.f_bavail &* status.f_frsize),
-      totalBytes: Int64(clamping: status.f_blocks &* status.f_frsize))
+      totalBytes: Int64(clamping: status.f_blocks &* status.f_frsize),
+      isReadOnly: status.f_flag & UInt(ST_RDONLY) != 0)
   }
 
   /// Overwrites one block, as the write-ahead log does in its preallocated segments. The file has no name, so

@@ -70,7 +70,7 @@ package struct MachineDrain {
         // This needs only the store, so it also helps when the other API servers have failed.
         try await master.settings { $0.endDrain(of: name) }
         try await deadline.run("Starting the servers of \(name)") {
-          try await master.probe().health.problem == nil ? [] : ["its member or its API server is not ready"]
+          try await [master.probe().health.problem].compactMap(\.self)
         }
         try await Task.sleep(for: Self.settlingTime)
       }
@@ -169,12 +169,16 @@ package struct MachineDrain {
     guard settings.drains[name] != nil else {
       return ["its servers keep running, because too many masters are drained"]
     }
+    var wait = HandoverWait()
+    let start = ContinuousClock.now
     try await deadline.run(
       "Handing over the API's address, the Leases, its clients and the store's leadership"
     ) {
       // A machine that is off has nothing to hand over.
       if try await node.read().isDown, try await !master.probe().responds { return [] }
       guard try await master.settings().drains[name] == .drained else {
+        wait.observe(try await master.probe(.store), at: .now - start)
+        guard wait.warning == nil else { return [] }
         return [
           "tern.service on \(name) has not stopped its servers yet; its log names the one that it waits for"
         ]
@@ -182,8 +186,9 @@ package struct MachineDrain {
       try await master.transferLeadership(to: successor)
       return []
     }
-    guard settings.endpoint == nil else { return [] }
-    return [
+    let warnings = [wait.warning].compactMap(\.self)
+    guard settings.endpoint == nil else { return warnings }
+    return warnings + [
       "kubeconfigs that name \(master.target.apiServer) need `--server \(successor.apiServer)` meanwhile"
     ]
   }

@@ -20,7 +20,9 @@ struct MasterDrain {
     }
   }
 
-  func probe() async throws -> MemberProbe { try await .take(target, from: machine) }
+  func probe(_ scope: MemberProbe.Scope = .apiServer) async throws -> MemberProbe {
+    try await .take(target, from: machine, scope)
+  }
 
   /// Does nothing unless the target leads the store.
   func transferLeadership(to successor: ClusterSettings.Master) async throws {

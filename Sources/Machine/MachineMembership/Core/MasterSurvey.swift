@@ -1,5 +1,6 @@
 package import KubeClient
 package import MachineState
+internal import MemberHealth
 
 /// What a master has learned of its cluster without relying on a quorum.
 ///
@@ -102,7 +103,11 @@ package struct MasterSurvey: Sendable {
   package var signsOfLife: [(name: String, sign: String)] {
     let up = view.members.filter(\.isUp).map(\.label)
     return down.compactMap { name in
-      (up.contains(name) ? "its member is up" : otherSigns[name]).map { (name, $0) }
+      // A member that is starting serves no read, and may have the newest data all the same.
+      if let readiness = probes.first(where: { $0.master.name == name })?.readiness, !readiness.isReady {
+        return (name, "its member responds, and is not ready (\(readiness.summary))")
+      }
+      return (up.contains(name) ? "its member is up" : otherSigns[name]).map { (name, $0) }
     }
   }
 

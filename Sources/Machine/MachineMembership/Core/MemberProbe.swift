@@ -1,4 +1,5 @@
 package import MachineState
+package import MemberHealth
 
 /// What the member and the API server at a master's address have said.
 package struct MemberProbe: Sendable {
@@ -12,6 +13,7 @@ package struct MemberProbe: Sendable {
     /// 0 if it knows none.
     var leader: UInt64 = 0
     var isLearner = false
+    var readiness = Readiness.ready
     var errors: [String] = []
     /// The members that it is connected to, if it has told them.
     var peers: [UInt64]?
@@ -42,9 +44,13 @@ package struct MemberProbe: Sendable {
     self.state = state
   }
 
+  /// A member that says that it is ready must also have served a linearizable read, because earlier releases report
+  /// only a missing leader.
   package var health: MasterHealth {
     let problem: String? =
-      if case .refusing(let reason) = state {
+      if let readiness, !readiness.isReady {
+        readiness.summary
+      } else if case .refusing(let reason) = state {
         reason
       } else if let status {
         status.isLearner
@@ -62,6 +68,8 @@ package struct MemberProbe: Sendable {
     isEmpty || content?.settings.recovery == settings.recovery
   }
 
+  /// Nil if it has given no status.
+  package var readiness: Readiness? { status?.readiness }
   package var content: Content? { if case .serving(let content) = state { content } else { nil } }
   package var responds: Bool { status != nil || content != nil || isEmpty }
   package var isSilent: Bool { if case .silent = state { true } else { false } }

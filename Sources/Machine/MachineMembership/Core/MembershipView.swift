@@ -1,5 +1,6 @@
 package import KubeObject
 package import MachineState
+package import MemberHealth
 internal import MemberTable
 
 /// The masters of a cluster as one machine has observed them. Every command that could cost the quorum decides by it.
@@ -8,7 +9,9 @@ internal import MemberTable
 /// after an interrupted join or removal they have a master too few or too many. Suppose that they list a, b and c, and
 /// that d was promoted and has then died. Two of three look like enough to stop a, but the store needs three of four.
 ///
-/// Invariant: a master may stop or be removed only if the voters that stay up and are not drained are a quorum afterwards.
+/// A member that runs and is not ready counts for no quorum. But it is up, so nothing gives it up by itself.
+///
+/// Invariant: a master may stop or be removed only if the voters that stay ready and are not drained are a quorum afterwards.
 /// A confirmed view has its members from a store with a quorum, and never from the settings.
 package struct MembershipView: Sendable {
   package struct Member: Sendable, Equatable {
@@ -24,11 +27,19 @@ package struct MembershipView: Sendable {
     package var knownFor = Duration.zero
     /// Whether it has responded to this machine. Behind a firewall, it is up without that.
     package var responds = true
+    /// Nil if it has not told.
+    package var readiness: Readiness?
     package var health = MasterHealth()
-    /// Such as `NOSPACE`.
-    package var alarms: [String] = []
+    /// Those of all members.
+    package var alarms: [ReportedAlarm] = []
+    /// The names of the members that it says it is not connected to.
+    package var lostLinks: [String] = []
 
     package var isUp: Bool { downFor == nil }
+    /// Whether it counts for a quorum. One that only its peers can reach is taken to be ready.
+    package var isReady: Bool { isUp && cause == nil }
+    /// Why it says that it is not ready.
+    package var cause: Readiness? { readiness == .ready ? nil : readiness }
     package var label: String { name.isEmpty ? address?.text ?? String(id, radix: 16) : name }
 
     /// A member has a new ID with each new data directory.
@@ -41,6 +52,7 @@ package struct MembershipView: Sendable {
   package var settings: ClusterSettings
   /// The masters that may be switched off at any time.
   package var drained: Set<String> = []
+  /// Whether a majority follows a leader. It may still be unable to commit: see `hasReadyQuorum`.
   package var hasQuorum = true
   /// Whether the membership may be changed by this view: the members are from a linearizable read, and a quorum of the
   /// voters agrees on those that are down. Their silence alone may be this machine's fault.
@@ -50,12 +62,14 @@ package struct MembershipView: Sendable {
   package var voters: [Member] { members.filter { !$0.isLearner } }
   package var quorum: Int { Self.majority(of: voters.count) }
 
+  package var hasReadyQuorum: Bool { voters.count(where: \.isReady) >= quorum }
+
   private static func majority(of count: Int) -> Int { count / 2 + 1 }
 
-  /// The masters to send requests to: those that are up, or else all.
+  /// The masters to send requests to: those that are ready, or else all.
   package var reachable: [ClusterSettings.Master] {
-    let up = masters.filter { master in members.contains { $0.name == master.name && $0.isUp } }
-    return up.isEmpty ? masters : up
+    let ready = masters.filter { master in members.contains { $0.name == master.name && $0.isReady } }
+    return ready.isEmpty ? masters : ready
   }
 
   /// The masters whose removal has stopped halfway.
@@ -67,7 +81,7 @@ package struct MembershipView: Sendable {
   package func problem(of name: String) -> String? {
     guard !drained.contains(name) else { return "it is drained until `tern undrain \(name)`" }
     guard let voter = voters.first(where: { $0.name == name }) else { return "it is no voter of the store" }
-    return voter.health.problem ?? (voter.isUp ? nil : "its member is down")
+    return voter.health.problem ?? (voter.isReady ? nil : "its member is down")
   }
 
   // MARK: - Stopping a master
@@ -89,9 +103,16 @@ package struct MembershipView: Sendable {
     guard voters.map(\.name) != [name] else {
       return "it is the only master, so the API is down while it is off"
     }
-    let missing = voters.map(\.label).filter { $0 != name && !successors(of: name).map(\.name).contains($0) }
+    let missing = voters.filter { $0.label != name && !successors(of: name).map(\.name).contains($0.label) }
+    let absent = missing.filter { $0.cause == nil }.map(\.label).joined(separator: ", ")
+    let causes = Self.causes(of: missing) + (absent.isEmpty ? [] : ["down or drained: \(absent)"])
     return "the store has no quorum while it is off: that needs \(quorum) of \(voters.count) masters"
-      + (missing.isEmpty ? "" : " (down or drained: \(missing.joined(separator: ", ")))")
+      + (causes.isEmpty ? "" : " (\(causes.joined(separator: "; ")))")
+  }
+
+  /// A clause for each member that says that it is not ready.
+  package static func causes(of members: [Member]) -> [String] {
+    members.compactMap { member in member.cause.map { "\(member.label) is not ready: \($0.summary)" } }
   }
 
   // MARK: - Removing a master
@@ -99,12 +120,12 @@ package struct MembershipView: Sendable {
   /// A removal does not need the other masters' API servers, because it may be part of their repair.
   func mayRemove(_ name: String) -> Bool {
     let rest = voters.filter { $0.name != name }
-    return isConfirmed
-      && rest.count { $0.isUp && !drained.contains($0.name) } >= Self.majority(of: rest.count)
+    return isConfirmed && hasReadyQuorum
+      && rest.count { $0.isReady && !drained.contains($0.name) } >= Self.majority(of: rest.count)
   }
 
   /// Whether the store can still commit the master's removal after that has stopped.
-  func hasQuorum(without name: String) -> Bool { voters.count { $0.isUp && $0.name != name } >= quorum }
+  func hasQuorum(without name: String) -> Bool { voters.count { $0.isReady && $0.name != name } >= quorum }
 
   func objection(toRemoving name: String) -> String? {
     guard !mayRemove(name) else { return nil }
@@ -112,6 +133,10 @@ package struct MembershipView: Sendable {
     guard !rest.isEmpty else { return "it is the only master" }
     if let other = rest.first(where: { drained.contains($0.name) })?.name {
       return "the other masters would have no quorum while \(other) is off. Run `tern undrain \(other)` first"
+    }
+    let causes = Self.causes(of: hasReadyQuorum ? rest : voters).joined(separator: "; ")
+    guard causes.isEmpty else {
+      return "too few masters would be ready for a quorum (\(causes)). `tern doctor` says how to repair that"
     }
     let down = rest.filter { !$0.isUp }.map(\.label).joined(separator: ", ")
     return "the other masters would have no quorum. Start or remove those that are down first: \(down)"
@@ -125,6 +150,7 @@ extension MembershipView {
       probe.content.map { $0.settings.name == copy.name && $0.settings.recovery >= copy.recovery } ?? true
     }
     let newest = probes.filter { !$0.members.isEmpty && ($0.hasQuorum || $0.content != nil) }
+      .filter { $0.readiness != .notAMember }
       .sorted { $0.content?.revision ?? 0 > $1.content?.revision ?? 0 }
     let current = newest.first(where: \.hasQuorum)
     let listed = (current ?? newest.first)?.members
@@ -141,8 +167,11 @@ extension MembershipView {
       members[index].downFor = alive.contains(where: member.has) ? nil : .zero
       members[index].responds = probe?.responds ?? false
       members[index].health = probe?.health ?? MasterHealth(memberProblem: "it does not respond")
-      members[index].alarms = (probe?.status?.errors ?? []).compactMap {
-        $0.split(separator: "alarm:").dropFirst().first.map(String.init)
+      members[index].readiness = probe?.readiness
+      members[index].alarms = ReportedAlarm.all(in: probe?.status?.errors ?? [])
+      if let peers = probe?.status?.peers, let listed {
+        members[index].lostLinks = listed.filter { $0.id != member.id && !peers.contains(where: $0.has) }.map(
+          \.label)
       }
     }
     let votes = voters.compactMap { voter in statuses.first { voter.has($0.id) } }

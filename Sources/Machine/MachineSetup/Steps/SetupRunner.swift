@@ -136,6 +136,7 @@ struct SetupRunner {
     describe(masters: view.masters)
     let down = view.voters.filter { !$0.isUp }.map(\.label)
     if !down.isEmpty { report.notes.append("These masters are down: \(down.joined(separator: ", ")).") }
+    report.notes += MembershipView.causes(of: view.voters).map { "The master \($0). See `tern doctor`." }
   }
 
   /// A master that joins or is restored gets the encryption configuration, but not the KMS plugin that it names.

@@ -4,6 +4,7 @@ import HTTP2
 import Keyspace
 import Logging
 import Member
+import MemberHealth
 import NIOCore
 import Raft
 import SwiftProtobuf
@@ -38,6 +39,7 @@ enum MaintenanceService {
     } catch {
       response.errors.append("\(error)")
     }
+    response.errors += system.alarms.filter(\.isFenced).map { ReportedAlarm.statusError(ofFenced: $0.member) }
     call.respond(try serialize(response))
   }
 

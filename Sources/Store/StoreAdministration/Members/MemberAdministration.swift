@@ -2,18 +2,26 @@ import EtcdAPI
 package import EtcdClient
 import HTTP2
 import Host
+import NIOCore
 import SwiftProtobuf
 
 /// The calls behind `tern member`. Members are given by name or by hexadecimal ID.
 package struct MemberAdministration {
   private let client: EtcdClient
+  private let store: StoreAccess
 
-  package init(_ client: EtcdClient) {
+  /// `client` is connected to `store`.
+  package init(_ client: EtcdClient, of store: StoreAccess) {
     self.client = client
+    self.store = store
   }
 
-  /// Needs no quorum, so it may be stale.
+  /// The leader's list. It needs no quorum, and may be stale without one.
   package func list() async throws -> MemberReport {
+    if let list = await ClusterSurvey.memberList(store, timeout: .seconds(2)) {
+      return MemberReport(list.header, list.members)
+    }
+    // The client waits longer, and names the cause of a failure.
     let response = try await members(linearizable: false)
     return MemberReport(response.header, response.members)
   }
@@ -147,7 +155,8 @@ package struct MemberAdministration {
 
   private static func advice(for status: GRPCStatus, _ kind: RetryPolicy.Kind) -> String {
     if status.message.hasSuffix("unhealthy cluster") || status.message.hasSuffix("started members") {
-      return ". The change would endanger the quorum: start or remove the members that are down first"
+      return ". The change would endanger the quorum: start or remove the members that are down first, and "
+        + "repair those that \(ProgramName.quoting("status")) shows as not ready"
     }
     if status.message.hasSuffix("in sync with leader") { return ". Start it, and let it catch up" }
     guard status.code == .unavailable || status.code == .deadlineExceeded else { return "" }

@@ -1,6 +1,7 @@
 package import EtcdAPI
 package import EtcdClient
 import HTTP2
+package import MemberHealth
 package import NIOCore
 
 /// What each member says of itself, asked at one time.
@@ -12,87 +13,68 @@ package struct ClusterSurvey: Sendable {
     var endpoint: Endpoint?
     package var isLearner: Bool
     package var response: Result<Etcdserverpb_StatusResponse, CallFailure>
+
+    /// Nil if it has not responded.
+    package var readiness: Readiness? { (try? response.get())?.readiness }
   }
+
+  /// Bounds the connections that member lists can cause.
+  private static let maxListedEndpoints = 64
 
   var clusterID: UInt64?
   package var members: [Member]
+  /// The endpoints at which a process responds that the member list lacks.
+  var nonMembers: [Endpoint] = []
 
-  /// Where a member has responded that it leads.
+  /// Where a member has responded that it leads. A deposed leader may not know it yet, so the highest term decides.
   package var leaderEndpoint: Endpoint? {
-    members.first { (try? $0.response.get())?.leader == $0.id }?.endpoint
+    let leaders = members.compactMap { member in
+      (try? member.response.get()).flatMap { $0.leader == member.id ? (member, $0.raftTerm) : nil }
+    }
+    return leaders.max { $0.1 < $1.1 }?.0.endpoint
   }
 
-  /// The member list comes from the first endpoint that has one. When none does, the endpoints themselves
-  /// stand for the members.
+  /// The member list comes from the leader, also if that is none of the endpoints. When nobody gives a list, the
+  /// endpoints themselves stand for the members.
   package static func take(_ store: StoreAccess, timeout: TimeAmount) async -> ClusterSurvey {
-    let listed = await memberList(store, timeout)
-    var survey = ClusterSurvey(clusterID: listed?.header.clusterID, members: [])
-    survey.members = await withTaskGroup(of: (Int, Member).self) { group in
-      if let listed {
-        for (index, member) in listed.members.enumerated() {
-          group.addTask { (index, await ask(member, store, timeout)) }
-        }
-      } else {
-        for (index, endpoint) in store.endpoints.enumerated() {
-          group.addTask { (index, await ask(endpoint, store, timeout)) }
-        }
-      }
-      var found: [(Int, Member)] = []
-      for await member in group { found.append(member) }
-      return found.sorted { $0.0 < $1.0 }.map(\.1)
-    }
-    return survey
+    ClusterSurvey(await replies(store, timeout), of: store)
   }
 
-  /// All are asked at once: a stopped one accepts connections and never responds.
-  private static func memberList(
-    _ store: StoreAccess, _ timeout: TimeAmount
-  ) async -> Etcdserverpb_MemberListResponse? {
-    await withTaskGroup(of: Etcdserverpb_MemberListResponse?.self) { group in
-      for endpoint in store.endpoints {
-        group.addTask {
-          try? await withClient(store.to([endpoint]), timeout) { client throws(CallFailure) in
-            try await client.memberList()
-          }
-          .get()
-        }
-      }
-      for await response in group {
-        if let response, !response.members.isEmpty {
-          group.cancelAll()
-          return response
-        }
-      }
-      return nil
-    }
-  }
-
-  private static func ask(_ member: Etcdserverpb_Member, _ store: StoreAccess, _ timeout: TimeAmount) async
-    -> Member
+  /// The list that `take` would use.
+  static func memberList(_ store: StoreAccess, timeout: TimeAmount) async -> Etcdserverpb_MemberListResponse?
   {
-    let endpoints = member.clientUrls.compactMap { try? Endpoint(parsing: $0) }
-    guard let endpoint = endpoints.first else {
-      let status = GRPCStatus(.unavailable, "member has no usable client URL")
-      return Member(
-        name: member.name, id: member.id, endpoint: nil, isLearner: member.isLearner,
-        response: .failure(CallFailure(status, isSurelyUndone: true)))
-    }
-    return Member(
-      name: member.name, id: member.id, endpoint: endpoint, isLearner: member.isLearner,
-      response: await status(endpoint, store, timeout))
+    await replies(store, timeout).memberList
   }
 
-  private static func ask(_ endpoint: Endpoint, _ store: StoreAccess, _ timeout: TimeAmount) async -> Member {
-    let response = await status(endpoint, store, timeout)
-    let id = (try? response.get())?.header.memberID ?? 0
-    return Member(name: "", id: id, endpoint: endpoint, isLearner: false, response: response)
+  /// Asks the endpoints, and the members of the best list so far, all at once: a stopped process accepts connections
+  /// and never responds.
+  private static func replies(_ store: StoreAccess, _ timeout: TimeAmount) async -> [EndpointReply] {
+    await withTaskGroup(of: EndpointReply.self) { group in
+      var (replies, asked, wanted) = ([EndpointReply](), Set<Endpoint>(), store.endpoints)
+      while true {
+        for endpoint in wanted where asked.count < store.endpoints.count + maxListedEndpoints {
+          guard asked.insert(store.withScheme(endpoint)).inserted else { continue }
+          group.addTask { await ask(endpoint, store, timeout) }
+        }
+        guard let reply = await group.next() else { return replies }
+        replies.append(reply)
+        wanted = replies.memberList?.members.compactMap(\.endpoint) ?? []
+      }
+    }
   }
 
-  private static func status(
-    _ endpoint: Endpoint, _ store: StoreAccess, _ timeout: TimeAmount
-  ) async -> Result<Etcdserverpb_StatusResponse, CallFailure> {
-    await withClient(store.to([endpoint]), timeout) { client throws(CallFailure) in try await client.status()
+  private static func ask(_ endpoint: Endpoint, _ store: StoreAccess, _ timeout: TimeAmount) async
+    -> EndpointReply
+  {
+    let result = await withClient(store.to([endpoint]), timeout) { client in
+      async let list = try? client.memberList()
+      let status: Result<Etcdserverpb_StatusResponse, CallFailure>
+      do throws(CallFailure) { status = .success(try await client.status()) } catch {
+        status = .failure(error)
+      }
+      return EndpointReply(endpoint: endpoint, status: status, list: await list)
     }
+    do { return try result.get() } catch { return EndpointReply(endpoint: endpoint, status: .failure(error)) }
   }
 
   /// Runs `body` with a client that doesn't try twice.
@@ -117,5 +99,59 @@ package struct ClusterSurvey: Sendable {
     options.timeout = timeout
     options.connectTimeout = timeout
     return try await EtcdClient.make(endpoints: store.endpoints, options: options)
+  }
+}
+
+extension ClusterSurvey {
+  init(_ replies: [EndpointReply], of store: StoreAccess) {
+    func status(at endpoint: Endpoint?) -> Result<Etcdserverpb_StatusResponse, CallFailure> {
+      replies.first { store.withScheme($0.endpoint) == endpoint.map(store.withScheme) }?.status
+        ?? .unavailable(endpoint == nil ? "member has no usable client URL" : "too many members to ask")
+    }
+    guard let list = replies.memberList else {
+      let members = store.endpoints.map { endpoint in
+        let response = status(at: endpoint)
+        let id = (try? response.get())?.header.memberID ?? 0
+        return Member(name: "", id: id, endpoint: endpoint, isLearner: false, response: response)
+      }
+      self.init(members: members)
+      return
+    }
+    let members = list.members.map { member in
+      var response = status(at: member.endpoint)
+      // A process that is not ready may be waiting for its cluster's ID, and names a better cause itself.
+      if let found = try? response.get(), found.readiness.isReady,
+        found.header.clusterID != list.header.clusterID
+      {
+        response = .unavailable("another cluster responds at its client URL")
+      }
+      return Member(
+        name: member.name, id: member.id, endpoint: member.endpoint, isLearner: member.isLearner,
+        response: response)
+    }
+    let listed = members.compactMap(\.endpoint).map(store.withScheme)
+    let nonMembers = store.endpoints.filter { endpoint in
+      guard let found = try? status(at: endpoint).get() else { return false }
+      return !listed.contains(store.withScheme(endpoint))
+        && !members.contains { $0.id == found.header.memberID }
+    }
+    self.init(clusterID: list.header.clusterID, members: members, nonMembers: nonMembers)
+  }
+}
+
+extension StoreAccess {
+  /// Makes a given endpoint comparable with an advertised one.
+  fileprivate func withScheme(_ endpoint: Endpoint) -> Endpoint {
+    Endpoint(host: endpoint.host, port: endpoint.port, usesTLS: endpoint.usesTLS ?? (tls != nil))
+  }
+}
+
+extension Etcdserverpb_Member {
+  fileprivate var endpoint: Endpoint? { clientUrls.lazy.compactMap { try? Endpoint(parsing: $0) }.first }
+}
+
+extension Result where Failure == CallFailure {
+  fileprivate static func unavailable(_ cause: String) -> Self {
+    .failure(CallFailure(GRPCStatus(.unavailable, cause), isSurelyUndone: true))
   }
 }

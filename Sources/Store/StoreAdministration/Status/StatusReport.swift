@@ -1,6 +1,7 @@
 import EtcdAPI
 import EtcdClient
 import HTTP2
+import MemberHealth
 import Reporting
 
 /// The state of a cluster as `tern status --output json` writes it. Fields are only ever added.
@@ -12,6 +13,8 @@ package struct StatusReport: Codable, Sendable {
     var endpoint: String?
     /// `leader`, `follower`, `learner`, or `unreachable`.
     var role: String
+    /// Absent if it is unreachable.
+    var readiness: Readiness?
     var version: String?
     /// Bytes of the store's file, and those of it in use.
     var dbSize: Int64?
@@ -47,12 +50,18 @@ package struct StatusReport: Codable, Sendable {
 
   var schema = 1
   var clusterID: String?
-  /// A majority responds and follows one leader in one term.
+  /// A majority of the voters is ready, and follows one leader in one term.
   package var hasQuorum: Bool
+  /// There is a quorum, and `alarms` is empty.
+  package var acceptsWrites: Bool
+  /// The names of the alarms that restrict writes.
+  var alarms: [String]
   /// Present if members have refused the user, and there might be a quorum with them.
   var accessDenied: Bool?
   var leader: String?
   var members: [Member]
+  /// The endpoints at which a process responds that is no member. Absent if there are none.
+  var nonMembers: [String]?
   /// Absent where their keys are not on this machine, so that they can't be asked.
   package var apiServers: [APIServer]?
   /// Absent without a `[nodes]` section.
@@ -67,6 +76,10 @@ package struct StatusReport: Codable, Sendable {
     let responses = survey.members.compactMap { try? $0.response.get() }
     let furthest = responses.map(\.raftIndex).max() ?? 0
     members = survey.members.map { Member($0, furthest: furthest) }
+    nonMembers = survey.nonMembers.isEmpty ? nil : survey.nonMembers.map(\.description)
+    // A member that is behind may still have an alarm that was disarmed.
+    let raised = responses.filter(\.readiness.isReady).flatMap { ReportedAlarm.all(in: $0.errors) }
+    alarms = Set(raised.filter(\.restrictsWrites).map(\.name)).sorted()
 
     struct Leadership: Hashable {
       var leader: UInt64
@@ -74,12 +87,13 @@ package struct StatusReport: Codable, Sendable {
     }
     var followers: [Leadership: Int] = [:]
     for member in survey.members where !member.isLearner {
-      guard let response = try? member.response.get(), response.leader != 0 else { continue }
+      guard let response = try? member.response.get(), response.readiness.isReady else { continue }
       followers[Leadership(leader: response.leader, term: response.raftTerm), default: 0] += 1
     }
     let voters = survey.members.count { !$0.isLearner }
     let largest = followers.max { $0.value < $1.value }
     hasQuorum = (largest?.value ?? 0) * 2 > voters
+    acceptsWrites = hasQuorum && alarms.isEmpty
     let refusing = survey.members.count { !$0.isLearner && $0.refusesUser }
     if !hasQuorum, refusing > 0, ((largest?.value ?? 0) + refusing) * 2 > voters { accessDenied = true }
     leader = hasQuorum ? largest.map { Self.hexadecimal($0.key.leader) } : nil
@@ -106,20 +120,42 @@ package struct StatusReport: Codable, Sendable {
           member.dbSizeInUse.map(Text.bytes) ?? "-",
         ] + numbers + [member.errors.joined(separator: "; ")])
     }
-    let responding = members.count { $0.role != "unreachable" }
-    let leaderName = members.first { $0.id == leader && !$0.name.isEmpty }?.name
-    let verdict =
-      if hasQuorum {
-        "quorum: \(responding) of \(members.count) members reachable; leader is \(leaderName ?? leader ?? "-")"
-      } else if accessDenied == true {
-        "QUORUM UNKNOWN: the members are running, but refuse this client. "
-          + "Check --cacert, --cert, --key and --user."
-      } else {
-        "NO QUORUM: \(responding) of \(members.count) members reachable, and no majority agrees on a leader. "
-          + "Check the logs of the members that are down, and restart them."
-      }
-    return table.text() + "\n\n" + verdict + apiServersText() + componentsText() + nodesText()
-      + (dashboard.map { "\n\ndashboard: \($0)" } ?? "")
+    return table.text() + "\n\n" + ([verdict] + problems).joined(separator: "\n") + apiServersText()
+      + componentsText() + nodesText() + (dashboard.map { "\n\ndashboard: \($0)" } ?? "")
+  }
+
+  private var verdict: String {
+    let responding = members.count { $0.readiness != nil }
+    let ready = members.count { $0.readiness == .ready }
+    if hasQuorum {
+      let name = members.first { $0.id == leader && !$0.name.isEmpty }?.name ?? leader ?? "-"
+      return "quorum: \(ready) of \(members.count) members \(ready < responding ? "ready" : "reachable"); "
+        + "leader is \(name)"
+    }
+    if accessDenied == true {
+      return "QUORUM UNKNOWN: the members are running, but refuse this client. "
+        + "Check --cacert, --cert, --key and --user."
+    }
+    let start = "NO QUORUM: \(responding) of \(members.count) members reachable, "
+    guard members.contains(where: { $0.readiness?.isLocalFault == true }) else {
+      return start
+        + "and no majority agrees on a leader. Check the logs of the members that are down, and restart them."
+    }
+    return start + "and \(ready) ready. Repair those that are not ready, or restart those that are down."
+  }
+
+  /// One line for each cause, with what to do next.
+  private var problems: [String] {
+    // While most members are down, the rest lack a leader through no fault of their own.
+    let isMajorityUp = members.count { $0.readiness != nil } * 2 > members.count
+    let unready = members.compactMap { member -> String? in
+      guard isMajorityUp || member.readiness != .noLeader else { return nil }
+      let label = member.name.isEmpty ? member.endpoint ?? member.id : member.name
+      return member.readiness?.explanation.map { "\(label) is \($0)" }
+    }
+    return unready
+      + (nonMembers ?? []).map { "\($0) is \(Readiness.notAMember.summary). \(Readiness.notAMember.advice)" }
+      + alarms.map { "NO WRITES: the alarm \($0) is raised. \(ReportedAlarm.advice(for: $0))" }
   }
 
   private func apiServersText() -> String {
@@ -157,6 +193,7 @@ extension StatusReport.Member {
     case .success(let response):
       let leads = response.leader == response.header.memberID && response.leader != 0
       role = leads ? "leader" : response.isLearner || member.isLearner ? "learner" : "follower"
+      readiness = response.readiness
       version = response.version
       dbSize = response.dbSize
       dbSizeInUse = response.dbSizeInUse

@@ -83,7 +83,8 @@ function noteActivity() {
 
 /** A change of roles or readiness counts as activity, because more usually follows. */
 function noteHealth({ store, kubernetes, control }) {
-  const health = [store?.masters.map(({ role }) => role), kubernetes?.totals, control?.nodeLoss];
+  const masters = store?.masters.map(({ role, readiness }) => [role, readiness]);
+  const health = [masters, kubernetes?.totals, control?.nodeLoss];
   if (!isEqual(health, lastHealth)) noteActivity();
   lastHealth = health;
 }

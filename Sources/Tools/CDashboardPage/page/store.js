@@ -39,12 +39,23 @@ export function storeSummary(store) {
   const unreachable = store.masters.filter(({ role }) => role === "unreachable").map(({ name }) => name);
   if (unreachable.length === store.masters.length) return badge("bad", "Cannot reach any master");
   const leader = store.masters.find((master) => master.name === store.leader);
+  const unready = store.masters.filter(isUnready).map(({ name }) => name);
   const alarms = new Set(store.masters.flatMap((master) => master.alarms));
   return [
     leader ? badge("good", `${leader.name} leads in term ${integer(leader.term)}`) : badge("bad", "No leader"),
     unreachable.length > 0 && badge("warning", `Cannot reach ${unreachable.join(", ")}`),
+    leader && unready.length > 0 && badge("warning", `Not ready: ${unready.join(", ")}`),
     alarms.size > 0 && badge("bad", `Alarm: ${[...alarms].join(", ")}`),
   ];
+}
+
+/** An unreachable master has no readiness. */
+function isUnready({ readiness }) {
+  return readiness !== undefined && readiness !== "ready";
+}
+
+function classes(master) {
+  return isUnready(master) ? `${master.role} unready` : master.role;
 }
 
 function masterCard(master, controls) {
@@ -54,10 +65,11 @@ function masterCard(master, controls) {
   const alarms = master.alarms.length > 0 ? master.alarms.map((alarm) => badge("bad", alarm)) : "none";
   const links = master.links.map(({ peer, isConnected }) =>
     isConnected ? badge("good", `${peer} up`) : badge("bad", `${peer} down`));
-  return h("li", { key: master.name, class: `card ${master.role}`, "aria-label": `Master ${master.name}` },
+  return h("li", { key: master.name, class: `card ${classes(master)}`, "aria-label": `Master ${master.name}` },
     h("div", { class: "heading" },
       h("h3", {}, master.name),
       badge(ROLE_TONES[master.role], master.role),
+      isUnready(master) && badge("warning", master.readiness.replaceAll("-", " ")),
       processBadge(process),
       h("span", { class: "muted endpoint" }, master.endpoint)),
     h("dl", {}, master.role === "unreachable" ? lag : [
@@ -94,7 +106,7 @@ function diagram(masters) {
         state !== "up" && h("text", middle, state === "down" ? "✕" : "?"));
     }),
     points.map(({ master, x, y }) =>
-      h("g", { class: `member ${master.role}` },
+      h("g", { class: `member ${classes(master)}` },
         h("title", {}, `${master.name}: ${master.role}`),
         master.role === "leader" && h("circle", { class: "ring", cx: x, cy: y, r: radius + 4 }),
         h("circle", { cx: x, cy: y, r: radius }),

@@ -1,12 +1,15 @@
 import ClusterControl
 import Host
+import MemberHealth
 
 /// What the live view knows: the newest sample of each member, what follows from two in a row, and the events
 /// that follow from the change. A value: it is fed samples and process states and asks nobody.
 struct Overview {
   struct Row: Hashable {
     enum Health: Hashable {
-      case starting, serving, noLeader, unreachable, paused
+      case starting, serving, unreachable, paused
+      case unready(Readiness)
+      case alarm(String)
       case ended(ServerProcess.Termination?)
     }
 
@@ -17,6 +20,8 @@ struct Overview {
     var writesPerSecond = 0.0
     /// Entries that the cluster has committed and this member hasn't applied.
     var lag: UInt64 = 0
+    /// The last cause that an event has named, until the member is ready again.
+    var announcedCause: Readiness?
   }
 
   private(set) var rows: [Row]
@@ -34,15 +39,29 @@ struct Overview {
   /// Takes in one look at all members; what happened since the last one, in words.
   mutating func observe(_ looks: [(state: ServerProcess.State, sample: MetricsSample?)]) -> [String] {
     precondition(looks.count == rows.count, "a look has one entry a member")
+    var events: [String] = []
     for index in rows.indices {
       update(&rows[index], looks[index])
+      if let event = Self.readinessEvent(&rows[index]) { events.append(event) }
     }
     let committed = rows.compactMap { $0.sample?.commitIndex }.max() ?? 0
     for index in rows.indices {
       let applied = rows[index].sample?.appliedIndex ?? committed
       rows[index].lag = committed > applied ? committed - applied : 0
     }
-    return leadershipEvents()
+    return events + leadershipEvents()
+  }
+
+  /// Starts and elections have events of their own.
+  private static func readinessEvent(_ row: inout Row) -> String? {
+    switch row.health {
+    case .unready(let cause)
+    where (cause.isLocalFault || cause == .notAMember) && cause != row.announcedCause:
+      row.announcedCause = cause
+      return cause.explanation.map { "\(row.name) is \($0)" }
+    case .serving: return row.announcedCause.take().map { _ in "\(row.name) is ready again" }
+    default: return nil
+    }
   }
 
   private func update(_ row: inout Row, _ look: (state: ServerProcess.State, sample: MetricsSample?)) {
@@ -67,7 +86,12 @@ struct Overview {
       row.writesPerSecond = 0
       return
     }
-    row.health = sample.isHealthy ? .serving : sample.hasLeader ? .starting : .noLeader
+    row.health =
+      switch sample.readiness {
+      case .ready: sample.alarm.map { .alarm($0) } ?? .serving
+      case .starting: .starting
+      default: .unready(sample.readiness)
+      }
     if let before = row.sample, sample.time > before.time {
       let seconds = Double(sample.time - before.time) / 1e9
       let writes =

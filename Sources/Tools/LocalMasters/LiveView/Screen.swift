@@ -1,5 +1,6 @@
 import ClusterControl
 import Host
+import MemberHealth
 
 /// Draws the live view as lines of text. Pure: what it shows is all in its arguments.
 struct Screen {
@@ -173,7 +174,8 @@ struct Screen {
     switch row.health {
     case .starting: "starting"
     case .serving: row.sample?.isLeader == true ? "LEADER" : "follower"
-    case .noLeader: "no leader"
+    case .unready(let cause): cause.summary
+    case .alarm(let name): "alarm \(name)"
     case .unreachable: "unreachable"
     case .paused: "paused"
     case .ended(.signal(let signal)): "killed (\(signal))"
@@ -194,8 +196,9 @@ struct Screen {
   private func color(_ row: Overview.Row) -> Style {
     switch row.health {
     case .serving: row.sample?.isLeader == true ? .green : .cyan
-    case .starting, .noLeader, .unreachable, .paused: .yellow
-    case .ended: .red
+    case .unready(let cause): cause.isLocalFault ? .red : .yellow
+    case .starting, .unreachable, .paused: .yellow
+    case .alarm, .ended: .red
     }
   }
 

@@ -48,7 +48,9 @@ final class MemberPoller: Sendable {
     guard let page = try? await probe.get("/metrics", from: address), page.status == 200 else { return nil }
     let health = try? await probe.get("/health", from: address)
     let isHealthy = health?.text.replacing(" ", with: "").contains("\"health\":\"true\"") ?? false
+    let alarm = ["NOSPACE", "CORRUPT"].first { health?.text.contains("ALARM \($0)") == true }
     return MetricsSample(
-      time: Clocks.monotonicNanoseconds(), isHealthy: isHealthy, metrics: PrometheusText(page.text))
+      time: Clocks.monotonicNanoseconds(), isHealthy: isHealthy, alarm: alarm,
+      metrics: PrometheusText(page.text))
   }
 }

@@ -1,9 +1,12 @@
+import MemberHealth
+
 /// What one member said of itself at one moment, from its /health and /metrics.
 struct MetricsSample: Hashable, Sendable {
   /// Nanoseconds of the monotonic clock.
   var time: UInt64
-  /// It serves requests, which takes a leader that a majority follows.
-  var isHealthy: Bool
+  var readiness: Readiness
+  /// The alarm by which /health has failed, such as `NOSPACE`.
+  var alarm: String?
   var isLeader: Bool
   var hasLeader: Bool
   var term: UInt64
@@ -15,12 +18,17 @@ struct MetricsSample: Hashable, Sendable {
   var revision: UInt64
   var residentBytes: UInt64
 
-  init(time: UInt64, isHealthy: Bool, metrics: PrometheusText) {
-    self.time = time
+  var isHealthy: Bool { readiness.isReady && alarm == nil }
+
+  init(time: UInt64, isHealthy: Bool, alarm: String? = nil, metrics: PrometheusText) {
+    (self.time, self.alarm) = (time, alarm)
     isLeader = metrics.count("etcd_server_is_leader") == 1
     hasLeader = metrics.count("etcd_server_has_leader") == 1
-    // /health is read after /metrics, which can be from before the election that made the member healthy.
-    self.isHealthy = isHealthy && hasLeader
+    // An earlier release has only its /health. That is read after /metrics, which can be from before the election
+    // that made the member healthy.
+    readiness =
+      metrics.state("tern_member_readiness").flatMap(Readiness.init)
+      ?? (!hasLeader ? .noLeader : isHealthy || alarm != nil ? .ready : .starting)
     term = metrics.count("tern_raft_term") ?? 0
     commitIndex = metrics.count("etcd_server_proposals_committed_total") ?? 0
     appliedIndex = metrics.count("etcd_server_proposals_applied_total") ?? 0

@@ -2,16 +2,13 @@ import MemberHealth
 
 /// What one endpoint said of itself. All numbers come from outside.
 struct MemberSample: Hashable, Sendable {
-  struct Alarm: Hashable, Sendable {
-    var member: UInt64
-    var name: String
-  }
-
   /// Milliseconds since 1970, by the monitor's clock.
   var time: Int64
   var clusterID: UInt64 = 0
   var id: UInt64
   var role: StoreView.Role
+  var readiness = Readiness.ready
+  var knowsLeader = true
   var term: UInt64 = 0
   var commitIndex: UInt64 = 0
   var appliedIndex: UInt64 = 0
@@ -19,12 +16,20 @@ struct MemberSample: Hashable, Sendable {
   var databaseBytes: UInt64 = 0
   var version = ""
   /// Those of all members.
-  var alarms: [Alarm] = []
+  var alarms: [ReportedAlarm] = []
   /// This is nil if the endpoint was not asked for the list, or did not give it.
   var members: [ListedMember]?
   var diagnostics: Result<MemberDiagnostics, Problem>
 
   var report: MemberDiagnostics? { try? diagnostics.get() }
+
+  /// A process that was never added may not know that, but it has seen no term.
+  var isMember: Bool { readiness != .notAMember && term > 0 }
+
+  var listRank: MemberListRank {
+    MemberListRank(
+      readiness, knowsLeader: knowsLeader, leads: role == .leader, term: term, appliedIndex: appliedIndex)
+  }
 }
 
 struct ListedMember: Hashable, Sendable {
@@ -37,17 +42,6 @@ struct ListedMember: Hashable, Sendable {
 /// Why something is missing from the view, in words for the user.
 struct Problem: Error, Hashable, Sendable {
   var text: String
-}
-
-extension MemberSample.Alarm {
-  /// Reads one of the `errors` of a status, such as `memberID:7 alarm:NOSPACE`. Returns nil for other errors.
-  init?(statusError: String) {
-    let words = statusError.split(separator: " ")
-    guard let alarm = words.last, alarm.hasPrefix("alarm:") else { return nil }
-    // etcd leaves out an ID of 0.
-    let id = words.first { $0.hasPrefix("memberID:") }.flatMap { UInt64($0.dropFirst("memberID:".count)) }
-    self.init(member: id ?? 0, name: String(alarm.dropFirst("alarm:".count).prefix(32)))
-  }
 }
 
 extension Int64 {

@@ -53,6 +53,8 @@ extension StoreModel {
       return master
     }
     master.role = sample.role
+    master.readiness = sample.readiness
+    master.problem = sample.readiness.explanation
     master.term = sample.term
     master.commitIndex = sample.commitIndex
     master.appliedIndex = sample.appliedIndex
@@ -161,6 +163,10 @@ extension StoreModel {
     for seed in seeds
     where !members.isEmpty && ids[seed] == nil && !members.contains(where: { $0.endpoint == seed }) {
       if case .failure(let problem)? = outcomes[seed] { notes.append("\(seed): \(problem.text)") }
+    }
+    for seed in seeds where !members.contains(where: { $0.id == ids[seed] || $0.endpoint == seed }) {
+      guard !members.isEmpty, case .success? = outcomes[seed] else { continue }
+      notes.append("\(seed): \(Readiness.notAMember.summary). \(Readiness.notAMember.advice)")
     }
     return notes.sorted()
   }

@@ -55,7 +55,7 @@ struct StoreModel: Sendable {
 
   /// A deposed leader may not know it yet, so the highest term decides.
   var leader: MemberSample? {
-    let samples = samples
+    let samples = samples.filter { $0.readiness != .notAMember }
     let term = samples.map(\.term).max()
     return samples.first { $0.role == .leader && $0.term == term }
   }
@@ -77,7 +77,7 @@ struct StoreModel: Sendable {
     guard endpoints.contains(endpoint) else { return }
     outcomes[endpoint] = outcome
     guard case .success(let sample) = outcome else { return }
-    if seeds.contains(endpoint) { followSeeds(to: sample.clusterID) }
+    if seeds.contains(endpoint) { followSeeds(to: sample) }
     if let problem = problem(withCluster: sample.clusterID) {
       outcomes[endpoint] = .failure(problem)
       ids[endpoint] = nil
@@ -85,7 +85,9 @@ struct StoreModel: Sendable {
     }
     ids[endpoint] = sample.id
     fresh[endpoint] = sample
-    if let list = sample.members, !list.isEmpty, members.isEmpty || (leader?.id ?? sample.id) == sample.id {
+    if let list = sample.members, !list.isEmpty,
+      members.isEmpty || !samples.contains(where: { $0.listRank > sample.listRank })
+    {
       adopt(Array(list.prefix(Self.maxMembers)))
     }
     if let report = sample.report { log.record(report.leaderChanges, from: sample.id) }
@@ -104,14 +106,16 @@ struct StoreModel: Sendable {
   }
 
   /// A cluster that is restored from a snapshot has a new ID, and its terms start again. It replaces the old one as
-  /// soon as no seed responds for that.
-  private mutating func followSeeds(to id: UInt64) {
+  /// soon as no seed responds for that, or only seeds that are no members.
+  private mutating func followSeeds(to sample: MemberSample) {
+    let id = sample.clusterID
     guard id != clusterID else { return }
     guard let old = clusterID else {
       clusterID = id
       return
     }
-    guard !seeds.contains(where: { (try? outcomes[$0]?.get())?.clusterID == old }) else { return }
+    let ofOld = seeds.compactMap { try? outcomes[$0]?.get() }.filter { $0.clusterID == old }
+    guard ofOld.isEmpty || (sample.isMember && !ofOld.contains(where: \.isMember)) else { return }
     clusterID = id
     adopt([])
     ids = [:]

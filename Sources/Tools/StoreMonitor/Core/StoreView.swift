@@ -1,3 +1,5 @@
+package import MemberHealth
+
 /// The state of a store for display. Times are milliseconds since 1970. All text comes from outside, and must be
 /// escaped where it is shown.
 package struct StoreView: Codable, Hashable, Sendable {
@@ -47,7 +49,9 @@ extension StoreView {
     package var id: String
     package var endpoint: String
     package var role: Role
-    /// Why it is unreachable.
+    /// Nil if it is unreachable.
+    package var readiness: Readiness?
+    /// Why it is unreachable or not ready.
     package var problem: String?
     package var term: UInt64?
     package var commitIndex: UInt64?
@@ -61,8 +65,9 @@ extension StoreView {
     package var links: [Link]
 
     package init(
-      name: String, id: String = "", endpoint: String = "", role: Role, problem: String? = nil,
-      term: UInt64? = nil, commitIndex: UInt64? = nil, appliedIndex: UInt64? = nil, lag: UInt64? = nil,
+      name: String, id: String = "", endpoint: String = "", role: Role, readiness: Readiness? = nil,
+      problem: String? = nil, term: UInt64? = nil, commitIndex: UInt64? = nil, appliedIndex: UInt64? = nil,
+      lag: UInt64? = nil,
       databaseBytes: UInt64? = nil, version: String? = nil, startTime: Int64? = nil, alarms: [String] = [],
       links: [Link] = []
     ) {
@@ -70,6 +75,7 @@ extension StoreView {
       self.id = id
       self.endpoint = endpoint
       self.role = role
+      self.readiness = readiness
       self.problem = problem
       self.term = term
       self.commitIndex = commitIndex

@@ -1,4 +1,5 @@
 import Host
+import MemberHealth
 import Reporting
 import StoreMonitor
 
@@ -33,7 +34,9 @@ struct TopScreen {
   private var title: String {
     let reachable = view.masters.count { $0.role != .unreachable }
     let leader = view.leader.map { "leader \($0.escapingControlCharacters)" } ?? "NO LEADER"
+    let unready = view.masters.count { $0.readiness?.isReady == false }
     return "\(reachable) of \(view.masters.count) masters reachable · \(leader)"
+      + (unready > 0 ? " · \(unready) NOT READY" : "")
   }
 
   private var rates: String {

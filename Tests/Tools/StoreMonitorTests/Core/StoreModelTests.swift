@@ -62,9 +62,7 @@ struct StoreModelTests {
   @Test func `a dead member keeps its name, and has the leader's lag and its own alarm`() {
     var model = healthy
     var leader = sample(1, .leader) { $0.peers = [.init(id: 3, isConnected: false, matchIndex: 60)] }
-    leader.alarms = ["memberID:3 alarm:NOSPACE ", "etcdserver: no leader"].compactMap {
-      .init(statusError: $0)
-    }
+    leader.alarms = ReportedAlarm.all(in: ["memberID:3 alarm:NOSPACE ", "etcdserver: no leader"])
 
     model.record(.success(leader), from: "a:1")
     model.record(.failure(refused), from: "c:1")
@@ -77,6 +75,35 @@ struct StoreModelTests {
         == .init(
           name: "c", id: "3", endpoint: "c:1", role: .unreachable, problem: refused.text, lag: 40,
           alarms: ["NOSPACE"]))
+  }
+
+  @Test func `a member that is not ready keeps its role, and has its cause`() {
+    var model = healthy
+    var sick = sample(3)
+    sick.readiness = .diskFull
+
+    model.record(.success(sick), from: "c:1")
+
+    let masters = model.view(at: 1).masters
+    #expect(masters.map(\.readiness) == [.ready, .ready, .diskFull])
+    #expect(
+      masters[2].role == .follower && masters[2].problem?.hasPrefix("not ready: disk full. Free") == true)
+  }
+
+  @Test(arguments: [0, 7] as [UInt64])
+  func `a process that was never added gives no list, although it responds first`(clusterID: UInt64) {
+    var model = StoreModel(seeds: ["a:1", "d:1"])
+    var stranger = sample(4, term: 0)
+    (stranger.clusterID, stranger.readiness, stranger.knowsLeader) = (clusterID, .notAMember, false)
+    stranger.members?.append(ListedMember(id: 4, name: "d", clientURLs: ["http://d:1"]))
+
+    model.record(.success(stranger), from: "d:1")
+    model.record(.success(sample(1, .candidate)), from: "a:1")
+    model.record(.success(stranger), from: "d:1")
+
+    let view = model.view(at: 1)
+    #expect(view.masters.map(\.name) == ["a", "b", "c"])
+    #expect(view.notes.map { $0.hasPrefix("d:1: ") } == [true])
   }
 
   @Test func `a failover has the winner's times, and outlasts the winner's restart`() {
