@@ -1,0 +1,34 @@
+"""One of three masters of `tern init` is sick, and neither the API's clients nor an application notice.
+
+The tests share a cluster. sickness_trial.py has the rule.
+"""
+
+import pytest
+
+import real_nodes
+import sick_masters
+import sick_store
+from sickness_trial import play
+from sicknesses import ROLES, SICKNESSES
+from world import need
+
+pytestmark = [pytest.mark.tern, pytest.mark.slow, pytest.mark.timeout(900)]
+
+# With these the sick member cannot acknowledge entries, so the loss of a second one stops all writes.
+LOSES_QUORUM = {("full-disk", "follower"), ("frozen-disk", "follower"), ("cut-off", "follower")}
+
+
+@pytest.fixture(scope="module")
+def masters(net):
+    need(real_nodes.obstacle() or sick_store.missing())
+    with sick_masters.started() as testbed:
+        yield testbed
+
+
+@pytest.mark.parametrize("role", ROLES)
+@pytest.mark.parametrize("name", SICKNESSES)
+def test_an_application_outlives_a_sick_master(masters, tell, name, role):
+    outcome = play(masters, SICKNESSES[name], role, loses_quorum=(name, role) in LOSES_QUORUM)
+
+    tell(f"{len(outcome.failures)} of {outcome.calls} calls failed")
+    assert not outcome.violations, outcome.report()
