@@ -11,8 +11,11 @@ package enum Validity {
 
 extension CertificateAuthority {
   /// Returns a new CA, with a new key unless one is given.
+  ///
+  /// Unlike kubeadm's, it starts as far in the past as it lasts. Nothing renews a CA, so one that a clock had dated
+  /// ahead would stop the cluster from the moment at which that clock is corrected.
   package static func make(commonName: String, now: Int64, key: PrivateKey? = nil) throws -> Self {
     try make(
-      commonName: commonName, notBefore: now - Validity.backdating, notAfter: now + Validity.ofCA, key: key)
+      commonName: commonName, notBefore: max(now - Validity.ofCA, 0), notAfter: now + Validity.ofCA, key: key)
   }
 }

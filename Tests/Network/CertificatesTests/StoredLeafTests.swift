@@ -38,6 +38,14 @@ import Testing
     LeafDecision(leaf, issuer: issuer ?? LeafIssuer(ca), policy: policy, now: Self.now + age)
   }
 
+  @Test func `a CA that was made under a clock a year ahead is valid`() throws {
+    let now: Int64 = 1_800_000_000
+
+    let ahead = try CertificateAuthority.make(commonName: "ca", now: now + Validity.year).certificate
+
+    #expect((ahead.notBefore..<ahead.notAfter).contains(now))
+  }
+
   @Test func `the decision for each state and custody`() throws {
     let (key, other) = (
       try PrivateKey.generateP256(), try CertificateAuthority.make(commonName: "b", now: Self.now)

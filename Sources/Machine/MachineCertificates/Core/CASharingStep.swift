@@ -53,7 +53,8 @@ enum CASharingStep: Equatable {
     guard applied == 0 else { return record.generation < applied }
     return [ClusterCA.store, .kubernetes].contains { ca in
       guard let own = try? local.issuer(of: ca).certificate else { return false }
-      return record.files.bundle(of: ca).allSatisfy { $0.notBefore < own.notBefore }
+      // Releases backdate a CA's start by different times, but all end it ten years after it was made.
+      return record.files.bundle(of: ca).allSatisfy { $0.notAfter < own.notAfter }
     }
   }
 }

@@ -146,16 +146,19 @@ package struct ClusterUpgrade {
   }
 
   /// A run that goes on keeps the snapshot from before the first restart. One that is older than a day is from an
-  /// earlier upgrade to this version, to which the cluster is going back.
+  /// earlier upgrade to this version, to which the cluster is going back. Or a clock was wrong, so it is set aside.
   private mutating func saveSnapshot(keepingEarlier: Bool) async throws {
     // Root must not write where the user tern can.
     let directory = machine.layout.nodeDirectory + "/upgrade"
     let words = report.version.split { !($0.isLetter || $0.isNumber || $0 == ".") }
     let file = "\(directory)/before-\(words.joined(separator: "-")).db"
-    let age = try? time(nil) - FileStatus(file).modified.seconds
+    let age = try? abs(time(nil) - FileStatus(file).modified.seconds)
     if !keepingEarlier || age ?? .max > 86400 {
       StandardError.print("saving a snapshot as \(file)")
       try Directories.create(directory)
+      if keepingEarlier, age != nil, rename(file, file.dropLast(3) + "-earlier.db") != 0 {
+        throw FileError(action: "rename", path: file, errno: errno)
+      }
       _ = try await SnapshotSave.run(to: file, from: machine.store(on: observer.masters))
     }
     report.snapshot = file
