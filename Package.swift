@@ -349,14 +349,13 @@ let moduleTable = """
     Primitives Programs
   Sources/Machine/Doctor: Addons AddressAnnouncement Encryption EtcdClient HTTP Host HostNetworking KubeClient
     KubeObject MachineBackup MachineCertificates MachineMembership MachineService MachineState MachineUpgrade
-    MemberHealth NIOCore NIOPosix Netlink NodeSupervisor Primitives Programs Reporting StoreConfiguration TLS
-    Timing
+    MemberHealth NIOCore NIOPosix Netlink NodeSupervisor Primitives Programs Reporting TLS Timing
   Sources/Machine/Images: Host KubeObject Logging PKI Primitives Programs
   Sources/Machine/JoinTokens: BootstrapTokens Host HostNetworking KubeAccess KubeClient KubeObject KubeSchema
     KubeTypes MasterJoin NodeSupervisor PKI
   Sources/Machine/MachineBackup: Archive BackupFile Encryption EtcdAPI EtcdClient Host KubeClient KubeObject
-    KubeSchema Logging MachineMembership MachineState ObjectStorage PKI Primitives Reporting SnapshotFile
-    Snapshots StoreConfiguration Supervision
+    KubeSchema Logging MachineMembership MachineState MasterProcess ObjectStorage PKI Primitives Reporting
+    SnapshotFile Snapshots StoreConfiguration Supervision
   Sources/Machine/MachineCertificates: APICredentials BootstrapTokens Bytes CCiphers Certificates EtcdAPI
     EtcdClient Host HostNetworking KubeClient KubeObject KubeSchema Logging MachineState NodeCredentials
     NodeSupervisor PKI Reporting StoreCertificates Timing
@@ -619,13 +618,14 @@ let moduleTable = """
   Tests/Kubernetes/StringFormatsTests: StringFormats
   Tests/Kubernetes/TimeZonesTests: Cron KubeObject Primitives TimeZones
   Tests/Machine/AddonsTests: Addons Bytes HTTP KubeClient KubeObject
-  Tests/Machine/DoctorTests: Doctor KubeClient KubeObject MachineMembership MachineState MemberHealth
+  Tests/Machine/DoctorTests: Doctor KubeClient KubeObject MachineBackup MachineMembership MachineState
+    MemberHealth
   Tests/Machine/ImagesTests: Images KubeObject PKI
   Tests/Machine/MachineBackupTests: BackupFile Bytes Host KubeObject Logging MachineBackup MachineState
     SnapshotFile TestSupport
   Tests/Machine/MachineCertificatesTests: Bytes Host KubeClient KubeObject Logging MachineCertificates
     MachineState PKI StoreCertificates TestSupport
-  Tests/Machine/MachineMaintenanceTests: Host KubeClient KubeObject KubeTypes MachineMaintenance
+  Tests/Machine/MachineMaintenanceTests: Host KubeClient KubeObject KubeTypes MachineBackup MachineMaintenance
     MachineMembership MachineState MemberHealth
   Tests/Machine/MachineMembershipTests: KubeClient KubeObject KubeSchema MachineMembership MachineState
     MemberHealth NIOCore NIOPosix

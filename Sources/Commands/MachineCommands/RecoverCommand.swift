@@ -12,13 +12,14 @@ struct RecoverCommand: AsyncParsableCommand {
     commandName: "recover",
     abstract: "Go on from this master's data, after most masters are lost for good.",
     discussion: """
-      Run it as root on a surviving master. It refuses while the store has a quorum, and if another survivor has \
-      newer data. It shows what it will do, and asks. It saves the data and the keys as \
+      Run it as root on a surviving master. It refuses while the store has a quorum, and if another survivor, a \
+      snapshot, a backup or the archive has a higher revision. It shows what it will do, and asks. It saves the data and the keys as \
       /var/lib/tern/recovery-TIME.backup, and then restarts the cluster with this master as its only one. \
       Containers keep running. If it is interrupted, run it again.
 
       With --snapshot the cluster goes back in time. It keeps its present CAs, settings and schedule of backups, gains \
-      the past's encryption keys where it needs them, and reads every object before it replaces anything.
+      the past's encryption keys where it needs them, and reads every object before it replaces anything. \
+      The URL of the scheduled archive needs no passphrase and no credentials.
 
       An old master that returns stops its service as soon as it reaches this one. Reset it, and join it again.
 
@@ -67,7 +68,7 @@ struct RecoverCommand: AsyncParsableCommand {
       label: "tern.recover", name: "recover", LogConfiguration(level: .error, format: .text))
     let machine = try Machine.load(.master, logger: logger)
     guard let snapshot else { return try await recover(machine, to: nil) }
-    try await PastState.with(access.source(snapshot), on: machine) { past in
+    try await PastState.with(access.source(snapshot, on: machine), on: machine) { past in
       if let problem = past.problem, !allowUnreadable {
         throw CommandFailure(
           "in the state of \(past.name), \(problem)\nNothing was changed. A snapshot has no keys, so give --snapshot the "

@@ -60,7 +60,7 @@ package struct BackupCreation: Sendable {
       // The other masters would serve the cluster that goes on without this one.
       if Exclusion.read(machine.layout) == nil, let status = await fetch(to: temporary, settings) {
         let report = try await write(file, to: path, settings: settings, snapshot: status)
-        await record(report)
+        await record(report, of: settings)
         return report
       }
       StandardError.print(
@@ -169,10 +169,14 @@ package struct BackupCreation: Sendable {
     return resources.flatMap { $0.array(at: "providers") }.contains { $0["kms"]?.object != nil }
   }
 
-  private func record(_ report: Report) async {
+  private func record(_ report: Report, of settings: ClusterSettings) async {
+    let saved = SavedBackup(
+      file: report.file, revision: report.revision, isEncrypted: report.encrypted, recovery: settings.recovery
+    )
     let last = LastBackup(time: .now(), master: machine.configuration.name, file: report.file)
     do {
       try await machine.withStore { try await last.write(to: $0) }
+      try saved.write(to: machine.layout)
     } catch {
       StandardError.print("warning: the backup is complete, but `tern doctor` will not know of it: \(error)")
     }

@@ -7,6 +7,7 @@ internal import Glibc
 internal import Host
 internal import KubeClient
 internal import KubeObject
+internal import Logging
 package import MachineState
 internal import ObjectStorage
 internal import Supervision
@@ -32,6 +33,8 @@ package struct BackupSchedule: Sendable {
   }
 
   private var directory: String { machine.layout.nodeDirectory + "/archiver" }
+  /// The sealed schedule, for when the store has no quorum or no data. That is when the archive is needed.
+  private var copyFile: String { machine.layout.nodeDirectory + "/backup-schedule" }
   private var storeKey: Data { Data(Self.key.utf8) }
 
   /// Nil if there is no schedule, and none was lost in a restore. `restorable` is in seconds since 1970, or 0.
@@ -73,6 +76,11 @@ package struct BackupSchedule: Sendable {
       throw CommandFailure("no backups are scheduled. See `tern backup schedule --help`.")
     }
     return withServiceProxies(try unsealed(stored.value))
+  }
+
+  /// The schedule that this master has last seen, if any. It needs no store.
+  package func localCopy() throws -> ArchiveSettings? {
+    try SmallFile.readIfPresent(copyFile).map { withServiceProxies(try unsealed(Data($0))) }
   }
 
   private func unsealed(_ value: Data) throws -> ArchiveSettings {
@@ -119,8 +127,25 @@ package struct BackupSchedule: Sendable {
 
   /// Waits until there is a schedule, and keeps `runArchiver` running in a child process until that changes.
   package func supervise(_ process: ArchiverProcess) async throws {
+    let isUnscheduled = try await machine.withStore { client in
+      // A store that has lost its data has no schedule either, and then the copy is the only way to the archive.
+      guard try await client.get(storeKey) == nil else { return false }
+      return try await client.get(Data(SettingsStore.key.utf8)) != nil
+    }
+    if isUnscheduled { keepCopy(of: nil) }
     try await waitForChange(from: nil, on: [machine.asMaster])
     try await BlockingThread.run { process.run() }
+  }
+
+  /// Backups go on even if this fails.
+  private func keepCopy(of sealed: [UInt8]?) {
+    do {
+      guard try SmallFile.readIfPresent(copyFile) != sealed else { return }
+      guard let sealed else { return try DurableFile.remove(copyFile) }
+      try SmallFile.replace(copyFile, with: sealed, mode: 0o600)
+    } catch {
+      machine.logger.warning("cannot keep a copy of the schedule of backups: \(error)")
+    }
   }
 
   // MARK: - In the child process
@@ -136,6 +161,7 @@ package struct BackupSchedule: Sendable {
     let lock = try DirectoryLock(directory)
     defer { withExtendedLifetime(lock) {} }
     guard let stored = try await machine.withStore({ try await $0.get(storeKey) }) else { return }
+    keepCopy(of: Array(stored.value))
     Task {
       // On any master, because the archiver works on while its own member is down.
       while (try? await waitForChange(from: stored.modRevision, on: nil)) == nil {

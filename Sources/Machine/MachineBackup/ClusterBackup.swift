@@ -34,6 +34,8 @@ package struct ClusterBackup: Sendable {
   private struct Edits {
     var removedPrefixes: [String] = []
     var addedKeys: [(key: String, value: [UInt8])] = []
+    /// That of the data from which the cluster goes back.
+    var presentRevision: Int64 = 0
   }
 
   /// Whether it is restored with `TrialIsolation`.
@@ -149,7 +151,9 @@ package struct ClusterBackup: Sendable {
     let edits = try await present?.withContents(on: machine.layout) { contents -> Edits in
       // A store that has been emptied says nothing about the present.
       guard try contents.value(of: SettingsStore.key) != nil else { return Edits() }
-      return Edits(removedPrefixes: prefixes, addedKeys: try contents.pairs(under: prefixes))
+      return Edits(
+        removedPrefixes: prefixes, addedKeys: try contents.pairs(under: prefixes),
+        presentRevision: contents.status.revision)
     }
     try await restoreStore(for: machine, as: user, edits ?? Edits(), replacing: true)
   }
@@ -183,13 +187,14 @@ package struct ClusterBackup: Sendable {
       cluster: ClusterSelection(file: layout.storeConfigurationFile, dataDirectory: nil), member: name)
     let now = Timestamp.now()
     restore.revisionBump = Self.revisionBump(
-      from: try SnapshotStatus.verify(snapshot.partialPath).revision, now: now)
+      from: try SnapshotStatus.verify(snapshot.partialPath).revision,
+      above: [edits.presentRevision] + (ScheduledSnapshots(of: machine)?.files.map(\.revision) ?? []),
+      now: now)
     restore.token = now.microText
     restore.removedPrefixes = Self.droppedPrefixes + edits.removedPrefixes
     restore.editedPrefixes = [(RestoredNode.keyPrefix, RestoredNode.withoutFencing)]
     var settings = try ClusterSettings.load(layout)
-    // The time orders the restores of old backups, which know nothing of each other.
-    settings.recovery = max(settings.recovery + 1, Int(now.seconds))
+    settings.recovery = Self.recovery(after: settings.recovery, now: now, random: .random(in: 0 ... .max))
     if !replacing { settings.predecessors = [] }
     restore.addedKeys = [(SettingsStore.key, settings.encoded())] + edits.addedKeys
     if replacing { try Self.vacate(layout.dataDirectory(ofMember: name)) }
@@ -211,11 +216,22 @@ package struct ClusterBackup: Sendable {
 
   /// Clients must not meet a revision below one that they have seen. So a restored store starts at the number of
   /// microseconds since 2026, which grows faster than a store can write. That holds for any order of restores, also of
-  /// an old backup after a newer one. If the clock is behind the backup, a billion is the best guess.
-  static func revisionBump(from revision: Int64, now: Timestamp) -> Int64 {
+  /// an old backup after a newer one.
+  ///
+  /// This clock may be behind, or that of an earlier restore may have been ahead. So the store also starts above the
+  /// revisions that the machine is `known` to have had, where a billion more is the best guess.
+  static func revisionBump(from revision: Int64, above known: [Int64] = [], now: Timestamp) -> Int64 {
     let epoch: Int64 = 1_767_225_600
     let microseconds = 1_000_000 * (min(max(now.seconds, epoch), epoch + 1 << 32) - epoch)
-    return microseconds > revision ? microseconds - revision : 1_000_000_000
+    // Some come from the names of files, and no restore starts that high.
+    let highest = known.filter { $0 < 1 << 52 }.reduce(revision, max)
+    return microseconds > highest ? microseconds - revision : highest - revision + 1_000_000_000
+  }
+
+  /// The time orders the restores of old backups, which know nothing of each other. If the clock is behind, `random`
+  /// keeps a recovery from taking the number of its rehearsal, which the other masters would ignore.
+  static func recovery(after earlier: Int, now: Timestamp, random: UInt16) -> Int {
+    now.seconds < earlier ? earlier + 1 + Int(random) : max(earlier + 1, Int(now.seconds))
   }
 
   static func failure(_ error: any Error, in file: String) -> CommandFailure {

@@ -10,6 +10,7 @@ package struct PastState: Sendable {
   package let snapshot: String
   /// A moment or a file, for messages.
   package let name: String
+  package let revision: Int64
   /// The present encryption.yaml with the past's keys added. Nil if the present one does.
   package private(set) var encryption: [UInt8]?
   /// The objects that could not be read even then.
@@ -32,6 +33,7 @@ package struct PastState: Sendable {
   private init(_ past: BackupSource.Unpacked, present: BackupManifest, directory: String) throws {
     (snapshot, name) = (past.snapshot, past.moment?.description ?? past.snapshot)
     let contents = try SnapshotContents(path: snapshot, directory: directory)
+    revision = contents.status.revision
     // A snapshot from before `tern adopt` has no settings.
     if let settings = try contents.value(of: SettingsStore.key).map(ClusterSettings.parse),
       settings.name != present.settings.name

@@ -39,8 +39,9 @@ package struct RecoveryRecord: Equatable, Sendable {
     guard let bytes = try SmallFile.readIfPresent(file(layout)) else { return nil }
     guard let record = parse(bytes) else {
       throw CommandFailure(
-        "\(file(layout)) is corrupt or from a later release. Keep the newest recovery-TIME.backup of "
-          + "\(layout.stateDirectory), run `tern reset --force`, and restore that file with `tern backup restore`.",
+        "\(file(layout)) is corrupt or from a later release. Keep the recovery-TIME.backup of \(layout.stateDirectory) "
+          + "for which `tern backup verify` shows the highest revision, run `tern reset --force`, and restore that file "
+          + "with `tern backup restore`.",
         status: .configuration)
     }
     return record

@@ -52,7 +52,7 @@ private func days(_ count: Int64) -> Timestamp { now.adding(seconds: count * 864
 @Suite struct StoreFactsTests {
   private var facts = StoreFacts(
     now: now, view: .sample, backup: .made(days(-1)),
-    snapshots: .init(directory: "/s", interval: .seconds(3600), newest: now.adding(seconds: -3700)))
+    snapshots: .init(directory: "/s", interval: .seconds(3600), dates: [now.adding(seconds: -3700)]))
 
   @Test func `three masters with a backup pass`() {
     #expect(facts.findings.faults == [])
@@ -83,7 +83,7 @@ private func days(_ count: Int64) -> Timestamp { now.adding(seconds: count * 864
       facts.view.members[index].alarms = ReportedAlarm.all(in: ["alarm:NOSPACE"])
     }
     facts.backup = .made(days(-8))
-    facts.snapshots?.newest = days(-1)
+    facts.snapshots?.dates = [days(-1)]
 
     #expect(facts.findings.faults == ["error alarms", "warning backup", "warning snapshot"])
   }

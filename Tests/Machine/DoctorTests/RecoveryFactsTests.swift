@@ -1,4 +1,5 @@
 import KubeObject
+import MachineBackup
 import MachineState
 import Testing
 
@@ -14,8 +15,16 @@ import Testing
     let masters = Self.settings.masters
     return RecoveryFacts(
       survey: MasterSurvey(
-        own: masters[0], settings: Self.settings, probes: zip(masters, states).map { MemberProbe($0, $1) }),
-      snapshot: "/it's/a.db")
+        own: masters[0], settings: Self.settings, probes: zip(masters, states).map { MemberProbe($0, $1) }))
+  }
+
+  private func cure(_ facts: RecoveryFacts, beside copies: StoreCopy..., doubts: [String] = [])
+    -> RecoveryFacts.Cure
+  {
+    var facts = facts
+    facts.copies = CopyComparison(CopyComparison(members: facts.survey).copies + copies)
+    facts.copies?.doubts = doubts
+    return facts.cureWithoutQuorum
   }
 
   @Test func `a survivor is told to recover, and nobody else`() {
@@ -69,11 +78,35 @@ import Testing
     #expect(facts.cureWithoutQuorum.command == "tern move" && facts.cureWithoutQuorum.ifLost == nil)
   }
 
-  @Test func `a snapshot is the last resort, and among several masters a person picks the newest`() {
-    #expect(facts(.empty, .empty, .empty).cureWithoutQuorum.command == nil)
+  @Test func `a snapshot is the last resort, and among several masters a person compares them`() {
+    let snapshot = StoreCopy(.file("/it's/a.db"), revision: 4)
+
+    #expect(cure(facts(serving, .empty, .empty), beside: snapshot).command == "tern recover --yes")
+    #expect(cure(facts(.empty, .empty, .empty), beside: snapshot).command == nil)
     #expect(
-      facts(.empty).cureWithoutQuorum.command
-        == #"tern recover --yes --snapshot '/it'\''s/a.db'"#)
+      cure(facts(.empty), beside: snapshot).command == #"tern recover --yes --snapshot '/it'\''s/a.db'"#)
+  }
+
+  @Test func `a survivor that is behind the archive is told to go on from the archive`() {
+    let cure = cure(facts(serving, .silent, .silent), beside: StoreCopy(.archive(url: "s3://b"), revision: 9))
+
+    #expect(cure.ifLost == .init(masters: ["b", "c"], command: "tern recover --yes --snapshot 's3://b'"))
+    #expect(cure.remedy.contains("the data of a, at revision 5, would lose 4 writes"))
+  }
+
+  @Test func `a person decides about a passphrase, an ended history, and an archive that does not respond`() {
+    let cures = [
+      cure(facts(.empty), beside: StoreCopy(.file("/a", isEncrypted: true), revision: 9)),
+      cure(facts(.empty), beside: StoreCopy(.file("/a"), revision: 9, isSuperseded: true)),
+      cure(facts(.empty), beside: StoreCopy(.file("/a"), revision: 9), doubts: ["The archive is down."]),
+    ]
+
+    #expect(cures.allSatisfy { $0.command == nil && $0.remedy.hasSuffix("--snapshot '/a'") })
+  }
+
+  @Test func `copies are compared only when something has to be given up`() {
+    #expect(facts(serving, .silent, .silent).needsCopies && facts(.empty).needsCopies)
+    #expect(!facts(serving, serving, .silent).needsCopies && !facts(.stopped, .silent, .silent).needsCopies)
   }
 
   @Test func `a removal that has stopped halfway is completed`() {

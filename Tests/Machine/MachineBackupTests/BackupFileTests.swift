@@ -200,4 +200,22 @@ import Testing
     #expect(restore(third, at: 0) == third + 1_000_000_000)
     #expect(restore(500, at: 250_000_000_000) < 1 << 53)
   }
+
+  @Test func `a restore starts above the revisions of one whose clock was a year ahead`() {
+    let now = Timestamp(seconds: 1_800_000_000)
+    let ahead = 500 + ClusterBackup.revisionBump(from: 500, now: now.adding(seconds: 365 * 86400))
+
+    let next = 500 + ClusterBackup.revisionBump(from: 500, above: [700, ahead + 70, .max], now: now)
+
+    #expect(next == ahead + 70 + 1_000_000_000)
+  }
+
+  @Test func `recoveries under a clock that is behind get different numbers`() {
+    func number(at seconds: Int64, random: UInt16) -> Int {
+      ClusterBackup.recovery(after: 1000, now: Timestamp(seconds: seconds), random: random)
+    }
+
+    #expect(number(at: 2000, random: 9) == 2000 && number(at: 1000, random: 9) == 1001)
+    #expect(number(at: 5, random: 0) == 1001 && number(at: 5, random: 9) == 1010)
+  }
 }

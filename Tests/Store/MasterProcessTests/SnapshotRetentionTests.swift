@@ -42,6 +42,11 @@ import Testing
     #expect(try expired(before + after) == [after[0]])
   }
 
+  @Test func `snapshots that a clock has dated ahead do not displace later ones`() throws {
+    let ahead = [name(hour: 8, revision: 9), name(hour: 9, revision: 10)]
+    #expect(try expired(ahead + [name(hour: 1, revision: 11), name(hour: 2, revision: 12)]) == ahead)
+  }
+
   @Test func `the latest is kept after the clock was set back`() throws {
     let names = [name(hour: 8, revision: 1), name(hour: 9, revision: 2), name(hour: 1, revision: 3)]
     #expect(try expired(names) == [names[0]])

@@ -2,6 +2,7 @@ import Archive
 import ArgumentParser
 import BackupFile
 import MachineBackup
+import MachineState
 import ObjectStorage
 import StoreCommands
 
@@ -26,6 +27,14 @@ struct BackupSourceOptions: ParsableArguments {
     StorageLocation.isURL(backup)
       ? .archive(try moment.fetch(bucket.settings(url: backup, passphraseFile: passphraseFile)))
       : .file(backup, passphrase: try passphraseFile.map(Passphrase.read))
+  }
+
+  /// On a master, the URL of the scheduled archive needs neither a passphrase nor credentials.
+  func source(_ backup: String, on machine: Machine) throws -> BackupSource {
+    guard StorageLocation.isURL(backup), passphraseFile == nil, !bucket.isGiven,
+      let settings = try BackupSchedule(on: machine, as: .find()).localCopy(), settings.location.url == backup
+    else { return try source(backup) }
+    return .archive(try moment.fetch(settings))
   }
 
   func scheduledSource() async throws -> BackupSource {

@@ -20,6 +20,11 @@ struct ArchiveFacts: Sendable {
         .warning, "archive", "backups are no longer scheduled, as after a restore",
         remedy: "Run `tern backup schedule URL` again, or `tern backup unschedule`.")
     }
+    if problem.isEmpty, let future = FutureDate(Timestamp(seconds: restorable), at: now) {
+      return future.finding(
+        "archive", of: "its last moment",
+        otherwise: "the archiver corrects that within a minute, unless it is stuck")
+    }
     guard !problem.isEmpty || lag > Self.maxLag else { return Finding(.ok, "archive", state) }
     return Finding(
       .warning, "archive", problem.isEmpty ? state : "\(state), and the archiver \(problem)",

@@ -1,5 +1,6 @@
 internal import KubeClient
 internal import KubeObject
+internal import MachineBackup
 internal import MachineMembership
 internal import MachineState
 
@@ -15,8 +16,8 @@ struct RecoveryFacts: Sendable {
   }
 
   var survey: MasterSurvey
-  /// The path of this master's newest scheduled snapshot.
-  var snapshot: String?
+  /// Nil until they are compared, which takes long, and is only needed if `needsCopies`.
+  var copies: CopyComparison?
 
   /// The only finding of a machine that must not serve, because any other cure would lead astray.
   static func finding(on membership: MembershipState) -> Finding? {
@@ -37,11 +38,14 @@ struct RecoveryFacts: Sendable {
     .error, "membership", "a recovery is not finished",
     remedy: "Unless it is running, complete it:\ntern recover", command: "tern recover --yes")
 
-  var cureWithoutQuorum: Cure {
-    let (holders, own) = (survey.holders.map(\.name), survey.own.name)
-    let down = survey.down
-    let start = "Start the masters that are down, and run `tern doctor` on each."
-    let moved = survey.moved.filter { down.contains($0.name) }
+  var cureWithoutQuorum: Cure { repair ?? wayBack }
+
+  /// A master whose own member is down is first told to start it.
+  var needsCopies: Bool { !survey.view.hasQuorum && repair == nil && survey.ownProbe?.responds == true }
+
+  /// A cure that gives up nothing. Nil if too few masters are known to be left for one.
+  private var repair: Cure? {
+    let moved = survey.moved.filter { survey.down.contains($0.name) }
     guard moved.isEmpty else {
       let places = moved.map { "\($0.name) is at \($0.address.text)" }.listed
       return Cure(remedy: "Masters have moved: \(places). Follow them:\ntern move", command: "tern move")
@@ -50,7 +54,7 @@ struct RecoveryFacts: Sendable {
       return Cure(
         remedy: "Open the ports 2379 and 2380 between this master and the others, which still serve the API.")
     }
-    guard holders.count < survey.view.quorum else {
+    guard survey.holders.count < survey.view.quorum else {
       return Cure(
         remedy: "Enough masters have the data. Check the paths between them, with `tern doctor` on each.")
     }
@@ -64,27 +68,47 @@ struct RecoveryFacts: Sendable {
       return Cure(
         remedy: "\(name) is running: \(sign). Run `tern doctor` there, and check the ports 2379 and 2380.")
     }
-    guard let best = holders.first else {
-      guard survey.probes.allSatisfy(\.isEmpty) else {
-        return Cure(
-          remedy: start + " If too few can run, `tern recover` goes on from the data or a snapshot of one.")
-      }
-      let remedy =
-        "No master has the data. If a disk is missing, mount it. Otherwise go back to the newest snapshot of any "
-        + "master with `tern recover --snapshot FILE`, or to a newer backup with `tern backup restore`."
-      // Another master's snapshot may be newer.
-      let snapshot = survey.probes.count == 1 ? snapshot : nil
+    return nil
+  }
+
+  private var wayBack: Cure {
+    let copies = copies ?? CopyComparison(members: survey)
+    let isLost = survey.probes.allSatisfy(\.isEmpty)
+    let start =
+      isLost
+      ? "No master has the data. If a disk is missing, mount it."
+      : "Start the masters that are down, and run `tern doctor` on each."
+    let facts = ([start] + copies.summary).joined(separator: " ")
+    guard isLost || !survey.holders.isEmpty else {
       return Cure(
-        remedy: remedy, command: snapshot.map { "tern recover --yes --snapshot " + $0.quotedForShell })
+        remedy: facts + " If too few can run, `tern recover` goes on from the data or a snapshot of one.")
     }
-    guard best == own else {
-      return Cure(remedy: start + " If they are lost for good, run `tern recover` on \(best).")
+    guard let best = copies.best else {
+      return Cure(
+        remedy: facts
+          + " Otherwise go back to the snapshot, backup or archive with the highest revision, with "
+          + "`tern recover --snapshot`.")
     }
-    let remedy = start + " If they are lost for good, go on from this master's data:\ntern recover"
-    let command = "tern recover --yes"
-    return down.isEmpty
+    let condition = isLost ? "Otherwise" : "If they are lost for good,"
+    if let master = best.master, master != survey.own.name {
+      return Cure(remedy: "\(facts) \(condition) run `tern recover` on \(master).")
+    }
+    // Each master knows only its own files.
+    let mayBeBeaten =
+      best.master == nil && !best.isArchive
+      && survey.probes.contains { $0.master != survey.own && $0.responds }
+    let remedy =
+      "\(facts) \(condition) go on from \(best.master == nil ? best.title : "this master's data")"
+      + (mayBeBeaten ? ", unless `tern doctor` on another master names a higher revision" : "") + ":\n"
+      + best.command(asks: true)
+    let needsPerson =
+      mayBeBeaten || best.isSuperseded || best.needsPassphrase
+      || (best.master == nil && !copies.doubts.isEmpty)
+    guard !needsPerson else { return Cure(remedy: remedy) }
+    let command = best.command(asks: false)
+    return survey.down.isEmpty
       ? Cure(remedy: remedy, command: command)
-      : Cure(remedy: remedy, ifLost: .init(masters: down, command: command))
+      : Cure(remedy: remedy, ifLost: .init(masters: survey.down, command: command))
   }
 
   /// Nil unless the master is down.
@@ -102,8 +126,4 @@ struct RecoveryFacts: Sendable {
         remedy: "Complete its removal:\n" + command, command: command)
     }
   }
-}
-
-extension String {
-  fileprivate var quotedForShell: String { "'" + replacing("'", with: #"'\''"#) + "'" }
 }

@@ -9,6 +9,7 @@ struct ServiceFacts: Sendable {
     var renews: Timestamp?
     /// Why it cannot be read.
     var problem: String?
+    var starts: Timestamp?
   }
 
   struct OpenFiles: Sendable {
@@ -82,6 +83,16 @@ struct ServiceFacts: Sendable {
         return Finding(
           .error, check, "\(certificate.file): \(certificate.problem ?? "unreadable")", remedy: renewal,
           command: "systemctl restart tern")
+      }
+      if let starts = certificate.starts, now < starts {
+        return Finding(
+          .error, check,
+          "\(certificate.file) is valid only in \(Duration.seconds(starts.seconds - now.seconds).rounded)",
+          remedy: "This machine's clock is behind, or the issuer's was ahead. Check the clock. "
+            + (certificate.renews == nil
+              ? "If it is right, see \"Wrong clocks\" in docs/operate/troubleshooting.md."
+              : "If it is right, a master renews it within a minute, and a node has to run `tern join` again.")
+        )
       }
       let left = Duration.seconds(expires.seconds - now.seconds).rounded
       guard now < expires else {

@@ -14,8 +14,7 @@ struct StoreFacts: Sendable {
   struct Snapshots: Sendable {
     var directory: String
     var interval: Duration
-    var newest: Timestamp?
-    var newestFile: String?
+    var dates: [Timestamp] = []
   }
 
   var now: Timestamp
@@ -36,7 +35,7 @@ struct StoreFacts: Sendable {
 
   var findings: [Finding] {
     QuorumFacts(view: view, recovery: recovery).findings + (recovery?.leftovers ?? []) + alarms + rotation
-      + backupAge + snapshotAge
+      + backupAge + snapshotAge + snapshotDate
       + archiveState + unchecked
   }
 
@@ -77,6 +76,11 @@ struct StoreFacts: Sendable {
     case .unknown: return []
     case .never: return [Finding(.warning, "backup", "the cluster has never been backed up", remedy: remedy)]
     case .made(let time):
+      if let future = FutureDate(time, at: now) {
+        return [
+          future.finding("backup", of: "the last one", otherwise: "its age is unknown, so make another")
+        ]
+      }
       let age = max(now.seconds - time.seconds, 0)
       let text = "the last one is \(Duration.seconds(age).rounded) old"
       return [
@@ -86,9 +90,18 @@ struct StoreFacts: Sendable {
     }
   }
 
+  private var snapshotDate: [Finding] {
+    guard let future = snapshots?.dates.max().flatMap({ FutureDate($0, at: now) }) else { return [] }
+    return [
+      future.finding(
+        "clock", of: "a snapshot", otherwise: "nothing is lost, since snapshots count by revision")
+    ]
+  }
+
   private var snapshotAge: [Finding] {
     guard let snapshots else { return [] }
-    let age = snapshots.newest.map { Duration.seconds(max(now.seconds - $0.seconds, 0)) }
+    let newest = snapshots.dates.filter { FutureDate($0, at: now) == nil }.max()
+    let age = newest.map { Duration.seconds(max(now.seconds - $0.seconds, 0)) }
     let text = age.map { "the last one is \($0.rounded) old" } ?? "\(snapshots.directory) has none"
     if let age, age <= snapshots.interval * 2 + .seconds(60) { return [Finding(.ok, "snapshot", text)] }
     return [

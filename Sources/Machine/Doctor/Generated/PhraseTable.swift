@@ -54,15 +54,18 @@ let phraseTable = """
   Give the address back to the machine and make it static
   Give the machine another address
   Hook failed
+  If a clock was only wrong earlier
   If another Node has that address run tern move there or delete that Node if its machine is gone
+  If date is wrong now synchronize it
   If it is a clone run tern reset If no other machine has its name
   If it is gone for good replace it with tern join --master or remove it
+  If it is right a master renews it within a minute and a node has to run tern join again
+  If it is right see
   If it still runs as behind a firewall stop tern.service on all its masters now
   If that lasts allow pings between the nodes or leave the node to its Lease
   If the cluster has another pod network write that instead
   If the original still exists run tern reset here If it is lost for good take its place
-  If they are lost for good go on from this master's data
-  If they are lost for good run tern recover on
+  If they are lost for good
   If too few can run tern recover goes on from the data or a snapshot of one
   Install one version on all machines and run tern upgrade on a master
   Install the modules of the running kernel After an upgrade of the kernel reboot
@@ -80,8 +83,9 @@ let phraseTable = """
   Mount the cgroup file system add
   Nameserver limits were exceeded some nameservers have been omitted the applied nameserver line is
   New size
-  No master has the data If a disk is missing mount it Otherwise go back to the newest snapshot of any
+  No master has the data If a disk is missing mount it
   Open the ports 2379 and 2380 between this master and the others which still serve the API
+  Otherwise go back to the snapshot backup or archive with the highest revision with
   Pod resize error
   Put /var/lib/tern on a local SSD that nothing else keeps busy
   Raft state changed
@@ -123,6 +127,7 @@ let phraseTable = """
   The service renews it and journalctl -u tern says what keeps it from doing so
   Then run systemctl restart tern Until then its earlier keys apply
   These masters run and may have the data and a quorum but refuse this one
+  This machine's clock is behind or the issuer's was ahead Check the clock
   To force a new cluster first start once without it or delete the marker file
   To start without the data delete the claim and its pods and create them again
   Too many succeeded pods running after completion count reached
@@ -136,6 +141,7 @@ let phraseTable = """
   Validation failed for ValidatingAdmissionPolicy
   What was applied stays and nothing is pruned
   When its maintenance is over run this on a master
+  Wrong clocks
   a client that leaks connections or raise the hard limit on open files LimitNOFILE ulimit -Hn
   a container waits for the import of
   a controller manager is active stopping this server's controllers
@@ -149,6 +155,7 @@ let phraseTable = """
   a request for pod
   a rotation of the CAs is not finished
   a shutdown of the machine will not wait for pods
+  a snapshot
   a value in this Secret's stringData is no string put it in quotes
   a volume has gone and is set up again
   a volume stays staged and attached until its CSI driver registers again
@@ -161,6 +168,7 @@ let phraseTable = """
   after a restart a Service could get the port of a stopped program
   after a restart the cluster's names will need an API server
   ahead of
+  ahead of this machine's clock
   all are valid for
   all clients
   all machines run
@@ -224,6 +232,7 @@ let phraseTable = """
   cannot import
   cannot import the images of
   cannot initialize node
+  cannot keep a copy of the schedule of backups
   cannot link a container's log
   cannot list the CSI drivers in the CSINode and keeps trying
   cannot list the nodes
@@ -366,6 +375,7 @@ let phraseTable = """
   forwarding other names to
   from node
   full backup verified
+  go on from
   going back to the earlier shared flags
   hangs so it is killed and started again
   has Traefik
@@ -400,6 +410,7 @@ let phraseTable = """
   ignoring a setting
   ignoring the OpenAPI v2 document of an APIService
   iifname cni0
+  in docs/operate/troubleshooting.md
   in place of
   in the mode
   in time standing by
@@ -410,6 +421,7 @@ let phraseTable = """
   ip6 filter
   is a learner and does not vote
   is at
+  is dated
   is drained
   is drained and off
   is gone
@@ -439,6 +451,7 @@ let phraseTable = """
   is served in full again
   is skipped because its selector is invalid
   is the address of
+  is valid only in
   it agrees with those of the other machines
   it can restore the state of
   it has
@@ -451,8 +464,10 @@ let phraseTable = """
   it may not refer to an API object such as
   it responds
   its Node has
+  its age is unknown so make another
   its kubelet needs --node-ip
   its last line
+  its last moment
   joined the cluster as
   joining the cluster with this empty data directory
   journalctl -u tern --grep snapshot
@@ -477,7 +492,6 @@ let phraseTable = """
   looks to
   lost connection to peer
   master tolerates
-  master with tern recover --snapshot FILE or to a newer backup with tern backup restore
   masters and otherwise choose an unused address
   masters tolerate
   may be out of file descriptors or a firewall may block port 2379
@@ -519,6 +533,7 @@ let phraseTable = """
   not be running
   not connected
   not ready
+  nothing is lost since snapshots count by revision
   nothing listens on port
   number of requested devices
   of a drained master
@@ -584,6 +599,7 @@ let phraseTable = """
   retrying proposals lost in a leader change
   root lacks CAP_SYS_RESOURCE here without which containerd starts no pod set restrict_oom_score_adj true
   routes in
+  run tern recover on
   running without device plugins
   s after it has lost the API and all of
   scheduled snapshot failed will retry
@@ -643,8 +659,8 @@ let phraseTable = """
   tern move
   tern node has ended answering until it is back for up to
   tern recover
+  tern recover --snapshot
   tern recover --yes
-  tern recover --yes --snapshot
   tern reset --yes
   tern settings takes either with --address or --endpoint
   tern undrain
@@ -665,6 +681,7 @@ let phraseTable = """
   the Node is stored without the address
   the Pod is stored without the pod IP
   the active archiver cannot upload so another takes over
+  the archiver corrects that within a minute unless it is stuck
   the backup's cluster is running at
   the backup's objects could not be checked
   the certificate
@@ -691,6 +708,7 @@ let phraseTable = """
   the keyspace has reached its quota so the cluster refuses to store more Compact and defragment
   the kubelet and remove that file
   the kubernetes Service gets no endpoint for a loopback address
+  the last one
   the last one is
   the loss of a neighbor may be noticed only by its Lease
   the machine is shutting down stopping its pods
@@ -735,6 +753,7 @@ let phraseTable = """
   this machine's node is not ready
   this master
   this master is drained so its servers stop until tern undrain
+  this master's data
   this member's data is corrupt waiting for
   this node does not fence itself
   this node fences itself
@@ -765,6 +784,7 @@ let phraseTable = """
   unexpected frame type from peer
   unexpected response from peer
   unknown no handshake
+  unless tern doctor on another master names a higher revision
   update this master's Node its EndpointSlices and cluster-info
   valid until
   verifying data integrity before startup

@@ -8,7 +8,6 @@ internal import MachineCertificates
 internal import MachineMembership
 internal import MachineState
 internal import NodeSupervisor
-internal import StoreConfiguration
 internal import Timing
 
 /// The observations of a machine that has joined.
@@ -39,7 +38,8 @@ struct ClusterObserver {
       ].compactMap(\.self)
     }
     facts.certificates = ((try? MachineCertificates.list(machine.layout)) ?? []).map {
-      ServiceFacts.Certificate(file: $0.file, expires: $0.expires, renews: $0.renews, problem: $0.problem)
+      ServiceFacts.Certificate(
+        file: $0.file, expires: $0.expires, renews: $0.renews, problem: $0.problem, starts: $0.starts)
     }
     return facts
   }
@@ -100,7 +100,10 @@ struct ClusterObserver {
       }
     var facts = StoreFacts(now: .now(), view: view)
     facts.snapshots = snapshots()
-    facts.recovery = masters.map { RecoveryFacts(survey: $0, snapshot: facts.snapshots?.newestFile) }
+    facts.recovery = masters.map { RecoveryFacts(survey: $0) }
+    if let masters, facts.recovery?.needsCopies == true {
+      facts.recovery?.copies = await CopySurvey.take(machine, masters: masters, within: .seconds(30))
+    }
     // Members that are not ready would refuse the reads, or let them time out.
     guard view.hasQuorum, view.hasReadyQuorum else { return facts }
     let deadline = ContinuousClock.now + Self.slowTimeout
@@ -136,21 +139,10 @@ struct ClusterObserver {
   }
 
   private func snapshots() -> StoreFacts.Snapshots? {
-    guard let schedule = try? ClusterConfiguration.read(file: machine.layout.storeConfigurationFile).snapshots
-    else { return nil }
-    // The member runs in the state directory.
-    let directory =
-      (schedule.directory.hasPrefix("/") ? "" : machine.layout.stateDirectory + "/") + schedule.directory
-    let files = SystemObserver.entries(of: directory).compactMap { name -> (time: Timestamp, path: String)? in
-      // Releases up to 0.4.0 also saved a store at its first revision, which is empty.
-      guard name.hasPrefix(machine.configuration.name + "-"), name.hasSuffix(".db"),
-        !name.hasSuffix("-r1.db"),
-        let status = try? FileStatus("\(directory)/\(name)")
-      else { return nil }
-      return (Timestamp(seconds: Int64(status.modified.seconds)), "\(directory)/\(name)")
+    ScheduledSnapshots(of: machine).map {
+      StoreFacts.Snapshots(
+        directory: $0.directory, interval: $0.interval,
+        dates: $0.files.map { Timestamp(seconds: $0.modified) })
     }
-    let newest = files.max { $0 < $1 }
-    return StoreFacts.Snapshots(
-      directory: directory, interval: schedule.interval, newest: newest?.time, newestFile: newest?.path)
   }
 }

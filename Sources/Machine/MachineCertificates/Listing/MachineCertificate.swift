@@ -18,7 +18,8 @@ package struct MachineCertificate: Sendable {
   package var commonName = ""
   package var hosts: [String] = []
   package var serial = ""
-  /// Nil if there is a `problem`.
+  /// Both are nil if there is a `problem`.
+  package var starts: Timestamp?
   package var expires: Timestamp?
   /// Nil also for a CA, which only a rotation replaces, and for the certificate of a user of the store.
   package var renews: Timestamp?
@@ -56,7 +57,8 @@ package struct MachineCertificate: Sendable {
       return all.prefix(kind == .ca ? all.count : 1).map {
         MachineCertificate(
           file: file, kind: kind, commonName: $0.subject.commonName, hosts: $0.alternativeNames.hosts,
-          serial: Hex.encode($0.serial), expires: Timestamp(seconds: $0.notAfter),
+          serial: Hex.encode($0.serial), starts: Timestamp(seconds: $0.notBefore),
+          expires: Timestamp(seconds: $0.notAfter),
           renews: kind == .ca ? nil : (rule?.renewalTime(of: $0)).map { Timestamp(seconds: $0) })
       }
     } catch {

@@ -58,9 +58,20 @@ package struct MachineRecovery: Sendable {
       loss.append("\(layout.encryptionFile) gains the keys of that time.")
     }
     if let problem = options.past?.problem { loss.append("In that state, \(problem)") }
+    // An interrupted recovery has made its choice, and may have removed the member's data.
+    if record == nil { loss += try await compareCopies(check) }
     return report(check.survey.settings, warnings: loss + check.warnings)
   }
 
+  /// Without a quorum no copy of this master grows, so `run` need not repeat it.
+  private func compareCopies(_ check: RecoveryCheck) async throws -> [String] {
+    let copies = await CopySurvey.take(machine, masters: check.survey, past: options.past?.revision)
+    if let past = options.past { return copies.summary(goingBackTo: past.revision) }
+    if let refusal = check.refusal(among: copies) { throw CommandFailure(refusal) }
+    return copies.summary
+  }
+
+  /// Call `preview` first.
   package func run() async throws -> Report {
     if let process = DirectoryLock.holder(of: layout.setupLockDirectory) {
       throw CommandFailure("process \(process) is setting up or resetting this machine", status: .busy)
@@ -152,8 +163,8 @@ package struct MachineRecovery: Sendable {
   private func makeBackup(at path: String) async throws -> BackupCreation.Report {
     var creation = BackupCreation(on: machine, as: user, passphrase: nil)
     let other =
-      "Recover on another master if one has its data. Otherwise pass --snapshot with the newest file of "
-      + "\(layout.snapshotDirectory), or restore a newer backup with `tern backup restore`."
+      "Recover on another master if one has its data. Otherwise pass --snapshot with the copy that has the "
+      + "highest revision. `tern recover --dry-run` compares those that this master knows."
     if let past = options.past {
       creation.encryption = past.encryption
       return try await creation.run(to: path, snapshot: past.snapshot)

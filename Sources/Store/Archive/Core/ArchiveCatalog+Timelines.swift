@@ -63,6 +63,12 @@ extension ArchiveCatalog {
     return latest
   }
 
+  /// Returns the revision that a restore of the latest moment reaches, if the objects are intact.
+  package func latestRevision() throws -> Int64 {
+    guard !timelines.isEmpty else { throw CommandFailure("it has no full backup") }
+    return try spans(of: latestTimeline()).map(\.lastRevision).max() ?? 0
+  }
+
   func withoutCopies(_ candidates: [Int64]) -> [Int64] {
     candidates.filter { timeline in !candidates.contains { fate(of: $0, after: timeline) == .outlasted } }
   }

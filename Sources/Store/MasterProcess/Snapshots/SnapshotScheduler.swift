@@ -76,9 +76,11 @@ final class SnapshotScheduler: Sendable {
     let snapshots = ((try? fileNames()) ?? []).compactMap(retention.snapshot(named:))
     growth.withLock { $0.revisions = snapshots.map(\.revision) }
     let times = snapshots.compactMap { try? FileStatus(path($0.name)).modified.seconds }
-    guard let newest = times.max() else { return .zero }
+    // A date in the future tells no age. It would postpone the snapshot at every start, and silence the alerts.
+    let now = Self.now
+    guard let newest = times.filter({ $0 <= now }).max() else { return .zero }
     lastSuccess.store(newest, ordering: .relaxed)
-    return max(.zero, configuration.interval - .seconds(max(0, Self.now - newest)))
+    return max(.zero, configuration.interval - .seconds(now - newest))
   }
 
   private func attempt(on pool: NIOThreadPool) async -> Bool {

@@ -1,5 +1,6 @@
 import KubeClient
 import KubeObject
+import MachineBackup
 import MachineState
 import Testing
 
@@ -29,6 +30,17 @@ import Testing
   @Test func `the only survivor goes on, whether it runs or not`() {
     #expect(check(serving(), .silent, .empty).refusal == nil)
     #expect(check(.stopped, .silent, .silent).refusal == nil)
+  }
+
+  @Test(arguments: [(5, false, false), (6, false, true), (6, true, false)] as [(Int64, Bool, Bool)])
+  func `only --force gives up writes that the archive has`(archived: Int64, force: Bool, isRefused: Bool) {
+    let copies = CopyComparison([
+      StoreCopy(.member("a"), revision: 5), StoreCopy(.archive(url: "s3://b"), revision: archived),
+    ])
+
+    let refusal = check(serving(), .silent, .silent, force: force).refusal(among: copies)
+
+    #expect((refusal?.hasSuffix("tern recover --snapshot 's3://b'") == true) == isRefused)
   }
 
   @Test func `a master that has moved is not given up unasked`() {

@@ -1,5 +1,6 @@
 internal import KubeClient
 internal import KubeObject
+internal import MachineBackup
 internal import MachineMembership
 internal import MachineState
 
@@ -70,6 +71,16 @@ struct RecoveryCheck {
     else { return nil }
     return
       "\(name) has newer data, at revision \(content.revision) and not \(revision). Run `tern recover` there."
+  }
+
+  /// Why it must not go on from this master's data, beside a file or an archive that keeps more.
+  func refusal(among copies: CopyComparison) -> String? {
+    guard !force, let best = copies.best, best.master == nil,
+      copies.copies.contains(where: { $0.master == survey.own.name })
+    else { return nil }
+    return (["\(best.title) has writes that this master lacks."] + copies.summary).joined(separator: " ")
+      + " Nothing was changed. Pass --force to give them up, or keep them with:\n  "
+      + best.command(asks: true)
   }
 
   /// What the user has to know before agreeing.
