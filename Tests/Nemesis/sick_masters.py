@@ -135,15 +135,17 @@ class MasterTestbed(ObservedTestbed):
         self.api = API(*API_ADDRESS, administrator(keys / "kubernetes"))
         self.service = deploy_service(machines.hosts, "master-1")
 
+    def server_of_proxy(self) -> Master | None:
+        sockets = self.machines.hosts.run([NODE], "ss -Htnp state established dport = :6443")
+        found = re.search(r'([\d.]+):6443 .*"kube-proxy"', sockets)
+        return next((host for host in self.hosts if found and host.address == found[1]), None)
+
     def choose(self, role: str) -> Host:
         """The master whose API server the node's proxy watches. It is given the role."""
-
-        def find() -> Master | None:
-            sockets = self.machines.hosts.run([NODE], "ss -Htnp state established dport = :6443")
-            found = re.search(r'([\d.]+):6443 .*"kube-proxy"', sockets)
-            return next((host for host in self.hosts if found and host.address == found[1]), None)
-
-        host = eventually(find, 60, "the node's proxy is connected to a master", interval=0.5)
+        if not self.server_of_proxy():
+            # After a sickness it may use the API's address, which hides the server. A new proxy does not.
+            self.machines.hosts.run([NODE], "kill $(cat /run/tern/proxy.pid)")
+        host = eventually(self.server_of_proxy, 60, "the node's proxy is connected to a master", interval=0.5)
         self.give_role(host, role)
         return host
 
