@@ -102,7 +102,8 @@ struct StoreFacts: Sendable {
     guard let snapshots else { return [] }
     let newest = snapshots.dates.filter { FutureDate($0, at: now) == nil }.max()
     let age = newest.map { Duration.seconds(max(now.seconds - $0.seconds, 0)) }
-    let text = age.map { "the last one is \($0.rounded) old" } ?? "\(snapshots.directory) has none"
+    let lack = snapshots.dates.isEmpty ? "has none" : "has none of a known age"
+    let text = age.map { "the last one is \($0.rounded) old" } ?? "\(snapshots.directory) \(lack)"
     if let age, age <= snapshots.interval * 2 + .seconds(60) { return [Finding(.ok, "snapshot", text)] }
     return [
       Finding(

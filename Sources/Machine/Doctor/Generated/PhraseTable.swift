@@ -393,6 +393,7 @@ let phraseTable = """
   has no member named
   has no quorum
   has none
+  has none of a known age
   has registered
   has stopped a member
   has stopped sending heartbeats and is marked as unreachable
