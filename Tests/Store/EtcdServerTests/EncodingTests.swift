@@ -130,7 +130,8 @@ struct EncodingTests {
         return message
       }
       let answer = WatchEvents(
-        watchID: watchID, revision: 300, events: events, withPrevious: withPrevious, isFragment: isFragment)
+        watchID: watchID, revision: 300, events: EventSelection(events), withPrevious: withPrevious,
+        isFragment: isFragment)
       try expect(encoder.events(header, answer), expected)
     }
   }

@@ -22,6 +22,8 @@ package protocol ServerCall: AnyObject {
 
   /// Sends one message; the length prefix is added. Headers go out before the first.
   func send(_ message: ByteBuffer)
+  /// Like `send(_:)` for the concatenation of `parts`, which are not copied while they wait.
+  func send(parts: [ByteBuffer])
   /// Ends the call with trailers.
   func finish(_ status: GRPCStatus)
   /// One message and OK, in as few frames as can be: what a unary call answers.
@@ -36,10 +38,13 @@ extension ServerCall {
   package var clientCommonName: String? { nil }
   package func setReceivingPaused(_ isPaused: Bool) {}
 
-  package func finish(withParts parts: [ByteBuffer]) {
+  package func send(parts: [ByteBuffer]) { send(joined(parts)) }
+  package func finish(withParts parts: [ByteBuffer]) { finish(with: joined(parts)) }
+
+  private func joined(_ parts: [ByteBuffer]) -> ByteBuffer {
     var message = ByteBufferAllocator().buffer(capacity: parts.reduce(0) { $0 + $1.readableBytes })
     for part in parts { message.writeImmutableBuffer(part) }
-    finish(with: message)
+    return message
   }
 }
 

@@ -327,8 +327,8 @@ final class ServerConnection: ChannelDuplexHandler, RemovableChannelHandler {
     send(on: call, finishing: finishing) { $0.sendMessage(call.slot, message, last: false) }
   }
 
-  func finish(withParts parts: [ByteBuffer], on call: ServerStream) {
-    send(on: call, finishing: true) { $0.queueMessage(call.slot, parts: parts, last: false) }
+  func send(parts: [ByteBuffer], on call: ServerStream, finishing: Bool) {
+    send(on: call, finishing: finishing) { $0.queueMessage(call.slot, parts: parts, last: false) }
   }
 
   private func send(

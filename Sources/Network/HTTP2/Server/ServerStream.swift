@@ -41,6 +41,11 @@ final class ServerStream: ServerCall {
     connection.send(message, on: self)
   }
 
+  func send(parts: [ByteBuffer]) {
+    guard !isEnded else { return }
+    connection.send(parts: parts, on: self, finishing: false)
+  }
+
   func finish(_ status: GRPCStatus) {
     guard !isEnded else { return }
     connection.finish(status, on: self)
@@ -53,7 +58,7 @@ final class ServerStream: ServerCall {
 
   func finish(withParts parts: [ByteBuffer]) {
     guard !isEnded else { return }
-    connection.finish(withParts: parts, on: self)
+    connection.send(parts: parts, on: self, finishing: true)
   }
 
   func setReceivingPaused(_ isPaused: Bool) {

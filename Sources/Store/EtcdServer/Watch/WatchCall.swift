@@ -25,6 +25,9 @@ final class WatchCall: EndableStream {
   private var batch: [ByteBuffer] = []
   private var batchBytes = 0
   private var batchTimer: Scheduled<Void>?
+  /// The chunks that may still wait for the client, oldest first. While they live, other streams can share them.
+  private var chunks = CircularBuffer<EventChunk>(initialCapacity: 1)
+  private var chunkBytes = 0
   var permissions: WatchPermissions
 
   init(_ incoming: IncomingCall, _ hub: WatchHub) {
@@ -66,6 +69,7 @@ final class WatchCall: EndableStream {
   func receivedEnd() {}
 
   func writable() {
+    releaseSentChunks()
     guard let stream else { return }
     watches?.writable(stream)
   }
@@ -88,6 +92,7 @@ final class WatchCall: EndableStream {
 
   private func leave() {
     context.streams.leave(openID)
+    releaseSentChunks()
     guard let stream else { return }
     self.stream = nil
     watches?.close(stream)
@@ -113,6 +118,21 @@ final class WatchCall: EndableStream {
         self.batchTimer = nil
         self.sendBatch()
       }
+    }
+  }
+
+  func send(_ response: WatchEncoder.ChunkedResponse) {
+    sendBatch()
+    call?.send(parts: [response.head] + response.chunks.map(\.bytes))
+    chunks.append(contentsOf: response.chunks)
+    chunkBytes += response.chunks.reduce(0) { $0 + $1.bytes.readableBytes }
+    releaseSentChunks()
+  }
+
+  private func releaseSentChunks() {
+    while let size = chunks.first?.bytes.readableBytes, chunkBytes - size >= call?.bufferedBytes ?? 0 {
+      chunks.removeFirst()
+      chunkBytes -= size
     }
   }
 

@@ -4,8 +4,15 @@ package import Keyspace
 package import NIOCore
 
 /// Writes `WatchResponse`s. Watches of one range get the same events one after the other, so within one batch of
-/// outputs a response takes the bytes of its events from the one before, if they are the same.
+/// outputs a response takes the bytes of its events from the one before, if they are the same. Large responses share
+/// them without a copy.
 package struct WatchEncoder {
+  /// A response that is the concatenation of `head` and `chunks`.
+  struct ChunkedResponse {
+    var head: ByteBuffer
+    var chunks: [EventChunk]
+  }
+
   private struct Encoded {
     var header: Header
     var events: WatchEvents
@@ -14,13 +21,18 @@ package struct WatchEncoder {
     var headSize: Int
   }
 
+  let chunks = EventChunks()
   private var last: Encoded?
+  /// The batch's last few large responses. Watches with and without `prev_kv` or filters take turns.
+  private var recent: [(events: WatchEvents, chunks: [EventChunk])] = []
+  private static let maxRecent = 8
 
   package init() {}
 
   /// To be called between batches: what is shared lives no longer than what it was made for.
   package mutating func endBatch() {
     last = nil
+    if !recent.isEmpty { recent = [] }
   }
 
   package static func created(_ header: Header, watchID: Int64) -> ByteBuffer {
@@ -65,14 +77,22 @@ package struct WatchEncoder {
     }
   }
 
-  package mutating func events(_ header: Header, _ events: WatchEvents) -> ByteBuffer {
-    let headSize =
-      WireSize.message(header.size) + WireSize.field(events.watchID) + WireSize.field(events.isFragment)
-    func writeHead(_ writer: inout WireWriter) {
-      header.write(to: &writer)
-      writer.field(0x10, events.watchID)
-      writer.field(0x38, events.isFragment)
+  /// Returns nil if the response is small, and better sent in one piece.
+  mutating func chunked(_ header: Header, _ events: WatchEvents) -> ChunkedResponse? {
+    if last?.events.hasSameEvents(as: events) == true { return nil }
+    var encoded = recent.last { $0.events.hasSameEvents(as: events) }?.chunks
+    if encoded == nil, events.isLarge {
+      let new = chunks.encode(events.events, withPrevious: events.withPrevious)
+      recent = recent.suffix(Self.maxRecent - 1) + [(events, new)]
+      encoded = new
     }
+    guard let encoded else { return nil }
+    let head = WireWriter.buffer(size: events.headSize(header)) { events.writeHead(header, to: &$0) }
+    return ChunkedResponse(head: head, chunks: encoded)
+  }
+
+  package mutating func events(_ header: Header, _ events: WatchEvents) -> ByteBuffer {
+    let headSize = events.headSize(header)
     if let last, last.events.hasSameEvents(as: events) {
       if last.header == header, last.events.watchID == events.watchID,
         last.events.isFragment == events.isFragment
@@ -80,7 +100,7 @@ package struct WatchEncoder {
         return last.message
       }
       return WireWriter.buffer(size: headSize + last.message.readableBytes - last.headSize) { writer in
-        writeHead(&writer)
+        events.writeHead(header, to: &writer)
         last.message.withUnsafeReadableBytes {
           writer.raw(UnsafeRawBufferPointer(rebasing: $0[last.headSize...]))
         }
@@ -91,11 +111,8 @@ package struct WatchEncoder {
       $0 + WireSize.message($1.wireSize(withPrevious: withPrevious))
     }
     let message = WireWriter.buffer(size: size) { writer in
-      writeHead(&writer)
-      for event in events.events {
-        writer.message(0x5A, size: event.wireSize(withPrevious: withPrevious))
-        event.write(to: &writer, withPrevious: withPrevious)
-      }
+      events.writeHead(header, to: &writer)
+      for event in events.events { event.writeField(to: &writer, withPrevious: withPrevious) }
     }
     last = Encoded(header: header, events: events, message: message, headSize: headSize)
     return message
@@ -103,9 +120,35 @@ package struct WatchEncoder {
 }
 
 extension WatchEvents {
-  /// An event is one of a kind by its revision.
   fileprivate func hasSameEvents(as other: WatchEvents) -> Bool {
-    withPrevious == other.withPrevious && events.count == other.events.count
-      && events.indices.allSatisfy { events[$0].revision == other.events[$0].revision }
+    withPrevious == other.withPrevious && events.isIdentical(to: other.events)
+  }
+
+  fileprivate var isLarge: Bool {
+    var size = 0
+    return events.contains { event in
+      size += event.keyValue.key.count + event.keyValue.value.count + 16
+      if withPrevious, let previous = event.previous { size += previous.key.count + previous.value.count }
+      return size >= 2 * EventChunks.meanBytes
+    }
+  }
+
+  /// The size of the fields before the events.
+  fileprivate func headSize(_ header: Header) -> Int {
+    WireSize.message(header.size) + WireSize.field(watchID) + WireSize.field(isFragment)
+  }
+
+  fileprivate func writeHead(_ header: Header, to writer: inout WireWriter) {
+    header.write(to: &writer)
+    writer.field(0x10, watchID)
+    writer.field(0x38, isFragment)
+  }
+}
+
+extension Event {
+  /// Writes it as an element of `WatchResponse.events`.
+  func writeField(to writer: inout WireWriter, withPrevious: Bool) {
+    writer.message(0x5A, size: wireSize(withPrevious: withPrevious))
+    write(to: &writer, withPrevious: withPrevious)
   }
 }

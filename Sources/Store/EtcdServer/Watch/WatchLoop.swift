@@ -165,7 +165,7 @@ final class WatchLoop {
         let stream = output.stream
         guard let call = calls[stream] else { continue }
         if case .events(_, let events) = output { eventCount += events.events.count }
-        call.send(encode(output, header))
+        send(output, header, to: call)
         if Failpoints.isPossible { output.reachFailpoint() }
         if touched.last?.stream != stream { touched.append((stream, call)) }
       }
@@ -176,25 +176,26 @@ final class WatchLoop {
     catchUp()
   }
 
-  private func encode(_ output: WatchOutput, _ base: Header) -> ByteBuffer {
+  private func send(_ output: WatchOutput, _ base: Header, to call: WatchCall) {
     func header(_ revision: Int64) -> Header {
       Header(clusterID: base.clusterID, memberID: base.memberID, revision: revision, term: base.term)
     }
     switch output {
     case .created(_, let watchID, let revision):
-      return WatchEncoder.created(header(revision), watchID: watchID)
+      call.send(WatchEncoder.created(header(revision), watchID: watchID))
     case .refused(_, let reason, let revision):
-      return WatchEncoder.refused(header(revision), reason: reason)
+      call.send(WatchEncoder.refused(header(revision), reason: reason))
     case .cancelled(_, let watchID, let revision):
-      return WatchEncoder.cancelled(header(revision), watchID: watchID)
+      call.send(WatchEncoder.cancelled(header(revision), watchID: watchID))
     case .compacted(_, let watchID, let compactRevision, let revision):
-      return WatchEncoder.compacted(header(revision), watchID: watchID, compactRevision: compactRevision)
+      call.send(WatchEncoder.compacted(header(revision), watchID: watchID, compactRevision: compactRevision))
     case .ended(_, let watchID, let reason, let revision):
-      return WatchEncoder.ended(header(revision), watchID: watchID, reason: reason)
+      call.send(WatchEncoder.ended(header(revision), watchID: watchID, reason: reason))
     case .progress(_, let watchID, let revision):
-      return WatchEncoder.progress(header(revision), watchID: watchID)
+      call.send(WatchEncoder.progress(header(revision), watchID: watchID))
     case .events(_, let events):
-      return encoder.events(header(events.revision), events)
+      if let response = encoder.chunked(header(events.revision), events) { return call.send(response) }
+      call.send(encoder.events(header(events.revision), events))
     }
   }
 

@@ -88,9 +88,10 @@ extension WatchShard {
   private mutating func takeWaiting(
     of stream: WatchStreamID, _ revisions: ClosedRange<Int64>, into group: inout [Int], _ examined: inout Int
   ) {
-    guard hasCapacity(stream) else { return }
+    guard hasCapacity(stream), let share = streams[stream]?.readShare else { return }
+    let limit = min(limits.catchUpWatches, group.count + share)
     var kept: [WatchRef] = []
-    while examined < Self.maximumExamined(found: group.count), group.count < limits.catchUpWatches,
+    while examined < Self.maximumExamined(found: group.count), group.count < limit,
       let ref = streams[stream]?.waiting.popFirst()
     {
       examined += 1

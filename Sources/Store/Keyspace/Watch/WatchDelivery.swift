@@ -36,17 +36,17 @@ extension WatchShard {
   ) {
     self.revision = revision
     guard watchCount > 0 else { return }
-    let hits = collect(changes, for: nil)
+    let hits = collect(changes, for: nil, in: index)
     guard !hits.isEmpty else { return }
-    var shared: [Int: [Event]] = [:]
     let events = changes.count == 1 ? changes[0].events : changes.flatMap(\.events)
     for hit in hits {
       guard let stream = watches[hit.slot]?.stream else { continue }
       if hit.lacksPrevious, hit.firstRevision < compactRevision, hasCapacity(stream) {
         // History doesn't have these events any more, and had no version before them.
         var compacted = hit
-        compacted.removeAll(from: events.firstIndex { $0.revision.main >= compactRevision } ?? events.count)
-        deliver(compacted, of: events, through: compactRevision - 1, &shared)
+        let end = events.firstIndex { $0.revision.main >= compactRevision } ?? events.count
+        compacted.places = hit.places.below(end)
+        deliver(compacted, of: events, through: compactRevision - 1)
         fallBehind(hit.slot, from: compactRevision)
         continue
       }
@@ -54,12 +54,14 @@ extension WatchShard {
         fallBehind(hit.slot, from: hit.firstRevision)
         continue
       }
-      deliver(hit, of: events, through: revision, &shared)
+      deliver(hit, of: events, through: revision)
     }
   }
 
   /// Who gets which of the changes: the synced watches, or those that wait for the read `catchUp`.
-  private mutating func collect(_ changes: [RevisionEvents], for catchUp: UInt64?) -> [WatchHit] {
+  private mutating func collect(_ changes: [RevisionEvents], for catchUp: UInt64?, in index: WatchIndex)
+    -> [WatchHit]
+  {
     var hits: [WatchHit] = []
     var place = 0
     var slots: [Int] = []
@@ -72,13 +74,14 @@ extension WatchShard {
           guard let (from, hit, needsPrevious) = admission(of: slot, event, catchUp), change.revision >= from
           else { continue }
           if hit >= 0 {
-            hits[hit].append(place)
+            hits[hit].places.append(place)
             if needsPrevious { hits[hit].lacksPrevious = true }
           } else {
             watches[slot]?.hit = hits.count
             hits.append(
               WatchHit(
-                slot: slot, place: place, firstRevision: change.revision, lacksPrevious: needsPrevious))
+                slot: slot, firstRevision: change.revision, lacksPrevious: needsPrevious,
+                places: PlaceSet(place..<place + 1)))
           }
         }
         place += 1
@@ -104,47 +107,36 @@ extension WatchShard {
   }
 
   /// Sends a hit's events in parts: cut anywhere when the watch allows it, and between revisions otherwise; it
-  /// ends when one revision alone is too much for it. `shared` keeps single events' arrays, so that many
-  /// watches of one key share one.
-  private mutating func deliver(
-    _ hit: WatchHit, of events: [Event], through: Int64, _ shared: inout [Int: [Event]]
-  ) {
+  /// ends when one revision alone is too much for it.
+  private mutating func deliver(_ hit: WatchHit, of events: [Event], through: Int64) {
     guard let watch = watches[hit.slot] else { return }
     watches[hit.slot]?.isIdle = false
     let withPrevious = watch.request.wantsPrevious
     let allowsFragments = watch.request.allowsFragments
-    let selected: [Event]
-    if hit.count == events.count {
-      selected = events
-    } else if hit.count == 1 {
-      selected = shared[hit.first] ?? [events[hit.first]]
-      shared[hit.first] = selected
-    } else {
-      selected = hit.places.map { events[$0] }
-    }
-    var response = WatchEvents(watchID: watch.id, revision: through, events: [], withPrevious: withPrevious)
+    var part = PlaceSet()
     var size = WatchCost.control
-    var partStart = 0
-    for place in selected.indices {
-      let cost = WatchCost.of(selected[place], withPrevious: withPrevious)
-      if place > partStart, size + cost > limits.fragmentBytes,
-        allowsFragments || selected[place - 1].revision.main < selected[place].revision.main
-      {
-        response.events = Array(selected[partStart..<place])
-        response.isFragment = allowsFragments
-        response.revision = allowsFragments ? through : selected[place - 1].revision.main
-        outputs.append(.events(watch.stream, response))
+    var lastRevision: Int64 = 0
+    func output(revision: Int64, isFragment: Bool) -> WatchOutput {
+      let response = WatchEvents(
+        watchID: watch.id, revision: revision, events: EventSelection(part, of: events),
+        withPrevious: withPrevious, isFragment: isFragment)
+      return .events(watch.stream, response)
+    }
+    for place in hit.places {
+      let cost = WatchCost.of(events[place], withPrevious: withPrevious)
+      let revision = events[place].revision.main
+      if part.count > 0, size + cost > limits.fragmentBytes, allowsFragments || lastRevision < revision {
+        outputs.append(
+          output(revision: allowsFragments ? through : lastRevision, isFragment: allowsFragments))
         spend(size, of: watch.stream)
-        partStart = place
-        size = WatchCost.control
+        (part, size) = (PlaceSet(), WatchCost.control)
       }
+      part.append(place)
       size += cost
+      lastRevision = revision
       if size > limits.responseBytes, !allowsFragments { return endTooLarge(hit.slot) }
     }
-    response.events = partStart == 0 ? selected : Array(selected[partStart...])
-    response.isFragment = false
-    response.revision = through
-    outputs.append(.events(watch.stream, response))
+    outputs.append(output(revision: through, isFragment: false))
     spend(size, of: watch.stream)
   }
 
@@ -164,22 +156,32 @@ extension WatchShard {
   /// What the read gave: all changes of its range from its `from` up to, but not with, revision `next`.
   package mutating func history(_ read: WatchCatchUp, _ changes: [RevisionEvents], next: Int64) {
     guard let group = reads.removeValue(forKey: read.id) else { return }
-    let hits = collect(changes, for: read.id)
+    // The shard's index would lead each event past all the watches that do not wait for this read.
+    var readers = WatchIndex()
+    for ref in group {
+      guard let watch = watches[ref.slot], watch.serial == ref.serial else { continue }
+      readers.insert(watch.request.range, slot: ref.slot)
+    }
+    let hits = collect(changes, for: read.id, in: readers)
+    var served: [WatchStreamID: Int] = [:]
     var hitOf: [Int: WatchHit] = [:]
     for hit in hits { hitOf[hit.slot] = hit }
     let events = changes.flatMap(\.events)
-    var shared: [Int: [Event]] = [:]
     for ref in group {
       guard let watch = watches[ref.slot], watch.serial == ref.serial, let from = watch.missingFrom else {
         continue
       }
       let hit = hitOf[ref.slot]
-      guard next > from, hit == nil || hasCapacity(watch.stream) else {
+      let fits = hit == nil || hasCapacity(watch.stream)
+      guard next > from, fits else {
+        if !fits { streams[watch.stream]?.readShare = max(4, served[watch.stream, default: 0]) }
         stayBehind(ref.slot, from: from)
         continue
       }
+      served[watch.stream, default: 0] += 1
+      streams[watch.stream]?.readShare += 1
       watches[ref.slot]?.readsAlone = false
-      if let hit { deliver(hit, of: events, through: next - 1, &shared) }
+      if let hit { deliver(hit, of: events, through: next - 1) }
       if next > revision {
         becomeSynced(ref.slot, wantsFrom: next)
       } else {

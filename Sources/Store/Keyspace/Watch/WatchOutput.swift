@@ -62,14 +62,14 @@ package struct WatchEvents: Sendable {
   /// (with its last part, if it is cut in parts).
   package var revision: Int64
   /// Whole revisions, in order, unless `isFragment` says that the rest is to follow.
-  package var events: [Event]
+  package var events: EventSelection
   /// Whether the events' `previous` are to be sent.
   package var withPrevious: Bool
   /// `WatchResponse.fragment`: more parts of this response follow directly.
   package var isFragment: Bool
 
   package init(
-    watchID: Int64, revision: Int64, events: [Event], withPrevious: Bool, isFragment: Bool = false
+    watchID: Int64, revision: Int64, events: EventSelection, withPrevious: Bool, isFragment: Bool = false
   ) {
     self.watchID = watchID
     self.revision = revision

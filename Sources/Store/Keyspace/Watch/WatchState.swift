@@ -57,6 +57,9 @@ struct WatchStream: Sendable {
   var behind: Set<Int> = []
   /// Of these, those that no read of history is under way for, in their turns.
   var waiting = Deque<WatchShard.WatchRef>()
+  /// How many of them may join one read. It falls to what the stream had room for, and grows with each watch that is
+  /// served. Otherwise every read of a large revision would match its events to hundreds of watches, and serve one.
+  var readShare = Int.max / 2
   /// Whether it stands in the shard's `ready`.
   var isReady = false
   /// Those that were created to start after the shard's revision; looked through and thinned when asked.
@@ -69,29 +72,6 @@ struct WatchHit: Sendable {
   var firstRevision: Int64
   /// An event lacks the version before, which this watch wants: only history has it.
   var lacksPrevious: Bool
-  /// The batch's events, by their place in it: those that follow each other from the first on, which are mostly all
-  /// and need no allocation, and then the others.
-  private var run: Range<Int>
-  private var others: [Int] = []
-
-  init(slot: Int, place: Int, firstRevision: Int64, lacksPrevious: Bool) {
-    self.slot = slot
-    self.firstRevision = firstRevision
-    self.lacksPrevious = lacksPrevious
-    run = place..<place + 1
-  }
-
-  var count: Int { run.count + others.count }
-  var first: Int { run.lowerBound }
-  var places: [Int] { run + others }
-
-  /// `place` is above all that it has.
-  mutating func append(_ place: Int) {
-    if place == run.upperBound { run = run.lowerBound..<place + 1 } else { others.append(place) }
-  }
-
-  mutating func removeAll(from end: Int) {
-    run = run.clamped(to: 0..<end)
-    others.removeAll { $0 >= end }
-  }
+  /// The batch's events, by their place in it.
+  var places: PlaceSet
 }

@@ -21,7 +21,7 @@ struct WatchTranscript {
     var open = false
     for case .events(let part) in items {
       if open, !joined.isEmpty {
-        joined[joined.count - 1].events += part.events
+        joined[joined.count - 1].events = EventSelection(Array(joined[joined.count - 1].events) + part.events)
       } else {
         joined.append(part)
       }

@@ -1,21 +1,8 @@
-import Glibc
 import Keyspace
 import Testing
 
 @Suite("A shard of watches")
 struct WatchShardTests {
-  /// Counts only the time in which this thread runs, because CI runs these tests at idle priority.
-  private func cpuTime(of work: () throws -> Void) rethrows -> Duration {
-    func now() -> Duration {
-      var time = timespec()
-      clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time)
-      return .seconds(time.tv_sec) + .nanoseconds(time.tv_nsec)
-    }
-    let start = now()
-    try work()
-    return now() - start
-  }
-
   private func request(_ range: KeyRange, from start: Int64 = 0, id: Int64 = 0) -> WatchRequest {
     var request = WatchRequest(range: range)
     request.startRevision = start

@@ -1,3 +1,4 @@
+import Bytes
 import DequeModule
 import TestSupport
 import Testing
@@ -145,6 +146,25 @@ import Testing
     }
 
     #expect(sharing == [3, 1, 1, 1, 3])
+  }
+
+  @Test mutating func `few watches share a read after their stream had room for few, and then more again`()
+    throws
+  {
+    for _ in 0..<100 { watch(on: 0, from: 2) }
+    let put = KeyValue(key: bytes("a"), value: [], createRevision: 2, modRevision: 2, version: 1, lease: 0)
+    let event = Event(kind: .put, keyValue: put, revision: Revision(main: 2), previous: nil)
+    var sharing: [Int?] = []
+
+    for capacity in [1, 1, 9999, 9999, 9999] {
+      shard.setStreamCapacity(0, bytes: capacity)
+      let next = shard.nextCatchUp()
+      let read = try #require(next)
+      sharing.append(shard.reads[read.id]?.count)
+      shard.history(read, [RevisionEvents(revision: 2, events: [event])], next: 9001)
+    }
+
+    #expect(sharing == [100, 5, 5, 10, 20])
   }
 
   @Test mutating func `cancelled watches do not pile up`() {
