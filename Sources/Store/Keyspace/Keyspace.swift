@@ -110,15 +110,22 @@ package final class Keyspace: Sendable {
   }
 
   package func lease(_ id: LeaseID) throws(KeyspaceError) -> StoredLease? {
-    try store.read { (reader) throws(KeyspaceError) in try reader.lease(id) }
+    try store.readLeases { (reader) throws(KeyspaceError) in try reader.lease(id) }
   }
 
   package func leases() throws(KeyspaceError) -> [StoredLease] {
-    try store.read { (reader) throws(KeyspaceError) in try reader.leases() }
+    try store.readLeases { (reader) throws(KeyspaceError) in try reader.leases() }
   }
 
   /// The keys attached to a lease, in key order.
   package func keys(of lease: LeaseID) throws(KeyspaceError) -> [[UInt8]] {
-    try store.read { (reader) throws(KeyspaceError) in try reader.keys(of: lease) }
+    try store.readLeases { (reader) throws(KeyspaceError) in try reader.keys(of: lease) }
+  }
+
+  /// The same, or nil if there is no such lease.
+  package func keys(ofExisting lease: LeaseID) throws(KeyspaceError) -> [[UInt8]]? {
+    try store.readLeases { (reader) throws(KeyspaceError) in
+      try reader.lease(lease) == nil ? nil : try reader.keys(of: lease)
+    }
   }
 }

@@ -92,7 +92,10 @@ private final class TracedStore {
     if access(traced!.snapshot, F_OK) == 0 { result += ", with a snapshot file" }
     if openTargets().contains(directory.path + "/data.mdb (deleted)") { result += ", with the old file open" }
     if environment == nil { result += ", in a new map" }
-    for lock in [traced!.store.lock, traced!.store.maintenance, traced!.store.defragmenting] {
+    for lock in [
+      traced!.store.lock.changes, traced!.store.lock.access, traced!.store.maintenance,
+      traced!.store.defragmenting,
+    ] {
       try #require(lock.tryLockAlone())
       lock.unlock()
     }

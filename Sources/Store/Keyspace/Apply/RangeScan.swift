@@ -96,6 +96,8 @@ package struct RangeScan: Sendable {
     keys.keysOnly = true
     var scan = try RangeScan(keys, at: reader.position)
     scan.countsValues = !query.keysOnly
+    // The size does not depend on the keys beyond the limit, so they need not be counted.
+    scan.knownCount = 0
     while try !scan.step(reader, .unlimited) {}
     return scan.responseBytes
   }

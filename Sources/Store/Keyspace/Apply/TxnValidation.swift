@@ -58,10 +58,10 @@ package enum TxnValidation {
 /// branches of one nested transaction exclude each other and may put the same key.
 private struct Writes {
   private(set) var puts: Set<[UInt8]> = []
-  private(set) var deletes = DeletedRanges()
+  private(set) var deletes: DeletedRanges
 
   init(of operations: [TxnRequest.Operation]) throws(KeyspaceError) {
-    for case .delete(let delete) in operations { deletes.insert(delete.range) }
+    deletes = DeletedRanges(of: operations)
     for case .txn(let txn) in operations {
       let success = try Writes(of: txn.success)
       let failure = try Writes(of: txn.failure)
@@ -78,26 +78,40 @@ private struct Writes {
   }
 }
 
-/// Deleted ranges; single keys apart, so that a transaction of many deletes is checked in linear time. Ranges
-/// without an end are left out: etcd lets a put stand beside them, and does both in order.
+/// The union of deleted ranges, in which a key is found in logarithmic time. Ranges without an end are left out: etcd
+/// lets a put stand beside them, and does both in order.
 private struct DeletedRanges {
-  private var keys: Set<[UInt8]> = []
-  private var ranges: [KeyRange] = []
+  private struct Key: Comparable {
+    let bytes: [UInt8]
 
-  mutating func insert(_ range: KeyRange) {
-    switch range.end {
-    case .single: keys.insert(range.start)
-    case .before: ranges.append(range)
-    case .unbounded: break
+    static func < (left: Key, right: Key) -> Bool { KeyOrder.precedes(left.bytes, right.bytes) }
+  }
+
+  private var keys: Set<[UInt8]> = []
+  private var ranges: RangeSet<Key>
+
+  /// Takes the deletes among `operations`, without those of nested transactions.
+  init(of operations: [TxnRequest.Operation]) {
+    var bounded: [Range<Key>] = []
+    for case .delete(let delete) in operations where !delete.range.isEmpty {
+      switch delete.range.end {
+      case .single: keys.insert(delete.range.start)
+      case .before(let end): bounded.append(Key(bytes: delete.range.start)..<Key(bytes: end))
+      case .unbounded: break
+      }
     }
+    ranges = RangeSet(bounded)
   }
 
   mutating func insert(_ other: DeletedRanges) {
     keys.formUnion(other.keys)
-    ranges.append(contentsOf: other.ranges)
+    // The smaller set goes into the larger, or each level of a deep transaction would search for all ranges again.
+    var smaller = other.ranges
+    if smaller.ranges.count > ranges.ranges.count { swap(&smaller, &ranges) }
+    for range in smaller.ranges { ranges.insert(contentsOf: range) }
   }
 
   func contain(_ key: [UInt8]) -> Bool {
-    keys.contains(key) || ranges.contains { $0.contains(key) }
+    keys.contains(key) || ranges.contains(Key(bytes: key))
   }
 }

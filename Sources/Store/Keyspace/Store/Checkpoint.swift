@@ -61,8 +61,8 @@ extension VersionStore {
   }
 
   func freeze(_ blobs: (() -> [String: [UInt8]])?) throws(StoreError) {
-    lock.lockAlone()
-    defer { lock.unlock() }
+    lock.lockForChange()
+    defer { lock.unlockAfterChange() }
     if let failure = core.failedWrite { throw .poisoned("\(failure)") }
     precondition(core.frozen == nil, "a checkpoint started before the previous one finished")
     if core.active.isEmpty, core.position == meta.position, core.system == storedSystem, blobs == nil {
@@ -76,8 +76,8 @@ extension VersionStore {
   }
 
   private func thaw(_ next: MetaRecord) {
-    lock.lockAlone()
-    defer { lock.unlock() }
+    lock.lockForChange()
+    defer { lock.unlockAfterChange() }
     meta = next
     core.frozen = nil
     publish()

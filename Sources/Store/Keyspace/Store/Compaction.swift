@@ -51,8 +51,8 @@ extension VersionStore {
       }
       Failpoints.reach(.compactionCommitted)
       scan = tally.scan
-      lock.lockAlone()
-      defer { lock.unlock() }
+      lock.lockForChange()
+      defer { lock.unlockAfterChange() }
       meta = result.meta
       removedVersions.wrappingAdd(result.removed, ordering: .relaxed)
       publish()

@@ -78,14 +78,14 @@ package final class PagedReader: VersionReading {
   }
 
   package func lease(_ id: LeaseID) throws(KeyspaceError) -> StoredLease? {
-    try store.read { (reader) throws(KeyspaceError) in try reader.lease(id) }
+    try store.readLeases { (reader) throws(KeyspaceError) in try reader.lease(id) }
   }
 
   package func leases() throws(KeyspaceError) -> [StoredLease] {
-    try store.read { (reader) throws(KeyspaceError) in try reader.leases() }
+    try store.readLeases { (reader) throws(KeyspaceError) in try reader.leases() }
   }
 
   package func keys(of lease: LeaseID) throws(KeyspaceError) -> [[UInt8]] {
-    try store.read { (reader) throws(KeyspaceError) in try reader.keys(of: lease) }
+    try store.readLeases { (reader) throws(KeyspaceError) in try reader.keys(of: lease) }
   }
 }

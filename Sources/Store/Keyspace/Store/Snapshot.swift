@@ -75,8 +75,8 @@ extension VersionStore {
       } catch {
         throw .snapshot(error.description)
       }
-      lock.lockAlone()
-      defer { lock.unlock() }
+      lock.lockForChange()
+      defer { lock.unlockAfterChange() }
       Failpoints.reach(.installBeforeRename)
       guard rename(path, StoreFiles.data(directory)) == 0 else {
         throw .snapshot("moving \(path) into \(directory): \(errnoText(errno))")

@@ -4,10 +4,15 @@ internal import LMDB
 
 /// The keyspace for the apply thread: reads see what has been appended so far. Given to the body of
 /// `VersionStore.write`, and of no use after it.
+///
+/// A scan of a range may be long, so it lets readers in until the next change. They read at the revision from before
+/// the write, which hides the versions that it has appended.
 package struct StoreWriter: VersionWriting {
-  /// Where in memory the last version lies that was looked up: apply asks for its value next.
   private final class Memory {
+    /// Where in memory the last version lies that was looked up: apply asks for its value next.
     var place: (revision: Revision, isActive: Bool, index: Int)?
+    /// By revision. Those under `.max` are of the newest state, and follow each append.
+    var counts: [Int64: SegmentCounts] = [:]
   }
 
   package private(set) var position: StorePosition
@@ -15,11 +20,25 @@ package struct StoreWriter: VersionWriting {
   private(set) var hasSetSystem = false
   private let below: StoreReader
   private let memory = Memory()
+  private let lock: StoreLock
+  private let page: PageBudget
+  /// The main revision of the last version, which is ahead of `position` during a command.
+  private var newestRevision: Int64
 
-  init(_ below: StoreReader, system: SystemState) {
+  init(_ below: StoreReader, system: SystemState, lock: StoreLock, page: PageBudget) {
     self.system = system
     self.below = below
+    self.lock = lock
+    self.page = page
     position = below.position
+    newestRevision = below.position.revision
+  }
+
+  func excludeReaders() {
+    guard lock.admitsReaders else { return }
+    // A reader may be waiting for the map to grow, which in turn waits for this thread's transaction.
+    below.session.close()
+    lock.excludeReaders()
   }
 
   // MARK: Read
@@ -37,11 +56,23 @@ package struct StoreWriter: VersionWriting {
     _ range: KeyRange, at revision: Int64, maxScanned: Int,
     _ visit: (VersionInfo) throws(KeyspaceError) -> Bool
   ) throws(KeyspaceError) -> [UInt8]? {
-    try below.visit(range, at: revision, maxScanned: maxScanned, visit)
+    if range.end != .single { lock.admitReaders() }
+    return try below.visit(range, at: revision, maxScanned: maxScanned, visit)
   }
 
   package func count(_ range: KeyRange, at revision: Int64) throws(KeyspaceError) -> Int64 {
-    try below.count(range, at: revision)
+    if range.end == .single { return try below.count(range, at: revision) }
+    let state = revision >= newestRevision ? .max : revision
+    var counts = memory.counts.removeValue(forKey: state) ?? SegmentCounts()
+    defer { memory.counts[state] = counts }
+    return try counts.count(range) { (part) throws(KeyspaceError) in
+      var count: Int64 = 0
+      let last = try visit(part, at: revision, maxScanned: page.keys) { _ in
+        count += 1
+        return true
+      }
+      return (count, last)
+    }
   }
 
   package func value(of version: VersionInfo) throws(KeyspaceError) -> SharedBytes {
@@ -68,16 +99,23 @@ package struct StoreWriter: VersionWriting {
     precondition(
       before.map { $0.key == info.key && $0.revision < info.revision && !$0.isDeletion } ?? true,
       "a version replaces one of a different key or one that is not live")
+    excludeReaders()
+    newestRevision = info.revision.main
+    if !memory.counts.isEmpty {
+      memory.counts[.max]?.add((info.isDeletion ? 0 : 1) - (before == nil ? 0 : 1), at: info.key)
+    }
     below.active.append(info, value: value)
     if let before, before.lease != 0 { below.active.detach(before.revision, from: before.lease) }
     if info.lease != 0, !info.isDeletion { below.active.attach(info.key, info.revision, to: info.lease) }
   }
 
   package mutating func setLease(_ lease: StoredLease) throws(KeyspaceError) {
+    excludeReaders()
     below.active.set(lease)
   }
 
   package mutating func removeLease(_ id: LeaseID) throws(KeyspaceError) {
+    excludeReaders()
     below.active.remove(id)
   }
 

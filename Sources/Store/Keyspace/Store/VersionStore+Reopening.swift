@@ -23,8 +23,8 @@ extension VersionStore {
     guard StoreFiles.replaceLock(in: directory),
       let (opened, found) = try? Self.openFile(directory: directory, options: options), found == meta
     else { return false }
-    lock.lockAlone()
-    defer { lock.unlock() }
+    lock.lockForChange()
+    defer { lock.unlockAfterChange() }
     dropSessions()
     // The new environment would reuse pages that a reader of the old one, such as a snapshot, still needs.
     guard isKnownUniquelyReferenced(&core.environment) else { return false }

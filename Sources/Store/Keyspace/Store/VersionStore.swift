@@ -52,7 +52,7 @@ package final class VersionStore: @unchecked Sendable {
   package let directory: String
   package let options: StoreOptions
   /// Shared by readers for one page of work, held alone for a batch of apply or to swap generations.
-  let lock = ReaderWriterLock()
+  let lock = StoreLock()
   var core: Core
   /// Held alone by whoever writes LMDB or replaces it.
   let maintenance = ReaderWriterLock()
@@ -197,7 +197,7 @@ package final class VersionStore: @unchecked Sendable {
   // MARK: Read and write
 
   /// Runs `body` on the keyspace as it is now. Writers wait meanwhile: one page of work only. Not to be
-  /// called from within another `read` or `write`.
+  /// called from within another `read` or `write`. Leases and their keys must be read with `readLeases`.
   package func read<R>(_ body: (StoreReader) throws(KeyspaceError) -> R) throws(KeyspaceError) -> R {
     lock.lockShared()
     defer { lock.unlock() }
@@ -206,16 +206,25 @@ package final class VersionStore: @unchecked Sendable {
     return try corruption.watch { () throws(KeyspaceError) in try body(reader(session)) }
   }
 
-  /// Runs `body` on the apply thread; readers wait meanwhile. If it throws, the position stays, no further
-  /// checkpoint begins, and the caller must stop using the store.
+  /// Like `read`, but never in the middle of a `write`. Leases have no revisions, which could hide a part of one.
+  package func readLeases<R>(_ body: (StoreReader) throws(KeyspaceError) -> R) throws(KeyspaceError) -> R {
+    try lock.betweenChanges { () throws(KeyspaceError) in try read(body) }
+  }
+
+  /// Runs `body` on the apply thread. Readers wait meanwhile, except while it scans a range, and see nothing of it
+  /// until it returns. If it throws, the position stays, no further checkpoint begins, and the caller must stop using
+  /// the store.
   package func write<R>(_ body: (inout StoreWriter) throws(KeyspaceError) -> R) throws(KeyspaceError) -> R {
-    lock.lockAlone()
-    defer { lock.unlock() }
+    lock.lockForChange()
+    defer { lock.unlockAfterChange() }
     let session = takeSession()
     defer { giveBack(session) }
-    var writer = StoreWriter(reader(session), system: core.system)
+    var writer = StoreWriter(reader(session), system: core.system, lock: lock, page: options.steps.read)
     do {
-      let result = try corruption.watch { () throws(KeyspaceError) in try body(&writer) }
+      let result = try corruption.watch { () throws(KeyspaceError) in
+        defer { writer.excludeReaders() }
+        return try body(&writer)
+      }
       core.position = writer.position
       if writer.hasSetSystem { core.system = writer.system }
       publishWrite(withSystem: writer.hasSetSystem)

@@ -6,7 +6,9 @@ struct KeyspaceAgainstNaiveTests {
   @Test("for random batches, with checkpoints, compaction and restarts between", arguments: 1...12)
   func randomBatches(seed: UInt64) throws {
     var directory = StoreDirectory()
-    let options = StoreOptions(initialMapSize: 64 << 20)
+    var options = StoreOptions(initialMapSize: 64 << 20)
+    // With pages this small, a batch's ranges use each other's counts.
+    if seed % 2 == 0 { options.steps.read.keys = 2 }
     var keyspace = Keyspace(store: try VersionStore.open(directory: directory.path, options: options))
     var naive = NaiveKeyspace()
     var history: [Event] = []

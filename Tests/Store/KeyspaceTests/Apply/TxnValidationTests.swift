@@ -43,6 +43,38 @@ struct TxnValidationTests {
     #expect(TxnValidation.check(txn([.txn(txn([delete("b")])), put("b")])) == .duplicateKey)
   }
 
+  @Test("a put conflicts with exactly the ranges that contain it, however they overlap")
+  func overlappingRanges() {
+    var commands = RandomCommands(seed: 1)
+    for _ in 0..<2000 {
+      let groups = (0..<3).map { _ in
+        (0..<commands.random.below(4)).map { _ in
+          KeyRange(start: commands.key(), end: .before(commands.key()))
+        }
+      }
+      let deletes = groups.map { $0.map { TxnRequest.Operation.delete(DeleteRequest(range: $0)) } }
+      let key = commands.key()
+
+      let error = TxnValidation.check(
+        txn(deletes[0] + [.txn(txn(deletes[1], deletes[2])), .put(PutRequest(key: key, value: []))]))
+
+      #expect(
+        error == (groups.joined().contains { $0.contains(key) } ? .duplicateKey : nil), "\(key) \(groups)")
+    }
+  }
+
+  @Test("many puts beside many ranges take far less than the product", arguments: [false, true])
+  func manyRanges(areNested: Bool) {
+    func time(_ count: Int) -> Duration {
+      let deletes = (0..<count).map { delete("\($0)/a", "\($0)/b") }
+      let request = txn(
+        (areNested ? deletes.map { .txn(txn([$0])) } : deletes) + (0..<count).map { put("\($0)/c") })
+      return cpuTime { #expect(TxnValidation.check(request, maxOperations: 65_536) == nil) }
+    }
+
+    #expect(time(8000) < time(500) * 80)
+  }
+
   @Test("not too many operations, and fewer within than without")
   func operations() {
     let many = (0..<128).map { put("k\($0)") }

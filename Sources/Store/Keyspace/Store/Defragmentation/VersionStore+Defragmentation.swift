@@ -115,8 +115,8 @@ extension VersionStore {
     // The table of readers belongs to the old file, which serves reads until the new one is open.
     unlink(StoreFiles.lock(directory))
     let (opened, copied) = try VersionStore.openCore(directory: directory, options: options)
-    lock.lockAlone()
-    defer { lock.unlock() }
+    lock.lockForChange()
+    defer { lock.unlockAfterChange() }
     // The sums differ if orphaned chunks were left out, and a check that is under way may have counted those.
     if exchange(&meta, with: copied) != copied { scan = nil }
     let replaced = core.environment
