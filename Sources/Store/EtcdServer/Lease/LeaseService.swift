@@ -49,8 +49,14 @@ enum LeaseService {
     }
   }
 
+  /// The leader gives the time. The keys come from this member's keyspace, so that must first catch up.
   static let timeToLive: UnaryBody = { call, message throws(GRPCStatus) in
     let request: Etcdserverpb_LeaseTimeToLiveRequest = try parse(message)
+    guard request.keys else { return askForTimeToLive(request, call) }
+    try call.confirmRead { askForTimeToLive(request, $0) }
+  }
+
+  private static func askForTimeToLive(_ request: Etcdserverpb_LeaseTimeToLiveRequest, _ call: UnaryCall) {
     let bound = NIOLoopBound(call, eventLoop: call.eventLoop)
     call.context.member.leaseTimeToLive(request.id, timeout: call.timeout, on: call.eventLoop) { result in
       let call = bound.value
@@ -81,15 +87,16 @@ enum LeaseService {
     var keys: [[UInt8]] = []
     switch result {
     case .success(let time):
-      (remaining, granted) = (time.remaining, time.granted)
-      if request.keys {
-        do throws(KeyspaceError) {
-          keys = try context.keyspace.keys(of: request.id)
-          let permissions = context.permissions(of: caller)
-          for key in keys { try permissions.check(.read, KeyRange(start: key, end: .single)) }
-        } catch {
-          throw GRPCStatus(error)
+      do throws(KeyspaceError) {
+        // The lease may have been revoked since the leader responded. It must not then appear to live without keys.
+        guard let attached = request.keys ? try context.keyspace.keys(ofExisting: request.id) : [] else {
+          break
         }
+        let permissions = context.permissions(of: caller)
+        for key in attached { try permissions.check(.read, KeyRange(start: key, end: .single)) }
+        (remaining, granted, keys) = (time.remaining, time.granted, attached)
+      } catch {
+        throw GRPCStatus(error)
       }
     case .failure(.keyspace(.leaseNotFound)): break
     case .failure(let error): throw GRPCStatus(error)
