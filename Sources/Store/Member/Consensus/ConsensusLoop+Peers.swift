@@ -67,13 +67,17 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
 
   var announcement: Announcement {
     let record = view.known.table.isEmpty ? nil : view.directory.record(holding: myself)
-    let listed = parts.configuration.isOnlyInitial ? record?.peerURLs : nil
+    // Under etcd's flags the table counts first. After an update it is ahead of the flags, until the next start.
+    let listed = parts.configuration.isOnlyInitial ? record?.peerURLs ?? [] : []
+    let configured = parts.member.peerURLs.map(\.description)
     var announcement = Announcement(
       level: identity.isAdmitted ? parts.maxLevel : .v1,
       slot: record.map { MemberID($0.id) } ?? identity.slot.initialID,
-      peerURLs: listed ?? parts.member.peerURLs.map(\.description),
+      peerURLs: listed + configured.filter { !listed.contains($0) },
       tableIndex: record == nil ? 0 : view.known.index)
-    announcement.hasRunPreviousRelease = view.hasRunPreviousRelease
+    if view.hasRunPreviousRelease, record == nil {
+      (announcement.hasRunPreviousRelease, announcement.tableIndex) = (true, view.appliedIndex)
+    }
     announcement.caughtUp = reconciler.caughtUp
     return announcement
   }
@@ -215,10 +219,17 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
     case .consensus:
       peers.announcements[hello.from] = nil
       publishMembers()
-      if peers.processes.updateValue(hello.process, forKey: hello.from) != hello.process {
-        proposals.lastForwarded[hello.from] = nil
-      }
       let link = peers.link(toSlotOf: hello.from)
+      let lastProcess = peers.processes.updateValue(hello.process, forKey: hello.from)
+      if lastProcess != hello.process {
+        proposals.lastForwarded[hello.from] = nil
+        // The peer may have restarted at its new URL, while its last process hangs at the old one.
+        if lastProcess != nil, let target = link?.target,
+          !view.directory.targets(of: hello.from, announced: []).contains(target)
+        {
+          link?.drop()
+        }
+      }
       // The link to the slot's previous directory may be dead without our knowing, since nothing is sent over
       // it that would reveal that.
       if let peer = link?.peer, peer != hello.from { link?.drop() }

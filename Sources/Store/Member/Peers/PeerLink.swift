@@ -82,12 +82,12 @@ final class PeerLink {
 
   var isBacklogged: Bool { backlog.isDelaying(at: eventLoop.now) }
 
-  /// Sets the URLs to try in turn, and ends a connection to any other.
+  /// Sets the URLs that later dials try in turn. An open connection stays, even to another URL: a member's new URL
+  /// enters the table before the member listens there, and may be a mistake.
   func setTargets(_ urls: [MemberURL]) {
     guard urls != targets else { return }
     targets = urls
     nextTarget = 0
-    if let target, !urls.contains(target) { drop() }
   }
 
   /// Dials at once, unless a connection is open or being opened.

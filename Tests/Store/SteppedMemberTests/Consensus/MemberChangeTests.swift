@@ -152,8 +152,8 @@ import Testing
       cluster.b.append(.members(.bootstrap(records)))
       cluster.b.append(.noSpaceAlarm)
       #expect(
-        cluster.b.link.frames.announcements.last?.peerURLs == [
-          usesFlags ? "http://old:2380" : "http://a:2380"
+        cluster.b.link.frames.announcements.last?.peerURLs == (usesFlags ? ["http://old:2380"] : []) + [
+          "http://a:2380"
         ])
       #expect(cluster.b.link.take().forwards.map(\.command) == [publication])
       cluster.run(1000)
@@ -164,7 +164,7 @@ import Testing
     }
   }
 
-  @Test func `a link follows its member's new URL`() throws {
+  @Test func `a link follows its member's new URL once its connection has ended`() throws {
     try MemberFixture.with { cluster in
       cluster.configuration.isOnlyInitial = true
       try cluster.follow()
@@ -174,9 +174,10 @@ import Testing
       cluster.c.send(
         .announce(
           Announcement(level: .v2, slot: cluster.c.id, peerURLs: ["http://moved:2380"], tableIndex: 4)))
+      cluster.c.link.close()
       cluster.run(5)
 
-      #expect(!cluster.c.link.isActive && cluster.platform.sockets.dialed.last == "moved")
+      #expect(cluster.platform.sockets.dialed.last == "moved")
     }
   }
 

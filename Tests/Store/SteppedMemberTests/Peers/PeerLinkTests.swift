@@ -50,6 +50,54 @@ import Testing
     }
   }
 
+  @Test(arguments: ["http://typo:2380", "https://c:2380"])
+  func `a link stays open when the peer's URL is updated`(url: String) throws {
+    try MemberFixture.with { cluster in
+      cluster.configuration.isOnlyInitial = true
+      try cluster.follow()
+      let connection = cluster.c.link
+      var announcement = cluster.c.announcement
+      announcement.peerURLs = [url]
+
+      cluster.b.append(.members(.update(id: cluster.c.id.rawValue, peerURLs: [url])))
+      cluster.c.send(.announce(announcement))
+      cluster.run(1000)
+
+      #expect(connection.isActive && cluster.member.status.members.allSatisfy(\.isConnected))
+    }
+  }
+
+  @Test func `a link that breaks after an update returns to the URL that the peer announces`() throws {
+    try MemberFixture.with { cluster in
+      cluster.configuration.isOnlyInitial = true
+      try cluster.follow()
+      cluster.b.append(.members(.update(id: cluster.c.id.rawValue, peerURLs: ["http://typo:2380"])))
+      cluster.platform.sockets.dialed = []
+
+      cluster.c.link.close()
+      cluster.run(100)
+
+      #expect(cluster.platform.sockets.dialed == ["typo", "c"] && cluster.c.link.isActive)
+    }
+  }
+
+  @Test(arguments: [false, true])
+  func `a link leaves a former URL when the peer has restarted`(isUpdated: Bool) throws {
+    try MemberFixture.with { cluster in
+      cluster.configuration.isOnlyInitial = true
+      try cluster.follow()
+      let connection = cluster.c.link
+      if isUpdated {
+        cluster.b.append(.members(.update(id: cluster.c.id.rawValue, peerURLs: ["http://new:2380"])))
+      }
+
+      cluster.c.process += 1
+      cluster.c.connect()
+
+      #expect(connection.isActive == !isUpdated)
+    }
+  }
+
   @Test func `a handshake may take two round trips`() throws {
     try MemberFixture.with { cluster in
       cluster.platform.sockets.servers["b"] = { _ in }
