@@ -62,9 +62,6 @@ import Testing
 
   @Test(arguments: [FeatureLevel.v1, .latest])
   func `the latest level is not raised`(level: FeatureLevel) {
-    var system = SystemState()
-    system.level = level
-
-    #expect(Housekeeping.mayRaiseLevel(system, announcements: []) == (level == .v1))
+    #expect(Housekeeping.mayRaiseLevel(level, downgradeIndex: nil, announcements: []) == (level == .v1))
   }
 }

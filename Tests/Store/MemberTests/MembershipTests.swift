@@ -73,14 +73,17 @@ struct MembershipTests {
     var (unadmitted, returned) = (new, new)
     unadmitted.level = .v1
     returned.hasRunPreviousRelease = true
+    var (behind, current) = (returned, returned)
+    (behind.tableIndex, current.tableIndex) = (8, 9)
     let cases: [(isDowngrading: Bool, [Announcement?], Bool)] = [
       (false, [new, new], true), (false, [new, nil], false), (false, [new, unadmitted], false),
       (true, [new, new], false), (true, [returned, nil], false), (true, [returned, new], true),
+      (true, [behind, new], false), (true, [behind, current], true),
     ]
     for (isDowngrading, announcements, expected) in cases {
-      var system = SystemState()
-      system.isDowngrading = isDowngrading
-      #expect(Housekeeping.mayRaiseLevel(system, announcements: announcements) == expected)
+      let index: LogIndex? = isDowngrading ? 9 : nil
+      #expect(
+        Housekeeping.mayRaiseLevel(.v1, downgradeIndex: index, announcements: announcements) == expected)
     }
   }
 

@@ -39,6 +39,7 @@ extension ConsensusLoop {
 
   private func submitToApplier(_ entries: [Entry]) {
     applyQueue.submit(entries)
+    restoreDowngradeMarker(before: entries)
     if delayedEntries == nil { parts.applier.submit(.entries(entries)) } else { delayApply(of: entries) }
   }
 
@@ -166,6 +167,7 @@ extension ConsensusLoop {
     // Older entries must not reach the applier after the snapshot.
     releaseDelayedEntries(through: .max)
     applyQueue.submitSnapshot(at: descriptor.position.index, now: eventLoop.now)
+    restoreDowngradeMarker(before: nil)
     let logWriter = parts.logWriter
     parts.applier.submit(
       .install(path: snapshot.path, descriptor) { [self] in

@@ -1,3 +1,4 @@
+internal import Bytes
 internal import Keyspace
 internal import Logging
 internal import MemberTable
@@ -21,18 +22,31 @@ extension ConsensusLoop {
 
   /// To be called after each applied batch or snapshot. `system` is nil if it has not changed.
   func followApplied(system: SystemState?) {
-    let before = view.system
+    let (before, downgradeIndex) = (view.system, view.downgradeIndex)
     var hasChanged = view.applied(appliedIndex, system: system)
     if peers.guests.contains(where: { $0.tableIndex <= view.index }) { hasChanged = true }
     if let system, system.level != before.level {
       logger.notice("feature level changed", metadata: ["level": "\(system.level.rawValue)"])
     }
     // The end of a downgrade restores the marker for the next one.
-    if view.system.isDowngrading != before.isDowngrading {
-      save { [folder = parts.snapshotFolder] in try DowngradeMarker.write(in: folder) }
-    }
+    if view.downgradeIndex != downgradeIndex { writeDowngradeMarker() }
     let membershipIndex = parts.applier.appliedMembership.withLock { $0.index }
     if hasChanged || membershipIndex != reconfiguration.publishedMembership { viewChanged() }
+  }
+
+  /// To be called before the applier is given entries, or with nil a snapshot. They may end one downgrade and begin
+  /// the next, and a crash after their checkpoint must not find the marker still missing.
+  func restoreDowngradeMarker(before entries: [Entry]?) {
+    guard view.hasRunPreviousRelease else { return }
+    let mayEndDowngrade = entries?.contains {
+      $0.kind == .command
+        && CommandHeader($0.payload.array, from: CommandEnvelope.headerLength).newLevel == .latest
+    }
+    if mayEndDowngrade ?? true { writeDowngradeMarker() }
+  }
+
+  private func writeDowngradeMarker() {
+    save { [folder = parts.snapshotFolder] in try DowngradeMarker.write(in: folder) }
   }
 
   func viewChanged() {
@@ -139,7 +153,9 @@ extension ConsensusLoop {
     let announcements = awaited.map { id in
       id == myself ? announcement : link(to: id)?.speaksVersion4 == true ? peers.announcements[id] : nil
     }
-    if Housekeeping.mayRaiseLevel(view.system, announcements: announcements) {
+    if Housekeeping.mayRaiseLevel(
+      view.system.level, downgradeIndex: view.downgradeIndex, announcements: announcements)
+    {
       proposeHousekeeping(.setLevel(.latest))
     }
   }

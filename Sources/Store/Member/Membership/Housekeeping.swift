@@ -22,10 +22,15 @@ struct Housekeeping {
   }
 
   /// Returns whether a leader may raise the level. `announcements` has one element for each member that must
-  /// agree, which is nil if that member is not connected or runs the previous release.
-  static func mayRaiseLevel(_ system: SystemState, announcements: [Announcement?]) -> Bool {
-    guard system.level < .latest else { return false }
-    guard !system.isDowngrading || announcements.contains(where: { $0?.hasRunPreviousRelease == true }) else {
+  /// agree, which is nil if that member is not connected or runs the previous release. `downgradeIndex` is that of
+  /// `MemberView`.
+  static func mayRaiseLevel(_ level: FeatureLevel, downgradeIndex: LogIndex?, announcements: [Announcement?])
+    -> Bool
+  {
+    guard level < .latest else { return false }
+    if let downgradeIndex,
+      !announcements.contains(where: { $0?.hasRunPreviousRelease(since: downgradeIndex) == true })
+    {
       return false
     }
     return announcements.allSatisfy { ($0?.level ?? .v1) >= .latest } || Planted.has(.levelRaisedEarly)

@@ -12,11 +12,11 @@ struct MemberView {
   private(set) var system: SystemState
   private(set) var known: TableCopy
   private(set) var directory: MemberDirectory
-  /// The applied index at which a downgrade was first seen, while it is under way.
+  /// An applied index by which the present downgrade had begun, while one is under way.
   private(set) var downgradeIndex: LogIndex?
   /// Whether the previous release has run on this data directory since the downgrade began.
   private(set) var hasRunPreviousRelease: Bool
-  private var appliedIndex: LogIndex
+  private(set) var appliedIndex: LogIndex
   private var ownSlot: MemberSlot
   private let configuration: ClusterConfiguration
   private let own: MemberConfiguration
@@ -53,10 +53,10 @@ struct MemberView {
     appliedIndex = index
     guard new != nil || (wasAhead && index >= known.index) else { return false }
     if let new {
-      if new.isDowngrading != system.isDowngrading {
-        downgradeIndex = new.isDowngrading ? index : nil
-        hasRunPreviousRelease = false
-      }
+      // Nothing but its end changes the state of a downgrade. So if a batch leaves one under way, that is a new one,
+      // even if the last was under way before the batch. A snapshot may hide the same.
+      downgradeIndex = new.isDowngrading ? index : nil
+      hasRunPreviousRelease = false
       system = new
     }
     if index >= known.index, system.members != known.table {

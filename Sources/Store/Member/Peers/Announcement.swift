@@ -12,7 +12,8 @@ package struct Announcement: Hashable, Sendable {
   /// The initial ID of the sender's slot.
   package var slot: MemberID
   package var peerURLs: [String]
-  /// The index of a member table that lists the sender, or 0 if it knows none.
+  /// The index of a member table that lists the sender, or 0 if it knows none. A downgraded cluster has no table, so
+  /// with `hasRunPreviousRelease` it is the sender's applied index. Releases up to 0.5.0 send 0 there.
   package var tableIndex: LogIndex
   /// See `DowngradeMarker`.
   package var hasRunPreviousRelease = false
@@ -24,6 +25,12 @@ package struct Announcement: Hashable, Sendable {
     self.slot = slot
     self.peerURLs = Array(peerURLs.prefix(Self.maxURLs))
     self.tableIndex = tableIndex
+  }
+
+  /// Returns whether the previous release has run on the sender during the downgrade that was applied by `index`. A
+  /// sender that has applied less may be speaking of an earlier downgrade.
+  func hasRunPreviousRelease(since index: LogIndex) -> Bool {
+    hasRunPreviousRelease && (tableIndex >= index || tableIndex == 0)
   }
 
   init(from reader: inout ByteReader) throws(ByteReaderError) {

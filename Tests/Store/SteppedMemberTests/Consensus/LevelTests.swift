@@ -185,6 +185,46 @@ import Testing
     }
   }
 
+  @Test func `a member that misses the end of a downgrade does not count its past for the next`() throws {
+    try MemberFixture.with { cluster in
+      try cluster.follow()
+      cluster.b.append(.setLevel(.v1))
+      try cluster.checkpoint()
+      cluster.kill()
+      unlink(cluster.folder + "/snapshots/downgrade")
+      try cluster.join()
+      cluster.b.lead(term: 1)
+      let before = cluster.member.loop.announcement
+
+      cluster.b.append(.setLevel(.v2), commits: false)
+      cluster.b.append(.setLevel(.v1))
+
+      #expect(before.hasRunPreviousRelease && before.tableIndex == 4)
+      #expect(
+        !cluster.member.loop.announcement.hasRunPreviousRelease && cluster.exists("snapshots/downgrade"))
+      #expect(cluster.member.loop.view.downgradeIndex == 6)
+    }
+  }
+
+  @Test func `a leader ends a downgrade only for a member that has applied it`() throws {
+    try MemberFixture.with { cluster in
+      try cluster.lead()
+      cluster.propose(.setLevel(.v1))
+      var announcement = cluster.c.announcement
+      announcement.hasRunPreviousRelease = true
+      let downgrade = cluster.c.last.index
+
+      let levels = [downgrade - 1, downgrade].map { index in
+        announcement.tableIndex = index
+        cluster.c.send(.announce(announcement))
+        cluster.run(2000)
+        return cluster.member.keyspace.system.level
+      }
+
+      #expect(levels == [.v1, .v2])
+    }
+  }
+
   @Test func `a header is read from the front of a command`() {
     let revocation = Command.leaseRevoke(id: 7)
     let commands: [Command] = [

@@ -55,18 +55,18 @@ import Testing
     }
   }
 
-  @Test func `a downgrade keeps its first index until it ends`() throws {
+  @Test func `a downgrade keeps its index until it ends, even if the next begins in the same batch`() throws {
     try MemberFixture.with { cluster in
       try cluster.start()
       var (view, system) = (view(cluster), SystemState())
 
-      let indexes = zip(5..., [true, true, false]).map { (index: LogIndex, isDowngrading) in
-        system.isDowngrading = isDowngrading
-        _ = view.applied(index, system: system)
+      let indexes = zip(5..., [true, nil, true, false]).map { (index: LogIndex, isDowngrading: Bool?) in
+        system.isDowngrading = isDowngrading == true
+        _ = view.applied(index, system: isDowngrading == nil ? nil : system)
         return view.downgradeIndex
       }
 
-      #expect(indexes == [5, 5, nil])
+      #expect(indexes == [5, 5, 7, nil])
       system.isDowngrading = true
       #expect(self.view(cluster, system: system).downgradeIndex == 4)
     }
