@@ -93,6 +93,9 @@ def test_an_upgrade_stops_at_a_broken_master_goes_on_later_and_fails_no_request(
             assert (states(stopped)[victim], states(stopped)["node-1"]) == ("failed", "pending")
             assert "To go back" in stopped["error"]
             hosts.run(["master-1"], f"tern snapshot status {stopped['snapshot']}")
+            # A clock that was ahead must not cost the snapshot from before the first restart.
+            original = hosts.path("master-1", stopped["snapshot"]).read_bytes()
+            hosts.run(["master-1"], f"touch -d 'next year' {stopped['snapshot']}")
 
             install(hosts, [victim], next_program)
             hosts.run([victim], "systemctl restart tern")
@@ -104,6 +107,7 @@ def test_an_upgrade_stops_at_a_broken_master_goes_on_later_and_fails_no_request(
             first.communicate()
             assert "error" not in upgrade(hosts)
 
+        assert hosts.path("master-1", stopped["snapshot"][:-3] + "-earlier.db").read_bytes() == original
         assert set(reported(hosts, "running-version").values()) == {new}
         assert set(reported(hosts, "restart-request").values()) == {None}
         assert containers(hosts) == before

@@ -9,6 +9,7 @@ import resource
 import subprocess
 import sys
 import threading
+import time
 
 import grpc
 import pytest
@@ -290,6 +291,20 @@ def test_scheduled_snapshots_are_current_and_old_ones_are_deleted():
         _, newest, manual = sorted(directory.iterdir())
         assert manual.name == "a-manual.db"
         assert snapshot(cluster, "status", newest)["keys"] == 1
+
+
+def test_a_snapshot_that_is_dated_ahead_neither_postpones_nor_displaces_the_next():
+    with Cluster(size=1, config='[snapshots]\ndirectory = "backups"\ninterval = "1h"\nkeep = 1') as cluster:
+        directory, member = cluster.directory / "backups", cluster.members[0]
+        (first,) = eventually(lambda: list(directory.glob("a-*.db")))
+        revision = Etcdctl(cluster.endpoints).json("put", "key", "value")["header"]["revision"]
+        assert member.stop() == 0
+        ahead = first.rename(directory / "a-20990101T000000.000Z-r1.db")
+        os.utime(ahead, (time.time() + 365 * 86400,) * 2)
+
+        member.start()
+
+        eventually(lambda: not ahead.exists() and list(directory.glob(f"*-r{revision}.db")))
 
 
 def test_a_scheduled_snapshot_that_fails_is_reported_and_the_member_serves():
