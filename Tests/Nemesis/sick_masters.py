@@ -21,7 +21,7 @@ from namespace_hosts import network_of
 from network import run
 from polling import WaitTimeoutError, eventually
 from sick_store import status_diagnosis
-from sickness_clients import API, FAILURES, Clients
+from sickness_clients import API, FAILURES, Clients, KeptConnections, api_writer
 from sickness_testbed import Host
 from sickness_trial import Diagnosis, ObservedTestbed
 from steady_requests import deploy_service
@@ -164,6 +164,8 @@ class MasterTestbed(ObservedTestbed):
         eventually(are_ready, 120, "all API servers are ready", interval=0.2, ignoring=FAILURES)
         eventually(self.serving_pod, 120, "the Service responds", ignoring=FAILURES)
         clients = Clients()
+        kept = stack.enter_context(contextlib.closing(KeptConnections(self.api, count=6)))
+        clients.writers.append(stack.enter_context(api_writer(kept, "create on a kept connection").running()))
         clients.add_api(self.api, stack)
         return clients
 

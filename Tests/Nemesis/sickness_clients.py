@@ -1,10 +1,12 @@
 """The clients that run while a member is sick. They record each call, and what each watch has seen."""
 
+import collections
 import contextlib
 import dataclasses
 import http.client
 import itertools
 import json
+import select
 import socket
 import ssl
 import threading
@@ -120,40 +122,71 @@ class EtcdctlWatch:
 
 @dataclasses.dataclass(frozen=True)
 class API:
+    """Each request gets a new connection."""
+
     host: str
     port: int
     context: ssl.SSLContext
 
-    def connection(self, timeout: float | None = TIMEOUT) -> http.client.HTTPSConnection:
-        return http.client.HTTPSConnection(self.host, self.port, context=self.context, timeout=timeout)
+    def connection(self) -> http.client.HTTPSConnection:
+        return http.client.HTTPSConnection(self.host, self.port, context=self.context, timeout=TIMEOUT)
+
+    def borrow(self) -> contextlib.AbstractContextManager[http.client.HTTPSConnection]:
+        return contextlib.closing(self.connection())
 
     def call(self, method: str, path: str, body: Any = None) -> tuple[int, bytes]:
-        """On a new connection. Like client-go, it repeats only a request that got Retry-After."""
+        """Like client-go, it repeats only a request that got Retry-After."""
         deadline = time.monotonic() + TIMEOUT
         while True:
-            with contextlib.closing(self.connection(deadline - time.monotonic())) as connection:
-                connection.request(
-                    method, path, body and json.dumps(body), {"Content-Type": "application/json"}
-                )
+            with self.borrow() as connection:
+                headers = {"Content-Type": "application/json"}
+                connection.request(method, path, body and json.dumps(body), headers)
                 response = connection.getresponse()
                 content, pause = response.read(), response.getheader("Retry-After")
-            if not pause or time.monotonic() + int(pause) + 0.1 >= deadline:
+            if not pause or time.monotonic() + int(pause) >= deadline:
                 return response.status, content
             time.sleep(int(pause))
+
+
+class KeptConnections(API):
+    """Requests take turns on connections that stay open, which a balancer cannot move to another server."""
+
+    def __init__(self, api: API, count: int) -> None:
+        super().__init__(api.host, api.port, api.context)
+        self.idle = collections.deque(self.connection() for _ in range(count))
+
+    @contextlib.contextmanager
+    def borrow(self) -> Iterator[http.client.HTTPSConnection]:
+        try:
+            connection = self.idle.popleft()
+        except IndexError:
+            connection = self.connection()
+        # Go's transport notices that an idle connection was closed.
+        if connection.sock and select.select([connection.sock], [], [], 0)[0]:
+            connection.close()
+        with contextlib.ExitStack() as on_failure:
+            on_failure.callback(connection.close)
+            yield connection
+            on_failure.pop_all()
+        self.idle.append(connection)
+
+    def close(self) -> None:
+        for connection in self.idle:
+            connection.close()
 
 
 def collection(resource: str) -> str:
     return f"/api/v1/namespaces/kube-public/{resource}"
 
 
-def api_writer(api: API) -> Writer:
+def api_writer(api: API, title: str = "API create") -> Writer:
     def create(path: str) -> str | None:
         resource, name = path.split("/")
         body = {"metadata": {"name": name}, **({"template": POD} if resource == "podtemplates" else {})}
         status, content = api.call("POST", collection(resource), body)
         return None if status == http.HTTPStatus.CREATED else f"{status} {content[:300]!r}"
 
-    return Writer("API create", 7, create, RESOURCES)
+    return Writer(title, 7, create, RESOURCES)
 
 
 class APIWatch:
