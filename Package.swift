@@ -230,7 +230,8 @@ let moduleTable = """
     TLS Timing
   Sources/APIServer/KubeAccess: BootstrapTokens Bytes KubeObject KubeSchema Metrics PKI Sharding Timing
   Sources/APIServer/KubeDiscovery: Bytes Catalog CustomResources KubeObject KubeSchema PKI
-  Sources/APIServer/KubeStorage: Bytes EtcdAPI EtcdClient HTTP2 Host NIOCore PlantedBugs SwiftProtobuf Timing
+  Sources/APIServer/KubeStorage: Bytes EtcdAPI EtcdClient HTTP2 Host MemberHealth NIOCore PlantedBugs
+    SwiftProtobuf Timing
   Sources/APIServer/MasterJoin: BootstrapTokens Bytes Host KubeClient KubeObject PKI
   Sources/APIServer/PodSecurity: Admission Catalog ComponentConfig KubeAccess KubeObject KubeSchema Metrics
     Sharding ValidationCore
@@ -457,7 +458,8 @@ let moduleTable = """
     ObjectStorage PKI Primitives SnapshotFile Snapshots SwiftProtobuf Timing
   Sources/Store/BackupFile: Bytes CSodium Host PKI SnapshotFile
   Sources/Store/EtcdAPI: SwiftProtobuf
-  Sources/Store/EtcdClient: Bytes EtcdAPI HTTP2 NIOCore NIOPosix Primitives SwiftProtobuf TLS Timing
+  Sources/Store/EtcdClient: Bytes EtcdAPI HTTP2 MemberHealth NIOCore NIOPosix Primitives SwiftProtobuf TLS
+    Timing
   Sources/Store/EtcdFlags: CLibYAML Host StoreConfiguration
   Sources/Store/EtcdGateway: EtcdAPI HTTP2 NIOCore StoreConfiguration SwiftProtobuf
   Sources/Store/EtcdServer: Bytes EtcdAPI EtcdGateway Failpoints HTTP2 Keyspace LMDB Logging Member
@@ -472,7 +474,7 @@ let moduleTable = """
   Sources/Store/Member: Bytes CScheduling DequeModule Failpoints Host Keyspace Logging MemberHealth
     MemberTable Metrics NIOCore NIOPosix PlantedBugs Primitives Raft Reconfiguration Sockets
     StoreAuthorization StoreConfiguration TLS Timing WriteAheadLog
-  Sources/Store/MemberHealth: Bytes
+  Sources/Store/MemberHealth: Bytes PlantedBugs
   Sources/Store/MemberTable: Bytes
   Sources/Store/ObjectStorage: Bytes COpenSSL HTTP Host NIOCore NIOPosix PKI Primitives SnapshotFile TLS
     Timing
@@ -690,16 +692,16 @@ let moduleTable = """
   Tests/Simulation/ClusterSimulatorTests: ClusterSimulator
   Tests/Simulation/InMemoryClusterTests: ControllerRuntime InMemoryCluster KubeClient KubeObject KubeTypes
   Tests/Simulation/SimulationRunnerTests: Host SimulationRunner
-  Tests/Simulation/StoreSimulatorTests: Checkers Keyspace Member MemberTable NIOCore Raft StoreAuthorization
-    StoreConfiguration StoreSimulator
+  Tests/Simulation/StoreSimulatorTests: Checkers Keyspace Member MemberHealth MemberTable NIOCore Raft
+    StoreAuthorization StoreConfiguration StoreSimulator
   Tests/Store/ArchiveTests: Archive BackupFile Bytes EtcdAPI Host Keyspace ObjectStorage SwiftProtobuf
     TestSupport Timing
   Tests/Store/EtcdAPITests: EtcdAPI SwiftProtobuf
   Tests/Store/EtcdClientTests: EtcdAPI EtcdClient HTTP2 NIOCore NIOEmbedded SwiftProtobuf
   Tests/Store/EtcdFlagsTests: EtcdFlags StoreConfiguration
   Tests/Store/EtcdGatewayTests: EtcdGateway HTTP2 NIOCore NIOEmbedded StoreConfiguration
-  Tests/Store/EtcdServerTests: Bytes EtcdAPI EtcdServer HTTP2 Keyspace Logging Member MemberTable Metrics
-    NIOCore NIOPosix Raft StoreAuthentication StoreAuthorization SwiftProtobuf
+  Tests/Store/EtcdServerTests: Bytes EtcdAPI EtcdServer HTTP2 Keyspace Logging Member MemberHealth MemberTable
+    Metrics NIOCore NIOPosix Raft StoreAuthentication StoreAuthorization SwiftProtobuf
   Tests/Store/KeyspaceTests: Bytes DequeModule Keyspace LMDB MemberTable StoreAuthorization TestSupport
   Tests/Store/LMDBTests: LMDB
   Tests/Store/MasterProcessTests: Host MasterProcess StoreConfiguration

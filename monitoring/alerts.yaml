@@ -100,6 +100,12 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} has no room for checkpoints, and writes will stop. Free some disk space."
+      - alert: TernMemberNotReady
+        expr: tern_member_readiness{job=~".*(etcd|tern).*", state!="ready"} == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot take writes: {{ $labels.state }}. `tern status` says what to do."
       - alert: TernBackupsFailing
         expr: increase(tern_snapshot_failures_total{job=~".*(etcd|tern).*"}[6h]) > 0
         labels: {severity: warning}

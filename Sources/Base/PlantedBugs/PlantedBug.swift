@@ -51,6 +51,10 @@ public enum PlantedBug: String, CaseIterable, Sendable {
   case retryCancelsRenewal = "retry-cancels-renewal"
   case retryCancelsElection = "retry-cancels-election"
   case stepsDownForEqualDisks = "steps-down-for-equal-disks"
+  // Readiness.
+  case withdrawsForEqualDisks = "withdraws-for-equal-disks"
+  case staysReadyWhileStuck = "stays-ready-while-stuck"
+  case staysWithdrawn = "stays-withdrawn"
   // Membership.
   case removalIgnoresQuorum = "removal-ignores-quorum"
   case rejoinsUnderVotedID = "rejoins-under-voted-id"

@@ -15,7 +15,7 @@ extension SimulationOptions {
     case .ignoresPartialFrames: isolate(.largeValues)
     case .controlQueuesBehindData: isolate(.fullLinks)
     case .retryCancelsRead, .retryCancelsRenewal: isolate(.longRoundTrips)
-    case .retryCancelsElection, .stepsDownForEqualDisks: isolate(.slowDisks)
+    case .retryCancelsElection, .stepsDownForEqualDisks, .withdrawsForEqualDisks: isolate(.slowDisks)
     default: break
     }
   }

@@ -80,7 +80,7 @@ package final class EtcdServer: Sendable {
         authenticator: configuration.authenticator)
       try await services.start().get()
       let listeners = try await Listeners(
-        configuration, router: services.withGateway(configuration),
+        configuration, router: services.withGateway(configuration), rotation: ClientRotation(member: member),
         pages: StatusPages.responder(services, loops: group),
         group: group,
         logger: logger)

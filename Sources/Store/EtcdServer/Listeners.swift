@@ -21,7 +21,8 @@ struct Listeners: Sendable {
 
   /// Binds all addresses, or none.
   init(
-    _ configuration: EtcdServerConfiguration, router: any CallRouter, pages: @escaping PlainHTTPResponder,
+    _ configuration: EtcdServerConfiguration, router: any CallRouter, rotation: any ServerRotation,
+    pages: @escaping PlainHTTPResponder,
     group: any EventLoopGroup, logger: Logger
   ) async throws(ListenError) {
     let budget = configuration.descriptors
@@ -52,7 +53,7 @@ struct Listeners: Sendable {
         let bound = GRPCServer.bind(
           host: address.host, port: address.port, group: group, router: router,
           limits: configuration.transport,
-          connections: limit, plainHTTP: pages, tls: address.tls)
+          connections: limit, plainHTTP: pages, rotation: rotation, tls: address.tls)
         clients.append(try await bound.get())
       }
     } catch {

@@ -14,6 +14,7 @@ final class OpenStreams: Sendable {
     var nextID: UInt64 = 0
     var ends: [UInt64: @Sendable (GRPCStatus) -> Void] = [:]
     var requiringLeader: Set<UInt64> = []
+    var followingCluster: Set<UInt64> = []
   }
 
   private let state = Mutex(State())
@@ -21,13 +22,18 @@ final class OpenStreams: Sendable {
   var isEnded: Bool { state.withLock { $0.isEnded } }
 
   /// Keeps `stream`, which lives on `loop`, until `leave`. To be called on that loop.
-  func enter(_ stream: any EndableStream, on loop: any EventLoop, requiresLeader: Bool = false) -> UInt64 {
+  /// - followsCluster: whether it waits for changes or renews leases, which a member that has withdrawn cannot do.
+  func enter(
+    _ stream: any EndableStream, on loop: any EventLoop, requiresLeader: Bool = false,
+    followsCluster: Bool = false
+  ) -> UInt64 {
     let bound = NIOLoopBound(stream, eventLoop: loop)
     let end: @Sendable (GRPCStatus) -> Void = { status in loop.execute { bound.value.end(status) } }
     let (id, isEnded) = state.withLock { state in
       state.nextID += 1
       if !state.isEnded { state.ends[state.nextID] = end }
       if requiresLeader { state.requiringLeader.insert(state.nextID) }
+      if followsCluster { state.followingCluster.insert(state.nextID) }
       return (state.nextID, state.isEnded)
     }
     if isEnded { end(EtcdError.stopped) }
@@ -38,13 +44,17 @@ final class OpenStreams: Sendable {
     state.withLock { state in
       state.ends[id] = nil
       state.requiringLeader.remove(id)
+      state.followingCluster.remove(id)
     }
   }
 
-  func endThoseRequiringLeader(_ status: GRPCStatus) {
+  func endThoseRequiringLeader(_ status: GRPCStatus) { end(\.requiringLeader, with: status) }
+
+  func endThoseFollowingCluster(_ status: GRPCStatus) { end(\.followingCluster, with: status) }
+
+  private func end(_ kind: WritableKeyPath<State, Set<UInt64>>, with status: GRPCStatus) {
     let ends = state.withLock { state in
-      defer { state.requiringLeader = [] }
-      return state.requiringLeader.sorted().compactMap { state.ends[$0] }
+      exchange(&state[keyPath: kind], with: []).sorted().compactMap { state.ends[$0] }
     }
     for end in ends { end(status) }
   }

@@ -69,10 +69,18 @@ package final class Services: CallRouter {
     // This comes first, because what is read of the member's state is valid only if it had caught up by then.
     let isEarly = !route.whileStarting && !context.member.hasCaughtUp
     if let refusal = route.refusal(by: context) { return RefusedCall(call, counters, refusal) }
-    if call.requiresLeader && !context.hasLeader { return RefusedCall(call, counters, EtcdError.noLeader) }
+    // Other calls are refused only once they need a quorum, so that status and serializable reads are still served.
+    let isWatch = !route.isUnary && path == RPC.Watch.watch.path
+    if let cause = context.member.withdrawal, call.requiresLeader || isWatch {
+      return RefusedCall(call, counters, EtcdError.withdrawn(cause))
+    }
+    // A watch whose member has just died arrives during the election, and after "no leader" etcd's client would give it
+    // up for good. etcd's followers have not noticed the death by then. So the watch waits, as an open one would.
+    let lacksLeader = call.requiresLeader && !context.hasLeader
+    if lacksLeader, !isWatch { return RefusedCall(call, counters, EtcdError.noLeader) }
     let authorization = Authorization(credentials, route.access, context)
     let incoming = IncomingCall(call: call, services: self, counters: counters, authorization: authorization)
-    var mayLag = isEarly || authorization.refusal != nil
+    var mayLag = isEarly || lacksLeader || authorization.refusal != nil
     // A token that is ignored suggests that this member has yet to learn that authentication is enabled. A stream
     // would be ended when it does, before it has the token's key.
     if case .token = credentials, !route.isUnary, route.access != .anyone, incoming.caller == .anonymous {
@@ -87,7 +95,7 @@ package final class Services: CallRouter {
 
   /// Starts the watch feeds; succeeds when watches can be served.
   package func start() -> EventLoopFuture<Void> {
-    LeaderMonitor.start(context, on: monitorLoop)
+    StreamMonitor.start(context, on: monitorLoop)
     return watches.start()
   }
 

@@ -20,12 +20,19 @@ extension Member: ServingMember {
 
   package var hasCaughtUp: Bool { loop.hasCaughtUp.load(ordering: .acquiring) }
 
+  package var withdrawal: Readiness? {
+    guard loop.isWithdrawn.load(ordering: .relaxed) else { return nil }
+    let readiness = loop.published.withLock { $0.readiness }
+    return readiness.isReady ? nil : readiness
+  }
+
   package var changeCounts: ChangeCounts { feeds.counts }
 
   package func propose(
     _ command: Command, timeout: TimeAmount, on eventLoop: any EventLoop,
     completion: @escaping @Sendable (Result<CommandOutcome, RequestError>) -> Void
   ) {
+    if let withdrawal { return eventLoop.execute { completion(.failure(.withdrawn(withdrawal))) } }
     let bytes: [UInt8]
     do throws(KeyspaceError) {
       bytes = try CommandCodec.encode(command)
@@ -47,6 +54,7 @@ extension Member: ServingMember {
     _ change: MemberChange, by caller: Caller, timeout: TimeAmount, on eventLoop: any EventLoop,
     completion: @escaping @Sendable (Result<MemberChangeOutcome, RequestError>) -> Void
   ) {
+    if let withdrawal { return eventLoop.execute { completion(.failure(.withdrawn(withdrawal))) } }
     let request = PendingMemberChange(
       change, by: caller, deadline: deadline(after: timeout), on: eventLoop, completion: completion)
     if !loop.post(.changeMembers(request)) { request.complete(.failure(.stopping)) }
@@ -70,6 +78,7 @@ extension Member: ServingMember {
     timeout: TimeAmount, on eventLoop: any EventLoop,
     completion: @escaping @Sendable (Result<Void, RequestError>) -> Void
   ) {
+    if let withdrawal { return eventLoop.execute { completion(.failure(.withdrawn(withdrawal))) } }
     let read = PendingRead(deadline: deadline(after: timeout), eventLoop: eventLoop, completion: completion)
     if !loop.submit(read) { eventLoop.execute { completion(.failure(.stopping)) } }
   }
@@ -92,6 +101,7 @@ extension Member: ServingMember {
     _ id: LeaseID, renews: Bool, timeout: TimeAmount, on eventLoop: any EventLoop,
     completion: @escaping @Sendable (Result<LeaseTime, RequestError>) -> Void
   ) {
+    if let withdrawal { return eventLoop.execute { completion(.failure(.withdrawn(withdrawal))) } }
     let query = PendingLeaseQuery(
       lease: id, renews: renews, deadline: deadline(after: timeout), eventLoop: eventLoop,
       completion: completion)

@@ -139,9 +139,14 @@ package final class Member: Sendable {
       platform: platform, logger: options.logger)
     let pending = PendingProposals()
     let (reference, applierReference) = (loopReference, applierReference)
+    let logLacksSpace = SharedFlag()
     logWriter = LogWriter(
       log: opened.log, hardState: opened.restored.hardState, timing: options.diskTiming,
       logger: options.logger, platform: platform,
+      onSpaceChange: {
+        logLacksSpace.set(to: $0)
+        reference.object?.post(.spaceChanged)
+      },
       onDurable: { reference.object?.post(.durable($0)) }, onFailure: fatal.call)
     checkpointer = platform.makeCheckpointer(
       Checkpointing(
@@ -156,6 +161,7 @@ package final class Member: Sendable {
           }, failed: fatal.call,
           waitsForSpace: { [waitsForSpace, logger = options.logger] reason in
             waitsForSpace.set(to: reason != nil)
+            reference.object?.post(.spaceChanged)
             if let reason {
               logger.error(
                 """
@@ -204,6 +210,7 @@ package final class Member: Sendable {
         inspectSnapshot: options.inspectSnapshot,
         logSize: { [log = opened.log] in log.sizeInUse },
         checkpointIndex: { [store = opened.keyspace.store] in store.checkpointPosition.appliedIndex },
+        lacksSpace: { [waitsForSpace] in waitsForSpace.isSet || logLacksSpace.isSet },
         onLeaving: options.onLeaving, onFatal: fatal.call), monitor: monitor)
     reference.set(loop)
   }

@@ -9,6 +9,8 @@ package enum MemberEvent: String, Sendable {
   case dataQuarantined = "data-quarantined"
   case memberIDChanged = "member-id-changed"
   case slowLeaderTransferred = "slow-leader-transferred"
+  case withdrawn = "member-withdrawn"
+  case backInService = "member-back-in-service"
 
   private static let key = "event"
 

@@ -18,6 +18,8 @@ package protocol ServingMember: AnyObject, Sendable {
   /// Whether the keyspace has everything that was committed before this member started. Until then its contents must
   /// not be served. It becomes true by itself, at the latest when a `confirmRead` succeeds, and stays so.
   var hasCaughtUp: Bool { get }
+  /// Why the member has withdrawn from its clients, or nil if it has not. It is cheap enough for every call.
+  var withdrawal: Readiness? { get }
 
   /// Replicates and applies `command`, here or through the leader, and completes once it is applied on this
   /// member. A change of leader on the way is ridden out: the command is proposed again when, and only when,
@@ -91,6 +93,7 @@ extension ServingMember {
   }
 
   package var hasCaughtUp: Bool { true }
+  package var withdrawal: Readiness? { nil }
   package var peerTraffic: PeerTraffic? { nil }
   package var raftStatus: Status { status.raft }
   package var changeCounts: ChangeCounts { ChangeCounts() }
@@ -186,6 +189,8 @@ package enum RequestError: Error, Hashable, Sendable {
   case overloaded
   case tooLarge(bytes: Int, limit: Int)
   case stopping
+  /// The member has withdrawn from its clients. It has done nothing, so another member may get the same request.
+  case withdrawn(Readiness)
   case keyspace(KeyspaceError)
   case badTransferTarget
 }
@@ -240,10 +245,11 @@ package struct MemberStatus: Sendable {
   package var proposalsFailed: UInt64
   /// The present election timeout in nanoseconds, or 0 before Raft has started.
   package var electionTimeout: UInt64 = 0
+  package var readiness: Readiness
 
   package init(
     raft: Status, commitIndex: LogIndex, appliedIndex: LogIndex, lastLogIndex: LogIndex, members: [Peer],
-    leaderChanges: UInt64, proposalsPending: Int, proposalsFailed: UInt64
+    leaderChanges: UInt64, proposalsPending: Int, proposalsFailed: UInt64, readiness: Readiness = .ready
   ) {
     self.raft = raft
     self.commitIndex = commitIndex
@@ -253,5 +259,6 @@ package struct MemberStatus: Sendable {
     self.leaderChanges = leaderChanges
     self.proposalsPending = proposalsPending
     self.proposalsFailed = proposalsFailed
+    self.readiness = readiness
   }
 }

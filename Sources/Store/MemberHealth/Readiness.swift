@@ -8,9 +8,13 @@ package enum Readiness: String, CaseIterable, Codable, Sendable {
   /// It has not yet applied what was committed before it started.
   case starting
   case noLeader = "no-leader"
+  /// It has a leader, but too few voters store new entries for them to commit.
+  case noQuorum = "no-quorum"
   case diskFull = "disk-full"
   case logStalled = "log-stalled"
   case applierStalled = "applier-stalled"
+  /// It is seconds behind the others, as while it receives a snapshot.
+  case lagging
   /// The cluster has removed it, or never added it.
   case notAMember = "not-a-member"
 
@@ -22,15 +26,24 @@ package enum Readiness: String, CaseIterable, Codable, Sendable {
     case .ready: "ready"
     case .starting: "starting"
     case .noLeader: "no leader"
+    case .noQuorum: "no quorum"
     case .diskFull: "disk full"
     case .logStalled: "log stalled"
     case .applierStalled: "applier stalled"
+    case .lagging: "lagging"
     case .notAMember: "not a member"
     }
   }
 
   /// What the member puts into the `errors` of its status. For a missing leader, that is etcd's text.
   package var statusError: String? { isReady ? nil : "etcdserver: \(summary)" }
+
+  /// The message with which a member that has withdrawn refuses a call, of which it has then done nothing.
+  package var refusal: String { "etcdserver: \(summary)\(Self.refusalSuffix)" }
+
+  package static func isRefusal(_ message: String) -> Bool { message.hasSuffix(refusalSuffix) }
+
+  private static let refusalSuffix = "; this member is out of service until that is over, so use another"
 
   /// Reads a member's status. etcd and earlier releases report only a missing leader.
   package init(statusErrors: [String], hasLeader: Bool) {

@@ -77,6 +77,10 @@ SCENARIOS = {
         ("etcd_server_quota_backend_bytes{}", "+Inf " * 90, "100x90"),
     ],
     "TernDiskFull": [("tern_checkpoint_lacks_space{}", "0x90", "1x90")],
+    "TernMemberNotReady": [
+        ('tern_member_readiness{state="ready"}', "1x90", "0x90"),
+        ('tern_member_readiness{state="log-stalled"}', "0x90", "1x90"),
+    ],
     "TernBackupsFailing": [("tern_snapshot_failures_total{}", "3x90", "0x40 1x50")],
     "TernArchiveFailing": [("tern_archive_failing{}", "0x90", "1x90")],
     "TernArchiveStale": [("tern_archive_restorable_timestamp_seconds{}", "0+60x90", "60x90")],

@@ -1,5 +1,6 @@
 import HTTP2
 import Member
+import MemberHealth
 import NIOCore
 import NIOPosix
 import Testing
@@ -35,6 +36,17 @@ struct HealthPagesTests {
 
           """)
       #expect(await get("/readyz", "exclude=other&exclude=linearizable_read", from: server) == "200 ok\n")
+    }
+  }
+
+  @Test func `a member whose disk is full is alive but not healthy`() async throws {
+    try await TestServer.run { server in
+      server.member.refuse(.withdrawn(.diskFull))
+
+      #expect(await get("/livez", from: server) == #"200 {"health":"true","reason":""}"#)
+      #expect(
+        await get("/readyz", from: server) == #"503 {"health":"false","reason":"etcdserver: disk full"}"#)
+      #expect(await get("/health", from: server).hasPrefix("503"))
     }
   }
 

@@ -1,5 +1,6 @@
 import Keyspace
 import Member
+import MemberHealth
 import NIOCore
 import Raft
 import Synchronization
@@ -51,7 +52,12 @@ final class TestMember: ServingMember {
     return MemberStatus(
       raft: Status(role: role, term: 3, leader: leader), commitIndex: index,
       appliedIndex: index, lastLogIndex: index, members: peers, leaderChanges: 1, proposalsPending: 0,
-      proposalsFailed: 0)
+      proposalsFailed: 0, readiness: withdrawal ?? (leader == nil ? .noLeader : .ready))
+  }
+
+  /// It has withdrawn while it refuses requests for that reason.
+  var withdrawal: Readiness? {
+    if case .withdrawn(let cause)? = state.withLock({ $0.refusal }) { cause } else { nil }
   }
 
   func setLeader(_ leader: MemberID?) {

@@ -31,8 +31,12 @@ final class FitnessMonitor: ServerExtension {
   }
 
   var verdict: Fitness.Verdict {
-    members.hasMajority ? fitness.withLock { $0.verdict(at: Clocks.uptime) } : .unfit(.store)
+    members.hasMajority && !isStoreWithdrawn
+      ? fitness.withLock { $0.verdict(at: Clocks.uptime) } : .unfit(.store)
   }
+
+  /// Whether the members that this server uses send their clients elsewhere.
+  var isStoreWithdrawn: Bool { context.store.health.isWithdrawn }
 
   /// What the server says in response to a ping.
   var condition: ServerCondition {

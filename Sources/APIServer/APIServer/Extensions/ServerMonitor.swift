@@ -92,7 +92,8 @@ final class ServerMonitor: ServerExtension {
   private func observe() {
     guard let (others, monitor) = state.withLock({ $0.group }) else { return }
     let (condition, verdicts, health) = (fitness.condition, monitor.verdicts, monitor.longestHealth)
-    let delay = monitor.ownDrainDelay
+    // A member that withdraws has waited already.
+    let delay = fitness.isStoreWithdrawn ? .zero : monitor.ownDrainDelay
     let (decided, hasRemovals) = state.withLock { state in
       let now = Clocks.uptime
       state.removals.observe(zip(others, verdicts), isFit: condition == .fit, at: now)

@@ -755,6 +755,8 @@ let phraseTable = """
   this master
   this master is drained so its servers stop until tern undrain
   this master's data
+  this member cannot serve and sends its clients to the others until it can tern status shows all members
+  this member takes calls again
   this member's data is corrupt waiting for
   this node does not fence itself
   this node fences itself

@@ -186,8 +186,16 @@ struct HTTP2Connection<Owner: AnyObject> {
   /// After `beginShutdown`: takes no new streams from here on, and says which were the last.
   mutating func goAway() {
     guard case .announced = closing, isOpen, !isAwaitingPreface else { return }
-    closing = .goneAway(last: lastPeerStream)
-    outbound.writeGoAway(last: lastPeerStream, .noError)
+    goAway(last: lastPeerStream)
+  }
+
+  /// Takes no new streams, and tells the client that those above `last` were not processed. It may be called again, but
+  /// the number never rises (§6.8).
+  mutating func goAway(last: StreamID) {
+    if case .goneAway(let earlier) = closing, earlier <= last { return }
+    guard isOpen else { return }
+    closing = .goneAway(last: last)
+    outbound.writeGoAway(last: last, .noError)
   }
 
   /// Ends the connection: no stream of it lives on.
@@ -196,9 +204,12 @@ struct HTTP2Connection<Owner: AnyObject> {
     let hasSentPreface = !isAwaitingPreface
     reading = .stopped
     guard hasSentPreface else { return }
-    // Never a higher one than was said before (§6.8).
-    let last = if case .goneAway(let last) = closing { last } else { lastPeerStream }
-    outbound.writeGoAway(last: last, error.code, reason: error.reason)
+    outbound.writeGoAway(last: lastProcessedStream, error.code, reason: error.reason)
+  }
+
+  /// The highest stream that may have been acted on. It is never higher than a GOAWAY has said (§6.8).
+  var lastProcessedStream: StreamID {
+    if case .goneAway(let last) = closing { last } else { lastPeerStream }
   }
 
   mutating func ping(_ payload: UInt64) {

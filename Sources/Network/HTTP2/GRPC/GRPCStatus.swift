@@ -10,7 +10,8 @@ package struct GRPCStatus: Hashable, Sendable, Error {
 
   package var code: Code
   package var message: String
-  /// A client's: whether it is certain that no server acted on the call, so that any call may be tried again.
+  /// Whether it is certain that no server acted on the call, so that any call may be tried again. A server's
+  /// `ServerRotation` decides how its client learns that.
   package var isUnprocessed = false
   /// A client's: set if the call has failed with its connection, and not by the server's response.
   package var connectionFailure: ConnectionFailure?

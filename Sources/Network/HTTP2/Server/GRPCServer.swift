@@ -16,7 +16,7 @@ package struct GRPCServer: Sendable {
   package static func bind(
     host: String, port: Int, group: any EventLoopGroup, router: any CallRouter,
     limits: ServerLimits = ServerLimits(), connections: ConnectionLimit = ConnectionLimit(maximum: 512),
-    plainHTTP: PlainHTTPResponder? = nil, tls: ServerTLS? = nil
+    plainHTTP: PlainHTTPResponder? = nil, rotation: (any ServerRotation)? = nil, tls: ServerTLS? = nil
   ) -> EventLoopFuture<GRPCServer> {
     Listener.bind(
       host: host, port: port, group: group, limit: connections, tls: tls,
@@ -34,7 +34,7 @@ package struct GRPCServer: Sendable {
       },
       handler: { channel in
         ServerConnection(
-          channel: channel, router: router, limits: limits, plainHTTP: plainHTTP,
+          channel: channel, router: router, limits: limits, plainHTTP: plainHTTP, rotation: rotation,
           slot: connections.slot(of: channel))
       }
     ).map { GRPCServer(listener: $0) }

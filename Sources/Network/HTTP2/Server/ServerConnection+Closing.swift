@@ -24,7 +24,8 @@ extension ServerConnection {
 
   /// What is on its way to this server is still taken, until the client knows or `shutdownTimeout` is over.
   func beginShutdown() {
-    guard !isClosing else { return }
+    guard !isClosing, case .no = http2.closing else { return }
+    endHandshakeDelay()
     http2.beginShutdown()
     scheduleFlush()
     timer?.cancel()

@@ -17,6 +17,7 @@ final class ServerConnection: ChannelDuplexHandler, RemovableChannelHandler {
   let limits: ServerLimits
   private let router: any CallRouter
   private let plainHTTP: PlainHTTPResponder?
+  let rotation: (any ServerRotation)?
   private let slot: ConnectionSlot?
   private let traffic: ClientTraffic?
 
@@ -34,6 +35,10 @@ final class ServerConnection: ChannelDuplexHandler, RemovableChannelHandler {
   private var isFlushing = false
   private var isReadHeld = false
   var isClosing = false
+  /// Set while nothing is sent, because `rotation` delays the handshake.
+  var handshakeTimer: Scheduled<Void>?
+  /// Calls that `rotation` has refused, and whose client is about to be told.
+  var refusedCalls: [ServerStream] = []
   var lastHeard: NIODeadline
   var deadlineTimer = DeadlineTimer()
   var pingTimer = DeadlineTimer()
@@ -42,7 +47,7 @@ final class ServerConnection: ChannelDuplexHandler, RemovableChannelHandler {
 
   init(
     channel: any Channel, router: any CallRouter, limits: ServerLimits, plainHTTP: PlainHTTPResponder?,
-    slot: ConnectionSlot? = nil
+    rotation: (any ServerRotation)? = nil, slot: ConnectionSlot? = nil
   ) {
     eventLoop = channel.eventLoop
     remoteAddress = channel.remoteAddress
@@ -51,6 +56,7 @@ final class ServerConnection: ChannelDuplexHandler, RemovableChannelHandler {
     self.router = router
     self.limits = limits
     self.plainHTTP = plainHTTP
+    self.rotation = rotation
     self.slot = slot
     traffic = router.traffic
     let now = NIODeadline.now()
@@ -73,12 +79,14 @@ final class ServerConnection: ChannelDuplexHandler, RemovableChannelHandler {
 
   func channelActive(context: ChannelHandlerContext) {
     timer = eventLoop.assumeIsolated().scheduleTask(in: limits.prefaceTimeout) { self.checkPreface() }
+    if let rotation { delayHandshake(until: eventLoop.now + rotation.longestHandshakeDelay) }
     context.fireChannelActive()
   }
 
   func channelInactive(context: ChannelHandlerContext) {
     end(.init(.cancelled, "the connection closed"))
     timer?.cancel()
+    endHandshakeDelay()
     deadlineTimer.cancel()
     pingTimer.cancel()
     context.fireChannelInactive()
@@ -168,6 +176,7 @@ final class ServerConnection: ChannelDuplexHandler, RemovableChannelHandler {
       case .notHTTP2:
         isClosing = true
         timer?.cancel()
+        endHandshakeDelay()
         let handler = PlainHTTPHandler(
           responder: plainHTTP, router: router, slot: slot, usesTLS: usesTLS,
           clientCommonName: clientCommonName)
@@ -181,6 +190,8 @@ final class ServerConnection: ChannelDuplexHandler, RemovableChannelHandler {
   }
 
   private func begin(_ slot: Int, _ id: StreamID, _ head: MessageHead, endStream: Bool) {
+    // A client that has not waited for the handshake would gain nothing from a later one.
+    endHandshakeDelay()
     var deadline: NIODeadline?
     if head.isGRPC, case .success(let timeout) = head.timeout { deadline = lastHeard + timeout }
     let call = ServerStream(
@@ -361,7 +372,9 @@ final class ServerConnection: ChannelDuplexHandler, RemovableChannelHandler {
       return sendPlain(on: call, finishing: true) { $0.reset(call.slot, .cancel) }
     }
     _ = endCall(call)
-    http2.sendEnd(call.slot, .trailers(ResponseTemplates.trailers(status, withHead: !call.hasSentHead)))
+    if let status = status.isUnprocessed ? sendElsewhere(call, status) : status {
+      http2.sendEnd(call.slot, .trailers(ResponseTemplates.trailers(status, withHead: !call.hasSentHead)))
+    }
     scheduleFlush()
   }
 
@@ -385,7 +398,7 @@ final class ServerConnection: ChannelDuplexHandler, RemovableChannelHandler {
   }
 
   func flush() {
-    guard let context, !isFlushing else { return }
+    guard let context, !isFlushing, handshakeTimer == nil || isClosing else { return }
     isFlushing = true
     startHeld()
     http2.acknowledgeBandwidthPing()

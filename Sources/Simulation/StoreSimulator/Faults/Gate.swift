@@ -3,6 +3,8 @@ final class Gate {
   private var holds = 0
   private var waiting: [() -> Void] = []
 
+  var isHeld: Bool { holds > 0 }
+
   func hold() {
     holds += 1
   }

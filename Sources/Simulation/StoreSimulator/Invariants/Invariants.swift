@@ -55,6 +55,7 @@ final class Invariants {
       world.violated("QueueWithinLimit", "\(owner.name) has \(queue)")
     }
     let membership = member.membership
+    world.readinessRules.check(owner, member, status, membership)
     follow(membership, of: owner, leads: status.raft.role == .leader || seen[index].role == .leader)
     if status.commitIndex > seen[index].commit { world.nemesis.noticed(.commit, owner) }
     // The last voter may hear of a commit from a leader that is leaving, and take over in the same event.

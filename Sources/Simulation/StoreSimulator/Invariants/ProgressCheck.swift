@@ -9,7 +9,8 @@ internal import StoreConfiguration
 /// Runs a cluster of its own under one kind of `Slowness`, and no other fault.
 ///
 /// Every member writes, reads and renews a lease all the time, without retries. `Progress` demands that all of that
-/// succeeds, and that a killed leader is replaced. `NoNeedlessElection` demands that a live one stays.
+/// succeeds, and that a killed leader is replaced. `NoNeedlessElection` demands that a live one stays, and
+/// `HealthyStays` that no member withdraws.
 ///
 /// `@unchecked Sendable`: used by the simulation's one thread.
 final class ProgressCheck: @unchecked Sendable {
@@ -45,11 +46,14 @@ final class ProgressCheck: @unchecked Sendable {
     if condition == .longRoundTrips { world.network.options.latency = draw(milliseconds: 100...400) }
     for host in world.members { host.start() }
     commit(.leaseGrant(id: Self.lease, ttl: 10))
-    let before = term
+    let (before, withdrawalsBefore) = (term, world.coverage.counts[.memberWithdrawn])
     slowDown()
     load()
     if condition != .pauses, term != before {
       world.violated("NoNeedlessElection", "the term went from \(before) to \(term) with \(condition)")
+    }
+    if world.coverage.counts[.memberWithdrawn] != withdrawalsBefore {
+      world.violated("HealthyStays", "a member withdrew with \(condition)")
     }
     if condition == .longRoundTrips || condition == .slowDisks {
       world.leader?.kill()

@@ -25,6 +25,8 @@ package struct Coverage: Sendable {
     case applyBlocked = "a full disk held up applying"
     case blockedLeaderLeft = "a leader that could not apply handed over"
     case slowLeaderLeft = "a slow leader transferred leadership"
+    case memberWithdrawn = "a member withdrew from its clients"
+    case memberBackInService = "a withdrawn member took calls again"
     case diskSpaceRecovered = "checkpoints found room again"
     case proposalRetried = "a proposal outlived its leader"
     case callUnknown = "a client never learned what became of its call"

@@ -18,6 +18,8 @@ final class SimulatedProcess: @unchecked Sendable {
   /// The work under way, by number. It is kept here so that a death lets go of it.
   private var unfinished: [Int: () -> Void] = [:]
   private var workCount = 0
+  /// When each kind of work began, while its worker is at it.
+  var busySince: [Work: UInt64] = [:]
   private var atDeath: [() -> Void] = []
 
   init(_ world: World, name: String, machine: Int, clock: SimulatedClock) {
@@ -39,6 +41,9 @@ final class SimulatedProcess: @unchecked Sendable {
       world.afterEvent(of: self)
     }
   }
+
+  /// The nanoseconds for which a worker has been at its present jobs.
+  func busyTime(of work: Work) -> UInt64 { busySince[work].map { world.now - $0 } ?? 0 }
 
   func gate(for work: Work) -> Gate { gates[work.rawValue] }
 
@@ -72,6 +77,7 @@ final class SimulatedProcess: @unchecked Sendable {
     isPaused = false
     held = []
     unfinished = [:]
+    busySince = [:]
     let actions = atDeath
     atDeath = []
     for action in actions { action() }

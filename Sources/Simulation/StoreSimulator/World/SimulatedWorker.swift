@@ -76,6 +76,7 @@ final class SimulatedWorker<Job: Sendable>: Worker, @unchecked Sendable {
     guard evenWithoutJobs || !jobs.isEmpty else { return }
     state = .handling(jobs)
     jobs = []
+    process.busySince[work] = process.world.now
     plan(after: duration()) { $0.finish() }
   }
 
@@ -100,6 +101,7 @@ final class SimulatedWorker<Job: Sendable>: Worker, @unchecked Sendable {
   }
 
   private func settle(_ pause: WorkerPause?) {
+    process.busySince[work] = nil
     guard let pause, !pause.endsWithJob || jobs.isEmpty else { return begin() }
     pauses += 1
     let number = pauses

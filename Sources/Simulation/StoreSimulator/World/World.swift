@@ -22,6 +22,7 @@ final class World {
   private(set) lazy var logRules = LogRules(self)
   private(set) lazy var leaseRules = LeaseRules(self)
   private(set) lazy var responses = ResponseRules(self, members: options.hosts)
+  private(set) lazy var readinessRules = ReadinessRules(self, members: options.hosts)
   private(set) lazy var nemesis = Nemesis(self, options: options, random: nemesisRandom)
   private let networkOptions: Network.Options
   private let networkSeed: UInt64
@@ -163,6 +164,8 @@ final class World {
     case .tornWriteDiscarded: coverage.reach(.restartTornTail)
     case .proposalsRetried: coverage.reach(.proposalRetried)
     case .slowLeaderTransferred: coverage.reach(.slowLeaderLeft)
+    case .withdrawn: coverage.reach(.memberWithdrawn)
+    case .backInService: coverage.reach(.memberBackInService)
     case .dataQuarantined:
       coverage.reach(.dataQuarantined)
       member.explain("quarantined its data", by: Fault.corrupting)

@@ -147,8 +147,8 @@ package final class LoopClient {
     login?.forget(pending)
   }
 
-  /// Leaves an endpoint alone for a while if it has refused a call as a learner, or as a removed or fenced
-  /// member, and there is another one to try. Its open calls go on.
+  /// Leaves an endpoint alone for a while if it has refused a call as a learner, or as a removed, fenced or
+  /// withdrawn member, and there is another one to try. Its open calls go on.
   package func skip(_ index: Int?, after status: GRPCStatus) {
     guard let index, RetryPolicy.isUnfitMember(status), let connection = connections[index],
       balancer.skip(index, at: .now())

@@ -1,4 +1,5 @@
 package import HTTP2
+internal import MemberHealth
 package import NIOCore
 internal import Timing
 
@@ -67,11 +68,11 @@ package struct RetryPolicy: Hashable, Sendable {
     }
   }
 
-  /// Whether the member refuses calls for some time, because it is a learner, removed or fenced.
+  /// Whether the member refuses calls for some time, because it is a learner, removed, fenced or has withdrawn.
   static func isUnfitMember(_ status: GRPCStatus) -> Bool { saysUnfit(status.message) }
 
   private static func saysUnfit(_ message: String) -> Bool {
-    message.hasPrefix("etcdserver: rpc not supported for learner")
+    Readiness.isRefusal(message) || message.hasPrefix("etcdserver: rpc not supported for learner")
       || message.hasPrefix("etcdserver: corrupt cluster")
       || message.hasPrefix("etcdserver: the member has been permanently removed")
   }

@@ -4,8 +4,8 @@ import Member
 import NIOCore
 import Synchronization
 
-/// A call that waits for the member to catch up, and is then decided for good. Either the member has only just
-/// started, or its auth state refuses the call, and may lag behind the token or the grant that the client relies on.
+/// A call that waits for the member to catch up, and is then decided for good. The member has only just started or
+/// has no leader, or its auth state refuses the call, and may lag behind the token or the grant that the client relies on.
 final class DeferredCall: EndableStream {
   /// Flow control bounds the bytes that wait, but not the number of empty messages.
   private static let maxMessages = 10_000

@@ -2,6 +2,7 @@ package import Bytes
 package import HTTP2
 package import Keyspace
 package import Member
+package import MemberHealth
 import MemberTable
 
 /// etcd's errors as clients recognise them: its codes, and texts that their libraries compare.
@@ -42,6 +43,11 @@ package enum EtcdError {
     .unavailable, "etcdserver: request timed out, possibly due to previous leader failure")
   package static let stopped = GRPCStatus(.unavailable, "etcdserver: server stopped")
   package static let corrupt = GRPCStatus(.dataLoss, "etcdserver: corrupt cluster")
+
+  /// The refusal of a member that has withdrawn. `ClientRotation` translates it for each kind of client.
+  package static func withdrawn(_ cause: Readiness) -> GRPCStatus {
+    GRPCStatus(.unavailable, cause.refusal, isUnprocessed: true)
+  }
 
   /// A message that is no protobuf of its type. The code is grpc-go's; the text is for a client's author.
   package static func malformed(_ error: WireError) -> GRPCStatus {
@@ -102,6 +108,7 @@ extension GRPCStatus {
     case .overloaded: self = EtcdError.tooManyRequests
     case .tooLarge: self = EtcdError.requestTooLarge
     case .stopping: self = EtcdError.stopped
+    case .withdrawn(let cause): self = EtcdError.withdrawn(cause)
     case .keyspace(let error): self.init(error)
     case .badTransferTarget: self = EtcdError.badTransferTarget
     }

@@ -31,7 +31,8 @@ final class ConcurrencyCall: EndableStream {
     authorization = incoming.authorization
     eventLoop = incoming.call.eventLoop
     self.body = body
-    openID = context.streams.enter(self, on: eventLoop, requiresLeader: incoming.call.requiresLeader)
+    openID = context.streams.enter(
+      self, on: eventLoop, requiresLeader: incoming.call.requiresLeader, followsCluster: true)
   }
 
   // MARK: The caller

@@ -1,6 +1,7 @@
 import HTTP2
 import Keyspace
 import Member
+import MemberHealth
 import NIOCore
 import Raft
 
@@ -25,6 +26,8 @@ enum HealthCheck: String, CaseIterable {
       return loop.makeSucceededFuture(Self.read(context).map { GRPCStatus($0).message })
     case .linearizableRead:
       guard context.hasLeader else { return loop.makeSucceededFuture(EtcdError.noLeader.message) }
+      // A member whose disk is full or whose log hangs may still confirm a read.
+      if let cause = context.member.status.readiness.statusError { return loop.makeSucceededFuture(cause) }
       let promise = loop.makePromise(of: String?.self)
       context.member.confirmRead(timeout: context.limits.requestTimeout, on: loop) { result in
         switch result {

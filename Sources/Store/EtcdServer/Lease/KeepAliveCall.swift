@@ -31,7 +31,8 @@ final class KeepAliveCall: EndableStream {
     counters = incoming.counters
     credentials = incoming.authorization.credentials
     eventLoop = call.eventLoop
-    openID = context.streams.enter(self, on: eventLoop, requiresLeader: call.requiresLeader)
+    openID = context.streams.enter(
+      self, on: eventLoop, requiresLeader: call.requiresLeader, followsCluster: true)
   }
 
   func received(_ message: ByteBuffer) {

@@ -31,6 +31,9 @@ enum MaintenanceService {
     response.raftAppliedIndex = status.appliedIndex
     response.isLearner = status.raft.role == .learner
     if status.raft.leader == nil { response.errors = [EtcdError.noLeader.message] }
+    if let cause = status.readiness.statusError, !response.errors.contains(cause) {
+      response.errors.append(cause)
+    }
     response.errors += system.alarms.map { "memberID:\($0.member) alarm:\($0.name)" }
     do throws(StoreError) {
       let sizes = try context.keyspace.store.sizes()

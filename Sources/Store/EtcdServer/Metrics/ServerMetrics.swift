@@ -2,6 +2,7 @@ import EtcdAPI
 package import HTTP2
 import Keyspace
 import Member
+import MemberHealth
 package import Metrics
 import Raft
 import StoreAuthorization
@@ -110,6 +111,13 @@ package final class ServerMetrics: Sendable {
     gauge("tern_raft_last_index", "Index of the log's last entry.") { $0.lastLogIndex }
     gauge("tern_raft_commit_index", "Index of the last committed entry.") { $0.commitIndex }
     gauge("tern_raft_applied_index", "Index of the last applied entry.") { $0.appliedIndex }
+    registry.register("tern_member_readiness", "1 for the state that this member is in.", .gauge) {
+      let readiness = member.status.readiness
+      return Readiness.allCases.map { ("state=\"\($0.rawValue)\"", $0 == readiness ? "1" : "0") }
+    }
+    registry.register("tern_member_withdrawn", "1 while this member sends its clients to others.", .gauge) {
+      member.withdrawal == nil ? "0" : "1"
+    }
     registry.register("tern_raft_election_timeout_seconds", "The present election timeout.", .gauge) {
       "\(Double(member.status.electionTimeout / 1_000_000) / 1000)"
     }

@@ -39,7 +39,8 @@ final class WatchCall: EndableStream {
     refusal = incoming.authorization.refusal
     wantsBatches = call.headers.first("tern-batch") == "true"
     watches = hub.watches(on: call.eventLoop)
-    openID = context.streams.enter(self, on: call.eventLoop, requiresLeader: call.requiresLeader)
+    openID = context.streams.enter(
+      self, on: call.eventLoop, requiresLeader: call.requiresLeader, followsCluster: true)
   }
 
   func received(_ message: ByteBuffer) {

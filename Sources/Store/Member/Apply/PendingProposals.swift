@@ -14,6 +14,8 @@ struct PendingProposal: Sendable {
   var completion: @Sendable (Result<CommandOutcome, RequestError>) -> Void
   /// Set once an attempt was lost in a leader change. It selects the error for a timeout.
   var sawLeaderLost = false
+  /// Whether the member itself wants it. Its own work goes on when it withdraws from its clients.
+  var isOwn = false
 
   /// The bytes that it counts against the memory limit.
   var size: Int { command.count + 64 }

@@ -46,6 +46,9 @@ extension ConsensusLoop {
   }
 
   func received(report: [UInt8], from peer: MemberID) {
+    if let progress = try? ProgressReport(decoding: report) {
+      return readiness.monitor.receive(progress, from: peer.rawValue)
+    }
     guard let delay = try? DelayReport(decoding: report) else {
       monitor?.received(report: report, from: peer)
       return

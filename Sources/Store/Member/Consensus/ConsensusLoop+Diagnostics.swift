@@ -29,6 +29,7 @@ extension ConsensusLoop {
       case .learner: .learner
       }
     let published = publishedStatus
+    report.readiness = published.readiness
     report.term = status.term
     report.commitIndex = published.commitIndex
     report.appliedIndex = published.appliedIndex

@@ -95,9 +95,12 @@ extension ConsensusLoop {
         """,
         metadata: ["member": "\(name(of: peer))"])
     }
-    return .refused(
-      reason: "the initial cluster has no member with this name. Restore the member's original name")
+    return .refused(reason: Self.strangerRefusal)
   }
+
+  /// Peers of all releases refuse a stranger with these words, by which it learns that it is not a member.
+  static let strangerRefusal =
+    "the initial cluster has no member with this name. Restore the member's original name"
 
   // MARK: This directory
 
@@ -171,6 +174,7 @@ extension ConsensusLoop {
     let step = JoinStep(
       table: table, own: parts.member, id: isOwnCluster ? myself : nil, incarnation: identity.incarnation,
       isAdmitted: identity.isAdmitted)
+    readiness.isUnlisted = step == .notListed
     do {
       switch step {
       case .notListed:

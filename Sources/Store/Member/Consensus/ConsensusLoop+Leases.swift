@@ -145,7 +145,7 @@ extension ConsensusLoop {
     until deadline: NIODeadline, _ body: @escaping @Sendable (Result<Void, RequestError>) -> Void
   ) {
     inbox.withLock { $0.countOwnRead() }
-    reads.queued.append(PendingRead(deadline: deadline, eventLoop: eventLoop, completion: body))
+    reads.queued.append(PendingRead(deadline: deadline, eventLoop: eventLoop, isOwn: true, completion: body))
   }
 
   /// `respond` is called on this loop.

@@ -53,6 +53,7 @@ extension ConsensusLoop {
     status = new
     if old.leader != new.leader, new.leader != nil { leaderChanges += 1 }
     noteLeader()
+    if old.leader != new.leader { updateReadiness() }
     if old != new {
       logger.info(
         "Raft state changed",

@@ -1,6 +1,7 @@
 internal import Failpoints
 internal import Keyspace
 internal import Logging
+internal import MemberHealth
 internal import MemberTable
 internal import NIOCore
 internal import Raft
@@ -31,6 +32,7 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
       startVotingIfAdmitted()
       warnIfNoLeader()
       scheduleTick()
+      scheduleReadinessRound()
       monitor?.start(self)
     }
   }
@@ -194,7 +196,9 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
     case .refusedIncarnation: parts.onFatal(RefusedIdentity(name: parts.member.name, peer: peer))
     case .refusedReplaced(let successor):
       parts.onFatal(ReplacedIdentity(name: parts.member.name, id: myself, successor: successor))
-    case .refused(let reason): log(reason)
+    case .refused(let reason):
+      if reason == Self.strangerRefusal { readiness.isUnlisted = true }
+      log(reason)
     case .redirected(let reason, let copy):
       // The first redirect may only mean that the peer lags, and needs an introduction.
       if let reason = follow(copy, from: peer, reason: reason), link.wasRedirected { log(reason) }
@@ -223,6 +227,7 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
       let lastProcess = peers.processes.updateValue(hello.process, forKey: hello.from)
       if lastProcess != hello.process {
         proposals.lastForwarded[hello.from] = nil
+        readiness.monitor.forget(hello.from.rawValue)
         // The peer may have restarted at its new URL, while its last process hangs at the old one.
         if lastProcess != nil, let target = link?.target,
           !view.directory.targets(of: hello.from, announced: []).contains(target)

@@ -34,7 +34,7 @@ extension ConsensusLoop {
       refusal = submit(
         PendingProposal(
           command: try encode(command, by: caller), deadline: deadline, eventLoop: eventLoop,
-          completion: completion))
+          completion: completion, isOwn: true))
     } catch {
       refusal = .keyspace(error)
     }
@@ -209,7 +209,7 @@ extension ConsensusLoop {
     for proposal in parts.pending.takeExpired(now: now) {
       fail(proposal, proposal.sawLeaderLost ? .timedOutLeaderLost : .timedOut, into: &completions)
     }
-    for proposal in proposals.takeExpired(now: now) {
+    for proposal in proposals.takeWaiting(where: { $0.deadline <= now }) {
       let error: RequestError =
         proposal.sawLeaderLost ? .timedOutLeaderLost : status.leader == nil ? .noLeader : .timedOut
       fail(proposal, error, into: &completions)

@@ -8,6 +8,8 @@ internal import Synchronization
 struct PendingRead: Sendable {
   var deadline: NIODeadline
   var eventLoop: any EventLoop
+  /// Whether the member needs it for its work as leader, which goes on when it withdraws from its clients.
+  var isOwn = false
   var completion: @Sendable (Result<Void, RequestError>) -> Void
 }
 
@@ -32,6 +34,20 @@ struct PendingReads {
     guard let round else { return }
     queued = round.reads + queued
     self.round = nil
+  }
+
+  /// Removes and returns the matching reads. A round goes on without them.
+  mutating func take(where matches: (PendingRead) -> Bool) -> [PendingRead] {
+    var taken: [PendingRead] = []
+    func remainder(of reads: [PendingRead]) -> [PendingRead] {
+      let (matching, rest) = reads.partitioned(by: matches)
+      taken += matching
+      return rest
+    }
+    queued = remainder(of: queued)
+    round = round.map { Round(id: $0.id, reads: remainder(of: $0.reads)) }
+    unapplied = unapplied.map { ($0.index, remainder(of: $0.reads)) }.filter { !$0.reads.isEmpty }
+    return taken
   }
 
   /// Removes and returns all reads that have no response yet.
@@ -85,6 +101,7 @@ extension ConsensusLoop {
     precondition(parts.keyspace.position.appliedIndex >= appliedIndex, "the keyspace lacks applied entries")
     hasCaughtUp.store(true, ordering: .releasing)
     logger.info("caught up with the cluster", metadata: ["index": "\(appliedIndex)"])
+    updateReadiness()
   }
 
   func readRefused(_ ids: [RequestID]) {
@@ -103,22 +120,15 @@ extension ConsensusLoop {
 
   func sweepReads(now: NIODeadline, into completions: inout CompletionBatch) {
     if reads.round?.id == 0 { reads.requeueRound() }
-    let (expired, kept) = reads.queued.partitioned { $0.deadline <= now }
-    reads.queued = kept
-    var late = expired
-    if let (expired, kept) = reads.round?.reads.partitioned(by: { $0.deadline <= now }) {
-      reads.round?.reads = kept
-      late += expired
-    }
-    for index in reads.unapplied.indices {
-      let (expired, kept) = reads.unapplied[index].reads.partitioned { $0.deadline <= now }
-      reads.unapplied[index].reads = kept
-      late += expired
-    }
-    reads.unapplied.removeAll { $0.reads.isEmpty }
-    let error: RequestError = status.leader == nil ? .noLeader : .timedOut
-    inbox.withLock { $0.complete(reads: late.count) }
-    for read in late {
+    failReads(status.leader == nil ? .noLeader : .timedOut, into: &completions) { $0.deadline <= now }
+  }
+
+  func failReads(
+    _ error: RequestError, into completions: inout CompletionBatch, where matches: (PendingRead) -> Bool
+  ) {
+    let failed = reads.take(where: matches)
+    inbox.withLock { $0.complete(reads: failed.count) }
+    for read in failed {
       completions.add(read.eventLoop) { read.completion(.failure(error)) }
     }
   }

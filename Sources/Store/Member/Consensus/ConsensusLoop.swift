@@ -23,6 +23,8 @@ final class ConsensusLoop: @unchecked Sendable {
     case applied(ApplyResult)
     /// Whether the applier is waiting for disk space.
     case applyBlocked(Bool)
+    /// `Parts.lacksSpace` may have changed.
+    case spaceChanged
     case entriesLoaded(for: MemberID, from: LogIndex, entries: [Entry]?)
     case committedEntriesLoaded(from: LogIndex, entries: [Entry]?)
     case checkpointed(SnapshotDescriptor)
@@ -63,6 +65,8 @@ final class ConsensusLoop: @unchecked Sendable {
     /// Bytes of the log's segments in use, and the index of the last durable checkpoint.
     var logSize: @Sendable () -> Int
     var checkpointIndex: @Sendable () -> LogIndex
+    /// Whether the log or a checkpoint waits for disk space.
+    var lacksSpace: @Sendable () -> Bool
     var onLeaving: @Sendable () -> Void
     var onFatal: @Sendable (any Error) -> Void
   }
@@ -86,6 +90,8 @@ final class ConsensusLoop: @unchecked Sendable {
   let published: Mutex<MemberStatus>
   /// Whether `serviceStart` is `serving`.
   let hasCaughtUp = Atomic(false)
+  /// Spares every request the lock of `published`, which has the cause.
+  let isWithdrawn = Atomic(false)
 
   /// Nil until this member may vote: see `DataIdentity`.
   var core: Core?
@@ -123,6 +129,7 @@ final class ConsensusLoop: @unchecked Sendable {
   var sweeper: Scheduled<Void>?
   var hasStopped = false
   var warnings = WarningState()
+  var readiness = ReadinessState()
 
   init(_ parts: Parts, monitor: any MemberMonitor) {
     self.monitor = monitor
@@ -152,7 +159,7 @@ final class ConsensusLoop: @unchecked Sendable {
       MemberStatus(
         raft: status, commitIndex: parts.restored.commit, appliedIndex: parts.restored.applied,
         lastLogIndex: parts.restored.applied, members: [], leaderChanges: 0, proposalsPending: 0,
-        proposalsFailed: 0))
+        proposalsFailed: 0, readiness: .starting))
   }
 
   /// Posts an event from any thread. Returns false if the loop has stopped and will not see it.
@@ -209,6 +216,7 @@ final class ConsensusLoop: @unchecked Sendable {
       step(.persisted(ticket))
     case .applied(let batch): applied(batch)
     case .applyBlocked(let isBlocked): step(.stateMachineBlocked(isBlocked))
+    case .spaceChanged: updateReadiness()
     case .entriesLoaded(let peer, let from, let entries):
       step(.entriesLoaded(for: peer, from: from, entries: entries))
     case .committedEntriesLoaded(let from, let entries): committedEntriesLoaded(entries, from: from)
@@ -286,6 +294,7 @@ final class ConsensusLoop: @unchecked Sendable {
     monitor?.stop()
     monitor = nil
     warnings.timer?.cancel()
+    readiness.timer?.cancel()
     core = nil
     return unseen
   }

@@ -31,10 +31,10 @@ struct ProposalState {
     exchange(&waiting, with: [])
   }
 
-  /// Removes and returns the waiting proposals whose deadline has passed.
-  mutating func takeExpired(now: NIODeadline) -> [PendingProposal] {
-    let (expired, kept) = waiting.partitioned { $0.deadline <= now }
-    waiting = kept
-    return expired
+  /// Removes and returns the waiting proposals that match. No attempt of theirs can commit.
+  mutating func takeWaiting(where matches: (PendingProposal) -> Bool) -> [PendingProposal] {
+    let (matching, rest) = waiting.partitioned(by: matches)
+    waiting = rest
+    return matching
   }
 }

@@ -33,9 +33,11 @@ final class LogWriter: Sendable {
   /// Frees removed segments and zero-fills spare ones on another thread, because both take long.
   private let spares: any Worker<Void>
 
-  /// `onDurable` and `onFailure` are called on the writer's thread.
+  /// The closures are called on the writer's thread. `onSpaceChange` gets true when a write begins to wait for disk
+  /// space, and false when it has succeeded.
   init(
     log: WriteAheadLog, hardState: HardState, timing: DiskTiming, logger: Logger, platform: any Platform,
+    onSpaceChange: @escaping @Sendable (_ lacksSpace: Bool) -> Void = { _ in },
     onDurable: @escaping @Sendable (PersistTicket) -> Void,
     onFailure: @escaping @Sendable (any Error) -> Void
   ) {
@@ -47,7 +49,7 @@ final class LogWriter: Sendable {
     self.isStopping = isStopping
     let writing = Writing(
       isStopping: isStopping, log: log, hardState: hardState, spares: spares, timing: timing,
-      logger: logger, clock: platform.eventLoop, onDurable: onDurable)
+      logger: logger, clock: platform.eventLoop, onSpaceChange: onSpaceChange, onDurable: onDurable)
     let watch = WorkerWatch()
     worker = platform.startWorker("log-writer") { jobs in
       do throws(LogError) {
@@ -109,6 +111,10 @@ final class LogWriter: Sendable {
     /// The last hard state that was written, which a reset must not lose.
     private var hardState: HardState
     private let onDurable: @Sendable (PersistTicket) -> Void
+    private let onSpaceChange: @Sendable (Bool) -> Void
+    private var lacksSpace = false {
+      didSet { if lacksSpace != oldValue { onSpaceChange(lacksSpace) } }
+    }
     private var isPoisoned = false
     /// The remaining jobs. Between calls it is empty unless the disk is full.
     private var jobs: Deque<Job> = []
@@ -120,6 +126,7 @@ final class LogWriter: Sendable {
     init(
       isStopping: SharedFlag, log: WriteAheadLog, hardState: HardState, spares: any Worker<Void>,
       timing: DiskTiming, logger: Logger, clock: any EventLoop,
+      onSpaceChange: @escaping @Sendable (Bool) -> Void,
       onDurable: @escaping @Sendable (PersistTicket) -> Void
     ) {
       self.isStopping = isStopping
@@ -129,6 +136,7 @@ final class LogWriter: Sendable {
       self.timing = timing
       self.logger = logger
       self.clock = clock
+      self.onSpaceChange = onSpaceChange
       self.onDurable = onDurable
     }
 
@@ -142,11 +150,13 @@ final class LogWriter: Sendable {
       do throws(LogError) {
         if isIdle { return try mark() }
         try writeAll()
+        lacksSpace = false
         return log.needsMark ? WorkerPause(milliseconds: markDelay.milliseconds, endsWithJob: true) : nil
       } catch .outOfSpace(let path, let bytes) where !isStopping.isSet {
         logger.error(
           "no disk space for the WAL; writes are paused until space is freed",
           metadata: ["path": "\(path)", "needed": "\(bytes) bytes"])
+        lacksSpace = true
         return WorkerPause(milliseconds: 500)
       } catch {
         isPoisoned = true

@@ -212,7 +212,7 @@ final class PeerLink {
     case (.handshake(let connection, let name), .welcomeVersion4(let welcome)):
       speaksVersion4 = true
       received(welcome, on: connection, as: name)
-    case (.open, .consensus), (.open, .leaseQuery), (.open, .leaseResponse), (.open, .pong):
+    case (.open, .consensus), (.open, .leaseQuery), (.open, .leaseResponse), (.open, .pong), (.open, .report):
       owner?.received(frame, inControlLaneOf: self)
     case (.open(let connection, _), _), (.handshake(let connection, _), _):
       logger.warning("unexpected response from peer", metadata: ["peer": "\(name)"])

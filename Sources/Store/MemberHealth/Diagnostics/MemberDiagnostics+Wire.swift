@@ -45,6 +45,7 @@ extension MemberDiagnostics {
       fields.add(4, watcher.revisionsBehind)
     }
     message.add(14, watcherCount)
+    if let readiness { message.add(15, bytes: Array(readiness.rawValue.utf8)) }
     return message.bytes
   }
 
@@ -79,6 +80,7 @@ extension MemberDiagnostics {
         revisionsBehind: $0[4])
     }
     watcherCount = message[14]
+    readiness = Readiness(rawValue: String(decoding: message.bytes(15), as: UTF8.self))
   }
 }
 

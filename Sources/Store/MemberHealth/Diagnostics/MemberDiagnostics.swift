@@ -93,6 +93,8 @@ package struct MemberDiagnostics: Hashable, Sendable {
   /// Slowest first.
   package var watchers: [Watcher] = []
   package var watcherCount: UInt64 = 0
+  /// Nil from releases before 0.6.0, and for a cause that only a later release knows.
+  package var readiness: Readiness?
 
   package init() {}
 }

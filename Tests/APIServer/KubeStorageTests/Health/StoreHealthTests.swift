@@ -45,6 +45,18 @@ import Testing
     states.allSatisfy { $0.avoidances == [nil, nil, nil] }
   }
 
+  @Test mutating func `a member that has withdrawn is avoided at once, and the store is lost with the last`()
+  {
+    run(5)
+
+    run(1) { $0 == 1 ? .withdrawn : .revision($1) }
+    #expect(health.avoidances == [nil, .stale, nil] && health.isReachable)
+    run(1) { _, _ in .withdrawn }
+    #expect(health.isWithdrawn && !health.isReachable)
+    run(1)
+    #expect(avoidsNone([health]) && health.isReachable)
+  }
+
   @Test(
     arguments: [(.noResponse, .silent), (.noLeader, .stale), (.revision(1), .stale)]
       as [(StoreHealth.ProbeResult, AvoidanceReason)])

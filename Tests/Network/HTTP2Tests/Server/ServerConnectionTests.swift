@@ -172,7 +172,7 @@ struct ServerConnectionTests {
 
 extension EmbeddedChannel {
   /// All frames since the last time.
-  fileprivate func frames() throws -> [Frame] {
+  func frames() throws -> [Frame] {
     embeddedEventLoop.run()
     var heard = ByteBuffer()
     while var bytes = try readOutbound(as: ByteBuffer.self) { heard.writeBuffer(&bytes) }

@@ -16,7 +16,7 @@ struct Fitness: Sendable {
     var failure: String {
       switch self {
       case .eventLoops: "its event loops do not respond"
-      case .store: "no member of the store responds and has a leader"
+      case .store: "no member of the store responds, has a leader and is in service"
       case .caches: "a watch cache lags behind the store"
       }
     }

@@ -14,6 +14,8 @@ package struct StoreHealth: Sendable {
     /// 0 if the member has refused to tell it.
     case revision(Int64)
     case noLeader
+    /// The member has itself concluded that it cannot serve. Nothing is gained by waiting for more probes.
+    case withdrawn
     case noResponse
   }
 
@@ -32,6 +34,7 @@ package struct StoreHealth: Sendable {
     var passing = (first: 0, last: 0)
     var status = OutageDetector.MemberStatus.responding
     var isStale = false
+    var isWithdrawn = false
     var missesPings = false
   }
 
@@ -62,7 +65,10 @@ package struct StoreHealth: Sendable {
   package var revision: Int64 { members.map(\.revision).max() ?? 0 }
 
   /// Whether a member that has a leader responds, however slowly.
-  package var isReachable: Bool { round - contact.round < patience }
+  package var isReachable: Bool { round - contact.round < patience && !isWithdrawn }
+
+  /// Whether all members that this server uses have withdrawn from their clients.
+  package var isWithdrawn: Bool { members.allSatisfy(\.isWithdrawn) }
 
   /// Whether a member that is not avoided has lately lagged, or taken more than a round to respond.
   package var isSlow: Bool { lastSlowRound.map { round - $0 < Self.overdueRounds } ?? false }
@@ -80,6 +86,7 @@ package struct StoreHealth: Sendable {
           && $0.passing.last - $0.passing.first >= Self.overdueRounds && !$0.missesPings
       }.map(\.passing.last).max() ?? 0
     return members.map { member in
+      if member.isWithdrawn, !isWithdrawn { return .stale }
       // Members that fail together may do so one round apart.
       if witnessed - member.passing.last > 1, round - member.passing.last >= Self.overdueRounds {
         return member.isStale ? .stale : .silent
@@ -126,8 +133,9 @@ package struct StoreHealth: Sendable {
     let delay = round - probe.round
     // A refused connection fails within the client's backoff, and anything later is a timeout.
     member.status = result != .noResponse ? .responding : delay <= Self.overdueRounds ? .down : .silent
+    member.isWithdrawn = result == .withdrawn
     guard case .revision(let revision) = result else {
-      (member.revision, member.isStale) = (0, result == .noLeader)
+      (member.revision, member.isStale) = (0, result != .noResponse)
       return
     }
     member.revision = revision

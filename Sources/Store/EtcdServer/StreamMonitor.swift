@@ -1,19 +1,28 @@
 import HTTP2
+import Member
 import NIOCore
 
-extension ServerCall {
+extension Headers {
   /// Whether the client wants an error instead of waiting for a leader (clientv3's `WithRequireLeader`).
-  var requiresLeader: Bool { headers.first("hasleader") == "true" }
+  var requiresLeader: Bool { first("hasleader") == "true" }
 }
 
-/// Ends the streams that require a leader once there has been none for too long, so that their clients move to
-/// a member that is not cut off.
-enum LeaderMonitor {
+extension ServerCall {
+  var requiresLeader: Bool { headers.requiresLeader }
+}
+
+/// Ends the streams that would otherwise fall silent, so that their clients resume at another member. A member that has
+/// withdrawn ends all that follow the cluster. As in etcd, one that has had no leader for too long ends those that
+/// require one.
+enum StreamMonitor {
   private static let interval = TimeAmount.milliseconds(250)
 
   static func start(_ context: ServiceContext, on loop: any EventLoop) {
     let leaderlessSince = NIOLoopBoundBox<NIODeadline?>.makeEmptyBox(eventLoop: loop)
     loop.scheduleRepeatedTask(initialDelay: interval, delay: interval) { _ in
+      if let cause = context.member.withdrawal {
+        context.streams.endThoseFollowingCluster(EtcdError.withdrawn(cause))
+      }
       guard !context.hasLeader else { return leaderlessSince.value = nil }
       let since = leaderlessSince.value ?? loop.now
       leaderlessSince.value = since
