@@ -120,7 +120,8 @@ extension MemberProbe {
     return Status(
       id: status.header.memberID, leader: status.leader, isLearner: status.isLearner,
       readiness: status.readiness, errors: status.errors,
-      peers: diagnostics?.peers.filter(\.isConnected).map(\.id))
+      peers: diagnostics?.peers.filter(\.isConnected).map(\.id),
+      unreadyPeers: diagnostics?.peers.filter(\.isUnready).map(\.id) ?? [])
   }
 }
 

@@ -7,11 +7,13 @@ extension Readiness {
     switch self {
     case .ready: ""
     case .starting: "Let it catch up. If it does not, its log says what it waits for."
+    case .noLeader: "Check its peer links in both directions, its peer certificate and its clock."
+    case .noQuorum: "Repair or start the other voters, too few of which store new entries."
+    case .lagging: "Let it catch up. If it does not, check its link to the leader, its disk and its load."
     case .diskFull: "Free some space on the disk of its data directory. It then goes on by itself."
     case .logStalled: "Check the disk of its data directory, which does not complete writes."
     case .applierStalled: "Check its log and its disk, and restart it if it does not go on."
     case .notAMember: "Stop it, or add it to the cluster and start it with an empty data directory."
-    default: "Check its peer links in both directions, its peer certificate and its clock."
     }
   }
 

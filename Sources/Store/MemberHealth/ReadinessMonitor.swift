@@ -131,6 +131,14 @@ package struct ReadinessMonitor: Sendable {
     }
   }
 
+  /// The other voters that have said that they are not ready, or whose reports have stopped. It never has one of a
+  /// release that sends none.
+  package var unreadyVoters: [UInt64] {
+    seen.voters.map(\.id).filter {
+      peers[$0].map { !$0.report.isReady || $0.silence >= Self.stallRounds } == true
+    }
+  }
+
   /// Returns the readiness, and whether its cause is sure not to be one that all members share for the moment.
   private func judge() -> (Readiness, isBehindPeers: Bool) {
     if !seen.isMember { return (.notAMember, true) }

@@ -12,6 +12,9 @@ package struct ChangeCheck: Sendable {
   package var listing: [MemberDirectory.Listing]
   /// The members that this one is connected to, and itself.
   package var connected: [MemberID]
+  /// The voters that are known not to be ready. Unlike etcd, a removal does not count on them: they may be connected
+  /// and store nothing. An addition does, since the new member votes only once it has caught up.
+  package var unready: [MemberID] = []
   /// The learners that the leader considers caught up.
   package var caughtUp: [MemberID] = []
   package var isStrict = true
@@ -72,7 +75,8 @@ package struct ChangeCheck: Sendable {
     let quorum = rest.count / 2 + 1
     guard rest.count(where: \.record.hasStarted) >= quorum else { throw .notEnoughStarted }
     guard connected.contains(voter.id) else { return }
-    guard rest.count(where: { connected.contains($0.id) }) >= quorum else { throw .unhealthy }
+    let ready = rest.count { connected.contains($0.id) && !unready.contains($0.id) }
+    guard ready >= quorum else { throw .unhealthy }
   }
 
   private static func normalized(_ urls: [String]) throws(MemberTableError) -> [String] {

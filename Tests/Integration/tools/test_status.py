@@ -1,6 +1,7 @@
 """Which members `tern status`, `tern member` and `tern top` believe, and what they count for a quorum."""
 
 import json
+import re
 import subprocess
 
 import pytest
@@ -8,6 +9,7 @@ from etcd3.etcdrpc import rpc_pb2, rpc_pb2_grpc
 
 from cluster import Cluster
 from polling import eventually
+from stopped_thread import stopped_thread
 
 pytestmark = pytest.mark.tern
 
@@ -66,3 +68,39 @@ def test_status_fails_while_an_alarm_stops_writes():
         done = tern(cluster, "status")
         assert done.returncode == 1 and "NO WRITES: the alarm NOSPACE is raised" in done.stdout
         assert report(cluster, "status")["hasQuorum"]
+
+
+@pytest.fixture
+def sick():
+    """A cluster in which the applier of `c` has stalled."""
+    with Cluster() as cluster, stopped_thread(cluster.members[2].process.pid, "apply"):
+
+        def has_stalled():
+            cluster.etcdctl(*cluster.members[:2]).run("put", "key", "value")
+            members = report(cluster, "status")["members"]
+            return sorted(str(each.get("readiness")) for each in members) == [
+                "applier-stalled",
+                "ready",
+                "ready",
+            ]
+
+        eventually(has_stalled)
+        yield cluster
+
+
+def test_a_member_that_is_not_ready_is_named_and_counts_for_no_quorum(sick):
+    for command in (["status"], ["top", "--once"]):
+        done = tern(sick, *command)
+        assert done.returncode == 0 and re.search(r"c(:| is) not ready: applier stalled\. Check", done.stdout)
+
+    sick.members[1].kill()
+
+    done = tern(sick, "status")
+    assert done.returncode == 1 and "NO QUORUM: 2 of 3 members reachable" in done.stdout
+
+
+def test_a_member_that_is_not_ready_can_be_removed_and_one_that_the_quorum_needs_cannot(sick):
+    refused = tern(sick, "member", "remove", "b")
+    assert refused.returncode != 0 and "unhealthy cluster" in refused.stderr
+
+    assert names(report(sick, "member", "remove", "c")["members"]) == ["a", "b"]

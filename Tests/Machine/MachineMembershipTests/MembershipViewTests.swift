@@ -118,6 +118,15 @@ private func outnumber(_ running: Set<Int>, among voters: Set<Int>) -> Bool {
     #expect(view.members[2].isUp, "so no join removes it")
   }
 
+  @Test func `a member that only its peers reach counts as they say`() {
+    let view = three.view { probes in
+      probes.removeLast()
+      probes[0].status?.unreadyPeers = [3 << 56]
+    }
+
+    #expect(view.members[2].isUp && !view.mayRemove("a") && view.mayRemove("c"))
+  }
+
   @Test func `no member is removed while too few are ready to commit that`() {
     let view = Cluster(states: [.up, .up]).view { $0[1].status?.readiness = .diskFull }
 

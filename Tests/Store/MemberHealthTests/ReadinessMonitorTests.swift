@@ -57,6 +57,16 @@ private struct Cluster {
     #expect(cluster.verdicts == [.ready, .ready, .ready] && cluster.withdrawn == [])
   }
 
+  @Test(arguments: [true, false])
+  mutating func `is known to its peers, by its reports or by their end`(isHeard: Bool) {
+    #expect(cluster.monitors[0].unreadyVoters == [])
+
+    if isHeard { cluster.hangingLogs = [2] } else { cluster.lostPaths = [[2, 0]] }
+    cluster.run(seconds: 3)
+
+    #expect(cluster.monitors[0].unreadyVoters == [2])
+  }
+
   @Test mutating func `withdraws nobody if all logs hang, and is lost only after 10 s`() {
     cluster.hangingLogs = [0, 1, 2]
     cluster.run(seconds: 9)

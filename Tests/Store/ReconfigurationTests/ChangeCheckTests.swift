@@ -42,4 +42,17 @@ struct ChangeCheckTests {
       .changes(for: .add(peerURLs: [url(b) + "/"], isLearner: false), newID: d.rawValue)
     #expect(changes == [.remove(id: b.rawValue), .add(id: d.rawValue, peerURLs: [url(b)], isLearner: false)])
   }
+
+  @Test func countsOnNoUnreadyMemberForARemoval() throws {
+    var (sick, sickAndDown) = (
+      check(try table(), connected: [a, b, c]), check(try table(), connected: [a, c])
+    )
+    (sick.unready, sickAndDown.unready) = ([c], [c])
+
+    #expect(throws: MemberTableError.unhealthy) { try sick.changes(for: .remove(id: b.rawValue), newID: 0) }
+    #expect(try sick.changes(for: .remove(id: c.rawValue), newID: 0) == [.remove(id: c.rawValue)])
+    #expect(throws: MemberTableError.unhealthy) {
+      try sickAndDown.changes(for: .remove(id: c.rawValue), newID: 0)
+    }
+  }
 }

@@ -17,6 +17,8 @@ package struct MemberProbe: Sendable {
     var errors: [String] = []
     /// The members that it is connected to, if it has told them.
     var peers: [UInt64]?
+    /// The voters that it knows not to be ready.
+    var unreadyPeers: [UInt64] = []
   }
 
   package enum State: Sendable {

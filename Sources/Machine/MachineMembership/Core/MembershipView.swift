@@ -29,6 +29,8 @@ package struct MembershipView: Sendable {
     package var responds = true
     /// Nil if it has not told.
     package var readiness: Readiness?
+    /// Whether it has not told its readiness, and a peer knows that it is not ready.
+    var isUnreadyByPeers = false
     package var health = MasterHealth()
     /// Those of all members.
     package var alarms: [ReportedAlarm] = []
@@ -36,8 +38,8 @@ package struct MembershipView: Sendable {
     package var lostLinks: [String] = []
 
     package var isUp: Bool { downFor == nil }
-    /// Whether it counts for a quorum. One that only its peers can reach is taken to be ready.
-    package var isReady: Bool { isUp && cause == nil }
+    /// Whether it counts for a quorum.
+    package var isReady: Bool { isUp && cause == nil && !isUnreadyByPeers }
     /// Why it says that it is not ready.
     package var cause: Readiness? { readiness == .ready ? nil : readiness }
     package var label: String { name.isEmpty ? address?.text ?? String(id, radix: 16) : name }
@@ -138,7 +140,7 @@ package struct MembershipView: Sendable {
     guard causes.isEmpty else {
       return "too few masters would be ready for a quorum (\(causes)). `tern doctor` says how to repair that"
     }
-    let down = rest.filter { !$0.isUp }.map(\.label).joined(separator: ", ")
+    let down = rest.filter { !$0.isReady }.map(\.label).joined(separator: ", ")
     return "the other masters would have no quorum. Start or remove those that are down first: \(down)"
   }
 }
@@ -168,6 +170,8 @@ extension MembershipView {
       members[index].responds = probe?.responds ?? false
       members[index].health = probe?.health ?? MasterHealth(memberProblem: "it does not respond")
       members[index].readiness = probe?.readiness
+      members[index].isUnreadyByPeers =
+        probe?.readiness == nil && statuses.contains { $0.unreadyPeers.contains(where: member.has) }
       members[index].alarms = ReportedAlarm.all(in: probe?.status?.errors ?? [])
       if let peers = probe?.status?.peers, let listed {
         members[index].lostLinks = listed.filter { $0.id != member.id && !peers.contains(where: $0.has) }.map(

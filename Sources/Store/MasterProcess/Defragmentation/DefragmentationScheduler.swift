@@ -45,7 +45,8 @@ struct DefragmentationScheduler {
   private func isSafe(usedBytes: Int) async -> Bool {
     let (store, room) = (member.keyspace.store, 2 * usedBytes + Self.logReserveBytes)
     guard (try? await BlockingThread.run({ store.hasFreeSpace(room) })) == true else { return false }
-    return (try? await member.diagnostics(on: eventLoop).get())?.peers.allSatisfy(\.isConnected) == true
+    guard let report = try? await member.diagnostics(on: eventLoop).get() else { return false }
+    return report.readiness == .ready && report.peers.allSatisfy { $0.isConnected && !$0.isUnready }
   }
 
   private func defragment(fileBytes: Int) async {

@@ -37,7 +37,8 @@ extension ConsensusLoop {
     report.peers = published.members.filter { $0.id != myself }.map { peer in
       MemberDiagnostics.Peer(
         id: peer.id.rawValue, isConnected: peer.isConnected,
-        matchIndex: progress.first { $0.id == peer.id }?.match)
+        matchIndex: progress.first { $0.id == peer.id }?.match,
+        isUnready: readiness.monitor.unreadyVoters.contains(peer.id.rawValue))
     }
     return report
   }

@@ -1,6 +1,7 @@
 internal import Bytes
 internal import Keyspace
 internal import Logging
+internal import MemberHealth
 internal import MemberTable
 internal import NIOCore
 internal import Raft
@@ -63,7 +64,7 @@ extension ConsensusLoop {
       if case .failure(let error) = result { return request.complete(.failure(error)) }
       let hasTable = { [self] in !view.system.members.isEmpty }
       let proceed: (RequestError?) -> Void = { [self] in
-        if let error = $0 { request.complete(.failure(error)) } else { submit(request) }
+        if let error = $0 { request.complete(.failure(error)) } else { awaitReports(for: request) }
       }
       if raiseLevel(for: request) {
         wait(until: request.deadline, isReady: hasTable, completion: proceed)
@@ -90,6 +91,20 @@ extension ConsensusLoop {
       metadata: ["peer": "\(name(of: MemberID(id)))"])
     propose(.setLevel(.latest), by: .system, until: request.deadline) { _ in }
     return true
+  }
+
+  /// A peer's report of its readiness may be older than the end of an election or of its start. So a removal that
+  /// would be refused waits for the next reports.
+  private func awaitReports(for request: PendingMemberChange) {
+    guard case .remove = request.change else { return submit(request) }
+    let deadline = min(request.deadline, eventLoop.now + .nanoseconds(Int64(3 * ReadinessMonitor.period)))
+    let isDecided = { [self] in
+      let check = changeCheck
+      return check.unready.isEmpty || (try? check.changes(for: request.change, newID: 0)) != nil
+    }
+    wait(until: deadline, isReady: isDecided) { [self] error in
+      if error == .stopping { request.complete(.failure(.stopping)) } else { submit(request) }
+    }
   }
 
   private func submit(_ request: PendingMemberChange) {
@@ -150,6 +165,8 @@ extension ConsensusLoop {
       connected: peers.links.compactMap(\.peer) + [myself])
     let leader = status.leader == myself ? announcement : status.leader.flatMap { peers.announcements[$0] }
     check.caughtUp = leader?.caughtUp ?? []
+    check.unready = readiness.monitor.unreadyVoters.map { MemberID($0) }
+    if !readiness.monitor.readiness.isReady { check.unready.append(myself) }
     check.isStrict = parts.configuration.checksReconfigurationStrictly
     return check
   }

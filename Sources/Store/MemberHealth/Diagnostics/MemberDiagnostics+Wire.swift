@@ -17,6 +17,7 @@ extension MemberDiagnostics {
       fields.add(1, peer.id)
       fields.add(2, peer.isConnected ? 1 : 0)
       fields.add(3, peer.matchIndex)
+      fields.add(4, peer.isUnready ? 1 : nil)
     }
     message.add(8, each: leaderChanges) { fields, change in
       fields.add(1, change.old?.id)
@@ -61,7 +62,7 @@ extension MemberDiagnostics {
     startTime = message[5]
     revision = message[6]
     peers = try message.messages(7).map {
-      Peer(id: $0[1], isConnected: $0[2] != 0, matchIndex: $0.numbers[3])
+      Peer(id: $0[1], isConnected: $0[2] != 0, matchIndex: $0.numbers[3], isUnready: $0[4] != 0)
     }
     leaderChanges = try message.messages(8).map { fields in
       LeaderChange(

@@ -17,8 +17,11 @@ package struct MemberDiagnostics: Hashable, Sendable {
     package var isConnected: Bool
     /// Only the leader knows it.
     package var matchIndex: UInt64?
+    /// Whether it is a voter that this member knows not to be ready.
+    package var isUnready: Bool
 
-    package init(id: UInt64, isConnected: Bool, matchIndex: UInt64? = nil) {
+    package init(id: UInt64, isConnected: Bool, matchIndex: UInt64? = nil, isUnready: Bool = false) {
+      self.isUnready = isUnready
       self.id = id
       self.isConnected = isConnected
       self.matchIndex = matchIndex
