@@ -43,9 +43,9 @@ def cells(outcome: Outcome) -> str:
 def complaints(outcomes: dict[str, Outcome]) -> Iterator[str]:
     for system, outcome in outcomes.items():
         if system != "etcd" and outcome.violations:
-            yield f"{SYSTEMS[system]} breaks the rule: {outcome.report()}"
+            yield f"{SYSTEMS[system]} breaks the rule: {outcome.violations[0]}"
     if {"tern", "etcd"} <= outcomes.keys() and outcomes["tern"].is_worse_than(outcomes["etcd"]):
-        yield f"Tern is worse than etcd: {outcomes['tern'].report()}"
+        yield "Tern is worse than etcd"
 
 
 def parse_arguments() -> argparse.Namespace:
@@ -73,6 +73,8 @@ def main() -> int:
             for name, role in itertools.product(arguments.only, arguments.roles):
                 outcome = rows.setdefault((name, role), {})[system] = measure(SICKNESSES[name], role)
                 print(f"{SYSTEMS[system]}: {name}, {role}: {cells(outcome)}", file=sys.stderr)
+                if system != "etcd" and outcome.violations:
+                    print(outcome.report(), file=sys.stderr)
     columns = f"calls | Failed | Failed after {GRACE} s | Watches behind"
     print("| Sickness | Member |", *(f"{SYSTEMS[system]}: {columns} |" for system in arguments.systems))
     print("|---|---|" + "--:|" * 4 * len(arguments.systems))
