@@ -39,7 +39,8 @@ class MasterDisk(Disk):
     def __init__(self, hosts: Any, name: str) -> None:
         self.hosts, self.name = hosts, name
         self.image, self.path = hosts.directory / f"{name}.ext4", hosts.path(name, DATA)
-        run("truncate", "--size=1G", str(self.image))
+        # The trials write about a gigabyte in all, which must not fill it.
+        run("truncate", "--size=4G", str(self.image))
         run("mkfs.ext4", "-q", "-m", "0", str(self.image))
         self.mount()
 

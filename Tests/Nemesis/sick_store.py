@@ -37,9 +37,11 @@ def missing() -> str | None:
 
 def status_diagnosis(exit_code: int, output: str) -> Diagnosis:
     """From the JSON of `tern status`."""
-    members = json.loads(output)["members"] if output.strip() else []
+    report = json.loads(output) if output.strip() else {}
+    members = report.get("members", [])
     fields = ("name", "endpoint", "role", "errors")
     statements = [" ".join(str(member.get(field, "")) for field in fields) for member in members]
+    statements += [f"{endpoint} is not a member" for endpoint in report.get("nonMembers", [])]
     return Diagnosis("tern status", exit_code, statements)
 
 
