@@ -12,13 +12,8 @@ from world import need
 
 pytestmark = pytest.mark.tern
 
-# One for each part of a member that can fail: its start, its log, its applier and its links.
-SHORT = {
-    ("cut-off", "follower"),
-    ("full-disk", "leader"),
-    ("stalled-applier", "follower"),
-    ("deaf", "leader"),
-}
+# One each for a member's start, its log and its links. test_sickness_grpcio.py has one for its applier.
+SHORT = {("cut-off", "leader"), ("full-disk", "follower"), ("one-way-link", "leader")}
 TRIALS = [
     pytest.param(name, role, marks=[] if (name, role) in SHORT else [pytest.mark.slow])
     for name in SICKNESSES

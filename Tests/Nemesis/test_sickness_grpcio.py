@@ -54,8 +54,8 @@ class GrpcioTestbed(sick_store.StoreTestbed):
 @pytest.mark.parametrize(
     ("name", "role"),
     [
-        ("deaf", "follower"),
-        pytest.param("stalled-applier", "leader", marks=slow),
+        ("stalled-applier", "leader"),
+        pytest.param("deaf", "follower", marks=slow),
         pytest.param("catching-up", "follower", marks=slow),
         pytest.param("frozen-disk", "leader", marks=slow),
     ],

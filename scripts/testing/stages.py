@@ -52,6 +52,8 @@ SHORT_NEMESIS = (
     "a_frozen_follower",
     "a_fallen_member",
     "a_sick_leader",
+    "leave_a_sick_member",
+    "grpcio_leaves",
     "test_power_cuts",
     "(test_fault and (nobody or killed or closed))",
 )
