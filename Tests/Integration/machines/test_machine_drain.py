@@ -103,6 +103,23 @@ def test_no_request_fails_while_a_master_is_drained_cut_off_and_brought_back(clu
     assert not get(cluster, f"node/{FIRST}")["spec"].get("unschedulable")
 
 
+def test_a_master_whose_member_is_not_ready_can_be_drained_and_no_other(cluster):
+    sick = "master-3"
+    rules = "type filter hook input priority 0; tcp dport 2380 drop; tcp sport 2380 drop;"
+    cluster.hosts.run([sick], f"nft 'table inet test {{ chain input {{ {rules} }}; }}'")
+    try:
+        named = f"{sick} is not ready: no leader"
+        until(lambda: any(each["problem"].startswith(named) for each in cluster.errors(OTHER)))
+
+        assert named in cluster.refusal(OTHER, f"tern drain {FIRST}")
+        warnings = tern(cluster, OTHER, f"drain {sick}")["warnings"]
+
+        assert "its servers have not stopped, because its member is not ready: no leader" in warnings
+    finally:
+        cluster.hosts.run([sick], "nft delete table inet test")
+    tern(cluster, OTHER, f"undrain {sick}")
+
+
 def test_a_node_drains_itself_and_no_other(cluster):
     spec = json.dumps({"spec": {"nodeName": NODE, "terminationGracePeriodSeconds": 1}})
     cluster.kubectl(f"run bare --image=localhost/tern-demo --overrides='{spec}'")
