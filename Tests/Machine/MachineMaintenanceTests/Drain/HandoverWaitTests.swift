@@ -23,7 +23,7 @@ private func probe(_ readiness: Readiness?) -> MemberProbe {
     #expect(wait.warning == "its servers have not stopped, because its member is not ready: disk full")
   }
 
-  @Test(arguments: [.noLeader, .starting, nil] as [Readiness?])
+  @Test(arguments: [.noLeader, .starting, .logStalled, .applierStalled, nil] as [Readiness?])
   mutating func `a cause that may pass must last without a break`(cause: Readiness?) {
     let warnings = [(0, cause), (10, .ready), (11, cause), (25, cause), (26, cause)].map { time, readiness in
       wait.observe(probe(readiness), at: .seconds(time))

@@ -6,7 +6,7 @@ internal import MemberHealth
 /// A master learns of its drain through its own member. While that is not ready or does not run, the master would
 /// never confirm, although it is the one master that the quorum can surely spare.
 struct HandoverWait {
-  /// It outlasts an election and a restart of the member.
+  /// It outlasts an election, a slow sync and a restart of the member.
   static let patience = Duration.seconds(15)
 
   private var failingSince: Duration?
@@ -17,7 +17,7 @@ struct HandoverWait {
     let isFailing = probe.isStopped || probe.readiness?.isReady == false
     failingSince = isFailing ? failingSince ?? time : nil
     guard let failingSince, let problem = probe.health.problem,
-      probe.readiness?.isLocalFault == true || time - failingSince >= Self.patience
+      probe.readiness == .diskFull || time - failingSince >= Self.patience
     else { return }
     warning = "its servers have not stopped, because \(problem)"
   }
