@@ -47,6 +47,28 @@ struct WithdrawnMemberTests {
     }
   }
 
+  @Test func `a lock that has written its key is not refused, so that no client repeats it unasked`()
+    async throws
+  {
+    try await TestServer.run { server in
+      let lock = V3lockpb_LockRequest.with { $0.name = Self.key }
+      let _: V3lockpb_LockResponse = try await server.call(RPC.Lock.lock, lock)
+      let keys = try server.open(
+        RPC.Watch.watch,
+        last: Etcdserverpb_WatchRequest.with {
+          ($0.createRequest.key, $0.createRequest.rangeEnd) = (Self.key, Data([0]))
+        })
+      _ = try await keys.watchResponse()
+      let waiter = try server.open(RPC.Lock.lock, last: lock)
+      _ = try await keys.watchResponse()
+
+      server.member.refuse(.withdrawn(.diskFull))
+
+      await #expect(throws: EtcdError.timedOut) { try await waiter.next() }
+      #expect(try await server.status(RPC.Lock.lock, lock) == Self.refusal)
+    }
+  }
+
   @Test func `each kind of client gets the refusal after which it goes elsewhere`() throws {
     let rotation = ClientRotation(member: try TestMember())
     func ending(_ names: [String], _ cause: Readiness, hasResponded: Bool = false) -> Redirection {

@@ -22,6 +22,8 @@ final class ConcurrencyCall: EndableStream {
   private var body: Body?
   private var openID: UInt64 = 0
   private var watch: InProcessCall?
+  /// The writes that it has begun and that were not refused.
+  private var writes = 0
 
   init(_ incoming: IncomingCall, _ body: @escaping Body) {
     call = incoming.call
@@ -76,7 +78,9 @@ final class ConcurrencyCall: EndableStream {
     stopWatching()
     context.streams.leave(openID)
     counters.count(status.code)
-    call.finish(status)
+    // After a refusal the client repeats the call by itself. Suppose that an unlock is repeated elsewhere, and its lease
+    // locks again. The first deletion may still be on its way, and would then let a second client have the lock.
+    call.finish(status.isUnprocessed && writes > 0 ? EtcdError.timedOut : status)
   }
 
   func send(_ response: some Message) {
@@ -116,10 +120,14 @@ final class ConcurrencyCall: EndableStream {
   func request<Response: Message>(
     _ rpc: RPC, _ request: some Message, as type: Response.Type, then: @escaping (Response) -> Void
   ) {
+    let write = rpc.path == RPC.KV.range.path ? 0 : 1
+    writes += write
     attempt(rpc, request, as: type) { result in
       switch result {
       case .success(let response): then(response)
-      case .failure(let status): self.fail(status)
+      case .failure(let status):
+        if status.isUnprocessed { self.writes -= write }
+        self.fail(status)
       }
     }
   }
