@@ -14,6 +14,8 @@ final class OpenWatches: Sendable {
 
   /// Invariant: none is added unless `isOpen`.
   private let state = Mutex(State())
+  /// Whether `state` has a refusal. Every request reads it.
+  private let isRefusing = Atomic(false)
 
   init() {}
 
@@ -31,12 +33,19 @@ final class OpenWatches: Sendable {
   func remove(_ number: UInt64) { state.withLock { $0.watchers[number] = nil } }
 
   /// Why new watches are refused, or nil.
-  var refusal: String? { state.withLock { $0.refusal } }
+  var refusal: String? { isRefusing.load(ordering: .relaxed) ? state.withLock { $0.refusal } : nil }
 
   /// Refuses new watches until `resume`. Those that are open end when their connection drains.
-  func refuse(because reason: String) { state.withLock { $0.refusal = reason } }
+  func refuse(because reason: String) { setRefusal(reason) }
 
-  func resume() { state.withLock { $0.refusal = nil } }
+  func resume() { setRefusal(nil) }
+
+  private func setRefusal(_ reason: String?) {
+    state.withLock { state in
+      state.refusal = reason
+      isRefusing.store(reason != nil, ordering: .relaxed)
+    }
+  }
 
   func close() {
     let open = state.withLock { state in

@@ -3,6 +3,7 @@ internal import HTTP
 internal import KubeAccess
 internal import KubeObject
 internal import KubeSchema
+internal import KubeStorage
 internal import NIOCore
 internal import Registry
 
@@ -19,6 +20,7 @@ final class Router: Sendable {
   let resourceMetrics: ResourceMetricsHandler
   let budgets: any DisruptionBudgets
   let watches: OpenWatches
+  private let store: EtcdStore
   let gate: StartupGate
   let timers: any EventLoopGroup
 
@@ -35,6 +37,7 @@ final class Router: Sendable {
       handlers: handlers, forwarder: connections.forwarder, logger: context.logger)
     budgets = StoredBudgets(handlers: handlers)
     self.watches = watches
+    store = context.store
     gate = context.gate
     timers = context.group
   }
@@ -44,6 +47,11 @@ final class Router: Sendable {
   {
     let info = call.info
     guard info.isResource else { return try await documents.respond(call) }
+    // A balancer takes a second to leave a server that has stepped aside. Meanwhile a request would only wait for the
+    // store, whereas after Retry-After its client repeats it on a new connection.
+    if let reason = watches.refusal, store.health.isWithdrawn {
+      throw .serviceUnavailable(reason, retryAfter: 1)
+    }
     if let route = try aggregation.route(group: info.group, version: info.version) {
       return await aggregation.proxy(call, by: route)
     }
