@@ -1,5 +1,6 @@
 import EtcdAPI
 import HTTP2
+import MemberHealth
 import NIOCore
 
 /// One unary call over all its tries.
@@ -142,6 +143,10 @@ final class UnaryCall: PendingCall, CallReceiver, DeadlineHolder, MovableCall {
     }
     avoidedEndpoint = endpoint
     client.skip(endpoint, after: failure.status)
+    // A withdrawn member refuses at once, so the tries would be used up long before the deadline.
+    if Readiness.isRefusal(failure.status.message), deadline < .distantFuture {
+      tries = min(tries, max(1, client.options.retries.maxTries - 1))
+    }
     // One member may be fenced. If they all say so, the alarm holds for the cluster.
     if failure.status.code == .dataLoss { corruptRefusals += 1 }
     guard corruptRefusals < client.endpoints.count else { return finish(.failure(failure)) }

@@ -55,6 +55,7 @@ package struct EtcdSettings: Sendable {
     configuration.keepaliveInterval = values.duration(.grpcKeepaliveInterval).map { max($0, .seconds(1)) }
     configuration.keepaliveTimeout = values.duration(.grpcKeepaliveTimeout)
     configuration.checksReconfigurationStrictly = values.boolean(.strictReconfigCheck) ?? true
+    configuration.withdrawsIfNotReady = values.boolean(.withdrawIfNotReady) ?? true
     forcesNewCluster = values.boolean(.forceNewCluster) ?? false
     logOutput = values.logOutput()
     walDirectory = values.text(named: "wal-dir")

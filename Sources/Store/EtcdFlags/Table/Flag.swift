@@ -15,6 +15,7 @@ enum Flag: String, CaseIterable {
   case initialClusterToken = "initial-cluster-token"
   case forceNewCluster = "force-new-cluster"
   case strictReconfigCheck = "strict-reconfig-check"
+  case withdrawIfNotReady = "withdraw-if-not-ready"
   case heartbeatInterval = "heartbeat-interval"
   case electionTimeout = "election-timeout"
   case quotaBackendBytes = "quota-backend-bytes"
@@ -88,6 +89,7 @@ enum Flag: String, CaseIterable {
     case .initialClusterToken: (.text, "Tells clusters apart (etcd-cluster)")
     case .forceNewCluster: (.boolean, "Become the only member of a new cluster, with all data")
     case .strictReconfigCheck: (.boolean, "Refuse changes of membership that lose the quorum (true)")
+    case .withdrawIfNotReady: (.boolean, "Send clients elsewhere while unable to serve; Tern's own (true)")
     case .heartbeatInterval: (.count, "In milliseconds (20)")
     case .electionTimeout: (.count, "In milliseconds, at least five heartbeats (adaptive, 100 to 1000)")
     case .quotaBackendBytes: (.integer, "The size that raises NOSPACE; negative for none (2 GiB)")

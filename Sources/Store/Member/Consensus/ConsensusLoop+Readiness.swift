@@ -3,6 +3,7 @@ internal import MemberHealth
 internal import NIOCore
 internal import Raft
 internal import Reconfiguration
+internal import StoreConfiguration
 internal import Synchronization
 
 struct ReadinessState {
@@ -72,7 +73,8 @@ extension ConsensusLoop {
   }
 
   private func followReadiness() {
-    let (verdict, isWithdrawn) = (readiness.monitor.readiness, readiness.monitor.isWithdrawn)
+    let verdict = readiness.monitor.readiness
+    let isWithdrawn = readiness.monitor.isWithdrawn && parts.configuration.withdrawsIfNotReady
     if status.leader != nil { readiness.isUnlisted = false }
     published.withLock { $0.readiness = verdict }
     self.isWithdrawn.store(isWithdrawn, ordering: .relaxed)

@@ -42,6 +42,8 @@ package struct ClusterConfiguration: Hashable, Sendable {
   package var hashCheckInterval: Duration?
   /// Whether a change of membership that would lose the quorum is refused.
   package var checksReconfigurationStrictly = true
+  /// Whether a member that cannot serve sends its clients to the others.
+  package var withdrawsIfNotReady = true
   /// Whether `name` and `members` count only for an empty data directory, as etcd's `--initial-*` flags do.
   /// Then the cluster ID, the member ID and the members in the data directory win, whatever is said here.
   package var isOnlyInitial = false

@@ -50,6 +50,9 @@ extension ClusterConfiguration {
     # Whether `tern member` refuses a change after which no majority would be running.
     #strict-reconfig-check = true
 
+    # Whether a member that cannot serve refuses calls, so that its clients go to the others.
+    #withdraw-if-not-ready = true
+
     # One section per member, best an odd number. A majority must be running to serve: two of three, three of five.
     [[members]]
     # The member name, used by --name and for the data directory. Like the cluster name, it cannot be changed later.

@@ -65,6 +65,7 @@ struct ClusterReader {
     configuration.progressNotifyInterval = root.duration(
       "progress-notify-interval", from: "100ms", to: "24h", &findings)
     configuration.checksReconfigurationStrictly = root.boolean("strict-reconfig-check", &findings) ?? true
+    configuration.withdrawsIfNotReady = root.boolean("withdraw-if-not-ready", &findings) ?? true
     let tls = TLSReader(root.table("tls", &findings), &findings)
     configuration.tls = tls.configuration
     configuration.members = members(&root, tls: tls, &findings)
