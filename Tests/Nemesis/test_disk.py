@@ -140,6 +140,34 @@ def test_hanging_disk(world, tell, who):
         tell(f"{usual:.0f} writes/s, {hanging:.0f} while it hung, first after {gap:.1f} s")
 
 
+@pytest.mark.tern
+@pytest.mark.parametrize("who", ["leader", "follower"])
+def test_clients_leave_a_member_whose_messages_go_to_its_frozen_disk(world, who):
+    """Its consensus thread then hangs in the first message that it logs."""
+    member = world.followers[0]
+    others = world.etcdctl(*(each for each in world.members if each is not member))
+    member.kill()
+    usual, member.log = member.log, member.disk.path / "messages"
+    try:
+        bring_back(world, [member])
+        if who == "leader":
+            status = world.etcdctl(member).json("endpoint", "status")[0]["Status"]
+            world.etcdctl(world.leader())("move-leader", f"{status['header']['member_id']:x}")
+
+        with member.disk.frozen():
+            others.run("put", "frozen", "first")
+            eventually(lambda: "log stalled" in world.etcdctl(member)("endpoint", "status")[0], 10)
+            eventually(lambda: "tern_member_withdrawn 1" in member.get("/metrics"), 10)
+
+            for number in range(12):
+                world.etcdctl()("put", "frozen", str(number))
+        world.wait_healthy()
+    finally:
+        member.kill()
+        member.log = usual
+        bring_back(world, [member])
+
+
 def test_a_frozen_follower_serves_what_needs_no_write(world):
     member = choose(world, "follower")
     etcdctl = world.etcdctl(member)

@@ -1,5 +1,6 @@
 import HTTP2
 import Member
+import MemberHealth
 import NIOCore
 
 extension Headers {
@@ -15,11 +16,12 @@ extension ServerCall {
 /// withdrawn ends all that follow the cluster. As in etcd, one that has had no leader for too long ends those that
 /// require one.
 enum StreamMonitor {
-  private static let interval = TimeAmount.milliseconds(250)
+  private static let interval = TimeAmount.nanoseconds(Int64(ReadinessMonitor.period))
 
   static func start(_ context: ServiceContext, on loop: any EventLoop) {
     let leaderlessSince = NIOLoopBoundBox<NIODeadline?>.makeEmptyBox(eventLoop: loop)
     loop.scheduleRepeatedTask(initialDelay: interval, delay: interval) { _ in
+      context.member.checkForHang()
       if let cause = context.member.withdrawal {
         context.streams.endThoseFollowingCluster(EtcdError.withdrawn(cause))
       }

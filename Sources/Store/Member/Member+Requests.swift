@@ -26,6 +26,8 @@ extension Member: ServingMember {
     return readiness.isReady ? nil : readiness
   }
 
+  package func checkForHang() { loop.checkForHang() }
+
   package var changeCounts: ChangeCounts { feeds.counts }
 
   package func propose(

@@ -20,6 +20,9 @@ package protocol ServingMember: AnyObject, Sendable {
   var hasCaughtUp: Bool { get }
   /// Why the member has withdrawn from its clients, or nil if it has not. It is cheap enough for every call.
   var withdrawal: Readiness? { get }
+  /// To be called every `ReadinessMonitor.period` from a clients' loop, so that a member whose consensus loop hangs
+  /// does not go on calling itself ready.
+  func checkForHang()
 
   /// Replicates and applies `command`, here or through the leader, and completes once it is applied on this
   /// member. A change of leader on the way is ridden out: the command is proposed again when, and only when,
@@ -94,6 +97,7 @@ extension ServingMember {
 
   package var hasCaughtUp: Bool { true }
   package var withdrawal: Readiness? { nil }
+  package func checkForHang() {}
   package var peerTraffic: PeerTraffic? { nil }
   package var raftStatus: Status { status.raft }
   package var changeCounts: ChangeCounts { ChangeCounts() }

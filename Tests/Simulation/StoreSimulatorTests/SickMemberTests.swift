@@ -99,6 +99,22 @@ import Testing
     }
   }
 
+  @Test func `whose consensus loop hangs is withdrawn by its clients' loop`() throws {
+    try withCluster(of: 3) { world in
+      let sick = world.members[0]
+      let member = try #require(sick.member)
+      world.run(seconds: 1)
+
+      sick.process.pause()
+      for _ in 0..<7 { member.checkForHang() }
+      #expect(member.withdrawal == .logStalled)
+
+      sick.process.resume()
+      world.run(seconds: 1)
+      #expect(member.withdrawal == nil && member.status.readiness == .ready)
+    }
+  }
+
   @Test func `that was restarted without its peers refuses the calls that it has held`() throws {
     try withCluster(of: 3) { world in
       let sick = try #require(world.members.first { $0 !== world.leader })

@@ -17,6 +17,24 @@ struct ReadinessState {
   var nextTransfer = NIODeadline.distantPast
 }
 
+/// What another thread needs to speak for a consensus loop that hangs, as when its log messages go to a frozen disk.
+struct LoopWatchdog {
+  /// A check and a round have the same period, so this is the 1.5 s of other stalls.
+  private static let allowedChecks = 6
+
+  private var checks = 0
+  /// Whether another member was ready in the last round.
+  private(set) var hasReadyPeer = false
+
+  mutating func recordRound(hasReadyPeer: Bool) { (checks, self.hasReadyPeer) = (0, hasReadyPeer) }
+
+  /// Returns whether the loop hangs. Checks are counted, so a pause of the whole process is no hang.
+  mutating func check() -> Bool {
+    checks += 1
+    return checks > Self.allowedChecks
+  }
+}
+
 /// Feeds the `ReadinessMonitor`, publishes its verdict, and sends clients away while the member has withdrawn.
 extension ConsensusLoop {
   private static let transferInterval = TimeAmount.seconds(2)
@@ -33,6 +51,8 @@ extension ConsensusLoop {
     // The applier's results may wait in the inbox.
     takeInbox()
     readiness.monitor.closeRound(observation)
+    let hasReadyPeer = !readiness.monitor.readyVoters.isEmpty
+    watchdog.withLock { $0.recordRound(hasReadyPeer: hasReadyPeer) }
     followReadiness()
     for link in peers.links where link.speaksVersion4 {
       guard let peer = link.peer else { continue }
@@ -46,6 +66,18 @@ extension ConsensusLoop {
     }
     transferIfApplierStalled()
     endTurn()
+  }
+
+  /// To be called from another thread in every period. A loop that hangs appends nothing to the log, and cannot say so
+  /// itself. Its next round takes the verdict back.
+  func checkForHang() {
+    watchdog.withLock { watchdog in
+      guard watchdog.check() else { return }
+      published.withLock { $0.readiness = .logStalled }
+      if watchdog.hasReadyPeer, parts.configuration.withdrawsIfNotReady {
+        isWithdrawn.store(true, ordering: .relaxed)
+      }
+    }
   }
 
   /// To be called when the leader, the disk's space or `serviceStart` has changed.
@@ -79,8 +111,9 @@ extension ConsensusLoop {
     published.withLock { $0.readiness = verdict }
     self.isWithdrawn.store(isWithdrawn, ordering: .relaxed)
     let cause = isWithdrawn ? verdict : nil
-    if exchange(&readiness.loggedCause, with: cause) != cause { log(withdrawal: cause) }
     if let cause { refuseWaitingRequests(.withdrawn(cause)) }
+    // This comes last, because the message may go to the disk that hangs.
+    if exchange(&readiness.loggedCause, with: cause) != cause { log(withdrawal: cause) }
   }
 
   private func log(withdrawal cause: Readiness?) {

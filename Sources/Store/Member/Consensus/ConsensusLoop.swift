@@ -92,6 +92,8 @@ final class ConsensusLoop: @unchecked Sendable {
   let hasCaughtUp = Atomic(false)
   /// Spares every request the lock of `published`, which has the cause.
   let isWithdrawn = Atomic(false)
+  /// It is locked before `published`.
+  let watchdog = Mutex(LoopWatchdog())
 
   /// Nil until this member may vote: see `DataIdentity`.
   var core: Core?
