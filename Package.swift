@@ -230,8 +230,7 @@ let moduleTable = """
     TLS Timing
   Sources/APIServer/KubeAccess: BootstrapTokens Bytes KubeObject KubeSchema Metrics PKI Sharding Timing
   Sources/APIServer/KubeDiscovery: Bytes Catalog CustomResources KubeObject KubeSchema PKI
-  Sources/APIServer/KubeStorage: Bytes EtcdAPI EtcdClient HTTP2 Host MemberHealth NIOCore PlantedBugs
-    SwiftProtobuf Timing
+  Sources/APIServer/KubeStorage: Bytes EtcdAPI EtcdClient HTTP2 Host NIOCore PlantedBugs SwiftProtobuf Timing
   Sources/APIServer/MasterJoin: BootstrapTokens Bytes Host KubeClient KubeObject PKI
   Sources/APIServer/PodSecurity: Admission Catalog ComponentConfig KubeAccess KubeObject KubeSchema Metrics
     Sharding ValidationCore

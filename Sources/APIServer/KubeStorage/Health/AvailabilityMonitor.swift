@@ -2,7 +2,6 @@ internal import EtcdAPI
 internal import EtcdClient
 internal import HTTP2
 internal import Host
-internal import MemberHealth
 internal import NIOCore
 internal import Synchronization
 
@@ -127,7 +126,7 @@ extension StoreHealth.ProbeResult {
   init(_ result: Result<Int64, CallFailure>) {
     switch result {
     case .success(let revision): self = .revision(revision)
-    case .failure(let failure) where Readiness.isRefusal(failure.status.message): self = .withdrawn
+    case .failure(let failure) where failure.isWithdrawal: self = .withdrawn
     case .failure(let failure):
       // gRPC has one code for a member without a leader and for a connection that fails.
       let hasResponded = failure.status.connectionFailure == nil && failure.status.code != .deadlineExceeded

@@ -1,6 +1,5 @@
 import EtcdAPI
 import HTTP2
-import MemberHealth
 import NIOCore
 
 /// One unary call over all its tries.
@@ -144,7 +143,7 @@ final class UnaryCall: PendingCall, CallReceiver, DeadlineHolder, MovableCall {
     avoidedEndpoint = endpoint
     client.skip(endpoint, after: failure.status)
     // A withdrawn member refuses at once, so the tries would be used up long before the deadline.
-    if Readiness.isRefusal(failure.status.message), deadline < .distantFuture {
+    if failure.isWithdrawal, deadline < .distantFuture {
       tries = min(tries, max(1, client.options.retries.maxTries - 1))
     }
     // One member may be fenced. If they all say so, the alarm holds for the cluster.

@@ -14,6 +14,9 @@ package struct CallFailure: Error, Hashable, Sendable, CustomStringConvertible {
     self.isSurelyUndone = isSurelyUndone
   }
 
+  /// Whether the member has refused the call because it has withdrawn from its clients.
+  package var isWithdrawal: Bool { Readiness.isRefusal(status.message) }
+
   package var description: String {
     status.message.isEmpty ? "\(status.code)" : "\(status.code): \(status.message)"
   }
