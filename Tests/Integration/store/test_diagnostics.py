@@ -18,9 +18,12 @@ from polling import eventually
 pytestmark = pytest.mark.tern
 
 # The field numbers of MemberDiagnostics+Wire.swift.
-REPORT = "role term commit applied start revision peers changes latency window writes prefixes watchers count"
+REPORT = (
+    "role term commit applied start revision peers changes latency window writes prefixes watchers count"
+    " readiness"
+)
 REPEATED = {
-    "peers": "id connected match",
+    "peers": "id connected match unready",
     "changes": "old old_term new term lost suspected elected first_write",
     "latency": "bound count",
     "prefixes": "key writes",

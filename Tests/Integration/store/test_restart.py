@@ -27,8 +27,22 @@ def test_a_restarted_member_serves_its_status_but_no_old_keys():
         assert eventually(lambda: alone.run("get", "key", "--consistency=s").lines) == ["key", "new"]
 
 
-def test_a_member_without_a_quorum_sends_renewals_elsewhere_and_lets_watches_reconnect():
+def test_a_member_that_starts_without_a_quorum_withdraws_and_names_the_cause():
     with Cluster() as cluster:
+        a = cluster.members[0]
+        for member in cluster.members:
+            member.kill()
+        a.start()
+        eventually(lambda: "starting" in cluster.etcdctl(a).run("endpoint", "status").out)
+        with a.channel() as channel:
+            watch = channel.stream_stream("/etcdserverpb.Watch/Watch")(iter([b""]), timeout=60)
+
+            assert watch.code().name == "UNAVAILABLE"
+            assert "etcdserver: starting; this member is out of service" in watch.details()
+
+
+def test_a_member_without_a_quorum_sends_renewals_elsewhere_and_lets_watches_reconnect():
+    with Cluster(config="withdraw-if-not-ready = false\n") as cluster:
         a = cluster.members[0]
         for member in cluster.members:
             member.kill()

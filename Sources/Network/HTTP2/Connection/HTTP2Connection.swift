@@ -191,11 +191,11 @@ struct HTTP2Connection<Owner: AnyObject> {
 
   /// Takes no new streams, and tells the client that those above `last` were not processed. It may be called again, but
   /// the number never rises (§6.8).
-  mutating func goAway(last: StreamID) {
+  mutating func goAway(last: StreamID, reason: String = "") {
     if case .goneAway(let earlier) = closing, earlier <= last { return }
     guard isOpen else { return }
     closing = .goneAway(last: last)
-    outbound.writeGoAway(last: last, .noError)
+    outbound.writeGoAway(last: last, .noError, reason: reason)
   }
 
   /// Ends the connection: no stream of it lives on.

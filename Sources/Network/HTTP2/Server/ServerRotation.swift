@@ -45,9 +45,11 @@ extension ServerConnection {
       return status
     case .refusedStream:
       precondition(!call.hasSentHead, "a call that has a response cannot be refused")
-      http2.goAway(last: http2.lastProcessedStream)
+      http2.goAway(last: http2.lastProcessedStream, reason: status.message)
       if refusedCalls.isEmpty {
-        _ = eventLoop.assumeIsolated().scheduleTask(in: Self.refusalDelay) { self.announceRefusals() }
+        _ = eventLoop.assumeIsolated().scheduleTask(in: Self.refusalDelay) {
+          self.announceRefusals(reason: status.message)
+        }
       }
       refusedCalls.append(call)
       return nil
@@ -57,12 +59,12 @@ extension ServerConnection {
   /// RFC 9113 has two ways to say that a stream was not processed. grpc-go knows both, but gRPC's C core, as in grpcio,
   /// repeats only the streams above the number in a GOAWAY. So that number is lowered past the newest streams if they
   /// were all refused. With 1 and 5 served, and 3, 7 and 9 refused, it is 5, and 3 gets only REFUSED_STREAM.
-  private func announceRefusals() {
+  private func announceRefusals(reason: String) {
     let calls = exchange(&refusedCalls, with: []).sorted { $0.id > $1.id }
     guard !isClosing else { return }
     var last = http2.lastProcessedStream
     for call in calls where call.id == last { last = max(last, 2) - 2 }
-    http2.goAway(last: last)
+    http2.goAway(last: last, reason: reason)
     for call in calls where http2.streams.isOpen(call.slot, call.id) {
       http2.reset(call.slot, .refusedStream)
     }
