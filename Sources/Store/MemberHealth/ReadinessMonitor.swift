@@ -181,7 +181,12 @@ package struct ReadinessMonitor: Sendable {
   private func silence(of id: UInt64) -> UInt64 {
     guard id != seen.myself else { return 0 }
     let isConnected = id == seen.leader || seen.voters.contains { $0.id == id && $0.isConnected }
-    return peers[id]?.silence ?? (isConnected ? 0 : Self.longestRounds)
+    // After a start, the first echo takes four round trips: two for the connection, and one each for a failed attempt and
+    // for the echo itself.
+    guard let peer = peers[id], seen.hasCaughtUp || peer.report.echo != 0 else {
+      return isConnected ? 0 : Self.longestRounds
+    }
+    return peer.silence
   }
 
   /// The rounds since a majority of the voters was last in contact.

@@ -13,4 +13,12 @@ import Testing
 
     #expect(outcome.violations == [])
   }
+
+  /// A member whose first dials were refused had no connection of its own after 2 s, and withdrew.
+  @Test func `start over round trips of 800 ms without refusing a request`() throws {
+    var options = SimulationOptions(seed: 7_100_020)
+    options.isolate(.longRoundTrips)
+
+    #expect(try Simulation.run(options, folder: NSTemporaryDirectory()).violations == [])
+  }
 }

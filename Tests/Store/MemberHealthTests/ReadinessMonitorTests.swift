@@ -146,6 +146,14 @@ private struct Cluster {
     #expect(cluster.verdicts[2] == .ready && cluster.withdrawn == [])
   }
 
+  @Test mutating func `withdraws no member of a cluster that starts over long links`() {
+    cluster.monitors = Array(repeating: ReadinessMonitor(), count: 3)
+    for id in 0..<3 { (cluster.states[id].leader, cluster.states[id].hasCaughtUp) = (nil, false) }
+    cluster.lostPaths = [[0, 1], [0, 2]]
+    cluster.run(seconds: 4)
+    #expect(cluster.everWithdrawn == [])
+  }
+
   @Test mutating func `follows Raft beside members of a release that sends no reports`() {
     cluster.lostPaths = [[0, 2], [1, 2]]
     for peer in [UInt64(0), 1] { cluster.monitors[2].forget(peer) }

@@ -92,7 +92,10 @@ extension ConsensusLoop {
     // Raft's quorum is that of the membership in force, which a member that is still joining does not have.
     let known = core?.read { $0.membership.voters } ?? []
     let voters = known.isEmpty ? published.withLock { $0.members.filter { !$0.isLearner }.map(\.id) } : known
-    seen.voters = voters.map { ReadinessMonitor.Voter(id: $0.rawValue, isConnected: link(to: $0) != nil) }
+    seen.voters = voters.map { id in
+      let isConnected = link(to: id) != nil || peers.listener?.connection(from: id) != nil
+      return ReadinessMonitor.Voter(id: id.rawValue, isConnected: isConnected)
+    }
     seen.isMember = !reconfiguration.isRemoved && !(readiness.isUnlisted && status.leader == nil)
     seen.hasCaughtUp = serviceStart == .serving
     seen.lacksSpace = parts.lacksSpace()
