@@ -70,6 +70,9 @@ package struct ReadinessMonitor: Sendable {
   private var peers: [UInt64: Peer] = [:]
   /// For how many rounds each has waited without a break.
   private var waits = (sync: UInt64(0), commit: UInt64(0), apply: UInt64(0), leader: UInt64(0))
+  /// The rounds for which a peer has been ready. In a new cluster the followers finish their start after the leader, by
+  /// a few round trips, so only these count against a member that starts.
+  private var roundsBesideReadyPeer: UInt64 = 0
   /// `waits.sync` of the last `longestRounds` rounds.
   private var recentSyncs: [UInt64] = []
   /// The indexes as of the last round, and the round in which the applied one last advanced.
@@ -110,6 +113,7 @@ package struct ReadinessMonitor: Sendable {
     last = (now.commitIndex, now.appliedIndex, now.appliedIndex == last.applied ? last.appliedRound : round)
     recentSyncs = recentSyncs.suffix(Int(Self.longestRounds) - 1) + [waits.sync]
     targets = targets.suffix(Int(Self.lagRounds)) + [reports.map(\.appliedIndex).max()]
+    roundsBesideReadyPeer = readyVoters.isEmpty ? 0 : roundsBesideReadyPeer + 1
     update(now)
   }
 
@@ -149,7 +153,7 @@ package struct ReadinessMonitor: Sendable {
         $0.isReady && ($0.syncRounds <= waits.sync / Self.syncRatio || Planted.has(.withdrawsForEqualDisks))
       }
     if hasSlowerLog || waits.sync >= Self.longestRounds { return (.logStalled, hasSlowerLog) }
-    if !seen.hasCaughtUp { return (.starting, round >= Self.stallRounds) }
+    if !seen.hasCaughtUp { return (.starting, roundsBesideReadyPeer >= Self.stallRounds) }
     if seen.leader == nil || waits.leader >= Self.stallRounds {
       return (.noLeader, waits.leader >= Self.leaderlessRounds)
     }

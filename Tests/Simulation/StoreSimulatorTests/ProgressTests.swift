@@ -14,9 +14,11 @@ import Testing
     #expect(outcome.violations == [])
   }
 
-  /// A member whose first dials were refused had no connection of its own after 2 s, and withdrew.
-  @Test func `start over round trips of 800 ms without refusing a request`() throws {
-    var options = SimulationOptions(seed: 7_100_020)
+  /// With the first seed, a member has no connection of its own after 2 s. With the others, the leader is ready well before
+  /// its followers.
+  @Test(arguments: [7_100_020, 7_200_041, 7_200_042] as [UInt64])
+  func `start over long round trips without refusing a request`(seed: UInt64) throws {
+    var options = SimulationOptions(seed: seed)
     options.isolate(.longRoundTrips)
 
     #expect(try Simulation.run(options, folder: NSTemporaryDirectory()).violations == [])
