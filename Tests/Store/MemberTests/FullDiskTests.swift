@@ -47,6 +47,7 @@ struct FullDiskTests {
         return try await held.get() <= 60_000
       }
       room.isFull.store(false, ordering: .relaxed)
+      try await cluster.waitUntilServing("a", after: writer)
       #expect(try await cluster.get("key", on: "a") == "40\(value)")
       #expect(full.keyspace.position.revision == writer.keyspace.position.revision)
     }
@@ -63,6 +64,7 @@ struct FullDiskTests {
       _ = try await cluster.put("b", "2", on: next)
       #expect(try await cluster.get("a", on: next) == "1")
       room.isFull.store(false, ordering: .relaxed)
+      try await cluster.waitUntilServing(full, after: try #require(cluster.members[next]))
       try await cluster.makeLeader(full)
       #expect(try await cluster.get("b", on: full) == "2")
     }
@@ -82,6 +84,12 @@ private func withFullDisk(tuning: Tuning = Tuning(), _ body: (InProcessCluster, 
 }
 
 extension InProcessCluster {
+  /// A member that could not apply refuses calls until a round of its monitor has seen it catch up.
+  fileprivate func waitUntilServing(_ name: String, after peer: Member) async throws {
+    let (member, index) = (try #require(members[name]), peer.keyspace.position.appliedIndex)
+    try await eventually { member.status.appliedIndex >= index && member.withdrawal == nil }
+  }
+
   fileprivate func makeLeader(_ name: String) async throws {
     for _ in 0..<100 {
       let leader = try await leader()
