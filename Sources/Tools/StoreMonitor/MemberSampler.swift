@@ -144,10 +144,9 @@ extension MemberSample {
   fileprivate init(
     _ status: Etcdserverpb_StatusResponse, diagnostics: Result<MemberDiagnostics, Problem>, at time: Int64
   ) {
-    let id = status.header.memberID
     self.init(
-      time: time, clusterID: status.header.clusterID, id: id,
-      role: status.isLearner ? .learner : status.leader == id ? .leader : .follower,
+      time: time, clusterID: status.header.clusterID, id: status.header.memberID,
+      role: status.isLearner ? .learner : status.leads ? .leader : .follower,
       readiness: status.readiness, knowsLeader: status.leader != 0,
       term: status.raftTerm, commitIndex: status.raftIndex, appliedIndex: status.raftAppliedIndex,
       revision: UInt64(clamping: status.header.revision), databaseBytes: UInt64(clamping: status.dbSize),

@@ -29,7 +29,7 @@ package struct ClusterSurvey: Sendable {
   /// Where a member has responded that it leads. A deposed leader may not know it yet, so the highest term decides.
   package var leaderEndpoint: Endpoint? {
     let leaders = members.compactMap { member in
-      (try? member.response.get()).flatMap { $0.leader == member.id ? (member, $0.raftTerm) : nil }
+      (try? member.response.get()).flatMap { $0.leads ? (member, $0.raftTerm) : nil }
     }
     return leaders.max { $0.1 < $1.1 }?.0.endpoint
   }

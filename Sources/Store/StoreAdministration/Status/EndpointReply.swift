@@ -12,7 +12,7 @@ struct EndpointReply: Sendable {
   fileprivate var rank: MemberListRank? {
     (try? status.get()).map {
       MemberListRank(
-        $0.readiness, knowsLeader: $0.leader != 0, leads: $0.leader != 0 && $0.leader == $0.header.memberID,
+        $0.readiness, knowsLeader: $0.leader != 0, leads: $0.leads,
         term: $0.raftTerm, appliedIndex: $0.raftAppliedIndex)
     }
   }
@@ -41,4 +41,7 @@ extension [EndpointReply] {
 
 extension Etcdserverpb_StatusResponse {
   package var readiness: Readiness { Readiness(statusErrors: errors, hasLeader: leader != 0) }
+
+  /// Whether the member believes that it is the leader. A deposed one may not know better yet.
+  package var leads: Bool { leader != 0 && leader == header.memberID }
 }

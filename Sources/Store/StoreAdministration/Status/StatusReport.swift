@@ -191,8 +191,7 @@ extension StatusReport.Member {
       role = "unreachable"
       errors = ["\(failure)"]
     case .success(let response):
-      let leads = response.leader == response.header.memberID && response.leader != 0
-      role = leads ? "leader" : response.isLearner || member.isLearner ? "learner" : "follower"
+      role = response.leads ? "leader" : response.isLearner || member.isLearner ? "learner" : "follower"
       readiness = response.readiness
       version = response.version
       dbSize = response.dbSize
