@@ -46,11 +46,12 @@ final class MemberPoller: Sendable {
 
   private func ask(_ probe: HTTPProbe) async -> MetricsSample? {
     guard let page = try? await probe.get("/metrics", from: address), page.status == 200 else { return nil }
-    let health = try? await probe.get("/health", from: address)
+    let metrics = PrometheusText(page.text)
+    let health = MetricsSample.needsHealth(metrics) ? try? await probe.get("/health", from: address) : nil
     let isHealthy = health?.text.replacing(" ", with: "").contains("\"health\":\"true\"") ?? false
     let alarm = ["NOSPACE", "CORRUPT"].first { health?.text.contains("ALARM \($0)") == true }
     return MetricsSample(
       time: Clocks.monotonicNanoseconds(), isHealthy: isHealthy, alarm: alarm,
-      metrics: PrometheusText(page.text))
+      metrics: metrics)
   }
 }

@@ -1,6 +1,6 @@
 import MemberHealth
 
-/// What one member said of itself at one moment, from its /health and /metrics.
+/// What one member said of itself at one moment, from its /metrics and, where those do not suffice, its /health.
 struct MetricsSample: Hashable, Sendable {
   /// Nanoseconds of the monotonic clock.
   var time: UInt64
@@ -20,6 +20,12 @@ struct MetricsSample: Hashable, Sendable {
 
   var isHealthy: Bool { readiness.isReady && alarm == nil }
 
+  /// etcd and earlier releases export no readiness. And no metric tells the alarm of another, fenced member from one
+  /// that restricts this member.
+  static func needsHealth(_ metrics: PrometheusText) -> Bool {
+    metrics.readiness == nil || metrics.count("tern_alarm_active") != 0
+  }
+
   init(time: UInt64, isHealthy: Bool, alarm: String? = nil, metrics: PrometheusText) {
     (self.time, self.alarm) = (time, alarm)
     isLeader = metrics.count("etcd_server_is_leader") == 1
@@ -27,8 +33,7 @@ struct MetricsSample: Hashable, Sendable {
     // An earlier release has only its /health. That is read after /metrics, which can be from before the election
     // that made the member healthy.
     readiness =
-      metrics.state("tern_member_readiness").flatMap(Readiness.init)
-      ?? (!hasLeader ? .noLeader : isHealthy || alarm != nil ? .ready : .starting)
+      metrics.readiness ?? (!hasLeader ? .noLeader : isHealthy || alarm != nil ? .ready : .starting)
     term = metrics.count("tern_raft_term") ?? 0
     commitIndex = metrics.count("etcd_server_proposals_committed_total") ?? 0
     appliedIndex = metrics.count("etcd_server_proposals_applied_total") ?? 0
@@ -37,4 +42,8 @@ struct MetricsSample: Hashable, Sendable {
     revision = metrics.count("etcd_debugging_mvcc_current_revision") ?? 0
     residentBytes = metrics.count("process_resident_memory_bytes") ?? 0
   }
+}
+
+extension PrometheusText {
+  fileprivate var readiness: Readiness? { state("tern_member_readiness").flatMap { Readiness(rawValue: $0) } }
 }
