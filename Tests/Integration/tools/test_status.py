@@ -2,7 +2,9 @@
 
 import json
 import re
+import signal
 import subprocess
+import time
 
 import pytest
 from etcd3.etcdrpc import rpc_pb2, rpc_pb2_grpc
@@ -56,6 +58,23 @@ def test_processes_that_were_never_added_are_no_members():
         assert names(report(cluster, "top", "--once", *endpoints)["masters"]) == ["a", "b", "c"]
     finally:
         cluster.close()
+
+
+def test_member_list_does_not_wait_for_a_frozen_member():
+    def seconds_to_list():
+        start = time.monotonic()
+        assert names(report(cluster, "member", "list")["members"]) == ["a", "b", "c"]
+        return time.monotonic() - start
+
+    with Cluster() as cluster:
+        leader = cluster.leader()
+        frozen = next(member for member in cluster.members if member is not leader)
+        frozen.signal(signal.SIGSTOP)
+        try:
+            # The wait for a member is 2 s. A busy machine may take as long once.
+            eventually(lambda: seconds_to_list() < 2)
+        finally:
+            frozen.signal(signal.SIGCONT)
 
 
 def test_status_fails_while_an_alarm_stops_writes():

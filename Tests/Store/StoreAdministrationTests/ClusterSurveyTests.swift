@@ -64,4 +64,20 @@ private func surveys(_ replies: EndpointReply...) -> [ClusterSurvey] {
 
     for survey in surveys { #expect(survey.members.map(\.readiness) == [.ready, .ready, nil]) }
   }
+
+  @Test func `a leader's list is final once a majority follows it`() {
+    let (leader, follower) = (reply(1, lists: 3, leader: 1), reply(2, lists: 3, leader: 1))
+
+    #expect([leader, follower].hasConfirmedList(asked: 3))
+    #expect(![leader].hasConfirmedList(asked: 3))
+    #expect(![follower, reply(3, lists: 3, leader: 1)].hasConfirmedList(asked: 3))
+  }
+
+  @Test func `the list of a deposed leader or of a quick other cluster is not final`() {
+    let deposed = reply(1, lists: 3, leader: 1)
+
+    #expect(![deposed, reply(2, lists: 3, leader: 3, term: 3)].hasConfirmedList(asked: 3))
+    #expect(![deposed, deposed, deposed].hasConfirmedList(asked: 5))
+    #expect(![reply(1, lists: 1, leader: 1, cluster: 2)].hasConfirmedList(asked: 3))
+  }
 }

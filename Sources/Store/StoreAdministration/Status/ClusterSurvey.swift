@@ -40,26 +40,31 @@ package struct ClusterSurvey: Sendable {
     ClusterSurvey(await replies(store, timeout), of: store)
   }
 
-  /// The list that `take` would use.
+  /// The list that `take` would use. It waits for a silent member only while no leader is confirmed.
   static func memberList(_ store: StoreAccess, timeout: TimeAmount) async -> Etcdserverpb_MemberListResponse?
   {
-    await replies(store, timeout).memberList
+    await replies(store, timeout) { $0.hasConfirmedList(asked: $1) }.memberList
   }
 
   /// Asks the endpoints, and the members of the best list so far, all at once: a stopped process accepts connections
   /// and never responds.
-  private static func replies(_ store: StoreAccess, _ timeout: TimeAmount) async -> [EndpointReply] {
-    await withTaskGroup(of: EndpointReply.self) { group in
-      var (replies, asked, wanted) = ([EndpointReply](), Set<Endpoint>(), store.endpoints)
-      while true {
-        for endpoint in wanted where asked.count < store.endpoints.count + maxListedEndpoints {
-          guard asked.insert(store.withScheme(endpoint)).inserted else { continue }
-          group.addTask { await ask(endpoint, store, timeout) }
-        }
-        guard let reply = await group.next() else { return replies }
-        replies.append(reply)
-        wanted = replies.memberList?.members.compactMap(\.endpoint) ?? []
+  private static func replies(
+    _ store: StoreAccess, _ timeout: TimeAmount,
+    until suffice: ([EndpointReply], _ asked: Int) -> Bool = { _, _ in false }
+  ) async -> [EndpointReply] {
+    // A task group would wait for the calls that are left over. These end by their timeout.
+    let (stream, continuation) = AsyncStream.makeStream(of: EndpointReply.self)
+    var arrivals = stream.makeAsyncIterator()
+    var (replies, asked, wanted) = ([EndpointReply](), Set<Endpoint>(), store.endpoints)
+    while true {
+      for endpoint in wanted where asked.count < store.endpoints.count + maxListedEndpoints {
+        guard asked.insert(store.withScheme(endpoint)).inserted else { continue }
+        Task { _ = continuation.yield(await ask(endpoint, store, timeout)) }
       }
+      guard replies.count < asked.count, !suffice(replies, asked.count), let reply = await arrivals.next()
+      else { return replies }
+      replies.append(reply)
+      wanted = replies.memberList?.members.compactMap(\.endpoint) ?? []
     }
   }
 

@@ -23,7 +23,27 @@ extension [EndpointReply] {
   ///
   /// The terms of two clusters cannot be compared. If an endpoint leads to another one, the list is from the cluster
   /// in which more of the endpoints follow a leader.
-  var memberList: Etcdserverpb_MemberListResponse? {
+  var memberList: Etcdserverpb_MemberListResponse? { best?.list }
+
+  /// Whether `memberList` is a leader's that the missing replies of `asked` endpoints cannot overrule.
+  ///
+  /// A deposed leader has no majority of its voters in its term, because its successor was elected by one. And most
+  /// endpoints must follow it, so that another cluster at one of them does not win by being quick.
+  func hasConfirmedList(asked: Int) -> Bool {
+    guard let best, let list = best.list, let leader = try? best.status.get(), leader.leads else {
+      return false
+    }
+    let followers = compactMap { try? $0.status.get() }.filter {
+      ($0.header.clusterID, $0.leader, $0.raftTerm) == (
+        leader.header.clusterID, leader.leader, leader.raftTerm
+      )
+    }.map(\.header.memberID)
+    let voters = list.members.filter { !$0.isLearner }
+    let confirming = voters.count { followers.contains($0.id) }
+    return confirming * 2 > voters.count && followers.count * 2 > asked
+  }
+
+  private var best: EndpointReply? {
     let led = compactMap { try? $0.status.get() }.filter { $0.leader != 0 && $0.readiness != .notAMember }
     let lists = filter { $0.list?.members.isEmpty == false }
     let ranked = lists.compactMap { reply in
@@ -34,8 +54,7 @@ extension [EndpointReply] {
         )
       }
     }
-    let best = ranked.max { ($0.followers, $0.rank) < ($1.followers, $1.rank) }
-    return (best?.reply ?? lists.first)?.list
+    return ranked.max { ($0.followers, $0.rank) < ($1.followers, $1.rank) }?.reply ?? lists.first
   }
 }
 
