@@ -9,8 +9,8 @@ struct TopCommand: AsyncParsableCommand {
     abstract: "Show the masters, the write rate, the busiest key prefixes and the slowest watchers.",
     discussion: """
       On a terminal it shows a live view until you press q. Otherwise, and with --once or --output json, it \
-      observes the masters for a few seconds and prints one report. It then exits with 1 if no master that it \
-      reaches is the leader.
+      observes the masters for a few seconds and prints one report. It then exits with 1 if no write can \
+      succeed: it reaches no leader, no master is ready, or an alarm restricts writes.
 
       With authentication, the latency, failovers, prefixes and watchers need a user with the root role. It \
       never reads the value of a key.
@@ -31,6 +31,6 @@ struct TopCommand: AsyncParsableCommand {
     if !once, output == .text, TopSession.hasTerminal { return try await TopSession.show(access) }
     let report = try await TopSession.report(access)
     StandardOutput.print(output == .json ? try report.json() : report.text())
-    guard report.hasLeader else { throw ExitCode.failure }
+    guard report.acceptsWrites else { throw ExitCode.failure }
   }
 }

@@ -77,7 +77,7 @@ def test_member_list_does_not_wait_for_a_frozen_member():
             frozen.signal(signal.SIGCONT)
 
 
-def test_status_fails_while_an_alarm_stops_writes():
+def test_status_and_top_fail_while_an_alarm_stops_writes():
     with Cluster(size=1) as cluster, cluster.members[0].channel() as channel:
         assert tern(cluster, "status").returncode == 0
         alarm = rpc_pb2.AlarmRequest(action=rpc_pb2.AlarmRequest.ACTIVATE, memberID=1, alarm=rpc_pb2.NOSPACE)
@@ -87,6 +87,8 @@ def test_status_fails_while_an_alarm_stops_writes():
         done = tern(cluster, "status")
         assert done.returncode == 1 and "NO WRITES: the alarm NOSPACE is raised" in done.stdout
         assert report(cluster, "status")["hasQuorum"]
+        done = tern(cluster, "top", "--once")
+        assert done.returncode == 1 and "alarm NOSPACE" in done.stdout
 
 
 @pytest.fixture

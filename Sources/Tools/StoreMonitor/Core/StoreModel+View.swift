@@ -5,9 +5,17 @@ extension StoreModel {
     let responding = respondingMembers
     let watcherCount = responding.reduce(UInt64(0)) { $0 + min($1.report?.watcherCount ?? 0, 1 << 32) }
     return StoreView(
-      time: now, leader: leader.map { name(of: $0.id) }, masters: masters, series: series.points,
+      time: now, leader: leader.map { name(of: $0.id) }, acceptsWrites: acceptsWrites, masters: masters,
+      series: series.points,
       marks: marks(until: now), failovers: failovers, prefixes: prefixes, watchers: watchers,
       watcherCount: watcherCount, notes: notes)
+  }
+
+  /// One ready member speaks for the quorum, since the others may be out of reach only from here. One that is not ready
+  /// may still have an alarm that was disarmed.
+  private var acceptsWrites: Bool {
+    let ready = samples.filter(\.readiness.isReady)
+    return leader != nil && !ready.isEmpty && !ready.flatMap(\.alarms).contains(where: \.restrictsWrites)
   }
 
   /// One sample for each member, which may respond at several endpoints.

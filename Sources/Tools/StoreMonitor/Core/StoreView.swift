@@ -6,6 +6,8 @@ package struct StoreView: Codable, Hashable, Sendable {
   /// This is 0 until the members have been asked.
   package var time: Int64
   package var leader: String?
+  /// There is a leader, a member is ready, and no alarm restricts writes.
+  package var acceptsWrites: Bool
   /// In the order of their names.
   package var masters: [Master]
   /// Oldest first, as are marks and failovers.
@@ -21,12 +23,14 @@ package struct StoreView: Codable, Hashable, Sendable {
   package var notes: [String]
 
   package init(
-    time: Int64 = 0, leader: String? = nil, masters: [Master] = [], series: [Point] = [], marks: [Mark] = [],
+    time: Int64 = 0, leader: String? = nil, acceptsWrites: Bool = false, masters: [Master] = [],
+    series: [Point] = [], marks: [Mark] = [],
     failovers: [Failover] = [], prefixes: [Prefix] = [], watchers: [Watcher] = [], watcherCount: UInt64 = 0,
     notes: [String] = []
   ) {
     self.time = time
     self.leader = leader
+    self.acceptsWrites = acceptsWrites
     self.masters = masters
     self.series = series
     self.marks = marks

@@ -10,7 +10,7 @@ package struct TopReport: Sendable {
     self.view = view
   }
 
-  package var hasLeader: Bool { view.leader != nil }
+  package var acceptsWrites: Bool { view.acceptsWrites }
 
   package func text() -> String {
     TopScreen(view: view).report().joined(separator: "\n")

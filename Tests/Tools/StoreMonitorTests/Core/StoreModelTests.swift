@@ -48,6 +48,23 @@ struct StoreModelTests {
     #expect(view.masters.map(\.role) == [.leader, .unreachable, .unreachable])
   }
 
+  @Test func `writes need a leader, a ready member, and no alarm that restricts them`() {
+    func acceptsWrites(_ change: (inout MemberSample) -> Void) -> Bool {
+      var (model, only) = (StoreModel(seeds: ["a:1"]), sample(1, .leader))
+      change(&only)
+      model.record(.success(only), from: "a:1")
+      return model.view(at: 1).acceptsWrites
+    }
+    let corrupt = ["memberID:2 alarm:CORRUPT"]
+    let fenced = corrupt + [ReportedAlarm.statusError(ofFenced: 2)]
+
+    #expect(acceptsWrites { _ in })
+    #expect(acceptsWrites { $0.alarms = ReportedAlarm.all(in: fenced) })
+    #expect(!acceptsWrites { $0.alarms = ReportedAlarm.all(in: corrupt) })
+    #expect(!acceptsWrites { $0.readiness = .noQuorum })
+    #expect(!acceptsWrites { $0.role = .follower })
+  }
+
   @Test func `without any response the endpoints are shown, with a gap in the series`() {
     var model = StoreModel(seeds: ["a:1"])
 
