@@ -480,8 +480,9 @@ let moduleTable = """
   Sources/Store/Raft: Bytes DequeModule PlantedBugs
   Sources/Store/Reconfiguration: MemberTable PlantedBugs Raft StoreConfiguration
   Sources/Store/SnapshotFile: COpenSSL Host Primitives
-  Sources/Store/Snapshots: Bytes EtcdAPI EtcdClient HTTP2 Host Keyspace MasterProcess Member NIOCore NIOPosix
-    Raft Reporting SnapshotFile StoreAuthorization StoreConfiguration SwiftProtobuf WriteAheadLog
+  Sources/Store/Snapshots: Bytes EtcdAPI EtcdClient HTTP2 Host Keyspace MasterProcess Member MemberHealth
+    NIOCore NIOPosix Raft Reporting SnapshotFile StoreAdministration StoreAuthorization StoreConfiguration
+    SwiftProtobuf WriteAheadLog
   Sources/Store/StoreAdministration: EtcdAPI EtcdClient HTTP2 Host MemberHealth NIOCore Reporting
     SwiftProtobuf
   Sources/Store/StoreAuthentication: Bytes CCrypt PKI StoreAuthorization SwiftProtobuf

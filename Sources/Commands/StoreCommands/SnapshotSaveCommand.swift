@@ -20,7 +20,7 @@ struct SnapshotSaveCommand: AsyncParsableCommand {
 
   @Option(
     help: ArgumentHelp(
-      "Comma-separated host:port endpoints to try in order, instead of the configured members.",
+      "Comma-separated host:port endpoints to try, ready ones first, instead of the configured members.",
       valueName: "list"))
   var endpoints: String?
 

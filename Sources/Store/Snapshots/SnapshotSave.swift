@@ -3,9 +3,11 @@ package import EtcdClient
 import FoundationEssentials
 import HTTP2
 package import Host
+import MemberHealth
 import NIOCore
 import NIOPosix
 import SnapshotFile
+import StoreAdministration
 import SwiftProtobuf
 
 /// `tern snapshot save`: fetches a snapshot from a running cluster.
@@ -15,12 +17,15 @@ package enum SnapshotSave {
     .failedPrecondition, .invalidArgument, .permissionDenied, .unauthenticated,
   ]
 
-  /// Tries the endpoints in order. A file at `path` is replaced only by a complete and verified snapshot.
+  /// Tries the ready members in order, and then the others. A file at `path` is replaced only by a complete and
+  /// verified snapshot.
   package static func run(to path: String, from store: StoreAccess) async throws(CommandFailure)
     -> SnapshotStatus
   {
     var wasRefused = false
-    for endpoint in store.endpoints {
+    var sources = SnapshotSources(store.endpoints)
+    while let (endpoint, problem) = await sources.next(asking: { await readiness(of: store.to([$0])) }) {
+      if let problem { StandardError.print("warning: trying \(endpoint), although it \(problem)") }
       do {
         return try await save(to: path, from: store.to([endpoint]))
       } catch let status as GRPCStatus {
@@ -42,6 +47,13 @@ package enum SnapshotSave {
       If the quorum is lost for good, go on from a surviving member: with `tern recover` in a cluster of \
       `tern init`, and otherwise with \(ProgramName.quoting("master --force-new-cluster")).
       """)
+  }
+
+  /// Nil if the member gives no status.
+  private static func readiness(of member: StoreAccess) async -> Readiness? {
+    try? await ClusterSurvey.withClient(member, .seconds(2)) { client throws(CallFailure) in
+      try await client.status().readiness
+    }.get()
   }
 
   private static func save(to path: String, from member: StoreAccess) async throws -> SnapshotStatus {

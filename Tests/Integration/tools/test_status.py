@@ -125,3 +125,13 @@ def test_a_member_that_is_not_ready_can_be_removed_and_one_that_the_quorum_needs
     assert refused.returncode != 0 and "unhealthy cluster" in refused.stderr
 
     assert names(report(sick, "member", "remove", "c")["members"]) == ["a", "b"]
+
+
+def test_a_snapshot_comes_from_a_ready_member_and_a_sick_one_is_tried_last(sick):
+    a, _, c = (member.endpoint for member in sick.members)
+
+    done = tern(sick, "snapshot", "save", "saved.db", "--endpoints", f"{c},{a}")
+    assert done.returncode == 0 and c not in done.stderr
+
+    done = tern(sick, "snapshot", "save", "saved.db", "--endpoints", c)
+    assert f"trying {c}, although it is not ready: applier stalled" in done.stderr
