@@ -12,8 +12,8 @@ package struct ChangeCheck: Sendable {
   package var listing: [MemberDirectory.Listing]
   /// The members that this one is connected to, and itself.
   package var connected: [MemberID]
-  /// The voters that are known not to be ready. Unlike etcd, a removal does not count on them: they may be connected
-  /// and store nothing. An addition does, since the new member votes only once it has caught up.
+  /// The voters that are known not to be ready. Unlike in etcd, no change counts on them: they may be connected and
+  /// store nothing.
   package var unready: [MemberID] = []
   /// The learners that the leader considers caught up.
   package var caughtUp: [MemberID] = []
@@ -66,7 +66,7 @@ package struct ChangeCheck: Sendable {
     guard voters.count > 1 else { return }
     let quorum = (voters.count + 1) / 2 + 1
     guard isLearner || voters.count(where: \.record.hasStarted) >= quorum else { throw .notEnoughStarted }
-    guard voters.count(where: { connected.contains($0.id) }) >= quorum else { throw .unhealthy }
+    guard voters.count(where: isReady) >= quorum else { throw .unhealthy }
   }
 
   private func checkRemoval(of record: MemberRecord) throws(MemberTableError) {
@@ -75,8 +75,11 @@ package struct ChangeCheck: Sendable {
     let quorum = rest.count / 2 + 1
     guard rest.count(where: \.record.hasStarted) >= quorum else { throw .notEnoughStarted }
     guard connected.contains(voter.id) else { return }
-    let ready = rest.count { connected.contains($0.id) && !unready.contains($0.id) }
-    guard ready >= quorum else { throw .unhealthy }
+    guard rest.count(where: isReady) >= quorum else { throw .unhealthy }
+  }
+
+  private func isReady(_ voter: MemberDirectory.Listing) -> Bool {
+    connected.contains(voter.id) && !unready.contains(voter.id)
   }
 
   private static func normalized(_ urls: [String]) throws(MemberTableError) -> [String] {

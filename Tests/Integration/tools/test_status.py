@@ -123,6 +123,8 @@ def test_a_member_that_is_not_ready_is_named_and_counts_for_no_quorum(sick):
 def test_a_member_that_is_not_ready_can_be_removed_and_one_that_the_quorum_needs_cannot(sick):
     refused = tern(sick, "member", "remove", "b")
     assert refused.returncode != 0 and "unhealthy cluster" in refused.stderr
+    refused = tern(sick, "member", "add", "d", "--peer-urls", "http://127.0.0.1:9")
+    assert refused.returncode != 0 and "unhealthy cluster" in refused.stderr
 
     assert names(report(sick, "member", "remove", "c")["members"]) == ["a", "b"]
 

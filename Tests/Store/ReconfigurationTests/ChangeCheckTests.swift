@@ -55,4 +55,13 @@ struct ChangeCheckTests {
       try sickAndDown.changes(for: .remove(id: c.rawValue), newID: 0)
     }
   }
+
+  @Test func countsOnNoUnreadyMemberForAnAddition() throws {
+    var sick = check(try table(), connected: [a, b, c])
+    sick.unready = [c]
+
+    #expect(throws: MemberTableError.unhealthy) {
+      try sick.changes(for: .add(peerURLs: [url(d)], isLearner: false), newID: d.rawValue)
+    }
+  }
 }

@@ -93,10 +93,13 @@ extension ConsensusLoop {
     return true
   }
 
-  /// A peer's report of its readiness may be older than the end of an election or of its start. So a removal that
+  /// A peer's report of its readiness may be older than the end of an election or of its start. So a change that
   /// would be refused waits for the next reports.
   private func awaitReports(for request: PendingMemberChange) {
-    guard case .remove = request.change else { return submit(request) }
+    switch request.change {
+    case .add, .remove: break
+    case .promote, .update: return submit(request)
+    }
     let deadline = min(request.deadline, eventLoop.now + .nanoseconds(Int64(3 * ReadinessMonitor.period)))
     let isDecided = { [self] in
       let check = changeCheck
