@@ -33,6 +33,8 @@ package struct MembershipPlanner: Sendable {
   package var isCommitted = true
   /// The members that were heard so recently that they may be alive, the leader included.
   package var heard: [MemberID]
+  /// The voters that are known not to be ready. They may be heard and store nothing.
+  package var unready: [MemberID] = []
   package var caughtUp: [MemberID] = []
   /// Removed members that keep their vote and their log for now, so that they can finish their clients' requests.
   package var draining: [MemberID] = []
@@ -68,6 +70,8 @@ package struct MembershipPlanner: Sendable {
     table.isEmpty ? membership.all.contains(where: id.sharesSlot) : table.member(holding: id.rawValue) != nil
   }
 
+  private func isLive(_ id: MemberID) -> Bool { present.contains(id) && heard.contains(id) }
+
   private func removal(of id: MemberID) -> Step? {
     if membership.voters.contains(where: { id.sharesSlot(with: $0) && heard.contains($0) }),
       draining.contains(where: id.sharesSlot)
@@ -77,8 +81,10 @@ package struct MembershipPlanner: Sendable {
     let rest = Membership(
       voters: membership.voters.filter { !id.sharesSlot(with: $0) },
       learners: membership.learners.filter { !id.sharesSlot(with: $0) })
+    // As in `ChangeCheck`, a voter that is down may leave beside unready ones, because it adds nothing to their quorum.
     let isSafe =
-      rest.voters == membership.voters || rest.hasQuorum { present.contains($0) && heard.contains($0) }
+      rest.voters == membership.voters
+      || rest.hasQuorum { isLive($0) && !(isLive(id) && unready.contains($0)) }
     guard !rest.voters.isEmpty, isSafe || !protectsQuorum || Planted.has(.removalIgnoresQuorum) else {
       return nil
     }

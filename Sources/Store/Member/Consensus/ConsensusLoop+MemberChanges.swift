@@ -162,14 +162,19 @@ extension ConsensusLoop {
     }
   }
 
+  /// The voters that are known not to be ready, and this member if it is not.
+  var unreadyMembers: [MemberID] {
+    readiness.monitor.unreadyVoters.map { MemberID($0) }
+      + (readiness.monitor.readiness.isReady ? [] : [myself])
+  }
+
   private var changeCheck: ChangeCheck {
     var check = ChangeCheck(
       table: view.known.table, listing: view.directory.listing(under: appliedMembership, myself: myself),
       connected: peers.links.compactMap(\.peer) + [myself])
     let leader = status.leader == myself ? announcement : status.leader.flatMap { peers.announcements[$0] }
     check.caughtUp = leader?.caughtUp ?? []
-    check.unready = readiness.monitor.unreadyVoters.map { MemberID($0) }
-    if !readiness.monitor.readiness.isReady { check.unready.append(myself) }
+    check.unready = unreadyMembers
     check.isStrict = parts.configuration.checksReconfigurationStrictly
     return check
   }

@@ -176,7 +176,8 @@ extension ConsensusLoop {
   private func advanceMembership() {
     guard let core, core.status.role == .leader else { return reconciler.demote() }
     let seen = MembershipReconciler.Observation(
-      myself: myself, connected: peers.links.compactMap(\.peer), table: view.system.members,
+      myself: myself, connected: peers.links.compactMap(\.peer), unready: unreadyMembers,
+      table: view.system.members,
       appliedMembership: appliedMembership, appliedTerm: appliedTerm, electionTimeout: electionTimeout)
     guard case .unsettled(let next) = reconciler.reconcile(core.raft, seen, at: now) else { return }
     if reconfiguration.planTimer == nil {

@@ -16,6 +16,7 @@ struct MembershipReconciler {
   struct Observation {
     var myself: MemberID
     var connected: [MemberID]
+    var unready: [MemberID] = []
     var table: MemberTable
     var appliedMembership: Membership
     var appliedTerm: Term
@@ -73,6 +74,7 @@ struct MembershipReconciler {
     let heard = progress.filter { now.since($0.lastHeard) < 2 &* seen.electionTimeout }.map(\.id)
     var planner = MembershipPlanner(
       membership: membership, table: seen.table, present: present, heard: heard + [seen.myself])
+    planner.unready = seen.unready
     planner.isCommitted = membership == seen.appliedMembership
     planner.caughtUp = catchUp.caughtUp.filter(heard.contains)
     planner.draining = leavingSince.filter { now.since($0.at) < Self.drainTime }.map(\.id)
