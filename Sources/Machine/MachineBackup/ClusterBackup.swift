@@ -6,6 +6,7 @@ internal import KubeClient
 package import KubeObject
 internal import MachineMembership
 package import MachineState
+internal import MasterProcess
 internal import PKI
 internal import SnapshotFile
 internal import Snapshots
@@ -186,10 +187,10 @@ package struct ClusterBackup: Sendable {
       path: snapshot.partialPath,
       cluster: ClusterSelection(file: layout.storeConfigurationFile, dataDirectory: nil), member: name)
     let now = Timestamp.now()
-    restore.revisionBump = Self.revisionBump(
+    restore.revisionBump = RevisionBump.amount(
       from: try SnapshotStatus.verify(snapshot.partialPath).revision,
       above: [edits.presentRevision] + (ScheduledSnapshots(of: machine)?.files.map(\.revision) ?? []),
-      now: now)
+      now: now.seconds)
     restore.token = now.microText
     restore.removedPrefixes = Self.droppedPrefixes + edits.removedPrefixes
     restore.editedPrefixes = [(RestoredNode.keyPrefix, RestoredNode.withoutFencing)]
@@ -212,20 +213,6 @@ package struct ClusterBackup: Sendable {
     {
       try FileManager.default.removeItem(atPath: directory + "/" + name)
     }
-  }
-
-  /// Clients must not meet a revision below one that they have seen. So a restored store starts at the number of
-  /// microseconds since 2026, which grows faster than a store can write. That holds for any order of restores, also of
-  /// an old backup after a newer one.
-  ///
-  /// This clock may be behind, or that of an earlier restore may have been ahead. So the store also starts above the
-  /// revisions that the machine is `known` to have had, where a billion more is the best guess.
-  static func revisionBump(from revision: Int64, above known: [Int64] = [], now: Timestamp) -> Int64 {
-    let epoch: Int64 = 1_767_225_600
-    let microseconds = 1_000_000 * (min(max(now.seconds, epoch), epoch + 1 << 32) - epoch)
-    // Some come from the names of files, and no restore starts that high.
-    let highest = known.filter { $0 < 1 << 52 }.reduce(revision, max)
-    return microseconds > highest ? microseconds - revision : highest - revision + 1_000_000_000
   }
 
   /// The time orders the restores of old backups, which know nothing of each other. If the clock is behind, `random`

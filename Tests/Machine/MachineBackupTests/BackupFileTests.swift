@@ -187,29 +187,6 @@ import Testing
     #expect(throws: CommandFailure.self) { try Passphrase.read(from: self.path) }
   }
 
-  @Test func `each restore starts above all earlier ones, also that of an older backup`() {
-    func restore(_ revision: Int64, at seconds: Int64) -> Int64 {
-      revision + ClusterBackup.revisionBump(from: revision, now: Timestamp(seconds: seconds))
-    }
-
-    let first = restore(500, at: 1_800_000_000)
-    let second = restore(first + 70, at: 1_800_000_060)
-    let third = restore(500, at: 1_800_000_120)
-
-    #expect(first > 1 << 40 && second > first + 1_000_000 && third > second + 1_000_000)
-    #expect(restore(third, at: 0) == third + 1_000_000_000)
-    #expect(restore(500, at: 250_000_000_000) < 1 << 53)
-  }
-
-  @Test func `a restore starts above the revisions of one whose clock was a year ahead`() {
-    let now = Timestamp(seconds: 1_800_000_000)
-    let ahead = 500 + ClusterBackup.revisionBump(from: 500, now: now.adding(seconds: 365 * 86400))
-
-    let next = 500 + ClusterBackup.revisionBump(from: 500, above: [700, ahead + 70, .max], now: now)
-
-    #expect(next == ahead + 70 + 1_000_000_000)
-  }
-
   @Test func `recoveries under a clock that is behind get different numbers`() {
     func number(at seconds: Int64, random: UInt16) -> Int {
       ClusterBackup.recovery(after: 1000, now: Timestamp(seconds: seconds), random: random)

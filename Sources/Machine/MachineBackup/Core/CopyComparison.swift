@@ -1,10 +1,9 @@
+internal import MasterProcess
+
 /// Orders the surviving copies of the data by how much they keep, and says what each would lose.
 ///
 /// Invariant: no date has a part in the order, because any clock may have been wrong.
 package struct CopyComparison: Sendable {
-  /// A restore raises the revision by about this much or more, so such a difference is no number of writes.
-  private static let restoreGap: Int64 = 1_000_000_000
-
   /// In the order in which they were found.
   package var copies: [StoreCopy]
   /// Sentences about copies that could not be compared, and so may have more than the best.
@@ -45,7 +44,7 @@ package struct CopyComparison: Sendable {
     return switch best.revision - copy.revision {
     case 0: "keeps as much"
     case 1: "would lose 1 write"
-    case restoreGap...: "would lose a later recovery and all writes since"
+    case RevisionBump.gap...: "would lose a later recovery and all writes since"
     case let count: "would lose \(count) writes"
     }
   }

@@ -7,8 +7,6 @@ struct SnapshotGrowth {
   private static let factor: Int64 = 10
   /// Fewer writes are not worth a file.
   private static let minimum: Int64 = 100
-  /// No store writes as much between two snapshots.
-  private static let restoreGap: Int64 = 1_000_000_000
 
   /// Those of the member's snapshots.
   var revisions: [Int64] = []
@@ -16,7 +14,7 @@ struct SnapshotGrowth {
   /// A snapshot from beyond `revision` is of another history, such as an earlier cluster on this machine.
   func isDue(at revision: Int64) -> Bool {
     let saved = revisions.filter { $0 <= revision }.max() ?? 0
-    if revision - saved >= Self.restoreGap { return true }
+    if revision - saved >= RevisionBump.gap { return true }
     return revision - saved >= Self.minimum && revision / Self.factor >= saved
   }
 }
