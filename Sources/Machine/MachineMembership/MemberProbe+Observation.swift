@@ -121,7 +121,8 @@ extension MemberProbe {
       id: status.header.memberID, leader: status.leader, isLearner: status.isLearner,
       readiness: status.readiness, errors: status.errors,
       peers: diagnostics?.peers.filter(\.isConnected).map(\.id),
-      unreadyPeers: diagnostics?.peers.filter(\.isUnready).map(\.id) ?? [])
+      unreadyPeers: diagnostics?.peers.filter(\.isUnready).map(\.id) ?? [], term: status.raftTerm,
+      appliedIndex: status.raftAppliedIndex)
   }
 }
 

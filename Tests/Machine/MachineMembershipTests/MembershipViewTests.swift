@@ -134,6 +134,24 @@ private func outnumber(_ running: Set<Int>, among voters: Set<Int>) -> Bool {
     #expect(view.objection(toRemoving: "b")?.contains("b is not ready: disk full") == true)
   }
 
+  /// A change of the members raises the applied index, and not the revision.
+  @Test(arguments: [false, true])
+  func `without a quorum the members are from the log that has come furthest, in the latest recovery`(
+    isFirstRecovered: Bool
+  ) {
+    var recovered = three.settings
+    recovered.recovery += 1
+
+    let view = Cluster(states: [.up, .up, .down, .down]).view { probes in
+      probes[0].status?.appliedIndex = 10
+      probes[1].status?.appliedIndex = 11
+      probes[0].members.removeLast()
+      if isFirstRecovered { probes[0].state = .serving(.init(settings: recovered, revision: 5)) }
+    }
+
+    #expect(view.members.count == (isFirstRecovered ? 3 : 4))
+  }
+
   @Test func `a member that responds and serves no read is a sign of life`() {
     var starting = MemberProbe(masters[1], .silent)
     starting.status = .init(id: 2 << 56, readiness: .starting)

@@ -19,6 +19,8 @@ package struct MemberProbe: Sendable {
     var peers: [UInt64]?
     /// The voters that it knows not to be ready.
     var unreadyPeers: [UInt64] = []
+    var term: UInt64 = 0
+    var appliedIndex: UInt64 = 0
   }
 
   package enum State: Sendable {
@@ -68,6 +70,17 @@ package struct MemberProbe: Sendable {
   /// A trial restore has the cluster's CA and may have a master's name, but it has another `recovery`.
   func mayBelong(to settings: ClusterSettings) -> Bool {
     isEmpty || content?.settings.recovery == settings.recovery
+  }
+
+  /// How far its member list can be trusted. The terms of two recoveries cannot be compared, so the later recovery
+  /// comes first. The revision decides among those that have given no status.
+  var listRank: (recovery: Int, rank: MemberListRank, revision: Int64) {
+    let status = status ?? Status(id: 0)
+    let rank = MemberListRank(
+      status.readiness, knowsLeader: status.leader != 0,
+      leads: status.leader != 0 && status.leader == status.id,
+      term: status.term, appliedIndex: status.appliedIndex)
+    return (content?.settings.recovery ?? -1, rank, content?.revision ?? 0)
   }
 
   /// Nil if it has given no status.

@@ -146,14 +146,14 @@ package struct MembershipView: Sendable {
 }
 
 extension MembershipView {
-  /// `copy` is the observer's own. Without a quorum the settings are those, and the members are from the newest data.
+  /// `copy` is the observer's own. Without a quorum the settings are those, and the members are from the best `listRank`.
   init(_ probes: [MemberProbe], copy: ClusterSettings) {
     let probes = probes.filter { probe in
       probe.content.map { $0.settings.name == copy.name && $0.settings.recovery >= copy.recovery } ?? true
     }
     let newest = probes.filter { !$0.members.isEmpty && ($0.hasQuorum || $0.content != nil) }
       .filter { $0.readiness != .notAMember }
-      .sorted { $0.content?.revision ?? 0 > $1.content?.revision ?? 0 }
+      .sorted { $0.listRank > $1.listRank }
     let current = newest.first(where: \.hasQuorum)
     let listed = (current ?? newest.first)?.members
     self.init(
