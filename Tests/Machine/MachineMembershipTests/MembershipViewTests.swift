@@ -127,11 +127,21 @@ private func outnumber(_ running: Set<Int>, among voters: Set<Int>) -> Bool {
     #expect(view.members[2].isUp && !view.mayRemove("a") && view.mayRemove("c"))
   }
 
-  @Test func `no member is removed while too few are ready to commit that`() {
-    let view = Cluster(states: [.up, .up]).view { $0[1].status?.readiness = .diskFull }
+  @Test(arguments: [Readiness.applierStalled, .lagging, .starting])
+  func `of two masters, one that stores entries and does not apply them may go`(cause: Readiness) {
+    let view = Cluster(states: [.up, .up]).view { $0[1].status?.readiness = cause }
+
+    #expect(view.objection(toRemoving: "b") == nil && !view.mayRemove("a"))
+    #expect(!view.hasQuorum(without: "b"), "so it runs until its removal has committed")
+    #expect(view.reachable.map(\.name) == ["a"])
+  }
+
+  @Test(arguments: [Readiness.diskFull, .logStalled, .noLeader, .noQuorum])
+  func `no member is removed while too few are ready to commit that`(cause: Readiness) {
+    let view = Cluster(states: [.up, .up]).view { $0[1].status?.readiness = cause }
 
     #expect(view.hasQuorum && !view.hasReadyQuorum)
-    #expect(view.objection(toRemoving: "b")?.contains("b is not ready: disk full") == true)
+    #expect(view.objection(toRemoving: "b")?.contains("b is not ready: \(cause.summary)") == true)
   }
 
   /// A change of the members raises the applied index, and not the revision.

@@ -9,7 +9,8 @@ internal import MemberTable
 /// after an interrupted join or removal they have a master too few or too many. Suppose that they list a, b and c, and
 /// that d was promoted and has then died. Two of three look like enough to stop a, but the store needs three of four.
 ///
-/// A member that runs and is not ready counts for no quorum. But it is up, so nothing gives it up by itself.
+/// A member that runs and is not ready counts for no quorum, except perhaps that of its own removal. But it is up,
+/// so nothing gives it up by itself.
 ///
 /// Invariant: a master may stop or be removed only if the voters that stay ready and are not drained are a quorum afterwards.
 /// A confirmed view has its members from a store with a quorum, and never from the settings.
@@ -122,8 +123,14 @@ package struct MembershipView: Sendable {
   /// A removal does not need the other masters' API servers, because it may be part of their repair.
   func mayRemove(_ name: String) -> Bool {
     let rest = voters.filter { $0.name != name }
-    return isConfirmed && hasReadyQuorum
+    return isConfirmed && canCommit(removalOf: name)
       && rest.count { $0.isReady && !drained.contains($0.name) } >= Self.majority(of: rest.count)
+  }
+
+  /// The member that goes need not apply its removal. So it counts while it is only behind, and its log stores entries.
+  private func canCommit(removalOf name: String) -> Bool {
+    let behind: [Readiness?] = [.applierStalled, .lagging, .starting]
+    return voters.count { $0.isReady || ($0.name == name && $0.isUp && behind.contains($0.cause)) } >= quorum
   }
 
   /// Whether the store can still commit the master's removal after that has stopped.
@@ -136,7 +143,7 @@ package struct MembershipView: Sendable {
     if let other = rest.first(where: { drained.contains($0.name) })?.name {
       return "the other masters would have no quorum while \(other) is off. Run `tern undrain \(other)` first"
     }
-    let causes = Self.causes(of: hasReadyQuorum ? rest : voters).joined(separator: "; ")
+    let causes = Self.causes(of: canCommit(removalOf: name) ? rest : voters).joined(separator: "; ")
     guard causes.isEmpty else {
       return "too few masters would be ready for a quorum (\(causes)). `tern doctor` says how to repair that"
     }
