@@ -10,8 +10,10 @@ package enum SharedFiles {
   ]
   package static let optionalKeys = [
     "certs/ca.crl", "kubernetes/front-proxy-ca.crt", "kubernetes/front-proxy-ca.key", "encryption.yaml",
-    "cluster.key", "kubernetes/ca-cross.crt",
+    "cluster.key", "kubernetes/ca-cross.crt", caGeneration,
   ]
+  /// The generation of the record of the CAs that the master has last applied.
+  package static let caGeneration = "certs/ca.generation"
 
   /// Returns the response to an admitted master: `{"settings": {...}, "keys": {path: base64}}`.
   package static func response(from directory: String) throws -> JSONValue {

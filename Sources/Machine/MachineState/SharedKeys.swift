@@ -13,6 +13,10 @@ package struct SharedKeys: Sendable, Equatable {
   package static let optional = SharedFiles.optionalKeys
   /// The key in the store through which the masters share their CAs.
   package static let caRecordKey = "/tern/cluster/cas"
+  package static let generationFile = SharedFiles.caGeneration
+  /// Where `write` puts another master's `generationFile`. It tells the age of the CAs, but not that this master has
+  /// applied that record.
+  package static let inheritedGenerationFile = "certs/ca.inherited-generation"
 
   package private(set) var files: [String: [UInt8]] = [:]
 
@@ -51,7 +55,8 @@ package struct SharedKeys: Sendable, Equatable {
       try DurableFile.createDirectory(directory)
     }
     for (path, bytes) in files.sorted(by: { $0.key < $1.key }) {
-      let file = layout.stateDirectory + "/" + path
+      let file =
+        layout.stateDirectory + "/" + (path == Self.generationFile ? Self.inheritedGenerationFile : path)
       guard try SmallFile.readIfPresent(file) != bytes else { continue }
       try SmallFile.replace(file, with: bytes, mode: 0o600)
     }

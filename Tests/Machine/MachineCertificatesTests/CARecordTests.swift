@@ -106,6 +106,33 @@ import Testing
     #expect(try first.step(record) == .publish(CARecord(generation: 2, files: last.files)))
   }
 
+  /// The last record of a rotation whose CAs end before those that they replace.
+  private func rotationAfterClockWasAhead() throws -> CARecord {
+    var last = try CARotation.beginning(record, ClusterCA.allCases, now: TemporaryMaster.start - 365 * 86400)
+    while last.rotation != nil { last = try last.advanced() }
+    return last
+  }
+
+  @Test func `inherited CAs replace those of an earlier record, whatever their dates`() throws {
+    let last = try rotationAfterClockWasAhead()
+    try first.apply(last)
+
+    let restored = try first.joined()
+
+    #expect(
+      try restored.step(record) == .publish(CARecord(generation: last.generation + 1, files: last.files)))
+    #expect(try restored.step(last) == .apply(last))
+  }
+
+  @Test func `inherited CAs yield to those of a later record, whatever their dates`() throws {
+    try first.apply(record)
+    let joining = try first.joined()
+
+    let last = try rotationAfterClockWasAhead()
+
+    #expect(try joining.step(last) == .apply(last))
+  }
+
   @Test(arguments: 0..<4) func `a master that is restored in a rotation goes on with its issuer`(step: Int)
     throws
   {
@@ -124,7 +151,7 @@ import Testing
     #expect(try first.step(nil) == .publish(record))
 
     #expect(try second.step(record) == .apply(record))
-    try second.apply(record)
+    for master in [first, second] { try master.apply(record) }
 
     #expect(try SharedKeys(reading: second.layout) == SharedKeys(reading: first.layout))
   }

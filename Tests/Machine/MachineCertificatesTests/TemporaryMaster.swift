@@ -47,10 +47,12 @@ final class TemporaryMaster {
     return other
   }
 
-  var cas: (files: CAFiles, applied: Int64) { get throws { try MasterCertificates.readCAs(layout) } }
+  var cas: (files: CAFiles, applied: Int64, inherited: Int64) {
+    get throws { try MasterCertificates.readCAs(layout) }
+  }
 
   func step(_ stored: CARecord?) throws -> CASharingStep {
-    try CASharingStep(stored: stored, local: cas.files, applied: cas.applied)
+    try CASharingStep(stored: stored, local: cas.files, applied: cas.applied, inherited: cas.inherited)
   }
 
   func apply(_ record: CARecord, after seconds: Int64 = 0) throws {

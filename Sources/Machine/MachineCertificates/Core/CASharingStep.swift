@@ -9,18 +9,21 @@ enum CASharingStep: Equatable {
   /// The store has no record, and another master has the key of the store's CA.
   case wait
 
-  /// `applied` is the generation that the master has last applied, or 0.
-  init(stored: CARecord?, local: CAFiles, applied: Int64) {
+  /// `applied` is the generation that the master has last applied, or 0. `inherited` is that with which it got its
+  /// keys from a backup or a join, or 0.
+  init(stored: CARecord?, local: CAFiles, applied: Int64, inherited: Int64) {
+    let known = applied == 0 ? inherited : applied
     guard var record = stored else {
-      self = local.isComplete ? .publish(CARecord(generation: applied + 1, files: local)) : .wait
+      self = local.isComplete ? .publish(CARecord(generation: known + 1, files: local)) : .wait
       return
     }
     if applied == 0, let next = Self.step(after: record, reachedBy: local) {
       self = .publish(next)
-    } else if Self.isOutdated(record, local: local, applied: applied), local.isComplete {
+    } else if Self.isOutdated(record, local: local, applied: applied, inherited: inherited), local.isComplete
+    {
       var files = local
       if let both = local.revocations(adding: record.files) { files.contents[CAFiles.revocations] = both }
-      self = .publish(CARecord(generation: max(applied, record.generation) + 1, files: files))
+      self = .publish(CARecord(generation: max(known, record.generation) + 1, files: files))
     } else if let revocations = record.files.revocations(adding: local) {
       record.files.contents[CAFiles.revocations] = revocations
       record.generation += 1
@@ -48,13 +51,17 @@ enum CASharingStep: Equatable {
   }
 
   /// A snapshot from before a rotation must not bring back CAs that the nodes no longer trust. A master that was
-  /// rebuilt from a backup remembers no generation, but its CA is newer than all of the record's.
-  private static func isOutdated(_ record: CARecord, local: CAFiles, applied: Int64) -> Bool {
+  /// rebuilt from a backup has applied no record, and insists only on an issuer that an earlier record lacks.
+  private static func isOutdated(_ record: CARecord, local: CAFiles, applied: Int64, inherited: Int64) -> Bool
+  {
     guard applied == 0 else { return record.generation < applied }
     return [ClusterCA.store, .kubernetes].contains { ca in
       guard let own = try? local.issuer(of: ca).certificate else { return false }
-      // Releases backdate a CA's start by different times, but all end it ten years after it was made.
-      return record.files.bundle(of: ca).allSatisfy { $0.notAfter < own.notAfter }
+      let trusted = record.files.bundle(of: ca)
+      guard inherited == 0 else { return record.generation < inherited && !trusted.has(own) }
+      // Keys from a release before 0.6.0 have no generation, which leaves only the dates. Releases backdate a CA's
+      // start by different times, but all end it ten years after it was made.
+      return trusted.allSatisfy { $0.notAfter < own.notAfter }
     }
   }
 }

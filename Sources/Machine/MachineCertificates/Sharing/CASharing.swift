@@ -27,9 +27,11 @@ struct CASharing: Sendable {
   func synchronize(_ store: CAStore) async throws -> (record: CARecord, revision: Int64)? {
     for _ in 0..<10 {
       // The files come first: if another process applies a later record meanwhile, this one is not the newer.
-      let (local, applied) = try user.accessingFiles { try MasterCertificates.readCAs(machine.layout) }
+      let (local, applied, inherited) = try user.accessingFiles {
+        try MasterCertificates.readCAs(machine.layout)
+      }
       let (stored, revision) = try await store.read()
-      switch CASharingStep(stored: stored, local: local, applied: applied) {
+      switch CASharingStep(stored: stored, local: local, applied: applied, inherited: inherited) {
       case .publish(let record):
         try await store.write(record, replacing: revision)
       case .apply(let record):

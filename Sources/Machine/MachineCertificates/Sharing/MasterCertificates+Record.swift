@@ -4,8 +4,6 @@ internal import KubeObject
 internal import MachineState
 
 extension MasterCertificates {
-  private static let generationFile = "certs/ca.generation"
-
   /// Runs `body` with the lock, on a thread that may wait for it.
   static func with<Value: Sendable>(
     _ machine: Machine, as user: ServiceUser, _ body: @escaping @Sendable (MasterCertificates) throws -> Value
@@ -18,13 +16,18 @@ extension MasterCertificates {
     }
   }
 
-  /// Also returns the generation of the last record that was applied, or 0.
-  static func readCAs(_ layout: MachineLayout) throws -> (files: CAFiles, applied: Int64) {
+  /// Also returns the generation of the last record that was applied, and that with which the master got its keys.
+  /// Each is 0 if there is none.
+  static func readCAs(_ layout: MachineLayout) throws -> (files: CAFiles, applied: Int64, inherited: Int64) {
     let directory = layout.stateDirectory + "/"
-    let text = String(decoding: try SmallFile.readIfPresent(directory + generationFile) ?? [], as: UTF8.self)
+    func generation(in file: String) throws -> Int64 {
+      let text = String(decoding: try SmallFile.readIfPresent(directory + file) ?? [], as: UTF8.self)
+      return min(max(Int64(text) ?? 0, 0), 1 << 61)
+    }
+    let applied = try generation(in: SharedKeys.generationFile)
     var files = CAFiles()
     for path in CAFiles.paths { files.contents[path] = try SmallFile.readIfPresent(directory + path) }
-    return (files, min(max(Int64(text) ?? 0, 0), 1 << 61))
+    return (files, applied, try generation(in: SharedKeys.inheritedGenerationFile))
   }
 
   /// Writes the record's files, and issues certificates from its CAs. Call it within `locked`. It does nothing if
@@ -43,7 +46,7 @@ extension MasterCertificates {
       }
       _ = try ensure()
     }
-    try write(Array(String(record.generation).utf8), to: Self.generationFile)
+    try write(Array(String(record.generation).utf8), to: SharedKeys.generationFile)
   }
 
   private func write(_ bytes: [UInt8]?, to path: String) throws {
