@@ -5,6 +5,7 @@ internal import KubeClient
 internal import KubeObject
 internal import MachineMembership
 package import MachineState
+internal import MasterProcess
 internal import Reporting
 internal import SnapshotFile
 internal import Snapshots
@@ -171,8 +172,9 @@ package struct BackupCreation: Sendable {
 
   private func record(_ report: Report, of settings: ClusterSettings) async {
     let saved = SavedBackup(
-      file: report.file, revision: report.revision, isEncrypted: report.encrypted, recovery: settings.recovery
-    )
+      file: report.file, revision: report.revision, isEncrypted: report.encrypted,
+      recovery: settings.recovery,
+      clusterID: ScheduledSnapshots(of: machine)?.history?.clusterID)
     let last = LastBackup(time: .now(), master: machine.configuration.name, file: report.file)
     do {
       try await machine.withStore { try await last.write(to: $0) }

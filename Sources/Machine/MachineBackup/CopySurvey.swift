@@ -4,6 +4,7 @@ internal import Host
 internal import KubeObject
 package import MachineMembership
 package import MachineState
+internal import MasterProcess
 internal import ObjectStorage
 internal import Primitives
 internal import Snapshots
@@ -94,9 +95,10 @@ package struct CopySurvey: Sendable {
   // MARK: - Files
 
   private mutating func addSavedBackup(above floor: Int64) async {
-    guard let saved = SavedBackup.read(machine.layout), saved.recovery == masters.settings.recovery else {
-      return
-    }
+    let clusterID = ScheduledSnapshots(of: machine)?.history?.clusterID
+    guard let saved = SavedBackup.read(machine.layout),
+      saved.belongs(toRecovery: masters.settings.recovery, clusterID: clusterID)
+    else { return }
     let copy = StoreCopy(.file(saved.file, isEncrypted: saved.isEncrypted), revision: saved.revision)
     guard access(saved.file, F_OK) == 0 else {
       if saved.revision > floor {
@@ -112,11 +114,13 @@ package struct CopySurvey: Sendable {
   private mutating func addSnapshots(above floor: Int64) async {
     var hasSuperseded = false
     for file in ScheduledSnapshots(of: machine)?.files ?? [] {
+      if file.isSuperseded, hasSuperseded || file.revision <= floor { continue }
       guard file.revision > floor else {
         return result.copies.append(StoreCopy(.file(file.path), revision: file.revision))
       }
       guard !isLate(for: file.path) else { return }
-      guard let copy = await inspect(file.path) else { continue }
+      guard var copy = await inspect(file.path) else { continue }
+      if file.isSuperseded { copy.isSuperseded = true }
       guard copy.isSuperseded else { return result.copies.append(copy) }
       if !hasSuperseded { result.copies.append(copy) }
       hasSuperseded = true

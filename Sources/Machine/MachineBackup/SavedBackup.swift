@@ -8,8 +8,15 @@ struct SavedBackup: Equatable, Sendable {
   var file: String
   var revision: Int64
   var isEncrypted: Bool
-  /// That of the cluster's settings, which tells the history.
+  /// That of the cluster's settings, which `tern recover` raises.
   var recovery: Int
+  /// That of the `SnapshotHistory`, which `tern snapshot restore` changes too. Nil if there was none.
+  var clusterID: UInt64?
+
+  /// Whether it is of the present history, as far as that is known.
+  func belongs(toRecovery recovery: Int, clusterID: UInt64?) -> Bool {
+    self.recovery == recovery && (clusterID == nil || self.clusterID == clusterID)
+  }
 
   private static func path(_ layout: MachineLayout) -> String { layout.nodeDirectory + "/saved-backup.json" }
 
@@ -23,14 +30,15 @@ struct SavedBackup: Equatable, Sendable {
     else { return nil }
     return SavedBackup(
       file: file, revision: revision, isEncrypted: json["encrypted"]?.bool == true,
-      recovery: recovery)
+      recovery: recovery, clusterID: UInt64(json.string(at: "clusterID"), radix: 16))
   }
 
   func write(to layout: MachineLayout) throws {
-    let json: JSONValue = [
+    var json: JSONValue = [
       "file": .string(file), "revision": .number(JSONNumber(Int(revision))), "encrypted": .bool(isEncrypted),
       "recovery": .number(JSONNumber(recovery)),
     ]
+    json["clusterID"] = clusterID.map { .string(String($0, radix: 16)) }
     try SmallFile.replace(Self.path(layout), with: json.pretty(), mode: 0o600)
   }
 }

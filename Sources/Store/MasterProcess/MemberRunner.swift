@@ -53,7 +53,8 @@ func runMember(
   ) { member.lacksSpace ? "1" : "0" }
   observeCertificates(client: serving.clients.compactMap(\.tls).first, peer: peerTLS?.server, in: registry)
   let scheduler = configuration.snapshots.map {
-    SnapshotScheduler($0, member: member, registry: registry, logger: logger)
+    SnapshotScheduler(
+      $0, member: member, initialClusterID: configuration.clusterID, registry: registry, logger: logger)
   }
   let group = MultiThreadedEventLoopGroup(numberOfThreads: clientLoops)
   group.joinHeartbeat()

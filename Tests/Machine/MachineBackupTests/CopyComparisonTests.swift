@@ -37,6 +37,18 @@ import Testing
       comparison.summary(goingBackTo: 40) == ["That state has revision 40, whereas the data of a has 100."])
   }
 
+  @Test func `a saved backup from before a restore is of another history, although no recovery was counted`()
+    throws
+  {
+    let stored = #"{"file": "/a.backup", "revision": 413, "recovery": 7, "clusterID": "ff"}"#
+    let later = try #require(SavedBackup.parse(Array(stored.utf8)))
+    let earlier = SavedBackup(file: "/a.backup", revision: 900, isEncrypted: false, recovery: 7)
+
+    #expect(earlier.belongs(toRecovery: 7, clusterID: nil) && !earlier.belongs(toRecovery: 7, clusterID: 255))
+    #expect(later.belongs(toRecovery: 7, clusterID: 255) && !later.belongs(toRecovery: 7, clusterID: 256))
+    #expect(later.belongs(toRecovery: 7, clusterID: nil) && !later.belongs(toRecovery: 8, clusterID: 255))
+  }
+
   @Test func `the record of a saved backup is read as 0.6.0 writes it`() {
     let stored = #"{"file": "/root/a.backup", "revision": 413, "encrypted": true, "recovery": 7}"#
 

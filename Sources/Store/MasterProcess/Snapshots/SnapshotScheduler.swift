@@ -20,6 +20,8 @@ final class SnapshotScheduler: Sendable {
   private let configuration: SnapshotConfiguration
   private let retention: SnapshotRetention
   private let member: Member
+  /// The ID that follows from the cluster's name.
+  private let initialClusterID: UInt64
   private let logger: Logger
   private let failures: Counter
   /// Seconds since 1970, or 0 if there is no snapshot.
@@ -29,9 +31,13 @@ final class SnapshotScheduler: Sendable {
   /// Runs one check after another. Shutdown cancels it.
   private let verification = CheckProcess()
 
-  init(_ configuration: SnapshotConfiguration, member: Member, registry: MetricsRegistry, logger: Logger) {
+  init(
+    _ configuration: SnapshotConfiguration, member: Member, initialClusterID: UInt64,
+    registry: MetricsRegistry, logger: Logger
+  ) {
     self.configuration = configuration
     self.member = member
+    self.initialClusterID = initialClusterID
     self.logger = logger
     retention = SnapshotRetention(member: member.identity.name, keep: configuration.keep)
     failures = registry.counter("tern_snapshot_failures_total", "Scheduled snapshots that failed.")
@@ -73,7 +79,9 @@ final class SnapshotScheduler: Sendable {
   /// Returns the time until the next snapshot is due. A restart neither postpones nor repeats one.
   private func resume() -> Duration {
     // If the directory cannot be read, a snapshot is due at once, and reports that.
-    let snapshots = ((try? fileNames()) ?? []).compactMap(retention.snapshot(named:))
+    guard let superseded = try? supersededNames() else { return .zero }
+    let names = ((try? fileNames()) ?? []).filter { !superseded.contains($0) }
+    let snapshots = names.compactMap(retention.snapshot(named:))
     growth.withLock { $0.revisions = snapshots.map(\.revision) }
     let times = snapshots.compactMap { try? FileStatus(path($0.name)).modified.seconds }
     // A date in the future tells no age. It would postpone the snapshot at every start, and silence the alerts.
@@ -81,6 +89,18 @@ final class SnapshotScheduler: Sendable {
     guard let newest = times.filter({ $0 <= now }).max() else { return .zero }
     lastSuccess.store(newest, ordering: .relaxed)
     return max(.zero, configuration.interval - .seconds(now - newest))
+  }
+
+  /// It first records a new history, if one has begun.
+  private func supersededNames() throws -> [String] {
+    let last = SnapshotHistory.read(in: configuration.directory, member: retention.member)
+    let next = SnapshotHistory.next(
+      after: last, clusterID: member.identity.clusterID, initialID: initialClusterID,
+      snapshots: try fileNames().filter { retention.snapshot(named: $0) != nil })
+    guard let next else { return last?.superseded ?? [] }
+    let file = SnapshotHistory.path(in: configuration.directory, member: retention.member)
+    try SmallFile.replace(file, with: next.encoded, mode: 0o600)
+    return next.superseded
   }
 
   private func attempt(on pool: NIOThreadPool) async -> Bool {
@@ -111,6 +131,8 @@ final class SnapshotScheduler: Sendable {
 
   private func save() throws {
     try Directories.create(configuration.directory)
+    // A member that joins learns the cluster's ID only after its start.
+    _ = try supersededNames()
     for name in try fileNames() where name.hasSuffix(PartialFile.suffix) {
       // A crash left it.
       if retention.snapshot(named: String(name.dropLast(PartialFile.suffix.count))) != nil {
