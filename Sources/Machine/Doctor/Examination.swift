@@ -50,6 +50,7 @@ package enum Examination {
     let nodes = await examineNodes(observer)
     async let addons = AddonObserver.observe(machine, apiFailure: nodes.failure)
     async let volumes = VolumeObserver.examine(machine, apiFailure: nodes.failure)
+    async let tokens = observer.tokens(apiFailure: nodes.failure)
     var outline = await known
     outline.machines = nodes.nodes.flatMap(\.addresses)
     if let own = nodes.nodes.first(where: { $0.name == nodes.ownName }) { outline.vxlanPort = own.vxlanPort }
@@ -70,7 +71,7 @@ package enum Examination {
     var findings = addresses.findings
     findings += await system.findings + network + paths.findings
     findings += await overlay.findings
-    findings += await addons.findings + volumes
+    findings += await addons.findings + volumes + tokens
     findings += await service.findings + store
     return findings + nodes.findings
   }

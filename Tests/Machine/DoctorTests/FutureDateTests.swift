@@ -29,6 +29,26 @@ import Testing
     #expect(facts.findings.count { $0.problem.contains("365 days ahead of this machine's clock") } == 2)
   }
 
+  @Test func `a join token from next year is named, unless it never expires`() {
+    func secret(_ name: String, created: Timestamp, expires: Bool) -> JSONValue {
+      [
+        "metadata": ["name": .string(name), "creationTimestamp": .string(created.text)],
+        "data": expires ? ["expiration": "MjA5OQ=="] : [:],
+      ]
+    }
+    let secrets = [
+      secret("master-token-aaaaaa", created: nextYear, expires: true),
+      secret("bootstrap-token-bbbbbb", created: nextYear, expires: false),
+      secret("bootstrap-token-cccccc", created: Self.now, expires: true),
+    ]
+
+    let findings = TokenFacts(now: Self.now, tokens: secrets.compactMap(TokenFacts.Token.init(secret:)))
+      .findings
+
+    #expect(findings.faults == ["warning clock"])
+    #expect(findings.firstFault?.remedy.contains("`tern token delete aaaaaa`") == true)
+  }
+
   @Test func `a certificate that starts next year is an error`() {
     let certificate = ServiceFacts.Certificate(
       file: "ca.crt", expires: nextYear.adding(seconds: 3650 * 86400), starts: nextYear)

@@ -69,6 +69,27 @@ struct ClusterObserver {
     return response?["status"]?["allowed"] == .bool(false)
   }
 
+  /// Only a master may read them.
+  func tokens(apiFailure: String?) async -> [Finding] {
+    guard machine.isMaster, apiFailure == nil else { return [] }
+    var facts = TokenFacts(now: .now())
+    do {
+      for type in TokenFacts.secretTypes {
+        let list = try await request(
+          "GET", "/api/v1/namespaces/kube-system/secrets",
+          query: ListOptions(fieldSelector: "type=" + type).query,
+          body: [])
+        facts.tokens += list.array(at: "items").compactMap(TokenFacts.Token.init(secret:))
+      }
+    } catch {
+      return [
+        .unchecked(
+          "clock", cause: "cannot list the join tokens: " + error.explanation.escapingControlCharacters)
+      ]
+    }
+    return facts.findings
+  }
+
   /// A node has no copy of the settings, but can learn the two ranges.
   func outline() async -> ClusterOutline {
     var outline = ClusterOutline(settings)
@@ -84,11 +105,13 @@ struct ClusterObserver {
 
   private func get(_ path: String) async throws -> JSONValue { try await request("GET", path, body: []) }
 
-  private func request(_ method: String, _ path: String, body: [UInt8]) async throws -> JSONValue {
+  private func request(
+    _ method: String, _ path: String, query: [(name: String, value: String)] = [], body: [UInt8]
+  ) async throws -> JSONValue {
     try await withTimeout(
       Self.timeout, throwing: CommandFailure("no response within \(Self.timeout.rounded)")
     ) {
-      try await machine.withAPI { try await $0.raw(method, path, body: body).json() }
+      try await machine.withAPI { try await $0.raw(method, path, query: query, body: body).json() }
     }
   }
 
