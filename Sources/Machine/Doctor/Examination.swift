@@ -63,7 +63,8 @@ package enum Examination {
     let peers = Peer.all(
       of: configuration, cluster: ClusterOutline(settings), servers: servers, nodes: nodes.nodes
     ).filter { !drained.contains($0.name) }
-    let paths = PeerFacts(ownAddress: configuration.address, peers: await PeerObserver.observe(peers))
+    var paths = PeerFacts(ownAddress: configuration.address, peers: await PeerObserver.observe(peers))
+    if settings?.masters.count == 1 { paths.ownEndpoint = settings?.endpoint?.host }
     addresses.registered = nodes.nodes.first { $0.name == configuration.name }?.addresses
     addresses.hasLostMasters =
       !machine.isMaster && nodes.failure != nil && !servers.isEmpty

@@ -28,6 +28,14 @@ import Testing
     #expect(facts.findings.faults == [])
   }
 
+  @Test mutating func `an only master does not confirm its clock through the API's address`() {
+    facts.peers.removeLast()
+
+    facts.ownEndpoint = facts.peers[0].host
+
+    #expect(facts.findings.map(\.check) == ["reachability", "mtu"])
+  }
+
   @Test func `a node probes no port of the store`() {
     let servers = [
       ServerAddress(host: "10.0.0.10", port: 8443), ServerAddress(host: "10.0.0.11", port: 6443),

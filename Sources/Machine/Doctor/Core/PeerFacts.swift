@@ -9,6 +9,8 @@ struct PeerFacts: Sendable {
   var isPreflight = false
   /// Whether the first port of at least one peer must be open.
   var needsServer = false
+  /// The API's address if this is the only master, whose own clock it then shows.
+  var ownEndpoint: String?
 
   private static let noticeableSkew = Duration.seconds(2)
   /// Certificates are valid from this long before they are issued.
@@ -87,8 +89,9 @@ struct PeerFacts: Sendable {
   }
 
   private var clock: [Finding] {
-    guard peers.contains(where: { $0.clockLead != nil }) else { return [] }
-    return peers.compactMap { peer -> Finding? in
+    let others = peers.filter { $0.host != ownEndpoint }
+    guard others.contains(where: { $0.clockLead != nil }) else { return [] }
+    return others.compactMap { peer -> Finding? in
       guard let lead = peer.clockLead else { return nil }
       let skew = max(lead, .zero - lead)
       guard skew >= Self.noticeableSkew else { return nil }
