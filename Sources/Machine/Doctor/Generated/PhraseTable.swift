@@ -455,6 +455,7 @@ let phraseTable = """
   is valid only in
   it agrees with those of the other machines
   it can restore the state of
+  it expires that much too late so run tern token delete
   it has
   it has no full backup yet
   it has no status
@@ -706,6 +707,7 @@ let phraseTable = """
   the gzip data is cut off corrupt or over 32 MiB
   the image credential provider
   the installed program does not run on
+  the join token
   the keyspace has reached its quota so the cluster refuses to store more Compact and defragment
   the kubelet and remove that file
   the kubernetes Service gets no endpoint for a loopback address
