@@ -307,6 +307,19 @@ def test_a_snapshot_that_is_dated_ahead_neither_postpones_nor_displaces_the_next
         eventually(lambda: not ahead.exists() and list(directory.glob(f"*-r{revision}.db")))
 
 
+def test_a_restore_without_a_bump_supersedes_the_snapshots_and_gets_one_at_once():
+    with Cluster(size=1, config='[snapshots]\ndirectory = "backups"\ninterval = "1h"') as cluster:
+        directory, member = cluster.directory / "backups", cluster.members[0]
+        (first,) = eventually(lambda: list(directory.glob("a-*.db")))
+        destroy(cluster.members)
+
+        cluster_id = snapshot(cluster, "restore", first)["clusterID"]
+        member.start()
+
+        eventually(lambda: len(list(directory.glob("a-*.db"))) == 2)
+        assert (directory / ".a.history").read_text().split() == [cluster_id, first.name]
+
+
 def test_a_scheduled_snapshot_that_fails_is_reported_and_the_member_serves():
     with Cluster(size=1, config='[snapshots]\ndirectory = "cluster.conf/backups"') as cluster:
         member = cluster.members[0]
