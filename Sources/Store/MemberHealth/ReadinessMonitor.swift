@@ -53,7 +53,7 @@ package struct ReadinessMonitor: Sendable {
   package static let period: UInt64 = 250_000_000
   /// The rounds without progress after which a part is stalled, if a peer does better. Clients are to have left within
   /// 3 s, and an API server needs a second of that to notice and to move its own.
-  private static let stallRounds: UInt64 = 6
+  static let stallRounds: UInt64 = 6
   /// Half a second more, in which the peers of a lost leader come to the same conclusion.
   private static let leaderlessRounds: UInt64 = 8
   /// A member that applies, but this far behind its peers, runs into etcdctl's timeout of 5 s.

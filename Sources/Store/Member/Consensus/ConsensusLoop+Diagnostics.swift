@@ -34,11 +34,12 @@ extension ConsensusLoop {
     report.commitIndex = published.commitIndex
     report.appliedIndex = published.appliedIndex
     let progress = core?.raft.progress ?? []
+    let unready = readiness.monitor.unreadyVoters
     report.peers = published.members.filter { $0.id != myself }.map { peer in
       MemberDiagnostics.Peer(
         id: peer.id.rawValue, isConnected: peer.isConnected,
         matchIndex: progress.first { $0.id == peer.id }?.match,
-        isUnready: readiness.monitor.unreadyVoters.contains(peer.id.rawValue))
+        isUnready: unready.contains(peer.id.rawValue))
     }
     return report
   }

@@ -17,24 +17,6 @@ struct ReadinessState {
   var nextTransfer = NIODeadline.distantPast
 }
 
-/// What another thread needs to speak for a consensus loop that hangs, as when its log messages go to a frozen disk.
-struct LoopWatchdog {
-  /// A check and a round have the same period, so this is the 1.5 s of other stalls.
-  private static let allowedChecks = 6
-
-  private var checks = 0
-  /// Whether another member was ready in the last round.
-  private(set) var hasReadyPeer = false
-
-  mutating func recordRound(hasReadyPeer: Bool) { (checks, self.hasReadyPeer) = (0, hasReadyPeer) }
-
-  /// Returns whether the loop hangs. Checks are counted, so a pause of the whole process is no hang.
-  mutating func check() -> Bool {
-    checks += 1
-    return checks > Self.allowedChecks
-  }
-}
-
 /// Feeds the `ReadinessMonitor`, publishes its verdict, and sends clients away while the member has withdrawn.
 extension ConsensusLoop {
   private static let transferInterval = TimeAmount.seconds(2)
@@ -50,9 +32,9 @@ extension ConsensusLoop {
   private func closeReadinessRound() {
     // The applier's results may wait in the inbox.
     takeInbox()
-    readiness.monitor.closeRound(observation)
-    let hasReadyPeer = !readiness.monitor.readyVoters.isEmpty
-    watchdog.withLock { $0.recordRound(hasReadyPeer: hasReadyPeer) }
+    let seen = observe()
+    readiness.monitor.closeRound(seen)
+    watchdog.withLock { $0.recordRound(of: readiness.monitor) }
     followReadiness()
     for link in peers.links where link.speaksVersion4 {
       guard let peer = link.peer else { continue }
@@ -68,25 +50,32 @@ extension ConsensusLoop {
     endTurn()
   }
 
-  /// To be called from another thread in every period. A loop that hangs appends nothing to the log, and cannot say so
-  /// itself. Its next round takes the verdict back.
+  /// To be called from another thread in every period. The loop's next round takes the verdict back.
   func checkForHang() {
     watchdog.withLock { watchdog in
-      guard watchdog.check() else { return }
-      published.withLock { $0.readiness = .logStalled }
-      if watchdog.hasReadyPeer, parts.configuration.withdrawsIfNotReady {
-        isWithdrawn.store(true, ordering: .relaxed)
-      }
+      if let verdict = watchdog.check() { publish(verdict.readiness, isWithdrawn: verdict.isWithdrawn) }
     }
+  }
+
+  /// Any thread may call it. Returns the cause for which the member now refuses calls, if it does.
+  @discardableResult
+  private func publish(_ verdict: Readiness, isWithdrawn: Bool) -> Readiness? {
+    let refusesCalls = isWithdrawn && parts.configuration.withdrawsIfNotReady
+    published.withLock { $0.readiness = verdict }
+    self.isWithdrawn.store(refusesCalls, ordering: .relaxed)
+    return refusesCalls ? verdict : nil
   }
 
   /// To be called when the leader, the disk's space or `serviceStart` has changed.
   func updateReadiness() {
-    readiness.monitor.update(observation)
+    let seen = observe()
+    readiness.monitor.update(seen)
     followReadiness()
   }
 
-  private var observation: ReadinessMonitor.Observation {
+  private func observe() -> ReadinessMonitor.Observation {
+    // A leader sends only to members, so the peer that said otherwise was behind.
+    if status.leader != nil { readiness.isUnlisted = false }
     var seen = ReadinessMonitor.Observation(myself: myself.rawValue)
     seen.leader = status.leader?.rawValue
     // Raft's quorum is that of the membership in force, which a member that is still joining does not have.
@@ -96,7 +85,7 @@ extension ConsensusLoop {
       let isConnected = link(to: id) != nil || peers.listener?.connection(from: id) != nil
       return ReadinessMonitor.Voter(id: id.rawValue, isConnected: isConnected)
     }
-    seen.isMember = !reconfiguration.isRemoved && !(readiness.isUnlisted && status.leader == nil)
+    seen.isMember = !reconfiguration.isRemoved && !readiness.isUnlisted
     seen.hasCaughtUp = serviceStart == .serving
     seen.lacksSpace = parts.lacksSpace()
     seen.syncWait = core?.read { $0.syncWait(at: now) } ?? 0
@@ -108,12 +97,7 @@ extension ConsensusLoop {
   }
 
   private func followReadiness() {
-    let verdict = readiness.monitor.readiness
-    let isWithdrawn = readiness.monitor.isWithdrawn && parts.configuration.withdrawsIfNotReady
-    if status.leader != nil { readiness.isUnlisted = false }
-    published.withLock { $0.readiness = verdict }
-    self.isWithdrawn.store(isWithdrawn, ordering: .relaxed)
-    let cause = isWithdrawn ? verdict : nil
+    let cause = publish(readiness.monitor.readiness, isWithdrawn: readiness.monitor.isWithdrawn)
     if let cause { refuseWaitingRequests(.withdrawn(cause)) }
     // This comes last, because the message may go to the disk that hangs.
     if exchange(&readiness.loggedCause, with: cause) != cause { log(withdrawal: cause) }
