@@ -70,14 +70,13 @@ package final class Services: CallRouter {
     let isEarly = !route.whileStarting && !context.member.hasCaughtUp
     if let refusal = route.refusal(by: context) { return RefusedCall(call, counters, refusal) }
     // Other calls are refused only once they need a quorum, so that status and serializable reads are still served.
-    let isWatch = !route.isUnary && path == RPC.Watch.watch.path
-    if let cause = context.member.withdrawal, call.requiresLeader || isWatch {
+    if let cause = context.member.withdrawal, call.requiresLeader || route.isWatch {
       return RefusedCall(call, counters, EtcdError.withdrawn(cause))
     }
     // A watch whose member has just died arrives during the election, and after "no leader" etcd's client would give it
     // up for good. etcd's followers have not noticed the death by then. So the watch waits, as an open one would.
     let lacksLeader = call.requiresLeader && !context.hasLeader
-    if lacksLeader, !isWatch { return RefusedCall(call, counters, EtcdError.noLeader) }
+    if lacksLeader, !route.isWatch { return RefusedCall(call, counters, EtcdError.noLeader) }
     let authorization = Authorization(credentials, route.access, context)
     let incoming = IncomingCall(call: call, services: self, counters: counters, authorization: authorization)
     var mayLag = isEarly || lacksLeader || authorization.refusal != nil

@@ -42,6 +42,8 @@ final class Route: Sendable {
   /// How long such a call waits, if that differs from the timeout of requests.
   let startTimeout: TimeAmount?
   let isUnary: Bool
+  /// Whether it opens watches, which fall silent without an error at a member that is behind.
+  let isWatch: Bool
   let makeHandler: @Sendable (IncomingCall) -> any CallHandler
 
   private init(
@@ -54,6 +56,7 @@ final class Route: Sendable {
     self.whileStarting = whileStarting
     self.startTimeout = startTimeout
     self.isUnary = isUnary
+    isWatch = rpc.path == RPC.Watch.watch.path
     self.makeHandler = makeHandler
   }
 
