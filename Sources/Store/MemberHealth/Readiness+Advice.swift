@@ -14,6 +14,7 @@ extension Readiness {
     case .logStalled: "Check the disk of its data directory, which does not complete writes."
     case .applierStalled: "Check its log and its disk, and restart it if it does not go on."
     case .notAMember: "Stop it, or add it to the cluster and start it with an empty data directory."
+    case .unknown: "It runs a later release, whose `tern status` names the cause."
     }
   }
 

@@ -17,6 +17,8 @@ package enum Readiness: String, CaseIterable, Codable, Sendable {
   case lagging
   /// The cluster has removed it, or never added it.
   case notAMember = "not-a-member"
+  /// It has named a cause that only a later release knows. No member says this of itself.
+  case unknown
 
   package var isReady: Bool { self == .ready }
 
@@ -32,14 +34,17 @@ package enum Readiness: String, CaseIterable, Codable, Sendable {
     case .applierStalled: "applier stalled"
     case .lagging: "lagging"
     case .notAMember: "not a member"
+    case .unknown: "unknown cause"
     }
   }
 
   /// What the member puts into the `errors` of its status. For a missing leader, that is etcd's text.
-  package var statusError: String? { isReady ? nil : "etcdserver: \(summary)" }
+  package var statusError: String? { isReady ? nil : Self.errorPrefix + summary }
+
+  private static let errorPrefix = "etcdserver: "
 
   /// The message with which a member that has withdrawn refuses a call, of which it has then done nothing.
-  package var refusal: String { "etcdserver: \(summary)\(Self.refusalSuffix)" }
+  package var refusal: String { Self.errorPrefix + summary + Self.refusalSuffix }
 
   package static func isRefusal(_ message: String) -> Bool { message.hasSuffix(refusalSuffix) }
 
@@ -47,9 +52,16 @@ package enum Readiness: String, CaseIterable, Codable, Sendable {
 
   /// Reads a member's status. etcd and earlier releases report only a missing leader.
   package init(statusErrors: [String], hasLeader: Bool) {
+    let causes = statusErrors.filter { $0.hasPrefix(Self.errorPrefix) }.map { error in
+      Self.allCases.first { $0.statusError == error } ?? .unknown
+    }
     // A member that has no leader says so beside any other cause, and the other is the more precise.
-    let causes = Self.allCases.filter { $0 != .noLeader && $0.statusError.map(statusErrors.contains) == true }
-    let lacksLeader = !hasLeader || statusErrors.contains { $0 == Self.noLeader.statusError }
-    self = causes.first ?? (lacksLeader ? .noLeader : .ready)
+    self = causes.first { $0 != .noLeader } ?? (causes.isEmpty && hasLeader ? .ready : .noLeader)
+  }
+
+  /// Reads a raw value from a member's metrics or diagnostics. Returns nil if the member has given none.
+  package init?(reported: String) {
+    guard !reported.isEmpty else { return nil }
+    self = Readiness(rawValue: reported) ?? .unknown
   }
 }

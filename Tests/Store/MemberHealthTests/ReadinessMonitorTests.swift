@@ -168,6 +168,11 @@ private struct Cluster {
     #expect(Readiness.isRefusal(readiness.refusal) && !errors.contains(where: Readiness.isRefusal))
   }
 
+  @Test func `does not take a cause that only a later release knows for readiness`() {
+    #expect(Readiness(statusErrors: ["etcdserver: overheated"], hasLeader: true) == .unknown)
+    #expect(Readiness(reported: "overheated") == .unknown && Readiness(reported: "") == nil)
+  }
+
   @Test func `has a report that later releases can extend`() throws {
     let report = ProgressReport(round: 300, echo: 2, isReady: true, appliedIndex: 1 << 40, syncRounds: 7)
     #expect(try ProgressReport(decoding: report.encoded + [9]) == report)

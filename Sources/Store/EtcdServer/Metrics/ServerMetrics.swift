@@ -113,7 +113,8 @@ package final class ServerMetrics: Sendable {
     gauge("tern_raft_applied_index", "Index of the last applied entry.") { $0.appliedIndex }
     registry.register("tern_member_readiness", "1 for the state that this member is in.", .gauge) {
       let readiness = member.status.readiness
-      return Readiness.allCases.map { ("state=\"\($0.rawValue)\"", $0 == readiness ? "1" : "0") }
+      let states = Readiness.allCases.filter { $0 != .unknown }
+      return states.map { ("state=\"\($0.rawValue)\"", $0 == readiness ? "1" : "0") }
     }
     registry.register("tern_member_withdrawn", "1 while this member sends its clients to others.", .gauge) {
       member.withdrawal == nil ? "0" : "1"

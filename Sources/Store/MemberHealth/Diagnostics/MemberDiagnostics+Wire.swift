@@ -81,7 +81,7 @@ extension MemberDiagnostics {
         revisionsBehind: $0[4])
     }
     watcherCount = message[14]
-    readiness = Readiness(rawValue: String(decoding: message.bytes(15), as: UTF8.self))
+    readiness = Readiness(reported: String(decoding: message.bytes(15), as: UTF8.self))
   }
 }
 
