@@ -37,6 +37,12 @@ extension LogError {
 extension LogError: CustomStringConvertible {
   package var description: String {
     switch self {
+    case .io(let operation, let path, let code) where code == EMFILE || code == ENFILE:
+      return """
+        \(operation) of \(path) failed: \(errnoText(code)) (errno \(code)). This member must stop \
+        because it cannot open its files. Raise the limit of open files (`ulimit -n`, LimitNOFILE or \
+        fs.file-max), then restart the member: it recovers from what the WAL contains.
+        """
     case .io(let operation, let path, let code):
       return
         """

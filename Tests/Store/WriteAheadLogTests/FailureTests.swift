@@ -1,3 +1,4 @@
+import Glibc
 import Raft
 import Synchronization
 import Testing
@@ -22,6 +23,11 @@ import WriteAheadLog
     #expect(throws: failure) { try log.prove() }
     #expect(throws: failure) { try log.close() }
     #expect(failure.description.contains("fdatasync of memory failed"))
+  }
+
+  @Test func `does not blame the disk for a lack of file descriptors`() {
+    let message = LogError.io(operation: "open", path: "wal", code: EMFILE).description
+    #expect(message.contains("ulimit -n") && !message.contains("disk"))
   }
 
   @Test func `says so when there is no room for a segment, loses nothing, and goes on when there is`() throws
