@@ -12,10 +12,16 @@ from sickness_trial import play
 from sicknesses import ROLES, SICKNESSES
 from world import need
 
-pytestmark = [pytest.mark.tern, pytest.mark.slow, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.tern, pytest.mark.timeout(900)]
 
 # With these the sick member cannot acknowledge entries, so the loss of a second one stops all writes.
 LOSES_QUORUM = {("full-disk", "follower"), ("frozen-disk", "follower"), ("cut-off", "follower")}
+SHORT = ("full-disk", "follower")
+TRIALS = [
+    pytest.param(name, role, marks=[] if (name, role) == SHORT else [pytest.mark.slow])
+    for name in SICKNESSES
+    for role in ROLES
+]
 
 
 @pytest.fixture(scope="module")
@@ -25,8 +31,7 @@ def masters(net):
         yield testbed
 
 
-@pytest.mark.parametrize("role", ROLES)
-@pytest.mark.parametrize("name", SICKNESSES)
+@pytest.mark.parametrize(("name", "role"), TRIALS)
 def test_an_application_outlives_a_sick_master(masters, tell, name, role):
     outcome = play(masters, SICKNESSES[name], role, loses_quorum=(name, role) in LOSES_QUORUM)
 

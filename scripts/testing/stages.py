@@ -53,6 +53,7 @@ SHORT_NEMESIS = (
     "a_fallen_member",
     "a_sick_leader",
     "leave_a_sick_member",
+    "outlives_a_sick_master",
     "grpcio_leaves",
     "test_power_cuts",
     "(test_fault and (nobody or killed or closed))",
