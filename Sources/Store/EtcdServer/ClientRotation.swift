@@ -23,7 +23,7 @@ struct ClientRotation: ServerRotation {
 
   func redirection(for headers: Headers, refusal: GRPCStatus, hasResponded: Bool) -> Redirection {
     // Tern's client knows the refusal, and may have no other member to go to.
-    if headers.first("user-agent")?.hasPrefix("tern") == true { return .status(refusal, drains: false) }
+    if headers.first("user-agent") == Readiness.awareUserAgent { return .status(refusal, drains: false) }
     let isGoClient = headers.first("client-api-version") != nil
     // Such a call has asked for etcd's error. But after it the Go client would give a running watch up for good.
     if headers.requiresLeader, refusal.message == Readiness.noLeader.refusal, !(isGoClient && hasResponded) {

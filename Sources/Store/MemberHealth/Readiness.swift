@@ -48,6 +48,9 @@ package enum Readiness: String, CaseIterable, Codable, Sendable {
 
   package static func isRefusal(_ message: String) -> Bool { message.hasSuffix(refusalSuffix) }
 
+  /// The user agent of a client that knows `isRefusal`. Releases before 0.6.0 send `tern-client`, and do not.
+  package static let awareUserAgent = "tern-client/2"
+
   private static let refusalSuffix = "; this member is out of service until that is over, so use another"
 
   /// Reads a member's status. etcd and earlier releases report only a missing leader.

@@ -1,6 +1,7 @@
 import EtcdAPI
 import HTTP2
 import Logging
+import MemberHealth
 import NIOCore
 import NIOPosix
 import SwiftProtobuf
@@ -37,8 +38,10 @@ final class TestServer: Sendable {
     server = try await EtcdServer.start(
       member: member, configuration: configuration, group: group, logger: Logger(label: "test"))
     let loop = group.next()
+    var client = ClientLimits()
+    client.userAgent = Readiness.awareUserAgent
     connection = try await GRPCClientConnector.connect(
-      host: "127.0.0.1", port: server.clientAddress.port ?? 0, on: loop
+      host: "127.0.0.1", port: server.clientAddress.port ?? 0, on: loop, limits: client
     ).map { NIOLoopBound($0, eventLoop: loop) }.get()
   }
 

@@ -69,6 +69,16 @@ struct WithdrawnMemberTests {
     }
   }
 
+  @Test func `the client of an earlier release learns that its write was not processed`() throws {
+    let rotation = ClientRotation(member: try TestMember())
+    func ending(of agent: String) -> Redirection {
+      rotation.redirection(for: Headers([("user-agent", agent)]), refusal: Self.refusal, hasResponded: false)
+    }
+
+    #expect(ending(of: "tern-client") == .refusedStream)
+    #expect(ending(of: Readiness.awareUserAgent) == .status(Self.refusal, drains: false))
+  }
+
   @Test func `each kind of client gets the refusal after which it goes elsewhere`() throws {
     let rotation = ClientRotation(member: try TestMember())
     func ending(_ names: [String], _ cause: Readiness, hasResponded: Bool = false) -> Redirection {

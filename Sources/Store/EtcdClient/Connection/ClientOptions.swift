@@ -1,4 +1,5 @@
 package import HTTP2
+internal import MemberHealth
 package import NIOCore
 package import TLS
 
@@ -29,7 +30,7 @@ package struct ClientOptions: Sendable {
 
   package init() {
     limits = ClientLimits()
-    limits.userAgent = "tern-client"
+    limits.userAgent = Readiness.awareUserAgent
     // An etcd closes connections that ping more often than every five seconds.
     limits.keepaliveInterval = .seconds(6)
     limits.keepaliveTimeout = .seconds(3)
