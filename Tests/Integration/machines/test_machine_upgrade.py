@@ -105,6 +105,7 @@ def test_an_upgrade_stops_at_a_broken_master_goes_on_later_and_fails_no_request(
             eventually(lambda: any(reported(hosts, "restart-request").values()), 60, interval=0.5)
             hosts.run(["master-1"], "kill -KILL $(cat upgrade.pid)")
             first.communicate()
+            hosts.run(["master-1"], f"touch -d 'last year' {stopped['snapshot']}")
             assert "error" not in upgrade(hosts)
 
         assert hosts.path("master-1", stopped["snapshot"][:-3] + "-earlier.db").read_bytes() == original

@@ -156,7 +156,9 @@ package struct ClusterUpgrade {
     if !keepingEarlier || age ?? .max > 86400 {
       StandardError.print("saving a snapshot as \(file)")
       try Directories.create(directory)
-      if keepingEarlier, age != nil, rename(file, file.dropLast(3) + "-earlier.db") != 0 {
+      // A later attempt would replace the oldest snapshot with one from the middle of the upgrade.
+      let earlier = "\(file.dropLast(3))-earlier.db"
+      if keepingEarlier, age != nil, access(earlier, F_OK) != 0, rename(file, earlier) != 0 {
         throw FileError(action: "rename", path: file, errno: errno)
       }
       _ = try await SnapshotSave.run(to: file, from: machine.store(on: observer.masters))
