@@ -23,6 +23,13 @@ private func probe(_ readiness: Readiness?) -> MemberProbe {
     #expect(wait.warning == "its servers have not stopped, because its member is not ready: disk full")
   }
 
+  @Test mutating func `a member that hangs is not waited for either`() {
+    let silent = MemberProbe(probe(nil).master, .silent)
+    for time in [Duration.zero, HandoverWait.patience] { wait.observe(silent, at: time) }
+
+    #expect(wait.warning?.hasSuffix("it does not respond") == true)
+  }
+
   @Test(arguments: [.noLeader, .starting, .logStalled, .applierStalled, nil] as [Readiness?])
   mutating func `a cause that may pass must last without a break`(cause: Readiness?) {
     let warnings = [(0, cause), (10, .ready), (11, cause), (25, cause), (26, cause)].map { time, readiness in
