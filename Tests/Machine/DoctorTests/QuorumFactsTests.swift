@@ -28,7 +28,7 @@ import Testing
     #expect(
       facts.findings.map(\.problem) == [
         "b is not ready: disk full",
-        "the store has no quorum of ready members, so no write can succeed, and no response from c",
+        "the store has no quorum of ready members, so writes fail or soon will, and no response from c",
       ])
     #expect(facts.findings.allSatisfy { $0.severity == .error && !$0.remedy.contains("tern recover") })
   }

@@ -20,8 +20,9 @@ struct QuorumFacts {
     let isMajorityUp = view.voters.count { $0.responds || $0.isUp } >= view.quorum
     // The way back is then to repair a member, and not to recover from another.
     if !view.hasReadyQuorum, isMajorityUp, !faulty.isEmpty {
+      // A member whose applier or checkpoint is stuck still stores entries, for as long as its memory lasts.
       let finding = Finding(
-        .error, Self.check, "the store has no quorum of ready members, so no write can succeed" + silence,
+        .error, Self.check, "the store has no quorum of ready members, so writes fail or soon will" + silence,
         remedy: "Repair the members that are not ready, and start those that are down.")
       return faulty.map { self.finding(onUnready: $0, effect: "") } + [finding]
     }
