@@ -104,12 +104,15 @@ class Master(Host):
         assert pid, f"the member of {self.name} does not run"
         return stopped_thread(pid, "apply")
 
+    def doctor(self) -> Diagnosis:
+        code, output = self.attempt("tern doctor -o json")
+        problems = [each["problem"] for each in json.loads(output)["findings"] if each["severity"] != "ok"]
+        return Diagnosis("tern doctor", code, problems)
+
     def diagnose(self) -> list[Diagnosis]:
-        with concurrent.futures.ThreadPoolExecutor(2) as pool:
-            status, doctor = pool.map(self.attempt, ["tern status -o json", "tern doctor -o json"])
-        findings = json.loads(doctor[1])["findings"]
-        problems = [each["problem"] for each in findings if each["severity"] != "ok"]
-        return [status_diagnosis(*status), Diagnosis("tern doctor", doctor[0], problems)]
+        with concurrent.futures.ThreadPoolExecutor(1) as pool:
+            doctor = pool.submit(self.doctor)
+            return [status_diagnosis(*self.attempt("tern status -o json")), doctor.result()]
 
 
 class Machines(MachineCluster):
@@ -192,6 +195,10 @@ class MasterTestbed(ObservedTestbed):
     def diagnose(self, healthy: Host) -> list[Diagnosis]:
         assert isinstance(healthy, Master)
         return healthy.diagnose()
+
+    def diagnose_locally(self, sick: Host) -> list[Diagnosis]:
+        assert isinstance(sick, Master)
+        return [sick.doctor()]
 
 
 @contextlib.contextmanager

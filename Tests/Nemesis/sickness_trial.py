@@ -69,9 +69,9 @@ class Outcome:
     def violations(self) -> list[str]:
         return [*map(str, self.late_failures), *self.behind, *self.misdiagnoses]
 
-    def is_worse_than(self, peer: "Outcome") -> bool:
-        """Whether a call is in flight at the moment at which a process exits is chance, so one is allowed."""
-        return len(self.failures) > len(peer.failures) + 1 or len(self.behind) > len(peer.behind)
+    def is_worse_than(self, peer: "Outcome", sickness: Sickness) -> bool:
+        allowed = len(peer.failures) + (1 if sickness.ends_process else 0)
+        return len(self.failures) > allowed or len(self.behind) > len(peer.behind)
 
     def report(self) -> str:
         lines = [f"{len(self.failures)} of {self.calls} calls failed", *map(str, self.failures)]
@@ -96,6 +96,10 @@ class ObservedTestbed(Testbed):
     def diagnose(self, healthy: Host) -> list[Diagnosis]:
         """Runs Tern's tools there."""
 
+    def diagnose_locally(self, sick: Host) -> list[Diagnosis]:
+        """Runs the tools that examine the machine itself."""
+        return []
+
     def exercise(self) -> list[str]:
         """What else is done while the member is sick. Returns what has stayed behind."""
         return []
@@ -112,9 +116,17 @@ def misdiagnoses(testbed: ObservedTestbed, sickness: Sickness, host: Host) -> It
     if len(unable) > 1:
         yield f"no write succeeds through {' or '.join(each.name for each in unable)}"
         return
-    for diagnosis in testbed.diagnose(testbed.others(unable[0] if unable else host)[0]):
-        if unable and not diagnosis.names(unable[0], sickness.cause):
+    if not unable:
+        if not sickness.may_recover:
+            yield "writes succeed through all members, so there is nothing to diagnose"
+        return
+    for diagnosis in testbed.diagnose(testbed.others(unable[0])[0]):
+        if not diagnosis.names(unable[0], sickness.cause):
             yield f"{diagnosis.tool} lacks '{sickness.cause}' for {unable[0].name}: {diagnosis.statements}"
+    if cause := sickness.local_cause:
+        for diagnosis in testbed.diagnose_locally(host):
+            if not any(re.search(cause, each) for each in diagnosis.statements):
+                yield f"{diagnosis.tool} on {host.name} lacks '{cause}': {diagnosis.statements}"
 
 
 def misdiagnoses_without_quorum(testbed: ObservedTestbed, host: Host) -> Iterator[str]:

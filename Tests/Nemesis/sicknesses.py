@@ -19,8 +19,8 @@ from network import run
 from polling import eventually
 from sickness_testbed import PEER_PORT, Host, Testbed
 
-# What Tern says when its log needs space, and what etcd says before it exits.
-NO_SPACE = re.compile(r"no disk space for the WAL|(fatal|panic|\bC \|).*no space left on device")
+# What Tern says when its log or a checkpoint needs space, and what etcd says before it exits.
+NO_SPACE = re.compile(r"no disk space|(fatal|panic|\bC \|).*no space left on device")
 NO_DESCRIPTORS = re.compile(r"too many open files", re.IGNORECASE)
 # A member that lags by so many megabytes needs over 30 s to fetch them at this rate.
 BACKLOG, CATCH_UP_RATE = 6, "1500kbit"
@@ -275,6 +275,12 @@ class Sickness:
     # A follower of Tern whose log is stuck still applies what the leader sends ahead. So that this hides
     # nothing, the trial calls `use_up_buffers` once a leader has had time to hand over.
     blocks_log: bool = False
+    # Whether a process is killed or exits. It is chance whether a call is in flight there at that moment.
+    ends_process: bool = False
+    # Whether the member may serve again before the cure, because its supervisor has restarted it.
+    may_recover: bool = False
+    # A pattern for what the doctor has to find on the sick master, if the others cannot see the cause.
+    local_cause: str | None = None
 
     def afflict(self, testbed: Testbed, host: Host) -> contextlib.AbstractContextManager[float]:
         return contextlib.contextmanager(self.steps)(testbed, host)
@@ -284,20 +290,27 @@ NO_RESPONSE = "unreachable|no response"
 SICKNESSES = {
     sickness.name: sickness
     for sickness in [
-        Sickness("dead", dead, NO_RESPONSE),
-        Sickness("catching-up", catching_up, "starting"),
-        Sickness("cut-off", restarted_and_cut_off, "starting|no leader"),
+        Sickness("dead", dead, NO_RESPONSE, ends_process=True),
+        Sickness("catching-up", catching_up, "starting", ends_process=True),
+        Sickness("cut-off", restarted_and_cut_off, "starting|no leader", ends_process=True),
         Sickness("full-disk", full_disk, "disk full", blocks_log=True),
         Sickness("frozen-disk", frozen_disk, "log stalled", blocks_log=True),
         # A failed write is final, so the member exits.
-        Sickness("read-only-disk", read_only_disk, NO_RESPONSE),
+        Sickness("read-only-disk", read_only_disk, NO_RESPONSE, ends_process=True, local_cause="read-only"),
         Sickness("stalled-applier", stalled_applier, "applier stalled"),
         Sickness("unheard", unheard, "no leader"),
         Sickness("deaf", deaf, "no leader"),
         Sickness("one-way-link", one_way_link, "no leader"),
         # It cannot accept the connection of whoever asks it.
-        Sickness("no-descriptors", no_descriptors, NO_RESPONSE),
-        Sickness("expired-certificate", expired_certificate, "no leader"),
+        Sickness(
+            "no-descriptors",
+            no_descriptors,
+            NO_RESPONSE,
+            ends_process=True,
+            may_recover=True,
+            local_cause="out of file descriptors",
+        ),
+        Sickness("expired-certificate", expired_certificate, "no leader", local_cause="expired"),
         Sickness("removed", removed, "not a member|no member"),
     ]
 }

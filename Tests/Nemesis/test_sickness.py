@@ -24,12 +24,13 @@ TRIALS = [
 @pytest.mark.parametrize(("name", "role"), TRIALS)
 def test_clients_leave_a_sick_member(net, tell, name, role):
     need(sick_store.missing())
+    sickness = SICKNESSES[name]
 
-    outcome = sick_store.measure(SICKNESSES[name], role, loses_quorum=True)
+    outcome = sick_store.measure(sickness, role, loses_quorum=True)
 
     tell(f"{len(outcome.failures)} of {outcome.calls} calls failed")
     assert not outcome.violations, outcome.report()
     # etcd is tried only if it could be better.
-    if outcome.is_worse_than(Outcome()):
-        peer = sick_store.measure(SICKNESSES[name], role, etcd="etcd")
-        assert not outcome.is_worse_than(peer), f"{outcome.report()}\n=== etcd: {peer.report()}"
+    if outcome.is_worse_than(Outcome(), sickness):
+        peer = sick_store.measure(sickness, role, etcd="etcd")
+        assert not outcome.is_worse_than(peer, sickness), f"{outcome.report()}\n=== etcd: {peer.report()}"

@@ -40,11 +40,11 @@ def cells(outcome: Outcome) -> str:
     return " | ".join(map(str, counts))
 
 
-def complaints(outcomes: dict[str, Outcome]) -> Iterator[str]:
+def complaints(sickness: Sickness, outcomes: dict[str, Outcome]) -> Iterator[str]:
     for system, outcome in outcomes.items():
         if system != "etcd" and outcome.violations:
             yield f"{SYSTEMS[system]} breaks the rule: {outcome.violations[0]}"
-    if {"tern", "etcd"} <= outcomes.keys() and outcomes["tern"].is_worse_than(outcomes["etcd"]):
+    if {"tern", "etcd"} <= outcomes.keys() and outcomes["tern"].is_worse_than(outcomes["etcd"], sickness):
         yield "Tern is worse than etcd"
 
 
@@ -80,7 +80,11 @@ def main() -> int:
     print("|---|---|" + "--:|" * 4 * len(arguments.systems))
     for (name, role), outcomes in rows.items():
         print(f"| `{name}` | {role} |", *(f"{cells(outcome)} |" for outcome in outcomes.values()))
-    found = [f"✗ {name}, {role}: {each}" for (name, role), row in rows.items() for each in complaints(row)]
+    found = [
+        f"✗ {name}, {role}: {each}"
+        for (name, role), row in rows.items()
+        for each in complaints(SICKNESSES[name], row)
+    ]
     print(*found, sep="\n")
     return 1 if found else 0
 
