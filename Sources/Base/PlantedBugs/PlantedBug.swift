@@ -53,6 +53,7 @@ public enum PlantedBug: String, CaseIterable, Sendable {
   case stepsDownForEqualDisks = "steps-down-for-equal-disks"
   // Readiness.
   case withdrawsForEqualDisks = "withdraws-for-equal-disks"
+  case withdrawsDuringElection = "withdraws-during-election"
   case staysReadyWhileStuck = "stays-ready-while-stuck"
   case staysWithdrawn = "stays-withdrawn"
   // Membership.

@@ -155,7 +155,7 @@ package struct ReadinessMonitor: Sendable {
     if hasSlowerLog || waits.sync >= Self.longestRounds { return (.logStalled, hasSlowerLog) }
     if !seen.hasCaughtUp { return (.starting, roundsBesideReadyPeer >= Self.stallRounds) }
     if seen.leader == nil || waits.leader >= Self.stallRounds {
-      return (.noLeader, waits.leader >= Self.leaderlessRounds)
+      return (.noLeader, waits.leader >= Self.leaderlessRounds || Planted.has(.withdrawsDuringElection))
     }
     if Planted.has(.staysReadyWhileStuck) { return (.ready, false) }
     let isStuck = round - last.appliedRound >= Self.stallRounds && lacks(targetOf: Self.stallRounds - 1)

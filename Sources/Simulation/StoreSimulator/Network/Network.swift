@@ -49,6 +49,8 @@ final class Network {
   private(set) var machines: [Address: Int] = [:]
   private var connections: [UInt64: SimulatedConnection] = [:]
   private var nextConnection: UInt64 = 0
+  /// By connection, the paths on which a machine is still connected to a peer's life that ended with a power loss.
+  var halfOpen: [UInt64: Path] = [:]
 
   init(_ world: World, options: Options, seed: UInt64) {
     self.world = world
@@ -170,6 +172,7 @@ final class Network {
 
   func forget(_ connection: SimulatedConnection) {
     connections[connection.id] = nil
+    halfOpen[connection.id] = nil
   }
 
   /// The process is gone: by its kernel's word, or without one when the machine went with it.

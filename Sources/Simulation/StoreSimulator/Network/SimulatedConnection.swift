@@ -109,6 +109,7 @@ final class SimulatedConnection: PeerConnection {
     defer { part() }
     if silently {
       peer?.isPeerSilent = true
+      if let peer, peer.isActive { network.halfOpen[peer.id] = peer.path }
     } else {
       peer?.hearOfEnd(after: network.delay(path.from, path.to))
     }
