@@ -21,6 +21,8 @@ package struct MemberProbe: Sendable {
     var unreadyPeers: [UInt64] = []
     var term: UInt64 = 0
     var appliedIndex: UInt64 = 0
+
+    var leads: Bool { leader != 0 && leader == id }
   }
 
   package enum State: Sendable {
@@ -63,7 +65,7 @@ package struct MemberProbe: Sendable {
         isStopped ? "it does not run" : "it does not respond"
       }
     return MasterHealth(
-      isLeader: status.map { $0.leader == $0.id } ?? false, memberProblem: problem,
+      isLeader: status?.leads == true, memberProblem: problem,
       apiServerProblem: apiServerProblem)
   }
 
@@ -78,7 +80,7 @@ package struct MemberProbe: Sendable {
     let status = status ?? Status(id: 0)
     let rank = MemberListRank(
       status.readiness, knowsLeader: status.leader != 0,
-      leads: status.leader != 0 && status.leader == status.id,
+      leads: status.leads,
       term: status.term, appliedIndex: status.appliedIndex)
     return (content?.settings.recovery ?? -1, rank, content?.revision ?? 0)
   }

@@ -45,5 +45,5 @@ struct MetricsSample: Hashable, Sendable {
 }
 
 extension PrometheusText {
-  fileprivate var readiness: Readiness? { state("tern_member_readiness").flatMap { Readiness(rawValue: $0) } }
+  fileprivate var readiness: Readiness? { state("tern_member_readiness").flatMap { Readiness(reported: $0) } }
 }
