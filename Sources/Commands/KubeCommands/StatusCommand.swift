@@ -10,7 +10,7 @@ struct StatusCommand: AsyncParsableCommand {
     commandName: "status",
     abstract: "Show the status of a cluster's members, API servers and nodes.",
     discussion: """
-      The member list comes from the first endpoint that responds. API servers are shown if their \
+      The member list comes from the leader, if there is one. API servers are shown if their \
       credentials are in the data directory and --endpoints is not set. With a [nodes] section, so are the \
       schedulers, the controller managers, the cloud controller managers and the nodes. The last line is \
       the address of the dashboard, if `tern up` has started one.

@@ -4,7 +4,7 @@ import StoreCommands
 struct StatusCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "status", abstract: "Show the status of a cluster's members.",
-    discussion: "The member list comes from the first endpoint that responds.\n\n" + StatusArguments.exitHelp)
+    discussion: "The member list comes from the leader, if there is one.\n\n" + StatusArguments.exitHelp)
 
   @OptionGroup var arguments: StatusArguments
 
