@@ -738,7 +738,7 @@ let phraseTable = """
   the shutdown goes on although volumes are still in use
   the store
   the store confirms this machine as the holder
-  the store has no quorum of ready members so no write can succeed
+  the store has no quorum of ready members so writes fail or soon will
   the store has raised the alarm
   the store lacks writes of timeline
   the store no longer has the history that leads on from revision
