@@ -109,7 +109,8 @@ package struct ReadinessMonitor: Sendable {
     waits.sync = min(waits.sync + 1, now.syncWait / Self.period)
     waits.commit = now.commitIndex == last.commit && now.commitIndex < now.lastIndex ? waits.commit + 1 : 0
     waits.apply = now.appliedIndex == last.applied && now.appliedIndex < now.commitIndex ? waits.apply + 1 : 0
-    if now.leader == nil { (waits.leader, waits.commit) = (waits.leader + 1, 0) }
+    waits.leader += 1
+    if now.leader == nil { waits.commit = 0 }
     last = (now.commitIndex, now.appliedIndex, now.appliedIndex == last.applied ? last.appliedRound : round)
     recentSyncs = recentSyncs.suffix(Int(Self.longestRounds) - 1) + [waits.sync]
     targets = targets.suffix(Int(Self.lagRounds)) + [reports.map(\.appliedIndex).max()]
@@ -120,7 +121,10 @@ package struct ReadinessMonitor: Sendable {
   /// Decides anew between two rounds, after an event that must not wait for the next.
   package mutating func update(_ now: Observation) {
     seen = now
-    if let leader = now.leader { waits.leader = leader == now.myself ? quorumSilence : silence(of: leader) }
+    // The wait never leaps: a new leader may be a peer that was long silent, and one without reports has no known silence.
+    if let leader = now.leader {
+      waits.leader = min(waits.leader, leader == now.myself ? quorumSilence : silence(of: leader))
+    }
     let (cause, isBehindPeers) = judge()
     let isCutOff = waits.leader >= Self.leaderlessRounds && quorumSilence >= Self.stallRounds
     readiness = cause

@@ -154,6 +154,28 @@ private struct Cluster {
     #expect(cluster.everWithdrawn == [])
   }
 
+  @Test mutating func `outlasts a short loss of peers that have not yet reported`() {
+    cluster.lostPaths = [[1, 0], [2, 0]]
+    for peer in [UInt64(1), 2] { cluster.monitors[0].forget(peer) }
+    cluster.states[0].voters = (0..<3).map { ReadinessMonitor.Voter(id: $0, isConnected: false) }
+    cluster.run(seconds: 1)
+    #expect(cluster.verdicts[0] == .ready && cluster.everWithdrawn == [])
+
+    cluster.run(seconds: 1.5)
+    #expect(cluster.verdicts[0] == .noLeader && cluster.withdrawn.contains(0))
+  }
+
+  @Test mutating func `outlasts the election of a peer that was long silent`() {
+    cluster.lostPaths = [[1, 2]]
+    cluster.run(seconds: 5)
+
+    cluster.lostPaths = []
+    for id in 0..<3 { cluster.states[id].leader = 1 }
+    cluster.run(seconds: 2)
+
+    #expect(cluster.verdicts == [.ready, .ready, .ready] && cluster.everWithdrawn == [])
+  }
+
   @Test mutating func `follows Raft beside members of a release that sends no reports`() {
     cluster.lostPaths = [[0, 2], [1, 2]]
     for peer in [UInt64(0), 1] { cluster.monitors[2].forget(peer) }
