@@ -12,7 +12,8 @@ import Testing
 
 /// Runs `script` on a started cluster without clients or random faults, which must violate no invariant.
 func withCluster(of members: Int, seed: UInt64 = 1, _ script: (World) throws -> Void) throws {
-  #expect(try violations(members: members, seed: seed, script).map(\.description) == [])
+  let found = try violations(members: members, seed: seed, script).map(\.description)
+  #expect(found == [])
 }
 
 /// Two more machines stand by. An even `seed` gives the members etcd's flags.
@@ -41,6 +42,7 @@ extension World {
   /// Has the first member make the change, and waits for it.
   func change(_ change: MemberChange) throws {
     let member = try #require(hosts[0].member)
+    if case .remove(let id) = change { hosts.first { $0.slot == id }?.mayBeRemoved = true }
     member.changeMembers(change, by: .anonymous, timeout: .seconds(4), on: member.eventLoop) {
       if case .failure(let error) = $0 { Issue.record("\(change) failed: \(error)") }
     }
