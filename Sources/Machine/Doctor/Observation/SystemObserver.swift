@@ -4,6 +4,13 @@ internal import MachineState
 internal import NodeSupervisor
 
 enum SystemObserver {
+  private enum WriteProbe {
+    /// With the median time of a write and its sync.
+    case synced(Duration)
+    case readOnly
+    case failed
+  }
+
   private static let syncTimeout = Duration.seconds(1)
 
   static func observe(_ configuration: MachineConfiguration, layout: MachineLayout) async -> SystemFacts {
@@ -16,9 +23,10 @@ enum SystemObserver {
         \.self)
     }
     var facts = SystemFacts()
-    if isMaster {
-      facts.syncTime = await Blocking.run(within: syncTimeout) { medianSyncTime(in: store) } ?? syncTimeout
-    }
+    let probe =
+      isMaster
+      ? await Blocking.run(within: syncTimeout) { probeWrites(in: store) } ?? .synced(syncTimeout) : nil
+    if case .synced(let time)? = probe { facts.syncTime = time }
     facts.hasSwap = text("/proc/swaps").split(separator: "\n").count > 1
     let unified = text("/sys/fs/cgroup/cgroup.controllers").split(whereSeparator: \.isWhitespace)
     facts.cgroupControllers = Set(
@@ -26,6 +34,10 @@ enum SystemObserver {
     facts.missingModules = missingModules()
     facts.unmetRequirements = await unmet
     facts.disks = await disks ?? []
+    // Since Linux 6.15, an ext4 that has stopped writing after an error is still listed as writable.
+    if case .readOnly? = probe, let index = facts.disks.firstIndex(where: \.holdsStore) {
+      facts.disks[index].isReadOnly = true
+    }
     return facts
   }
 
@@ -64,20 +76,20 @@ enum SystemObserver {
 
   /// Overwrites one block, as the write-ahead log does in its preallocated segments. The file has no name, so
   /// nothing stays behind, and no link in the directory is followed.
-  private static func medianSyncTime(in directory: String) -> Duration? {
+  private static func probeWrites(in directory: String) -> WriteProbe {
     let temporaryFile = 0o20_000_000 | O_DIRECTORY
     let file = open(directory, temporaryFile | O_WRONLY | O_CLOEXEC, 0o600)
-    guard file >= 0 else { return nil }
+    guard file >= 0 else { return errno == EROFS ? .readOnly : .failed }
     defer { close(file) }
     let block = [UInt8](repeating: 1, count: 4096)
     let deadline = ContinuousClock.now + .milliseconds(300)
     var times: [Duration] = []
     repeat {
       let start = ContinuousClock.now
-      guard pwrite(file, block, block.count, 0) == block.count, fdatasync(file) == 0 else { return nil }
+      guard pwrite(file, block, block.count, 0) == block.count, fdatasync(file) == 0 else { return .failed }
       times.append(.now - start)
     } while times.count < 21 && ContinuousClock.now < deadline
-    return times.sorted()[(times.count - 1) / 2]
+    return .synced(times.sorted()[(times.count - 1) / 2])
   }
 
   private static func existingAncestor(of path: String) -> String {
