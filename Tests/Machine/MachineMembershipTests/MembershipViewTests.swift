@@ -118,6 +118,13 @@ private func outnumber(_ running: Set<Int>, among voters: Set<Int>) -> Bool {
     #expect(view.members[2].isUp, "so no join removes it")
   }
 
+  @Test func `a drained master is named as drained, also while its member is not ready`() {
+    var view = three.view { $0[2].status?.readiness = .noLeader }
+    view.drained = ["c"]
+
+    #expect(view.objection(toStopping: "a")?.hasSuffix("(down or drained: c)") == true)
+  }
+
   @Test func `a member that only its peers reach counts as they say`() {
     let view = three.view { probes in
       probes.removeLast()

@@ -107,8 +107,12 @@ package struct MembershipView: Sendable {
       return "it is the only master, so the API is down while it is off"
     }
     let missing = voters.filter { $0.label != name && !successors(of: name).map(\.name).contains($0.label) }
-    let absent = missing.filter { $0.cause == nil }.map(\.label).joined(separator: ", ")
-    let causes = Self.causes(of: missing) + (absent.isEmpty ? [] : ["down or drained: \(absent)"])
+    // A drained master would not count even if it were ready.
+    let isAbsent = { (member: Member) in member.cause == nil || drained.contains(member.label) }
+    let absent = missing.filter(isAbsent).map(\.label).joined(separator: ", ")
+    let causes =
+      Self.causes(of: missing.filter { !isAbsent($0) })
+      + (absent.isEmpty ? [] : ["down or drained: \(absent)"])
     return "the store has no quorum while it is off: that needs \(quorum) of \(voters.count) masters"
       + (causes.isEmpty ? "" : " (\(causes.joined(separator: "; ")))")
   }
