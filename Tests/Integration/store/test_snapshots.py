@@ -311,13 +311,17 @@ def test_a_restore_without_a_bump_supersedes_the_snapshots_and_gets_one_at_once(
     with Cluster(size=1, config='[snapshots]\ndirectory = "backups"\ninterval = "1h"') as cluster:
         directory, member = cluster.directory / "backups", cluster.members[0]
         (first,) = eventually(lambda: list(directory.glob("a-*.db")))
+        # So many writes make the next snapshot due.
+        for number in range(110):
+            Etcdctl(member.endpoint)("put", f"key-{number}", "")
+        (later,) = eventually(lambda: set(directory.glob("a-*.db")) - {first})
         destroy(cluster.members)
 
         cluster_id = snapshot(cluster, "restore", first)["clusterID"]
         member.start()
 
-        eventually(lambda: len(list(directory.glob("a-*.db"))) == 2)
-        assert (directory / ".a.history").read_text().split() == [cluster_id, first.name]
+        eventually(lambda: len(list(directory.glob("a-*.db"))) == 3)
+        assert (directory / ".a.history").read_text().split() == [cluster_id, later.name]
 
 
 def test_a_scheduled_snapshot_that_fails_is_reported_and_the_member_serves():

@@ -79,8 +79,9 @@ final class SnapshotScheduler: Sendable {
   /// Returns the time until the next snapshot is due. A restart neither postpones nor repeats one.
   private func resume() -> Duration {
     // If the directory cannot be read, a snapshot is due at once, and reports that.
-    guard let superseded = try? supersededNames() else { return .zero }
-    let names = ((try? fileNames()) ?? []).filter { !superseded.contains($0) }
+    let history = SnapshotHistory.read(in: configuration.directory, member: retention.member)
+    guard !hasEnded(history) else { return .zero }
+    let names = ((try? fileNames()) ?? []).filter { history?.superseded.contains($0) != true }
     let snapshots = names.compactMap(retention.snapshot(named:))
     growth.withLock { $0.revisions = snapshots.map(\.revision) }
     let times = snapshots.compactMap { try? FileStatus(path($0.name)).modified.seconds }
@@ -91,16 +92,18 @@ final class SnapshotScheduler: Sendable {
     return max(.zero, configuration.interval - .seconds(now - newest))
   }
 
-  /// It first records a new history, if one has begun.
-  private func supersededNames() throws -> [String] {
+  private func hasEnded(_ history: SnapshotHistory?) -> Bool {
+    SnapshotHistory.hasEnded(history, clusterID: member.identity.clusterID, initialID: initialClusterID)
+  }
+
+  private func recordHistory(at revision: Int64) throws {
     let last = SnapshotHistory.read(in: configuration.directory, member: retention.member)
+    guard hasEnded(last) else { return }
     let next = SnapshotHistory.next(
-      after: last, clusterID: member.identity.clusterID, initialID: initialClusterID,
-      snapshots: try fileNames().filter { retention.snapshot(named: $0) != nil })
-    guard let next else { return last?.superseded ?? [] }
+      after: last, clusterID: member.identity.clusterID, revision: revision,
+      snapshots: try fileNames().compactMap(retention.snapshot(named:)))
     let file = SnapshotHistory.path(in: configuration.directory, member: retention.member)
     try SmallFile.replace(file, with: next.encoded, mode: 0o600)
-    return next.superseded
   }
 
   private func attempt(on pool: NIOThreadPool) async -> Bool {
@@ -131,8 +134,6 @@ final class SnapshotScheduler: Sendable {
 
   private func save() throws {
     try Directories.create(configuration.directory)
-    // A member that joins learns the cluster's ID only after its start.
-    _ = try supersededNames()
     for name in try fileNames() where name.hasSuffix(PartialFile.suffix) {
       // A crash left it.
       if retention.snapshot(named: String(name.dropLast(PartialFile.suffix.count))) != nil {
@@ -142,6 +143,7 @@ final class SnapshotScheduler: Sendable {
     let stream = try member.keyspace.store.snapshotStream(compacting: true)
     defer { stream.cancel() }
     let revision = stream.position.revision
+    try recordHistory(at: revision)
     let name = retention.name(time: CurrentTime.forFileName(), revision: revision)
     let file = try PartialFile(path: path(name))
     defer { file.close() }
