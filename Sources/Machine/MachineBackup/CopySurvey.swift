@@ -96,17 +96,19 @@ package struct CopySurvey: Sendable {
 
   private mutating func addSavedBackup(above floor: Int64) async {
     let clusterID = ScheduledSnapshots(of: machine)?.history?.clusterID
-    guard let saved = SavedBackup.read(machine.layout),
-      saved.belongs(toRecovery: masters.settings.recovery, clusterID: clusterID)
-    else { return }
-    let copy = StoreCopy(.file(saved.file, isEncrypted: saved.isEncrypted), revision: saved.revision)
+    guard let saved = SavedBackup.read(machine.layout), saved.recovery == masters.settings.recovery else {
+      return
+    }
+    var copy = StoreCopy(.file(saved.file, isEncrypted: saved.isEncrypted), revision: saved.revision)
+    // It is listed all the same, because it may be the only copy.
+    copy.isSuperseded = !saved.belongs(toCluster: clusterID)
     guard access(saved.file, F_OK) == 0 else {
-      if saved.revision > floor {
+      if saved.revision > floor, !copy.isSuperseded {
         result.defects.append("The backup \(saved.file), at revision \(saved.revision), is no longer there.")
       }
       return
     }
-    if saved.isEncrypted || saved.revision <= floor { return result.copies.append(copy) }
+    if saved.isEncrypted || copy.isSuperseded || saved.revision <= floor { return result.copies.append(copy) }
     if let copy = await inspect(saved.file) { result.copies.append(copy) }
   }
 

@@ -14,9 +14,7 @@ struct SavedBackup: Equatable, Sendable {
   var clusterID: UInt64?
 
   /// Whether it is of the present history, as far as that is known.
-  func belongs(toRecovery recovery: Int, clusterID: UInt64?) -> Bool {
-    self.recovery == recovery && (clusterID == nil || self.clusterID == clusterID)
-  }
+  func belongs(toCluster clusterID: UInt64?) -> Bool { clusterID == nil || self.clusterID == clusterID }
 
   private static func path(_ layout: MachineLayout) -> String { layout.nodeDirectory + "/saved-backup.json" }
 

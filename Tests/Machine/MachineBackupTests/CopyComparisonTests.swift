@@ -44,9 +44,9 @@ import Testing
     let later = try #require(SavedBackup.parse(Array(stored.utf8)))
     let earlier = SavedBackup(file: "/a.backup", revision: 900, isEncrypted: false, recovery: 7)
 
-    #expect(earlier.belongs(toRecovery: 7, clusterID: nil) && !earlier.belongs(toRecovery: 7, clusterID: 255))
-    #expect(later.belongs(toRecovery: 7, clusterID: 255) && !later.belongs(toRecovery: 7, clusterID: 256))
-    #expect(later.belongs(toRecovery: 7, clusterID: nil) && !later.belongs(toRecovery: 8, clusterID: 255))
+    #expect(earlier.belongs(toCluster: nil) && !earlier.belongs(toCluster: 255))
+    #expect(later.belongs(toCluster: 255) && !later.belongs(toCluster: 256))
+    #expect(later.belongs(toCluster: nil))
   }
 
   @Test func `the record of a saved backup is read as 0.6.0 writes it`() {
