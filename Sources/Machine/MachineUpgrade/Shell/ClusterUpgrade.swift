@@ -162,6 +162,8 @@ package struct ClusterUpgrade {
         throw FileError(action: "rename", path: file, errno: errno)
       }
       _ = try await SnapshotSave.run(to: file, from: machine.store(on: observer.masters))
+      // That of an earlier upgrade to this version would keep the new one from being set aside.
+      if !keepingEarlier { unlink(earlier) }
     }
     report.snapshot = file
   }
