@@ -1,4 +1,4 @@
-"""The Markdown tables for docs/benchmarks.md."""
+"""The Markdown tables for docs/benchmarks/applications.md."""
 
 import functools
 from collections.abc import Callable, Iterable, Sequence
@@ -25,7 +25,7 @@ def table(corner: str, columns: Iterable[str], rows: Iterable[tuple[str, Iterabl
 
 
 def cells(pairs: Sequence[Pair], count: Callable[[Outcome], int]) -> str:
-    """As everywhere in docs/benchmarks.md, bold marks where Tern is behind."""
+    """As everywhere in docs/benchmarks, bold marks where Tern is behind."""
     tern, upstream = sum(count(pair.tern) for pair in pairs), sum(count(pair.upstream) for pair in pairs)
     return f"**{tern:,}** | {upstream:,}" if tern > upstream else f"{tern:,} | {upstream:,}"
 

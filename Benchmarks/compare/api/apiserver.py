@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """One replica of the API server above three masters, on this machine with the load beside them: what it takes, idle
-and with many objects, and how much it does. Prints one table; docs/benchmarks.md says how to read it."""
+and with many objects, and how much it does. docs/benchmarks/kubernetes.md explains its table."""
 
 import argparse
 import datetime

@@ -1,7 +1,7 @@
 """What the example cluster of `tern up` takes with real nodes: time to a first pod, memory and CPU at rest.
 
-Prints two tables; docs/benchmarks.md has the method. It needs root, and all its traffic stays in network
-namespaces of its own. TERN in the environment names the program's file.
+Prints two tables; docs/benchmarks/footprint.md has the method. It needs root, and all its traffic stays in
+network namespaces of its own. TERN in the environment names the program's file.
 """
 
 import argparse

@@ -1,6 +1,6 @@
 """A large cluster of `tern up`: a burst of Deployments, and the most nodes within the latency objectives.
 
-docs/benchmarks.md has the method. TERN in the environment names the program's file.
+docs/benchmarks/kubernetes.md has the method. TERN in the environment names the program's file.
 """
 
 import argparse

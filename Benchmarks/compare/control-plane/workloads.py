@@ -1,7 +1,7 @@
 """Tern's scheduler and controller manager beside upstream's, on the same masters, API server and nodes.
 
-Prints one table; docs/benchmarks.md has the method. TERN in the environment names the program's file, and
-KUBERNETES_BIN a folder with kube-scheduler and kube-controller-manager.
+Prints one table; docs/benchmarks/kubernetes.md has the method. TERN in the environment names the program's
+file, and KUBERNETES_BIN a folder with kube-scheduler and kube-controller-manager.
 """
 
 import argparse

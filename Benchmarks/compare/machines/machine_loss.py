@@ -1,6 +1,6 @@
 """How long the Kubernetes API is away when a machine falls silent, beside kubeadm's control plane.
 
-docs/benchmarks.md has the method. It fails if Tern loses a write, a node or a request to a Service,
+docs/benchmarks/failover.md has the method. It fails if Tern loses a write, a node or a request to a Service,
 restarts a container, or breaks the API's guarantees. All but `up` need root. TERN and ETCD in the environment
 name the programs' files.
 """

@@ -1,6 +1,7 @@
 """How long requests to an application fail when a node falls silent, beside upstream's components.
 
-docs/benchmarks.md has the method. It needs root. The variables TERN and KUBERNETES_BIN name the programs.
+docs/benchmarks/failover.md has the method. It needs root. The variables TERN and KUBERNETES_BIN name the
+programs.
 """
 
 import argparse

@@ -1,7 +1,8 @@
 """Failed calls and stale watches while one member of three runs but cannot serve, beside etcd.
 
-docs/benchmarks.md has the method. It needs root. TERN and ETCD in the environment name the programs' files.
-It exits with 1 if Tern breaks the rule of Tests/Nemesis/sickness_trial.py, or is worse than etcd.
+docs/benchmarks/slow-and-sick.md has the method. It needs root. TERN and ETCD in the environment name the
+programs' files. It exits with 1 if Tern breaks the rule of Tests/Nemesis/sickness_trial.py, or is worse than
+etcd.
 """
 
 import argparse

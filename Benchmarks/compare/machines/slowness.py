@@ -1,6 +1,7 @@
 """Failed requests and elections while machines, links and disks are slow, beside etcd and kubeadm.
 
-docs/benchmarks.md has the method. It needs root. TERN and ETCD in the environment name the programs' files.
+docs/benchmarks/slow-and-sick.md has the method. It needs root. TERN and ETCD in the environment name the
+programs' files.
 """
 
 import argparse

@@ -1,6 +1,6 @@
 """Tern's kubelet and proxy beside upstream's, as two nodes of one cluster with the same containerd.
 
-Prints one table; docs/benchmarks.md has the method. It needs root, and all its traffic stays in network
+Prints one table; docs/benchmarks/nodes.md has the method. It needs root, and all its traffic stays in network
 namespaces of its own. TERN in the environment names the program's file, and KUBERNETES_BIN a folder with
 kubelet and kube-proxy.
 """

@@ -1,6 +1,6 @@
 """TCP between pods in two subnets, through Tern's VXLAN and through a tunnel that is made by hand.
 
-Prints one table; docs/benchmarks.md has the method. It needs root, and all its traffic stays in network
+Prints one table; docs/benchmarks/nodes.md has the method. It needs root, and all its traffic stays in network
 namespaces of its own. TERN in the environment names the program's file.
 """
 

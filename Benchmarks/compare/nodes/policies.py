@@ -1,6 +1,6 @@
 """NetworkPolicies on one node of a large cluster: how soon a label counts, and what a connection costs.
 
-Prints one table; docs/benchmarks.md has the method. It needs root, and all its traffic stays in network
+Prints one table; docs/benchmarks/nodes.md has the method. It needs root, and all its traffic stays in network
 namespaces of its own. TERN in the environment names the program's file.
 """
 

@@ -1,6 +1,6 @@
 """Tern's proxy beside upstream's kube-proxy in its nftables mode, on the same node with the same Services.
 
-Prints one table; docs/benchmarks.md has the method. It needs root, and all its traffic stays in network
+Prints one table; docs/benchmarks/nodes.md has the method. It needs root, and all its traffic stays in network
 namespaces of its own. TERN in the environment names the program's file, and KUBERNETES_BIN a folder with
 kube-proxy.
 """

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """Tern beside a real etcd: three members of each on this machine, with their default settings, put under the same
-load by turns. Prints one table; docs/benchmarks.md says how to read it."""
+load by turns. Prints one table; docs/benchmarks/store.md says how to read it."""
 
 import argparse
 import contextlib

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """Tern with a large data set: 1 M keys of 2 KiB on three members. How soon a member serves after a restart, and what
-a follower that catches up by snapshot costs the writers. docs/benchmarks.md says how to read it."""
+a follower that catches up by snapshot costs the writers."""
 
 import argparse
 import datetime

@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """Three members with both hands full for an hour: puts and reads as fast as they go, from clients on the same cores,
 with a compaction every twenty seconds. Counts the elections; the goal is none, and no failed request. Beside it stands when
-the machine itself stood still: what no member can tell from a dead leader. docs/benchmarks.md says more."""
+the machine itself stood still: what no member can tell from a dead leader.
+docs/internals/measurements.md has results."""
 
 import argparse
 import contextlib
