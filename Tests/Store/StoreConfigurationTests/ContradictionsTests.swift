@@ -6,7 +6,7 @@ import Testing
 struct ContradictionsTests {
   /// Replaces the first line that starts with `old` in the example and gives what is found then.
   private func issues(replacing old: String, with new: String) -> [ConfigurationIssue] {
-    var lines = ClusterConfiguration.exampleText.split(separator: "\n", omittingEmptySubsequences: false)
+    var lines = ExampleFile.text.split(separator: "\n", omittingEmptySubsequences: false)
     guard let place = lines.firstIndex(where: { $0.hasPrefix(old) }) else {
       Issue.record("the example has no line that starts with \(old)")
       return []
@@ -25,8 +25,20 @@ struct ContradictionsTests {
   }
 
   private func line(_ start: String) -> Int? {
-    ClusterConfiguration.exampleText.split(separator: "\n", omittingEmptySubsequences: false)
+    ExampleFile.text.split(separator: "\n", omittingEmptySubsequences: false)
       .firstIndex { $0.hasPrefix(start) }.map { $0 + 1 }
+  }
+
+  @Test(arguments: [("client", 2379), ("peer", 2380), ("metrics", 2381)])
+  func `the line suggested for a missing address makes the file valid`(key: String, port: Int) {
+    let keys = ["client = \"host-a:2379\"", "peer = [\"http://host-a:2380\"]", "metrics = \"host-a:2381\""]
+    let text =
+      "cluster = \"c\"\n[[members]]\nname = \"a\"\n"
+      + keys.filter { !$0.hasPrefix(key) }.joined(separator: "\n")
+    let suggested = "\(key) = \"host-a:\(port)\""
+
+    #expect(issues(in: text).map(\.remedy) == ["Add a line such as \(suggested)."])
+    #expect(issues(in: text + "\n" + suggested).isEmpty)
   }
 
   @Test(
@@ -96,7 +108,7 @@ struct ContradictionsTests {
       number += 1
     }
     let (one, other) = try #require(pair)
-    let text = ClusterConfiguration.exampleText
+    let text = ExampleFile.text
       .replacing("name = \"a\"", with: "name = \"\(one)\"")
       .replacing("name = \"c\"", with: "name = \"\(other)\"")
 
@@ -191,7 +203,7 @@ struct ContradictionsTests {
 
   @Test("Nodes need the Kubernetes API")
   func nodesWithoutAPI() {
-    let text = ["[kubernetes]", "address =", "replicas ="].reduce(ClusterConfiguration.exampleText) {
+    let text = ["[kubernetes]", "address =", "replicas ="].reduce(ExampleFile.text) {
       $0.replacing("\n" + $1, with: "\n#" + $1)
     }
 
@@ -205,6 +217,6 @@ struct ContradictionsTests {
       ("directory = \"x\"\ninterval = \"10ms\"", "snapshots.interval"),
     ])
   func snapshots(section: String, key: String) {
-    #expect(issues(in: ClusterConfiguration.exampleText + "[snapshots]\n" + section).map(\.key) == [key])
+    #expect(issues(in: ExampleFile.text + "[snapshots]\n" + section).map(\.key) == [key])
   }
 }

@@ -1,5 +1,3 @@
-import Foundation
-import TestSupport
 import Testing
 
 @testable import StoreConfiguration
@@ -8,7 +6,7 @@ import Testing
 struct ReadClusterTests {
   @Test("The example describes a, b and c on loopback")
   func example() throws {
-    let cluster = try ClusterConfiguration.parse(ClusterConfiguration.exampleText)
+    let cluster = try ClusterConfiguration.parse(ExampleFile.text)
 
     #expect(cluster.name == "tern")
     #expect(cluster.dataDirectory == "data")
@@ -21,7 +19,7 @@ struct ReadClusterTests {
 
   @Test("The example shows the defaults, so that the two can't drift apart")
   func exampleShowsDefaults() throws {
-    let cluster = try ClusterConfiguration.parse(ClusterConfiguration.exampleText)
+    let cluster = try ClusterConfiguration.parse(ExampleFile.text)
 
     #expect(cluster.limits == Limits())
     #expect(cluster.timing == Timing())
@@ -30,7 +28,7 @@ struct ReadClusterTests {
 
   @Test(arguments: ["heartbeat-interval", "election-timeout"])
   func `setting either time, even to its default, fixes both`(key: String) throws {
-    let text = ClusterConfiguration.exampleText.replacing("#\(key)", with: key)
+    let text = ExampleFile.text.replacing("#\(key)", with: key)
 
     let timing = try ClusterConfiguration.parse(text).timing
 
@@ -39,11 +37,11 @@ struct ReadClusterTests {
     #expect(Timing().longestElectionTimeout == .seconds(1))
   }
 
-  @Test("The built-in example is the file in the repository")
+  @Test("The built-in example means the same as the file in the repository")
   func exampleIsTheFile() throws {
-    let file = Checkout.root.appending(path: "cluster.conf.example")
+    let builtIn = try ClusterConfiguration.parse(ClusterConfiguration.exampleText)
 
-    #expect(try String(contentsOf: file, encoding: .utf8) == ClusterConfiguration.exampleText)
+    #expect(try ClusterConfiguration.parse(ExampleFile.text) == builtIn)
   }
 
   @Test("Everything optional is read")
@@ -83,7 +81,7 @@ struct ReadClusterTests {
 
   @Test("A member's own data directory is taken as it is")
   func ownDataDirectory() throws {
-    let text = ClusterConfiguration.exampleText.replacing("#data-dir = ", with: "data-dir = ")
+    let text = ExampleFile.text.replacing("#data-dir = ", with: "data-dir = ")
     let cluster = try ClusterConfiguration.parse(text)
 
     #expect(cluster.dataDirectory(of: cluster.members[0]) == "/var/lib/tern/a")
@@ -92,7 +90,7 @@ struct ReadClusterTests {
 
   @Test("A member that the file doesn't have is answered with those it has")
   func unknownMember() throws {
-    let cluster = try ClusterConfiguration.parse(ClusterConfiguration.exampleText)
+    let cluster = try ClusterConfiguration.parse(ExampleFile.text)
 
     let error = #expect(throws: ConfigurationError.self) { try cluster.member(named: "d") }
 

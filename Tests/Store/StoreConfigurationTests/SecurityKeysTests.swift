@@ -40,7 +40,7 @@ import Testing
   }
 
   @Test func `all keys that the example has as comments can be used together`() throws {
-    let lines = ClusterConfiguration.exampleText.split(separator: "\n").map {
+    let lines = ExampleFile.text.split(separator: "\n").map {
       $0.hasPrefix("#") && !$0.hasPrefix("# ") ? $0.dropFirst() : $0
     }
 

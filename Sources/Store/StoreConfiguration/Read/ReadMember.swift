@@ -63,19 +63,28 @@ extension TableReader {
 
   /// `host:port`, or a URL of that form.
   mutating func address(_ key: String, _ findings: inout Findings) -> Address? {
-    let text = required(key, "Add a line such as \(key) = \"127.0.0.1:2379\".", &findings)
+    let text = required(key, "Add a line such as \(exampleLine(forAddress: key)).", &findings)
     return text.flatMap { address($0, at: key, &findings) }
   }
 
   func address(_ text: String, at key: String, _ findings: inout Findings) -> Address? {
-    let example = "\(key) = \"127.0.0.1:2379\""
     guard let address = Address(url: text) else {
       findings.add(
         .badAddress, path(of: key), "'\(text)' is not host:port",
-        "Write it as \(example), with a port from 1 to 65535, IPv6 as \"[::1]:2379\".")
+        "Write it as \(exampleLine(forAddress: key)), with a port from 1 to 65535, and an IPv6 host in brackets."
+      )
       return nil
     }
     return address
+  }
+
+  /// A line to suggest for an address: it has the key's usual port, on the host that this table already names.
+  func exampleLine(forAddress key: String) -> String {
+    let ports = ["client": 2379, "peer": 2380, "metrics": 2381]
+    let port = ports[String(key.trimmingPrefix("advertise-"))] ?? 6443
+    let named = ["peer", "client"].compactMap { firstString(of: $0).flatMap { Address(url: $0) } }
+    let host = named.first { !$0.isWildcard }?.host ?? "127.0.0.1"
+    return "\(key) = \"\(Address(host: host, port: port))\""
   }
 
   /// A list of `host:port`, which has to have one at least.

@@ -40,7 +40,7 @@ extension TableReader {
   ) -> [Written] {
     if isRequired, value(key) == nil {
       findings.add(
-        .missingKey, path(of: key), "is missing", "Add a line such as \(key) = \"127.0.0.1:2379\".")
+        .missingKey, path(of: key), "is missing", "Add a line such as \(exampleLine(forAddress: key)).")
     }
     return strings(key, &findings).compactMap { text in
       guard let address = address(text, at: key, &findings) else { return nil }

@@ -40,6 +40,14 @@ struct TableReader {
     return texts
   }
 
+  /// Like `strings(_:_:).first`, but reports nothing.
+  func firstString(of key: String) -> String? {
+    var value = values[key]
+    if case .array(let elements)? = value { value = elements.first }
+    if case .string(let text)? = value { return text }
+    return nil
+  }
+
   mutating func boolean(_ key: String, _ findings: inout Findings) -> Bool? {
     guard let value = value(key) else { return nil }
     guard case .boolean(let isOn) = value else {
