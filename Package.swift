@@ -264,12 +264,14 @@ let moduleTable = """
     ControllerRuntime Host HostNetworking KubeClient KubeObject Logging MachineIdentity PKI TLS
   Sources/Commands/KubeCommands: APICredentials APILoadGenerator APIServer Admission ArgumentParser Audit
     BatchControllers BootstrapTokens CloudController ClusterControl CommandSupport ComponentHost
-    ComponentSupport ControllerRuntime ControllerSet CoreControllers Dashboard EtcdClient ExternalAccess
+    ComponentSupport ControllerRuntime ControllerSet CoreControllers EtcdClient ExternalAccess
     FailureDetection FloatingAddress HTTP Host HostNetworking Images JoinTokens KubeAccess KubeClient
-    KubeObject LoadBalancer LocalCluster LocalMasters LocalNodes Logging MachineCertificates MachineFailover
-    MachineState NIOCore NIOPosix NetworkControllers NodeControllers NodeLiveness NodeSupervisor PKI
-    PolicyControllers Primitives Reporting Scheduler Sockets StorageControllers StoreAdministration
-    StoreCertificates StoreCommands StoreConfiguration TLS TimeZones Top WorkloadControllers
+    KubeDashboard KubeObject LoadBalancer LocalCluster LocalCommands LocalNodes Logging MachineCertificates
+    MachineFailover MachineState NIOCore NIOPosix NetworkControllers NodeControllers NodeLiveness
+    NodeSupervisor PKI PolicyControllers Primitives Reporting Scheduler Sockets StorageControllers
+    StoreAdministration StoreCertificates StoreCommands StoreConfiguration TLS TimeZones WorkloadControllers
+  Sources/Commands/LocalCommands: ArgumentParser ClusterControl CommandSupport Dashboard Host LocalMasters
+    Logging StoreConfiguration Top
   Sources/Commands/MachineCommands: Addons Archive ArgumentParser BackupFile BootstrapTokens CBuildInfo
     CloudController CommandSupport ComponentSupport Doctor Host HostNetworking KubeClient KubeCommands
     KubeObject Logging MachineBackup MachineIdentity MachineMaintenance MachineMembership MachineService
@@ -286,9 +288,9 @@ let moduleTable = """
     StoreAdministration StoreCertificates StoreConfiguration
   Sources/Commands/StoreSimulateCommands: ArgumentParser Checkers CommandSupport Host PlantedBugs
     SimulationRunner StoreCommands StoreSimulator
-  Sources/Commands/tern: ArgumentParser CBuildInfo CommandSupport KubeCommands MachineCommands NodeCommands
-    SimulateCommands StoreCommands StoreSimulateCommands Supervision
-  Sources/Commands/tern-masters: ArgumentParser CBuildInfo CommandSupport Host LocalMasters StoreCommands
+  Sources/Commands/tern: ArgumentParser CBuildInfo CommandSupport KubeCommands LocalCommands MachineCommands
+    NodeCommands SimulateCommands StoreCommands StoreSimulateCommands Supervision
+  Sources/Commands/tern-masters: ArgumentParser CBuildInfo CommandSupport Host LocalCommands StoreCommands
     StoreConfiguration
   Sources/Commands/tern-store: ArgumentParser CBuildInfo CommandSupport StoreCommands StoreSimulateCommands
   Sources/Controllers/BatchControllers: ControllerRuntime Cron KubeClient KubeHelpers KubeObject KubeSchema
@@ -494,11 +496,12 @@ let moduleTable = """
     NIOPosix
   Sources/Tools/ClusterControl: Host Primitives Reporting StoreConfiguration
   Sources/Tools/Console: Host
-  Sources/Tools/Dashboard: CDashboardPage COpenSSL ClusterControl ComponentHost EtcdClient HTTP Host
-    KubeClient KubeMonitor KubeObject LoadGenerator Logging MachineFailover NIOCore NIOPosix PKI Reporting
-    StoreConfiguration StoreMonitor
+  Sources/Tools/Dashboard: CDashboardPage COpenSSL ClusterControl EtcdClient HTTP Host LoadGenerator Logging
+    NIOCore NIOPosix PKI Reporting StoreConfiguration StoreMonitor
   Sources/Tools/FailoverTest: ClusterControl EtcdAPI EtcdClient HTTP2 Host MemberHealth NIOCore NIOPosix
     Reporting StoreAdministration StoreConfiguration SwiftProtobuf
+  Sources/Tools/KubeDashboard: ClusterControl ComponentHost Dashboard KubeClient KubeMonitor KubeObject
+    Logging MachineFailover NIOPosix StoreConfiguration
   Sources/Tools/KubeMonitor: ComponentHost ControllerRuntime HostNetworking KubeClient KubeHelpers KubeObject
     KubeTypes NIOCore Primitives
   Sources/Tools/LoadGenerator: Bytes EtcdAPI EtcdClient HTTP2 Histogram Host NIOCore NIOPosix Reporting
@@ -725,7 +728,7 @@ let moduleTable = """
   Tests/TestSupport: Logging
   Tests/Tools/ClusterControlTests: ClusterControl
   Tests/Tools/ConsoleTests: Console
-  Tests/Tools/DashboardTests: Dashboard HTTP KubeMonitor
+  Tests/Tools/DashboardTests: Dashboard HTTP
   Tests/Tools/FailoverTestTests: FailoverTest MemberHealth NIOCore
   Tests/Tools/KubeMonitorTests: ComponentHost ControllerRuntime HTTP KubeClient KubeMonitor KubeObject
     KubeTypes NIOCore NIOPosix Reporting TestSupport

@@ -61,7 +61,7 @@ import Testing
   {
     let reached = try Self.modules(of: "tern-masters")
 
-    #expect(reached["Raft"] != nil && reached["LocalMasters"] != nil)
+    #expect(reached["Raft"] != nil && reached["LocalMasters"] != nil && reached["Dashboard"] != nil)
     #expect(reached.filter { (Self.kubernetes + ["Simulation"]).contains($0.value) } == [:])
     let network: Set = [
       "COpenSSL", "CZlib", "Certificates", "FailureDetection", "HTTP", "HTTP2", "PKI", "Sockets", "TLS",

@@ -9,7 +9,6 @@ package enum KubeCommand {
   package static let status: any ParsableCommand.Type = StatusCommand.self
   package static let dashboard: any ParsableCommand.Type = DashboardCommand.self
   package static let failover: any ParsableCommand.Type = FailoverCommand.self
-  package static let top: any ParsableCommand.Type = TopCommand.self
   package static let apiServer: any ParsableCommand.Type = APIServerCommand.self
   package static let controllerManager: any ParsableCommand.Type = ControllerManagerCommand.self
   package static let scheduler: any ParsableCommand.Type = SchedulerCommand.self

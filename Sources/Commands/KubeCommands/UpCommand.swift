@@ -1,10 +1,6 @@
 import ArgumentParser
-import ClusterControl
-import CommandSupport
-import Host
 import LocalCluster
-import LocalMasters
-import StoreConfiguration
+import LocalCommands
 
 struct UpCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
@@ -21,29 +17,11 @@ struct UpCommand: ParsableCommand {
       data/node-1/tern.pid)` cuts a node's power.
 
       \(UpArguments.liveViewHelp)
-
-      It also starts a dashboard, a web page with the same controls and a write load, and prints its address. \
-      `tern status` shows the address again.
       """)
 
   @OptionGroup var arguments: UpArguments
 
-  @Option(
-    help: ArgumentHelp(
-      "Address of the dashboard, or off. If the port is 0 or in use, any free port is taken.",
-      valueName: "host:port|off"))
-  var dashboard = DashboardAddress.standard
-
   func run() throws {
-    let address = DashboardAddress.parse(dashboard)
-    guard address != nil || dashboard == "off" else {
-      throw ValidationError("--dashboard: expected host:port or off, not '\(dashboard)'")
-    }
-    if let warning = address.flatMap(DashboardAddress.warning) { StandardError.print(warning) }
-    let startup = ClusterStartup(
-      arguments.cluster.selection, detach: arguments.detach, restart: arguments.restart, dashboard: address)
-    try startup.run(ownArguments: ["--dashboard", address?.description ?? "off"]) {
-      try KubernetesLayer($0, dataDirectory: $1)
-    }
+    try arguments.start { try KubernetesLayer($0, dataDirectory: $1) }
   }
 }

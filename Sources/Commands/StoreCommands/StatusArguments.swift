@@ -1,8 +1,10 @@
 package import ArgumentParser
+import ClusterControl
 package import CommandSupport
 import EtcdClient
 package import NIOCore
 package import StoreAdministration
+import StoreConfiguration
 
 /// The flags of `tern status`, which `tern-masters status` has too.
 package struct StatusArguments: ParsableArguments {
@@ -40,7 +42,12 @@ package struct StatusArguments: ParsableArguments {
   package func reportOfStore() async throws -> StatusReport {
     let isLocal = target.endpoints == nil && !target.cluster.meansThisMachine
     let store = try isLocal ? target.localAccess() : target.access()
-    return StatusReport(await ClusterSurvey.take(store, timeout: requestTimeout))
+    var report = StatusReport(await ClusterSurvey.take(store, timeout: requestTimeout))
+    if isLocal {
+      let directory = target.selection.dataDirectory(of: try target.selection.load())
+      report.dashboard = DashboardDirectory(dataDirectory: directory).url
+    }
+    return report
   }
 
   /// Prints the report, and fails unless the store accepts writes.

@@ -2,9 +2,10 @@ import ArgumentParser
 import CBuildInfo
 import CommandSupport
 import Host
+import LocalCommands
 import StoreCommands
 
-/// The quick start: the masters and the live view, without Kubernetes and the simulators. `tern` is built from
+/// The quick start: the masters, the live view and the dashboard, without Kubernetes and the simulators. `tern` is built from
 /// the same objects and more.
 @main
 struct TernMasters: RootCommand {
@@ -23,9 +24,9 @@ struct TernMasters: RootCommand {
     groupedSubcommands: [
       CommandGroup(
         name: "Local cluster",
-        subcommands: [
-          UpCommand.self, StoreCommand.down, StatusCommand.self, StoreCommand.failover, StoreCommand.bench,
-        ]),
+        subcommands: [UpCommand.self, StoreCommand.down, StoreCommand.failover, StoreCommand.bench]),
+      CommandGroup(
+        name: "Monitoring", subcommands: [StatusCommand.self, TopCommand.self, DashboardCommand.self]),
       CommandGroup(
         name: "Store",
         subcommands: [

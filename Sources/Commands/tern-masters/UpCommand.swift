@@ -2,13 +2,13 @@ import ArgumentParser
 import CommandSupport
 import Glibc
 import Host
-import LocalMasters
+import LocalCommands
 import StoreConfiguration
 
 struct UpCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "up",
-    abstract: "Run the masters on this machine, with a live view.",
+    abstract: "Run the masters on this machine, with a live view and a dashboard.",
     discussion: """
       Starts a process for each member in the configuration file. It ignores the [kubernetes] and [nodes] \
       sections, and refuses a data directory to which `tern up` has added Kubernetes.
@@ -28,6 +28,6 @@ struct UpCommand: ParsableCommand {
         "\(directory) has a Kubernetes cluster, which tern-masters cannot run. Start it with `tern up` (`make up` "
           + "builds that), or choose another directory for the masters with --data-dir.")
     }
-    try ClusterStartup(cluster, detach: arguments.detach, restart: arguments.restart).run { _, _ in nil }
+    try arguments.start { _, _ in nil }
   }
 }

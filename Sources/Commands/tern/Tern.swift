@@ -2,6 +2,7 @@ import ArgumentParser
 import CBuildInfo
 import CommandSupport
 import KubeCommands
+import LocalCommands
 import MachineCommands
 import NodeCommands
 import SimulateCommands
@@ -32,7 +33,7 @@ struct Tern: RootCommand {
           KubeCommand.token, KubeCommand.certs, KubeCommand.kubeconfig, KubeCommand.image,
         ]),
       CommandGroup(
-        name: "Monitoring", subcommands: [KubeCommand.status, KubeCommand.top, KubeCommand.dashboard]),
+        name: "Monitoring", subcommands: [KubeCommand.status, TopCommand.self, KubeCommand.dashboard]),
       CommandGroup(
         name: "Store",
         subcommands: [

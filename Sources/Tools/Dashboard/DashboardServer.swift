@@ -2,8 +2,6 @@ package import ClusterControl
 package import EtcdClient
 import HTTP
 import Host
-package import KubeClient
-import KubeMonitor
 package import Logging
 import NIOCore
 import NIOPosix
@@ -17,7 +15,7 @@ package struct DashboardServer: Sendable {
   /// The names that are accepted in the Host header, besides localhost and that of `address`.
   package var hostNames: [String] = []
   package var store: StoreAccess?
-  package var kubeconfig: KubeConfig?
+  package var layer: (any DashboardLayer)?
   /// This is set under `tern up`, and turns the actions on.
   package var upDirectory: DashboardDirectory?
   private let logger: Logger
@@ -51,27 +49,14 @@ package struct DashboardServer: Sendable {
 
   private func observedCluster() throws -> ObservedCluster {
     var controls: ClusterControls?
-    var apiServers: [APIServerTarget] = []
     if let upDirectory, let store {
       let list = try upDirectory.processes()
       let processes = ProcessControl(list, directory: upDirectory, logger: logger)
       controls = ClusterControls(
-        processes: processes, machines: MachineControl(list, processes: processes, kubeconfig: kubeconfig),
-        nodes: NodeControl(dataDirectory: upDirectory.dataDirectory, logger: logger),
-        load: LoadControl(store: store))
-      for entry in list.entries where entry.kind == .apiserver {
-        apiServers += entry.addresses.map {
-          APIServerTarget(
-            name: entry.name, address: ServerAddress(host: Self.reachable($0.host), port: $0.port))
-        }
-      }
+        processes: processes, machines: MachineControl(list, processes: processes, layer: layer),
+        load: LoadControl(store: store), layer: layer)
     }
-    // Decoding a long list keeps a thread busy, and must not delay the page or the polls of the store.
-    let kubernetes = try kubeconfig.map {
-      try KubeMonitor(
-        config: $0, apiServers: apiServers, group: MultiThreadedEventLoopGroup(numberOfThreads: 1))
-    }
-    return ObservedCluster(store: store.map { StoreMonitor($0) }, kubernetes: kubernetes, controls: controls)
+    return ObservedCluster(store: store.map { StoreMonitor($0) }, layer: layer, controls: controls)
   }
 
   private func listen(_ handler: RequestHandler) async throws -> WebServer {
@@ -97,7 +82,7 @@ package struct DashboardServer: Sendable {
   }
 
   /// A client cannot connect to a wildcard address.
-  private static func reachable(_ host: String) -> String {
+  package static func reachable(_ host: String) -> String {
     Address(host: host, port: 0).isWildcard ? "127.0.0.1" : host
   }
 }

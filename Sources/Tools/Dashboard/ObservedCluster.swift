@@ -1,7 +1,4 @@
-import ClusterControl
-import ComponentHost
 import Host
-import KubeMonitor
 import StoreMonitor
 import Synchronization
 
@@ -14,30 +11,31 @@ final class ObservedCluster: Sendable {
     /// In Unix milliseconds.
     var now: Int64
     var store: StoreView?
-    var kubernetes: KubeView?
+    var kubernetes: LayerJSON?
     var control: ControlView?
   }
 
   private let store: StoreMonitor?
-  private let kubernetes: KubeMonitor?
+  private let layer: (any DashboardLayer)?
   let controls: ClusterControls?
   /// This stream has no elements, and ends with the first request for the state.
   private let firstRequest = AsyncStream.makeStream(of: Void.self)
   private let wasRequested = Atomic(false)
 
-  init(store: StoreMonitor? = nil, kubernetes: KubeMonitor? = nil, controls: ClusterControls? = nil) {
+  init(store: StoreMonitor? = nil, layer: (any DashboardLayer)? = nil, controls: ClusterControls? = nil) {
     self.store = store
-    self.kubernetes = kubernetes
+    self.layer = layer
     self.controls = controls
   }
 
-  func state(_ query: NodeQuery) -> State {
+  func state(_ page: NodePage) -> State {
     firstRequest.continuation.finish()
     wasRequested.store(true, ordering: .relaxed)
     let control = controls?.view()
-    if let control { kubernetes?.setKnownInstances(control.processes.compactMap(Self.instance)) }
+    let running = Set((control?.processes ?? []).filter { $0.state == .running }.map(\.name))
     return State(
-      now: Clocks.unixMilliseconds, store: store?.view, kubernetes: kubernetes?.view(query), control: control)
+      now: Clocks.unixMilliseconds, store: store?.view, kubernetes: layer?.view(page, running: running),
+      control: control)
   }
 
   /// Returns when the task is cancelled, or when the cluster of `tern up` is gone.
@@ -45,21 +43,15 @@ final class ObservedCluster: Sendable {
     await withTaskGroup(of: Void.self) { group in
       if let store { group.addTask { await store.run { self.wasRequested.load(ordering: .relaxed) } } }
       if let controls { group.addTask { await controls.run() } }
-      if let kubernetes {
+      if let layer {
         group.addTask {
           // A watch of all pods costs the API servers too much to keep for a page that nobody opens.
           for await _ in self.firstRequest.stream {}
-          if !Task.isCancelled { await kubernetes.run() }
+          if !Task.isCancelled { await layer.watch() }
         }
       }
       await group.next()
       group.cancelAll()
-    }
-  }
-
-  private static func instance(_ process: ControlView.Process) -> KnownInstance? {
-    ComponentRole(rawValue: process.kind.rawValue).map {
-      KnownInstance(name: process.name, role: $0, isRunning: process.state == .running)
     }
   }
 }

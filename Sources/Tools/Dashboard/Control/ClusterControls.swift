@@ -2,14 +2,19 @@
 struct ClusterControls: Sendable {
   let processes: ProcessControl
   let machines: MachineControl
-  let nodes: NodeControl
   let load: LoadControl
+  let layer: (any DashboardLayer)?
 
   func view() -> ControlView {
     let processes = processes.view()
     return ControlView(
       processes: processes, machines: machines.view(of: processes), outages: machines.outages,
-      nodeLoss: nodes.view, load: load.view())
+      nodeLoss: layer?.nodeLoss ?? NodeLoss(), load: load.view())
+  }
+
+  func loseNode() throws(Refusal) {
+    guard let layer else { throw Refusal(409, "Losing a node needs real nodes, and this cluster has none.") }
+    try layer.loseNode()
   }
 
   /// Returns when the task is cancelled or the cluster is gone.
@@ -17,6 +22,6 @@ struct ClusterControls: Sendable {
     await processes.run()
     machines.shutdown()
     await load.shutdown()
-    await nodes.shutdown()
+    await layer?.shutdown()
   }
 }

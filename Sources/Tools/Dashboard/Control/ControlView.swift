@@ -1,5 +1,4 @@
 import ClusterControl
-import MachineFailover
 
 enum ProcessAction: String, Encodable {
   case kill, pause, resume
@@ -60,14 +59,6 @@ struct ControlView: Encodable {
     var takenAway: Int64
     /// When every writer had written again.
     var apiWrites: Int64?
-    var problem: String?
-  }
-
-  /// The last time that a node was cut off.
-  struct NodeLoss: Encodable {
-    var isRunning = false
-    /// Absent until the node is cut off.
-    var round: NodeReport.Round?
     var problem: String?
   }
 

@@ -1,7 +1,5 @@
 import ClusterControl
 import Host
-import KubeClient
-import MachineFailover
 import StoreConfiguration
 import Synchronization
 
@@ -18,13 +16,13 @@ final class MachineControl: Sendable {
 
   private let machines: [MasterMachine]
   private let processes: ProcessControl
-  private let kubeconfig: KubeConfig?
+  private let layer: (any DashboardLayer)?
   private let state = Mutex(State())
 
-  init(_ list: ProcessList, processes: ProcessControl, kubeconfig: KubeConfig?) {
+  init(_ list: ProcessList, processes: ProcessControl, layer: (any DashboardLayer)?) {
     machines = MasterMachine.all(in: list)
     self.processes = processes
-    self.kubeconfig = kubeconfig
+    self.layer = layer
   }
 
   var outages: [ControlView.Outage] { state.withLock { $0.outages } }
@@ -43,7 +41,7 @@ final class MachineControl: Sendable {
   func perform(_ action: MachineAction, on name: String) throws(Refusal) {
     let current = processes.view()
     guard let index = machines.firstIndex(where: { $0.name == name }) else {
-      throw Refusal(404, "`tern up` has no master of this name.")
+      throw Refusal(404, "\(ProgramName.quoting("up")) has no master of this name.")
     }
     let machine = machines[index]
     let isAway = view(of: current)[index].state == .away
@@ -58,9 +56,9 @@ final class MachineControl: Sendable {
       }
       guard action == .takeAway else { return processes.bringBack(machine) }
       guard !isAway else { throw Refusal(409, "The machine of \(name) is away already.") }
-      guard let kubeconfig else { return processes.takeAway(machine) }
+      guard let layer else { return processes.takeAway(machine) }
       state.leaving = name
-      state.measurements.append(Task { await self.measure(machine, victim: victim, kubeconfig) })
+      state.measurements.append(Task { await self.measure(machine, victim: victim, layer) })
       if state.measurements.count > Self.outagesKept { state.measurements.removeFirst().cancel() }
     }
   }
@@ -70,9 +68,9 @@ final class MachineControl: Sendable {
     for task in state.withLock({ $0.measurements }) { task.cancel() }
   }
 
-  private func measure(_ machine: MasterMachine, victim: Address?, _ kubeconfig: KubeConfig) async {
+  private func measure(_ machine: MasterMachine, victim: Address?, _ layer: any DashboardLayer) async {
     var began: Int64 = 0
-    await APIWriteGap.measure(kubeconfig, victim: victim) {
+    await layer.measureOutage(victim: victim) {
       began = Clocks.unixMilliseconds
       processes.takeAway(machine)
       let outage = ControlView.Outage(machine: machine.name, takenAway: began)

@@ -1,6 +1,7 @@
 import COpenSSL
 import Glibc
 import HTTP
+import Host
 import PKI
 
 /// Decides who may use the dashboard.
@@ -41,7 +42,9 @@ struct AccessPolicy: Sendable {
     let given = Array((request.headers["authorization"] ?? "").utf8)
     guard given.count == authorization.count, tern_equal(given, authorization, given.count) == 1 else {
       throw Refusal(
-        401, "The token is missing or wrong. Open the address that `tern dashboard` or `tern status` prints.")
+        401,
+        "The token is missing or wrong. Open the address that \(ProgramName.quoting("dashboard")) or "
+          + "\(ProgramName.quoting("status")) prints.")
     }
   }
 

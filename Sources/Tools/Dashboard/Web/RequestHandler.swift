@@ -1,5 +1,5 @@
 import HTTP
-import KubeClient
+import Host
 import Reporting
 import Synchronization
 
@@ -12,9 +12,9 @@ final class RequestHandler: Sendable {
 
   /// Files need no token, so they have a limit of their own and cannot use up the others.
   private struct RateLimits {
-    var files = TokenBucket(rate: 100, burst: 300)
-    var state = TokenBucket(rate: 20, burst: 60)
-    var actions = TokenBucket(rate: 5, burst: 20)
+    var files = RateLimit(rate: 100, burst: 300)
+    var state = RateLimit(rate: 20, burst: 60)
+    var actions = RateLimit(rate: 5, burst: 20)
 
     mutating func admit(_ route: Route, at now: ContinuousClock.Instant) -> Bool {
       switch route {
@@ -53,14 +53,14 @@ final class RequestHandler: Sendable {
     case .file(let name):
       guard let file = PageFile(name: name) else { throw Refusal(404, "There is no such file.") }
       return Self.response(status: 200, contentType: file.contentType, body: file.bytes)
-    case .state(let query):
-      return Self.json(cluster.state(query))
+    case .state(let page):
+      return Self.json(cluster.state(page))
     case .process(let name, let action):
       try control().processes.perform(action, on: name)
     case .machine(let name, let action):
       try control().machines.perform(action, on: name)
     case .loseNode:
-      try control().nodes.loseNode()
+      try control().loseNode()
     case .load(let action):
       try control().load.perform(action)
     }
@@ -69,7 +69,7 @@ final class RequestHandler: Sendable {
 
   private func control() throws(Refusal) -> ClusterControls {
     guard let controls = cluster.controls else {
-      throw Refusal(404, "Only the dashboard that `tern up` starts has actions.")
+      throw Refusal(404, "Only the dashboard that \(ProgramName.quoting("up")) starts has actions.")
     }
     return controls
   }
@@ -91,5 +91,21 @@ final class RequestHandler: Sendable {
     if status == 401 { headers.add("www-authenticate", "Bearer") }
     if status == 429 { headers.add("retry-after", "1") }
     return .full(status: status, headers: headers, body: body)
+  }
+}
+
+/// Admits `rate` requests a second on average, and `burst` at once.
+private struct RateLimit {
+  let rate: Int
+  let burst: Int
+  /// When the requests so far would all have been admitted at the steady rate.
+  var caughtUp: ContinuousClock.Instant?
+
+  mutating func take(_ now: ContinuousClock.Instant) -> Bool {
+    let interval = Duration.seconds(1) / rate
+    let next = max(now, caughtUp ?? now) + interval
+    guard next - now <= interval * burst else { return false }
+    caughtUp = next
+    return true
   }
 }

@@ -1,10 +1,9 @@
 import HTTP
-import KubeMonitor
 
 /// What a request asks for.
 enum Route: Equatable {
   case file(name: String)
-  case state(NodeQuery)
+  case state(NodePage)
   case process(name: String, ProcessAction)
   case machine(name: String, MachineAction)
   case loseNode
@@ -15,7 +14,7 @@ enum Route: Equatable {
     if parts.count <= 1 {
       self = .file(name: parts.first ?? "index.html")
     } else if parts == ["api", "state"] {
-      self = .state(try Self.nodeQuery(QueryItems(query, limit: 16)))
+      self = .state(try Self.nodePage(QueryItems(query, limit: 16)))
     } else if parts.count == 4, parts.starts(with: ["api", "processes"]),
       let action = ProcessAction(rawValue: parts[3])
     {
@@ -43,7 +42,7 @@ enum Route: Equatable {
     }
   }
 
-  private static func nodeQuery(_ items: QueryItems) throws(Refusal) -> NodeQuery {
+  private static func nodePage(_ items: QueryItems) throws(Refusal) -> NodePage {
     func number(_ name: String, default standard: Int) throws(Refusal) -> Int {
       guard let text = items[name] else { return standard }
       guard let value = Int32(text), value >= 0 else {
@@ -51,7 +50,7 @@ enum Route: Equatable {
       }
       return Int(value)
     }
-    return NodeQuery(
+    return NodePage(
       filter: items["filter"] ?? "", offset: try number("offset", default: 0),
       limit: try number("limit", default: 24))
   }

@@ -69,7 +69,8 @@ struct LocalDashboard {
         state = .serving(url: url)
       } else if now > deadline {
         state = .absent
-        return "the dashboard has not started yet; see \(process.logFile), and `tern status` for its address"
+        return
+          "the dashboard has not started yet; see \(process.logFile), and \(ProgramName.quoting("status")) for its address"
       }
     case .serving, .absent:
       break
@@ -115,6 +116,7 @@ struct LocalDashboard {
     guard let url else { return nil }
     let isPipe = FileStatus(descriptor: STDOUT_FILENO)?.kind == .pipe
     let isLogged = !isPipe && isatty(STDOUT_FILENO) != 1
-    return isLogged ? "the dashboard is ready; `tern status` shows its address" : "dashboard: \(url)"
+    return isLogged
+      ? "the dashboard is ready; \(ProgramName.quoting("status")) shows its address" : "dashboard: \(url)"
   }
 }

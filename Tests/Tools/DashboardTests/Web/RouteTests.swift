@@ -1,4 +1,3 @@
-import KubeMonitor
 import Testing
 
 @testable import Dashboard
@@ -8,7 +7,7 @@ import Testing
     #expect(try Route(method: "GET", path: "/", query: nil) == .file(name: "index.html"))
     #expect(
       try Route(method: "GET", path: "/api/state", query: "filter=node%2D1&offset=48&limit=12")
-        == .state(NodeQuery(filter: "node-1", offset: 48, limit: 12)))
+        == .state(NodePage(filter: "node-1", offset: 48, limit: 12)))
     #expect(
       try Route(method: "POST", path: "/api/processes/node%2D1/pause", query: nil)
         == .process(name: "node-1", .pause))

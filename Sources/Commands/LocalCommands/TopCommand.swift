@@ -1,10 +1,10 @@
-import ArgumentParser
+package import ArgumentParser
 import CommandSupport
 import Host
 import Top
 
-struct TopCommand: AsyncParsableCommand {
-  static let configuration = CommandConfiguration(
+package struct TopCommand: AsyncParsableCommand {
+  package static let configuration = CommandConfiguration(
     commandName: "top",
     abstract: "Show the masters, the write rate, the busiest key prefixes and the slowest watchers.",
     discussion: """
@@ -26,7 +26,9 @@ struct TopCommand: AsyncParsableCommand {
     help: ArgumentHelp("Output format. JSON is one object on standard output.", valueName: "format"))
   var output = OutputFormat.text
 
-  func run() async throws {
+  package init() {}
+
+  package func run() async throws {
     let access = try target.access()
     if !once, output == .text, TopSession.hasTerminal { return try await TopSession.show(access) }
     let report = try await TopSession.report(access)

@@ -1,3 +1,4 @@
+import Dashboard
 import KubeObject
 import Logging
 import MachineFailover
@@ -6,7 +7,7 @@ import Synchronization
 /// Runs one round of `tern failover --node` at a time, and keeps the state of the last.
 final class NodeControl: Sendable {
   private struct State {
-    var view = ControlView.NodeLoss()
+    var view = NodeLoss()
     var task: Task<Void, Never>?
   }
 
@@ -19,7 +20,7 @@ final class NodeControl: Sendable {
     self.logger = logger
   }
 
-  var view: ControlView.NodeLoss { state.withLock { $0.view } }
+  var view: NodeLoss { state.withLock { $0.view } }
 
   func loseNode() throws(Refusal) {
     let run: NodeRun
@@ -32,7 +33,7 @@ final class NodeControl: Sendable {
       guard !state.view.isRunning else {
         throw Refusal(409, "A node is being cut off already. Try again when it is back.")
       }
-      state.view = ControlView.NodeLoss(isRunning: true)
+      state.view = NodeLoss(isRunning: true)
       state.task = Task { await self.measure(run) }
     }
     logger.notice("action", metadata: ["action": "lose-node"])
@@ -47,7 +48,7 @@ final class NodeControl: Sendable {
 
   private func measure(_ run: NodeRun) async {
     do {
-      _ = try await run.loseNode { round in state.withLock { $0.view.round = round } }
+      _ = try await run.loseNode { round in state.withLock { $0.view.round = LayerJSON(round) } }
     } catch {
       let problem = error.explanation
       state.withLock { $0.view.problem = problem }
