@@ -37,7 +37,7 @@ def checkout():
             (root / "Sources" / module / "File.swift").write_text(f"import {imported}".ljust(1000))
         for package in ("testing", "reference_data"):
             shutil.copytree(ROOT / "scripts" / package, root / "scripts" / package)
-        for script in ("build", "build-jobs", "build-progress", "commit"):
+        for script in ("as-owner", "build", "build-jobs", "build-progress", "commit"):
             shutil.copy(ROOT / "scripts" / script, root / "scripts")
         for script, text in (("setup", "#!/bin/sh\n"), ("swift", SWIFT)):
             (root / "scripts" / script).write_text(text)
