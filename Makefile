@@ -1,6 +1,8 @@
 # make masters       Build only the store, and run three masters with a live view. `make up` reuses that build.
+#                    It needs sudo only for missing packages. Under sudo the masters still run as you.
 # make up            Build Tern and run a cluster on this machine, with a live view (ARGS="--detach").
 #                    As root its nodes run real containers; otherwise they are simulated.
+#                    `sudo make up` takes over the data of your `make masters`.
 # make build         Build .build/release/tern.
 # make install       Build and install it (PREFIX=/usr/local, DESTDIR).
 # make package       Build a .deb, an rpm, a tarball, an image of the store and their checksums in dist/.
@@ -8,6 +10,7 @@
 # make check         Lint, build and test what differs from a commit (BASE=commit). Takes minutes.
 # make test          Build, and run the unit and main integration tests (STAGES="unit integration"; STAGES=list).
 #                    STAGES=all adds what CI runs: real nodes, machines, failovers, and short fault tests.
+#                    It needs sudo only for missing packages. Without root, it skips the tests that need root.
 # make test-store    Build only the store, and run its unit tests and real failovers. `make test` reuses that build.
 # make test-deep     Run the rest: release build, fresh seeds, faults, sanitizers, fuzzing, long runs.
 #                    It resumes where it stopped (STAGES=status reports).

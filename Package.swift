@@ -290,8 +290,8 @@ let moduleTable = """
     SimulationRunner StoreCommands StoreSimulator
   Sources/Commands/tern: ArgumentParser CBuildInfo CommandSupport KubeCommands LocalCommands MachineCommands
     NodeCommands SimulateCommands StoreCommands StoreSimulateCommands Supervision
-  Sources/Commands/tern-masters: ArgumentParser CBuildInfo CommandSupport Host LocalCommands StoreCommands
-    StoreConfiguration
+  Sources/Commands/tern-masters: ArgumentParser CBuildInfo ClusterControl CommandSupport Host LocalCommands
+    StoreCommands StoreConfiguration
   Sources/Commands/tern-store: ArgumentParser CBuildInfo CommandSupport StoreCommands StoreSimulateCommands
   Sources/Controllers/BatchControllers: ControllerRuntime Cron KubeClient KubeHelpers KubeObject KubeSchema
     KubeTypes PlantedBugs Primitives TimeZones Timing

@@ -1,4 +1,6 @@
 import ArgumentParser
+import ClusterControl
+import CommandSupport
 import LocalCluster
 import LocalCommands
 
@@ -22,6 +24,8 @@ struct UpCommand: ParsableCommand {
   @OptionGroup var arguments: UpArguments
 
   func run() throws {
-    try arguments.start { try KubernetesLayer($0, dataDirectory: $1) }
+    try DataOwnership.takingOverMasters(arguments.cluster.selection) {
+      try arguments.start { try KubernetesLayer($0, dataDirectory: $1) }
+    }
   }
 }

@@ -142,7 +142,7 @@ package struct CertsArguments: ParsableArguments {
       let report = try CertificateReport(listing: path)
       return try output.print(report, text: "Certificates in \(path):\n\n\(report.text)")
     }
-    try DataOwnership.checkIsNotOwnersSudo(DataOwnership(directory: path))
+    try DataOwnership.leaveOwnersSudo(DataOwnership(directory: path))
     var options = CertificateIssuer.Options()
     options.extraHosts = san
     options.users = user

@@ -39,7 +39,7 @@ struct MasterCommand: AsyncParsableCommand {
   var logName: String?
 
   func run() async throws {
-    try DataOwnership.checkIsNotOwnersSudo(DataOwnership(cluster.selection))
+    try DataOwnership.leaveOwnersSudo(DataOwnership(cluster.selection))
     try await Master.run(
       name: name, cluster: cluster.selection, version: TernVersion.current, forcesNewCluster: forceNewCluster
     ) { defaults in

@@ -132,7 +132,7 @@ struct SnapshotRestoreCommand: ParsableCommand {
   }
 
   func run() throws {
-    if !isForEtcdFlags { try DataOwnership.checkIsNotOwnersSudo(DataOwnership(cluster.selection)) }
+    if !isForEtcdFlags { try DataOwnership.leaveOwnersSudo(DataOwnership(cluster.selection)) }
     var restore =
       try isForEtcdFlags
       ? restoreForEtcdFlags() : SnapshotRestore(path: file, cluster: cluster.selection, member: name)

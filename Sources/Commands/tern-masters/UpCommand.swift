@@ -1,4 +1,5 @@
 import ArgumentParser
+import ClusterControl
 import CommandSupport
 import Glibc
 import Host
@@ -28,6 +29,7 @@ struct UpCommand: ParsableCommand {
         "\(directory) has a Kubernetes cluster, which tern-masters cannot run. Start it with `tern up` (`make up` "
           + "builds that), or choose another directory for the masters with --data-dir.")
     }
+    try DataOwnership.leaveMastersToSudoUser(cluster)
     try arguments.start { _, _ in nil }
   }
 }

@@ -52,20 +52,14 @@ def test_root_leaves_a_users_cluster_to_that_user(up):
         started
     )
     assert up.as_user("snapshot", "save", "backup.db").returncode == 0
-    refusals = [up.with_sudo("failover"), up.with_sudo("failover", "--machine")]
+    refusals = [up.run(up.masters.binary, "failover"), up.run(up.masters.binary, "failover", "--machine")]
     assert up.with_sudo("down").returncode == 0
 
-    refusals += [
-        up.with_sudo("up", "--detach"),
-        up.run(up.masters.binary, "up", "--detach"),
-        up.with_sudo("master", "--name=a"),
-        up.with_sudo("snapshot", "restore", "backup.db"),
-        up.with_sudo("certs", "--renew"),
-    ]
+    refusals += [up.with_sudo("up", "--detach"), up.run(up.masters.binary, "up", "--detach")]
     assert up.with_sudo("check", "data").returncode == 0
-    # Freezing starts no server, so root gets as far as looking for the members.
-    assert "is not running on this machine" in up.with_sudo("failover", "--mode=stop").stderr
+    renewal = up.with_sudo("certs", "--renew", "--user=alice")
 
+    assert renewal.returncode == 0 and f"running as user {USER}" in renewal.stderr, renewal
     for refusal in refusals:
         assert refusal.returncode == 1 and f"belongs to user {USER}" in refusal.stderr, refusal
     assert up.owners() == {USER}

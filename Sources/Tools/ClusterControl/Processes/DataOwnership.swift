@@ -14,9 +14,9 @@ package struct DataOwnership {
     var isDirectory: Bool
   }
 
-  /// For messages.
-  private let place: String
-  private let directories: [String]
+  /// The data directory.
+  let place: String
+  let directories: [String]
 
   package init(_ cluster: ClusterSelection, _ configuration: ClusterConfiguration) {
     let parent = cluster.dataDirectory(of: configuration)
@@ -37,31 +37,28 @@ package struct DataOwnership {
     directories = [directory]
   }
 
-  /// For `up` and `failover`, which start the servers as the user who runs them.
+  /// For `up` and `failover`, which start the servers as the user who runs them. Under the owner's own sudo, this
+  /// process goes on as the owner.
   package func checkCanStartServers() throws(CommandFailure) {
     guard geteuid() == 0 else { return try checkIsAccessible() }
-    guard let user = soleUser else { return }
-    throw refusal(
-      user,
-      advice:
-        "For what needs root, such as real nodes, choose another directory with --data-dir, or stop the "
-        + "cluster and give it to root with `sudo chown -R root \(place)`.")
+    guard let owner = soleUser else { return }
+    guard let user = SudoUser.current, user.id == owner else { throw refusal(owner) }
+    try user.become()
   }
 
-  /// For commands that root also runs on the data of a service's account. It refuses only the owner's own sudo.
-  package static func checkIsNotOwnersSudo(_ ownership: @autoclosure () throws -> DataOwnership) throws {
-    guard geteuid() == 0, let caller = getenv("SUDO_UID").flatMap({ uid_t(String(cString: $0)) }) else {
-      return
-    }
-    let ownership = try ownership()
-    guard ownership.soleUser == caller else { return }
-    throw ownership.refusal(caller, advice: "Nothing was changed.")
+  /// For commands that root also runs on the data of a service's account. Only under the owner's own sudo does this
+  /// process go on as the owner.
+  package static func leaveOwnersSudo(_ ownership: @autoclosure () throws -> DataOwnership) throws {
+    guard let user = SudoUser.current, try ownership().soleUser == user.id else { return }
+    try user.become()
   }
 
-  private func refusal(_ user: uid_t, advice: String) -> CommandFailure {
+  func refusal(_ user: uid_t) -> CommandFailure {
     CommandFailure(
       "\(place) belongs to user \(user), whose cluster would no longer start with files of root there. "
-        + "Run the command as that user, without sudo. " + advice)
+        + "Run the command as that user, without sudo. For what needs root, such as real nodes, choose another "
+        + "directory with --data-dir, or stop the cluster and give it to root with `sudo chown -R root \(place)`."
+    )
   }
 
   private func checkIsAccessible() throws(CommandFailure) {
@@ -75,8 +72,10 @@ package struct DataOwnership {
         + "--data-dir, or stop the cluster and take it over with `sudo chown -R \(geteuid()) \(place)`.")
   }
 
+  var hasFiles: Bool { entries.contains { !$0.isDirectory } }
+
   /// The user other than root who owns every file, if there is one.
-  private var soleUser: uid_t? {
+  var soleUser: uid_t? {
     let owners = Set(entries.filter { !$0.isDirectory }.map(\.owner))
     return owners.count == 1 && owners != [0] ? owners.first : nil
   }
