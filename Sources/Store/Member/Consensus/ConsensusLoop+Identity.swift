@@ -129,17 +129,20 @@ extension ConsensusLoop {
   private func log(_ verdict: Admission.Verdict?) {
     switch verdict {
     case .bootstraps:
-      let absent = peers.links.filter { $0.peer == nil }.map(\.slot.initialID)
-        .filter(parts.configuration.initialVoters.contains).map(name(of:))
       logger.notice(
         "bootstrapping a new cluster with a majority of its members",
-        metadata: ["absent": "\(absent.joined(separator: " "))"])
+        metadata: ["absent": "\(absentFounders)"])
     case .waits(let count, let needed, isNews: true):
       logger.info(
         "first start: waiting for peers to record this member's identity before voting",
-        metadata: ["known by": "\(count)", "needed": "\(needed)"])
+        metadata: ["known by": "\(count)", "needed": "\(needed)", "absent": "\(absentFounders)"])
     case .waits, .admitted, nil: break
     }
+  }
+
+  private var absentFounders: String {
+    peers.links.filter { $0.peer == nil }.map(\.slot.initialID)
+      .filter(parts.configuration.initialVoters.contains).map(name(of:)).joined(separator: " ")
   }
 
   /// To be called once a second.

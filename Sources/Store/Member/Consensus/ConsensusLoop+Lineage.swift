@@ -21,8 +21,10 @@ extension ConsensusLoop {
   }
 
   private func lineage(under table: MemberTable) -> Lineage {
-    identityState.lineage(under: table, hasEntries: core?.read { $0.lastIndex >= $0.firstIndex } ?? false)
+    identityState.lineage(under: table, hasEntries: hasEntries)
   }
+
+  var hasEntries: Bool { core?.read { $0.lastIndex >= $0.firstIndex } ?? false }
 
   func isOfOtherHistory(_ table: MemberTable) -> Bool {
     lineage?.conflicts(with: lineage(under: table)) == true

@@ -3,6 +3,7 @@ internal import Logging
 internal import Metrics
 internal import NIOCore
 internal import Raft
+internal import Sockets
 internal import StoreConfiguration
 internal import Timing
 
@@ -34,6 +35,8 @@ final class PeerLink {
   private(set) var needsIntroduction = false
   /// Whether a first attempt to connect and shake hands has ended, in whatever way.
   private(set) var wasTried = false
+  /// Why the last attempt to connect failed, or nil if it got as far as the handshake.
+  private(set) var dialFailure: ConnectionFailure?
   /// The last refusal that was logged, so that each is logged once.
   var loggedRefusal: String?
   /// Where the peer last said that it can be reached.
@@ -189,6 +192,7 @@ final class PeerLink {
     }
     switch result {
     case .success(let connection):
+      dialFailure = nil
       guard connection.isActive, let hello = owner?.hello(for: self) else { return redial() }
       state = .handshake(connection, as: hello.from)
       connection.write(ByteBuffer(bytes: PeerFrame.hello(hello).encoded), taken: nil)
@@ -199,7 +203,8 @@ final class PeerLink {
         let (link, connection) = bound.value
         if case .handshake(let waiting, _) = link.state, waiting === connection { waiting.close() }
       }
-    case .failure:
+    case .failure(let error):
+      dialFailure = ConnectionFailure(error)
       redial()
     }
   }
