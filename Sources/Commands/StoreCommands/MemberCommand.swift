@@ -1,6 +1,7 @@
 import ArgumentParser
 import CommandSupport
 import EtcdClient
+import Host
 package import StoreAdministration
 import StoreConfiguration
 
@@ -52,7 +53,21 @@ struct MemberCommand: AsyncParsableCommand {
     }
 
     func run() async throws {
+      if options.endpoints == nil, options.cluster.selection.hasFile {
+        try checkScheme(against: options.cluster.selection.load())
+      }
       try await options.run { try await $0.add(name: name, peerURLs: peer.urls, isLearner: learner) }
+    }
+
+    /// The new member finds its place by its URL, so it could never join under one that its file cannot have.
+    private func checkScheme(against cluster: ClusterConfiguration) throws(CommandFailure) {
+      guard var url = peer.urls.first.flatMap({ MemberURL($0) }) else { return }
+      let isPossible = url.usesTLS ? cluster.tls.peer != nil : cluster.tls.peer?.isOptional != false
+      if isPossible { return }
+      url.usesTLS.toggle()
+      throw CommandFailure(
+        "the peers in \(options.cluster.selection.source) use \(url.usesTLS ? "" : "no ")TLS, so nothing was added.\n"
+          + "Write --peer-urls \(url)", status: .usage)
     }
   }
 

@@ -8,7 +8,7 @@ import time
 
 import pytest
 
-from cluster import Cluster, free_ports
+from cluster import ROOT, Cluster, free_ports
 from etcd_rpc import Client
 from load import Load, wait_for_progress
 from membership import (
@@ -65,6 +65,38 @@ def test_invalid_changes_get_etcds_errors(cluster):
     ]:
         done = run_member(cluster, *arguments)
         assert done.returncode == code and message in done.stderr, done.stderr
+
+
+@pytest.mark.parametrize("tls", [False, True])
+def test_the_section_that_member_add_prints_starts_the_member(tls):
+    with Cluster(tls=tls) as cluster:
+        member = new_member(cluster, "d")
+        wrong_url = peer_url(member).replace(cluster.scheme, "http" if tls else "https")
+        refused = run_member(cluster, "add", "d", "--peer-urls", wrong_url)
+        assert refused.returncode == 64 and f"--peer-urls {peer_url(member)}" in refused.stderr
+
+        arguments = ["add", "d", "--learner", "--peer-urls", peer_url(member)]
+        section = re.search(
+            r"\[\[members]]\n(.+\n)+", eventually(lambda: run_member(cluster, *arguments).stdout)
+        )[0]
+        for address in (member.endpoint, f"{member.address}:{member.metrics}"):
+            section = section.replace("HOST:PORT", address, 1)
+        with (cluster.directory / "cluster.conf").open("a") as file:
+            file.write(f'{section}data-dir = "{member.data}"\n')
+        cluster.members.append(member)
+        if tls:
+            cluster.make_certs()
+        member.start()
+
+        promote(member)
+
+
+def test_the_section_in_the_manual_is_valid(cluster):
+    [section] = re.findall(r"```toml\n(.*?)```", (ROOT / "docs/etcd/members.md").read_text(), re.DOTALL)
+    with (cluster.directory / "cluster.conf").open("a") as file:
+        file.write(section.replace("10.0.0.4", "127.0.0.4"))
+
+    assert sorted(ids(cluster)) == ["a", "b", "c"]
 
 
 def test_etcdctl_adds_promotes_and_removes_a_learner(cluster):

@@ -42,13 +42,14 @@ package struct MemberAdministration {
     }.joined(separator: ",")
     (report.member, report.initialCluster) = (added, initialCluster)
     report.message = """
-      Added \(name) (\(added.id)) as a \(isLearner ? "learner" : "voter"). Add it to cluster.conf, with its \
-      client address:
+      Added \(name) (\(added.id)) as a \(isLearner ? "learner" : "voter").
+      Add it to cluster.conf on every machine, with its client and metrics addresses:
 
         [[members]]
         name = "\(name)"
+        client = "\(Self.address(port: 2379, beside: added.peerURLs))"
         peer = [\(added.peerURLs.map { "\"\($0)\"" }.joined(separator: ", "))]
-        client = "HOST:PORT"
+        metrics = "\(Self.address(port: 2381, beside: added.peerURLs))"
         initial-cluster-state = "existing"
 
       Then start it with an empty data directory:
@@ -64,6 +65,14 @@ package struct MemberAdministration {
       \(isLearner ? "\nWhen it has caught up, run \(ProgramName.quoting("member promote \(name)"))." : "")
       """
     return report
+  }
+
+  /// A member with the usual peer port probably has the other usual ports too. Any other gets a placeholder.
+  private static func address(port: Int, beside peerURLs: [String]) -> String {
+    guard let host = peerURLs.first?.split(separator: "/").last, host.hasSuffix(":2380") else {
+      return "HOST:PORT"
+    }
+    return "\(host.dropLast(4))\(port)"
   }
 
   package func remove(_ nameOrID: String) async throws -> MemberReport {
