@@ -259,7 +259,8 @@ let moduleTable = """
   Sources/Base/Sharding: CScheduling
   Sources/Base/Supervision: CLinux Host Logging Primitives Timing
   Sources/Base/Timing: HeapModule
-  Sources/Commands/CommandSupport: ArgumentParser EtcdClient Host Logging Reporting StoreConfiguration TLS
+  Sources/Commands/CommandSupport: ArgumentParser Console EtcdClient Host Logging NIOCore Reporting
+    StoreAdministration StoreConfiguration TLS
   Sources/Commands/ComponentSupport: ArgumentParser Certificates CommandSupport ComponentHost
     ControllerRuntime Host HostNetworking KubeClient KubeObject Logging MachineIdentity PKI TLS
   Sources/Commands/KubeCommands: APICredentials APILoadGenerator APIServer Admission ArgumentParser Audit
@@ -270,8 +271,8 @@ let moduleTable = """
     MachineFailover MachineState NIOCore NIOPosix NetworkControllers NodeControllers NodeLiveness
     NodeSupervisor PKI PolicyControllers Primitives Reporting Scheduler Sockets StorageControllers
     StoreAdministration StoreCertificates StoreCommands StoreConfiguration TLS TimeZones WorkloadControllers
-  Sources/Commands/LocalCommands: ArgumentParser ClusterControl CommandSupport Dashboard Host LocalMasters
-    Logging StoreConfiguration Top
+  Sources/Commands/LocalCommands: ArgumentParser ClusterControl CommandSupport Console Dashboard Host
+    LocalMasters Logging StoreConfiguration Top
   Sources/Commands/MachineCommands: Addons Archive ArgumentParser BackupFile BootstrapTokens CBuildInfo
     CloudController CommandSupport ComponentSupport Doctor Host HostNetworking KubeClient KubeCommands
     KubeObject Logging MachineBackup MachineIdentity MachineMaintenance MachineMembership MachineService
@@ -283,8 +284,8 @@ let moduleTable = """
     SimulatedNodes StoreConfiguration ValidationCore WorkloadStrategies
   Sources/Commands/SimulateCommands: ArgumentParser ClusterSimulator CommandSupport Host SimulationRunner
     StoreSimulateCommands
-  Sources/Commands/StoreCommands: Archive ArgumentParser BackupFile ClusterControl CommandSupport EtcdClient
-    EtcdFlags FailoverTest Host LoadGenerator Logging MasterProcess NIOCore ObjectStorage Snapshots
+  Sources/Commands/StoreCommands: Archive ArgumentParser BackupFile ClusterControl CommandSupport Console
+    EtcdClient EtcdFlags FailoverTest Host LoadGenerator Logging MasterProcess NIOCore ObjectStorage Snapshots
     StoreAdministration StoreCertificates StoreConfiguration
   Sources/Commands/StoreSimulateCommands: ArgumentParser Checkers CommandSupport Host PlantedBugs
     SimulationRunner StoreCommands StoreSimulator
@@ -494,7 +495,7 @@ let moduleTable = """
   Sources/Store/WriteAheadLog: Bytes Failpoints Host PlantedBugs Primitives Raft
   Sources/Tools/APILoadGenerator: DequeModule HTTP Histogram Host KubeClient KubeObject KubeSchema NIOCore
     NIOPosix
-  Sources/Tools/ClusterControl: Host Primitives Reporting StoreConfiguration
+  Sources/Tools/ClusterControl: Console Host Primitives Reporting StoreConfiguration
   Sources/Tools/Console: Host
   Sources/Tools/Dashboard: CDashboardPage COpenSSL ClusterControl EtcdClient HTTP Host LoadGenerator Logging
     NIOCore NIOPosix PKI Reporting StoreConfiguration StoreMonitor
@@ -504,8 +505,8 @@ let moduleTable = """
     Logging MachineFailover NIOPosix StoreConfiguration
   Sources/Tools/KubeMonitor: ComponentHost ControllerRuntime HostNetworking KubeClient KubeHelpers KubeObject
     KubeTypes NIOCore Primitives
-  Sources/Tools/LoadGenerator: Bytes EtcdAPI EtcdClient HTTP2 Histogram Host NIOCore NIOPosix Reporting
-    StoreAdministration SwiftProtobuf
+  Sources/Tools/LoadGenerator: Bytes Console EtcdAPI EtcdClient HTTP2 Histogram Host NIOCore NIOPosix
+    Reporting StoreAdministration SwiftProtobuf
   Sources/Tools/LocalCluster: APICredentials Certificates ClusterControl ComponentHost EtcdClient HTTP Host
     KubeClient KubeMonitor KubeObject LocalMasters LocalNodes MachineState NIOCore NIOPosix NodeSupervisor PKI
     Primitives RoleArguments ScrapeTargets StoreAdministration StoreConfiguration TLS

@@ -1,4 +1,5 @@
 import ArgumentParser
+import Console
 import Host
 import Reporting
 
@@ -7,6 +8,6 @@ package enum OutputFormat: String, CaseIterable, ExpressibleByArgument, Sendable
 
   /// Prints a report to standard output in this format.
   package func print(_ report: some Encodable, text: @autoclosure () -> String) throws {
-    StandardOutput.print(self == .json ? try JSONText.encode(report) : text())
+    if self == .json { StandardOutput.print(try JSONText.encode(report)) } else { Message.print(text()) }
   }
 }

@@ -1,4 +1,5 @@
 package import ArgumentParser
+import Console
 import Host
 
 /// The top-level command of an executable.
@@ -39,10 +40,13 @@ extension RootCommand {
         try await BlockingThread.run { try command.run() }
       }
     } catch let failure as CommandFailure {
-      if !failure.description.isEmpty { StandardError.print(failure.description) }
+      if !failure.description.isEmpty { Message.printError(failure.description) }
       exit(withError: ExitCode(failure.status.rawValue))
     } catch {
-      exit(withError: error)
+      let (code, text) = (exitCode(for: error), fullMessage(for: error))
+      guard !code.isSuccess else { exit(withError: error) }
+      if !text.isEmpty { Message.printError(text) }
+      exit(withError: code)
     }
   }
 }

@@ -1,6 +1,7 @@
 import ArgumentParser
 import ClusterControl
 import CommandSupport
+import Console
 import Glibc
 import Host
 import StoreConfiguration
@@ -24,6 +25,6 @@ struct DownCommand: ParsableCommand {
     guard access(selection.dataDirectory(of: try selection.load()) + "/tern.network", F_OK) == 0 else {
       return
     }
-    StandardOutput.print("this cluster has had real nodes; run `tern down` to remove what is left of them")
+    Message.print("this cluster has had real nodes; run `tern down` to remove what is left of them")
   }
 }

@@ -39,7 +39,7 @@ struct StatusReportTests {
     #expect(report.hasQuorum)
     #expect(report.members.map(\.role) == ["leader", "follower", "unreachable"])
     #expect(report.members.map(\.lag) == [0, 3, nil])
-    #expect(report.text().hasSuffix("quorum: 2 of 3 members reachable; leader is m10"))
+    #expect(report.text().contains("quorum: 2 of 3 members reachable; leader is m10\ndown: "))
   }
 
   @Test("given many nodes, then the text shows those that are not ready, and the totals")

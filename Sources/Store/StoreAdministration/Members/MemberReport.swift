@@ -41,13 +41,13 @@ package struct MemberReport: Encodable, Sendable {
 
   package var text: String {
     if let message { return message }
-    var table = Table(["NAME", "ID", "STATUS", "ROLE", "PEER URLS", "CLIENT URLS"].map { ($0, .left) })
+    var table = NarrowTable(["NAME", "ID", "ROLE", "PEER URLS", "CLIENT URLS"].map { ($0, .left) })
     for member in members {
       let isStarted = !member.name.isEmpty
       table.add([
-        isStarted ? member.name : "-", member.id, isStarted ? "started" : "unstarted",
-        member.isLearner ? "learner" : "voter", member.peerURLs.joined(separator: ","),
-        isStarted ? member.clientURLs.joined(separator: ",") : "-",
+        isStarted ? member.name : "-", member.id, member.isLearner ? "learner" : "voter",
+        member.peerURLs.joined(separator: ","),
+        isStarted ? member.clientURLs.joined(separator: ",") : "unstarted",
       ])
     }
     return table.text()

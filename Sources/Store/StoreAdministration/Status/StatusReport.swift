@@ -104,21 +104,17 @@ package struct StatusReport: Codable, Sendable {
   }
 
   package func text() -> String {
-    var table = Table([
-      ("NAME", .left), ("ID", .left), ("ENDPOINT", .left), ("ROLE", .left), ("ETCD API", .left),
-      ("DB SIZE", .right), ("IN USE", .right), ("TERM", .right), ("INDEX", .right), ("APPLIED", .right),
-      ("LAG", .right), ("ERRORS", .left),
+    var table = NarrowTable([
+      ("NAME", .left), ("ENDPOINT", .left), ("ROLE", .left), ("ETCD API", .left), ("DB SIZE", .right),
+      ("TERM", .right), ("APPLIED", .right), ("LAG", .right),
     ])
     for member in members {
-      let numbers = [member.term, member.raftIndex, member.appliedIndex, member.lag].map { number in
-        number.map(String.init) ?? "-"
-      }
+      let numbers = [member.term, member.appliedIndex, member.lag].map { $0.map(String.init) ?? "-" }
       table.add(
         [
-          member.name.isEmpty ? "-" : member.name, member.id, member.endpoint ?? "-", member.role,
-          member.version ?? "-", member.dbSize.map(Text.bytes) ?? "-",
-          member.dbSizeInUse.map(Text.bytes) ?? "-",
-        ] + numbers + [member.errors.joined(separator: "; ")])
+          member.name.isEmpty ? "-" : member.name, member.endpoint ?? "-", member.role, member.version ?? "-",
+          member.dbSize.map(Text.bytes) ?? "-",
+        ] + numbers)
     }
     return table.text() + "\n\n" + ([verdict] + problems).joined(separator: "\n") + apiServersText()
       + componentsText() + nodesText() + (dashboard.map { "\n\ndashboard: \($0)" } ?? "")
@@ -133,15 +129,18 @@ package struct StatusReport: Codable, Sendable {
         + "leader is \(name)"
     }
     if accessDenied == true {
-      return "QUORUM UNKNOWN: the members are running, but refuse this client. "
+      return "QUORUM UNKNOWN: the members are running, but refuse this client.\n"
         + "Check --cacert, --cert, --key and --user."
     }
-    let start = "NO QUORUM: \(responding) of \(members.count) members reachable, "
-    guard members.contains(where: { $0.readiness?.isLocalFault == true }) else {
-      return start
-        + "and no majority agrees on a leader. Check the logs of the members that are down, and restart them."
+    let start = "NO QUORUM: \(responding) of \(members.count) members reachable"
+    guard responding > 0 else {
+      return start + ".\nStart the cluster, or select another with --config or --endpoints."
     }
-    return start + "and \(ready) ready. Repair those that are not ready, or restart those that are down."
+    guard members.contains(where: { $0.readiness?.isLocalFault == true }) else {
+      return start + ", and no majority agrees on a leader.\n"
+        + "Check the logs of the members that are down, and restart them."
+    }
+    return start + ", and \(ready) ready.\nRepair those that are not ready, or restart those that are down."
   }
 
   /// One line for each cause, with what to do next.
@@ -150,10 +149,14 @@ package struct StatusReport: Codable, Sendable {
     let isMajorityUp = members.count { $0.readiness != nil } * 2 > members.count
     let unready = members.compactMap { member -> String? in
       guard isMajorityUp || member.readiness != .noLeader else { return nil }
-      let label = member.name.isEmpty ? member.endpoint ?? member.id : member.name
-      return member.readiness?.explanation.map { "\(label) is \($0)" }
+      return member.readiness?.explanation.map { "\(member.label) is \($0)" }
     }
-    return unready
+    let otherErrors = members.compactMap { member -> String? in
+      let explained = [member.readiness?.statusError, Readiness.noLeader.statusError, Member.noLeaderError]
+      let errors = member.errors.filter { !explained.contains($0) }
+      return errors.isEmpty ? nil : "\(member.label): \(errors.joined(separator: "; "))"
+    }
+    return unready + otherErrors
       + (nonMembers ?? []).map { "\($0) is \(Readiness.notAMember.summary). \(Readiness.notAMember.advice)" }
       + alarms.map { "NO WRITES: the alarm \($0) is raised. \(ReportedAlarm.advice(for: $0))" }
   }
@@ -182,6 +185,10 @@ extension ClusterSurvey.Member {
 }
 
 extension StatusReport.Member {
+  fileprivate static let noLeaderError = "knows no leader"
+
+  fileprivate var label: String { name.isEmpty ? endpoint ?? id : name }
+
   init(_ member: ClusterSurvey.Member, furthest: UInt64) {
     name = member.name
     id = StatusReport.hexadecimal(member.id)
@@ -201,7 +208,7 @@ extension StatusReport.Member {
       raftIndex = response.raftIndex
       appliedIndex = response.raftAppliedIndex
       lag = furthest - min(response.raftAppliedIndex, furthest)
-      errors = response.errors + (response.leader == 0 ? ["knows no leader"] : [])
+      errors = response.errors + (response.leader == 0 ? [Self.noLeaderError] : [])
     }
   }
 }

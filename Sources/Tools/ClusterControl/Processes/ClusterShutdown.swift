@@ -1,3 +1,4 @@
+import Console
 import Glibc
 package import Host
 import Primitives
@@ -14,7 +15,7 @@ package enum ClusterShutdown {
     let directory = cluster.dataDirectory(of: configuration)
     guard let (state, isForeground) = try UpStateFile.read(in: directory) else {
       try checkIsRightDirectory(cluster, configuration)
-      StandardOutput.print(
+      Message.print(
         "nothing to stop: found no cluster started by \(ProgramName.quoting("up")) in \(directory)")
       return
     }
@@ -25,7 +26,7 @@ package enum ClusterShutdown {
           "\(ProgramName.quoting("up")) (process \(state.process)) did not stop in time. "
             + "Press Ctrl-C in its terminal, or kill it.")
       }
-      StandardOutput.print("stopped \(ProgramName.quoting("up")) and its \(state.directories.count) servers")
+      Message.print("stopped \(ProgramName.quoting("up")) and its \(state.directories.count) servers")
       // An `up --detach` that is interrupted stops only the servers that it has started.
       guard state.directories.contains(where: { DirectoryLock.holder(of: $0) != nil }) else { return }
     }
@@ -79,10 +80,10 @@ package enum ClusterShutdown {
       for directory in directories {
         guard let holder = DirectoryLock.holder(of: directory) else { continue }
         kill(holder, SIGKILL)
-        StandardOutput.print("killed process \(holder) (\(directory)), which did not stop in time")
+        Message.print("killed process \(holder) (\(directory)), which did not stop in time")
       }
     }
-    StandardOutput.print(stopped == 0 ? "no servers were running" : "stopped \(stopped) servers")
+    Message.print(stopped == 0 ? "no servers were running" : "stopped \(stopped) servers")
   }
 
   /// Returns how many there were.

@@ -1,3 +1,4 @@
+import Console
 import Host
 import MemberHealth
 import Reporting
@@ -22,7 +23,9 @@ struct TopScreen {
     // A line that fills the last column would lose it to the erasure that follows each line.
     let width = max(width - 1, 1)
     let chart = Sparkline.text(view.series.suffix(min(width, Self.chartWidth)).map(\.writesPerSecond))
-    let head = [title, rates, chart, failover, ""] + masters + problems.flatMap { Self.wrapped($0, width) }
+    let head =
+      [title, rates, chart] + WordWrap.lines(failover, width: width) + [""] + masters
+      + problems.flatMap { WordWrap.lines($0, width: width).prefix(3) }
     // Each table gets half of the remaining rows, and those that the other does not need.
     let (prefixes, watchers) = (prefixes, watchers)
     let free = max(height - head.count - 3, 0)
@@ -113,16 +116,5 @@ struct TopScreen {
       return Text.fixed(value, 1)
     }
     return Text.grouped(whole)
-  }
-
-  /// Breaks a message into at most three lines, because its end often says what to do.
-  private static func wrapped(_ text: String, _ width: Int) -> [String] {
-    var lines: [String] = []
-    var rest = text[...]
-    while !rest.isEmpty, lines.count < 3 {
-      lines.append(String(rest.prefix(width)))
-      rest = rest.dropFirst(width)
-    }
-    return lines
   }
 }

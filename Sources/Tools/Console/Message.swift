@@ -1,0 +1,31 @@
+import Glibc
+import Host
+
+/// Prints sentences for a reader. A terminal gets them broken between words. In a pipe each line stays one line, for
+/// `grep` and for logs.
+package enum Message {
+  package static func print(_ text: String) { StandardOutput.print(fitted(text, to: STDOUT_FILENO)) }
+
+  package static func printError(_ text: String) { StandardError.print(fitted(text, to: STDERR_FILENO)) }
+
+  /// An indented line is left alone, because it is there to be pasted. A command in backticks stays on one line.
+  package static func wrapped(_ text: String, width: Int = 80) -> String {
+    let joiner = "\u{A0}"
+    return text.split(separator: "\n", omittingEmptySubsequences: false).flatMap { line -> [String] in
+      guard line.count > width, !line.hasPrefix(" ") else { return [String(line)] }
+      let parts = line.split(separator: "`", omittingEmptySubsequences: false).enumerated()
+      let joined = parts.map { index, part in
+        index % 2 == 1 && part.count + 4 <= width ? String(part).replacing(" ", with: joiner) : String(part)
+      }
+      return WordWrap.lines(joined.joined(separator: "`"), width: width).map {
+        $0.replacing(joiner, with: " ")
+      }
+    }.joined(separator: "\n")
+  }
+
+  private static func fitted(_ text: String, to descriptor: Int32) -> String {
+    var size = winsize()
+    guard ioctl(descriptor, UInt(TIOCGWINSZ), &size) == 0 else { return text }
+    return wrapped(text, width: size.ws_col > 0 ? Int(size.ws_col) : 80)
+  }
+}
