@@ -31,7 +31,7 @@ package struct ClusterOptions: ParsableArguments {
   }
 
   /// The selection of a command that is only a client. One that starts or stops servers must never use this.
-  func clientSelection() throws -> ClusterSelection {
+  package func clientSelection() throws -> ClusterSelection {
     guard meansThisMachine else { return selection }
     guard access(Self.masterFile, R_OK) != 0 else {
       return ClusterSelection(file: Self.masterFile, dataDirectory: nil)

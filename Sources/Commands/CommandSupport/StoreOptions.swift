@@ -39,17 +39,15 @@ package struct StoreOptions: ParsableArguments {
   }
 
   /// Returns the access to a comma-separated list of endpoints.
-  package func access(endpoints list: String) throws -> StoreAccess {
+  func access(endpoints list: String) throws -> StoreAccess {
     let endpoints: [Endpoint]
     do { endpoints = try Endpoint.list(parsing: list) } catch { throw ValidationError(error.description) }
     return try access(to: endpoints, files: nil)
   }
 
-  /// Returns the access to these endpoints or, without any, to the advertised URLs of the configured members.
-  /// On a master those default to the machine's cluster.
-  package func access(endpoints list: String?, orMembersOf cluster: ClusterOptions) throws -> StoreAccess {
-    if let list { return try access(endpoints: list) }
-    return try access(to: cluster.clientSelection().load()) { $0.clientURLs[0] }
+  /// Returns the access to the advertised URLs of the configured members.
+  package func access(toMembersOf cluster: ClusterSelection) throws -> StoreAccess {
+    try access(to: cluster.load()) { $0.clientURLs[0] }
   }
 
   /// Returns the access to the addresses on which the configured members listen.

@@ -1,8 +1,15 @@
 package import ArgumentParser
+import Console
 package import EtcdClient
+import Host
+package import NIOCore
+package import StoreAdministration
 package import StoreConfiguration
 
-/// The options with which `status`, `top` and `dashboard` choose the cluster to show and identify themselves to it.
+/// The options with which a client of the store finds its cluster and identifies itself to it.
+///
+/// The cluster is that of `--endpoints`, else of `--config` or ./cluster.conf, else of this machine if it is a master
+/// of `tern init`, else of the built-in example.
 package struct TargetOptions: ParsableArguments {
   @OptionGroup package var cluster: ClusterOptions
   @OptionGroup var store: StoreOptions
@@ -15,11 +22,50 @@ package struct TargetOptions: ParsableArguments {
 
   package init() {}
 
+  package func validate() throws {
+    guard let endpoints else { return }
+    do { _ = try Endpoint.list(parsing: endpoints) } catch { throw ValidationError(error.description) }
+  }
+
   package var selection: ClusterSelection { cluster.selection }
 
-  /// Returns the access to `--endpoints` or, without it, to the advertised URLs of the configured members.
+  /// Returns the access to the cluster, without the configured addresses at which another store responds. Throws if
+  /// only such a store does.
+  package func find(timeout: TimeAmount = .seconds(2)) async throws -> StoreAccess {
+    try await endpoints == nil ? identify(timeout: timeout).access : access()
+  }
+
+  /// As `find`, with what the members that respond say about themselves.
+  package func identify(timeout: TimeAmount) async throws -> (access: StoreAccess, members: [StoreIdentity]) {
+    let access = try access()
+    guard endpoints == nil else { return (access, await StoreIdentity.ask(access, timeout: timeout)) }
+    let selection = try cluster.clientSelection()
+    let expected = ExpectedMembers(members: try selection.load().members, areFromFile: selection.hasFile)
+    let replies = await StoreIdentity.ask(access, timeout: timeout) { expected.match($0.peerURLs) }
+    let members = replies.filter { expected.match($0.peerURLs) }
+    let others = replies.filter { !expected.match($0.peerURLs) }
+    if let other = others.first, members.isEmpty { throw Self.refusal(of: other, for: selection) }
+    for other in others {
+      Message.printError("warning: ignoring \(other.endpoint), where another store responds")
+    }
+    let own = access.endpoints.filter { endpoint in !others.contains { $0.endpoint == endpoint } }
+    return (access.to(own), members)
+  }
+
+  private static func refusal(of other: StoreIdentity, for selection: ClusterSelection) -> CommandFailure {
+    let cluster = selection.hasFile ? "the cluster of \(selection.source)" : "the default cluster"
+    return CommandFailure(
+      "\(cluster) is not running, and another store has its address \(other.endpoint): "
+        + "\(other.title.escapingControlCharacters). To use that store, add `--endpoints \(other.endpoint)`. "
+        + (selection.hasFile
+          ? "Otherwise choose other ports in the file, and start the cluster."
+          : "Otherwise run this in the directory with your cluster.conf, or name the file with --config."))
+  }
+
+  /// Returns the access to `--endpoints` or to the advertised URLs of the configured members, whoever has them.
   package func access() throws -> StoreAccess {
-    try store.access(endpoints: endpoints, orMembersOf: cluster)
+    if let endpoints { return try store.access(endpoints: endpoints) }
+    return try store.access(toMembersOf: cluster.clientSelection())
   }
 
   /// Returns the access to the configured members when they run on this machine.

@@ -29,10 +29,10 @@ struct StatusCommand: AsyncParsableCommand {
       report = try await arguments.reportOfStore()
     } else if target.cluster.meansThisMachine {
       report = try await ClusterStatus.report(
-        ofMaster: MachineLayout(), store: target.access(), timeout: timeout)
+        ofMaster: MachineLayout(), store: target.find(timeout: timeout), timeout: timeout)
     } else {
       report = try await ClusterStatus.report(
-        of: target.selection, store: target.localAccess(), timeout: timeout)
+        of: target.selection, store: target.find(timeout: timeout), timeout: timeout)
     }
     try arguments.finish(with: report)
   }

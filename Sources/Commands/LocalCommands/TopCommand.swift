@@ -1,5 +1,6 @@
 package import ArgumentParser
 import CommandSupport
+import Console
 import Host
 import Top
 
@@ -29,10 +30,10 @@ package struct TopCommand: AsyncParsableCommand {
   package init() {}
 
   package func run() async throws {
-    let access = try target.access()
+    let access = try await target.find()
     if !once, output == .text, TopSession.hasTerminal { return try await TopSession.show(access) }
     let report = try await TopSession.report(access)
-    StandardOutput.print(output == .json ? try report.json() : report.text())
+    if output == .json { StandardOutput.print(try report.json()) } else { Message.print(report.text()) }
     guard report.acceptsWrites else { throw ExitCode.failure }
   }
 }

@@ -28,15 +28,9 @@ struct SnapshotArchiveCommand: AsyncParsableCommand {
     completion: .directory)
   var workDir = "archiver"
 
-  @Option(
-    help: ArgumentHelp(
-      "Comma-separated host:port endpoints, instead of the configured members.", valueName: "list"))
-  var endpoints: String?
-
   @OptionGroup var bucket: BucketOptions
   @OptionGroup var schedule: ScheduleOptions
-  @OptionGroup var cluster: ClusterOptions
-  @OptionGroup var store: StoreOptions
+  @OptionGroup var target: TargetOptions
   @OptionGroup var logging: LoggingOptions
 
   func validate() throws {
@@ -44,9 +38,9 @@ struct SnapshotArchiveCommand: AsyncParsableCommand {
   }
 
   func run() async throws {
-    let archiver = try Archiver(
+    let archiver = try await Archiver(
       schedule.applied(to: bucket.settings(url: url, passphraseFile: passphraseFile)),
-      store: store.access(endpoints: endpoints, orMembersOf: cluster), directory: workDir,
+      store: target.find(), directory: workDir,
       logger: logging.logger(name: "archiver"))
     let lock = try DirectoryLock(workDir)
     defer { withExtendedLifetime(lock) {} }

@@ -1,5 +1,6 @@
 import ArgumentParser
 import CommandSupport
+import Console
 import EtcdClient
 import FailoverTest
 import FoundationEssentials
@@ -7,6 +8,7 @@ import Glibc
 import Host
 import LoadGenerator
 import NIOCore
+import StoreAdministration
 
 extension BenchPlan.Workload: ExpressibleByArgument {}
 extension BenchPlan.KeyDistribution: ExpressibleByArgument {}
@@ -15,8 +17,11 @@ extension BenchPlan.Consistency: ExpressibleByArgument {}
 struct BenchCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "bench",
-    abstract: "Benchmark any etcd v3 endpoint.",
+    abstract: "Benchmark the cluster, or any etcd v3 endpoint.",
     discussion: """
+      It measures the cluster that \(ProgramName.quoting("status")) shows, and first prints which store that is. Another \
+      store, such as an etcd on port 2379, is measured only if --endpoints names it.
+
       Workloads:
         put     puts
         range   single-key reads; all keys are written first
@@ -33,8 +38,8 @@ struct BenchCommand: AsyncParsableCommand {
       response. With --rate it is an open loop: requests arrive at that rate regardless of responses, and \
       latency is measured from arrival, so a stall counts against every request that it delays.
 
-      Each client uses one connection. Each connection uses one endpoint, and moves to the next endpoint if \
-      it is closed. Endpoints that do not respond at the start are reported and skipped.
+      Each client uses one connection. The connections are spread over the endpoints, and each moves to the \
+      next if it is closed. Endpoints that do not respond at the start are reported and skipped.
 
       The timeline in --output json has the operation count, p50 and p99 (in microseconds) for each second.
 
@@ -46,12 +51,7 @@ struct BenchCommand: AsyncParsableCommand {
   @Argument(help: "Workload to run.")
   var workload: BenchPlan.Workload
 
-  @Option(
-    help: ArgumentHelp(
-      "Comma-separated list of host:port endpoints, assigned to connections round-robin.", valueName: "list"))
-  var endpoints = "127.0.0.1:2379"
-
-  @OptionGroup var store: StoreOptions
+  @OptionGroup var target: TargetOptions
 
   @Flag(help: "Measure with 1 to 1000 clients in turn, which takes about 30 seconds.")
   var sweep = false
@@ -136,29 +136,52 @@ struct BenchCommand: AsyncParsableCommand {
     guard !sweep || (clients == 1 && connections == 1 && rate == nil && plot == nil) else {
       throw ValidationError("--clients, --connections, --rate and --plot do not apply to --sweep")
     }
-    do { _ = try plan(StoreAccess(endpoints: Endpoint.list(parsing: endpoints))) } catch let error
-      as EndpointError
-    {
-      throw ValidationError(error.description)
-    }
+    _ = try plan(StoreAccess(endpoints: []))
   }
 
   func run() async throws {
-    if sweep { return try await runSweep() }
-    let report = try await Benchmark.run(plan(store.access(endpoints: endpoints)))
+    if peerEtcd { _ = try EtcdTarget.locate(etcd) }
+    let measured = try await findStore()
+    if sweep { return try await runSweep(measured) }
+    let report = try await Benchmark.run(measured)
     if let plot {
       do {
         try BenchPlot.render(report).write(toFile: plot, atomically: true, encoding: .utf8)
       } catch {
-        StandardError.print("cannot write \(plot): \(error)")
+        Message.printError("cannot write \(plot): \(error)")
       }
     }
-    try output.print(report, text: BenchText.render(report))
+    try output.print(report, text: BenchText.render(report, of: measured))
     if report.operations == 0 { throw ExitCode.failure }
   }
 
-  private func runSweep() async throws {
-    var clusters = [(name: peerEtcd ? "tern" : "", plan: try plan(store.access(endpoints: endpoints)))]
+  /// Returns the plan for the members that respond. One that does not might belong to another store.
+  private func findStore() async throws -> BenchPlan {
+    let needsLeader = workload != .range || consistency == .linearizable || preload
+    let deadline = ContinuousClock.now + .seconds(5)
+    let status = ProgramName.quoting("status")
+    while true {
+      let (access, members) = try await target.identify(timeout: .seconds(4))
+      // The benchmark itself reports why endpoints do not respond.
+      guard target.endpoints == nil, !members.isEmpty else { return try plan(access).measuring(members) }
+      let responding = members.map(\.endpoint)
+      if !needsLeader || !members.allSatisfy(\.lacksLeader) {
+        for endpoint in access.endpoints where !responding.contains(endpoint) {
+          Message.printError("no response from \(endpoint); using the other members")
+        }
+        return try plan(access.to(responding)).measuring(members)
+      }
+      guard ContinuousClock.now < deadline else {
+        throw CommandFailure(
+          "the cluster has no leader, and \(members.count) of its \(access.endpoints.count) members respond. "
+            + "Start those that \(status) shows as unreachable.")
+      }
+      try await Task.sleep(for: .milliseconds(250))
+    }
+  }
+
+  private func runSweep(_ measured: BenchPlan) async throws {
+    var plans = [measured]
     let peer = peerEtcd ? try EtcdTarget(executable: etcd) : nil
     defer { peer?.remove() }
     if let peer {
@@ -168,9 +191,9 @@ struct BenchCommand: AsyncParsableCommand {
         _exit(128 + signal)
       }
       _ = try await Leadership.stable(in: peer.store)
-      clusters.append(("etcd", try plan(peer.store)))
+      plans.append(try plan(peer.store).measuring(await StoreIdentity.ask(peer.store, timeout: .seconds(4))))
     }
-    let report = try await Sweep.run(clusters, log: output.progress)
+    let report = try await Sweep.run(plans, log: output.progress)
     try output.print(report, text: SweepText.summary(report))
     if report.hasEmptyStep { throw ExitCode.failure }
   }

@@ -118,7 +118,9 @@ package struct MemberRemovalArguments: ParsableArguments {
 
   package init() {}
 
-  package var meansThisMachine: Bool { options.endpoints == nil && options.cluster.meansThisMachine }
+  package var meansThisMachine: Bool {
+    options.target.endpoints == nil && options.target.cluster.meansThisMachine
+  }
 
   package func run() async throws { try await options.run { try await $0.remove(member) } }
 
@@ -145,20 +147,13 @@ struct PeerURLOptions: ParsableArguments {
 }
 
 struct MemberOptions: ParsableArguments {
-  @OptionGroup var cluster: ClusterOptions
-
-  @Option(
-    help: ArgumentHelp(
-      "Comma-separated endpoints to use instead of the configured members.", valueName: "list"))
-  var endpoints: String?
-
-  @OptionGroup var store: StoreOptions
+  @OptionGroup var target: TargetOptions
 
   @Option(name: .shortAndLong, help: ArgumentHelp("Output format.", valueName: "format"))
   var output = OutputFormat.text
 
   func run(_ action: (MemberAdministration) async throws -> MemberReport) async throws {
-    let access = try store.access(endpoints: endpoints, orMembersOf: cluster)
+    let access = try await target.find()
     let client = try await EtcdClient.make(endpoints: access.endpoints, options: access.options)
     let report = try await action(MemberAdministration(client, of: access))
     await client.shutdown()

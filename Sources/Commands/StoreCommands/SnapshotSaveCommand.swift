@@ -15,14 +15,7 @@ struct SnapshotSaveCommand: AsyncParsableCommand {
   @Argument(help: "The file to write.", completion: .file())
   var file: String
 
-  @OptionGroup var cluster: ClusterOptions
-  @OptionGroup var store: StoreOptions
-
-  @Option(
-    help: ArgumentHelp(
-      "Comma-separated host:port endpoints to try, ready ones first, instead of the configured members.",
-      valueName: "list"))
-  var endpoints: String?
+  @OptionGroup var target: TargetOptions
 
   @Option(name: .shortAndLong, help: ArgumentHelp("Output format.", valueName: "format"))
   var output = OutputFormat.text
@@ -32,8 +25,7 @@ struct SnapshotSaveCommand: AsyncParsableCommand {
   }
 
   func run() async throws {
-    let access = try store.access(endpoints: endpoints, orMembersOf: cluster)
-    let status = try await SnapshotSave.run(to: file, from: access)
+    let status = try await SnapshotSave.run(to: file, from: target.find())
     try output.print(status, text: status.text)
   }
 }

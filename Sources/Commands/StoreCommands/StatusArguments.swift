@@ -33,15 +33,12 @@ package struct StatusArguments: ParsableArguments {
     guard timeout.seconds > 0, timeout.seconds < 1e6 else {
       throw ValidationError("--timeout must be greater than 0 and less than 1000000")
     }
-    if let endpoints = target.endpoints {
-      do { _ = try Endpoint.list(parsing: endpoints) } catch { throw ValidationError(error.description) }
-    }
   }
 
   /// Asks the members alone.
   package func reportOfStore() async throws -> StatusReport {
     let isLocal = target.endpoints == nil && !target.cluster.meansThisMachine
-    let store = try isLocal ? target.localAccess() : target.access()
+    let store = try await target.find(timeout: requestTimeout)
     var report = StatusReport(await ClusterSurvey.take(store, timeout: requestTimeout))
     if isLocal {
       let directory = target.selection.dataDirectory(of: try target.selection.load())

@@ -1,5 +1,6 @@
 package import EtcdClient
 package import NIOCore
+package import StoreAdministration
 
 /// What a benchmark does: the command line, checked.
 package struct BenchPlan: Sendable {
@@ -49,6 +50,8 @@ package struct BenchPlan: Sendable {
   var keyPrefix = KeyChooser.prefix
   /// The lease that puts attach their keys to, or 0 for none.
   var keyLease: Int64 = 0
+  /// What the endpoints have said about themselves, for the report.
+  var identities: [StoreIdentity] = []
 
   package init(
     workload: Workload, store: StoreAccess, connections: Int, clients: Int, watchers: Int, rate: Double?,
@@ -74,6 +77,18 @@ package struct BenchPlan: Sendable {
     self.threads = threads
     self.seed = seed
     self.preloads = preloads
+  }
+
+  package func measuring(_ identities: [StoreIdentity]) -> BenchPlan {
+    var plan = self
+    plan.identities = identities
+    return plan
+  }
+
+  /// "tern" or "etcd", or "?" unless all endpoints that have responded are the same.
+  var product: String {
+    let products = Set(identities.compactMap(\.product))
+    return products.count == 1 ? products.map(\.rawValue)[0] : "?"
   }
 
   var needsPreload: Bool {

@@ -15,9 +15,10 @@ package enum Benchmark {
       return BenchReport(plan, outcome)
     } catch let failure as CallFailure {
       await progress?.stop()
-      let endpoints = plan.store.endpoints.map(\.description).joined(separator: ",")
+      let endpoints = plan.store.endpoints.map(\.description).joined(separator: ", ")
       throw CommandFailure(
-        "cannot reach \(endpoints): \(failure). Check that the cluster is running, or set --endpoints.")
+        "cannot reach \(endpoints): \(failure). "
+          + "Start the cluster, or select another with --config or --endpoints.")
     }
   }
 }

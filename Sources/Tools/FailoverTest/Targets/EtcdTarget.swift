@@ -20,8 +20,12 @@ package struct EtcdTarget: TargetCluster, Sendable {
   package static func locate(_ executable: String?) throws -> String {
     guard let found = executable ?? find("etcd"), access(found, X_OK) == 0 else {
       throw CommandFailure(
-        "etcd not found\(executable.map { " at \($0)" } ?? " in PATH"). "
-          + "Install it (Debian: apt-get install etcd-server) or give its path with --etcd.")
+        """
+        etcd not found\(executable.map { " at \($0)" } ?? " in PATH"). Give its path with --etcd.
+        Installing Debian's package starts a server on port 2379, so only unpack it:
+          apt-get download etcd-server && dpkg -x etcd-server_*.deb etcd-server
+        Then add `--etcd etcd-server/usr/bin/etcd`.
+        """)
     }
     return found
   }

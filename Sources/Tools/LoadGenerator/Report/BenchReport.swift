@@ -1,6 +1,7 @@
 import EtcdClient
 import Histogram
 import NIOCore
+import StoreAdministration
 
 /// The result of a benchmark as `--output json` writes it. Fields are only ever added; `schema` counts
 /// changes of meaning. Latencies are microseconds, times seconds.
@@ -33,9 +34,19 @@ package struct BenchReport: Codable, Sendable {
     var microseconds: Double
   }
 
+  /// A server that was measured, in its own words.
+  struct Server: Codable, Sendable {
+    var endpoint: String
+    /// `tern` or `etcd`. Absent, like the version, if the server does not tell this client.
+    var product: StoreIdentity.Product?
+    /// etcd's version, or that of the etcd API which Tern serves.
+    var version: String?
+  }
+
   var schema = 1
   var workload: String
   var endpoints: [String]
+  var servers: [Server]
   var connections: Int
   var clients: Int
   /// `watch` only.
@@ -71,6 +82,9 @@ package struct BenchReport: Codable, Sendable {
     let recorder = outcome.recorder
     workload = plan.workload.rawValue
     endpoints = plan.store.endpoints.map(\.description)
+    servers = plan.identities.filter { plan.store.endpoints.contains($0.endpoint) }.map {
+      Server(endpoint: $0.endpoint.description, product: $0.product, version: $0.version)
+    }
     connections = plan.connections
     clients = plan.clients
     watchers = plan.workload == .watch ? plan.watchers : nil

@@ -1,10 +1,14 @@
+import Console
+import EtcdClient
+import Host
 import Reporting
+import StoreAdministration
 
 /// The result of a benchmark for a reader.
 package enum BenchText {
-  package static func render(_ report: BenchReport) -> String {
-    var lines = [headline(report), ""]
-    var table = Table(
+  package static func render(_ report: BenchReport, of plan: BenchPlan) -> String {
+    var lines = [store(of: plan), headline(report), ""]
+    var table = NarrowTable(
       [("", .left)] + ["count", "mean", "p50", "p90", "p99", "p99.9", "max"].map { ($0, .right) })
     for latency in report.latencies {
       let times = [latency.mean, latency.p50, latency.p90, latency.p99, latency.p999, latency.max]
@@ -25,21 +29,29 @@ package enum BenchText {
       lines.append("")
       lines.append("errors:")
       for (kind, count) in report.errors.sorted(by: { $0.value > $1.value }) {
-        lines.append("  \(Text.padded(Text.grouped(count), 9, .right))  \(kind)")
+        lines.append(Message.wrapped("\(Text.grouped(count)) × \(kind)"))
       }
     }
     return lines.joined(separator: "\n")
   }
 
+  /// A line for each kind of server among the endpoints.
+  static func store(of plan: BenchPlan) -> String {
+    let groups = Dictionary(grouping: plan.identities, by: \.title).mapValues { $0.map(\.endpoint) }
+    let named = groups.isEmpty ? ["an unknown store": plan.store.endpoints] : groups
+    let lines = named.map { title, endpoints in
+      "\(title.escapingControlCharacters) at \(endpoints.map(\.description).joined(separator: ", "))"
+    }
+    return Message.wrapped(lines.sorted().joined(separator: "\n"))
+  }
+
   private static func headline(_ report: BenchReport) -> String {
     let loop = report.rate.map { "open loop at \(Text.fixed($0, 0))/s" } ?? "closed loop"
-    var parts = [
-      "\(report.workload) to \(report.endpoints.joined(separator: ","))",
-      "\(report.clients) clients on \(report.connections) connections, \(loop)",
-      "\(report.keys) keys (\(report.keyDistribution)) of \(report.keySize) B, values of \(report.valueSize) B",
-    ]
-    if report.workload == "range" || report.workload == "mixed" { parts.append(report.consistency) }
-    return parts.joined(separator: "; ")
+    let reads = report.workload == "range" || report.workload == "mixed" ? ", \(report.consistency)" : ""
+    return """
+      \(report.workload): \(report.clients) clients on \(report.connections) connections, \(loop)\(reads)
+      \(Text.grouped(report.keys)) keys (\(report.keyDistribution)) of \(report.keySize) B, values of \(report.valueSize) B
+      """
   }
 
   private static func timeline(_ seconds: ArraySlice<BenchReport.Second>) -> String {
@@ -55,10 +67,10 @@ package enum BenchText {
     return table.text()
   }
 
-  /// One character a value, or the mean of some where there are more than 60; a blank where there is none.
+  /// One character a value, or the mean of some where there are more than 45; a blank where there is none.
   static func spark(_ values: [Double?], most: Double) -> String {
     let bars = Array("▁▂▃▄▅▆▇█")
-    let width = min(values.count, 60)
+    let width = min(values.count, 45)
     return String(
       (0..<width).map { column in
         let part = values[values.count * column / width..<values.count * (column + 1) / width]

@@ -1,7 +1,8 @@
 /// What `tern bench --sweep --output json` writes. Fields are only ever added.
 package struct SweepReport: Codable, Sendable {
   struct Step: Codable, Sendable {
-    /// `tern` or `etcd` in a comparison, and empty otherwise.
+    /// Empty unless two clusters are compared. Then it is `tern`, `etcd`, `?` for a store that does not tell, or
+    /// `peer` for the second of two that are the same.
     var cluster: String
     var result: BenchReport
   }

@@ -1,3 +1,4 @@
+import Console
 import Reporting
 
 /// A sweep for a reader: a table that grows by a row for each step, and then a chart.
@@ -26,8 +27,10 @@ package enum SweepText {
     var lines = ["", line(label("clients", ""), "per second", "p99")]
     lines += report.steps.indices.map { line(label(report.steps[$0]), rates[$0], latencies[$0]) }
     let errors = Set(
-      report.steps.flatMap { step in step.result.errors.keys.map { "  \(step.cluster)  \($0)" } })
-    if !errors.isEmpty { lines += ["", "errors:"] + errors.sorted() }
+      report.steps.flatMap { step in
+        step.result.errors.keys.map { (step.cluster.isEmpty ? "" : step.cluster + ": ") + $0 }
+      })
+    if !errors.isEmpty { lines += ["", "errors:"] + errors.sorted().map { Message.wrapped($0) } }
     return lines.joined(separator: "\n")
   }
 
