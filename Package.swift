@@ -259,8 +259,8 @@ let moduleTable = """
   Sources/Base/Sharding: CScheduling
   Sources/Base/Supervision: CLinux Host Logging Primitives Timing
   Sources/Base/Timing: HeapModule
-  Sources/Commands/CommandSupport: ArgumentParser Console EtcdClient Host Logging NIOCore Reporting
-    StoreAdministration StoreConfiguration TLS
+  Sources/Commands/CommandSupport: ArgumentParser ClusterControl Console EtcdClient Host Logging NIOCore
+    Reporting StoreAdministration StoreConfiguration TLS
   Sources/Commands/ComponentSupport: ArgumentParser Certificates CommandSupport ComponentHost
     ControllerRuntime Host HostNetworking KubeClient KubeObject Logging MachineIdentity PKI TLS
   Sources/Commands/KubeCommands: APICredentials APILoadGenerator APIServer Admission ArgumentParser Audit
@@ -495,30 +495,32 @@ let moduleTable = """
   Sources/Store/WriteAheadLog: Bytes Failpoints Host PlantedBugs Primitives Raft
   Sources/Tools/APILoadGenerator: DequeModule HTTP Histogram Host KubeClient KubeObject KubeSchema NIOCore
     NIOPosix
-  Sources/Tools/ClusterControl: Console Host Primitives Reporting StoreConfiguration
+  Sources/Tools/ClusterControl: Console EtcdClient Host Primitives Reporting StoreConfiguration Supervision
+    Timing
   Sources/Tools/Console: Host
-  Sources/Tools/Dashboard: CDashboardPage COpenSSL ClusterControl EtcdClient HTTP Host LoadGenerator Logging
+  Sources/Tools/Dashboard: CDashboardPage COpenSSL ClusterControl EtcdClient FailoverTest HTTP Host Logging
     NIOCore NIOPosix PKI Reporting StoreConfiguration StoreMonitor
   Sources/Tools/FailoverTest: ClusterControl EtcdAPI EtcdClient HTTP2 Host MemberHealth NIOCore NIOPosix
-    Reporting StoreAdministration StoreConfiguration SwiftProtobuf
+    Reporting Sockets StoreAdministration StoreConfiguration SwiftProtobuf
   Sources/Tools/KubeDashboard: ClusterControl ComponentHost Dashboard KubeClient KubeMonitor KubeObject
     Logging MachineFailover NIOPosix StoreConfiguration
   Sources/Tools/KubeMonitor: ComponentHost ControllerRuntime HostNetworking KubeClient KubeHelpers KubeObject
     KubeTypes NIOCore Primitives
   Sources/Tools/LoadGenerator: Bytes Console EtcdAPI EtcdClient HTTP2 Histogram Host NIOCore NIOPosix
     Reporting StoreAdministration SwiftProtobuf
-  Sources/Tools/LocalCluster: APICredentials Certificates ClusterControl ComponentHost EtcdClient HTTP Host
-    KubeClient KubeMonitor KubeObject LocalMasters LocalNodes MachineState NIOCore NIOPosix NodeSupervisor PKI
-    Primitives RoleArguments ScrapeTargets StoreAdministration StoreConfiguration TLS
-  Sources/Tools/LocalMasters: ClusterControl Console HTTP Host MemberHealth NIOCore NIOPosix PKI
-    StoreCertificates StoreConfiguration Supervision TLS Timing
+  Sources/Tools/LocalCluster: APICredentials Certificates ClusterControl ComponentHost Console EtcdClient HTTP
+    Host KubeClient KubeMonitor KubeObject LocalMasters LocalNodes MachineState NIOCore NIOPosix
+    NodeSupervisor PKI Primitives RoleArguments ScrapeTargets StoreAdministration StoreConfiguration
+    StoreMonitor TLS
+  Sources/Tools/LocalMasters: ClusterControl Console EtcdClient FailoverTest Host LoadGenerator MemberHealth
+    PKI Reporting StoreCertificates StoreConfiguration StoreMonitor Supervision TLS
   Sources/Tools/LocalNodes: CLinux Host Images KubeObject Logging Netlink PKI Primitives StoreConfiguration
     Supervision
   Sources/Tools/MachineFailover: APICredentials ClusterControl ComponentHost ControllerRuntime EtcdAPI
     EtcdClient FailoverTest HTTP Host HostNetworking Images KubeClient KubeObject KubeSchema KubeTypes
     LocalNodes NIOCore NIOPosix Reporting StoreConfiguration SwiftProtobuf Timing
-  Sources/Tools/StoreMonitor: Bytes EtcdAPI EtcdClient HTTP2 Host MemberHealth NIOCore Sockets
-    StoreAdministration SwiftProtobuf
+  Sources/Tools/StoreMonitor: Bytes EtcdAPI EtcdClient HTTP HTTP2 Host MemberHealth NIOCore NIOPosix Sockets
+    StoreAdministration StoreConfiguration SwiftProtobuf TLS Timing
   Sources/Tools/Top: Console EtcdClient Host MemberHealth Reporting StoreMonitor
   Tests/APIServer/APICredentialsTests: APICredentials Bytes Host PKI TLS
   Tests/APIServer/APIServerTests: APIServer Catalog EtcdClient FailureDetection HTTP KubeAccess KubeClient
@@ -729,14 +731,15 @@ let moduleTable = """
   Tests/TestSupport: Logging
   Tests/Tools/ClusterControlTests: ClusterControl
   Tests/Tools/ConsoleTests: Console
-  Tests/Tools/DashboardTests: Dashboard HTTP
-  Tests/Tools/FailoverTestTests: FailoverTest MemberHealth NIOCore
+  Tests/Tools/DashboardTests: ClusterControl Dashboard HTTP
+  Tests/Tools/FailoverTestTests: EtcdClient FailoverTest HTTP2 MemberHealth NIOCore
   Tests/Tools/KubeMonitorTests: ComponentHost ControllerRuntime HTTP KubeClient KubeMonitor KubeObject
     KubeTypes NIOCore NIOPosix Reporting TestSupport
-  Tests/Tools/LoadGeneratorTests: EtcdClient HTTP2 LoadGenerator NIOCore
+  Tests/Tools/LoadGeneratorTests: EtcdClient LoadGenerator NIOCore
   Tests/Tools/LocalClusterTests: APICredentials ComponentHost KubeObject LocalCluster LocalNodes RoleArguments
     StoreConfiguration
-  Tests/Tools/LocalMastersTests: ClusterControl LocalMasters StoreConfiguration
+  Tests/Tools/LocalMastersTests: ClusterControl Console FailoverTest LoadGenerator LocalMasters MemberHealth
+    StoreConfiguration StoreMonitor
   Tests/Tools/LocalNodesTests: Host KubeObject LocalNodes StoreConfiguration
   Tests/Tools/MachineFailoverTests: MachineFailover Reporting
   Tests/Tools/StoreMonitorTests: MemberHealth StoreMonitor

@@ -1,4 +1,5 @@
 import ArgumentParser
+import ClusterControl
 package import EtcdClient
 import Glibc
 import Host
@@ -58,11 +59,7 @@ package struct StoreOptions: ParsableArguments {
   private func access(
     to configuration: ClusterConfiguration, at url: (MemberConfiguration) -> MemberURL
   ) throws -> StoreAccess {
-    let endpoints = configuration.members.map(url).map { url in
-      // No certificate is valid for a wildcard address.
-      let host = url.usesTLS && url.address.isWildcard ? "localhost" : url.address.host
-      return Endpoint(host: host, port: url.address.port, usesTLS: url.usesTLS)
-    }
+    let endpoints = configuration.members.map { Endpoint(url($0)) }
     let usesTLS = endpoints.contains { $0.usesTLS == true }
     return try access(to: endpoints, files: usesTLS ? configuration.tls.tools : nil)
   }

@@ -2,7 +2,10 @@
 package enum Key: Equatable {
   /// Selects the server at this index.
   case select(Int)
-  case previous, next, kill, pause, restart, quit, hints
+  /// These three act on the selected server.
+  case kill, pause, restart
+  case load, killLeader, freezeLeader, benchmark
+  case previous, next, quit, hints
 
   /// Decodes what a terminal sent, and skips what means nothing here.
   package static func all(in bytes: [UInt8]) -> [Key] {
@@ -15,6 +18,10 @@ package enum Key: Equatable {
       case "k": keys.append(.kill)
       case "p": keys.append(.pause)
       case "r": keys.append(.restart)
+      case "l": keys.append(.load)
+      case "x": keys.append(.killLeader)
+      case "f": keys.append(.freezeLeader)
+      case "b": keys.append(.benchmark)
       case "h", "?": keys.append(.hints)
       case "\u{1B}" where rest.first == UInt8(ascii: "[") || rest.first == UInt8(ascii: "O"):
         // ECMA-48, section 5.4: parameters, and then a final byte from 0x40 on.

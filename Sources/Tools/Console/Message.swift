@@ -24,8 +24,6 @@ package enum Message {
   }
 
   private static func fitted(_ text: String, to descriptor: Int32) -> String {
-    var size = winsize()
-    guard ioctl(descriptor, UInt(TIOCGWINSZ), &size) == 0 else { return text }
-    return wrapped(text, width: size.ws_col > 0 ? Int(size.ws_col) : 80)
+    Terminal.width(of: descriptor).map { wrapped(text, width: $0) } ?? text
   }
 }

@@ -14,9 +14,10 @@ package struct ShellCommand: Hashable, Sendable, CustomStringConvertible {
 
   /// Returns lines of at most `width` columns, of which all but the last end with a backslash. A line ends between
   /// words if it can. The rest of a word that is longer than a line is not indented, as the shell would split it there.
-  package func lines(width: Int, indent: String = "") -> [String] {
-    let width = max(width, indent.count + 10)
-    var (lines, line, isEmpty) = ([String](), indent, true)
+  /// `label` stands before the command, and is no part of it.
+  package func lines(width: Int, indent: String = "", label: String = "") -> [String] {
+    let width = max(width, indent.count + label.count + 10)
+    var (lines, line, isEmpty) = ([String](), indent + label, true)
     for (index, word) in words.enumerated() {
       // Only the last word needs no room for a backslash after it.
       let room = index == words.count - 1 ? width : width - 2
@@ -28,8 +29,10 @@ package struct ShellCommand: Hashable, Sendable, CustomStringConvertible {
       isEmpty = false
       var (isQuoted, isEscaped) = (false, false)
       for (offset, character) in word.enumerated() {
-        // Within single quotes a backslash is text, so they are closed before it and opened again after it.
-        if line.count + word.count - offset > room, line.count >= width - 4, !isEscaped {
+        // A list of addresses ends its line after a comma, and not inside a port number.
+        let item = line.last == "," ? word.dropFirst(offset).prefix { $0 != "," }.count : 0
+        if line.count + word.count - offset > room, line.count + item >= width - 4, !isEscaped {
+          // Within single quotes a backslash is text, so they are closed before it and opened again after it.
           lines.append(line + (isQuoted ? "'\\" : "\\"))
           line = isQuoted ? "'" : ""
         }

@@ -1,5 +1,6 @@
 package import ClusterControl
 package import EtcdClient
+import FailoverTest
 import HTTP
 import Host
 package import Logging
@@ -54,7 +55,7 @@ package struct DashboardServer: Sendable {
       let processes = ProcessControl(list, directory: upDirectory, logger: logger)
       controls = ClusterControls(
         processes: processes, machines: MachineControl(list, processes: processes, layer: layer),
-        load: LoadControl(store: store), layer: layer)
+        load: WriteLoad(store: store), layer: layer)
     }
     return ObservedCluster(store: store.map { StoreMonitor($0) }, layer: layer, controls: controls)
   }

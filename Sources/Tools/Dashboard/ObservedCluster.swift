@@ -1,3 +1,4 @@
+import ClusterControl
 import Host
 import StoreMonitor
 import Synchronization
@@ -54,4 +55,8 @@ final class ObservedCluster: Sendable {
       group.cancelAll()
     }
   }
+}
+
+extension Clocks {
+  static var unixMilliseconds: Int64 { Int64(realtimeNanoseconds() / 1_000_000) }
 }

@@ -47,9 +47,6 @@ package struct BenchPlan: Sendable {
   var threads: Int
   var seed: UInt64
   var preloads: Bool
-  var keyPrefix = KeyChooser.prefix
-  /// The lease that puts attach their keys to, or 0 for none.
-  var keyLease: Int64 = 0
   /// What the endpoints have said about themselves, for the report.
   var identities: [StoreIdentity] = []
 

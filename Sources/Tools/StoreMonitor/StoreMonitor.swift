@@ -1,6 +1,8 @@
 package import EtcdClient
 import HTTP2
 import Host
+import MemberHealth
+import Sockets
 import Synchronization
 
 /// Polls all members of a store, and keeps a view of them. Each endpoint is asked in a task of its own, so one that
@@ -20,14 +22,20 @@ package final class StoreMonitor: Sendable {
   }
 
   private let access: StoreAccess
+  private let metrics: [String: MetricsSource]
   private let interval: Duration
   private let timeoutSeconds: Int64
   /// The polls and the readers of the view share it. It is never held during I/O.
   private let state: Mutex<State>
 
-  /// A member that does not respond within `timeoutSeconds` is shown as unreachable.
-  package init(_ access: StoreAccess, interval: Duration = .milliseconds(500), timeoutSeconds: Int64 = 1) {
+  /// A member that does not respond within `timeoutSeconds` is shown as unreachable. One that refuses the
+  /// monitor's calls is shown from its `metrics`, if it has any.
+  package init(
+    _ access: StoreAccess, metrics: [Endpoint: MetricsSource] = [:], interval: Duration = .milliseconds(500),
+    timeoutSeconds: Int64 = 1
+  ) {
     self.access = access
+    self.metrics = Dictionary(metrics.map { ($0.key.description, $0.value) }) { first, _ in first }
     self.interval = interval
     self.timeoutSeconds = timeoutSeconds
     let seeds = Set(access.endpoints.map(\.description)).sorted()
@@ -38,8 +46,14 @@ package final class StoreMonitor: Sendable {
   /// The newest view. Its `time` is 0 until the first round has ended.
   package var view: StoreView { state.withLock { $0.view } }
 
+  /// What responds at each of the given endpoints, in their order. This does not wait for the end of a round.
+  package var mastersAtEndpoints: [StoreView.Master] {
+    state.withLock { state in access.endpoints.map { state.model.master(atSeed: $0.description) } }
+  }
+
   /// Polls until the task is cancelled. Until `isWatched` holds, it polls only often enough for a coarse chart.
-  package func run(isWatched: () -> Bool = { true }) async {
+  /// For a cluster that is starting, `pauseUntilReady` gives a shorter pause, and the chart begins afterwards.
+  package func run(isWatched: () -> Bool = { true }, pauseUntilReady: () -> Duration? = { nil }) async {
     var probes: [String: MemberSampler] = [:]
     await withDiscardingTaskGroup { polls in
       var round = 0
@@ -54,6 +68,12 @@ package final class StoreMonitor: Sendable {
         for name in probes.keys where !wanted.contains(name) {
           await probes.removeValue(forKey: name)?.close()
         }
+        if view.time == 0, let pause = pauseUntilReady(),
+          !mastersAtEndpoints.allSatisfy({ $0.readiness == .ready })
+        {
+          try? await Task.sleep(for: pause)
+          continue
+        }
         // A response that takes longer counts in the next round.
         try? await Task.sleep(for: interval / 2)
         endRound()
@@ -65,6 +85,7 @@ package final class StoreMonitor: Sendable {
       }
     }
     for probe in probes.values { await probe.close() }
+    for source in metrics.values { source.close() }
   }
 
   /// Returns the endpoints to ask now, those whose connections are to stay, and whether the members are known.
@@ -99,7 +120,11 @@ package final class StoreMonitor: Sendable {
       let outcome = try await ask(name, probe, listsMembers: listsMembers)
       state.withLock { $0.model.record(outcome, from: name) }
     } catch {
-      state.withLock { $0.model.record(.failure(MemberSampler.problem(error)), from: name) }
+      let problem = MemberSampler.problem(error)
+      // The metrics are there for a member that does not let us in, and must not hide one that is stuck.
+      let isSilent = error.status.connectionFailure == .refused || error.status.code == .deadlineExceeded
+      let sample = isSilent ? nil : await metrics[name]?.sample(refusedWith: problem)
+      state.withLock { $0.model.record(sample.map { .success($0) } ?? .failure(problem), from: name) }
       if error.status.code == .invalidArgument, access.credentials != nil {
         try? await Task.sleep(for: Self.pauseAfterRefusal)
       }

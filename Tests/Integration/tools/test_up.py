@@ -104,7 +104,7 @@ def test_down_reports_a_state_file_that_it_cannot_use(running):
 
 
 def test_masters_export_every_metric_that_the_live_view_reads(running):
-    source = ROOT / "Sources/Tools/LocalMasters/Probes/MetricsSample.swift"
+    source = ROOT / "Sources/Tools/StoreMonitor/Metrics/MetricsSource.swift"
     read = set(re.findall(r'metrics\.count\("(\w+)"\)', source.read_text()))
 
     page = running.members[0].get("/metrics")

@@ -24,10 +24,17 @@ struct ShellCommandTests {
     #expect(lines.allSatisfy { $0.count <= width })
   }
 
+  @Test func aLongListEndsItsLinesAfterCommas() {
+    let command = ShellCommand(["--endpoints=host-a:2379,host-b:2379,host-c:2379"])
+
+    #expect(command.lines(width: 44) == ["--endpoints=host-a:2379,host-b:2379,\\", "host-c:2379"])
+  }
+
   @Test func aLineEndsBetweenWords() {
     let command = ShellCommand(["etcdctl", "--endpoints=127.0.0.1:2379", "put", "hello", "world"])
 
     #expect(command.lines(width: 50) == ["etcdctl --endpoints=127.0.0.1:2379 put hello world"])
-    #expect(command.lines(width: 34) == ["etcdctl \\", "  --endpoints=127.0.0.1:2379 put \\", "  hello world"])
+    #expect(
+      command.lines(width: 34) == ["etcdctl \\", "  --endpoints=127.0.0.1:2379 put \\", "  hello world"])
   }
 }

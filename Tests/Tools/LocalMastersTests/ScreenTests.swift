@@ -1,132 +1,164 @@
 import ClusterControl
+import Console
+import FailoverTest
+import LoadGenerator
+import StoreMonitor
 import Testing
 
 @testable import LocalMasters
 
 @Suite("The live view in a terminal")
 struct ScreenTests {
-  private func lines(width: Int, events: [String] = []) -> [String] {
-    var sample = MetricsSample(time: 0, isHealthy: true, metrics: PrometheusText("etcd_server_has_leader 1"))
-    (sample.commitIndex, sample.appliedIndex, sample.residentBytes) = (123_456, 123_456, 321 << 20)
-    var overview = Overview(members: [("a", "127.0.0.1:22379")])
-    _ = overview.observe([(.running(1), sample)])
-    let servers = [
-      ServerRow(
-        name: "apiserver-1", address: "172.30.0.2:16443", process: .running(2), isReady: true,
-        figures: ServerRow.Figures(requestsPerSecond: 4567, watches: 89, residentBytes: 654 << 20)
-      ),
-      ServerRow(name: "controllers-1", address: "", process: .running(3), isReady: true),
-    ]
-    return Screen(hasColor: false, width: width)
-      .lines(overview, servers: servers, selected: 2, events: events, height: 24)
+  private static let url = "http://127.0.0.1:40000/#token=" + String(repeating: "0", count: 32)
+
+  private static let hints: [Hint] = [
+    .command(
+      ShellCommand(
+        ShellCommand(["export", "KUBECONFIG=/home/somebody/projects/tern/data/kubernetes/admin.conf"]),
+        then: ShellCommand(["kubectl", "get", "namespaces"]))),
+    .note(
+      "the nodes are simulated because real nodes need root; for those, stop this cluster and run: sudo tern up"
+    ),
+    .command(ShellCommand(["kubectl", "create", "deployment", "web", "--image=nginx", "--replicas=3"])),
+  ]
+
+  /// Three members, long after they have become ready.
+  private func masters() -> Screen {
+    var overview = Overview(members: ["a", "b", "c"].map { ($0, "127.0.0.1:22379") })
+    _ = overview.observe([.running(index: 123_456), .running(.leader, index: 123_456), .running()])
+    let series = (1...240).map { StoreView.Point(time: $0 * 250, writesPerSecond: 1000, p99Milliseconds: 2) }
+    return Screen(
+      overview: overview, store: StoreView(series: series), events: (1...200).map { "event \($0)" },
+      dashboardURL: Self.url, hints: Self.hints)
   }
 
-  @Test("given 80 columns, then every figure and every key is shown")
-  func standardWidth() {
-    let words = lines(width: 79).map { $0.split(separator: " ").joined(separator: " ") }
+  /// The example's cluster.
+  private func kubernetes() -> Screen {
+    var screen = masters()
+    screen.servers = (1...10).map {
+      ServerRow(
+        name: "server-\($0)", address: "172.30.0.2:16443", process: .running(1), isReady: true,
+        figures: ServerRow.Figures(requestsPerSecond: 4567, watches: 89, residentBytes: 654 << 20))
+    }
+    return screen
+  }
 
-    #expect(words.contains("1 a follower 127.0.0.1:22379 0 123 456 123 456 0 321 MiB"))
-    #expect(words.contains("2 apiserver-1 ready 172.30.0.2:16443 4 567 89 654 MiB"))
-    #expect(words.last?.hasSuffix("q quit") == true)
+  private func demonstrating(_ screen: Screen) -> Screen {
+    var screen = screen
+    screen.panel.isInUse = true
+    (screen.panel.load.acknowledged, screen.panel.load.checked, screen.panel.load.failed) = (
+      600_032, 600_000, 120
+    )
+    screen.panel.failovers = [
+      .init(
+        cause: "kill -9", oldLeader: "a", newLeader: "b", suspected: 1, elected: 3, firstWrite: .after(5)),
+      .init(
+        cause: "freeze", oldLeader: "b", newLeader: "c", suspected: 1200, elected: 1203,
+        firstWrite: .after(1205)),
+    ]
+    screen.panel.benchmark.steps = ShortSweep.clientCounts.map {
+      .init(clients: $0, putsPerSecond: Double($0) * 105, p99Microseconds: 17_200, errors: 0)
+    }
+    return screen
+  }
+
+  /// With single spaces between the words.
+  private func text(_ screen: Screen, width: Int = 79, height: Int = 24) -> String {
+    let lines = screen.lines(width: width, height: height)
+    return lines.map { $0.plain.split(separator: " ").joined(separator: " ") }.joined(separator: "\n")
+  }
+
+  private func shows(_ hint: Hint, in text: String) -> Bool {
+    let squeezed = hint.lines(width: nil)[0].filter { $0 != " " }
+    return text.filter { !" \n\\".contains($0) }.contains(squeezed)
+  }
+
+  @Test("given 80x24, then the masters' view has all of the demonstration")
+  func firstScreen() {
+    let shown = text(demonstrating(masters()))
+
+    for part in [
+      "3 of 3 members healthy · leader b · 1,000 writes/s", "dashboard: \(Self.url)\n",
+      "2 b LEADER 127.0.0.1:22379 1 123,456 123,456 0 321 MiB", "writes/s │███", "p99 │███",
+      "600,000 acknowledged writes checked, 0 lost · 120 requests failed",
+      "kill -9 a → b 1 ms 3 ms 5 ms │ 1 105 17 ms", "freeze b → c 1,200 ms 1,203 ms 1,205 ms │",
+      "1,000 105,000 17 ms", "event 200", "l load · x kill the leader · f freeze the leader · b benchmark",
+      "k kill · p pause · r restart · h hints · q quit",
+    ] {
+      #expect(shown.contains(part), "\(part)\n\(shown)")
+    }
+  }
+
+  @Test("given 80x24 and Kubernetes, then all servers, the first two hints and the newest event are shown")
+  func standardSize() {
+    let shown = text(kubernetes())
+
+    #expect(Self.hints.prefix(2).allSatisfy { shows($0, in: shown) })
+    for part in ["4 server-1 ready 172.30.0.2:16443 4,567 89 654 MiB", "server-10", Self.url, "event 200"] {
+      #expect(shown.contains(part), "\(part)\n\(shown)")
+    }
+  }
+
+  @Test("given a demonstration under Kubernetes, then the servers make room for it")
+  func demonstrationWithServers() {
+    let shown = text(demonstrating(kubernetes()))
+
+    #expect(shown.contains("0 lost") && shown.contains("freeze b → c") && shown.contains("p99 │"))
   }
 
   @Test("given fewer columns, then no figure is cut", arguments: [40, 50, 60, 70, 75])
-  func narrow(width: Int) {
-    let lines = lines(width: width)
+  func narrow(width: Int) throws {
+    let lines = text(demonstrating(masters()), width: width).split(separator: "\n")
 
-    #expect(lines.allSatisfy { $0.count <= width })
-    #expect(["123 456", " 0", "321 MiB"].contains { lines[3].hasSuffix($0) })
-  }
-
-  private static let hints = [
-    "try: export KUBECONFIG=/home/somebody/projects/tern/data/kubernetes/admin.conf; kubectl get namespaces",
-    "the nodes are simulated because real nodes need root; for those, stop this cluster and run: sudo tern up",
-    "try: kubectl create deployment web --image=nginx --replicas=3; kubectl get pods -o wide",
-  ]
-
-  /// The example's cluster, long after it has become ready.
-  private func example(width: Int, height: Int, selected: Int = 0, showsAllHints: Bool = false) -> [String] {
-    let servers = (1...10).map {
-      ServerRow(name: "server-\($0)", address: "", process: .running(1), isReady: true)
-    }
-    return Screen(
-      hasColor: false, width: width, dashboardURL: "http://127.0.0.1:8080", hints: Self.hints,
-      showsAllHints: showsAllHints
-    ).lines(
-      Overview(members: [("a", "host:1"), ("b", "host:2"), ("c", "host:3")]), servers: servers,
-      selected: selected, events: (1...200).map { "event \($0)" }, height: height)
-  }
-
-  private func shows(_ text: String, in lines: [String]) -> Bool {
-    lines.joined().filter { $0 != " " }.contains(text.filter { $0 != " " })
-  }
-
-  @Test("given 80x24, then all servers, the first two hints and the newest event are shown")
-  func standardSize() {
-    let lines = example(width: 79, height: 24)
-
-    for text in [
-      Self.hints[0], Self.hints[1], "server-1 ", "server-10", "dashboard:", "event 200", "h hints",
-    ] {
-      #expect(shows(text, in: lines), "\(text)")
-    }
+    let member = try #require(lines.first { $0.hasPrefix("2 b") })
+    let failover = try #require(lines.first { $0.hasPrefix("freeze") })
+    #expect(["123,456", " 0", "321 MiB"].contains { member.hasSuffix($0) })
+    #expect(failover.contains("1,205 ms"))
   }
 
   @Test(
     "given any size, then the view fits, and keeps the first hint and the selected row",
-    arguments: [39, 59, 79, 131])
+    arguments: [1, 39, 79, 131])
   func anySize(width: Int) {
-    for height in 1...50 {
-      for selected in [0, 2, 12] {
-        let lines = example(width: width, height: height, selected: selected)
+    for height in Array(1...30) + [40, 60] {
+      for (selected, var screen) in [(0, demonstrating(masters())), (12, kubernetes())] {
+        screen.selected = selected
+        let lines = screen.lines(width: width, height: height).map(\.plain)
 
         #expect(lines.count <= height && lines.allSatisfy { $0.count <= width })
+        guard width > 1 else { continue }
         #expect(lines.last?.hasSuffix("q quit") == true)
-        guard height >= 13 else { continue }
-        #expect(shows(Self.hints[0], in: lines) && lines.contains { $0.hasPrefix(" ›") })
-        #expect(Self.hints.allSatisfy { shows($0, in: lines) } || lines.last?.contains("h hints") == true)
+        guard height >= 15 else { continue }
+        let shown = lines.joined()
+        #expect(lines.contains { $0.hasPrefix(" ›") })
+        #expect(screen.servers.isEmpty || shows(Self.hints[0], in: shown))
+        #expect(Self.hints.allSatisfy { shows($0, in: shown) } || lines.last?.contains("h hints") == true)
       }
     }
   }
 
   @Test("given a low terminal, then a key shows all hints")
   func allHints() {
-    let lines = example(width: 79, height: 10, showsAllHints: true)
+    var screen = kubernetes()
+    screen.showsAllHints = true
 
-    #expect(Self.hints.allSatisfy { shows($0, in: lines) })
+    #expect(Self.hints.allSatisfy { shows($0, in: text(screen, height: 10)) })
   }
 
-  @Test("given an event that is longer than a line, then all of it is shown")
+  @Test("given a long event with a control character, then all of it is shown as text")
   func longEvent() {
-    let event = "try:" + String(repeating: "x", count: 100) + "end"
+    var screen = masters()
+    screen.events = ["\u{1B}[2J" + String(repeating: "x", count: 100) + "end"]
 
-    #expect(lines(width: 79, events: [event]).joined().filter { $0 != " " }.contains(event))
+    let shown = text(screen, height: 50).filter { $0 != "\n" }
+
+    #expect(shown.contains("[2J" + String(repeating: "x", count: 100) + "end"))
   }
 
   @Test("given a narrow terminal, then the dashboard's URL is not cut")
   func dashboardURL() {
-    let overview = Overview(members: [("a", "")])
-    let url = "http://127.0.0.1:40000/#token=" + String(repeating: "0", count: 32)
+    let lines = [75, 74].map { masters().lines(width: $0, height: 18)[1] }
 
-    let lines = [75, 74].map {
-      Screen(hasColor: false, width: $0, dashboardURL: url).lines(
-        overview, selected: 0, events: ["x"], height: 18)[1]
-    }
-
-    #expect(lines == ["  dashboard: \(url)", "  dashboard: see `tern status`"])
-  }
-
-  @Test("given more servers than lines, then the selected one is shown")
-  func scrolling() {
-    let rows = (1...15).map {
-      ServerRow(name: "node-\($0)", address: "", process: .running(1), isReady: true)
-    }
-    let overview = Overview(members: [("a", "")])
-
-    let lines = Screen(hasColor: false).lines(
-      overview, servers: rows, selected: 15, events: ["x"], height: 18)
-
-    #expect(lines.count == 18)
-    #expect(lines.contains { $0.hasPrefix(" ›  node-15") })
+    #expect(lines == ["  dashboard: \(Self.url)", "  dashboard: see `tern status`"])
   }
 }

@@ -13,6 +13,12 @@ enum ProcessProbe {
     state(of: process).map { $0 == UInt8(ascii: "T") }
   }
 
+  /// proc_pid_statm(5): the second number counts the resident pages.
+  static func residentBytes(_ process: Int32) -> UInt64? {
+    let pages = (try? SmallFile.readText("/proc/\(process)/statm"))?.split(separator: " ").dropFirst().first
+    return pages.flatMap { UInt64($0) }.map { $0 * UInt64(sysconf(Int32(_SC_PAGESIZE))) }
+  }
+
   /// proc_pid_stat(5): the state follows the command's name, which is in parentheses and may contain any.
   private static func state(of process: Int32) -> UInt8? {
     guard let status = try? SmallFile.read("/proc/\(process)/stat"),

@@ -1,15 +1,18 @@
+import ClusterControl
+import FailoverTest
+
 /// The actions that a dashboard has under `tern up`.
 struct ClusterControls: Sendable {
   let processes: ProcessControl
   let machines: MachineControl
-  let load: LoadControl
+  let load: WriteLoad
   let layer: (any DashboardLayer)?
 
   func view() -> ControlView {
     let processes = processes.view()
     return ControlView(
       processes: processes, machines: machines.view(of: processes), outages: machines.outages,
-      nodeLoss: layer?.nodeLoss ?? NodeLoss(), load: load.view())
+      nodeLoss: layer?.nodeLoss ?? NodeLoss(), load: ControlView.Load(load.status))
   }
 
   func loseNode() throws(Refusal) {

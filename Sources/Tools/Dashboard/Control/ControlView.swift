@@ -1,10 +1,5 @@
 import ClusterControl
-
-enum ProcessAction: String, Encodable {
-  case kill, pause, resume
-  /// This also starts a process that is stopped.
-  case restart
-}
+import FailoverTest
 
 enum MachineAction: String {
   case takeAway = "take-away"
@@ -18,22 +13,9 @@ enum LoadAction: String {
 /// What the page's buttons act on, as it is sent in JSON.
 struct ControlView: Encodable {
   struct Process: Encodable {
-    enum State: String, Encodable {
-      case running, paused, restarting, stopped
-
-      func actions(canPause: Bool) -> [ProcessAction] {
-        switch self {
-        case .running: canPause ? [.kill, .pause, .restart] : [.kill, .restart]
-        case .paused: [.kill, .resume, .restart]
-        case .restarting: [.kill]
-        case .stopped: [.restart]
-        }
-      }
-    }
-
     var name: String
     var kind: ProcessList.Kind
-    var state: State
+    var state: ServerState
     var actions: [ProcessAction]
     var problem: String?
     var firstNode: Int?
@@ -68,6 +50,9 @@ struct ControlView: Encodable {
     var prefix: String
     var writes: Int
     var errors: Int
+    /// The acknowledged writes that were looked for again, and those of them that were missing.
+    var checked: Int
+    var lost: Int
     /// In Unix milliseconds.
     var endsAt: Int64?
     var problem: String?
@@ -79,4 +64,14 @@ struct ControlView: Encodable {
   var outages: [Outage]
   var nodeLoss: NodeLoss
   var load: Load
+}
+
+extension ControlView.Load {
+  init(_ status: WriteLoad.Status) {
+    self.init(
+      isRunning: status.isRunning, rate: WriteLoad.rate, prefix: WriteLoad.prefix,
+      writes: status.acknowledged,
+      errors: status.failed, checked: status.checked, lost: status.lost, endsAt: status.endsAt,
+      problem: status.problem)
+  }
 }

@@ -1,34 +1,43 @@
 import ClusterControl
+import Host
 import Logging
 import Synchronization
 
-/// Kills, pauses, resumes and restarts the servers of `tern up`.
+/// Lets requests on any thread use the supervisor of the servers of `up`.
 final class ProcessControl: Sendable {
-  private let processes: Mutex<[ControlledProcess]>
-  private let clusterArguments: [String]
+  private let supervisor: Mutex<LocalSupervisor>
   private let directory: DashboardDirectory
   private let logger: Logger
 
   init(_ list: ProcessList, directory: DashboardDirectory, logger: Logger) {
-    processes = Mutex(list.entries.map(ControlledProcess.init))
-    clusterArguments = list.clusterArguments
+    supervisor = Mutex(
+      LocalSupervisor(
+        list.entries.map(LocalServer.init), role: .guest, clusterArguments: list.clusterArguments,
+        directory: directory))
     self.directory = directory
     self.logger = logger
   }
 
   func view() -> [ControlView.Process] {
-    processes.withLock { processes in
-      for index in processes.indices { processes[index].refresh() }
-      return processes.map(\.view)
+    observedServers().map { server in
+      ControlView.Process(
+        name: server.name, kind: server.kind, state: server.state,
+        actions: server.state.actions(canPause: server.canPause),
+        problem: server.state == .stopped ? server.problem : nil, firstNode: server.nodes?.lowerBound,
+        lastNode: server.nodes?.upperBound)
     }
   }
 
   func perform(_ action: ProcessAction, on name: String) throws(Refusal) {
-    try processes.withLock { processes throws(Refusal) in
-      guard let index = processes.firstIndex(where: { $0.entry.name == name }) else {
-        throw Refusal(404, "`tern up` has no process of this name.")
+    try supervisor.withLock { supervisor throws(Refusal) in
+      guard let index = supervisor.servers.firstIndex(where: { $0.name == name }) else {
+        throw Refusal(404, "\(ProgramName.quoting("up")) has no process of this name.")
       }
-      try processes[index].perform(action, at: .now, directory: directory)
+      do throws(CommandFailure) {
+        try supervisor.perform(action, on: index, at: Clocks.uptime)
+      } catch {
+        throw Refusal(409, "\(error)")
+      }
     }
     logger.notice("action", metadata: ["action": "\(action.rawValue)", "process": "\(name)"])
   }
@@ -43,12 +52,11 @@ final class ProcessControl: Sendable {
 
   /// Resumes the machine's paused processes, and starts its stopped ones.
   func bringBack(_ machine: MasterMachine) {
-    processes.withLock { processes in
-      for index in processes.indices where machine.entries.contains(processes[index].entry) {
-        processes[index].refresh()
-        let action: ProcessAction = processes[index].view.state == .stopped ? .restart : .resume
+    supervisor.withLock { supervisor in
+      supervisor.observe(at: Clocks.uptime)
+      for (index, server) in supervisor.servers.enumerated() where machine.entries.contains(server.entry) {
         // One that is running refuses.
-        try? processes[index].perform(action, at: .now, directory: directory)
+        try? supervisor.perform(server.state == .stopped ? .restart : .resume, on: index, at: Clocks.uptime)
       }
     }
     logger.notice("action", metadata: ["action": "bring-back", "machine": "\(machine.name)"])
@@ -57,10 +65,8 @@ final class ProcessControl: Sendable {
   /// Carries out restarts until the task is cancelled or the cluster is gone.
   func run() async {
     while !Task.isCancelled, directory.isClusterUp {
-      processes.withLock { processes in
-        for index in processes.indices {
-          processes[index].advance(at: .now, clusterArguments: clusterArguments)
-        }
+      supervisor.withLock {
+        if $0.hasPlans || $0.servers.contains(where: \.isChild) { $0.advance(at: Clocks.uptime) }
       }
       try? await Task.sleep(for: .milliseconds(200))
     }
@@ -68,11 +74,18 @@ final class ProcessControl: Sendable {
     await Task { await self.waitForStartingServers() }.value
   }
 
+  private func observedServers() -> [LocalServer] {
+    supervisor.withLock {
+      $0.observe(at: Clocks.uptime)
+      return $0.servers
+    }
+  }
+
+  /// `down` would miss a server that does not hold its directory yet.
   private func waitForStartingServers() async {
     for _ in 0..<100 {
-      let isStarting = processes.withLock { processes in
-        for index in processes.indices { processes[index].refresh() }
-        return processes.contains(where: \.isStarting)
+      let isStarting = observedServers().contains {
+        $0.isChild && DirectoryLock.holder(of: $0.process.directory) != $0.process.process
       }
       guard isStarting else { return }
       try? await Task.sleep(for: .milliseconds(20))

@@ -1,3 +1,4 @@
+import FailoverTest
 import HTTP
 import Host
 import Reporting
@@ -62,7 +63,8 @@ final class RequestHandler: Sendable {
     case .loseNode:
       try control().loseNode()
     case .load(let action):
-      try control().load.perform(action)
+      let load = try control().load
+      if action == .start { load.start() } else { load.stop() }
     }
     return Self.json(try control().view())
   }

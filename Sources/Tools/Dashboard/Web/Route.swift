@@ -1,3 +1,4 @@
+import ClusterControl
 import HTTP
 
 /// What a request asks for.

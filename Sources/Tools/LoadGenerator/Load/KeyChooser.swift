@@ -22,7 +22,6 @@ struct KeyChooser: Sendable {
   private let stride: Int
   private var random: SplitMix64
   private var bytes: [UInt8]
-  private let prefixCount: Int
 
   /// `offset` and `stride` share a sequence out among loops.
   init(plan: BenchPlan, offset: Int, stride: Int) {
@@ -32,8 +31,7 @@ struct KeyChooser: Sendable {
     cursor = offset
     self.stride = stride
     random = SplitMix64(seed: plan.seed &+ UInt64(offset))
-    prefixCount = plan.keyPrefix.count
-    bytes = plan.keyPrefix + [UInt8](repeating: UInt8(ascii: "0"), count: plan.keySize - prefixCount)
+    bytes = Self.prefix + [UInt8](repeating: UInt8(ascii: "0"), count: plan.keySize - Self.prefix.count)
   }
 
   mutating func next() -> Data {
@@ -58,7 +56,7 @@ struct KeyChooser: Sendable {
   mutating func key(_ index: Int) -> Data {
     var rest = index
     var position = bytes.count
-    while position > prefixCount {
+    while position > Self.prefix.count {
       position -= 1
       bytes[position] = UInt8(ascii: "0") + UInt8(rest % 10)
       rest /= 10

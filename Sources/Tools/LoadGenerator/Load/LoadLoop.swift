@@ -8,14 +8,6 @@ final class LoadCounters: Sendable {
   let operations = Atomic<Int>(0)
   let errors = Atomic<Int>(0)
   let connected = Atomic<Int>(0)
-  /// The latest failure, and the number of operations that had succeeded before it.
-  let lastFailure = Mutex<(message: String, operations: Int)?>(nil)
-
-  func record(_ failure: CallFailure) {
-    errors.add(1, ordering: .relaxed)
-    let succeeded = operations.load(ordering: .relaxed)
-    lastFailure.withLock { $0 = (failure.status.message, succeeded) }
-  }
 }
 
 /// Produces one event loop's share of the load, from callbacks alone: a task for each request would cost more
@@ -251,7 +243,7 @@ final class LoadLoop {
     let now = NIODeadline.now()
     guard let start = measuredFrom(at: now, begin) else { return }
     recorder.failed(failure, at: now, measuredFrom: start)
-    counters.record(failure)
+    counters.errors.add(1, ordering: .relaxed)
   }
 
   /// Where the measurement began, if what began at `begin` and ended now belongs to it.

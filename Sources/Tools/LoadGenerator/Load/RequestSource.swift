@@ -120,7 +120,6 @@ struct RequestSource {
     var request = Etcdserverpb_PutRequest()
     request.key = key
     request.value = value
-    request.lease = plan.keyLease
     return request
   }
 

@@ -2,10 +2,10 @@ import APICredentials
 import HTTP
 import Host
 import KubeObject
-import LocalMasters
 import NIOCore
 import PKI
 import StoreConfiguration
+import StoreMonitor
 import TLS
 
 /// What an API server said of itself.

@@ -12,6 +12,7 @@ package import MachineState
 package import NIOCore
 package import StoreAdministration
 package import StoreConfiguration
+import StoreMonitor
 
 /// `tern status` for a cluster whose configuration is on this machine.
 package enum ClusterStatus {

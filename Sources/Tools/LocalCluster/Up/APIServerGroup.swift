@@ -1,5 +1,6 @@
 import APICredentials
 import ClusterControl
+import Console
 import Host
 import KubeClient
 import KubeObject
@@ -89,7 +90,12 @@ final class APIServerGroup: Sendable {
   var welcome: Welcome {
     Welcome(
       events: ["the Kubernetes API is ready at https://\(configuration.address)"],
-      hints: ["try: export KUBECONFIG=\(credentials.kubeconfigFile); kubectl get namespaces"])
+      hints: [
+        .command(
+          ShellCommand(
+            ShellCommand(["export", "KUBECONFIG=\(credentials.kubeconfigFile)"]),
+            then: ShellCommand(["kubectl", "get", "namespaces"])))
+      ])
   }
 
   /// Asks each of them twice a second, until the task is cancelled. Without a live view it asks only whether they

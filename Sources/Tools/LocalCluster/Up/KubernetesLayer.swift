@@ -1,3 +1,4 @@
+package import ClusterControl
 package import Host
 package import LocalMasters
 import LocalNodes

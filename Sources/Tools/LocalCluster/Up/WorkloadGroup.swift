@@ -1,6 +1,7 @@
 import APICredentials
 import ClusterControl
 import ComponentHost
+import Console
 import Glibc
 import Host
 import KubeClient
@@ -82,10 +83,11 @@ final class WorkloadGroup: Sendable {
     switch runtime {
     case .simulated(let reason):
       let subject = nodes.count == 1 ? "1 simulated node is" : "\(nodes.count) simulated nodes are"
+      let listPods = ShellCommand(["kubectl", "get", "pods", "-o", "wide"])
       return Welcome(
         events: ["\(subject) ready; pods go through their life cycle there, but no container runs"],
-        hints: (reason.map { ["the nodes are simulated because \($0)"] } ?? [])
-          + ["try: kubectl create deployment web --image=nginx --replicas=3; kubectl get pods -o wide"])
+        hints: (reason.map { [Hint.note("the nodes are simulated because \($0)")] } ?? [])
+          + [.command(ShellCommand(Self.deployment(of: "nginx"), then: listPods))])
     case .containerd(_, let plan):
       let subject = nodes.count == 1 ? "1 node is" : "\(nodes.count) nodes are"
       let state = nodes.networkMode == .external ? "left to your network plugin" : "ready"
@@ -93,8 +95,12 @@ final class WorkloadGroup: Sendable {
         events: [
           "\(subject) \(state) in \(plan.list(\.nodes)); pods are in \(plan.list(\.pods)), "
             + "Services in \(plan.list(\.services))"
-        ], hints: ["try: kubectl create deployment web --image=localhost/tern-demo --replicas=3"])
+        ], hints: [.command(Self.deployment(of: "localhost/tern-demo"))])
     }
+  }
+
+  private static func deployment(of image: String) -> ShellCommand {
+    ShellCommand(["kubectl", "create", "deployment", "web", "--image=\(image)", "--replicas=3"])
   }
 
   /// Samples twice a second until the task is cancelled, and less often where a sample takes long. Without

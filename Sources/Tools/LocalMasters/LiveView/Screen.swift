@@ -1,15 +1,23 @@
 import ClusterControl
+import Console
+import FailoverTest
 import Host
 import MemberHealth
+import Reporting
+import StoreMonitor
 
-/// Draws the live view as lines of text. Pure: what it shows is all in its arguments.
+/// Draws the live view as lines of text. Pure: what it shows is all in its fields.
 struct Screen {
-  /// Whether colours and other ANSI sequences may be used.
-  var hasColor = true
-  var width = 100
+  var overview: Overview
+  var store = StoreView()
+  var servers: [ServerRow] = []
+  var panel = DemonstrationPanel()
+  /// An index into the members, followed by the servers.
+  var selected = 0
+  var events: [String] = []
   var dashboardURL: String?
   /// The most important first. Unlike events, they stay on the screen.
-  var hints: [String] = []
+  var hints: [Hint] = []
   /// Whether the hints take the place of everything else, for a terminal that has no room for both.
   var showsAllHints = false
 
@@ -34,66 +42,93 @@ struct Screen {
   ]
 
   /// Returns at most `height` lines.
-  func lines(
-    _ overview: Overview, servers: [ServerRow] = [], selected: Int,
-    events: some BidirectionalCollection<String>, height: Int
-  ) -> [String] {
+  func lines(width: Int, height: Int) -> [String] {
+    let hints = hints.map { $0.lines(width: width, indent: "  ") }
     guard !showsAllHints else {
-      let all = (hints + (dashboardURL.map { ["dashboard: \($0)"] } ?? [])).flatMap(wrapped)
-      return framed([title(overview)] + all, keys: "  h back · q quit", height: height)
+      let address = dashboardURL.map { WordWrap.lines("dashboard: \($0)", width: width, indent: "  ") }
+      let all = hints + (address.map { [$0] } ?? [])
+      let gap = all.joined().count + all.count + 2 <= height ? [""] : []
+      let body = [title(width: width)] + all.flatMap { gap + $0 }
+      return framed(body, keys: ["  h back · q quit".styled(.dim)], width: width, height: height)
     }
-    let hints = hints.map(wrapped)
     let budget = LineBudget(
       height: height, members: overview.rows.count, servers: servers.count, hintHeights: hints.map(\.count),
-      hasDashboard: dashboardURL != nil)
+      hasDashboard: dashboardURL != nil, isDemonstrating: panel.isInUse)
     let sections = [
+      table(Self.memberColumns, overview.rows.indices.map(memberRow), budget.members, from: 0, width: width),
       table(
-        Self.memberColumns, overview.rows.map { (cells($0), color($0)) }, room: budget.members, firstIndex: 0,
-        selected: selected),
-      table(
-        Self.serverColumns, servers.map { (cells($0), color($0)) }, room: budget.servers,
-        firstIndex: overview.rows.count, selected: selected),
-      budget.hints.flatMap { hints[$0] }.map { style($0, .bold) },
-      (budget.hasEventsHeader ? [style("  EVENTS", .dim)] : []) + newest(events, room: budget.events),
+        Self.serverColumns, servers.map(serverRow), budget.servers, from: overview.rows.count, width: width),
+      WriteChart(store, width: width).lines(height: budget.chart) + (budget.hasLoad ? [panel.loadLine] : []),
+      panel.tables(width: width, height: budget.panel),
+      budget.hints.flatMap { hints[$0] }.map { $0.styled(.bold) },
+      newestEvents(width: width, room: budget.events),
     ]
-    let gap = budget.hasBlankLines ? [""] : []
-    let top = [title(overview)] + (budget.hasDashboard ? dashboardLines : [])
-    let body = sections.filter { !$0.isEmpty }.flatMap { gap + $0 }
-    let names = overview.rows.map(\.name) + servers.map(\.name)
-    let keys = keys(names, selected: selected, hidesHints: budget.hints.count < hints.count)
-    return framed(top + body + gap, keys: keys, height: height)
+    let body = sections.filter { !$0.isEmpty }.enumerated().flatMap {
+      ($0 < budget.blankLines ? [""] : []) + $1
+    }
+    let top = [title(width: width)] + (budget.hasDashboard ? dashboardLines(width: width) : [])
+    let keys =
+      (budget.hasDemonstrationKeys ? [demonstrationKeys(width: width)] : [])
+      + [serverKeys(width: width, hidesHints: budget.hints.count < hints.count).styled(.dim)]
+    return framed(top + body, keys: keys, width: width, height: height)
   }
 
-  private func framed(_ lines: [String], keys: String, height: Int) -> [String] {
-    (lines.prefix(max(0, height - 1)) + [style(keys, .dim)]).map(clip)
+  /// The keys stay at the bottom.
+  private func framed(_ lines: [String], keys: [String], width: Int, height: Int) -> [String] {
+    let room = max(0, height - keys.count)
+    let blank = [String](repeating: "", count: max(0, room - lines.count))
+    return (lines.prefix(room) + blank + keys).map { $0.clipped(to: width) }
   }
 
-  /// It scrolls with the selection. `firstIndex` is the place of its first row among those of all tables.
-  private func table(
-    _ columns: [ColumnLayout.Column], _ rows: [(cells: [String], color: Style)], room: Int, firstIndex: Int,
-    selected: Int
-  ) -> [String] {
-    guard room > 0 else { return [] }
-    let layout = ColumnLayout(columns, rows: rows.map(\.cells), width: width - Self.margin.count)
-    let first = max(0, min(selected - firstIndex + 1, rows.count) - room)
-    let arrows = " " + (first > 0 ? "↑" : " ") + (first + room < rows.count ? "↓" : " ") + " "
-    return [style(arrows + layout.header, .dim)]
-      + rows.enumerated().dropFirst(first).prefix(room).map { index, row in
-        line(row.cells, layout, row.color, index: firstIndex + index, selected: selected)
-      }
+  /// It loses whole parts to a narrow terminal, since a figure that is cut would read as another.
+  private func title(width: Int) -> String {
+    let leader = overview.leader.map { "leader \(overview.rows[$0].name)" }
+    let point = store.series.last
+    var parts = [
+      "\(overview.servingCount) of \(overview.rows.count) members healthy",
+      leader ?? (overview.leaderTerm == 0 ? "no leader yet" : "no leader"),
+      "\(Text.rate(point?.writesPerSecond)) writes/s",
+    ]
+    if let latency = point?.p99Milliseconds { parts.append("p99 \(Text.milliseconds(latency))") }
+    let name = "  \(ProgramName.current)  "
+    while parts.count > 1, name.count + parts.joined(separator: " · ").count > width { parts.removeLast() }
+    return name.styled(.bold) + parts.joined(separator: " · ")
+  }
+
+  /// A URL with a part of its token would look right and not work.
+  private func dashboardLines(width: Int) -> [String] {
+    guard let dashboardURL else { return [] }
+    let line = "  dashboard: \(dashboardURL)"
+    return [line.count <= width ? line : "  dashboard: see \(ProgramName.quoting("status"))"]
   }
 
   /// An event for which there is too little room keeps its beginning, which says what has happened.
-  private func newest(_ events: some BidirectionalCollection<String>, room: Int) -> [String] {
+  private func newestEvents(width: Int, room: Int) -> [String] {
     var lines: [String] = []
     for event in events.reversed() where lines.count < room {
-      lines.insert(contentsOf: wrapped(event).prefix(room - lines.count), at: 0)
+      let wrapped = WordWrap.lines(event.escapingControlCharacters, width: width, indent: "  ")
+      lines.insert(contentsOf: wrapped.prefix(room - lines.count), at: 0)
     }
     return lines
   }
 
+  // MARK: - Keys
+
+  private func demonstrationKeys(width: Int) -> String {
+    let load = panel.load.isRunning ? "stop load" : "load"
+    let forms = [
+      [load, "kill the leader", "freeze the leader", "benchmark"], [load, "kill leader", "freeze", "bench"],
+      ["load", "kill", "freeze", "bench"],
+    ]
+    let lines = forms.map { form in
+      "  " + zip(["l", "x", "f", "b"], form).map { "\($0.styled(.bold)) \($1)" }.joined(separator: " · ")
+    }
+    return lines.first { $0.plain.count <= width } ?? ""
+  }
+
   /// The longest form that fits.
-  private func keys(_ names: [String], selected: Int, hidesHints: Bool) -> String {
+  private func serverKeys(width: Int, hidesHints: Bool) -> String {
+    let names = overview.rows.map(\.name) + servers.map(\.name)
     let name = names.indices.contains(selected) ? names[selected] : ""
     let (digits, short) = ("1-\(min(names.count, 9))", "k kill · p pause · r restart · ")
     let end = hidesHints ? "h hints · q quit" : "q quit"
@@ -105,134 +140,50 @@ struct Screen {
     return forms.map { "  " + $0 + end }.first { $0.count <= width } ?? "  " + end
   }
 
-  /// A URL with a part of its token would look right and not work.
-  private var dashboardLines: [String] {
-    guard let dashboardURL else { return [] }
-    let line = "  dashboard: \(dashboardURL)"
-    return [line.count <= width ? line : "  dashboard: see `tern status`"]
-  }
+  // MARK: - Tables
 
-  /// One line for where there is no terminal.
-  func summary(_ overview: Overview) -> String {
-    let members = overview.rows.map { row in
-      var text = "\(row.name) \(word(row))"
-      if row.lag > 0 { text += " \(row.lag) behind" }
-      return text
+  private typealias TableRow = (cells: [String], color: TextStyle)
+
+  /// It scrolls with the selection. `firstIndex` is the place of its first row among those of all tables. The second
+  /// cell is the state, which gets the colour.
+  private func table(
+    _ columns: [ColumnLayout.Column], _ rows: [TableRow], _ room: Int, from firstIndex: Int, width: Int
+  ) -> [String] {
+    guard room > 0 else { return [] }
+    let layout = ColumnLayout(columns, rows: rows.map(\.cells), width: width - Self.margin.count)
+    let first = max(0, min(selected - firstIndex + 1, rows.count) - room)
+    let arrows = " " + (first > 0 ? "↑" : " ") + (first + room < rows.count ? "↓" : " ") + " "
+    let lines = rows.enumerated().dropFirst(first).prefix(room).map { offset, row in
+      let index = firstIndex + offset
+      return " \(index == selected ? "›" : " ")\(index >= 9 ? " " : "\(index + 1)") "
+        + layout.line(row.cells) { $0 == 1 ? $1.styled(row.color) : $1 }
     }
-    let committed = overview.rows.compactMap { $0.sample?.commitIndex }.max() ?? 0
-    return members.joined(separator: ", ") + " · commit \(committed) · \(writes(overview)) writes/s"
+    return [(arrows + layout.header).styled(.dim)] + lines
   }
 
-  private func title(_ overview: Overview) -> String {
-    let serving = "\(overview.servingCount) of \(overview.rows.count) members healthy"
-    let leader =
-      overview.leader.map { $0.name.isEmpty ? "no leader" : "leader \($0.name)" } ?? "no leader yet"
-    return style("  " + ProgramName.current, .bold)
-      + "  \(serving) · \(leader) · \(writes(overview)) writes/s"
-  }
-
-  /// Of the member that is furthest: every member applies every write, so a sum would count them thrice.
-  private func writes(_ overview: Overview) -> String {
-    grouped(UInt64(overview.rows.map(\.writesPerSecond).max() ?? 0))
-  }
-
-  private func cells(_ row: Overview.Row) -> [String] {
-    let start = [row.name, word(row), row.endpoint]
-    guard let sample = row.sample else { return start }
-    let indexes = [sample.commitIndex, sample.appliedIndex, row.lag].map(grouped)
-    return start + ["\(sample.term)"] + indexes + ["\(sample.residentBytes >> 20) MiB"]
-  }
-
-  private func cells(_ row: ServerRow) -> [String] {
-    let start = [row.name, row.state, row.address]
-    guard let figures = row.figures else { return start }
-    let rate = grouped(UInt64(figures.requestsPerSecond))
-    return start + [rate, "\(figures.watches)", "\(figures.residentBytes >> 20) MiB"]
-  }
-
-  /// The second cell is the state, which gets the colour.
-  private func line(_ cells: [String], _ layout: ColumnLayout, _ color: Style, index: Int, selected: Int)
-    -> String
-  {
-    let start = " \(index == selected ? "›" : " ")\(index >= 9 ? " " : "\(index + 1)") "
-    return start + layout.line(cells) { $0 == 1 ? style($1, color) : $1 }
-  }
-
-  /// Hints have paths to copy, so a line ends between words unless a word is longer than a line.
-  private func wrapped(_ text: String) -> [String] {
-    let room = max(1, width - 2)
-    var (rest, lines) = (text[...], [String]())
-    while rest.count > room {
-      let end = rest.prefix(room + 1).lastIndex(of: " ") ?? rest.index(rest.startIndex, offsetBy: room)
-      lines.append("  " + rest[..<end])
-      rest = rest[end...].drop { $0 == " " }
-    }
-    return rest.isEmpty ? lines : lines + ["  " + rest]
-  }
-
-  private func word(_ row: Overview.Row) -> String {
-    switch row.health {
-    case .starting: "starting"
-    case .serving: row.sample?.isLeader == true ? "LEADER" : "follower"
-    case .unready(let cause): cause.summary
-    case .alarm(let name): "alarm \(name)"
-    case .unreachable: "unreachable"
-    case .paused: "paused"
-    case .ended(.signal(let signal)): "killed (\(signal))"
-    case .ended(.code(let code)): "exited (\(code))"
-    case .ended(nil): "exited"
-    }
-  }
-
-  private enum Style: String {
-    case bold = "1"
-    case dim = "2"
-    case red = "31"
-    case green = "32"
-    case yellow = "33"
-    case cyan = "36"
-  }
-
-  private func color(_ row: Overview.Row) -> Style {
-    switch row.health {
-    case .serving: row.sample?.isLeader == true ? .green : .cyan
-    case .unready(let cause): cause.isLocalFault ? .red : .yellow
-    case .starting, .unreachable, .paused: .yellow
-    case .alarm, .ended: .red
-    }
-  }
-
-  private func color(_ row: ServerRow) -> Style { row.isHealthy ? .cyan : row.hasExited ? .red : .yellow }
-
-  private func style(_ text: String, _ style: Style) -> String {
-    hasColor ? "\u{1B}[\(style.rawValue)m\(text)\u{1B}[0m" : text
-  }
-
-  /// 1234567 as `1 234 567`.
-  private func grouped(_ number: UInt64) -> String {
-    var digits = String(number)
-    var result = ""
-    while digits.count > 3 {
-      result = " " + digits.suffix(3) + result
-      digits.removeLast(3)
-    }
-    return digits + result
-  }
-
-  /// Cuts what would wrap, counting no ANSI sequence as shown.
-  private func clip(_ line: String) -> String {
-    var shown = 0
-    var result = ""
-    var isEscape = false
-    for character in line {
-      if character == "\u{1B}" { isEscape = true }
-      if !isEscape {
-        if shown >= width { continue }
-        shown += 1
+  private func memberRow(_ index: Int) -> TableRow {
+    let row = overview.rows[index]
+    let color: TextStyle =
+      switch row.health {
+      case .serving: row.report?.alarms.isEmpty == false ? .red : index == overview.leader ? .green : .cyan
+      case .unready(let cause): cause.isLocalFault ? .red : .yellow
+      case .starting, .unreachable, .paused: .yellow
+      case .ended: .red
       }
-      result.append(character)
-      if isEscape, character.isLetter { isEscape = false }
+    let start = [row.name, overview.state(of: index).escapingControlCharacters, row.endpoint]
+    guard let report = row.report else { return (start, color) }
+    let counts = [report.term, report.commitIndex, report.appliedIndex, row.lag]
+    let memory = row.residentBytes.map { "\($0 >> 20) MiB" } ?? "–"
+    return (start + counts.map { Text.grouped(Int(clamping: $0 ?? 0)) } + [memory], color)
+  }
+
+  private func serverRow(_ row: ServerRow) -> TableRow {
+    let figures = row.figures.map {
+      [Text.rate($0.requestsPerSecond), Text.grouped($0.watches), "\($0.residentBytes >> 20) MiB"]
     }
-    return result
+    return (
+      [row.name, row.state, row.address] + (figures ?? []),
+      row.isHealthy ? .cyan : row.hasExited ? .red : .yellow
+    )
   }
 }

@@ -42,9 +42,15 @@ package struct ServerRow {
     case .notStarted: "starting"
     case .running: isReady ? readyState : "not ready"
     case .paused: "paused"
-    case .ended(.signal(let signal)): "killed (\(signal))"
-    case .ended(.code(let code)): "exited (\(code))"
-    case .ended(nil): "exited"
+    case .ended(let termination): Self.state(after: termination)
+    }
+  }
+
+  static func state(after termination: ServerProcess.Termination?) -> String {
+    switch termination {
+    case .signal(let signal): "killed (\(signal))"
+    case .code(let code): "exited (\(code))"
+    case nil: "exited"
     }
   }
 }

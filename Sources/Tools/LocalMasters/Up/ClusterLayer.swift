@@ -1,3 +1,4 @@
+package import ClusterControl
 package import Host
 
 /// What `up` runs on top of the masters. Kubernetes is one, and `tern-masters` has none.
@@ -30,17 +31,4 @@ package protocol ClusterLayer: AnyObject {
   func rows(servers: ArraySlice<LocalServer>, clients: ArraySlice<LocalServer>) -> [ServerRow]
 
   var welcome: Welcome { get }
-}
-
-/// What the user is told when the cluster is ready.
-package struct Welcome {
-  /// What has become ready.
-  package var events: [String]
-  /// What to do next, the most important first. The live view keeps them on the screen.
-  package var hints: [String]
-
-  package init(events: [String] = [], hints: [String] = []) {
-    self.events = events
-    self.hints = hints
-  }
 }

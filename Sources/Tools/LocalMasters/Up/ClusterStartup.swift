@@ -87,7 +87,7 @@ package struct ClusterStartup {
     for server in servers where !server.isRunning { try server.checkAddressesAreFree() }
     return UpSession(
       configuration: configuration, servers: servers,
-      pollers: try configuration.members.map { try MemberPoller($0, tls: configuration.tls.tools) },
+      store: try LocalStore(configuration),
       layer: layer,
       dashboard: LocalDashboard(
         address: dashboard, servers: servers, clusterArguments: cluster.arguments,

@@ -4,7 +4,8 @@ import MemberHealth
 struct MemberSample: Hashable, Sendable {
   /// Milliseconds since 1970, by the monitor's clock.
   var time: Int64
-  var clusterID: UInt64 = 0
+  /// Nil for a sample from the member's metrics, which do not have it.
+  var clusterID: UInt64? = 0
   var id: UInt64
   var role: StoreView.Role
   var readiness = Readiness.ready

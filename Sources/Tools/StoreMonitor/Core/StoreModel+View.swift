@@ -37,6 +37,11 @@ extension StoreModel {
     return masters.sorted { ($0.name, $0.id) < ($1.name, $1.id) }
   }
 
+  /// The process that responds at a given endpoint, also if it is no member.
+  func master(atSeed seed: String) -> StoreView.Master {
+    master(id: ids[seed] ?? 0, name: "", at: .success(seed))
+  }
+
   private func master(id: UInt64, name listedName: String, at address: Result<String, Problem>)
     -> StoreView.Master
   {

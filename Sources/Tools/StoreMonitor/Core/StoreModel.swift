@@ -78,7 +78,7 @@ struct StoreModel: Sendable {
     outcomes[endpoint] = outcome
     guard case .success(let sample) = outcome else { return }
     if seeds.contains(endpoint) { followSeeds(to: sample) }
-    if let problem = problem(withCluster: sample.clusterID) {
+    if let problem = sample.clusterID.flatMap({ problem(withCluster: $0) }) {
       outcomes[endpoint] = .failure(problem)
       ids[endpoint] = nil
       return
@@ -108,8 +108,7 @@ struct StoreModel: Sendable {
   /// A cluster that is restored from a snapshot has a new ID, and its terms start again. It replaces the old one as
   /// soon as no seed responds for that, or only seeds that are no members.
   private mutating func followSeeds(to sample: MemberSample) {
-    let id = sample.clusterID
-    guard id != clusterID else { return }
+    guard let id = sample.clusterID, id != clusterID else { return }
     guard let old = clusterID else {
       clusterID = id
       return

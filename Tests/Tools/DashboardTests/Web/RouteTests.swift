@@ -1,3 +1,4 @@
+import ClusterControl
 import Testing
 
 @testable import Dashboard

@@ -2,7 +2,7 @@ import EtcdClient
 import HTTP2
 import Testing
 
-@testable import LoadGenerator
+@testable import FailoverTest
 
 struct WriteLoadTests {
   private let lost = GRPCStatus(.deadlineExceeded, "no response")

@@ -1,6 +1,6 @@
 import Testing
 
-@testable import LocalMasters
+@testable import StoreMonitor
 
 @Suite("Prometheus text")
 struct PrometheusTextTests {

@@ -1,8 +1,8 @@
 /// The values in a page of the Prometheus text format, by name; of a name with labels, the sum.
 package struct PrometheusText {
   private var values: [ArraySlice<UInt8>: Double] = [:]
-  /// By name, the labels of the last series whose value is 1.
-  private var activeLabels: [ArraySlice<UInt8>: ArraySlice<UInt8>] = [:]
+  /// By name, the labels of the series whose value is 1.
+  private var activeLabels: [ArraySlice<UInt8>: [ArraySlice<UInt8>]] = [:]
 
   /// It goes by bytes, since splitting a page into characters takes longer than the server takes to write it.
   package init(_ page: String) {
@@ -14,16 +14,22 @@ package struct PrometheusText {
       let digits = rest.drop { $0 == space }.prefix { $0 != space }
       guard let number = Double(String(decoding: digits, as: UTF8.self)) else { continue }
       values[name, default: 0] += number
-      if number == 1 { activeLabels[name] = line[name.endIndex..<rest.startIndex] }
+      if number == 1 { activeLabels[name, default: []].append(line[name.endIndex..<rest.startIndex]) }
     }
   }
 
   package subscript(name: String) -> Double? { values[ArraySlice(name.utf8)] }
 
-  /// The state of a metric that has one label, and the value 1 for exactly one of that label's values.
-  func state(_ name: String) -> String? {
-    let value = activeLabels[ArraySlice(name.utf8)]?.split(separator: UInt8(ascii: "\"")).dropFirst().first
-    return value.map { String(decoding: $0, as: UTF8.self) }
+  /// The labels of each series of this name whose value is 1. Their values must be plain words.
+  func activeSeries(_ name: String) -> [[String: String]] {
+    activeLabels[ArraySlice(name.utf8), default: []].map { text in
+      var labels: [String: String] = [:]
+      for pair in String(decoding: text.dropFirst().dropLast(), as: UTF8.self).split(separator: ",") {
+        let parts = pair.split { $0 == "=" || $0 == "\"" }
+        if parts.count == 2 { labels[String(parts[0])] = String(parts[1]) }
+      }
+      return labels
+    }
   }
 
   /// A count; nil when it is missing or is no whole number that fits.

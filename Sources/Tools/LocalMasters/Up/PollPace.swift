@@ -5,7 +5,9 @@ package struct PollPace: Sendable {
 
   private let startingUntil = ContinuousClock.now + .seconds(10)
 
+  var pauseWhileStarting: Duration? { ContinuousClock.now < startingUntil ? Self.whileStarting : nil }
+
   package func pause(usual: Duration, isReady: Bool) -> Duration {
-    !isReady && ContinuousClock.now < startingUntil ? Self.whileStarting : usual
+    isReady ? usual : pauseWhileStarting ?? usual
   }
 }
