@@ -52,7 +52,7 @@ package struct StoreOptions: ParsableArguments {
   }
 
   /// Returns the access to the addresses on which the configured members listen.
-  package func access(toLocal cluster: ClusterSelection) throws -> StoreAccess {
+  func access(toLocal cluster: ClusterSelection) throws -> StoreAccess {
     try access(to: cluster.load()) { $0.listenClientURLs[0] }
   }
 

@@ -1,6 +1,7 @@
 import ArgumentParser
 import ClusterControl
 import CommandSupport
+import FailoverTest
 import Glibc
 import Host
 import MachineFailover
@@ -68,21 +69,19 @@ struct FailoverCommand: AsyncParsableCommand {
   func run() async throws {
     if node { return try await runForNode() }
     guard machine else { return try await arguments.runForStore() }
-    let interruption = MachineRun.Interruption()
-    Signals.ignoreBrokenPipes()
-    Signals.watch(Signals.pipe([SIGTERM, SIGINT, SIGHUP])) { _ in interruption.request() }
+    let interruption = Interruption()
     let selection = arguments.cluster.selection
     // Only after a kill are servers started.
     if geteuid() == 0, [.kill, .all].contains(arguments.mode) {
       try DataOwnership(selection).checkCanStartServers()
     }
     let settings = MachineRun.Settings(
-      fault: MachineFault(rawValue: arguments.mode.rawValue), rounds: arguments.rounds,
+      fault: MachineFault(rawValue: arguments.mode.rawValue), rounds: arguments.rounds ?? 1,
       takesTurns: victim == .each)
     let report: MachineReport
     do {
       report = try await MachineRun(
-        selection, store: arguments.store.access(toLocal: selection), settings: settings,
+        selection, store: arguments.access(to: selection), settings: settings,
         interruption: interruption, log: arguments.progress
       ).run()
     } catch {
@@ -94,12 +93,10 @@ struct FailoverCommand: AsyncParsableCommand {
 
   private func runForNode() async throws {
     let selection = arguments.cluster.selection
-    let directory = selection.dataDirectory(of: try selection.load())
-    let (rounds, log) = (arguments.rounds, arguments.progress)
-    Signals.ignoreBrokenPipes()
-    let signals = Signals.pipe([SIGTERM, SIGINT, SIGHUP])
-    let task = Task { try await NodeRun(dataDirectory: directory, log: log).run(rounds: rounds) }
-    Signals.watch(signals) { _ in task.cancel() }
+    let (rounds, log) = (arguments.rounds ?? FailoverArguments.defaultRounds, arguments.progress)
+    let task = Task { try await NodeRun(reviving: selection, log: log).run(rounds: rounds) }
+    // The first round takes far longer than this to reach its fault.
+    _ = Interruption { task.cancel() }
     let report: NodeReport
     do {
       report = try await task.value

@@ -56,7 +56,7 @@ package struct DashboardArguments: ParsableArguments {
     if upDirectory != nil {
       server.store = try target.localAccess()
     } else if showsStore {
-      server.store = try target.access()
+      server.store = try await target.find()
     }
     server.layer = try makeLayer(server.upDirectory, logger)
     if let warning = DashboardAddress.warning(for: address) { StandardError.print(warning) }

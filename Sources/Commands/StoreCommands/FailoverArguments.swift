@@ -1,17 +1,23 @@
 package import ArgumentParser
 package import CommandSupport
+package import EtcdClient
 import FailoverTest
-import Glibc
 import Host
+package import StoreConfiguration
 
 /// The flags of `tern failover` that `tern-store` has too, and the test of the store.
 package struct FailoverArguments: ParsableArguments {
+  package static let defaultRounds = 5
   package static let abstract = "Kill the leader repeatedly while clients write, and measure write downtime."
   package static let discussion = """
     The cluster must be running on this machine (\(ProgramName.quoting("up --detach"))). Six clients that know all members \
     write continuously. Each round kills (SIGKILL), freezes (SIGSTOP) or terminates (SIGTERM) the leader, \
     waits for a new leader and the first successful write, and then restores the old leader. At the end \
     every acknowledged write is verified.
+
+    It first starts the members that are down, and resumes those that are paused. After Ctrl-C, Ctrl-Z or a closed \
+    terminal it restores the leader and reports the rounds so far. If members are on other hosts, only --mode stop \
+    works: it makes this host's member the leader before each round.
 
     After SIGKILL or SIGSTOP, the gap is the time until a write that began after the fault is \
     acknowledged. Around SIGTERM, it is the longest interval without an acknowledgement. Tern's members \
@@ -35,10 +41,13 @@ package struct FailoverArguments: ParsableArguments {
   }
 
   @OptionGroup package var cluster: ClusterOptions
-  @OptionGroup package var store: StoreOptions
+  @OptionGroup var store: StoreOptions
 
-  @Option(help: ArgumentHelp("Number of rounds for each kind of fault.", valueName: "count"))
-  package var rounds = 5
+  @Option(
+    help: ArgumentHelp(
+      "Number of rounds for each kind of fault. (default: 5, or 1 with `tern failover --machine`)",
+      valueName: "count"))
+  package var rounds: Int?
 
   @Option(
     help: """
@@ -78,7 +87,7 @@ package struct FailoverArguments: ParsableArguments {
   package var progress: @Sendable (String) -> Void { output.progress }
 
   package func validate() throws {
-    guard rounds > 0 else { throw ValidationError("--rounds must be at least 1") }
+    guard rounds ?? 1 > 0 else { throw ValidationError("--rounds must be at least 1") }
   }
 
   package func validateForStore() throws {
@@ -87,17 +96,26 @@ package struct FailoverArguments: ParsableArguments {
     }
   }
 
+  package func access(to selection: ClusterSelection) throws -> StoreAccess {
+    try store.access(toMembersOf: selection)
+  }
+
   package func runForStore() async throws {
     if peerEtcd { _ = try EtcdTarget.locate(etcd) }
-    let run = FailoverRun(faults: mode.faults, rounds: rounds, logDirectory: saveLogs, log: progress)
-    Signals.watch(Signals.pipe([SIGTERM, SIGINT])) { _ in run.interrupt() }
+    let interruption = Interruption()
+    let run = FailoverRun(
+      faults: mode.faults, rounds: rounds ?? Self.defaultRounds, logDirectory: saveLogs,
+      interruption: interruption, log: progress)
     var reports: [FailoverReport] = []
     do {
       if !onlyEtcd {
-        reports.append(
-          try await run.testTern(cluster.selection, store: store.access(toLocal: cluster.selection)))
+        let selection = try cluster.clientSelection()
+        reports.append(try await run.testTern(selection, store: access(to: selection)))
       }
-      if peerEtcd || onlyEtcd { reports.append(try await run.testEtcd(executable: etcd)) }
+      if peerEtcd || onlyEtcd, !interruption.isRequested {
+        if !onlyEtcd { progress("") }
+        reports.append(try await run.testEtcd(executable: etcd))
+      }
     } catch {
       throw error as? CommandFailure ?? CommandFailure("\(error)")
     }

@@ -1,3 +1,4 @@
+import Console
 import Reporting
 
 /// What `tern failover --output json` writes. Fields are only ever added. Times are milliseconds from the
@@ -71,17 +72,20 @@ extension FailoverReport.Round {
     }
   }
 
-  /// A row whose columns line up with those of the other rounds. A leader that gets SIGTERM serves until it has handed
-  /// over, so its row has the longest gap in place of the first write.
+  static let heading = row("round", "fault", ["suspected", "elected", "gap"], "failed", "leader")
+
   func line(_ number: Int) -> String {
-    func column(_ name: String, _ time: Double?) -> String {
-      name + Text.padded(time.map { " \(Text.fixed($0, 1)) ms" } ?? " -", 10, .left)
-    }
-    return [
-      "round " + Text.padded("\(number)", 2, .right), fault.title, "\(leader) → \(newLeader ?? "?")",
-      column("suspected", suspected), column("elected", elected),
-      column(fault == .term ? "longest gap" : "first write", gap), "\(failures.count) failed",
-    ].joined(separator: "  ")
+    let times = [suspected, elected, gap].map { $0.map { "\(Text.fixed($0, 1)) ms" } ?? "-" }
+    return Self.row("\(number)", fault.title, times, "\(failures.count)", "\(leader) → \(newLeader ?? "?")")
+  }
+
+  /// Rows are printed one by one, so the widths are fixed, and the names come last.
+  private static func row(
+    _ number: String, _ fault: String, _ times: [String], _ failed: String, _ leaders: String
+  ) -> String {
+    let labels = [Text.padded(number, 5, .right), Text.padded(fault, 7, .left)]
+    return (labels + times.map { Text.padded($0, 9, .right) } + [Text.padded(failed, 6, .right), leaders])
+      .joined(separator: "  ")
   }
 }
 
@@ -103,7 +107,7 @@ package enum FailoverText {
   package static func render(_ reports: [FailoverReport]) -> String {
     var table = Table(
       [("", .left), ("fault", .left)]
-        + ["rounds", "gap p50", "p99", "max", "failed requests", "unrecovered"].map { ($0, .right) })
+        + ["rounds", "gap p50", "p99", "max", "failed", "unrecovered"].map { ($0, .right) })
     for report in reports {
       for summary in report.summaries {
         let gaps = [summary.p50, summary.p99, summary.max].map { $0.map { "\(Text.fixed($0, 1)) ms" } ?? "-" }
@@ -120,9 +124,10 @@ package enum FailoverText {
     let explanation = failure.map {
       """
 
-      A request fails if its member goes away before it responds. It may have taken effect, so the client
-      does not repeat it. It was never acknowledged, and is no lost write. The first failure:
-        \($0)
+      A request fails if its member goes away before it responds. It may have taken
+      effect, so the client does not repeat it. It was never acknowledged, and is no
+      lost write. The first failure:
+      \(WordWrap.lines($0, width: 80, indent: "  ").joined(separator: "\n"))
       """
     }
     let losses = reports.flatMap(\.lost).map { "LOST: \($0)" }

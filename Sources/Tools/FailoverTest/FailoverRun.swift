@@ -1,10 +1,10 @@
+import Console
 import EtcdAPI
 package import EtcdClient
 import Host
 import NIOCore
 import NIOPosix
 package import StoreConfiguration
-import Synchronization
 
 #if canImport(FoundationEssentials)
   import FoundationEssentials
@@ -26,26 +26,25 @@ package struct FailoverRun: Sendable {
   /// Where to save what the members log during the run.
   var logDirectory: String?
   let log: @Sendable (String) -> Void
-  /// Set by Ctrl-C: the current round is the last, and the cluster is restored after it.
-  private let interruption = Interruption()
+  /// It makes the current round the last.
+  private let interruption: Interruption
 
   /// `log` receives a line for each round.
-  package init(faults: [Fault], rounds: Int, logDirectory: String?, log: @escaping @Sendable (String) -> Void)
-  {
+  package init(
+    faults: [Fault], rounds: Int, logDirectory: String?, interruption: Interruption,
+    log: @escaping @Sendable (String) -> Void
+  ) {
     self.faults = faults
     self.rounds = rounds
     self.logDirectory = logDirectory
+    self.interruption = interruption
     self.log = log
   }
 
-  /// Makes the current round the last.
-  package func interrupt() {
-    interruption.request()
-  }
-
-  /// Tests a Tern cluster that is running on this machine.
+  /// Tests a Tern cluster that is running.
   package func testTern(_ cluster: ClusterSelection, store: StoreAccess) async throws -> FailoverReport {
-    var target = try TernTarget(cluster, store: store, faults: faults)
+    var target = try TernTarget(cluster, store: store)
+    try await target.prepare(for: faults, log: log)
     return try await runSavingLogs(&target)
   }
 
@@ -60,14 +59,19 @@ package struct FailoverRun: Sendable {
   private func runSavingLogs(_ target: inout some TargetCluster) async throws -> FailoverReport {
     let logs = try logDirectory.map { try MemberLogs(of: target, into: $0) }
     defer {
-      for problem in logs?.save() ?? [] { StandardError.print(problem) }
+      for problem in logs?.save() ?? [] { Message.printError(problem) }
     }
     return try await run(&target)
   }
 
   private func run(_ target: inout some TargetCluster) async throws -> FailoverReport {
     let store = target.store
-    _ = try await Leadership.stable(in: store)
+    let found = try await Leadership.stable(in: store).names.values.sorted()
+    guard found == target.members.map(\.name).sorted() else {
+      throw CommandFailure(
+        "the store at the configured addresses has other members: "
+          + "\(found.joined(separator: ", ").escapingControlCharacters). Check --config.")
+    }
     let prefix = "failover/\(UInt64.random(in: .min ... .max))/"
     let pings = target.allowsFrequentPings
     let eventLoop = MultiThreadedEventLoopGroup.singleton.next()
@@ -78,9 +82,9 @@ package struct FailoverRun: Sendable {
       return NIOLoopBound(writers, eventLoop: eventLoop)
     }.get()
     let kinds = faults.map { "\(rounds) × \($0.title)" }.joined(separator: ", ")
-    log(
-      "\(target.title): \(kinds) of the leader while \(Self.writers) clients write; times are from the signal"
-    )
+    log("\(target.title): \(kinds) of the leader")
+    log("\(Self.writers) clients write. Times are from the signal; in the gap no write succeeds.")
+    log("\n" + FailoverReport.Round.heading)
     var done: [FailoverReport.Round] = []
     for fault in faults {
       for _ in 0..<rounds where !interruption.isRequested {
@@ -104,7 +108,7 @@ package struct FailoverRun: Sendable {
     _ fault: Fault, _ target: inout some TargetCluster, _ writers: NIOLoopBound<RegisterWriters>,
     _ eventLoop: any EventLoop
   ) async throws -> FailoverReport.Round {
-    let leadership = try await Leadership.stable(in: target.store)
+    let leadership = try await localLeadership(of: target)
     try await eventLoop.submit { writers.value.leaveLastFault() }.get()
     let deadline = NIODeadline.now() + Self.timeout
     while NIODeadline.now() < deadline {
@@ -120,7 +124,10 @@ package struct FailoverRun: Sendable {
     let survivors = target.members.filter { $0.name != leader }.map(\.endpoint)
     let observer = ElectionObserver(
       survivors: target.store.to(survivors), formerLeader: leadership.leader, formerTerm: leadership.term)
-    let hasRecords = await observer.canReadRecords()
+    // The records of other hosts are by other clocks.
+    let hasRecords = await observer.canReadRecords() && target.remoteMembers.isEmpty
+    let freezeGuard = fault == .stop ? try FreezeGuard(for: [process]) : nil
+    defer { freezeGuard?.end() }
     async let polled =
       hasRecords ? ElectionObserver.Observation() : observer.watch(until: .now() + Self.timeout)
     // An observer that polls connects first, so that its handshakes do not compete with the election.
@@ -145,6 +152,16 @@ package struct FailoverRun: Sendable {
       firstWrite: milliseconds(effect?.firstWrite),
       longestSilence: Double((effect?.longestSilence ?? .zero).nanoseconds) / 1e6,
       failures: effect?.failures ?? [])
+  }
+
+  /// Waits for a leader, and has one on another host hand over to a member on this one.
+  private func localLeadership(of target: some TargetCluster) async throws -> Leadership {
+    let leadership = try await Leadership.stable(in: target.store)
+    guard target.remoteMembers.contains(leadership.leaderName),
+      let local = target.members.first(where: { !target.remoteMembers.contains($0.name) })
+    else { return leadership }
+    try await leadership.transfer(to: local.name, in: target.store)
+    return try await Leadership.stable(in: target.store)
   }
 
   /// Waits for the first write after the fault.
@@ -191,15 +208,5 @@ package struct FailoverRun: Sendable {
     }
     await client.shutdown()
     return lost
-  }
-}
-
-/// A flag that a signal sets and the rounds look at.
-private final class Interruption: Sendable {
-  private let flag = Atomic<Bool>(false)
-  var isRequested: Bool { flag.load(ordering: .relaxed) }
-
-  func request() {
-    flag.store(true, ordering: .relaxed)
   }
 }

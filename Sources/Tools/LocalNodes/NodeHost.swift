@@ -23,7 +23,7 @@ package struct NodeHost: Sendable {
   var storeTable: HostTable {
     HostTable(family: .inet, identifier: name + "-store", file: directory + "/tern.store.nft")
   }
-  private var planFile: String { directory + "/tern.network" }
+  package var planFile: String { directory + "/tern.network" }
 
   /// Whether the nodes' network exists, as it does from `tern up` until `tern down`.
   package var isActive: Bool { bridge.exists }

@@ -1,4 +1,5 @@
 import ClusterControl
+import FailoverTest
 import Glibc
 import Host
 import LocalNodes
@@ -10,6 +11,7 @@ final class LocalMachine {
   private let directory: DashboardDirectory
   private var processes: [ServerProcess]
   private var partition: ProcessPartition?
+  private var freezeGuard: FreezeGuard?
 
   init(_ master: MasterMachine, list: ProcessList, directory: DashboardDirectory) {
     self.master = master
@@ -49,7 +51,7 @@ final class LocalMachine {
         if let id = server.process { try directory.record(.kill, of: id, name: server.name) }
       }
     case .stop:
-      break
+      freezeGuard = try FreezeGuard(for: processes.compactMap(\.process))
     case .partition:
       let name = Self.partitionName(in: directory) + "-\(list.entries.firstIndex(of: master.entries[0]) ?? 0)"
       partition = try ProcessPartition(of: processes.compactMap(\.process), name: name)
@@ -75,6 +77,7 @@ final class LocalMachine {
   func restore(after fault: MachineFault?) async throws {
     exchange(&partition, with: nil)?.end()
     for index in processes.indices { processes[index].resume() }
+    exchange(&freezeGuard, with: nil)?.end()
     guard fault == .kill else { return }
     var problem: (any Error)?
     for index in processes.indices {
@@ -90,13 +93,7 @@ final class LocalMachine {
     // `tern up --restart` may have been faster.
     guard !processes[index].adopt() else { return }
     try processes[index].checkAreFree(master.entries[index].addresses)
-    // The arguments may have relative paths.
-    let own = Directories.absolute(".")
-    guard chdir(list.workingDirectory) == 0 else {
-      throw CommandFailure("cannot enter \(list.workingDirectory), in which `tern up` was started")
-    }
-    defer { _ = chdir(own) }
-    try processes[index].start(list.clusterArguments)
+    try list.start(&processes[index])
   }
 
   /// Whether each process has come far enough to be found by `tern down`.

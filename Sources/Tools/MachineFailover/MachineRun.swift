@@ -1,14 +1,14 @@
 import APICredentials
 import ClusterControl
 import ComponentHost
+import Console
 package import EtcdClient
-import FailoverTest
+package import FailoverTest
 import Host
 import KubeClient
 import KubeObject
 import LocalNodes
 package import StoreConfiguration
-import Synchronization
 
 /// `tern failover --machine`: takes one master of `tern up` after the other away while probes run.
 package final class MachineRun {
@@ -26,15 +26,6 @@ package final class MachineRun {
     }
   }
 
-  /// A flag that ends the run early. The master is restored, and the finished rounds are reported.
-  package final class Interruption: Sendable {
-    private let flag = Atomic(false)
-    var isRequested: Bool { flag.load(ordering: .relaxed) }
-
-    package init() {}
-    package func request() { flag.store(true, ordering: .relaxed) }
-  }
-
   private static let timeout = Duration.seconds(30)
 
   private let settings: Settings
@@ -50,11 +41,11 @@ package final class MachineRun {
   private var notMeasured: [String: String] = [:]
   private var service: ServiceTraffic?
 
-  /// Throws if the cluster is not fit for the test. `log` receives the progress.
+  /// Brings back the servers that are down or paused, and throws if the cluster is not fit for the test. `log` receives the progress.
   package init(
     _ selection: ClusterSelection, store: StoreAccess, settings: Settings, interruption: Interruption,
     log: @escaping (String) -> Void
-  ) throws {
+  ) async throws {
     let configuration = try selection.load()
     guard configuration.members.count >= 3, configuration.kubernetes?.replicas.count ?? 0 >= 2 else {
       throw CommandFailure(
@@ -63,7 +54,7 @@ package final class MachineRun {
     }
     let host = NodeHost(dataDirectory: selection.dataDirectory(of: configuration))
     let directory = DashboardDirectory(dataDirectory: host.directory)
-    let list = try Self.processes(in: directory)
+    let list = try ProcessList(ofRunning: directory)
     self.list = list
     (self.settings, self.store, self.interruption, self.log) = (settings, store, interruption, log)
     machines = MasterMachine.all(in: list).map { LocalMachine($0, list: list, directory: directory) }
@@ -72,7 +63,6 @@ package final class MachineRun {
     storeWrites = StoreWrites(store: store)
     apiWrites = APIWrites(in: namespace)
     faults = settings.fault.map { [$0] } ?? MachineFault.allCases
-    for machine in machines { try machine.check(for: faults) }
     if faults.contains(.partition),
       let obstacle = ProcessPartition.obstacle(name: LocalMachine.partitionName(in: directory))
     {
@@ -86,24 +76,11 @@ package final class MachineRun {
       for kind in [ProbeKind.scheduling, .serviceTraffic] {
         notMeasured[kind.rawValue] = "the cluster has no nodes"
       }
-    } else if host.isActive, let plan = try host.savedPlan() {
-      // Restarted servers inherit this, as they did from `tern up`.
-      NodeEnvironment.exemptFromProxies(plan)
-    } else {
+    } else if !host.isActive {
       notMeasured[ProbeKind.serviceTraffic.rawValue] = "the nodes are simulated, so no pod serves requests"
     }
-  }
-
-  private static func processes(in directory: DashboardDirectory) throws -> ProcessList {
-    let advice = "Start it with `tern up --detach`, as this user and with the same --config and --data-dir."
-    guard directory.isClusterUp else {
-      throw CommandFailure("no cluster of `tern up` is running in \(directory.dataDirectory). \(advice)")
-    }
-    do {
-      return try directory.processes()
-    } catch {
-      throw CommandFailure("cannot read the list of the cluster's servers: \(error). \(advice)")
-    }
+    try await list.revive(selection, on: host, log: log)
+    for machine in machines { try machine.check(for: faults) }
   }
 
   package func run() async throws -> MachineReport {
@@ -163,7 +140,7 @@ package final class MachineRun {
     }
     for probe in probes.values { await probe.stop() }
     let round = try outcome.get()
-    if let round { log("  " + round.text) }
+    for line in round?.lines ?? [] { log("  " + line) }
     return round
   }
 
@@ -220,14 +197,13 @@ package final class MachineRun {
       try await machine.restore(after: nil)
       throw error
     }
-    log("\(title): \(fault.title) of \(described)")
+    log(Message.wrapped("\(title): \(fault.title) of \(described)"))
     _ = await wait(upTo: Self.timeout) {
       interruption.isRequested || probes.values.allSatisfy { $0.meter.gap != nil }
     }
     // A success after the master is back would not show that the cluster can do without it.
     let gaps = probes.mapValues { ProbeMeasurement($0.meter).gap }
     let isInterrupted = interruption.isRequested
-    if isInterrupted { log("interrupted; restoring \(machine.master.name)") }
     try await machine.restore(after: fault)
     _ = try await waitForHealth()
     guard !isInterrupted else { return nil }

@@ -6,6 +6,7 @@ import HostNetworking
 import KubeClient
 import KubeObject
 import LocalNodes
+package import StoreConfiguration
 
 /// `tern failover --node`: cuts a real node of `tern up` off while requests go to a Service with a pod on it.
 ///
@@ -47,6 +48,20 @@ package struct NodeRun: Sendable {
     self.log = log
   }
 
+  /// First starts the servers and nodes that are down, and resumes those that are paused.
+  package init(reviving selection: ClusterSelection, log: @escaping @Sendable (String) -> Void) async throws {
+    let host = NodeHost(dataDirectory: selection.dataDirectory(of: try selection.load()))
+    if host.isActive, geteuid() == 0 {
+      let list = try ProcessList(ofRunning: DashboardDirectory(dataDirectory: host.directory))
+      let count = list.entries.count { $0.kind == .node }
+      if count >= Self.minimumNodes {
+        try await list.revive(selection, on: host, log: log)
+        _ = await wait(upTo: Self.timeout) { host.nodes.count { $0.runtimeSocket != nil } >= count }
+      }
+    }
+    try self.init(dataDirectory: host.directory, log: log)
+  }
+
   /// If the task is cancelled, the node is restored and the finished rounds are reported.
   package func run(rounds count: Int) async throws -> NodeReport {
     var rounds: [NodeReport.Round] = []
@@ -70,7 +85,7 @@ package struct NodeRun: Sendable {
       try await namespace.create()
       let service = try await SpreadService.create(in: namespace, on: nodes.map(\.name))
       let result = try await loseHolder(of: service, observe: observe)
-      log("  " + result.text)
+      for line in result.lines { log("  " + line) }
       await cleanUp(namespace)
       return result
     } catch {

@@ -14,6 +14,7 @@ import isolation
 import real_nodes
 from cluster import Cluster, free_ports
 from dashboard_client import Dashboard
+from local_commands import process_id, state
 from polling import eventually
 from up_cluster import UpCluster
 
@@ -121,8 +122,6 @@ def test_the_dashboard_takes_a_machine_away_and_shows_when_api_writes_resumed(up
     assert outage["machine"] == "b" and outage["apiWrites"] > outage["takenAway"]
     assert [name for name, state in dashboard.processes().items() if state == "paused"] == MACHINES["b"]
     assert dashboard.request("POST", f"{path}/take-away")[0] == 409
-    refused = up.run(up.masters.binary, "failover", "--machine")
-    assert refused.returncode == 1 and "b is not running" in refused.stderr
 
     dashboard.act("scheduler-2", "kill")
     eventually(lambda: dashboard.processes()["scheduler-2"] == "stopped")
@@ -130,6 +129,20 @@ def test_the_dashboard_takes_a_machine_away_and_shows_when_api_writes_resumed(up
 
     eventually(lambda: set(dashboard.processes().values()) == {"running"})
     eventually(lambda: "tern-failover" not in up.kubectl("get", "namespaces"))
+
+
+@pytest.mark.failover
+@pytest.mark.slow
+def test_servers_that_are_down_or_paused_are_brought_back_first(up):
+    os.kill(process_id(up.masters, "apiserver-2"), signal.SIGKILL)
+    os.kill(process_id(up.masters, "c"), signal.SIGSTOP)
+    eventually(lambda: [state(up.masters, name) for name in ("apiserver-2", "c")] == ["down", "paused"])
+
+    lines = up.tern("failover", "--machine", "--mode=stop").splitlines()
+
+    assert lines[:2] == ["c is paused; resuming it", "apiserver-2 is down; starting it"]
+    assert lines[2].startswith("round 1 of 1: ") and max(map(len, lines)) <= 80
+    assert_restored(up)
 
 
 @pytest.mark.failover
@@ -184,6 +197,17 @@ def test_ctrl_c_restores_the_master(mode):
         assert "API writes acknowledged, 0 lost" in process.stdout.read()
         assert process.wait() == 0
         assert_restored(up)
+
+
+@pytest.mark.slow
+def test_a_frozen_master_is_resumed_if_the_command_is_killed():
+    timing = 'heartbeat-interval = "100ms"\nelection-timeout = "3s"'
+    with started("--dashboard=off", timing=timing) as up, in_first_round(up, "stop") as (process, victim):
+        assert state(up.masters, victim) == "paused"
+
+        process.kill()
+
+        eventually(lambda: {state(up.masters, name) for name in MACHINES[victim]} == {"running"})
 
 
 @pytest.mark.slow

@@ -144,13 +144,14 @@ def test_the_node_comes_back_however_the_command_ends(three_nodes, ending):
 
 
 @pytest.mark.slow
-def test_two_nodes_are_refused(three_nodes):
+def test_a_node_that_is_down_is_started_first(three_nodes):
     three_nodes.kill("node-3")
     try:
         three_nodes.output("flock", "--shared", three_nodes.data / "node-3/tern.pid", "true")
 
-        done = three_nodes.run(three_nodes.binary, "failover", "--node")
+        shown = three_nodes.output(three_nodes.binary, "failover", "--node", "--rounds=1", timeout=400)
 
-        assert done.returncode == 78 and "needs 3 running nodes" in done.stderr
+        assert shown.startswith("node-3 is down; starting it\n") and max(map(len, shown.splitlines())) <= 80
     finally:
-        three_nodes.up()
+        three_nodes.run(three_nodes.binary, "up", "--detach")
+    wait_restored(three_nodes)

@@ -45,9 +45,10 @@ struct FailoverReportTests {
     let rows = [slow.line(9), round(.term, firstWrite: 1, longestSilence: 5).line(10)]
 
     #expect(
-      rows == [
-        "round  9  SIGSTOP  a → b  suspected 100.0 ms   elected 104.3 ms   first write 1250.0 ms  1 failed",
-        "round 10  SIGTERM  a → ?  suspected -          elected -          longest gap 5.0 ms     0 failed",
+      [FailoverReport.Round.heading] + rows == [
+        "round  fault    suspected    elected        gap  failed  leader",
+        "    9  SIGSTOP   100.0 ms   104.3 ms  1250.0 ms       1  a → b",
+        "   10  SIGTERM          -          -     5.0 ms       0  a → ?",
       ])
   }
 
@@ -56,6 +57,6 @@ struct FailoverReportTests {
     var only = round(.kill, firstWrite: 20)
     only.failures = failures
 
-    #expect(FailoverText.render([report([only])]).contains("is no lost write") == !failures.isEmpty)
+    #expect(FailoverText.render([report([only])]).contains("never acknowledged") == !failures.isEmpty)
   }
 }

@@ -154,7 +154,11 @@ package struct StatusReport: Codable, Sendable {
     let otherErrors = members.compactMap { member -> String? in
       let explained = [member.readiness?.statusError, Readiness.noLeader.statusError, Member.noLeaderError]
       let errors = member.errors.filter { !explained.contains($0) }
-      return errors.isEmpty ? nil : "\(member.label): \(errors.joined(separator: "; "))"
+      guard let first = errors.first else { return nil }
+      guard member.readiness == nil else { return "\(member.label): \(errors.joined(separator: "; "))" }
+      // The error of an unreachable member begins with a gRPC code, which tells a reader nothing.
+      let cause = first.drop { $0 != " " }.dropFirst()
+      return member.name.isEmpty && cause.contains(member.label) ? String(cause) : "\(member.label): \(cause)"
     }
     return unready + otherErrors
       + (nonMembers ?? []).map { "\($0) is \(Readiness.notAMember.summary). \(Readiness.notAMember.advice)" }

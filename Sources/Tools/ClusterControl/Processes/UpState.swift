@@ -15,7 +15,7 @@ package struct UpState: Hashable {
   /// Whether the `up` has started each server once and stays, so that it follows those that others start.
   package var isFollowing = false
 
-  static func file(in dataDirectory: String) -> String { dataDirectory + "/tern.up" }
+  package static func file(in dataDirectory: String) -> String { dataDirectory + "/tern.up" }
 
   var text: String {
     let lines = ["up \(process)"] + directories.map { "member \($0)" } + (isFollowing ? ["following"] : [])

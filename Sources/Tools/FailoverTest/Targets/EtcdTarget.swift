@@ -11,6 +11,7 @@ package struct EtcdTarget: TargetCluster, Sendable {
   let title = "etcd"
   let allowsFrequentPings = false
   let members: [(name: String, endpoint: Endpoint)]
+  let remoteMembers: [String] = []
   private let executable: String
   private let directory: String
   private let peerPorts: [Int]

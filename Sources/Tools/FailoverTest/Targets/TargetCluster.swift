@@ -1,11 +1,13 @@
 import EtcdClient
 
-/// A cluster of local processes into which faults are injected.
+/// A cluster into whose local processes faults are injected.
 protocol TargetCluster {
   /// As the reader knows it.
   var title: String { get }
   /// The members' names and where they serve.
   var members: [(name: String, endpoint: Endpoint)] { get }
+  /// The names of those that run on other hosts.
+  var remoteMembers: [String] { get }
   /// The access to all members.
   var store: StoreAccess { get }
   /// Its members put up with pings each tenth of a second. (An etcd closes the connection.)

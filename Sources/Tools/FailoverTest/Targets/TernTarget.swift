@@ -4,39 +4,56 @@ import Glibc
 import Host
 import StoreConfiguration
 
-/// The cluster that `tern up` or `tern master` runs on this machine.
+/// The cluster that `tern up` or `tern master` runs, with at least one member on this machine.
 struct TernTarget: TargetCluster {
   let title = "tern"
   let allowsFrequentPings = true
   /// Its endpoints are in the order of the configured members.
   let store: StoreAccess
+  private(set) var remoteMembers: [String] = []
   private let cluster: ClusterConfiguration
   private let selection: ClusterSelection
   /// Those that were restarted here, and so are this process's children.
   private var children: [String: ServerProcess] = [:]
 
-  init(_ selection: ClusterSelection, store: StoreAccess, faults: [Fault]) throws {
+  init(_ selection: ClusterSelection, store: StoreAccess) throws {
     self.store = store
     self.selection = selection
     cluster = try selection.load()
+    remoteMembers = cluster.members.filter { member in
+      let address = member.peerURLs[0].address
+      // A member on loopback may have lost its directory, or never have been started.
+      let isUnstarted = address.isLoopback && !ListeningPorts.isInUse(host: address.host, port: address.port)
+      return access(directory(of: member.name), F_OK) != 0 && errno == ENOENT && !isUnstarted
+    }.map(\.name)
+  }
+
+  /// Starts the members that are down and resumes those that are paused, unless the test is refused.
+  func prepare(for faults: [Fault], log: (String) -> Void) async throws {
     // A member that is only frozen is not started again, so root leaves no files.
-    if geteuid() == 0, faults.contains(where: { $0 != .stop }) {
-      try DataOwnership(selection, cluster).checkCanStartServers()
-    }
-    for member in cluster.members {
-      try DirectoryLock.checkReadable(directory(of: member.name))
-      guard let process = process(of: member.name), kill(process, 0) != 0, errno == EPERM else { continue }
+    let restarts = faults.contains { $0 != .stop }
+    if geteuid() == 0, restarts { try DataOwnership(selection, cluster).checkCanStartServers() }
+    let local = cluster.members.filter { !remoteMembers.contains($0.name) }
+    var revival = try Revival(local.map { (server($0.name), [$0.client, $0.peer, $0.metrics]) })
+    guard revival.down.count < local.count else {
       throw CommandFailure(
-        "cannot kill member \(member.name), which runs as another user. Run this as that user (with sudo, if it is root)."
-      )
+        "the cluster is not running on this machine: no member has locked its directory in "
+          + "\(selection.dataDirectory(of: cluster)). Start it with \(ProgramName.quoting("up --detach")). If it is running, "
+          + "run this where one of its members was started, with the same --config and --data-dir.")
     }
-    for member in cluster.members where process(of: member.name) == nil {
+    guard cluster.members.count >= 3 else {
       throw CommandFailure(
-        "member \(member.name) is not running on this machine: "
-          + "no process has locked \(directory(of: member.name)). "
-          + "Start the cluster with \(ProgramName.quoting("up --detach")), using the same --config and --data-dir."
-      )
+        "a failover needs three members or more, and \(selection.source) has \(cluster.members.count). "
+          + "See cluster.conf.example.", status: .configuration)
     }
+    guard remoteMembers.isEmpty || !restarts else {
+      throw CommandFailure(
+        "this machine has no process or directory of \(remoteMembers.joined(separator: " and ")). On a cluster of "
+          + "several hosts, add `--mode stop`: it makes this host's member the leader, and freezes it. For other "
+          + "faults, stop the leader on its own host while \(ProgramName.quoting("top")) shows the failover.")
+    }
+    if !revival.down.isEmpty { try DataOwnership(selection, cluster).checkCanStartServers() }
+    try await revival.run(log: log) { try $0.start(selection.arguments) }
   }
 
   var members: [(name: String, endpoint: Endpoint)] {
@@ -47,16 +64,16 @@ struct TernTarget: TargetCluster {
     DirectoryLock.holder(of: directory(of: member))
   }
 
-  func logFile(of member: String) -> String {
-    ServerProcess(name: member, directory: directory(of: member)).logFile
-  }
+  func logFile(of member: String) -> String { server(member).logFile }
 
   mutating func restart(_ member: String) throws {
     _ = children[member]?.reap()
-    var process = ServerProcess(name: member, directory: directory(of: member))
+    var process = server(member)
     try process.start(selection.arguments)
     children[member] = process
   }
+
+  private func server(_ name: String) -> ServerProcess { ServerProcess(name: name, directory: directory(of: name)) }
 
   private func directory(of name: String) -> String {
     guard let member = cluster.members.first(where: { $0.name == name }) else { return name }

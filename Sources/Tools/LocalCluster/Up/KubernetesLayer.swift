@@ -10,6 +10,7 @@ package import StoreConfiguration
 package final class KubernetesLayer: ClusterLayer {
   private let host: NodeHost
   private let hadNetwork: Bool
+  private let created: CreatedPaths
   private let user: InvokingUser?
   private let apiServers: APIServerGroup?
   private let workloads: WorkloadGroup?
@@ -21,13 +22,20 @@ package final class KubernetesLayer: ClusterLayer {
     let host = NodeHost(dataDirectory: dataDirectory)
     let hadNetwork = host.isActive
     let user = InvokingUser(dataDirectory: dataDirectory, hasRealNodes: hadNetwork)
+    var created = CreatedPaths()
+    // `tern-masters` refuses a data directory with these credentials, and the plan's address ranges are final.
+    for path in [host.directory + "/kubernetes", host.planFile] { created.willCreate(path) }
+    for index in 0..<min(configuration.nodes?.count ?? 0, NodeConfiguration.maxRealNodes) {
+      created.willCreate(host.node(index + 1).directory)
+    }
     do {
       (apiServers, workloads) = try Self.prepare(configuration, on: host, user: user)
     } catch {
       if !hadNetwork, host.isActive { try? host.removeAll() }
+      created.remove()
       throw error
     }
-    (self.host, self.hadNetwork, self.user) = (host, hadNetwork, user)
+    (self.host, self.hadNetwork, self.created, self.user) = (host, hadNetwork, created, user)
   }
 
   private static func prepare(_ configuration: ClusterConfiguration, on host: NodeHost, user: InvokingUser?)
@@ -60,6 +68,7 @@ package final class KubernetesLayer: ClusterLayer {
 
   package func undoPreparation() {
     if !hadNetwork, host.isActive { try? host.removeAll() }
+    created.remove()
   }
 
   package func cleanUp() throws(CommandFailure) { try host.removeAll() }

@@ -11,7 +11,7 @@ package protocol ClusterLayer: AnyObject {
 
   /// Called once the data directory and those of all servers exist, before any server starts.
   func didCreate(_ directories: [String])
-  /// Removes what preparing the layer has added to the machine, if no server was started after all.
+  /// Removes what preparing the layer has added to the machine and the data directory, if no server was started after all.
   func undoPreparation()
   /// Removes what the layer has added to the machine, after the last server has stopped.
   func cleanUp() throws(CommandFailure)

@@ -1,4 +1,5 @@
 import ClusterControl
+import Console
 import Glibc
 import Host
 package import StoreConfiguration
@@ -31,33 +32,53 @@ package struct ClusterStartup {
     let configuration = try cluster.load()
     let parent = cluster.dataDirectory(of: configuration)
     try DataOwnership(cluster, configuration).checkCanStartServers()
-    try Directories.create(parent)
-    let other = detach && !restart ? try? UpStateFile.read(in: parent) : nil
-    let owner: UpSession.Owner =
-      if let other, other.isForeground, other.state.isFollowing {
-        .anotherProcess(other.state)
-      } else {
-        .thisProcess(try UpStateFile(in: parent))
-      }
-    try configuration.createMissingCertificates()
-    let masters = try configuration.members.map { member in
-      let directory = cluster.dataDirectory(of: member, in: configuration)
-      try Directories.create(directory)
-      return LocalServer(
-        ServerProcess(name: member.name, directory: Directories.absolute(directory)),
-        kind: .master, addresses: [member.client, member.peer, member.metrics])
-    }
-    let layer = try makeLayer(configuration, parent)
+    var created = CreatedPaths()
+    var layer: (any ClusterLayer)?
+    // It has the lock, which must outlast the removal of what was created.
+    var owner: UpSession.Owner?
     let session: UpSession
     do {
-      session = try prepare(configuration, masters: masters, layer: layer, owner: owner)
+      try created.createDirectory(parent)
+      let claimed = try claim(parent, &created)
+      owner = claimed
+      let certificates = try configuration.createMissingCertificates(&created)
+      let masters = try configuration.members.map { try master($0, of: configuration, &created) }
+      layer = try makeLayer(configuration, parent)
+      for server in layer.map({ $0.servers + $0.clients }) ?? [] {
+        try created.createDirectory(server.process.directory)
+      }
+      session = try prepare(configuration, masters: masters, layer: layer, owner: claimed)
+      if let certificates { Message.print("created the store's certificates in \(certificates)") }
     } catch {
       layer?.undoPreparation()
+      withExtendedLifetime(owner) { created.remove() }
       throw error
     }
     guard session.run() else { throw CommandFailure() }
-    guard detach, restart, let file = owner.file else { return }
+    guard detach, restart, let file = owner?.file else { return }
     try Self.startSupervisor(cluster.arguments + ownArguments, file, log: parent + "/up.log")
+  }
+
+  /// Locks the data directory, unless a detached `up` can leave the servers to one that keeps running.
+  private func claim(_ parent: String, _ created: inout CreatedPaths) throws -> UpSession.Owner {
+    let other = detach && !restart ? try? UpStateFile.read(in: parent) : nil
+    if let other, other.isForeground, other.state.isFollowing { return .anotherProcess(other.state) }
+    // Without the lock, the file is another `up`'s.
+    var withFile = created
+    withFile.willCreate(UpState.file(in: parent))
+    let file = try UpStateFile(in: parent)
+    created = withFile
+    return .thisProcess(file)
+  }
+
+  private func master(
+    _ member: MemberConfiguration, of configuration: ClusterConfiguration, _ created: inout CreatedPaths
+  ) throws -> LocalServer {
+    let directory = cluster.dataDirectory(of: member, in: configuration)
+    try created.createDirectory(directory)
+    return LocalServer(
+      ServerProcess(name: member.name, directory: Directories.absolute(directory)), kind: .master,
+      addresses: [member.client, member.peer, member.metrics])
   }
 
   /// Finds the servers that are running, and checks that the others can start.
@@ -97,7 +118,6 @@ package struct ClusterStartup {
 
   private static func adoptRunning(_ servers: inout [LocalServer]) throws(CommandFailure) {
     for index in servers.indices {
-      try Directories.create(servers[index].process.directory)
       try DirectoryLock.checkReadable(servers[index].process.directory)
       _ = servers[index].process.adopt()
     }
@@ -114,7 +134,7 @@ package struct ClusterStartup {
       ["up", "--restart"] + arguments, output: .appended(to: log))
     for _ in 0..<3000 {
       if file.writer == supervisor {
-        return StandardOutput.print("process \(supervisor) restarts servers that exit, and logs to \(log)")
+        return Message.print("process \(supervisor) restarts servers that exit, and logs to \(log)")
       }
       guard waitpid(supervisor, nil, WNOHANG) == 0 else { break }
       usleep(20_000)

@@ -26,16 +26,17 @@ extension ClusterConfiguration {
     }
   }
 
-  /// Does what `tern certs` does, if the configured directory does not exist yet.
-  func createMissingCertificates() throws(CommandFailure) {
+  /// Does what `tern certs` does, if the configured directory does not exist yet, and then returns that.
+  func createMissingCertificates(_ created: inout CreatedPaths) throws(CommandFailure) -> String? {
     guard let directory = tls.certificateDirectory, access(directory, F_OK) != 0, errno == ENOENT else {
-      return
+      return nil
     }
+    created.willCreate(directory)
     do {
       _ = try CertificateIssuer.update(directory, for: self)
     } catch {
       throw CommandFailure("cannot create the store's certificates in \(directory): \(error)")
     }
-    StandardOutput.print("created the store's certificates in \(directory)")
+    return directory
   }
 }

@@ -1,4 +1,6 @@
+import Console
 import Reporting
+import StoreAdministration
 
 extension MachineReport {
   private static let lossesShown = 10
@@ -12,7 +14,7 @@ extension MachineReport {
     }
     var lines = [table.text(), ""]
     for (name, reason) in notMeasured.sorted(by: { $0.key < $1.key }) {
-      lines.append("\(ProbeKind(rawValue: name)?.title ?? name) was not measured: \(reason)")
+      lines.append(Message.wrapped("\(ProbeKind(rawValue: name)?.title ?? name) was not measured: \(reason)"))
     }
     for (name, writes) in [("store", storeWrites), ("API", apiWrites)] {
       lines.append(
@@ -24,11 +26,11 @@ extension MachineReport {
 }
 
 extension MachineReport.Round {
-  /// The gaps in one line.
-  var text: String {
+  /// A line for each gap.
+  var lines: [String] {
     ProbeKind.allCases.compactMap { kind -> String? in
       guard let probe = probes[kind] else { return nil }
       return kind.title + " " + (probe.text ?? "DID NOT RECOVER (\(probe.lastError ?? "no response"))")
-    }.joined(separator: ", ")
+    }
   }
 }

@@ -1,4 +1,4 @@
-import Reporting
+import StoreAdministration
 
 extension NodeReport {
   package var text: String {
@@ -11,10 +11,10 @@ extension NodeReport {
 }
 
 extension NodeReport.Round {
-  /// The times in one line.
-  var text: String {
+  /// A line for each time.
+  var lines: [String] {
     NodeReport.Kind.allCases.map { kind -> String in
       kind.rawValue + " " + (probes[kind]?.text ?? "DID NOT MOVE (\(probes[kind]?.lastError ?? "timed out"))")
-    }.joined(separator: ", ")
+    }
   }
 }

@@ -1,4 +1,5 @@
 import Reporting
+import StoreAdministration
 
 /// What one probe has seen in all rounds. The property names are keys of `--output json`.
 struct ProbeSummary<Probe: Encodable & Sendable>: Encodable, Sendable {
@@ -23,15 +24,15 @@ struct ProbeSummary<Probe: Encodable & Sendable>: Encodable, Sendable {
   }
 
   /// An empty table with columns for the labels, and then for `cells`.
-  static func table(labels: [String], median: String) -> Table {
-    let figures = ["rounds", median, "max", "failed requests", "unrecovered"]
-    return Table(labels.map { ($0, .left) } + figures.map { ($0, .right) })
+  static func table(labels: [String], median: String) -> NarrowTable {
+    let figures = [median, "max", "failed requests", "recovered"]
+    return NarrowTable(labels.map { ($0, .left) } + figures.map { ($0, .right) })
   }
 
   /// `failed` replaces the count of failed requests.
   func cells(failed: String?) -> [String] {
     let gaps = [median, max].map { $0.map(Milliseconds.text) ?? "-" }
     let share = failed ?? "\(Text.grouped(failures)) of \(Text.grouped(requests))"
-    return ["\(rounds)", gaps[0], gaps[1], share, "\(unrecovered)"]
+    return gaps + [share, "\(rounds - unrecovered) of \(rounds)"]
   }
 }

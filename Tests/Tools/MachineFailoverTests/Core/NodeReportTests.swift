@@ -19,7 +19,7 @@ import Testing
     #expect(report.summaries.map(\.median) == [400, 800, 900])
     #expect(report.summaries.map(\.max) == [500, 800, 900])
     #expect(report.text.contains("6 of 200"))
-    #expect(report.rounds[0].text == "traffic 500 ms (3 failed), address 800 ms (20 failed), pods 900 ms")
+    #expect(report.rounds[0].lines == ["traffic 500 ms (3 failed)", "address 800 ms (20 failed)", "pods 900 ms"])
     #expect(report.hasPassed)
   }
 
@@ -27,7 +27,7 @@ import Testing
     let report = NodeReport(rounds: [loss(traffic: nil), loss(traffic: 300)])
 
     #expect(report.summaries.map(\.unrecovered) == [1, 0, 0])
-    #expect(report.rounds[0].text.hasPrefix("traffic DID NOT MOVE (reset)"))
+    #expect(report.rounds[0].lines[0] == "traffic DID NOT MOVE (reset)")
     #expect(!report.hasPassed)
   }
 
