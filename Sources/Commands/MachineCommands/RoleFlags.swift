@@ -20,10 +20,11 @@ enum RoleFlags {
       }
     // Without a floating address, the balancer's generated flags lack this one.
     let needed = role == .balance ? ["--listen=192.0.2.1:\(MachineLayout.floatingPort)"] : []
-    do { _ = try command.parse(needed + flags) } catch {
+    do {
+      return try NodeSubcommand.problem(withComponentsOf: command.parse(needed + flags))
+    } catch {
       return command.message(for: error).split(separator: "\n").first.map(String.init)
         ?? "it would only print its help"
     }
-    return nil
   }
 }

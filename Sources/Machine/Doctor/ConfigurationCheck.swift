@@ -20,7 +20,10 @@ package enum ConfigurationCheck {
       guard let own = configuration.arguments[role], let problem = check(role, flags(of: role)) else {
         continue
       }
-      let culprit = own.first { $0.hasPrefix("-") && problem.contains($0.prefix { $0 != "=" }) }
+      let named = own.filter { $0.hasPrefix("-") && problem.contains($0.prefix { $0 != "=" }) }
+      // A flag that passes another on, such as --kubelet-arg, may be repeated.
+      let culprit =
+        named.first { $0.split(separator: "=").prefix(2).allSatisfy { problem.contains($0) } } ?? named.first
       mistakes.append(
         "\(OwnerFiles.location(of: role, argument: culprit, layout)): \(role.rawValue): \(problem)")
     }

@@ -149,6 +149,25 @@ class TestLoneMaster:
         lone.kubectl("create secret generic written")
         file.write_text(text)
 
+    def test_an_argument_that_a_component_of_the_node_would_refuse_is_named(self, lone):
+        file = lone.hosts.path(FIRST, "/etc/tern/machine.yaml")
+        text = file.read_text()
+
+        def problems(argument):
+            file.write_text(f"{text}arguments: {{node: [{argument}]}}\n")
+            try:
+                return [each["problem"] for each in lone.errors(FIRST) if each["check"] == "configuration"]
+            finally:
+                file.write_text(text)
+
+        (in_spelling_of_k3s,) = problems("--kubelet-arg=max-pods=150")
+        (unknown,) = problems("--proxy-arg=--no-such-flag")
+
+        assert in_spelling_of_k3s.startswith("/etc/tern/machine.yaml:4: node: --kubelet-arg: ")
+        assert in_spelling_of_k3s.endswith("Write --kubelet-arg=--max-pods=150")
+        assert "--proxy-arg: Unknown option '--no-such-flag'" in unknown
+        assert problems("--kubelet-arg=--max-pods=150") == []
+
     def test_corrupt_files_and_mistakes_stop_nothing(self, lone):
         lone.hosts.run([FIRST], "echo 'arguments: {apiserver: [--no-such-flag]}' >>/etc/tern/machine.yaml")
         lone.hosts.path(FIRST, "/etc/tern/store.conf").write_text('\nrepiar = "manual"\n')

@@ -149,6 +149,25 @@ import Testing
 
       let without = ["one emptied": "without=b", "two emptied": "without=b c"][situation] ?? "without=a"
       #expect(cluster.log.count("seconds=") == 1 && cluster.log.count(advice, without) == 1)
+      #expect(cluster.log.count("--force-new-cluster") == (situation == "two emptied" ? 1 : 0))
+    }
+  }
+
+  @Test(arguments: [(true, "cannot connect here=b c"), (false, "have not reached all the others")])
+  func `a new cluster that a firewall holds up is not said to have lost data`(
+    isBehindFirewall: Bool, advice: String
+  ) throws {
+    try MemberFixture.with { cluster in
+      try cluster.start()
+      for peer in [cluster.b, cluster.c] {
+        peer.state = .bootstrapping
+        if isBehindFirewall { peer.listen() } else { peer.connect(announces: false) }
+      }
+
+      cluster.run(10_000)
+
+      #expect(cluster.member.mayVote && cluster.log.count(advice) == 1)
+      #expect(cluster.log.count("--force-new-cluster") == 0)
     }
   }
 
