@@ -1,14 +1,16 @@
-"""A cluster of `tern up` with Kubernetes and simulated nodes."""
+"""A cluster of `tern up` with Kubernetes and simulated nodes, or of `tern-masters up` without them."""
 
 import contextlib
+import pathlib
 import re
 import subprocess
 import sys
+from collections.abc import Iterator
 
 import tomllib
 
 from barrier import wait_for_detached_api_servers
-from cluster import Cluster, free_ports
+from cluster import Cluster, free_ports, tern_binary
 from kube import KUBECTL, administrator
 
 BATCH = 500
@@ -89,5 +91,23 @@ def up(*arguments, masters=3, nodes=3):
         for process in cluster.processes:
             process.kill()
             process.wait()
+        cluster.run(cluster.masters.binary, "down")
+        cluster.masters.close()
+
+
+def masters_binary() -> pathlib.Path:
+    """The program of `make masters`, which is built beside `tern`."""
+    return pathlib.Path(tern_binary()).with_name("tern-masters")
+
+
+@contextlib.contextmanager
+def masters_up() -> Iterator[UpCluster]:
+    """Three members and their dashboard. `tern` of the result runs `tern-masters`."""
+    cluster = UpCluster(Cluster(config='limits.log-segment-bytes = "4MiB"'))
+    cluster.masters.binary = str(masters_binary())
+    try:
+        cluster.dashboard = dashboard_address(cluster.tern("up", "--detach"))
+        yield cluster
+    finally:
         cluster.run(cluster.masters.binary, "down")
         cluster.masters.close()

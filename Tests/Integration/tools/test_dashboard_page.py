@@ -97,6 +97,99 @@ def horizontal_overflow(page):
         .map((element) => element.outerHTML.slice(0, 100))""")
 
 
+def expect_timeline(page, old):
+    """Waits for the complete failover from `old`, and returns the new leader's name."""
+    expect(leader(page)).to_have_text(re.compile(f"^[^{old}]$"))
+    new = leader(page).inner_text()
+    failover = page.locator(".failover", has_text=f"{old} → {new}").first
+    steps = ["Leader lost", "Suspected", "Elected", "First write"]
+    expect(failover.locator("li")).to_have_text([re.compile(rf"^{step}\+[\d.]+ m?s$") for step in steps])
+    for visible in (leader(page), failover, page.locator("#latency-chart")):
+        expect(visible).to_be_in_viewport(ratio=1)
+    return new
+
+
+def expect_more_writes_checked_and_none_lost(page):
+    def checked():
+        text = page.locator("#load").inner_text()
+        found = re.search(r"([\d,]+) acknowledged writes? checked, ([\d,]+) lost", text)
+        assert found and found[2] == "0", text
+        return int(found[1].replace(",", ""))
+
+    expect(page.locator("#load")).to_contain_text("checked")
+    before = checked()
+    eventually(lambda: checked() > before)
+
+
+@pytest.mark.skipif(not up_cluster.masters_binary().exists(), reason="tern-masters is not built")
+class TestMastersAlone:
+    """The dashboard of `tern-masters up`."""
+
+    @pytest.fixture
+    def page(self, chromium):
+        with up_cluster.masters_up() as up, opened(chromium, up.dashboard) as page:
+            expect(page.locator("#summary")).to_have_text(re.compile(r"^\w leads in term \d+$"))
+            yield page
+
+    def test_it_has_nothing_of_kubernetes_and_fits_400_pixels(self, page):
+        titles = ["Masters", "Writes a second", "Write latency", "Failovers"]
+        expect(page.locator("h2:visible")).to_have_text([*titles, "Busiest key prefixes", "Slowest watchers"])
+        buttons = ["Start load", "Kill the leader", "Pause the leader", *["Kill", "Pause", "Restart"] * 3]
+        expect(page.get_by_role("button")).to_have_text(buttons)
+
+        press(page, "Start load")
+        expect_more_writes_checked_and_none_lost(page)
+        page.set_viewport_size({"width": 400, "height": 800})
+        eventually(lambda: horizontal_overflow(page) == [], timeout=10)
+
+    def test_a_killed_and_a_frozen_leader_are_replaced_and_no_write_is_lost(self, page, tmp_path):
+        press(page, "Start load")
+        expect_more_writes_checked_and_none_lost(page)
+        first = leader(page).inner_text()
+
+        press(page, "Kill the leader")
+
+        second = expect_timeline(page, first)
+        expect(page.get_by_label(f"Master {first}")).to_contain_text("stopped")
+        expect(page.locator("#links .link.down")).to_have_count(2)
+        expect_more_writes_checked_and_none_lost(page)
+        page.screenshot(path=tmp_path / "killed.png", full_page=True)
+
+        press(page, f"Restart {first}")
+        expect(page.locator("#links .link.up")).to_have_count(3)
+        expect(page.locator("#summary")).to_have_text(re.compile(rf"^{second} leads in term \d+$"))
+
+        press(page, "Pause the leader")
+
+        expect_timeline(page, second)
+        expect(page.get_by_label(f"Master {second}")).to_contain_text("paused")
+        expect(page.locator("#links .link.up")).to_have_count(1)
+        expect(page.locator("#master-list")).not_to_contain_text(f"{second} up")
+        expect_more_writes_checked_and_none_lost(page)
+        page.screenshot(path=tmp_path / "frozen.png", full_page=True)
+
+        press(page, f"Resume {second}")
+        expect(page.locator("#master-list .follower")).to_have_count(2)
+        expect(page.locator("#links .link.up")).to_have_count(3)
+        expect_more_writes_checked_and_none_lost(page)
+
+    def test_a_stopped_member_does_not_lead_while_the_last_poll_still_says_so(self, page):
+        def stop_the_leader(route):
+            state = route.fetch().json()
+            for process in state["control"]["processes"]:
+                if process["name"] == state["store"].get("leader"):
+                    process.update(state="stopped", actions=["restart"])
+            route.fulfill(json=state)
+
+        page.route("**/api/state?*", stop_the_leader)
+
+        expect(page.locator("#master-list .unreachable")).to_contain_text("stopped")
+        expect(leader(page)).to_have_count(0)
+        expect(page.locator("#summary")).to_contain_text("No leader")
+        expect(page.get_by_role("button", name="Kill the leader")).to_be_disabled()
+        page.unroute_all(behavior="wait")
+
+
 class TestSmallCluster:
     @own("up")
     def test_every_part_of_the_cluster_is_shown(self, page):
@@ -118,21 +211,15 @@ class TestSmallCluster:
 
         press(page, f"Kill {old}")
 
-        expect(leader(page)).to_have_text(re.compile(f"^[^{old}]$"))
-        new = leader(page).inner_text()
-        failover = page.locator(".failover", has_text=f"{old} → {new}").first
-        steps = ["Leader lost", "Suspected", "Elected", "First write"]
-        expect(failover.locator("li")).to_have_text([re.compile(rf"^{step}\+[\d.]+ m?s$") for step in steps])
+        new = expect_timeline(page, old)
         expect(page.locator("#writes-chart")).to_contain_text(f"{new} elected")
         expect(page.locator("#summary")).to_contain_text(f"Cannot reach {old}")
         expect(page.locator("#links .link.down")).to_have_count(2)
-        for visible in (leader(page), failover, page.locator("#latency-chart")):
-            expect(visible).to_be_in_viewport(ratio=1)
 
         press(page, f"Restart {old}")
         expect(page.locator("#writes-chart")).to_contain_text(f"{old} restarted")
         press(page, "Stop load")
-        expect(page.locator("#load")).to_have_text("Start load")
+        expect(page.locator("#load button")).to_have_text("Start load")
 
     def test_a_machine_that_is_taken_away_gets_the_recovery_of_the_api_in_the_timeline(self, page):
         press(page, "Take machine away: b")

@@ -1,4 +1,4 @@
-// The buttons for processes, the loss of a node and the write load. The server offers them only under `tern up`.
+// The buttons for processes, the loss of a node and the write load. The server offers them only under `up`.
 
 import { badge, button, h, render } from "./dom.js";
 import { clock, count, duration, integer } from "./format.js";
@@ -26,13 +26,27 @@ export class Controls {
     if (!process) return null;
     const actions = ["kill", process.actions.includes("resume") ? "resume" : "pause", "restart"];
     return h("div", { key: "buttons", class: "buttons" }, actions.map((action) => {
-      const description = `${VERBS[action]} ${process.name}`;
       return button(VERBS[action], {
-        "aria-label": description,
+        "aria-label": `${VERBS[action]} ${process.name}`,
         isEnabled: process.actions.includes(action),
-        onclick: () => this.perform(`processes/${encodeURIComponent(process.name)}/${action}`, description),
+        onclick: () => this.act(process, action),
       });
     }));
+  }
+
+  act({ name }, action) {
+    this.perform(`processes/${encodeURIComponent(name)}/${action}`, `${VERBS[action]} ${name}`);
+  }
+
+  /** The buttons that cause a failover. They are disabled while nobody leads. */
+  showLeaderButtons(leader) {
+    const process = this.process(leader, "master");
+    render("leader-buttons", this.processes.length > 0 && ["kill", "pause"].map((action) =>
+      button(`${VERBS[action]} the leader`, {
+        class: action,
+        isEnabled: process?.actions.includes(action) === true,
+        onclick: () => this.act(process, action),
+      })));
   }
 
   /** One button for all processes of a master. */
@@ -72,10 +86,13 @@ export class Controls {
     const { load } = this;
     if (!load) return render("load");
     const [action, text] = load.isRunning ? ["stop", "Stop load"] : ["start", "Start load"];
-    const progress = h("span", { class: "muted" }, `${count(load.writes, "write")}, ${load.errors} failed`);
-    const failure = h("span", { class: "badge warning", title: load.problem }, `Writes fail: ${load.problem}`);
+    const verdict = badge(load.lost > 0 ? "bad" : "good",
+      `${count(load.checked, "acknowledged write")} checked, ${integer(load.lost)} lost`);
+    const errors = load.errors > 0 && h("span", { class: "muted" }, `${count(load.errors, "request")} failed`);
+    const failure = h("span", { class: "badge warning failure", title: load.problem }, `Writes fail: ${load.problem}`);
     render("load",
-      load.problem ? failure : load.isRunning && progress,
+      load.problem ? failure : load.isRunning && errors,
+      (load.isRunning || load.checked > 0 || load.lost > 0) && verdict,
       button(text, { key: "load", class: "primary", onclick: () => this.perform(`load/${action}`, text) }));
   }
 }

@@ -4,7 +4,7 @@ import { Controls } from "./actions.js";
 import { badge, h, isEqual, render } from "./dom.js";
 import { clock } from "./format.js";
 import { kubernetesSummary, showKubernetes } from "./kubernetes.js";
-import { showStore, storeSummary } from "./store.js";
+import { showStore, storeSummary, withProcessStates } from "./store.js";
 
 // In milliseconds.
 const POLL_INTERVAL = 1000;
@@ -89,14 +89,16 @@ function noteHealth({ store, kubernetes, control }) {
   lastHealth = health;
 }
 
-function show({ now, store, kubernetes, control }) {
+function show({ now, store: polled, kubernetes, control }) {
+  // Without Kubernetes a machine is only its member, whose own buttons do the same.
+  const controls = new Controls(control && { ...control, machines: kubernetes ? control.machines : [] }, perform);
+  const store = polled && withProcessStates(polled, controls);
   lastUpdate = now;
   document.body.classList.toggle("disconnected", false);
   render("connection");
   for (const element of document.querySelectorAll("[data-part]")) {
     element.toggleAttribute("hidden", !{ store, kubernetes }[element.dataset.part]);
   }
-  const controls = new Controls(control, perform);
   controls.showLoad();
   controls.showNodeLoss();
   render("summary", store && storeSummary(store), kubernetes && kubernetesSummary(kubernetes));
@@ -117,7 +119,7 @@ function showTokenProblem() {
   const cause = token
     ? "The token is not valid; it changes when the dashboard starts."
     : "The address has no token.";
-  showDisconnected(`${cause} Open the whole address that tern up, tern status or tern dashboard prints.`);
+  showDisconnected(`${cause} Open the whole address that the subcommand up, status or dashboard prints.`);
 }
 
 function turnPage(offset) {

@@ -64,10 +64,12 @@ function problems(view) {
   const causes = new Map();
   for (const each of view.problems) causes.set(each.message, [...(causes.get(each.message) ?? []), each]);
   return [...causes].map(([message, affected]) => {
-    const resources = affected.map(({ resource }) => resource).join(", ");
+    const resources = new Intl.ListFormat("en").format(affected.map(({ resource }) => resource));
     const since = clock(Math.min(...affected.map(({ since }) => since)));
-    return h("p", { class: "notice" },
-      h("strong", {}, `Cannot read ${resources} since ${since}, so they may be out of date. `), message);
+    const [news, detail] = affected[0].reason === "notReady"
+      ? [`No API server has been ready since ${since}, so changes may be missing.`, "Check the masters."]
+      : [`Cannot read ${resources}, so they may be out of date.`, `Since ${since}: ${message}`];
+    return h("p", { class: "notice" }, h("strong", {}, `${news} `), detail);
   });
 }
 

@@ -19,8 +19,35 @@ const STEPS = {
   firstWrite: "First write",
 };
 const OUTAGE_STEPS = { takenAway: "Taken away", apiWrites: "API writes" };
+// From the worst state of a link to the best.
+const LINK_TONES = { down: "bad", silent: "warning", unconfirmed: "idle", up: "good" };
+// The states of a process in which it cannot respond.
+const ABSENCES = {
+  stopped: "Its process has ended. Restart starts it again with its data.",
+  paused: "Its process is frozen: its connections stay open, but it sends nothing until you resume it.",
+};
+
+/**
+ * Corrects the polled view by the states of the processes. Those are current, whereas a poll takes up to a
+ * second to find that a member is gone.
+ */
+export function withProcessStates(store, controls) {
+  const stateOf = (name) => controls.process(name, "master")?.state;
+  const isAbsent = (name) => stateOf(name) in ABSENCES;
+  const linkState = ({ peer, isConnected }) => {
+    if (!isConnected || stateOf(peer) === "stopped") return "down";
+    if (stateOf(peer) === "paused") return "silent";
+    // An open connection does not show that the other end works.
+    return store.masters.find(({ name }) => name === peer)?.role === "unreachable" ? "unconfirmed" : "up";
+  };
+  const masters = store.masters.map((master) => isAbsent(master.name)
+    ? { ...master, role: "unreachable", readiness: undefined, links: [] }
+    : { ...master, links: master.links.map((link) => ({ ...link, state: linkState(link) })) });
+  return { ...store, masters, leader: isAbsent(store.leader) ? undefined : store.leader };
+}
 
 export function showStore(store, controls) {
+  controls.showLeaderButtons(store.leader);
   render("links", store.masters.length > 0 && diagram(store.masters));
   render("master-list", store.masters.map((master) => masterCard(master, controls)));
   render("store-notes", store.notes.map((note) => h("p", { class: "notice" }, note)));
@@ -63,8 +90,7 @@ function masterCard(master, controls) {
   const fact = (name, value, style) => h("div", { class: style }, h("dt", {}, name), h("dd", {}, value));
   const lag = master.lag !== undefined && fact("Lag", integer(master.lag));
   const alarms = master.alarms.length > 0 ? master.alarms.map((alarm) => badge("bad", alarm)) : "none";
-  const links = master.links.map(({ peer, isConnected }) =>
-    isConnected ? badge("good", `${peer} up`) : badge("bad", `${peer} down`));
+  const links = master.links.map(({ peer, state }) => badge(LINK_TONES[state], `${peer} ${state}`));
   return h("li", { key: master.name, class: `card ${classes(master)}`, "aria-label": `Master ${master.name}` },
     h("div", { class: "heading" },
       h("h3", {}, master.name),
@@ -81,7 +107,8 @@ function masterCard(master, controls) {
       fact("Alarms", alarms),
       links.length > 0 && fact("Links", links, "links"),
     ]),
-    problem(process, master.problem),
+    problem(process, master.problem) ??
+      (process?.state in ABSENCES && h("p", { class: "problem" }, ABSENCES[process.state])),
     controls.buttons(process),
     controls.machineButton(master.name));
 }
@@ -99,11 +126,11 @@ function diagram(masters) {
   const pairs = points.flatMap((from, index) => points.slice(index + 1).map((to) => [from, to]));
   return h("svg", { viewBox: "0 0 200 180", role: "img", "aria-label": "The links between the masters" },
     pairs.map(([from, to]) => {
-      const state = linkState(from.master, to.master);
+      const state = pairState(from.master, to.master);
       const middle = { x: (from.x + to.x) / 2, y: (from.y + to.y) / 2 };
       return h("g", { class: `link ${state}` },
         h("path", { d: `M${from.x} ${from.y}L${to.x} ${to.y}` }),
-        state !== "up" && h("text", middle, state === "down" ? "✕" : "?"));
+        state !== "up" && h("text", middle, state === "down" || state === "silent" ? "✕" : "?"));
     }),
     points.map(({ master, x, y }) =>
       h("g", { class: `member ${classes(master)}` },
@@ -114,11 +141,11 @@ function diagram(masters) {
         h("text", { x, y }, master.name.length > 4 ? `…${master.name.slice(-3)}` : master.name))));
 }
 
-function linkState(one, other) {
+/** The worse of what the two ends report. */
+function pairState(one, other) {
   const reports = [[one, other], [other, one]].flatMap(([from, to]) =>
     from.links.filter((link) => link.peer === to.name));
-  if (reports.length === 0) return "unknown";
-  return reports.every((link) => link.isConnected) ? "up" : "down";
+  return Object.keys(LINK_TONES).find((state) => reports.some((link) => link.state === state)) ?? "unknown";
 }
 
 /** The changes of leader and the machines that were taken away, newest first. */
@@ -183,7 +210,7 @@ function prefixTable(prefixes) {
 }
 
 function watcherTable(watchers) {
-  if (watchers.length === 0) return placeholder("No watchers are known.");
+  if (watchers.length === 0) return placeholder("No watchers are known. A client such as etcdctl watch appears here.");
   return table(["Keys", "Client", "Revisions behind"], watchers.map((watcher) => [
     h("code", {}, watcher.range),
     h("span", { class: "muted" }, `${watcher.client ?? "unknown"} on ${watcher.member}`),
