@@ -1,4 +1,4 @@
-# make masters       Build only the store, and run three masters with a live view. `make up` reuses that build.
+# make masters       Build only the store, and run three masters with a live view. `make up` reuses most of it.
 #                    It needs sudo only for missing packages. Under sudo the masters still run as you.
 # make up            Build Tern and run a cluster on this machine, with a live view (ARGS="--detach").
 #                    As root its nodes run real containers; otherwise they are simulated.

@@ -76,13 +76,20 @@ let optimizedSimulators: Set<String> =
   Context.environment["TERN_OPTIMIZE_SIMULATORS"] == nil
   ? [] : ["APISimulator", "ClusterSimulator", "InMemoryCluster"]
 
+/// Those of `optimized` that no request to a member runs through. `scripts/build` leaves them unoptimized as long as
+/// it has only built `tern-masters`. No optimized module of that program may import one: it would be compiled twice.
+let optimizedLater: Set<String> = ["Archive", "FailoverTest", "HTTP", "ObjectStorage"]
+let postponed = Context.environment["TERN_QUICK_BUILD"] == nil ? [] : optimizedLater
+
 func swiftSettings(of name: String) -> [SwiftSetting] {
   // They go through millions of sectors or states, which is ten times as fast when optimized.
   if name == "CrashImages" || name == "RaftSearch" {
     return strict + [.unsafeFlags(["-O"], .when(configuration: .debug))]
   }
   if fuzzing != nil { return strict + (unfuzzed.contains(name) ? [.unsafeFlags(["-Onone"])] : fuzzed) }
-  if optimized.contains(name) || optimizedSimulators.contains(name) { return strict }
+  if optimized.contains(name) && !postponed.contains(name) || optimizedSimulators.contains(name) {
+    return strict
+  }
   return strict + [.unsafeFlags(["-Onone", "-assert-config", "Release"], .when(configuration: .release))]
 }
 

@@ -1,7 +1,7 @@
-"""An ordinary user who may use the real sudo, with a small checkout in which `make masters` and `make up` work.
+"""An ordinary user who may use the real sudo, with a small checkout for `make masters` and `make up`.
 
-The user exists only in the mount namespace of each command, so this machine's accounts and sudoers stay as they are.
-Commands share the test's network and processes.
+The user exists only in the mount namespace of each command, so this machine's accounts and sudoers stay
+as they are. Commands share the test's network and processes.
 """
 
 import contextlib
@@ -83,7 +83,7 @@ class SudoUser:
         subprocess.run(["chown", "-hR", f"{ID}:{ID}", self.home], check=True)
 
     def command(self, *arguments: str) -> list[str]:
-        """What runs `arguments` as the user, in the checkout, with the user's environment. It does not fork."""
+        """What runs `arguments` as the user, in the checkout, with `environment`. It does not fork."""
         mounts = [str(self.etc), str(self.programs), str(self.checkout / ".build/release")]
         variables = [f"{name}={value}" for name, value in self.environment.items()]
         return [

@@ -14,12 +14,12 @@ import pytest
 
 from cluster import ROOT
 
-MANIFEST = 'let optimized: Set<String> = ["Low", "Other"]\n'
+MANIFEST = 'let optimized: Set<String> = ["Low", "Other"]\nlet optimizedLater: Set<String> = ["Low"]\n'
 IMPORTS = {"Base/Low": "NIOCore", "Base/Other": "Glibc", "Commands/tern": "Low"}
 SWIFT = """#!/bin/sh
-[ "$1" != --version ] || exit 0
+[ "$1" = build ] || exit 0
 echo '[1/2] Compiling Low File.swift'
-touch .build/object
+echo "${TERN_QUICK_BUILD:-}" >.build/object
 echo "$OUTPUT"
 exit "$CODE"
 """
@@ -37,7 +37,7 @@ def checkout():
             (root / "Sources" / module / "File.swift").write_text(f"import {imported}".ljust(1000))
         for package in ("testing", "reference_data"):
             shutil.copytree(ROOT / "scripts" / package, root / "scripts" / package)
-        for script in ("as-owner", "build", "build-jobs", "build-progress", "commit"):
+        for script in ("as-owner", "build", "build-jobs", "build-progress", "commit", "debug-frontend"):
             shutil.copy(ROOT / "scripts" / script, root / "scripts")
         for script, text in (("setup", "#!/bin/sh\n"), ("swift", SWIFT)):
             (root / "scripts" / script).write_text(text)
@@ -45,10 +45,10 @@ def checkout():
         yield root
 
 
-def build(root, output="", code=0):
+def build(root, output="", code=0, product="tern"):
     path = f"{root}/scripts:{os.environ['PATH']}"
     environment = {"PATH": path, "OUTPUT": output, "CODE": str(code), "TERN_BUILD_JOBS": "1"}
-    return subprocess.run([root / "scripts/build"], env=environment, capture_output=True, text=True)
+    return subprocess.run([root / "scripts/build", product], env=environment, capture_output=True, text=True)
 
 
 def test_a_failed_build_shows_the_error_and_is_not_recorded(checkout):
@@ -69,6 +69,31 @@ def test_root_compiles_as_the_owner_of_the_checkout(checkout):
     assert (checkout / ".build/object").stat().st_uid == owner.pw_uid
 
 
+def test_the_masters_build_is_the_quick_one_only_until_tern_has_been_built(checkout):
+    def is_quick(product):
+        assert build(checkout, product=product).returncode == 0
+        return bool((checkout / ".build/object").read_text().strip())
+
+    products = ["tern-masters", "tern-masters", "tern", "tern-masters", "tern"]
+
+    assert [is_quick(product) for product in products] == [True, True, False, False, False]
+
+
+def test_the_frontend_changes_only_the_modules_and_files_that_it_lists(tmp_path):
+    def passed(*arguments):
+        command = [ROOT / "scripts/debug-frontend", "-c", *arguments]
+        return subprocess.check_output(command, env={"TERN_FRONTEND": "/bin/echo"}, text=True).split()[1:]
+
+    used, unused = (
+        f"{tmp_path}/checkouts/swift-nio/Sources/NIOHTTP1/HTTP{name}.swift" for name in ("Decoder", "Encoder")
+    )
+
+    assert passed("-O", "-module-name", "Raft") == ["-O", "-module-name", "Raft"]
+    assert passed("-O", "-module-name", "TOMLKit")[0] == "-Onone"
+    first, second, *_ = passed(used, unused, "-module-name", "NIOHTTP1")
+    assert first == used and second != unused and Path(second).read_text() == ""
+
+
 @pytest.fixture
 def progress(checkout, monkeypatch):
     monkeypatch.syspath_prepend(checkout / "scripts")
@@ -86,6 +111,8 @@ def test_the_estimate_forgets_a_slow_start(progress):
 
 def test_progress_counts_only_what_the_product_needs_and_lacks(checkout, progress):
     objects = checkout / ".build/release"
+    objects.mkdir(parents=True)
+    (checkout / ".build/release-full").touch()
 
     def pending():
         return progress.pending_work(checkout, "tern", objects)
@@ -97,6 +124,20 @@ def test_progress_counts_only_what_the_product_needs_and_lacks(checkout, progres
         (objects / f"{module}.build/{module}.d").touch()
 
     assert pending() == {"tern": 300}
+
+
+def test_progress_counts_a_module_again_when_it_is_optimized_at_last(checkout, progress):
+    objects = checkout / ".build/release"
+    assert progress.pending_work(checkout, "tern", objects)["Low"] == 300
+    for module in ("NIOCore", "Low", "tern"):
+        (objects / f"{module}.build").mkdir(parents=True)
+        (objects / f"{module}.build/{module}.d").touch()
+    assert progress.pending_work(checkout, "tern", objects) == {}
+
+    (checkout / ".build/release-full").touch()
+    os.utime(checkout / ".build/release-full", (2**32, 2**32))
+
+    assert progress.pending_work(checkout, "tern", objects) == {"Low": 1000, "tern": 300}
 
 
 @pytest.mark.parametrize(("group", "others"), [("Store", {}), ("", {"PodTests": 1200})])

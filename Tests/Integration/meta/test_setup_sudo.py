@@ -12,7 +12,7 @@ from sudo_user import ID, sudo_user
 
 SWIFT = """#!/bin/sh
 [ "$1" != --version ] || exec echo 'Swift version 6.2'
-touch .build/object
+[ "$1" != build ] || touch .build/object
 """
 ADVICE = "sudo apt-get install -y libnothing-dev"
 
