@@ -44,11 +44,11 @@ def test_the_tour_goes_on_from_the_readmes_cluster():
         readme = clone.follow({title: commands_of(ROOT / "README.md")[title]})
         tour = clone.follow(commands_of(ROOT / "docs/start/tour.md"))
 
-    assert re.search(r"web-\w+-\w+", readme[title])
+    assert "successfully rolled out" in readme[title] and " 0 lost" in readme[title]
     assert "greeting\nhello\n" in tour["Use it"]
     assert len(re.findall(r"^hello-\w+-\w+", tour["Reach a Service"], re.MULTILINE)) >= 2
     assert "successfully rolled out" in tour["Roll out and back"]
     assert len(re.findall(r"^hello-.* node-[23] ", tour["Kill a node"], re.MULTILINE)) >= 3
-    assert len(re.findall(r"^round ", tour["Kill the leader"], re.MULTILINE)) == 9
+    assert len(re.findall(r"^ +\d  (kill -9|SIG)", tour["Kill the leader"], re.MULTILINE)) == 9
     assert " 0 lost" in tour["Kill the leader"]
     assert "stopped" in tour["Simulate and measure"]
