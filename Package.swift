@@ -272,7 +272,7 @@ let moduleTable = """
     ControllerRuntime Host HostNetworking KubeClient KubeObject Logging MachineIdentity PKI TLS
   Sources/Commands/KubeCommands: APICredentials APILoadGenerator APIServer Admission ArgumentParser Audit
     BatchControllers BootstrapTokens CloudController ClusterControl CommandSupport ComponentHost
-    ComponentSupport ControllerRuntime ControllerSet CoreControllers EtcdClient ExternalAccess
+    ComponentSupport ControllerRuntime ControllerSet CoreControllers EtcdClient ExternalAccess FailoverTest
     FailureDetection FloatingAddress HTTP Host HostNetworking Images JoinTokens KubeAccess KubeClient
     KubeDashboard KubeObject LoadBalancer LocalCluster LocalCommands LocalNodes Logging MachineCertificates
     MachineFailover MachineState NIOCore NIOPosix NetworkControllers NodeControllers NodeLiveness
@@ -507,8 +507,8 @@ let moduleTable = """
   Sources/Tools/Console: Host
   Sources/Tools/Dashboard: CDashboardPage COpenSSL ClusterControl EtcdClient FailoverTest HTTP Host Logging
     NIOCore NIOPosix PKI Reporting StoreConfiguration StoreMonitor
-  Sources/Tools/FailoverTest: ClusterControl EtcdAPI EtcdClient HTTP2 Host MemberHealth NIOCore NIOPosix
-    Reporting Sockets StoreAdministration StoreConfiguration SwiftProtobuf
+  Sources/Tools/FailoverTest: ClusterControl Console EtcdAPI EtcdClient HTTP2 Host MemberHealth NIOCore
+    NIOPosix Reporting Sockets StoreAdministration StoreConfiguration SwiftProtobuf
   Sources/Tools/KubeDashboard: ClusterControl ComponentHost Dashboard KubeClient KubeMonitor KubeObject
     Logging MachineFailover NIOPosix StoreConfiguration
   Sources/Tools/KubeMonitor: ComponentHost ControllerRuntime HostNetworking KubeClient KubeHelpers KubeObject
@@ -523,9 +523,9 @@ let moduleTable = """
     PKI Reporting StoreCertificates StoreConfiguration StoreMonitor Supervision TLS
   Sources/Tools/LocalNodes: CLinux Host Images KubeObject Logging Netlink PKI Primitives StoreConfiguration
     Supervision
-  Sources/Tools/MachineFailover: APICredentials ClusterControl ComponentHost ControllerRuntime EtcdAPI
+  Sources/Tools/MachineFailover: APICredentials ClusterControl ComponentHost Console ControllerRuntime EtcdAPI
     EtcdClient FailoverTest HTTP Host HostNetworking Images KubeClient KubeObject KubeSchema KubeTypes
-    LocalNodes NIOCore NIOPosix Reporting StoreConfiguration SwiftProtobuf Timing
+    LocalNodes NIOCore NIOPosix Reporting StoreAdministration StoreConfiguration SwiftProtobuf Timing
   Sources/Tools/StoreMonitor: Bytes EtcdAPI EtcdClient HTTP HTTP2 Host MemberHealth NIOCore NIOPosix Sockets
     StoreAdministration StoreConfiguration SwiftProtobuf TLS Timing
   Sources/Tools/Top: Console EtcdClient Host MemberHealth Reporting StoreMonitor
@@ -580,7 +580,7 @@ let moduleTable = """
   Tests/Base/ShardingTests: Sharding
   Tests/Base/SupervisionTests: Host Logging Supervision Timing
   Tests/Base/TimingTests: Timing
-  Tests/Commands/CommandSupportTests: CommandSupport
+  Tests/Commands/CommandSupportTests: CommandSupport EtcdClient StoreAdministration StoreConfiguration
   Tests/Controllers/BatchControllersTests: BatchControllers ControllerRuntime InMemoryCluster KubeHelpers
     KubeObject KubeTypes TimeZones
   Tests/Controllers/CloudControllerTests: CloudController ControllerRuntime HostNetworking InMemoryCluster
@@ -729,7 +729,7 @@ let moduleTable = """
   Tests/Store/SnapshotsTests: Bytes Host Keyspace Member Raft Snapshots StoreConfiguration WriteAheadLog
   Tests/Store/SteppedMemberTests: Bytes Keyspace Logging Member MemberHealth MemberTable Metrics NIOCore
     NIOEmbedded Raft Reconfiguration StoreAuthorization StoreConfiguration TestSupport WriteAheadLog
-  Tests/Store/StoreAdministrationTests: EtcdAPI EtcdClient HTTP2 MemberHealth StoreAdministration
+  Tests/Store/StoreAdministrationTests: EtcdAPI EtcdClient HTTP2 MemberHealth Reporting StoreAdministration
     SwiftProtobuf
   Tests/Store/StoreAuthenticationTests: PKI StoreAuthentication StoreAuthorization
   Tests/Store/StoreAuthorizationTests: Bytes StoreAuthorization
@@ -745,8 +745,8 @@ let moduleTable = """
   Tests/Tools/LoadGeneratorTests: EtcdClient LoadGenerator NIOCore
   Tests/Tools/LocalClusterTests: APICredentials ComponentHost KubeObject LocalCluster LocalNodes RoleArguments
     StoreConfiguration
-  Tests/Tools/LocalMastersTests: ClusterControl Console FailoverTest LoadGenerator LocalMasters MemberHealth
-    StoreConfiguration StoreMonitor
+  Tests/Tools/LocalMastersTests: ClusterControl Console FailoverTest Host LoadGenerator LocalMasters
+    MemberHealth StoreConfiguration StoreMonitor
   Tests/Tools/LocalNodesTests: Host KubeObject LocalNodes StoreConfiguration
   Tests/Tools/MachineFailoverTests: MachineFailover Reporting
   Tests/Tools/StoreMonitorTests: MemberHealth StoreMonitor

@@ -1,17 +1,25 @@
+import StoreAdministration
 import StoreConfiguration
 
 /// Tells the configured cluster from another store that has one of its addresses, as Debian's etcd has port 2379.
+///
+/// The cluster's ID would not do, because a restore changes it. Names alone would not either, because every copy of
+/// the example has a, b and c. Members are added, removed and moved before the file says so. So of the members that
+/// both the file and the store name, most must have their peer address or their client address.
 struct ExpectedMembers {
   let members: [MemberConfiguration]
-  /// False for the built-in example, which the user has not chosen. A store must then resemble it more closely.
-  let areFromFile: Bool
+  /// Whether the store has shown a certificate of the configured CA, which settles it.
+  let isVerified: Bool
 
-  /// - Parameter peerURLs: The members that the store lists, by name. One that lists none may be starting.
-  func match(_ peerURLs: [String: [String]]) -> Bool {
-    guard !peerURLs.isEmpty else { return true }
-    // Members are added, removed and moved before the file says so, and a restore changes the cluster's ID.
-    guard !areFromFile else { return members.contains { peerURLs[$0.name] != nil } }
-    return members.count { peerURLs[$0.name]?.contains($0.peerURL) == true } * 2
-      > min(members.count, peerURLs.count)
+  func match(_ store: StoreIdentity) -> Bool {
+    guard !isVerified else { return true }
+    // A member that is starting, or that wants a user, lists nobody.
+    guard !store.memberURLs.isEmpty else { return store.product != .etcd }
+    let common = members.filter { store.memberURLs[$0.name] != nil }
+    let unmoved = common.count { member in
+      let listed = store.memberURLs[member.name, default: []].compactMap { MemberURL($0)?.address }
+      return (member.peerURLs + member.clientURLs).contains { listed.contains($0.address) }
+    }
+    return unmoved * 2 > common.count
   }
 }

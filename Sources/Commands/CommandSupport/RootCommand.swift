@@ -44,8 +44,7 @@ extension RootCommand {
       exit(withError: ExitCode(failure.status.rawValue))
     } catch {
       let (code, text) = (exitCode(for: error), fullMessage(for: error))
-      guard !code.isSuccess else { exit(withError: error) }
-      if !text.isEmpty { Message.printError(text) }
+      if !text.isEmpty { code.isSuccess ? Message.print(text) : Message.printError(text) }
       exit(withError: code)
     }
   }

@@ -30,21 +30,31 @@ package struct TargetOptions: ParsableArguments {
   package var selection: ClusterSelection { cluster.selection }
 
   /// Returns the access to the cluster, without the configured addresses at which another store responds. Throws if
-  /// only such a store does.
-  package func find(timeout: TimeAmount = .seconds(2)) async throws -> StoreAccess {
-    try await endpoints == nil ? identify(timeout: timeout).access : access()
+  /// only such a store does, and either a file names the cluster or the caller `writes` to a store that is not Tern.
+  package func find(timeout: TimeAmount = .seconds(2), writes: Bool = false) async throws -> StoreAccess {
+    try await endpoints == nil ? identify(timeout: timeout, writes: writes).access : access()
   }
 
   /// As `find`, with what the members that respond say about themselves.
-  package func identify(timeout: TimeAmount) async throws -> (access: StoreAccess, members: [StoreIdentity]) {
+  package func identify(timeout: TimeAmount, writes: Bool) async throws -> (
+    access: StoreAccess, members: [StoreIdentity]
+  ) {
     let access = try access()
     guard endpoints == nil else { return (access, await StoreIdentity.ask(access, timeout: timeout)) }
     let selection = try cluster.clientSelection()
-    let expected = ExpectedMembers(members: try selection.load().members, areFromFile: selection.hasFile)
-    let replies = await StoreIdentity.ask(access, timeout: timeout) { expected.match($0.peerURLs) }
-    let members = replies.filter { expected.match($0.peerURLs) }
-    let others = replies.filter { !expected.match($0.peerURLs) }
-    if let other = others.first, members.isEmpty { throw Self.refusal(of: other, for: selection) }
+    let expected = ExpectedMembers(
+      members: try selection.load().members,
+      isVerified: access.tls != nil && access.endpoints.allSatisfy { $0.usesTLS != false })
+    let replies = await StoreIdentity.ask(access, timeout: timeout, until: expected.match)
+    let (members, others) = (replies.filter(expected.match), replies.filter { !expected.match($0) })
+    if let other = others.first, members.isEmpty {
+      // Without a file, the default addresses are all that the user has chosen, as for `tern etcd`.
+      guard !selection.hasFile, other.product == .tern || !writes else {
+        throw Self.refusal(of: other, for: selection)
+      }
+      Message.printError("using \(other.title.escapingControlCharacters) at \(other.endpoint)")
+      return (access.to([other.endpoint]), [other])
+    }
     for other in others {
       Message.printError("warning: ignoring \(other.endpoint), where another store responds")
     }

@@ -161,9 +161,15 @@ struct BenchCommand: AsyncParsableCommand {
     let deadline = ContinuousClock.now + .seconds(5)
     let status = ProgramName.quoting("status")
     while true {
-      let (access, members) = try await target.identify(timeout: .seconds(4))
+      let (access, members) = try await target.identify(timeout: .seconds(4), writes: true)
       // The benchmark itself reports why endpoints do not respond.
-      guard target.endpoints == nil, !members.isEmpty else { return try plan(access).measuring(members) }
+      guard target.endpoints == nil else { return try plan(access).measuring(members) }
+      guard !members.isEmpty else {
+        let survey = await ClusterSurvey.take(access, timeout: .seconds(1))
+        throw CommandFailure(
+          "no member has responded, so nothing was measured. Start the cluster with "
+            + "\(ProgramName.quoting("up --detach")).\n\(StatusReport(survey).text())")
+      }
       let responding = members.map(\.endpoint)
       if !needsLeader || !members.allSatisfy(\.lacksLeader) {
         for endpoint in access.endpoints where !responding.contains(endpoint) {

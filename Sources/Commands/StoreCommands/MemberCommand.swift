@@ -23,7 +23,7 @@ struct MemberCommand: AsyncParsableCommand {
     @OptionGroup var options: MemberOptions
 
     func run() async throws {
-      try await options.run { try await $0.list() }
+      try await options.run(writes: false) { try await $0.list() }
     }
   }
 
@@ -53,8 +53,8 @@ struct MemberCommand: AsyncParsableCommand {
     }
 
     func run() async throws {
-      if options.endpoints == nil, options.cluster.selection.hasFile {
-        try checkScheme(against: options.cluster.selection.load())
+      if options.target.endpoints == nil, options.target.selection.hasFile {
+        try checkScheme(against: options.target.selection.load())
       }
       try await options.run { try await $0.add(name: name, peerURLs: peer.urls, isLearner: learner) }
     }
@@ -66,7 +66,7 @@ struct MemberCommand: AsyncParsableCommand {
       if isPossible { return }
       url.usesTLS.toggle()
       throw CommandFailure(
-        "the peers in \(options.cluster.selection.source) use \(url.usesTLS ? "" : "no ")TLS, so nothing was added.\n"
+        "the peers in \(options.target.selection.source) use \(url.usesTLS ? "" : "no ")TLS, so nothing was added.\n"
           + "Write --peer-urls \(url)", status: .usage)
     }
   }
@@ -152,8 +152,8 @@ struct MemberOptions: ParsableArguments {
   @Option(name: .shortAndLong, help: ArgumentHelp("Output format.", valueName: "format"))
   var output = OutputFormat.text
 
-  func run(_ action: (MemberAdministration) async throws -> MemberReport) async throws {
-    let access = try await target.find()
+  func run(writes: Bool = true, _ action: (MemberAdministration) async throws -> MemberReport) async throws {
+    let access = try await target.find(writes: writes)
     let client = try await EtcdClient.make(endpoints: access.endpoints, options: access.options)
     let report = try await action(MemberAdministration(client, of: access))
     await client.shutdown()

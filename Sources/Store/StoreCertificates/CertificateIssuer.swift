@@ -47,6 +47,8 @@ package struct CertificateIssuer {
     _ path: String, for configuration: ClusterConfiguration, options: Options = Options(),
     now: Int64 = Int64(Clocks.realtimeNanoseconds() / 1_000_000_000)
   ) throws -> CertificateReport {
+    // A name that is refused must not leave a new directory behind.
+    _ = try LeafCertificate.all(of: configuration, options, presentUsers: [])
     let directory = try CertificateDirectory(path)
     let leaves = try LeafCertificate.all(
       of: configuration, options, presentUsers: directory.stems(in: LeafCertificate.usersFolder))

@@ -13,6 +13,8 @@ package enum Message {
     let joiner = "\u{A0}"
     return text.split(separator: "\n", omittingEmptySubsequences: false).flatMap { line -> [String] in
       guard line.count > width, !line.hasPrefix(" ") else { return [String(line)] }
+      // A flag stays with its value.
+      let line = line.uppercased().hasPrefix("USAGE: ") ? line.replacing(" <", with: joiner + "<") : line
       let parts = line.split(separator: "`", omittingEmptySubsequences: false).enumerated()
       let joined = parts.map { index, part in
         index % 2 == 1 && part.count + 4 <= width ? String(part).replacing(" ", with: joiner) : String(part)

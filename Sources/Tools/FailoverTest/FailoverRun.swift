@@ -52,6 +52,7 @@ package struct FailoverRun: Sendable {
   package func testEtcd(executable: String?) async throws -> FailoverReport {
     var target = try EtcdTarget(executable: executable)
     defer { target.remove() }
+    interruption.beforeForcedExit { [target] in target.remove() }
     return try await runSavingLogs(&target)
   }
 
@@ -66,12 +67,7 @@ package struct FailoverRun: Sendable {
 
   private func run(_ target: inout some TargetCluster) async throws -> FailoverReport {
     let store = target.store
-    let found = try await Leadership.stable(in: store).names.values.sorted()
-    guard found == target.members.map(\.name).sorted() else {
-      throw CommandFailure(
-        "the store at the configured addresses has other members: "
-          + "\(found.joined(separator: ", ").escapingControlCharacters). Check --config.")
-    }
+    try target.checkMembers(are: await Leadership.stable(in: store).names.values.sorted())
     let prefix = "failover/\(UInt64.random(in: .min ... .max))/"
     let pings = target.allowsFrequentPings
     let eventLoop = MultiThreadedEventLoopGroup.singleton.next()

@@ -17,7 +17,9 @@ package final class FreezeGuard {
     // The only descriptor that a child can be given is its output, so the shell reads from that.
     let script = "read -r line <&1; kill -CONT \(processes.map(String.init).joined(separator: " "))"
     do {
-      shell = (try ChildProcess.start(["-c", script], output: .descriptor(ends[0]), program: "/bin/sh"), ends[1])
+      shell = (
+        try ChildProcess.start(["-c", script], output: .descriptor(ends[0]), program: "/bin/sh"), ends[1]
+      )
     } catch {
       close(ends[1])
       throw error

@@ -6,6 +6,7 @@ import Synchronization
 /// A signal's request to end a failover test early. The cluster is restored, and the finished rounds are reported.
 package final class Interruption: Sendable {
   private let flag = Atomic(false)
+  private let cleanUp = Mutex<@Sendable () -> Void>({})
 
   package var isRequested: Bool { flag.load(ordering: .relaxed) }
 
@@ -21,6 +22,9 @@ package final class Interruption: Sendable {
     Task.detached { try? await BlockingThread.run { self.watch(signals, onRequest) } }
   }
 
+  /// For what must not outlive this process even then.
+  func beforeForcedExit(_ action: @escaping @Sendable () -> Void) { cleanUp.withLock { $0 = action } }
+
   private func watch(_ signals: Int32, _ onRequest: () -> Void) {
     while true {
       var waiting = pollfd(fd: signals, events: Int16(POLLIN), revents: 0)
@@ -30,6 +34,7 @@ package final class Interruption: Sendable {
           onRequest()
           Message.printError("interrupted; restoring the cluster. Ctrl-C exits at once.")
         } else if signal == SIGINT || signal == SIGTERM {
+          cleanUp.withLock { $0() }
           _exit(128 + signal)
         }
       }

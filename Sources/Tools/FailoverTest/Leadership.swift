@@ -18,7 +18,8 @@ package struct Leadership {
     guard let target = names.first(where: { $0.value == name })?.key,
       let endpoint = await ClusterSurvey.take(store, timeout: .seconds(1)).leaderEndpoint
     else {
-      throw CommandFailure("cannot make member \(name) the leader. Check the cluster with \(ProgramName.quoting("status")).")
+      throw CommandFailure(
+        "cannot make member \(name) the leader. Check the cluster with \(ProgramName.quoting("status")).")
     }
     try await ClusterSurvey.withClient(store.to([endpoint]), .seconds(5)) { client throws(CallFailure) in
       try await client.moveLeader(to: target)

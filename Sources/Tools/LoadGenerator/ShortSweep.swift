@@ -57,11 +57,11 @@ package final class ShortSweep: Sendable {
 
   private func run() async -> String? {
     for clients in Self.clientCounts where !Task.isCancelled {
-      guard let leader = await ClusterSurvey.take(store, timeout: .seconds(1)).leaderEndpoint else {
-        return Task.isCancelled ? nil : "no leader responds"
-      }
+      // Without a leader, the puts' own error names the cause.
+      let leader = await ClusterSurvey.take(store, timeout: .seconds(1)).leaderEndpoint
       let plan = BenchPlan(
-        workload: .put, store: store.to([leader]), connections: min(clients, Sweep.maxConnections),
+        workload: .put, store: leader.map { store.to([$0]) } ?? store,
+        connections: min(clients, Sweep.maxConnections),
         clients: clients, watchers: 0, rate: nil, keySize: 32, valueSize: 256, keys: 10_000,
         distribution: .uniform, consistency: .linearizable, readRatio: 0, extent: .duration(.seconds(2)),
         warmup: .milliseconds(500), timeout: .seconds(5), threads: 1, seed: 1, preloads: false)

@@ -11,7 +11,8 @@ extension ProcessList {
 
   /// Reads that of a running cluster.
   init(ofRunning directory: DashboardDirectory) throws {
-    let stopped = CommandFailure("no cluster of `tern up` is running in \(directory.dataDirectory). \(Self.advice)")
+    let stopped = CommandFailure(
+      "no cluster of `tern up` is running in \(directory.dataDirectory). \(Self.advice)")
     guard directory.isClusterUp else { throw stopped }
     do {
       self = try directory.processes()
@@ -20,7 +21,9 @@ extension ProcessList {
     }
     for entry in entries { try DirectoryLock.checkReadable(entry.process.directory) }
     // The files outlast a reboot.
-    guard entries.contains(where: { DirectoryLock.holder(of: $0.process.directory) != nil }) else { throw stopped }
+    guard entries.contains(where: { DirectoryLock.holder(of: $0.process.directory) != nil }) else {
+      throw stopped
+    }
   }
 
   /// Starts the servers that are down, and resumes those that are paused.

@@ -97,3 +97,29 @@ def test_it_does_not_start_a_cluster():
 
         assert done.returncode == 1 and "`tern up --detach`" in done.stderr
         assert [path.name for path in cluster.directory.iterdir()] == ["cluster.conf"]
+
+
+def test_a_member_that_was_removed_is_not_started():
+    with detached(Cluster(size=4)) as cluster:
+        assert tern(cluster, "member", "remove", "d").returncode == 0
+        eventually(lambda: state(cluster, "d") == "down")
+
+        done = tern(cluster, "failover")
+
+        assert done.returncode == 1 and "has the members a, b, c, but" in done.stderr, done
+        assert "starting" not in done.stdout
+
+
+def test_a_forced_exit_removes_the_peer(running, tmp_path):
+    command = [running.binary, "failover", "--only-etcd", "--mode=stop"]
+    with subprocess.Popen(
+        command, env=os.environ | {"TMPDIR": str(tmp_path)}, stdout=subprocess.PIPE
+    ) as process:
+        assert process.stdout.readline().startswith(b"etcd: ")
+
+        for _ in range(2):
+            process.terminate()
+            eventually(lambda: process.poll() is not None or not has_pending_signal(process.pid))
+
+    assert not list(tmp_path.iterdir())
+    assert subprocess.run(["pgrep", "-f", str(tmp_path)], check=False).returncode == 1

@@ -25,7 +25,7 @@ def etcd_at(endpoint, directory):
     flags = [f"--listen-client-urls={url}", f"--advertise-client-urls={url}", f"--listen-peer-urls={peer}"]
     with subprocess.Popen(["etcd", f"--data-dir={directory}", *flags], stderr=subprocess.DEVNULL) as etcd:
         try:
-            eventually(lambda: Etcdctl(endpoint).run("endpoint", "health").returncode == 0)
+            eventually(lambda: Etcdctl(endpoint).run("endpoint", "health").code == 0)
             yield lambda: [key for key in Etcdctl(endpoint)("get", "--prefix", "--keys-only", "") if key]
         finally:
             etcd.kill()
@@ -65,11 +65,16 @@ def test_another_store_is_refused_unless_it_is_named(has_file, tmp_path, pytestc
             endpoint = "127.0.0.1:2379"
         add = ["member", "add", "d", "--learner", "--peer-urls=http://127.0.0.1:9"]
         with etcd_at(endpoint, tmp_path) as keys:
-            for command in (BENCH, add, ["snapshot", "save", "saved.db"], ["status"], ["top", "--once"]):
+            reads = [["snapshot", "save", "saved.db"], ["status"], ["top", "--once"]]
+            for command in [BENCH, add, *(reads if has_file else [])]:
                 done = tern(cluster, *command)
                 assert done.returncode == 1 and f"`--endpoints {endpoint}`" in done.stderr, done
             assert "not running on this machine" in tern(cluster, "failover").stderr
             assert keys() == [] and not list(cluster.directory.glob("saved.db*"))
+            if not has_file:
+                for command in reads:
+                    done = tern(cluster, *command)
+                    assert done.returncode == 0 and "using etcd 3." in done.stderr, done
 
             named = tern(cluster, *BENCH, "--endpoints", endpoint)
 
@@ -83,3 +88,23 @@ def test_a_sweep_never_calls_an_etcd_tern(tmp_path):
         steps = json.loads(tern(cluster, *sweep, "--endpoints", endpoint).stdout)["steps"]
 
     assert [step["cluster"] for step in steps] == ["etcd", "peer"] * 6
+
+
+def test_another_tern_with_the_same_names_is_not_changed():
+    with Cluster() as running, contextlib.closing(Cluster()) as other:
+        file = other.directory / "cluster.conf"
+        file.write_text(file.read_text().replace(other.members[0].endpoint, running.members[0].endpoint))
+
+        for command in (BENCH, ["member", "remove", "c"]):
+            done = tern(other, *command)
+
+            assert done.returncode == 1 and "another store has its address" in done.stderr, done
+
+
+def test_bench_writes_nothing_until_it_knows_who_responds():
+    with Cluster(size=1) as cluster:
+        cluster.members[0].signal(signal.SIGSTOP)
+
+        done = tern(cluster, *BENCH)
+
+        assert done.returncode == 1 and "nothing was measured" in done.stderr

@@ -1,6 +1,7 @@
 """The live view of `up`, in a terminal of 80x24."""
 
 import contextlib
+import os
 import pathlib
 import re
 import signal
@@ -9,6 +10,7 @@ import subprocess
 import pytest
 
 from cluster import Cluster, free_ports
+from local_commands import state
 from polling import eventually
 from terminal import terminal
 from up_cluster import UpCluster
@@ -86,6 +88,33 @@ def test_the_load_counts_the_writes_that_a_store_has_lost_and_not_those_that_a_u
         eventually(lambda: int(view.wait_for(CHECKED)[2].replace(",", "")) > 100)
 
 
+def test_after_the_loss_of_all_data_it_counts_the_writes_and_finds_the_new_leader():
+    with live_view(size=1) as (up, view):
+        view.press("lr")
+        view.wait_for("leader in term [2-9]")
+        before = checked(view)
+        eventually(lambda: checked(view) > before + 200)
+
+        view.press("k")
+        view.wait_for(r"a +killed")
+        up.output("rm", "-r", up.masters.members[0].data)
+        view.press("r")
+
+        eventually(lambda: int(view.wait_for(CHECKED)[2].replace(",", "")) > 200, what=lambda: view.text)
+        view.wait_for("1 of 1 members healthy · leader a")
+
+
+def test_a_frozen_leader_is_resumed_if_the_view_is_killed():
+    with live_view() as (up, view):
+        frozen = leader(view)
+        view.press("f")
+        view.wait_for(rf"{frozen} +paused")
+
+        os.kill(int((up.data / "tern.up").read_text().split()[1]), signal.SIGKILL)
+
+        eventually(lambda: state(up.masters, frozen) == "running")
+
+
 def test_ctrl_z_gives_the_terminal_back_and_leaves_no_leader_frozen():
     with live_view() as (up, view):
         frozen = leader(view)
@@ -145,6 +174,7 @@ def test_it_shows_members_that_need_a_user_and_says_why_the_load_fails():
 
         view.wait_for(rf"3 of 3 members healthy · leader [^{old}]")
         view.wait_for("user name is empty")
+        view.wait_for("Times need a user")
         view.press("q")
         assert view.wait_for_prompt() == 0
         assert "the cluster is ready" in up.output(up.program, "up", "--detach")

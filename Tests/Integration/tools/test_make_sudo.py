@@ -82,6 +82,9 @@ def test_sudo_make_up_goes_on_with_the_users_masters(user):
     user.output(f"make masters {DETACH}")
     data = user.checkout / "data"
     keyspace = (data / "a/keyspace").stat().st_ino
+    refused = user.run(f"sudo make up {DETACH}")
+    assert refused.returncode != 0 and "are running" in refused.stderr and owners(data) == {ID}
+    assert "stopped 1 server" in user.output(f"{MASTERS} down")
 
     started = user.run(f"sudo make up {DETACH}")
 

@@ -40,7 +40,7 @@ def test_the_masters_go_on_under_tern_up(up, masters):
     welcome = up.output(masters, "up", "--detach")
     assert f"stop it with: {masters} down" in welcome
     assert "`tern-masters down`" in up.run(masters, "up", "--detach").stderr
-    assert sorted(path.parent.name for path in up.data.glob("*/tern.pid")) == ["a", "b", "c"]
+    assert sorted(path.parent.name for path in up.data.glob("*/tern.pid")) == ["a", "b", "c", "dashboard"]
     assert json.loads(up.output(masters, "status", "--timeout=30", "--output=json"))["hasQuorum"]
     hints = [line.removeprefix("try: ") for line in welcome.splitlines() if line.startswith("try: ")]
     failover, bench, etcdctl = hints
@@ -65,7 +65,7 @@ def test_the_masters_go_on_under_tern_up(up, masters):
 
 def test_a_sweep_shows_etcd_beside_tern_and_removes_it(up, masters, tmp_path):
     welcome = up.output(masters, "up", "--detach")
-    (bench,) = re.findall(r"^try: (.* --sweep .*)", welcome, re.MULTILINE)
+    (bench,) = re.findall(r"^try: (.* --sweep.*)", welcome, re.MULTILINE)
 
     shown = up.output("sh", "-c", f"TMPDIR={tmp_path} {bench} --peer-etcd --total=50 --warmup=0")
 

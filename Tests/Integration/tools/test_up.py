@@ -54,7 +54,7 @@ def test_another_data_directory_starts_nothing_even_where_a_port_is_free(running
 
     assert done.returncode == 1 and "ready" not in done.stdout
     assert f"b cannot listen on {running.members[1].endpoint}" in done.stderr
-    assert list((running.directory / "other" / "a").iterdir()) == []
+    assert not (running.directory / "other").exists()
 
 
 def test_only_what_is_missing_is_started_and_a_failure_spares_the_rest(running):

@@ -32,10 +32,22 @@ struct FailoverLogTests {
 
     log.observe(view(writesPerSecond: 1000))
 
-    #expect(log.rows.map(\.cause) == ["lost"] && log.rows.map(\.suspected) == [22])
+    #expect(log.rows.map(\.cause) == ["down"] && log.rows.map(\.suspected) == [22])
   }
 
-  @Test(arguments: [0.0, 1000])
+  @Test(arguments: [true, false])
+  func `a load that has just started or stopped counts, although the chart does not show that yet`(
+    isUnderLoad: Bool
+  ) {
+    var log = FailoverLog()
+    log.record(signal: "kill -9", to: "a", at: 10_000, isUnderLoad: isUnderLoad)
+
+    log.observe(view(writesPerSecond: isUnderLoad ? 0 : 1000))
+
+    #expect(log.rows.map(\.firstWrite) == [isUnderLoad ? .after(7) : .idle])
+  }
+
+  @Test(arguments: [4.0, 1000])
   func `only a cluster that had writes has a time to the first one, also after the chart has moved on`(
     rate: Double
   ) {
@@ -45,6 +57,6 @@ struct FailoverLogTests {
     log.observe(view(writesPerSecond: rate))
     log.observe(later)
 
-    #expect(log.rows.map(\.firstWrite) == [rate == 0 ? .idle : .after(27)])
+    #expect(log.rows.map(\.firstWrite) == [rate == 4 ? .idle : .after(27)])
   }
 }

@@ -1,4 +1,5 @@
 import ClusterControl
+import Host
 import MemberHealth
 import StoreMonitor
 import Testing

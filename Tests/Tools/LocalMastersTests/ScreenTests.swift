@@ -14,7 +14,7 @@ struct ScreenTests {
   private static let hints: [Hint] = [
     .command(
       ShellCommand(
-        ShellCommand(["export", "KUBECONFIG=/home/somebody/projects/tern/data/kubernetes/admin.conf"]),
+        ShellCommand(["export", "KUBECONFIG=/home/somebody/tern/data/kubernetes/admin.conf"]),
         then: ShellCommand(["kubectl", "get", "namespaces"]))),
     .note(
       "the nodes are simulated because real nodes need root; for those, stop this cluster and run: sudo tern up"
@@ -81,9 +81,9 @@ struct ScreenTests {
       "3 of 3 members healthy · leader b · 1,000 writes/s", "dashboard: \(Self.url)\n",
       "2 b LEADER 127.0.0.1:22379 1 123,456 123,456 0 321 MiB", "writes/s │███", "p99 │███",
       "600,000 acknowledged writes checked, 0 lost · 120 requests failed",
-      "kill -9 a → b 1 ms 3 ms 5 ms │ 1 105 17 ms", "freeze b → c 1,200 ms 1,203 ms 1,205 ms │",
+      "kill -9 a → b 1 ms 3 ms 5 ms │ 1 105 17 ms", "freeze b → c 1.2 s 1.2 s 1.2 s │",
       "1,000 105,000 17 ms", "event 200", "l load · x kill the leader · f freeze the leader · b benchmark",
-      "k kill · p pause · r restart · h hints · q quit",
+      "k kill -9 · p pause/resume · r restart · h hints · q quit",
     ] {
       #expect(shown.contains(part), "\(part)\n\(shown)")
     }

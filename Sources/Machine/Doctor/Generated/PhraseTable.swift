@@ -533,7 +533,6 @@ let phraseTable = """
   none is raised
   none of the cluster's API servers can be reached
   not be running
-  not connected
   not ready
   nothing is lost since snapshots count by revision
   nothing listens on port
@@ -808,7 +807,6 @@ let phraseTable = """
   which tern
   will not be allocated
   with binding
-  with data
   with tern member remove
   with ufw or with firewalld
   without its data because node

@@ -15,8 +15,8 @@ package struct StoreIdentity: Sendable {
   /// etcd's version, or that of the etcd API which Tern serves. Nil if it does not tell this client.
   package var version: String?
   package var lacksLeader = false
-  /// The peer URLs of its cluster's members, by name. A member has no name until it has started.
-  package var peerURLs: [String: [String]] = [:]
+  /// The peer and client URLs of its cluster's members, by name. A member has no name until it has started.
+  package var memberURLs: [String: [String]] = [:]
 
   /// Such as "Tern (etcd API 3.6.0)" or "etcd 3.5.16".
   package var title: String {
@@ -57,10 +57,12 @@ package struct StoreIdentity: Sendable {
       async let pendingStatus = try? client.status()
       let (product, list, status) = await (Self.product(of: client), pendingList, pendingStatus)
       guard product != nil || list != nil || status != nil else { return nil }
-      let named = (list?.members ?? []).filter { !$0.name.isEmpty }.map { ($0.name, $0.peerUrls) }
+      let named = (list?.members ?? []).filter { !$0.name.isEmpty }.map {
+        ($0.name, $0.peerUrls + $0.clientUrls)
+      }
       return StoreIdentity(
         endpoint: endpoint, product: product, version: status?.version, lacksLeader: status?.leader == 0,
-        peerURLs: Dictionary(named) { first, _ in first })
+        memberURLs: Dictionary(named) { first, _ in first })
     }.get()
   }
 

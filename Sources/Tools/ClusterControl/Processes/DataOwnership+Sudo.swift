@@ -28,7 +28,7 @@ extension DataOwnership {
     let place = ownership.place
     var hasKubernetes: Bool { access(place + "/kubernetes/admin.conf", F_OK) == 0 }
     guard !hasKubernetes else { throw ownership.refusal(user.id) }
-    try ownership.stopMasters(cluster)
+    try ownership.checkAreStopped()
 
     // A member's directory may be a link to another disk.
     let paths =
@@ -50,10 +50,8 @@ extension DataOwnership {
   private var isRunning: Bool { directories.contains { DirectoryLock.holder(of: $0) != nil } }
 
   /// Masters that went on running as the user could no longer write their files.
-  private func stopMasters(_ cluster: ClusterSelection) throws(CommandFailure) {
-    let up = try UpStateFile.read(in: place)
-    if up?.isForeground == false { try ClusterShutdown.run(cluster) }
-    guard up?.isForeground == true || isRunning else { return }
+  private func checkAreStopped() throws(CommandFailure) {
+    guard try UpStateFile.read(in: place)?.isForeground == true || isRunning else { return }
     throw CommandFailure(
       "the masters in \(place) are running. Quit their live view, or stop them with "
         + "\(ProgramName.quoting("down")), and run this again.", status: .busy)

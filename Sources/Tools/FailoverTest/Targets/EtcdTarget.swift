@@ -1,13 +1,14 @@
 package import EtcdClient
 import FoundationEssentials
 import Host
+import Synchronization
 
 #if canImport(Glibc)
   import Glibc
 #endif
 
 /// Three members of a real etcd with its default settings, in a directory that goes with them.
-package struct EtcdTarget: TargetCluster, Sendable {
+package final class EtcdTarget: TargetCluster, Sendable {
   let title = "etcd"
   let allowsFrequentPings = false
   let members: [(name: String, endpoint: Endpoint)]
@@ -15,7 +16,8 @@ package struct EtcdTarget: TargetCluster, Sendable {
   private let executable: String
   private let directory: String
   private let peerPorts: [Int]
-  private var processes: [String: Int32] = [:]
+  /// Nil once the cluster has been removed, which a signal may do at any time.
+  private let processes = Mutex<[String: Int32]?>([:])
 
   /// Returns the path of `executable`, or without one that of the etcd in PATH.
   package static func locate(_ executable: String?) throws -> String {
@@ -46,12 +48,12 @@ package struct EtcdTarget: TargetCluster, Sendable {
   package var store: StoreAccess { StoreAccess(endpoints: members.map(\.endpoint)) }
 
   func process(of member: String) -> Int32? {
-    processes[member].flatMap { waitpid($0, nil, WNOHANG) == 0 ? $0 : nil }
+    processes.withLock { $0?[member] }.flatMap { waitpid($0, nil, WNOHANG) == 0 ? $0 : nil }
   }
 
   func logFile(of member: String) -> String { "\(directory)/\(member).log" }
 
-  mutating func restart(_ member: String) throws {
+  func restart(_ member: String) throws {
     guard let index = members.firstIndex(where: { $0.name == member }) else { return }
     let client = "http://\(members[index].endpoint)"
     let peers = members.indices.map { "\(members[$0].name)=http://127.0.0.1:\(peerPorts[$0])" }
@@ -61,12 +63,15 @@ package struct EtcdTarget: TargetCluster, Sendable {
       "--initial-advertise-peer-urls", "http://127.0.0.1:\(peerPorts[index])",
       "--initial-cluster", peers.joined(separator: ","), "--initial-cluster-token", directory,
     ]
-    processes[member] = try ChildProcess.start(
-      arguments, output: .appended(to: logFile(of: member)), program: executable)
+    try processes.withLock {
+      $0?[member] = try ChildProcess.start(
+        arguments, output: .appended(to: logFile(of: member)), program: executable)
+    }
   }
 
   package func remove() {
-    for process in processes.keys.compactMap(process(of:)) {
+    let started: [String: Int32] = processes.withLock { $0.take() } ?? [:]
+    for process in started.values where waitpid(process, nil, WNOHANG) == 0 {
       kill(process, SIGKILL)
       waitpid(process, nil, 0)
     }

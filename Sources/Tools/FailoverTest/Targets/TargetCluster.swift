@@ -1,4 +1,5 @@
 import EtcdClient
+import Host
 
 /// A cluster into whose local processes faults are injected.
 protocol TargetCluster {
@@ -18,4 +19,16 @@ protocol TargetCluster {
   func logFile(of member: String) -> String
   /// Starts a member whose process has ended.
   mutating func restart(_ member: String) throws
+}
+
+extension TargetCluster {
+  /// Throws unless these sorted names, which the store has listed, are those of `members`.
+  func checkMembers(are listed: [String]) throws(CommandFailure) {
+    let expected = members.map(\.name).sorted()
+    guard listed != expected else { return }
+    throw CommandFailure(
+      "the store at the configured addresses has the members \(listed.joined(separator: ", ").escapingControlCharacters), "
+        + "but the configuration has \(expected.joined(separator: ", ")). Check --config, or update the file."
+    )
+  }
 }

@@ -2,6 +2,8 @@ import ClusterControl
 import EtcdClient
 import Glibc
 import Host
+import NIOCore
+import StoreAdministration
 import StoreConfiguration
 
 /// The cluster that `tern up` or `tern master` runs, with at least one member on this machine.
@@ -52,6 +54,11 @@ struct TernTarget: TargetCluster {
           + "several hosts, add `--mode stop`: it makes this host's member the leader, and freezes it. For other "
           + "faults, stop the leader on its own host while \(ProgramName.quoting("top")) shows the failover.")
     }
+    // A member that has been removed, but is still in the file, would never become ready.
+    let replies = await StoreIdentity.ask(store, timeout: .seconds(2)) { !$0.memberURLs.isEmpty }
+    if let listed = replies.first(where: { !$0.memberURLs.isEmpty && !$0.lacksLeader })?.memberURLs.keys {
+      try checkMembers(are: listed.sorted())
+    }
     if !revival.down.isEmpty { try DataOwnership(selection, cluster).checkCanStartServers() }
     try await revival.run(log: log) { try $0.start(selection.arguments) }
   }
@@ -73,7 +80,9 @@ struct TernTarget: TargetCluster {
     children[member] = process
   }
 
-  private func server(_ name: String) -> ServerProcess { ServerProcess(name: name, directory: directory(of: name)) }
+  private func server(_ name: String) -> ServerProcess {
+    ServerProcess(name: name, directory: directory(of: name))
+  }
 
   private func directory(of name: String) -> String {
     guard let member = cluster.members.first(where: { $0.name == name }) else { return name }

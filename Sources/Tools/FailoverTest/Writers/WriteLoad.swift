@@ -151,6 +151,8 @@ package final class WriteLoad: Sendable {
         failures = 0
       } catch {
         record(error)
+        // The lease is gone, perhaps with the writes. No put can succeed again, so the last check must tell.
+        if error.status.code == .notFound { break }
         // The first repetition comes at once, since it may be the first write of a new leader.
         due = .now + (failures == 0 ? .zero : period)
         failures += 1
@@ -172,8 +174,10 @@ package final class WriteLoad: Sendable {
       if !isKept { isKept = try await client.get(key, revision: write.revision).map { .init($0) } == write }
     } catch {
       guard error.status.code == .outOfRange else { return false }
-      // After a compaction nobody can tell. Otherwise the store has gone back to before that revision.
-      if error.status.message.hasSuffix("has been compacted") { return true }
+      // Unless it was compacted, the store has gone back to before that revision. After a compaction, only an older
+      // value of the key proves a loss.
+      let isOlder = other.map { $0.revision < write.revision } ?? false
+      if error.status.message.hasSuffix("has been compacted"), !isOlder { return true }
     }
     state.withLock {
       $0.status.checked += 1

@@ -2,6 +2,7 @@ import APICredentials
 import HTTP
 import Host
 import KubeObject
+import LocalMasters
 import NIOCore
 import PKI
 import StoreConfiguration

@@ -10,6 +10,8 @@ struct DemonstrationPanel {
   var benchmark = ShortSweep.Status()
   /// Whether the user has pressed one of their keys.
   var isInUse = false
+  /// With authentication, the members tell their failovers only to the root role.
+  var lacksTimes = false
 
   /// A header, and a row for each step of the benchmark.
   static let height = 1 + ShortSweep.clientCounts.count
@@ -47,7 +49,9 @@ struct DemonstrationPanel {
   }
 
   private func failoverTable(width: Int, height: Int) -> [String] {
-    func time(_ milliseconds: Int64?) -> String { milliseconds.map { Text.grouped(Int($0)) + " ms" } ?? "–" }
+    func time(_ milliseconds: Int64?) -> String {
+      milliseconds.map { $0 < 1000 ? "\($0) ms" : Text.milliseconds(Double($0)) } ?? "–"
+    }
     let rows = failovers.suffix(height - 1).map { row in
       let firstWrite =
         switch row.firstWrite {
@@ -66,8 +70,10 @@ struct DemonstrationPanel {
         .init(title: "FIRST WRITE", width: 13, isFigure: true, importance: 4),
       ], rows: rows, width: width - 2)
     let lines = rows.map { "  " + layout.line($0) { $0 == 4 ? $1.styled(.bold) : $1 } }
-    let invitation = "  Press x to kill the leader, or f to freeze it.".styled(.dim)
-    return [("  " + layout.header).styled(.dim)] + (lines.isEmpty ? [invitation] : lines)
+    let invitation =
+      lacksTimes
+      ? "  Times need a user: run `top --user root`." : "  Press x to kill the leader, or f to freeze it."
+    return [("  " + layout.header).styled(.dim)] + (lines.isEmpty ? [invitation.styled(.dim)] : lines)
   }
 
   private func benchmarkTable(height: Int) -> [String] {

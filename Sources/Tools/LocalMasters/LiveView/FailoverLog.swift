@@ -25,9 +25,12 @@ struct FailoverLog {
     var name: String
     var member: String
     var time: Int64
+    var isUnderLoad: Bool?
   }
 
   private static let capacity = 16
+  /// With fewer writes a second, the wait for the next one would outweigh the failover.
+  private static let busyRate = 100.0
   /// A message that was under way at the signal arrives a little later, and a leader that stops hands over first.
   private static let signalToLastMessage: ClosedRange<Int64> = -1000...1000
 
@@ -37,8 +40,12 @@ struct FailoverLog {
   /// By the new term. It is decided once, because the series forgets.
   private var wasIdle: [UInt64?: Bool] = [:]
 
-  mutating func record(signal name: String, to member: String, at time: Int64) {
-    signals = signals.suffix(Self.capacity) + [Signal(name: name, member: member, time: time)]
+  /// - Parameter isUnderLoad: Whether anybody was writing, if the caller knows better than the chart, which lags.
+  mutating func record(signal name: String, to member: String, at time: Int64, isUnderLoad: Bool? = nil) {
+    signals =
+      signals.suffix(Self.capacity) + [
+        Signal(name: name, member: member, time: time, isUnderLoad: isUnderLoad)
+      ]
   }
 
   mutating func observe(_ view: StoreView) {
@@ -53,13 +60,14 @@ struct FailoverLog {
       }
       let start = signal?.time ?? seen
       let before = view.series.last { $0.time <= start }
-      let isIdle = wasIdle[failover.term] ?? (before?.writesPerSecond ?? 0 == 0)
+      let isIdle =
+        wasIdle[failover.term] ?? !(signal?.isUnderLoad ?? (before?.writesPerSecond ?? 0 >= Self.busyRate))
       wasIdle[failover.term] = isIdle
       // The steps come from several members, so one may seem to precede the start.
       func elapsed(_ time: Int64?) -> Int64? { time.map { max(0, $0 - start) } }
       rows.append(
         Row(
-          cause: signal?.name ?? (failover.suspected == nil ? "transfer" : "lost"),
+          cause: signal?.name ?? (failover.suspected == nil ? "transfer" : "down"),
           oldLeader: failover.oldLeader, newLeader: failover.newLeader,
           suspected: elapsed(failover.suspected), elected: elapsed(failover.elected),
           firstWrite: isIdle ? .idle : elapsed(failover.firstWrite).map { .after($0) } ?? .pending))

@@ -22,6 +22,10 @@ final class LiveView {
   private var showsAllHints = false
   private var isDemonstrating = false
   private var awaitsBenchmark = false
+  /// The uptime of the last frame during which its own load or benchmark ran.
+  private var lastWriting: Duration?
+  /// By server. They resume a frozen leader even if this process is killed.
+  private var freezeGuards: [Int: FreezeGuard] = [:]
 
   init(store: StoreAccess) {
     load = WriteLoad(store: store)
@@ -58,6 +62,9 @@ final class LiveView {
     case .killLeader, .freezeLeader:
       (isDemonstrating, showsAllHints) = (true, false)
       guard let leader else { throw CommandFailure("there is no leader at the moment") }
+      if key == .freezeLeader, let process = supervisor.servers[leader].process.process {
+        if freezeGuards[leader] == nil { freezeGuards[leader] = try FreezeGuard(for: [process]) }
+      }
       try perform(key == .killLeader ? .kill : .pause, on: leader, &supervisor, for: Self.faultDuration)
     case .load:
       (isDemonstrating, showsAllHints) = (true, false)
@@ -81,7 +88,17 @@ final class LiveView {
     try supervisor.perform(action, on: index, at: Clocks.uptime, for: duration)
     let names: [ProcessAction: String] = [.kill: "kill -9", .pause: "freeze", .restart: "restart"]
     guard wasRunning, let name = names[action] else { return }
-    failovers.record(signal: name, to: supervisor.servers[index].name, at: Int64(time))
+    let hasJustWritten = lastWriting.map { Clocks.uptime - $0 < .seconds(1) } ?? false
+    failovers.record(
+      signal: name, to: supervisor.servers[index].name, at: Int64(time),
+      isUnderLoad: isWriting ? true : hasJustWritten ? false : nil)
+  }
+
+  private var isWriting: Bool { load.status.isRunning || benchmark.status.isRunning }
+
+  /// Ends the guards of the servers that are no longer frozen.
+  func observe(_ servers: [LocalServer]) {
+    freezeGuards = freezeGuards.filter { servers[$0.key].state == .paused }
   }
 
   /// Returns why the benchmark has ended early, once.
@@ -96,9 +113,11 @@ final class LiveView {
   func draw(_ screen: consuming Screen) {
     selected = choice ?? screen.overview.leader ?? selected
     failovers.observe(screen.store)
+    if isWriting { lastWriting = Clocks.uptime }
     (screen.selected, screen.showsAllHints) = (selected, showsAllHints)
     screen.panel = DemonstrationPanel(
-      load: load.status, failovers: failovers.rows, benchmark: benchmark.status, isInUse: isDemonstrating)
+      load: load.status, failovers: failovers.rows, benchmark: benchmark.status, isInUse: isDemonstrating,
+      lacksTimes: screen.store.notes.contains { $0.contains("user name is empty") })
     let size = terminal.size
     // After a full line, terminals erase its last character together with the rest of the line.
     terminal.draw(screen.lines(width: size.width - 1, height: size.height))

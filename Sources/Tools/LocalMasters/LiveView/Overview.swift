@@ -124,6 +124,8 @@ struct Overview {
   /// A deposed leader may not know it yet, so the highest term decides.
   private mutating func leadershipEvents() -> [String] {
     let reports = rows.map(\.currentReport)
+    // A restore, or a start without data, begins the terms anew.
+    if reports.allSatisfy({ $0?.term ?? .max < leaderTerm }) { leaderTerm = 0 }
     let term = max(reports.compactMap { $0?.term }.max() ?? 0, leaderTerm)
     leader = reports.firstIndex { $0?.role == .leader && $0?.term == term }
     if let leader {

@@ -26,10 +26,13 @@ package struct CreatedPaths {
   }
 
   private mutating func note(_ path: String, withContents: Bool) {
-    var status = stat()
     // Once its parents exist, such a path may name a directory that is not new.
-    guard !path.split(separator: "/").contains("..") || !withContents || parentExists(of: path) else { return }
-    guard !path.isEmpty, lstat(path, &status) != 0, errno == ENOENT else { return }
+    guard !path.split(separator: "/").contains("..") || !withContents || parentExists(of: path) else {
+      return
+    }
+    guard !path.isEmpty, faccessat(AT_FDCWD, path, F_OK, AT_SYMLINK_NOFOLLOW) != 0, errno == ENOENT else {
+      return
+    }
     if let slash = path.lastIndex(of: "/") { note(String(path[..<slash]), withContents: false) }
     paths.append((path, withContents))
   }

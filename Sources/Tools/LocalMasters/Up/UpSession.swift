@@ -154,6 +154,7 @@ final class UpSession {
         residentBytes: liveView == nil ? nil : server.residentBytes)
     }
     overview.observe(observations).forEach(note)
+    liveView?.observe(servers)
   }
 
   private func refresh() {

@@ -37,7 +37,9 @@ import Testing
     #expect(!report.hasPassed)
     #expect(report.summaries.map(\.unrecovered) == [1])
     #expect(
-      report.rounds.flatMap(\.lines) == ["API writes DID NOT RECOVER (reset)", "API writes 100 ms (1 failed)"])
+      report.rounds.flatMap(\.lines) == [
+        "API writes DID NOT RECOVER (reset)", "API writes 100 ms (1 failed)",
+      ])
   }
 
   @Test func `an acknowledged write that is missing fails the run`() {

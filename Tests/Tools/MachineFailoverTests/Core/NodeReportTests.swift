@@ -19,7 +19,8 @@ import Testing
     #expect(report.summaries.map(\.median) == [400, 800, 900])
     #expect(report.summaries.map(\.max) == [500, 800, 900])
     #expect(report.text.contains("6 of 200"))
-    #expect(report.rounds[0].lines == ["traffic 500 ms (3 failed)", "address 800 ms (20 failed)", "pods 900 ms"])
+    #expect(
+      report.rounds[0].lines == ["traffic 500 ms (3 failed)", "address 800 ms (20 failed)", "pods 900 ms"])
     #expect(report.hasPassed)
   }
 
