@@ -80,6 +80,9 @@ package final class PartialFile: @unchecked Sendable {
     syncedSize = size
   }
 
+  /// Lets the finished file be verified by a reader that takes a shared lock. Other writers stay out.
+  package func shareLock() { _ = flock(descriptor, LOCK_SH) }
+
   /// Atomically replaces whatever has the file's name.
   package func commit() throws(SnapshotFileError) {
     guard fsync(descriptor) == 0, rename(partialPath, path) == 0 else { throw failure }

@@ -63,6 +63,7 @@ package enum SnapshotSave {
     let done = eventLoop.makePromise(of: Void.self)
     eventLoop.execute { SnapshotDownload(to: file, done: done).start(from: member, on: eventLoop) }
     try await done.futureResult.get()
+    file.shareLock()
     var status = try SnapshotStatus(verifying: SnapshotReader(path: file.partialPath))
     try file.commit()
     status.file = path
