@@ -197,6 +197,9 @@ struct EtcdStoreTests {
     let cluster = try await TestCluster.start(system)
     let store = cluster.store { $0.watchBufferBytes = 20_000 }
     let watch = try await store.watch(prefix: key("s/"), after: try await store.currentRevision())
+    // A watch that starts only after the writes gets them all in one response, whatever the buffer.
+    _ = try await store.create(key("s/first"), value: [1], ttl: nil)
+    while true { if case .changes(let changes, _) = try await watch.next(), !changes.isEmpty { break } }
     let value = [UInt8](repeating: 7, count: 1000)
     try await withThrowingTaskGroup(of: Void.self) { group in
       for part in 0..<10 {

@@ -36,9 +36,14 @@ def watch_request(number, start_revision):
 def open_unread_watches(connection, client, start_revision):
     path, request, _ = client.methods["Watch"]
     connection.sendall(PREFACE + frame(4, 0, 0, b""))
+    calls = []
     for number in range(WATCHERS):
         message = request(**watch_request(number, start_revision)).SerializeToString()
-        connection.sendall(call(2 * number + 1, path.encode(), message))
+        frames = call(2 * number + 1, path.encode(), message)
+        end_of_headers = 9 + int.from_bytes(frames[:3], "big")
+        calls.append((frames[:end_of_headers], frames[end_of_headers:]))
+    # All calls begin before the first response, since a connection with much unread data starts no more.
+    connection.sendall(b"".join(headers for headers, _ in calls) + b"".join(data for _, data in calls))
 
 
 def metric(member, name):
@@ -73,7 +78,10 @@ def test_watchers_that_do_not_read_share_the_events_of_a_revoked_lease(catches_u
             eventually(lambda: metric(member, "watcher_total") == WATCHERS)
             client.call("LeaseRevoke", {"ID": 7})
         owed = sum(len(KEYS) - number for number in range(WATCHERS))
-        eventually(lambda: metric(member, "events_total") == owed)
+        eventually(
+            lambda: metric(member, "events_total") == owed,
+            what=lambda: f"{owed} events, not {metric(member, 'events_total')}",
+        )
 
         # Copies would take 700 MiB.
         assert peak_mebibytes(member) - before < 150
