@@ -8,11 +8,15 @@ package enum Message {
 
   package static func printError(_ text: String) { StandardError.print(fitted(text, to: STDERR_FILENO)) }
 
-  /// An indented line is left alone, because it is there to be pasted. A command in backticks stays on one line.
+  /// An indented line only loses indentation, because it is there to be pasted. A command in backticks stays on one line.
   package static func wrapped(_ text: String, width: Int = 80) -> String {
     let joiner = "\u{A0}"
     return text.split(separator: "\n", omittingEmptySubsequences: false).flatMap { line -> [String] in
-      guard line.count > width, !line.hasPrefix(" ") else { return [String(line)] }
+      guard line.count > width else { return [String(line)] }
+      guard !line.hasPrefix(" ") else {
+        let text = line.drop { $0 == " " }
+        return [String(line.suffix(max(width, text.count + 2)))]
+      }
       // A flag stays with its value.
       let line = line.uppercased().hasPrefix("USAGE: ") ? line.replacing(" <", with: joiner + "<") : line
       let parts = line.split(separator: "`", omittingEmptySubsequences: false).enumerated()

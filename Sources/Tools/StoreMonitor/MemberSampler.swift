@@ -153,6 +153,7 @@ extension MemberSample {
       version: String(status.version.prefix(64)),
       alarms: ReportedAlarm.all(in: status.errors), diagnostics: diagnostics)
     guard let report else { return }
+    readiness = report.readiness ?? readiness
     (term, commitIndex, appliedIndex) = (report.term, report.commitIndex, report.appliedIndex)
     role =
       switch report.role {

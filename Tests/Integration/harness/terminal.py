@@ -27,7 +27,7 @@ BARS = " ▁▂▃▄▅▆▇█"
 CELL_WIDTH, CELL_HEIGHT = 9, 19
 
 
-class Screen(pyte.Screen):
+class Screen(pyte.Screen):  # type: ignore[misc]  # Lint runs without pyte.
     """Adds what the live view uses and pyte lacks, and counts the lines that the terminal had to break."""
 
     broken_lines = 0
@@ -128,7 +128,8 @@ class Terminal:
         width, height = len(rows[0]) * CELL_WIDTH + 16, len(rows) * CELL_HEIGHT + 24
         parts = [
             f'<svg xmlns="http://www.w3.org/2000/svg" width="{width}" height="{height}" '
-            f'viewBox="0 0 {width} {height}" font-family="Menlo,Consolas,DejaVu Sans Mono,monospace" font-size="15">',
+            f'viewBox="0 0 {width} {height}" font-size="15" '
+            'font-family="Menlo,Consolas,DejaVu Sans Mono,monospace">',
             f'<rect width="{width}" height="{height}" rx="8" fill="#14181f"/>',
             *(element for y, row in enumerate(rows) for element in elements(row, 12 + y * CELL_HEIGHT)),
             "</svg>\n",

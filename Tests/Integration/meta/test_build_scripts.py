@@ -17,7 +17,7 @@ from cluster import ROOT
 MANIFEST = 'let optimized: Set<String> = ["Low", "Other"]\nlet optimizedLater: Set<String> = ["Low"]\n'
 IMPORTS = {"Base/Low": "NIOCore", "Base/Other": "Glibc", "Commands/tern": "Low"}
 SWIFT = """#!/bin/sh
-[ "$1" = build ] || exit 0
+[ "$1" = build ] || exec echo '"runtimeResourcePath": "/toolchain/lib/swift"'
 echo '[1/2] Compiling Low File.swift'
 echo "${TERN_QUICK_BUILD:-}" >.build/object
 echo "$OUTPUT"

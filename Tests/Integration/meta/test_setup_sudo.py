@@ -12,6 +12,7 @@ from sudo_user import ID, sudo_user
 
 SWIFT = """#!/bin/sh
 [ "$1" != --version ] || exec echo 'Swift version 6.2'
+[ "$1" != -print-target-info ] || exec echo '"runtimeResourcePath": "/toolchain/lib/swift"'
 [ "$1" != build ] || touch .build/object
 """
 ADVICE = "sudo apt-get install -y libnothing-dev"

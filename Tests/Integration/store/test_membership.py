@@ -202,7 +202,7 @@ def test_a_dead_member_is_replaced_by_a_voter_of_another_name(cluster):
 
     eventually(lambda: roles(cluster, member) == {"b": "voter", "c": "voter", "e": "voter"})
     cluster.barrier()
-    row = re.compile(r"^e +\w+ +started +voter +http", re.MULTILINE)
+    row = re.compile(r"^e +\w+ +voter +http", re.MULTILINE)
     assert row.search(run_member(cluster, "list").stdout)
     restart_all(cluster)
     assert cluster.etcdctl(member)("get", "before", "--print-value-only") == ["the replacement"]

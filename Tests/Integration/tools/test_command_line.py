@@ -3,13 +3,11 @@
 import fcntl
 import json
 import os
-import pty
 import re
 import select
 import signal
 import socket
 import subprocess
-import time
 
 import pytest
 
@@ -106,45 +104,6 @@ def test_up_without_a_terminal_prints_lines_and_stops_on_ctrl_c(here):
     assert up.returncode == 0
     assert "all stopped" in rest
     assert processes(here) == {}
-
-
-@pytest.mark.failover
-def test_up_on_a_terminal_kills_and_restarts_on_a_key(here):
-    process, terminal = pty.fork()
-    if process == 0:
-        os.chdir(here.directory)
-        os.execv(here.binary, ["tern", "up"])
-    try:
-        screen = Screen(terminal)
-        screen.wait("3 of 3 members healthy")
-        before = processes(here)
-        os.write(terminal, b"2k")
-        screen.wait("b was killed")
-        screen.wait("2 of 3 members healthy")
-        os.write(terminal, b"r")
-        screen.wait("b started")
-        screen.wait("3 of 3 members healthy")
-        after = processes(here)
-        assert after["b"] != before["b"] and after["a"] == before["a"]
-        os.write(terminal, b"q")
-        screen.wait("all stopped")
-        assert os.waitstatus_to_exitcode(os.waitpid(process, 0)[1]) == 0
-    finally:
-        os.close(terminal)
-
-
-class Screen:
-    """What comes on a terminal, without its control sequences."""
-
-    def __init__(self, terminal):
-        self.terminal = terminal
-
-    def wait(self, text, timeout=30):
-        seen, deadline = "", time.monotonic() + timeout
-        while text not in re.sub(r"\x1b\[[0-9;?]*[a-zA-Z]", "", seen):
-            assert time.monotonic() < deadline, f"no '{text}' on the screen:\n{seen[-3000:]}"
-            if select.select([self.terminal], [], [], 0.1)[0]:
-                seen += os.read(self.terminal, 65536).decode(errors="replace")
 
 
 def test_a_data_directory_has_one_master(here):

@@ -17,7 +17,7 @@ pytestmark = pytest.mark.tern
 
 @pytest.fixture(scope="module")
 def running():
-    """Its election timeout of a second keeps a leader frozen for long enough to signal the command meanwhile."""
+    """Its election timeout of a second keeps a leader frozen while the test signals the command."""
     with detached(Cluster()) as cluster:
         yield cluster
 

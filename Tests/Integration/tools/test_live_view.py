@@ -10,7 +10,7 @@ import subprocess
 import pytest
 
 from cluster import Cluster, free_ports
-from local_commands import state
+from local_commands import process_id, state
 from polling import eventually
 from terminal import terminal
 from up_cluster import UpCluster
@@ -44,8 +44,9 @@ def checked(view):
 
 
 def test_the_released_keys_act_on_the_selected_member_which_begins_as_the_leader():
-    with live_view() as (_, view):
+    with live_view() as (up, view):
         first = leader(view)
+        before = {name: process_id(up.masters, name) for name in "abc"}
         view.wait_for(rf"^ ›\d {first} +LEADER")
 
         view.press("k")
@@ -53,6 +54,7 @@ def test_the_released_keys_act_on_the_selected_member_which_begins_as_the_leader
         view.wait_for(rf"kill -9  {first} → \w .* no load")
         view.press("r")
         leader(view)
+        assert [name for name in before if process_id(up.masters, name) != before[name]] == [first]
 
         view.press("2p")
         view.wait_for(r"^ ›2 b +paused")

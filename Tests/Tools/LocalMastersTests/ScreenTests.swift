@@ -113,7 +113,7 @@ struct ScreenTests {
     let member = try #require(lines.first { $0.hasPrefix("2 b") })
     let failover = try #require(lines.first { $0.hasPrefix("freeze") })
     #expect(["123,456", " 0", "321 MiB"].contains { member.hasSuffix($0) })
-    #expect(failover.contains("1,205 ms"))
+    #expect(failover.contains("1.2 s 1.2 s"))
   }
 
   @Test(

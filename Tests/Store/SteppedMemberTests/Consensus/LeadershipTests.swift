@@ -242,11 +242,11 @@ import Testing
     try MemberFixture.with { cluster in
       cluster.b.state = .bootstrapping
       try cluster.start()
-      cluster.b.connect()
+      cluster.b.connect(announces: false)
 
       cluster.run(10_000)
 
-      #expect(cluster.log.count("with data=none without=a b") == 1)
+      #expect(cluster.log.count("without=a b") == 1)
     }
   }
 }
