@@ -78,7 +78,9 @@ let optimizedSimulators: Set<String> =
 
 /// Those of `optimized` that no request to a member runs through. `scripts/build` leaves them unoptimized as long as
 /// it has only built `tern-masters`. No optimized module of that program may import one: it would be compiled twice.
-let optimizedLater: Set<String> = ["Archive", "FailoverTest", "HTTP", "ObjectStorage"]
+let optimizedLater: Set<String> = [
+  "Archive", "BackupFile", "FailoverTest", "HTTP", "MasterProcess", "ObjectStorage", "Snapshots",
+]
 let postponed = Context.environment["TERN_QUICK_BUILD"] == nil ? [] : optimizedLater
 
 func swiftSettings(of name: String) -> [SwiftSetting] {
