@@ -25,6 +25,29 @@ import Testing
     a.expect(.heartbeat(), gives: "to b: heartbeatResponse, agreed 1; follower in 1, led by b")
   }
 
+  /// §5.4.1 of the paper, for all pairs of short logs. A longer log of an older term may lack committed entries.
+  @Test(arguments: [false, true])
+  func `a vote goes exactly to a log that is at least as up to date`(isPreVote: Bool) {
+    let ends: [(LogIndex, Term)] =
+      [(0, 0)] + (1...3).flatMap { index in (1...3).map { term in (UInt64(index), UInt64(term)) } }
+    for (ownIndex, ownTerm) in ends {
+      for (index, term) in ends {
+        var restored = RestoredState(initialMembership: Membership(voters: [.a, .b, .c]))
+        (restored.hardState, restored.lastIndex) = (HardState(term: 3), ownIndex)
+        restored.termRuns = ownIndex == 0 ? [] : [TermRun(firstIndex: 1, term: ownTerm)]
+        var a = DrivenMember(restoring: restored)
+        let request = VoteRequest(lastPosition: LogPosition(index: index, term: term), isTransfer: false)
+
+        a.step(isPreVote ? .from(.c, .preVote(request), term: 3) : .from(.c, .vote(request), term: 4))
+        if !isPreVote { a.sync() }
+
+        let isUpToDate = term == ownTerm ? index >= ownIndex : term > ownTerm
+        #expect(
+          a.text.contains("(granted: true") == isUpToDate, "\(index)@\(term) asks \(ownIndex)@\(ownTerm)")
+      }
+    }
+  }
+
   @Test func `a follower refuses a rival of its leader, and stays with the leader`() {
     var a = DrivenMember.follower()
 
