@@ -21,8 +21,8 @@ struct DownCommand: ParsableCommand {
 
   func run() throws {
     let selection = cluster.selection
-    let directory = selection.dataDirectory(of: try selection.load())
     try ClusterShutdown.run(selection)
+    let directory = selection.dataDirectory(of: try selection.load())
     try NodeHost(dataDirectory: directory).removeAll()
   }
 }

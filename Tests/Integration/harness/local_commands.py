@@ -1,4 +1,4 @@
-"""Runs `tern` in the directory of a cluster, in a pipe or on a terminal, and looks at the servers' processes."""
+"""Runs `tern` in the directory of a cluster, in a pipe or on a terminal, and looks at its processes."""
 
 import contextlib
 import fcntl

@@ -1,12 +1,15 @@
-"""A command that is refused leaves nothing behind."""
+"""A command that is refused says why, and leaves nothing behind."""
 
 import contextlib
+import os
+import signal
 import socket
 
 import pytest
 
 from cluster import Cluster, free_ports
-from local_commands import tern
+from local_commands import detached, process_id, state, tern
+from polling import eventually
 
 pytestmark = pytest.mark.tern
 
@@ -79,3 +82,29 @@ def test_up_keeps_what_was_there(cluster):
 def test_other_commands(cluster, command):
     assert tern(cluster, *command.split()).returncode != 0
     assert files(cluster) == {"cluster.conf"}
+
+
+def test_mistakes_beside_a_running_cluster_name_the_way_out():
+    with detached(Cluster()) as cluster:
+        file = cluster.directory / "cluster.conf"
+        text = moved = file.read_text()
+        for member, port in zip(cluster.members, free_ports(3), strict=True):
+            moved = moved.replace(member.endpoint, f"127.0.0.1:{port}")
+        try:
+            file.write_text(moved)
+            assert "not at the addresses of" in tern(cluster, "failover").stderr
+            file.write_text(text.replace("client", "clinet"))
+            assert "Nothing was stopped" in tern(cluster, "down").stderr
+        finally:
+            file.write_text(text)
+
+        assert (
+            tern(cluster, "member", "add", "d", "--learner", "--peer-urls=http://127.0.0.1:9").returncode == 0
+        )
+        cluster.barrier()
+        assert "only its ID until it has started" in tern(cluster, "member", "remove", "d").stderr
+        assert "has not started yet" in tern(cluster, "failover").stderr
+
+        os.kill(process_id(cluster, "b"), signal.SIGSTOP)
+        eventually(lambda: state(cluster, "b") == "paused")
+        assert f"`kill -CONT {process_id(cluster, 'b')}`" in tern(cluster, "up", "--detach").stderr

@@ -146,6 +146,8 @@ package struct MemberAdministration {
       throw CommandFailure(
         matches.isEmpty
           ? "no member has the name or ID \(nameOrID); the members are \(known)"
+            + (members.contains(where: \.name.isEmpty)
+              ? ". An added member has only its ID until it has started" : "")
           : "several members are named \(nameOrID); give the ID of one of \(known)")
     }
     return (match.id, MemberReport.Member(match))

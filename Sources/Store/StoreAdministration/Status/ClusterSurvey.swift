@@ -111,7 +111,9 @@ extension ClusterSurvey {
   init(_ replies: [EndpointReply], of store: StoreAccess) {
     func status(at endpoint: Endpoint?) -> Result<Etcdserverpb_StatusResponse, CallFailure> {
       replies.first { store.withScheme($0.endpoint) == endpoint.map(store.withScheme) }?.status
-        ?? .unavailable(endpoint == nil ? "member has no usable client URL" : "too many members to ask")
+        ?? .unavailable(
+          endpoint == nil
+            ? "member has not started yet, or has no usable client URL" : "too many members to ask")
     }
     guard let list = replies.memberList else {
       let members = store.endpoints.map { endpoint in

@@ -11,7 +11,14 @@ package enum ClusterShutdown {
   package static let mastersDelaySeconds = 5
 
   package static func run(_ cluster: ClusterSelection) throws(CommandFailure) {
-    let configuration = try cluster.load()
+    let configuration: ClusterConfiguration
+    do {
+      configuration = try cluster.load()
+    } catch {
+      throw CommandFailure(
+        "\(error.description)\nNothing was stopped, because the file says where the cluster is. Correct it first.",
+        status: error.status)
+    }
     let directory = cluster.dataDirectory(of: configuration)
     guard let (state, isForeground) = try UpStateFile.read(in: directory) else {
       try checkIsRightDirectory(cluster, configuration)
@@ -54,7 +61,9 @@ package enum ClusterShutdown {
     let listener = busy.map { ", but a server listens on \($0)" } ?? ""
     throw CommandFailure(
       "nothing was stopped: there is no cluster in \(path)\(listener). Run \(ProgramName.quoting("down")) in the directory where "
-        + "you ran \(ProgramName.quoting("up")), or pass that cluster's --config and --data-dir.")
+        + "you ran \(ProgramName.quoting("up")), or pass that cluster's --config and --data-dir."
+        + (busy == nil
+          ? "" : " If you have deleted its data, kill the processes that `ss -ltnp` shows at its ports."))
   }
 
   private static func terminate(_ process: Int32) throws(CommandFailure) {
@@ -83,7 +92,8 @@ package enum ClusterShutdown {
         Message.print("killed process \(holder) (\(directory)), which did not stop in time")
       }
     }
-    Message.print(stopped == 0 ? "no servers were running" : "stopped \(stopped) servers")
+    Message.print(
+      stopped == 0 ? "no servers were running" : "stopped \(stopped) server\(stopped == 1 ? "" : "s")")
   }
 
   /// Returns how many there were.

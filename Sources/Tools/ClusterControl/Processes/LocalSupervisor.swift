@@ -39,6 +39,8 @@ package struct LocalSupervisor: Sendable {
   /// Whether an action is still to be completed.
   package var hasPlans: Bool { servers.contains { $0.plan != nil } }
 
+  package func hasPlan(for index: Int) -> Bool { servers[index].plan != nil }
+
   /// What has happened since the last call, in words. Only an owner keeps that.
   package mutating func takeEvents() -> [String] { exchange(&events, with: []) }
 
@@ -193,7 +195,7 @@ package struct LocalSupervisor: Sendable {
       _ = servers[index].process.observe()
     }
     let stopping = servers.indices.filter { sparingAdopted ? servers[$0].isChild : servers[$0].isRunning }
-    log("stopping \(stopping.count) servers …")
+    log("stopping \(stopping.count) server\(stopping.count == 1 ? "" : "s") …")
     var members = stopping.filter { servers[$0].kind == .master }
     let others = stopping.filter { servers[$0].kind != .master }
     for index in others { servers[index].process.terminate() }

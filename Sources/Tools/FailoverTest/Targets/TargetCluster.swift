@@ -26,6 +26,9 @@ extension TargetCluster {
   func checkMembers(are listed: [String]) throws(CommandFailure) {
     let expected = members.map(\.name).sorted()
     guard listed != expected else { return }
+    guard !listed.contains("") else {
+      throw CommandFailure("a member has been added, and has not started yet. Start it, or remove it.")
+    }
     throw CommandFailure(
       "the store at the configured addresses has the members \(listed.joined(separator: ", ").escapingControlCharacters), "
         + "but the configuration has \(expected.joined(separator: ", ")). Check --config, or update the file."

@@ -54,6 +54,11 @@ struct TernTarget: TargetCluster {
           + "several hosts, add `--mode stop`: it makes this host's member the leader, and freezes it. For other "
           + "faults, stop the leader on its own host while \(ProgramName.quoting("top")) shows the failover.")
     }
+    guard local.contains(where: { ListeningPorts.isInUse(host: $0.client.host, port: $0.client.port) }) else {
+      throw CommandFailure(
+        "the members are running, but not at the addresses of \(selection.source). If you have changed those, "
+          + "run \(ProgramName.quoting("down")) and start the cluster again.")
+    }
     // A member that has been removed, but is still in the file, would never become ready.
     let replies = await StoreIdentity.ask(store, timeout: .seconds(2)) { !$0.memberURLs.isEmpty }
     if let listed = replies.first(where: { !$0.memberURLs.isEmpty && !$0.lacksLeader })?.memberURLs.keys {

@@ -61,7 +61,10 @@ final class LiveView {
       try perform(key == .kill ? .kill : key == .pause ? toggle : .restart, on: selected, &supervisor)
     case .killLeader, .freezeLeader:
       (isDemonstrating, showsAllHints) = (true, false)
-      guard let leader else { throw CommandFailure("there is no leader at the moment") }
+      // A leader that has just got a signal may not show it yet.
+      guard let leader, !supervisor.hasPlan(for: leader) else {
+        throw CommandFailure("there is no leader at the moment")
+      }
       if key == .freezeLeader, let process = supervisor.servers[leader].process.process {
         if freezeGuards[leader] == nil { freezeGuards[leader] = try FreezeGuard(for: [process]) }
       }

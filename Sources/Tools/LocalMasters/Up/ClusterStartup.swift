@@ -99,6 +99,14 @@ package struct ClusterStartup {
     if !restart, servers.allSatisfy(\.isRunning) {
       let lacksDashboard =
         owner.file != nil && dashboard != nil && DashboardDirectory(dataDirectory: parent).url == nil
+      for index in servers.indices { _ = servers[index].process.observe() }
+      let paused = servers.filter { $0.state == .paused }
+      guard paused.isEmpty else {
+        let processes = paused.compactMap(\.process.process).map(String.init).joined(separator: " ")
+        throw CommandFailure(
+          "the cluster is already running, with \(paused.map(\.name).joined(separator: ", ")) paused. "
+            + "Resume with `kill -CONT \(processes)`.", status: .busy)
+      }
       throw CommandFailure(
         "the cluster is already running: all \(servers.count) servers in \(parent) are up. "
           + "Stop it with \(down), or choose another directory with --data-dir."

@@ -311,8 +311,13 @@ final class UpSession {
     let last = lastSummary ?? (wasReady ? nil : startTime)
     guard last.map({ Clocks.uptime - $0 > Self.summaryInterval }) ?? true else { return }
     if !wasReady, isDetached, !unready.isEmpty {
-      lastSummary = Clocks.uptime
       note("waiting for \(unready.joined(separator: ", "))")
+      if lastSummary == nil, let index = overview.rows.firstIndex(where: { $0.health != .serving }) {
+        note(
+          "\(servers[index].process.logFile) says why. Members cannot be added or removed by editing the file alone: "
+            + "use \(ProgramName.quoting("member")), or start a new cluster with another --data-dir")
+      }
+      lastSummary = Clocks.uptime
     } else if wasReady, !restarts {
       lastSummary = Clocks.uptime
       note(overview.summary(writesPerSecond: monitor.view.series.last?.writesPerSecond))

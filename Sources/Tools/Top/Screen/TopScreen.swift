@@ -61,7 +61,8 @@ struct TopScreen {
       let counts = [master.term, master.commitIndex, master.appliedIndex, master.lag].map(Self.count)
       let size = master.databaseBytes.map { Text.bytes(Int64(clamping: $0)) } ?? "-"
       let role = master.role == .leader ? "LEADER" : master.role.rawValue
-      return [master.name, role] + counts + [size, master.endpoint]
+      // An endpoint stands for the name until a member has responded.
+      return [master.name == master.endpoint ? "-" : master.name, role] + counts + [size, master.endpoint]
     }
     return Self.table(
       [
