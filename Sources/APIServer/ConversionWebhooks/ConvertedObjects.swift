@@ -41,13 +41,18 @@ package final class ConvertedObjects: Sendable {
     var objects: [JSONValue?] = []
     var others: [(place: Int, item: CachedObject, object: JSONValue)] = []
     for (place, item) in items.enumerated() {
-      let kept = item.kept(format: format).flatMap { try? JSONValue.parse($0, limits: .stored) }
-      let object = kept ?? (try? codec.decode(item.stored))
+      let object = kept(item) ?? (try? codec.decode(item.stored))
       objects.append(object)
       if let object, object.apiVersion != served.kind.apiVersion { others.append((place, item, object)) }
     }
     guard !others.isEmpty else { return objects }
     let sources = calls.withLock { calls in
+      // A call may have ended since the look above. It keeps its results before it leaves `calls`.
+      others.removeAll { other in
+        guard calls[ObjectIdentifier(other.item)] == nil, let object = kept(other.item) else { return false }
+        objects[other.place] = object
+        return true
+      }
       let new = others.filter { calls[ObjectIdentifier($0.item)] == nil }
       if !new.isEmpty {
         let call = start(new.map(\.item), new.map(\.object))
@@ -59,6 +64,10 @@ package final class ConvertedObjects: Sendable {
       objects[other.place] = try await source.call.value.get()[source.index]
     }
     return objects
+  }
+
+  private func kept(_ item: CachedObject) -> JSONValue? {
+    item.kept(format: format).flatMap { try? JSONValue.parse($0, limits: .stored) }
   }
 
   /// The call is a task of its own, because others may wait for it after the client that began it has gone.
