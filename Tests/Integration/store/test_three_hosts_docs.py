@@ -1,5 +1,6 @@
 """Runs docs/start/three-hosts.md as written on hosts that are namespaces, and then with mistakes."""
 
+import os
 import re
 import subprocess
 from typing import NamedTuple
@@ -107,6 +108,8 @@ def wait_until_all_serve(hosts):
 
 @pytest.fixture
 def hosts():
+    if os.geteuid() != 0:
+        pytest.skip("needs root for namespaces")
     with Hosts(ADDRESSES) as hosts:
         for host in ADDRESSES:
             write_names(hosts, host)
