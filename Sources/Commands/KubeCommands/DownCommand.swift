@@ -20,9 +20,7 @@ struct DownCommand: ParsableCommand {
   @OptionGroup var cluster: ClusterOptions
 
   func run() throws {
-    let selection = cluster.selection
-    try ClusterShutdown.run(selection)
-    let directory = selection.dataDirectory(of: try selection.load())
+    let directory = try ClusterShutdown.run(cluster.selection)
     try NodeHost(dataDirectory: directory).removeAll()
   }
 }

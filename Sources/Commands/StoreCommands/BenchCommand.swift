@@ -155,13 +155,21 @@ struct BenchCommand: AsyncParsableCommand {
     if report.operations == 0 { throw ExitCode.failure }
   }
 
+  private static let probeTimeout = TimeAmount.seconds(4)
+
   /// Returns the plan for the members that respond. One that does not might belong to another store.
   private func findStore() async throws -> BenchPlan {
     let needsLeader = workload != .range || consistency == .linearizable || preload
     let deadline = ContinuousClock.now + .seconds(5)
     let status = ProgramName.quoting("status")
+    let patience = TimeAmount(timeout.duration)
     while true {
-      let (access, members) = try await target.identify(timeout: .seconds(4), writes: true)
+      var (access, members) = try await target.identify(timeout: Self.probeTimeout, writes: true)
+      if members.isEmpty, target.endpoints == nil, patience > Self.probeTimeout {
+        // Members that are down refuse at once, so only a slow cluster is waited for.
+        output.progress("no member has responded yet; trying again within --timeout")
+        (access, members) = try await target.identify(timeout: patience, writes: true)
+      }
       // The benchmark itself reports why endpoints do not respond.
       guard target.endpoints == nil else { return try plan(access).measuring(members) }
       guard !members.isEmpty else {
@@ -197,7 +205,8 @@ struct BenchCommand: AsyncParsableCommand {
         _exit(128 + signal)
       }
       _ = try await Leadership.stable(in: peer.store)
-      plans.append(try plan(peer.store).measuring(await StoreIdentity.ask(peer.store, timeout: .seconds(4))))
+      plans.append(
+        try plan(peer.store).measuring(await StoreIdentity.ask(peer.store, timeout: Self.probeTimeout)))
     }
     let report = try await Sweep.run(plans, log: output.progress)
     try output.print(report, text: SweepText.summary(report))

@@ -19,12 +19,9 @@ struct DownCommand: ParsableCommand {
   @OptionGroup var cluster: ClusterOptions
 
   func run() throws {
-    let selection = cluster.selection
-    try ClusterShutdown.run(selection)
+    let directory = try ClusterShutdown.run(cluster.selection)
     // The file of `NodeHost`, which the programs without Kubernetes cannot import.
-    guard access(selection.dataDirectory(of: try selection.load()) + "/tern.network", F_OK) == 0 else {
-      return
-    }
+    guard access(directory + "/tern.network", F_OK) == 0 else { return }
     Message.print("this cluster has had real nodes; run `tern down` to remove what is left of them")
   }
 }

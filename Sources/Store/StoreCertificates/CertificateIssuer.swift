@@ -48,10 +48,10 @@ package struct CertificateIssuer {
     now: Int64 = Int64(Clocks.realtimeNanoseconds() / 1_000_000_000)
   ) throws -> CertificateReport {
     // A name that is refused must not leave a new directory behind.
-    _ = try LeafCertificate.all(of: configuration, options, presentUsers: [])
+    let requested = try LeafCertificate.all(of: configuration, options)
     let directory = try CertificateDirectory(path)
-    let leaves = try LeafCertificate.all(
-      of: configuration, options, presentUsers: directory.stems(in: LeafCertificate.usersFolder))
+    let leaves = try LeafCertificate.adding(
+      presentUsers: directory.stems(in: LeafCertificate.usersFolder), to: requested)
     var run = CertificateIssuer(
       directory: directory, options: options, now: now,
       ca: try DirectoryCA(in: directory, cluster: configuration.name, now: now))
@@ -63,9 +63,9 @@ package struct CertificateIssuer {
   package static func update(
     _ path: String, ofMember name: String, host: String, cluster: String, options: Options, now: Int64
   ) throws -> CertificateReport {
-    let directory = try CertificateDirectory(path)
     let own = LeafCertificate.pair(ofMember: name, served: [host], peered: [host], options)
-    let leaves = try LeafCertificate.all(members: own, options, presentUsers: [])
+    let leaves = try LeafCertificate.all(members: own, options)
+    let directory = try CertificateDirectory(path)
     var run = CertificateIssuer(
       directory: directory, options: options, now: now,
       ca: try DirectoryCA(in: directory, cluster: cluster, now: now))

@@ -21,9 +21,9 @@ struct LeafCertificate {
   var file: String { stem + ".crt" }
   var keyFile: String { stem + ".key" }
 
-  /// The certificates of all members, of Tern's own clients, and of the requested and the present users.
+  /// The certificates of all members, of Tern's own clients, and of the requested users.
   static func all(
-    of configuration: ClusterConfiguration, _ options: CertificateIssuer.Options, presentUsers: [String]
+    of configuration: ClusterConfiguration, _ options: CertificateIssuer.Options
   ) throws -> [LeafCertificate] {
     let members = configuration.members.flatMap { member in
       let served = member.clientURLs + member.listenClientURLs + member.listenMetricsURLs
@@ -34,7 +34,7 @@ struct LeafCertificate {
         peered: (peered + served).map(\.address.host),
         options)
     }
-    return try all(members: members, options, presentUsers: presentUsers)
+    return try all(members: members, options)
   }
 
   static func pair(
@@ -47,19 +47,11 @@ struct LeafCertificate {
     ]
   }
 
-  static func all(members: [LeafCertificate], _ options: CertificateIssuer.Options, presentUsers: [String])
-    throws -> [LeafCertificate]
+  static func all(members: [LeafCertificate], _ options: CertificateIssuer.Options) throws
+    -> [LeafCertificate]
   {
-    var leaves = members + [LeafCertificate(stem: "client", commonName: "root", role: .client)]
-    for user in Set(options.users + presentUsers).sorted() {
-      guard !user.isEmpty, !user.contains("/"), !user.utf8.contains(where: { $0 < 0x20 }) else {
-        throw CommandFailure("the user name \(user.debugDescription) cannot be a file name", status: .usage)
-      }
-      leaves.append(
-        LeafCertificate(
-          stem: "\(usersFolder)/\(user)", commonName: user, role: .client,
-          isRequested: options.users.contains(user)))
-    }
+    let client = LeafCertificate(stem: "client", commonName: "root", role: .client)
+    let leaves = try members + [client] + Set(options.users).sorted().map { try user($0, isRequested: true) }
     var stems: Set = ["ca", "ca-next", "ca-previous"]
     for leaf in leaves where !stems.insert(leaf.stem).inserted {
       throw CommandFailure(
@@ -67,6 +59,23 @@ struct LeafCertificate {
         status: .configuration)
     }
     return leaves
+  }
+
+  /// Adds the users who have a certificate already. All users come last, in the order of their names.
+  static func adding(presentUsers: [String], to requested: [LeafCertificate]) throws -> [LeafCertificate] {
+    let present = try Set(presentUsers).map { try user($0, isRequested: false) }
+    let all = requested + present.filter { user in !requested.contains { $0.stem == user.stem } }
+    return all.filter { !$0.isUser } + all.filter(\.isUser).sorted { $0.stem < $1.stem }
+  }
+
+  private var isUser: Bool { stem.hasPrefix(Self.usersFolder + "/") }
+
+  private static func user(_ name: String, isRequested: Bool) throws -> LeafCertificate {
+    guard !name.isEmpty, !name.contains("/"), !name.utf8.contains(where: { $0 < 0x20 }) else {
+      throw CommandFailure("the user name \(name.debugDescription) cannot be a file name", status: .usage)
+    }
+    return LeafCertificate(
+      stem: "\(usersFolder)/\(name)", commonName: name, role: .client, isRequested: isRequested)
   }
 
   private static func hosts(_ given: [String], _ options: CertificateIssuer.Options) -> [String] {

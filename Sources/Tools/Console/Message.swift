@@ -1,5 +1,6 @@
 import Glibc
 import Host
+import Primitives
 
 /// Prints sentences for a reader. A terminal gets them broken between words. In a pipe each line stays one line, for
 /// `grep` and for logs.

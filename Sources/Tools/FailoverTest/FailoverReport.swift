@@ -1,4 +1,5 @@
 import Console
+import Primitives
 import Reporting
 
 /// What `tern failover --output json` writes. Fields are only ever added. Times are milliseconds from the

@@ -133,7 +133,7 @@ actor MemberSampler {
     // The socket layer's text is long, and this is the usual case of a dead member.
     if status.connectionFailure == .refused { return Problem(text: "connection refused") }
     if status.message == "etcdserver: user name is empty" {
-      return Problem(text: "authentication is enabled; pass --user or a client certificate")
+      return Problem(text: "authentication is enabled; pass --user or a client certificate", lacksUser: true)
     }
     return Problem(text: status.message.isEmpty ? "\(status.code)" : String(status.message.prefix(300)))
   }

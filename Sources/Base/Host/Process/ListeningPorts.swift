@@ -4,17 +4,7 @@ import Glibc
 package enum ListeningPorts {
   /// Whether a server that binds this address would find it in use. Other problems are left to that server.
   package static func isInUse(host: String, port: Int) -> Bool {
-    var hints = addrinfo()
-    hints.ai_socktype = Int32(SOCK_STREAM.rawValue)
-    var list: UnsafeMutablePointer<addrinfo>?
-    guard getaddrinfo(host, String(port), &hints, &list) == 0, let info = list?.pointee else { return false }
-    defer { freeaddrinfo(list) }
-    let descriptor = socket(info.ai_family, info.ai_socktype | Int32(SOCK_CLOEXEC.rawValue), 0)
-    guard descriptor >= 0 else { return false }
-    defer { close(descriptor) }
-    var enabled: Int32 = 1
-    setsockopt(descriptor, SOL_SOCKET, SO_REUSEADDR, &enabled, socklen_t(MemoryLayout<Int32>.size))
-    return bind(descriptor, info.ai_addr, info.ai_addrlen) != 0 && errno == EADDRINUSE
+    ResolvedAddress.all(of: host, port: port).first?.bindError() == EADDRINUSE
   }
 
   /// The ports on which a process listens, or nil if /proc does not tell.

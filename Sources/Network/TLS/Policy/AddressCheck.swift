@@ -1,4 +1,5 @@
 internal import Glibc
+internal import Host
 internal import PKI
 
 /// Whether a peer's certificate names the address that its connection comes from, by etcd's rules: a certificate
@@ -30,19 +31,10 @@ struct AddressCheck: Sendable {
     }
   }
 
-  /// Resolves `host`, and returns each of its addresses in the form that `flags` of getnameinfo selects.
+  /// Resolves `host`, and returns its addresses, or with `NI_NAMEREQD` their names.
   private static func lookUp(_ host: String, as flags: Int32) -> [String] {
-    var hints = addrinfo()
-    hints.ai_socktype = Int32(SOCK_STREAM.rawValue)
-    var list: UnsafeMutablePointer<addrinfo>?
-    guard getaddrinfo(host, nil, &hints, &list) == 0, let first = list else { return [] }
-    defer { freeaddrinfo(first) }
-    return sequence(first: first.pointee) { $0.ai_next?.pointee }.compactMap { entry in
-      var text = [CChar](repeating: 0, count: Int(NI_MAXHOST))
-      guard getnameinfo(entry.ai_addr, entry.ai_addrlen, &text, socklen_t(text.count), nil, 0, flags) == 0
-      else { return nil }
-      let bytes = text.prefix { $0 != 0 }.map(UInt8.init(truncatingIfNeeded:))
-      return String(decoding: bytes, as: UTF8.self).lowercased()
+    ResolvedAddress.all(of: host).compactMap {
+      (flags == NI_NAMEREQD ? $0.lookUpName() : $0.ip)?.lowercased()
     }
   }
 }

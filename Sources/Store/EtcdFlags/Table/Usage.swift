@@ -1,9 +1,11 @@
+import Primitives
+
 extension EtcdInvocation {
   /// The text of `--help`.
   package static var usage: String {
     let rows = Flag.allCases.map { flag in
       "  --\(flag.rawValue)" + (flag.row.kind == .boolean ? "" : " <\(flag.row.kind)>") + "\n"
-        + filled(flag.row.help.split(separator: " ").map(String.init), indent: "      ")
+        + filled(flag.row.help, indent: "      ")
     }
     let ignored = IgnoredFlags.kinds.filter { $0.value != .obsolete }.keys.sorted().map { "--\($0)" }
     return """
@@ -20,20 +22,11 @@ extension EtcdInvocation {
       \(rows.joined(separator: "\n"))
 
       ACCEPTED WITH A WARNING, AND IGNORED:
-      \(filled(ignored, indent: "  "))
+      \(filled(ignored.joined(separator: " "), indent: "  "))
       """
   }
 
-  /// Returns the words in lines of up to 80 columns.
-  private static func filled(_ words: [String], indent: String) -> String {
-    var lines: [String] = []
-    for word in words {
-      if let last = lines.last, last.count + word.count < 80 {
-        lines[lines.count - 1] += " " + word
-      } else {
-        lines.append(indent + word)
-      }
-    }
-    return lines.joined(separator: "\n")
+  private static func filled(_ text: String, indent: String) -> String {
+    WordWrap.lines(text, width: 80, indent: indent).joined(separator: "\n")
   }
 }

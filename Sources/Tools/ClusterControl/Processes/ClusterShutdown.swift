@@ -10,7 +10,8 @@ package enum ClusterShutdown {
   /// finishes its requests before it exits, and those need the store.
   package static let mastersDelaySeconds = 5
 
-  package static func run(_ cluster: ClusterSelection) throws(CommandFailure) {
+  /// Returns the cluster's data directory.
+  package static func run(_ cluster: ClusterSelection) throws(CommandFailure) -> String {
     let configuration: ClusterConfiguration
     do {
       configuration = try cluster.load()
@@ -24,7 +25,7 @@ package enum ClusterShutdown {
       try checkIsRightDirectory(cluster, configuration)
       Message.print(
         "nothing to stop: found no cluster started by \(ProgramName.quoting("up")) in \(directory)")
-      return
+      return directory
     }
     if isForeground {
       try terminate(state.process)
@@ -35,13 +36,16 @@ package enum ClusterShutdown {
       }
       Message.print("stopped \(ProgramName.quoting("up")) and its \(state.directories.count) servers")
       // An `up --detach` that is interrupted stops only the servers that it has started.
-      guard state.directories.contains(where: { DirectoryLock.holder(of: $0) != nil }) else { return }
+      guard state.directories.contains(where: { DirectoryLock.holder(of: $0) != nil }) else {
+        return directory
+      }
     }
     let dashboard = DashboardDirectory(dataDirectory: Directories.absolute(directory))
     // A member may be named "dashboard".
     if !state.directories.contains(dashboard.path) { dashboard.stopDashboard() }
     try stopMembers(in: state.directories)
     unlink(UpState.file(in: directory))
+    return directory
   }
 
   /// It is no error to stop a cluster that has stopped already, or that is configured here and has never run. In

@@ -54,11 +54,7 @@ struct TernTarget: TargetCluster {
           + "several hosts, add `--mode stop`: it makes this host's member the leader, and freezes it. For other "
           + "faults, stop the leader on its own host while \(ProgramName.quoting("top")) shows the failover.")
     }
-    guard local.contains(where: { ListeningPorts.isInUse(host: $0.client.host, port: $0.client.port) }) else {
-      throw CommandFailure(
-        "the members are running, but not at the addresses of \(selection.source). If you have changed those, "
-          + "run \(ProgramName.quoting("down")) and start the cluster again.")
-    }
+    try await awaitListener(among: local)
     // A member that has been removed, but is still in the file, would never become ready.
     let replies = await StoreIdentity.ask(store, timeout: .seconds(2)) { !$0.memberURLs.isEmpty }
     if let listed = replies.first(where: { !$0.memberURLs.isEmpty && !$0.lacksLeader })?.memberURLs.keys {
@@ -66,6 +62,25 @@ struct TernTarget: TargetCluster {
     }
     if !revival.down.isEmpty { try DataOwnership(selection, cluster).checkCanStartServers() }
     try await revival.run(log: log) { try $0.start(selection.arguments) }
+  }
+
+  /// A member locks its directory first, and listens only once it has opened its data.
+  private func awaitListener(among local: [MemberConfiguration]) async throws {
+    let deadline = ContinuousClock.now + .seconds(30)
+    while !local.contains(where: { ListeningPorts.isInUse(host: $0.client.host, port: $0.client.port) }) {
+      let listensElsewhere = local.contains { member in
+        let ports = process(of: member.name).flatMap(ListeningPorts.of(process:)) ?? []
+        return !ports.isSubset(
+          of: (member.listenClientURLs + member.listenPeerURLs + member.listenMetricsURLs).map(\.address.port)
+        )
+      }
+      guard !listensElsewhere, ContinuousClock.now < deadline else {
+        throw CommandFailure(
+          "the members are running, but not at the addresses of \(selection.source). If you have changed those, "
+            + "run \(ProgramName.quoting("down")) and start the cluster again.")
+      }
+      try await Task.sleep(for: .milliseconds(100))
+    }
   }
 
   var members: [(name: String, endpoint: Endpoint)] {

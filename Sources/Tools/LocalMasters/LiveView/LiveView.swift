@@ -120,7 +120,7 @@ final class LiveView {
     (screen.selected, screen.showsAllHints) = (selected, showsAllHints)
     screen.panel = DemonstrationPanel(
       load: load.status, failovers: failovers.rows, benchmark: benchmark.status, isInUse: isDemonstrating,
-      lacksTimes: screen.store.notes.contains { $0.contains("authentication is enabled") })
+      lacksTimes: screen.store.lacksUser)
     let size = terminal.size
     // After a full line, terminals erase its last character together with the rest of the line.
     terminal.draw(screen.lines(width: size.width - 1, height: size.height))

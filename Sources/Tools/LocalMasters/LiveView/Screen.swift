@@ -3,6 +3,7 @@ import Console
 import FailoverTest
 import Host
 import MemberHealth
+import Primitives
 import Reporting
 import StoreMonitor
 

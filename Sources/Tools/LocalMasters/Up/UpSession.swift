@@ -306,6 +306,17 @@ final class UpSession {
         dashboardURL: dashboard.url, hints: wasReady || isOverdue ? welcome.hints : []))
   }
 
+  /// Whether the members that respond know other members than those that are configured.
+  private var isListEdited: Bool {
+    let listed = Set(monitor.view.masters.filter(\.isNamed).map(\.name))
+    return !listed.isEmpty && listed != Set(overview.rows.map(\.name))
+  }
+
+  private static var adviceOnEdits: String {
+    "Members cannot be added or removed by editing the file alone: use \(ProgramName.quoting("member")), or start a "
+      + "new cluster with another --data-dir"
+  }
+
   private func printSummary() {
     // The first line on a ready cluster comes at once, and that on a slow start after an interval.
     let last = lastSummary ?? (wasReady ? nil : startTime)
@@ -313,9 +324,7 @@ final class UpSession {
     if !wasReady, isDetached, !unready.isEmpty {
       note("waiting for \(unready.joined(separator: ", "))")
       if lastSummary == nil, let index = overview.rows.firstIndex(where: { $0.health != .serving }) {
-        note(
-          "\(servers[index].process.logFile) says why. Members cannot be added or removed by editing the file alone: "
-            + "use \(ProgramName.quoting("member")), or start a new cluster with another --data-dir")
+        note("\(servers[index].process.logFile) says why" + (isListEdited ? ". \(Self.adviceOnEdits)" : ""))
       }
       lastSummary = Clocks.uptime
     } else if wasReady, !restarts {

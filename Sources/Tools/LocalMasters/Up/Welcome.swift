@@ -1,5 +1,6 @@
 package import Console
 import Host
+import Primitives
 import StoreConfiguration
 
 /// What the user is told when the cluster is ready.

@@ -43,6 +43,8 @@ struct ListedMember: Hashable, Sendable {
 /// Why something is missing from the view, in words for the user.
 struct Problem: Error, Hashable, Sendable {
   var text: String
+  /// Whether authentication is enabled, and the request had no user.
+  var lacksUser = false
 }
 
 extension Int64 {

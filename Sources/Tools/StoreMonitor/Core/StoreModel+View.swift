@@ -4,11 +4,15 @@ extension StoreModel {
   func view(at now: Int64) -> StoreView {
     let responding = respondingMembers
     let watcherCount = responding.reduce(UInt64(0)) { $0 + min($1.report?.watcherCount ?? 0, 1 << 32) }
-    return StoreView(
+    var view = StoreView(
       time: now, leader: leader.map { name(of: $0.id) }, acceptsWrites: acceptsWrites, masters: masters,
       series: series.points,
       marks: marks(until: now), failovers: failovers, prefixes: prefixes, watchers: watchers,
       watcherCount: watcherCount, notes: notes)
+    view.lacksUser = responding.contains { sample in
+      if case .failure(let problem) = sample.diagnostics { problem.lacksUser } else { false }
+    }
+    return view
   }
 
   /// One ready member speaks for the quorum, since the others may be out of reach only from here. One that is not ready
@@ -30,11 +34,17 @@ extension StoreModel {
   private var masters: [StoreView.Master] {
     let masters =
       members.isEmpty
-      ? seeds.map { master(id: ids[$0] ?? 0, name: $0, at: .success($0)) }
+      ? seeds.map(unnamedMaster)
       : members.map { member in
         master(id: member.id, name: member.name, at: member.address.map { "\($0)" })
       }
     return masters.sorted { ($0.name, $0.id) < ($1.name, $1.id) }
+  }
+
+  private func unnamedMaster(at seed: String) -> StoreView.Master {
+    var master = master(id: ids[seed] ?? 0, name: seed, at: .success(seed))
+    master.isNamed = false
+    return master
   }
 
   /// The process that responds at a given endpoint, also if it is no member.

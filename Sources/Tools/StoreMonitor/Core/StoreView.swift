@@ -21,6 +21,8 @@ package struct StoreView: Codable, Hashable, Sendable {
   package var watcherCount: UInt64
   /// What is missing from the view, and why.
   package var notes: [String]
+  /// Whether diagnostics are missing because authentication is enabled, and the viewer has given no user.
+  package var lacksUser = false
 
   package init(
     time: Int64 = 0, leader: String? = nil, acceptsWrites: Bool = false, masters: [Master] = [],
@@ -49,6 +51,8 @@ extension StoreView {
 
   package struct Master: Codable, Hashable, Sendable {
     package var name: String
+    /// False while its endpoint stands for its name, because no member has responded yet.
+    package var isNamed = true
     /// In hexadecimal, or empty if it is unknown.
     package var id: String
     package var endpoint: String

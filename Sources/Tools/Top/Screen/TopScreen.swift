@@ -1,6 +1,7 @@
 import Console
 import Host
 import MemberHealth
+import Primitives
 import Reporting
 import StoreMonitor
 
@@ -61,8 +62,7 @@ struct TopScreen {
       let counts = [master.term, master.commitIndex, master.appliedIndex, master.lag].map(Self.count)
       let size = master.databaseBytes.map { Text.bytes(Int64(clamping: $0)) } ?? "-"
       let role = master.role == .leader ? "LEADER" : master.role.rawValue
-      // An endpoint stands for the name until a member has responded.
-      return [master.name == master.endpoint ? "-" : master.name, role] + counts + [size, master.endpoint]
+      return [master.isNamed ? master.name : "-", role] + counts + [size, master.endpoint]
     }
     return Self.table(
       [
