@@ -13,28 +13,31 @@ let strict: [SwiftSetting] = [
   .unsafeFlags(["-enforce-exclusivity=unchecked"]),
 ]
 
-/// The folders of the modules that the benchmarks need, with their imports. `scripts/generate-manifest` writes it.
+/// The modules that the benchmarks need, under their folders and with their imports. `scripts/generate-manifest` writes it.
 let moduleTable = """
-  Sources/Base/Bytes: CChecksum
-  Sources/Base/Failpoints:
-  Sources/Base/Host: CCrash Logging Primitives Timing
-  Sources/Base/PlantedBugs:
-  Sources/Base/Primitives:
-  Sources/Base/Timing: HeapModule
-  Sources/Kubernetes/KubeObject: Bytes CLibYAML KubeSchema Primitives
-  Sources/Kubernetes/KubeSchema:
-  Sources/Network/Certificates: Host PKI
-  Sources/Network/HTTP2: Bytes CZlib DequeModule NIOCore NIOHTTP1 NIOPosix Primitives Sockets TLS
-  Sources/Network/PKI: Bytes COpenSSL
-  Sources/Network/Sockets: Host NIOCore NIOPosix Primitives
-  Sources/Network/TLS: COpenSSL Certificates Host Logging NIOCore NIOPosix PKI
-  Sources/Store/Keyspace: Bytes DequeModule Failpoints HeapModule Host LMDB MemberTable PlantedBugs Primitives
-    StoreAuthorization
-  Sources/Store/LMDB: CLMDB
-  Sources/Store/MemberTable: Bytes
-  Sources/Store/Raft: Bytes DequeModule PlantedBugs
-  Sources/Store/StoreAuthorization: Bytes Primitives
-  Sources/Store/WriteAheadLog: Bytes Failpoints Host PlantedBugs Primitives Raft
+  Sources/Base/
+    Bytes: CChecksum
+    Failpoints:
+    Host: CCrash Logging Primitives Timing
+    PlantedBugs:
+    Primitives:
+    Timing: HeapModule
+  Sources/Kubernetes/
+    KubeObject: Bytes CLibYAML KubeSchema Primitives
+    KubeSchema:
+  Sources/Network/
+    Certificates: Host PKI
+    HTTP2: CZlib DequeModule NIOHTTP1 Sockets TLS
+    PKI: Bytes COpenSSL
+    Sockets: Host NIOCore NIOPosix
+    TLS: Certificates NIOCore NIOPosix
+  Sources/Store/
+    Keyspace: DequeModule Failpoints Host LMDB MemberTable PlantedBugs StoreAuthorization
+    LMDB: CLMDB
+    MemberTable: Bytes
+    Raft: Bytes DequeModule PlantedBugs
+    StoreAuthorization: Bytes Primitives
+    WriteAheadLog: Failpoints Host Raft
   """
 
 func dependency(_ name: String) -> Target.Dependency {
@@ -46,14 +49,16 @@ func dependency(_ name: String) -> Target.Dependency {
 }
 
 var modules: [Target] = []
-for word in moduleTable.split(whereSeparator: \.isWhitespace) {
-  guard word.hasSuffix(":"), let name = word.dropLast().split(separator: "/").last else {
-    modules.last?.dependencies.append(dependency(String(word)))
+var folder = ""
+for word in moduleTable.split(whereSeparator: \.isWhitespace).map(String.init) {
+  guard word.hasSuffix(":") else {
+    if word.hasSuffix("/") { folder = word } else { modules.last?.dependencies.append(dependency(word)) }
     continue
   }
+  let name = String(word.dropLast())
   // Its internal parts are measured one by one too.
   let testing: [SwiftSetting] = name == "HTTP2" ? [.unsafeFlags(["-enable-testing"])] : []
-  modules.append(.target(name: String(name), path: String(word.dropLast()), swiftSettings: strict + testing))
+  modules.append(.target(name: name, path: folder + name, swiftSettings: strict + testing))
 }
 
 let package = Package(

@@ -12,7 +12,9 @@ from collections.abc import Sequence
 
 from changes import with_importers
 from main import prepare_environment, return_builds_to_owner
+from module_table import module_imports
 from runner import REFERENCE_DATA, ROOT
+from swift_modules import swift_folders
 
 from . import MutationError, progress
 from .checks import checks_of, is_pytest, is_unit, programs_of, select_stages
@@ -23,7 +25,7 @@ from .options import parse
 from .report import Report, change_text, mutant_fields
 from .sampling import build_sample, shuffled
 from .trial import Trial
-from .workspace import Workspace, module_folder, module_imports
+from .workspace import Workspace, module_folder
 
 
 def draw(options: argparse.Namespace) -> list[Mutant]:
@@ -39,7 +41,7 @@ def draw(options: argparse.Namespace) -> list[Mutant]:
 
 
 def select_test_modules(names: Sequence[str] | None, mutants: Sequence[Mutant]) -> set[str]:
-    imports = module_imports((ROOT / "Package.swift").read_text())
+    imports = module_imports(swift_folders(ROOT))
     affected = with_importers({module_folder(mutant.path).name for mutant in mutants}, imports)
     known = {name for name in imports if name.endswith("Tests")}
     if unknown := set(names or ()) - known:

@@ -8,13 +8,14 @@ from collections.abc import Collection, Mapping, Sequence
 from pathlib import Path
 
 from changes import git
+from module_table import module_imports, with_imports, with_table
+from swift_modules import swift_folders
 
 from . import MutationError, progress
 from .mutant import Sample, instrument
 
 SWITCH = Path(__file__).with_name("MutantSwitch.swift")
-MODULE_ROW = re.compile(r"^  (?:Sources|Tests)/(?:\S+/)?([\w-]+):(.*\n(?:    .*\n)*)", re.MULTILINE)
-PRODUCT = re.compile(r'^ *\.executable\(name: "([\w-]+)".*\n', re.MULTILINE)
+PRODUCT = re.compile(r'^ *\.(?:executable|library)\(name: "([\w-]+)".*\n', re.MULTILINE)
 DEPENDENCIES = (".build/checkouts", ".build/repositories", ".build/workspace-state.json", "Package.resolved")
 
 
@@ -22,23 +23,13 @@ def module_folder(path: str) -> Path:
     return Path(*Path(path).parts[:3])
 
 
-def module_name(folder: str) -> str:
-    return "FuzzTests" if folder == "Fuzz" else folder
-
-
-def module_imports(manifest: str) -> dict[str, set[str]]:
-    return {module_name(folder): set(imports.split()) for folder, imports in MODULE_ROW.findall(manifest)}
-
-
-def trim_manifest(manifest: str, targets: Collection[str]) -> str:
+def trim_manifest(manifest: str, root: Path, targets: Collection[str]) -> str:
     """Keeps only these targets and what they import, because SwiftPM links all tests into one program."""
-    imports = module_imports(manifest)
-    kept = set(targets)
-    while more := {imported for name in kept for imported in imports.get(name, ())} - kept:
-        kept |= more
-    for pattern in (MODULE_ROW, PRODUCT):
-        manifest = pattern.sub(lambda row: row[0] if module_name(row[1]) in kept else "", manifest)
-    return manifest
+    folders = swift_folders(root)
+    imports = module_imports(folders)
+    kept = with_imports(targets, imports)
+    manifest = with_table(manifest, root, folders, {name: imports[name] for name in kept & imports.keys()})
+    return PRODUCT.sub(lambda row: row[0] if row[1] in kept else "", manifest)
 
 
 class Workspace:
@@ -82,7 +73,7 @@ class Workspace:
 
     def build(self, mutants: Sample, test_modules: Collection[str], programs: Sequence[str]) -> str | None:
         """Returns the compiler's output if the build fails."""
-        manifest = trim_manifest(self.files["Package.swift"].decode(), [*test_modules, *programs])
+        manifest = trim_manifest(self.files["Package.swift"].decode(), self.root, [*test_modules, *programs])
         self.write(self.mutated_files(mutants) | {"Package.swift": manifest.encode()})
         (self.tree / ".build").mkdir(exist_ok=True)
         for name in DEPENDENCIES:

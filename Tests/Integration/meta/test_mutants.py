@@ -16,7 +16,7 @@ from mutation.journal import Baseline, Journal
 from mutation.report import Report
 from mutation.sampling import build_sample, culprits, shuffled
 from mutation.trial import Trial
-from mutation.workspace import Workspace, module_imports, trim_manifest
+from mutation.workspace import Workspace, trim_manifest
 
 MAIN = "Sources/Group/Example/main.swift"
 SUBJECT = """
@@ -240,10 +240,10 @@ def test_the_copy_loses_old_mutants_and_keeps_unchanged_files(example, tmp_path)
 
 
 def test_the_manifest_keeps_only_what_the_targets_import():
-    manifest = trim_manifest((ROOT / "Package.swift").read_text(), ["WriteAheadLogTests"])
-    modules = module_imports(manifest).keys()
-    assert {"WriteAheadLogTests", "WriteAheadLog", "Raft", "PlantedBugs"} <= modules
-    assert not {"RaftTests", "FuzzTests", "Member", "tern"} & modules
+    manifest = trim_manifest((ROOT / "Package.swift").read_text(), ROOT, ["WriteAheadLogTests"])
+    rows = {word for word in manifest.partition("let moduleTable")[2].split() if word.endswith(":")}
+    assert {"WriteAheadLog*:", "Raft:", "PlantedBugs:"} <= rows
+    assert not {"RaftTests:", "Fuzz:", "Member:", "tern:"} & rows
     assert ".executable(name:" not in manifest
 
 
