@@ -14,19 +14,15 @@ extension Member: ServingMember {
     MemberIdentity(clusterID: ownID.cluster, memberID: ownID.value, name: name)
   }
 
-  package var status: MemberStatus { loop.publishedStatus }
+  package var status: MemberStatus { loop.published.current(appliedIndex: loop.mailbox.appliedIndex) }
 
-  package var raftStatus: Status { loop.published.withLock { $0.raft } }
+  package var raftStatus: Status { loop.published.status.withLock { $0.raft } }
 
-  package var hasCaughtUp: Bool { loop.hasCaughtUp.load(ordering: .acquiring) }
+  package var hasCaughtUp: Bool { loop.published.hasCaughtUp.load(ordering: .acquiring) }
 
-  package var withdrawal: Readiness? {
-    guard loop.isWithdrawn.load(ordering: .relaxed) else { return nil }
-    let readiness = loop.published.withLock { $0.readiness }
-    return readiness.isReady ? nil : readiness
-  }
+  package var withdrawal: Readiness? { loop.published.withdrawal }
 
-  package func checkForHang() { loop.checkForHang() }
+  package func checkForHang() { loop.published.checkForHang() }
 
   package var changeCounts: ChangeCounts { feeds.counts }
 
@@ -47,9 +43,10 @@ extension Member: ServingMember {
     // a lock.
     let awaitsLevel =
       !keyspace.isAuthEnabled && CommandHeader(bytes).needsLevel2 && keyspace.system.level == .v1
-    let refusal =
-      awaitsLevel ? (loop.post(.proposeAtLevel2(proposal)) ? nil : .stopping) : loop.submit(proposal)
-    if let refusal { eventLoop.execute { completion(.failure(refusal)) } }
+    guard awaitsLevel else { return loop.mailbox.submit(proposal) }
+    if !loop.mailbox.post(.proposeAtLevel2(proposal)) {
+      eventLoop.execute { completion(.failure(.stopping)) }
+    }
   }
 
   package func changeMembers(
@@ -58,15 +55,16 @@ extension Member: ServingMember {
   ) {
     if let withdrawal { return eventLoop.execute { completion(.failure(.withdrawn(withdrawal))) } }
     let request = PendingMemberChange(
-      change, by: caller, deadline: deadline(after: timeout), on: eventLoop, completion: completion)
-    if !loop.post(.changeMembers(request)) { request.complete(.failure(.stopping)) }
+      change: change, caller: caller, deadline: deadline(after: timeout), eventLoop: eventLoop,
+      completion: completion)
+    if !loop.mailbox.post(.changeMembers(request)) { eventLoop.execute { completion(.failure(.stopping)) } }
   }
 
   package var peerTraffic: PeerTraffic? { loop.parts.traffic }
 
   package func diagnostics(on eventLoop: any EventLoop) -> EventLoopFuture<MemberDiagnostics> {
     let promise = eventLoop.makePromise(of: MemberDiagnostics.self)
-    if !loop.post(.diagnostics(promise, wallClock: { Clocks.realtimeNanoseconds() })) {
+    if !loop.mailbox.post(.diagnostics(promise, wallClock: { Clocks.realtimeNanoseconds() })) {
       promise.fail(RequestError.stopping)
     }
     return promise.futureResult.map { [startTime] report in
@@ -81,8 +79,8 @@ extension Member: ServingMember {
     completion: @escaping @Sendable (Result<Void, RequestError>) -> Void
   ) {
     if let withdrawal { return eventLoop.execute { completion(.failure(.withdrawn(withdrawal))) } }
-    let read = PendingRead(deadline: deadline(after: timeout), eventLoop: eventLoop, completion: completion)
-    if !loop.submit(read) { eventLoop.execute { completion(.failure(.stopping)) } }
+    loop.mailbox.submit(
+      PendingRead(deadline: deadline(after: timeout), eventLoop: eventLoop, completion: completion))
   }
 
   package func renewLease(
@@ -107,7 +105,7 @@ extension Member: ServingMember {
     let query = PendingLeaseQuery(
       lease: id, renews: renews, deadline: deadline(after: timeout), eventLoop: eventLoop,
       completion: completion)
-    if !loop.post(.queryLease(query)) { eventLoop.execute { completion(.failure(.stopping)) } }
+    if !loop.mailbox.post(.queryLease(query)) { eventLoop.execute { completion(.failure(.stopping)) } }
   }
 
   package func transferLeadership(
@@ -116,7 +114,7 @@ extension Member: ServingMember {
   ) {
     let transfer = PendingTransfer(
       target: target, deadline: deadline(after: timeout), eventLoop: eventLoop, completion: completion)
-    if !loop.post(.transfer(transfer)) { eventLoop.execute { completion(.failure(.stopping)) } }
+    if !loop.mailbox.post(.transfer(transfer)) { eventLoop.execute { completion(.failure(.stopping)) } }
   }
 
   package func followChanges(
@@ -158,7 +156,7 @@ extension Member: ServingMember {
       }
       completion()
     }
-    if !loop.post(.transfer(transfer)) { completion() }
+    if !loop.mailbox.post(.transfer(transfer)) { completion() }
   }
 
   private func deadline(after timeout: TimeAmount) -> NIODeadline {

@@ -74,7 +74,7 @@ package final class Member: Sendable {
   let logger: Logger
   let startTime = Clocks.realtimeNanoseconds()
   private let waitsForSpace = SharedFlag()
-  private let loopReference = Reference<ConsensusLoop>()
+  private let mailboxReference = Reference<Mailbox>()
   private let applierReference = Reference<Applier>()
 
   /// Opens the data directory and starts the member. On return it listens for its peers and accepts requests,
@@ -119,7 +119,7 @@ package final class Member: Sendable {
       revision: opened.keyspace.position.revision, compactRevision: opened.keyspace.position.compactRevision,
       limit: options.tuning.watchFeedBytes, metrics: metrics)
 
-    let snapshotFolder = options.dataDirectory + "/snapshots"
+    let snapshotFolder = MemberParts.snapshotFolder(in: options.dataDirectory)
     try DurableFile.createDirectory(snapshotFolder)
     let hasDowngradeMarker = DowngradeMarker.prepare(
       in: snapshotFolder, isDowngrading: opened.keyspace.system.isDowngrading, logger: options.logger)
@@ -138,7 +138,7 @@ package final class Member: Sendable {
       opened.keyspace.store, isDone: opened.isChecked, interval: configuration.checkInterval,
       platform: platform, logger: options.logger)
     let pending = PendingProposals()
-    let (reference, applierReference) = (loopReference, applierReference)
+    let (reference, applierReference) = (mailboxReference, applierReference)
     let logLacksSpace = SharedFlag()
     logWriter = LogWriter(
       log: opened.log, hardState: opened.restored.hardState, timing: options.diskTiming,
@@ -190,29 +190,30 @@ package final class Member: Sendable {
     loader = EntryLoader(log: opened.log, platform: platform, onFailure: fatal.call)
     monitor = ClusterMonitor(
       configuration: configuration, keyspace: opened.keyspace, platform: platform, logger: options.logger)
+    let parts = MemberParts(
+      dataDirectory: options.dataDirectory, keyspace: opened.keyspace, metrics: metrics, ownID: ownID,
+      logger: options.logger, logWriter: logWriter, applier: applier, pending: pending, loader: loader,
+      platform: platform,
+      callbacks: MemberParts.Callbacks(
+        inspectSnapshot: options.inspectSnapshot, logSize: { [log = opened.log] in log.sizeInUse },
+        lacksSpace: { [waitsForSpace] in waitsForSpace.isSet || logLacksSpace.isSet },
+        onLeaving: options.onLeaving, onFatal: fatal.call))
     loop = ConsensusLoop(
-      ConsensusLoop.Parts(
+      MemberSettings(
         configuration: configuration, member: options.member, maxLevel: options.maxLevel,
         tuning: options.tuning,
-        dataDirectory: options.dataDirectory, keyspace: opened.keyspace, traffic: PeerTraffic(),
-        metrics: metrics,
-        identity: dataIdentity,
-        ownID: ownID,
-        restored: opened.restored, seed: options.seed, logger: options.logger, logWriter: logWriter,
-        applier: applier, pending: pending,
-        loader: loader, platform: platform,
-        snapshots: platform.makeSnapshotSender(
-          SnapshotSource(
-            keyspace: opened.keyspace, chunkBytes: configuration.limits.snapshotChunkBytes,
-            logger: options.logger)),
-        snapshotFolder: snapshotFolder, cachedTable: TableCopy.read(in: options.dataDirectory),
-        hasDowngradeMarker: hasDowngradeMarker,
-        inspectSnapshot: options.inspectSnapshot,
-        logSize: { [log = opened.log] in log.sizeInUse },
-        checkpointIndex: { [store = opened.keyspace.store] in store.checkpointPosition.appliedIndex },
-        lacksSpace: { [waitsForSpace] in waitsForSpace.isSet || logLacksSpace.isSet },
-        onLeaving: options.onLeaving, onFatal: fatal.call), monitor: monitor)
-    reference.set(loop)
+        seed: options.seed),
+      parts,
+      MemberParts.Start(
+        identity: dataIdentity, restored: opened.restored,
+        cachedTable: TableCopy.read(in: options.dataDirectory),
+        hasDowngradeMarker: hasDowngradeMarker),
+      sender: platform.makeSnapshotSender(
+        SnapshotSource(
+          keyspace: opened.keyspace, chunkBytes: configuration.limits.snapshotChunkBytes,
+          logger: options.logger)),
+      monitor: monitor)
+    reference.set(loop.mailbox)
   }
 
   /// Listens for the peers and calls them; on the platform's event loop.
@@ -262,9 +263,9 @@ package final class Member: Sendable {
   /// Releases all parts without shutting them down, as a crash does, for platforms that outlive their
   /// members. Call it on the platform's event loop.
   package func abandon() {
-    loopReference.set(nil)
+    mailboxReference.set(nil)
     applierReference.set(nil)
-    loop.abandon()
+    loop.stop(isCrash: true)
     feeds.removeAll()
   }
 
@@ -284,7 +285,7 @@ package final class Member: Sendable {
   /// For tests that check the limits; on the event loop.
   package var queueSizes: [QueueSize] {
     let raft: [QueueSize] = loop.core?.read { $0.queueSizes } ?? []
-    return raft + [loop.inbox.withLock { $0.size }, loop.applyQueue.size, feeds.size]
+    return raft + [loop.mailbox.size, loop.feed.size, feeds.size]
   }
 
   /// The bytes of memory that Raft's cached entries take; on the event loop.

@@ -1,8 +1,9 @@
-package import Bytes
+public import Bytes
 
 /// One entry of the replicated log.
-package struct Entry: Hashable, Sendable {
-  package enum Kind: UInt8, Sendable {
+public struct Entry: Hashable, Sendable {
+  /// What an entry holds. The raw values are stable, so a log may store them.
+  public enum Kind: UInt8, Sendable {
     /// The no-op entry with which a leader begins its term (§5.4.2, §8). Committing it commits all earlier
     /// entries.
     case empty = 0
@@ -12,12 +13,17 @@ package struct Entry: Hashable, Sendable {
     case membership = 2
   }
 
-  package var index: LogIndex
-  package var term: Term
-  package var kind: Kind
-  package var payload: SharedBytes
+  /// Its place in the log.
+  public var index: LogIndex
+  /// The term of the leader that created it.
+  public var term: Term
+  /// Only a `command` concerns the state machine.
+  public var kind: Kind
+  /// A collection of bytes, which may share its memory with a received message.
+  public var payload: SharedBytes
 
-  package init(index: LogIndex, term: Term, kind: Kind, payload: [UInt8]) {
+  /// Creates an entry that was read from disk.
+  public init(index: LogIndex, term: Term, kind: Kind, payload: [UInt8]) {
     self.init(index: index, term: term, kind: kind, shared: SharedBytes(payload))
   }
 
@@ -28,27 +34,34 @@ package struct Entry: Hashable, Sendable {
     self.payload = payload
   }
 
-  package var position: LogPosition { LogPosition(index: index, term: term) }
+  /// Its index and term.
+  public var position: LogPosition { LogPosition(index: index, term: term) }
 }
 
 /// The paper's currentTerm and votedFor. They must be durable before a message that depends on them is sent,
 /// so that a member votes at most once in a term (§5.2).
-package struct HardState: Hashable, Sendable {
-  package var term: Term
-  package var votedFor: MemberID?
+public struct HardState: Hashable, Sendable {
+  /// The latest term that the member has seen.
+  public var term: Term
+  /// Who got its vote in that term, if anybody did.
+  public var votedFor: MemberID?
 
-  package init(term: Term = 0, votedFor: MemberID? = nil) {
+  /// The default is the state of a new member.
+  public init(term: Term = 0, votedFor: MemberID? = nil) {
     self.term = term
     self.votedFor = votedFor
   }
 }
 
 /// Describes a snapshot: it covers all entries up to `position`, where `membership` was in effect.
-package struct SnapshotDescriptor: Hashable, Sendable {
-  package var position: LogPosition
-  package var membership: Membership
+public struct SnapshotDescriptor: Hashable, Sendable {
+  /// The last entry that the snapshot covers.
+  public var position: LogPosition
+  /// The membership as of that entry.
+  public var membership: Membership
 
-  package init(position: LogPosition, membership: Membership) {
+  /// Creates a descriptor.
+  public init(position: LogPosition, membership: Membership) {
     self.position = position
     self.membership = membership
   }

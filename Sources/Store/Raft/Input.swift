@@ -1,16 +1,21 @@
 /// An event for `Raft` to process. The shell translates all network, disk and timer events into these.
-package enum Input: Hashable, Sendable {
+///
+/// It may leave out `timerLate`, `roundTrip`, `receiving`, `stateMachineBlocked` and the events of connections. They
+/// only make the detection of failures faster and more exact.
+public enum Input: Hashable, Sendable {
   /// Time has passed. A tick is due no later than `Raft.nextDeadline`.
   case tick
   /// The shell's timer fired so many nanoseconds after its time.
   case timerLate(by: UInt64)
   /// A round trip to the peer took so many nanoseconds.
   case roundTrip(UInt64, to: MemberID)
+  /// A peer has sent this with `Output.send`.
   case message(Message, from: MemberID)
   /// A part of a frame has arrived. A frame that arrives in one piece is not reported.
   case receiving(from: MemberID, isLast: Bool = false)
   /// The connection to a peer was closed or reset. If that peer is the leader, it is suspected at once.
   case connectionClosed(MemberID)
+  /// The connection to a peer works again. What was sent over the old one is taken to be lost.
   case connectionOpened(MemberID)
   /// Commands to append, in order. Each results in `proposalAccepted` or `proposalRefused`.
   case propose([Proposal])
@@ -35,19 +40,23 @@ package enum Input: Hashable, Sendable {
   case snapshotInstalled(SnapshotDescriptor)
   /// Transfers leadership (§3.10 of the thesis). If the target is nil, the core chooses one.
   case transferLeadership(to: MemberID?)
+  /// Starts a change, which results in `proposalAccepted` or `membershipRefused`.
   case changeMembership(MembershipChange, id: RequestID)
 }
 
 /// A command to be appended to the log.
-package struct Proposal: Hashable, Sendable {
-  package var id: RequestID
-  package var payload: [UInt8]
+public struct Proposal: Hashable, Sendable {
+  /// Identifies it in `Output.proposalAccepted` and `Output.proposalRefused`.
+  public var id: RequestID
+  /// The command, which only the state machine interprets.
+  public var payload: [UInt8]
 
-  package init(id: RequestID, payload: [UInt8]) {
+  /// Creates a proposal.
+  public init(id: RequestID, payload: [UInt8]) {
     self.id = id
     self.payload = payload
   }
 }
 
 /// Identifies a `Persist`. Tickets increase by one, and storage completes them in order.
-package typealias PersistTicket = UInt64
+public typealias PersistTicket = UInt64

@@ -1,6 +1,6 @@
-/// A message between members. `term` is the sender's current term. A pre-vote request changes neither side's
-/// term.
-package struct Message: Hashable, Sendable {
+/// A message between members. A shell only carries it, as the bytes of `encoded`.
+public struct Message: Hashable, Sendable {
+  /// The sender's current term. A pre-vote request changes neither side's term.
   package var term: Term
   package var content: Content
 

@@ -2,7 +2,16 @@ internal import PlantedBugs
 
 /// The Raft state machine, as a value without I/O. Inputs enter through `step`, and the actions that they
 /// require leave through `takeOutputs`. The code that drives it and performs those actions is called the
-/// shell.
+/// shell. In each turn it steps what has happened, performs the outputs until none is left, and sets a timer:
+///
+///     raft.step(.message(message, from: peer), at: now)
+///     while case let outputs = raft.takeOutputs(), !outputs.isEmpty {
+///       for output in outputs { perform(output) }
+///     }
+///     timer.fire(at: raft.nextDeadline)  // and then step `.tick`
+///
+/// `Examples/Counter` is a whole shell. A shell that breaks the contract of an input or output may cause a trap. A
+/// peer's message never does, unless its sender breaks the protocol.
 ///
 /// "The paper" is "In Search of an Understandable Consensus Algorithm (Extended Version)" by Ongaro and
 /// Ousterhout, and a section number alone refers to it. "The thesis" is Ongaro's dissertation, "Consensus:
@@ -22,7 +31,7 @@ internal import PlantedBugs
 ///   own term (`advanceCommit`).
 /// - StateMachineSafety: the commit index never decreases, and committed entries are never truncated
 ///   (`commit(to:)`, `truncate`).
-package struct Raft: Hashable, Sendable {
+public struct Raft: Hashable, Sendable {
   private(set) var configuration: RaftConfiguration
   var now: MonotonicTime
   var random: Random
@@ -63,7 +72,8 @@ package struct Raft: Hashable, Sendable {
     let to: MemberID
   }
 
-  package init(configuration: RaftConfiguration, restoring restored: RestoredState, at now: MonotonicTime) {
+  /// Starts a member as a follower. A sole voter campaigns at once.
+  public init(configuration: RaftConfiguration, restoring restored: RestoredState, at now: MonotonicTime) {
     self.configuration = configuration
     self.now = now
     random = Random(seed: configuration.seed)
@@ -99,7 +109,7 @@ package struct Raft: Hashable, Sendable {
   ///
   /// Pass waiting messages before a tick, so that a member that was paused does not mistake its own pause for
   /// the leader's silence.
-  package mutating func step(_ input: Input, at time: MonotonicTime) {
+  public mutating func step(_ input: Input, at time: MonotonicTime) {
     now = max(now, time)
     switch input {
     case .tick: tick()
@@ -154,7 +164,7 @@ package struct Raft: Hashable, Sendable {
   // MARK: Outputs
 
   /// Returns the actions to perform, in order. Call it after every step or batch of steps.
-  package mutating func takeOutputs() -> [Output] {
+  public mutating func takeOutputs() -> [Output] {
     advanceCommit()
     startReadRound()
     forwardReads()
@@ -260,7 +270,7 @@ package struct Raft: Hashable, Sendable {
   // MARK: Queries
 
   /// The latest time for the next `tick`. Any step may change it.
-  package var nextDeadline: MonotonicTime {
+  public var nextDeadline: MonotonicTime {
     switch state {
     case .follower(let follower):
       min(follower.wakesAt, follower.reads.underWay?.retryAt ?? .distantFuture)
@@ -273,7 +283,8 @@ package struct Raft: Hashable, Sendable {
     }
   }
 
-  package var status: Status {
+  /// The role, the term and the known leader.
+  public var status: Status {
     switch state {
     case .follower(let follower):
       Status(role: isVoter ? .follower : .learner, term: hardState.term, leader: follower.leader)
@@ -283,21 +294,24 @@ package struct Raft: Hashable, Sendable {
     }
   }
 
-  package var membership: Membership { log.membership }
-  package var commitIndex: LogIndex { committed }
-  package var lastIndex: LogIndex { log.lastIndex }
+  /// The membership in force, which is the last one in the log, committed or not (§4.1 of the thesis).
+  public var membership: Membership { log.membership }
+  /// The last index that is known to be committed.
+  public var commitIndex: LogIndex { committed }
+  /// The index of the last entry, durable or not.
+  public var lastIndex: LogIndex { log.lastIndex }
   /// The index of the first entry that the log still holds, or `lastIndex + 1` if it holds none.
-  package var firstIndex: LogIndex { log.firstIndex }
+  public var firstIndex: LogIndex { log.firstIndex }
 
   /// Returns the entries of `from...through` whose payloads fit in `maxBytes`, but at least one. Returns nil
   /// if the first is no longer in memory and must be read from disk.
-  package func cachedEntries(from: LogIndex, through: LogIndex, maxBytes: Int) -> [Entry]? {
+  public func cachedEntries(from: LogIndex, through: LogIndex, maxBytes: Int) -> [Entry]? {
     log.cached(from: from, through: through, maxBytes: maxBytes)
   }
 
   /// Returns the part of `from...through` to read from disk, where `from` precedes the cache. It ends before the
   /// cache, because from there on the disk may still hold what a new leader has replaced.
-  package func storedRange(from: LogIndex, through: LogIndex) -> ClosedRange<LogIndex> {
+  public func storedRange(from: LogIndex, through: LogIndex) -> ClosedRange<LogIndex> {
     precondition(from < log.firstCachedIndex, "a cached entry must not be read from disk")
     return from...min(through, log.firstCachedIndex - 1)
   }
@@ -310,7 +324,7 @@ package struct Raft: Hashable, Sendable {
 
   /// Returns the term of the entry at `index`, or nil before the compaction point and after the end of the
   /// log.
-  package func term(at index: LogIndex) -> Term? { log.term(at: index) }
+  public func term(at index: LogIndex) -> Term? { log.term(at: index) }
 
   /// When this member last heard from its leader, or nil if it follows none.
   package var leaderLastHeard: MonotonicTime? {

@@ -1,5 +1,5 @@
 /// The settings of a `Raft`. Durations are in nanoseconds, and sizes in bytes of payload.
-package struct RaftConfiguration: Hashable, Sendable {
+public struct RaftConfiguration: Hashable, Sendable {
   package var id: MemberID
   /// How often a leader sends heartbeats, whether or not it has entries to send.
   package var heartbeatInterval: UInt64
@@ -37,6 +37,26 @@ package struct RaftConfiguration: Hashable, Sendable {
   /// Seeds the core's random numbers. It must differ at each start of a member, or the IDs of reads could
   /// repeat.
   package var seed: UInt64
+
+  /// Creates the settings of one member.
+  ///
+  /// - Parameters:
+  ///   - id: This member's ID.
+  ///   - heartbeatInterval: How often a leader sends heartbeats. It must be positive, and below `electionTimeout`.
+  ///   - electionTimeout: A follower campaigns one to two timeouts after the leader's last message.
+  ///   - maxEntryBytes: A larger proposal is refused.
+  ///   - maxCachedBytes: Beyond this, entries that are committed and durable leave memory, and the shell reads them
+  ///     from disk when they are needed.
+  ///   - seed: Draw it anew at each start. Reads rely on that to tell their responses from those to an earlier process.
+  public init(
+    id: MemberID, heartbeatInterval: UInt64 = 30_000_000, electionTimeout: UInt64 = 150_000_000,
+    maxEntryBytes: Int = 2 << 20, maxCachedBytes: Int = 16 << 20, seed: UInt64
+  ) {
+    self.init(
+      id: id, heartbeatInterval: heartbeatInterval, electionTimeout: electionTimeout,
+      maxEntryBytes: maxEntryBytes,
+      maxCachedBytes: maxCachedBytes, priorities: [:], seed: seed)
+  }
 
   package init(
     id: MemberID,

@@ -1,14 +1,12 @@
+internal import Bytes
+
 /// The state that a member reads from its disk when it starts.
-///
-/// A checkpoint may be ahead of the log, because entries can be committed and applied before the member's own
-/// disk has them. The shell then discards the log's entries, and passes the checkpoint as `snapshot` with an
-/// empty log (`lastIndex == snapshot.position.index`).
-package struct RestoredState: Sendable {
+public struct RestoredState: Sendable {
   package var hardState: HardState
   /// The last commit index that was written. It is only a hint, and may be out of date.
   package var commit: LogIndex
   /// The log's compaction point and the membership there. At a member's first start, these are the origin and
-  /// the cluster's initial membership.
+  /// the cluster's initial membership. A checkpoint that is ahead of the log stands here, with an empty log.
   package var snapshot: SnapshotDescriptor
   /// The terms of all entries after `snapshot`, oldest first.
   package var termRuns: [TermRun]
@@ -35,8 +33,39 @@ package struct RestoredState: Sendable {
     self.applied = applied
   }
 
+  /// Creates the state of a member that has run before.
+  ///
+  /// A state machine's snapshot may be ahead of the log, because entries can be applied before the member's own disk
+  /// has them. If the log does not contain the snapshot's position, discard the log, and pass no entries.
+  ///
+  /// - Parameters:
+  ///   - hardState: The last one that a `Persist` had.
+  ///   - commit: The last `Persist.commit`, or any lower index.
+  ///   - snapshot: Where the state machine starts. Without one, pass `LogPosition.origin` and the initial membership.
+  ///   - entries: All entries after the snapshot, without a gap.
+  /// - Throws: If the payload of a membership entry is corrupt.
+  public init(hardState: HardState, commit: LogIndex, snapshot: SnapshotDescriptor, entries: [Entry])
+    throws(MembershipError)
+  {
+    self.init(
+      hardState: hardState, commit: commit, snapshot: snapshot, termRuns: [],
+      lastIndex: snapshot.position.index,
+      memberships: [], cachedTail: entries, applied: snapshot.position.index)
+    for entry in entries {
+      precondition(entry.index == lastIndex + 1, "the entries must follow the snapshot without a gap")
+      lastIndex = entry.index
+      if entry.term != termRuns.last?.term {
+        termRuns.append(TermRun(firstIndex: entry.index, term: entry.term))
+      }
+      if entry.kind == .membership {
+        let membership = try Membership(decoding: Array(entry.payload))
+        memberships.append(MembershipEntry(index: entry.index, membership: membership))
+      }
+    }
+  }
+
   /// Creates the state for the first start of a member, in a cluster that is bootstrapped with `membership`.
-  package init(initialMembership membership: Membership) {
+  public init(initialMembership membership: Membership) {
     self.init(
       hardState: HardState(), commit: 0,
       snapshot: SnapshotDescriptor(position: .origin, membership: membership), termRuns: [], lastIndex: 0,

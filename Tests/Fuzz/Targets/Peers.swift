@@ -55,9 +55,10 @@ extension FuzzTarget {
     let table = TableCopy(clusterID: 1, index: 3, table: try sampleSystemState().members)
     frames += [
       ("hello-4", .hello(hello)), ("redirected", .welcomeVersion4(.redirected(reason: "unknown", table))),
-      ("announce", .announce(announcement)), ("report", .report([1])), ("ping", .ping(5)), ("pong", .pong(5)),
+      ("announce", .announce(announcement)), ("report", .report(.unknown([1]))), ("ping", .ping(5)),
+      ("pong", .pong(5)),
     ]
-    frames += sampleMessages.map { ("message-\($0)", .consensus(MessageCodec.encode($1))) }
+    frames += sampleMessages.map { ("message-\($0)", .consensus($1.encoded)) }
     let plain = frames.map { ($0, [2] + $1.encoded) }
     let bodies = frames.map { name, frame in
       let body = Array(frame.encoded[PeerFrame.headerLength...])
@@ -68,12 +69,12 @@ extension FuzzTarget {
 
   /// A consensus message.
   static let messages = FuzzTarget(name: "messages", maxBytes: 8192) { bytes in
-    guard let message = try? MessageCodec.decode(bytes) else { return }
-    let encoded = MessageCodec.encode(message)
-    try checkEqual(try MessageCodec.decode(encoded), message, "a message decoded from what it was encoded as")
+    guard let message = try? Message(decoding: bytes) else { return }
+    let encoded = message.encoded
+    try checkEqual(try Message(decoding: encoded), message, "a message decoded from what it was encoded as")
     try check(encoded.count <= bytes.count, "a message that grows when it is encoded again")
   } seeds: {
-    sampleMessages.map { ($0, MessageCodec.encode($1)) }
+    sampleMessages.map { ($0, $1.encoded) }
   }
 
   /// A membership, as snapshots and log entries hold it: one form for each.

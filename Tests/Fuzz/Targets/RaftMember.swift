@@ -11,7 +11,7 @@ extension FuzzTarget {
   } seeds: {
     let lead: [UInt8] = [1, 255, 3, 0, 1] + prefixed([4, 1, 1])
     let messages = sampleMessages.map { name, message in
-      ("says-" + name, [0, 0, 2] + prefixed(MessageCodec.encode(message)) + [3, 1, 1])
+      ("says-" + name, [0, 0, 2] + prefixed(message.encoded) + [3, 1, 1])
     }
     let append: [UInt8] = [5, 1, 0, 0, 0, 2, 1, 0, 0, 1, 1, 1, 9]
     let heartbeat: [UInt8] = [9, 1, 2, 0, 0]
@@ -50,7 +50,7 @@ private struct LiedTo {
     switch script.byte() & 15 {
     case 0:
       let sender = peer(&script)
-      guard let message = try? MessageCodec.decode(script.piece()) else { return }
+      guard let message = try? Message(decoding: script.piece()) else { return }
       take(.message(message, from: sender))
     case 1:
       now = MonotonicTime(nanoseconds: now.nanoseconds + UInt64(script.byte()) * 1_000_000)
@@ -119,7 +119,7 @@ private struct LiedTo {
         committed = descriptor.position.index
       case .loadEntries(let peer, let from, _): wanted.append((peer, from))
       case .send(let message, _):
-        precondition((try? MessageCodec.decode(MessageCodec.encode(message))) == message)
+        precondition((try? Message(decoding: message.encoded)) == message)
       default: break
       }
     }

@@ -397,9 +397,9 @@ final class RecordedMember {
         incarnation: identity.incarnation, isAdmitted: identity.isAdmitted || admits, knownPeers: peers))
     note()
     if admits {
-      try member.identity.admit(initialVoters: History.founding.voters)
+      try member.identity.update { $0.admit(initialVoters: History.founding.voters) }
     } else {
-      _ = try member.identity.meet(peer, incarnation: peer.rawValue)
+      _ = try member.identity.update { $0.meet(peer, incarnation: peer.rawValue) }
     }
     promises.identities = [member.identity.digest]
     note()

@@ -59,7 +59,7 @@ import Testing
 
   @Test func `is bypassed after an offer whose bytes are those of release 0.4.0`() {
     #expect(
-      Array(PeerFrame.report(PeerSet.controlLaneOffer).encoded.dropFirst(PeerFrame.headerLength)) == [15, 4])
+      Array(PeerFrame.report(.controlLaneOffer).encoded.dropFirst(PeerFrame.headerLength)) == [15, 4])
   }
 
   @Test mutating func `drains since the last pong, and is not delayed by a ping that has its pong`() {

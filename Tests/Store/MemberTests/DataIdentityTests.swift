@@ -18,9 +18,9 @@ struct DataIdentityTests {
   func persists() throws {
     try withTemporaryFolder { folder in
       var first = try open(folder, incarnation: 100)
-      try first.admit(initialVoters: [MemberID(1), MemberID(2)])
-      try first.admit(initialVoters: [MemberID(3)])
-      #expect(try first.meet(MemberID(2), incarnation: 7) == .known)
+      try first.update { $0.admit(initialVoters: [MemberID(1), MemberID(2)]) }
+      try first.update { $0.admit(initialVoters: [MemberID(3)]) }
+      #expect(try first.update { $0.meet(MemberID(2), incarnation: 7) } == .known)
 
       let second = try open(folder, incarnation: 200)
       #expect(second.incarnation == 100)
@@ -34,9 +34,9 @@ struct DataIdentityTests {
   func refusesStranger() throws {
     try withTemporaryFolder { folder in
       var identity = try open(folder, incarnation: 1)
-      #expect(try identity.meet(MemberID(2), incarnation: 7) == .known)
-      #expect(try identity.meet(MemberID(2), incarnation: 7) == .known)
-      #expect(try identity.meet(MemberID(2), incarnation: 8) == .other(known: 7))
+      #expect(try identity.update { $0.meet(MemberID(2), incarnation: 7) } == .known)
+      #expect(try identity.update { $0.meet(MemberID(2), incarnation: 7) } == .known)
+      #expect(try identity.update { $0.meet(MemberID(2), incarnation: 8) } == .other(known: 7))
     }
   }
 
@@ -47,15 +47,15 @@ struct DataIdentityTests {
       let obstacle = folder + "/identity.new"
       try FileManager.default.createDirectory(atPath: obstacle, withIntermediateDirectories: true)
       for _ in 0..<2 {
-        #expect(throws: FileError.self) { try identity.meet(MemberID(2), incarnation: 7) }
+        #expect(throws: FileError.self) { try identity.update { $0.meet(MemberID(2), incarnation: 7) } }
       }
       try FileManager.default.removeItem(atPath: obstacle)
-      #expect(try identity.meet(MemberID(2), incarnation: 8) == .known)
+      #expect(try identity.update { $0.meet(MemberID(2), incarnation: 8) } == .known)
 
       try FileManager.default.createDirectory(atPath: obstacle, withIntermediateDirectories: true)
-      #expect(throws: FileError.self) { try identity.forget(MemberID(2), incarnation: 8) }
+      #expect(throws: FileError.self) { try identity.update { $0.forget(MemberID(2), incarnation: 8) } }
       #expect(identity.knownPeers == [MemberID(2): 8])
-      #expect(try identity.meet(MemberID(2), incarnation: 8, overrules: true) == .known)
+      #expect(try identity.update { $0.meet(MemberID(2), incarnation: 8, overrules: true) } == .known)
     }
   }
 
@@ -65,7 +65,7 @@ struct DataIdentityTests {
       let slot = MemberSlot(initialID: MemberID(0xABCD_EF00_0000_0001))
       var identity = try open(folder, member: slot.initialID.rawValue, incarnation: 1)
       #expect(identity.hasInitialID && !identity.isAdmitted)
-      try identity.takeOwnID()
+      try identity.update { $0.takeOwnID() }
       #expect(!identity.hasInitialID && slot.holds(identity.memberID))
       let again = try open(folder, member: slot.initialID.rawValue, incarnation: 2)
       #expect(again.memberID == identity.memberID)
@@ -81,11 +81,11 @@ struct DataIdentityTests {
   func forgets() throws {
     try withTemporaryFolder { folder in
       var identity = try open(folder, incarnation: 1)
-      #expect(try identity.meet(MemberID(2), incarnation: 7) == .known)
-      try identity.forget(MemberID(2), incarnation: 8)
-      #expect(try identity.meet(MemberID(2), incarnation: 8) == .other(known: 7))
-      try identity.forget(MemberID(2), incarnation: 7)
-      #expect(try identity.meet(MemberID(2), incarnation: 8) == .known)
+      #expect(try identity.update { $0.meet(MemberID(2), incarnation: 7) } == .known)
+      try identity.update { $0.forget(MemberID(2), incarnation: 8) }
+      #expect(try identity.update { $0.meet(MemberID(2), incarnation: 8) } == .other(known: 7))
+      try identity.update { $0.forget(MemberID(2), incarnation: 7) }
+      #expect(try identity.update { $0.meet(MemberID(2), incarnation: 8) } == .known)
     }
   }
 
@@ -93,11 +93,11 @@ struct DataIdentityTests {
   func isOverruled() throws {
     try withTemporaryFolder { folder in
       var identity = try open(folder, incarnation: 1)
-      #expect(try identity.meet(MemberID(2), incarnation: 7) == .known)
-      #expect(try identity.meet(MemberID(2), incarnation: 8) == .other(known: 7))
-      #expect(try identity.meet(MemberID(2), incarnation: 9, overrules: true) == .known)
+      #expect(try identity.update { $0.meet(MemberID(2), incarnation: 7) } == .known)
+      #expect(try identity.update { $0.meet(MemberID(2), incarnation: 8) } == .other(known: 7))
+      #expect(try identity.update { $0.meet(MemberID(2), incarnation: 9, overrules: true) } == .known)
       #expect(try open(folder, incarnation: 2).knownPeers == [MemberID(2): 9])
-      try identity.takeOwnID()
+      try identity.update { $0.takeOwnID() }
       #expect(try open(folder, incarnation: 2).knownPeers.isEmpty)
     }
   }
@@ -143,7 +143,7 @@ struct DataIdentityTests {
   func `is read under another slot or cluster only if it is trusted`(hasOwnID: Bool) throws {
     try withTemporaryFolder { folder in
       var written = try open(folder, member: 0xABCD_EF00_0000_0001, incarnation: 1)
-      if hasOwnID { try written.takeOwnID() }
+      if hasOwnID { try written.update { $0.takeOwnID() } }
 
       for (cluster, slot) in [(UInt64.max, written.slot), (9, MemberSlot(initialID: MemberID(2)))] {
         let read = try DataIdentity.read(directory: folder, clusterID: cluster, slot: slot, isTrusted: true)
@@ -162,10 +162,10 @@ struct DataIdentityTests {
     try withTemporaryFolder { folder in
       var identity = try open(folder, incarnation: 1)
       let (old, new) = (identity.slot, MemberSlot(initialID: MemberID(0xABCD_EF00_0000_0001)))
-      _ = try identity.meet(MemberID(2), incarnation: 7)
+      _ = try identity.update { $0.meet(MemberID(2), incarnation: 7) }
 
-      try identity.move(to: new, cluster: 9, claims: claims, addedName: "d")
-      try identity.admit(initialVoters: [MemberID(2)])
+      try identity.update { $0.move(to: new, cluster: 9, claims: claims, addedName: "d") }
+      try identity.update { $0.admit(initialVoters: [MemberID(2)]) }
 
       let read = try #require(try DataIdentity.read(directory: folder, clusterID: 9, slot: old, name: "d"))
       #expect(

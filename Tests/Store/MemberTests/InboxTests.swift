@@ -18,7 +18,7 @@ struct InboxTests {
     ) { _ in }
   }
 
-  private func applied(_ index: UInt64, isUrgent: Bool = false) -> ConsensusLoop.Event {
+  private func applied(_ index: UInt64, isUrgent: Bool = false) -> LoopEvent {
     .applied(
       ApplyResult(
         position: StorePosition(appliedIndex: index), leaseChanges: [], system: nil, isUrgent: isUrgent))

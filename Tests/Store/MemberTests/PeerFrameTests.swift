@@ -51,7 +51,7 @@ struct PeerFrameTests {
     .snapshotAccepted,
     .hello(offer(introducing: nil)), .hello(offer(introducing: announcement)),
     .welcomeVersion4(.redirected(reason: "unknown", TableCopy(clusterID: 7, index: 3))),
-    .announce(announcement), .report([1]), .ping(5), .pong(5),
+    .announce(announcement), .report(.unknown([1])), .ping(5), .pong(5),
   ]
 
   private static let announcement = Announcement(
@@ -179,5 +179,21 @@ struct PeerFrameTests {
     (body[1], expected.level) = (sent, level)
 
     #expect(try decode(body) == .announce(expected))
+  }
+
+  @Test func `an append in parts makes the frame of its whole bytes`() throws {
+    let entries = [5000, 3, 2047, 2048, 70_000].enumerated().map { offset, size in
+      let payload = (0..<size).map { UInt8($0 % 251) }
+      return Entry(index: 301 + UInt64(offset), term: 7, kind: .command, payload: payload)
+    }
+    let append = Append(previous: LogPosition(index: 300, term: 7), entries: entries, commit: 299)
+    let message = Message(term: 11, content: .append(append))
+    var frame = ByteBuffer()
+
+    PeerFrame.writeConsensus(MessageCodec.parts(of: append, term: 11), to: &frame)
+
+    let bytes = message.encoded
+    #expect(Array(buffer: frame) == PeerFrame.consensus(bytes).encoded)
+    #expect(try Message(decoding: bytes) == message)
   }
 }

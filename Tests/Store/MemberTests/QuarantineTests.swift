@@ -15,7 +15,7 @@ struct QuarantineTests {
     try withTemporaryFolder { directory in
       var identity = try DataIdentity.create(
         directory: directory, clusterID: 9, memberID: slot.initialID, incarnation: 1)
-      try identity.admit(initialVoters: [slot.initialID])
+      try identity.update { $0.admit(initialVoters: [slot.initialID]) }
       for folder in ["log", "keyspace", "snapshots"] {
         try FileManager.default.createDirectory(
           atPath: "\(directory)/\(folder)", withIntermediateDirectories: false)

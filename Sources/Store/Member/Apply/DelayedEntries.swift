@@ -16,6 +16,8 @@ struct DelayedEntries {
     self.delay = TimeAmount(delay)
   }
 
+  var nextDue: NIODeadline? { batches.first?.due }
+
   /// Adds a batch, which must not be empty, and returns when it is due.
   mutating func add(_ entries: [Entry], myself: MemberID, now: NIODeadline) -> NIODeadline {
     for entry in entries {

@@ -19,10 +19,6 @@ struct PendingProposal: Sendable {
 
   /// The bytes that it counts against the memory limit.
   var size: Int { command.count + 64 }
-
-  func fail(_ error: RequestError, into completions: inout CompletionBatch) {
-    completions.add(eventLoop) { [completion] in completion(.failure(error)) }
-  }
 }
 
 /// The commands that were sent to a leader, by the request ID of that attempt, until they are applied here or

@@ -1,75 +1,22 @@
+internal import Failpoints
 internal import Keyspace
 internal import Logging
 internal import MemberHealth
 internal import NIOCore
 internal import Raft
-internal import Reconfiguration
 internal import StoreConfiguration
 internal import Synchronization
 
-/// The I/O shell around the `Raft` value. It turns events from clients, peers, the disk and the clock into
-/// Raft's inputs, and carries out Raft's outputs, which happens only in `perform(_:)`.
+/// The I/O shell around the values that decide. It passes them the events of clients, peers, the disk and the clock, and
+/// carries out their outputs. ARCHITECTURE.md draws it.
 ///
-/// `@unchecked Sendable`: all variables are confined to `eventLoop`. That has its own
-/// thread, so that neither clients nor disks can delay a heartbeat. Other threads reach it through `inbox`.
+/// All of that happens in a `turn`. Only a peer's frames are handled outside one, so that all that arrived together share
+/// the next.
+///
+/// `@unchecked Sendable`: all variables are confined to `eventLoop`. That has its own thread, so that neither clients nor
+/// disks can delay a heartbeat. Other threads use only `mailbox` and `published`.
 final class ConsensusLoop: @unchecked Sendable {
-  /// A message from another thread. The loop takes all waiting events at once, in order.
-  enum Event: Sendable {
-    case queryLease(PendingLeaseQuery)
-    case transfer(PendingTransfer)
-    case proposeAtLevel2(PendingProposal)
-    case changeMembers(PendingMemberChange)
-    case durable(PersistTicket)
-    case applied(ApplyResult)
-    /// Whether the applier is waiting for disk space.
-    case applyBlocked(Bool)
-    /// `Parts.lacksSpace` may have changed.
-    case spaceChanged
-    case entriesLoaded(for: MemberID, from: LogIndex, entries: [Entry]?)
-    case committedEntriesLoaded(from: LogIndex, entries: [Entry]?)
-    case checkpointed(SnapshotDescriptor)
-    case snapshotStreamEnded(name: UInt64, to: MemberID)
-    case snapshotReceived(ReceivedSnapshot, from: MemberID)
-    case snapshotInstalled(SnapshotDescriptor)
-    case leasesRead([StoredLease], term: Term)
-    /// Asks for the loop's part of the diagnostics. The promise fails if the loop stops first.
-    case diagnostics(EventLoopPromise<MemberDiagnostics>, wallClock: @Sendable () -> UInt64)
-  }
-
-  struct Parts {
-    var configuration: ClusterConfiguration
-    var member: MemberConfiguration
-    var maxLevel: FeatureLevel
-    var tuning: Tuning
-    var dataDirectory: String
-    var keyspace: Keyspace
-    var traffic: PeerTraffic
-    var metrics: MemberMetrics
-    var identity: DataIdentity
-    /// The IDs that other threads read.
-    var ownID: OwnID
-    var restored: RestoredState
-    var seed: UInt64
-    var logger: Logger
-    var logWriter: LogWriter
-    var applier: Applier
-    var pending: PendingProposals
-    var loader: EntryLoader
-    var platform: any Platform
-    var snapshots: any SnapshotSender
-    var snapshotFolder: String
-    /// The contents of the file `members`, and whether the `DowngradeMarker` exists, as of the start.
-    var cachedTable: TableCopy?
-    var hasDowngradeMarker: Bool
-    var inspectSnapshot: SnapshotInspection
-    /// Bytes of the log's segments in use, and the index of the last durable checkpoint.
-    var logSize: @Sendable () -> Int
-    var checkpointIndex: @Sendable () -> LogIndex
-    /// Whether the log or a checkpoint waits for disk space.
-    var lacksSpace: @Sendable () -> Bool
-    var onLeaving: @Sendable () -> Void
-    var onFatal: @Sendable (any Error) -> Void
-  }
+  enum Phase { case idle, inTurn, interrupted, stopped }
 
   /// Boxes the `Raft` value, so that binding it to a name copies a reference and not all of its state.
   final class Core {
@@ -77,331 +24,298 @@ final class ConsensusLoop: @unchecked Sendable {
 
     init(_ raft: Raft) { self.raft = raft }
 
-    var status: Status { read { $0.status } }
-
     /// Reads in place. A plain `raft.status` makes the compiler copy the whole value first.
     func read<Value>(_ body: (inout Raft) -> Value) -> Value { body(&raft) }
   }
 
   let eventLoop: any EventLoop
-  let parts: Parts
-  let logger: Logger
-  let inbox = Mutex(Inbox())
-  let published: Mutex<MemberStatus>
-  /// Whether `serviceStart` is `serving`.
-  let hasCaughtUp = Atomic(false)
-  /// Spares every request the lock of `published`, which has the cause.
-  let isWithdrawn = Atomic(false)
-  /// It is locked before `published`.
-  let watchdog = Mutex(LoopWatchdog())
+  let settings: MemberSettings
+  let parts: MemberParts
+  let mailbox: Mailbox
+  let published: PublishedStatus
+  let timers: LoopTimers
+  let peers = PeerSet()
+  let streams: SnapshotStreams
+  let monitor: any MemberMonitor
 
   /// Nil until this member may vote: see `DataIdentity`.
   var core: Core?
-  var identityState: IdentityState
-  /// The persistent state from which Raft starts.
-  var restored: RestoredState
-  let peers = PeerSet()
-  var view: MemberView
-  var reconfiguration: ReconfigurationState
-  var reconciler: MembershipReconciler
-  var monitor: (any MemberMonitor)?
-  var status: Status
-  var leaderChanges: UInt64 = 0
-  var leadership: LeadershipHistory
-  var applyQueue: ApplyQueue
-  var appliedTerm: Term
-  var nextRequestID: RequestID
-  var proposals = ProposalState()
-  var reads = PendingReads()
-  var serviceStart = ServiceStart.awaitingReadIndex
-  /// The value last passed to `Inbox.setAwaitsApply`.
-  private var awaitsApply = false
-  var transfers: [PendingTransfer] = []
-  var waiters: [Waiter] = []
-  var lessor: Lessor
-  var leaseQueries = LeaseQueries()
-  /// Nil if the timeouts are fixed.
-  var delays: DelayComparison?
-  var snapshots = SnapshotState()
-  /// Nil except in tests: see `Platform.applyDelay`.
-  var delayedEntries: DelayedEntries?
-  var timer: Scheduled<Void>?
-  var timerDue: UInt64 = .max
-  /// Set while a request waits for its response or entries wait to be applied.
-  var sweeper: Scheduled<Void>?
-  var hasStopped = false
-  var warnings = WarningState()
-  var readiness = ReadinessState()
+  var membership: ClusterMembership
+  var requests: ClientRequests
+  var snapshots: SnapshotTransfers
+  var feed: ApplyFeed
+  var leaders: LeaderTracker
+  var readiness: ReadinessTracker
+  var delays: DelayTracker
+  private(set) var phase = Phase.idle
 
-  init(_ parts: Parts, monitor: any MemberMonitor) {
-    self.monitor = monitor
+  init(
+    _ settings: MemberSettings, _ parts: MemberParts, _ start: MemberParts.Start, sender: any SnapshotSender,
+    monitor: any MemberMonitor
+  ) {
+    (self.settings, self.parts, self.monitor) = (settings, parts, monitor)
     eventLoop = parts.platform.eventLoop
-    self.parts = parts
-    logger = parts.logger
-    identityState = IdentityState(
-      parts.identity, published: parts.ownID, configuration: parts.configuration, maxLevel: parts.maxLevel)
-    restored = parts.restored
-    status = Status(role: .follower, term: parts.restored.hardState.term, leader: nil)
-    let now = eventLoop.now
-    applyQueue = ApplyQueue(applied: parts.restored.applied, limit: parts.tuning.applyQueueBytes, now: now)
-    appliedTerm = 0
-    lessor = Lessor(timing: parts.tuning.leases)
-    leadership = LeadershipHistory(revision: parts.keyspace.position.revision)
-    let cached = parts.cachedTable
-    reconfiguration = ReconfigurationState(cached: cached)
-    reconciler = MembershipReconciler(protectsQuorum: parts.configuration.checksReconfigurationStrictly)
-    view = MemberView(
-      configuration: parts.configuration, own: parts.member, identity: parts.identity,
-      system: parts.keyspace.system, appliedIndex: parts.restored.applied, cached: cached,
-      hasDowngradeMarker: parts.hasDowngradeMarker)
-    nextRequestID = parts.seed
-    delayedEntries = parts.platform.applyDelay.map { DelayedEntries(delay: $0) }
-    if parts.configuration.timing.isAdaptive { delays = DelayComparison(now: now.uptimeNanoseconds) }
-    published = Mutex(
-      MemberStatus(
-        raft: status, commitIndex: parts.restored.commit, appliedIndex: parts.restored.applied,
-        lastLogIndex: parts.restored.applied, members: [], leaderChanges: 0, proposalsPending: 0,
-        proposalsFailed: 0, readiness: .starting))
+    let (configuration, restored, position) = (
+      settings.configuration, start.restored, parts.keyspace.position
+    )
+    let (system, term, now) = (parts.keyspace.system, restored.hardState.term, eventLoop.now)
+    mailbox = Mailbox(eventLoop: eventLoop, maxCommandBytes: settings.maxCommandBytes)
+    published = PublishedStatus(restored: restored, withdrawsIfNotReady: configuration.withdrawsIfNotReady)
+    timers = LoopTimers(eventLoop: eventLoop)
+    streams = SnapshotStreams(sender: sender)
+    let view = MemberView(
+      configuration: configuration, own: settings.member, identity: start.identity, system: system,
+      appliedIndex: restored.applied, cached: start.cachedTable, hasDowngradeMarker: start.hasDowngradeMarker)
+    membership = ClusterMembership(
+      settings, identity: start.identity, view: view, restored: restored, appliedTerm: position.appliedTerm,
+      cached: start.cachedTable)
+    requests = ClientRequests(
+      RequestContext(
+        myself: start.identity.memberID, term: term, appliedIndex: restored.applied, system: system,
+        seed: settings.seed),
+      pending: parts.pending,
+      leases: LeaseService(timing: settings.tuning.leases, longestRoundTrip: settings.longestRoundTrip))
+    snapshots = SnapshotTransfers(limits: configuration.limits, seed: settings.seed)
+    feed = ApplyFeed(
+      applied: restored.applied, tuning: settings.tuning, delay: parts.platform.applyDelay, now: now)
+    leaders = LeaderTracker(term: term, revision: position.revision)
+    readiness = ReadinessTracker(withdrawsIfNotReady: configuration.withdrawsIfNotReady)
+    delays = DelayTracker(isAdaptive: configuration.timing.isAdaptive, now: MonotonicTime(now))
+    // `stop` breaks these cycles.
+    mailbox.onWake = { [self] in turn(takeInbox) }
+    timers.onFire = { [self] name, lateness in turn { timerFired(name, lateness: lateness) } }
   }
 
-  /// Posts an event from any thread. Returns false if the loop has stopped and will not see it.
-  @discardableResult
-  func post(_ event: Event) -> Bool {
-    guard let action = inbox.withLock({ $0.add(event) }) else { return false }
-    perform(action, for: eventLoop)
-    return true
-  }
-
-  /// Does what the inbox asks for, on any thread. `caller` is the event loop of the request that was added.
-  func perform(_ action: Inbox.Action, for caller: any EventLoop) {
-    switch action {
-    case .nothing: break
-    case .wake: eventLoop.execute { self.drain() }
-    case .finishTurn:
-      let finish: @Sendable () -> Void = { [self] in
-        let now = now
-        perform(inbox.withLock { $0.endTurn(of: ObjectIdentifier(caller), at: now) }, for: caller)
-      }
-      // A task runs after the loop has read all of its sockets that were ready.
-      if caller !== eventLoop, caller.inEventLoop { caller.execute(finish) } else { finish() }
-    case .setTimer(let nanoseconds):
-      // Most timers find nothing to do. A client's loop is awake anyway, and this one need not be.
-      caller.scheduleTask(in: .nanoseconds(Int64(nanoseconds))) { [self] in
-        let now = now
-        perform(inbox.withLock { $0.timerFired(on: ObjectIdentifier(caller), at: now) }, for: caller)
-      }
+  /// Fails all waiting requests and closes the connections. A crash does neither.
+  func stop(isCrash: Bool = false) {
+    (phase, core) = (.stopped, nil)
+    timers.stop()
+    monitor.stop()
+    mailbox.close(isCrash: isCrash)
+    let responses = requests.failAll(.stopping)
+    guard !isCrash else {
+      streams.receiver = nil
+      return peers.abandon()
     }
-  }
-
-  /// Handles what is in the inbox, and ends the turn.
-  func drain() {
-    takeInbox()
-    endTurn()
-  }
-
-  func takeInbox() {
-    let now = now
-    let taken = inbox.withLock { $0.take(at: now) }
-    for event in taken.events { handle(event) }
-    if !taken.reads.isEmpty { enqueue(taken.reads) }
-    if !taken.proposals.isEmpty { propose(taken.proposals) }
-  }
-
-  private func handle(_ event: Event) {
-    switch event {
-    case .queryLease(let query): ask(query)
-    case .transfer(let transfer): start(transfer)
-    case .proposeAtLevel2(let proposal): proposeAtLevel2(proposal)
-    case .changeMembers(let request): start(request)
-    case .durable(let ticket):
-      measureSync()
-      step(.persisted(ticket))
-    case .applied(let batch): applied(batch)
-    case .applyBlocked(let isBlocked): step(.stateMachineBlocked(isBlocked))
-    case .spaceChanged: updateReadiness()
-    case .entriesLoaded(let peer, let from, let entries):
-      step(.entriesLoaded(for: peer, from: from, entries: entries))
-    case .committedEntriesLoaded(let from, let entries): committedEntriesLoaded(entries, from: from)
-    case .checkpointed(let descriptor): cutLog(below: descriptor)
-    case .snapshotStreamEnded(let name, let peer): snapshotStreamEnded(name: name, to: peer)
-    case .snapshotReceived(let snapshot, let leader):
-      received(snapshot, from: leader)
-    case .snapshotInstalled(let descriptor):
-      snapshotInstalled(descriptor)
-    case .leasesRead(let stored, let term):
-      lessor.loaded(stored, term: term, at: now, electionTimeout: electionTimeout)
-    case .diagnostics(let promise, let wallClock): promise.succeed(diagnostics(wallClock: wallClock()))
-    }
-  }
-
-  /// Cancels the timers, closes the connections, and fails all waiting requests, including those in the
-  /// inbox.
-  func stop() {
-    releaseDelayedEntries(through: .max)
-    let unseen = close()
+    for output in feed.release(through: .max, at: eventLoop.now) { perform(output) }
     peers.stop()
-    settleWaiters()
-    snapshots.cancelStreams()
-    snapshots.receiver?.stop()
-    var completions = CompletionBatch()
-    proposals.waiting += unseen.proposals
-    reads.queued += unseen.reads
-    for event in unseen.events {
-      switch event {
-      case .queryLease(let query): leaseQueries.addWaiting(query)
-      case .transfer(let transfer): transfers.append(transfer)
-      case .proposeAtLevel2(let proposal): proposal.fail(.stopping, into: &completions)
-      case .changeMembers(let request): request.complete(.failure(.stopping))
-      case .diagnostics(let promise, _): promise.fail(RequestError.stopping)
-      default: break
-      }
-    }
-    for proposal in parts.pending.takeAll() + proposals.takeWaiting() {
-      fail(proposal, .stopping, into: &completions)
-    }
-    for read in reads.takeAll() {
-      completions.add(read.eventLoop) { read.completion(.failure(.stopping)) }
-    }
-    for query in leaseQueries.takeAll() {
-      completions.add(query.eventLoop) { query.completion(.failure(.stopping)) }
-    }
-    for transfer in transfers {
-      completions.add(transfer.eventLoop) { transfer.completion(.failure(.stopping)) }
-    }
-    transfers = []
-    completions.dispatch()
-  }
-
-  /// Stops as a crash would, without completing requests or closing connections.
-  func abandon() {
-    _ = close()
-    peers.abandon()
-    waiters = []
-    snapshots.receiver = nil
-    delayedEntries = nil
-    proposals.waiting = []
-    reads = PendingReads()
-    leaseQueries = LeaseQueries()
-    transfers = []
-    _ = parts.pending.takeAll()
-  }
-
-  /// Stops Raft and closes the inbox. Returns what the inbox still held.
-  private func close() -> Inbox.Contents {
-    let unseen = inbox.withLock { $0.close() }
-    hasStopped = true
-    timer?.cancel()
-    sweeper?.cancel()
-    reconfiguration.cancelTimers()
-    monitor?.stop()
-    monitor = nil
-    warnings.timer?.cancel()
-    readiness.timer?.cancel()
-    core = nil
-    return unseen
+    streams.stop()
+    mailbox.deliver(responses)
   }
 
   // MARK: Turns
 
-  var now: MonotonicTime { MonotonicTime(nanoseconds: eventLoop.now.uptimeNanoseconds) }
-
-  /// The present election timeout, in nanoseconds.
-  var electionTimeout: UInt64 {
-    max(core?.raft.summary.electionTimeout ?? 0, parts.configuration.timing.electionTimeout.nanoseconds)
-  }
-
-  func step(_ input: Input) {
-    core?.raft.step(input, at: now)
-  }
-
-  /// Carries out all of Raft's outputs, flushes each link's frames in one write, and resets the timer. Every
-  /// entry into the loop ends with this call.
-  func endTurn() {
+  /// Handles an event, performs outputs until none is left, and ends the turn. Closing a connection may call back at once.
+  /// Such an event is handled within the present turn.
+  func turn<Value>(_ handle: () -> Value) -> Value {
     eventLoop.preconditionInEventLoop()
-    stepGathered()
-    startReadRound()
-    while let outputs = core?.raft.takeOutputs(), !outputs.isEmpty {
-      for output in outputs { perform(output) }
-      stepGathered()
-      startReadRound()
+    guard phase == .idle else {
+      if phase == .inTurn { phase = .interrupted }
+      return handle()
     }
-    feedApplier()
-    if delayedEntries != nil { releaseDelayedEntries(through: awaitedIndex) }
+    phase = .interrupted
+    let value = handle()
+    while phase == .interrupted {
+      phase = .inTurn
+      performOutputs()
+      endTurn()
+    }
+    if phase == .inTurn { phase = .idle }
+    return value
+  }
+
+  /// Feeds the applier, flushes each link's frames in one write, sets the timers and publishes the status.
+  private func endTurn() {
+    while let output = core?.read({ feed.next(from: &$0, myself: myself, at: eventLoop.now) }) {
+      perform(output)
+    }
+    if feed.nextRelease != nil {
+      for output in feed.release(through: requests.awaitedIndex, at: eventLoop.now) { perform(output) }
+      if let due = feed.nextRelease { timers.set(.delayedApply, at: due) }
+    }
     peers.flush()
-    schedule()
-    let pendingCount = parts.pending.count + proposals.waiting.count
-    scheduleSweep(pendingCount)
-    publish(pendingCount)
-    let awaits = !reads.unapplied.isEmpty || applyQueue.hasBacklog
-    if exchange(&awaitsApply, with: awaits) != awaits {
-      perform(inbox.withLock { $0.setAwaitsApply(awaits) }, for: eventLoop)
+    let pending = requests.pendingProposals
+    // An idle member does not wake up for sweeps.
+    if pending > 0 || requests.isWaiting || !feed.isIdle {
+      timers.set(.sweep, in: ClientRequests.sweepInterval)
     }
-  }
-
-  private func schedule() {
-    guard let deadline = core?.raft.summary.nextDeadline else { return }
-    let due = min(deadline.nanoseconds, nextLeaseWork?.nanoseconds ?? .max)
-    guard due < timerDue else { return }
-    timer?.cancel()
-    timerDue = due
-    let expected = max(due, now.nanoseconds)
-    timer = eventLoop.scheduleTask(deadline: .uptimeNanoseconds(due)) { self.timerFired(expected: expected) }
-  }
-
-  private func timerFired(expected: UInt64) {
-    let lateness = max(now.nanoseconds, expected) - expected
-    timerDue = .max
-    timer = nil
-    takeInbox()
-    peers.pingIfDue(at: eventLoop.now)
-    measureDelays(lateness: lateness)
-    stepNotingSuspicion(.tick)
-    proposeLeaseWork()
-    endTurn()
-  }
-
-  /// Schedules a sweep only while something is waiting, so that an idle member does not wake up. The sweep
-  /// also collects the applier's results that did not wake the loop.
-  private func scheduleSweep(_ pendingCount: Int) {
-    guard sweeper == nil, !hasStopped,
-      pendingCount > 0 || reads.isWaiting || !leaseQueries.isEmpty || !transfers.isEmpty || !waiters.isEmpty
-        || !applyQueue.isIdle
-    else { return }
-    sweeper = eventLoop.scheduleTask(in: .milliseconds(20)) {
-      self.sweeper = nil
-      self.sweep()
-    }
-  }
-
-  /// The last published status, with the applier's progress since then. Any thread may read it.
-  var publishedStatus: MemberStatus {
-    var status = published.withLock { $0 }
-    status.appliedIndex = max(
-      status.appliedIndex, min(status.commitIndex, inbox.withLock { $0.appliedIndex }))
-    return status
-  }
-
-  private func publish(_ pendingCount: Int) {
+    mailbox.setAwaitsApply(requests.awaitsApply || feed.hasBacklog)
     guard let summary = core?.raft.summary else { return }
-    published.withLock { published in
-      published.raft = status
-      published.commitIndex = summary.commitIndex
-      published.appliedIndex = appliedIndex
-      published.lastLogIndex = summary.lastIndex
-      published.electionTimeout = summary.electionTimeout
-      published.leaderChanges = leaderChanges
-      published.proposalsPending = pendingCount
-      published.proposalsFailed = proposals.failedCount
+    let leases = requests.leaseDeadline(applyStall: feed.stall(at: eventLoop.now))
+    timers.set(
+      .raft, at: .uptimeNanoseconds(min(summary.nextDeadline, leases ?? summary.nextDeadline).nanoseconds))
+    published.status.withLock {
+      ($0.raft, $0.leaderChanges, $0.electionTimeout) = (
+        leaders.status, leaders.leaderChanges, summary.electionTimeout
+      )
+      ($0.commitIndex, $0.appliedIndex, $0.lastLogIndex) = (
+        summary.commitIndex, feed.appliedIndex, summary.lastIndex
+      )
+      ($0.proposalsPending, $0.proposalsFailed) = (pending, requests.failedProposals)
     }
   }
 
-  // MARK: Members
+  var now: MonotonicTime { MonotonicTime(eventLoop.now) }
+  var myself: MemberID { membership.myself }
 
-  var myself: MemberID { identityState.data.memberID }
+  func step(_ input: Input) { core?.raft.step(input, at: now) }
 
-  var speaksVersion4: Bool { parts.maxLevel > .v1 }
+  /// Runs `body` on a copy of `membership`, and keeps that only once its identity is durable. Otherwise `failed` runs.
+  func decide<Value>(
+    _ body: (inout ClusterMembership, MembershipObservation) -> Value,
+    failed: (inout ClusterMembership, any Error) -> Value
+  ) -> Value {
+    var next = membership
+    let value = body(&next, observeMembership())
+    do {
+      if next.identity != membership.identity {
+        try parts.save(next.identity, replacing: membership.identity)
+      }
+    } catch {
+      return failed(&membership, error)
+    }
+    membership = next
+    return value
+  }
 
-  func name(of id: MemberID) -> String { view.directory.name(of: id) }
+  func decide(_ body: (inout ClusterMembership, MembershipObservation) -> Void) {
+    decide(body) { $0.failedToSave($1) }
+  }
 
-  func link(to id: MemberID) -> PeerLink? { peers.link(to: id) }
+  func observeMembership() -> MembershipObservation {
+    let applied = parts.applier.appliedMembership.withLock { $0 }
+    return MembershipObservation(
+      now: now, raft: core?.raft, links: peers.links.map { peers.state(of: $0, at: eventLoop.now) },
+      appliedMembership: applied.membership, membershipIndex: applied.index,
+      unready: readiness.unreadyMembers(myself: myself))
+  }
+
+  func observeReadiness() -> ReadinessTracker.Observation {
+    let voters = published.status.withLock { $0.members }.filter { !$0.isLearner }.map(\.id)
+    return ReadinessTracker.Observation(
+      myself: myself, raft: core?.raft, leader: leaders.status.leader, listedVoters: voters,
+      connected: peers.contacts,
+      isMember: membership.isMember, hasCaughtUp: requests.isServing,
+      lacksSpace: parts.callbacks.lacksSpace(),
+      appliedIndex: feed.isDelayed(as: leaders.status.role) ? nil : feed.appliedIndex, now: now)
+  }
+
+  // MARK: Events
+
+  func takeInbox() {
+    let taken = mailbox.take()
+    for event in taken.events { handle(event) }
+    if !taken.reads.isEmpty { requests.add(taken.reads) }
+    if !taken.proposals.isEmpty { requests.add(taken.proposals) }
+  }
+
+  private func handle(_ event: LoopEvent) {
+    let time = eventLoop.now
+    let now = MonotonicTime(time)
+    switch event {
+    case .queryLease(let query): requests.add(query, at: time)
+    case .transfer(let transfer): requests.add(transfer, under: core?.raft.membership ?? .none)
+    case .proposeAtLevel2(let proposal): requests.add(needingLevel2: proposal, at: time)
+    case .changeMembers(let change): requests.add(change)
+    case .durable(let ticket):
+      core?.read { delays.measureSync(&$0, at: now) }
+      core?.raft.step(.persisted(ticket), at: now)
+    case .applied(let result):
+      applied(
+        LogPosition(index: result.position.appliedIndex, term: result.position.appliedTerm), result.system,
+        at: time)
+      core?.raft.step(.applied(feed.appliedIndex), at: now)
+      requests.applied(result, at: time)
+      delays.applied()
+      monitor.applied(result.position)
+      leaders.applied(result.position, at: now)
+    case .applyBlocked(let isBlocked): step(.stateMachineBlocked(isBlocked))
+    case .spaceChanged: perform(readiness.update(observeReadiness()))
+    case .entriesLoaded(let peer, let from, let entries):
+      step(.entriesLoaded(for: peer, from: from, entries: entries))
+    case .committedEntriesLoaded(let from, let entries):
+      if let output = core?.read({ feed.loaded(entries, from: from, &$0, myself: myself, at: time) }) {
+        perform(output)
+      }
+    case .checkpointed(let descriptor):
+      let storage = SnapshotTransfers.Storage(
+        appliedIndex: feed.appliedIndex, logBytes: parts.callbacks.logSize(),
+        keyspaceBytes: parts.keyspace.store.checkpointBytes, downgradeIndex: membership.view.downgradeIndex)
+      perform(core?.read { snapshots.checkpointed(descriptor, $0, storage, at: time) } ?? [])
+    case .snapshotStreamEnded(let name, let peer):
+      perform([.cancel(name: name)] + snapshots.streamEnded(name: name, to: peer, at: time))
+    case .snapshotReceived(let snapshot, let leader):
+      perform(snapshots.received(snapshot, from: leader, isIgnored: membership.ignores(leader)))
+      performOutputs()
+    case .snapshotInstalled(let descriptor):
+      Failpoints.reach(.snapshotInstalled)
+      let (position, system) = (descriptor.position, parts.keyspace.system)
+      parts.logger.info(
+        "snapshot installed", metadata: MemberEvent.snapshotInstalled.metadata(["index": "\(position.index)"])
+      )
+      applied(position, system, at: time)
+      step(.snapshotInstalled(descriptor))
+      requests.installedSnapshot(at: position.index, system: system, now: time)
+    case .leasesRead(let stored, let term):
+      let timeout = settings.electionTimeout(of: core?.raft.summary)
+      requests.leasesRead(stored, term: term, electionTimeout: timeout, at: time)
+    case .diagnostics(let promise, let wallClock):
+      promise.succeed(
+        leaders.diagnostics(
+          published.current(appliedIndex: mailbox.appliedIndex), myself: myself,
+          progress: core?.raft.progress ?? [],
+          unready: readiness.unreadyMembers(myself: myself), clockOffset: wallClock() &- now.nanoseconds))
+    }
+  }
+
+  private func applied(_ position: LogPosition, _ system: SystemState?, at time: NIODeadline) {
+    feed.recordApplied(through: position.index, at: time)
+    membership.applied(
+      position, system: system, membershipIndex: parts.applier.appliedMembership.withLock { $0.index })
+  }
+
+  /// The inbox comes first, so that nothing times out for which a result is waiting.
+  private func timerFired(_ name: LoopTimers.Name, lateness: UInt64) {
+    takeInbox()
+    let time = eventLoop.now
+    switch name {
+    case .raft: tick(lateness: lateness, at: time)
+    case .sweep: requests.expire(at: time)
+    case .membershipTick:
+      decide { $0.tick($1) }
+      timers.set(.membershipTick, in: ClusterMembership.tickInterval)
+    case .reconfiguration: membership.invalidate()
+    case .readiness:
+      let verdict = readiness.closeRound(observeReadiness())
+      published.recordRound(of: readiness.monitor)
+      perform(verdict)
+      peers.sendReports(of: readiness.monitor)
+      if let successor = readiness.successor(
+        as: leaders.status.role, isTransferring: requests.isTransferring, at: time)
+      {
+        step(.transferLeadership(to: successor))
+      }
+      timers.set(.readiness, in: ReadinessTracker.period)
+    case .removal: parts.callbacks.onFatal(RemovedMember(name: settings.member.name, id: myself))
+    case .delayedApply: break
+    }
+  }
+
+  private func tick(lateness: UInt64, at time: NIODeadline) {
+    guard let core else { return }
+    let (stall, now) = (feed.stall(at: time), MonotonicTime(time))
+    peers.pingIfDue(at: time)
+    let seen = DelayTracker.Observation(
+      myself: myself, lateness: lateness, applyStall: feed.isDelayed(as: leaders.status.role) ? nil : stall,
+      isTransferring: requests.isTransferring)
+    let plan = delays.timerFired(&core.raft, seen, at: now) {
+      peers.link(to: $0)?.backlog.explains(silence: $1) == true
+    }
+    if let plan {
+      peers.broadcast(.report(.delays(plan.report)))
+      parts.logger.write(plan.transfer.map { $0.warning(naming: membership.name(of: MemberID($0.target))) })
+    }
+    leaders.step(.tick, &core.raft, at: now)
+    requests.timerFired(applyStall: stall)
+  }
 }

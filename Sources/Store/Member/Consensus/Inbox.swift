@@ -22,7 +22,7 @@ struct Inbox {
   }
 
   struct Contents {
-    var events: [ConsensusLoop.Event] = []
+    var events: [LoopEvent] = []
     var proposals: [PendingProposal] = []
     var reads: [PendingRead] = []
   }
@@ -64,7 +64,7 @@ struct Inbox {
   // MARK: Other threads
 
   /// Returns nil if the inbox is closed.
-  mutating func add(_ event: consuming ConsensusLoop.Event) -> Action? {
+  mutating func add(_ event: consuming LoopEvent) -> Action? {
     guard !isClosed else { return nil }
     var mayWait = false
     if case .applied(let news) = event {
@@ -109,11 +109,6 @@ struct Inbox {
   mutating func complete(proposals count: Int, bytes: Int) {
     outstanding.proposals -= count
     proposalBytes -= bytes
-  }
-
-  /// Counts a read that the consensus loop has started itself, and completes like any other.
-  mutating func countOwnRead() {
-    outstanding.reads += 1
   }
 
   mutating func complete(reads count: Int) {

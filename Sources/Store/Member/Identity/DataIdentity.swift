@@ -22,9 +22,12 @@ internal import Reconfiguration
 ///
 /// The ID of a member that was added later is given to one directory by the log instead (`JoinStep`).
 ///
+/// Its mutating functions change only the value. Nothing may rely on a change before `update` or the consensus loop has
+/// saved it.
+///
 /// Invariants: `memberID` is the slot's initial ID or the one that follows from `incarnation`, and never
 /// changes once the directory has heard from a leader or may vote. `knownPeers` has initial IDs only.
-package struct DataIdentity: Sendable {
+package struct DataIdentity: Equatable, Sendable {
   /// See `ClusterID`.
   package private(set) var clusterID: UInt64
   package private(set) var slot: MemberSlot
@@ -45,10 +48,9 @@ package struct DataIdentity: Sendable {
     directory: String, clusterID: UInt64, memberID: MemberID, incarnation: UInt64
   ) throws -> DataIdentity {
     try DurableFile.createDirectory(directory)
-    let slot = MemberSlot(initialID: memberID)
     let identity = DataIdentity(
-      clusterID: clusterID, slot: slot, memberID: memberID, incarnation: incarnation, isAdmitted: false,
-      path: path(in: directory))
+      directory: directory, clusterID: clusterID, slot: MemberSlot(initialID: memberID),
+      incarnation: incarnation)
     try identity.save()
     return identity
   }
@@ -121,56 +123,44 @@ package struct DataIdentity: Sendable {
 
   /// Takes an ID of its own, because the peers know an earlier directory under the initial ID. It forgets the
   /// peers that it has recorded, since they may have been just as new.
-  package mutating func takeOwnID() throws {
+  package mutating func takeOwnID() {
     precondition(!isAdmitted, "cannot change the ID of a data directory that may have voted")
-    try change {
-      $0.memberID = $0.slot.id(ofDirectory: $0.incarnation)
-      $0.knownPeers = [:]
-    }
-    Failpoints.reach(.identityOwnIDTaken)
+    memberID = slot.id(ofDirectory: incarnation)
+    knownPeers = [:]
   }
 
   /// Moves a directory without data to a recovered cluster, under a member ID that no cluster has seen.
-  mutating func join(cluster id: UInt64) throws {
-    try change {
-      $0.clusterID = id
-      $0.incarnation &+= 1
-      $0.memberID = $0.slot.id(ofDirectory: $0.incarnation)
-      $0.knownPeers = [:]
-    }
+  mutating func join(cluster id: UInt64) {
+    clusterID = id
+    incarnation &+= 1
+    memberID = slot.id(ofDirectory: incarnation)
+    knownPeers = [:]
   }
 
   /// Moves a directory without data to the slot that the member table has for it. If it `claims` the slot's
   /// initial ID, it must not be admitted before the log has given that ID to its new incarnation.
-  mutating func move(to slot: MemberSlot, cluster: UInt64, claims: Bool, addedName: String?) throws {
+  mutating func move(to slot: MemberSlot, cluster: UInt64, claims: Bool, addedName: String?) {
     precondition(!claims || addedName != nil, "only the ID of an added member can be claimed")
-    try change {
-      $0.clusterID = cluster
-      $0.slot = slot
-      $0.addedName = addedName
-      $0.incarnation &+= 1
-      $0.memberID = claims ? slot.initialID : slot.id(ofDirectory: $0.incarnation)
-      $0.isAdmitted = false
-      $0.knownPeers = [:]
-    }
+    clusterID = cluster
+    self.slot = slot
+    self.addedName = addedName
+    incarnation &+= 1
+    memberID = claims ? slot.initialID : slot.id(ofDirectory: incarnation)
+    isAdmitted = false
+    knownPeers = [:]
   }
 
   /// Moves a directory with its data to a new cluster, in which it has met nobody.
-  mutating func startCluster(_ id: UInt64) throws {
-    try change {
-      $0.clusterID = id
-      $0.knownPeers = [:]
-    }
+  mutating func startCluster(_ id: UInt64) {
+    clusterID = id
+    knownPeers = [:]
   }
 
   /// Allows the directory to vote. It stores `initialVoters` if it bootstraps the cluster.
-  package mutating func admit(initialVoters: [MemberID]) throws {
+  package mutating func admit(initialVoters: [MemberID]) {
     guard !isAdmitted else { return }
-    try change {
-      $0.isAdmitted = true
-      if $0.isFounder { $0.initialVoters = initialVoters.sorted() }
-    }
-    Failpoints.reach(.identityAdmitted)
+    isAdmitted = true
+    if isFounder { self.initialVoters = initialVoters.sorted() }
   }
 
   package enum Acquaintance: Equatable, Sendable {
@@ -178,32 +168,49 @@ package struct DataIdentity: Sendable {
     case other(known: UInt64)
   }
 
-  /// Durably records the incarnation of a peer with an initial ID, if none is recorded yet or if it
+  /// Records the incarnation of a peer with an initial ID, if none is recorded yet or if it
   /// `overrules` the recorded one.
   package mutating func meet(
     _ peer: MemberID, incarnation: UInt64, overrules: Bool = false
-  ) throws -> Acquaintance {
+  ) -> Acquaintance {
     if let known = knownPeers[peer], known == incarnation || !overrules {
       return known == incarnation ? .known : .other(known: known)
     }
-    try change { $0.knownPeers[peer] = incarnation }
-    Failpoints.reach(.identityPeerMet)
+    knownPeers[peer] = incarnation
     return .known
   }
 
   /// Forgets that this incarnation had `initialID`. It has taken an ID of its own, and will never use that
   /// one again.
-  package mutating func forget(_ initialID: MemberID, incarnation: UInt64) throws {
+  package mutating func forget(_ initialID: MemberID, incarnation: UInt64) {
     guard knownPeers[initialID] == incarnation else { return }
-    try change { $0.knownPeers[initialID] = nil }
+    knownPeers[initialID] = nil
   }
 
   /// Applies a change only if it can be saved.
-  private mutating func change(_ body: (inout DataIdentity) -> Void) throws {
+  @discardableResult
+  package mutating func update<Value>(_ change: (inout DataIdentity) -> Value) throws -> Value {
     var next = self
-    body(&next)
-    try next.save()
+    let value = change(&next)
+    if next != self { try next.save(replacing: self) }
     self = next
+    return value
+  }
+
+  func save(replacing old: DataIdentity) throws {
+    try save()
+    if incarnation == old.incarnation, memberID != old.memberID { Failpoints.reach(.identityOwnIDTaken) }
+    if isAdmitted, !old.isAdmitted { Failpoints.reach(.identityAdmitted) }
+    if knownPeers.contains(where: { old.knownPeers[$0.key] != $0.value }) {
+      Failpoints.reach(.identityPeerMet)
+    }
+  }
+
+  /// A new identity with the slot's initial ID, which is not saved yet.
+  init(directory: String, clusterID: UInt64, slot: MemberSlot, incarnation: UInt64) {
+    self.init(
+      clusterID: clusterID, slot: slot, memberID: slot.initialID, incarnation: incarnation, isAdmitted: false,
+      path: Self.path(in: directory))
   }
 
   private init(

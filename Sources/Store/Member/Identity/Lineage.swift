@@ -1,4 +1,5 @@
 internal import Bytes
+internal import Logging
 internal import MemberTable
 internal import Raft
 
@@ -8,7 +9,15 @@ internal import Raft
 /// new directory, it can start the cluster again with members that have never met the old one. Both logs have the
 /// same cluster ID and may have the same terms, so Raft would take them for one. The two majorities share a
 /// member, for which they know different incarnations, and that tells them apart.
-struct Lineage: Hashable, Sendable {
+package struct Lineage: Hashable, Sendable {
+  static let splitAdvice: Logger.Message = """
+    the cluster was started twice, and its members hold two different histories: a member was restored again or \
+    lost its data, and then formed a majority with members that had never met it. The two sides ignore each \
+    other, and nothing was changed. Stop all members and keep copies of their data. Then restart the member \
+    whose data you want with --force-new-cluster, and let the others join with empty data directories. On a \
+    master of `tern init`, run `tern recover` instead
+    """
+
   /// A lineage travels as a report. Release 0.2.0 ignores reports that do not begin with 1.
   private static let reportType: UInt8 = 2
   private static let unknown: UInt64 = 0

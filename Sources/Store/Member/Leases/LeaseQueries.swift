@@ -42,9 +42,7 @@ struct LeaseQueries {
   }
 
   mutating func takeWaiting(at now: NIODeadline) -> [PendingLeaseQuery] {
-    let (due, later) = waiting.partitioned { $0.until <= now }
-    waiting = later
-    return due.map(\.query)
+    waiting.take { $0.until <= now }.map(\.query)
   }
 
   mutating func takeForwarded(_ id: RequestID) -> PendingLeaseQuery? {

@@ -1,3 +1,4 @@
+internal import Bytes
 internal import Keyspace
 internal import MemberTable
 internal import Raft
@@ -63,6 +64,16 @@ struct MemberView {
       replace(TableCopy(clusterID: known.clusterID, index: index, table: system.members))
     }
     return true
+  }
+
+  /// Whether the `DowngradeMarker` must be written before the applier gets these entries, or with nil a snapshot. They may
+  /// end one downgrade and begin the next, and a crash after their checkpoint must not find the marker still missing.
+  @inline(__always) func needsDowngradeMarker(before entries: [Entry]?) -> Bool {
+    hasRunPreviousRelease
+      && entries?.contains {
+        $0.kind == .command
+          && CommandHeader($0.payload.array, from: CommandEnvelope.headerLength).newLevel == .latest
+      } != false
   }
 
   /// Takes a peer's copy if it is of this cluster and newer.

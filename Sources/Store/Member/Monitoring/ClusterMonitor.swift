@@ -53,9 +53,7 @@ final class ClusterMonitor: MemberMonitor, @unchecked Sendable {
     comparison.applied(index: position.appliedIndex, hash: position.rollingHash)
   }
 
-  func received(report: [UInt8], from peer: MemberID) {
-    // A report of a later release is no evidence against anybody.
-    guard let report = try? HashReport(decoding: report) else { return }
+  func received(_ report: HashReport, from peer: MemberID) {
     comparison.received(report, from: peer.rawValue)
   }
 
@@ -110,7 +108,7 @@ final class ClusterMonitor: MemberMonitor, @unchecked Sendable {
       member.proposeAsSystem(.alarm(.activate, alarm))
     }
     switch action {
-    case .broadcast(let report): member.broadcast(report: report.encoded)
+    case .broadcast(let report): member.broadcast(report)
     case .hashContent(let revision): hashContent(at: revision)
     case .fence(let point):
       stop()

@@ -9,7 +9,7 @@ package import Raft
 package enum PeerFrame: Hashable, Sendable {
   case hello(Hello)
   case welcome(Welcome)
-  /// A consensus message, as `MessageCodec` has it.
+  /// A consensus message, as `Message.encoded` has it.
   case consensus([UInt8])
   /// A command for the leader of `term` only. If it is not appended in that term, the sender knows that it is
   /// lost once it applies an entry of a later term. A member's IDs ascend, and a leader accepts each once.
@@ -29,9 +29,7 @@ package enum PeerFrame: Hashable, Sendable {
   // These belong to protocol 4, and go only to peers that have said that they understand it.
   case welcomeVersion4(Welcome)
   case announce(Announcement)
-  /// A `Lineage`, delays, hashes for the peer's `MemberMonitor`, or the offer of a control lane. A report that does
-  /// not decode is ignored.
-  case report([UInt8])
+  indirect case report(PeerReport)
   /// The sender's clock, which a `pong` returns.
   case ping(UInt64)
   case pong(UInt64)
@@ -104,7 +102,8 @@ extension PeerFrame {
   /// The bytes that follow the fields to the end of the frame.
   private var payload: SharedBytes {
     switch self {
-    case .consensus(let bytes), .snapshotChunk(_, let bytes), .report(let bytes): SharedBytes(bytes)
+    case .consensus(let bytes), .snapshotChunk(_, let bytes): SharedBytes(bytes)
+    case .report(let report): SharedBytes(report.encoded)
     case .forward(_, _, let bytes): bytes
     default: []
     }
@@ -197,7 +196,7 @@ extension PeerFrame {
     case 12: frame = .snapshotAccepted
     case 13: frame = .welcomeVersion4(try Welcome(from: &reader))
     case 14: frame = .announce(try Announcement(from: &reader))
-    case 15: frame = .report(reader.rest())
+    case 15: frame = .report(PeerReport(decoding: reader.rest()))
     case 16: frame = .ping(try reader.fixed())
     case 17: frame = .pong(try reader.fixed())
     default: throw .invalid("type")

@@ -37,10 +37,6 @@ final class PeerLink {
   private(set) var wasTried = false
   /// Why the last attempt to connect failed, or nil if it got as far as the handshake.
   private(set) var dialFailure: ConnectionFailure?
-  /// The last refusal that was logged, so that each is logged once.
-  var loggedRefusal: String?
-  /// Where the peer last said that it can be reached.
-  var announcedURLs: [String] = []
   /// The URL of the present or last connection.
   private(set) var target: MemberURL?
   private var targets: [MemberURL] = []
@@ -240,12 +236,13 @@ final class PeerLink {
       needsIntroduction = speaksVersion4
       return connection.close()
     }
+    // The owner may have stopped this link meanwhile.
+    guard case .handshake = state else { return }
     redialDelay = .zero
     backlog = Backlog()
     unsent = UnsentBytes()
     outgoing.clear()
     peerState = membershipState
-    loggedRefusal = nil
     counters = traffic[peer]
     wasTried = true
     state = .open(connection, peer: peer)

@@ -91,6 +91,9 @@ final class PeerListener {
   /// Returns the consensus connection that the peer has dialed.
   func connection(from peer: MemberID) -> Connection? { newest[peer] }
 
+  /// The peers that have a consensus connection.
+  var callers: [MemberID] { Array(newest.keys) }
+
   /// Returns the members in this slot from which a frame has arrived since the given time.
   func claimants(of slot: MemberSlot, since: NIODeadline) -> [MemberID] {
     newest.filter { slot.holds($0.key) && $0.value.lastHeard > since }.keys.sorted()
@@ -177,7 +180,7 @@ final class PeerListener {
         if exchange(&connection.isWithinFrame, with: false) {
           owner?.receivedPartOfFrame(from: hello.from, isLast: true)
         }
-        if case .report(PeerSet.controlLaneOffer) = frame { connection.hasControlLane = true }
+        if case .report(.controlLaneOffer) = frame { connection.hasControlLane = true }
         owner?.received(frame, from: hello.from)
       case .snapshot: connection.onSnapshotFrame?(frame)
       case .inquiry: connection.close()

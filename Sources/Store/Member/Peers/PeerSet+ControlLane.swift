@@ -1,3 +1,4 @@
+internal import MemberHealth
 internal import NIOCore
 internal import PlantedBugs
 internal import Raft
@@ -9,8 +10,6 @@ internal import Raft
 /// are queued at 25 Mbit/s. A heartbeat behind them takes 5 s, and a read would wait as long. Its copy in the control
 /// lane shares the link with the appends, and arrives at once. etcd has a separate stream for the same reason.
 extension PeerSet {
-  /// A report of this kind says that the dialer reads the control lane. Earlier releases would close the connection.
-  static let controlLaneOffer: [UInt8] = [4]
   private static let pingInterval = TimeAmount.milliseconds(300)
 
   /// Returns the control lane to the link's peer, if it has one and needs it now.
@@ -48,7 +47,27 @@ extension PeerSet {
     }
   }
 
-  private func incoming(beside link: PeerLink) -> PeerListener.Connection? {
+  func respond(toPingAt time: UInt64, from peer: MemberID) {
+    if link(to: peer)?.speaksVersion4 == true { sendAhead(.pong(time), to: peer) }
+  }
+
+  /// Returns the round trip in nanoseconds, or nil if the time is not one that this member has sent.
+  func receivedPong(toPingAt time: UInt64, from peer: MemberID, at now: NIODeadline) -> UInt64? {
+    guard time <= now.uptimeNanoseconds else { return nil }
+    link(to: peer)?.backlog.receivedPong(toPingAt: .uptimeNanoseconds(time), at: now)
+    return now.uptimeNanoseconds - time
+  }
+
+  func sendReports(of monitor: ReadinessMonitor) {
+    for link in links where link.speaksVersion4 {
+      guard let peer = link.peer else { continue }
+      let frame = PeerFrame.report(.progress(monitor.report(to: peer.rawValue)))
+      // The releases that send no such reports close a connection whose control lane has one.
+      if monitor.hasReport(from: peer.rawValue) { sendAhead(frame, to: peer) } else { link.send(frame) }
+    }
+  }
+
+  func incoming(beside link: PeerLink) -> PeerListener.Connection? {
     link.peer.flatMap { listener?.connection(from: $0) }
   }
 }

@@ -1,25 +1,15 @@
-internal import Keyspace
 internal import NIOCore
 internal import Raft
-internal import Reconfiguration
 
-/// A member's connections, and what its peers have said about themselves. It is a class because closing a
+/// A member's connections. It is a class because closing a
 /// connection may call back into it at once. It is confined to the consensus loop's event loop.
 ///
 /// Invariant: `links` is sorted by slot, has at most one link for each slot, and none for this member's own.
 final class PeerSet {
+  private static let recently = TimeAmount.milliseconds(2500)
+
   private(set) var links: [PeerLink] = []
   var listener: PeerListener?
-  /// Links dial only once their peers can call back.
-  var isListening = false
-  /// The last announcement on each open incoming connection.
-  var announcements: [MemberID: Announcement] = [:]
-  /// What this member last announced.
-  var announced: Announcement?
-  /// Members that introduced themselves with a newer member table than this member has.
-  var guests: [Announcement] = []
-  /// The process that each peer last connected from.
-  var processes: [MemberID: UInt64] = [:]
   var nextPing = NIODeadline.distantPast
   /// The last append since `flush`, which the next follower usually gets too.
   private var lastAppend: (message: Message, frame: ByteBuffer)?
@@ -34,20 +24,30 @@ final class PeerSet {
     links.first { $0.slot.holds(id) }
   }
 
-  /// Returns the highest level that a connected peer understands, if it is known.
-  func level(of id: MemberID) -> FeatureLevel? {
-    link(to: id).flatMap { $0.speaksVersion4 ? announcements[id]?.level : .v1 }
+  /// The peers with a connection in either direction.
+  var contacts: [MemberID] { links.compactMap(\.peer) + (listener?.callers ?? []) }
+
+  func state(of link: PeerLink, at now: NIODeadline) -> LinkState {
+    LinkState(
+      slot: link.slot, peer: link.peer, peerState: link.peerState, speaksVersion4: link.speaksVersion4,
+      wasTried: link.wasTried, wasRedirected: link.wasRedirected, target: link.target,
+      dialFailure: link.dialFailure,
+      hasCalledBack: incoming(beside: link) != nil,
+      isContested: listener?.claimants(of: link.slot, since: now - Self.recently).count ?? 0 > 1)
   }
 
-  /// Keeps links to exactly these slots, and ends the connections of all others.
-  func keepLinks(to slots: [MemberSlot], making make: (MemberSlot) -> PeerLink) {
-    let dropped = links.filter { !slots.contains($0.slot) }
-    links = Set(slots).sorted { $0.initialID < $1.initialID }.map { slot in
-      links.first { $0.slot == slot } ?? make(slot)
-    }
+  /// Keeps exactly these links, and ends the connections of all other slots. With `dials`, new links dial at once.
+  func keepLinks(_ plans: [LinkPlan], dials: Bool, making make: (MemberSlot) -> PeerLink) {
+    let dropped = links.filter { link in !plans.contains { $0.slot == link.slot } }
+    let kept = plans.map { plan in links.first { $0.slot == plan.slot } ?? make(plan.slot) }
+    links = kept
     for link in dropped {
       link.stop()
       listener?.dropConnections(from: link.slot)
+    }
+    for (link, plan) in zip(kept, plans) {
+      link.setTargets(plan.targets)
+      if dials, link.target == nil { link.dial() }
     }
   }
 
@@ -66,10 +66,10 @@ final class PeerSet {
     guard let link = link(to: id) else { return }
     if let lane = controlLane(beside: link), let copy = message.overtakingCopy {
       // The original goes too, because only a heartbeat in order reveals a lost append.
-      link.send(.consensus(MessageCodec.encode(copy)), over: lane)
+      link.send(.consensus(copy.encoded), over: lane)
     }
     guard case .append(let append) = message.content else {
-      return link.send(.consensus(MessageCodec.encode(message)))
+      return link.send(.consensus(message.encoded))
     }
     // Equal appends share their array of entries, so comparing them reads no payload.
     if let lastAppend, lastAppend.message == message { return link.send(encoded: lastAppend.frame) }

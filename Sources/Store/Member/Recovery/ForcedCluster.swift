@@ -52,7 +52,7 @@ package enum ForcedCluster {
       $0.holds(identity.memberID) && !$0.isLearner
     }
     // The ID changes first: a single voter must never run where members of the old cluster can reach it.
-    try identity.startCluster(ClusterID.replacing(identity.clusterID, entropy: options.seed))
+    try identity.update { $0.startCluster(ClusterID.replacing($0.clusterID, entropy: options.seed)) }
 
     // Committing these entries commits the whole log. Its last entries may have been acknowledged without this
     // member hearing of it.

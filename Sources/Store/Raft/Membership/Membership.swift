@@ -4,14 +4,16 @@
 ///
 /// Invariants: each list is sorted and has no duplicates. No learner is in `voters` or `outgoing`. `voters`
 /// is not empty once the cluster has been bootstrapped.
-package struct Membership: Hashable, Sendable {
-  package private(set) var voters: [MemberID]
+public struct Membership: Hashable, Sendable {
+  /// The members whose majority decides.
+  public private(set) var voters: [MemberID]
   /// The voters before the change, in a joint membership. Otherwise it is empty.
-  package private(set) var outgoing: [MemberID]
+  public private(set) var outgoing: [MemberID]
   /// The members that receive the log but count in no quorum.
-  package private(set) var learners: [MemberID]
+  public private(set) var learners: [MemberID]
 
-  package init(voters: some Sequence<MemberID>, learners: some Sequence<MemberID> = [MemberID]()) {
+  /// Creates a membership that is not joint. A member in both lists is a voter.
+  public init(voters: some Sequence<MemberID>, learners: some Sequence<MemberID> = [MemberID]()) {
     self.init(voters: voters, outgoing: [MemberID](), learners: learners)
   }
 
@@ -26,12 +28,13 @@ package struct Membership: Hashable, Sendable {
 
   /// The membership of a member that is joining an existing cluster. Until it receives the real one from the
   /// leader, it knows no peers and cannot campaign.
-  package static let none = Membership(voters: [])
+  public static let none = Membership(voters: [])
 
-  package var isJoint: Bool { !outgoing.isEmpty }
+  /// Whether a change of voters is under way.
+  public var isJoint: Bool { !outgoing.isEmpty }
 
   /// All voters, outgoing voters and learners, without duplicates and sorted by ID.
-  package var all: [MemberID] {
+  public var all: [MemberID] {
     Set(voters).union(outgoing).union(learners).sorted()
   }
 
@@ -88,7 +91,9 @@ extension Membership {
 
 // MARK: - Encoding
 
-package enum MembershipError: Error, Hashable, Sendable {
+/// Bytes are not an encoded membership.
+public enum MembershipError: Error, Hashable, Sendable {
+  /// The text says what is wrong with them.
   case undecodable(String)
 }
 
@@ -99,7 +104,7 @@ extension Membership {
 
   /// A version byte, then for each of voters, outgoing and learners its count (2 bytes) and IDs (8 bytes each),
   /// little-endian.
-  package var encoded: [UInt8] {
+  public var encoded: [UInt8] {
     var bytes: [UInt8] = [Self.version]
     for list in [voters, outgoing, learners] {
       withUnsafeBytes(of: UInt16(list.count).littleEndian) { bytes.append(contentsOf: $0) }
@@ -110,7 +115,8 @@ extension Membership {
     return bytes
   }
 
-  package init(decoding bytes: [UInt8]) throws(MembershipError) {
+  /// Reads the bytes of `encoded`, which are also the payload of a membership's entry.
+  public init(decoding bytes: [UInt8]) throws(MembershipError) {
     guard bytes.first == Self.version else {
       throw .undecodable("unsupported membership format: expected version \(Self.version)")
     }

@@ -1,6 +1,7 @@
 /// A change from one membership to the next. A change of voters goes through a joint membership, which the
 /// leader leaves automatically once it is committed.
-package enum MembershipChange: Hashable, Sendable {
+public enum MembershipChange: Hashable, Sendable {
+  /// Adds a member that receives the log but does not vote. It starts with `Membership.none`.
   case addLearner(MemberID)
   /// Makes a learner a voter. It is refused as `.notReady` until the learner has caught up.
   case promote(MemberID)

@@ -39,7 +39,7 @@ import Testing
   {
     // This leaves a stranger two handshakes in a second.
     let tls = try makeTLS { $0.maxHandshakesPerSecond = 1 }
-    let frame = PeerFrame.report(Array(repeating: 1, count: 40_000))
+    let frame = PeerFrame.report(.unknown(Array(repeating: 1, count: 40_000)))
     try await PeerServer.with(tls: tls, usingTLS: true) { server in
       for _ in 0..<3 {
         let socket = try PeerSocket(

@@ -44,7 +44,7 @@ import Testing
     try await withEchoServer { port in
       let socket = try PeerSocket(host: "localhost", port: port, timeoutSeconds: 30)
 
-      for frame in [PeerFrame.report(Array(repeating: 1, count: 100_000)), .snapshotDone] {
+      for frame in [PeerFrame.report(.unknown(Array(repeating: 1, count: 100_000))), .snapshotDone] {
         try socket.send(frame)
         #expect(try socket.receive() == frame)
       }

@@ -38,7 +38,7 @@ import Testing
       cluster.platform.held = ["log-reader"]
 
       let snapshot = ReceivedSnapshot(descriptor: descriptor(at: 9, cluster), term: 1, path: path)
-      cluster.member.loop.post(.snapshotReceived(snapshot, from: cluster.b.id))
+      cluster.post(.snapshotReceived(snapshot, from: cluster.b.id))
       cluster.run()
       cluster.platform.held = []
 
@@ -71,23 +71,14 @@ import Testing
     }
   }
 
-  @Test func `the log stays for the receiver of the oldest snapshot`() {
-    var state = SnapshotState()
-    for index: LogIndex in [5, 3, 7] {
-      state.beginStream(1, to: MemberID(index), pinning: index, cancellation: .init())
-    }
-
-    #expect(state.lowestPin == 3)
-  }
-
   private func descriptor(at index: LogIndex, _ cluster: MemberFixture) -> SnapshotDescriptor {
     SnapshotDescriptor(
-      position: LogPosition(index: index, term: 1), membership: cluster.member.loop.appliedMembership)
+      position: LogPosition(index: index, term: 1), membership: cluster.appliedMembership)
   }
 
   private func firstIndex(afterCheckpointAt index: LogIndex, _ cluster: MemberFixture) -> LogIndex? {
-    cluster.member.loop.post(.checkpointed(descriptor(at: index, cluster)))
+    cluster.post(.checkpointed(descriptor(at: index, cluster)))
     cluster.run()
-    return cluster.member.loop.core?.raft.firstIndex
+    return cluster.firstIndex
   }
 }

@@ -1,4 +1,5 @@
 import Keyspace
+import MemberHealth
 import MemberTable
 import Metrics
 import NIOCore
@@ -27,7 +28,7 @@ import Testing
       try cluster.join()
       let own = Announcement(level: .latest, slot: cluster.id, peerURLs: ["http://a:2380"], tableIndex: 0)
       #expect(
-        cluster.c.link.take().dropFirst().prefix(2) == [.announce(own), .report(PeerSet.controlLaneOffer)])
+        cluster.c.link.take().dropFirst().prefix(2) == [.announce(own), .report(.controlLaneOffer)])
 
       let seconds = (1...10).filter { _ in
         cluster.run(1000)
@@ -53,10 +54,12 @@ import Testing
     try MemberFixture.with { cluster in
       try cluster.follow()
       let (loop, start) = (cluster.member.loop, cluster.platform.eventLoop.now)
-      let link = try #require(loop.link(to: cluster.b.id))
+      let link = try #require(loop.peers.link(to: cluster.b.id))
 
-      loop.broadcast(report: Array(repeating: 0, count: 40_000))
-      #expect(cluster.b.link.frames.reports.map(\.count) == [40_000])
+      let report = HashReport(hashes: [.applied(index: 1): 2])
+      loop.broadcast(report)
+      #expect(cluster.b.link.frames.hashes == [report])
+      link.send(.report(.unknown(Array(repeating: 0, count: 40_000))))
       cluster.run(1)
       cluster.b.append()
       cluster.c.send(.pong(cluster.now))
@@ -81,7 +84,7 @@ import Testing
       cluster.platform.sockets.connect().send(.hello(hello), .announce(announcement))
       cluster.run(500)
       #expect(Set(exchange(&cluster.platform.sockets.dialed, with: [])) == ["b", "c", "d", "moved"])
-      cluster.member.loop.takeOwnID(refusedBy: "b")
+      cluster.refuse()
       cluster.run(500)
 
       #expect(Set(cluster.platform.sockets.dialed) == ["b", "c"])

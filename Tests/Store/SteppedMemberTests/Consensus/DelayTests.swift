@@ -11,10 +11,10 @@ import Testing
 @testable import Member
 
 @Suite struct DelayTests {
-  private static let fast = PeerFrame.report(DelayReport(sustained: 0, longest: 0).encoded)
+  private static let fast = PeerFrame.report(.delays(DelayReport(sustained: 0, longest: 0)))
 
   private static func sustainedDelay(of cluster: MemberFixture) -> UInt64? {
-    cluster.b.link.frames.reports.compactMap { try? DelayReport(decoding: $0) }.last?.sustained
+    cluster.b.link.frames.delays.last?.sustained
   }
 
   /// Makes each write take 60 ms in one worker for two seconds, beside followers that report no delays.
@@ -50,7 +50,7 @@ import Testing
 
       Self.slowDown("log-writer", of: cluster)
 
-      let reports = cluster.b.link.frames.reports.compactMap { try? DelayReport(decoding: $0) }
+      let reports = cluster.b.link.frames.delays
       #expect(
         cluster.log.count("much slower") == 0 && reports.last?.sustained == (isAdaptive ? 60_000_000 : nil))
     }
@@ -69,7 +69,7 @@ import Testing
       cluster.b.link.frames = []
       cluster.run(1200)
 
-      let reports = cluster.b.link.frames.reports.compactMap { try? DelayReport(decoding: $0) }
+      let reports = cluster.b.link.frames.delays
       #expect(cluster.b.link.frames.heartbeats == (isAdaptive ? 30 : 60))
       #expect(
         (isAdaptive ? 3...4 : 0...0).contains(reports.count)
@@ -94,8 +94,8 @@ import Testing
         cluster.run(300)
       }
 
-      let reports = cluster.b.link.frames.reports.compactMap { try? DelayReport(decoding: $0) }
-      #expect((cluster.member.loop.electionTimeout > 200_000_000) == isAdaptive)
+      let reports = cluster.b.link.frames.delays
+      #expect((cluster.member.status.electionTimeout > 200_000_000) == isAdaptive)
       #expect(reports.last?.longest == (isAdaptive ? 200_000_000 : nil))
       #expect(cluster.member.peerTraffic?[cluster.b.id].roundTrips.cumulativeCounts.last == 10)
     }
@@ -115,7 +115,7 @@ import Testing
       switch need {
       case "time": cluster.run(1)
       case "stop":
-        cluster.member.loop.stop()
+        cluster.member.stopLoop()
         cluster.run()
       case "read": _ = cluster.read()
       case "level": cluster.propose(.noSpaceAlarm)
@@ -161,12 +161,12 @@ import Testing
       let (loop, before) = (cluster.platform.loop, cluster.member.status.electionTimeout)
 
       // This task runs just before the timer of the heartbeat after the next one, and takes 60 ms.
-      let due = NIODeadline.uptimeNanoseconds(cluster.member.loop.timerDue) + .milliseconds(40)
+      let due = try #require(cluster.member.loop.timers.due(.raft)) + .milliseconds(40)
       loop.assumeIsolated().scheduleTask(deadline: due) { loop.advanceTime(by: .milliseconds(60)) }
       cluster.run(200)
       #expect(before < 250_000_000 && cluster.member.status.electionTimeout > 250_000_000)
       for _ in 0..<10 {
-        cluster.member.loop.measureDelays(lateness: 60_000_000)
+        cluster.member.loop.timers.onFire?(.raft, 60_000_000)
         cluster.run(200)
       }
 
@@ -220,11 +220,11 @@ import Testing
       cluster.configuration.timing = Timing()
       cluster.configuration.members[1].priority = 5
       try cluster.lead()
-      cluster.b.send(.report(DelayReport(sustained: 90_000_000, longest: 90_000_000).encoded))
+      cluster.b.send(.report(.delays(DelayReport(sustained: 90_000_000, longest: 90_000_000))))
       cluster.c.send(Self.fast)
       cluster.run(400)
 
-      cluster.member.loop.step(.transferLeadership(to: nil))
+      cluster.member.handOver(timeout: .milliseconds(500)) {}
       cluster.run(40)
 
       #expect(cluster.peers.map { $0.link.frames.messages.contains(.timeoutNow) } == [false, true])

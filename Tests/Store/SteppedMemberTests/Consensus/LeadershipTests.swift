@@ -51,7 +51,7 @@ import Testing
       cluster.configuration.members[preferred + 1].priority = 5
       try cluster.lead()
       let transfer = cluster.request {
-        cluster.member.loop.post(
+        cluster.post(
           .transfer(PendingTransfer(target: nil, deadline: $1.now + $0, eventLoop: $1, completion: $2)))
       }
 
@@ -210,7 +210,7 @@ import Testing
       cluster.configuration.isOnlyInitial = true
       if situation == "connected" { cluster.configuration.members[0].initialClusterState = .existing }
       try cluster.start()
-      if situation == "has followed" { cluster.member.loop.takeOwnID(refusedBy: "b") }
+      if situation == "has followed" { cluster.refuse() }
       for peer in cluster.peers { peer.connect() }
       if situation == "has followed" {
         cluster.b.lead(term: 1)

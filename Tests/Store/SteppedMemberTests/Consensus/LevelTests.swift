@@ -144,7 +144,7 @@ import Testing
       try cluster.checkpoint()
 
       #expect(
-        cluster.member.keyspace.store.storageLevel == .v1 && cluster.member.loop.core?.raft.firstIndex == 5)
+        cluster.member.keyspace.store.storageLevel == .v1 && cluster.firstIndex == 5)
       #expect(cluster.exists("snapshots/downgrade") && !cluster.exists("members"))
       let alarm = cluster.propose(.noSpaceAlarm)
       cluster.run(20)
@@ -181,7 +181,7 @@ import Testing
 
       #expect(
         cluster.member.keyspace.system.level == (hasRun ? .v2 : .v1)
-          && !cluster.member.loop.announcement.hasRunPreviousRelease)
+          && !cluster.member.loop.membership.view.hasRunPreviousRelease)
     }
   }
 
@@ -194,15 +194,16 @@ import Testing
       unlink(cluster.folder + "/snapshots/downgrade")
       try cluster.join()
       cluster.b.lead(term: 1)
-      let before = cluster.member.loop.announcement
+      let before = try #require(cluster.b.link.frames.announcements.last)
 
       cluster.b.append(.setLevel(.v2), commits: false)
       cluster.b.append(.setLevel(.v1))
 
       #expect(before.hasRunPreviousRelease && before.tableIndex == 4)
       #expect(
-        !cluster.member.loop.announcement.hasRunPreviousRelease && cluster.exists("snapshots/downgrade"))
-      #expect(cluster.member.loop.view.downgradeIndex == 6)
+        cluster.b.link.frames.announcements.last?.hasRunPreviousRelease == false
+          && cluster.exists("snapshots/downgrade"))
+      #expect(cluster.member.loop.membership.view.downgradeIndex == 6)
     }
   }
 
@@ -303,8 +304,7 @@ import Testing
       if situation == "downgraded" { cluster.propose(.setLevel(.v1)) }
       cluster.c.disconnect()
 
-      cluster.member.loop.reconfiguration.ticks = 59
-      cluster.run(1000)
+      cluster.run(60_000)
 
       #expect(cluster.log.count("keeps the old formats") == 0)
     }

@@ -195,13 +195,12 @@ import Testing
       connection.send(.hello(hello))
       #expect(cluster.platform.sockets.dialed.last == "d")
       cluster.b.append(isListed ? .members(Self.addition) : .noSpaceAlarm)
-      #expect(connection.isActive && cluster.member.loop.link(to: guest.id) != nil)
+      #expect(connection.isActive && guest.link.isActive)
       cluster.b.append()
       cluster.run(20)
 
       #expect(
-        [connection.isActive, guest.link.isActive] == [isListed, isListed]
-          && cluster.member.loop.peers.guests == [])
+        [connection.isActive, guest.link.isActive] == [isListed, isListed])
     }
   }
 
@@ -233,7 +232,7 @@ import Testing
       #expect(cluster.member.membership == Membership(voters: [cluster.id, cluster.b.id, successor]))
       #expect(
         cluster.member.status.members.map(\.id) == [cluster.id, cluster.b.id, successor]
-          && cluster.member.loop.reconfiguration.planTimer == nil)
+          && cluster.member.loop.timers.due(.reconfiguration) == nil)
     }
   }
 
@@ -310,7 +309,7 @@ import Testing
         .members(.publish(id: cluster.b.id.rawValue, name: "x", clientURLs: ["http://b:2379"], peerURLs: nil))
       )
 
-      cluster.member.loop.step(.transferLeadership(to: nil))
+      cluster.member.handOver(timeout: .milliseconds(500)) {}
       cluster.run(100)
 
       #expect(cluster.peers.map { $0.link.frames.messages.contains(.timeoutNow) } == [false, true])

@@ -72,13 +72,14 @@ import Testing
         TxnRequest(compares: [], success: [.txn(inner)], failure: [])
       }
 
-      let own = cluster.request {
-        cluster.member.loop.propose(.txn(deep), by: .system, until: $1.now + $0, completion: $2)
-      }
+      let own = Recorder<RequestError?>()
+      cluster.member.loop.mailbox.submit(
+        .txn(deep), by: .system, isAuthEnabled: false, until: .distantFuture, completion: own.add)
+      let client = cluster.propose(.txn(deep))
 
       #expect(
-        own.state() == .failed(.keyspace(.tooManyOperations))
-          && cluster.propose(.txn(deep)).state() == own.state())
+        own.values == [.keyspace(.tooManyOperations)]
+          && client.state() == .failed(.keyspace(.tooManyOperations)))
     }
   }
 
@@ -198,7 +199,6 @@ import Testing
       forward("restarted", id: 4)
 
       #expect(cluster.c.commands[before...] == [.put("first"), .put("restarted")])
-      #expect(cluster.member.loop.proposals.forwarded.isEmpty)
     }
   }
 
@@ -274,16 +274,5 @@ import Testing
           .forwardRefused(id: 8, isOverload: false), .forwardRefused(id: 9, isOverload: false),
         ])
     }
-  }
-
-  @Test func `a forwarded ID is a duplicate only in its term`() {
-    var state = ProposalState()
-    state.lastForwarded[MemberID(1)] = (term: 1, id: 5)
-
-    let duplicates = [1, 2].map { (term: Term) in
-      [4, 5, 6].filter { state.isDuplicate($0, term: term, from: MemberID(1)) }
-    }
-
-    #expect(duplicates == [[4, 5], []])
   }
 }

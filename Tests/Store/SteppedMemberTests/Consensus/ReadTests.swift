@@ -63,7 +63,7 @@ import Testing
         first.state() == .failed(lack == "leader" ? .noLeader : .timedOut) && second.state() == .waiting)
       cluster.run(100)
 
-      #expect(second.state() == first.state() && cluster.member.loop.reads.unapplied.isEmpty)
+      #expect(second.state() == first.state() && !cluster.member.loop.requests.awaitsApply)
       cluster.b.respondsToReads = true
     }
   }

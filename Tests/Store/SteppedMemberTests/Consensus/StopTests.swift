@@ -20,7 +20,7 @@ import Testing
       default: try cluster.join()
       }
       for peer in cluster.peers { peer.role = .silent }
-      if place == "late" { cluster.member.loop.stop() }
+      if place == "late" { cluster.member.stopLoop() }
       let runs = place != "inbox"
       var states = [
         cluster.propose(.put("k"), runs: runs).state, cluster.propose(.noSpaceAlarm, runs: runs).state,
@@ -33,7 +33,7 @@ import Testing
       let failures = Recorder<any Error>()
       cluster.member.diagnostics(on: cluster.platform.loop).whenFailure(failures.add)
 
-      cluster.member.loop.stop()
+      cluster.member.stopLoop()
       cluster.run()
 
       #expect(states.map { $0() } == states.map { _ in .failed(.stopping) })
@@ -50,7 +50,7 @@ import Testing
       cluster.platform.sockets.dialed = []
       let lines = cluster.log.values
 
-      cluster.member.loop.stop()
+      cluster.member.stopLoop()
       cluster.run(70_000)
 
       #expect(
@@ -119,17 +119,13 @@ import Testing
         member.propose(command, timeout: .seconds(1), on: client) { [replies] _ in replies.add(()) }
       }
       cluster.run()
-      let (loop, cancellations) = (member.loop, Recorder<any Error>())
-      for timer in [loop.timer, loop.sweeper, loop.reconfiguration.tickTimer, loop.warnings.timer] {
-        timer?.futureResult.whenFailure(cancellations.add)
-      }
 
-      if crashes { member.abandon() } else { loop.stop() }
+      if crashes { member.abandon() } else { member.stopLoop() }
       cluster.run()
 
       let isReleased = isKnownUniquelyReferenced(&replies)
       #expect(isReleased && replies.values.count == (crashes ? 0 : 7))
-      #expect(cancellations.values.count == 4 && loop.monitor == nil)
+      #expect(LoopTimers.Name.allCases.compactMap(member.loop.timers.due) == [])
     }
   }
 
@@ -148,7 +144,7 @@ import Testing
 
       let isReleased = isKnownUniquelyReferenced(&replies)
       #expect(cluster.platform.sockets.dialed == [] && cluster.b.link.frames == [] && cluster.b.link.isActive)
-      #expect(isReleased && cluster.member.loop.snapshots.receiver == nil)
+      #expect(isReleased && cluster.member.loop.streams.receiver == nil)
     }
   }
 
@@ -158,7 +154,7 @@ import Testing
       cluster.b.append(.members(.remove(id: cluster.id.rawValue)))
       cluster.b.append(.members(.forget(id: cluster.id.rawValue)))
 
-      cluster.member.loop.stop()
+      cluster.member.stopLoop()
       cluster.run(500)
 
       #expect(cluster.fatal.values.isEmpty)

@@ -1,54 +1,50 @@
-import Keyspace
-import MemberTable
 import NIOCore
-import Raft
-import StoreConfiguration
+import NIOEmbedded
 import Testing
 
 @testable import Member
 
 @Suite struct TimerTests {
-  @Test func `a turn without news sets no further timers`() throws {
-    try MemberFixture.with { cluster in
-      try cluster.lead()
-      cluster.change(.remove(id: cluster.c.id.rawValue))
-      let loop = cluster.member.loop
-      func timers() -> [EventLoopFuture<Void>] {
-        [loop.timer, loop.sweeper, loop.reconfiguration.planTimer].compactMap { $0?.futureResult }
-      }
-      let before = timers()
+  private let loop = EmbeddedEventLoop()
+  private let fired = Recorder<UInt64>()
 
-      cluster.b.send(.announce(cluster.b.announcement))
-
-      #expect(before.count == 3 && timers() == before)
-    }
+  private func timers() -> LoopTimers {
+    let timers = LoopTimers(eventLoop: loop)
+    timers.onFire = { [loop, fired] _, _ in fired.add(loop.now.uptimeNanoseconds) }
+    return timers
   }
 
-  @Test func `an earlier deadline replaces the timer`() throws {
-    try MemberFixture.with { cluster in
-      try cluster.follow()
-      let cancellations = Recorder<any Error>()
-      cluster.member.loop.timer?.futureResult.whenFailure(cancellations.add)
+  @Test(arguments: [[30, 10, 20], [10, 20, 30]] as [[UInt64]])
+  func `a timer fires once, at the earliest of its deadlines`(deadlines: [UInt64]) {
+    let timers = timers()
 
-      for peer in cluster.peers { peer.role = .follower }
-      cluster.b.send(cluster.b.frame(.timeoutNow))
+    for deadline in deadlines { timers.set(.raft, at: .uptimeNanoseconds(deadline)) }
+    loop.advanceTime(by: .seconds(1))
 
-      #expect(cancellations.values.count == 1)
-    }
+    #expect(fired.values == [10])
   }
 
-  @Test func `one sweep collects the applier's result, and is the last`() throws {
+  @Test func `no timer fires after the stop`() {
+    let timers = timers()
+    for name in LoopTimers.Name.allCases { timers.set(name, in: .zero) }
+
+    timers.stop()
+    timers.set(.raft, in: .zero)
+    loop.advanceTime(by: .seconds(1))
+
+    #expect(fired.values == [])
+  }
+
+  @Test func `a member takes up the applier's result without further traffic, and then rests`() throws {
     try MemberFixture.with { cluster in
       try cluster.follow()
-      cluster.run(20)
       cluster.platform.held = ["apply"]
       cluster.b.append(.put("k"))
-      cluster.run(19)
       cluster.platform.held = []
 
-      cluster.run(1)
+      cluster.run(100)
 
-      #expect(cluster.member.loop.appliedIndex == 4 && cluster.member.loop.sweeper == nil)
+      #expect(cluster.member.loop.feed.appliedIndex == 4 && cluster.member.loop.timers.due(.sweep) == nil)
     }
   }
 }

@@ -52,7 +52,8 @@ import Testing
 
   private func call(_ cluster: MemberFixture) throws -> Call {
     try cluster.join()
-    return Call(rules: cluster.member.loop.handshakeRules, hello: cluster.b.hello())
+    let loop = cluster.member.loop
+    return Call(rules: loop.membership.handshakeRules(loop.observeMembership()), hello: cluster.b.hello())
   }
 
   private func expect(_ call: Call, _ verdict: String, at place: SourceLocation = #_sourceLocation) {
@@ -124,7 +125,7 @@ import Testing
       let replaced = call.with {
         ($0.rules.membership, $0.rules.appliedIndex) = (Membership(voters: [cluster.id, successor]), 5)
       }
-      let atSuccessor = try call.with { try $0.rules.identity.join(cluster: $0.hello.clusterID) }
+      let atSuccessor = call.with { $0.rules.identity.join(cluster: $0.hello.clusterID) }
 
       expect(call, "meet.")
       expect(call.atNewMember, "meet.")
@@ -161,7 +162,7 @@ import Testing
       expect(
         late.table(initial).with { $0.rules.membership = Membership(voters: [cluster.id]) }, "already exists")
       expect(
-        try late.table(initial).with { try $0.rules.identity.join(cluster: $0.hello.clusterID) },
+        late.table(initial).with { $0.rules.identity.join(cluster: $0.hello.clusterID) },
         "already exists")
     }
   }
@@ -170,7 +171,7 @@ import Testing
     try MemberFixture.with { cluster in
       let call = try call(cluster)
       let (recovered, foreign) = (call.with { $0.hello.clusterID ^= 1 }, call.with { $0.hello.clusterID = 1 })
-      let leftBehind = try call.with { try $0.rules.identity.startCluster($0.hello.clusterID ^ 1) }
+      let leftBehind = call.with { $0.rules.identity.startCluster($0.hello.clusterID ^ 1) }
       let (table, mismatch) = (try cluster.table(at: 5), "refused: cluster ID mismatch: the peer")
 
       for unrelated in [

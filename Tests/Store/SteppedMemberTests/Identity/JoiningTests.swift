@@ -43,7 +43,7 @@ import Testing
 
       #expect(
         cluster.member.mayVote
-          && cluster.member.loop.identity.initialVoters == cluster.configuration.initialVoters.sorted())
+          && cluster.savedIdentity.initialVoters == cluster.configuration.initialVoters.sorted())
     }
   }
 
@@ -83,7 +83,7 @@ import Testing
         cluster.platform.sockets.connect().send(.hello(hello))
       case "history":
         cluster.platform.sockets.connect().send(
-          .hello(cluster.c.hello()), .report(Self.lineage([], hasEntries: true).report))
+          .hello(cluster.c.hello()), .report(.lineage(Self.lineage([], hasEntries: true))))
       default: break
       }
       cluster.c.disconnect()
@@ -109,7 +109,7 @@ import Testing
       cluster.c.connect(announces: false)
       #expect(!cluster.member.mayVote && cluster.c.link.frames.lineages.first?.founders == founders.sorted())
 
-      cluster.c.send(.report(Self.lineage(agrees ? founders : [cluster.c.id], hasEntries: true).report))
+      cluster.c.send(.report(.lineage(Self.lineage(agrees ? founders : [cluster.c.id], hasEntries: true))))
       cluster.c.send(.announce(cluster.c.announcement))
       #expect(cluster.member.mayVote == agrees)
       cluster.run(1000)
@@ -128,8 +128,8 @@ import Testing
       cluster.b.refusal = .refusedIncarnation
       cluster.b.connect()
       cluster.b.refusal = nil
-      #expect(cluster.member.membership == Membership.none && cluster.member.loop.appliedMembership == .none)
-      #expect(cluster.member.loop.identity.knownPeers == [:] && old.map(\.isActive) == [false, false])
+      #expect(cluster.member.membership == Membership.none && cluster.appliedMembership == .none)
+      #expect(cluster.savedIdentity.knownPeers == [:] && old.map(\.isActive) == [false, false])
       cluster.run(5)
 
       #expect(
@@ -259,8 +259,10 @@ import Testing
       try cluster.start()
 
       #expect(
-        cluster.id == id && cluster.member.loop.identity.addedName == "a"
-          && cluster.member.loop.membershipState == .joining)
+        cluster.id == id && cluster.savedIdentity.addedName == "a"
+          && cluster.member.loop.membership.hello(to: id, .snapshot, cluster.member.loop.observeMembership())
+            .membershipState == .joining
+      )
     }
   }
 
@@ -298,7 +300,7 @@ import Testing
         #expect(
           cluster.member.identity.clusterID == copy.clusterID && cluster.id != before.memberID
             && cluster.member.mayVote)
-        #expect(TableCopy.read(in: cluster.folder) == copy && cluster.member.loop.identity.addedName == nil)
+        #expect(TableCopy.read(in: cluster.folder) == copy && cluster.savedIdentity.addedName == nil)
         #expect(cluster.log.count("was recovered") == (kind == "recovered" ? 1 : 0))
       }
     }
@@ -313,7 +315,7 @@ import Testing
 
       cluster.platform.sockets.connect().send(.hello(hello))
 
-      let identity = cluster.member.loop.identity
+      let identity = cluster.savedIdentity
       #expect(
         cluster.member.identity.clusterID == hello.clusterID && cluster.member.mayVote
           && identity.knownPeers == [:])
@@ -365,7 +367,7 @@ import Testing
       cluster.configuration.isOnlyInitial = true
       try cluster.join()
       let other = PeerFrame.report(
-        Self.lineage(cluster.configuration.initialVoters, hasEntries: true, met: [cluster.id: 1]).report)
+        .lineage(Self.lineage(cluster.configuration.initialVoters, hasEntries: true, met: [cluster.id: 1])))
       if comesFirst { cluster.c.send(other) }
       cluster.b.lead(term: 1)
       cluster.b.append()
@@ -393,11 +395,11 @@ import Testing
       try cluster.follow(atLevel: .v1)
       let (loop, path) = (cluster.member.loop, cluster.folder + "/snapshots/new")
       close(creat(path, 0o600))
-      cluster.b.send(.report(Self.lineage([], hasEntries: true, met: [cluster.id: 1]).report))
+      cluster.b.send(.report(.lineage(Self.lineage([], hasEntries: true, met: [cluster.id: 1]))))
 
       let descriptor = SnapshotDescriptor(
-        position: LogPosition(index: 9, term: 1), membership: loop.appliedMembership)
-      loop.post(
+        position: LogPosition(index: 9, term: 1), membership: cluster.appliedMembership)
+      cluster.post(
         .snapshotReceived(ReceivedSnapshot(descriptor: descriptor, term: 1, path: path), from: cluster.b.id))
       for _ in 0..<5 {
         loop.receivedPartOfFrame(from: cluster.b.id, isLast: false)
@@ -412,7 +414,7 @@ import Testing
   func `a directory that is a member or has had a leader joins no recovered cluster`(isMember: Bool) throws {
     try MemberFixture.with { cluster in
       try cluster.start()
-      if !isMember { cluster.member.loop.takeOwnID(refusedBy: "b") }
+      if !isMember { cluster.refuse() }
       for peer in cluster.peers { peer.connect() }
       if !isMember { cluster.b.lead(term: 1) }
       var hello = cluster.c.hello()
@@ -447,7 +449,7 @@ import Testing
       try cluster.start()
       cluster.platform.sockets.dialed = []
 
-      cluster.member.loop.takeOwnID(refusedBy: "b")
+      cluster.refuse()
 
       #expect(cluster.member.mayVote && cluster.platform.sockets.dialed.contains("b"))
       #expect(cluster.member.status.members.first?.id == cluster.id)
@@ -461,24 +463,7 @@ import Testing
       (cluster.c.id, cluster.c.state) = (MemberSlot(initialID: cluster.c.id).id(ofDirectory: 7), .joining)
       cluster.c.connect()
 
-      #expect(cluster.member.loop.identity.knownPeers == [cluster.b.id: 7])
-    }
-  }
-
-  @Test(arguments: ["older", "newer", "recovered"])
-  func `a blank directory goes by the newest table that it has seen of a cluster`(kind: String) throws {
-    try MemberFixture.with { cluster in
-      cluster.configuration.isOnlyInitial = true
-      try cluster.start()
-      let own = cluster.id.rawValue
-      Self.redirect(cluster, to: try cluster.table(at: 5))
-      #expect(cluster.member.loop.lineage?.hasHistory == true)
-
-      var copy = try cluster.table(at: kind == "newer" ? 6 : 4, .remove(id: own), .forget(id: own))
-      if kind == "recovered" { copy.clusterID ^= 1 }
-      let complaint = cluster.member.loop.follow(copy, from: "b", reason: "exists")
-
-      #expect(complaint?.contains("no member with the name a") == (kind == "older" ? nil : true))
+      #expect(cluster.savedIdentity.knownPeers == [cluster.b.id: 7])
     }
   }
 
@@ -498,7 +483,7 @@ import Testing
 
       Self.redirect(cluster, to: copy)
 
-      #expect(cluster.member.loop.identity.addedName == "a")
+      #expect(cluster.savedIdentity.addedName == "a")
     }
   }
 
@@ -524,7 +509,7 @@ import Testing
         true, .existing
       )
       try cluster.start()
-      _ = cluster.member.loop.follow(copy, from: "b", reason: "exists")
+      cluster.refuse(.redirected(reason: "exists", copy))
       cluster.b.lineage = Self.lineage([cluster.b.id], hasEntries: true)
 
       cluster.b.connect()

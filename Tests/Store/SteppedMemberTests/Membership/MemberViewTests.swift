@@ -13,7 +13,7 @@ import Testing
   {
     MemberView(
       configuration: cluster.configuration, own: cluster.options.member,
-      identity: cluster.member.loop.identity, system: system, appliedIndex: 4, cached: cached,
+      identity: cluster.savedIdentity, system: system, appliedIndex: 4, cached: cached,
       hasDowngradeMarker: false)
   }
 
@@ -72,31 +72,13 @@ import Testing
     }
   }
 
-  @Test func `the table is saved when it or its cluster changes, and a restore's list stays until then`()
-    throws
-  {
-    try MemberFixture.with { cluster in
-      let (empty, table) = (TableCopy(clusterID: cluster.configuration.clusterID), try cluster.table(at: 5))
-      var (restored, saved) = (
-        ReconfigurationState(cached: try cluster.table(at: 0)), ReconfigurationState(cached: table)
-      )
-
-      let saves = try [
-        empty, table, cluster.table(at: 6), TableCopy(clusterID: 1, table: table.table), empty,
-      ].map { restored.beginSaving($0) }
-      let savesAgain = saved.beginSaving(table)
-
-      #expect(saves == [false, true, false, true, true] && !savesAgain && !empty.isFromRestore)
-    }
-  }
-
   @Test func `the first table lists the membership, and only if the configuration knows all of it`() throws {
     try MemberFixture.with { cluster in
       try cluster.join()
-      let loop = cluster.member.loop
 
       let changes = [[cluster.id], [cluster.id, MemberID(1)]].map {
-        Housekeeping.bootstrap(loop.view.directory, Membership(voters: $0), loop.identity)
+        Housekeeping.bootstrap(
+          cluster.member.loop.membership.view.directory, Membership(voters: $0), cluster.savedIdentity)
       }
 
       var own = cluster.records[0]
@@ -133,10 +115,10 @@ import Testing
     try MemberFixture.with { cluster in
       try cluster.start()
       let table = try cluster.table(at: 5)
-      var (view, identity) = (view(cluster, cached: table), cluster.member.loop.identity)
+      var (view, identity) = (view(cluster, cached: table), cluster.savedIdentity)
 
-      let known = try [table.clusterID, 1].map {
-        try identity.move(to: MemberSlot(initialID: MemberID(9)), cluster: $0, claims: true, addedName: "a")
+      let known = [table.clusterID, 1].map {
+        identity.move(to: MemberSlot(initialID: MemberID(9)), cluster: $0, claims: true, addedName: "a")
         view.moved(identity)
         return view.known
       }

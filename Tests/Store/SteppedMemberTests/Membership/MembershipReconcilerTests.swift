@@ -76,18 +76,4 @@ import Testing
       #expect(steps == [.forget(1), nil, nil])
     }
   }
-
-  @Test func `no timer of a reconfiguration fires after it is cancelled`() throws {
-    try MemberFixture.with { cluster in
-      var state = ReconfigurationState(cached: nil)
-      let fired = Recorder<String>()
-      state.planTimer = cluster.platform.loop.scheduleTask(in: .zero) { fired.add("plan") }
-      state.tickTimer = cluster.platform.loop.scheduleTask(in: .zero) { fired.add("tick") }
-
-      state.cancelTimers()
-      cluster.run()
-
-      #expect(fired.values == [])
-    }
-  }
 }

@@ -10,7 +10,7 @@ import Testing
 
 @Suite struct ClusterMonitorTests {
   private func reports(to peer: ScriptedPeer) -> [HashReport] {
-    peer.link.take().reports.compactMap { try? HashReport(decoding: $0) }
+    peer.link.take().hashes
   }
 
   /// Lets each peer report the member's own hashes plus its difference, and waits for the verdict.
@@ -18,7 +18,7 @@ import Testing
     cluster.run(1000)
     let own = try #require(reports(to: cluster.b).last)
     for (peer, difference) in zip(cluster.peers, differences) {
-      peer.send(.report(HashReport(hashes: own.hashes.mapValues { $0 &+ difference }).encoded))
+      peer.send(.report(.hashes(HashReport(hashes: own.hashes.mapValues { $0 &+ difference }))))
     }
     cluster.run(3000)
   }

@@ -20,7 +20,7 @@ import Testing
   func `control frames bypass a backlog if the peer has offered its lane`(isOffered: Bool) throws {
     try MemberFixture.with { cluster in
       try cluster.lead()
-      if isOffered { cluster.b.send(.report(PeerSet.controlLaneOffer)) }
+      if isOffered { cluster.b.send(.report(.controlLaneOffer)) }
       Self.congest(cluster)
 
       cluster.b.incoming.send(.ping(1), .ping(2))
@@ -35,7 +35,7 @@ import Testing
   func `the lane is left once a pong or a new connection ends the backlog`(reconnects: Bool) throws {
     try MemberFixture.with { cluster in
       try cluster.lead()
-      cluster.b.send(.report(PeerSet.controlLaneOffer))
+      cluster.b.send(.report(.controlLaneOffer))
       Self.congest(cluster)
 
       if reconnects { cluster.b.link.close() } else { cluster.b.send(.pong(cluster.now)) }
@@ -43,7 +43,7 @@ import Testing
 
       #expect(
         cluster.b.incoming.frames == []
-          && cluster.b.link.frames.reports.contains(PeerSet.controlLaneOffer) == reconnects)
+          && cluster.b.link.frames.reports.contains(.controlLaneOffer) == reconnects)
     }
   }
 

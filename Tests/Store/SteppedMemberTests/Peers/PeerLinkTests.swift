@@ -123,7 +123,7 @@ import Testing
       cluster.b.listen()
       cluster.run(5)
 
-      #expect(cluster.member.loop.link(to: cluster.b.id) != nil)
+      #expect(cluster.listing(of: cluster.b.id)?.isConnected == true)
     }
   }
 
@@ -133,7 +133,7 @@ import Testing
       cluster.b.listen()
 
       cluster.member.loop.peers.link(toSlotOf: cluster.b.id)?.dial()
-      cluster.member.loop.stop()
+      cluster.member.stopLoop()
       cluster.run()
 
       #expect(!cluster.b.link.isActive && cluster.b.link.frames == [])
@@ -223,7 +223,7 @@ import Testing
   @Test func `a link closes only when its peer leaves 256 MiB unread`() throws {
     try MemberFixture.with { cluster in
       try cluster.follow()
-      let link = try #require(cluster.member.loop.link(to: cluster.c.id))
+      let link = try #require(cluster.member.loop.peers.link(to: cluster.c.id))
       let mebibyte = ByteBuffer(repeating: 0, count: 1 << 20)
       func send(_ count: Int) -> Bool {
         for _ in 0..<count {

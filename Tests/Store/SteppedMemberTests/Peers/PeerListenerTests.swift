@@ -50,7 +50,8 @@ import Testing
       ]
 
       for (connection, length) in zip(connections, [65_536, 65_537, 65_537]) {
-        connection.send(bytes: PeerFrame.report(Array(repeating: 0, count: length - 1)).encoded.prefix(9))
+        connection.send(
+          bytes: PeerFrame.report(.unknown(Array(repeating: 0, count: length - 1))).encoded.prefix(9))
       }
 
       #expect(connections.map(\.isActive) == [true, false, true])
@@ -93,7 +94,7 @@ import Testing
       cluster.b.connect(announces: false)
 
       #expect(!old.isActive && link.isActive && cluster.member.raftStatus.leader == cluster.b.id)
-      #expect(cluster.member.loop.peers.level(of: cluster.b.id) == nil)
+      #expect(cluster.listing(of: cluster.b.id)?.level == nil)
     }
   }
 
@@ -106,7 +107,7 @@ import Testing
       cluster.run()
 
       #expect(
-        cluster.member.raftStatus.leader == nil && cluster.member.loop.peers.level(of: cluster.b.id) == nil)
+        cluster.member.raftStatus.leader == nil && cluster.listing(of: cluster.b.id)?.level == nil)
     }
   }
 
@@ -119,8 +120,8 @@ import Testing
       cluster.c.connect()
       cluster.run(5)
 
-      #expect(!old.isActive && cluster.member.loop.link(to: cluster.c.id) != nil)
-      #expect(cluster.member.loop.identity.knownPeers == [cluster.b.id: 7])
+      #expect(!old.isActive && cluster.c.link.isActive)
+      #expect(cluster.savedIdentity.knownPeers == [cluster.b.id: 7])
     }
   }
 
@@ -145,7 +146,7 @@ import Testing
       try cluster.follow()
       cluster.b.role = .silent
 
-      for byte in PeerFrame.report([UInt8](repeating: 0, count: 50)).encoded {
+      for byte in PeerFrame.report(.unknown([UInt8](repeating: 0, count: 50))).encoded {
         cluster.b.incoming.send(bytes: [byte])
         cluster.run(50)
       }

@@ -64,7 +64,7 @@ import Testing
         speaksVersion4: speaksVersion4)
       _ = listener.listen(on: Address(host: "a", port: 1), of: platform.sockets)
       peers.listener = listener
-      peers.keepLinks(to: [link.slot]) { _ in link }
+      peers.keepLinks([LinkPlan(slot: link.slot, targets: [])], dials: false) { _ in link }
       setTargets("b")
       platform.sockets.servers["b"] = { _ in }
     }
@@ -159,10 +159,10 @@ import Testing
     let messages = appends + [Message(term: 2, content: .voteResponse(granted: true))]
 
     for message in messages { subject.peers.send(message, to: Self.id) }
-    subject.peers.broadcast(.report([9]))
+    subject.peers.broadcast(.report(.unknown([9])))
     subject.peers.flush()
 
-    let frames = messages.map { PeerFrame.consensus(MessageCodec.encode($0)) } + [.report([9])]
+    let frames = messages.map { PeerFrame.consensus($0.encoded) } + [.report(.unknown([9]))]
     #expect(connection.frames == frames)
     #expect(subject.traffic[Self.id].sentBytes.current == UInt64(frames.flatMap(\.encoded).count))
   }
@@ -170,7 +170,7 @@ import Testing
   @Test func `a new connection inherits neither frames nor a backlog`() throws {
     let subject = Subject()
     try subject.dial()
-    subject.link.send(.report(Array(repeating: 0, count: 40_000)))
+    subject.link.send(.report(.unknown(Array(repeating: 0, count: 40_000))))
     subject.link.flush()
     subject.link.send(.ping(1))
     #expect(subject.link.backlog.hasData)
@@ -184,7 +184,7 @@ import Testing
   @Test func `bytes that have left do not fill the send buffer`() throws {
     let subject = Subject()
     let connection = try subject.dial()
-    let mebibyte = ByteBuffer(bytes: PeerFrame.report(Array(repeating: 0, count: 1 << 20)).encoded)
+    let mebibyte = ByteBuffer(bytes: PeerFrame.report(.unknown(Array(repeating: 0, count: 1 << 20))).encoded)
 
     for count in 0..<256 {
       connection.isReading = count < 2

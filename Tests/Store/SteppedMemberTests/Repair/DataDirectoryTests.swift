@@ -46,7 +46,7 @@ import WriteAheadLog
       cluster.adjust = { _ in }
       try cluster.start(quarantining: pending)
 
-      #expect(cluster.member.loop.appliedMembership == .none)
+      #expect(cluster.appliedMembership == .none)
       #expect(
         try quarantines(cluster) == ["damaged-20270115T080003Z"]
           && cluster.exists("damaged-20270115T080003Z/keyspace"))
@@ -147,7 +147,7 @@ import WriteAheadLog
           && cluster.member.keyspace.position.revision == 2)
       #expect(
         cluster.member.identity.clusterID != cluster.configuration.clusterID
-          && cluster.member.loop.identity.knownPeers == [:])
+          && cluster.savedIdentity.knownPeers == [:])
       #expect(cluster.member.membership?.learners.count == (kind == "file" ? 2 : 0))
       #expect(cluster.member.keyspace.system.members.members.count == (kind == "file" ? 3 : 1))
     }
@@ -204,7 +204,7 @@ import WriteAheadLog
       cluster.adjust = { $0.forcesNewCluster = true }
       try cluster.start()
 
-      let (position, identity) = (cluster.member.keyspace.position, cluster.member.loop.identity)
+      let (position, identity) = (cluster.member.keyspace.position, cluster.savedIdentity)
       #expect([position.appliedIndex, position.appliedTerm, cluster.member.raftStatus.term] == [6, 2, 2])
       #expect(position.revision == 2 + bump && (position.compactRevision == position.revision) == usesFlags)
       #expect(

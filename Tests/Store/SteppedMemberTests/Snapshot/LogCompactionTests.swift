@@ -14,7 +14,7 @@ import WriteAheadLog
   private func write(_ count: Int, _ cluster: MemberFixture) throws -> LogIndex? {
     for _ in 0..<count { cluster.propose(.put("k")) }
     try cluster.checkpoint()
-    return cluster.member.loop.core?.raft.firstIndex
+    return cluster.firstIndex
   }
 
   /// Returns a snapshot at index 6 of term 1, as a file of the cluster's member.
@@ -107,18 +107,6 @@ import WriteAheadLog
     }
   }
 
-  @Test func `a stream cancels the earlier one to the same follower`() {
-    var state = SnapshotState()
-
-    let cancellations: [SharedFlag] = [MemberID(1), MemberID(2), MemberID(1)].map { peer in
-      let cancellation = SharedFlag()
-      state.beginStream(1, to: peer, pinning: 1, cancellation: cancellation)
-      return cancellation
-    }
-
-    #expect(cancellations.map(\.isSet) == [true, false, false])
-  }
-
   @Test(arguments: [false, true])
   func `a stream is cancelled when its term ends or the member stops`(stops: Bool) throws {
     try MemberFixture.with { cluster in
@@ -130,7 +118,7 @@ import WriteAheadLog
       let cancellation = try #require(cluster.platform.snapshots.orders.first).order.cancellation
       #expect(!cancellation.isSet)
 
-      if stops { cluster.member.loop.stop() } else { cluster.b.lead(term: 9) }
+      if stops { cluster.member.stopLoop() } else { cluster.b.lead(term: 9) }
       cluster.run()
 
       #expect(cancellation.isSet)
@@ -169,7 +157,7 @@ import WriteAheadLog
       _ = cluster.member.followChanges(on: cluster.platform.loop, body: changes.add)
       let (put, read) = (cluster.propose(.put("k")), delay == nil ? cluster.read() : nil)
 
-      cluster.member.loop.post(.snapshotReceived(snapshot, from: cluster.b.id))
+      cluster.post(.snapshotReceived(snapshot, from: cluster.b.id))
       cluster.run()
 
       #expect(put.state() == .failed(.timedOutLeaderLost) && read?.state() ?? .done == .done)
@@ -177,7 +165,7 @@ import WriteAheadLog
         changes.values.last?.revision == 4 && cluster.member.status.appliedIndex == 6
           && cluster.exists("members"))
       #expect(cluster.b.link.frames.messages.last == .appendResponse(.accepted(agreed: 6, durable: 6)))
-      #expect(cluster.member.loop.appliedMembership == snapshot.descriptor.membership)
+      #expect(cluster.appliedMembership == snapshot.descriptor.membership)
       cluster.run(1000)
       cluster.kill()
       try cluster.start()
@@ -189,7 +177,7 @@ import WriteAheadLog
     try MemberFixture.with { cluster in
       try cluster.follow()
       cluster.platform.held = ["log-writer"]
-      cluster.member.loop.post(.snapshotReceived(try snapshot("new", for: cluster), from: cluster.b.id))
+      cluster.post(.snapshotReceived(try snapshot("new", for: cluster), from: cluster.b.id))
       cluster.run()
 
       cluster.kill()
@@ -210,7 +198,7 @@ import WriteAheadLog
         try snapshot($0.0, for: cluster, term: $0.1)
       }
 
-      for snapshot in snapshots { cluster.member.loop.post(.snapshotReceived(snapshot, from: cluster.b.id)) }
+      for snapshot in snapshots { cluster.post(.snapshotReceived(snapshot, from: cluster.b.id)) }
       cluster.run()
 
       #expect(!cluster.exists("snapshots/stale") && cluster.member.keyspace.position.appliedIndex == 6)

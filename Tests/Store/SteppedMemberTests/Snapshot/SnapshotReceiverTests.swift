@@ -23,7 +23,7 @@ import Testing
     init(_ cluster: MemberFixture) throws {
       self.cluster = cluster
       try cluster.join()
-      cluster.member.loop.snapshots.receiver = SnapshotReceiver(
+      cluster.member.loop.streams.receiver = SnapshotReceiver(
         folder: cluster.folder + "/snapshots", platform: cluster.platform, logger: cluster.log.logger,
         inspect: { [duringCheck] path in
           for action in duringCheck.take() { action() }
@@ -186,7 +186,7 @@ import Testing
         cluster.run()
         connection = transfers.offer()
         cluster.run(5000)
-        if stops { cluster.member.loop.snapshots.receiver?.stop() }
+        if stops { cluster.member.loop.streams.receiver?.stop() }
         cluster.run(5000)
       }
 

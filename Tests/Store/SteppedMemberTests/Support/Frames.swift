@@ -1,5 +1,6 @@
 import Bytes
 import Keyspace
+import MemberHealth
 import Raft
 
 @testable import Member
@@ -19,7 +20,7 @@ extension [PeerFrame] {
   }
 
   var messages: [Message.Content] {
-    compactMap { if case .consensus(let bytes) = $0 { try? MessageCodec.decode(bytes).content } else { nil } }
+    compactMap { if case .consensus(let bytes) = $0 { try? Message(decoding: bytes).content } else { nil } }
   }
 
   var readRequests: [UInt64] {
@@ -28,8 +29,10 @@ extension [PeerFrame] {
   var heartbeats: Int { messages.count { if case .heartbeat = $0 { true } else { false } } }
   var leaseQueries: [RequestID] { compactMap { if case .leaseQuery(let id, _, _) = $0 { id } else { nil } } }
   var announcements: [Announcement] { compactMap { if case .announce(let sent) = $0 { sent } else { nil } } }
-  var reports: [[UInt8]] { compactMap { if case .report(let bytes) = $0 { bytes } else { nil } } }
-  var lineages: [Lineage] { reports.compactMap { try? Lineage(report: $0) } }
+  var reports: [PeerReport] { compactMap { if case .report(let report) = $0 { report } else { nil } } }
+  var lineages: [Lineage] { reports.compactMap { if case .lineage(let sent) = $0 { sent } else { nil } } }
+  var delays: [DelayReport] { reports.compactMap { if case .delays(let sent) = $0 { sent } else { nil } } }
+  var hashes: [HashReport] { reports.compactMap { if case .hashes(let sent) = $0 { sent } else { nil } } }
   var pings: [UInt64] { compactMap { if case .ping(let time) = $0 { time } else { nil } } }
   var hello: Hello? { if case .hello(let hello) = first { hello } else { nil } }
 

@@ -67,6 +67,25 @@ final class MemberFixture {
   var c: ScriptedPeer { peers[1] }
   var now: UInt64 { platform.loop.now.uptimeNanoseconds }
 
+  var appliedMembership: Membership { member.loop.observeMembership().appliedMembership }
+
+  /// What the file `identity` holds.
+  var savedIdentity: DataIdentity {
+    guard let identity = try? options.readIdentity() else {
+      preconditionFailure("the member has saved no identity")
+    }
+    return identity
+  }
+
+  var firstIndex: LogIndex? {
+    var index: LogIndex?
+    member.inspectLog { first, _, _ in index = first }
+    return index
+  }
+
+  /// What clients see of a member.
+  func listing(of id: MemberID) -> MemberStatus.Peer? { member.status.members.first { $0.id == id } }
+
   var options: Member.Options {
     var options = Member.Options(
       configuration: configuration, member: configuration.members[0], dataDirectory: folder,
@@ -151,13 +170,23 @@ final class MemberFixture {
     platform.run(milliseconds: milliseconds)
     guard let loop = running?.loop, var raft = loop.core?.raft else { return }
     let outputs = raft.takeOutputs()
-    if !outputs.isEmpty || !loop.proposals.gathered.isEmpty {
+    if !outputs.isEmpty || loop.requests.hasOutputs || loop.membership.hasOutputs || loop.membership.isStale {
       Issue.record("a turn was not finished: \(outputs)")
     }
-    let (published, known) = (loop.published.withLock { $0.members }, loop.listedMembers)
+    let published = member.status.members
+    let known = loop.membership.observationForChanges(loop.observeMembership()).members
     if platform.held.isEmpty, published.map(\.level) != known.map(\.level) {
       Issue.record("clients see \(published), but the member knows \(known)")
     }
+  }
+
+  /// Reports what one of the member's threads would.
+  func post(_ event: LoopEvent) { member.loop.mailbox.post(event) }
+
+  /// Lets `b` refuse the member's handshake, without the time that a connection would take.
+  func refuse(_ refusal: Welcome = .refusedIncarnation) {
+    let (loop, link) = (member.loop, LinkState(slot: MemberSlot(initialID: b.id), wasRedirected: true))
+    loop.turn { loop.decide { $0.refused(refusal, over: link, $1) } }
   }
 
   func checkpoint() throws {
@@ -166,11 +195,11 @@ final class MemberFixture {
   }
 
   private func finish() {
-    if let loop = running?.loop, !loop.hasStopped, !completionCounts.isEmpty {
+    if let loop = running?.loop, loop.phase != .stopped, !completionCounts.isEmpty {
       platform.held = []
-      func isIdle() -> Bool { loop.inbox.withLock { $0.isIdle } && loop.sweeper == nil }
+      func isIdle() -> Bool { loop.mailbox.isIdle && loop.timers.due(.sweep) == nil }
       for _ in 0..<80 where !isIdle() { run(100) }
-      #expect(isIdle() && loop.proposals.forwarded.isEmpty)
+      #expect(isIdle())
     }
     #expect(completionCounts.map { $0() }.allSatisfy { $0 == 1 })
     #expect(fatal.values.map { "\($0)" } == [])

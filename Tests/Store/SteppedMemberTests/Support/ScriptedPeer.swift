@@ -70,7 +70,7 @@ final class ScriptedPeer {
     listen()
     incoming = fixture.platform.sockets.connect()
     incoming.send(.hello(hello()))
-    if let lineage { incoming.send(.report(lineage.report)) }
+    if let lineage { incoming.send(.report(.lineage(lineage))) }
     if announces, !isOld { incoming.send(.announce(announcement)) }
     fixture.run()
   }
@@ -88,7 +88,7 @@ final class ScriptedPeer {
   }
 
   func frame(_ content: Message.Content) -> PeerFrame {
-    .consensus(MessageCodec.encode(Message(term: term, content: content)))
+    .consensus(Message(term: term, content: content).encoded)
   }
 
   /// Takes over as the leader, with the log of `predecessor`. It appends no entry of its own yet.
@@ -132,7 +132,7 @@ final class ScriptedPeer {
       connection.send(hello.offersVersion4 && !isOld ? .welcomeVersion4(welcome) : .welcome(welcome))
     case .ping(let time) where role != .silent && respondsToPings: incoming.send(.pong(time))
     case .consensus(let bytes):
-      if let content = (try? MessageCodec.decode(bytes)).flatMap(response) { incoming.send(frame(content)) }
+      if let content = (try? Message(decoding: bytes)).flatMap(response) { incoming.send(frame(content)) }
     default: break
     }
   }

@@ -1,13 +1,21 @@
-internal import Bytes
-package import Raft
+package import Bytes
 
 /// A peer's bytes are not a valid message.
-package enum MessageCodecError: Error, Hashable, Sendable {
+public enum MessageCodecError: Error, Hashable, Sendable {
+  /// The text says what is wrong with them.
   case malformed(String)
 }
 
-/// Encodes Raft messages as a tag, the term, and the fields as varints. `PeerFrame` adds framing and
-/// checksums.
+extension Message {
+  /// The bytes to send. They have neither a length nor a checksum, so the transport must deliver them whole and intact.
+  /// Later releases decode them too.
+  public var encoded: [UInt8] { MessageCodec.encode(self) }
+
+  /// Reads the bytes of `encoded`.
+  public init(decoding bytes: [UInt8]) throws(MessageCodecError) { self = try MessageCodec.decode(bytes) }
+}
+
+/// Encodes messages as a tag, the term, and the fields as varints.
 ///
 /// Entries are encoded without their indexes, since they follow `previous` without gaps.
 package enum MessageCodec {
@@ -37,7 +45,7 @@ package enum MessageCodec {
 
   // MARK: Writing
 
-  package static func encode(_ message: Message) -> [UInt8] {
+  fileprivate static func encode(_ message: Message) -> [UInt8] {
     var writer = ByteWriter(capacity: 48)
     func begin(_ tag: Tag) {
       writer.fixed(tag.rawValue)
@@ -103,7 +111,7 @@ package enum MessageCodec {
   }
 
   /// The bytes of an append, to be sent one part after the other. Large payloads are shared with their entries.
-  static func parts(of append: Append, term: Term) -> [SharedBytes] {
+  package static func parts(of append: Append, term: Term) -> [SharedBytes] {
     let copiedBytes = append.entries.reduce(64) {
       $0 + 16 + ($1.payload.count < largePayloadBytes ? $1.payload.count : 0)
     }
@@ -132,7 +140,7 @@ package enum MessageCodec {
 
   // MARK: Reading
 
-  package static func decode(_ bytes: [UInt8]) throws(MessageCodecError) -> Message {
+  fileprivate static func decode(_ bytes: [UInt8]) throws(MessageCodecError) -> Message {
     do {
       var reader = ByteReader(bytes)
       let raw = try reader.fixed(UInt8.self)

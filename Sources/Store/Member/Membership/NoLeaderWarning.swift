@@ -1,64 +1,69 @@
 internal import Keyspace
 internal import Logging
 internal import MemberTable
-internal import NIOCore
 internal import Raft
 internal import Reconfiguration
 internal import Sockets
 internal import StoreConfiguration
 
-struct WarningState {
-  var timer: Scheduled<Void>?
-  /// When the leader was lost, and when that was last logged.
-  var leaderless: (since: NIODeadline, told: NIODeadline?)?
-  /// The slots that more than one process claimed at the last check.
-  var contestedSlots: Set<MemberSlot> = []
-}
-
 /// A member without a leader can only wait, so it tells the operator what it waits for and what to do.
-extension ConsensusLoop {
-  private static let interval = TimeAmount.seconds(10)
-  private static let reminder = TimeAmount.seconds(60)
-  private static let recently = TimeAmount.milliseconds(2500)
-
-  func warnIfNoLeader() {
-    guard !hasStopped else { return }
-    warnings.timer = eventLoop.scheduleTask(in: Self.interval) { self.warnIfNoLeader() }
-    warnOfContestedSlots()
-    guard status.leader == nil else {
-      warnings.leaderless = nil
-      return
-    }
-    let now = eventLoop.now
-    guard let (since, told) = warnings.leaderless else {
-      warnings.leaderless = (now, nil)
-      return
-    }
-    guard told.map({ now - $0 >= Self.reminder }) ?? true else { return }
-    warnings.leaderless = (since, now)
-    warnIfNoLeader(seconds: (now - since).nanoseconds / 1_000_000_000)
+struct NoLeaderWarning {
+  struct Cluster {
+    var state: IdentityState
+    var isBlank: Bool
+    var isOnlyInitial: Bool
+    var directory: MemberDirectory
+    var peers: KnownPeers
+    var seen: MembershipObservation
   }
 
-  private func warnIfNoLeader(seconds: Int64) {
+  private static let second: UInt64 = 1_000_000_000
+  private static let reminder = 60 * second
+
+  /// When the leader was lost, and when that was last logged.
+  private var leaderless: (since: MonotonicTime, told: MonotonicTime?)?
+  /// The slots that more than one process claimed at the last check.
+  private var contested: [MemberSlot] = []
+
+  /// To be called every ten seconds. It warns of what two checks in a row have found, which is longer than an election or
+  /// a replacement takes.
+  mutating func check(_ cluster: Cluster) -> [LogLine] {
+    let before = exchange(&contested, with: cluster.seen.links.filter(\.isContested).map(\.slot))
+    let lines: [LogLine] = contested.filter(before.contains).map {
+      .error(
+        """
+        two processes with different data directories claim to be this member. Stop the one that should \
+        not be running
+        """,
+        metadata: ["member": "\(cluster.directory.name(of: $0.initialID))"])
+    }
+    let now = cluster.seen.now
+    guard cluster.seen.leader == nil, let (since, told) = leaderless else {
+      leaderless = cluster.seen.leader == nil ? (now, nil) : nil
+      return lines
+    }
+    guard told.map({ now.since($0) >= Self.reminder }) ?? true else { return lines }
+    leaderless = (since, now)
+    return lines + [cluster.warning(seconds: now.since(since) / Self.second)]
+  }
+}
+
+extension NoLeaderWarning.Cluster {
+  private var identity: DataIdentity { state.data }
+
+  fileprivate func warning(seconds: UInt64) -> LogLine {
     var silent: [String] = []
     var holders: [String] = []
     var others: [String] = []
-    let voters = view.directory.records.filter { !$0.isLearner }
+    let voters = directory.records.filter { !$0.isLearner }
     for member in voters {
-      let (name, link) = (name(of: MemberID(member.id)), peers.link(toSlotOf: MemberID(member.id)))
-      if member.holds(myself) {
-        if membershipState.isMember { holders.append(name) } else { others.append(name) }
-      } else if link?.peer == nil {
-        silent.append(name)
-      } else if link?.peerState?.isMember == true {
-        holders.append(name)
-      } else if link?.peerState == .joining, link?.peer.map(appliedMembership.isVoter) == true {
-        // It has been promoted since the handshake.
-        holders.append(name)
-      } else if let link, link.peerState == .bootstrapping, !isBootstrapping(link) {
-        holders.append(name)
+      let (name, link) = (directory.name(of: MemberID(member.id)), seen.link(toSlotOf: MemberID(member.id)))
+      if member.holds(identity.memberID) {
+        if state.membershipState(seen).isMember { holders.append(name) } else { others.append(name) }
+      } else if let link, link.peer != nil {
+        if hasData(link) { holders.append(name) } else { others.append(name) }
       } else {
-        others.append(name)
+        silent.append(name)
       }
     }
     let needed = voters.count / 2 + 1
@@ -66,24 +71,34 @@ extension ConsensusLoop {
       "with data": "\(list(holders))", "without": "\(list(others))", "not connected": "\(list(silent))",
       "needed": "\(needed)", "seconds": "\(seconds)",
     ]
-    let causes = peers.links.compactMap(causeOfSilence)
+    let causes = seen.links.compactMap(causeOfSilence)
     if !causes.isEmpty { metadata["causes"] = "\(causes.joined(separator: "; "))" }
     if !oneWayPeers.isEmpty { metadata["cannot connect here"] = "\(list(oneWayPeers))" }
-    logger.error(advice(canBeEnough: holders.count + silent.count >= needed), metadata: metadata)
+    return .error(advice(canBeEnough: holders.count + silent.count >= needed), metadata: metadata)
   }
 
-  /// A link keeps the state of its handshake. A peer that has been admitted since then announces its level.
-  private func isBootstrapping(_ link: PeerLink) -> Bool {
+  /// A link keeps the state of its handshake, and the peer may have been admitted or promoted since.
+  private func hasData(_ link: LinkState) -> Bool {
+    switch link.peerState {
+    case .member: true
+    case .joining: link.peer.map(seen.appliedMembership.isVoter) == true
+    case .bootstrapping: !isBootstrapping(link)
+    case nil: false
+    }
+  }
+
+  /// A peer that has been admitted announces its level.
+  private func isBootstrapping(_ link: LinkState) -> Bool {
     guard let peer = link.peer, link.peerState == .bootstrapping else { return false }
     return peers.announcements[peer]?.level ?? .v1 == .v1
   }
 
   /// The peers that accept this member's connection but have opened none to it, as when a firewall protects it.
   private var oneWayPeers: [String] {
-    peers.links.compactMap(\.peer).filter { peers.listener?.connection(from: $0) == nil }.map(name(of:))
+    seen.links.filter { !$0.hasCalledBack }.compactMap(\.peer).map(directory.name)
   }
 
-  private func causeOfSilence(of link: PeerLink) -> String? {
+  private func causeOfSilence(of link: LinkState) -> String? {
     guard link.peer == nil, let failure = link.dialFailure, let target = link.target else { return nil }
     let cause: String
     switch failure {
@@ -93,24 +108,7 @@ extension ConsensusLoop {
     case .unknownHost: cause = "the name does not resolve"
     case .other: return nil
     }
-    return "\(name(of: link.slot.initialID)) at \(target.address): \(cause)"
-  }
-
-  /// Warns if two processes claim the same slot in two checks in a row, which is longer than a replacement
-  /// takes.
-  private func warnOfContestedSlots() {
-    let rivals = peers.links.map(\.slot).filter { slot in
-      (peers.listener?.claimants(of: slot, since: eventLoop.now - Self.recently).count ?? 0) > 1
-    }
-    for slot in rivals where warnings.contestedSlots.contains(slot) {
-      logger.error(
-        """
-        two processes with different data directories claim to be this member. Stop the one that should \
-        not be running
-        """,
-        metadata: ["member": "\(name(of: slot.initialID))"])
-    }
-    warnings.contestedSlots = Set(rivals)
+    return "\(directory.name(of: link.slot.initialID)) at \(target.address): \(cause)"
   }
 
   private func list(_ names: [String]) -> String {
@@ -118,27 +116,27 @@ extension ConsensusLoop {
   }
 
   private func advice(canBeEnough: Bool) -> Logger.Message {
-    if identityState.lineages.conflicting.contains(where: { link(to: $0) != nil }) { return Self.splitAdvice }
+    if state.lineages.conflicting.contains(where: { seen.link(to: $0) != nil }) { return Lineage.splitAdvice }
     if !oneWayPeers.isEmpty {
       return """
         waiting for peers that are running but cannot connect to this member. Check that no firewall blocks \
         its peer port, and that they have its right address. Their logs name the cause
         """
     }
-    if isBlank, !identity.isFounder, peers.links.allSatisfy({ $0.peer == nil }) {
+    if isBlank, !identity.isFounder, seen.connected.isEmpty {
       return """
         waiting to join the cluster. Check that its members are running and can be reached, and that this \
         member has been added with `tern member add`
         """
     }
-    if identity.isFounder, !identity.isAdmitted, parts.configuration.isOnlyInitial {
+    if identity.isFounder, !identity.isAdmitted, isOnlyInitial {
       return """
         this new member cannot vote yet. A new cluster needs a majority of its members, all with the same \
         --initial-cluster. A cluster that has run needs a majority without this member. Start the members that \
         are not connected, or open the way to their peer ports
         """
     }
-    if identity.isFounder, !identity.isAdmitted, peers.links.contains(where: { $0.loggedRefusal != nil }) {
+    if identity.isFounder, !identity.isAdmitted, peers.isRefused {
       return """
         cluster bootstrap is waiting for all members, and some reject this one; the reasons are logged above. \
         All need the same cluster.conf. If the cluster has never served, and a member has lost its directory \
@@ -152,7 +150,7 @@ extension ConsensusLoop {
         are running, open the way to their peer ports
         """
     }
-    if !hasEntries, peers.links.contains(where: isBootstrapping) {
+    if !seen.hasEntries, seen.links.contains(where: isBootstrapping) {
       return """
         cluster bootstrap is waiting for the members without data, which have not reached all the others \
         yet. Their logs say whom they wait for

@@ -1,8 +1,5 @@
-import NIOCore
 import Raft
 import Testing
-
-@testable import Member
 
 @Suite("Consensus messages as bytes")
 struct MessageCodecTests {
@@ -37,46 +34,30 @@ struct MessageCodecTests {
   @Test("come back as they went", arguments: messages)
   func roundTrip(content: Message.Content) throws {
     let message = Message(term: 11, content: content)
-    #expect(try MessageCodec.decode(MessageCodec.encode(message)) == message)
-  }
-
-  @Test func `an append in parts makes the frame of its whole bytes`() throws {
-    let entries = [5000, 3, 2047, 2048, 70_000].enumerated().map { offset, size in
-      let payload = (0..<size).map { UInt8($0 % 251) }
-      return Entry(index: 301 + UInt64(offset), term: 7, kind: .command, payload: payload)
-    }
-    let append = Append(previous: Self.position, entries: entries, commit: 299)
-    let message = Message(term: 11, content: .append(append))
-    var frame = ByteBuffer()
-
-    PeerFrame.writeConsensus(MessageCodec.parts(of: append, term: 11), to: &frame)
-
-    let bytes = MessageCodec.encode(message)
-    #expect(Array(buffer: frame) == PeerFrame.consensus(bytes).encoded)
-    #expect(try MessageCodec.decode(bytes) == message)
+    #expect(try Message(decoding: message.encoded) == message)
   }
 
   @Test("that end early or go on are refused", arguments: messages)
   func wrongLength(content: Message.Content) {
-    let bytes = MessageCodec.encode(Message(term: 11, content: content))
+    let bytes = Message(term: 11, content: content).encoded
     for length in 0..<bytes.count {
-      #expect(throws: MessageCodecError.self) { try MessageCodec.decode(Array(bytes[..<length])) }
+      #expect(throws: MessageCodecError.self) { try Message(decoding: Array(bytes[..<length])) }
     }
-    #expect(throws: MessageCodecError.self) { try MessageCodec.decode(bytes + [0]) }
+    #expect(throws: MessageCodecError.self) { try Message(decoding: bytes + [0]) }
   }
 
   @Test("that were changed decode to something or throw, and never trap")
   func mutated() {
     var random = SystemRandomNumberGenerator()
     for content in Self.messages {
-      let bytes = MessageCodec.encode(Message(term: 11, content: content))
+      let bytes = Message(term: 11, content: content).encoded
       for _ in 0..<2_000 {
         var changed = bytes
         for _ in 0...Int.random(in: 0..<3, using: &random) {
           changed[Int.random(in: 0..<changed.count, using: &random)] = .random(in: 0...255, using: &random)
         }
-        guard let message = try? MessageCodec.decode(changed) else { continue }
-        #expect(try! MessageCodec.decode(MessageCodec.encode(message)) == message)
+        guard let message = try? Message(decoding: changed) else { continue }
+        #expect(try! Message(decoding: message.encoded) == message)
       }
     }
   }
@@ -88,7 +69,7 @@ struct MessageCodecTests {
       let bytes = (0..<Int.random(in: 0..<64, using: &random)).map { _ in
         UInt8.random(in: 0...255, using: &random)
       }
-      _ = try? MessageCodec.decode(bytes)
+      _ = try? Message(decoding: bytes)
     }
   }
 
@@ -96,7 +77,7 @@ struct MessageCodecTests {
   func countIsBounded() {
     // An append at term 1 behind the origin, commit 0, with 2^31 − 1 entries and no bytes of them.
     let bytes: [UInt8] = [5, 1, 0, 0, 0, 0xFF, 0xFF, 0xFF, 0xFF, 0x07]
-    #expect(throws: MessageCodecError.self) { try MessageCodec.decode(bytes) }
+    #expect(throws: MessageCodecError.self) { try Message(decoding: bytes) }
   }
 
   @Test(arguments: [(LogIndex.max - 2, 7, true), (.max - 1, 7, false), (.max, 7, false), (1, 6, false)])
@@ -106,7 +87,7 @@ struct MessageCodecTests {
     let entry = Entry(index: 1, term: Term(term), kind: .empty, payload: [])
     let append = Append(previous: LogPosition(index: previous, term: 7), entries: [entry], commit: 0)
 
-    let decoded = try? MessageCodec.decode(MessageCodec.encode(Message(term: 9, content: .append(append))))
+    let decoded = try? Message(decoding: Message(term: 9, content: .append(append)).encoded)
 
     #expect((decoded != nil) == isValid)
   }

@@ -1,0 +1,51 @@
+import MemberHealth
+import NIOCore
+import Raft
+import Testing
+
+@testable import Member
+
+@Suite struct TrackerTests {
+  private func time(_ milliseconds: UInt64) -> MonotonicTime {
+    MonotonicTime(nanoseconds: milliseconds * 1_000_000)
+  }
+
+  @Test(arguments: [false, true])
+  func `a member with a full disk sends clients to a ready peer, and says so once each way`(withdraws: Bool) {
+    var tracker = ReadinessTracker(withdrawsIfNotReady: withdraws)
+    tracker.received(
+      ProgressReport(round: 1, echo: 1, isReady: true, appliedIndex: 0, syncRounds: 0), from: .b)
+    var seen = ReadinessTracker.Observation(
+      myself: .a, raft: Raft(), leader: .b, hasCaughtUp: true, now: time(0))
+
+    let verdicts = [true, true, false, false].map { lacksSpace in
+      seen.lacksSpace = lacksSpace
+      return tracker.update(seen)
+    }
+
+    #expect(verdicts.map(\.readiness) == [.diskFull, .diskFull, .ready, .ready])
+    #expect(verdicts.map(\.refusesCalls) == [withdraws, withdraws, false, false])
+    #expect(verdicts.map { $0.message != nil } == [withdraws, false, withdraws, false])
+  }
+
+  @Test(arguments: [false, true])
+  func `a timer that is always late is reported, unless the timeouts are fixed`(isAdaptive: Bool) {
+    var (tracker, raft) = (DelayTracker(isAdaptive: isAdaptive, now: time(0)), Raft())
+    let seen = DelayTracker.Observation(myself: .a, lateness: 60_000_000, isTransferring: false)
+
+    let plans = (1...30).compactMap { tracker.timerFired(&raft, seen, at: time($0 * 100)) { _, _ in false } }
+
+    #expect(plans.last?.report.sustained == (isAdaptive ? 60_000_000 : nil))
+  }
+
+  @Test func `each leader that is learned counts as a change, as in etcd`() {
+    var tracker = LeaderTracker(term: 0, revision: 1)
+
+    for (term, leader) in [(1, .b), (1, .b), (1, nil), (2, .c)] as [(Term, MemberID?)] {
+      _ = tracker.changed(
+        to: Status(role: .follower, term: term, leader: leader), leaderName: nil, myself: .a, at: time(0))
+    }
+
+    #expect(tracker.leaderChanges == 2 && tracker.status.leader == .c)
+  }
+}
