@@ -50,43 +50,43 @@ build:
 	scripts/build
 
 install: build
-	PREFIX="$(PREFIX)" DESTDIR="$(DESTDIR)" scripts/install
+	PREFIX="$(PREFIX)" DESTDIR="$(DESTDIR)" scripts/release/install
 
 package: build
-	scripts/package
+	scripts/release/package
 
 check:
-	scripts/check
+	scripts/testing/check
 
 test:
-	scripts/test $(ARGS)
+	scripts/testing/test $(ARGS)
 
 test-store:
-	scripts/test-store
+	scripts/testing/test-store
 
 test-deep:
-	scripts/test-deep
+	scripts/testing/test-deep
 
 lint:
-	scripts/lint
+	scripts/testing/lint
 
 format:
-	scripts/lint --fix
+	scripts/testing/lint --fix
 
 simulate: build
 	.build/release/tern simulate $(ARGS)
 
 planted:
 	scripts/setup
-	scripts/planted $(ARGS)
-	scripts/planted-controllers $(ARGS)
+	scripts/testing/planted $(ARGS)
+	scripts/testing/planted-controllers $(ARGS)
 
 mutants:
 	@scripts/mutants $(ARGS)
 
 failpoints:
 	scripts/setup test
-	scripts/failpoints $(ARGS)
+	scripts/testing/failpoints $(ARGS)
 
 search:
 	scripts/setup models

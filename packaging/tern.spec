@@ -1,4 +1,4 @@
-# scripts/package defines the macros that begin with tern_. The tree is complete, and stripped already.
+# scripts/release/package defines the macros that begin with tern_. The tree is complete, and stripped already.
 %global __os_install_post %{nil}
 %global _build_id_links none
 %global __provides_exclude_from ^/usr/lib/tern/

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Helpers shared by scripts/install and scripts/package.
+# Helpers shared by scripts/release/install and scripts/release/package.
 
 fail() { # LINE...
   local line

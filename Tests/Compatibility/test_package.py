@@ -32,7 +32,7 @@ def dist(tmp_path_factory):
     if "TERN_DIST" in os.environ:
         return shutil.copytree(os.environ["TERN_DIST"], dist, dirs_exist_ok=True)
     settings = {"TERN": tern_binary(), "DIST": str(dist), "COMPRESSION": "1"}
-    output(ROOT / "scripts/package", env=os.environ | settings)
+    output(ROOT / "scripts/release/package", env=os.environ | settings)
     return dist
 
 
@@ -126,7 +126,9 @@ def test_an_installation_keeps_the_runtime_of_an_earlier_one(tmp_path):
     for name in [*runtime, "liblmdb.so.0"]:
         (libraries / name).touch()
 
-    output(ROOT / "scripts/install", env={**os.environ, "TERN": tern_binary(), "PREFIX": str(tmp_path)})
+    output(
+        ROOT / "scripts/release/install", env={**os.environ, "TERN": tern_binary(), "PREFIX": str(tmp_path)}
+    )
 
     left = set(os.listdir(libraries))
     assert runtime <= left and "liblmdb.so.0" not in left
@@ -242,7 +244,7 @@ def test_no_package_is_built_that_needs_too_new_a_glibc(tmp_path):
     settings = {"TERN": tern_binary(), "DIST": str(tmp_path), "GLIBC": "2.33"}
 
     done = subprocess.run(
-        [ROOT / "scripts/package"], env=os.environ | settings, capture_output=True, text=True
+        [ROOT / "scripts/release/package"], env=os.environ | settings, capture_output=True, text=True
     )
 
     assert done.returncode == 1 and "2.34 __libc_start_main" in done.stderr

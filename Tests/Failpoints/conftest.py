@@ -1,4 +1,4 @@
-"""Needs a tern with failpoints: a debug build, or the optimized one that `scripts/failpoints` builds."""
+"""Needs a tern with failpoints: a debug build, or the optimized one that `scripts/testing/failpoints` builds."""
 
 import collections
 import pathlib

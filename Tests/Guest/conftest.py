@@ -7,9 +7,9 @@ from cluster import ROOT
 from released_binaries import released
 
 
-def package(checkout, dist, **environment):
+def package(script, dist, **environment):
     subprocess.run(
-        [checkout / "scripts/package"],
+        [script],
         env={**os.environ, "DIST": str(dist), "COMPRESSION": "1", **environment},
         check=True,
     )
@@ -18,7 +18,7 @@ def package(checkout, dist, **environment):
 
 @pytest.fixture(scope="session")
 def deb(tmp_path_factory):
-    return package(ROOT, tmp_path_factory.mktemp("dist"))
+    return package(ROOT / "scripts/release/package", tmp_path_factory.mktemp("dist"))
 
 
 @pytest.fixture(scope="session")
@@ -30,4 +30,5 @@ def previous_deb(tmp_path_factory):
     subprocess.run(["tar", "-x"], cwd=checkout, input=files, check=True)
     # The package has the licenses of the dependencies.
     (checkout / ".build").symlink_to(ROOT / ".build")
-    return package(checkout, checkout / "dist", TERN=program)
+    # The script has this path in that commit.
+    return package(checkout / "scripts/package", checkout / "dist", TERN=program)

@@ -1,4 +1,4 @@
-"""A Debian guest with systemd and cgroup v2, on a bridge with no way out. See scripts/build-guest.
+"""A Debian guest with systemd and cgroup v2, on a bridge with no way out. See scripts/building/build-guest.
 
 The CPU is emulated: /dev/kvm can exist and still be useless, as in a machine that is itself virtual.
 """

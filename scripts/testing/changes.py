@@ -115,10 +115,16 @@ def affected_python_modules(sources: Mapping[Path, str], changed: list[str]) -> 
     return with_importers(affected, imports)
 
 
+def links_to(root: Path, changed: list[str]) -> list[str]:
+    """The short paths of the changed scripts, by which tests may run them."""
+    links = {path.name: f"scripts/{path.readlink()}" for path in root.glob("scripts/*") if path.is_symlink()}
+    return [f"scripts/{name}" for name, target in links.items() if target in changed]
+
+
 def select_tests(root: Path, changed: list[str]) -> Selection:
     paths = [*root.glob("Tests/Integration/*/*.py"), *root.glob("Tests/Compatibility/*.py")]
     sources = {path.relative_to(root): path.read_text() for path in sorted(paths)}
-    affected = affected_python_modules(sources, changed)
+    affected = affected_python_modules(sources, changed + links_to(root, changed))
     has_suite_file = any(f"Tests/Integration/{name}" in changed for name in SUITE_FILES)
     tests = [
         path

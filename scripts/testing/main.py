@@ -10,7 +10,7 @@ import sys
 from collections.abc import Sequence
 from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[1]))
+sys.path.append(str(Path(__file__).resolve().parents[1] / "generation"))
 
 import stages
 from passes import Passes
@@ -24,7 +24,7 @@ def prepare_environment() -> None:
     # Package.swift reads these. The stages that need them set them.
     for variable in ("TERN_WARNINGS_AS_ERRORS", "TERN_FAULTS", "TERN_TEST_GROUP"):
         os.environ.pop(variable, None)
-    if commit := subprocess.check_output([ROOT / "scripts/commit"], text=True).strip():
+    if commit := subprocess.check_output([ROOT / "scripts/building/commit"], text=True).strip():
         os.environ["TERN_COMMIT"] = commit
 
 

@@ -201,7 +201,7 @@ def test(arguments: Sequence[str]) -> list[Stage]:
         debug_build("build", ["ternPackageTests", "tern"]),
         TOOLS,
         *unit_tests(),
-        Stage("lint", [["scripts/lint"]], is_idle=True, needs=["tools"]),
+        Stage("lint", [["scripts/testing/lint"]], is_idle=True, needs=["tools"]),
         core,
     ]
     if "build" in DEBUG_NEEDS:
@@ -217,7 +217,12 @@ def test(arguments: Sequence[str]) -> list[Stage]:
     simulate = [FAULTS_TERN, "simulate", "--first", "1", "--seeds", "1200", "--complete"]
     on_request = [
         dataclasses.replace(RESOLVE, after=["build", "build-programs"]),
-        Stage("build-faults", [["scripts/build-faults", "tern-store"]], is_build=True, needs=["resolve"]),
+        Stage(
+            "build-faults",
+            [["scripts/building/build-faults", "tern-store"]],
+            is_build=True,
+            needs=["resolve"],
+        ),
         Stage("simulate", [simulate], is_idle=True, needs=["build-faults"]),
         pytest_stage("simulate-command", [*PYTEST, SIMULATE_TESTS], ["build-faults"], TERN=FAULTS_TERN),
     ]
@@ -250,9 +255,9 @@ def short_fault_tests(arguments: Sequence[str]) -> list[Stage]:
     """The short forms of the deep tests, on the debug build, which has failpoints and planted bugs."""
     simulate = [[DEBUG_TERN, "simulate", "--seed", seed] for seed in SIMULATOR_SEEDS]
     crash_images = [".build/debug/crash-images", "--images", "3000"]
-    failpoints = ["scripts/failpoints", "-k", " or ".join(SHORT_FAILPOINTS), *arguments]
+    failpoints = ["scripts/testing/failpoints", "-k", " or ".join(SHORT_FAILPOINTS), *arguments]
     nemesis = ["scripts/nemesis", "-m", "not slow", "-k", " or ".join(SHORT_NEMESIS), *arguments]
-    planted = ["scripts/planted-controllers"]
+    planted = ["scripts/testing/planted-controllers"]
     return [
         Stage("planted-controllers", [planted], {"TERN": DEBUG_TERN}, is_idle=True, needs=DEBUG_NEEDS),
         Stage("simulate-short", simulate, is_idle=True, needs=DEBUG_NEEDS),
@@ -279,7 +284,7 @@ def test_deep() -> list[Stage]:
     benchmarks = ["swift", "build", "--package-path", "Benchmarks", "--target", "Micro"]
     builds = {
         "release": release,
-        "build-faults": [["scripts/build-faults", "tern-store"]],
+        "build-faults": [["scripts/building/build-faults", "tern-store"]],
         "build-tsan": [["scripts/sanitize", "build"]],
         "benchmarks": [benchmarks],
         "build-fuzz": [["scripts/fuzz", "--list"]],
@@ -289,7 +294,13 @@ def test_deep() -> list[Stage]:
     return [
         RESOLVE,
         *(Stage(name, commands, is_build=True, needs=["resolve"]) for name, commands in builds.items()),
-        Stage("planted", [["scripts/planted"]], {"TERN_BUILT": "1"}, is_idle=True, needs=["build-faults"]),
+        Stage(
+            "planted",
+            [["scripts/testing/planted"]],
+            {"TERN_BUILT": "1"},
+            is_idle=True,
+            needs=["build-faults"],
+        ),
         # It needs Raft's internals, which only the debug build shows. That shares .build with the release.
         dataclasses.replace(debug_build("build-search", ["raft-search"]), after=["resolve", "release"]),
         Stage("search", search, is_idle=True, needs=["build-search"]),
@@ -307,7 +318,7 @@ def test_deep() -> list[Stage]:
         ),
         Stage("crash-images", [announce, crash_images, planted_faults], is_idle=True, needs=["release"]),
         pytest_stage("simulate-command", [*PYTEST, SIMULATE_TESTS], ["build-faults"], TERN=FAULTS_TERN),
-        pytest_stage("failpoints", ["scripts/failpoints"], ["build-faults"], TERN=FAULTS_TERN),
+        pytest_stage("failpoints", ["scripts/testing/failpoints"], ["build-faults"], TERN=FAULTS_TERN),
         pytest_stage(
             "package", [*PYTEST, "Tests/Compatibility", "-m", "package"], ["release"], TERN=RELEASE_TERN
         ),
@@ -380,13 +391,13 @@ def check() -> list[Stage]:
         "ruff.toml",
         "mypy.ini",
         "Tests/Integration/mypy.ini",
-        "scripts/lint",
-        "scripts/lint-requirements.txt",
+        "scripts/testing/lint",
+        "scripts/testing/lint-requirements.txt",
     }
     if lint_settings & {*changed}:
-        stages.append(Stage("lint", [["scripts/lint"]], is_build=True, needs=["tools"]))
+        stages.append(Stage("lint", [["scripts/testing/lint"]], is_build=True, needs=["tools"]))
     elif files := [file for file in changed if (ROOT / file).is_file() and not (ROOT / file).is_symlink()]:
-        stages.append(Stage("lint", [["scripts/lint", *files]], is_build=True, needs=["tools"]))
+        stages.append(Stage("lint", [["scripts/testing/lint", *files]], is_build=True, needs=["tools"]))
     stages += unit_tests(selection.swift_modules)
     stages += integration_tests(selection.integration_files, [], "not slow", is_filtered=True)
     if selection.has_compatibility:

@@ -35,9 +35,9 @@ def checkout():
         for module, imported in IMPORTS.items():
             (root / "Sources" / module).mkdir(parents=True)
             (root / "Sources" / module / "File.swift").write_text(f"import {imported}".ljust(1000))
-        for package in ("testing", "reference_data"):
+        for package in ("building", "testing", "generation/reference_data"):
             shutil.copytree(ROOT / "scripts" / package, root / "scripts" / package)
-        for script in ("as-owner", "build", "build-jobs", "build-progress", "commit", "debug-frontend"):
+        for script in ("build", "debug-frontend"):
             shutil.copy(ROOT / "scripts" / script, root / "scripts")
         for script, text in (("setup", "#!/bin/sh\n"), ("swift", SWIFT)):
             (root / "scripts" / script).write_text(text)
@@ -98,7 +98,7 @@ def test_the_frontend_changes_only_the_modules_and_files_that_it_lists(tmp_path)
 def progress(checkout, monkeypatch):
     monkeypatch.syspath_prepend(checkout / "scripts")
     module = types.ModuleType("progress")
-    module.__file__ = str(checkout / "scripts/build-progress")
+    module.__file__ = str(checkout / "scripts/building/build-progress")
     importlib.machinery.SourceFileLoader("progress", module.__file__).exec_module(module)
     return module
 

@@ -4,11 +4,15 @@ import dataclasses
 import json
 import os
 import subprocess
+import sys
 from pathlib import Path
 
 import pytest
 
 from cluster import ROOT
+
+sys.path.append(str(ROOT / "scripts/testing"))
+
 from mutation import MutationError
 from mutation.checks import Check, checks_of, is_unit, programs_of, select_stages, suites
 from mutation.derivation import SCOPE, build_generator, derive, source_files
@@ -237,6 +241,19 @@ def test_the_copy_loses_old_mutants_and_keeps_unchanged_files(example, tmp_path)
     os.utime(tmp_path / MAIN, (1, 1))
     workspace.write(workspace.files)
     assert (tmp_path / MAIN).stat().st_mtime == 1
+
+
+def test_links_replace_the_files_and_folders_of_an_earlier_copy(tmp_path):
+    root, tree = checkout(tmp_path / "root", ""), tmp_path / "tree"
+    (tree / "folder").mkdir(parents=True)
+    (tree / "file").touch()
+    (root / "folder").symlink_to("Sources")
+    (root / "file").symlink_to(MAIN)
+
+    workspace = Workspace(root, tree)
+    workspace.write(workspace.files)
+
+    assert [os.readlink(tree / name) for name in ("folder", "file")] == ["Sources", MAIN]
 
 
 def test_the_manifest_keeps_only_what_the_targets_import():

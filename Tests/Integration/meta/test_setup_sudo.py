@@ -21,7 +21,7 @@ ADVICE = "sudo apt-get install -y libnothing-dev"
 @pytest.fixture
 def user():
     with sudo_user("/bin/sh") as user:
-        shutil.copytree(ROOT / "scripts", user.checkout / "scripts", dirs_exist_ok=True)
+        shutil.copytree(ROOT / "scripts", user.checkout / "scripts", symlinks=True, dirs_exist_ok=True)
         shutil.copy(ROOT / "Package.swift", user.checkout)
         (user.checkout / "Sources").mkdir()
         user.write_script(user.home / "toolchain/swift", SWIFT)

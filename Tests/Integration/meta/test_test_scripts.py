@@ -48,7 +48,7 @@ def test_test_data_selects_the_tests_that_import_its_reader():
 
 
 def test_a_page_or_a_script_selects_the_tests_that_read_it():
-    selection = changes.select_tests(ROOT, ["docs/etcd/recovery.md", "scripts/run-e2e"])
+    selection = changes.select_tests(ROOT, ["docs/etcd/recovery.md", "scripts/testing/run-e2e"])
     names = {Path(file).name for file in selection.integration_files}
     assert {"test_recovery_docs.py", "test_run_e2e.py"} <= names
     assert "test_kill.py" not in names and not selection.has_compatibility
@@ -304,9 +304,9 @@ def test_a_pass_with_changed_files_counts_for_no_commit(tmp_path):
 
 
 def test_a_warning_is_refused_only_on_request_and_also_after_an_earlier_build(tmp_path):
-    shutil.copytree(ROOT / "scripts/testing", tmp_path / "scripts/testing")
-    for name in ("build-debug", "build-progress", "build-jobs", "commit", "whole-module.flags"):
-        shutil.copy(ROOT / "scripts" / name, tmp_path / "scripts")
+    for folder in ("building", "testing"):
+        shutil.copytree(ROOT / "scripts" / folder, tmp_path / "scripts" / folder)
+    shutil.copy(ROOT / "scripts/build-debug", tmp_path / "scripts")
     source, swift = tmp_path / "Sources/A.swift", tmp_path / "swift"
     source.parent.mkdir()
     source.write_text("warning: unused")

@@ -2,7 +2,7 @@ import APISimulator
 import Checkers
 import Testing
 
-/// `scripts/planted-controllers` shows that these runs find bugs.
+/// `scripts/testing/planted-controllers` shows that these runs find bugs.
 @Suite struct APISimulationTests {
   @Test func `a run with all faults has every kind of outcome and no violation`() {
     let outcome = APISimulation.run(
