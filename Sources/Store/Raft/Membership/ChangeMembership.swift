@@ -104,6 +104,8 @@ extension Raft {
         id: member, mode: .probe(Peer.Probe(next: next)), lastHeard: now, isOpen: !closed.contains(member))
     }
     state.leader?.peers = peers
+    // A round of reads may be waiting for a member that has just gone. If no peer is left, no response would end it.
+    finishReadRound()
   }
 
   /// Continues a change after the commit index has advanced. A committed joint membership is followed by the
