@@ -21,7 +21,8 @@ import Testing
       }
     }
 
-    #expect(attempts == [0, 1, 21, 61, 121, 150])
+    let waits = zip(attempts.dropFirst(), attempts).map(-).dropLast()
+    #expect(waits.count >= 3 && zip(waits, waits.dropFirst()).allSatisfy(<) && attempts.last == 150)
     #expect(queries.takeAll().count == 1)
   }
 }

@@ -12,7 +12,7 @@ internal import Synchronization
 /// Carries out what the values decide. Each kind of output is interpreted in one function.
 extension ConsensusLoop {
   /// Goes on until no value has anything left. An earlier branch goes first: a new link's greeting must precede what is
-  /// sent over it, and a change of members is answered only when the published list shows it.
+  /// sent over it, and no request is answered before the published member list shows what is applied.
   func performOutputs() {
     while phase != .stopped {
       if membership.hasOutputs {
@@ -22,7 +22,7 @@ extension ConsensusLoop {
       if requests.hasInput, let core {
         requests.feed(&core.raft, at: eventLoop.now) { peers.link(to: $0) != nil }
       }
-      if requests.hasOutputs {
+      if requests.hasOutputs, !membership.isStale {
         for output in requests.takeOutputs() { perform(output) }
         mailbox.deliver(requests.takeResponses())
       } else if let outputs = core?.raft.takeOutputs(), !outputs.isEmpty {

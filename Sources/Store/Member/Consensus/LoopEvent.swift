@@ -13,7 +13,7 @@ enum LoopEvent: Sendable {
   case applied(ApplyResult)
   /// Whether the applier is waiting for disk space.
   case applyBlocked(Bool)
-  /// `MemberParts.lacksSpace` may have changed.
+  /// The result of `lacksSpace` may have changed.
   case spaceChanged
   case entriesLoaded(for: MemberID, from: LogIndex, entries: [Entry]?)
   case committedEntriesLoaded(from: LogIndex, entries: [Entry]?)

@@ -10,9 +10,10 @@ internal import StoreConfiguration
 
 /// Decides who this member is, whom it talks to, when it may vote, and which changes of members it proposes.
 ///
-/// An input only records what has happened, and answers a handshake. Everything that follows from the state is decided in
-/// `advance`, which the loop calls while `isStale`. For example, a peer's announcement is just stored. `advance` then finds
-/// that enough peers know this directory, and starts Raft, or that all members understand level 2, and proposes that.
+/// A handshake or its refusal is answered at once. Most other inputs only record what has happened. What follows from the
+/// state is decided in `advance`, which the loop calls while `isStale`. For example, a peer's announcement is just stored.
+/// `advance` then finds that enough peers know this directory, and starts Raft, or that all members understand level 2,
+/// and proposes that.
 ///
 /// A call may change `identity`. The loop saves that before it keeps the new value or performs an output, as it does with
 /// Raft's hard state. If the save fails, it keeps the old value and tells it so. So a peer is never accepted, and Raft never
@@ -144,6 +145,8 @@ struct ClusterMembership {
 
   /// Returns the refusal of the peer. A full disk only delays its handshake.
   mutating func failedToSave(inHandshake error: any Error) -> Welcome {
+    // The discarded value may have noted that the peer has data.
+    state.admission.noteSignOfCluster()
     if (error as? FileError)?.isOutOfSpace == true {
       return .refused(reason: "the peer's disk is full: \(error)")
     }

@@ -8,7 +8,7 @@ internal import StoreConfiguration
 /// Decides the commands that members propose by themselves to keep the level and the member table up to date.
 struct Housekeeping {
   /// A command that has had no effect for this many nanoseconds is proposed again.
-  private static let retryInterval: UInt64 = 900_000_000
+  static let retryInterval: UInt64 = 900_000_000
 
   private var recent: [(command: Command, at: MonotonicTime)] = []
   private var hasPublishedPeerURLs = false

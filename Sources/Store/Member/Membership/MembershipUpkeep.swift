@@ -8,13 +8,13 @@ internal import StoreConfiguration
 
 /// Keeps the feature level, the member table, its copy on disk and Raft's membership consistent.
 ///
-/// Invariant: a leader proposes nothing from the applied state before that includes an entry of its own term, and with
+/// Invariant: `reconcile` proposes nothing before the applied state includes an entry of its own term, and with
 /// it all changes of earlier leaders.
 struct MembershipUpkeep {
   typealias Output = ClusterMembership.Output
 
   /// Lets the response to a member's own removal leave before the member stops.
-  private static let removalGrace = TimeAmount.milliseconds(500)
+  static let removalGrace = TimeAmount.milliseconds(500)
 
   private let settings: MemberSettings
   private var housekeeping = Housekeeping()

@@ -10,7 +10,7 @@ internal import Raft
 /// are queued at 25 Mbit/s. A heartbeat behind them takes 5 s, and a read would wait as long. Its copy in the control
 /// lane shares the link with the appends, and arrives at once. etcd has a separate stream for the same reason.
 extension PeerSet {
-  private static let pingInterval = TimeAmount.milliseconds(300)
+  static let pingInterval = TimeAmount.milliseconds(300)
 
   /// Returns the control lane to the link's peer, if it has one and needs it now.
   func controlLane(beside link: PeerLink) -> PeerListener.Connection? {

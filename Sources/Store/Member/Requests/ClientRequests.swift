@@ -11,7 +11,7 @@ internal import StoreAuthorization
 /// For example, a renewal at the leader first needs a read, and then perhaps a proposal. `LeaseService` starts each with
 /// an `OwnRead` or a `Ticket`, and gets it back from here when that has ended.
 ///
-/// Invariants: a request that was added gets exactly one response, from here or from the applier. Raft is stepped only
+/// Invariants: a request that was added gets exactly one response, from here or from the applier. `feed` steps Raft only
 /// while its status is the one that this value was last told, so every attempt records the term of its entry.
 struct ClientRequests {
   enum Output {

@@ -6,7 +6,7 @@ internal import StoreAuthorization
 /// What all kinds of `ClientRequests` know of the member, and where they leave what is to be done.
 struct RequestContext {
   /// A cluster that has just started needs a moment to raise its level.
-  private static let levelTimeout = TimeAmount.seconds(3)
+  static let levelTimeout = TimeAmount.seconds(3)
 
   var myself: MemberID
   /// The status of Raft's last `statusChanged`.

@@ -55,6 +55,60 @@ import Testing
     #expect(scene.forwards == ["1 in 1 to 2", "1 in 1 to 2", "2 in 1 to 2"])
   }
 
+  @Test func `a proposal goes to the leader of its own turn`() {
+    var scene = RequestScene()
+    scene.hear(.b, term: 1)
+
+    scene.step(
+      .message(Message(term: 2, content: .heartbeat(Heartbeat(commit: 0, sent: 0, round: 0))), from: .c))
+    scene.propose(1)
+
+    #expect(scene.forwards == ["1 in 2 to 3"])
+  }
+
+  @Test func `a forwarded ID is a duplicate only in its term`() {
+    var proposals = Proposals(pending: PendingProposals())
+    var context = RequestContext(myself: .a, term: 1, appliedIndex: 0, system: SystemState(), seed: 0)
+    var (raft, leases) = (Raft(), LeaseService(timing: LeaseTiming(), longestRoundTrip: .zero))
+
+    let taken = [1, 1, 2].map { (term: Term) in
+      proposals.takeForwarded(
+        [1], id: 5, term: term, from: .b, as: Status(role: .leader, term: term, leader: .a), &context)
+      defer { proposals.step(&raft, &leases, at: .distantPast, &context) }
+      return proposals.hasInput
+    }
+
+    #expect(taken == [true, false, true])
+  }
+
+  @Test func `the index of an abandoned round serves no read`() {
+    var scene = RequestScene()
+    scene.hear(.b, term: 1)
+    scene.read()
+
+    scene.requests.readReady([1], at: 0, now: .distantPast)
+
+    #expect(!scene.requests.isServing && !scene.requests.hasOutputs)
+  }
+
+  /// The client may grant the same ID again right behind its revocation, and the expiry would then revoke that lease.
+  @Test func `a lease that a client revokes in the turn of its expiry is revoked once`() throws {
+    var scene = RequestScene(voters: [.a])
+    scene.apply(through: 1, term: 1)
+    scene.requests.leasesRead(
+      [StoredLease(id: 7, ttl: 2, remaining: 0)], term: 1, electionTimeout: 0, at: scene.now)
+    scene.now = scene.now + .seconds(3)
+    let command = try CommandCodec.encode(.leaseRevoke(id: 7))
+
+    scene.requests.add([
+      PendingProposal(command: command, deadline: scene.deadline, eventLoop: scene.client) { _ in }
+    ])
+    scene.requests.timerFired(applyStall: nil)
+    scene.settle()
+
+    #expect(scene.raft.lastIndex == 2)
+  }
+
   @Test func `a leader appends a forwarded command once for each process, and only in its own term`() {
     var scene = RequestScene(voters: [.a])
     func appends(id: RequestID, term: Term) -> Bool {

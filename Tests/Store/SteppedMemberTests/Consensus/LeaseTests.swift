@@ -120,7 +120,7 @@ import Testing
       cluster.run(2500)
       #expect(cluster.b.commands.last == .put("k"))
       cluster.platform.held = []
-      cluster.run(20)
+      cluster.sweep()
 
       #expect(cluster.b.commands.last == .leaseRevoke(id: 7))
     }
@@ -166,17 +166,18 @@ import Testing
     }
   }
 
-  @Test func `a follower asks its leader, and again under the same ID after half a second`() throws {
+  @Test func `a follower asks its leader, and again under the same ID if no response comes`() throws {
     try MemberFixture.with { cluster in
       try cluster.join()
-      let renewal = cluster.renew(7)
+      let renewal = cluster.renew(7, timeout: .seconds(5))
       cluster.b.lead(term: 1)
       cluster.b.append()
 
-      cluster.run(520)
+      cluster.sweep()
       let first = cluster.b.link.take().leaseQueries
-      cluster.run(20)
-      try #require(first.count == 1)
+      cluster.run(for: LeaseQueries.responseTimeout)
+      try #require(first.count == 1 && cluster.b.link.frames.leaseQueries == [])
+      cluster.sweep()
       #expect(cluster.b.link.take().leaseQueries == first)
       for _ in 0..<2 { cluster.b.send(.leaseResponse(id: first[0], .time(remaining: 5, granted: 5))) }
 
@@ -193,7 +194,7 @@ import Testing
       cluster.c.send(.leaseQuery(id: 1, lease: 7, renews: true))
       #expect(cluster.c.link.frames == [.leaseResponse(id: 1, .notLeader)] && cluster.b.link.frames == [])
       cluster.b.send(.leaseResponse(id: first, .notLeader))
-      cluster.run(20)
+      cluster.sweep()
       cluster.b.send(.leaseResponse(id: try #require(cluster.b.link.take().leaseQueries.first), .notFound))
 
       #expect(renewal.state() == .failed(.keyspace(.leaseNotFound)))
@@ -218,11 +219,11 @@ import Testing
     try MemberFixture.with { cluster in
       try cluster.follow()
       cluster.b.append(.leaseGrant(id: 7, ttl: 9))
-      let renewal = cluster.renew(7)
+      let renewal = cluster.renew(7, timeout: .seconds(5))
 
       for peer in cluster.peers { peer.role = .follower }
       cluster.b.send(cluster.b.frame(.timeoutNow))
-      cluster.run(520)
+      cluster.sweep(after: LeaseQueries.responseTimeout)
 
       #expect(renewal.value() == 9)
     }

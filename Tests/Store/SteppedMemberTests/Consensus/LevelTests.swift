@@ -36,7 +36,7 @@ import Testing
   }
 
   @Test(arguments: [false, true])
-  func `a request waits three seconds for the level`(hasLeader: Bool) throws {
+  func `a request waits a while for the level`(hasLeader: Bool) throws {
     try MemberFixture.with { cluster in
       if hasLeader { try cluster.follow(atLevel: .v1) } else { try cluster.join() }
 
@@ -44,9 +44,9 @@ import Testing
         cluster.propose(.noSpaceAlarm, timeout: .seconds(5)), cluster.propose(.setLevel(.v1))
       )
       cluster.member.loop.proposeAsSystem(.noSpaceAlarm)
-      cluster.run(2999)
+      cluster.run(for: RequestContext.levelTimeout - .milliseconds(1))
       #expect(alarm.state() == .waiting && hasty.state() != .waiting)
-      cluster.run(1)
+      cluster.sweep()
 
       #expect(alarm.state() == .failed(hasLeader ? .keyspace(.levelTooLow) : .noLeader))
       #expect(cluster.b.link.frames.forwards == [])
@@ -66,7 +66,7 @@ import Testing
         cluster.change(.add(peerURLs: ["http://d:2380"], isLearner: true)),
         cluster.change(.remove(id: cluster.b.id.rawValue))
       )
-      cluster.run(3000)
+      cluster.sweep(after: RequestContext.levelTimeout)
       #expect([addition.state(), wrong.state()].allSatisfy { $0 == .failed(.keyspace(.levelTooLow)) })
 
       let removal = cluster.change(.remove(id: cluster.c.id.rawValue))
@@ -250,7 +250,7 @@ import Testing
       try cluster.lead()
 
       let removal = cluster.change(.remove(id: cluster.c.id.rawValue))
-      cluster.run(3000)
+      cluster.sweep(after: RequestContext.levelTimeout)
 
       #expect(cluster.b.commands == [] && removal.state() == .failed(.keyspace(.levelTooLow)))
     }
@@ -318,7 +318,7 @@ import Testing
 
       cluster.b.send(
         .forwardRefused(id: try #require(cluster.b.link.take().forwards.first).id, isOverload: false))
-      cluster.run(20)
+      cluster.sweep()
 
       #expect(cluster.b.link.frames.forwards.map(\.command) == [.put("k")])
     }

@@ -84,14 +84,14 @@ import Testing
     }
   }
 
-  @Test func `a member hears once that it is leaving, and ends half a second after its removal`() throws {
+  @Test func `a member hears once that it is leaving, and ends shortly after its removal`() throws {
     try MemberFixture.with { cluster in
       try cluster.follow()
 
       cluster.b.append(.members(.remove(id: cluster.id.rawValue)))
       cluster.b.append(.noSpaceAlarm)
       cluster.b.append(.members(.forget(id: cluster.id.rawValue)))
-      cluster.run(499)
+      cluster.run(for: MembershipUpkeep.removalGrace - .milliseconds(1))
       #expect(cluster.leaving.values.count == 1 && cluster.fatal.values.isEmpty)
       cluster.run(1)
 
@@ -135,7 +135,7 @@ import Testing
   }
 
   @Test(arguments: [false, true])
-  func `a member publishes its URLs, and again each second until they are in the table`(usesFlags: Bool)
+  func `a member publishes its URLs, and again until they are in the table`(usesFlags: Bool)
     throws
   {
     try MemberFixture.with { cluster in
@@ -156,9 +156,9 @@ import Testing
           "http://a:2380"
         ])
       #expect(cluster.b.link.take().forwards.map(\.command) == [publication])
-      cluster.run(1000)
-      cluster.b.append(try #require(cluster.b.link.take().forwards.first))
-      cluster.run(1000)
+      cluster.run(2500)
+      cluster.b.append(try #require(cluster.b.link.take().forwards.last))
+      cluster.run(2500)
 
       #expect(cluster.b.link.frames.forwards == [])
     }
@@ -216,6 +216,38 @@ import Testing
 
       #expect(
         Set(cluster.platform.sockets.dialed) == ["b", "c", "d"] && cluster.member.status.members.count == 4)
+    }
+  }
+
+  @Test func `a change is checked only against a list that a read has confirmed`() throws {
+    try MemberFixture.with { cluster in
+      try cluster.follow()
+      cluster.b.respondsToReads = false
+
+      let change = cluster.change(.promote(id: Self.added))
+      cluster.run(1000)
+      #expect(change.state() == .waiting)
+      cluster.b.respondsToReads = true
+      cluster.run(1000)
+
+      #expect(change.state() == .failed(.keyspace(.members(.notFound))))
+    }
+  }
+
+  @Test func `a linearizable read sees the member list of its index`() throws {
+    try MemberFixture.with { cluster in
+      try cluster.follow()
+      cluster.platform.held = ["apply"]
+      cluster.b.append(.members(Self.addition))
+      let (member, counts) = (cluster.member, Recorder<Int>())
+
+      member.confirmRead(timeout: .seconds(1), on: EagerEventLoop(timers: cluster.platform.loop)) { _ in
+        counts.add(member.status.members.count)
+      }
+      cluster.run()
+      cluster.platform.held = []
+
+      #expect(counts.values == [4])
     }
   }
 

@@ -159,7 +159,7 @@ import Testing
       let first = try #require(cluster.b.link.take().forwards.first)
 
       cluster.b.send(.forwardRefused(id: first.id, isOverload: false))
-      cluster.run(20)
+      cluster.sweep()
       let second = try #require(cluster.b.link.take().forwards.first)
       cluster.b.send(.forwardRefused(id: second.id, isOverload: true))
 

@@ -78,7 +78,7 @@ import Testing
       cluster.b.respondsToReads = true
       cluster.b.send(cluster.b.frame(.readIndexResponse(context: context, index: nil)))
       #expect(read.state() == .waiting)
-      cluster.run(20)
+      cluster.sweep()
 
       #expect(read.state() == .done)
     }

@@ -212,6 +212,11 @@ import Testing
       cluster.b.connect()
 
       #expect(cluster.b.incoming.frames.welcome?.summary.contains("disk is full") == true)
+
+      // The refusal has recorded nothing, so the next handshake does.
+      unlink(cluster.folder + "/identity.new")
+      cluster.b.connect()
+      #expect(cluster.savedIdentity.knownPeers == [cluster.b.id: 7])
     }
   }
 
@@ -354,7 +359,7 @@ import Testing
       ] { try copy.table.apply(change) }
 
       Self.redirect(cluster, to: copy)
-      cluster.run(100)
+      cluster.run(for: MembershipUpkeep.removalGrace)
 
       #expect(cluster.fatal.take().map { $0 is RemovedMember } == (kind == "newer" ? [true] : []))
       #expect(cluster.log.count("reason=exists") == 1)

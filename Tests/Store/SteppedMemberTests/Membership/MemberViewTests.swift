@@ -87,10 +87,11 @@ import Testing
     }
   }
 
-  @Test func `the same housekeeping is proposed once in 900 ms`() {
+  @Test func `the same housekeeping is proposed once in an interval`() {
     var housekeeping = Housekeeping()
+    let interval = Housekeeping.retryInterval / 1_000_000
 
-    let proposed = [("a", 0), ("b", 1), ("a", 899), ("a", 900), ("b", 900)].map {
+    let proposed = [("a", 0), ("b", 1), ("a", interval - 1), ("a", interval), ("b", interval)].map {
       (key, milliseconds: UInt64) in
       housekeeping.mayPropose(.put(key), at: MonotonicTime(nanoseconds: milliseconds * 1_000_000))
     }

@@ -46,7 +46,7 @@ import Testing
       var unconnected = seen
       unconnected.connected = [cluster.b.id]
 
-      var results = try [199, 200, 999, 1000].map { try reconcile(seen, after: $0, cluster) }
+      var results = try [199, 200, 999, 2000].map { try reconcile(seen, after: $0, cluster) }
       results.append(try reconcile(unconnected, cluster))
       // An append seems lost, so the leader probes.
       cluster.c.role = .silent

@@ -153,8 +153,14 @@ import Testing
   @Test func `frames leave once and in order, and their bytes are counted`() throws {
     let subject = Subject()
     let connection = try subject.dial()
-    let appends = [1, 1, 2].map {
-      Message(term: $0, content: .append(Append(previous: .origin, entries: [], commit: 0)))
+    // Equal appends share a frame. Each of the others differs from the one before it in one respect.
+    let variants: [(term: Term, commit: LogIndex, payload: [UInt8])] = [
+      (1, 0, [0, 0]), (1, 0, [0, 0]), (2, 0, [0, 0]), (2, 1, [0, 0]), (2, 1, [0, 1]), (2, 1, [1, 1]),
+    ]
+    let appends = variants.map { term, commit, payload in
+      let entry = Entry(index: 1, term: 1, kind: .command, payload: payload)
+      return Message(
+        term: term, content: .append(Append(previous: .origin, entries: [entry], commit: commit)))
     }
     let messages = appends + [Message(term: 2, content: .voteResponse(granted: true))]
 
@@ -195,13 +201,14 @@ import Testing
     #expect(connection.isActive && connection.frames.count == 2)
   }
 
-  @Test func `pings are 300 ms apart, and set the stall timeout of both connections`() throws {
+  @Test func `pings keep their interval, and set the stall timeout of both connections`() throws {
     let subject = Subject()
     let (outgoing, incoming, start) = (try subject.dial(), subject.accept(), subject.platform.loop.now)
     subject.link.backlog.sent(bytes: 1 << 20)
     subject.link.backlog.receivedPong(toPingAt: start, at: start)
 
-    let timeouts = [0, 299, 300, 1000].map {
+    let interval = UInt64(PeerSet.pingInterval.nanoseconds / 1_000_000)
+    let timeouts = [0, interval - 1, interval, 1000].map {
       subject.peers.pingIfDue(at: start + .milliseconds(Int64($0)))
       return [outgoing.stallTimeout, incoming.stallTimeout]
     }
@@ -209,7 +216,7 @@ import Testing
 
     let pings = outgoing.frames.pings.map { ($0 - start.uptimeNanoseconds) / 1_000_000 }
     let expected: [[TimeAmount?]] = [10, 10, 10, 2].map { [.seconds($0), .seconds($0)] }
-    #expect(pings == [0, 300, 1000])
+    #expect(pings == [0, interval, 1000])
     #expect(timeouts == expected)
   }
 

@@ -194,9 +194,11 @@ import WriteAheadLog
     try MemberFixture.with { cluster in
       try cluster.follow()
       cluster.b.lead(term: 2)
-      let snapshots = try [("stale", 1), ("new", 2), ("late", 1)].map {
+      var snapshots = try [("stale", 1), ("new", 2), ("late", 1)].map {
         try snapshot($0.0, for: cluster, term: $0.1)
       }
+      // It must not take the place of the one that Raft has asked for.
+      snapshots[2].descriptor.position.index += 1
 
       for snapshot in snapshots { cluster.post(.snapshotReceived(snapshot, from: cluster.b.id)) }
       cluster.run()

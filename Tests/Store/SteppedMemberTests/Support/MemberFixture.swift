@@ -142,7 +142,7 @@ final class MemberFixture {
     for _ in 0..<500 where member.raftStatus.role != .leader { run(10) }
     try #require(member.raftStatus.role == .leader)
     // Once the last sweep is over, the next ones are timed from the test's first request.
-    run(20)
+    sweep()
     for peer in peers { peer.link.frames = [] }
   }
 
@@ -189,6 +189,11 @@ final class MemberFixture {
     loop.turn { loop.decide { $0.refused(refusal, over: link, $1) } }
   }
 
+  func run(for time: TimeAmount) { run(time.nanoseconds / 1_000_000) }
+
+  /// Runs until the requests that wait have been looked at again, at least `delay` from now.
+  func sweep(after delay: TimeAmount = .zero) { run(for: delay + ClientRequests.sweepInterval) }
+
   func checkpoint() throws {
     try platform.checkpointer?.checkpointing.checkpoint()
     run()
@@ -229,8 +234,8 @@ final class MemberFixture {
 
   func read(runs: Bool = true) -> Reply<Void> { request(runs: runs, member.confirmRead) }
 
-  func renew(_ lease: LeaseID, runs: Bool = true) -> Reply<Int64> {
-    request(runs: runs) { member.renewLease(lease, timeout: $0, on: $1, completion: $2) }
+  func renew(_ lease: LeaseID, timeout: TimeAmount = timeout, runs: Bool = true) -> Reply<Int64> {
+    request(runs: runs) { member.renewLease(lease, timeout: timeout, on: $1, completion: $2) }
   }
 
   func timeToLive(_ lease: LeaseID) -> Reply<LeaseTime> {
