@@ -208,6 +208,7 @@ def test(arguments: Sequence[str]) -> list[Stage]:
         others = dataclasses.replace(others, needs=[*others.needs, "build-programs"])
     added = [
         dataclasses.replace(debug_build("build-programs", ["crash-images", "tern-masters"]), needs=["build"]),
+        Stage("library", [["python3", "scripts/testing/library_example.py"]], is_build=True, after=["build"]),
         containers,
         compatibility_tests(),
         others,
@@ -282,11 +283,17 @@ def test_deep() -> list[Stage]:
     # of their own. The test of the README's commands runs tern-masters.
     release = [["scripts/build", product] for product in ("tern", "crash-images", "tern-masters")]
     benchmarks = ["swift", "build", "--package-path", "Benchmarks", "--target", "Micro"]
+    # The commands of CONTRIBUTING.md, without the flags and the compiler's wrapper of our scripts.
+    plain = [
+        ["scripts/building/build-apart", ".build/plain"],
+        ["swift", "test", "--scratch-path", ".build/plain", "--filter", "RaftTests"],
+    ]
     builds = {
         "release": release,
         "build-faults": [["scripts/building/build-faults", "tern-store"]],
         "build-tsan": [["scripts/sanitize", "build"]],
         "benchmarks": [benchmarks],
+        "swiftpm": plain,
         "build-fuzz": [["scripts/fuzz", "--list"]],
         # The upgrade tests among the slow ones start from it.
         "build-released": [["scripts/build-released"]],
