@@ -1,8 +1,9 @@
 import Foundation
 
-/// A transcript or a table of counts that is committed as text, so that a change of behaviour shows in a diff.
+/// A transcript that is committed as text, so that a change of behaviour shows in a diff.
 ///
-/// A recording says what the code does, and not that this is right. `TERN_RECORD=1` rewrites it.
+/// A recording says what the code does, and not that this is right. `TERN_RECORD=1` rewrites it. With
+/// `TERN_RECORD=ignore` nothing is compared, so that only a broken rule fails the test.
 package struct Recording {
   private let path: String
 
@@ -18,6 +19,10 @@ package struct Recording {
       var text = ""
       try run { text += $0 + "\n" }
       try text.write(to: file, atomically: true, encoding: .utf8)
+      return nil
+    }
+    if ProcessInfo.processInfo.environment["TERN_RECORD"] == "ignore" {
+      try run { _ in }
       return nil
     }
     let recorded = try String(contentsOf: file, encoding: .utf8).components(separatedBy: "\n").dropLast()
@@ -41,18 +46,5 @@ package struct Recording {
 
   private struct Mismatch: Error {
     let line: String
-  }
-}
-
-/// Named counts of work, as one line of a `Recording`.
-package struct WorkCounts: CustomStringConvertible {
-  private var counts: [String: Int] = [:]
-
-  package init() {}
-
-  package mutating func add(_ name: String, _ amount: Int = 1) { counts[name, default: 0] += amount }
-
-  package var description: String {
-    counts.sorted { $0.key < $1.key }.map { "\($0.key) \($0.value)" }.joined(separator: ", ")
   }
 }

@@ -34,7 +34,7 @@ internal import PlantedBugs
 public struct Raft: Hashable, Sendable {
   private(set) var configuration: RaftConfiguration
   var now: MonotonicTime
-  var random: Random
+  let random: Random
   private(set) var hardState: HardState
   var log: EntryLog
   var durability: Durability
@@ -89,11 +89,11 @@ public struct Raft: Hashable, Sendable {
     committed = max(min(restored.commit, log.lastIndex), restored.applied)
     durability = Durability(index: log.lastIndex, hardState: restored.hardState, commit: committed)
     applied = restored.applied
-    lastRound = random.next() >> 1
-    lastContext = random.next() >> 1
+    lastRound = random.number(.max) >> 1
+    lastContext = random.number(.max - 1) >> 1
     let shortest = configuration.electionTimeout
     timeout = ElectionTimeout(bounds: shortest...(configuration.maxElectionTimeout ?? shortest))
-    let deadline = now.advanced(by: shortest + random.below(shortest))
+    let deadline = now.advanced(by: shortest + random.below(shortest, at: now))
     state = .follower(Follower(contact: .none, deadline: deadline, agreed: 0))
     announcedCommit = restored.applied
     lastPersistAt = now

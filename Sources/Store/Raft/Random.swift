@@ -1,23 +1,19 @@
-/// The SplitMix64 generator. It is good enough to randomize timeouts, and a seed gives the same numbers
-/// everywhere.
+internal import Bytes
+
+/// Random numbers that follow from a seed and the time. They are good enough to randomize timeouts.
+///
+/// It has no state, so one draw more or less changes no other. A seed's run then survives most changes to the code.
 struct Random: Hashable, Sendable {
-  private var state: UInt64
+  let seed: UInt64
 
-  init(seed: UInt64) {
-    state = seed
-  }
-
-  mutating func next() -> UInt64 {
-    state &+= 0x9E37_79B9_7F4A_7C15
-    var mixed = state
-    mixed = (mixed ^ (mixed >> 30)) &* 0xBF58_476D_1CE4_E5B9
-    mixed = (mixed ^ (mixed >> 27)) &* 0x94D0_49BB_1331_11EB
-    return mixed ^ (mixed >> 31)
+  /// Returns the number at this place of the seed's SplitMix64 sequence.
+  func number(_ place: UInt64) -> UInt64 {
+    SplitMix64.mixed(SplitMix64.mixed(seed) &+ place &* 0x9E37_79B9_7F4A_7C15)
   }
 
   /// Returns a number below `bound`, or 0 if `bound` is 0.
-  mutating func below(_ bound: UInt64) -> UInt64 {
-    bound == 0 ? 0 : next() % bound
+  func below(_ bound: UInt64, at now: MonotonicTime) -> UInt64 {
+    bound == 0 ? 0 : number(now.nanoseconds) % bound
   }
 }
 

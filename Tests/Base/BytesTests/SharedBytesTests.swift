@@ -1,5 +1,6 @@
-import Bytes
 import Testing
+
+@testable import Bytes
 
 @Suite struct SharedBytesTests {
   @Test func `a part of a part is indexed from 0, and shares the array`() throws {
@@ -14,6 +15,21 @@ import Testing
         && part.hashValue == SharedBytes([6, 7]).hashValue)
     #expect(part.sharesStorage(with: whole) && part.retainedBytes == 7)
     #expect(inner.offset == 4 && inner.isAtEnd && outer.restShared() == [9])
+  }
+
+  /// The parts have equal lengths, starts or arrays in all combinations.
+  @Test func `parts are equal exactly if their bytes are`() throws {
+    let arrays: [[UInt8]] = [[0, 0, 1, 0], [0, 0, 1, 1], [1, 0, 1, 0]]
+    var parts: [SharedBytes] = []
+    for array in arrays {
+      for start in 0...array.count {
+        for end in start...array.count { parts.append(SharedBytes(array, start..<end)) }
+      }
+    }
+
+    for one in parts {
+      #expect(parts.map { $0 == one } == parts.map { $0.array == one.array })
+    }
   }
 
   @Test func `a reader of a part does not pass its end`() throws {

@@ -115,6 +115,13 @@ struct DiskModel {
 
   func path(of file: Int) -> String? { currentNames.first { $0.value == file }?.key }
 
+  /// Returns the file's old path, if the event renames one that has unsynced writes. A power cut could then leave the new
+  /// name with old or torn bytes. Images find that only by chance, so it is checked for every rename.
+  func unsyncedFile(renamedBy event: DiskEvent) -> String? {
+    guard case .rename(let file, let from, _) = event, files[file]?.isDirty == true else { return nil }
+    return from
+  }
+
   /// LMDB's table of readers is written through its map, and made anew by whoever opens the file alone.
   static func isIgnored(_ path: String) -> Bool { path.hasSuffix("lock.mdb") }
 

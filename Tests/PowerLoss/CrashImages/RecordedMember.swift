@@ -65,7 +65,8 @@ final class RecordedMember {
     case 30..<48: try sync()
     case 48..<66: try apply()
     case 66..<74: try checkpoint()
-    case 74..<78: try compact()
+    case 74..<77: try compact()
+    case 77: try defragment()
     case 78..<83: try vote()
     case 83..<86: try prepareSpare()
     case 86: try mark()
@@ -326,6 +327,13 @@ final class RecordedMember {
   private func compact() throws {
     did("compaction step")
     _ = try member.keyspace.store.compactStep(maxRevisions: 2 + random.below(12))
+  }
+
+  /// It changes no content, so the promises stay as they are.
+  private func defragment() throws {
+    try checkpoint()
+    did("defragmentation")
+    try member.keyspace.store.defragment {}
   }
 
   // MARK: Snapshots

@@ -152,7 +152,13 @@ final class SeedRun {
     }
     let recording = try Recording(stopping: live, names: start.currentFiles, nextFile: start.nextFile)
     var end = start
-    for case .some(let event) in recording.events { end.apply(event) }
+    for case .some(let event) in recording.events {
+      if let path = end.unsyncedFile(renamedBy: event) {
+        throw Violation(
+          "RenamedIsDurable", "seed \(seed): \(path) is renamed with writes that are not synced")
+      }
+      end.apply(event)
+    }
     guard end.currentTree == (try Tree(reading: live)) else {
       throw HarnessError(
         "seed \(seed): replaying the recorded operations does not reproduce the files on disk")

@@ -15,7 +15,7 @@ import Testing
     var campaign = Campaign(images: images)
     campaign.imagesPerSeed = max(500, images / 8)
     let tally = try campaign.run()
-    #expect(tally.images >= images)
+    #expect(tally.images >= images && tally.deeds["defragmentation"] != nil)
     for failure in tally.failures.prefix(3) { Issue.record("crash image \(failure)") }
   }
 

@@ -72,6 +72,17 @@ import Testing
     #expect(images(disk).allSatisfy { contents($0.1, "a") == new && contents($0.1, "b") == nil })
   }
 
+  @Test func `names a file that is renamed before its writes are synced`() {
+    var disk = disk()
+    let rename = DiskEvent.rename(file: 1, from: "a", to: "b")
+
+    disk.apply(.write(file: 1, offset: 0, bytes: new, isDurable: false))
+    let before = disk.unsyncedFile(renamedBy: rename)
+    disk.apply(.sync(file: 1))
+
+    #expect(before == "a" && disk.unsyncedFile(renamedBy: rename) == nil)
+  }
+
   @Test func `moves a file between directories at once`() {
     var tree = Tree()
     tree.nodes["x"] = .directory

@@ -53,6 +53,9 @@ private func check(_ world: SmallWorld) {
     let milliseconds = (clock() - start) / 1000
     report(
       "  \(result.states) states, of \(result.memberStates) states of members, in \(milliseconds) ms of CPU")
+    report(
+      "  reached: \(CoveragePoint.allCases.filter(result.coverage.contains).map { "\($0)" }.joined(separator: " "))"
+    )
     let missed = world.coverage.subtracting(result.coverage)
     if !missed.isEmpty { fail("no run has reached \(missed)") }
   } catch {

@@ -1,22 +1,21 @@
 import Bytes
 import Raft
 import RaftSearch
-import TestSupport
 import Testing
 
 @Suite("Under random faults")
 struct RandomFaultTests {
-  /// Timers, batches, caches and retries affect no rule, but they show in the work that a run takes.
-  @Test func `a cluster stays safe, recovers, and does the recorded work`() throws {
-    let difference = try Recording("work", of: "Store/RaftTests").difference { line in
-      try line("# Totals of each run. Cached bytes, timeouts and timers are summed over all turns.")
-      for seed in UInt64(0)..<24 {
-        let world = Self.live(seed: seed)
-        try #require(world.violations == [], "seed \(seed)")
-        try line("seed \(seed): \(world.counts)")
-      }
+  @Test func `a cluster stays safe and recovers`() throws {
+    var coverage: Set<CoveragePoint> = []
+
+    for seed in UInt64(0)..<84 {
+      let world = Self.live(seed: seed)
+      try #require(world.violations == [], "seed \(seed)")
+      coverage.formUnion(world.coverage)
     }
-    #expect(difference == nil)
+
+    #expect(
+      coverage.isSuperset(of: [.truncation, .snapshotInstalled, .sentFromDisk, .appliedFromDisk, .newVoters]))
   }
 
   /// One life of a cluster: faults for a while, then none.
@@ -42,11 +41,22 @@ struct RandomFaultTests {
     guard let leader = world.leader else { return "there is no leader" }
     let (last, answered) = (world[leader].raft.lastIndex + 3, world.readsAnswered)
     let members = world[leader].raft.membership.all
+    world.work = (0, 0, 0)
     world.handle(.proposals(3), on: leader)
     for id in members { world.handle(.read, on: id) }
     world.run(for: 100)
+    let work = world.work
+    // A read from before the repair may still be waiting for its retry.
+    world.run(for: 300)
 
     if world.readsAnswered < answered + members.count { return "a read is not served" }
+    // Without faults each entry is sent and written once. Five heartbeats, the appends and the reads explain the messages.
+    let followers = members.count - 1
+    if work.entriesSent > 3 * followers || work.entriesWritten > 3 * members.count
+      || work.messages > 40 * world.ids.count
+    {
+      return "three entries have cost \(work)"
+    }
     return members.first { world[$0].applied.position.index != last || world.openReads(of: $0) > 0 }
       .map { "\($0) holds a read, or has applied \(world[$0].applied.position.index) of \(last) entries" }
   }
@@ -101,12 +111,5 @@ struct RandomFaultTests {
       world.handle(.read, on: any)
       world.run(for: 1 + world.random.below(pause))
     }
-  }
-}
-
-@Suite struct `Under more random faults` {
-  @Test(arguments: UInt64(100)..<160)
-  func `a cluster stays safe and recovers`(seed: UInt64) {
-    #expect(RandomFaultTests.live(seed: seed).violations == [])
   }
 }

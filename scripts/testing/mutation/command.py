@@ -59,6 +59,8 @@ def measure(options: argparse.Namespace, candidates: Sequence[Mutant], count: in
     purposes = ["nemesis"] if any(stage.is_real_time for stage in stages) else []
     subprocess.run([ROOT / "scripts/setup", *purposes], stdout=sys.stderr, check=True)
     prepare_environment()
+    # A changed recording says that the code differs, which is known, and not that it is wrong.
+    os.environ["TERN_RECORD"] = "ignore"
     os.environ["TERN_REFERENCE_DATA"] = str(REFERENCE_DATA)
 
     folder = options.folder / f"{options.seed}-{digest(workspace.files, candidates, count, options.grace)}"

@@ -105,7 +105,10 @@ struct Workload {
     values += 1
     var value = Array("\(client)-\(values)".utf8)
     if mayBeLong, random.chance(options.longValues) {
-      value += [UInt8](repeating: UInt8(ascii: "x"), count: random.below(options.longestValue))
+      // Values of equal length that differ in a few bytes find code that takes one shared buffer for another.
+      let length =
+        random.chance(0.5) ? options.longestValue : value.count + random.below(options.longestValue)
+      value += [UInt8](repeating: UInt8(ascii: "x"), count: max(0, length - value.count))
     }
     return value
   }

@@ -39,7 +39,7 @@ extension Raft {
   /// Returns when to campaign: at a random time between one and two election timeouts from now (§5.2). Each
   /// voter of higher priority adds a quarter of a timeout. A slow member adds two timeouts, and one whose state
   /// machine is blocked four.
-  mutating func electionDeadline() -> MonotonicTime {
+  func electionDeadline() -> MonotonicTime {
     let timeout = electionTimeout
     var preferred = 0
     if !configuration.priorities.isEmpty {
@@ -48,7 +48,7 @@ extension Raft {
     }
     let handicap = isBlocked ? 4 * timeout : slowMembers.contains(id) ? 2 * timeout : 0
     return now.advanced(
-      by: timeout + random.below(timeout) + UInt64(preferred) * (timeout / 4) + handicap)
+      by: timeout + random.below(timeout, at: now) + UInt64(preferred) * (timeout / 4) + handicap)
   }
 
   mutating func electionTimedOut() {
@@ -69,7 +69,7 @@ extension Raft {
     guard !isSoleVoter else { return startCampaign(isTransfer: false) }
     leaveRole()
     let half = electionTimeout / 2
-    var candidate = PreCandidate(since: now, deadline: now.advanced(by: half + random.below(half)))
+    var candidate = PreCandidate(since: now, deadline: now.advanced(by: half + random.below(half, at: now)))
     candidate.votes.record(id, granted: true)
     switch state {
     case .candidate(let election): candidate.election = election
@@ -88,7 +88,8 @@ extension Raft {
     let timeout = electionTimeout
     state = .candidate(
       Candidate(
-        since: now, deadline: now.advanced(by: timeout / 2 + random.below(timeout)), isTransfer: isTransfer)
+        since: now, deadline: now.advanced(by: timeout / 2 + random.below(timeout, at: now)),
+        isTransfer: isTransfer)
     )
     continueCampaign()
   }

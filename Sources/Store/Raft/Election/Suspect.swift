@@ -51,7 +51,7 @@ extension Raft {
     if !reads.isEmpty { outputs.append(.readRefused(reads, .notLeader(leader: nil, term: hardState.term))) }
     let rank = UInt64(rank(of: id, without: leader))
     let stagger = configuration.suspicionStagger
-    let delay = rank == 0 ? 0 : rank * stagger + random.below(stagger / 2)
+    let delay = rank == 0 ? 0 : rank * stagger + random.below(stagger / 2, at: now)
     state.follower?.contact = .suspected(leader)
     state.follower?.deadline = now.advanced(by: delay)
     state.follower?.declined = nil

@@ -68,7 +68,7 @@ extension Raft {
   /// Delays this member's own campaign, so that the member whose pre-vote it granted has time to win.
   private mutating func giveWay() {
     let stagger = configuration.suspicionStagger
-    let moment = now.advanced(by: stagger * 4 + random.below(stagger * 4))
+    let moment = now.advanced(by: stagger * 4 + random.below(stagger * 4, at: now))
     switch state {
     case .follower(let follower):
       state.follower?.deadline = max(follower.deadline, moment)

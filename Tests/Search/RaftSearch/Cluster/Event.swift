@@ -33,11 +33,5 @@ package struct Packet: Hashable, Sendable {
 package struct Effects: Sendable {
   package var packets: [Packet] = []
   package var facts: [Fact] = []
-  var coverage: Set<CoveragePoint> = []
-}
-
-/// A state that a world exists to reach. Without these, a mistake in its bounds could leave it empty unnoticed.
-package enum CoveragePoint: Sendable {
-  case election, commit, truncation, leaderRead, followerRead, newVoters, snapshotInstalled
-  case sentFromDisk, appliedFromDisk, checkpointAheadOfLog
+  package var coverage: Set<CoveragePoint> = []
 }

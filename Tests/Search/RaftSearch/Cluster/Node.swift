@@ -7,6 +7,8 @@ package struct Node: Hashable, Sendable {
     case persist(Persist)
     case cut(SnapshotDescriptor)
     case reset(SnapshotDescriptor)
+
+    var persist: Persist? { if case .persist(let write) = self { write } else { nil } }
   }
 
   package internal(set) var raft: Raft
@@ -38,6 +40,10 @@ package struct Node: Hashable, Sendable {
 
   var id: MemberID { configuration.id }
 
+  private var isInstalling: Bool {
+    snapshotToInstall != nil || writes.contains { if case .reset = $0 { true } else { false } }
+  }
+
   package func hasJob(for worker: Worker) -> Bool {
     switch worker {
     case .disk: !writes.isEmpty
@@ -56,7 +62,9 @@ package struct Node: Hashable, Sendable {
     _ event: Event, endsTurn: Bool = true, at now: MonotonicTime, inspect: ([Output]) -> Void = { _ in }
   ) -> Effects {
     var effects = Effects()
+    if case .restart = event { effects.coverage.formUnion(dangers(ofLosing: writes.compactMap(\.persist))) }
     let input = prepare(event, at: now, &effects)
+    if let input { effects.coverage.formUnion(dangers(of: input, isInstalling: isInstalling)) }
     observe(&effects) { raft in
       if let input { raft.step(input, at: now) }
       if case .timer(let timer) = event { raft.expire(timer) }

@@ -54,7 +54,6 @@ extension Raft {
   /// Unless a follower `protectsLeader`, its last contact is long ago, so that it considers every vote request.
   mutating func resetTiming(protectsLeader: Bool) {
     #if DEBUG
-      random = Random(seed: 0)
       timeout = ElectionTimeout(bounds: configuration.electionTimeout...configuration.electionTimeout)
       silentLeader = nil
       switch state {

@@ -16,7 +16,7 @@ package struct SmallWorld: Sendable {
     case emptyDisks
     /// Member a has won term 1, and committed its first entry.
     case leader
-    /// Then a was cut off and has appended a command, while b has won term 2. The network has just healed.
+    /// Then a was cut off and has appended two commands, while b has won term 2. The network has just healed.
     case twoLeaders
   }
 

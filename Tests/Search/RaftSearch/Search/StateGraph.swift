@@ -46,7 +46,7 @@ struct StateGraph {
     if world.start != .emptyDisks { try settle(after: .timer(.election), at: 0) }
     if world.start == .twoLeaders {
       state.isolated = 1
-      try settle(after: .proposals(1), at: 0)
+      try settle(after: .proposals(2), at: 0)
       try settle(after: .timer(.election), at: 1)
       state.isolated = 0
     }

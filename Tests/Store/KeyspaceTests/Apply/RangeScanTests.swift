@@ -9,21 +9,16 @@ import Testing
   private var naive = NaiveKeyspace()
   private var random = SeededGenerator(seed: 1)
 
-  @Test mutating func `a scan in any steps gives the naive result, for the recorded work`() throws {
+  @Test mutating func `a scan in any steps gives the naive result, and reads each key once`() throws {
     for (key, value) in zip("3152641326", "4123521142") {
       _ = try Apply.apply(.put("k\(key)", "v\(value)"), to: &store, collectsPrevious: false)
       _ = naive.apply(.put("k\(key)", "v\(value)"))
     }
-    let difference = try Recording("range-scans").difference { line in
-      for order in [RangeQuery.SortOrder.none, .ascend, .descend] {
-        for target in [RangeQuery.SortTarget.key, .version, .create, .mod, .value] {
-          var counts = WorkCounts()
-          for _ in 0..<40 { try compare(query(order, target), &counts) }
-          try line("\(order) by \(target): \(counts)")
-        }
+    for order in [RangeQuery.SortOrder.none, .ascend, .descend] {
+      for target in [RangeQuery.SortTarget.key, .version, .create, .mod, .value] {
+        for _ in 0..<40 { try compare(query(order, target)) }
       }
     }
-    #expect(difference == nil)
   }
 
   private mutating func query(_ order: RangeQuery.SortOrder, _ target: RangeQuery.SortTarget) -> RangeQuery {
@@ -42,20 +37,20 @@ import Testing
     return query
   }
 
-  private mutating func compare(_ query: RangeQuery, _ counts: inout WorkCounts) throws {
+  private mutating func compare(_ query: RangeQuery) throws {
     let budget = PageBudget(keys: random.oneOf(1, 2, .max), bytes: random.oneOf(4, 8, .max))
     let (limit, streams) = (random.oneOf(196, 200, 300, 600, Int.max), random.chance(30))
     let expected = naive.range(query)
     let size = ((try? expected.get().keyValues.count) ?? 0) * (query.keysOnly ? 98 : 100)
+    var (pauses, heldBytes) = (0, 0)
+    (store.counter.values, store.counter.scanned) = (0, 0)
 
     let result = outcome {
       var (scan, taken) = (try RangeScan(query, at: store.position, maxBytes: limit), [KeyValue]())
       while try !scan.step(store, budget) {
-        counts.add("pauses")
-        counts.add("held", scan.heldBytes)
+        (pauses, heldBytes) = (pauses + 1, max(heldBytes, scan.heldBytes))
         if streams { taken += scan.takeFound() }
       }
-      counts.add("streamed", taken.count)
       return RangeResult(
         keyValues: taken + scan.result.keyValues, more: scan.result.more, count: scan.result.count)
     }
@@ -64,10 +59,12 @@ import Testing
     let isSorted = query.sortTarget != .key || query.sortOrder == .descend
     let isRefused = size > limit || (isSorted && limit < 600 && result == .failure(.responseTooLarge))
     try #require(result == (isRefused ? .failure(.responseTooLarge) : expected), "\(query)")
+    // There are six keys, and each may take a step to find and one to fetch. Two steps may look at the same key.
+    let needsValues = !query.countOnly && (!query.keysOnly || query.sortTarget == .value)
+    try #require(
+      store.counter.scanned <= 6 + pauses && pauses <= 2 * 6 && heldBytes <= min(600, limit), "\(query)")
+    try #require(store.counter.values <= (needsValues ? 6 : 0), "\(query)")
     if limit == .max, query.revision < 12 { try #require(RangeScan.measure(query, in: store) == size) }
-    counts.add("refusals", isRefused ? 1 : 0)
-    counts.add("values", exchange(&store.counter.values, with: 0))
-    counts.add("keys", exchange(&store.counter.scanned, with: 0))
   }
 }
 

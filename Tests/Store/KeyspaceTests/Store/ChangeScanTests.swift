@@ -10,40 +10,43 @@ import Testing
     var next: Int64
   }
 
-  @Test func `a scan ends exactly at its limits, after the recorded steps`() throws {
+  @Test func `a scan ends exactly at its limits, and each of its steps makes progress`() throws {
     var random = SeededGenerator(seed: 1)
-    let difference = try Recording("change-scans").difference { line in
-      for layout in LayeredStore.Layout.allCases {
-        var (layered, counts) = (try LayeredStore(layout), WorkCounts())
-        try layered.compact(at: 4)
-        let history = layered.model.changes(from: 4, through: 25, range: nil).map(\.events)
-        for from in Array(4...26) + Array(4...26) as [Int64] {
-          // A usual version of key 1 has 3 bytes, and counts as 99 against the limit of a revision.
-          let read = WatchCatchUp(
-            id: 0, from: from, through: from + random.oneOf(0, 3, 6),
-            range: KeyRange(key: [1], rangeEnd: random.oneOf([], [0])), wantsPrevious: random.chance(70),
-            maxBytes: random.oneOf(0, 3, 6, .max, .max),
-            maxRevisionBytes: random.oneOf(99, 197, 198, 900, .max, .max))
-          let page = PageBudget(
-            keys: random.oneOf(1, 2, 9), bytes: random.oneOf(3, 6, 9999), scanned: random.oneOf(1, 3))
+    for layout in LayeredStore.Layout.allCases {
+      var (layered, allPauses) = (try LayeredStore(layout), 0)
+      try layered.compact(at: 4)
+      let history = layered.model.changes(from: 4, through: 25, range: nil).map(\.events)
+      for from in Array(4...26) + Array(4...26) as [Int64] {
+        // A usual version of key 1 has 3 bytes, and counts as 99 against the limit of a revision.
+        let read = WatchCatchUp(
+          id: 0, from: from, through: from + random.oneOf(0, 3, 6),
+          range: KeyRange(key: [1], rangeEnd: random.oneOf([], [0])), wantsPrevious: random.chance(70),
+          maxBytes: random.oneOf(0, 3, 6, .max, .max),
+          maxRevisionBytes: random.oneOf(99, 197, 198, 900, .max, .max))
+        let page = PageBudget(
+          keys: random.oneOf(1, 2, 9), bytes: random.oneOf(3, 6, 9999), scanned: random.oneOf(1, 3))
 
-          let found = outcome { try layered.store.inspect { try scan(read, page, $0, &counts) } }
+        var pauses = 0
 
-          try #require(found == outcome { try expected(read, history) }, "\(layout) \(read)")
-        }
-        try line("\(layout): \(counts)")
+        let found = outcome { try layered.store.inspect { try scan(read, page, $0, &pauses) } }
+
+        try #require(found == outcome { try expected(read, history) }, "\(layout) \(read)")
+        let changes = history.joined().count { (read.from...read.through).contains($0.revision.main) }
+        // A change may take one step, and its previous version another.
+        try #require(pauses <= 2 * changes, "\(layout) \(read)")
+        allPauses += pauses
       }
+      #expect(allPauses > 0, "no scan has met the budget of its page")
     }
-    #expect(difference == nil)
   }
 
   private func scan(
-    _ read: WatchCatchUp, _ page: PageBudget, _ reader: StoreReader, _ counts: inout WorkCounts
+    _ read: WatchCatchUp, _ page: PageBudget, _ reader: StoreReader, _ pauses: inout Int
   ) throws -> Page {
     var scan = try ChangeScan(
       from: read.from, through: read.through, range: read.range, wantsPrevious: read.wantsPrevious,
       maxBytes: read.maxBytes, maxRevisionBytes: read.maxRevisionBytes, at: reader.position, page: page)
-    while try !scan.step(reader) { counts.add("pauses") }
+    while try !scan.step(reader) { pauses += 1 }
     return Page(events: scan.changes.map(\.events), next: scan.next)
   }
 

@@ -10,35 +10,35 @@ import Testing
   private var random = SeededGenerator(seed: 1)
   private var world = WatchWorld()
   private var reads: [WatchCatchUp] = []
-  private var counts = WorkCounts()
+  /// The kinds of reads and outputs that have occurred.
+  private var kinds: Set<String> = []
   /// The chances, in percent, that a compaction takes place, and that an event comes with its previous version.
   private var compactions = 0
   private var previous = 0
 
   /// A response costs 32 bytes and a put 100, so that the limits are often met exactly.
-  @Test mutating func `a shard keeps its invariants at every step, for the recorded work`() throws {
-    let difference = try Recording("watches").difference { line in
-      for run in 0..<30 {
-        var limits = WatchLimits()
-        (limits.initialCapacity, limits.catchUpRevisions, limits.catchUpWatches) = (664, 4, 3)
-        (limits.fragmentBytes, limits.responseBytes) = (232, random.oneOf(232, 332, 9999))
-        (compactions, previous) = (random.oneOf(0, 30, 100), random.oneOf(0, 90))
-        (world, reads, counts) = (WatchWorld(limits: limits), [], WorkCounts())
-        for _ in 0..<200 {
-          try step()
-          count()
-          try #require(world.shard.brokenInvariant == nil, "run \(run)")
-        }
-        for stream: WatchStreamID in 1...3 { world.close(stream) }
-        let promises = WatchPromises(
-          history: world.history, revision: world.shard.revision, compactRevision: world.shard.compactRevision
-        )
-        try #require(world.all.flatMap(promises.check) == [])
-        try #require(world.shard.watchCount + world.shard.streamCount + world.shard.index.singles.count == 0)
-        try line("run \(run): \(counts)")
+  @Test mutating func `a shard keeps its invariants at every step, and reads history in bounded pieces`()
+    throws
+  {
+    for run in 0..<30 {
+      var limits = WatchLimits()
+      (limits.initialCapacity, limits.catchUpRevisions, limits.catchUpWatches) = (664, 4, 3)
+      (limits.fragmentBytes, limits.responseBytes) = (232, random.oneOf(232, 332, 9999))
+      (compactions, previous) = (random.oneOf(0, 30, 100), random.oneOf(0, 90))
+      (world, reads) = (WatchWorld(limits: limits), [])
+      for _ in 0..<200 {
+        try step()
+        try collect()
+        try #require(world.shard.brokenInvariant == nil, "run \(run)")
       }
+      for stream: WatchStreamID in 1...3 { world.close(stream) }
+      let promises = WatchPromises(
+        history: world.history, revision: world.shard.revision, compactRevision: world.shard.compactRevision
+      )
+      try #require(world.all.flatMap(promises.check) == [])
+      try #require(world.shard.watchCount + world.shard.streamCount + world.shard.index.singles.count == 0)
     }
-    #expect(difference == nil)
+    #expect(kinds == ["read", "read with previous", "fragment", "events", "progress", "created", "ended"])
   }
 
   private mutating func step() throws {
@@ -77,29 +77,26 @@ import Testing
     case 31...35:
       guard let read = world.shard.nextCatchUp() else { return }
       reads.append(read)
-      counts.add(read.wantsPrevious ? "reads with previous" : "reads")
-      counts.add("read revisions", Int(read.through - read.from + 1))
-      counts.add("read keys", read.range.end == .single ? 0 : "abcd".utf8.count { read.range.contains([$0]) })
+      kinds.insert(read.wantsPrevious ? "read with previous" : "read")
+      try #require((0..<4).contains(read.through - read.from) && read.through <= revision)
     default: if !reads.isEmpty { try world.answer(reads.removeFirst()) }
     }
   }
 
-  private mutating func count() {
+  private mutating func collect() throws {
     world.collect()
-    counts.add("with capacity", world.shard.streams.keys.count(where: world.shard.hasCapacity))
-    counts.add("behind", world.shard.behindCount)
     for output in exchange(&world.outputs, with: []) {
       let (name, revision) =
         switch output {
-        case .events(_, let response): (response.isFragment ? "fragments" : "responses", response.revision)
+        case .events(_, let response): (response.isFragment ? "fragment" : "events", response.revision)
         case .progress(_, _, let revision): ("progress", revision)
         case .created(_, _, let revision): ("created", revision)
         case .refused(_, _, let revision), .cancelled(_, _, let revision), .compacted(_, _, _, let revision),
           .ended(_, _, _, let revision):
           ("ended", revision)
         }
-      counts.add(name)
-      counts.add("lag", Int(world.store.position.revision - revision))
+      kinds.insert(name)
+      try #require(revision <= world.store.position.revision)
     }
   }
 }

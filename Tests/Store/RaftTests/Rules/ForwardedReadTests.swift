@@ -15,8 +15,8 @@ import Testing
     var a = DrivenMember.follower().stepped(.read([7]))
     let response = try #require(responses(to: a).first)
 
-    a.expect(.read([8]), .tick, after: 49, gives: "")
-    a.expect(.tick, after: 1, gives: "to b: readIndex")
+    a.expect(.read([8]), .tick, after: 30, gives: "")
+    a.expect(.tick, after: 50, gives: "to b: readIndex")
     #expect(responses(to: a) == [response])
     a.expect(response, gives: "readReady([7], at: 1); to b: readIndex")
     a.expect(response, gives: "")

@@ -2,6 +2,15 @@ import Raft
 import Testing
 
 @Suite struct LeadershipTests {
+  @Test func `a read ends although the only peer that could confirm it is removed`() {
+    var a = DrivenMember.leader(voters: 2).stepped(.changeMembership(.remove(.b), id: 9))
+    a.step(a.synced, .read([7]))
+
+    a.step(.accepted(2))
+
+    #expect(a.raft.membership == Membership(voters: [.a]) && a.readIndexes == [1])
+  }
+
   @Test func `a leader steps down when it has heard no quorum for longer than a timeout`() {
     var a = DrivenMember.leader().stepped(.propose(), .connectionOpened(.c))
     a.run(for: 80)

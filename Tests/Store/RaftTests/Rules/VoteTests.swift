@@ -26,8 +26,8 @@ import Testing
   }
 
   /// §5.4.1 of the paper, for all pairs of short logs. A longer log of an older term may lack committed entries.
-  @Test(arguments: [false, true])
-  func `a vote goes exactly to a log that is at least as up to date`(isPreVote: Bool) {
+  @Test(arguments: [false, true], [false, true])
+  func `a vote goes exactly to a log that is at least as up to date`(isPreVote: Bool, isTransfer: Bool) {
     let ends: [(LogIndex, Term)] =
       [(0, 0)] + (1...3).flatMap { index in (1...3).map { term in (UInt64(index), UInt64(term)) } }
     for (ownIndex, ownTerm) in ends {
@@ -36,7 +36,7 @@ import Testing
         (restored.hardState, restored.lastIndex) = (HardState(term: 3), ownIndex)
         restored.termRuns = ownIndex == 0 ? [] : [TermRun(firstIndex: 1, term: ownTerm)]
         var a = DrivenMember(restoring: restored)
-        let request = VoteRequest(lastPosition: LogPosition(index: index, term: term), isTransfer: false)
+        let request = VoteRequest(lastPosition: LogPosition(index: index, term: term), isTransfer: isTransfer)
 
         a.step(isPreVote ? .from(.c, .preVote(request), term: 3) : .from(.c, .vote(request), term: 4))
         if !isPreVote { a.sync() }

@@ -100,6 +100,27 @@ struct DrivenMember {
   }
 }
 
+extension DrivenMember {
+  var log: [Term] { (0..<raft.lastIndex).compactMap { raft.term(at: $0 + 1) } }
+
+  var sent: [Message.Content] {
+    outputs.compactMap { if case .send(let message, _) = $0 { message.content } else { nil } }
+  }
+
+  var heartbeats: [Heartbeat] {
+    sent.compactMap { if case .heartbeat(let beat) = $0 { beat } else { nil } }
+  }
+
+  /// The highest index that the last turn has reported as durable.
+  var acknowledged: LogIndex? {
+    sent.compactMap { if case .appendResponse(.accepted(_, let durable)) = $0 { durable } else { nil } }.max()
+  }
+
+  var readIndexes: [LogIndex] {
+    outputs.compactMap { if case .readReady(_, let index) = $0 { index } else { nil } }
+  }
+}
+
 extension MemberID {
   static let (a, b, c, d) = (MemberID(1), MemberID(2), MemberID(3), MemberID(4))
 }

@@ -4,9 +4,12 @@ import RaftSearch
 extension Raft {
   /// Makes one turn, and describes its outputs and what it has changed. "4@2" is index 4 in term 2.
   mutating func reaction(to inputs: [Input], at now: MonotonicTime) -> [String] {
-    let before = observations(at: now)
+    let (before, timeout) = (observations(at: now), summary.electionTimeout)
     for input in inputs { step(input, at: now) }
-    return takeOutputs().map(\.text) + observations(at: now).filter { !before.contains($0) }
+    let outputs = takeOutputs().map(\.text)
+    // Durations are left to the tests of each timer, so that a change of one does not hide others.
+    return outputs + observations(at: now).filter { !before.contains($0) }
+      + (timeout > 0 && summary.electionTimeout > timeout ? ["longer timeout"] : [])
   }
 
   private func observations(at now: MonotonicTime) -> [String] {
@@ -14,10 +17,7 @@ extension Raft {
       "\(peer.id.name) \(peer.isConnected ? "" : "closed ")\(peer.mode) \(peer.match)..<\(peer.next)"
     }
     let heard = progress.filter { $0.lastHeard == now }.map { "heard \($0.id.name)" }
-    return peers + heard + [
-      "first index \(firstIndex)", "timeout \(summary.electionTimeout / 1_000_000) ms",
-      "tick in \(nextDeadline.since(now) / 1_000_000) ms",
-    ]
+    return peers + heard + ["first index \(firstIndex)"]
   }
 }
 

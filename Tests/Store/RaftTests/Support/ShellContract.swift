@@ -24,6 +24,8 @@ struct ShellContract {
     case .restart: self = ShellContract(configuration, of: raft)
     case .proposals(let count): openProposals = count
     case .input(.changeMembership): openProposals = 1
+    // The model gives a joining member the initial membership with its first checkpoint.
+    case .checkpoint where membership == .none: membership = raft.membership
     case .read: openReads += 1
     case .input(.tick) where raft.nextDeadline <= now: return "wants another tick at once"
     default: break

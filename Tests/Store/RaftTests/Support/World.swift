@@ -1,7 +1,6 @@
 import Bytes
 import Raft
 import RaftSearch
-import TestSupport
 
 /// The members and the rules of the exhaustive search, but with a running clock and one seed for all choices.
 ///
@@ -29,7 +28,9 @@ struct World {
   var applierDelay = 1
   var violations: [String] = []
   private(set) var readsAnswered = 0
-  private(set) var counts = WorkCounts()
+  /// What all members have done since the test last reset it.
+  var work = (messages: 0, entriesSent: 0, entriesWritten: 0)
+  private(set) var coverage: Set<CoveragePoint> = []
   private var members: [Member] = []
   private var history: History
   /// In the order of their arrival.
@@ -87,7 +88,8 @@ struct World {
         violations.append("\(error)")
       }
     }
-    count(outputs, of: node.raft, at: now)
+    count(outputs)
+    coverage.formUnion(effects.coverage)
     for packet in effects.packets { post(packet) }
     members[at].tickDue = Int((node.raft.summary.nextDeadline.nanoseconds + unit - 1) / unit)
     if members[at].diskDue == .max, node.hasJob(for: .disk) {
@@ -98,21 +100,13 @@ struct World {
     }
   }
 
-  private mutating func count(_ outputs: [Output], of raft: Raft, at now: MonotonicTime) {
-    counts.add("turns")
-    counts.add("cached", raft.cachedBytes)
-    counts.add("timers", Int(raft.summary.nextDeadline.since(now) / unit))
-    counts.add("timeouts", Int(raft.summary.electionTimeout / unit))
+  private mutating func count(_ outputs: [Output]) {
     for output in outputs {
       switch output {
-      case .persist: counts.add("writes")
+      case .persist(let write): work.entriesWritten += write.entries.count
       case .send(let message, _):
-        counts.add("messages")
-        if case .append(let append) = message.content { counts.add("entries", append.entries.count) }
-      case .loadEntries: counts.add("loads")
-      case .sendSnapshot: counts.add("snapshots")
-      case .statusChanged: counts.add("roles")
-      case .proposalRefused, .readRefused, .membershipRefused: counts.add("refusals")
+        work.messages += 1
+        if case .append(let append) = message.content { work.entriesSent += append.entries.count }
       default: break
       }
     }

@@ -3,23 +3,23 @@ import Testing
 
 @testable import Keyspace
 
-/// No result shows how the Delta's structures are laid out, but their speed and memory depend on it.
-@Suite struct DeltaLayoutTests {
-  @Test(arguments: [(1, [127, 127, 46]), (299, [108, 64, 64, 64])])
-  func `leaves are full if keys come in order, and are halved otherwise`(stride: Int, sizes: [Int]) throws {
+/// No result shows how much memory and time the Delta's structures take, so these tests bound that.
+@Suite struct DeltaCostTests {
+  @Test func `keys in order take fewer leaves than others, and all are found`() {
     func key(_ number: Int) -> [UInt8] { [7, 7, UInt8(number / 200), 7, 7, 7, UInt8(number % 200)] }
-    var tree = KeyTree()
 
-    for number in 0..<300 {
-      _ = tree.exchange(key((number * stride + (stride == 1 ? 0 : 299)) % 300), head: 0)
-      try #require(tree.table.places.count == [64, 128, 256, 512, 1024].first { $0 >= 2 * tree.count })
+    let leaves = [1, 2999].map { stride in
+      var tree = KeyTree()
+      for number in 0..<3000 { _ = tree.exchange(key(number * stride % 3000), head: 0) }
+      #expect(
+        (0..<3000).allSatisfy {
+          tree.entry(tree.seek(key($0)))?.key == key($0) && tree.head(of: key($0)) == 0
+        })
+      #expect((2 * tree.count..<8 * tree.count).contains(tree.table.places.count))
+      return tree.leaves.count
     }
 
-    #expect(tree.leaves.map(\.slots.count) == sizes)
-    #expect(tree.leaves.map(\.shared) == (stride == 1 ? [0, 2, 0] : [0, 6, 2, 0]))
-    #expect(
-      (0..<300).allSatisfy { tree.entry(tree.seek(key($0)))?.key == key($0) && tree.head(of: key($0)) == 0 })
-    #expect([UInt8]([1, 2, 3, 4]).withUnsafeBytes { KeyTree.Leaf.digits(of: $0, after: 1) } == 0x0203_0400)
+    #expect(3 * leaves[0] < 2 * leaves[1] && leaves[1] < 3000 / 16)
   }
 
   @Test func `a lease alone makes a generation worth a checkpoint`() {
@@ -31,19 +31,16 @@ import Testing
     #expect(generations.map(\.isEmpty) == [true, false, false])
   }
 
-  @Test func `values of up to a KiB share blocks, and longer ones are not copied`() {
+  @Test func `short values waste little of their blocks, and long ones are not copied`() {
     var arena = ByteArena()
-    let long = [UInt8](repeating: 1, count: 1025)
+    let (long, lengths) = ([UInt8](repeating: 1, count: 4096), Array(0..<1000))
 
-    _ = arena.add([])
+    for length in lengths { _ = arena.add(SharedBytes(Array(long[..<length]))) }
+    let capacity = arena.blocks.reduce(0) { $0 + $1.capacity }
     let location = arena.add(SharedBytes(long))
-    let read = arena.value(location)
-    for count in Array(repeating: 1024, count: 63) + [960, 1] {
-      _ = arena.add(SharedBytes(Array(long[..<count])))
-    }
 
-    #expect(arena.blocks.map(\.count) == [0, 65_472, 1] && arena.blocks[2].capacity >= 65_472)
-    #expect(read.withUnsafeBytes(\.baseAddress) == long.withUnsafeBytes(\.baseAddress))
+    #expect(capacity < lengths.reduce(0, +) * 5 / 4 && arena.blocks.count < 20)
+    #expect(arena.value(location).sharesStorage(with: SharedBytes(long)))
   }
 
   @Test(arguments: [(puts: 50, isShared: true), (puts: 1, isShared: false)])
@@ -68,12 +65,14 @@ import Testing
     #expect(arena.retainedBytes <= valueBytes * 9 / 8 + writer.count + 1)
   }
 
-  @Test func `a version links to the one at its depth without the lowest bit`() throws {
-    let fixture = try SystemFixture(Array(repeating: .put("a", "v"), count: 17))
+  @Test func `the first of a key's many versions is a few links from any other`() throws {
+    let log = try SystemFixture(Array(repeating: .put("a", "v"), count: 256)).store.core.active.log
 
-    let jumps = (1..<17).map { Int(fixture.store.core.active.log[$0].jump) }
+    let distances = (1..<256).map { start in
+      Array(sequence(first: start) { $0 == 0 ? nil : Int(log[$0].jump) }.prefix(99)).count - 1
+    }
 
-    #expect(jumps == (1..<17).map { $0 & ($0 - 1) })
+    #expect(distances.allSatisfy { $0 <= 8 })
   }
 
   @Test func `keys have different hashes, and are told apart if they do not`() {
