@@ -157,19 +157,24 @@ struct BenchCommand: AsyncParsableCommand {
 
   private static let probeTimeout = TimeAmount.seconds(4)
 
+  /// Members that are down refuse at once. Only if the first probe times out is the cluster slow, and given longer.
+  private func probe() async throws -> (access: StoreAccess, members: [StoreIdentity]) {
+    let (start, patience) = (ContinuousClock.now, TimeAmount(timeout.duration))
+    let found = try await target.identify(timeout: Self.probeTimeout, writes: true)
+    guard found.members.isEmpty, target.endpoints == nil, patience > Self.probeTimeout,
+      TimeAmount(ContinuousClock.now - start) >= Self.probeTimeout
+    else { return found }
+    output.progress("no member has responded yet; trying again within --timeout")
+    return try await target.identify(timeout: patience, writes: true)
+  }
+
   /// Returns the plan for the members that respond. One that does not might belong to another store.
   private func findStore() async throws -> BenchPlan {
     let needsLeader = workload != .range || consistency == .linearizable || preload
-    let deadline = ContinuousClock.now + .seconds(5)
+    var deadline: ContinuousClock.Instant?
     let status = ProgramName.quoting("status")
-    let patience = TimeAmount(timeout.duration)
     while true {
-      var (access, members) = try await target.identify(timeout: Self.probeTimeout, writes: true)
-      if members.isEmpty, target.endpoints == nil, patience > Self.probeTimeout {
-        // Members that are down refuse at once, so only a slow cluster is waited for.
-        output.progress("no member has responded yet; trying again within --timeout")
-        (access, members) = try await target.identify(timeout: patience, writes: true)
-      }
+      let (access, members) = try await probe()
       // The benchmark itself reports why endpoints do not respond.
       guard target.endpoints == nil else { return try plan(access).measuring(members) }
       guard !members.isEmpty else {
@@ -185,7 +190,9 @@ struct BenchCommand: AsyncParsableCommand {
         }
         return try plan(access.to(responding)).measuring(members)
       }
-      guard ContinuousClock.now < deadline else {
+      let end = deadline ?? ContinuousClock.now + .seconds(5)
+      deadline = end
+      guard ContinuousClock.now < end else {
         throw CommandFailure(
           "the cluster has no leader, and \(members.count) of its \(access.endpoints.count) members respond. "
             + "Start those that \(status) shows as unreachable.")

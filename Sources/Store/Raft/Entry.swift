@@ -17,9 +17,9 @@ public struct Entry: Hashable, Sendable {
   public var index: LogIndex
   /// The term of the leader that created it.
   public var term: Term
-  /// Only a `command` concerns the state machine.
+  /// The state machine applies each `command`, and remembers the last `membership` for its snapshots.
   public var kind: Kind
-  /// A collection of bytes, which may share its memory with a received message.
+  /// A random-access collection of bytes, which may share its memory with a received message. Rely on nothing else of its type.
   public var payload: SharedBytes
 
   /// Creates an entry that was read from disk.
@@ -57,7 +57,7 @@ public struct HardState: Hashable, Sendable {
 public struct SnapshotDescriptor: Hashable, Sendable {
   /// The last entry that the snapshot covers.
   public var position: LogPosition
-  /// The membership as of that entry.
+  /// That of the last membership entry up to there, or else the initial one. `Raft.membership` may be newer, and uncommitted.
   public var membership: Membership
 
   /// Creates a descriptor.

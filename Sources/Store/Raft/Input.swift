@@ -34,7 +34,7 @@ public enum Input: Hashable, Sendable {
   /// The snapshot stream that `sendSnapshot` asked for has ended, successfully or not.
   case snapshotStreamEnded(to: MemberID)
   /// A complete snapshot has arrived from the leader and has been verified. The shell installs it only if the
-  /// core responds with `installSnapshot`.
+  /// core responds with `installSnapshot`. `term` is the one in which the leader began to send it.
   case snapshotReceived(SnapshotDescriptor, from: MemberID, term: Term)
   /// The snapshot of `installSnapshot` is durable, and the state machine is at its position.
   case snapshotInstalled(SnapshotDescriptor)

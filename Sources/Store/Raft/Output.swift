@@ -22,10 +22,11 @@ public enum Output: Hashable, Sendable {
   /// Read entries for this peer from disk, starting at `from`: up to `maxBytes` of payload, but at least one
   /// entry. Then report `Input.entriesLoaded`.
   case loadEntries(for: MemberID, from: LogIndex, maxBytes: Int)
-  /// Send the peer a snapshot, because it needs compacted entries. Then report `Input.snapshotStreamEnded`.
+  /// Send the peer a snapshot, because it needs compacted entries. It must carry the term in which this output came. Then
+  /// report `Input.snapshotStreamEnded`.
   case sendSnapshot(to: MemberID)
-  /// Replace the state machine with the received snapshot, then report `Input.snapshotInstalled`. Discard the
-  /// whole log, which ends before the snapshot or conflicts with it.
+  /// Durably replace the state machine with the received snapshot. Then, behind all earlier writes, discard the whole log
+  /// but not the hard state. Then report `Input.snapshotInstalled`.
   case installSnapshot(SnapshotDescriptor)
   /// Another membership is in force, because its entry was appended or truncated. Peers may have come or gone.
   case membershipChanged(Membership)
@@ -50,8 +51,9 @@ public struct Persist: Hashable, Sendable {
   public var hardState: HardState?
   /// Consecutive entries, or none.
   public var entries: [Entry]
-  /// The commit index. It is only a hint that lets a restarted member apply entries sooner, so it needs no
-  /// sync.
+  /// The commit index. It is only a hint that lets a restarted member apply entries sooner, so it needs no sync. But it
+  /// must not reach the disk before the entries of this write and of earlier ones, or a restart would apply those that
+  /// they replace.
   public var commit: LogIndex
 
   package init(ticket: PersistTicket, hardState: HardState?, entries: [Entry], commit: LogIndex) {

@@ -10,28 +10,28 @@ internal import PlantedBugs
 ///     }
 ///     timer.fire(at: raft.nextDeadline)  // and then step `.tick`
 ///
-/// `Examples/Counter` is a whole shell. A shell that breaks the contract of an input or output may cause a trap. A
+/// `Examples/Counter` is a minimal shell. A shell that breaks the contract of an input or output may cause a trap. A
 /// peer's message never does, unless its sender breaks the protocol.
 ///
 /// "The paper" is "In Search of an Understandable Consensus Algorithm (Extended Version)" by Ongaro and
 /// Ousterhout, and a section number alone refers to it. "The thesis" is Ongaro's dissertation, "Consensus:
 /// Bridging Theory and Practice". This implementation has pre-vote, check-quorum, failure detection by closed
 /// connections and asynchronous storage.
-///
-/// These are the invariants, with the functions that enforce them:
-/// - ElectionSafety: a term has at most one leader, which leads it once. `lead` requires a quorum of votes in the
-///   current term, and that this term is durable.
-/// - OneDurableVotePerTerm: within a term, `votedFor` changes only from nil (`change(term:vote:)`). A vote is
-///   sent only once it is durable (`sendWhenDurable`), and a candidate counts its own vote by the same rule.
-/// - LeaderAppendOnly: a leader never truncates its log (`truncate`).
-/// - LogMatching: entries are appended only after a matching position (`handleAppend`), and `EntryLog` has no
-///   gaps.
-/// - LeaderCompleteness: a vote goes only to a log that is at least as up to date (`handleVote`),
-///   acknowledged entries are durable (`acknowledge`), and a leader counts replicas only for entries of its
-///   own term (`advanceCommit`).
-/// - StateMachineSafety: the commit index never decreases, and committed entries are never truncated
-///   (`commit(to:)`, `truncate`).
 public struct Raft: Hashable, Sendable {
+  // These are the invariants, with the functions that enforce them:
+  // - ElectionSafety: a term has at most one leader, which leads it once. `lead` requires a quorum of votes in the
+  //   current term, and that this term is durable.
+  // - OneDurableVotePerTerm: within a term, `votedFor` changes only from nil (`change(term:vote:)`). A vote is
+  //   sent only once it is durable (`sendWhenDurable`), and a candidate counts its own vote by the same rule.
+  // - LeaderAppendOnly: a leader never truncates its log (`truncate`).
+  // - LogMatching: entries are appended only after a matching position (`handleAppend`), and `EntryLog` has no
+  //   gaps.
+  // - LeaderCompleteness: a vote goes only to a log that is at least as up to date (`handleVote`),
+  //   acknowledged entries are durable (`acknowledge`), and a leader counts replicas only for entries of its
+  //   own term (`advanceCommit`).
+  // - StateMachineSafety: the commit index never decreases, and committed entries are never truncated
+  //   (`commit(to:)`, `truncate`).
+
   private(set) var configuration: RaftConfiguration
   var now: MonotonicTime
   let random: Random

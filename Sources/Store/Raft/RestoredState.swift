@@ -36,7 +36,8 @@ public struct RestoredState: Sendable {
   /// Creates the state of a member that has run before.
   ///
   /// A state machine's snapshot may be ahead of the log, because entries can be applied before the member's own disk
-  /// has them. If the log does not contain the snapshot's position, discard the log, and pass no entries.
+  /// has them. So first compare the two. If the log neither has an entry at the snapshot's position nor was cut or
+  /// discarded exactly there, it ends before the snapshot or contradicts it. Discard it durably, and pass no entries.
   ///
   /// - Parameters:
   ///   - hardState: The last one that a `Persist` had.
@@ -53,6 +54,7 @@ public struct RestoredState: Sendable {
       memberships: [], cachedTail: entries, applied: snapshot.position.index)
     for entry in entries {
       precondition(entry.index == lastIndex + 1, "the entries must follow the snapshot without a gap")
+      precondition(entry.term >= snapshot.position.term, "a log that contradicts the snapshot must be discarded")
       lastIndex = entry.index
       if entry.term != termRuns.last?.term {
         termRuns.append(TermRun(firstIndex: entry.index, term: entry.term))

@@ -194,7 +194,7 @@ final class ConsensusLoop: @unchecked Sendable {
     let voters = published.status.withLock { $0.members }.filter { !$0.isLearner }.map(\.id)
     return ReadinessTracker.Observation(
       myself: myself, raft: core?.raft, leader: leaders.status.leader, listedVoters: voters,
-      connected: peers.contacts,
+      connected: peers.contacts(at: eventLoop.now),
       isMember: membership.isMember, hasCaughtUp: requests.isServing,
       lacksSpace: parts.callbacks.lacksSpace(),
       appliedIndex: feed.isDelayed(as: leaders.status.role) ? nil : feed.appliedIndex, now: now)

@@ -91,9 +91,6 @@ final class PeerListener {
   /// Returns the consensus connection that the peer has dialed.
   func connection(from peer: MemberID) -> Connection? { newest[peer] }
 
-  /// The peers that have a consensus connection.
-  var callers: [MemberID] { Array(newest.keys) }
-
   /// Returns the members in this slot from which a frame has arrived since the given time.
   func claimants(of slot: MemberSlot, since: NIODeadline) -> [MemberID] {
     newest.filter { slot.holds($0.key) && $0.value.lastHeard > since }.keys.sorted()

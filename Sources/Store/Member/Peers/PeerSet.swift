@@ -6,6 +6,8 @@ internal import Raft
 ///
 /// Invariant: `links` is sorted by slot, has at most one link for each slot, and none for this member's own.
 final class PeerSet {
+  /// A peer sends its reports four times as often.
+  private static let contactTime = TimeAmount.seconds(1)
   private static let recently = TimeAmount.milliseconds(2500)
 
   private(set) var links: [PeerLink] = []
@@ -24,8 +26,13 @@ final class PeerSet {
     links.first { $0.slot.holds(id) }
   }
 
-  /// The peers with a connection in either direction.
-  var contacts: [MemberID] { links.compactMap(\.peer) + (listener?.callers ?? []) }
+  /// The peers with an open link, or whose own connection has delivered something lately. Nothing is sent over that
+  /// connection, so it can stay open for ever after a cut.
+  func contacts(at now: NIODeadline) -> [MemberID] {
+    links.flatMap { link in
+      (link.peer.map { [$0] } ?? []) + (listener?.claimants(of: link.slot, since: now - Self.contactTime) ?? [])
+    }
+  }
 
   func state(of link: PeerLink, at now: NIODeadline) -> LinkState {
     LinkState(

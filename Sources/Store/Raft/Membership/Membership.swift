@@ -115,7 +115,8 @@ extension Membership {
     return bytes
   }
 
-  /// Reads the bytes of `encoded`, which are also the payload of a membership's entry.
+  /// Reads the bytes of `encoded`, which are also the payload of a membership's entry. It refuses `none`, which no
+  /// entry holds.
   public init(decoding bytes: [UInt8]) throws(MembershipError) {
     guard bytes.first == Self.version else {
       throw .undecodable("unsupported membership format: expected version \(Self.version)")

@@ -74,10 +74,14 @@ struct TernTarget: TargetCluster {
           of: (member.listenClientURLs + member.listenPeerURLs + member.listenMetricsURLs).map(\.address.port)
         )
       }
-      guard !listensElsewhere, ContinuousClock.now < deadline else {
+      guard !listensElsewhere else {
         throw CommandFailure(
           "the members are running, but not at the addresses of \(selection.source). If you have changed those, "
             + "run \(ProgramName.quoting("down")) and start the cluster again.")
+      }
+      guard ContinuousClock.now < deadline, local.contains(where: { process(of: $0.name) != nil }) else {
+        throw CommandFailure(
+          "no member on this machine has begun to listen for clients. \(logFile(of: local[0].name)) says why.")
       }
       try await Task.sleep(for: .milliseconds(100))
     }

@@ -86,6 +86,20 @@ import Testing
     }
   }
 
+  /// The simulator found this with a peer that was cut off between its start and its first report.
+  @Test func `a peer's silent connection does not hide that the member is cut off`() throws {
+    try MemberFixture.with { cluster in
+      try cluster.follow()
+      cluster.b.role = .silent
+      for peer in cluster.peers { peer.disconnect() }
+
+      cluster.platform.sockets.connect().send(.hello(cluster.c.hello()))
+      cluster.run(3000)
+
+      #expect(cluster.member.withdrawal != nil)
+    }
+  }
+
   @Test func `a peer's new connection replaces its old one without a change of leader`() throws {
     try MemberFixture.with { cluster in
       try cluster.follow()
