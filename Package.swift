@@ -41,7 +41,7 @@ let strict: [SwiftSetting] =
 let optimized: Set<String> = [
   // The store beside etcd.
   "Bytes", "EtcdAPI", "EtcdClient", "EtcdGateway", "EtcdServer", "Failpoints", "HTTP", "HTTP2", "Host",
-  "Keyspace", "LMDB", "MasterProcess", "Member", "MemberHealth", "MemberTable", "Metrics", "PKI",
+  "Keyspace", "LMDB", "MasterProcess", "Member", "MemberHealth", "MemberTable", "MetricTypes", "PKI",
   "PlantedBugs", "Primitives", "Raft", "Sockets", "StoreAuthentication", "StoreAuthorization", "TLS",
   "Timing", "WriteAheadLog",
   // Archiving, and the time of a restore.
@@ -221,12 +221,12 @@ let moduleTable = """
     ConversionWebhooks: Registry WebhookClient
     Conversions*: ValidationCore
     CustomResources*: Printers ValidationRules
-    Encryption*: CCiphers ComponentConfig KubeStorage Metrics ProtobufRPC Sharding
+    Encryption*: CCiphers ComponentConfig KubeStorage MetricTypes ProtobufRPC Sharding
     ExternalAccess*: KubeCEL WebhookClient
     FloatingAddress*: AddressAnnouncement ConnectionReset EtcdClient LoadBalancer
     FlowControl: ComponentMetrics HTTP KubeAccess NIOConcurrencyHelpers
     Forwarding*: RemoteCommand
-    KubeAccess: BootstrapTokens Metrics Sharding Timing
+    KubeAccess: BootstrapTokens MetricTypes Sharding Timing
     KubeDiscovery*: Catalog PKI
     KubeStorage*: EtcdClient
     MasterJoin*: BootstrapTokens KubeClient
@@ -245,7 +245,7 @@ let moduleTable = """
     Bytes*: CChecksum
     Failpoints:
     Host*: CCrash Logging Primitives Timing
-    Metrics*:
+    MetricTypes*:
     PlantedBugs:
     Primitives*:
     Programs*: Subprocess SystemPackage Timing
@@ -288,8 +288,8 @@ let moduleTable = """
     CELCost: CEL
     ComponentConfig*: KubeTypes
     ComponentHost: ComponentMetrics ControllerRuntime HostNetworking LeaseFencing
-    ComponentMetrics*: Metrics Primitives
-    ControllerRuntime*: KubeClient KubeHelpers Metrics
+    ComponentMetrics*: MetricTypes Primitives
+    ControllerRuntime*: KubeClient KubeHelpers MetricTypes
     Cron*: TimeZones
     HostNetworking: KubeTypes
     KubeCEL*: CEL StringFormats
@@ -341,7 +341,7 @@ let moduleTable = """
     CSI: ProtobufRPC
     ClusterDNS*: ComponentHost
     ContainerRuntime: CRI ContainerStatistics CredentialProviders DevicePlugins Kubelet Programs
-    ContainerStatistics*: Metrics
+    ContainerStatistics*: MetricTypes
     CredentialProviders*: PodEnvironment Subprocess SystemPackage
     DeviceAllocation*: KubeHelpers Timing
     DevicePlugins*: DeviceAllocation PluginRegistration PodEnvironment
@@ -354,7 +354,7 @@ let moduleTable = """
     MachineIdentity: Host KubeObject Netlink
     NFTables: KubeObject Netlink
     NetworkPolicies*: CLinux ComponentHost NFTables Programs
-    NodeCredentials*: KubeClient Metrics
+    NodeCredentials*: KubeClient MetricTypes
     NodeNetwork*: AddressAnnouncement ComponentHost NodeWatchdog Programs
     NodeSupervisor*: BootstrapTokens CRI HostNetworking MachineIdentity NodeCredentials Programs Supervision
     NodeVolumes*: CSI ComponentHost PluginRegistration Programs VolumeManager
@@ -381,7 +381,7 @@ let moduleTable = """
     Keyspace*: DequeModule Failpoints Host LMDB MemberTable PlantedBugs StoreAuthorization
     LMDB*: CLMDB
     MasterProcess*: BackupFile EtcdFlags EtcdServer FailureDetection
-    Member: CScheduling Keyspace MemberHealth Metrics Reconfiguration Sockets TLS WriteAheadLog
+    Member: CScheduling Keyspace MemberHealth MetricTypes Reconfiguration Sockets TLS WriteAheadLog
     MemberHealth*: Bytes PlantedBugs
     MemberTable*: Bytes
     ObjectStorage*: HTTP SnapshotFile

@@ -23,7 +23,7 @@ import Testing
 
   /// Foundation costs memory and start-up time, and hides allocations.
   private static let withoutFoundation = [
-    "Base/Bytes", "Base/Host", "Base/Metrics", "Network/HTTP2", "Network/LoadBalancer", "Store/Raft",
+    "Base/Bytes", "Base/Host", "Base/MetricTypes", "Network/HTTP2", "Network/LoadBalancer", "Store/Raft",
     "Store/WriteAheadLog", "Store/Keyspace", "Store/LMDB", "Store/Member", "Store/StoreAuthorization",
     "Store/MemberTable",
     "Store/MemberHealth", "Kubernetes", "APIServer",

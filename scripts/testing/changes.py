@@ -30,7 +30,7 @@ SUBJECTS = {
     # The tests of the harness and of scripts. The harness's barrier depends on these modules.
     "Integration/meta": "APIServer/WatchCache APIServer/KubeStorage APIServer/KubeDiscovery",
     "Compatibility": (
-        "Store/* Node/* Controllers/* Machine/* Tools/* Commands/* Kubernetes/* Base/Metrics "
+        "Store/* Node/* Controllers/* Machine/* Tools/* Commands/* Kubernetes/* Base/MetricTypes "
         "APIServer/APIServer APIServer/KubeStorage Simulation/SimulationRunner"
     ),
 }

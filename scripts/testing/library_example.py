@@ -11,6 +11,8 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 # CPU time, so that a busy machine gets the same result.
 CPU_SECONDS = 120
+# SwiftPM refuses a package graph in which two targets have one name. Most servers use some of these.
+COMMON_MODULES = {"Crypto", "HTTPTypes", "Logging", "Metrics", "NIO", "Prometheus", "Tracing", "X509"}
 EXPECTED = (
     r"member (\d) leads term \d+\n"
     r"the counter is 3 on members 1, 2, 3\n"
@@ -39,6 +41,8 @@ def cpu_seconds() -> float:
 
 def check(folder: Path) -> str | None:
     """Returns what is wrong, if anything is."""
+    if taken := COMMON_MODULES & {path.name for path in ROOT.glob("Sources/*/*")}:
+        return f"rename the module {min(taken)}: a package that uses that library could not import Raft"
     repository, package = folder / "tern", folder / "counter"
     publish(repository)
     shutil.copytree(ROOT / "Examples/Counter/Sources", package / "Sources")

@@ -50,7 +50,7 @@ PURE_MODULES = frozenset(
         "LMDBTests",
         "MemberTableTests",
         "SteppedMemberTests",
-        "MetricsTests",
+        "MetricTypesTests",
         "MemberHealthTests",
         "NetworkControllersTests",
         "NodeControllersTests",

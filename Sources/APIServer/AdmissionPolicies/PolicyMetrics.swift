@@ -1,5 +1,5 @@
 internal import AdmissionExpressions
-package import Metrics
+package import MetricTypes
 internal import Synchronization
 
 /// The `apiserver_validating_admission_policy_*` and `apiserver_mutating_admission_policy_*` metrics.

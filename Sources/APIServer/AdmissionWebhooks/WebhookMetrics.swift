@@ -1,5 +1,5 @@
 internal import Admission
-package import Metrics
+package import MetricTypes
 internal import Synchronization
 
 /// kube-apiserver's metrics of admission webhooks.

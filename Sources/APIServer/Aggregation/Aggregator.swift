@@ -3,7 +3,7 @@ package import KubeAccess
 package import KubeDiscovery
 package import KubeObject
 package import Logging
-package import Metrics
+package import MetricTypes
 package import NIOCore
 internal import Synchronization
 package import TLS

@@ -1,7 +1,7 @@
 package import HTTP
 package import KubeAccess
 package import KubeObject
-package import Metrics
+package import MetricTypes
 
 /// Applies the audit policy to requests, and passes their events to the backends.
 package final class Auditor: Sendable {

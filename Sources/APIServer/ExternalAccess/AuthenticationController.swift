@@ -2,7 +2,7 @@ package import ComponentConfig
 internal import Host
 package import KubeAccess
 package import Logging
-package import Metrics
+package import MetricTypes
 internal import Synchronization
 package import WebhookClient
 

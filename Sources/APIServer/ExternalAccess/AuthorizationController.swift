@@ -1,7 +1,7 @@
 package import ComponentConfig
 package import KubeAccess
 package import Logging
-package import Metrics
+package import MetricTypes
 internal import TLS
 package import WebhookClient
 

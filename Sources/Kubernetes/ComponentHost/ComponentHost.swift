@@ -4,7 +4,7 @@ internal import HTTP
 package import KubeClient
 internal import KubeObject
 package import Logging
-internal import Metrics
+internal import MetricTypes
 package import NIOCore
 internal import NIOPosix
 internal import Sockets

@@ -1,4 +1,4 @@
-package import Metrics
+package import MetricTypes
 internal import Primitives
 internal import Synchronization
 

@@ -1,4 +1,4 @@
-package import Metrics
+package import MetricTypes
 
 /// A histogram that is a value, and whose unit need not be seconds.
 ///

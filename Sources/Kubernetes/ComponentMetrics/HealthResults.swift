@@ -1,4 +1,4 @@
-internal import Metrics
+internal import MetricTypes
 internal import Synchronization
 
 /// The results of the health checks that probes have run (KEP-3466).

@@ -1,4 +1,4 @@
-package import Metrics
+package import MetricTypes
 
 /// The version of Kubernetes whose interface Tern's components speak.
 package enum KubernetesVersion {

@@ -6,7 +6,7 @@ internal import KubeObject
 internal import KubeTypes
 package import Kubelet
 package import Logging
-package import Metrics
+package import MetricTypes
 package import NIOCore
 package import PodEnvironment
 internal import ProtobufRPC

@@ -2,7 +2,7 @@ package import DeviceAllocation
 internal import Host
 internal import KubeObject
 package import Logging
-package import Metrics
+package import MetricTypes
 package import NIOCore
 package import PluginRegistration
 internal import SwiftProtobuf

@@ -4,7 +4,7 @@ internal import HTTP
 internal import Host
 internal import KubeObject
 package import Logging
-internal import Metrics
+internal import MetricTypes
 internal import NFTables
 internal import NIOCore
 internal import Netlink

@@ -3,7 +3,7 @@ internal import DequeModule
 package import DeviceAllocation
 internal import KubeObject
 internal import KubeTypes
-package import Metrics
+package import MetricTypes
 internal import Timing
 
 /// One kubelet with its watches, requests and timers. What it wants of the container runtime leaves as effects.

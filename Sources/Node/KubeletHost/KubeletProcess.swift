@@ -14,7 +14,7 @@ internal import Kubelet
 internal import KubeletServer
 package import Logging
 internal import MachineIdentity
-internal import Metrics
+internal import MetricTypes
 internal import NIOCore
 internal import NIOPosix
 internal import NodeCredentials

@@ -6,7 +6,7 @@ internal import KubeObject
 internal import KubeTypes
 internal import Kubelet
 internal import KubeletServer
-internal import Metrics
+internal import MetricTypes
 internal import PodEnvironment
 internal import RemoteCommand
 

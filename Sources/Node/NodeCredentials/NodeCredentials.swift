@@ -3,7 +3,7 @@ internal import Host
 package import KubeClient
 package import KubeObject
 package import Logging
-package import Metrics
+package import MetricTypes
 package import NIOCore
 internal import PKI
 package import TLS

@@ -4,7 +4,7 @@ internal import KubeObject
 internal import KubeSchema
 internal import KubeTypes
 internal import Kubelet
-package import Metrics
+package import MetricTypes
 internal import Timing
 
 /// Many simulated nodes in one process, which share their watches, timers and a limit on requests.

@@ -1,7 +1,7 @@
 package import HTTP2
 package import Logging
 package import Member
-package import Metrics
+package import MetricTypes
 package import NIOCore
 import Primitives
 import Sockets

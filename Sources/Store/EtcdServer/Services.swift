@@ -3,7 +3,7 @@ package import HTTP2
 import Keyspace
 package import Logging
 package import Member
-package import Metrics
+package import MetricTypes
 package import NIOCore
 package import StoreAuthentication
 import StoreAuthorization

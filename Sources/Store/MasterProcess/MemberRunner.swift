@@ -7,7 +7,7 @@ import Keyspace
 import Logging
 import Member
 import MemberTable
-import Metrics
+import MetricTypes
 import NIOCore
 import NIOPosix
 import Raft

@@ -54,7 +54,8 @@ public struct RestoredState: Sendable {
       memberships: [], cachedTail: entries, applied: snapshot.position.index)
     for entry in entries {
       precondition(entry.index == lastIndex + 1, "the entries must follow the snapshot without a gap")
-      precondition(entry.term >= snapshot.position.term, "a log that contradicts the snapshot must be discarded")
+      precondition(
+        entry.term >= snapshot.position.term, "a log that contradicts the snapshot must be discarded")
       lastIndex = entry.index
       if entry.term != termRuns.last?.term {
         termRuns.append(TermRun(firstIndex: entry.index, term: entry.term))

@@ -7,7 +7,7 @@ import KubeSchema
 import KubeTypes
 import LeaseFencing
 import Logging
-import Metrics
+import MetricTypes
 import NIOCore
 import NIOPosix
 import TestSupport

@@ -1,5 +1,5 @@
 import ComponentMetrics
-import Metrics
+import MetricTypes
 import Testing
 
 @Suite struct ComponentMetricsTests {

@@ -1,4 +1,4 @@
-import Metrics
+import MetricTypes
 import Testing
 
 @testable import ClusterDNS

@@ -1,6 +1,6 @@
 import HTTP2
 import Logging
-import Metrics
+import MetricTypes
 import NIOCore
 import NIOPosix
 import StoreAuthentication

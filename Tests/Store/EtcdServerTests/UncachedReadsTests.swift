@@ -1,6 +1,6 @@
 import Keyspace
 import Logging
-import Metrics
+import MetricTypes
 import NIOCore
 import NIOPosix
 import StoreAuthorization

@@ -1,6 +1,6 @@
 import Bytes
 import Keyspace
-import Metrics
+import MetricTypes
 import NIOCore
 import NIOEmbedded
 import Synchronization

@@ -2,7 +2,7 @@ internal import ConversionWebhooks
 internal import HTTP
 internal import KubeObject
 internal import KubeStorage
-internal import Metrics
+internal import MetricTypes
 internal import NIOCore
 internal import WatchCache
 

@@ -3,7 +3,7 @@ package import ExternalAccess
 package import KubeAccess
 internal import KubeSchema
 internal import Logging
-internal import Metrics
+internal import MetricTypes
 internal import PKI
 internal import TLS
 

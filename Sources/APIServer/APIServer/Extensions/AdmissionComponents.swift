@@ -4,7 +4,7 @@ internal import Catalog
 internal import KubeAccess
 internal import KubeSchema
 internal import Logging
-internal import Metrics
+internal import MetricTypes
 internal import PKI
 internal import TLS
 

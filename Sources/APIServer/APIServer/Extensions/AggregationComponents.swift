@@ -3,7 +3,7 @@ internal import HTTP
 internal import KubeDiscovery
 internal import KubeObject
 internal import KubeSchema
-internal import Metrics
+internal import MetricTypes
 internal import TLS
 
 /// How aggregated API servers are reached.

@@ -1,7 +1,7 @@
 package import Audit
 internal import ComponentConfig
 internal import Host
-internal import Metrics
+internal import MetricTypes
 internal import WebhookClient
 
 /// What is audited, and where the events go.

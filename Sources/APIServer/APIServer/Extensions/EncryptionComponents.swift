@@ -2,7 +2,7 @@ internal import APICredentials
 internal import Encryption
 internal import Host
 internal import Logging
-internal import Metrics
+internal import MetricTypes
 internal import Synchronization
 internal import TLS
 

@@ -3,7 +3,7 @@ internal import FailureDetection
 internal import Host
 internal import KubeStorage
 internal import Logging
-internal import Metrics
+internal import MetricTypes
 internal import Synchronization
 internal import Timing
 internal import WatchCache

@@ -4,7 +4,7 @@ internal import Host
 internal import KubeObject
 internal import KubeSchema
 internal import Logging
-internal import Metrics
+internal import MetricTypes
 internal import Registry
 internal import Strategies
 internal import Synchronization

@@ -3,7 +3,7 @@ internal import AdmissionPolicies
 internal import FlowControl
 internal import KubeAccess
 internal import KubeObject
-internal import Metrics
+internal import MetricTypes
 internal import PodSecurity
 
 /// The admission policies, Pod Security and the protection of storage objects.

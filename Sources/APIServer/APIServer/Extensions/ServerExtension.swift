@@ -1,4 +1,4 @@
-internal import Metrics
+internal import MetricTypes
 
 /// A part of the API server that operators or API objects configure.
 protocol ServerExtension: Sendable {

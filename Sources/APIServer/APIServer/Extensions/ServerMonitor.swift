@@ -2,7 +2,7 @@ internal import FailureDetection
 internal import Host
 internal import KubeObject
 internal import Logging
-internal import Metrics
+internal import MetricTypes
 internal import Synchronization
 
 /// Pings the other API servers of the cluster, and feeds `Withdrawal`, `EndpointRemovals` and `OwnEntry`.

@@ -2,7 +2,7 @@ internal import EtcdClient
 internal import FailureDetection
 internal import KubeStorage
 internal import Logging
-internal import Metrics
+internal import MetricTypes
 
 /// Pings the members of each store, and tells its `StoreHealth` of those that fall silent.
 struct StorePings: ServerExtension {

@@ -3,7 +3,7 @@ internal import FlowControl
 internal import HTTP
 internal import KubeAccess
 internal import KubeObject
-internal import Metrics
+internal import MetricTypes
 internal import WatchCache
 
 /// Limits the requests in flight, by priority and fairness or by two plain limits.

@@ -2,7 +2,7 @@ internal import Catalog
 internal import ComponentMetrics
 internal import KubeSchema
 internal import KubeStorage
-internal import Metrics
+internal import MetricTypes
 internal import WatchCache
 
 /// The page of `/metrics`.

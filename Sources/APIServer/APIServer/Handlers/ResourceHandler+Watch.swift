@@ -4,7 +4,7 @@ internal import FlowControl
 internal import HTTP
 internal import KubeAccess
 internal import KubeObject
-internal import Metrics
+internal import MetricTypes
 internal import NIOCore
 internal import Registry
 internal import WatchCache

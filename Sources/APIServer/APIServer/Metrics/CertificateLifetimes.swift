@@ -1,6 +1,6 @@
 internal import ComponentMetrics
 internal import KubeAccess
-internal import Metrics
+internal import MetricTypes
 internal import PKI
 internal import Sharding
 

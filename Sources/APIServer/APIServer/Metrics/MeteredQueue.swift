@@ -1,5 +1,5 @@
 internal import ComponentMetrics
-internal import Metrics
+internal import MetricTypes
 internal import Synchronization
 
 /// The keys that wait for a controller of the API server, with the metrics of client-go's work queues.

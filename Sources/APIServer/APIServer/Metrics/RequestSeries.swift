@@ -1,6 +1,6 @@
 internal import ComponentMetrics
 internal import KubeSchema
-internal import Metrics
+internal import MetricTypes
 internal import Sharding
 internal import Synchronization
 

@@ -2,7 +2,7 @@ internal import DequeModule
 internal import KubeClient
 internal import KubeObject
 package import Logging
-internal import Metrics
+internal import MetricTypes
 internal import Synchronization
 internal import TLS
 

@@ -1,7 +1,7 @@
 package import HTTP
 package import KubeAccess
 package import KubeObject
-internal import Metrics
+internal import MetricTypes
 internal import Synchronization
 
 /// Follows one audited request, and sends an event for each of its stages.

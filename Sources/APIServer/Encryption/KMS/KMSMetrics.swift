@@ -1,5 +1,5 @@
 internal import Host
-internal import Metrics
+internal import MetricTypes
 internal import PKI
 internal import Synchronization
 

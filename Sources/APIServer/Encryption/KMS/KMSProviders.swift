@@ -1,5 +1,5 @@
 internal import Host
-package import Metrics
+package import MetricTypes
 package import NIOCore
 internal import Synchronization
 

@@ -1,4 +1,4 @@
-internal import Metrics
+internal import MetricTypes
 
 /// The metrics of all authorization webhooks, with kube-apiserver's names.
 struct AuthorizerMetrics: Sendable {

@@ -2,7 +2,7 @@ internal import CEL
 internal import Host
 internal import KubeAccess
 internal import KubeObject
-internal import Metrics
+internal import MetricTypes
 internal import Synchronization
 internal import TLS
 internal import Timing

@@ -1,6 +1,6 @@
 internal import ComponentConfig
 internal import Logging
-internal import Metrics
+internal import MetricTypes
 internal import Synchronization
 internal import TLS
 

@@ -1,5 +1,5 @@
 internal import Host
-internal import Metrics
+internal import MetricTypes
 internal import Synchronization
 
 /// A family of counters or histograms. Its labels come from the configuration, so their number is bounded.

@@ -1,7 +1,7 @@
 internal import Host
 internal import KubeAccess
 internal import KubeObject
-internal import Metrics
+internal import MetricTypes
 
 /// Authenticates the ID tokens of the configured issuers.
 struct JWTAuthenticator: TokenAuthenticator {

@@ -1,7 +1,7 @@
 package import HTTP
 internal import Host
 package import KubeObject
-internal import Metrics
+internal import MetricTypes
 internal import NIOPosix
 internal import Synchronization
 

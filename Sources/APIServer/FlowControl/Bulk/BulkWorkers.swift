@@ -1,5 +1,5 @@
 internal import KubeAccess
-package import Metrics
+package import MetricTypes
 package import NIOCore
 internal import NIOPosix
 internal import Synchronization

@@ -1,4 +1,4 @@
-internal import Metrics
+internal import MetricTypes
 internal import NIOCore
 internal import NIOPosix
 internal import Synchronization

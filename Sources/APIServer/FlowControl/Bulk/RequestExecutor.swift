@@ -1,6 +1,6 @@
 internal import HTTP
 internal import KubeAccess
-internal import Metrics
+internal import MetricTypes
 internal import NIOCore
 internal import Synchronization
 

@@ -1,6 +1,6 @@
 internal import Host
 internal import KubeAccess
-internal import Metrics
+internal import MetricTypes
 internal import NIOConcurrencyHelpers
 
 /// A priority level in operation. `QueueSet` decides; this gives it the time, and suspends and resumes requests.

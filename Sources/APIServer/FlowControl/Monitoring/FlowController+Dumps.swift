@@ -1,7 +1,7 @@
 internal import Host
 internal import KubeAccess
 internal import KubeObject
-internal import Metrics
+internal import MetricTypes
 internal import NIOConcurrencyHelpers
 
 /// The pages under `/debug/api_priority_and_fairness/`, with kube-apiserver's columns.

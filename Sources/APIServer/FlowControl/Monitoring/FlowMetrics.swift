@@ -1,5 +1,5 @@
 internal import ComponentMetrics
-package import Metrics
+package import MetricTypes
 internal import NIOConcurrencyHelpers
 internal import Sharding
 

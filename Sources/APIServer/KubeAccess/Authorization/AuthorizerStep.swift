@@ -1,4 +1,4 @@
-internal import Metrics
+internal import MetricTypes
 
 /// The types of authorizers, by their names in `--authorization-mode`.
 package enum AuthorizationMode: String, Sendable, CaseIterable {

@@ -1,6 +1,6 @@
 package import KubeObject
 package import KubeSchema
-package import Metrics
+package import MetricTypes
 internal import Sharding
 
 /// A cluster's authorizers in their order. Members of `system:masters` may do everything. For all others the

@@ -1,4 +1,4 @@
-package import Metrics
+package import MetricTypes
 internal import Sharding
 
 /// The `pod_security_*` counters.

@@ -2,7 +2,7 @@ package import ControllerRuntime
 import HeapModule
 import KubeObject
 import KubeSchema
-package import Metrics
+package import MetricTypes
 import ResourceClaims
 
 /// The scheduler, without its I/O: it watches the cluster, and binds each pod that has no node.

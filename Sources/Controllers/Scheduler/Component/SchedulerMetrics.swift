@@ -1,5 +1,5 @@
 import ComponentMetrics
-import Metrics
+import MetricTypes
 
 /// The scheduler's metrics, with the names and buckets of kube-scheduler.
 struct SchedulerMetrics: Sendable {

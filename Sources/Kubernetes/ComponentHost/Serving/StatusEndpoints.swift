@@ -4,7 +4,7 @@ internal import HTTP
 internal import KubeClient
 internal import KubeObject
 internal import KubeSchema
-internal import Metrics
+internal import MetricTypes
 
 /// `/healthz`, `/livez`, `/readyz`, `/metrics` and `/metrics/slis` of a component.
 ///

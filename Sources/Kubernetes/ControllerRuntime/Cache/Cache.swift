@@ -1,7 +1,7 @@
 package import KubeObject
 package import KubeSchema
 package import KubeTypes
-internal import Metrics
+internal import MetricTypes
 
 /// The objects that a process watches, shared by all of its reconcilers. It may lag behind the API server.
 ///

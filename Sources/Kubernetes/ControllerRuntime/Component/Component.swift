@@ -1,5 +1,5 @@
 package import KubeObject
-package import Metrics
+package import MetricTypes
 
 /// A control plane process without its I/O: the controller manager, the scheduler or simulated nodes.
 ///

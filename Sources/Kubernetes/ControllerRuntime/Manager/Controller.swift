@@ -1,6 +1,6 @@
 internal import KubeObject
 internal import KubeSchema
-internal import Metrics
+internal import MetricTypes
 
 /// A reconciler with its queue and its work in progress.
 ///

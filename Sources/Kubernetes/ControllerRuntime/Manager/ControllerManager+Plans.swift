@@ -1,7 +1,7 @@
 internal import KubeClient
 internal import KubeObject
 internal import KubeSchema
-internal import Metrics
+internal import MetricTypes
 internal import PlantedBugs
 
 /// The life of one key: reconcile, send the plan, resume, and wait until the cache shows the writes.

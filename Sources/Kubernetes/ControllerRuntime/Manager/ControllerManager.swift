@@ -1,7 +1,7 @@
 internal import Bytes
 internal import KubeObject
 internal import KubeSchema
-package import Metrics
+package import MetricTypes
 internal import PlantedBugs
 
 /// Runs reconcilers over one shared cache: queues their keys, sends their plans and retries what failed.

@@ -1,5 +1,5 @@
 internal import KubeObject
-internal import Metrics
+internal import MetricTypes
 
 /// The metrics of client-go's work queues, under their names.
 enum QueueMetrics {

@@ -1,4 +1,4 @@
-internal import Metrics
+internal import MetricTypes
 
 /// The recent responses of upstream servers. As in kubeadm's Corefile, the cluster's own names are never cached.
 ///

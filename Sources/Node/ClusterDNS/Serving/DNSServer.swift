@@ -4,7 +4,7 @@ internal import Glibc
 internal import Host
 internal import KubeObject
 package import Logging
-internal import Metrics
+internal import MetricTypes
 internal import NIOCore
 internal import NIOPosix
 internal import Sockets

@@ -1,5 +1,5 @@
 internal import ComponentMetrics
-internal import Metrics
+internal import MetricTypes
 internal import Synchronization
 
 /// Queries and their responses, under CoreDNS's names. No label holds a client's text.

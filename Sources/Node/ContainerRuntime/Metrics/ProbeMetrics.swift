@@ -1,7 +1,7 @@
 internal import KubeObject
 internal import KubeTypes
 internal import Kubelet
-internal import Metrics
+internal import MetricTypes
 
 /// The series of `/metrics/probes`. Those of a pod go when it ends.
 struct ProbeMetrics: Sendable {

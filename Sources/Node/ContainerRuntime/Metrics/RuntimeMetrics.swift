@@ -1,5 +1,5 @@
 internal import Kubelet
-internal import Metrics
+internal import MetricTypes
 internal import Synchronization
 
 /// The series about the container runtime and cgroups, with upstream's names, labels and buckets.

@@ -2,7 +2,7 @@ internal import HTTP2
 internal import Host
 internal import KubeClient
 package import Logging
-package import Metrics
+package import MetricTypes
 package import NIOCore
 internal import SwiftProtobuf
 

@@ -1,7 +1,7 @@
 internal import ComponentMetrics
 internal import KubeObject
 internal import KubeTypes
-internal import Metrics
+internal import MetricTypes
 
 /// The time from the change of a pod or a Service until this node's rules show it.
 ///

@@ -4,7 +4,7 @@ internal import HostNetworking
 internal import KubeObject
 internal import KubeSchema
 internal import KubeTypes
-internal import Metrics
+internal import MetricTypes
 internal import Timing
 
 /// Decides what a node does with connections to Services. The work for a change depends only on its own Service.

@@ -3,7 +3,7 @@ internal import ComponentMetrics
 internal import ControllerRuntime
 internal import HTTP
 internal import KubeObject
-internal import Metrics
+internal import MetricTypes
 internal import NIOCore
 
 /// The proxy's HTTP endpoints. Load balancers read them, so the status codes and the JSON keys are upstream's.

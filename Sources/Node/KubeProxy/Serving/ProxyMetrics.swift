@@ -1,4 +1,4 @@
-internal import Metrics
+internal import MetricTypes
 internal import Synchronization
 
 /// What is counted outside the core. The names are upstream's.

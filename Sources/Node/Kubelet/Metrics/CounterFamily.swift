@@ -1,4 +1,4 @@
-package import Metrics
+package import MetricTypes
 
 /// Counters that differ in their labels. Each appears with its first count.
 package struct CounterFamily: Sendable {

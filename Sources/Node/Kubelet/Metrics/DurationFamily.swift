@@ -1,5 +1,5 @@
 internal import ComponentMetrics
-package import Metrics
+package import MetricTypes
 
 /// Histograms that differ in their labels. Each appears with its first duration.
 package struct DurationFamily: Sendable {

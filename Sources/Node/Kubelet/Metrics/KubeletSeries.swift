@@ -1,4 +1,4 @@
-internal import Metrics
+internal import MetricTypes
 
 /// Something that the kubelet's metrics count.
 enum KubeletObservation: Equatable, Sendable {

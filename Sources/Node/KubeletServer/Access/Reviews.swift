@@ -1,6 +1,6 @@
 internal import KubeClient
 internal import KubeObject
-internal import Metrics
+internal import MetricTypes
 
 /// Who has made a request.
 struct User: Equatable, Sendable {

@@ -1,6 +1,6 @@
 internal import KubeObject
 internal import Kubelet
-internal import Metrics
+internal import MetricTypes
 
 /// The page of `/metrics/resource`, which metrics-server scrapes. Each sample has the time of its measurement,
 /// because rates are computed from it.

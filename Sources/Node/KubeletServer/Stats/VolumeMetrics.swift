@@ -1,4 +1,4 @@
-internal import Metrics
+internal import MetricTypes
 
 /// The `kubelet_volume_stats_*` families of `/metrics`. A claim that several pods use has its series once.
 enum VolumeMetrics {

@@ -2,7 +2,7 @@ internal import Bytes
 internal import EtcdServer
 internal import HTTP2
 internal import Member
-internal import Metrics
+internal import MetricTypes
 internal import NIOCore
 internal import NIOPosix
 internal import StoreAuthentication

@@ -2,7 +2,7 @@ internal import Bytes
 internal import EtcdServer
 internal import Keyspace
 internal import Member
-internal import Metrics
+internal import MetricTypes
 internal import NIOCore
 
 /// MetricsAsApplied: a member's metrics count what it has applied since it started, and the cluster's keys.

@@ -3,7 +3,7 @@ import HTTP2
 import Keyspace
 import Member
 import MemberHealth
-import Metrics
+import MetricTypes
 import NIOCore
 import NIOPosix
 import Synchronization

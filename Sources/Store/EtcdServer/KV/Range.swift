@@ -4,7 +4,7 @@ import Failpoints
 import HTTP2
 import Keyspace
 import Member
-import Metrics
+import MetricTypes
 import NIOCore
 import PlantedBugs
 import StoreAuthorization

@@ -3,7 +3,7 @@ import EtcdAPI
 import HTTP2
 import Keyspace
 import Member
-import Metrics
+import MetricTypes
 import NIOCore
 
 /// One `KV/RangeStream` call: a range at one revision, in messages of a page each. The last message has the

@@ -1,7 +1,7 @@
 import Bytes
 import HTTP2
 import Keyspace
-import Metrics
+import MetricTypes
 import NIOCore
 import StoreAuthorization
 

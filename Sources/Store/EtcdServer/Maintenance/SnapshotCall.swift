@@ -3,7 +3,7 @@ import Failpoints
 import HTTP2
 import Keyspace
 import Member
-import Metrics
+import MetricTypes
 import NIOCore
 import NIOPosix
 import SnapshotFile

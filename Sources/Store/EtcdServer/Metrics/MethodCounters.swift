@@ -1,6 +1,6 @@
 import EtcdAPI
 package import HTTP2
-import Metrics
+import MetricTypes
 import NIOCore
 
 /// How often a method was called, how its calls ended, and how long they took.

@@ -3,7 +3,7 @@ package import HTTP2
 import Keyspace
 import Member
 import MemberHealth
-package import Metrics
+package import MetricTypes
 import Raft
 import StoreAuthorization
 import Synchronization

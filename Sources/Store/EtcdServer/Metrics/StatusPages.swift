@@ -1,6 +1,6 @@
 import HTTP2
 import Member
-import Metrics
+import MetricTypes
 package import NIOCore
 import NIOPosix
 import Raft

@@ -4,7 +4,7 @@ import Keyspace
 import Logging
 import Member
 import MemberHealth
-import Metrics
+import MetricTypes
 import NIOCore
 import NIOPosix
 import PlantedBugs

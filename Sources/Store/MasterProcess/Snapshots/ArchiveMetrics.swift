@@ -1,7 +1,7 @@
 import BackupFile
 import Bytes
 import Keyspace
-import Metrics
+import MetricTypes
 
 /// Each member serves the archiver's last report, so that the metrics need no other target, and outlast the archiver.
 enum ArchiveMetrics {

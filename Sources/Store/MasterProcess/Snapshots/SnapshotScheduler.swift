@@ -3,7 +3,7 @@ import Host
 import Keyspace
 import Logging
 import Member
-import Metrics
+import MetricTypes
 import NIOCore
 import NIOPosix
 import Primitives

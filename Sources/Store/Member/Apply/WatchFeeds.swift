@@ -1,6 +1,6 @@
 internal import Bytes
 internal import Keyspace
-internal import Metrics
+internal import MetricTypes
 internal import NIOCore
 internal import Raft
 internal import Synchronization

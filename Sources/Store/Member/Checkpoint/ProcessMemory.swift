@@ -1,4 +1,4 @@
-internal import Metrics
+internal import MetricTypes
 
 #if canImport(Glibc)
   internal import Glibc

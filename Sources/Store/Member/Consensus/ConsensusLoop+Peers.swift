@@ -2,7 +2,7 @@ internal import Failpoints
 internal import Keyspace
 internal import Logging
 internal import MemberHealth
-internal import Metrics
+internal import MetricTypes
 internal import NIOCore
 internal import Raft
 internal import StoreConfiguration

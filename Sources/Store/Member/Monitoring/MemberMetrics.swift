@@ -1,6 +1,6 @@
 internal import Host
 internal import Keyspace
-package import Metrics
+package import MetricTypes
 internal import NIOCore
 internal import Synchronization
 

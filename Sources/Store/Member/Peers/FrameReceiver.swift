@@ -1,4 +1,4 @@
-internal import Metrics
+internal import MetricTypes
 package import NIOCore
 
 /// Turns a connection's bytes into frames and calls back; used at both ends.

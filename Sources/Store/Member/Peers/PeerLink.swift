@@ -1,6 +1,6 @@
 internal import Failpoints
 internal import Logging
-internal import Metrics
+internal import MetricTypes
 internal import NIOCore
 internal import Raft
 internal import Sockets

@@ -30,7 +30,8 @@ final class PeerSet {
   /// connection, so it can stay open for ever after a cut.
   func contacts(at now: NIODeadline) -> [MemberID] {
     links.flatMap { link in
-      (link.peer.map { [$0] } ?? []) + (listener?.claimants(of: link.slot, since: now - Self.contactTime) ?? [])
+      (link.peer.map { [$0] } ?? [])
+        + (listener?.claimants(of: link.slot, since: now - Self.contactTime) ?? [])
     }
   }
 

@@ -1,4 +1,4 @@
-package import Metrics
+package import MetricTypes
 package import Raft
 internal import Synchronization
 

@@ -81,7 +81,8 @@ struct TernTarget: TargetCluster {
       }
       guard ContinuousClock.now < deadline, local.contains(where: { process(of: $0.name) != nil }) else {
         throw CommandFailure(
-          "no member on this machine has begun to listen for clients. \(logFile(of: local[0].name)) says why.")
+          "no member on this machine has begun to listen for clients. \(logFile(of: local[0].name)) says why."
+        )
       }
       try await Task.sleep(for: .milliseconds(100))
     }

@@ -2,7 +2,7 @@ import HTTP
 import KubeAccess
 import KubeObject
 import Logging
-import Metrics
+import MetricTypes
 import Testing
 
 @testable import Audit

@@ -2,7 +2,7 @@ import Dispatch
 import FlowControl
 import HTTP
 import KubeAccess
-import Metrics
+import MetricTypes
 import NIOConcurrencyHelpers
 import NIOCore
 import NIOPosix

@@ -4,7 +4,7 @@ import InMemoryCluster
 import KubeHelpers
 import KubeObject
 import KubeTypes
-import Metrics
+import MetricTypes
 import Scheduler
 
 let configurationHeader = "apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration\n"

@@ -2,7 +2,7 @@ import ControllerRuntime
 import KubeObject
 import KubeSchema
 import KubeTypes
-import Metrics
+import MetricTypes
 import Testing
 
 @Suite struct ControllerManagerTests {

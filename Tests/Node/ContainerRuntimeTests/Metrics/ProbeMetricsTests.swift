@@ -1,5 +1,5 @@
 import Kubelet
-import Metrics
+import MetricTypes
 import Testing
 
 @testable import ContainerRuntime

@@ -1,6 +1,6 @@
 import KubeObject
 import KubeTypes
-import Metrics
+import MetricTypes
 import Testing
 
 @testable import KubeProxy

@@ -1,6 +1,6 @@
 import Keyspace
 import MemberTable
-import Metrics
+import MetricTypes
 import NIOCore
 import NIOEmbedded
 import Raft

@@ -1,7 +1,7 @@
 import Keyspace
 import MemberHealth
 import MemberTable
-import Metrics
+import MetricTypes
 import NIOCore
 import NIOEmbedded
 import Raft

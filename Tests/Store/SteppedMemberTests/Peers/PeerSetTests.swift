@@ -1,4 +1,4 @@
-import Metrics
+import MetricTypes
 import NIOCore
 import NIOEmbedded
 import Raft

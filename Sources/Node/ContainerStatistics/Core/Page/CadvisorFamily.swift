@@ -1,4 +1,4 @@
-internal import Metrics
+internal import MetricTypes
 
 /// A family of cAdvisor's that has series for each cgroup.
 struct CadvisorFamily: Sendable {

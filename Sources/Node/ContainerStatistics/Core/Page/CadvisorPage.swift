@@ -1,4 +1,4 @@
-internal import Metrics
+internal import MetricTypes
 
 /// The text of `/metrics/cadvisor`, in pieces. The page of a full node has megabytes, which are never in memory at
 /// once. Samples have no timestamps, since they are measured for the scrape.

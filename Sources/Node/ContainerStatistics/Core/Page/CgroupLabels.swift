@@ -1,4 +1,4 @@
-internal import Metrics
+internal import MetricTypes
 
 /// The labels that all series of a cgroup share. They are most of the page, so they are rendered once and kept.
 package struct CgroupLabels: Equatable, Sendable {

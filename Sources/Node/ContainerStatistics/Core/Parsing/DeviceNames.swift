@@ -1,4 +1,4 @@
-internal import Metrics
+internal import MetricTypes
 
 /// The `device` labels of block devices.
 package struct DeviceNames: Sendable {

@@ -1,5 +1,5 @@
 import Glibc
-import Metrics
+import MetricTypes
 import Testing
 
 @Suite struct MetricsTests {
