@@ -61,8 +61,9 @@ import Testing
     try #require(result == (isRefused ? .failure(.responseTooLarge) : expected), "\(query)")
     // There are six keys, and each may take a step to find and one to fetch. Two steps may look at the same key.
     let needsValues = !query.countOnly && (!query.keysOnly || query.sortTarget == .value)
-    try #require(
-      store.counter.scanned <= 6 + pauses && pauses <= 2 * 6 && heldBytes <= min(600, limit), "\(query)")
+    try #require(store.counter.scanned <= 6 + pauses && pauses <= 2 * 6, "\(query)")
+    // Between two trims, a scan may hold twice the limit of its response.
+    try #require(heldBytes <= 600 && heldBytes / 2 <= limit, "\(query)")
     try #require(store.counter.values <= (needsValues ? 6 : 0), "\(query)")
     if limit == .max, query.revision < 12 { try #require(RangeScan.measure(query, in: store) == size) }
   }

@@ -72,7 +72,9 @@ struct StoreModelTests {
     model.endRound(at: 5)
 
     let view = model.view(at: 5)
-    #expect(view.masters == [.init(name: "a:1", endpoint: "a:1", role: .unreachable, problem: refused.text)])
+    let unnamed = StoreView.Master(
+      name: "a:1", isNamed: false, endpoint: "a:1", role: .unreachable, problem: refused.text)
+    #expect(view.masters == [unnamed])
     #expect(view.series == [.init(time: 5)])
   }
 
