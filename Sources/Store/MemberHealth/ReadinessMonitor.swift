@@ -106,7 +106,8 @@ package struct ReadinessMonitor: Sendable {
       now.voters.contains { $0.id == peer.key } || peer.value.silence < Self.lagRounds
     }
     for id in peers.keys { peers[id]?.silence += 1 }
-    waits.sync = min(waits.sync + 1, now.syncWait / Self.period)
+    // A wait for space says nothing of the disk's speed. Reported as a slow sync, it would excuse a peer's hanging log.
+    waits.sync = now.lacksSpace ? 0 : min(waits.sync + 1, now.syncWait / Self.period)
     waits.commit = now.commitIndex == last.commit && now.commitIndex < now.lastIndex ? waits.commit + 1 : 0
     waits.apply = now.appliedIndex == last.applied && now.appliedIndex < now.commitIndex ? waits.apply + 1 : 0
     waits.leader += 1

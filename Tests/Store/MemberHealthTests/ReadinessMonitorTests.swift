@@ -112,6 +112,17 @@ private struct Cluster {
     #expect(cluster.verdicts == [.diskFull, .diskFull, .diskFull] && cluster.withdrawn == [])
   }
 
+  /// The store simulator's seed 971001506.
+  @Test mutating func `is lost within 2 s if its log hangs, also after its peers have waited for space`() {
+    cluster.hangingLogs = [1, 2]
+    cluster.run(seconds: 3) { for id in [1, 2] { $0.states[id].lacksSpace = true } }
+
+    cluster.hangingLogs = [0]
+    cluster.run(seconds: 2) { for id in [1, 2] { $0.states[id].lacksSpace = false } }
+
+    #expect(cluster.verdicts == [.logStalled, .ready, .ready] && cluster.withdrawn == [0])
+  }
+
   @Test(arguments: [[0, 2], [2, 0]])
   mutating func `is lost with either direction of the link to the leader`(path: [Int]) {
     cluster.lostPaths = [path]
