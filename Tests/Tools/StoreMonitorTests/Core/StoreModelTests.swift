@@ -72,8 +72,8 @@ struct StoreModelTests {
     model.endRound(at: 5)
 
     let view = model.view(at: 5)
-    let unnamed = StoreView.Master(
-      name: "a:1", isNamed: false, endpoint: "a:1", role: .unreachable, problem: refused.text)
+    var unnamed = StoreView.Master(name: "a:1", endpoint: "a:1", role: .unreachable, problem: refused.text)
+    unnamed.isNamed = false
     #expect(view.masters == [unnamed])
     #expect(view.series == [.init(time: 5)])
   }
