@@ -157,14 +157,14 @@ struct BenchCommand: AsyncParsableCommand {
 
   private static let probeTimeout = TimeAmount.seconds(4)
 
-  /// Members that are down refuse at once. Only if the first probe times out is the cluster slow, and given longer.
+  /// Members that are down refuse at once, so only a slow cluster uses up `--timeout`.
   private func probe() async throws -> (access: StoreAccess, members: [StoreIdentity]) {
-    let (start, patience) = (ContinuousClock.now, TimeAmount(timeout.duration))
-    let found = try await target.identify(timeout: Self.probeTimeout, writes: true)
-    guard found.members.isEmpty, target.endpoints == nil, patience > Self.probeTimeout,
-      TimeAmount(ContinuousClock.now - start) >= Self.probeTimeout
-    else { return found }
-    output.progress("no member has responded yet; trying again within --timeout")
+    let patience = max(Self.probeTimeout, target.endpoints == nil ? TimeAmount(timeout.duration) : .zero)
+    let notice = Task { [output] in
+      try await Task.sleep(for: .seconds(2))
+      output.progress("waiting for the members to respond")
+    }
+    defer { notice.cancel() }
     return try await target.identify(timeout: patience, writes: true)
   }
 

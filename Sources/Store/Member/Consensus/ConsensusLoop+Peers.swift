@@ -75,8 +75,12 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner, MonitoredMember {
 
   func linkClosed(_ link: PeerLink, to peer: MemberID) {
     Failpoints.reach(.peerClosed)
+    lostConnection(with: peer) { membership.linkClosed(to: peer) }
+  }
+
+  private func lostConnection(with peer: MemberID, record: () -> Void) {
     turn {
-      membership.linkClosed(to: peer)
+      record()
       core?.read { leaders.step(.connectionClosed(peer), &$0, at: now) }
     }
   }
@@ -110,10 +114,7 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner, MonitoredMember {
   }
 
   func consensusConnectionClosed(from peer: MemberID) {
-    turn {
-      membership.connectionClosed(from: peer)
-      core?.read { leaders.step(.connectionClosed(peer), &$0, at: now) }
-    }
+    lostConnection(with: peer) { membership.connectionClosed(from: peer) }
   }
 
   func received(_ frame: PeerFrame, from peer: MemberID) {

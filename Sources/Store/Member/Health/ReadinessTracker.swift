@@ -14,7 +14,7 @@ struct ReadinessTracker {
     /// The voters of the member list. They count while Raft has no membership, as in a member that is still joining.
     var listedVoters: [MemberID] = []
     /// The peers with a connection that seems to work, in either direction.
-    var connected: [MemberID] = []
+    var connected: Set<MemberID> = []
     var isMember = true
     var hasCaughtUp = false
     var lacksSpace = false

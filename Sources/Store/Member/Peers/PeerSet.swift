@@ -6,8 +6,8 @@ internal import Raft
 ///
 /// Invariant: `links` is sorted by slot, has at most one link for each slot, and none for this member's own.
 final class PeerSet {
-  /// A peer sends its reports four times as often.
-  private static let contactTime = TimeAmount.seconds(1)
+  /// A peer sends a report in each period.
+  private static let contactTime = ReadinessTracker.period * 4
   private static let recently = TimeAmount.milliseconds(2500)
 
   private(set) var links: [PeerLink] = []
@@ -28,11 +28,9 @@ final class PeerSet {
 
   /// The peers with an open link, or whose own connection has delivered something lately. Nothing is sent over that
   /// connection, so it can stay open for ever after a cut.
-  func contacts(at now: NIODeadline) -> [MemberID] {
-    links.flatMap { link in
-      (link.peer.map { [$0] } ?? [])
-        + (listener?.claimants(of: link.slot, since: now - Self.contactTime) ?? [])
-    }
+  func contacts(at now: NIODeadline) -> Set<MemberID> {
+    let callers = links.flatMap { listener?.claimants(of: $0.slot, since: now - Self.contactTime) ?? [] }
+    return Set(callers).union(links.compactMap(\.peer))
   }
 
   func state(of link: PeerLink, at now: NIODeadline) -> LinkState {

@@ -42,7 +42,7 @@ package struct StoreIdentity: Sendable {
       replies.append(reply)
       guard suffices(reply) else { continue }
       Task {
-        try? await Task.sleep(for: .nanoseconds(timeout.nanoseconds / 4))
+        try? await Task.sleep(for: min(.nanoseconds(timeout.nanoseconds / 4), .seconds(1)))
         continuation.finish()
       }
     }

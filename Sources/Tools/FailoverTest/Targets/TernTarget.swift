@@ -54,7 +54,7 @@ struct TernTarget: TargetCluster {
           + "several hosts, add `--mode stop`: it makes this host's member the leader, and freezes it. For other "
           + "faults, stop the leader on its own host while \(ProgramName.quoting("top")) shows the failover.")
     }
-    try await awaitListener(among: local)
+    try await awaitListener(among: local, log: log)
     // A member that has been removed, but is still in the file, would never become ready.
     let replies = await StoreIdentity.ask(store, timeout: .seconds(2)) { !$0.memberURLs.isEmpty }
     if let listed = replies.first(where: { !$0.memberURLs.isEmpty && !$0.lacksLeader })?.memberURLs.keys {
@@ -64,9 +64,10 @@ struct TernTarget: TargetCluster {
     try await revival.run(log: log) { try $0.start(selection.arguments) }
   }
 
-  /// A member locks its directory first, and listens only once it has opened its data.
-  private func awaitListener(among local: [MemberConfiguration]) async throws {
-    let deadline = ContinuousClock.now + .seconds(30)
+  /// A member locks its directory first, and listens only once it has opened its data, which takes long for a large
+  /// store.
+  private func awaitListener(among local: [MemberConfiguration], log: (String) -> Void) async throws {
+    var nextNotice = ContinuousClock.now + .seconds(2)
     while !local.contains(where: { ListeningPorts.isInUse(host: $0.client.host, port: $0.client.port) }) {
       let listensElsewhere = local.contains { member in
         let ports = process(of: member.name).flatMap(ListeningPorts.of(process:)) ?? []
@@ -79,13 +80,24 @@ struct TernTarget: TargetCluster {
           "the members are running, but not at the addresses of \(selection.source). If you have changed those, "
             + "run \(ProgramName.quoting("down")) and start the cluster again.")
       }
-      guard ContinuousClock.now < deadline, local.contains(where: { process(of: $0.name) != nil }) else {
+      // A paused member would keep this waiting for ever.
+      guard let opening = local.first(where: { isRunning($0.name) }) else {
         throw CommandFailure(
           "no member on this machine has begun to listen for clients. \(logFile(of: local[0].name)) says why."
         )
       }
+      if ContinuousClock.now >= nextNotice {
+        log("waiting for \(opening.name) to open its data; see \(logFile(of: opening.name))")
+        nextNotice += .seconds(10)
+      }
       try await Task.sleep(for: .milliseconds(100))
     }
+  }
+
+  private func isRunning(_ member: String) -> Bool {
+    var server = server(member)
+    _ = server.observe()
+    return if case .running = server.state { true } else { false }
   }
 
   var members: [(name: String, endpoint: Endpoint)] {
