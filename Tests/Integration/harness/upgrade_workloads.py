@@ -29,10 +29,11 @@ def has_ended(pod: Any) -> bool:
     return pod["status"]["phase"] in ("Succeeded", "Failed")
 
 
-def is_rolled_out(workload: Any) -> bool:
+def is_rolled_out(workload: Any, nodes: int) -> bool:
     status = workload["status"]
     if workload["kind"] == "DaemonSet":
-        wanted = status["desiredNumberScheduled"]
+        # Not the desired number, which leaves out a node for as long as that is tainted as not ready.
+        wanted = nodes
         counts = ["currentNumberScheduled", "updatedNumberScheduled", "numberAvailable"]
     else:
         wanted = workload["spec"]["replicas"]
@@ -45,7 +46,8 @@ def settle(cluster: Any) -> None:
     """Waits until the controllers have seen the workloads' specs, and every pod is ready or has ended."""
 
     def is_settled() -> bool:
-        if not all(map(is_rolled_out, items(cluster, *ROLLING))):
+        nodes = len(items(cluster, "nodes"))
+        if not all(is_rolled_out(workload, nodes) for workload in items(cluster, *ROLLING)):
             return False
         pods = items(cluster, "pods")
         return all(
