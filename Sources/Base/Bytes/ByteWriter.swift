@@ -13,6 +13,7 @@ public struct ByteWriter: Sendable {
   @inlinable public var count: Int { contents.count }
 
   @inlinable public mutating func fixed<Integer: FixedWidthInteger>(_ value: Integer) {
+    if Integer.bitWidth == 8 { return contents.append(UInt8(truncatingIfNeeded: value)) }
     withUnsafeBytes(of: value.littleEndian) { contents.append(contentsOf: $0) }
   }
 

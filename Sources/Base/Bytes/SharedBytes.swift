@@ -24,6 +24,12 @@ public struct SharedBytes: Sendable {
   /// Copies the bytes, unless they are the whole array.
   @inlinable public var array: [UInt8] { count == storage.count ? storage : withUnsafeBytes { [UInt8]($0) } }
 
+  /// Returns these of its bytes, without a copy.
+  @inlinable package func part(_ range: Range<Int>) -> SharedBytes {
+    precondition(range.lowerBound >= 0 && range.upperBound <= count, "a part outside of the bytes")
+    return SharedBytes(storage, Int(start) + range.lowerBound..<Int(start) + range.upperBound)
+  }
+
   public func sharesStorage(with other: SharedBytes) -> Bool {
     storage.withUnsafeBytes { own in other.storage.withUnsafeBytes { own.baseAddress == $0.baseAddress } }
   }

@@ -98,6 +98,11 @@ public struct ProtobufReader<Failure: WireFailure> {
     Array(UnsafeRawBufferPointer(rebasing: base[try block()]))
   }
 
+  /// Copies a range that ``block()`` returned.
+  @inlinable package func bytes(in range: Range<Int>) -> [UInt8] {
+    Array(UnsafeRawBufferPointer(rebasing: base[range]))
+  }
+
   /// Decodes a range that ``block()`` returned, replacing invalid UTF-8.
   @inlinable public func string(in range: Range<Int>) -> String {
     String(decoding: UnsafeRawBufferPointer(rebasing: base[range]), as: UTF8.self)

@@ -1,5 +1,5 @@
-/// Writes one protobuf message into memory that was sized for it with ``WireSize``, so that nothing moves or
-/// grows and each value is copied once. Every write is checked against the end.
+/// Writes one protobuf message, or a record of our own, into memory that was sized for it with ``WireSize``, so
+/// that nothing moves or grows and each value is copied once. Every write is checked against the end.
 ///
 /// Tags are single bytes, which covers the field numbers 1 to 15.
 public struct WireWriter {
@@ -17,6 +17,24 @@ public struct WireWriter {
     precondition(writer.position == target.count, "a message is shorter than its computed size")
   }
 
+  /// Returns the `count` bytes that `body` writes.
+  @inlinable @inline(__always)
+  package static func array(count: Int, _ body: (inout Self) -> Void) -> [UInt8] {
+    // Zeroing a short array costs less than the type lookup in `init(unsafeUninitializedCapacity:)`.
+    var bytes = [UInt8](repeating: 0, count: count)
+    bytes.withUnsafeMutableBytes { fill($0, body) }
+    return bytes
+  }
+
+  /// Writes a little-endian integer, as `ByteWriter` does.
+  @inlinable @inline(__always)
+  package mutating func fixed<Integer: FixedWidthInteger & BitwiseCopyable>(_ value: Integer) {
+    let size = MemoryLayout<Integer>.size
+    precondition(size <= base.count - position, "a message is longer than its computed size")
+    base.storeBytes(of: value.littleEndian, toByteOffset: position, as: Integer.self)
+    position += size
+  }
+
   @inlinable public mutating func byte(_ value: UInt8) {
     precondition(position < base.count, "a message is longer than its computed size")
     base[position] = value
@@ -24,7 +42,16 @@ public struct WireWriter {
   }
 
   @inlinable public mutating func varint(_ value: UInt64) {
-    Varint.encode(value) { byte($0) }
+    precondition(
+      WireSize.varint(value) <= base.count - position, "a message is longer than its computed size")
+    // A byte that is stored might alias `self`, so the loop works on copies, which stay in registers.
+    let target = base
+    var end = position
+    Varint.encode(value) {
+      target[end] = $0
+      end &+= 1
+    }
+    position = end
   }
 
   @inlinable public mutating func raw(_ bytes: [UInt8]) {

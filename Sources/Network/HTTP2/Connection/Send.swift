@@ -1,3 +1,4 @@
+internal import Bytes
 internal import DequeModule
 internal import NIOCore
 
@@ -37,11 +38,12 @@ extension HTTP2Connection {
     {
       sendWindow -= bytes
       streams[slot].sendWindow -= bytes
-      outbound.reserveCapacity(minimumWritableBytes: bytes + FrameHeader.length)
-      outbound.writeFrameHeader(
-        .data, flags: last ? FrameFlags.endStream : 0, stream: streams[slot].id, length: bytes)
-      outbound.writeMultipleIntegers(UInt8(0), UInt32(message.readableBytes))
-      outbound.writeImmutableBuffer(message)
+      let (flags, id) = (last ? FrameFlags.endStream : 0, streams[slot].id)
+      outbound.writeFrame(.data, flags: flags, stream: id, length: bytes, writing: bytes) { writer in
+        writer.byte(0)
+        writer.fixed(UInt32(message.readableBytes).bigEndian)
+        message.withUnsafeReadableBytes { writer.raw($0) }
+      }
       idleFrames.regain(4)
       hasSentSincePing = true
       if last { endSending(slot) }

@@ -32,7 +32,7 @@ struct StreamTable<Owner: AnyObject> {
   }
 
   /// `stream.id` is not zero and not in the table.
-  mutating func insert(_ stream: Stream<Owner>) -> Int {
+  mutating func insert(_ stream: consuming Stream<Owner>) -> Int {
     precondition(stream.id != 0)
     if (count + 1) * 2 > index.count { grow() }
     let slot: Int
@@ -68,8 +68,10 @@ struct StreamTable<Owner: AnyObject> {
     count -= 1
   }
 
+  /// Fibonacci hashing (Knuth, TAOCP 3, §6.4) spreads consecutive ids evenly. Side by side they would form one run, and
+  /// each removal would walk to its end.
   private func home(of id: StreamID) -> Int {
-    Int(id >> 1) & (index.count - 1)
+    Int(((id >> 1) &* 0x9E37_79B9) &>> (32 - index.count.trailingZeroBitCount))
   }
 
   private mutating func place(_ slot: Int) {

@@ -1,3 +1,4 @@
+internal import Bytes
 internal import NIOCore
 
 typealias StreamID = UInt32
@@ -46,13 +47,25 @@ struct FrameHeader: Hashable {
 
 extension ByteBuffer {
   mutating func writeFrameHeader(_ type: FrameType, flags: UInt8 = 0, stream: StreamID, length: Int) {
+    writeFrame(type, flags: flags, stream: stream, length: length, writing: 0) { _ in }
+  }
+
+  /// Writes a frame's header and the first `count` bytes of its payload, which `fill` supplies. Each write to a
+  /// `ByteBuffer` costs about as much as copying a short frame.
+  @inline(__always)
+  mutating func writeFrame(
+    _ type: FrameType, flags: UInt8, stream: StreamID, length: Int, writing count: Int,
+    _ fill: (inout WireWriter) -> Void
+  ) {
     precondition(length >= 0 && length < 1 << 24)
-    let word =
-      UInt64(length) << 40 | UInt64(type.rawValue) << 32 | UInt64(flags) << 24 | UInt64(stream >> 8)
-    writeWithUnsafeMutableBytes(minimumWritableBytes: FrameHeader.length) { bytes in
-      bytes.storeBytes(of: word.bigEndian, as: UInt64.self)
-      bytes[8] = UInt8(truncatingIfNeeded: stream)
-      return FrameHeader.length
+    writeWithUnsafeMutableBytes(minimumWritableBytes: FrameHeader.length + count) { bytes in
+      WireWriter.fill(UnsafeMutableRawBufferPointer(rebasing: bytes[..<(FrameHeader.length + count)])) {
+        $0.fixed((UInt32(length) << 8 | UInt32(type.rawValue)).bigEndian)
+        $0.byte(flags)
+        $0.fixed(stream.bigEndian)
+        fill(&$0)
+      }
+      return FrameHeader.length + count
     }
   }
 
@@ -84,9 +97,10 @@ extension ByteBuffer {
   mutating func writeHeaders(_ block: [UInt8], stream: StreamID, endStream: Bool, maxFrameBytes: Int) {
     let flags: UInt8 = endStream ? FrameFlags.endStream : 0
     if block.count <= maxFrameBytes {
-      writeFrameHeader(.headers, flags: flags | FrameFlags.endHeaders, stream: stream, length: block.count)
-      writeBytes(block)
-      return
+      return writeFrame(
+        .headers, flags: flags | FrameFlags.endHeaders, stream: stream, length: block.count,
+        writing: block.count
+      ) { $0.raw(block) }
     }
     var start = 0
     while start < block.count {

@@ -88,7 +88,12 @@ package struct Headers: Hashable, Sendable {
   }
 
   package func first(_ name: String) -> String? {
-    fields.first { $0.name == name }?.value
+    // Names are ASCII, and few have the same length. Comparing unequal strings takes a call.
+    let length = name.utf8.count
+    for index in fields.indices where fields[index].name.utf8.count == length && fields[index].name == name {
+      return fields[index].value
+    }
+    return nil
   }
 
   package static func == (left: Headers, right: Headers) -> Bool {

@@ -56,7 +56,8 @@ package final class Deadlines {
     sweep?.task.cancel()
     let now = NIODeadline.now()
     let pause = min(max(earliest - now, Self.period), Self.maxPause)
-    sweep = (now + pause, eventLoop.assumeIsolated().scheduleTask(in: pause) { [weak self] in self?.swept() })
+    // One weak reference would slow down all reference counting of this object, which every call uses.
+    sweep = (now + pause, eventLoop.assumeIsolated().scheduleTask(in: pause) { self.swept() })
   }
 
   private func swept() {

@@ -227,8 +227,8 @@ package final class LoopClient {
     connections[index] = connection
     mismatches[index] = nil
     balancer.connected(index)
-    connection.onClose = { [weak self, weak connection] _ in
-      guard let self, let connection, self.connections[index] === connection else { return }
+    connection.onClose = { [weak self, closed = ObjectIdentifier(connection)] _ in
+      guard let self, self.connections[index].map({ ObjectIdentifier($0) }) == closed else { return }
       self.lose(index)
     }
     dispatchWaiting()
