@@ -27,16 +27,10 @@ extension Member: ServingMember {
   package var changeCounts: ChangeCounts { feeds.counts }
 
   package func propose(
-    _ command: Command, timeout: TimeAmount, on eventLoop: any EventLoop,
+    encoded bytes: [UInt8], timeout: TimeAmount, on eventLoop: any EventLoop,
     completion: @escaping @Sendable (Result<CommandOutcome, RequestError>) -> Void
   ) {
     if let withdrawal { return eventLoop.execute { completion(.failure(.withdrawn(withdrawal))) } }
-    let bytes: [UInt8]
-    do throws(KeyspaceError) {
-      bytes = try CommandCodec.encode(command)
-    } catch {
-      return eventLoop.execute { completion(.failure(.keyspace(error))) }
-    }
     let proposal = PendingProposal(
       command: bytes, deadline: deadline(after: timeout), eventLoop: eventLoop, completion: completion)
     // A member of the previous release may be in the cluster. With authentication enabled, the level is known without

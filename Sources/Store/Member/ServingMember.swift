@@ -26,9 +26,9 @@ package protocol ServingMember: AnyObject, Sendable {
 
   /// Replicates and applies `command`, here or through the leader, and completes once it is applied on this
   /// member. A change of leader on the way is ridden out: the command is proposed again when, and only when,
-  /// its first try is known to be void.
+  /// its first try is known to be void. The bytes are those of `CommandCodec`.
   func propose(
-    _ command: Command, timeout: TimeAmount, on eventLoop: any EventLoop,
+    encoded command: [UInt8], timeout: TimeAmount, on eventLoop: any EventLoop,
     completion: @escaping @Sendable (Result<CommandOutcome, RequestError>) -> Void)
 
   /// Completes as soon as a read of this member's keyspace is linearizable with respect to this call.
@@ -80,6 +80,20 @@ package protocol ServingMember: AnyObject, Sendable {
 
   /// Returns the part of the diagnostics that concerns consensus. It fails only when the member is stopping.
   func diagnostics(on eventLoop: any EventLoop) -> EventLoopFuture<MemberDiagnostics>
+}
+
+extension ServingMember {
+  package func propose(
+    _ command: Command, timeout: TimeAmount, on eventLoop: any EventLoop,
+    completion: @escaping @Sendable (Result<CommandOutcome, RequestError>) -> Void
+  ) {
+    do {
+      propose(
+        encoded: try CommandCodec.encode(command), timeout: timeout, on: eventLoop, completion: completion)
+    } catch {
+      eventLoop.execute { completion(.failure(.keyspace(error))) }
+    }
+  }
 }
 
 /// The defaults are those of a member that has no peers and never gets any.

@@ -39,8 +39,7 @@ package enum MessageCodec {
   /// The minimum size of an encoded entry: its term, kind and length.
   private static let smallestEntry = 3
 
-  /// From this size on, an entry's payload is sent as a part of its own, and stays in the frame that brought it.
-  /// Smaller ones are cheaper to copy than to share between threads.
+  /// From this size on, an entry's payload is sent as a part of its own. Smaller ones are cheaper to copy.
   private static let largePayloadBytes = 2048
 
   // MARK: Writing
@@ -112,30 +111,43 @@ package enum MessageCodec {
 
   /// The bytes of an append, to be sent one part after the other. Large payloads are shared with their entries.
   package static func parts(of append: Append, term: Term) -> [SharedBytes] {
-    let copiedBytes = append.entries.reduce(64) {
-      $0 + 16 + ($1.payload.count < largePayloadBytes ? $1.payload.count : 0)
-    }
+    var head = ByteWriter(capacity: 48)
+    head.fixed(Tag.append.rawValue)
+    head.varint(term)
+    write(append.previous, &head)
+    head.varint(append.commit)
+    head.varint(UInt64(append.entries.count))
     var parts: [SharedBytes] = []
-    var writer = ByteWriter(capacity: copiedBytes)
-    writer.fixed(Tag.append.rawValue)
-    writer.varint(term)
-    write(append.previous, &writer)
-    writer.varint(append.commit)
-    writer.varint(UInt64(append.entries.count))
-    for entry in append.entries {
-      writer.varint(entry.term)
-      writer.fixed(entry.kind.rawValue)
-      writer.varint(UInt64(entry.payload.count))
-      if entry.payload.count < largePayloadBytes {
-        writer.raw(shared: entry.payload)
-      } else {
-        parts.append(SharedBytes(writer.bytes))
-        parts.append(entry.payload)
-        writer = ByteWriter(capacity: 32)
+    var rest = append.entries.indices
+    repeat {
+      // A part ends with the fields of the next large entry.
+      let large = rest.first { append.entries[$0].payload.count >= largePayloadBytes }
+      let end = large.map { $0 + 1 } ?? rest.upperBound
+      parts.append(part(of: append.entries, rest.lowerBound..<end, after: parts.isEmpty ? head.bytes : []))
+      if let large { parts.append(append.entries[large].payload) }
+      rest = end..<rest.upperBound
+    } while !rest.isEmpty
+    return parts
+  }
+
+  /// Encodes the entries in `range`, without large payloads.
+  private static func part(of entries: [Entry], _ range: Range<Int>, after head: [UInt8]) -> SharedBytes {
+    let size = range.reduce(head.count) { size, index in
+      let count = entries[index].payload.count
+      return size + WireSize.varint(entries[index].term) + 1 + WireSize.varint(UInt64(count))
+        + (count < largePayloadBytes ? count : 0)
+    }
+    let bytes = WireWriter.array(count: size) { writer in
+      writer.raw(head)
+      for index in range {
+        let count = entries[index].payload.count
+        writer.varint(entries[index].term)
+        writer.byte(entries[index].kind.rawValue)
+        writer.varint(UInt64(count))
+        if count < largePayloadBytes { entries[index].payload.withUnsafeBytes { writer.raw($0) } }
       }
     }
-    parts.append(SharedBytes(writer.bytes))
-    return parts
+    return SharedBytes(bytes)
   }
 
   // MARK: Reading
@@ -207,8 +219,7 @@ package enum MessageCodec {
       term = own
       let kind = try reader.fixed(UInt8.self)
       guard let kind = Entry.Kind(rawValue: kind) else { throw .invalid("unknown entry type \(kind)") }
-      var payload = try reader.prefixedShared()
-      if payload.count < largePayloadBytes { payload = SharedBytes(payload.array) }
+      let payload = try reader.prefixedShared()
       entries.append(Entry(index: previous.index + 1 + offset, term: term, kind: kind, shared: payload))
     }
     return Append(previous: previous, entries: entries, commit: commit)

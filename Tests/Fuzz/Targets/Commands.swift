@@ -1,16 +1,21 @@
 import Bytes
-import Keyspace
 import MemberTable
 import Raft
 import StoreAuthorization
 
+@testable import Keyspace
 @testable import Member
 
 extension FuzzTarget {
   /// An entry's payload, from the envelope to the command: what decodes is what was written.
   static let commands = FuzzTarget(name: "commands", maxBytes: 4096) { bytes in
     guard let (origin, id, start) = try? CommandEnvelope.decode(SharedBytes(bytes)) else { return }
-    guard let command = try? CommandCodec.decode(bytes, from: start) else { return }
+    let decoded = try? CommandCodec.decode(bytes, from: start)
+    if let plain = PlainPut(SharedBytes(bytes), from: start) {
+      let put = PutRequest(key: Array(bytes[plain.key]), value: Array(bytes[plain.value]))
+      try checkEqual(decoded, .put(put), "a plain put that the codec reads otherwise")
+    }
+    guard let command = decoded else { return }
     let encoded = try CommandCodec.encode(command)
     try checkEqual(try CommandCodec.decode(encoded), command, "a command decoded from what it was encoded as")
     let envelope = CommandEnvelope.encode(origin: origin, id: id, command: encoded)

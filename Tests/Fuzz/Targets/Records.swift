@@ -63,9 +63,8 @@ private func checkIndexRecord(key: [UInt8], body: [UInt8]) throws {
     try record.bytes.withUnsafeBytes { rawRecord in
       if IndexRecord.isBranch(rawRecord) { _ = try? IndexRecord.branch(key: rawKey, record: rawRecord) }
       guard let decoded = try? IndexRecord(key: rawKey, record: rawRecord) else { return }
-      var again = ByteWriter()
-      decoded.write(key: key, into: &again)
-      let second = try again.bytes.withUnsafeBytes { try IndexRecord(key: rawKey, record: $0) }
+      let again = decoded.encoded(under: rawKey).withBytes { Array($0) }
+      let second = try again.withUnsafeBytes { try IndexRecord(key: rawKey, record: $0) }
       try checkEqual(second.info(key: key), decoded.info(key: key), "an index entry after a second reading")
       try checkEqual(second.valueChecksum, decoded.valueChecksum, "a value's sum after a second reading")
     }

@@ -143,14 +143,12 @@ private final class LoneMember: ServingMember {
   }
 
   func propose(
-    _ command: Command, timeout: TimeAmount, on eventLoop: any EventLoop,
+    encoded payload: [UInt8], timeout: TimeAmount, on eventLoop: any EventLoop,
     completion: @escaping @Sendable (Result<CommandOutcome, RequestError>) -> Void
   ) {
     let result: Result<CommandOutcome, RequestError> = scratch.withLock { scratch in
-      guard let payload = try? CommandCodec.encode(command) else {
-        return .failure(.keyspace(.tooManyOperations))
-      }
-      precondition((try? CommandCodec.decode(payload)) == command, "a command that doesn't decode")
+      let encoded = try? CommandCodec.encode(CommandCodec.decode(payload))
+      precondition(encoded == payload, "a command that doesn't decode")
       let store = scratch.store ?? ScratchKeyspace()
       scratch.store = store
       scratch.index += 1
@@ -242,7 +240,7 @@ final class ScratchKeyspace: Sendable {
   /// The member would stop for an error here: no request may make it.
   func apply(_ entry: CommittedEntry) -> CommandOutcome {
     do {
-      let batch = try keyspace.apply([entry])
+      let batch = try keyspace.apply([entry], collectsPrevious: entry.index % 2 == 0)
       guard let outcome = batch.outcomes.first, let result = outcome.result else {
         preconditionFailure("a command without an outcome")
       }

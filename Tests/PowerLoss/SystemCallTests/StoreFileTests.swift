@@ -208,9 +208,13 @@ private final class TracedStore {
       var index = try IndexWriter(transaction, databases, tally)
       var leases = try transaction.cursor(databases.leases)
       try index.remove(key, Revision(main: 2), transaction)
-      try tally.insert([1], [1], into: .leases, with: &leases)
+      try withBytes([1], [1]) { (key, value) throws(LMDBError) in
+        try tally.insert(key, value, into: .leases, with: &leases)
+      }
       // Neither a refused record nor the freed pages of a long one count.
-      try? tally.insert([1], [2], into: .leases, with: &leases)
+      try? withBytes([1], [2]) { (key, value) throws(LMDBError) in
+        try tally.insert(key, value, into: .leases, with: &leases)
+      }
       try RevisionRecord.delete(Revision(main: 2), in: transaction, databases, tally)
       return counted + [tally.changedBytes, Int(tally.checksums[.leases].count)]
     }

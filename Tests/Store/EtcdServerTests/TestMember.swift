@@ -98,11 +98,12 @@ final class TestMember: ServingMember {
   }
 
   func propose(
-    _ command: Command, timeout: TimeAmount, on eventLoop: any EventLoop,
+    encoded command: [UInt8], timeout: TimeAmount, on eventLoop: any EventLoop,
     completion: @escaping @Sendable (Result<CommandOutcome, RequestError>) -> Void
   ) {
     catchUp()
-    let result = apply(command)
+    let result = Result { () throws(KeyspaceError) in try CommandCodec.decode(command) }
+      .mapError(RequestError.keyspace).flatMap(apply)
     eventLoop.execute { completion(result) }
   }
 
@@ -114,7 +115,7 @@ final class TestMember: ServingMember {
         let entry = CommittedEntry(index: state.index, term: 3, payload: try CommandCodec.encode(command))
         let batch = try keyspace.apply([entry], collectsPrevious: state.previousWanted > 0)
         let changes = AppliedChanges(
-          changes: batch.changes, revision: batch.position.revision,
+          changes: batch.changes.all, revision: batch.position.revision,
           compactRevision: batch.position.compactRevision)
         state.lastChanges = changes
         for feed in state.feeds where !state.paused.contains(ObjectIdentifier(feed.loop)) {

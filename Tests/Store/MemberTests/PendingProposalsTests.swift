@@ -27,7 +27,9 @@ struct PendingProposalsTests {
   func taken() {
     let pending = PendingProposals()
     pending.add([proposal(1)], from: 11, term: 3)
-    #expect(pending.take([11, 12]).map { $0 != nil } == [true, false])
+    var places: [Int] = []
+    pending.take([12, 11]) { place, _ in places.append(place) }
+    #expect(places == [1])
     #expect(pending.take(11) == nil)
   }
 

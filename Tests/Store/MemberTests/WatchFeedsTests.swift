@@ -24,7 +24,7 @@ struct WatchFeedsTests {
       let event = Event(kind: kind, keyValue: pair, revision: Revision(main: revision), previous: nil)
       var completions = CompletionBatch()
       feeds.publish(
-        [RevisionEvents(revision: revision, events: [event])],
+        BatchChanges([RevisionEvents(revision: revision, events: [event])]),
         position: StorePosition(revision: revision, compactRevision: revision - 1), system: nil,
         into: &completions)
       completions.dispatch()
@@ -58,7 +58,8 @@ struct WatchFeedsTests {
       let event = Event(kind: .put, keyValue: pair, revision: Revision(main: revision), previous: pair)
       var completions = CompletionBatch()
       feeds.publish(
-        [RevisionEvents(revision: revision, events: [event])], position: StorePosition(revision: revision),
+        BatchChanges([RevisionEvents(revision: revision, events: [event])]),
+        position: StorePosition(revision: revision),
         system: nil, into: &completions)
       completions.dispatch()
       pendingEvents.append(metrics.pendingEvents.current)
@@ -87,7 +88,8 @@ struct WatchFeedsTests {
     var completions = CompletionBatch()
 
     for revision: Int64 in [1, 9, 9] {
-      feeds.publish([], position: StorePosition(revision: revision), system: nil, into: &completions)
+      feeds.publish(
+        BatchChanges(), position: StorePosition(revision: revision), system: nil, into: &completions)
     }
 
     #expect(feeds.counts == ChangeCounts(revision: 9, gaps: 1))

@@ -35,6 +35,7 @@ final class UnaryCall: CallHandler {
 
   /// Anonymous while authentication is disabled.
   var caller: Caller { authorization.caller }
+  var isAnonymous: Bool { if case .anonymous = authorization.caller { true } else { false } }
   var deadline: NIODeadline? { call?.deadline }
   var remoteAddress: SocketAddress? { call?.remoteAddress }
 
@@ -114,11 +115,20 @@ extension UnaryCall {
     _ command: Command,
     applied: @escaping @Sendable (UnaryCall, CommandResult, Header) throws(GRPCStatus) -> Void
   ) {
-    guard requestBytes <= context.limits.maxRequestBytes else { return fail(EtcdError.requestTooLarge) }
-    if let refusal = authorization.refusal { return fail(refusal) }
-    guard context.quota.admit(command, for: self) else { return }
-    let isAnonymous = caller == .anonymous
+    guard admits(cost: Quota.cost(of: command)) else { return }
     replicate(isAnonymous ? command : .asUser(caller, command), retriesAsUser: isAnonymous, applied: applied)
+  }
+
+  /// Returns whether the call may propose a command of this cost for the quota. If not, the call fails.
+  func admits(cost: Int) -> Bool {
+    if requestBytes > context.limits.maxRequestBytes {
+      fail(EtcdError.requestTooLarge)
+    } else if let refusal = authorization.refusal {
+      fail(refusal)
+    } else {
+      return context.quota.admit(cost: cost, for: self)
+    }
+    return false
   }
 
   /// Proposes `command` as it is, without the checks of `submit`.
@@ -126,8 +136,21 @@ extension UnaryCall {
     _ command: Command, retriesAsUser: Bool = false,
     applied: @escaping @Sendable (UnaryCall, CommandResult, Header) throws(GRPCStatus) -> Void
   ) {
+    do {
+      let encoded = try CommandCodec.encode(command)
+      assert((try? CommandCodec.decode(encoded)) == command, "a command does not decode to itself")
+      replicate(encoded: encoded, retriesAsUser: retriesAsUser, applied: applied)
+    } catch {
+      fail(GRPCStatus(error))
+    }
+  }
+
+  func replicate(
+    encoded command: [UInt8], retriesAsUser: Bool,
+    applied: @escaping @Sendable (UnaryCall, CommandResult, Header) throws(GRPCStatus) -> Void
+  ) {
     let bound = NIOLoopBound(self, eventLoop: eventLoop)
-    context.member.propose(command, timeout: timeout, on: eventLoop) { outcome in
+    context.member.propose(encoded: command, timeout: timeout, on: eventLoop) { outcome in
       let call = bound.value
       switch outcome {
       case .failure(let error): call.fail(GRPCStatus(error))
@@ -137,7 +160,9 @@ extension UnaryCall {
           case .failure(.auth(.userEmpty)) where retriesAsUser && call.isOpen:
             // Authentication may have been enabled after this member ignored the call's credentials.
             if let refusal = call.authorization.update(call.context) { throw refusal }
-            guard call.caller != .anonymous else { throw GRPCStatus(AuthError.userEmpty) }
+            guard !call.isAnonymous, let command = try? CommandCodec.decode(command) else {
+              throw GRPCStatus(AuthError.userEmpty)
+            }
             call.submit(command, applied: applied)
           case .failure(let error): throw GRPCStatus(error)
           case .success(let result):

@@ -1,17 +1,34 @@
 import Bytes
 import HTTP2
 import Keyspace
+import NIOCore
 
 extension KVService {
-  /// `KV/Put`.
+  /// `KV/Put`. The key and the value are copied once, from the client's frame into the command.
   static let put: UnaryBody = { call, message throws(GRPCStatus) in
-    var fields = PutFields()
-    try decode(message) { (reader) throws(WireError) in try fields.merge(&reader) }
-    let request = fields.request
-    try refuse(TxnValidation.check(request))
-    call.propose(.put(request)) { result, header throws(GRPCStatus) in
-      guard case .put(let previous) = result else { throw UnaryCall.mismatch(result) }
-      return KVEncoding.put(header, previous: previous)
+    var (fields, places) = (PutFields(), (key: Range<Int>?.none, value: Range<Int>?.none))
+    try decode(message) { (reader) throws(WireError) in
+      try fields.merge(&reader, key: &places.key, value: &places.value)
+    }
+    let (key, value) = (places.key ?? 0..<0, places.value ?? 0..<0)
+    let command: Result<[UInt8], KeyspaceError> = message.withUnsafeReadableBytes { bytes in
+      let put = BorrowedPut(
+        key: UnsafeRawBufferPointer(rebasing: bytes[key]),
+        value: UnsafeRawBufferPointer(rebasing: bytes[value]),
+        lease: fields.lease, wantsPrevious: fields.wantsPrevious, ignoresValue: fields.ignoresValue,
+        ignoresLease: fields.ignoresLease)
+      return TxnValidation.check(put).map { .failure($0) }
+        ?? .success(CommandCodec.encode(put, by: call.caller))
+    }
+    switch command {
+    case .failure(let error): throw GRPCStatus(error)
+    case .success(let command):
+      guard call.admits(cost: Quota.cost(ofPut: key.count + value.count)) else { return }
+      call.replicate(encoded: command, retriesAsUser: call.isAnonymous) {
+        call, result, header throws(GRPCStatus) in
+        guard case .put(let previous) = result else { throw UnaryCall.mismatch(result) }
+        call.respond(KVEncoding.put(header, previous: previous))
+      }
     }
   }
 }

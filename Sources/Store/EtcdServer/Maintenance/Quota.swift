@@ -22,11 +22,9 @@ final class Quota: Sendable {
     self.bytes = bytes
   }
 
-  /// Returns whether `command` may be proposed. If not, it raises NOSPACE and fails the call.
-  func admit(_ command: Command, for call: UnaryCall) -> Bool {
-    guard let bytes else { return true }
-    let cost = Self.cost(of: command)
-    guard cost > 0 else { return true }
+  /// Returns whether a command of this `cost` may be proposed. If not, it raises NOSPACE and fails the call.
+  func admit(cost: Int, for call: UnaryCall) -> Bool {
+    guard let bytes, cost > 0 else { return true }
     let now = call.eventLoop.now
     let isFresh = now.uptimeNanoseconds < measurementExpiry.load(ordering: .relaxed)
     if isFresh, size.load(ordering: .relaxed) + cost < bytes { return true }
@@ -63,7 +61,7 @@ final class Quota: Sendable {
   }
 
   /// Estimates by how many bytes a command can grow the file.
-  private static func cost(of command: Command) -> Int {
+  static func cost(of command: Command) -> Int {
     switch command {
     case .put(let put): cost(of: .put(put) as TxnRequest.Operation)
     case .txn(let txn): cost(of: .txn(txn) as TxnRequest.Operation)
@@ -72,9 +70,12 @@ final class Quota: Sendable {
     }
   }
 
+  /// `bytes` are those of the key and the value.
+  static func cost(ofPut bytes: Int) -> Int { 256 + bytes }
+
   private static func cost(of operation: TxnRequest.Operation) -> Int {
     switch operation {
-    case .put(let put): 256 + put.key.count + put.value.count
+    case .put(let put): cost(ofPut: put.key.count + put.value.count)
     case .txn(let txn):
       max(txn.success.reduce(0) { $0 + cost(of: $1) }, txn.failure.reduce(0) { $0 + cost(of: $1) })
     case .range, .delete: 0

@@ -52,10 +52,20 @@ package struct PutFields: Hashable, Sendable {
   package init() {}
 
   mutating func merge(_ reader: inout WireReader) throws(WireError) {
+    var (newKey, newValue): (Range<Int>?, Range<Int>?)
+    try merge(&reader, key: &newKey, value: &newValue)
+    if let newKey { key = reader.bytes(in: newKey) }
+    if let newValue { value = reader.bytes(in: newValue) }
+  }
+
+  /// Leaves the key and the value where they are, and tells their places in the message if it has them.
+  mutating func merge(
+    _ reader: inout WireReader, key: inout Range<Int>?, value: inout Range<Int>?
+  ) throws(WireError) {
     while let field = try reader.field() {
       switch (field.number, field.type) {
-      case (1, 2): key = try reader.bytes()
-      case (2, 2): value = try reader.bytes()
+      case (1, 2): key = try reader.block()
+      case (2, 2): value = try reader.block()
       case (3, 0): lease = try reader.int64()
       case (4, 0): wantsPrevious = try reader.bool()
       case (5, 0): ignoresValue = try reader.bool()

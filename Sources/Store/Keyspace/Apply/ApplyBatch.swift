@@ -22,28 +22,6 @@ package struct CommittedEntry: Sendable {
   }
 }
 
-package struct EntryOutcome: Sendable {
-  package var index: UInt64
-  package var term: UInt64
-  /// nil for an entry without a command.
-  package var result: Result<CommandResult, KeyspaceError>?
-  /// The keyspace's revision right after the entry, for the response header.
-  package var revision: Int64
-}
-
-/// What a batch of entries did, in order.
-package struct AppliedBatch: Sendable {
-  /// One for each entry.
-  package var outcomes: [EntryOutcome] = []
-  /// For watchers: each revision that the batch made, whole.
-  package var changes: [RevisionEvents] = []
-  package var leaseChanges: [LeaseChange] = []
-  /// Where the batch left the keyspace.
-  package var position: StorePosition
-  /// The system state at `position`, or nil if no entry of the batch changed it.
-  package var system: SystemState?
-}
-
 extension Apply {
   /// Applies committed entries and moves the writer's applied index and term with the data they are about
   /// (AppliedIndexAtomic). Throws `corrupt` when an entry does not decode: only `CommandCodec` writes
@@ -53,12 +31,21 @@ extension Apply {
     _ entries: [CommittedEntry], to writer: inout some VersionWriting, system: SystemState = SystemState(),
     collectsPrevious: Bool
   ) throws(KeyspaceError) -> AppliedBatch {
-    var batch = AppliedBatch(position: writer.position)
+    var batch = AppliedBatch(changes: BatchChanges(of: entries), position: writer.position)
     batch.outcomes.reserveCapacity(entries.count)
-    batch.changes.reserveCapacity(entries.count)
     var previousBytes = 0
     var system = system
-    for entry in entries {
+    var takesPlainPuts = !collectsPrevious && system.admitsAllPuts
+    var puts: [PlainPut?] = []
+    for place in entries.indices {
+      if place % PrefetchWindow.capacity == 0, !collectsPrevious {
+        puts.removeAll(keepingCapacity: true)
+        for next in place..<min(place + PrefetchWindow.capacity, entries.count) {
+          puts.append(PlainPut(entries[next].payload, from: entries[next].start))
+        }
+        if puts.count > 1 { writer.prefetch(puts) }
+      }
+      let entry = entries[place]
       precondition(
         entry.index == writer.position.appliedIndex &+ 1,
         """
@@ -68,7 +55,13 @@ extension Apply {
       var result: Result<CommandResult, KeyspaceError>?
       var isAccepted = false
       var position = writer.position
-      if entry.start < entry.payload.count {
+      if takesPlainPuts, let put = puts[place % PrefetchWindow.capacity],
+        let stamp = try writer.append(put, of: entry.payload)
+      {
+        position.revision += 1
+        (result, isAccepted) = (.success(.put(previous: nil)), true)
+        batch.changes.append(put, entry: place, revision: position.revision, stamp)
+      } else if entry.start < entry.payload.count {
         let command = try CommandCodec.decode(shared: entry.payload, from: entry.start)
         let applied = try apply(
           command, to: &writer, system: system,
@@ -80,8 +73,8 @@ extension Apply {
         if !applied.leaseChanges.isEmpty { batch.leaseChanges += applied.leaseChanges }
         position = writer.position
         if let changed = applied.system {
-          system = changed
-          batch.system = changed
+          (system, batch.system) = (changed, changed)
+          takesPlainPuts = !collectsPrevious && system.admitsAllPuts
           position.rollingHash = RollingHash.continued(position.rollingHash, system: changed)
         }
       }

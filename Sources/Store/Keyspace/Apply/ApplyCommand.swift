@@ -79,7 +79,7 @@ package enum Apply {
     return Applied(result: .success(.system(next, changed: next != system)))
   }
 
-  /// A plain put looks for its lease first; one in a transaction for its key (`TxnBranch`), as in etcd.
+  /// A lone put looks for its lease first; one in a transaction for its key (`TxnBranch`), as in etcd.
   private static func check(_ put: PutRequest, in reader: some VersionReading) throws(KeyspaceError) {
     if put.lease != 0, try reader.lease(put.lease) == nil { throw .leaseNotFound }
     guard put.ignoresValue || put.ignoresLease else { return }

@@ -1,6 +1,6 @@
 package import Bytes
 internal import MemberTable
-internal import StoreAuthorization
+package import StoreAuthorization
 
 /// `Command` as the replicated log holds it: one byte of format version, one of kind, then the fields in the
 /// order of their declaration. The same command always gives the same bytes, on every member and build; a
@@ -14,6 +14,19 @@ package enum CommandCodec {
   package static func encode(_ command: Command) throws(KeyspaceError) -> [UInt8] {
     var writer = ByteWriter(capacity: sizeHint(command))
     try encode(command, to: &writer)
+    return writer.bytes
+  }
+
+  /// Gives the same bytes as the command `.put`, within `.asUser` unless the caller is anonymous.
+  package static func encode(_ put: BorrowedPut, by caller: Caller) -> [UInt8] {
+    let isAnonymous = if case .anonymous = caller { true } else { false }
+    var writer = ByteWriter(capacity: (isAnonymous ? 24 : 104) + put.key.count + put.value.count)
+    if !isAnonymous {
+      writer.begin(.asUser)
+      caller.encode(to: &writer)
+    }
+    writer.begin(.put)
+    writer.put(put)
     return writer.bytes
   }
 
@@ -85,6 +98,16 @@ package enum CommandCodec {
     }
   }
 
+  /// From this size on, a value is worth leaving in its frame.
+  private static let sharedValueBytes = 2048
+
+  /// Returns a put's value as events may keep it. Queues count an event by its value, so that must not keep a much
+  /// larger entry in memory, nor a short one the frame in which its entry arrived.
+  static func kept(_ value: SharedBytes, ofEntry entryBytes: Int) -> SharedBytes {
+    let keptBytes = value.count < sharedValueBytes ? value.retainedBytes : entryBytes
+    return value.count < keptBytes / 4 ? SharedBytes(value.array) : value
+  }
+
   private static func sizeHint(_ command: Command) -> Int {
     switch command {
     case .put(let put): 40 + put.key.count + put.value.count
@@ -145,16 +168,19 @@ extension ByteWriter {
     fixed(kind.rawValue)
   }
 
-  fileprivate mutating func put(_ put: PutRequest) {
+  fileprivate mutating func put(_ put: PutRequest) { put.withBorrowed { self.put($0) } }
+
+  fileprivate mutating func put(_ put: BorrowedPut) {
     var flags: UInt8 = 0
     if put.wantsPrevious { flags |= CommandCodec.PutFlag.wantsPrevious }
     if put.ignoresValue { flags |= CommandCodec.PutFlag.ignoresValue }
     if put.ignoresLease { flags |= CommandCodec.PutFlag.ignoresLease }
     if put.lease != 0 { flags |= CommandCodec.PutFlag.hasLease }
     fixed(flags)
-    prefixed(put.key)
+    varint(UInt64(put.key.count))
+    raw(put.key)
     varint(UInt64(put.value.count))
-    raw(shared: put.value)
+    raw(put.value)
     if put.lease != 0 { fixed(put.lease) }
   }
 

@@ -49,8 +49,7 @@ extension ByteReader {
     let flags = try fixed(UInt8.self)
     guard flags & ~CommandCodec.PutFlag.all == 0 else { throw .invalid("unknown put flags \(flags)") }
     var put = PutRequest(key: try prefixed(), shared: try prefixedShared())
-    // Queues count an event by its value, so that must not keep a much larger entry in memory.
-    if put.value.count < (offset + remaining) / 4 { put.value = SharedBytes(put.value.array) }
+    put.value = CommandCodec.kept(put.value, ofEntry: offset + remaining)
     put.wantsPrevious = flags & CommandCodec.PutFlag.wantsPrevious != 0
     put.ignoresValue = flags & CommandCodec.PutFlag.ignoresValue != 0
     put.ignoresLease = flags & CommandCodec.PutFlag.ignoresLease != 0

@@ -10,7 +10,9 @@ package enum TxnValidation {
     query.range.start.isEmpty ? .emptyKey : nil
   }
 
-  package static func check(_ put: PutRequest) -> KeyspaceError? {
+  package static func check(_ put: PutRequest) -> KeyspaceError? { put.withBorrowed { check($0) } }
+
+  package static func check(_ put: BorrowedPut) -> KeyspaceError? {
     if put.key.isEmpty { return .emptyKey }
     if put.ignoresValue && !put.value.isEmpty { return .valueProvided }
     if put.ignoresLease && put.lease != 0 { return .leaseProvided }

@@ -49,10 +49,10 @@ struct WriteRun {
       previous = KeyValue(last, value: try writer.value(of: last))
     }
     let value = put.ignoresValue ? previous?.value ?? [] : put.value
+    let stamp = PlainPut.Stamp(after: last.map { ($0.createRevision, $0.version) }, at: revision.main)
     let keyValue = KeyValue(
-      key: put.key, value: value, createRevision: last?.createRevision ?? revision.main,
-      modRevision: revision.main,
-      version: (last?.version ?? (Planted.has(.deleteKeepsVersion) && revision.main > 20 ? 1 : 0)) + 1,
+      key: put.key, value: value, createRevision: stamp.createRevision, modRevision: revision.main,
+      version: stamp.version,
       lease: put.ignoresLease ? last?.lease ?? 0 : put.lease)
     try writer.append(VersionInfo(keyValue, revision: revision), value: value, replacing: last)
     append(Event(kind: .put, keyValue: keyValue, revision: revision, previous: collects ? previous : nil))

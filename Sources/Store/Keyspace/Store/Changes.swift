@@ -206,8 +206,8 @@ extension StoreReader {
 
   fileprivate func gatherStored(_ scan: inout ChangeScan) throws(KeyspaceError) {
     // What the generations hold needs no look at the checkpoint.
-    let oldestInMemory = (frozen?.log.isEmpty == false ? frozen : active)?.log
-    if let oldest = oldestInMemory, !oldest.isEmpty, oldest.revision(0).main <= scan.place.main { return }
+    let oldest = frozen.flatMap { $0.log.isEmpty ? nil : $0 } ?? active
+    if !oldest.log.isEmpty, oldest.log.revision(0).main <= scan.place.main { return }
     do throws(LMDBError) {
       let handle = try session.handle()
       var cursor = try Cursor(handle, session.databases.revisions)

@@ -34,7 +34,8 @@ extension VersionStore {
     if Planted.has(.checkpointForgetsAuth), system.level > .v1 { system.auth = storedSystem.auth }
     next.level = system.level
     if Planted.has(.appliedIndexAhead), position.appliedIndex > 3 { next.position.appliedIndex += 1 }
-    let dropped = CheckpointWriting.superseded(checkpoint.frozen, compactRevision: position.compactRevision)
+    let dropped = CheckpointWriting.superseded(
+      in: checkpoint.frozen.log, compactRevision: position.compactRevision)
     let tally = try writing { (transaction, databases) throws(LMDBError) in
       let tally = ContentTally(meta.content, scan: scan, defragmentation: defragmentation)
       try CheckpointWriting.write(checkpoint.frozen, without: dropped, transaction, databases, tally, pacer)
@@ -98,9 +99,8 @@ private enum CheckpointWriting {
     _ generation: Generation, without dropped: [Bool], _ transaction: borrowing WriteTransaction,
     _ databases: Databases, _ tally: ContentTally, _ pacer: WritePacer
   ) throws(LMDBError) {
-    var scratch = WriteScratch()
-    try writeRevisions(generation, dropped, transaction, databases, tally, pacer, &scratch)
-    try writeIndex(generation, dropped, transaction, databases, tally, pacer, &scratch)
+    try writeRevisions(generation, dropped, transaction, databases, tally, pacer)
+    try writeIndex(generation, dropped, transaction, databases, tally, pacer)
     for (id, change) in generation.leases.sorted(by: { $0.key < $1.key }) {
       switch change {
       case .set(let lease): try LeaseRecord.write(lease, transaction, databases, tally)
@@ -117,8 +117,7 @@ private enum CheckpointWriting {
 
   /// Versions that a compaction has already made unreadable: they need never reach the disk. A deletion
   /// always does, for the versions on the disk that it hides.
-  static func superseded(_ generation: Generation, compactRevision: Int64) -> [Bool] {
-    let log = generation.log
+  static func superseded(in log: borrowing VersionLog, compactRevision: Int64) -> [Bool] {
     guard !log.isEmpty, log.revision(0).main <= compactRevision else { return [] }
     var dropped = [Bool](repeating: false, count: log.count)
     for index in 0..<log.count where log.revision(index).main <= compactRevision {
@@ -132,32 +131,34 @@ private enum CheckpointWriting {
 
   private static func writeRevisions(
     _ generation: Generation, _ dropped: [Bool], _ transaction: borrowing WriteTransaction,
-    _ databases: Databases, _ tally: ContentTally, _ pacer: WritePacer, _ scratch: inout WriteScratch
+    _ databases: Databases, _ tally: ContentTally, _ pacer: WritePacer
   ) throws(LMDBError) {
     var cursor = try transaction.cursor(databases.revisions)
     for index in 0..<generation.log.count where dropped.isEmpty || !dropped[index] {
-      try RevisionRecord.write(generation.log[index], of: generation, with: &cursor, tally, scratch: &scratch)
+      try RevisionRecord.write(generation.log[index], of: generation, with: &cursor, tally)
       try pacer.pace(tally, transaction)
     }
   }
 
   private static func writeIndex(
     _ generation: Generation, _ dropped: [Bool], _ transaction: borrowing WriteTransaction,
-    _ databases: Databases, _ tally: ContentTally, _ pacer: WritePacer, _ scratch: inout WriteScratch
+    _ databases: Databases, _ tally: ContentTally, _ pacer: WritePacer
   ) throws(LMDBError) {
     var writer = try IndexWriter(transaction, databases, tally)
-    var place = generation.tree.start
-    while let entry = generation.tree.entry(place) {
-      KeyEncoding.encode(entry.key, into: &scratch.encoded)
-      var index = entry.head
-      while index >= 0 {
-        if dropped.isEmpty || !dropped[Int(index)] {
-          try writer.put(scratch.encoded, IndexRecord(generation.log[Int(index)]), transaction)
+    let order = generation.indexOrder().filter { dropped.isEmpty || !dropped[Int($0)] }
+    var versions: [DeltaVersion] = []
+    var (encoded, encodedKey) = ([UInt8](), Int32(-1))
+    for start in stride(from: 0, to: order.count, by: 64) {
+      // In a loop that does nothing else, the processor waits for many of these reads at once.
+      versions.removeAll(keepingCapacity: true)
+      for index in order[start...].prefix(64) { versions.append(generation.log[Int(index)]) }
+      for version in versions {
+        if exchange(&encodedKey, with: version.key) != version.key {
+          generation.tree.table.withKey(Int(version.key)) { KeyEncoding.encode($0, into: &encoded) }
         }
-        index = generation.log[Int(index)].previous
+        try writer.put(encoded, IndexRecord(version), transaction)
+        try pacer.pace(tally, transaction)
       }
-      try pacer.pace(tally, transaction)
-      generation.tree.advance(&place)
     }
   }
 }

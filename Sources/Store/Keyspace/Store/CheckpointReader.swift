@@ -71,7 +71,6 @@ extension VersionStore {
   package func isInDelta(_ key: [UInt8]) -> Bool {
     lock.lockShared()
     defer { lock.unlock() }
-    return core.active.newest(of: key, atOrBefore: .beyondAll) != nil
-      || core.frozen?.newest(of: key, atOrBefore: .beyondAll) != nil
+    return core.active.contains(key) || core.frozen?.contains(key) == true
   }
 }

@@ -117,6 +117,13 @@ struct KeyWalk: ~Copyable {
       }
     }
 
+    var record: IndexRecord {
+      switch self {
+      case .inMemory(let generation, let index): IndexRecord(generation.log[index])
+      case .stored(let record): record
+      }
+    }
+
     func info(key: [UInt8]) -> VersionInfo {
       switch self {
       case .inMemory(let generation, let index): generation.log[index].info(key: key)

@@ -104,8 +104,25 @@ package protocol VersionWriting: VersionReading {
   mutating func append(
     _ info: VersionInfo, value: SharedBytes, replacing before: VersionInfo?
   ) throws(KeyspaceError)
+  /// Says which puts come next: at most `PrefetchWindow.capacity`. It only affects their speed.
+  func prefetch(_ puts: [PlainPut?])
+  /// Stores the put as the only change of the next main revision. Returns nil, and changes nothing, if this writer
+  /// takes only decoded commands.
+  mutating func append(
+    _ put: PlainPut, of payload: SharedBytes
+  ) throws(KeyspaceError) -> PlainPut.Stamp?
   mutating func setLease(_ lease: StoredLease) throws(KeyspaceError)
   /// Forgets the lease; its keys have been deleted before.
   mutating func removeLease(_ id: LeaseID) throws(KeyspaceError)
   mutating func setPosition(_ position: StorePosition)
+}
+
+extension VersionWriting {
+  package func prefetch(_ puts: [PlainPut?]) {}
+
+  package mutating func append(
+    _ put: PlainPut, of payload: SharedBytes
+  ) throws(KeyspaceError) -> PlainPut.Stamp? {
+    nil
+  }
 }

@@ -22,10 +22,17 @@ package struct StoreReader: VersionReading {
   }
 
   func find(_ key: [UInt8], atOrBefore bound: Revision) throws(KeyspaceError) -> KeyWalk.Found? {
-    if let index = active.newest(of: key, atOrBefore: bound) { return .inMemory(active, index) }
+    try withBytes(key) { (bytes) throws(KeyspaceError) in
+      let key = HashedKey(bytes)
+      if let index = active.newest(of: key, atOrBefore: bound) { return .inMemory(active, index) }
+      return try findBelowActive(key, atOrBefore: bound)
+    }
+  }
+
+  func findBelowActive(_ key: HashedKey, atOrBefore bound: Revision) throws(KeyspaceError) -> KeyWalk.Found? {
     if let frozen, let index = frozen.newest(of: key, atOrBefore: bound) { return .inMemory(frozen, index) }
     return try reading { () throws(LMDBError) in
-      KeyEncoding.encode(key, into: &session.encoded)
+      KeyEncoding.encode(key.bytes, into: &session.encoded)
       let cursor = try session.indexCursor()
       defer { session.giveBack(cursor) }
       try cursor.seek(session.encoded, at: bound)

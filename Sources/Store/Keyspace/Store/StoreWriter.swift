@@ -13,6 +13,8 @@ package struct StoreWriter: VersionWriting {
     var place: (revision: Revision, isActive: Bool, index: Int)?
     /// By revision. Those under `.max` are of the newest state, and follow each append.
     var counts: [Int64: SegmentCounts] = [:]
+    /// A sum of what `prefetch` has read. Nobody needs it, but without it the compiler would drop those reads.
+    var prefetched = 0
   }
 
   package private(set) var position: StorePosition
@@ -107,6 +109,39 @@ package struct StoreWriter: VersionWriting {
     below.active.append(info, value: value)
     if let before, before.lease != 0 { below.active.detach(before.revision, from: before.lease) }
     if info.lease != 0, !info.isDeletion { below.active.attach(info.key, info.revision, to: info.lease) }
+  }
+
+  package func prefetch(_ puts: [PlainPut?]) {
+    var hashes = PrefetchWindow()
+    for case let put? in puts { hashes.append(put.hash) }
+    let missing = below.active.prefetch(hashes, into: &memory.prefetched)
+    _ = below.frozen?.prefetch(missing, into: &memory.prefetched)
+  }
+
+  package mutating func append(
+    _ put: PlainPut, of payload: SharedBytes
+  ) throws(KeyspaceError) -> PlainPut.Stamp? {
+    excludeReaders()
+    let revision = Revision(main: position.revision + 1)
+    newestRevision = revision.main
+    return try withBytes(payload) { (bytes) throws(KeyspaceError) in
+      let key = HashedKey(UnsafeRawBufferPointer(rebasing: bytes[put.key]), hash: put.hash)
+      let found = below.active.tree.table.find(key)
+      let head = below.active.tree.table.head(found)
+      let last =
+        head >= 0
+        ? IndexRecord(below.active.log[Int(head)])
+        : try below.findBelowActive(key, atOrBefore: revision)?.record
+      let live = last?.isDeletion == false ? last : nil
+      let stamp = PlainPut.Stamp(after: live.map { ($0.createRevision, $0.version) }, at: revision.main)
+      below.active.append(
+        key, found, value: put.storedValue(of: payload), revision: revision,
+        createRevision: stamp.createRevision,
+        version: stamp.version)
+      if let live, live.lease != 0 { below.active.detach(live.revision, from: live.lease) }
+      if live == nil, !memory.counts.isEmpty { memory.counts[.max]?.add(1, at: [UInt8](key.bytes)) }
+      return stamp
+    }
   }
 
   package mutating func setLease(_ lease: StoredLease) throws(KeyspaceError) {

@@ -11,6 +11,9 @@ extension SystemState {
     if auth.isEnabled { try Permissions(auth, caller: command.caller).check(command, in: reader) }
   }
 
+  /// Whether `admit` lets every put pass.
+  var admitsAllPuts: Bool { alarms.isEmpty && !auth.isEnabled }
+
   /// Throws if an active alarm refuses the command. Under NOSPACE, whatever frees space still passes.
   package func checkAlarms(_ command: Command) throws(KeyspaceError) {
     let addsData: Bool

@@ -76,6 +76,12 @@ package final class Applier: Sendable {
 
   /// The state that only the apply thread touches.
   private final class Applying {
+    /// Not a tuple, which is copied and destroyed by the runtime's generic code.
+    private struct Response {
+      let proposal: PendingProposal
+      let outcome: CommandOutcome
+    }
+
     private let keyspace: Keyspace
     private let myself: OwnID
     private let pending: PendingProposals
@@ -175,14 +181,16 @@ package final class Applier: Sendable {
       into completions: inout CompletionBatch
     ) {
       guard !origins.isEmpty else { return }
-      var responses: [(proposal: PendingProposal, outcome: CommandOutcome)] = []
+      var responses: [Response] = []
       responses.reserveCapacity(origins.count)
       var bytes = 0
-      for (origin, proposal) in zip(origins, pending.take(origins.map(\.id))) {
-        guard let proposal, let result = outcomes[origin.index].result else { continue }
+      pending.take(origins.lazy.map(\.id)) { place, proposal in
+        let index = origins[place].index
+        guard let result = outcomes[index].result else { return }
         bytes += proposal.size
         responses.append(
-          (proposal, CommandOutcome(result: result, revision: outcomes[origin.index].revision)))
+          Response(
+            proposal: proposal, outcome: CommandOutcome(result: result, revision: outcomes[index].revision)))
       }
       sinks.release(responses.count, bytes)
       completions.add(each: responses, on: { $0.proposal.eventLoop }) {
@@ -194,7 +202,7 @@ package final class Applier: Sendable {
       try sinks.whilePaused { _ = try keyspace.store.installSnapshot(from: path) }
       owner?.appliedMembership.withLock { $0 = (descriptor.membership, descriptor.position.index) }
       var completions = CompletionBatch()
-      feeds.publish([], position: keyspace.position, system: keyspace.system, into: &completions)
+      feeds.publish(BatchChanges(), position: keyspace.position, system: keyspace.system, into: &completions)
       completions.dispatch()
     }
   }

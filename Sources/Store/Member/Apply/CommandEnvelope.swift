@@ -11,15 +11,16 @@ package enum CommandEnvelope {
   }
 
   static func encode(origin: MemberID, id: RequestID, shared command: SharedBytes) -> [UInt8] {
-    var writer = ByteWriter(capacity: headerLength + command.count)
-    writer.fixed(version)
-    writer.fixed(origin.rawValue)
-    writer.fixed(id)
-    writer.raw(shared: command)
-    return writer.bytes
+    WireWriter.array(count: headerLength + command.count) { writer in
+      writer.byte(version)
+      writer.fixed(origin.rawValue)
+      writer.fixed(id)
+      command.withUnsafeBytes { writer.raw($0) }
+    }
   }
 
   /// `start` is the offset of the command in the payload.
+  @inline(__always)
   static func decode(
     _ payload: SharedBytes
   ) throws(ByteReaderError) -> (origin: MemberID, id: RequestID, start: Int) {

@@ -78,9 +78,15 @@ final class PendingProposals: Sendable {
     queue.withLock { $0.take(id) }
   }
 
-  /// Removes and returns the proposal for each ID, or nil for an ID that is not pending.
-  func take(_ ids: [RequestID]) -> [PendingProposal?] {
-    queue.withLock { queue in ids.map { queue.take($0) } }
+  /// Removes the proposal for each ID that is pending, and passes it to `taken` with the ID's place. That runs under the
+  /// lock.
+  @inline(__always)
+  func take(_ ids: some Sequence<RequestID>, _ taken: (Int, PendingProposal) -> Void) {
+    queue.withLock { queue in
+      for (place, id) in ids.enumerated() {
+        if let proposal = queue.take(id) { taken(place, proposal) }
+      }
+    }
   }
 
   /// Removes and returns all attempts of terms before `term`, in the order in which they were proposed.

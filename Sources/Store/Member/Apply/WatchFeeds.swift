@@ -84,37 +84,31 @@ final class WatchFeeds: Sendable {
   }
 
   func publish(
-    _ changes: [RevisionEvents], position: StorePosition, system: SystemState?,
+    _ batch: BatchChanges, position: StorePosition, system: SystemState?,
     into completions: inout CompletionBatch
   ) {
-    var counts = ChangeCounts()
+    let feeds = state.withLock { state in
+      if batch.isEmpty, position.revision != state.revision { state.counts.gaps += 1 }
+      state.revision = position.revision
+      state.compactRevision = position.compactRevision
+      state.counts.revision = position.revision
+      state.counts.creates += batch.creates
+      state.counts.putBytes += batch.putBytes
+      state.counts.puts += batch.puts
+      state.counts.deletes += batch.deletes
+      return state.feeds.filter { !$0.isPaused }
+    }
+    if feeds.isEmpty { return }
+    let changes = batch.all
     var memory = 0
     for change in changes {
       for event in change.events {
         let bytes = event.keyValue.key.count + event.keyValue.value.count
         memory += MemoryLayout<Event>.stride + bytes + (event.previous?.value.count ?? 0)
-        if event.kind == .put {
-          counts.puts += 1
-          counts.putBytes += UInt64(bytes)
-          if event.keyValue.version == 1 { counts.creates += 1 }
-        } else {
-          counts.deletes += 1
-        }
       }
     }
-    let feeds = state.withLock { state in
-      if changes.isEmpty, position.revision != state.revision { state.counts.gaps += 1 }
-      state.revision = position.revision
-      state.compactRevision = position.compactRevision
-      state.counts.revision = position.revision
-      state.counts.creates += counts.creates
-      state.counts.putBytes += counts.putBytes
-      state.counts.puts += counts.puts
-      state.counts.deletes += counts.deletes
-      state.largestBatchBytes = max(state.largestBatchBytes, memory)
-      return state.feeds.filter { !$0.isPaused }
-    }
-    let size = (events: Int64(counts.puts + counts.deletes), bytes: Int64(memory))
+    state.withLock { $0.largestBatchBytes = max($0.largestBatchBytes, memory) }
+    let size = (events: Int64(batch.puts + batch.deletes), bytes: Int64(memory))
     for feed in feeds {
       let hasRoom = feed.waitingBytes.current < limit
       let (events, bytes) = hasRoom ? size : (0, 0)

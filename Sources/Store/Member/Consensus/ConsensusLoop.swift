@@ -134,12 +134,12 @@ final class ConsensusLoop: @unchecked Sendable {
       if let due = feed.nextRelease { timers.set(.delayedApply, at: due) }
     }
     peers.flush()
-    let pending = requests.pendingProposals
+    let (pending, failed, isWaiting, awaitsApply) = requests.summary()
     // An idle member does not wake up for sweeps.
-    if pending > 0 || requests.isWaiting || !feed.isIdle {
+    if pending > 0 || isWaiting || !feed.isIdle {
       timers.set(.sweep, in: ClientRequests.sweepInterval)
     }
-    mailbox.setAwaitsApply(requests.awaitsApply || feed.hasBacklog)
+    mailbox.setAwaitsApply(awaitsApply || feed.hasBacklog)
     guard let summary = core?.raft.summary else { return }
     let leases = requests.leaseDeadline(applyStall: feed.stall(at: eventLoop.now))
     timers.set(
@@ -151,7 +151,7 @@ final class ConsensusLoop: @unchecked Sendable {
       ($0.commitIndex, $0.appliedIndex, $0.lastLogIndex) = (
         summary.commitIndex, feed.appliedIndex, summary.lastIndex
       )
-      ($0.proposalsPending, $0.proposalsFailed) = (pending, requests.failedProposals)
+      ($0.proposalsPending, $0.proposalsFailed) = (pending, failed)
     }
   }
 

@@ -79,7 +79,18 @@ extension PeerFrame {
     return Array(buffer: buffer)
   }
 
-  func write(to buffer: inout ByteBuffer) { write(to: &buffer, payload: CollectionOfOne(payload)) }
+  func write(to buffer: inout ByteBuffer) {
+    // A follower sends one of these for each of its clients' writes, so it takes no array for its fields.
+    if case .forward(let term, let id, let command) = self {
+      return Self.writeFrame(length: 17 + command.count, to: &buffer) { writer in
+        writer.byte(4)
+        writer.fixed(term)
+        writer.fixed(id)
+        command.withUnsafeBytes { writer.raw($0) }
+      }
+    }
+    write(to: &buffer, payload: CollectionOfOne(payload))
+  }
 
   /// Writes the frame of a consensus message that is the concatenation of `parts`.
   static func writeConsensus(_ parts: [SharedBytes], to buffer: inout ByteBuffer) {
@@ -87,16 +98,27 @@ extension PeerFrame {
   }
 
   private func write(to buffer: inout ByteBuffer, payload: some Collection<SharedBytes>) {
-    var writer = ByteWriter(capacity: 64)
-    encodeFields(into: &writer)
-    let fields = writer.bytes
-    let length = payload.reduce(fields.count) { $0 + $1.count }
-    let checksum = payload.reduce(CRC32C.sum(fields)) { CRC32C.sum($1, seed: $0) }
-    buffer.reserveCapacity(minimumWritableBytes: Self.headerLength + length)
-    buffer.writeInteger(UInt32(length), endianness: .little)
-    buffer.writeInteger(checksum, endianness: .little)
-    fields.withUnsafeBytes { _ = buffer.writeBytes($0) }
-    for part in payload { part.withUnsafeBytes { _ = buffer.writeBytes($0) } }
+    var fields = ByteWriter(capacity: 64)
+    encodeFields(into: &fields)
+    Self.writeFrame(length: payload.reduce(fields.count) { $0 + $1.count }, to: &buffer) { writer in
+      writer.raw(fields.bytes)
+      for part in payload { part.withUnsafeBytes { writer.raw($0) } }
+    }
+  }
+
+  /// Writes a frame whose type and body are the `length` bytes of `fill`.
+  @inline(__always)
+  private static func writeFrame(length: Int, to buffer: inout ByteBuffer, _ fill: (inout WireWriter) -> Void)
+  {
+    buffer.writeWithUnsafeMutableBytes(minimumWritableBytes: headerLength + length) { frame in
+      let body = UnsafeMutableRawBufferPointer(rebasing: frame[headerLength..<headerLength + length])
+      WireWriter.fill(body, fill)
+      WireWriter.fill(UnsafeMutableRawBufferPointer(rebasing: frame[..<headerLength])) {
+        $0.fixed(UInt32(length))
+        $0.fixed(CRC32C.sum(UnsafeRawBufferPointer(body)))
+      }
+      return headerLength + length
+    }
   }
 
   /// The bytes that follow the fields to the end of the frame.
@@ -104,7 +126,6 @@ extension PeerFrame {
     switch self {
     case .consensus(let bytes), .snapshotChunk(_, let bytes): SharedBytes(bytes)
     case .report(let report): SharedBytes(report.encoded)
-    case .forward(_, _, let bytes): bytes
     default: []
     }
   }
@@ -118,10 +139,7 @@ extension PeerFrame {
       writer.fixed(UInt8(2))
       welcome.encode(into: &writer)
     case .consensus: writer.fixed(UInt8(3))
-    case .forward(let term, let id, _):
-      writer.fixed(UInt8(4))
-      writer.fixed(term)
-      writer.fixed(id)
+    case .forward: preconditionFailure("a forward is written in one piece")
     case .forwardRefused(let id, let isOverload):
       writer.fixed(UInt8(5))
       writer.fixed(id)

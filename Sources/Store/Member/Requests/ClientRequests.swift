@@ -230,8 +230,7 @@ struct ClientRequests {
   // MARK: Time
 
   /// When `timerFired` is due for the leases. `applyStall` is that of `ApplyQueue`.
-  @inline(__always)
-  func leaseDeadline(applyStall: @autoclosure () -> TimeAmount?) -> MonotonicTime? {
+  mutating func leaseDeadline(applyStall: @autoclosure () -> TimeAmount?) -> MonotonicTime? {
     leases.nextDeadline(applyStall: applyStall)
   }
 
@@ -275,18 +274,19 @@ struct ClientRequests {
   /// They must be delivered after the outputs.
   mutating func takeResponses() -> [ClientResponse] { exchange(&context.responses, with: []) }
 
-  var pendingProposals: Int {
-    @inline(__always) get { proposals.count }
+  /// What the loop reads at the end of each turn. This and `leaseDeadline` are `mutating`, because otherwise the compiler
+  /// copies the whole value out of the loop first.
+  mutating func summary() -> (pending: Int, failed: UInt64, isWaiting: Bool, awaitsApply: Bool) {
+    (pendingProposals, proposals.failedCount, isWaiting, awaitsApply)
   }
-  var failedProposals: UInt64 { proposals.failedCount }
+
+  var pendingProposals: Int { proposals.count }
   var isTransferring: Bool { !transfers.isEmpty }
   var isServing: Bool { reads.isServing }
 
   /// Whether anything but a proposal waits.
   var isWaiting: Bool {
-    @inline(__always) get {
-      reads.isWaiting || !leases.isEmpty || !transfers.isEmpty || !changes.isEmpty || proposals.isHolding
-    }
+    reads.isWaiting || !leases.isEmpty || !transfers.isEmpty || !changes.isEmpty || proposals.isHolding
   }
 
   /// Whether a read waits only for the applier.

@@ -1,9 +1,11 @@
 internal import Bytes
+internal import DequeModule
 internal import Failpoints
 internal import Keyspace
 internal import Logging
 internal import NIOCore
 internal import PlantedBugs
+internal import Primitives
 internal import Raft
 internal import StoreAuthorization
 
@@ -12,6 +14,14 @@ internal import StoreAuthorization
 /// Invariant: a proposal is in exactly one of `held`, `waiting`, `queued` and `pending`. Only one in `pending` can
 /// commit, so the others may be failed or sent again at any time.
 struct Proposals {
+  private struct Forward {
+    /// The leader's request ID.
+    let local: RequestID
+    let origin: MemberID
+    /// The sender's request ID.
+    let id: RequestID
+  }
+
   /// The attempts that were sent to a leader. The apply thread shares them, and responds to those that commit.
   private let pending: PendingProposals
   /// Those that wait for level `.v2`, before they enter the inbox.
@@ -22,11 +32,10 @@ struct Proposals {
   private var queued: [PendingProposal] = []
   /// On the leader, the commands of this turn from all members.
   private var gathered: [Proposal] = []
-  /// On the leader, the sender of each forwarded proposal that Raft has neither accepted nor refused yet. The key
-  /// is the leader's request ID, and `id` is the sender's.
-  private var forwarded: [RequestID: (origin: MemberID, id: RequestID)] = [:]
+  /// On the leader, the forwarded proposals that Raft has neither accepted nor refused yet, by ascending `local`.
+  private var forwarded = Deque<Forward>()
   /// On the leader, the last proposal that each peer forwarded.
-  private var lastForwarded: [MemberID: (term: Term, id: RequestID)] = [:]
+  private var lastForwarded: [(peer: MemberID, term: Term, id: RequestID)] = []
   private var levelGate = LevelGate()
   private(set) var failedCount: UInt64 = 0
 
@@ -158,18 +167,22 @@ struct Proposals {
     // No refusal is needed: the sender retries once it applies an entry of the new term.
     guard status?.role == .leader, status?.term == term else { return }
     // A peer's IDs ascend, and after a reconnect it resends all that are pending.
-    if let last = lastForwarded[peer], last.term == term, id <= last.id, !Planted.has(.takesForwardsTwice) {
-      return
+    if let at = lastForwarded.firstIndex(where: { $0.peer == peer }) {
+      if lastForwarded[at].term == term, id <= lastForwarded[at].id, !Planted.has(.takesForwardsTwice) {
+        return
+      }
+      lastForwarded[at] = (peer, term, id)
+    } else {
+      lastForwarded.append((peer, term, id))
     }
-    lastForwarded[peer] = (term, id)
     let local = context.newID()
-    forwarded[local] = (peer, id)
+    forwarded.append(Forward(local: local, origin: peer, id: id))
     Failpoints.reach(.forwardTaken)
     gathered.append(
       Proposal(id: local, payload: CommandEnvelope.encode(origin: peer, id: id, shared: payload)))
   }
 
-  mutating func forget(_ peer: MemberID) { lastForwarded[peer] = nil }
+  mutating func forget(_ peer: MemberID) { lastForwarded.removeAll { $0.peer == peer } }
 
   /// Passes the gathered commands to Raft, except those that must wait for an earlier entry to be applied.
   mutating func step(
@@ -194,12 +207,20 @@ struct Proposals {
     for lease in revoked { leases.recordRevocation(of: lease, upTo: raft.lastIndex) }
   }
 
-  mutating func accepted(_ id: RequestID) { forwarded[id] = nil }
+  mutating func accepted(_ id: RequestID) { _ = takeForward(id) }
+
+  /// The leader's request IDs ascend.
+  private mutating func takeForward(_ local: RequestID) -> Forward? {
+    guard let first = forwarded.first, first.local <= local else { return nil }
+    if first.local == local { return forwarded.popFirst() }
+    let at = forwarded.indices.partitioningIndex { forwarded[$0].local >= local }
+    return at < forwarded.count && forwarded[at].local == local ? forwarded.remove(at: at) : nil
+  }
 
   mutating func refused(_ id: RequestID, _ refusal: ProposalRefusal, _ context: inout RequestContext) {
-    if let (origin, theirs) = forwarded.removeValue(forKey: id) {
-      let frame = PeerFrame.forwardRefused(id: theirs, isOverload: refusal == .overloaded)
-      return context.outputs.append(.send(frame, to: origin))
+    if let forward = takeForward(id) {
+      let frame = PeerFrame.forwardRefused(id: forward.id, isOverload: refusal == .overloaded)
+      return context.outputs.append(.send(frame, to: forward.origin))
     }
     guard let proposal = pending.take(id) else { return }
     switch refusal {

@@ -63,7 +63,12 @@ extension Raft {
     }
     if first.index <= log.lastIndex { truncate(from: first.index) }
     var next = memberships.makeIterator()
-    for entry in new { append(entry, membership: entry.kind == .membership ? next.next() : nil) }
+    for var entry in new {
+      // Payloads are parts of their message, and the cache counts only its entries. So the rest of a repeated message
+      // must not keep all of it in memory.
+      if new.startIndex > 0 { entry.payload = SharedBytes(entry.payload.array) }
+      append(entry, membership: entry.kind == .membership ? next.next() : nil)
+    }
     return true
   }
 

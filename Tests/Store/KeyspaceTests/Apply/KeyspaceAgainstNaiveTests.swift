@@ -1,3 +1,4 @@
+import Bytes
 import Keyspace
 import Testing
 
@@ -16,8 +17,9 @@ struct KeyspaceAgainstNaiveTests {
     var log: [CommittedEntry] = []
     for step in 0..<80 {
       var batch: [CommittedEntry] = []
+      let firstEvent = history.count
       var expected: [(Result<CommandResult, KeyspaceError>, Int64)] = []
-      for _ in 0..<(1 + commands.random.below(5)) {
+      for _ in 0..<(1 + commands.random.below(step % 16 == 1 ? 100 : 5)) {
         commands.revision = naive.revision
         let command = commands.next()
         let index = UInt64(log.count + 1)
@@ -28,7 +30,9 @@ struct KeyspaceAgainstNaiveTests {
         expected.append((result, naive.revision))
         history += events
       }
-      let applied = try keyspace.apply(batch)
+      // Without previous versions, plain puts take their own way. A restart takes the other for some.
+      let applied = try keyspace.apply(batch, collectsPrevious: step % 3 == 0)
+      try compare(applied.changes, Array(history[firstEvent...]))
       for (outcome, wanted) in zip(applied.outcomes, expected) {
         try #require(outcome.result == wanted.0, "seed \(seed) step \(step)")
         try #require(outcome.revision == wanted.1, "seed \(seed) step \(step)")
@@ -43,11 +47,20 @@ struct KeyspaceAgainstNaiveTests {
         directory = directory.copy()
         keyspace = Keyspace(store: try VersionStore.open(directory: directory.path, options: options))
         let replayed = log.filter { $0.index > keyspace.position.appliedIndex }
-        _ = try keyspace.apply(replayed)
+        _ = try keyspace.apply(replayed, collectsPrevious: step % 2 == 0)
         try #require(keyspace.position == before, "a restart leads to the same keyspace: seed \(seed)")
       default: break
       }
     }
+  }
+
+  private func compare(_ changes: BatchChanges, _ expected: [Event]) throws {
+    let (events, puts) = (changes.flatMap(\.events), expected.filter { $0.kind == .put }.map(\.keyValue))
+    try #require(events.map(\.revision) == expected.map(\.revision))
+    try #require(events.map(\.keyValue) == expected.map(\.keyValue))
+    let counts = [changes.puts, changes.deletes, changes.creates, changes.putBytes].map(Int.init)
+    let bytes = puts.reduce(0) { $0 + $1.key.count + $1.value.count }
+    try #require(counts == [puts.count, expected.count - puts.count, puts.count { $0.version == 1 }, bytes])
   }
 
   private func compareReads(

@@ -10,13 +10,13 @@ import Testing
 
     let leaves = [1, 2999].map { stride in
       var tree = KeyTree()
-      for number in 0..<3000 { _ = tree.exchange(key(number * stride % 3000), head: 0) }
-      #expect(
-        (0..<3000).allSatisfy {
-          tree.entry(tree.seek(key($0)))?.key == key($0) && tree.head(of: key($0)) == 0
-        })
-      #expect((2 * tree.count..<8 * tree.count).contains(tree.table.places.count))
-      return tree.leaves.count
+      for number in 0..<3000 { tree.exchange(key(number * stride % 3000), head: 0) }
+      let areFound = (0..<3000).allSatisfy {
+        tree.entry(tree.seek(key($0)))?.key == key($0) && tree.head(of: key($0)) == 0
+      }
+      let places = tree.table.placeCount
+      #expect(areFound && (2 * 3000..<8 * 3000).contains(places))
+      return tree.leafCount
     }
 
     #expect(3 * leaves[0] < 2 * leaves[1] && leaves[1] < 3000 / 16)
@@ -36,18 +36,20 @@ import Testing
     let (long, lengths) = ([UInt8](repeating: 1, count: 4096), Array(0..<1000))
 
     for length in lengths { _ = arena.add(SharedBytes(Array(long[..<length]))) }
-    let capacity = arena.blocks.reduce(0) { $0 + $1.capacity }
+    let capacity = arena.packedBytes
     let location = arena.add(SharedBytes(long))
 
-    #expect(capacity < lengths.reduce(0, +) * 5 / 4 && arena.blocks.count < 20)
-    #expect(arena.value(location).sharesStorage(with: SharedBytes(long)))
+    let value = arena.value(location)
+    #expect(capacity < lengths.reduce(0, +) * 5 / 4)
+    #expect(value.sharesStorage(with: SharedBytes(long)))
   }
 
   @Test(arguments: [(puts: 50, isShared: true), (puts: 1, isShared: false)])
   func `long values stay in their frames, unless those are mostly failed commands`(puts: Int, isShared: Bool)
     throws
   {
-    var (arena, writer) = (ByteArena(), ByteWriter())
+    var arena = ByteArena()
+    var writer = ByteWriter()
     for _ in 0..<50 { writer.prefixed([UInt8](repeating: 7, count: 2000)) }
     var (sharing, valueBytes) = (0, 0)
 
@@ -62,29 +64,33 @@ import Testing
     }
 
     #expect(isShared ? sharing == 100 * puts : sharing == 1)
-    #expect(arena.retainedBytes <= valueBytes * 9 / 8 + writer.count + 1)
+    let retainedBytes = arena.retainedBytes
+    #expect(retainedBytes <= valueBytes * 9 / 8 + writer.count + 1)
   }
 
   @Test func `the first of a key's many versions is a few links from any other`() throws {
-    let log = try SystemFixture(Array(repeating: .put("a", "v"), count: 256)).store.core.active.log
+    let generation = try SystemFixture(Array(repeating: .put("a", "v"), count: 256)).store.core.active
 
     let distances = (1..<256).map { start in
-      Array(sequence(first: start) { $0 == 0 ? nil : Int(log[$0].jump) }.prefix(99)).count - 1
+      Array(sequence(first: start) { $0 == 0 ? nil : Int(generation.log[$0].jump) }.prefix(99)).count - 1
     }
 
     #expect(distances.allSatisfy { $0 <= 8 })
   }
 
   @Test func `keys have different hashes, and are told apart if they do not`() {
-    var (table, tags) = (KeyTable(), [UInt64]())
+    let keys: [[UInt8]] = [[1], [2], [3]]
+    var table = KeyTable()
 
-    // Another key takes the hash of each.
-    for key: UInt8 in [1, 1, 2, 3] {
-      guard case .free(let place, let tag) = table.find([key]) else { continue }
-      table.insert([0, UInt8(tags.count)], head: 0, at: place, tag: tag)
-      tags.append(tag)
+    for (head, key) in zip(Int32(0)..., keys) {
+      key.withUnsafeBytes { bytes in
+        let colliding = HashedKey(bytes, hash: 7)
+        if case .free(let place) = table.find(colliding) { table.insert(colliding, head: head, at: place) }
+      }
     }
 
-    #expect(tags.count == 4 && Set(tags).count > 1)
+    let heads = (keys + [[4]]).map { $0.withUnsafeBytes { table.head(table.find(HashedKey($0, hash: 7))) } }
+    #expect(heads == [0, 1, 2, -1])
+    #expect(Set(keys.map { $0.withUnsafeBytes { HashedKey($0).hash } }).count > 1)
   }
 }

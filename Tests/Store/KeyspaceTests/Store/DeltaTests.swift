@@ -10,9 +10,10 @@ import Testing
     var expected: [[UInt8]: Int32] = [:]
     for number in 0..<5000 as Range<Int32> {
       let key = withUnsafeBytes(of: UInt16.random(in: 0..<3000, using: &numbers).bigEndian) { Array($0) }
-      #expect(tree.exchange(key, head: number).previous == expected.updateValue(number, forKey: key) ?? -1)
+      let previous = tree.exchange(key, head: number)
+      #expect(previous == expected.updateValue(number, forKey: key) ?? -1)
     }
-    var place = tree.start
+    var place = tree.seek([])
     var found: [[UInt8]] = []
     while let entry = tree.entry(place) {
       #expect(expected[entry.key] == entry.head)
@@ -20,7 +21,8 @@ import Testing
       tree.advance(&place)
     }
     #expect(found == expected.keys.sorted { $0.lexicographicallyPrecedes($1) })
-    #expect(tree.head(of: [9, 9, 9]) == -1)
+    let missing = tree.head(of: [9, 9, 9])
+    #expect(missing == -1)
   }
 
   @Test func `a version in a long chain is found at any revision`() {
@@ -29,10 +31,24 @@ import Testing
       generation.put([1], [], at: main * 2)
     }
     for at in 0...6002 as ClosedRange<Int64> {
-      let index = generation.newest(of: [1], atOrBefore: .end(of: at))
+      let index = [UInt8]([1]).withUnsafeBytes {
+        generation.newest(of: HashedKey($0), atOrBefore: .end(of: at))
+      }
       let found = index.map { generation.log.revision($0).main }
       #expect(found == (at < 2 ? nil : min(at / 2 * 2, 6000)))
     }
+  }
+
+  @Test func `the index gets versions by key, and the newest first`() {
+    var numbers = SplitMix64(seed: 4)
+    let keys = (0..<2000).map { _ in [UInt8(numbers.below(200)), UInt8(numbers.below(3))] }
+    let generation = Generation()
+    for (index, key) in keys.enumerated() { generation.put(key, [], at: Int64(index + 2)) }
+
+    let order = generation.indexOrder().map(Int.init)
+
+    #expect(
+      order == keys.indices.sorted { keys[$0] == keys[$1] ? $0 > $1 : KeyOrder.precedes(keys[$0], keys[$1]) })
   }
 
   @Test func `values of any length read back as they were added`() {

@@ -32,10 +32,9 @@ import Testing
   private func fixture(withStrayKey key: [UInt8]) throws -> SystemFixture {
     let fixture = try SystemFixture([.put(trunk, "")])
     _ = try fixture.store.checkpoint()
-    var record = ByteWriter()
-    IndexRecord.write(branch: 1, key: key, into: &record)
+    let record = key.withUnsafeBytes { IndexRecord.encoded(branch: 1, under: $0).withBytes { Array($0) } }
     try fixture.store.writing { (transaction, databases) throws(LMDBError) in
-      try transaction.put(key, record.bytes, databases.branches)
+      try transaction.put(key, record, databases.branches)
     }
     return fixture
   }

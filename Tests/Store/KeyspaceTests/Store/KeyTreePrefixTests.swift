@@ -12,7 +12,7 @@ import Testing
     let keys = (0..<3000).map { _ in prefix + (0...random.below(14)).map { _ in alphabet[random.below(3)] } }
     var tree = KeyTree()
 
-    for key in keys + [[0], [255]] { _ = tree.exchange(key, head: 0) }
+    for key in keys + [[0], [255]] { tree.exchange(key, head: 0) }
 
     let sorted = Set(keys + [[0], [255]]).sorted { $0.lexicographicallyPrecedes($1) }
     let isFound = sorted.map { tree.entry(tree.seek($0))?.key } == sorted

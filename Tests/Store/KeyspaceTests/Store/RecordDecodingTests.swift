@@ -35,19 +35,20 @@ import Testing
     var key: [UInt8] = []
     KeyEncoding.encode(version.key, into: &key)
     KeyEncoding.appendSuffix(version.revision, to: &key)
-    var body = ByteWriter()
-    IndexRecord(generation.log[0]).write(key: key, into: &body)
-    let read = try decode(key, body.bytes).info(key: [1])
+    let body = key.withUnsafeBytes {
+      IndexRecord(generation.log[0]).encoded(under: $0).withBytes { Array($0) }
+    }
+    let read = try decode(key, body).info(key: [1])
     #expect(read == version)
-    for at in body.bytes.indices {
-      var corrupt = body.bytes
+    for at in body.indices {
+      var corrupt = body
       corrupt[at] ^= 0x10
       #expect(throws: (any Error).self) { try decode(key, corrupt) }
     }
     for at in key.indices {
       var corrupt = key
       corrupt[at] ^= 1
-      #expect(throws: (any Error).self) { try decode(corrupt, body.bytes) }
+      #expect(throws: (any Error).self) { try decode(corrupt, body) }
     }
   }
 

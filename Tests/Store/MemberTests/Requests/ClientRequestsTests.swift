@@ -81,6 +81,26 @@ import Testing
     #expect(taken == [true, false, true])
   }
 
+  @Test func `each refusal goes to the sender of its proposal, in whatever order they come`() {
+    var proposals = Proposals(pending: PendingProposals())
+    var context = RequestContext(myself: .a, term: 1, appliedIndex: 0, system: SystemState(), seed: 0)
+    let first = context.newID() + 1
+    for (id, peer) in [(7, .b), (4, .c), (8, .b)] as [(RequestID, MemberID)] {
+      proposals.takeForwarded(
+        [1], id: id, term: 1, from: peer, as: Status(role: .leader, term: 1, leader: .a), &context)
+    }
+
+    proposals.refused(first + 1, .notReady, &context)
+    proposals.accepted(first)
+    for id in [first, first + 1, first + 2] { proposals.refused(id, .notReady, &context) }
+
+    let refused = context.outputs.compactMap { output -> String? in
+      guard case .send(.forwardRefused(let id, _), let peer) = output else { return nil }
+      return "\(id) to \(peer.rawValue)"
+    }
+    #expect(refused == ["4 to 3", "8 to 2"])
+  }
+
   @Test func `the index of an abandoned round serves no read`() {
     var scene = RequestScene()
     scene.hear(.b, term: 1)

@@ -133,15 +133,14 @@ final class ContentTally {
 
   /// Of a record that must be new.
   func insert(
-    _ key: [UInt8], _ record: [UInt8], into part: ContentPart, with cursor: inout Cursor
+    _ key: UnsafeRawBufferPointer, _ record: UnsafeRawBufferPointer, into part: ContentPart,
+    with cursor: inout Cursor
   ) throws(LMDBError) {
-    try withBytes(key, record) { (key, record) throws(LMDBError) in
-      guard try cursor.insert(key, record) else {
-        throw .corrupt("\(part.name) already contains a record that should be new")
-      }
-      changedPage(of: cursor.key)
-      added(record, under: key, to: part)
+    guard try cursor.insert(key, record) else {
+      throw .corrupt("\(part.name) already contains a record that should be new")
     }
+    changedPage(of: cursor.key)
+    added(record, under: key, to: part)
   }
 
   /// Of a record that may be there.

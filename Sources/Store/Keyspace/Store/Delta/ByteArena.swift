@@ -1,3 +1,4 @@
+internal import BasicContainers
 internal import Bytes
 
 /// The keys or the values of one generation. Short ones are packed into blocks, so that none costs an allocation,
@@ -5,7 +6,7 @@ internal import Bytes
 ///
 /// That keeps the rest of its array alive, which may hold commands that have failed. So a long value is copied after
 /// all while such bytes exceed an eighth of the long values.
-struct ByteArena {
+struct ByteArena: ~Copyable {
   struct Location {
     /// An index of `shared` for a long value, and otherwise of `blocks`.
     fileprivate var block: Int32
@@ -14,29 +15,32 @@ struct ByteArena {
   }
 
   private static let blockBytes = 64 << 10
-  private static let maxPackedBytes = 1 << 10
+  static let maxPackedBytes = 1 << 10
 
-  /// The first one is empty, and holds the empty values. Short values are added to the last.
-  private(set) var blocks: ContiguousArray<[UInt8]> = [[]]
-  private var room = 0
+  /// Short values are added to the last.
+  private var blocks = UniqueArray<RigidArray<UInt8>>()
   private var shared: ContiguousArray<SharedBytes> = []
   private var sharedBytes = 0
   /// At least the size of the arrays that `shared` keeps in memory.
   private(set) var retainedBytes = 0
 
+  /// The memory that the short values take.
+  var packedBytes: Int { blocks.count * Self.blockBytes }
+
+  @inline(__always)
   mutating func add(_ value: SharedBytes) -> Location {
+    value.count > Self.maxPackedBytes ? share(value) : value.withUnsafeBytes { add(copying: $0) }
+  }
+
+  mutating func add(copying value: UnsafeRawBufferPointer) -> Location {
     if value.isEmpty { return Location(block: 0, offset: 0, count: 0) }
-    if value.count > Self.maxPackedBytes { return share(value) }
-    if value.count > room {
-      // The array's header comes out of the same allocation.
-      room = Self.blockBytes - 64
-      blocks.append([])
-      blocks[blocks.count - 1].reserveCapacity(room)
+    if value.count > Self.maxPackedBytes { return share(SharedBytes([UInt8](value))) }
+    if blocks.isEmpty || value.count > blocks[blocks.count - 1].freeCapacity {
+      blocks.append(RigidArray(capacity: Self.blockBytes))
     }
     let open = blocks.count - 1
     let location = Location(block: Int32(open), offset: Int32(blocks[open].count), count: Int32(value.count))
-    value.withUnsafeBytes { blocks[open].append(contentsOf: $0) }
-    room -= value.count
+    value.withMemoryRebound(to: UInt8.self) { blocks[open].append(copying: $0) }
     return location
   }
 
@@ -52,14 +56,15 @@ struct ByteArena {
   }
 
   /// The pointer is valid only within `body`.
+  @inline(__always)
   func withBytes<R>(_ location: Location, _ body: (UnsafeRawBufferPointer) -> R) -> R {
     if location.count > Self.maxPackedBytes { return shared[Int(location.block)].withUnsafeBytes(body) }
-    return blocks[Int(location.block)].withUnsafeBytes {
-      body(UnsafeRawBufferPointer(rebasing: $0[Int(location.offset)..<Int(location.offset + location.count)]))
-    }
+    if location.count == 0 { return body(UnsafeRawBufferPointer(start: nil, count: 0)) }
+    let range = Int(location.offset)..<Int(location.offset + location.count)
+    return blocks[Int(location.block)].span.extracting(range).withUnsafeBytes(body)
   }
 
-  /// A short value is copied, because a reader that shared its block would make the next `add` copy all of that.
+  /// A short value is copied, because its block ends with the generation.
   func value(_ location: Location) -> SharedBytes {
     if location.count > Self.maxPackedBytes { return shared[Int(location.block)] }
     return SharedBytes(withBytes(location) { [UInt8]($0) })

@@ -31,14 +31,28 @@ final class Generation: @unchecked Sendable {
   private(set) var attachments: [LeaseID: Attachments] = [:]
   private(set) var bytes = 0
 
-  /// Versions are appended in the order of their revisions; revisions and depths are the log's to keep.
   func append(_ info: VersionInfo, value: SharedBytes) {
-    precondition(log.isEmpty || log.revision(log.count - 1) < info.revision, "versions appended out of order")
-    let (key, previous) = tree.exchange(info.key, head: log.nextIndex)
-    bytes += info.key.count + value.count + Self.versionOverhead + (previous < 0 ? Self.keyOverhead : 0)
+    info.key.withUnsafeBytes { bytes in
+      let key = HashedKey(bytes)
+      append(
+        key, tree.table.find(key), value: value, revision: info.revision, createRevision: info.createRevision,
+        version: info.version, lease: info.lease, isDeletion: info.isDeletion)
+    }
+  }
+
+  /// Versions are appended in the order of their revisions. `found` is what the table has just returned for `key`.
+  func append(
+    _ key: HashedKey, _ found: KeyTable.Found, value: SharedBytes, revision: Revision, createRevision: Int64,
+    version: Int64, lease: LeaseID = 0, isDeletion: Bool = false
+  ) {
+    precondition(log.isEmpty || log.revision(log.count - 1) < revision, "versions appended out of order")
+    let previous = tree.table.head(found)
+    bytes += key.bytes.count + value.count + Self.versionOverhead + (previous < 0 ? Self.keyOverhead : 0)
     let version = DeltaVersion(
-      revision: info.revision, createRevision: info.createRevision, version: info.version, lease: info.lease,
-      isDeletion: info.isDeletion, key: key, value: values.add(value), valueChecksum: CRC32C.sum(value))
+      revision: revision, createRevision: createRevision, version: version, lease: lease,
+      isDeletion: isDeletion,
+      key: tree.setHead(log.nextIndex, of: key, found), value: values.add(value),
+      valueChecksum: CRC32C.sum(value))
     log.append(version, previous: previous)
   }
 
@@ -51,10 +65,34 @@ final class Generation: @unchecked Sendable {
   func isDue(limit: Int) -> Bool { bytes >= limit / 4 }
 
   /// Its index in `log`.
-  func newest(of key: [UInt8], atOrBefore bound: Revision) -> Int? {
-    if tree.isEmpty { return nil }
-    let index = log.newest(from: tree.head(of: key), atOrBefore: bound)
+  func newest(of key: HashedKey, atOrBefore bound: Revision) -> Int? {
+    let index = log.newest(from: tree.table.head(tree.table.find(key)), atOrBefore: bound)
     return index >= 0 ? Int(index) : nil
+  }
+
+  func contains(_ key: [UInt8]) -> Bool {
+    !tree.isEmpty && key.withUnsafeBytes { tree.table.head(tree.table.find(HashedKey($0))) >= 0 }
+  }
+
+  /// Returns the indexes of all versions in the order of the checkpoint's index: by key, and the newest first.
+  ///
+  /// This is a counting sort, which reads the log from its start to its end. To follow each key's chain would miss the
+  /// processor's cache at every link, one link after the other.
+  func indexOrder() -> [Int32] {
+    var ends = [Int32](repeating: 0, count: tree.count)
+    for index in 0..<log.count { ends[Int(log[index].key)] += 1 }
+    var total: Int32 = 0
+    tree.forEachNumber { number in
+      total += ends[number]
+      ends[number] = total
+    }
+    var order = [Int32](repeating: 0, count: log.count)
+    for index in 0..<log.count {
+      let number = Int(log[index].key)
+      ends[number] -= 1
+      order[Int(ends[number])] = Int32(index)
+    }
+    return order
   }
 
   // MARK: Leases

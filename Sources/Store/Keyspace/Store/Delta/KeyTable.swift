@@ -1,63 +1,84 @@
+internal import BasicContainers
 internal import Bytes
 
 /// Finds a key's number without going through the order: open addressing over the keys of one `KeyTree`, which
 /// only ever gains keys. Looking a key up is the most frequent thing that applying a command does.
 ///
-/// The hash is the standard library's, seeded anew in each process, so that nobody can choose keys that collide;
-/// nothing that is seen outside depends on it.
-///
-/// Invariants: at most half of `places` is taken; a place holds the upper half of its key's hash and the key's
-/// number plus one, or 0.
-struct KeyTable {
-  private var keys = ByteArena()
-  /// By number: the key, and the index of its newest version.
-  private(set) var entries: ContiguousArray<(key: ByteArena.Location, head: Int32)> = []
-  private(set) var places: ContiguousArray<UInt64> = []
+/// Invariants: at most half of `places` is taken; a place holds its key's hash and the key's number plus one, or 0.
+struct KeyTable: ~Copyable {
+  struct Entry {
+    var key: ByteArena.Location
+    /// The index of the key's newest version.
+    var head: Int32
+  }
 
   enum Found {
     case number(Int)
     /// Where the key belongs; valid until the next change.
-    case free(place: Int, tag: UInt64)
+    case free(place: Int)
   }
 
-  func find(_ key: [UInt8]) -> Found {
-    let hash = KeyTable.hash(key)
-    let tag = hash & ~0xFFFF_FFFF
-    guard !places.isEmpty else { return .free(place: 0, tag: tag) }
+  private var keys = ByteArena()
+  /// By number.
+  private(set) var entries = UniqueArray<Entry>()
+  private var places = RigidArray<UInt64>()
+
+  var placeCount: Int { places.count }
+
+  func find(_ key: HashedKey) -> Found {
+    guard !places.isEmpty else { return .free(place: 0) }
     let mask = places.count - 1
-    var place = Int(truncatingIfNeeded: hash >> 32) & mask
+    var place = Int(key.hash) & mask
     while true {
       let held = places[place]
-      if held == 0 { return .free(place: place, tag: tag) }
-      if held & ~0xFFFF_FFFF == tag {
-        let number = Int(truncatingIfNeeded: held & 0xFFFF_FFFF) - 1
-        if compare(number, key) == 0 { return .number(number) }
+      if held == 0 { return .free(place: place) }
+      if held >> 32 == key.hash {
+        let number = Int(UInt32(truncatingIfNeeded: held)) - 1
+        if compare(number, key.bytes) == 0 { return .number(number) }
       }
       place = (place + 1) & mask
     }
   }
 
+  /// Reads the first place at which `find` looks for this hash, for `Generation.prefetch`. The table must not be empty.
+  func home(of hash: UInt32) -> Int { Int(truncatingIfNeeded: places[Int(hash) & (places.count - 1)]) }
+
+  /// Returns the number of the first key with this hash. The table must not be empty.
+  func likelyNumber(of hash: UInt32) -> UInt32? {
+    var place = Int(hash) & (places.count - 1)
+    while places[place] != 0 {
+      if places[place] >> 32 == hash { return UInt32(truncatingIfNeeded: places[place]) - 1 }
+      place = (place + 1) & (places.count - 1)
+    }
+    return nil
+  }
+
+  /// The index of the newest version of a key that `find` has looked for; -1: it is not here.
+  func head(_ found: Found) -> Int32 {
+    if case .number(let number) = found { entries[number].head } else { -1 }
+  }
+
   func key(_ number: Int) -> [UInt8] { keys.value(entries[number].key).array }
 
+  func length(ofKey number: Int) -> Int { Int(entries[number].key.count) }
+
   /// The pointer is valid only within `body`.
+  @inline(__always)
   func withKey<R>(_ number: Int, _ body: (UnsafeRawBufferPointer) -> R) -> R {
     keys.withBytes(entries[number].key, body)
   }
 
   /// Compares the key of this number with `key`, as `KeyOrder` does.
-  func compare(_ number: Int, _ key: [UInt8]) -> Int {
-    withKey(number) { own in key.withUnsafeBytes { KeyOrder.compare(own, $0) } }
+  func compare(_ number: Int, _ key: UnsafeRawBufferPointer) -> Int {
+    withKey(number) { KeyOrder.compare($0, key) }
   }
 
-  /// Returns the head before.
-  mutating func exchange(_ number: Int, head: Int32) -> Int32 {
-    Swift.exchange(&entries[number].head, with: head)
-  }
+  mutating func setHead(_ head: Int32, of number: Int) { entries[number].head = head }
 
-  /// Gives `key` the next number. `place` and `tag` are what `find` returned for it.
-  mutating func insert(_ key: [UInt8], head: Int32, at place: Int, tag: UInt64) {
-    entries.append((keys.add(SharedBytes(key)), head))
-    let held = tag | UInt64(entries.count)
+  /// Gives `key` the next number. `place` is what `find` returned for it.
+  mutating func insert(_ key: HashedKey, head: Int32, at place: Int) {
+    entries.append(Entry(key: keys.add(copying: key.bytes), head: head))
+    let held = UInt64(key.hash) << 32 | UInt64(entries.count)
     if entries.count * 2 > places.count {
       grow()
       insert(held)
@@ -68,21 +89,15 @@ struct KeyTable {
   }
 
   private mutating func grow() {
-    let old = places
-    places = ContiguousArray(repeating: 0, count: max(64, old.count * 2))
-    for held in old where held != 0 { insert(held) }
+    let grown = RigidArray<UInt64>(repeating: 0, count: max(64, places.count * 2))
+    let old = exchange(&places, with: grown)
+    for place in old.indices where old[place] != 0 { insert(old[place]) }
   }
 
   private mutating func insert(_ held: UInt64) {
     let mask = places.count - 1
-    var place = Int(truncatingIfNeeded: held >> 32) & mask
+    var place = Int(held >> 32) & mask
     while places[place] != 0 { place = (place + 1) & mask }
     places[place] = held
-  }
-
-  private static func hash(_ key: [UInt8]) -> UInt64 {
-    var hasher = Hasher()
-    key.withUnsafeBytes { hasher.combine(bytes: $0) }
-    return UInt64(bitPattern: Int64(hasher.finalize()))
   }
 }

@@ -1,9 +1,10 @@
+internal import BasicContainers
 internal import Primitives
 
 /// Keys in order, each with the index of its newest version: leaves of sorted entries under one sorted list
 /// of their first keys, and a table beside it for what needs no order. With the bounded number of keys that a
 /// Delta holds, two levels are enough.
-struct KeyTree {
+struct KeyTree: ~Copyable {
   struct Entry {
     let key: [UInt8]
     var head: Int32
@@ -17,10 +18,15 @@ struct KeyTree {
 
   /// A search compares four bytes of each key that lie in the leaf, since the key itself is a cache miss away
   /// ("poor man's normalized keys").
-  struct Leaf {
+  struct Leaf: ~Copyable {
+    struct Slot {
+      var digits: UInt32
+      var number: Int32
+    }
+
     /// How many leading bytes are equal in all keys that could belong here; 0 in the first and the last leaf.
     var shared = 0
-    var slots: ContiguousArray<(digits: UInt32, number: Int32)> = []
+    var slots = RigidArray<Slot>(capacity: KeyTree.capacity)
 
     /// The four bytes after the shared ones, padded with zeros. Where these differ, they order keys.
     static func digits(of key: UnsafeRawBufferPointer, after shared: Int) -> UInt32 {
@@ -33,60 +39,55 @@ struct KeyTree {
   private static let capacity = 128
 
   /// Keys are named by their numbers in `table`. No leaf is empty.
-  private(set) var leaves: ContiguousArray<Leaf> = []
-  private var firsts: ContiguousArray<Int32> = []
+  private var leaves = UniqueArray<Leaf>()
+  private var firsts = UniqueArray<Int32>()
   private(set) var table = KeyTable()
 
   var count: Int { table.entries.count }
   var isEmpty: Bool { table.entries.isEmpty }
+  var leafCount: Int { leaves.count }
 
   /// The last leaf whose first key is not after `key`, or the first.
-  private func leaf(for key: [UInt8]) -> Int {
-    max(firsts.partitioningIndex { table.compare(Int($0), key) > 0 } - 1, 0)
+  private func leaf(for key: UnsafeRawBufferPointer) -> Int {
+    max(firsts.indices.partitioningIndex { table.compare(Int(firsts[$0]), key) > 0 } - 1, 0)
   }
 
   /// The slot of the first entry of `leaf` that is not before `key`.
-  private func slot(for key: [UInt8], in leaf: Int) -> Int {
-    let digits = digits(of: key, in: leaf)
-    return leaves[leaf].slots.partitioningIndex {
-      $0.digits == digits ? table.compare(Int($0.number), key) >= 0 : $0.digits > digits
+  private func slot(for key: UnsafeRawBufferPointer, in leaf: Int) -> Int {
+    let digits = Leaf.digits(of: key, after: leaves[leaf].shared)
+    return leaves[leaf].slots.indices.partitioningIndex {
+      let slot = leaves[leaf].slots[$0]
+      return slot.digits == digits ? table.compare(Int(slot.number), key) >= 0 : slot.digits > digits
     }
   }
 
-  private func digits(of key: [UInt8], in leaf: Int) -> UInt32 {
-    key.withUnsafeBytes { Leaf.digits(of: $0, after: leaves[leaf].shared) }
-  }
-
-  /// The newest version of `key`; -1: it is not here.
-  func head(of key: [UInt8]) -> Int32 {
-    if case .number(let number) = table.find(key) { table.entries[number].head } else { -1 }
-  }
-
-  /// Makes `head` the newest version of `key`. Returns the key's number and the head before, or -1 for a new key.
-  mutating func exchange(_ key: [UInt8], head: Int32) -> (number: Int32, previous: Int32) {
-    switch table.find(key) {
+  /// Makes `head` the newest version of `key`, and returns the key's number. `found` is what `table` has just
+  /// returned for it.
+  mutating func setHead(_ head: Int32, of key: HashedKey, _ found: KeyTable.Found) -> Int32 {
+    switch found {
     case .number(let number):
-      return (Int32(number), table.exchange(number, head: head))
-    case .free(let place, let tag):
+      table.setHead(head, of: number)
+      return Int32(number)
+    case .free(let place):
       let number = Int32(count)
-      table.insert(key, head: head, at: place, tag: tag)
-      insert(key, number: number)
-      return (number, -1)
+      table.insert(key, head: head, at: place)
+      insert(key.bytes, number: number)
+      return number
     }
   }
 
   /// `key` is in no leaf yet.
-  private mutating func insert(_ key: [UInt8], number: Int32) {
+  private mutating func insert(_ key: UnsafeRawBufferPointer, number: Int32) {
     if leaves.isEmpty {
       leaves.append(Leaf())
       firsts.append(number)
     }
     let at = leaf(for: key)
     let slot = slot(for: key, in: at)
-    let digits = digits(of: key, in: at)
-    leaves[at].slots.insert((digits, number), at: slot)
+    let digits = Leaf.digits(of: key, after: leaves[at].shared)
+    leaves[at].slots.insert(Leaf.Slot(digits: digits, number: number), at: slot)
     if slot == 0 { firsts[at] = number }
-    if leaves[at].slots.count >= KeyTree.capacity { split(at, insertedAt: slot) }
+    if leaves[at].slots.isFull { split(at, insertedAt: slot) }
   }
 
   /// Keys that arrive in order leave full leaves behind.
@@ -94,9 +95,8 @@ struct KeyTree {
     let count = leaves[at].slots.count
     let cut = at == leaves.count - 1 && slot == count - 1 ? slot : count / 2
     var right = Leaf(shared: leaves[at].shared)
-    right.slots.reserveCapacity(KeyTree.capacity)
-    right.slots.append(contentsOf: leaves[at].slots[cut...])
-    leaves[at].slots.removeSubrange(cut...)
+    for moved in cut..<count { right.slots.append(leaves[at].slots[moved]) }
+    leaves[at].slots.removeLast(count - cut)
     firsts.insert(right.slots[0].number, at: at + 1)
     leaves.insert(right, at: at + 1)
     updateShared(at)
@@ -111,7 +111,8 @@ struct KeyTree {
     leaves[at].shared = shared
     for slot in leaves[at].slots.indices {
       let number = Int(leaves[at].slots[slot].number)
-      leaves[at].slots[slot].digits = table.withKey(number) { Leaf.digits(of: $0, after: shared) }
+      let digits = table.withKey(number) { Leaf.digits(of: $0, after: shared) }
+      leaves[at].slots[slot].digits = digits
     }
   }
 
@@ -120,12 +121,17 @@ struct KeyTree {
   /// The first entry that is not before `key`.
   func seek(_ key: [UInt8]) -> Place {
     if leaves.isEmpty { return Place(leaf: 0, slot: 0) }
-    let leaf = leaf(for: key)
-    let slot = slot(for: key, in: leaf)
+    let leaf = key.withUnsafeBytes { self.leaf(for: $0) }
+    let slot = key.withUnsafeBytes { self.slot(for: $0, in: leaf) }
     return slot < leaves[leaf].slots.count ? Place(leaf: leaf, slot: slot) : Place(leaf: leaf + 1, slot: 0)
   }
 
-  var start: Place { Place(leaf: 0, slot: 0) }
+  /// Visits the numbers of all keys, in the order of the keys.
+  func forEachNumber(_ visit: (Int) -> Void) {
+    for leaf in leaves.indices {
+      for slot in leaves[leaf].slots.indices { visit(Int(leaves[leaf].slots[slot].number)) }
+    }
+  }
 
   /// Returns nil at the end.
   func entry(_ place: Place) -> Entry? {

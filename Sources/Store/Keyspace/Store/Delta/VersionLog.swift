@@ -1,3 +1,4 @@
+internal import BasicContainers
 internal import Primitives
 
 /// One version in memory. It holds no references, so copying and freeing it touch no reference counts.
@@ -28,11 +29,11 @@ struct DeltaVersion {
 }
 
 /// Versions in the order of their revisions, in pieces, so that growing never moves what is there.
-struct VersionLog {
+struct VersionLog: ~Copyable {
   private static let shift = 10
   private static let pieceLength = 1 << shift
 
-  private var pieces: [ContiguousArray<DeltaVersion>] = []
+  private var pieces = UniqueArray<RigidArray<DeltaVersion>>()
   private(set) var count = 0
 
   subscript(index: Int) -> DeltaVersion {
@@ -58,9 +59,7 @@ struct VersionLog {
       version.jump = jump
     }
     if count & (VersionLog.pieceLength - 1) == 0 {
-      var piece = ContiguousArray<DeltaVersion>()
-      piece.reserveCapacity(VersionLog.pieceLength)
-      pieces.append(piece)
+      pieces.append(RigidArray(capacity: VersionLog.pieceLength))
     }
     pieces[pieces.count - 1].append(version)
     count += 1

@@ -1,4 +1,3 @@
-internal import Bytes
 internal import LMDB
 
 /// What the index holds of a version: kind ‖ main − createRevision ‖ version ‖ lease ‖ value length (varints)
@@ -40,15 +39,17 @@ struct IndexRecord {
     valueChecksum = version.valueChecksum
   }
 
-  func write(key: [UInt8], into body: inout ByteWriter) {
-    body.removeAll()
-    body.fixed(isDeletion ? IndexRecord.deletion : IndexRecord.put)
-    body.varint(UInt64(bitPattern: revision.main &- createRevision))
-    body.varint(UInt64(bitPattern: version))
-    body.varint(UInt64(bitPattern: lease))
-    body.varint(UInt64(valueLength))
-    body.fixed(valueChecksum)
-    RecordChecksum.append(key: key, to: &body)
+  /// The bytes to store under `key`.
+  func encoded(under key: UnsafeRawBufferPointer) -> ShortRecord {
+    ShortRecord {
+      $0.byte(isDeletion ? IndexRecord.deletion : IndexRecord.put)
+      $0.varint(UInt64(bitPattern: revision.main &- createRevision))
+      $0.varint(UInt64(bitPattern: version))
+      $0.varint(UInt64(bitPattern: lease))
+      $0.varint(UInt64(valueLength))
+      $0.fixed(valueChecksum)
+      $0.appendChecksum(under: key)
+    }
   }
 
   func info(key: [UInt8]) -> VersionInfo {
@@ -72,10 +73,11 @@ struct IndexRecord {
     return body.bigEndian(at: 1, as: UInt64.self)
   }
 
-  static func write(branch number: UInt64, key: [UInt8], into body: inout ByteWriter) {
-    body.removeAll()
-    body.fixed(branch)
-    body.fixed(number.bigEndian)
-    RecordChecksum.append(key: key, to: &body)
+  static func encoded(branch number: UInt64, under key: UnsafeRawBufferPointer) -> ShortRecord {
+    ShortRecord {
+      $0.byte(branch)
+      $0.fixed(number.bigEndian)
+      $0.appendChecksum(under: key)
+    }
   }
 }

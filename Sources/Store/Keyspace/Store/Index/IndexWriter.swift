@@ -1,4 +1,3 @@
-internal import Bytes
 internal import LMDB
 
 /// Adds versions to the index and takes them away, making and removing the branches of long keys.
@@ -8,9 +7,8 @@ struct IndexWriter: ~Copyable {
   private var trunk: Cursor
   private var branches: Cursor
   private var nextBranch: UInt64?
-  // These have no default values, which Swift 6.2 releases twice if the initializer throws.
+  // It has no default value, which Swift 6.2 releases twice if the initializer throws.
   private var key: [UInt8]
-  private var body: ByteWriter
 
   init(
     _ transaction: borrowing WriteTransaction, _ databases: Databases, _ tally: ContentTally
@@ -22,7 +20,6 @@ struct IndexWriter: ~Copyable {
     self.databases = databases
     self.tally = tally
     key = []
-    body = ByteWriter(capacity: 64)
   }
 
   mutating func put(
@@ -42,15 +39,22 @@ struct IndexWriter: ~Copyable {
     }
     setKey(branch, encoded[offset...])
     KeyEncoding.appendSuffix(record.revision, to: &key)
-    record.write(key: key, into: &body)
-    try insert(into: branch)
+    try insert(into: branch) { record.encoded(under: $0) }
   }
 
-  private mutating func insert(into branch: UInt64?) throws(LMDBError) {
-    if branch == nil {
-      try tally.insert(key, body.bytes, into: .index, with: &trunk)
-    } else {
-      try tally.insert(key, body.bytes, into: .branches, with: &branches)
+  /// Inserts the record that `encode` makes for `key`.
+  @inline(__always)
+  private mutating func insert(
+    into branch: UInt64?, _ encode: (UnsafeRawBufferPointer) -> ShortRecord
+  ) throws(LMDBError) {
+    try withBytes(key) { (key) throws(LMDBError) in
+      try encode(key).withBytes { (record) throws(LMDBError) in
+        if branch == nil {
+          try tally.insert(key, record, into: .index, with: &trunk)
+        } else {
+          try tally.insert(key, record, into: .branches, with: &branches)
+        }
+      }
     }
   }
 
@@ -80,8 +84,7 @@ struct IndexWriter: ~Copyable {
     let number: UInt64
     if let nextBranch { number = nextBranch } else { number = try firstFreeBranch(transaction.handle) }
     nextBranch = number + 1
-    IndexRecord.write(branch: number, key: key, into: &body)
-    try insert(into: branch)
+    try insert(into: branch) { IndexRecord.encoded(branch: number, under: $0) }
     return number
   }
 

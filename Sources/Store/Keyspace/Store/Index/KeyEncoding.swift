@@ -21,10 +21,10 @@ enum KeyEncoding {
   ///
   /// Zeros are escaped in place, here and in `decode`: padded keys, as those of `etcdctl check perf`, consist
   /// of little else, and an append for each took most of the time of their range deletes.
-  static func encode(_ key: [UInt8], into encoded: inout [UInt8]) {
+  static func encode(_ key: UnsafeRawBufferPointer, into encoded: inout [UInt8]) {
     encoded.removeAll(keepingCapacity: true)
     encoded.append(contentsOf: key)
-    if let first = key.withUnsafeBytes(firstZero) {
+    if let first = firstZero(key) {
       // Read from a second copy: even if all are zeros, writing never overtakes reading.
       encoded.append(contentsOf: key)
       let count = key.count
@@ -43,6 +43,10 @@ enum KeyEncoding {
     }
     encoded.append(0)
     encoded.append(1)
+  }
+
+  static func encode(_ key: [UInt8], into encoded: inout [UInt8]) {
+    key.withUnsafeBytes { encode($0, into: &encoded) }
   }
 
   /// Appends the key that `encoded` stands for; false when it is not one.
@@ -80,8 +84,7 @@ enum KeyEncoding {
   static func appendSuffix(_ revision: Revision, to key: inout [UInt8]) {
     let main = revision.main < 0 ? 0 : UInt64(bitPattern: revision.main)
     let sub = UInt32(clamping: revision.sub)
-    key.appendBigEndian(~main)
-    key.appendBigEndian(~sub)
+    withUnsafeBytes(of: ((~main).bigEndian, (~sub).bigEndian)) { key.append(contentsOf: $0) }
   }
 
   static func revision(_ key: UnsafeRawBufferPointer) -> Revision {

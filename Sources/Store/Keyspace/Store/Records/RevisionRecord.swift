@@ -24,14 +24,21 @@ struct RevisionRecord {
   var info: VersionInfo
   var value: [UInt8]
 
+  /// Calls `body` with the key of a piece.
+  @inline(__always)
+  static func withKey<R>(
+    _ revision: Revision, chunk: Int, _ body: (UnsafeRawBufferPointer) throws(LMDBError) -> R
+  ) throws(LMDBError) -> R {
+    let key = (
+      UInt64(bitPattern: revision.main).bigEndian, UInt32(truncatingIfNeeded: revision.sub).bigEndian,
+      UInt16(truncatingIfNeeded: chunk).bigEndian
+    )
+    return try withUnsafeBytes(of: key, body)
+  }
+
   static func key(_ revision: Revision, chunk: Int, into key: inout [UInt8]) {
-    precondition((0..<maximumChunks).contains(chunk), "a version exceeds \(maximumChunks) chunks")
-    precondition(
-      revision.sub >= 0 && revision.sub <= Int64(UInt32.max), "invalid sub-revision \(revision.sub)")
     key.removeAll(keepingCapacity: true)
-    key.appendBigEndian(UInt64(bitPattern: revision.main))
-    key.appendBigEndian(UInt32(truncatingIfNeeded: revision.sub))
-    key.appendBigEndian(UInt16(truncatingIfNeeded: chunk))
+    try? withKey(revision, chunk: chunk) { key.append(contentsOf: $0) }
   }
 
   /// The revision and chunk of a key of `revisions`.
@@ -72,28 +79,35 @@ struct RevisionRecord {
 
   // MARK: Write
 
+  /// Writes a version from the generation's buffers into the pages that LMDB reserves for it.
   static func write(
-    _ version: DeltaVersion, of generation: Generation, with cursor: inout Cursor, _ tally: ContentTally,
-    scratch: inout WriteScratch
+    _ version: DeltaVersion, of generation: Generation, with cursor: inout Cursor, _ tally: ContentTally
   ) throws(LMDBError) {
-    scratch.body.removeAll()
-    scratch.body.fixed(version.isDeletion ? deletion : UInt8(0))
-    scratch.body.varint(UInt64(generation.tree.table.entries[Int(version.key)].key.count))
-    scratch.body.varint(UInt64(version.value.count))
-    scratch.body.varint(UInt64(bitPattern: version.revision.main &- version.createRevision))
-    scratch.body.varint(UInt64(bitPattern: version.version))
-    scratch.body.varint(UInt64(bitPattern: version.lease))
-    generation.tree.table.withKey(Int(version.key)) { scratch.body.raw($0) }
-    let total = scratch.body.count + Int(version.value.count)
+    let revision = version.revision
+    precondition(
+      revision.sub >= 0 && revision.sub <= Int64(UInt32.max), "invalid sub-revision \(revision.sub)")
+    let keyLength = generation.tree.table.length(ofKey: Int(version.key))
+    let header = ShortRecord {
+      $0.byte(version.isDeletion ? deletion : 0)
+      $0.varint(UInt64(keyLength))
+      $0.varint(UInt64(version.value.count))
+      $0.varint(UInt64(bitPattern: revision.main &- version.createRevision))
+      $0.varint(UInt64(bitPattern: version.version))
+      $0.varint(UInt64(bitPattern: version.lease))
+    }
+    let total = header.count + keyLength + Int(version.value.count)
     var (chunk, offset) = (0, 0)
     while offset < total {
+      precondition(chunk < maximumChunks, "a version exceeds \(maximumChunks) chunks")
       let length = pieceLength(of: total - offset)
-      key(version.revision, chunk: chunk, into: &scratch.key)
-      try withBytes(scratch.key, scratch.body.bytes) { (key, head) throws(LMDBError) in
+      try withKey(revision, chunk: chunk) { (key) throws(LMDBError) in
         let record = try cursor.append(key, reserving: length + RecordChecksum.size)
         let piece = UnsafeMutableRawBufferPointer(rebasing: record[..<length])
-        copy(head, at: -offset, into: piece)
-        generation.values.withBytes(version.value) { copy($0, at: head.count - offset, into: piece) }
+        header.withBytes { copy($0, at: -offset, into: piece) }
+        generation.tree.table.withKey(Int(version.key)) { copy($0, at: header.count - offset, into: piece) }
+        generation.values.withBytes(version.value) {
+          copy($0, at: header.count + keyLength - offset, into: piece)
+        }
         let checksum = RecordChecksum.checksum(key: key, body: UnsafeRawBufferPointer(piece))
         record.storeBytes(of: checksum.littleEndian, toByteOffset: length, as: UInt32.self)
         tally.appended(UnsafeRawBufferPointer(record), under: key, to: .revisions)
@@ -143,22 +157,11 @@ struct RevisionRecord {
     _ revision: Revision, chunk: Int, _ handle: TransactionHandle, _ databases: Databases,
     prefetchingIn environment: Environment? = nil
   ) throws(LMDBError) -> UnsafeRawBufferPointer? {
-    let sub = UInt64(UInt32(truncatingIfNeeded: revision.sub))
-    let words = (
-      UInt64(bitPattern: revision.main).bigEndian,
-      (sub << 32 | UInt64(UInt16(truncatingIfNeeded: chunk)) << 16).bigEndian
-    )
-    let result: Result<UnsafeRawBufferPointer?, LMDBError> = withUnsafeBytes(of: words) { words in
-      let key = UnsafeRawBufferPointer(rebasing: words[..<keyLength])
-      do throws(LMDBError) {
-        guard let record = try handle.get(key, from: databases.revisions) else { return .success(nil) }
-        environment?.willRead(record)
-        return .success(try RecordChecksum.verified(key: key, record: record, "a version"))
-      } catch {
-        return .failure(error)
-      }
+    try withKey(revision, chunk: chunk) { (key) throws(LMDBError) in
+      guard let record = try handle.get(key, from: databases.revisions) else { return nil }
+      environment?.willRead(record)
+      return try RecordChecksum.verified(key: key, record: record, "a version")
     }
-    return try result.get()
   }
 
   /// Returns whether `key` is that of a later piece of a version whose first piece is gone.
@@ -268,30 +271,5 @@ struct RevisionRecord {
       }
       (piece, offset) = (next, end)
     }
-  }
-}
-
-/// Buffers that a checkpoint uses again for each record.
-struct WriteScratch {
-  var key: [UInt8] = []
-  var encoded: [UInt8] = []
-  var body = ByteWriter(capacity: 4096)
-}
-
-func withBytes<R>(
-  _ bytes: [UInt8], _ body: (UnsafeRawBufferPointer) throws(LMDBError) -> R
-) throws(LMDBError) -> R {
-  let result: Result<R, LMDBError> = bytes.withUnsafeBytes { pointer in
-    do throws(LMDBError) { return .success(try body(pointer)) } catch { return .failure(error) }
-  }
-  return try result.get()
-}
-
-func withBytes<R>(
-  _ left: [UInt8], _ right: [UInt8],
-  _ body: (UnsafeRawBufferPointer, UnsafeRawBufferPointer) throws(LMDBError) -> R
-) throws(LMDBError) -> R {
-  try withBytes(left) { (left) throws(LMDBError) in
-    try withBytes(right) { (right) throws(LMDBError) in try body(left, right) }
   }
 }
