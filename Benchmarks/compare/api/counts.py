@@ -80,9 +80,19 @@ class Callgrind:
         batches = [self.measure(run) for _ in range(count)]
         return Batch(*map(min, zip(*batches, strict=True)))
 
-    def count(self, operations: int, run: Callable[[int], object], batches: int = BATCHES) -> dict[str, int]:
+    def count(
+        self, operations: int, run: Callable[[int], object], batches: int = BATCHES, connects: bool = False
+    ) -> dict[str, int]:
+        """If `run` connects anew each time, a run of one operation tells what that costs."""
         self.control("instrumentation", "on")
-        busy = self.least(partial(run, operations), batches)
+        busy = self.least(partial(run, operations + connects), batches)
+        if connects:
+            setup = self.least(partial(run, 1), BATCHES)
+            busy = Batch(
+                busy.instructions - setup.instructions,
+                busy.allocations - setup.allocations,
+                max(busy.seconds - setup.seconds, 0),
+            )
         if busy.allocations == 0:
             raise Failure("callgrind saw no call of malloc: is the allocator still a shared library?")
         # Frequent timers are in every batch, and the more so the slower the machine is.
@@ -106,7 +116,7 @@ def store_counts(tern: str, directory: Path) -> Counts:
         store.start()
         # Other timers run while requests wait. Among many short batches, some are hardly delayed.
         return {
-            f"store: {name}": callgrind.count(100, partial(run, name), batches=12)
+            f"store: {name}": callgrind.count(100, partial(run, name), batches=12, connects=True)
             for name in ("put", "range")
         }
     finally:
