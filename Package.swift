@@ -108,9 +108,8 @@ let staticRuntime = [
 
 /// The package of each module that is not ours.
 let packages = [
-  "ArgumentParser": "swift-argument-parser", "BasicContainers": "swift-collections",
-  "DequeModule": "swift-collections", "HeapModule": "swift-collections", "Histogram": "hdrhistogram-swift",
-  "Logging": "swift-log",
+  "ArgumentParser": "swift-argument-parser", "DequeModule": "swift-collections",
+  "HeapModule": "swift-collections", "Histogram": "hdrhistogram-swift", "Logging": "swift-log",
   "NIOConcurrencyHelpers": "swift-nio",
   "NIOCore": "swift-nio", "NIOEmbedded": "swift-nio", "NIOHTTP1": "swift-nio", "NIOPosix": "swift-nio",
   "Subprocess": "swift-subprocess", "SwiftProtobuf": "swift-protobuf", "SystemPackage": "swift-system",
@@ -379,7 +378,7 @@ let moduleTable = """
     EtcdFlags*: CLibYAML StoreConfiguration
     EtcdGateway: EtcdAPI HTTP2 StoreConfiguration
     EtcdServer*: EtcdGateway Member SnapshotFile StoreAuthentication
-    Keyspace*: BasicContainers DequeModule Failpoints Host LMDB MemberTable PlantedBugs StoreAuthorization
+    Keyspace*: DequeModule Failpoints Host LMDB MemberTable PlantedBugs StoreAuthorization
     LMDB*: CLMDB
     MasterProcess*: BackupFile EtcdFlags EtcdServer FailureDetection
     Member: CScheduling Keyspace MemberHealth MetricTypes Reconfiguration Sockets TLS WriteAheadLog

@@ -32,7 +32,7 @@ let moduleTable = """
     Sockets: Host NIOCore NIOPosix
     TLS: Certificates NIOCore NIOPosix
   Sources/Store/
-    Keyspace: BasicContainers DequeModule Failpoints Host LMDB MemberTable PlantedBugs StoreAuthorization
+    Keyspace: DequeModule Failpoints Host LMDB MemberTable PlantedBugs StoreAuthorization
     LMDB: CLMDB
     MemberTable: Bytes
     Raft: Bytes DequeModule PlantedBugs
@@ -43,7 +43,7 @@ let moduleTable = """
 func dependency(_ name: String) -> Target.Dependency {
   switch name {
   case "Logging": .product(name: name, package: "swift-log")
-  case "BasicContainers", "DequeModule", "HeapModule": .product(name: name, package: "swift-collections")
+  case "DequeModule", "HeapModule": .product(name: name, package: "swift-collections")
   default: name.hasPrefix("NIO") ? .product(name: name, package: "swift-nio") : .target(name: name)
   }
 }

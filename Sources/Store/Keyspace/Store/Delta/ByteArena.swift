@@ -1,4 +1,3 @@
-internal import BasicContainers
 internal import Bytes
 
 /// The keys or the values of one generation. Short ones are packed into blocks, so that none costs an allocation,
@@ -18,7 +17,7 @@ struct ByteArena: ~Copyable {
   static let maxPackedBytes = 1 << 10
 
   /// Short values are added to the last.
-  private var blocks = UniqueArray<RigidArray<UInt8>>()
+  private var blocks = UniqueBuffer<UniqueBuffer<UInt8>>()
   private var shared: ContiguousArray<SharedBytes> = []
   private var sharedBytes = 0
   /// At least the size of the arrays that `shared` keeps in memory.
@@ -35,12 +34,12 @@ struct ByteArena: ~Copyable {
   mutating func add(copying value: UnsafeRawBufferPointer) -> Location {
     if value.isEmpty { return Location(block: 0, offset: 0, count: 0) }
     if value.count > Self.maxPackedBytes { return share(SharedBytes([UInt8](value))) }
-    if blocks.isEmpty || value.count > blocks[blocks.count - 1].freeCapacity {
-      blocks.append(RigidArray(capacity: Self.blockBytes))
+    if blocks.isEmpty || blocks[blocks.count - 1].count + value.count > Self.blockBytes {
+      blocks.append(UniqueBuffer(capacity: Self.blockBytes))
     }
     let open = blocks.count - 1
     let location = Location(block: Int32(open), offset: Int32(blocks[open].count), count: Int32(value.count))
-    value.withMemoryRebound(to: UInt8.self) { blocks[open].append(copying: $0) }
+    blocks[open].append(copying: value)
     return location
   }
 
@@ -61,7 +60,7 @@ struct ByteArena: ~Copyable {
     if location.count > Self.maxPackedBytes { return shared[Int(location.block)].withUnsafeBytes(body) }
     if location.count == 0 { return body(UnsafeRawBufferPointer(start: nil, count: 0)) }
     let range = Int(location.offset)..<Int(location.offset + location.count)
-    return blocks[Int(location.block)].span.extracting(range).withUnsafeBytes(body)
+    return blocks[Int(location.block)].withBytes(in: range, body)
   }
 
   /// A short value is copied, because its block ends with the generation.

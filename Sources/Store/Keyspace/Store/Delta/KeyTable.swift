@@ -1,4 +1,3 @@
-internal import BasicContainers
 internal import Bytes
 
 /// Finds a key's number without going through the order: open addressing over the keys of one `KeyTree`, which
@@ -20,8 +19,8 @@ struct KeyTable: ~Copyable {
 
   private var keys = ByteArena()
   /// By number.
-  private(set) var entries = UniqueArray<Entry>()
-  private var places = RigidArray<UInt64>()
+  private(set) var entries = UniqueBuffer<Entry>()
+  private var places = UniqueBuffer<UInt64>()
 
   var placeCount: Int { places.count }
 
@@ -89,7 +88,7 @@ struct KeyTable: ~Copyable {
   }
 
   private mutating func grow() {
-    let grown = RigidArray<UInt64>(repeating: 0, count: max(64, places.count * 2))
+    let grown = UniqueBuffer<UInt64>(repeating: 0, count: max(64, places.count * 2))
     let old = exchange(&places, with: grown)
     for place in old.indices where old[place] != 0 { insert(old[place]) }
   }

@@ -1,4 +1,3 @@
-internal import BasicContainers
 internal import Primitives
 
 /// Keys in order, each with the index of its newest version: leaves of sorted entries under one sorted list
@@ -26,7 +25,7 @@ struct KeyTree: ~Copyable {
 
     /// How many leading bytes are equal in all keys that could belong here; 0 in the first and the last leaf.
     var shared = 0
-    var slots = RigidArray<Slot>(capacity: KeyTree.capacity)
+    var slots = UniqueBuffer<Slot>(capacity: KeyTree.capacity)
 
     /// The four bytes after the shared ones, padded with zeros. Where these differ, they order keys.
     static func digits(of key: UnsafeRawBufferPointer, after shared: Int) -> UInt32 {
@@ -39,8 +38,8 @@ struct KeyTree: ~Copyable {
   private static let capacity = 128
 
   /// Keys are named by their numbers in `table`. No leaf is empty.
-  private var leaves = UniqueArray<Leaf>()
-  private var firsts = UniqueArray<Int32>()
+  private var leaves = UniqueBuffer<Leaf>()
+  private var firsts = UniqueBuffer<Int32>()
   private(set) var table = KeyTable()
 
   var count: Int { table.entries.count }
@@ -87,7 +86,7 @@ struct KeyTree: ~Copyable {
     let digits = Leaf.digits(of: key, after: leaves[at].shared)
     leaves[at].slots.insert(Leaf.Slot(digits: digits, number: number), at: slot)
     if slot == 0 { firsts[at] = number }
-    if leaves[at].slots.isFull { split(at, insertedAt: slot) }
+    if leaves[at].slots.count == KeyTree.capacity { split(at, insertedAt: slot) }
   }
 
   /// Keys that arrive in order leave full leaves behind.

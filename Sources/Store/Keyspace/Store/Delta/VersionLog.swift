@@ -1,4 +1,3 @@
-internal import BasicContainers
 internal import Primitives
 
 /// One version in memory. It holds no references, so copying and freeing it touch no reference counts.
@@ -33,7 +32,7 @@ struct VersionLog: ~Copyable {
   private static let shift = 10
   private static let pieceLength = 1 << shift
 
-  private var pieces = UniqueArray<RigidArray<DeltaVersion>>()
+  private var pieces = UniqueBuffer<UniqueBuffer<DeltaVersion>>()
   private(set) var count = 0
 
   subscript(index: Int) -> DeltaVersion {
@@ -59,7 +58,7 @@ struct VersionLog: ~Copyable {
       version.jump = jump
     }
     if count & (VersionLog.pieceLength - 1) == 0 {
-      pieces.append(RigidArray(capacity: VersionLog.pieceLength))
+      pieces.append(UniqueBuffer(capacity: VersionLog.pieceLength))
     }
     pieces[pieces.count - 1].append(version)
     count += 1
