@@ -115,10 +115,13 @@ class MachineCluster:
         return [each for each in json.loads(output)["findings"] if each["severity"] == "error"]
 
     def kubectl(self, arguments: str, stdin: str | None = None, on: str | None = None) -> str:
-        """Runs on the first master. A shell reads `arguments`. It has to succeed."""
+        """Runs on the first master. A shell reads `arguments`. It has to succeed.
+
+        Only standard output is returned: kubectl logs the attempts that failed before it succeeded.
+        """
         document = "" if stdin is None else f" <<'END_OF_INPUT'\n{stdin}\nEND_OF_INPUT"
         script = f"kubectl --kubeconfig {ADMIN_KUBECONFIG} {arguments}{document}"
-        return self.hosts.run([on or self.masters[0]], script)
+        return self.hosts.standard_output(on or self.masters[0], script)
 
     def get(self, arguments: str) -> Any:
         return json.loads(self.kubectl(f"get {arguments} --output json"))

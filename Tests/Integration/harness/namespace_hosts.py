@@ -160,10 +160,10 @@ class Hosts:
             print(f"--- {log}", *log.read_text(errors="replace").splitlines()[-15:], sep="\n")
         self.stack.close()
 
-    def start(self, host: str, script: str) -> subprocess.Popen[str]:
+    def start(self, host: str, script: str, stderr: int = subprocess.STDOUT) -> subprocess.Popen[str]:
         """Runs a script as root, in the host's home directory."""
         command = [sys.executable, str(TOOLS), "ssh", host, "set -e\n" + script]
-        streams = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
+        streams = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": stderr}
         return subprocess.Popen(command, env=self.environment, text=True, **streams)
 
     def run(self, hosts: Sequence[str], script: str, timeout: float = 300) -> str:
@@ -173,6 +173,13 @@ class Hosts:
             outputs.append(process.communicate(timeout=timeout)[0])
             assert process.returncode == 0, f"on {host}:\n{script}\n{outputs[-1]}"
         return "".join(outputs)
+
+    def standard_output(self, host: str, script: str) -> str:
+        """Like `run` on one host, but what the script writes to standard error appears only if it fails."""
+        process = self.start(host, script, stderr=subprocess.PIPE)
+        output, errors = process.communicate(timeout=300)
+        assert process.returncode == 0, f"on {host}:\n{script}\n{output}{errors}"
+        return output
 
     def add(self, name: str, address: str) -> None:
         """A new machine, which may have the name and the address of one that was destroyed."""
