@@ -79,7 +79,7 @@ extension ConsensusLoop {
     }
   }
 
-  private func perform(_ output: ClusterMembership.Output) {
+  func perform(_ output: ClusterMembership.Output) {
     switch output {
     case .link(let plans, let dials): peers.keepLinks(plans, dials: dials, making: makeLink)
     case .dial(let slot): peers.link(toSlotOf: slot.initialID)?.dial()

@@ -70,6 +70,9 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner, MonitoredMember {
       decide { $0.linkOpened(peers.state(of: link, at: eventLoop.now), to: peer, $1) }
       step(.connectionOpened(peer))
       requests.linkOpened(to: peer)
+      // The first report follows the greeting, and precedes Raft's messages.
+      for output in membership.takeOutputs() { perform(output) }
+      peers.sendReport(of: readiness.monitor, over: link)
     }
   }
 

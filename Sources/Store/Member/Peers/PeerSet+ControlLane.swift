@@ -59,12 +59,16 @@ extension PeerSet {
   }
 
   func sendReports(of monitor: ReadinessMonitor) {
-    for link in links where link.speaksVersion4 {
-      guard let peer = link.peer else { continue }
-      let frame = PeerFrame.report(.progress(monitor.report(to: peer.rawValue)))
-      // The releases that send no such reports close a connection whose control lane has one.
-      if monitor.hasReport(from: peer.rawValue) { sendAhead(frame, to: peer) } else { link.send(frame) }
-    }
+    for link in links { sendReport(of: monitor, over: link) }
+  }
+
+  /// Each link also begins with a report. A leader that fell silent before its first would be taken for a release that
+  /// sends none, and its followers would stay ready for a whole election timeout.
+  func sendReport(of monitor: ReadinessMonitor, over link: PeerLink) {
+    guard link.speaksVersion4, let peer = link.peer else { return }
+    let frame = PeerFrame.report(.progress(monitor.report(to: peer.rawValue)))
+    // The releases that send no such reports close a connection whose control lane has one.
+    if monitor.hasReport(from: peer.rawValue) { sendAhead(frame, to: peer) } else { link.send(frame) }
   }
 
   func incoming(beside link: PeerLink) -> PeerListener.Connection? {

@@ -39,6 +39,21 @@ import Testing
     }
   }
 
+  /// In seed 973000130, a leader fell silent before its first report, and its follower stayed ready.
+  @Test func `a leader reports its progress on a new link before it sends a message`() throws {
+    try MemberFixture.with { cluster in
+      try cluster.lead()
+      cluster.c.disconnect()
+
+      cluster.c.connect()
+
+      let frames = cluster.c.link.take()
+      let early = Array(frames.prefix { [$0].messages.isEmpty })
+      #expect(!frames.messages.isEmpty)
+      #expect(early.reports.contains { if case .progress = $0 { true } else { false } })
+    }
+  }
+
   @Test func `clients see who is connected, and at which level`() throws {
     try MemberFixture.with { cluster in
       try cluster.follow()
