@@ -28,7 +28,8 @@ package struct StoreIdentity: Sendable {
   }
 
   /// Asks all endpoints at once, and returns the replies in their order. A paused member never responds, so the wait
-  /// ends soon after the first reply that `suffices`.
+  /// ends soon after the first reply that `suffices`: after a second, or on a slow cluster after three times as long as
+  /// that reply took.
   package static func ask(
     _ store: StoreAccess, timeout: TimeAmount, until suffices: (StoreIdentity) -> Bool = { _ in true }
   ) async -> [StoreIdentity] {
@@ -37,12 +38,14 @@ package struct StoreIdentity: Sendable {
     for endpoint in store.endpoints {
       Task { _ = continuation.yield(await ask(endpoint, of: store, timeout)) }
     }
+    let start = ContinuousClock.now
     var replies: [StoreIdentity] = []
     for await case let reply? in stream.prefix(store.endpoints.count) {
       replies.append(reply)
       guard suffices(reply) else { continue }
+      let grace = max(min(Duration(timeout) / 4, .seconds(1)), (.now - start) * 3)
       Task {
-        try? await Task.sleep(for: min(.nanoseconds(timeout.nanoseconds / 4), .seconds(1)))
+        try? await Task.sleep(for: grace)
         continuation.finish()
       }
     }
