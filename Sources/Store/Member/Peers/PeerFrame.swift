@@ -80,103 +80,73 @@ extension PeerFrame {
   }
 
   func write(to buffer: inout ByteBuffer) {
-    // A follower sends one of these for each of its clients' writes, so it takes no array for its fields.
-    if case .forward(let term, let id, let command) = self {
-      return Self.writeFrame(length: 17 + command.count, to: &buffer) { writer in
-        writer.byte(4)
-        writer.fixed(term)
-        writer.fixed(id)
-        command.withUnsafeBytes { writer.raw($0) }
-      }
-    }
-    write(to: &buffer, payload: CollectionOfOne(payload))
+    let layout = layout
+    Self.write(layout, rest: CollectionOfOne(layout.rest), to: &buffer)
   }
 
   /// Writes the frame of a consensus message that is the concatenation of `parts`.
   static func writeConsensus(_ parts: [SharedBytes], to buffer: inout ByteBuffer) {
-    consensus([]).write(to: &buffer, payload: parts)
+    write(consensus([]).layout, rest: parts, to: &buffer)
   }
 
-  private func write(to buffer: inout ByteBuffer, payload: some Collection<SharedBytes>) {
-    var fields = ByteWriter(capacity: 64)
-    encodeFields(into: &fields)
-    Self.writeFrame(length: payload.reduce(fields.count) { $0 + $1.count }, to: &buffer) { writer in
-      writer.raw(fields.bytes)
-      for part in payload { part.withUnsafeBytes { writer.raw($0) } }
+  /// A frame's type byte and body: up to two numbers of 8 bytes, and then bytes up to its end.
+  private struct Layout {
+    var type: UInt8
+    var first: UInt64?
+    var second: UInt64?
+    var rest: SharedBytes
+
+    init(_ type: UInt8, _ first: UInt64? = nil, _ second: UInt64? = nil, rest: SharedBytes = []) {
+      (self.type, self.first, self.second, self.rest) = (type, first, second, rest)
+    }
+
+    init(_ type: UInt8, _ first: UInt64? = nil, encoding encode: (inout ByteWriter) -> Void) {
+      var writer = ByteWriter(capacity: 64)
+      encode(&writer)
+      self.init(type, first, rest: SharedBytes(writer.bytes))
     }
   }
 
-  /// Writes a frame whose type and body are the `length` bytes of `fill`.
-  @inline(__always)
-  private static func writeFrame(length: Int, to buffer: inout ByteBuffer, _ fill: (inout WireWriter) -> Void)
+  private var layout: Layout {
+    switch self {
+    case .hello(let hello): Layout(1, encoding: hello.encode)
+    case .welcome(let welcome): Layout(2, encoding: welcome.encode)
+    case .consensus(let bytes): Layout(3, rest: SharedBytes(bytes))
+    case .forward(let term, let id, let command): Layout(4, term, id, rest: command)
+    case .forwardRefused(let id, let isOverload): Layout(5, id, rest: [isOverload ? 1 : 0])
+    case .leaseQuery(let id, let lease, let renews):
+      Layout(6, id, UInt64(bitPattern: lease), rest: [renews ? 1 : 0])
+    case .leaseResponse(let id, let response): Layout(7, id, encoding: response.encode)
+    case .snapshotOffer(let offer): Layout(8, encoding: offer.encode)
+    case .snapshotResume(let offset): Layout(9, offset)
+    case .snapshotChunk(let offset, let bytes): Layout(10, offset, rest: SharedBytes(bytes))
+    case .snapshotDone: Layout(11)
+    case .snapshotAccepted: Layout(12)
+    case .welcomeVersion4(let welcome): Layout(13, encoding: welcome.encode)
+    case .announce(let announcement): Layout(14, encoding: announcement.encode)
+    case .report(let report): Layout(15, rest: SharedBytes(report.encoded))
+    case .ping(let time): Layout(16, time)
+    case .pong(let time): Layout(17, time)
+    }
+  }
+
+  private static func write(_ layout: Layout, rest: some Collection<SharedBytes>, to buffer: inout ByteBuffer)
   {
+    let numbers = (layout.first == nil ? 0 : 8) + (layout.second == nil ? 0 : 8)
+    let length = rest.reduce(1 + numbers) { $0 + $1.count }
     buffer.writeWithUnsafeMutableBytes(minimumWritableBytes: headerLength + length) { frame in
       let body = UnsafeMutableRawBufferPointer(rebasing: frame[headerLength..<headerLength + length])
-      WireWriter.fill(body, fill)
+      WireWriter.fill(body) { writer in
+        writer.byte(layout.type)
+        if let first = layout.first { writer.fixed(first) }
+        if let second = layout.second { writer.fixed(second) }
+        for part in rest { part.withUnsafeBytes { writer.raw($0) } }
+      }
       WireWriter.fill(UnsafeMutableRawBufferPointer(rebasing: frame[..<headerLength])) {
         $0.fixed(UInt32(length))
         $0.fixed(CRC32C.sum(UnsafeRawBufferPointer(body)))
       }
       return headerLength + length
-    }
-  }
-
-  /// The bytes that follow the fields to the end of the frame.
-  private var payload: SharedBytes {
-    switch self {
-    case .consensus(let bytes), .snapshotChunk(_, let bytes): SharedBytes(bytes)
-    case .report(let report): SharedBytes(report.encoded)
-    default: []
-    }
-  }
-
-  private func encodeFields(into writer: inout ByteWriter) {
-    switch self {
-    case .hello(let hello):
-      writer.fixed(UInt8(1))
-      hello.encode(into: &writer)
-    case .welcome(let welcome):
-      writer.fixed(UInt8(2))
-      welcome.encode(into: &writer)
-    case .consensus: writer.fixed(UInt8(3))
-    case .forward: preconditionFailure("a forward is written in one piece")
-    case .forwardRefused(let id, let isOverload):
-      writer.fixed(UInt8(5))
-      writer.fixed(id)
-      writer.flag(isOverload)
-    case .leaseQuery(let id, let lease, let renews):
-      writer.fixed(UInt8(6))
-      writer.fixed(id)
-      writer.fixed(lease)
-      writer.flag(renews)
-    case .leaseResponse(let id, let response):
-      writer.fixed(UInt8(7))
-      writer.fixed(id)
-      response.encode(into: &writer)
-    case .snapshotOffer(let offer):
-      writer.fixed(UInt8(8))
-      offer.encode(into: &writer)
-    case .snapshotResume(let offset):
-      writer.fixed(UInt8(9))
-      writer.fixed(offset)
-    case .snapshotChunk(let offset, _):
-      writer.fixed(UInt8(10))
-      writer.fixed(offset)
-    case .snapshotDone: writer.fixed(UInt8(11))
-    case .snapshotAccepted: writer.fixed(UInt8(12))
-    case .welcomeVersion4(let welcome):
-      writer.fixed(UInt8(13))
-      welcome.encode(into: &writer)
-    case .announce(let announcement):
-      writer.fixed(UInt8(14))
-      announcement.encode(into: &writer)
-    case .report: writer.fixed(UInt8(15))
-    case .ping(let time):
-      writer.fixed(UInt8(16))
-      writer.fixed(time)
-    case .pong(let time):
-      writer.fixed(UInt8(17))
-      writer.fixed(time)
     }
   }
 
