@@ -1,3 +1,5 @@
+package import Bytes
+
 /// An event for `Raft` to process. The shell translates all network, disk and timer events into these.
 ///
 /// It may leave out `timerLate`, `roundTrip`, `receiving`, `stateMachineBlocked` and the events of connections. They
@@ -49,12 +51,18 @@ public struct Proposal: Hashable, Sendable {
   /// Identifies it in `Output.proposalAccepted` and `Output.proposalRefused`.
   public var id: RequestID
   /// The command, which only the state machine interprets.
-  public var payload: [UInt8]
+  public var payload: [UInt8] {
+    get { shared.array }
+    set { shared = SharedBytes(newValue) }
+  }
+  private(set) var shared: SharedBytes
 
   /// Creates a proposal.
-  public init(id: RequestID, payload: [UInt8]) {
+  public init(id: RequestID, payload: [UInt8]) { self.init(id: id, shared: SharedBytes(payload)) }
+
+  package init(id: RequestID, shared payload: SharedBytes) {
     self.id = id
-    self.payload = payload
+    shared = payload
   }
 }
 

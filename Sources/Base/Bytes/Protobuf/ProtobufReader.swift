@@ -95,7 +95,7 @@ public struct ProtobufReader<Failure: WireFailure> {
   }
 
   @inlinable public mutating func bytes() throws(Failure) -> [UInt8] {
-    Array(UnsafeRawBufferPointer(rebasing: base[try block()]))
+    bytes(in: try block())
   }
 
   /// Copies a range that ``block()`` returned.

@@ -1,3 +1,4 @@
+package import Bytes
 package import NIOCore
 
 /// One gRPC call as the server sees it. It lives on its connection's event loop: every member of it is to be
@@ -28,6 +29,8 @@ package protocol ServerCall: AnyObject {
   func finish(_ status: GRPCStatus)
   /// One message and OK, in as few frames as can be: what a unary call answers.
   func finish(with message: ByteBuffer)
+  /// Like `finish(with:)` for the `size` bytes that `write` makes. A short message then needs no buffer of its own.
+  func finish(size: Int, _ write: (inout WireWriter) -> Void)
   /// While paused, the client gets no more flow-control window. What its window still allows is delivered.
   func setReceivingPaused(_ isPaused: Bool)
   /// Like `finish(with:)` for the concatenation of `parts`, each of which is freed once it is sent.
@@ -37,6 +40,10 @@ package protocol ServerCall: AnyObject {
 extension ServerCall {
   package var clientCommonName: String? { nil }
   package func setReceivingPaused(_ isPaused: Bool) {}
+
+  package func finish(size: Int, _ write: (inout WireWriter) -> Void) {
+    finish(with: WireWriter.buffer(size: size, write))
+  }
 
   package func send(parts: [ByteBuffer]) { send(joined(parts)) }
   package func finish(withParts parts: [ByteBuffer]) { finish(with: joined(parts)) }

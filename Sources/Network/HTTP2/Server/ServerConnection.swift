@@ -23,6 +23,8 @@ final class ServerConnection: ChannelDuplexHandler, RemovableChannelHandler {
 
   var http2: HTTP2Connection<ServerStream>
   var context: ChannelHandlerContext?
+  /// Reused for the responses that are copied into a frame at once, as nearly all short ones are.
+  var shortResponse = ByteBuffer()
   private var partialFrame = PartialFrame()
   private var partialMessageBytes = 0
   private var inflater: MessageInflater

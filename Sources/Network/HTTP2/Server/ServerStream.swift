@@ -1,3 +1,4 @@
+internal import Bytes
 internal import NIOCore
 
 /// A call of a `ServerConnection`.
@@ -54,6 +55,14 @@ final class ServerStream: ServerCall {
   func finish(with message: ByteBuffer) {
     guard !isEnded else { return }
     connection.send(message, on: self, finishing: true)
+  }
+
+  func finish(size: Int, _ write: (inout WireWriter) -> Void) {
+    guard size <= 256 else { return finish(with: WireWriter.buffer(size: size, write)) }
+    // If the last one still waits in a stream's queue, this makes a new buffer.
+    connection.shortResponse.clear()
+    WireWriter.append(to: &connection.shortResponse, size: size, write)
+    finish(with: connection.shortResponse)
   }
 
   func finish(withParts parts: [ByteBuffer]) {

@@ -1,3 +1,4 @@
+import Bytes
 import Failpoints
 import HTTP2
 import Keyspace
@@ -73,6 +74,11 @@ final class UnaryCall: CallHandler {
 
   func respond(_ message: ByteBuffer) {
     respond { $0.finish(with: message) }
+  }
+
+  /// Responds with the `size` bytes that `write` makes.
+  func respond(size: Int, _ write: (inout WireWriter) -> Void) {
+    respond { $0.finish(size: size, write) }
   }
 
   private func respond(by finish: (any ServerCall) -> Void) {

@@ -11,23 +11,24 @@ extension KVService {
       try fields.merge(&reader, key: &places.key, value: &places.value)
     }
     let (key, value) = (places.key ?? 0..<0, places.value ?? 0..<0)
-    let command: Result<[UInt8], KeyspaceError> = message.withUnsafeReadableBytes { bytes in
-      let put = BorrowedPut(
-        key: UnsafeRawBufferPointer(rebasing: bytes[key]),
-        value: UnsafeRawBufferPointer(rebasing: bytes[value]),
-        lease: fields.lease, wantsPrevious: fields.wantsPrevious, ignoresValue: fields.ignoresValue,
-        ignoresLease: fields.ignoresLease)
-      return TxnValidation.check(put).map { .failure($0) }
-        ?? .success(CommandCodec.encode(put, by: call.caller))
+    func withPut<Value>(_ body: (BorrowedPut) -> Value) -> Value {
+      message.withUnsafeReadableBytes { bytes in
+        body(
+          BorrowedPut(
+            key: UnsafeRawBufferPointer(rebasing: bytes[key]),
+            value: UnsafeRawBufferPointer(rebasing: bytes[value]),
+            lease: fields.lease, wantsPrevious: fields.wantsPrevious, ignoresValue: fields.ignoresValue,
+            ignoresLease: fields.ignoresLease))
+      }
     }
-    switch command {
-    case .failure(let error): throw GRPCStatus(error)
-    case .success(let command):
-      guard call.admits(cost: Quota.cost(ofPut: key.count + value.count)) else { return }
-      call.replicate(encoded: command, retriesAsUser: call.isAnonymous) {
-        call, result, header throws(GRPCStatus) in
-        guard case .put(let previous) = result else { throw UnaryCall.mismatch(result) }
-        call.respond(KVEncoding.put(header, previous: previous))
+    try refuse(withPut(TxnValidation.check))
+    guard call.admits(cost: Quota.cost(ofPut: key.count + value.count)) else { return }
+    let command = withPut { CommandCodec.encode($0, by: call.caller) }
+    call.replicate(encoded: command, retriesAsUser: call.isAnonymous) {
+      call, result, header throws(GRPCStatus) in
+      guard case .put(let previous) = result else { throw UnaryCall.mismatch(result) }
+      call.respond(size: PutEncoding.size(header, previous: previous)) {
+        PutEncoding.write(header, previous: previous, to: &$0)
       }
     }
   }

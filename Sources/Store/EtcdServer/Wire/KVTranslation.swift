@@ -93,7 +93,8 @@ extension TxnFields {
 
   /// Whether it only reads; a txn within it counts as a write, as in etcd.
   var isReadOnly: Bool {
-    (success + failure).allSatisfy { if case .range = $0 { true } else { false } }
+    func isRange(_ operation: Operation) -> Bool { if case .range = operation { true } else { false } }
+    return success.allSatisfy(isRange) && failure.allSatisfy(isRange)
   }
 
   /// Whether all its ranges may be answered from this member's own keyspace.

@@ -27,7 +27,7 @@ package struct AppliedBatch: Sendable {
 package struct BatchChanges: RandomAccessCollection, Sendable {
   private enum Change {
     case events(RevisionEvents)
-    case put(PlainPut, entry: Int, revision: Int64, PlainPut.Stamp)
+    case put(PlainPut, entry: Int, revision: Int64, VersionStamp)
   }
 
   private let entries: [CommittedEntry]
@@ -76,7 +76,7 @@ package struct BatchChanges: RandomAccessCollection, Sendable {
   }
 
   /// `entry` is the put's place among the batch's entries.
-  mutating func append(_ put: PlainPut, entry: Int, revision: Int64, _ stamp: PlainPut.Stamp) {
+  mutating func append(_ put: PlainPut, entry: Int, revision: Int64, _ stamp: VersionStamp) {
     changes.append(.put(put, entry: entry, revision: revision, stamp))
     countPut(bytes: put.key.count + put.value.count, version: stamp.version)
   }

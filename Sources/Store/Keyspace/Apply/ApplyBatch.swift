@@ -36,14 +36,10 @@ extension Apply {
     var previousBytes = 0
     var system = system
     var takesPlainPuts = !collectsPrevious && system.admitsAllPuts
-    var puts: [PlainPut?] = []
+    var window = EntryWindow()
     for place in entries.indices {
-      if place % PrefetchWindow.capacity == 0, !collectsPrevious {
-        puts.removeAll(keepingCapacity: true)
-        for next in place..<min(place + PrefetchWindow.capacity, entries.count) {
-          puts.append(PlainPut(entries[next].payload, from: entries[next].start))
-        }
-        if puts.count > 1 { writer.prefetch(puts) }
+      if !window.contains(place) {
+        writer.prefetch(window.fill(from: place, of: entries, takesPlainPuts: takesPlainPuts))
       }
       let entry = entries[place]
       precondition(
@@ -55,7 +51,7 @@ extension Apply {
       var result: Result<CommandResult, KeyspaceError>?
       var isAccepted = false
       var position = writer.position
-      if takesPlainPuts, let put = puts[place % PrefetchWindow.capacity],
+      if takesPlainPuts, let put = window[place],
         let stamp = try writer.append(put, of: entry.payload)
       {
         position.revision += 1

@@ -1,4 +1,4 @@
-internal import Bytes
+package import Bytes
 internal import StoreAuthorization
 
 /// What a leader must know of an encoded command before it appends it. No key or value is read for that, so the cost
@@ -12,7 +12,9 @@ package struct CommandHeader: Equatable, Sendable {
   package private(set) var newLevel: FeatureLevel?
 
   /// Bytes that do not decode give an empty header. The applier reports them.
-  package init(_ bytes: [UInt8], from start: Int = 0) {
+  package init(_ bytes: [UInt8], from start: Int = 0) { self.init(shared: SharedBytes(bytes), from: start) }
+
+  package init(shared bytes: SharedBytes, from start: Int = 0) {
     var reader = ByteReader(bytes, from: start)
     try? read(&reader)
   }

@@ -28,8 +28,8 @@ package enum TxnValidation {
   package static func check(_ txn: TxnRequest, maxOperations: Int = defaultMaxOperations) -> KeyspaceError? {
     if let error = checkShape(txn, maxOperations, depth: 1) { return error }
     do throws(KeyspaceError) {
-      _ = try Writes(of: txn.success)
-      _ = try Writes(of: txn.failure)
+      if mayConflict(txn.success) { _ = try Writes(of: txn.success) }
+      if mayConflict(txn.failure) { _ = try Writes(of: txn.failure) }
       return nil
     } catch {
       return error
@@ -40,19 +40,28 @@ package enum TxnValidation {
     let operations = max(txn.compares.count, txn.success.count, txn.failure.count)
     guard operations <= maxOperations, depth <= CommandCodec.maxDepth else { return .tooManyOperations }
     if txn.compares.contains(where: { $0.range.start.isEmpty }) { return .emptyKey }
-    for branch in [txn.success, txn.failure] {
-      for operation in branch {
-        let error: KeyspaceError? =
-          switch operation {
-          case .range(let query): check(query)
-          case .put(let put): check(put)
-          case .delete(let delete): check(delete)
-          case .txn(let nested): checkShape(nested, maxOperations - operations, depth: depth + 1)
-          }
-        if let error { return error }
-      }
+    let rest = maxOperations - operations
+    return checkShape(txn.success, rest, depth: depth) ?? checkShape(txn.failure, rest, depth: depth)
+  }
+
+  private static func checkShape(_ branch: [TxnRequest.Operation], _ rest: Int, depth: Int) -> KeyspaceError?
+  {
+    for operation in branch {
+      let error: KeyspaceError? =
+        switch operation {
+        case .range(let query): check(query)
+        case .put(let put): check(put)
+        case .delete(let delete): check(delete)
+        case .txn(let nested): checkShape(nested, rest, depth: depth + 1)
+        }
+      if let error { return error }
     }
     return nil
+  }
+
+  /// A conflict takes two operations, and an API server's branches have one.
+  private static func mayConflict(_ branch: [TxnRequest.Operation]) -> Bool {
+    if case .txn = branch.first { true } else { branch.count > 1 }
   }
 }
 

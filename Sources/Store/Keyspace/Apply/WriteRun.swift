@@ -49,7 +49,7 @@ struct WriteRun {
       previous = KeyValue(last, value: try writer.value(of: last))
     }
     let value = put.ignoresValue ? previous?.value ?? [] : put.value
-    let stamp = PlainPut.Stamp(after: last.map { ($0.createRevision, $0.version) }, at: revision.main)
+    let stamp = VersionStamp(after: last.map { ($0.createRevision, $0.version) }, at: revision.main)
     let keyValue = KeyValue(
       key: put.key, value: value, createRevision: stamp.createRevision, modRevision: revision.main,
       version: stamp.version,

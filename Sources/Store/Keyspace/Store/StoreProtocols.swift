@@ -104,13 +104,13 @@ package protocol VersionWriting: VersionReading {
   mutating func append(
     _ info: VersionInfo, value: SharedBytes, replacing before: VersionInfo?
   ) throws(KeyspaceError)
-  /// Says which puts come next: at most `PrefetchWindow.capacity`. It only affects their speed.
-  func prefetch(_ puts: [PlainPut?])
+  /// Says which keys are looked up next. It only affects the speed.
+  func prefetch(_ hashes: PrefetchWindow)
   /// Stores the put as the only change of the next main revision. Returns nil, and changes nothing, if this writer
   /// takes only decoded commands.
   mutating func append(
     _ put: PlainPut, of payload: SharedBytes
-  ) throws(KeyspaceError) -> PlainPut.Stamp?
+  ) throws(KeyspaceError) -> VersionStamp?
   mutating func setLease(_ lease: StoredLease) throws(KeyspaceError)
   /// Forgets the lease; its keys have been deleted before.
   mutating func removeLease(_ id: LeaseID) throws(KeyspaceError)
@@ -118,11 +118,11 @@ package protocol VersionWriting: VersionReading {
 }
 
 extension VersionWriting {
-  package func prefetch(_ puts: [PlainPut?]) {}
+  package func prefetch(_ hashes: PrefetchWindow) {}
 
   package mutating func append(
     _ put: PlainPut, of payload: SharedBytes
-  ) throws(KeyspaceError) -> PlainPut.Stamp? {
+  ) throws(KeyspaceError) -> VersionStamp? {
     nil
   }
 }

@@ -15,20 +15,24 @@ package struct StoreWriter: VersionWriting {
     var counts: [Int64: SegmentCounts] = [:]
     /// A sum of what `prefetch` has read. Nobody needs it, but without it the compiler would drop those reads.
     var prefetched = 0
+    /// It is here because the compiler copies the writer for many calls, and would count each of its references.
+    var system: SystemState
+
+    init(system: SystemState) { self.system = system }
   }
 
   package private(set) var position: StorePosition
-  package private(set) var system: SystemState
+  package var system: SystemState { memory.system }
   private(set) var hasSetSystem = false
   private let below: StoreReader
-  private let memory = Memory()
+  private let memory: Memory
   private let lock: StoreLock
   private let page: PageBudget
   /// The main revision of the last version, which is ahead of `position` during a command.
   private var newestRevision: Int64
 
   init(_ below: StoreReader, system: SystemState, lock: StoreLock, page: PageBudget) {
-    self.system = system
+    memory = Memory(system: system)
     self.below = below
     self.lock = lock
     self.page = page
@@ -111,16 +115,14 @@ package struct StoreWriter: VersionWriting {
     if info.lease != 0, !info.isDeletion { below.active.attach(info.key, info.revision, to: info.lease) }
   }
 
-  package func prefetch(_ puts: [PlainPut?]) {
-    var hashes = PrefetchWindow()
-    for case let put? in puts { hashes.append(put.hash) }
+  package func prefetch(_ hashes: PrefetchWindow) {
     let missing = below.active.prefetch(hashes, into: &memory.prefetched)
     _ = below.frozen?.prefetch(missing, into: &memory.prefetched)
   }
 
   package mutating func append(
     _ put: PlainPut, of payload: SharedBytes
-  ) throws(KeyspaceError) -> PlainPut.Stamp? {
+  ) throws(KeyspaceError) -> VersionStamp? {
     excludeReaders()
     let revision = Revision(main: position.revision + 1)
     newestRevision = revision.main
@@ -133,7 +135,7 @@ package struct StoreWriter: VersionWriting {
         ? IndexRecord(below.active.log[Int(head)])
         : try below.findBelowActive(key, atOrBefore: revision)?.record
       let live = last?.isDeletion == false ? last : nil
-      let stamp = PlainPut.Stamp(after: live.map { ($0.createRevision, $0.version) }, at: revision.main)
+      let stamp = VersionStamp(after: live.map { ($0.createRevision, $0.version) }, at: revision.main)
       below.active.append(
         key, found, value: put.storedValue(of: payload), revision: revision,
         createRevision: stamp.createRevision,
@@ -156,7 +158,7 @@ package struct StoreWriter: VersionWriting {
 
   package mutating func setSystem(_ system: SystemState) {
     precondition(system.isValid, "the system state breaks its invariants")
-    self.system = system
+    memory.system = system
     hasSetSystem = true
   }
 

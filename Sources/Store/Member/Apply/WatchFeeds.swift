@@ -25,11 +25,11 @@ final class WatchFeeds: Sendable {
     var revision: Int64
     var compactRevision: Int64
     var counts = ChangeCounts()
-    var largestBatchBytes = 0
   }
 
   private let state: Mutex<State>
   private let previousWanted = Atomic(0)
+  private let largestBatchBytes = Atomic(0)
   private let pendingEvents: Gauge
   private let limit: Int
 
@@ -49,7 +49,8 @@ final class WatchFeeds: Sendable {
   var size: QueueSize {
     state.withLock { state in
       let bytes = state.feeds.lazy.map(\.waitingBytes.current).max() ?? 0
-      return QueueSize(name: "events", bytes: Int(bytes) - state.largestBatchBytes, limit: limit)
+      return QueueSize(
+        name: "events", bytes: Int(bytes) - largestBatchBytes.load(ordering: .relaxed), limit: limit)
     }
   }
 
@@ -107,7 +108,7 @@ final class WatchFeeds: Sendable {
         memory += MemoryLayout<Event>.stride + bytes + (event.previous?.value.count ?? 0)
       }
     }
-    state.withLock { $0.largestBatchBytes = max($0.largestBatchBytes, memory) }
+    largestBatchBytes.max(memory, ordering: .relaxed)
     let size = (events: Int64(batch.puts + batch.deletes), bytes: Int64(memory))
     for feed in feeds {
       let hasRoom = feed.waitingBytes.current < limit

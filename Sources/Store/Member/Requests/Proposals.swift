@@ -31,7 +31,7 @@ struct Proposals {
   /// Those that go to the leader in this turn.
   private var queued: [PendingProposal] = []
   /// On the leader, the commands of this turn from all members.
-  private var gathered: [Proposal] = []
+  private var gathered: [CommandEnvelope.Contents] = []
   /// On the leader, the forwarded proposals that Raft has neither accepted nor refused yet, by ascending `local`.
   private var forwarded = Deque<Forward>()
   /// On the leader, the last proposal that each peer forwarded.
@@ -90,9 +90,8 @@ struct Proposals {
       let commands = batch.indices.map { (id: first + RequestID($0), command: batch[$0].command) }
       return context.outputs.append(.forward(commands, term: term, to: leader))
     }
-    for (id, proposal) in zip(first..., batch) {
-      let payload = CommandEnvelope.encode(origin: myself, id: id, command: proposal.command)
-      gathered.append(Proposal(id: id, payload: payload))
+    for (id, at) in zip(first..., batch.indices) {
+      gathered.append(.init(local: id, origin: myself, id: id, command: SharedBytes(batch[at].command)))
     }
   }
 
@@ -152,8 +151,7 @@ struct Proposals {
   mutating func appendOwn(_ command: Command, _ context: inout RequestContext) {
     do {
       let bytes = try command.encoded(by: .system, isAuthEnabled: context.isAuthEnabled)
-      let payload = CommandEnvelope.encode(origin: MemberID(0), id: 0, command: bytes)
-      gathered.append(Proposal(id: context.newID(), payload: payload))
+      gathered.append(.init(local: context.newID(), origin: MemberID(0), id: 0, command: SharedBytes(bytes)))
     } catch {
       context.outputs.append(.fail(error))
     }
@@ -178,8 +176,7 @@ struct Proposals {
     let local = context.newID()
     forwarded.append(Forward(local: local, origin: peer, id: id))
     Failpoints.reach(.forwardTaken)
-    gathered.append(
-      Proposal(id: local, payload: CommandEnvelope.encode(origin: peer, id: id, shared: payload)))
+    gathered.append(.init(local: local, origin: peer, id: id, command: payload))
   }
 
   mutating func forget(_ peer: MemberID) { lastForwarded.removeAll { $0.peer == peer } }
@@ -192,17 +189,17 @@ struct Proposals {
     var admitted = exchange(&gathered, with: [])
     var revoked: [LeaseID] = []
     admitted.removeAll { proposal in
-      let command = CommandHeader(proposal.payload, from: CommandEnvelope.headerLength)
+      let command = CommandHeader(shared: proposal.command)
       guard levelGate.admits(command, in: context.status.term, applied: { (context.applied, context.level) }),
         command.revokedLease.map({ leases.admitsRevocation(of: $0) }) ?? true
       else {
-        refused(proposal.id, .notReady, &context)
+        refused(proposal.local, .notReady, &context)
         return true
       }
       if let lease = command.revokedLease { revoked.append(lease) }
       return false
     }
-    raft.step(.propose(admitted), at: MonotonicTime(now))
+    raft.step(.propose(CommandEnvelope.proposals(of: admitted)), at: MonotonicTime(now))
     levelGate.appended(through: raft.lastIndex)
     for lease in revoked { leases.recordRevocation(of: lease, upTo: raft.lastIndex) }
   }

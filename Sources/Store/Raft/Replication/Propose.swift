@@ -1,3 +1,5 @@
+internal import Bytes
+
 extension Raft {
   mutating func propose(_ proposals: [Proposal]) {
     guard case .leader(let leader) = state else {
@@ -12,7 +14,7 @@ extension Raft {
     }
     var uncommitted = leader.uncommittedBytes
     for proposal in proposals {
-      let bytes = proposal.payload.count
+      let bytes = proposal.shared.count
       if bytes > configuration.maxEntryBytes {
         let refusal = ProposalRefusal.tooLarge(bytes: bytes, limit: configuration.maxEntryBytes)
         outputs.append(.proposalRefused(proposal.id, refusal))
@@ -21,7 +23,7 @@ extension Raft {
       } else {
         uncommitted += bytes
         let index = log.lastIndex + 1
-        append(Entry(index: index, term: hardState.term, kind: .command, payload: proposal.payload))
+        append(Entry(index: index, term: hardState.term, kind: .command, shared: proposal.shared))
         outputs.append(.proposalAccepted(proposal.id, at: log.lastPosition))
       }
     }

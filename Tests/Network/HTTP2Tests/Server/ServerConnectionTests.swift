@@ -62,6 +62,29 @@ struct ServerConnectionTests {
     _ = try channel.finish(acceptAlreadyClosed: true)
   }
 
+  @Test("short responses that wait for the client's window keep their own bytes")
+  func queuedShortResponses() throws {
+    let channel = EmbeddedChannel()
+    try channel.pipeline.syncOperations.addHandler(
+      ServerConnection(channel: channel, router: TestRouter(), limits: ServerLimits(), plainHTTP: nil))
+    var peer = Peer()
+    peer.bytes.writeStaticString(Connection.preface)
+    peer.settings([(.initialWindowSize, 0)])
+    for id in [StreamID](arrayLiteral: 1, 3, 5) {
+      peer.request(id)
+      peer.data(id, [0, 0, 0, 0, 1, UInt8(id)], end: true)
+    }
+    try channel.writeInbound(peer.bytes)
+    #expect(try channel.frames().allSatisfy { $0.type != .data })
+
+    peer.bytes.clear()
+    for id in [StreamID](arrayLiteral: 1, 3, 5) { peer.windowUpdate(id, by: 100) }
+    try channel.writeInbound(peer.bytes)
+
+    #expect(try channel.frames().filter { $0.type == .data }.map(\.payload.last) == [1, 3, 5])
+    _ = try channel.finish(acceptAlreadyClosed: true)
+  }
+
   @Test("calls wait while a big answer drains, and are answered after it")
   func heldCalls() throws {
     // Given an answer for which the client has no window.

@@ -1,3 +1,4 @@
+import Bytes
 import NIOCore
 import NIOPosix
 import Synchronization
@@ -45,7 +46,10 @@ class TestHandler: CallHandler {
 final class UnaryEcho: TestHandler {
   private var message: ByteBuffer?
   override func received(_ message: ByteBuffer) { self.message = message }
-  override func receivedEnd() { call.finish(with: message ?? ByteBuffer()) }
+  override func receivedEnd() {
+    let bytes = Array(buffer: message ?? ByteBuffer())
+    call.finish(size: bytes.count) { $0.raw(bytes) }
+  }
 }
 
 final class StreamEcho: TestHandler {

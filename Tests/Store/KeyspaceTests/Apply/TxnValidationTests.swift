@@ -38,6 +38,7 @@ struct TxnValidationTests {
     #expect(TxnValidation.check(txn([put("c"), delete("a", "\0")])) == nil)
     #expect(TxnValidation.check(txn([put("a"), .txn(txn([put("a")]))])) == .duplicateKey)
     #expect(TxnValidation.check(txn([.txn(txn([put("a")], [put("a")]))])) == nil)
+    #expect(TxnValidation.check(txn([], [.txn(txn([put("a"), put("a")]))])) == .duplicateKey)
     #expect(TxnValidation.check(txn([.txn(txn([put("a")])), .txn(txn([], [put("a")]))])) == .duplicateKey)
     #expect(TxnValidation.check(txn([delete("a", "z"), .txn(txn([], [put("b")]))])) == .duplicateKey)
     #expect(TxnValidation.check(txn([.txn(txn([delete("b")])), put("b")])) == .duplicateKey)

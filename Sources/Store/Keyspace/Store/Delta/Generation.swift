@@ -71,7 +71,7 @@ final class Generation: @unchecked Sendable {
   }
 
   func contains(_ key: [UInt8]) -> Bool {
-    !tree.isEmpty && key.withUnsafeBytes { tree.table.head(tree.table.find(HashedKey($0))) >= 0 }
+    key.withUnsafeBytes { newest(of: HashedKey($0), atOrBefore: .beyondAll) != nil }
   }
 
   /// Returns the indexes of all versions in the order of the checkpoint's index: by key, and the newest first.

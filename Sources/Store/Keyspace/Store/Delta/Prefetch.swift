@@ -1,9 +1,10 @@
 /// A few hashes or numbers of keys, on the stack.
-struct PrefetchWindow {
+package struct PrefetchWindow {
   /// About as many reads as a processor can wait for at once.
-  static let capacity = 32
+  private typealias Values = InlineArray<32, UInt32>
+  static var capacity: Int { Values.count }
 
-  private var values = InlineArray<32, UInt32>(repeating: 0)
+  private var values = Values(repeating: 0)
   private(set) var count = 0
 
   subscript(index: Int) -> UInt32 {

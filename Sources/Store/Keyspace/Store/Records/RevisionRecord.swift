@@ -26,9 +26,12 @@ struct RevisionRecord {
 
   /// Calls `body` with the key of a piece.
   @inline(__always)
-  static func withKey<R>(
-    _ revision: Revision, chunk: Int, _ body: (UnsafeRawBufferPointer) throws(LMDBError) -> R
-  ) throws(LMDBError) -> R {
+  static func withKey<R, Failure>(
+    _ revision: Revision, chunk: Int, _ body: (UnsafeRawBufferPointer) throws(Failure) -> R
+  ) throws(Failure) -> R {
+    precondition(
+      revision.sub >= 0 && revision.sub <= Int64(UInt32.max), "invalid sub-revision \(revision.sub)")
+    precondition(chunk < maximumChunks, "a version exceeds \(maximumChunks) chunks")
     let key = (
       UInt64(bitPattern: revision.main).bigEndian, UInt32(truncatingIfNeeded: revision.sub).bigEndian,
       UInt16(truncatingIfNeeded: chunk).bigEndian
@@ -38,7 +41,7 @@ struct RevisionRecord {
 
   static func key(_ revision: Revision, chunk: Int, into key: inout [UInt8]) {
     key.removeAll(keepingCapacity: true)
-    try? withKey(revision, chunk: chunk) { key.append(contentsOf: $0) }
+    withKey(revision, chunk: chunk) { key.append(contentsOf: $0) }
   }
 
   /// The revision and chunk of a key of `revisions`.
@@ -84,8 +87,6 @@ struct RevisionRecord {
     _ version: DeltaVersion, of generation: Generation, with cursor: inout Cursor, _ tally: ContentTally
   ) throws(LMDBError) {
     let revision = version.revision
-    precondition(
-      revision.sub >= 0 && revision.sub <= Int64(UInt32.max), "invalid sub-revision \(revision.sub)")
     let keyLength = generation.tree.table.length(ofKey: Int(version.key))
     let header = ShortRecord {
       $0.byte(version.isDeletion ? deletion : 0)
@@ -98,7 +99,6 @@ struct RevisionRecord {
     let total = header.count + keyLength + Int(version.value.count)
     var (chunk, offset) = (0, 0)
     while offset < total {
-      precondition(chunk < maximumChunks, "a version exceeds \(maximumChunks) chunks")
       let length = pieceLength(of: total - offset)
       try withKey(revision, chunk: chunk) { (key) throws(LMDBError) in
         let record = try cursor.append(key, reserving: length + RecordChecksum.size)
