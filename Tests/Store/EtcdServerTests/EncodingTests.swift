@@ -21,11 +21,16 @@ struct EncodingTests {
 
   @Test("a put's answer is what protobuf makes of it, with and without the previous version")
   func put() throws {
+    func encoded(previous: KeyValue?) -> ByteBuffer {
+      WireWriter.buffer(size: PutEncoding.size(header, previous: previous)) {
+        PutEncoding.write(header, previous: previous, to: &$0)
+      }
+    }
     var expected = Etcdserverpb_PutResponse()
     expected.header = header.message
-    try expect(KVEncoding.put(header, previous: nil), expected)
+    try expect(encoded(previous: nil), expected)
     expected.prevKv = message(sample)
-    try expect(KVEncoding.put(header, previous: sample), expected)
+    try expect(encoded(previous: sample), expected)
   }
 
   @Test("a range's answer is what protobuf makes of it")

@@ -137,12 +137,6 @@ extension TxnResult.OperationResult {
 
 /// What tests and handlers call: one whole message.
 package enum KVEncoding {
-  package static func put(_ header: Header, previous: KeyValue?) -> ByteBuffer {
-    WireWriter.buffer(size: PutEncoding.size(header, previous: previous)) {
-      PutEncoding.write(header, previous: previous, to: &$0)
-    }
-  }
-
   package static func range(_ header: Header?, _ result: RangeResult) -> ByteBuffer {
     WireWriter.buffer(size: RangeEncoding.size(header, result)) {
       RangeEncoding.write(header, result, to: &$0)

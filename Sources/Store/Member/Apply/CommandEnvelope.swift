@@ -16,7 +16,8 @@ package enum CommandEnvelope {
 
     var size: Int { headerLength + command.count }
 
-    /// The keyspace keeps a longer value where it lies, which must not keep other entries in memory.
+    /// The keyspace copies values of up to `ByteArena.maxPackedBytes`. A longer one stays where it lies, and must not keep
+    /// other entries in memory.
     fileprivate var sharesBuffer: Bool { command.count <= 1 << 10 }
 
     fileprivate func write(to writer: inout WireWriter) {

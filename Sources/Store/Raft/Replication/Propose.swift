@@ -13,6 +13,8 @@ extension Raft {
       return
     }
     var uncommitted = leader.uncommittedBytes
+    // Payloads may share their memory, and only those that are appended count against the limits.
+    let copies = proposals.reduce(uncommitted) { $0 + $1.shared.count } > configuration.maxUncommittedBytes
     for proposal in proposals {
       let bytes = proposal.shared.count
       if bytes > configuration.maxEntryBytes {
@@ -23,7 +25,8 @@ extension Raft {
       } else {
         uncommitted += bytes
         let index = log.lastIndex + 1
-        append(Entry(index: index, term: hardState.term, kind: .command, shared: proposal.shared))
+        let payload = copies ? SharedBytes(proposal.payload) : proposal.shared
+        append(Entry(index: index, term: hardState.term, kind: .command, shared: payload))
         outputs.append(.proposalAccepted(proposal.id, at: log.lastPosition))
       }
     }

@@ -28,8 +28,8 @@ package struct StoreIdentity: Sendable {
   }
 
   /// Asks all endpoints at once, and returns the replies in their order. A paused member never responds, so the wait
-  /// ends soon after the first reply that `suffices`: after a second, or on a slow cluster after three times as long as
-  /// that reply took.
+  /// ends soon after the first reply that `suffices`: within a second, or on a slow cluster after three times as long as
+  /// that reply took, unless the calls time out before.
   package static func ask(
     _ store: StoreAccess, timeout: TimeAmount, until suffices: (StoreIdentity) -> Bool = { _ in true }
   ) async -> [StoreIdentity] {

@@ -1,5 +1,7 @@
-import Raft
+import Bytes
 import Testing
+
+@testable import Raft
 
 @Suite struct FlowControlTests {
   @Test
@@ -102,5 +104,15 @@ import Testing
     a.step(a.synced, .accepted(4))
 
     #expect(a.stepped(.applied(4)).raft.cachedBytes == 0)
+  }
+
+  @Test func `an accepted proposal does not keep the refused ones in memory`() {
+    var a = DrivenMember.leader { ($0.maxEntryBytes, $0.maxUncommittedBytes) = (100, 150) }
+    let bytes = SharedBytes([UInt8](repeating: 1, count: 1000))
+
+    a.step(
+      .propose((0..<10).map { Proposal(id: RequestID($0), shared: bytes.part($0 * 100..<$0 * 100 + 100)) }))
+
+    #expect(a.raft.lastIndex == 2 && a.raft.log.cachedEntry(at: 2)?.payload.retainedBytes == 100)
   }
 }

@@ -40,7 +40,8 @@ import Testing
   }
 
   /// In seed 973000130, a leader fell silent before its first report, and its follower stayed ready.
-  @Test func `a leader reports its progress on a new link before it sends a message`() throws {
+  @Test func `a leader reports its progress on a new link after its greeting, and before any message`() throws
+  {
     try MemberFixture.with { cluster in
       try cluster.lead()
       cluster.c.disconnect()
@@ -50,7 +51,8 @@ import Testing
       let frames = cluster.c.link.take()
       let early = Array(frames.prefix { [$0].messages.isEmpty })
       #expect(!frames.messages.isEmpty)
-      #expect(early.reports.contains { if case .progress = $0 { true } else { false } })
+      let afterGreeting = early.reports.drop { $0 != .controlLaneOffer }
+      #expect(afterGreeting.contains { if case .progress = $0 { true } else { false } })
     }
   }
 
