@@ -51,7 +51,8 @@ def situations(*arguments):
 
 
 def test_a_full_disk_holds_up_applying_until_there_is_room():
-    missed = situations("--seeds", "12", "--duration", "20", "--faults", "disk-full")
+    # One seed in seven has such a leader, and which ones do changes with the member's code.
+    missed = situations("--seeds", "60", "--duration", "20", "--faults", "disk-full")
     assert "a full disk held up applying" not in missed
     assert "a leader that could not apply handed over" not in missed
     assert "checkpoints found room again" not in missed
