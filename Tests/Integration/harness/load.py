@@ -13,8 +13,10 @@ import itertools
 import os
 import pathlib
 import random
+import sys
 import threading
 import time
+import traceback
 from dataclasses import dataclass, field
 
 import pytest
@@ -363,10 +365,16 @@ class Watcher(threading.Thread):
         self.reconnections = -1
         self.until = None
         self.failure = None
+        self.last_error = None
 
     @property
     def is_done(self):
         return self.until is not None and self.next > self.until
+
+    def stack(self):
+        """Where the thread is, if it still runs."""
+        frame = sys._current_frames().get(self.ident)
+        return "".join(traceback.format_stack(frame)) if frame else ""
 
     def events_until_end(self):
         """Without later ones, which came in the same answer: what a client gave up waiting for may still take place."""
@@ -383,7 +391,8 @@ class Watcher(threading.Thread):
             with members[turn % len(members)].channel(OPTIONS) as channel:
                 try:
                     self.follow(channel)
-                except grpc.RpcError:
+                except grpc.RpcError as error:
+                    self.last_error = error
                     time.sleep(0.05)
                 except AssertionError as failure:
                     self.failure = failure
@@ -434,7 +443,9 @@ def check_watchers(watchers):
     """What all of them saw, which must be the same; None without watchers."""
     for watcher in watchers:
         assert watcher.failure is None, f"watcher {watcher.number}: {watcher.failure}"
-        assert watcher.is_done, f"watcher {watcher.number} came to {watcher.next} of {watcher.until} only"
+        assert watcher.is_done, (
+            f"watcher {watcher.number} came to {watcher.next} of {watcher.until} only, after "
+            f"{watcher.reconnections} reconnections; the last error: {watcher.last_error}\n{watcher.stack()}")
         # Revisions follow one another without a gap in each; so these are all changes.
         pairs = itertools.zip_longest(watchers[0].events_until_end(), watcher.events_until_end())
         different = next(((a, b) for a, b in pairs if a != b), None)
