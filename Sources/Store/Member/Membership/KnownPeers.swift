@@ -22,6 +22,15 @@ struct KnownPeers {
     var loggedRefusal: String?
   }
 
+  /// All that the plan of links depends on, apart from the configuration, which never changes.
+  private struct PlanInputs: Equatable {
+    var members: [MemberRecord]
+    var guests: [Announcement]
+    var announcedURLs: [MemberSlot: [String]]
+    var ownSlot: MemberSlot
+    var dials: Bool
+  }
+
   /// The last announcement on each open incoming connection.
   private(set) var announcements: [MemberID: Announcement] = [:]
   /// What this member last announced.
@@ -32,6 +41,7 @@ struct KnownPeers {
   private var processes: [MemberID: UInt64] = [:]
   private var links: [MemberSlot: Link] = [:]
   private var planned: (links: [LinkPlan], dials: Bool) = ([], false)
+  private var plannedFrom: PlanInputs?
 
   var isRefused: Bool { links.values.contains { $0.loggedRefusal != nil } }
 
@@ -90,7 +100,12 @@ struct KnownPeers {
 
   /// Returns the links to keep, in the order of their slots, or nil if nothing has changed since the last call.
   mutating func changedLinks(_ directory: MemberDirectory, ownSlot: MemberSlot, dials: Bool) -> [LinkPlan]? {
-    let known = directory.reachable.map { MemberID($0.id) }
+    let inputs = PlanInputs(
+      members: directory.reachable, guests: guests, announcedURLs: links.mapValues(\.announcedURLs),
+      ownSlot: ownSlot, dials: dials)
+    // Planning parses all URLs. Done at each step of an election, that would add a sixth to a failover.
+    guard exchange(&plannedFrom, with: inputs) != inputs else { return nil }
+    let known = inputs.members.map { MemberID($0.id) }
     let unlisted = guests.filter { !known.contains(where: $0.slot.sharesSlot) }
     let before = exchange(&links, with: [:])
     let plans = Set(known + unlisted.map(\.slot)).filter { !ownSlot.holds($0) }.sorted().map { id in
