@@ -11,19 +11,6 @@ package enum SelectorText {
 
   /// A label selector's text as `kubectl -l` takes it, its requirements in the order of their keys.
   package static func selector(_ selector: JSONValue) -> String {
-    var parts: [(key: String, text: String)] = []
-    for (key, value) in selector.stringPairs(at: "matchLabels") { parts.append((key, "\(key)=\(value)")) }
-    for expression in selector.array(at: "matchExpressions") {
-      let key = expression.string(at: "key")
-      let values = expression.strings(at: "values").sortedByBytes().commaJoined()
-      switch expression.string(at: "operator") {
-      case "In": parts.append((key, "\(key) in (\(values))"))
-      case "NotIn": parts.append((key, "\(key) notin (\(values))"))
-      case "Exists": parts.append((key, key))
-      case "DoesNotExist": parts.append((key, "!\(key)"))
-      default: return "<error>"
-      }
-    }
-    return parts.sorted { $0.key.utf8.lexicographicallyPrecedes($1.key.utf8) }.map(\.text).commaJoined()
+    (try? LabelSelector(selector))?.text ?? "<error>"
   }
 }

@@ -76,12 +76,17 @@ package struct LabelSelector: Sendable, Hashable {
     !isNothing && requirements.allSatisfy { $0.matches(label($0.key)) }
   }
 
-  package var text: String { requirements.map(\.text).joined(separator: ",") }
+  /// As apimachinery writes it, in the order of the keys. Programs that receive a selector can depend on that spelling.
+  package var text: String { Self.sortedByKey(requirements).map(\.text).joined(separator: ",") }
+
+  private static func sortedByKey(_ requirements: [LabelRequirement]) -> [LabelRequirement] {
+    requirements.sorted { $0.key.utf8.lexicographicallyPrecedes($1.key.utf8) }
+  }
 
   /// `a=b,c!=d,e in (f,g),h,!i,j>1`.
   package static func parse(_ text: String) throws(SelectorError) -> LabelSelector {
     var parser = LabelSelectorParser(text)
-    return LabelSelector(requirements: try parser.parse())
+    return LabelSelector(requirements: sortedByKey(try parser.parse()))
   }
 
   /// Of a `metav1.LabelSelector`: null selects nothing, an empty one everything.
@@ -92,7 +97,7 @@ package struct LabelSelector: Sendable, Hashable {
     }
     var requirements: [LabelRequirement] = []
     for (key, value) in (value["matchLabels"]?.object ?? JSONObject()).sorted() {
-      requirements.append(LabelRequirement(key, .isIn, [value.string ?? ""]))
+      requirements.append(LabelRequirement(key, .equals, [value.string ?? ""]))
     }
     for expression in value["matchExpressions"]?.array ?? [] {
       let comparison: LabelRequirement.Operator
@@ -271,6 +276,7 @@ private struct LabelSelectorParser {
     }
   }
 
+  /// The values of a set, each once and in order.
   private mutating func list() throws(SelectorError) -> [String] {
     let first = take()
     guard first == .open else { throw SelectorError(message: "found '\(first.literal)', expected: '('") }
@@ -287,7 +293,9 @@ private struct LabelSelectorParser {
         hasValue = false
       case .close:
         if !hasValue { values.append("") }
-        return values
+        return Set(values.map(ExactText.init)).map(\.text).sorted {
+          $0.utf8.lexicographicallyPrecedes($1.utf8)
+        }
       case let other:
         throw SelectorError(message: "found '\(other.literal)', expected: ',', ')' or identifier")
       }

@@ -6,7 +6,7 @@ extension LabelSelector {
 
   /// Selects what has all these labels, as the selector of a Service does.
   package init(matching labels: FieldMap<String>) {
-    self.init(requirements: labels.map { LabelRequirement($0.key, .isIn, [$0.value]) })
+    self.init(requirements: labels.map { LabelRequirement($0.key, .equals, [$0.value]) })
   }
 
   package func matches(_ labels: FieldMap<String>) -> Bool {

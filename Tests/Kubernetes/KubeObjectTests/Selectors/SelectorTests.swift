@@ -42,7 +42,26 @@ struct SelectorTests {
     let selector = try LabelSelector([
       "matchLabels": ["app": "web"], "matchExpressions": [["key": "x", "operator": "DoesNotExist"]],
     ])
-    #expect(selector.matches { labels[$0] } && selector.text == "app in (web),!x")
+    #expect(selector.matches { labels[$0] } && selector.text == "app=web,!x")
+  }
+
+  @Test("an object's selector is written as apimachinery writes it, which is all that KEDA can read")
+  func spelling() throws {
+    let selector = try LabelSelector([
+      "matchLabels": ["tier": "", "scaledobject.keda.sh/name": "worker"],
+      "matchExpressions": [
+        ["key": "tier", "operator": "Exists"], ["key": "app", "operator": "In", "values": ["web", "db"]],
+      ],
+    ])
+
+    #expect(selector.text == "app in (db,web),scaledobject.keda.sh/name=worker,tier=,tier")
+  }
+
+  @Test("a parsed selector has its keys and values in order, and each value once")
+  func normalForm() throws {
+    let parsed = try LabelSelector.parse("z,app in (web,db,web)").requirements
+
+    #expect(parsed == [LabelRequirement("app", .isIn, ["db", "web"]), LabelRequirement("z", .exists)])
   }
 
   @Test("fields are selected, with escapes in values")

@@ -36,7 +36,7 @@ func guardedServer(limits: PeerIndex.Limits = PeerIndex.Limits()) throws -> Poli
     try harness.addPolicy("far", in: "b", "podSelector: {}, ingress: [{from: [{namespaceSelector: {}}]}]")
     harness.settle()
 
-    #expect(harness.watched.filter { $0.hasPrefix("pods") } == ["pods/?", "pods/a?app in (client)"])
+    #expect(harness.watched.filter { $0.hasPrefix("pods") } == ["pods/?", "pods/a?app=client"])
     #expect(harness.updates.count == 1)
   }
 
@@ -379,7 +379,7 @@ func guardedServer(limits: PeerIndex.Limits = PeerIndex.Limits()) throws -> Poli
   @Test func `a namespace that keeps changing its selectors does not hold up a new process`() throws {
     var harness = try guardedServer()
     try harness.addPod("big", 4, in: "b")
-    harness.silent = ["k in (a)", "k in (b)"]
+    harness.silent = ["k=a", "k=b"]
     harness.restart()
     try harness.addPod("client", 3, isLocal: false)
 
@@ -403,7 +403,7 @@ func guardedServer(limits: PeerIndex.Limits = PeerIndex.Limits()) throws -> Poli
     harness.settle()
 
     #expect(
-      harness.watched.filter { $0.hasPrefix("pods") } == ["pods/?", "pods/a?app in (client)", "pods/b?"])
+      harness.watched.filter { $0.hasPrefix("pods") } == ["pods/?", "pods/a?app=client", "pods/b?"])
     #expect(harness.allows("10.0.2.5", "10.0.1.4") && !harness.allows("10.0.2.3", "10.0.1.4"))
   }
 }
