@@ -17,7 +17,7 @@ struct PodGarbageCollector: Reconciler {
   static let terminatedKey = ObjectKey(name: "/terminated")
   /// How long a node must be missing. One that is deleted and registers again keeps its pods.
   static let quarantine = Duration.seconds(40)
-  /// Terminated pods are sorted at most this often.
+  /// The period of upstream's collector. Terminated pods are sorted at most this often.
   private static let sweepInterval = Duration.seconds(20)
   private static let terminated = CacheIndex<Pod>("terminated-pods") {
     $0.isTerminal && !$0.isDeleting ? [""] : []
@@ -31,6 +31,8 @@ struct PodGarbageCollector: Reconciler {
   private var missingSince: [String: Duration] = [:]
   /// The UIDs of the pods whose node is confirmed to be gone.
   private var orphans: [ObjectKey: String] = [:]
+  /// The uptime of the sweep that each terminating pod without a node waits for.
+  private var unscheduled: [ObjectKey: Duration] = [:]
 
   init(terminatedPodThreshold: Int) { threshold = terminatedPodThreshold }
 
@@ -110,7 +112,18 @@ struct PodGarbageCollector: Reconciler {
       pod.map { orphans[key] == $0.uid && context.cache.get(Node.self, name: $0.spec.nodeName) == nil }
       ?? false
     if !isOrphan { orphans[key] = nil }
+    let awaitedSweep = unscheduled.removeValue(forKey: key)
     guard let pod, isOrphan || Self.isStuckTerminating(pod, in: context.cache) else { return plan }
+    if pod.spec.nodeName.isEmpty {
+      // Most such pods lose their last finalizer within milliseconds, so upstream's sweep rarely sees them. Clients
+      // rely on that: Tekton replaces a waiting pod that disappears, but fails its run if the pod shows as Failed.
+      let sweep = awaitedSweep ?? Self.sweepInterval * (Int(context.uptime / Self.sweepInterval) + 1)
+      guard context.uptime >= sweep else {
+        unscheduled[key] = sweep
+        plan.requeue(after: sweep - context.uptime)
+        return plan
+      }
+    }
     // A Job waits for the phase, and its failure policy reads the condition.
     if !pod.isTerminal { plan.send(Self.markFailed(pod, isOrphan: isOrphan, now: context.now)) }
     plan.send(.delete(pod, gracePeriodSeconds: 0))

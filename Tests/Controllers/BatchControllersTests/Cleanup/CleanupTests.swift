@@ -69,14 +69,16 @@ struct CleanupTests {
     #expect(try scenario.isAtRest() && scenario.active.count == 1)
   }
 
-  @Test("a terminating pod without a node fails")
+  @Test("a terminating pod without a node fails at the next sweep")
   func unscheduled() throws {
     let scenario = try BatchScenario()
     scenario.cluster.kubelet = nil
     try scenario.addPod("held", finalizers: "example.com/hold")
 
     try scenario.cluster.delete(Pod.self, "held")
-    try scenario.cluster.settle()
+    try scenario.cluster.advance(by: .seconds(5))
+    #expect(scenario.pods.map(\.status.phase) == [.pending])
+    try scenario.cluster.advance(by: .seconds(15))
 
     #expect(scenario.pods.map(\.status.phase) == [.failed])
     #expect(try scenario.isAtRest())
