@@ -1,21 +1,24 @@
 package import Catalog
 internal import KubeSchema
 
-/// The resources of `metrics.k8s.io/v1beta1`.
+/// The resources of `metrics.k8s.io`, whose two versions have the same fields.
 ///
 /// They can only be read and not watched, so the garbage collector, quota and the namespace controller ignore them.
 package enum MetricsResources {
   package static let group = "metrics.k8s.io"
-  static let version = "v1beta1"
 
   package static var all: [ServedResource] {
-    [
-      resource("nodes", "NodeMetrics", isNamespaced: false),
-      resource("pods", "PodMetrics", isNamespaced: true),
-    ]
+    ["v1", "v1beta1"].flatMap { version in
+      [
+        resource("nodes", "NodeMetrics", version: version, isNamespaced: false),
+        resource("pods", "PodMetrics", version: version, isNamespaced: true),
+      ]
+    }
   }
 
-  private static func resource(_ name: String, _ kind: String, isNamespaced: Bool) -> ServedResource {
+  private static func resource(_ name: String, _ kind: String, version: String, isNamespaced: Bool)
+    -> ServedResource
+  {
     // The tables know only the metadata of these kinds.
     guard let type = Schema.shared.type(named: "io.k8s.apimachinery.pkg.apis.meta.v1.PartialObjectMetadata")
     else {

@@ -80,8 +80,7 @@ package struct NodeSummary: Sendable, Equatable {
     metadata["labels"] = object.optionalValue(at: "metadata", "labels")
     // A summary does not say over what time a rate was taken. Kubelets sample every 10 seconds.
     return [
-      "kind": .string(kind), "apiVersion": .string("\(MetricsResources.group)/\(MetricsResources.version)"),
-      "metadata": metadata, "timestamp": .string(time.text), "window": "10s",
+      "kind": .string(kind), "metadata": metadata, "timestamp": .string(time.text), "window": "10s",
     ]
   }
 }

@@ -63,9 +63,10 @@ def condition_naming(api, name, cause):
     return found if cause in found.get("message", "") else None
 
 
-def discovered(api, group="wardle.example.com"):
+def discovered(api, group="wardle.example.com", version=None):
     groups = {item["metadata"]["name"]: item for item in api.read("/apis", accept=AGGREGATED)["items"]}
-    return groups[group]["versions"][0] if group in groups else {}
+    versions = groups[group]["versions"] if group in groups else []
+    return next((item for item in versions if version in (None, item["version"])), {})
 
 
 def wait_for(kube, reason, freshness):
@@ -85,7 +86,8 @@ def test_built_in_groups_and_crds_have_local_apiservices(api):
         f"{v['version']}.{group['name']}" for group in api.read("/apis")["groups"] for v in group["versions"]
     }
     listed = {item["metadata"]["name"] for item in api.read(SERVICES)["items"]}
-    assert served ^ listed == {"v1.", "v1.apiregistration.k8s.io", "v1beta1.metrics.k8s.io"}
+    metrics = {"v1.metrics.k8s.io", "v1beta1.metrics.k8s.io"}
+    assert served ^ listed == {"v1.", "v1.apiregistration.k8s.io", *metrics}
     assert condition(api, "v1.apps").items() >= {"status": "True", "reason": "Local"}.items()
 
     version = {
@@ -170,12 +172,13 @@ def test_an_apiservice_takes_the_place_of_the_built_in_metrics(api, wardle):
     register(api, name, "wardle", wardle.port, insecureSkipTLSVerify=True)
     eventually(lambda: code(api, echo) == 200)
     api.barrier()
-    assert not discovered(api, "metrics.k8s.io").get("resources")
+    assert not discovered(api, "metrics.k8s.io", "v1beta1").get("resources")
+    assert len(discovered(api, "metrics.k8s.io", "v1")["resources"]) == 2
 
     api.done("DELETE", f"{SERVICES}/{name}")
     api.barrier()
     assert code(api, echo) == 404
-    assert len(discovered(api, "metrics.k8s.io")["resources"]) == 2
+    assert len(discovered(api, "metrics.k8s.io", "v1beta1")["resources"]) == 2
 
 
 def test_a_list_of_resources_may_be_larger_than_a_request(api, wardle):

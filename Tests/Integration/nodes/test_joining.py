@@ -244,6 +244,9 @@ def test_top_and_the_autoscaler_read_the_kubelets_statistics(plane, kubelet):
         "64Mi",
         "10s",
     ]
+    for version in ("v1", "v1beta1"):
+        node = plane.api.read(f"/apis/metrics.k8s.io/{version}/nodes/measured")
+        assert (node["apiVersion"], node["usage"]["cpu"]) == (f"metrics.k8s.io/{version}", "250m")
     assert plane.items(f"{METRICS}/pods?labelSelector=app%3Dother") == []
     assert plane.api.send("GET", f"{METRICS}/nodes/dead")["code"] == 404
     assert plane.api.send("GET", f"{METRICS}/nodes?watch=true")["code"] == 405

@@ -70,7 +70,8 @@ struct ResourceMetricsHandler: Sendable {
     guard isList || !served.isNamespaced || !call.info.namespace.isEmpty else { throw .noSuchPath }
     let format = try call.format(Offer(isList ? .many : .one, hasProtobuf: false))
     let writer = try handler.writer(format, call.query)
-    let items = await metrics(of: try await selected(call, isList: isList), arePods: served.isNamespaced)
+    var items = await metrics(of: try await selected(call, isList: isList), arePods: served.isNamespaced)
+    for index in items.indices { items[index]["apiVersion"] = .string(served.kind.apiVersion) }
     guard isList || !items.isEmpty else { throw .notFound(served.groupResource, call.info.name) }
     var body: JSONValue
     switch format.shape {
