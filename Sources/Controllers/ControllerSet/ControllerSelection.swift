@@ -30,7 +30,7 @@ package struct ControllerSelection: Sendable {
       "kube-apiserver-serving-clustertrustbundle-publisher", "legacy-serviceaccount-token-cleaner",
       "node-route",
       "podcertificaterequest-cleaner", "podgroup-protection", "resourcepoolstatusrequest",
-      "selinux-warning", "service-lb", "storage-version-migrator", "storageversion-garbage-collector",
+      "selinux-warning", "service-lb", "storageversion-garbage-collector",
       "token-cleaner", "validatingadmissionpolicy-status",
     ].map { $0 + "-controller" })
 

@@ -31,7 +31,7 @@ package struct CoreControllerSettings: Sendable {
   }
 }
 
-/// The controllers for namespaces, ownership and identity.
+/// The controllers for namespaces, ownership, identity and stored versions.
 package enum CoreControllerSet {
   /// The names of all of them, including those that the settings leave out.
   package static let names = [
@@ -39,7 +39,7 @@ package enum CoreControllerSet {
     "certificatesigningrequest-signing-controller", "clusterrole-aggregation-controller",
     "garbage-collector-controller", "kubelet-serving-approving-controller",
     "namespace-controller", "root-ca-certificate-publisher-controller",
-    "serviceaccount-controller", "serviceaccount-token-controller",
+    "serviceaccount-controller", "serviceaccount-token-controller", "storage-version-migrator-controller",
   ]
 
   /// Those that an API server runs itself while no controller manager is active.
@@ -59,6 +59,7 @@ package enum CoreControllerSet {
     var controllers = builtIn(settings)
     controllers.append(CertificateApprover())
     controllers.append(CertificateCleaner())
+    controllers.append(StorageVersionMigrator())
     if settings.approvesKubeletServingCertificates { controllers.append(KubeletServingApprover()) }
     if !settings.signers.isEmpty {
       controllers.append(

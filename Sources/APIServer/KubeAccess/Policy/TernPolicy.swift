@@ -43,6 +43,12 @@ package enum TernPolicy {
         r\tget\t\tendpoints\tkubernetes
         r\tlist\tcoordination.k8s.io\tleases
         B\tsystem:controller:kubelet-serving-approver\tsystem:controller:kubelet-serving-approver\tS:kube-system/kubelet-serving-approver
+        C\tsystem:controller:storage-version-migrator-controller
+        r\tcreate,list,patch\t*\t*
+        r\tget\tapiextensions.k8s.io\tcustomresourcedefinitions
+        r\tpatch\tapiextensions.k8s.io\tcustomresourcedefinitions/status
+        r\tupdate\tstoragemigration.k8s.io\tstorageversionmigrations/status
+        B\tsystem:controller:storage-version-migrator-controller\tsystem:controller:storage-version-migrator-controller\tS:kube-system/storage-version-migrator-controller
         """)
   }
 

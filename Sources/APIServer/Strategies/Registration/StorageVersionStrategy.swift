@@ -25,15 +25,44 @@ enum StorageVersionStrategy {
   private static let migration = Strategy.made { rules in
     rules.separateStatus()
     rules.validate = { object, errors, _ in
-      if object.string(at: "spec", "resource", "resource").isEmpty {
-        errors.required(
-          FieldPath("spec").child("resource").child("resource"), "resource is required")
+      let path = FieldPath("spec").child("resource")
+      let (group, name) = (
+        object.string(at: "spec", "resource", "group"), object.string(at: "spec", "resource", "resource")
+      )
+      if name.isEmpty {
+        errors.required(path.child("resource"), "resource is required to be set")
+      } else {
+        Checks.messages(NameRules.dns1035Label(name), of: name, path.child("resource"), &errors)
       }
+      if !group.isEmpty { Checks.subdomain(group, path.child("group"), &errors) }
     }
     rules.validateUpdate = { new, old, errors, context in
-      if context.subresource == "status" { return }
+      if context.subresource == "status" { return checkMigrationStatus(new, old, &errors) }
       let path = FieldPath("spec").child("resource")
       Checks.unchanged(new.at("spec", "resource"), old.at("spec", "resource"), path, &errors)
+    }
+  }
+
+  /// What a migration has reported cannot be taken back.
+  private static func checkMigrationStatus(_ new: JSONValue, _ old: JSONValue, _ errors: inout FieldErrors) {
+    let path = FieldPath("status").child("resourceVersion")
+    let (version, before) = (
+      new.string(at: "status", "resourceVersion"), old.string(at: "status", "resourceVersion")
+    )
+    if !before.isEmpty, version != before {
+      errors.invalid(path, .string(version), Checks.immutable)
+    } else if !version.isEmpty, version.hasPrefix("0") || !version.allSatisfy({ $0.isASCII && $0.isNumber }) {
+      errors.invalid(path, .string(version), "resource version is not well formed: \(version)")
+    }
+    func refuse(_ message: String) {
+      errors.invalid(FieldPath("status").child("conditions"), new.value(at: "status", "conditions"), message)
+    }
+    if new.holds("Succeeded"), new.holds("Failed") {
+      refuse("Both success and failed conditions cannot be true at the same time")
+    }
+    for (type, word) in [("Succeeded", "Success"), ("Failed", "Failed")]
+    where old.holds(type) && !new.holds(type) {
+      refuse("\(word) condition cannot be set to false once it is true")
     }
   }
 

@@ -42,6 +42,15 @@ package struct FieldSelectorRequirement: View {
   package var values: [String] { get { storage.value(682, "values") } set { storage.putUnlessZero("values", newValue) } }
 }
 
+/// apimachinery.pkg.apis.meta.v1.GroupResource
+package struct GroupResourceSpec: View {
+  package static var type: TypeID { TypeID(index: 1158) }
+  package var storage: ViewStorage
+  package init(storage: ViewStorage) { self.storage = storage }
+  package var group: String { get { storage.value(233, "group") } set { storage.put("group", newValue) } }
+  package var resource: String { get { storage.value(501, "resource") } set { storage.put("resource", newValue) } }
+}
+
 /// apimachinery.pkg.apis.meta.v1.LabelSelector
 package struct LabelSelectorSpec: View {
   package static var type: TypeID { TypeID(index: 1163) }
