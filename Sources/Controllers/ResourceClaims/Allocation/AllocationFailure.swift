@@ -4,7 +4,7 @@ package enum AllocationFailure: Error, Equatable, Sendable {
   case noDevices
   /// Likewise, and a pool of the node could not be used because two of its devices have one name.
   case invalidPool
-  /// The search has used up its budget, so it is unknown whether the node could meet the claims.
+  /// The search has used up the node's budget, so it is unknown whether the node could meet the claims.
   case tooMuchWork
   case missingClass(String)
   /// Something that a user has to see, such as a selector that fails. No other node is to be chosen instead.

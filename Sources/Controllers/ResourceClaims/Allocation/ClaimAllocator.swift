@@ -9,11 +9,11 @@ package import KubeTypes
 /// claim wants a GPU and a NIC with the same `numa`. The node has GPUs on NUMA nodes 0 and 1, and a NIC on 1. The
 /// search picks the first GPU, finds no NIC that agrees with it, puts it back, and succeeds with the second.
 ///
-/// The search can take exponential time, and all other pods wait for it. kube-scheduler ends it by a clock. Here it has
-/// a budget of steps, so that a seed replays it. A step is one look at a device or one comparison of two devices.
+/// The search can take exponential time, and all other pods wait for it. kube-scheduler ends it by a clock. Here each
+/// node has a budget of steps, so that a seed replays it. A step is one look at a device or one comparison of two devices.
 package struct ClaimAllocator: Sendable {
   private static let stepsPerNode = 200_000
-  private static let stepsPerPod = 4_000_000
+  private static let stepsPerTurn = 4_000_000
   /// These two bound the work before the search, and the depth of its recursion.
   private static let maxRequests = 256
   private static let maxPicks = 512
@@ -60,12 +60,15 @@ package struct ClaimAllocator: Sendable {
 
   package var selectors: SelectorCache { matcher.cache }
 
+  /// Whether other pods have waited long enough. Further nodes are then for another allocator, in a later turn.
+  package var isTurnOver: Bool { steps >= Self.stepsPerTurn || matcher.isTurnOver }
+
   /// - Parameter label: Returns the value of one of the node's labels.
   package mutating func allocate(on node: String, label: (String) -> String?) throws(AllocationFailure)
     -> DeviceChoice
   {
     guard !requests.isEmpty else { return DeviceChoice(claims: claims, node: node, picks: [], score: 0) }
-    stepLimit = min(steps + Self.stepsPerNode, Self.stepsPerPod)
+    stepLimit = steps + Self.stepsPerNode
     try spend(1)
     (offer, picks) = (inventory.offer(on: node, label: label), [])
     try spend(offer.steps)
@@ -149,21 +152,68 @@ package struct ClaimAllocator: Sendable {
     return true
   }
 
-  /// Without this test, eight requests for one GPU each would try every permutation of seven free ones.
+  /// Requests and the devices that they have been given so far, both by their places.
+  private struct Matching {
+    let requests: [[DeviceDemand]]
+    /// By device.
+    var owners: [Int?]
+    /// By request: all earlier devices have an owner, or do not suit it.
+    var cursors: [Int]
+    var visited: Set<Int> = []
+  }
+
+  /// Whether each request can have devices of its own, if constraints are ignored: a bipartite matching. Without this
+  /// test, eight requests for one GPU each would try every permutation of seven free ones.
   private mutating func hasEnoughDevices() throws(AllocationFailure) -> Bool {
     let exclusive = requests.filter { !$0.contains(where: \.hasAdminAccess) }
     guard exclusive.count > 1 else { return true }
-    var missing = 0
-    for demands in exclusive { missing += demands.map { $0.count ?? 1 }.min() ?? 0 }
-    for device in offer.devices where missing > 0 {
-      for demand in exclusive.joined() where try isFree(device, for: demand) {
-        guard let matches = try? matcher.matches(device, demand) else { return true }
-        guard matches else { continue }
-        missing -= 1
-        break
+    var matching = Matching(
+      requests: exclusive, owners: offer.devices.map { _ in nil }, cursors: exclusive.map { _ in 0 })
+    do {
+      for (request, demands) in exclusive.enumerated() {
+        let fewest: Int = demands.map { $0.count ?? 1 }.min() ?? 0
+        for _ in 0..<fewest {
+          matching.visited = []
+          guard try addDevice(for: request, to: &matching) else { return false }
+        }
       }
+    } catch {
+      // A selector's error counts only once the search gets there.
+      if error == .tooMuchWork { throw error }
     }
-    return missing == 0
+    return true
+  }
+
+  /// Takes a device without an owner, or else one whose owner can get another.
+  private mutating func addDevice(for request: Int, to matching: inout Matching) throws(AllocationFailure)
+    -> Bool
+  {
+    matching.visited.insert(request)
+    let demands = matching.requests[request]
+    for index in matching.cursors[request]..<offer.devices.count {
+      matching.cursors[request] = index + 1
+      guard matching.owners[index] == nil, try suits(offer.devices[index], anyOf: demands) else { continue }
+      matching.owners[index] = request
+      return true
+    }
+    try spend(offer.devices.count)
+    for index in offer.devices.indices {
+      guard let owner = matching.owners[index], !matching.visited.contains(owner),
+        try suits(offer.devices[index], anyOf: demands), try addDevice(for: owner, to: &matching)
+      else { continue }
+      matching.owners[index] = request
+      return true
+    }
+    return false
+  }
+
+  private mutating func suits(_ device: PublishedDevice, anyOf demands: [DeviceDemand])
+    throws(AllocationFailure) -> Bool
+  {
+    for demand in demands where try isFree(device, for: demand) {
+      if try matcher.matches(device, demand) { return true }
+    }
+    return false
   }
 
   /// Returns false only if too few devices are left. A selector's error counts only once the search gets there.

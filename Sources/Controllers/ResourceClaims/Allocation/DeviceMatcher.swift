@@ -10,23 +10,32 @@ package struct SelectorCache: Sendable {
   package init() {}
 }
 
-/// Evaluates selectors for one pod, at most once for each device, within one budget.
+/// Evaluates selectors for one pod, at most once for each device.
 struct DeviceMatcher: Sendable {
   private struct Pair: Hashable {
     var demand: ObjectIdentifier
     var device: ObjectIdentifier
   }
 
-  /// In units of CEL's cost, of which a pod has ten million.
+  /// In units of CEL's cost.
+  private static let costPerTurn: UInt64 = 10_000_000
+  private static let costPerNode: UInt64 = 10_000_000
   private static let compileCostPerByte: UInt64 = 100
   private static let costPerEvaluation: UInt64 = 10
 
   private(set) var cache: SelectorCache
-  private var budget = CostBudget()
+  private var budget = CostBudget(total: DeviceMatcher.costPerTurn + DeviceMatcher.costPerNode)
   private var results: [Pair: Result<Bool, AllocationFailure>] = [:]
 
   init(_ cache: SelectorCache) {
     self.cache = cache.programs.count > SelectorCache.capacity ? SelectorCache() : cache
+  }
+
+  /// Until then, the budget has at least `costPerNode` left.
+  var isTurnOver: Bool {
+    var turn = budget
+    turn.total = Self.costPerTurn
+    return turn.isExceeded
   }
 
   mutating func matches(_ device: PublishedDevice, _ demand: DeviceDemand) throws(AllocationFailure) -> Bool {

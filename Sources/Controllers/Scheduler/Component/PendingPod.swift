@@ -51,6 +51,7 @@ struct PendingPod: Sendable {
   /// Orders the pods when the scheduler becomes active.
   var arrival: Int
   var attempts = 0
+  var pausedSearch: DeviceSearch?
   var firstAttempt = Duration.zero
   var lastAttempt = Duration.zero
 

@@ -14,9 +14,12 @@ extension Scheduler {
     if pod.attempts == 0 { pod.firstAttempt = time.uptime }
     pod.attempts += 1
     pod.lastAttempt = time.uptime
+    let search = pod.pausedSearch.take() ?? DeviceSearch(changesAtStart: queue.deviceChanges)
+    let isSearchOutdated = search.changesAtStart != queue.deviceChanges
     pending[key] = pod
     let start = stopwatch()
-    let decision = algorithm.decide(pod.request, nominatedNode: pod.nominatedNode, in: &cluster)
+    let decision = algorithm.decide(
+      pod.request, nominatedNode: pod.nominatedNode, deviceSearch: search, in: &cluster)
     let elapsed = stopwatch() - start
     metrics.countDecision(taking: elapsed)
     switch decision {
@@ -31,14 +34,24 @@ extension Scheduler {
       if volumes.claims.isEmpty { bind(key, to: node) } else { bindVolumes(of: pod, volumes, on: node) }
     case .unschedulable(let failure) where failure.kind == .notYet:
       pending[key]?.attempts -= 1
-      queue.park(key, priority: pod.priority, until: failure.remedies, backoffEnd: backoffEnd(after: 1))
+      pending[key]?.pausedSearch = failure.pausedSearch
+      if failure.pausedSearch != nil {
+        queue.add(key, priority: pod.priority, notBefore: backoffEnd(after: 1))
+      } else {
+        queue.park(key, priority: pod.priority, until: failure.remedies, backoffEnd: backoffEnd(after: 1))
+      }
     case .unschedulable(let failure):
       let isError = failure.kind == .error
       metrics.countAttempt(isError ? .error : .unschedulable, profile: pod.profile, taking: elapsed)
       if failure.triedPreemption { metrics.preemptionAttempts += 1 }
       setNomination(of: key, to: failure.nominatedNode)
-      queue.park(
-        key, priority: pod.priority, until: failure.remedies, backoffEnd: backoffEnd(after: pod.attempts))
+      let end = backoffEnd(after: pod.attempts)
+      if isSearchOutdated {
+        // A node that an earlier attempt has rejected may fit by now.
+        queue.add(key, priority: pod.priority, notBefore: end)
+      } else {
+        queue.park(key, priority: pod.priority, until: failure.remedies, backoffEnd: end)
+      }
       report(
         key, reason: isError ? "SchedulerError" : "Unschedulable", failure.message,
         nominatedNode: failure.nominatedNode)

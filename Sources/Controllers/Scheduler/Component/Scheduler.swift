@@ -158,6 +158,7 @@ package struct Scheduler: Component {
     for key in victims.keys.sorted() { spare(key) }
     for key in pending.keys.sorted() {
       forgetAssumption(key)
+      pending[key]?.pausedSearch = nil
       pending[key]?.status.desired = nil
       pending[key]?.status.progress = .idle
       setNomination(of: key, to: pending[key]?.status.observed.nominatedNode ?? "")

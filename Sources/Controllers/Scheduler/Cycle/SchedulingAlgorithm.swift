@@ -15,6 +15,8 @@ enum Decision: Sendable {
     var kind = PodProblem.Kind.unschedulable
     /// A ResourceClaim whose status is to be written. See `PodDevices.releasedClaim`.
     var releasedClaim: ResourceClaim?
+    /// The attempt has decided nothing, and the next one is to go on with this.
+    var pausedSearch: DeviceSearch?
   }
 
   case place(node: String, volumes: VolumePlan, claims: [PlannedClaim])
@@ -38,15 +40,16 @@ struct SchedulingAlgorithm: Sendable {
     random = SplitMix64(seed: seed)
   }
 
-  mutating func decide(_ pod: PodRequest, nominatedNode: String = "", in cluster: inout ClusterState)
-    -> Decision
-  {
+  mutating func decide(
+    _ pod: PodRequest, nominatedNode: String = "", deviceSearch: DeviceSearch = DeviceSearch(),
+    in cluster: inout ClusterState
+  ) -> Decision {
     guard cluster.nodes.count > 0 else {
       return .unschedulable(.init(message: "no nodes available to schedule pods", remedies: .node))
     }
     var cycle: SchedulingCycle
     do {
-      cycle = try beginCycle(for: pod, in: &cluster)
+      cycle = try beginCycle(for: pod, deviceSearch: deviceSearch, in: &cluster)
     } catch {
       return .unschedulable(failure(of: pod, because: error, nodeCount: cluster.nodes.count))
     }
@@ -66,6 +69,9 @@ struct SchedulingAlgorithm: Sendable {
     }
     let slot =
       found.slots.count == 1 ? first : cycle.scores(of: found.slots, in: &cluster).best(using: &random)
+    guard cycle.devices?.confirm(slot, in: cluster.nodes) != false else {
+      return .unschedulable(pause(cycle))
+    }
     return .place(
       node: cluster.nodes.names[slot], volumes: cycle.volumes?.plan(on: slot, in: cluster) ?? .init(),
       claims: cycle.devices?.plan(on: slot) ?? [])
@@ -73,12 +79,13 @@ struct SchedulingAlgorithm: Sendable {
 
   /// The cycle takes the cached results, so that it can change them in place, until `endCycle`.
   mutating func beginCycle(
-    for pod: PodRequest, in cluster: inout ClusterState
+    for pod: PodRequest, deviceSearch: DeviceSearch = DeviceSearch(), in cluster: inout ClusterState
   ) throws(PodProblem) -> SchedulingCycle {
     let profile = profiles[pod.signature.value.profile]
     let cached =
       results.removeValue(forKey: pod.signature) ?? SignatureResults(pod.signature.value, profile: profile)
-    return try SchedulingCycle(pod, profile: profile, results: cached, selectors: selectors, in: &cluster)
+    return try SchedulingCycle(
+      pod, profile: profile, results: cached, selectors: selectors, deviceSearch: deviceSearch, in: &cluster)
   }
 
   mutating func endCycle(_ cycle: SchedulingCycle) {
@@ -124,6 +131,10 @@ struct SchedulingAlgorithm: Sendable {
 
   // MARK: Failures
 
+  private func pause(_ cycle: SchedulingCycle) -> Decision.Failure {
+    Decision.Failure(message: "", remedies: .devices, kind: .notYet, pausedSearch: cycle.devices?.search)
+  }
+
   private func failure(of pod: PodRequest, because problem: PodProblem, nodeCount: Int) -> Decision.Failure {
     guard problem.kind == .unschedulable else {
       return Decision.Failure(message: problem.message, remedies: problem.remedies, kind: problem.kind)
@@ -141,6 +152,7 @@ struct SchedulingAlgorithm: Sendable {
     _ cycle: inout SchedulingCycle, _ rejected: [Candidates.Rejected], nominatedNode: String,
     in cluster: inout ClusterState
   ) -> Decision.Failure {
+    guard cycle.devices?.isUnfinished != true else { return pause(cycle) }
     var diagnosis = Diagnosis()
     for node in rejected { diagnosis.add(node.reason) }
     diagnosis.add(.notNamed, nodes: cluster.nodes.count - rejected.count)
@@ -160,9 +172,12 @@ struct SchedulingAlgorithm: Sendable {
       outcome, profile: cycle.profile, hasClaims: cycle.devices != nil)
     switch outcome {
     case .preempt(let slot, let victims):
+      guard cycle.devices?.confirm(slot, in: cluster.nodes) != false else { return pause(cycle) }
       (failure.nominatedNode, failure.victims) = (cluster.nodes.names[slot], victims)
     case .notEligible: failure.nominatedNode = nominatedNode
-    case .impossible(_, let remedies): failure.remedies.formUnion(remedies)
+    case .impossible(_, let remedies):
+      guard cycle.devices?.isUnfinished != true else { return pause(cycle) }
+      failure.remedies.formUnion(remedies)
     }
     return failure
   }

@@ -13,7 +13,7 @@ struct SchedulingCycle: Sendable {
   let pod: PodRequest
   let profile: SchedulerProfile
   let volumes: PodVolumes?
-  private(set) var devices: PodDevices?
+  var devices: PodDevices?
   var results: SignatureResults
   private let spread: PodTopologySpread
   private let affinity: InterPodAffinity
@@ -23,7 +23,7 @@ struct SchedulingCycle: Sendable {
 
   init(
     _ pod: PodRequest, profile: SchedulerProfile, results: consuming SignatureResults,
-    selectors: SelectorCache,
+    selectors: SelectorCache, deviceSearch: DeviceSearch,
     in cluster: inout ClusterState
   ) throws(PodProblem) {
     if results.evaluator.nodeNames?.isEmpty == true {
@@ -32,7 +32,7 @@ struct SchedulingCycle: Sendable {
     try Self.checkSize(of: pod)
     volumes = try PodVolumes(pod.info, filters: profile.filters, in: cluster.storage)
     if !pod.resourceClaims.isEmpty, profile.filters.contains(.dynamicResources) {
-      devices = try PodDevices(pod, in: cluster.devices, selectors: selectors)
+      devices = try PodDevices(pod, in: cluster.devices, selectors: selectors, search: deviceSearch)
     }
     self.pod = pod
     self.profile = profile

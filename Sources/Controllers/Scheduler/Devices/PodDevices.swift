@@ -18,9 +18,16 @@ struct PodDevices: Sendable {
   private(set) var problem: PodProblem?
   private var allocated: [AllocatedClaim] = []
   /// Preemption filters a node many times, and its victims change nothing for devices.
-  private var choices: [NodeSlot: Result<DeviceChoice, AllocationFailure>] = [:]
+  private(set) var search: DeviceSearch
+  /// Whether a node was passed over, so that a later attempt may find what this one has not.
+  private(set) var isUnfinished = false
+  /// Only those of this attempt.
+  private var choices: [NodeSlot: DeviceChoice] = [:]
 
-  init(_ pod: PodRequest, in devices: DeviceState, selectors: SelectorCache) throws(PodProblem) {
+  init(_ pod: PodRequest, in devices: DeviceState, selectors: SelectorCache, search: DeviceSearch)
+    throws(PodProblem)
+  {
+    self.search = search
     var unallocated: [ResourceClaim] = []
     for claim in try Self.claims(of: pod, in: devices) {
       if let allocation = claim.status.allocation {
@@ -43,11 +50,13 @@ struct PodDevices: Sendable {
   mutating func filter(_ candidates: inout Candidates, in nodes: NodeTable) {
     candidates.filter { slot in
       guard let node = nodes.infos[slot] else { preconditionFailure("a candidate has no Node") }
-      switch choice(on: node, at: slot) {
-      case .failure(.invalidPool): return .invalidPool
-      case .failure(.tooMuchWork): return .deviceSearchLimit
-      case .failure: return .noDevices
-      case .success:
+      if search[slot] == nil, problem == nil, !allocator.isTurnOver { allocate(on: node, at: slot) }
+      switch search[slot] {
+      case nil:
+        isUnfinished = true
+        return .deviceSearchLimit
+      case .rejected(let reason): return reason
+      case .fits:
         let unreachable = allocated.indices.filter { !node.matches(allocated[$0].nodes) }
         for index in unreachable { allocated[index].isInTheWay = true }
         return unreachable.isEmpty ? [] : .claimElsewhere
@@ -55,32 +64,37 @@ struct PodDevices: Sendable {
     }
   }
 
-  private mutating func choice(on node: NodeInfo, at slot: NodeSlot) -> Result<
-    DeviceChoice, AllocationFailure
-  > {
-    if let known = choices[slot] { return known }
-    guard problem == nil else { return .failure(.noDevices) }
-    let result: Result<DeviceChoice, AllocationFailure>
-    do { result = .success(try allocator.allocate(on: node.name) { node.labels[$0] }) } catch {
-      result = .failure(error)
-      problem = Self.problem(after: error)
+  /// Returns whether a node that has passed the filter, perhaps in an earlier attempt, is known to have the devices now.
+  mutating func confirm(_ slot: NodeSlot, in nodes: NodeTable) -> Bool {
+    if choices[slot] == nil, !allocator.isTurnOver, let node = nodes.infos[slot] {
+      allocate(on: node, at: slot)
     }
-    choices[slot] = result
-    return result
+    return choices[slot] != nil
+  }
+
+  private mutating func allocate(on node: NodeInfo, at slot: NodeSlot) {
+    do {
+      let choice = try allocator.allocate(on: node.name) { node.labels[$0] }
+      choices[slot] = choice
+      search[slot] = .fits(score: choice.score)
+    } catch {
+      search[slot] = .rejected(Self.rejection(after: error))
+      problem = problem ?? Self.problem(after: error)
+    }
   }
 
   /// Prefers the nodes that meet earlier entries of prioritized lists.
   func score(_ scores: inout Scores, weight: Int) {
-    let points = scores.slots.map { (try? choices[$0]?.get().score) ?? 0 }
+    let points = scores.slots.map { slot -> Int in
+      if case .fits(let score) = search[slot] { score } else { 0 }
+    }
     guard let best = points.max(), best > 0 else { return }
     for position in points.indices { scores.totals[position] += weight * (100 * points[position] / best) }
   }
 
-  /// Returns the plan for a node that has passed the filter.
+  /// Returns the plan for a node that is confirmed.
   func plan(on slot: NodeSlot) -> [PlannedClaim] {
-    guard case .success(let choice) = choices[slot] else {
-      preconditionFailure("the chosen node has no devices")
-    }
+    guard let choice = choices[slot] else { preconditionFailure("the chosen node has no devices") }
     return allocated.map {
       PlannedClaim(key: $0.claim.key, uid: $0.claim.uid, allocation: $0.allocation, isNew: false)
     }
@@ -119,6 +133,14 @@ struct PodDevices: Sendable {
       if seen.insert(key).inserted { claims.append(claim) }
     }
     return claims
+  }
+
+  private static func rejection(after failure: AllocationFailure) -> Rejection {
+    switch failure {
+    case .invalidPool: .invalidPool
+    case .tooMuchWork: .deviceSearchLimit
+    case .noDevices, .missingClass, .error: .noDevices
+    }
   }
 
   /// Returns nil for a failure that concerns only one node.

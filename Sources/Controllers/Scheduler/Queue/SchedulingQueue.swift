@@ -87,6 +87,8 @@ struct SchedulingQueue: Sendable {
 
   private(set) var activeCount = 0
   private(set) var backoffCount = 0
+  /// Counts the changes that can alter which devices a node has free.
+  private(set) var deviceChanges = 0
   var unschedulableCount: Int { entries.count - activeCount - backoffCount }
 
   /// The uptime from which `pop` may return a pod.
@@ -124,6 +126,7 @@ struct SchedulingQueue: Sendable {
   }
 
   mutating func wake(after changes: ClusterChanges) {
+    if !changes.isDisjoint(with: [.node, .devices]) { deviceChanges += 1 }
     for (awaited, keys) in unschedulable where !awaited.isDisjoint(with: changes) {
       unschedulable[awaited] = nil
       for key in keys {

@@ -125,13 +125,22 @@ import Testing
     #expect(try cluster.claim("one", requests).contains(reason))
   }
 
-  @Test func `a search that no count cuts short ends at its budget`() throws {
+  @Test func `spare devices of another kind do not hide that a node has too few`() throws {
     try cluster.publish(
-      (1...31).map { "{name: d\($0), attributes: {rank: {int: \($0)}}}" }.joined(separator: ","))
-    let scarce = ["r", "s"].map { request($0, "count: 11", where: "device.attributes['x.io'].rank <= 21") }
+      (1...20).map { "{name: d\($0), attributes: {rank: {int: \($0)}}}" }.joined(separator: ","))
+    let scarce = (1...11).map { request("r\($0)", where: "device.attributes['x.io'].rank <= 10") }
 
     let outcome = try cluster.claim("one", (scarce + [request("t")]).joined(separator: ","))
 
-    #expect(outcome.contains("1 node(s) took too much work"))
+    #expect(outcome.contains("2 cannot allocate all claims"))
+  }
+
+  @Test func `a request leaves the only device that suits a later one`() throws {
+    try cluster.publish("{name: a, attributes: {fast: {bool: true}}}, {name: b}")
+
+    _ = try cluster.claim(
+      "one", request("r") + "," + request("s", where: "has(device.attributes['x.io'].fast)"))
+
+    #expect(cluster.devices(of: "one") == ["r=b", "s=a"])
   }
 }
