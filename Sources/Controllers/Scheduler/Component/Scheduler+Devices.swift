@@ -100,7 +100,8 @@ extension Scheduler {
         claim.metadata.finalizers.append(ResourceClaim.finalizer)
         beginClaimWrite(.update(claim), for: plan)
       } else {
-        claim.status.allocation = claim.status.allocation ?? plan.allocation
+        claim.status.allocation =
+          claim.status.allocation ?? plan.allocation.with { $0.allocationTimestamp = time.now }
         beginClaimWrite(.updateStatus(claim.reserved(for: pod.request.info.reference)), for: plan)
       }
     }

@@ -46,6 +46,19 @@ import Testing
     #expect(cluster.list(ResourceClaim.self).isEmpty)
   }
 
+  @Test func `an allocation has the time at which it was written, also after a second pod has joined`() throws
+  {
+    let start = cluster.now.seconds
+    _ = try cluster.claim("one")
+    let end = cluster.now.seconds
+
+    try cluster.advance(by: .seconds(30))
+    #expect(try cluster.schedule("peer", spec: usingOne) == "n1")
+
+    let time = try #require(cluster.get(ResourceClaim.self, "one")?.status.allocation?.allocationTimestamp)
+    #expect((start...end).contains(time.seconds))
+  }
+
   @Test func `a controller that has not seen a pod yet leaves its reservation`() throws {
     try cluster.settle()
     cluster.process("controller-manager")?.delayWatches(of: Pod.resource, by: .seconds(60), for: .seconds(60))
