@@ -12,6 +12,9 @@ package enum TernPolicy {
     BootstrapPolicy.objects(
       in: """
         B\ttern:kubelet-api-admin\tsystem:kubelet-api-admin\tU:kube-apiserver-kubelet-client
+        C\ttern:device-taint-rule-reader
+        r\tget,list,watch\tresource.k8s.io\tdevicetaintrules
+        B\ttern:device-taint-rule-reader\ttern:device-taint-rule-reader\tU:system:kube-scheduler
         C\ttern:cloud-controller-manager
         r\tdelete,get,list,patch,update,watch\t\tnodes
         r\tget,list,watch\t\tservices

@@ -2,7 +2,7 @@ internal import KubeHelpers
 package import KubeObject
 package import KubeTypes
 
-/// The devices that drivers have published, their classes, and the claims on them.
+/// The devices that drivers have published, their classes and taints, and the claims on them.
 ///
 /// Invariant: a device is in use while a claim's allocation names it without admin access, or a `hold` of it lasts.
 package struct DeviceInventory: Sendable {
@@ -13,7 +13,14 @@ package struct DeviceInventory: Sendable {
     /// Empty if several nodes can reach the devices.
     var node: String
     var nodes: NodeMatcher
+    var published: [PublishedDevice]
+    /// The same, with the taints of the rules too.
     var devices: [PublishedDevice]
+  }
+
+  private struct Rule: Equatable {
+    var selector: DeviceTaintRule.Selector
+    var taint: DeviceTaint
   }
 
   /// What one node can reach.
@@ -33,6 +40,7 @@ package struct DeviceInventory: Sendable {
   private var slicesByNode: [String: Set<String>] = [:]
   /// How many slices each generation of a pool has.
   private var generations: [PoolID: [Int: Int]] = [:]
+  private var rules: [String: Rule] = [:]
   private var uses: [DeviceID: Int] = [:]
 
   package init() {}
@@ -66,14 +74,41 @@ package struct DeviceInventory: Sendable {
     let supported = spec.devices.filter {
       spec.perDeviceNodeSelection != true && $0.consumesCounters.isEmpty && $0.bindingConditions.isEmpty
     }
+    let published = supported.map { PublishedDevice($0, of: spec, pool: pool) }
     let slice = Slice(
       pool: pool, generation: spec.pool.generation, sliceCount: spec.pool.resourceSliceCount,
       node: spec.nodeName ?? "", nodes: NodeMatcher(spec.nodeSelector),
-      devices: supported.map { PublishedDevice($0, of: spec, pool: pool) })
+      published: published, devices: applyingRules(to: published, of: pool))
     slices[name] = slice
     if spec.perDeviceNodeSelection != true { slicesByNode[slice.node, default: []].insert(name) }
     count(slice, sign: 1)
     return spec.devices.count - supported.count
+  }
+
+  /// Returns whether the change can matter to an allocation.
+  package mutating func setRule(_ name: String, to object: DeviceTaintRule?) -> Bool {
+    var new: Rule?
+    if let object, object.taint.preventsAllocation {
+      // The API says that a rule without a selector selects nothing, but kube-scheduler applies it to every device.
+      new = Rule(selector: object.selector ?? DeviceTaintRule.Selector(), taint: object.taint)
+    }
+    let old = rules[name]
+    guard new != old else { return false }
+    rules[name] = new
+    let selectors = [old, new].compactMap { $0?.selector }
+    for (key, slice) in slices.filter({ entry in selectors.contains { $0.selects(entry.value.pool) } }) {
+      let devices = applyingRules(to: slice.published, of: slice.pool)
+      slices[key]?.devices = devices
+    }
+    return true
+  }
+
+  private func applyingRules(to devices: [PublishedDevice], of pool: PoolID) -> [PublishedDevice] {
+    let candidates = rules.values.filter { $0.selector.selects(pool) }
+    return devices.map { device in
+      let taints = candidates.filter { $0.selector.selects(device.id) }.map(\.taint)
+      return taints.isEmpty ? device : PublishedDevice(device, adding: taints)
+    }
   }
 
   private mutating func count(_ slice: Slice, sign: Int) {

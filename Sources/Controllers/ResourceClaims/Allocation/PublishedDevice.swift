@@ -65,17 +65,21 @@ final class PublishedDevice: Sendable {
     value = DeviceEnvironment.value(
       driver: pool.driver, allowsMultipleAllocations: device.allowMultipleAllocations == true,
       attributes: attributes.compactMapValues(\.value), capacity: capacity)
-    taints = device.taints.filter { $0.effect == "NoSchedule" || $0.effect == "NoExecute" }
+    taints = device.taints.filter(\.preventsAllocation)
     isNodeLocal = slice.nodeName?.isEmpty == false || device.bindsToNode == true
     nodeSelector = slice.nodeSelector
   }
 
+  init(_ device: PublishedDevice, adding more: [DeviceTaint]) {
+    id = device.id
+    attributes = device.attributes
+    value = device.value
+    taints = device.taints + more
+    isNodeLocal = device.isNodeLocal
+    nodeSelector = device.nodeSelector
+  }
+
   func isTolerated(by tolerations: [DeviceToleration]) -> Bool {
-    taints.allSatisfy { taint in
-      tolerations.contains {
-        ["", taint.effect].contains($0.effect) && ["", taint.key].contains($0.key)
-          && ($0.operator == "Exists" || $0.value == taint.value)
-      }
-    }
+    taints.allSatisfy { tolerations.contains(where: $0.isTolerated) }
   }
 }

@@ -1,15 +1,17 @@
 import ControllerRuntime
 import KubeSchema
 import KubeTypes
+import ResourceClaims
 
-/// The watches of the scheduler. The roles of `system:kube-scheduler` allow all of them.
+/// The watches of the scheduler. The roles of `system:kube-scheduler` allow all of them, but for `deviceTaintRules` on a
+/// kube-apiserver without that feature.
 enum Feed: Int, CaseIterable, Sendable {
   case nodes, pods, namespaces, services, replicationControllers, replicaSets, statefulSets, disruptionBudgets
   case claims, volumes, storageClasses, csiNodes, csiDrivers, storageCapacities, volumeAttachments
-  case resourceClaims, resourceSlices, deviceClasses
+  case resourceClaims, resourceSlices, deviceClasses, deviceTaintRules
 
   /// Only pods with ResourceClaims wait for these to be listed.
-  static let devices: [Feed] = [.resourceClaims, .resourceSlices, .deviceClasses]
+  static let devices: [Feed] = [.resourceClaims, .resourceSlices, .deviceClasses, .deviceTaintRules]
   static let required = allCases.filter { !devices.contains($0) }
 
   var id: SubscriptionID { SubscriptionID(rawValue) }
@@ -35,6 +37,7 @@ enum Feed: Int, CaseIterable, Sendable {
     case .resourceClaims: Subscription(ResourceClaim.resource)
     case .resourceSlices: Subscription(ResourceSlice.resource)
     case .deviceClasses: Subscription(DeviceClass.resource)
+    case .deviceTaintRules: Subscription(DeviceTaintRule.resource)
     }
   }
 }

@@ -28,6 +28,8 @@ extension Scheduler {
     switch feed {
     case .resourceClaims: return setResourceClaim(key, to: object.map(ResourceClaim.init))
     case .deviceClasses: cluster.devices.inventory.classes[key.name] = object.map(DeviceClass.init)
+    case .deviceTaintRules:
+      guard cluster.devices.inventory.setRule(key.name, to: object.map(DeviceTaintRule.init)) else { return }
     case .resourceSlices:
       let skipped = cluster.devices.inventory.setSlice(key.name, to: object.map(ResourceSlice.init))
       if skipped > 0 {

@@ -18,6 +18,9 @@ extension Scheduler {
     case .synchronized where feed == .resourceClaims:
       unansweredClaimBarriers = max(unansweredClaimBarriers - 1, 0)
     case .synchronized: unansweredBarriers = max(unansweredBarriers - 1, 0)
+    case .disconnected(let status) where feed == .deviceTaintRules && [403, 404].contains(status.code):
+      // The cluster lacks the feature. Rules that were listed earlier stay, because that watch may yet resume.
+      if versions[feed.rawValue] == nil { versions[feed.rawValue] = [:] }
     case .bookmark, .connected, .disconnected: break
     }
     if !cluster.devices.isSynced { noteDeviceSync() }
@@ -61,7 +64,8 @@ extension Scheduler {
     case .claims, .volumes, .storageClasses, .csiNodes, .csiDrivers, .storageCapacities, .volumeAttachments:
       applyStorage(object, key: key, from: feed)
       queue.wake(after: .storage)
-    case .resourceClaims, .resourceSlices, .deviceClasses: applyDevices(object, key: key, from: feed)
+    case .resourceClaims, .resourceSlices, .deviceClasses, .deviceTaintRules:
+      applyDevices(object, key: key, from: feed)
     }
   }
 

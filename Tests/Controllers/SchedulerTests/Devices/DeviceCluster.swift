@@ -25,6 +25,17 @@ extension InMemoryCluster {
       "driver: x.io, nodeName: \(node), pool: \(pool), devices: [\(devices)]")
   }
 
+  /// Creates or changes a rule with the taint `broken`.
+  func taint(_ selector: String, effect: String, rule: String = "rule") throws {
+    try apply(
+      """
+      apiVersion: resource.k8s.io/v1beta2
+      kind: DeviceTaintRule
+      metadata: {name: \(rule)}
+      spec: {deviceSelector: \(selector), taint: {key: broken, effect: \(effect)}}
+      """)
+  }
+
   /// Adds a claim and a pod of one name, and returns the pod's node or else why it has none.
   func claim(_ name: String, _ requests: String = request("r"), more: String = "") throws -> String {
     try add("ResourceClaim", name, "devices: {requests: [\(requests)], \(more)}")
