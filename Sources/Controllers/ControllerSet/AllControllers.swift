@@ -35,7 +35,7 @@ package enum AllControllers {
       WorkloadControllerSet.all(settings.workloads), NetworkControllerSet.all(settings.network),
       NodeControllerSet.all(settings.nodes), BatchControllerSet.all(settings.batch),
       PolicyControllerSet.all(settings.policy), StorageControllerSet.all(settings.storage),
-      CoreControllerSet.all(settings.core), [ResourceClaimController()],
+      CoreControllerSet.all(settings.core), [ResourceClaimController(), DeviceTaintEvictionController()],
     ]
     return sets.flatMap { $0 }
   }

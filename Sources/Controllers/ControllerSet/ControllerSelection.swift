@@ -26,7 +26,7 @@ package struct ControllerSelection: Sendable {
   /// Upstream's controllers that Tern does not have. Command lines such as kubeadm's name some of them.
   private static let unsupportedNames = Set(
     [
-      "bootstrap-signer", "cloud-node-lifecycle", "device-taint-eviction",
+      "bootstrap-signer", "cloud-node-lifecycle",
       "kube-apiserver-serving-clustertrustbundle-publisher", "legacy-serviceaccount-token-cleaner",
       "node-route",
       "podcertificaterequest-cleaner", "podgroup-protection", "resourcepoolstatusrequest",

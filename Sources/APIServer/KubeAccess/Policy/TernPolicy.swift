@@ -15,6 +15,10 @@ package enum TernPolicy {
         C\ttern:device-taint-rule-reader
         r\tget,list,watch\tresource.k8s.io\tdevicetaintrules
         B\ttern:device-taint-rule-reader\ttern:device-taint-rule-reader\tU:system:kube-scheduler
+        C\ttern:device-taint-eviction-controller
+        r\tget,list,watch\tresource.k8s.io\tdevicetaintrules
+        r\tpatch,update\tresource.k8s.io\tdevicetaintrules/status
+        B\ttern:device-taint-eviction-controller\ttern:device-taint-eviction-controller\tS:kube-system/device-taint-eviction-controller
         C\ttern:cloud-controller-manager
         r\tdelete,get,list,patch,update,watch\t\tnodes
         r\tget,list,watch\t\tservices

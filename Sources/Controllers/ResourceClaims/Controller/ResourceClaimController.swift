@@ -144,5 +144,5 @@ extension Pod {
 }
 
 extension ResourceClaimConsumerReference {
-  fileprivate var isPod: Bool { apiGroup.isEmpty && resource == "pods" }
+  var isPod: Bool { apiGroup.isEmpty && resource == "pods" }
 }

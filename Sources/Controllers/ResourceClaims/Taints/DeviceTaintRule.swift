@@ -38,4 +38,14 @@ package struct DeviceTaintRule: ResourceView {
   }
 
   var taint: DeviceTaint { DeviceTaint(json.value(at: "spec", "taint")) }
+
+  var conditions: [Condition] { json.array(at: "status", "conditions").map { Condition($0) } }
+
+  /// Adds the condition, or replaces the one of its type.
+  func setting(_ condition: Condition) -> DeviceTaintRule {
+    let all = conditions.filter { $0.type != condition.type } + [condition]
+    var changed = json
+    changed.set("status", "conditions", to: .array(all.map(\.json)))
+    return DeviceTaintRule(changed)
+  }
 }
