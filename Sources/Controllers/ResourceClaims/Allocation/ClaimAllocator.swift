@@ -73,7 +73,9 @@ package struct ClaimAllocator: Sendable {
     (offer, picks) = (inventory.offer(on: node, label: label), [])
     try spend(offer.steps)
     guard try isEachRequestPossible(), try hasEnoughDevices(), try meet(request: 0) else {
-      throw offer.invalidPools.isEmpty ? .noDevices : .invalidPool
+      guard offer.invalidPools.isEmpty else { throw .invalidPool }
+      let unsupported = inventory.unsupportedDevices(on: node, label: label)
+      throw (try? selectsAny(of: unsupported)) == true ? .unsupportedDevices : .noDevices
     }
     var score = 0
     for demands in requests {
@@ -82,6 +84,17 @@ package struct ClaimAllocator: Sendable {
       }
     }
     return DeviceChoice(claims: claims, node: node, picks: picks, score: score)
+  }
+
+  private mutating func selectsAny(of devices: [PublishedDevice]) throws(AllocationFailure) -> Bool {
+    try spend(devices.count)
+    for device in devices {
+      for demand in requests.joined() {
+        try spend(1)
+        if try matcher.matches(device, demand) { return true }
+      }
+    }
+    return false
   }
 
   /// Meets this request and all later ones. If it returns false, `picks` is as before.

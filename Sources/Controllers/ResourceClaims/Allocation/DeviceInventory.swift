@@ -16,6 +16,14 @@ package struct DeviceInventory: Sendable {
     var published: [PublishedDevice]
     /// The same, with the taints of the rules too.
     var devices: [PublishedDevice]
+    /// The keys under which `unsupported` has the slice.
+    var unsupportedNodes: [String]
+  }
+
+  /// A device that is never allocated. It is kept to tell a pod why it waits.
+  private struct UnsupportedDevice {
+    var device: PublishedDevice
+    var nodes: NodeMatcher
   }
 
   private struct Rule: Equatable {
@@ -38,6 +46,8 @@ package struct DeviceInventory: Sendable {
   package private(set) var claims: [ObjectKey: ResourceClaim] = [:]
   private var slices: [String: Slice] = [:]
   private var slicesByNode: [String: Set<String>] = [:]
+  /// By node as in `slicesByNode`, and then by slice.
+  private var unsupported: [String: [String: [UnsupportedDevice]]] = [:]
   /// How many slices each generation of a pool has.
   private var generations: [PoolID: [Int: Int]] = [:]
   private var rules: [String: Rule] = [:]
@@ -68,21 +78,36 @@ package struct DeviceInventory: Sendable {
       slicesByNode[old.node]?.remove(name)
       if slicesByNode[old.node]?.isEmpty == true { slicesByNode[old.node] = nil }
       count(old, sign: -1)
+      for node in old.unsupportedNodes {
+        unsupported[node]?[name] = nil
+        if unsupported[node]?.isEmpty == true { unsupported[node] = nil }
+      }
     }
     guard let spec = object?.spec else { return 0 }
     let pool = PoolID(driver: spec.driver, name: spec.pool.name)
-    let supported = spec.devices.filter {
-      spec.perDeviceNodeSelection != true && $0.consumesCounters.isEmpty && $0.bindingConditions.isEmpty
+    var published: [PublishedDevice] = []
+    var skipped: [String: [UnsupportedDevice]] = [:]
+    for source in spec.devices {
+      let device = PublishedDevice(source, of: spec, pool: pool)
+      if spec.perDeviceNodeSelection != true, source.consumesCounters.isEmpty,
+        source.bindingConditions.isEmpty
+      {
+        published.append(device)
+      } else {
+        skipped[source.nodeName ?? spec.nodeName ?? "", default: []].append(
+          UnsupportedDevice(device: device, nodes: NodeMatcher(source.nodeSelector ?? spec.nodeSelector)))
+      }
     }
-    let published = supported.map { PublishedDevice($0, of: spec, pool: pool) }
+    for (node, devices) in skipped { unsupported[node, default: [:]][name] = devices }
     let slice = Slice(
       pool: pool, generation: spec.pool.generation, sliceCount: spec.pool.resourceSliceCount,
       node: spec.nodeName ?? "", nodes: NodeMatcher(spec.nodeSelector),
-      published: published, devices: applyingRules(to: published, of: pool))
+      published: published, devices: applyingRules(to: published, of: pool),
+      unsupportedNodes: Array(skipped.keys))
     slices[name] = slice
     if spec.perDeviceNodeSelection != true { slicesByNode[slice.node, default: []].insert(name) }
     count(slice, sign: 1)
-    return spec.devices.count - supported.count
+    return spec.devices.count - published.count
   }
 
   /// Returns whether the change can matter to an allocation.
@@ -119,6 +144,16 @@ package struct DeviceInventory: Sendable {
   }
 
   func isInUse(_ device: PublishedDevice) -> Bool { uses[device.id] != nil }
+
+  func unsupportedDevices(on node: String, label: (String) -> String?) -> [PublishedDevice] {
+    var devices: [PublishedDevice] = []
+    for key in [node, ""] {
+      for (_, entries) in (unsupported[key] ?? [:]).sorted(by: { $0.key < $1.key }) {
+        devices += entries.filter { $0.nodes.matches(name: node, label: label) }.map(\.device)
+      }
+    }
+    return devices
+  }
 
   /// Only the newest generation of a pool counts, and only once all of its slices are there.
   func offer(on node: String, label: (String) -> String?) -> Offer {

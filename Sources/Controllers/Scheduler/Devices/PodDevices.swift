@@ -138,6 +138,7 @@ struct PodDevices: Sendable {
   private static func rejection(after failure: AllocationFailure) -> Rejection {
     switch failure {
     case .invalidPool: .invalidPool
+    case .unsupportedDevices: [.noDevices, .unsupportedDevices]
     case .tooMuchWork: .deviceSearchLimit
     case .noDevices, .missingClass, .error: .noDevices
     }
@@ -146,7 +147,7 @@ struct PodDevices: Sendable {
   /// Returns nil for a failure that concerns only one node.
   private static func problem(after failure: AllocationFailure) -> PodProblem? {
     switch failure {
-    case .noDevices, .invalidPool, .tooMuchWork: nil
+    case .noDevices, .invalidPool, .unsupportedDevices, .tooMuchWork: nil
     case .missingClass(let message): PodProblem(message: message, remedies: .devices)
     case .error(let message):
       PodProblem(

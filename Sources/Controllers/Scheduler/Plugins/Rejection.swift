@@ -38,6 +38,8 @@ struct Rejection: OptionSet, Hashable, Sendable {
   static let invalidPool = Rejection(bit: 28)
   static let deviceSearchLimit = Rejection(bit: 29)
   static let claimElsewhere = Rejection(bit: 30)
+  /// Comes with `noDevices`.
+  static let unsupportedDevices = Rejection(bit: 31)
 
   private static let scalarBits = 32
 
@@ -111,6 +113,10 @@ struct Rejection: OptionSet, Hashable, Sendable {
     (.existingAntiAffinity, "node(s) didn't satisfy existing pods anti-affinity rules"),
     (.features, "node(s) didn't match Pod's required features"),
     (.noDevices, "cannot allocate all claims"),
+    (
+      .unsupportedDevices,
+      "node(s) had matching devices that need partitioning or binding conditions (turn that off in the driver, or run kube-scheduler)"
+    ),
     (.invalidPool, "invalid resource pools were encountered"),
     (.deviceSearchLimit, "node(s) took too much work to search for devices (simplify the pod's claims)"),
     (.claimElsewhere, "resourceclaim not available on the node"),

@@ -110,6 +110,18 @@ import Testing
     #expect(cluster.logs.contains { $0.contains("2 devices of ResourceSlice n1-1 will not be allocated") })
   }
 
+  @Test func `a pod is told of skipped devices only while they match its claim`() throws {
+    try cluster.publish("{name: a, consumesCounters: [{counterSet: s, counters: {c: {value: '1'}}}]}")
+    let cause = "1 node(s) had matching devices that need partitioning"
+
+    let outcome = try cluster.claim("one")
+    #expect(outcome.contains(cause) && outcome.contains("2 cannot allocate all claims"))
+    #expect(try !cluster.claim("two", request("r", where: "false")).contains(cause))
+
+    try cluster.publish("{name: a, taints: [{key: hot, effect: NoSchedule}]}")
+    #expect(try !cluster.outcome("one").contains(cause))
+  }
+
   @Test(arguments: [
     (request("r", "count: 32"), "2 cannot allocate all claims"),
     (request("r", "count: 16") + "," + request("s", where: "false"), "2 cannot allocate all claims"),
