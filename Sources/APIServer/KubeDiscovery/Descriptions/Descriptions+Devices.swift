@@ -58,7 +58,7 @@ extension Descriptions {
       effect: Tolerates only taints with this effect. Without it, any effect is tolerated.
       key: The taint's key. Leave it out, with Exists, to tolerate every key.
       operator: Equal, the default, compares the taint's value. Exists takes any value.
-      tolerationSeconds: Has no effect, because Tern evicts no pod for a device's taint.
+      tolerationSeconds: How long the pods of the claim may stay after a NoExecute taint was added.
       value: What Equal compares with.
     """
 }

@@ -114,8 +114,7 @@ extension Descriptions {
     rbac RoleBinding: Grants a Role or ClusterRole to users, groups or ServiceAccounts within its namespace.
     resource DeviceClass: A category of devices that ResourceClaims ask for by name, with its selectors and
         driver settings.
-    resource DeviceTaintRule: Describes a taint for all devices that its selector matches. Tern stores it, but
-        does not act on it.
+    resource DeviceTaintRule: Describes a taint for all devices that its selector matches.
     resource ResourceClaim: Asks for devices, such as GPUs, which all pods that name the claim share. Its
         status shows what was allocated.
     resource ResourceClaimTemplate: The blueprint from which each pod that names it gets a ResourceClaim of
@@ -140,7 +139,7 @@ extension Descriptions {
         volume.
     storage VolumeAttributesClass: Driver settings, such as throughput, to which a claim can switch while its
         volume exists.
-    storagemigration StorageVersionMigration: Asks to rewrite all stored objects of a resource. Tern stores
-        it, but has no controller that carries it out.
+    storagemigration StorageVersionMigration: Asks to rewrite all stored objects of a resource. They are
+        then stored in the current version, and under the current encryption key.
     """
 }

@@ -102,6 +102,19 @@ enum ResourceClaimStrategies {
         spec.updateIfPresent("taint") { $0.setDefault("timeAdded", .string(context.now.text)) }
       }
     }
+    rules.prepareForUpdate = { [separateStatus = rules.prepareForUpdate] new, old, context in
+      // Tolerations count from the time at which the effect began.
+      let before = old.value(at: "spec", "taint")
+      new.updateIfPresent("spec") { spec in
+        spec.updateIfPresent("taint") { taint in
+          if taint["effect"] != before["effect"], taint["timeAdded"] == before["timeAdded"] {
+            taint["timeAdded"] = nil
+          }
+          taint.setDefault("timeAdded", .string(context.now.text))
+        }
+      }
+      separateStatus(&new, old, context)
+    }
     rules.validateBoth { DeviceChecks.taint($0.value(at: "spec", "taint"), spec.child("taint"), &$1) }
   }
 

@@ -113,6 +113,19 @@ import Testing
       try progress() == "EvictionInProgress False Completed 1 pod evicted since starting the controller.")
   }
 
+  @Test func `a toleration counts from the change of a rule's effect, and not from its creation`() throws {
+    try claim("one", tolerating: "effect: NoExecute, tolerationSeconds: 60")
+    try cluster.taint("{}", effect: "None")
+    try cluster.advance(by: .seconds(100))
+
+    try cluster.patch(DeviceTaintRule.self, "rule", in: "", "spec: {taint: {effect: NoExecute}}")
+    try cluster.advance(by: .seconds(58))
+    #expect(evicted == [])
+    try cluster.advance(by: .seconds(3))
+
+    #expect(evicted == ["one"])
+  }
+
   @Test(arguments: [0, 120])
   func `a rule that is deleted in time evicts nothing, even if the watch lags`(lag: Int) throws {
     try claim("one", tolerating: "effect: NoExecute, tolerationSeconds: 60")
