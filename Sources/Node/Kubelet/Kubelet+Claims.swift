@@ -42,7 +42,12 @@ extension Kubelet {
     var call = call
     call.devices.claims = claims.records(ofPod: call.podUID, container: container.spec)
     // A pod has a sandbox before its claims are prepared only if the checkpoint was lost.
-    if awaitsClaims(entry) { call.devices.problem = "waiting for the pod's resource claims to be prepared" }
+    let mappings = call.pod.status.extendedResourceClaimStatus?.requestMappings ?? []
+    let usesClaims =
+      !container.spec.resources.claims.isEmpty || mappings.contains { $0.containerName == container.name }
+    if usesClaims, awaitsClaims(entry) {
+      call.devices.problem = "waiting for the pod's resource claims to be prepared"
+    }
     return call
   }
 

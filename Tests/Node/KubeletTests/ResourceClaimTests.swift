@@ -27,11 +27,11 @@ import Testing
   }
 
   private func add(
-    _ name: String = "web", claimUID: String = "one", request: String = "a", isReserved: Bool = true
+    _ name: String = "web", claimUID: String = "one", request: String? = "a", isReserved: Bool = true
   ) throws {
     try node.cluster.apply(
       RealNode.manifest(
-        name, container: "resources: {claims: [{name: c, request: '\(request)'}]}",
+        name, container: request.map { "resources: {claims: [{name: c, request: '\($0)'}]}" } ?? "",
         spec: "restartPolicy: OnFailure, resourceClaims: [{name: c, resourceClaimName: gpu}]"))
     var claim = ResourceClaim()
     (claim.metadata.namespace, claim.metadata.name, claim.metadata.uid) = ("default", "gpu", claimUID)
@@ -87,6 +87,45 @@ import Testing
     try node.advance(20)
 
     #expect(created == [["x.io/gpu=a"]] && calls == ["prepare one"])
+  }
+
+  @Test func `after a restart of the kubelet, a running pod's claim without devices stays prepared`() throws {
+    node.machine.driver.deviceNames = []
+    try add()
+
+    try node.restart { node.machine.driver.failing = [.prepare] }
+    try node.exit(code: 1)
+    try node.advance(20)
+
+    #expect(created.count == 1 && node.machine.calls.allSatisfy { $0.devices.problem == nil })
+    #expect(!hasWarned("busy"))
+  }
+
+  @Test(arguments: [true, false])
+  func `after the loss of the checkpoint, only a container that names a claim waits`(namesClaim: Bool) throws
+  {
+    try add(request: namesClaim ? "a" : nil)
+
+    try node.restart {
+      (node.machine.driver.checkpoint, node.machine.driver.failing) = (ClaimCheckpoint(), [.prepare])
+    }
+    try node.exit(code: 1)
+    try node.advance(20)
+
+    let creation = try #require(node.machine.calls.first { $0.name == "createContainer" })
+    #expect((creation.devices.problem != nil) == namesClaim)
+  }
+
+  @Test func `a restart does not end the recovery from a lost checkpoint`() throws {
+    try add()
+    try node.restart {
+      (node.machine.driver.checkpoint, node.machine.driver.failing) = (ClaimCheckpoint(), [.prepare])
+    }
+
+    try node.restart { node.machine.driver.failing = [] }
+    try node.restart()
+
+    #expect(calls == ["prepare one", "prepare one"])
   }
 
   @Test(arguments: [true, false])

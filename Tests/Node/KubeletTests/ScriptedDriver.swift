@@ -2,11 +2,12 @@ import DeviceAllocation
 import KubeObject
 import KubeTypes
 
-/// A DRA driver that gives each claim the devices `a` and `b`, with the claims that the kubelet reads and its checkpoint.
+/// A DRA driver that gives each claim the same devices, with the claims that the kubelet reads and its checkpoint.
 struct ScriptedDriver {
   var names: Set<String> = ["x.io"]
   var claims: [String: ResourceClaim] = [:]
   var checkpoint = ClaimCheckpoint()
+  var deviceNames = ["a", "b"]
   var diskError: String?
   var failing: Set<DriverCall.Operation> = []
   /// The calls that have succeeded, each as its operation and the claim's UID.
@@ -23,7 +24,7 @@ struct ScriptedDriver {
     case .call(let call):
       guard !failing.contains(call.operation) else { return .result(call, .failed("busy")) }
       calls.append("\(call.operation) \(call.claimUID)")
-      let devices = ["a", "b"].map {
+      let devices = deviceNames.map {
         PreparedDevice(pool: "p", name: $0, requests: [$0], cdiNames: ["x.io/gpu=\($0)"])
       }
       return .result(call, .done(devices))

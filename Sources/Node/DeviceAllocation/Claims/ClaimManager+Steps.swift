@@ -19,10 +19,18 @@ extension ClaimManager {
     warnings = warnings.filter { consumers[$0.key] != nil || endedPods.contains($0.key) }
     if savedRevision < revision, saves.begin(at: now) {
       savingRevision = revision
-      let records = claims.values.map(\.record).sorted { $0.key < $1.key }
-      outputs.append(.effect(.save(ClaimCheckpoint(records: records))))
+      outputs.append(.effect(.save(checkpoint)))
     }
     return exchange(&outputs, with: [])
+  }
+
+  private var checkpoint: ClaimCheckpoint {
+    let records = claims.values.compactMap { claim -> ClaimRecord? in
+      var record = claim.record
+      record.podUIDs = record.podUIDs.filter { consumers[$0]?.isRecovering != true }
+      return record.podUIDs.isEmpty ? nil : record
+    }
+    return ClaimCheckpoint(records: records.sorted { $0.key < $1.key })
   }
 
   /// Reads the pod's next claim, and joins all of them after the last. Returns what is in the way.
@@ -75,6 +83,8 @@ extension ClaimManager {
     }
     if isReady {
       consumers[uid]?.stage = .ready
+      consumers[uid]?.isRecovering = false
+      if consumer.isRecovering { revision += 1 }
       outputs.append(.podChanged(uid))
     }
     return problem

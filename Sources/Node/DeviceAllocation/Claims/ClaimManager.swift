@@ -11,6 +11,8 @@ internal import Timing
 /// Invariants:
 /// - A claim is in the checkpoint before a driver is asked to prepare it, so the next kubelet can undo that.
 /// - A pod is ready only once the checkpoint names it and its devices.
+/// - Neither holds for a pod that runs although the checkpoint has lost it. That one is saved only once it is ready,
+///   because the next kubelet takes the claims of a saved pod with a live sandbox as prepared.
 /// - A claim has one call at a time, and is unprepared only when all of its pods have ended.
 /// - A claim has at least one pod: the last one leaves only when the claim is unprepared.
 package struct ClaimManager: Sendable {
@@ -91,6 +93,8 @@ package struct ClaimManager: Sendable {
     var reads = Attempts()
     /// Whether the API still shows the pod as active, so that its claims keep their allocations.
     var isReserved = true
+    /// It has a live sandbox, but is left out of the checkpoint until its claims are prepared again.
+    var isRecovering = false
   }
 
   var claims: [ObjectKey: Claim] = [:]
@@ -149,10 +153,11 @@ package struct ClaimManager: Sendable {
     var consumer = Consumer(pod: pod, references: references, isReserved: isReserved)
     consumer.reads.isInFlight = consumers[uid]?.reads.isInFlight ?? false
     let isRecorded = references.allSatisfy { reference in
-      guard let record = reference.key.flatMap({ claims[$0]?.record }) else { return false }
-      return record.podUIDs.contains(uid) && !record.devices.values.contains([])
+      reference.key.flatMap { claims[$0] }?.record.podUIDs.contains(uid) == true
     }
+    // A network driver cannot prepare a claim again while its interface is inside the sandbox.
     if isRunning, isRecorded { consumer.stage = .ready }
+    consumer.isRecovering = isRunning && !isRecorded
     endedPods.remove(uid)
     (consumers[uid], isIdle) = (consumer, false)
   }

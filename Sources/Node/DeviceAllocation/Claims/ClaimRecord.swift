@@ -24,6 +24,6 @@ package struct ClaimRecord: Equatable, Sendable {
   package var key: ObjectKey
   package var uid: String
   package var podUIDs: Set<String> = []
-  /// By driver. A driver's list is empty until it has prepared the claim.
+  /// By driver. A driver's list is empty until it has prepared the claim, and stays so if it reports no devices.
   package var devices: [String: [PreparedDevice]] = [:]
 }
