@@ -14,11 +14,12 @@ extension Kubelet {
     claims.update(pod, isRunning: runtime.sandbox?.isReady == true, isReserved: isReserved)
   }
 
-  /// Lets go of the claims of a pod that has ended. An orphan may have some, although its spec is unknown.
-  mutating func releaseClaims(of entry: inout Entry) {
+  /// Lets go of the claims of a pod that has ended, once its sandbox is stopped. A network driver takes its interface
+  /// back at that stop, and only if it still knows the claim. An orphan may have claims, although its spec is unknown.
+  mutating func releaseClaims(of entry: Entry) {
     guard entry.hasClaims || entry.isOrphan else { return }
-    claims.release(podUID: entry.worker.pod.uid)
-    entry.worker.holdsClaims = claims.holdsClaims(podUID: entry.worker.pod.uid)
+    let uid = entry.worker.pod.uid
+    if entry.worker.isTerminated { claims.release(podUID: uid) } else { claims.stop(podUID: uid) }
   }
 
   /// Likewise for the pods that the checkpoint names, and that neither the API nor the runtime has.
@@ -64,7 +65,9 @@ extension Kubelet {
         let reason =
           operation == .prepare ? "FailedPrepareDynamicResources" : "FailedUnprepareDynamicResources"
         let message = "Failed to \(operation) dynamic resources: \(problem)"
-        if entries[uid] == nil { effects.logs.append((.warning, "deleted pod \(uid): \(message)")) }
+        if entries[uid]?.worker.isRemoved ?? true {
+          effects.logs.append((.warning, "deleted pod \(uid): \(message)"))
+        }
         step(uid, at: time, &effects) { $1.event(.warning, reason, message) }
       }
     }

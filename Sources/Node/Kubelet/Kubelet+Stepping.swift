@@ -19,8 +19,10 @@ extension Kubelet {
     change(&entry, &actions)
     requestDevices(for: &entry)
     requestClaims(for: entry)
+    entry.worker.holdsClaims = entry.hasClaims && claims.holdsClaims(podUID: uid)
     entry.predecessors.removeAll { uid in
-      entries[uid].map { $0.worker.hasEnded && !$0.worker.isRemoved } ?? true
+      // The pod that waits may be the driver that has to unprepare those claims.
+      entries[uid].map { $0.worker.hasEnded && (!$0.worker.isRemoved || $0.worker.holdsClaims) } ?? true
     }
     if orphans != nil, !entry.isLarge || actions.hasReached(entry.budget.nextStepTime) {
       entry.worker.step(startConditions(of: entry), &actions)
@@ -34,7 +36,7 @@ extension Kubelet {
     let hasEnded = entry.worker.hasEnded
     if hasEnded {
       devices.release(podUID: uid)
-      releaseClaims(of: &entry)
+      releaseClaims(of: entry)
     } else if entry.worker.ending != nil {
       devices.stop(podUID: uid)
     }

@@ -56,6 +56,62 @@ import Testing
     #expect(node.machine.driver.checkpoint.records.isEmpty)
   }
 
+  enum End: CaseIterable {
+    case exit, deletion, forcedDeletion, deletionWithoutKubelet
+  }
+
+  private func end(by end: End) throws {
+    switch end {
+    case .exit: try node.exit(code: 0)
+    case .deletion: try node.cluster.delete(Pod.self, "web", gracePeriodSeconds: 30)
+    case .forcedDeletion: try node.cluster.delete(Pod.self, "web", gracePeriodSeconds: 0)
+    case .deletionWithoutKubelet:
+      try node.restart { try node.cluster.delete(Pod.self, "web", gracePeriodSeconds: 0) }
+    }
+    try node.advance(0)
+  }
+
+  @Test(arguments: End.allCases)
+  func `a claim is unprepared only after its pod's sandbox has stopped`(cause: End) throws {
+    try add()
+    node.machine.runtime.errors["stopSandbox"] = ("the network plugin is away", nil)
+
+    try end(by: cause)
+    #expect(node.takeCalls().contains("stopSandbox") && calls == ["prepare one"])
+    node.machine.runtime.errors = [:]
+    try node.advance(2)
+
+    #expect(calls == ["prepare one", "unprepare one"])
+  }
+
+  @Test(arguments: [End.exit, .deletion, .forcedDeletion])
+  func `while its driver fails, an ended pod loses its sandbox and keeps its volumes`(cause: End) throws {
+    try add()
+    node.machine.driver.failing = [.unprepare]
+
+    try end(by: cause)
+    #expect(node.takeCalls().last == "stopSandbox")
+    node.machine.driver.failing = []
+    try node.advance(1)
+
+    #expect(node.takeCalls().first == "tearDownVolumes")
+  }
+
+  @Test func `a pod whose sandbox stops before it is terminal keeps showing its address`() throws {
+    try add()
+    let (uid, address) = (try node.pod().uid, try node.pod().status.podIP)
+    node.machine.driver.failing = [.unprepare]
+    try node.exit(code: 0)
+
+    try node.restart { node.machine.runtime.pods[uid]?.state.sandbox?.addresses = [] }
+    node.machine.driver.failing = []
+    try node.advance(1)
+
+    let status = try node.pod().status
+    #expect(status.phase == .succeeded && status.podIP == address && !address.isEmpty)
+    #expect(calls == ["prepare one", "unprepare one"])
+  }
+
   @Test func `a pod may not use a claim that is not reserved for it`() throws {
     try add(isReserved: false)
 

@@ -13,7 +13,7 @@ internal import Timing
 /// - A pod is ready only once the checkpoint names it and its devices.
 /// - Neither holds for a pod that runs although the checkpoint has lost it. That one is saved only once it is ready,
 ///   because the next kubelet takes the claims of a saved pod with a live sandbox as prepared.
-/// - A claim has one call at a time, and is unprepared only when all of its pods have ended.
+/// - A claim has one call at a time, and is unprepared only when all of its pods have been released.
 /// - A claim has at least one pod: the last one leaves only when the claim is unprepared.
 package struct ClaimManager: Sendable {
   package enum Input: Sendable {
@@ -100,7 +100,7 @@ package struct ClaimManager: Sendable {
   var claims: [ObjectKey: Claim] = [:]
   /// The pods that have been added and have not ended, by UID.
   var consumers: [String: Consumer] = [:]
-  /// The pods that have ended and that some claim still names.
+  /// The pods that have been released and that some claim still names.
   var endedPods: Set<String> = []
   var drivers: Set<String> = []
   /// The warnings about each pod that are not repeated before `expiry`.
@@ -162,9 +162,14 @@ package struct ClaimManager: Sendable {
     (consumers[uid], isIdle) = (consumer, false)
   }
 
-  /// No container of the pod runs, and none will.
-  package mutating func release(podUID uid: String) {
+  /// No container of the pod runs, and none will. Nothing more is prepared for it, but it keeps its claims.
+  package mutating func stop(podUID uid: String) {
     if consumers.removeValue(forKey: uid) != nil { isIdle = false }
+  }
+
+  /// The pod has ended, and its sandbox is stopped.
+  package mutating func release(podUID uid: String) {
+    stop(podUID: uid)
     if holdsClaims(podUID: uid), endedPods.insert(uid).inserted { isIdle = false }
   }
 
