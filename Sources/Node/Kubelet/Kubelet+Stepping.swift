@@ -120,6 +120,7 @@ extension Kubelet {
       var recorded = RecordedEvent(
         pod, event.type, reason: event.reason, message: event.message, source: "kubelet")
       (recorded.host, recorded.subject.fieldPath) = (name, event.fieldPath)
+      recorded.annotations = event.annotations
       effects.events.append(recorded)
     }
   }

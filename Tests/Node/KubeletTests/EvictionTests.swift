@@ -11,7 +11,9 @@ import Testing
 struct EvictionTests {
   private let node: RealNode
 
-  init() throws { node = try RealNode() }
+  init() throws {
+    node = try RealNode { description, _ in description.capacity["ephemeral-storage"] = Quantity(100 << 30) }
+  }
 
   /// Each pod uses its number of mebibytes of memory, and of its volume `v`.
   private func measure(
@@ -52,6 +54,59 @@ struct EvictionTests {
 
     #expect(try node.pod("large").status.condition("DisruptionTarget")?.reason == "TerminationByKubelet")
     #expect(try node.condition("MemoryPressure") == .true && node.machine.runtime.pods.count == 1)
+  }
+
+  /// Each container uses its number of mebibytes of memory, and twice that of the disk.
+  private func containers(_ amounts: KeyValuePairs<String, Int>) -> [ResourceUsage.Container] {
+    amounts.map { name, amount in
+      var container = ResourceUsage.Container(name: name)
+      container.memory = .init(time: node.cluster.now, workingSetBytes: amount << 20)
+      (container.writableLayer, container.logs) = (.init(bytes: amount << 20), .init(bytes: amount << 20))
+      return container
+    }
+  }
+
+  private var eviction: RecordedEvent? { node.machine.events.first { $0.reason == "Evicted" } }
+
+  @Test(
+    "given a shortage, then the Event names the containers beyond their requests",
+    arguments: [("memory", "20Mi,3Mi"), ("ephemeral-storage", "40Mi,6Mi")])
+  func offenders(resource: String, amounts: String) throws {
+    try node.add(
+      container: "resources: {requests: {\(resource): 1Mi}}",
+      spec: """
+        initContainers: [{name: side, image: app, restartPolicy: Always}, \
+        {name: modest, image: app, restartPolicy: Always, resources: {requests: {\(resource): 1Gi}}}]
+        """)
+    let (isMemory, used) = (
+      resource == "memory", containers(["main": 20, "modest": 5, "side": 3, "debug": 9])
+    )
+
+    for _ in 0..<(isMemory ? 1 : 2) {
+      try measure(freeMemory: isMemory ? 50 : 1000, freeDiskPercent: isMemory ? 50 : 5, ["web": 37]) {
+        $0.pods[0].containers = used
+      }
+    }
+
+    #expect(
+      eviction?.annotations == [
+        "starved_resource": resource, "offending_containers": "main,side",
+        "offending_containers_usage": amounts,
+      ])
+    #expect(eviction?.message.hasSuffix("request is 0, has larger consumption of \(resource). ") == true)
+  }
+
+  @Test("given a request for the whole pod, then the Event of its eviction names the pod too")
+  func offendingPod() throws {
+    try node.add(spec: "resources: {requests: {memory: 1Mi}}")
+
+    try measure(freeMemory: 50, ["web": 20])
+
+    #expect(
+      eviction?.annotations == [
+        "starved_resource": "memory", "offending_containers": "", "offending_containers_usage": "",
+        "offending_pod": "web", "offending_pod_usage": "20Mi",
+      ])
   }
 
   @Test("given an API that takes no status, then an evicted pod gives back its room all the same")

@@ -129,7 +129,14 @@ struct EventCorrelator: Sendable {
       "reportingInstance": event.host,
     ])
     let namespace = subject.key.namespace
-    object["metadata"] = fields(["name": series.name, "namespace": namespace.isEmpty ? "default" : namespace])
+    var metadata = fields(["name": series.name, "namespace": namespace.isEmpty ? "default" : namespace])
+    // As in client-go, a combined Event has none, since they describe only one of its events.
+    if series.message != nil, !event.annotations.isEmpty {
+      var annotations = JSONObject()
+      for (name, value) in event.annotations.sorted(by: <) { annotations.append(name, .string(value)) }
+      metadata["annotations"] = .object(annotations)
+    }
+    object["metadata"] = metadata
     object["involvedObject"] = fields([
       "apiVersion": subject.apiVersion, "kind": subject.kind, "namespace": namespace,
       "name": subject.key.name,

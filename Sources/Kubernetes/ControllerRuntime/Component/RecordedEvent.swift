@@ -44,6 +44,8 @@ package struct RecordedEvent: Sendable {
   package var host = ""
   /// For example `Binding`.
   package var action = ""
+  /// Those of the Event, for programs that read it.
+  package var annotations: [String: String] = [:]
 
   package init(_ subject: Subject, _ type: EventType, reason: String, message: String, source: String = "") {
     self.subject = subject

@@ -21,15 +21,52 @@ struct EvictionCandidate {
     .min { $0.rank < $1.rank }?.1
   }
 
-  func message(for shortage: NodePressure.Shortage) -> String {
-    let signal = shortage.signal
+  /// Why the pod is evicted. The Vertical Pod Autoscaler raises the requests of the containers that the annotations name.
+  func failure(for shortage: NodePressure.Shortage) -> PodWorker.Failure {
+    let (signal, resource) = (shortage.signal, shortage.signal.resource)
     func text(_ amount: Int) -> String {
-      let isCount = signal.resource == "inodes" || signal == .processes
+      let isCount = resource == "inodes" || signal == .processes
       return Quantity(Int64(amount), format: isCount ? .decimalSI : .binarySI).canonical
     }
-    return "The node was low on resource: \(signal.resource). "
+    func blame(_ subject: String, used: Int, request: Quantity) -> String {
+      "\(subject) was using \(text(used)), request is \(request.canonical), has larger consumption of \(resource). "
+    }
+    let offenders = offenders(signal)
+    var message =
+      "The node was low on resource: \(resource). "
       + "Threshold quantity: \(text(shortage.threshold)), available: \(text(shortage.available)). "
-      + "Pod \(pod.name) was using \(text(used(signal))), request is \(text(requested(signal))). "
+    var annotations = [
+      "starved_resource": resource,
+      "offending_containers": offenders.map(\.name).joined(separator: ","),
+      "offending_containers_usage": offenders.map { text($0.used) }.joined(separator: ","),
+    ]
+    if signal == .memory, let request = pod.spec.resources?.requests[resource] {
+      message += blame("Pod \(pod.name)", used: usage.workingSetBytes, request: request)
+      annotations["offending_pod"] = pod.name
+      annotations["offending_pod_usage"] = text(usage.workingSetBytes)
+    }
+    for (name, used, request) in offenders {
+      message += blame("Container \(name)", used: used, request: request)
+    }
+    return PodWorker.Failure(
+      reason: PodWorker.Failure.evicted, message: message, isDisruption: true, annotations: annotations)
+  }
+
+  /// The running containers that use more than they request. Ephemeral ones cannot request anything, and are left out.
+  private func offenders(_ signal: EvictionThreshold.Signal) -> [(name: String, used: Int, request: Quantity)]
+  {
+    let specs = Dictionary(grouping: pod.spec.initContainers + pod.spec.containers, by: \.name)
+    return usage.containers.compactMap { container in
+      let used: Int? =
+        switch signal {
+        case .memory: container.memory?.workingSetBytes
+        case .nodeBytes, .imageBytes: container.diskBytes
+        case .nodeInodes, .imageInodes, .processes: nil
+        }
+      guard let used, let spec = specs[container.name]?.first else { return nil }
+      let request = spec.resources.requests[signal.resource] ?? Quantity(0)
+      return used > request.value ? (container.name, used, request) : nil
+    }
   }
 
   /// Which limit of local storage the pod has exceeded, as upstream's signal and the message of its eviction.

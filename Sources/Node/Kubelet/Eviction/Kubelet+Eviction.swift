@@ -51,7 +51,7 @@ extension Kubelet {
     eviction = EvictionProgress(
       victim: (victim.pod.uid, time.uptime + period + EvictionProgress.cleanupTimeout))
     effects.observations.append(.evicted(signal: shortage.signal.rawValue))
-    evict(victim.pod, victim.message(for: shortage), within: period, isDisruption: true, at: time, &effects)
+    evict(victim.pod, victim.failure(for: shortage), within: period, at: time, &effects)
   }
 
   /// Evicts the pods that are beyond their own limits, and returns the others that may be evicted.
@@ -67,7 +67,8 @@ extension Kubelet {
         pod: worker.pod, usage: used, hasDedicatedImageFileSystem: usage.hasDedicatedImageFileSystem)
       if let (signal, message) = candidate.exceededLimit {
         effects.observations.append(.evicted(signal: signal))
-        evict(worker.pod, message, within: .zero, isDisruption: false, at: time, &effects)
+        let failure = PodWorker.Failure(reason: PodWorker.Failure.evicted, message: message)
+        evict(worker.pod, failure, within: .zero, at: time, &effects)
       } else {
         candidates.append(candidate)
       }
@@ -103,12 +104,10 @@ extension Kubelet {
   }
 
   private mutating func evict(
-    _ pod: Pod, _ message: String, within gracePeriod: Duration, isDisruption: Bool, at time: ComponentTime,
+    _ pod: Pod, _ failure: PodWorker.Failure, within gracePeriod: Duration, at time: ComponentTime,
     _ effects: inout KubeletEffects
   ) {
-    effects.logs.append((.warning, "evicting pod \(pod.namespace)/\(pod.name): \(message)"))
-    let failure = PodWorker.Failure(
-      reason: PodWorker.Failure.evicted, message: message, isDisruption: isDisruption)
+    effects.logs.append((.warning, "evicting pod \(pod.namespace)/\(pod.name): \(failure.message)"))
     step(pod.uid, at: time, &effects) { $0.worker.fail(failure, within: gracePeriod, &$1) }
   }
 }

@@ -24,6 +24,15 @@ import Testing
     #expect(second?.event["firstTimestamp"] == first?.event["firstTimestamp"])
   }
 
+  @Test func `an Event has the annotations of its event, also empty ones`() {
+    var (correlator, annotated) = (EventCorrelator(), event("up"))
+    annotated.annotations = ["a": "1", "b": ""]
+
+    let write = correlator.write(annotated, at: now)
+
+    #expect(write?.event.at("metadata", "annotations") == ["a": "1", "b": ""])
+  }
+
   @Test func `from the tenth on similar events are combined`() {
     var correlator = EventCorrelator()
 
