@@ -89,6 +89,19 @@ import Testing
     }
   }
 
+  @Test("given a log query, then it is ignored, as by upstream without enableSystemLogQuery")
+  func query() async throws {
+    try await TestNode.with { node in
+      _ = try prepare(node)
+
+      let listing = try await node.get("/logs/")
+      let queried = try await node.get("/logs/?query=kubelet")
+      let file = try await node.get("/logs/pods/a.log?query=kubelet&tailLines=0")
+
+      #expect(queried == listing && file == "200 0123456789")
+    }
+  }
+
   @Test("given enableSystemLogHandler: false, then not even an administrator reads a file")
   func disabled() async throws {
     try await TestNode.with {
