@@ -66,6 +66,17 @@ struct CgroupReaderTests {
     #expect(tree.series(of: "/c", isV2: true).symmetricDifference(Self.common.union(pressure)) == [])
   }
 
+  @Test func `a cgroup that may not swap differs from one without a limit`() throws {
+    let tree = try FileTree([
+      "a/memory.swap.max": "0\n", "b/memory.swap.max": "4096\n", "c/memory.swap.max": "max\n",
+    ])
+    let reader = tree.reader(isV2: true)
+
+    let limits = ["/a", "/b", "/c"].map { reader.sample(of: $0, .basic)?[.finiteSwapLimit] }
+
+    #expect(limits == [0, 4096, nil])
+  }
+
   @Test func `a cgroup without a quota has no series of throttling`() throws {
     let tree = try FileTree([
       "c/cpu.max": "max 100000\n", "c/cpu.stat": "nr_periods 0\n", "cpu/c/cpu.cfs_quota_us": "-1\n",

@@ -15,6 +15,7 @@ extension CgroupSample {
     memory.usageBytes = number(.memoryUsage)
     memory.rssBytes = number(.rss)
     memory.swapBytes = number(.swap)
+    memory.swapLimitBytes = number(.finiteSwapLimit)
     memory.pageFaults = number(.pageFaults)
     memory.majorPageFaults = number(.majorPageFaults)
     if let limit = number(.memoryLimit), limit > 0 { memory.availableBytes = max(0, limit - workingSet) }

@@ -63,10 +63,10 @@ package struct MachineInfo: Sendable {
   }
 
   /// The root cgroup of v2 does not count it.
-  static func usedSwapBytes() -> Int? {
+  static func swap() -> (usedBytes: Int, totalBytes: Int)? {
     let table = Files.table("/proc/meminfo")
     guard let total = table["SwapTotal:"], let free = table["SwapFree:"] else { return nil }
-    return (total - free) * 1024
+    return ((total - free) * 1024, total * 1024)
   }
 
   static func hugePages() -> [(size: Int, count: Int)] {

@@ -181,7 +181,8 @@ actor UsageMeter {
       if var memory = root?.memory(at: usage.time) {
         memory.availableBytes = min(
           max(0, memoryBytes - memory.workingSetBytes), memory.availableBytes ?? .max)
-        memory.swapBytes = MachineInfo.usedSwapBytes()
+        let swap = MachineInfo.swap()
+        (memory.swapBytes, memory.swapLimitBytes) = (swap?.usedBytes, swap?.totalBytes)
         usage.memory = memory
       }
       guard includingDisks else { return usage }

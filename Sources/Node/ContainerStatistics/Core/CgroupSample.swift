@@ -11,6 +11,8 @@ package struct CgroupSample: Equatable, Sendable {
     /// Without those of the cgroups below. Only v1 tells them apart.
     case ownPageFaults, ownMajorPageFaults
     case memoryLimit, swapLimit, memoryReservation
+    /// Unlike `swapLimit`, it is nil for no limit, and 0 for a cgroup that may not swap.
+    case finiteSwapLimit
     /// Processes are those of the cgroup itself. Threads include those of the cgroups below.
     case processes, firstProcess, threads, threadLimit
     /// For how long some of the tasks have waited for the resource, and for how long all at once.

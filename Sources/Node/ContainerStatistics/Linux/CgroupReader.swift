@@ -7,7 +7,7 @@ internal import Glibc
 /// kernel's memory, and a full node has thousands of these files.
 package final class CgroupReader {
   package enum Scope: Sendable {
-    /// CPU time, memory with its limit, and threads.
+    /// CPU time, memory and swap with their limits, and threads.
     case basic
     case all
   }

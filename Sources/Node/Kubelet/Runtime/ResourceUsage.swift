@@ -24,6 +24,8 @@ package struct ResourceUsage: Equatable, Sendable {
     package var usageBytes: Int?
     package var rssBytes: Int?
     package var swapBytes: Int?
+    /// The node's swap space, or a cgroup's limit if it has one. In cgroup v1 that includes the memory.
+    package var swapLimitBytes: Int?
     package var pageFaults: Int?
     package var majorPageFaults: Int?
 

@@ -40,6 +40,9 @@ enum ResourceMetrics {
         $0.memory.flatMap { memory in memory.swapBytes.map { "\($0) \(milliseconds(memory.time))" } }
       }
     }
+    page += family("container_swap_limit_bytes", .gauge, "Swap that the container may use.", containers) {
+      $0.memory.flatMap { memory in memory.swapLimitBytes.map { "\($0) \(milliseconds(memory.time))" } }
+    }
     page += family("container_start_time_seconds", .gauge, "Unix time of the container's start.", containers)
     {
       $0.startTime.map { "\(Double($0.seconds) + Double($0.nanoseconds) / 1e9)" }

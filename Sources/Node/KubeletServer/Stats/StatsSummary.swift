@@ -103,7 +103,8 @@ struct StatsSummary {
       sample(at: $0.time, ["usageNanoCores": $0.nanocores, "usageCoreNanoSeconds": $0.usageNanoseconds])
     }
     if let memory, let bytes = memory.swapBytes {
-      stats["swap"] = sample(at: memory.time, ["swapUsageBytes": bytes])
+      let available = memory.swapLimitBytes.map { $0 - bytes }
+      stats["swap"] = sample(at: memory.time, ["swapAvailableBytes": available, "swapUsageBytes": bytes])
     }
     stats["memory"] = memory.map {
       sample(

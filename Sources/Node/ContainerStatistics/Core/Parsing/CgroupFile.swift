@@ -15,8 +15,8 @@ struct CgroupFile: Sendable {
 
   enum Format: Sendable {
     case number(Field)
-    /// A number, or for no limit `max`, -1 or a number near the largest.
-    case limit(Field)
+    /// A number, or for no limit `max`, -1 or a number near the largest. `finite` is set only if there is a limit.
+    case limit(Field, finite: Field? = nil)
     /// Lines of a key and a number.
     case table([Key])
     /// `max 100000`.
@@ -43,7 +43,10 @@ struct CgroupFile: Sendable {
     var scanner = WordScanner(text)
     switch format {
     case .number(let field): sample[field] = scanner.number()
-    case .limit(let field): sample[field] = scanner.number().flatMap { $0 < 1 << 62 ? $0 : nil } ?? 0
+    case .limit(let field, let finite):
+      let limit = scanner.number().flatMap { $0 < 1 << 62 ? $0 : nil }
+      sample[field] = limit ?? 0
+      if let finite { sample[finite] = limit }
     case .table(let keys):
       while var line = scanner.line() {
         guard let word = line.word(), let value = line.number() else { continue }

@@ -33,7 +33,8 @@ struct CgroupHierarchy: Sendable {
         CgroupFile("memory.max_usage_in_bytes", .number(.peakMemoryUsage)),
         CgroupFile("memory.kmem.usage_in_bytes", .number(.kernelMemory)),
         CgroupFile("memory.failcnt", .number(.limitHits)),
-        CgroupFile("memory.memsw.limit_in_bytes", .limit(.swapLimit)),
+        CgroupFile(
+          "memory.memsw.limit_in_bytes", .limit(.swapLimit, finite: .finiteSwapLimit), isBasic: true),
         CgroupFile("memory.soft_limit_in_bytes", .limit(.memoryReservation)),
         CgroupFile("memory.oom_control", .table([.init("oom_kill", .oomKills)])),
       ]),
@@ -60,7 +61,7 @@ struct CgroupHierarchy: Sendable {
         CgroupFile("memory.peak", .number(.peakMemoryUsage)),
         CgroupFile("memory.min", .limit(.memoryReservation)),
         CgroupFile("memory.swap.current", .number(.swap), isBasic: true),
-        CgroupFile("memory.swap.max", .limit(.swapLimit)),
+        CgroupFile("memory.swap.max", .limit(.swapLimit, finite: .finiteSwapLimit), isBasic: true),
         CgroupFile("memory.events", .table([.init("max", .limitHits), .init("oom_kill", .oomKills)])),
         CgroupFile(
           "io.stat",
