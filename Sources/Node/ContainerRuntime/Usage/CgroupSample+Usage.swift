@@ -22,3 +22,12 @@ extension CgroupSample {
     return memory
   }
 }
+
+extension ResourceUsage.Memory {
+  /// Bounds what the root cgroup has available by the machine's memory. Reserved huge pages are in no working set, and
+  /// of no use to other allocations, so they are taken off as in Kubernetes 1.37 (`HugepageAwareEviction`).
+  mutating func limitToMachine(bytes: Int, hugePages: [(size: Int, count: Int)]) {
+    let ordinary = hugePages.reduce(bytes) { $0 - $1.size * $1.count }
+    availableBytes = min(max(0, ordinary - workingSetBytes), availableBytes ?? .max)
+  }
+}

@@ -179,8 +179,7 @@ actor UsageMeter {
       let root = directory.makeReader().sample(of: "", .basic)
       usage.cpu = root?.cpu(at: usage.time)
       if var memory = root?.memory(at: usage.time) {
-        memory.availableBytes = min(
-          max(0, memoryBytes - memory.workingSetBytes), memory.availableBytes ?? .max)
+        memory.limitToMachine(bytes: memoryBytes, hugePages: MachineInfo.hugePages())
         let swap = MachineInfo.swap()
         (memory.swapBytes, memory.swapLimitBytes) = (swap?.usedBytes, swap?.totalBytes)
         usage.memory = memory
