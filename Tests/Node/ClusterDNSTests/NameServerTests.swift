@@ -237,7 +237,7 @@ import Testing
   }
 
   @Test func `one client cannot use up the limit of all`() {
-    var limit = ClientLimit(total: 3, perClient: 2)
+    var limit = ClientLimit<IPAddress>(total: 3, perClient: 2)
 
     let granted = [1, 1, 1, 2, 3].map { limit.acquire(for: IPAddress(.v4, $0)) }
     limit.release(for: IPAddress(.v4, 1))
@@ -247,7 +247,7 @@ import Testing
   }
 
   @Test func `several clients together leave the reserve to the others`() {
-    var limit = ClientLimit(total: 16, perClient: 8, reserve: 16)
+    var limit = ClientLimit<IPAddress>(total: 16, perClient: 8, reserve: 16)
 
     let granted = ([1, 2, 3, 4] as [UInt128]).map { client in
       (0..<10).count { _ in limit.acquire(for: IPAddress(.v4, client)) }
@@ -345,6 +345,14 @@ import Testing
 
     #expect(forwarded(Self.query(name))?.servers.map(\.description) == [expected])
     #expect(forwarded(Self.query(name), from: "192.0.2.99") == nil)
+  }
+
+  @Test mutating func `a query counts towards its stub domain, whatever its servers`() throws {
+    try configure(#"stubDomains: '{"corp.test": ["192.0.2.53"]}'"#)
+
+    let domains = ["a.b.CORP.test.", "other.test."].map { forwarded(Self.query($0))?.domain }
+
+    #expect(domains == [DomainName("corp.test"), DomainName.root])
   }
 
   @Test(

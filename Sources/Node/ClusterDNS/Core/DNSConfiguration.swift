@@ -37,10 +37,13 @@ struct DNSConfiguration: Sendable {
 
   var allServers: [UpstreamServer] { upstreams + stubDomains.values.joined() }
 
-  /// The servers of the longest stub domain that has the name.
-  func stubServers(for name: DomainName) -> [UpstreamServer]? {
+  /// The longest stub domain that has the name.
+  func stubDomain(of name: DomainName) -> (name: DomainName, servers: [UpstreamServer])? {
     guard !stubDomains.isEmpty else { return nil }
-    return sequence(first: name, next: \.parent).lazy.compactMap { stubDomains[$0] }.first
+    for domain in sequence(first: name, next: \.parent) {
+      if let servers = stubDomains[domain] { return (domain, servers) }
+    }
+    return nil
   }
 
   /// Returns nil unless a host entry has the name. As in CoreDNS, such a name has no records of other types.

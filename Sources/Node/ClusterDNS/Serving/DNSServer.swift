@@ -46,7 +46,7 @@ package final class DNSServer: @unchecked Sendable {
   private let metrics = QueryMetrics()
   private var handover: Handover
   private var listeners: [IPAddress: (tcp: any Channel, udp: any Channel)] = [:]
-  private var connections = ClientLimit(total: 256, perClient: 64, reserve: 1024)
+  private var connections = ClientLimit<IPAddress>(total: 256, perClient: 64, reserve: 1024)
   private var unanswered = 0
   private var waitsForSync = true
 

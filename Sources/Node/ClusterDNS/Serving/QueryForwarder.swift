@@ -22,7 +22,7 @@ final class QueryForwarder: @unchecked Sendable {
   private(set) var cache: UpstreamCache
   private let loop: any EventLoop
   private let logger: Logger
-  private var inFlight = ClientLimit(total: 512, perClient: 128, reserve: 1024)
+  private var inFlight = ForwardingLimit()
   private var health = UpstreamHealth()
   private var nextWarning = NIODeadline.distantPast
 
@@ -40,12 +40,12 @@ final class QueryForwarder: @unchecked Sendable {
     if let first = order.first, let cached = cache.response(to: query, from: first, at: uptime) {
       return respond(cached)
     }
-    guard inFlight.acquire(for: client) else {
+    guard inFlight.acquire(for: client, in: query.domain) else {
       warn("too many forwarded queries are in progress, so one of \(client.text) has failed")
       return respond(query.failure)
     }
     attempt(query, at: order, until: loop.now + Self.totalTimeout, fallback: query.failure) {
-      self.inFlight.release(for: client)
+      self.inFlight.release(for: client, in: query.domain)
       respond($0)
     }
   }

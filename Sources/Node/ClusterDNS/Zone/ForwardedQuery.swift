@@ -10,6 +10,8 @@ struct ForwardedQuery: Sendable {
   let transport: Transport
   /// In the order of their configuration.
   let servers: [UpstreamServer]
+  /// The stub domain that has those servers, or else the root.
+  let domain: DomainName
   private let original: DNSMessage
   private let question: DNSMessage.Question
   /// The ExternalName records that led out of the cluster.
@@ -17,8 +19,9 @@ struct ForwardedQuery: Sendable {
 
   init(
     _ original: DNSMessage, over transport: Transport, for name: DomainName, after aliases: [Record],
-    to servers: [UpstreamServer]
+    to servers: [UpstreamServer], of domain: DomainName = .root
   ) {
+    self.domain = domain
     self.servers = servers
     self.original = original
     self.transport = transport

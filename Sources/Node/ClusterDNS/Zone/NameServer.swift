@@ -156,8 +156,10 @@ package struct NameServer: HostedComponent {
   func resolve(_ query: [UInt8], from client: IPAddress, over transport: Transport) -> Resolution {
     Resolution(of: query, over: transport, in: zone) { name in
       guard isInCluster(client.unmapped) else { return .refused }
-      let servers = zone.configuration.stubServers(for: name) ?? upstreams
-      return servers.isEmpty ? .noUpstream : .allowed(servers)
+      if let stub = zone.configuration.stubDomain(of: name) {
+        return .allowed(stub.servers, domain: stub.name)
+      }
+      return upstreams.isEmpty ? .noUpstream : .allowed(upstreams, domain: .root)
     }
   }
 

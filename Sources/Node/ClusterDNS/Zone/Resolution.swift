@@ -3,7 +3,7 @@ enum Resolution: Sendable {
   /// What this server does about names outside the cluster, for the client that asks.
   enum Recursion: Sendable {
     /// The list is not empty.
-    case allowed([UpstreamServer])
+    case allowed([UpstreamServer], domain: DomainName)
     case refused
     /// There is no upstream server, so no other name exists.
     case noUpstream
@@ -35,9 +35,10 @@ enum Resolution: Sendable {
       Self.rejection(of: query).map { (query.response($0), nil) } ?? Self.answer(query, zone, over: transport)
     if let external {
       switch recursion(external) {
-      case .allowed(let servers):
+      case .allowed(let servers, let domain):
         self = .forward(
-          ForwardedQuery(query, over: transport, for: external, after: response.answers, to: servers))
+          ForwardedQuery(
+            query, over: transport, for: external, after: response.answers, to: servers, of: domain))
         return
       case .refused:
         response.flags.remove(.recursionAvailable)
