@@ -250,7 +250,8 @@ def test_stub_domains_and_hosts_outlast_a_mistake_and_a_restart(plane, tmp_path)
         plane.api.done("POST", f"{system}/configmaps", config)
         eventually(lambda: saved.exists() and "nas.test" in saved.read_text(), 90, plane.logs)
 
-        plane.api.done("PUT", f"{system}/configmaps/kube-dns", config | {"data": {"hosts": "nas.test"}})
+        mistakes = {"stubDomains": "{", "hosts": "nas.test"}
+        plane.api.done("PUT", f"{system}/configmaps/kube-dns", config | {"data": mistakes})
         server.kill()
         start(plane, "dns", tmp_path, *dns_flags(port))
 

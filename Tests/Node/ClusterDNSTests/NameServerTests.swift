@@ -373,13 +373,63 @@ import Testing
     #"stubDomains: '{"a": []}'"#, #"stubDomains: '{"svc.cluster.local": ["10.0.0.1"]}'"#,
     #"upstreamNameservers: '["dns.test"]'"#, "upstreamNameservers: 10.0.0.1",
   ])
-  mutating func `an invalid ConfigMap is reported, and changes nothing`(data: String) throws {
-    try configure(Self.hosts)
+  mutating func `a useless key is reported, and changes nothing`(data: String) throws {
+    let valid = [
+      Self.hosts, #"stubDomains: '{"corp.test": ["10.0.0.2"]}'"#, #"upstreamNameservers: '["10.0.0.3"]'"#,
+    ]
+    try configure(valid.joined(separator: ", "))
+    let others = valid.filter { !$0.hasPrefix(data.prefix { $0 != " " }) }
 
-    let outputs = try configure(data)
+    let outputs = try configure((others + [data]).joined(separator: ", "))
 
-    #expect(outputs.contains { if case .event = $0 { true } else { false } })
+    #expect(Self.hasEvent(outputs))
     #expect(Self.text(try response(to: Self.query("nas."))?.answers) == "10.0.0.9")
+    #expect(servers(for: "a.corp.test.") == ["10.0.0.2"] && servers(for: "a.test.") == ["10.0.0.3"])
+  }
+
+  private static func hasEvent(_ outputs: [ComponentOutput]) -> Bool {
+    outputs.contains { if case .event = $0 { true } else { false } }
+  }
+
+  private func servers(for name: String, _ type: RecordType = .a) -> [String]? {
+    forwarded(Self.query(name, type))?.servers.map(\.address.text)
+  }
+
+  @Test mutating func `a stub domain has any number of servers, by address or by name`() throws {
+    let stubs = #"{"corp.test": ["10.0.0.1", "10.0.0.2", "web.shop.svc.cluster.local", "nas.test"]}"#
+
+    let outputs = try configure(#"stubDomains: '\#(stubs)', \#(Self.hosts)"#)
+
+    #expect(outputs.isEmpty)
+    #expect(servers(for: "a.corp.test.") == ["10.0.0.1", "10.0.0.2", "10.96.0.5", "10.0.0.9"])
+  }
+
+  @Test mutating func `a bad item is reported, and costs only itself`() throws {
+    let data = [
+      #"stubDomains: '{"*": ["10.0.0.1"], "corp.test": ["?", 7, "10.0.0.2"], "lab.test": ["ns.example"]}'"#,
+      #"upstreamNameservers: '["?", "10.0.1.1", "10.0.1.2", "10.0.1.3", "10.0.1.4"]'"#,
+      #"hosts: "nonsense\nfe80::1%lo0 *.test nas""#, "federations: 'a=b'",
+    ]
+
+    let outputs = try configure(data.joined(separator: ", "))
+
+    #expect(Self.hasEvent(outputs))
+    #expect(servers(for: "a.corp.test.") == ["10.0.0.2"] && servers(for: "a.lab.test.") == [])
+    #expect(servers(for: "a.test.") == ["10.0.1.1", "10.0.1.2", "10.0.1.3"])
+    #expect(Self.text(try response(to: Self.query("nas.", .aaaa))?.answers) == "fe80::1")
+  }
+
+  @Test mutating func `after a restart, only a useless key gets its saved value`() throws {
+    try configure(#"stubDomains: '{"corp.test": ["10.0.0.2"]}', \#(Self.hosts)"#)
+    let saved = server.snapshot.encoded()
+    server = try Self.server(syncing: [Self.nodes, Self.services, Self.slices])
+    try configure("stubDomains: '{', hosts: 10.0.0.7 nas")
+    #expect(server.needsSavedConfiguration)
+
+    server.restoreConfiguration(from: ZoneSnapshot.lists(in: saved))
+
+    #expect(servers(for: "a.corp.test.") == ["10.0.0.2"])
+    #expect(Self.text(try response(to: Self.query("nas."))?.answers) == "10.0.0.7")
   }
 
   @Test mutating func `a snapshot has the configuration, and an earlier release's opens without it`() throws {

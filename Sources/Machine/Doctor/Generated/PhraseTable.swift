@@ -388,6 +388,7 @@ let phraseTable = """
   has left
   has left the add-on
   has lost all manifests if that is meant delete this folder or
+  has mistakes
   has more than 64 members or one with too long a name or too many URLs
   has no
   has no member named
@@ -429,7 +430,6 @@ let phraseTable = """
   is held by
   is in use by
   is installed but not running on
-  is invalid
   is late work waits for it
   is missing so
   is needed to join a cluster etcdctl member add prints its value

@@ -2,43 +2,57 @@ internal import KubeObject
 internal import KubeTypes
 
 /// The ConfigMap kube-system/kube-dns. `stubDomains` and `upstreamNameservers` have the format of upstream's kube-dns,
-/// and `hosts` that of CoreDNS's plugin `hosts`.
+/// and `hosts` that of CoreDNS's plugin `hosts`. A mistake costs only the key, domain, server or name that has it.
 struct DNSConfiguration: Sendable {
-  struct Problem: Error {
-    var message: String
+  enum StubServer: Sendable {
+    case address(UpstreamServer)
+    /// A name in the cluster's domain, or of a host entry.
+    case name(DomainName)
   }
 
   static let key = ObjectKey(namespace: "kube-system", name: "kube-dns")
-  /// No more are asked before a client gives up.
-  private static let maximumServers = 3
+  /// As in kube-dns, which has no such limit for a stub domain.
+  private static let maximumUpstreams = 3
 
-  /// The ConfigMap with only its data, for `ZoneSnapshot`. Nil if there is none.
+  /// A ConfigMap with only the data that is in force, for `ZoneSnapshot`. Nil if there is none.
   private(set) var source: ConfigMap?
   private(set) var upstreams: [UpstreamServer] = []
-  private var stubDomains: [DomainName: [UpstreamServer]] = [:]
+  /// What has been left out, and why.
+  private(set) var problems: [String] = []
+  /// The keys of which nothing could be used, and which had no earlier value to keep.
+  private(set) var lostKeys: [String] = []
+  /// A domain without a usable server stays, so that its names do not go to a public one.
+  private var stubDomains: [DomainName: [StubServer]] = [:]
   private var addressesByName: [DomainName: [IPAddress]] = [:]
   private var namesByAddress: [IPAddress: [DomainName]] = [:]
 
   init() {}
 
-  init(_ object: ConfigMap, clusterDomain: DomainName) throws(Problem) {
-    source = ConfigMap.with { $0.data = object.data }
-    for (key, text) in object.data where !text.allSatisfy(\.isWhitespace) {
-      switch key {
-      case "stubDomains": try readStubDomains(text, clusterDomain: clusterDomain)
-      case "upstreamNameservers":
-        upstreams = try Self.servers(try? JSONValue.parse(Array(text.utf8)), at: key)
-      case "hosts": try readHosts(text)
-      default:
-        throw Problem(message: "unknown key \(key); expected stubDomains, upstreamNameservers or hosts")
+  /// A key of which nothing can be used keeps its value in `previous`.
+  init(_ object: ConfigMap, clusterDomain: DomainName, previous: ConfigMap? = nil) {
+    var inForce = ConfigMap()
+    // A stub domain's server may have the name of a host entry.
+    let keys = ["hosts", "stubDomains", "upstreamNameservers"]
+    for key in keys {
+      guard let text = object.data[key], !text.allSatisfy(\.isWhitespace) else { continue }
+      if read(text, at: key, clusterDomain: clusterDomain) {
+        inForce.data[key] = text
+      } else if let former = previous?.data[key], read(former, at: key, clusterDomain: clusterDomain) {
+        inForce.data[key] = former
+      } else {
+        lostKeys.append(key)
       }
     }
+    for (key, text) in object.data where !keys.contains(key) && !text.allSatisfy(\.isWhitespace) {
+      problems.append("unknown key \(key); expected stubDomains, upstreamNameservers or hosts")
+    }
+    source = inForce
   }
 
-  var allServers: [UpstreamServer] { upstreams + stubDomains.values.joined() }
+  var allStubServers: [StubServer] { Array(stubDomains.values.joined()) }
 
   /// The longest stub domain that has the name.
-  func stubDomain(of name: DomainName) -> (name: DomainName, servers: [UpstreamServer])? {
+  func stubDomain(of name: DomainName) -> (name: DomainName, servers: [StubServer])? {
     guard !stubDomains.isEmpty else { return nil }
     for domain in sequence(first: name, next: \.parent) {
       if let servers = stubDomains[domain] { return (domain, servers) }
@@ -57,52 +71,111 @@ struct DNSConfiguration: Sendable {
       Record.Content.pointer)
   }
 
-  private mutating func readStubDomains(_ text: String, clusterDomain: DomainName) throws(Problem) {
+  /// Returns false if the text has mistakes and nothing else.
+  private mutating func read(_ text: String, at key: String, clusterDomain: DomainName) -> Bool {
+    let known = problems.count
+    let isEmpty: Bool
+    switch key {
+    case "hosts":
+      readHosts(text)
+      isEmpty = addressesByName.isEmpty
+    case "stubDomains":
+      readStubDomains(text, clusterDomain: clusterDomain)
+      isEmpty = stubDomains.isEmpty
+    default:
+      readUpstreams(text)
+      isEmpty = upstreams.isEmpty
+    }
+    return !isEmpty || problems.count == known
+  }
+
+  private mutating func readUpstreams(_ text: String) {
+    let place = "upstreamNameservers"
+    for word in words(in: try? JSONValue.parse(Array(text.utf8)), at: place) {
+      guard let server = UpstreamServer(word) else {
+        problems.append("\(place): \(Self.quoted(word)) is not an IP address")
+        continue
+      }
+      upstreams.append(server)
+    }
+    guard upstreams.count > Self.maximumUpstreams else { return }
+    upstreams.removeLast(upstreams.count - Self.maximumUpstreams)
+    problems.append("\(place): only the first three servers are used")
+  }
+
+  private mutating func readStubDomains(_ text: String, clusterDomain: DomainName) {
     guard let domains = (try? JSONValue.parse(Array(text.utf8)))?.object else {
-      throw Problem(message: #"stubDomains: expected JSON such as {"corp.example": ["192.0.2.53"]}"#)
+      return problems.append(#"stubDomains: expected JSON such as {"corp.example": ["192.0.2.53"]}"#)
     }
     for (word, list) in domains {
-      let (domain, place) = (try Self.name(word, at: "stubDomains"), "stubDomains: \(word)")
-      guard domain.words(under: clusterDomain) == nil else {
-        throw Problem(message: "\(place): the cluster's own names cannot be forwarded")
+      let place = "stubDomains: \(Self.quoted(word))"
+      guard let domain = Self.name(word) else {
+        problems.append("\(place) is not a domain name")
+        continue
       }
-      let servers = try Self.servers(list, at: place)
-      guard !servers.isEmpty else { throw Problem(message: "\(place): it needs a server") }
-      stubDomains[domain] = servers
+      if domain.words(under: clusterDomain) != nil {
+        problems.append("\(place): the cluster's own names cannot be forwarded")
+      } else if list.array?.isEmpty == true {
+        problems.append("\(place): it needs a server")
+      } else {
+        let servers = stubServers(in: list, at: place, clusterDomain: clusterDomain)
+        stubDomains[domain, default: []] += servers
+      }
     }
   }
 
-  private mutating func readHosts(_ text: String) throws(Problem) {
+  private mutating func stubServers(in list: JSONValue, at place: String, clusterDomain: DomainName)
+    -> [StubServer]
+  {
+    var servers: [StubServer] = []
+    for word in words(in: list, at: place) {
+      if let server = UpstreamServer(word) {
+        servers.append(.address(server))
+      } else if let name = Self.name(word),
+        name.words(under: clusterDomain) != nil || addressesByName[name] != nil
+      {
+        servers.append(.name(name))
+      } else {
+        problems.append(
+          "\(place): \(Self.quoted(word)) is not an IP address, a Service's full name or a name in hosts")
+      }
+    }
+    return servers
+  }
+
+  private mutating func readHosts(_ text: String) {
     for (number, line) in zip(1..., text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline))
     {
       let words = line.prefix { $0 != "#" }.split(whereSeparator: \.isWhitespace)
       guard let first = words.first else { continue }
-      guard let address = IPAddress(first), words.count > 1 else {
-        throw Problem(message: "hosts: line \(number): expected an IP address and its names")
+      // A record cannot hold the zone of an address, so CoreDNS drops that too.
+      guard let address = IPAddress(first.prefix { $0 != "%" }), words.count > 1 else {
+        problems.append("hosts: line \(number): expected an IP address and its names")
+        continue
       }
-      for word in words.dropFirst() {
-        let name = try Self.name(String(word), at: "hosts: line \(number)")
+      for word in words.dropFirst().map({ String($0) }) {
+        guard let name = Self.name(word) else {
+          problems.append("hosts: line \(number): \(Self.quoted(word)) is not a domain name")
+          continue
+        }
         addressesByName[name, default: []].append(address)
         namesByAddress[address, default: []].append(name)
       }
     }
   }
 
-  private static func name(_ word: String, at place: String) throws(Problem) -> DomainName {
-    guard word.allSatisfy({ $0.isASCII && ($0.isLetter || $0.isNumber || "-_.".contains($0)) }),
-      let name = DomainName(word)
-    else {
-      throw Problem(message: "\(place): \(String(word.prefix(80)).debugDescription) is not a domain name")
+  private mutating func words(in list: JSONValue?, at place: String) -> [String] {
+    let words = (list?.array ?? []).compactMap(\.string)
+    if words.count != list?.array?.count {
+      problems.append(#"\#(place): expected a list such as ["192.0.2.53", "192.0.2.54:5353"]"#)
     }
-    return name
+    return words
   }
 
-  private static func servers(_ json: JSONValue?, at place: String) throws(Problem) -> [UpstreamServer] {
-    let servers = (json?.array ?? []).compactMap { $0.string.flatMap { UpstreamServer($0) } }
-    guard servers.count == json?.array?.count, servers.count <= maximumServers else {
-      throw Problem(
-        message: #"\#(place): expected up to three IP addresses, such as ["192.0.2.53", "192.0.2.54:5353"]"#)
-    }
-    return servers
+  private static func name(_ word: String) -> DomainName? {
+    word.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "-_.".contains($0)) }
+      ? DomainName(word) : nil
   }
+
+  private static func quoted(_ word: String) -> String { String(word.prefix(80)).debugDescription }
 }

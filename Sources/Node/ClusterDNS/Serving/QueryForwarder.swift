@@ -11,9 +11,10 @@ internal import NIOPosix
 final class QueryForwarder: @unchecked Sendable {
   /// Stub resolvers wait five seconds, in which a third server is still asked.
   private static let timeout = TimeAmount.seconds(2)
-  /// The last server gets what is left of this time, if that is more.
+  /// No server is asked after this time. The last one gets what is left of it, if that is more than `timeout`.
   private static let totalTimeout = TimeAmount.milliseconds(4500)
-  private static let maximumAttempts = 3
+  /// For servers that fail at once. A `forward` of CoreDNS takes no more.
+  private static let maximumAttempts = 15
   private static let checkInterval = TimeAmount.milliseconds(500)
   private static let checkTimeout = TimeAmount.seconds(1)
 
@@ -55,7 +56,7 @@ final class QueryForwarder: @unchecked Sendable {
     fallback: [UInt8],
     respond: @escaping @Sendable ([UInt8]) -> Void
   ) {
-    guard let server = order.first else { return respond(fallback) }
+    guard let server = order.first, loop.now < deadline else { return respond(fallback) }
     let timeout = order.count == 1 ? max(deadline - loop.now, Self.timeout) : Self.timeout
     exchange(query, with: server, timeout: timeout).whenComplete { [self] result in
       switch result {

@@ -48,6 +48,7 @@ package struct NameServer: HostedComponent {
   private static let services = SubscriptionID(1)
   private static let slices = SubscriptionID(2)
   private static let configMap = SubscriptionID(3)
+  private static let maximumReportedProblems = 5
 
   private var settings: Settings
   private var zone: ClusterZone
@@ -58,7 +59,10 @@ package struct NameServer: HostedComponent {
   private var listening: [IPAddress] = []
   private var servesUnsynced = false
   private var isTickDue = false
-  /// Whether the ConfigMap has been invalid or forbidden since the start, so that the saved one should stand in.
+  /// As it was last read, with its mistakes.
+  private var lastConfigMap: ConfigMap?
+  /// Whether the ConfigMap has been forbidden since the start, or a key of it useless, so that the saved one should
+  /// stand in.
   private(set) var needsSavedConfiguration = false
   /// Grows whenever `snapshot` may have changed.
   private(set) var version = 0
@@ -73,7 +77,9 @@ package struct NameServer: HostedComponent {
   var snapshot: ZoneSnapshot {
     ZoneSnapshot(members: members, directory: zone.directory, configuration: zone.configuration.source)
   }
-  var allUpstreams: [UpstreamServer] { settings.upstreams + zone.configuration.allServers }
+  var allUpstreams: [UpstreamServer] {
+    settings.upstreams + zone.configuration.upstreams + zone.configuration.allStubServers.compactMap(locate)
+  }
 
   /// Stops waiting for the API servers. `saved`, from `ZoneSnapshot.lists`, stands in for what is not synced.
   mutating func serveUnsynced(from saved: [[PackedObject]]?) {
@@ -88,9 +94,13 @@ package struct NameServer: HostedComponent {
 
   mutating func restoreConfiguration(from saved: [[PackedObject]]?) {
     needsSavedConfiguration = false
-    guard zone.configuration.source == nil, let object = saved?.last?.first else { return }
-    zone.configuration =
-      (try? DNSConfiguration(ConfigMap(object), clusterDomain: zone.domain)) ?? DNSConfiguration()
+    guard let former = saved?.last?.first.map({ ConfigMap($0) }) else { return }
+    if let lastConfigMap {
+      guard !zone.configuration.lostKeys.isEmpty else { return }
+      zone.configuration = DNSConfiguration(lastConfigMap, clusterDomain: zone.domain, previous: former)
+    } else if zone.configuration.source == nil {
+      zone.configuration = DNSConfiguration(former, clusterDomain: zone.domain)
+    }
   }
 
   mutating func setUpstreams(_ servers: [UpstreamServer]) -> [ComponentOutput] {
@@ -157,30 +167,49 @@ package struct NameServer: HostedComponent {
     Resolution(of: query, over: transport, in: zone) { name in
       guard isInCluster(client.unmapped) else { return .refused }
       if let stub = zone.configuration.stubDomain(of: name) {
-        return .allowed(stub.servers, domain: stub.name)
+        return .allowed(stub.servers.compactMap(locate), domain: stub.name)
       }
       return upstreams.isEmpty ? .noUpstream : .allowed(upstreams, domain: .root)
     }
   }
 
-  /// An invalid ConfigMap changes nothing, like an invalid Corefile that CoreDNS reloads.
-  private mutating func configure(by packed: PackedObject?) -> [ComponentOutput] {
-    let isFirst = unsynced.remove(Self.configMap) != nil
-    var configuration = DNSConfiguration()
-    if let object = packed.map({ ConfigMap($0) }) {
-      do { configuration = try DNSConfiguration(object, clusterDomain: zone.domain) } catch {
-        if isFirst { needsSavedConfiguration = true }
-        let message = "\(error.message). The last valid configuration stays until you correct that"
-        return [
-          .log(.warning, "the ConfigMap \(DNSConfiguration.key) is invalid: \(message)"),
-          .event(
-            RecordedEvent(object, .warning, reason: "InvalidConfiguration", message: message, source: "dns")),
-        ]
+  /// Of a name's addresses, kube-dns takes the first too.
+  private func locate(_ server: DNSConfiguration.StubServer) -> UpstreamServer? {
+    switch server {
+    case .address(let server): return server
+    case .name(let name):
+      guard case .found(let contents) = zone.lookup(name, for: .init(type: .any, limit: 1, offset: 0)) else {
+        return nil
       }
+      for case .address(let address) in contents.records { return UpstreamServer(address: address) }
+      return nil
     }
-    (zone.configuration, needsSavedConfiguration) = (configuration, false)
+  }
+
+  private mutating func configure(by packed: PackedObject?) -> [ComponentOutput] {
+    let lacksSaved = unsynced.remove(Self.configMap) != nil || needsSavedConfiguration
+    lastConfigMap = packed.map { ConfigMap($0) }
     version += 1
-    return []
+    guard let object = lastConfigMap else {
+      (zone.configuration, needsSavedConfiguration) = (DNSConfiguration(), false)
+      return []
+    }
+    let configuration = DNSConfiguration(
+      object, clusterDomain: zone.domain, previous: zone.configuration.source)
+    (zone.configuration, needsSavedConfiguration) = (
+      configuration, lacksSaved && !configuration.lostKeys.isEmpty
+    )
+    guard !configuration.problems.isEmpty else { return [] }
+    var shown = Array(configuration.problems.prefix(Self.maximumReportedProblems))
+    if shown.count < configuration.problems.count {
+      shown.append("There are \(configuration.problems.count - shown.count) more")
+    }
+    let message = "\(shown.joined(separator: ". ")). Correct that; the rest is in force"
+    return [
+      .log(.warning, "the ConfigMap \(DNSConfiguration.key) has mistakes: \(message)"),
+      .event(
+        RecordedEvent(object, .warning, reason: "InvalidConfiguration", message: message, source: "dns")),
+    ]
   }
 
   private func isInCluster(_ client: IPAddress) -> Bool {

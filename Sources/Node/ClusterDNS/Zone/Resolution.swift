@@ -2,7 +2,7 @@
 enum Resolution: Sendable {
   /// What this server does about names outside the cluster, for the client that asks.
   enum Recursion: Sendable {
-    /// The list is not empty.
+    /// The query fails if a stub domain has no server.
     case allowed([UpstreamServer], domain: DomainName)
     case refused
     /// There is no upstream server, so no other name exists.

@@ -26,6 +26,8 @@ package struct UpstreamServer: Hashable, Sendable, CustomStringConvertible {
     self.port = Int(port)
   }
 
+  init(address: IPAddress) { self.address = address }
+
   private init?(host: Substring) {
     let parts = host.split(separator: "%", maxSplits: 1, omittingEmptySubsequences: false)
     guard let address = IPAddress(parts[0]) else { return nil }
