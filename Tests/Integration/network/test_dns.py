@@ -241,6 +241,23 @@ def test_the_first_server_is_used_again_when_it_is_back_and_its_responses_are_ca
     assert address_of("n0.test", port) == "192.0.2.1"
 
 
+def test_the_second_servers_response_is_cached_while_the_first_counts_as_up(plane, tmp_path):
+    port = free_ports(1)[0]
+    with udp_socket() as first, udp_socket() as client, name_server("192.0.2.2") as second:
+        first.bind(("127.0.0.1", 0))
+        flags = [f"--upstream=127.0.0.1:{first.getsockname()[1]},{second.endpoint}", "--cache-ttl=5m"]
+        start(plane, "dns", tmp_path, *dns_flags(port), *flags)
+        eventually(lambda: resolves(port), 90, plane.logs)
+        client.sendto(query("example.test"), ("127.0.0.1", port))
+        asked, sender = first.recvfrom(512)
+        first.sendto(asked[:2] + b"\x81\x85" + asked[4:], sender)
+        assert client.recv(512).endswith(socket.inet_aton("192.0.2.2"))
+
+        second.address = "192.0.2.3"
+
+        assert address_of("example.test", port) == "192.0.2.2"
+
+
 def test_stub_domains_and_hosts_outlast_a_mistake_and_a_restart(plane, tmp_path):
     port, system = free_ports(1)[0], "/api/v1/namespaces/kube-system"
     server, saved = start(plane, "dns", tmp_path, *dns_flags(port)), tmp_path / "zone.json"

@@ -11,10 +11,12 @@ import Testing
 
   private var cache = UpstreamCache(maximumTTL: .seconds(30))
 
-  private static func query(_ change: (inout DNSMessage) -> Void = { _ in }) -> ForwardedQuery {
+  private static func query(
+    to servers: [UpstreamServer] = [server], _ change: (inout DNSMessage) -> Void = { _ in }
+  ) -> ForwardedQuery {
     var message = DNSMessage(id: 1, questions: [.init(name: name, type: .a)], edns: .init())
     change(&message)
-    return ForwardedQuery(message, over: .udp, for: message.questions[0].name, after: [], to: [server])
+    return ForwardedQuery(message, over: .udp, for: message.questions[0].name, after: [], to: servers)
   }
 
   private static func address(_ number: UInt128, ttl: UInt32 = 60) -> Record {
@@ -26,11 +28,11 @@ import Testing
   {
     var response = try DNSMessage(decoding: query.query(id: 9)).response(.noError)
     change(&response)
-    cache.store(response.encoded(), for: query, from: Self.server, at: .zero)
+    cache.store(response.encoded(), for: query, at: .zero)
   }
 
   private mutating func cached(_ query: ForwardedQuery = query(), after seconds: Int = 0) -> [UInt8]? {
-    cache.response(to: query, from: Self.server, at: .seconds(seconds))
+    cache.response(to: query, at: .seconds(seconds))
   }
 
   @Test mutating func `a hit has the client's ID and case, the remaining TTL and rotated addresses`() throws {
@@ -73,9 +75,20 @@ import Testing
     ]
 
     let hits = queries.map { cached($0) != nil }
-    let other = cache.response(to: Self.query(), from: UpstreamServer("192.0.2.54")!, at: .zero)
+    let other = cached(Self.query(to: [UpstreamServer("192.0.2.54")!]))
 
     #expect(hits == [true, false, false, false, false] && other == nil)
+  }
+
+  @Test mutating func `a server that is back loses what others have said in its place`() throws {
+    let first = UpstreamServer("192.0.2.54")!
+    let queries = [Self.query(to: [first, Self.server]), Self.query()]
+    for query in queries { try store(for: query) { $0.answers = [Self.address(1)] } }
+
+    cache.removeResponses(inPlaceOf: first)
+    let hits = queries.map { cached($0) != nil }
+
+    #expect(hits == [false, true])
   }
 
   @Test mutating func `a record that the decoder leaves out survives`() throws {

@@ -2,14 +2,14 @@ internal import MetricTypes
 
 /// The recent responses of upstream servers. As in kubeadm's Corefile, the cluster's own names are never cached.
 ///
-/// Each server has its own entries. So the denial of a public server that has stood in does not hide a name of the
-/// site's server once that is back, and a change of the servers applies at once.
+/// Each list of servers has its own entries, so a change of the servers applies at once. As in CoreDNS, it does not
+/// matter which of them has responded.
 ///
 /// New entries go into one generation. When that is full or old, it replaces the one before, so no entry is searched
 /// for eviction. Invariant: a generation stays within `generationEntries` and `generationBytes`.
 struct UpstreamCache: Sendable {
   private struct Key: Hashable, Sendable {
-    var server: UpstreamServer
+    var servers: [UpstreamServer]
     var query: [UInt8]
   }
 
@@ -30,9 +30,8 @@ struct UpstreamCache: Sendable {
   init(maximumTTL: Duration) { self.maximumTTL = maximumTTL }
 
   /// Returns the response for the client. `now` is from a monotonic clock.
-  mutating func response(to query: ForwardedQuery, from server: UpstreamServer, at now: Duration) -> [UInt8]?
-  {
-    let key = Key(server: server, query: query.cacheKey)
+  mutating func response(to query: ForwardedQuery, at now: Duration) -> [UInt8]? {
+    let key = Key(servers: query.servers, query: query.cacheKey)
     guard let (cached, storedAt) = young[key] ?? old[key],
       now - storedAt < min(.seconds(cached.lifetime), maximumTTL),
       let response = query.response(from: cached, age: UInt32(clamping: (now - storedAt).components.seconds))
@@ -45,19 +44,23 @@ struct UpstreamCache: Sendable {
   }
 
   /// `bytes` are a response that `query` has accepted, which shows that it has the query's question.
-  mutating func store(
-    _ bytes: [UInt8], for query: ForwardedQuery, from server: UpstreamServer, at now: Duration
-  ) {
+  mutating func store(_ bytes: [UInt8], for query: ForwardedQuery, at now: Duration) {
     guard maximumTTL > .zero, let response = CachedResponse(bytes) else { return }
     if young.count == Self.generationEntries || youngBytes + bytes.count > Self.generationBytes
       || now - youngSince >= maximumTTL
     {
       (old, young, youngBytes, youngSince) = (young, [:], 0, now)
     }
-    let key = Key(server: server, query: query.cacheKey)
+    let key = Key(servers: query.servers, query: query.cacheKey)
     (young[key], old[key]) = ((response, now), nil)
     youngBytes += bytes.count
     assert(young.count <= Self.generationEntries && youngBytes <= Self.generationBytes)
+  }
+
+  /// Call it when a server is back. The denial of a public server that has stood in would hide a name of the site's.
+  mutating func removeResponses(inPlaceOf server: UpstreamServer) {
+    young = young.filter { !$0.key.servers.contains(server) }
+    old = old.filter { !$0.key.servers.contains(server) }
   }
 
   /// The names and labels are CoreDNS's.

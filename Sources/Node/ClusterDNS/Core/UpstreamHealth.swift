@@ -26,5 +26,5 @@ struct UpstreamHealth: Sendable {
 
   mutating func endChecks(of server: UpstreamServer) { failures[server] = nil }
 
-  private func isDown(_ server: UpstreamServer) -> Bool { failures[server] ?? 0 >= Self.failuresUntilDown }
+  func isDown(_ server: UpstreamServer) -> Bool { failures[server] ?? 0 >= Self.failuresUntilDown }
 }

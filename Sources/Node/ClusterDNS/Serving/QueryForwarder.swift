@@ -37,14 +37,12 @@ final class QueryForwarder: @unchecked Sendable {
 
   func forward(_ query: ForwardedQuery, for client: IPAddress, respond: @escaping @Sendable ([UInt8]) -> Void)
   {
-    let order = health.order(of: query.servers).prefix(Self.maximumAttempts)
-    if let first = order.first, let cached = cache.response(to: query, from: first, at: uptime) {
-      return respond(cached)
-    }
+    if let cached = cache.response(to: query, at: uptime) { return respond(cached) }
     guard inFlight.acquire(for: client, in: query.domain) else {
       warn("too many forwarded queries are in progress, so one of \(client.text) has failed")
       return respond(query.failure)
     }
+    let order = health.order(of: query.servers).prefix(Self.maximumAttempts)
     attempt(query, at: order, until: loop.now + Self.totalTimeout, fallback: query.failure) {
       self.inFlight.release(for: client, in: query.domain)
       respond($0)
@@ -61,7 +59,7 @@ final class QueryForwarder: @unchecked Sendable {
     exchange(query, with: server, timeout: timeout).whenComplete { [self] result in
       switch result {
       case .success((let bytes, isFailure: false, let received)):
-        cache.store(received, for: query, from: server, at: uptime)
+        cache.store(received, for: query, at: uptime)
         respond(bytes)
       case .success((let bytes, isFailure: true, _)):
         attempt(query, at: order.dropFirst(), until: deadline, fallback: bytes, respond: respond)
@@ -76,6 +74,7 @@ final class QueryForwarder: @unchecked Sendable {
   private func check(_ server: UpstreamServer) {
     exchange(.healthCheck, with: server, timeout: Self.checkTimeout).whenComplete { [self] result in
       guard case .failure = result, configuredServers.contains(server) else {
+        if health.isDown(server) { cache.removeResponses(inPlaceOf: server) }
         return health.endChecks(of: server)
       }
       health.recordFailedCheck(of: server)
