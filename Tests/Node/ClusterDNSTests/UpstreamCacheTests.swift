@@ -51,7 +51,8 @@ import Testing
     (.init(answers: [address(1, ttl: 0)]), 0), (.init(answers: [address(1, ttl: .max)]), 0),
     (.init(code: .nameError, authorities: [soa]), 7), (.init(authorities: [soa]), 7),
     (.init(code: .nameError), 0),
-    (.init(code: .serverFailure, authorities: [soa]), 0),
+    (.init(code: .serverFailure, authorities: [soa]), 5), (.init(code: .serverFailure), 5),
+    (.init(code: .refused, authorities: [soa]), 0),
     (.init(flags: .truncated, answers: [address(1)]), 0),
   ]
 

@@ -43,7 +43,7 @@ final class QueryForwarder: @unchecked Sendable {
       return respond(query.failure)
     }
     let order = health.order(of: query.servers).prefix(Self.maximumAttempts)
-    attempt(query, at: order, until: loop.now + Self.totalTimeout, fallback: query.failure) {
+    attempt(query, at: order, until: loop.now + Self.totalTimeout, fallback: nil) {
       self.inFlight.release(for: client, in: query.domain)
       respond($0)
     }
@@ -51,18 +51,21 @@ final class QueryForwarder: @unchecked Sendable {
 
   private func attempt(
     _ query: ForwardedQuery, at order: ArraySlice<UpstreamServer>, until deadline: NIODeadline,
-    fallback: [UInt8],
+    fallback: Exchange.Response?,
     respond: @escaping @Sendable ([UInt8]) -> Void
   ) {
-    guard let server = order.first, loop.now < deadline else { return respond(fallback) }
+    guard let server = order.first, loop.now < deadline else {
+      if let fallback { cache.store(fallback.received, for: query, at: uptime) }
+      return respond(fallback?.bytes ?? query.failure)
+    }
     let timeout = order.count == 1 ? max(deadline - loop.now, Self.timeout) : Self.timeout
     exchange(query, with: server, timeout: timeout).whenComplete { [self] result in
       switch result {
-      case .success((let bytes, isFailure: false, let received)):
-        cache.store(received, for: query, at: uptime)
-        respond(bytes)
-      case .success((let bytes, isFailure: true, _)):
-        attempt(query, at: order.dropFirst(), until: deadline, fallback: bytes, respond: respond)
+      case .success(let response) where response.isFailure:
+        attempt(query, at: order.dropFirst(), until: deadline, fallback: response, respond: respond)
+      case .success(let response):
+        cache.store(response.received, for: query, at: uptime)
+        respond(response.bytes)
       case .failure(let error):
         warn("no response from the upstream server \(server): \(error)")
         if health.beginChecks(of: server) { check(server) }
