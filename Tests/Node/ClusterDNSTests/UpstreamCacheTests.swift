@@ -92,6 +92,17 @@ import Testing
     #expect(hits == [false, true])
   }
 
+  @Test func `a client gets no longer TTL than the cache's, unless there is no cache`() throws {
+    let answers = [Self.address(1, ttl: 86_400), Self.address(2, ttl: 3), Self.address(3, ttl: .max)]
+    let sent = DNSMessage(answers: answers, authorities: [Self.soa], edns: .init(wantsDNSSEC: true)).encoded()
+
+    let cut = try DNSMessage(decoding: DNSMessage.limitingTTLs(in: sent, to: cache.clientTTL))
+    let uncut = DNSMessage.limitingTTLs(in: sent, to: UpstreamCache(maximumTTL: .zero).clientTTL)
+
+    #expect((cut.answers + cut.authorities).map(\.ttl) == [30, 3, .max, 30])
+    #expect(cut.edns == .init(wantsDNSSEC: true) && uncut == sent)
+  }
+
   @Test mutating func `a record that the decoder leaves out survives`() throws {
     let query = Self.query { ($0.questions[0].type, $0.edns) = (RecordType(rawValue: 15), nil) }
     try store(for: query) {

@@ -29,6 +29,11 @@ struct UpstreamCache: Sendable {
   /// A `maximumTTL` of zero caches nothing.
   init(maximumTTL: Duration) { self.maximumTTL = maximumTTL }
 
+  /// The longest TTL that a client gets, in seconds. Without a cache there is no limit, as in CoreDNS.
+  var clientTTL: UInt32 {
+    maximumTTL > .zero ? max(UInt32(clamping: maximumTTL.components.seconds), 1) : .max
+  }
+
   /// Returns the response for the client. `now` is from a monotonic clock.
   mutating func response(to query: ForwardedQuery, at now: Duration) -> [UInt8]? {
     let key = Key(servers: query.servers, query: query.cacheKey)

@@ -91,10 +91,12 @@ final class QueryForwarder: @unchecked Sendable {
     >
   {
     let promise = loop.makePromise(of: Exchange.Response.self)
+    let maximumTTL = cache.clientTTL
     let initializer: @Sendable (any Channel) -> EventLoopFuture<Void> = { channel in
       promise.futureResult.whenComplete { _ in channel.close(promise: nil) }
       return channel.eventLoop.makeCompletedFuture {
-        try channel.pipeline.syncOperations.addHandler(Exchange(query, promise: promise))
+        try channel.pipeline.syncOperations.addHandler(
+          Exchange(query, maximumTTL: maximumTTL, promise: promise))
       }
     }
     let connection = loop.makeCompletedFuture {
@@ -136,18 +138,20 @@ final class QueryForwarder: @unchecked Sendable {
 /// One query and its response, on a connected socket.
 private final class Exchange: ChannelInboundHandler {
   typealias InboundIn = ByteBuffer
-  /// `bytes` are for the client, and `received` is what the server has sent.
+  /// `bytes` are for the client, and `received` is what the server has sent. Both have the TTLs cut.
   typealias Response = (bytes: [UInt8], isFailure: Bool, received: [UInt8])
 
   /// A lost datagram should cost much less than the client's timeout, and not end in SERVFAIL.
   private static let retransmissionInterval = TimeAmount.milliseconds(600)
 
   private let query: ForwardedQuery
+  private let maximumTTL: UInt32
   private let promise: EventLoopPromise<Response>
   private let id = UInt16.random(in: .min ... .max)
   private var received = ByteBuffer()
 
-  init(_ query: ForwardedQuery, promise: EventLoopPromise<Response>) {
+  init(_ query: ForwardedQuery, maximumTTL: UInt32, promise: EventLoopPromise<Response>) {
+    self.maximumTTL = maximumTTL
     self.query = query
     self.promise = promise
   }
@@ -174,7 +178,8 @@ private final class Exchange: ChannelInboundHandler {
     received.discardReadBytes()
   }
 
-  private func accept(_ bytes: [UInt8]) {
+  private func accept(_ message: [UInt8]) {
+    let bytes = DNSMessage.limitingTTLs(in: message, to: maximumTTL)
     if let response = query.response(from: bytes, id: id) {
       promise.succeed((response.bytes, response.isFailure, bytes))
     }

@@ -36,6 +36,19 @@ extension DNSMessage {
     for (index, number) in header.enumerated() { writer.overwrite(number, at: index * 2) }
     return writer.bytes
   }
+
+  /// Changes nothing else, so that records of unknown types survive. A TTL with the highest bit stays, since it
+  /// counts as 0 (RFC 2181, section 8).
+  static func limitingTTLs(in bytes: [UInt8], to seconds: UInt32) -> [UInt8] {
+    var limited = bytes
+    _ = try? DNSMessage(decoding: bytes) { place in
+      guard place.type != .opt, place.ttl > seconds, place.ttl <= Int32.max else { return }
+      withUnsafeBytes(of: seconds.bigEndian) {
+        limited.replaceSubrange(place.ttlOffset..<place.ttlOffset + $0.count, with: $0)
+      }
+    }
+    return limited
+  }
 }
 
 private struct MessageWriter {
