@@ -222,6 +222,22 @@ import Testing
     #expect(forwarded.response(from: other.encoded(), id: 9) == nil)
   }
 
+  @Test(arguments: ["example.com.", "out.shop.svc"])
+  func `the FORMERR of a server without EDNS reaches the client`(name: String) throws {
+    var query = Self.query(name)
+    query.edns = .init()
+    let forwarded = try #require(self.forwarded(query))
+    let bare = DNSMessage(id: 9, flags: .response, code: .formatError)
+    var whole = bare
+    whole.questions = try DNSMessage(decoding: forwarded.query(id: 9)).questions
+
+    for sent in [bare.encoded(), whole.encoded(), Array(whole.encoded().prefix(DNSMessage.headerSize))] {
+      let response = try DNSMessage(decoding: try #require(forwarded.response(from: sent, id: 9)).bytes)
+
+      #expect(response.code == .formatError && response.edns == nil && response.questions == query.questions)
+    }
+  }
+
   @Test func `what it cannot answer gets the code that says why`() throws {
     var (update, newer, reply) = (Self.query("svc"), Self.query("svc"), Self.query("svc"))
     update.opcode = 5

@@ -65,14 +65,17 @@ struct ForwardedQuery: Sendable {
       return nil
     }
     guard let upstream = try? DNSMessage(decoding: bytes) else {
+      // An old server may send back only the header, with the query's counts.
+      if header.code == .formatError { return (formatError(hasEDNS: false), true) }
       // Some servers cut a datagram in the middle of a record.
       return header.flags.contains(.truncated) && transport == .udp ? (truncation, false) : nil
     }
     let isFailure = upstream.code != .noError && upstream.code != .nameError
-    guard upstream.questions == [question] else {
-      return upstream.questions.isEmpty && isFailure ? (failure, true) : nil
+    guard upstream.questions == [question] || (upstream.questions.isEmpty && isFailure) else { return nil }
+    if isFailure, upstream.questions.isEmpty || !aliases.isEmpty {
+      return (upstream.code == .formatError ? formatError(hasEDNS: upstream.edns != nil) : failure, true)
     }
-    guard aliases.isEmpty else { return isFailure ? (failure, true) : (joined(with: upstream), false) }
+    guard aliases.isEmpty else { return (joined(with: upstream), false) }
     guard bytes.count <= limit else { return (truncation, false) }
     return ([UInt8(original.id >> 8), UInt8(original.id & 0xff)] + bytes.dropFirst(2), isFailure)
   }
@@ -81,6 +84,13 @@ struct ForwardedQuery: Sendable {
   var failure: [UInt8] {
     var response = original.response(.serverFailure)
     response.answers = aliases
+    return response.encoded(limit: limit)
+  }
+
+  /// Without an OPT record, it tells the client to ask again without EDNS (RFC 6891, section 7).
+  private func formatError(hasEDNS: Bool) -> [UInt8] {
+    var response = original.response(.formatError)
+    if !hasEDNS { response.edns = nil }
     return response.encoded(limit: limit)
   }
 
