@@ -420,6 +420,20 @@ import Testing
     #expect(servers(for: "a.corp.test.") == ["10.0.0.1", "10.0.0.2", "10.96.0.5", "10.0.0.9"])
   }
 
+  @Test(arguments: [
+    ("corp.test.", true, "192.0.2.53"), ("lab.corp.test.", true, "10.0.0.1"),
+    ("a.lab.corp.test.", true, "10.0.0.2"), ("corp.test.", false, "10.0.0.1"),
+  ])
+  mutating func `a DS query goes to the servers of the parent`(
+    name: String, hasUpstreams: Bool, expected: String
+  ) throws {
+    server = try Self.server(syncing: [Self.nodes, Self.services, Self.slices], hasUpstreams: hasUpstreams)
+
+    try configure(#"stubDomains: '{"corp.test": ["10.0.0.1"], "lab.corp.test": ["10.0.0.2"]}'"#)
+
+    #expect(servers(for: name, .ds) == [expected])
+  }
+
   @Test mutating func `a bad item is reported, and costs only itself`() throws {
     let data = [
       #"stubDomains: '{"*": ["10.0.0.1"], "corp.test": ["?", 7, "10.0.0.2"], "lab.test": ["ns.example"]}'"#,

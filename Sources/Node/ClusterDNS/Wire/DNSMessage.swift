@@ -87,6 +87,7 @@ struct RecordType: Equatable, Sendable {
   static let aaaa = Self(rawValue: 28)
   static let srv = Self(rawValue: 33)
   static let opt = Self(rawValue: 41)
+  static let ds = Self(rawValue: 43)
   static let incrementalTransfer = Self(rawValue: 251)
   static let transfer = Self(rawValue: 252)
   static let any = Self(rawValue: 255)

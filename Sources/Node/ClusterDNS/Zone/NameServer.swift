@@ -164,13 +164,22 @@ package struct NameServer: HostedComponent {
   }
 
   func resolve(_ query: [UInt8], from client: IPAddress, over transport: Transport) -> Resolution {
-    Resolution(of: query, over: transport, in: zone) { name in
+    Resolution(of: query, over: transport, in: zone) { name, type in
       guard isInCluster(client.unmapped) else { return .refused }
-      if let stub = zone.configuration.stubDomain(of: name) {
+      if let stub = stubDomain(of: name, type: type) {
         return .allowed(stub.servers.compactMap(locate), domain: stub.name)
       }
       return upstreams.isEmpty ? .noUpstream : .allowed(upstreams, domain: .root)
     }
+  }
+
+  /// A zone's DS records are in its parent (RFC 4035, section 4.2). If no server has that, the zone's own are asked.
+  private func stubDomain(of name: DomainName, type: RecordType)
+    -> (name: DomainName, servers: [DNSConfiguration.StubServer])?
+  {
+    let own = zone.configuration.stubDomain(of: name)
+    guard type == .ds, let parent = name.parent else { return own }
+    return zone.configuration.stubDomain(of: parent) ?? (upstreams.isEmpty ? own : nil)
   }
 
   /// Of a name's addresses, kube-dns takes the first too.

@@ -20,7 +20,8 @@ enum Resolution: Sendable {
 
   /// `recursion` is asked only for names outside the cluster.
   init(
-    of bytes: [UInt8], over transport: Transport, in zone: ClusterZone, recursion: (DomainName) -> Recursion
+    of bytes: [UInt8], over transport: Transport, in zone: ClusterZone,
+    recursion: (DomainName, RecordType) -> Recursion
   ) {
     // Answering a response could start an endless exchange with another server.
     guard let header = DNSMessage(headerOf: bytes), !header.flags.contains(.response) else {
@@ -34,7 +35,7 @@ enum Resolution: Sendable {
     var (response, external) =
       Self.rejection(of: query).map { (query.response($0), nil) } ?? Self.answer(query, zone, over: transport)
     if let external {
-      switch recursion(external) {
+      switch recursion(external, query.questions[0].type) {
       case .allowed(let servers, let domain):
         self = .forward(
           ForwardedQuery(
