@@ -379,6 +379,7 @@ let phraseTable = """
   going back to the earlier shared flags
   hangs so it is killed and started again
   has Traefik
+  has an address see the ConfigMap
   has an invalid command line or configuration see its message above If the cause is in
   has capacity requests but this scheduler lacks DRAConsumableCapacity
   has expired
@@ -529,6 +530,7 @@ let phraseTable = """
   no response came in time from
   no response from
   no response from the upstream server
+  no server of the stub domain
   none is on
   none is raised
   none of the cluster's API servers can be reached

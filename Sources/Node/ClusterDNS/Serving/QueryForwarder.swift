@@ -38,6 +38,12 @@ final class QueryForwarder: @unchecked Sendable {
   func forward(_ query: ForwardedQuery, for client: IPAddress, respond: @escaping @Sendable ([UInt8]) -> Void)
   {
     if let cached = cache.response(to: query, at: uptime) { return respond(cached) }
+    guard !query.servers.isEmpty else {
+      warn(
+        "no server of the stub domain \(query.domain) has an address; see the ConfigMap \(DNSConfiguration.key)"
+      )
+      return respond(query.failure)
+    }
     guard inFlight.acquire(for: client, in: query.domain) else {
       warn("too many forwarded queries are in progress, so one of \(client.text) has failed")
       return respond(query.failure)
