@@ -42,7 +42,8 @@ package struct RegistryKeyring {
   package mutating func add(_ secret: Secret) {
     let first = entries.count
     switch secret.type {
-    case "kubernetes.io/dockerconfigjson": add(Self.parse(secret.data[".dockerconfigjson"])?["auths"])
+    case "kubernetes.io/dockerconfigjson":
+      add(Self.field("auths", of: Self.parse(secret.data[".dockerconfigjson"])))
     case "kubernetes.io/dockercfg": add(Self.parse(secret.data[".dockercfg"]))
     default: break
     }
@@ -63,11 +64,17 @@ package struct RegistryKeyring {
     data.flatMap { try? JSONValue.parse($0.bytes) }
   }
 
+  /// As in Go's decoder, the case of a key does not matter, and the last one that is not null counts.
+  private static func field(_ name: String, of json: JSONValue?) -> JSONValue? {
+    json?.object?.filter { $0.key.lowercased() == name.lowercased() && $0.value != .null }.last?.value
+  }
+
   private mutating func add(_ logins: JSONValue?) {
     for (address, login) in logins?.object?.sorted() ?? [] {
       var credential = RegistryCredential(
-        username: login["username"]?.string ?? "", password: login["password"]?.string ?? "")
-      if let auth = login["auth"]?.string, !auth.isEmpty {
+        username: Self.field("username", of: login)?.string ?? "",
+        password: Self.field("password", of: login)?.string ?? "")
+      if let auth = Self.field("auth", of: login)?.string, !auth.isEmpty {
         // Some tools leave out the padding.
         var encoded = auth.utf8.filter { $0 > 0x20 }
         while !encoded.count.isMultiple(of: 4) { encoded.append(UInt8(ascii: "=")) }

@@ -25,6 +25,19 @@ struct RegistryKeyringTests {
     #expect(try keyring("\"\(address)\": {\"username\": \"u\"}").credentials(for: image).isEmpty != matches)
   }
 
+  @Test(arguments: [
+    #""Username": "a", "PASSWORD": "b""#, #""Auth": "YTpi""#,
+    #""username": "old", "userName": "a", "password": "b", "Password": null"#,
+  ])
+  func theCaseOfKeysDoesNotMatter(login: String) throws {
+    let file = #"{"Auths": {"r.example": {\#(login)}}}"#
+    var keyring = RegistryKeyring()
+
+    keyring.add(try makeSecret([".dockerconfigjson": file], type: "kubernetes.io/dockerconfigjson"))
+
+    #expect(keyring.credentials(for: "r.example/app") == [RegistryCredential(username: "a", password: "b")])
+  }
+
   @Test func theMostSpecificLoginComesFirstAndBrokenOnesAreSkipped() throws {
     let keyring = try keyring(
       #""r.example": {"username": "u", "password": "p"}, "r.example/a": {"auth": "YTpiOmM"}, "*.example": {"auth": "!"}"#
