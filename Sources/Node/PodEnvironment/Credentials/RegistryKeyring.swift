@@ -1,5 +1,5 @@
 internal import Bytes
-internal import KubeObject
+package import KubeObject
 package import KubeTypes
 
 /// The logins in a pod's image pull secrets, and the images that each is for.
@@ -35,15 +35,17 @@ package struct RegistryKeyring {
   }
 
   private var entries: [Entry] = []
+  /// What could not be used. None quotes more of a login than its registry's host.
+  package private(set) var problems: [String] = []
 
   package init() {}
 
-  /// Secrets of other types, and entries that are malformed, are ignored.
+  /// Secrets of other types are ignored. Malformed entries are left out, and named in `problems`.
   package mutating func add(_ secret: Secret) {
     let first = entries.count
     switch secret.type {
     case "kubernetes.io/dockerconfigjson":
-      add(Self.field("auths", of: Self.parse(secret.data[".dockerconfigjson"])))
+      add(dockerConfig: Self.parse(secret.data[".dockerconfigjson"]))
     case "kubernetes.io/dockercfg": add(Self.parse(secret.data[".dockercfg"]))
     default: break
     }
@@ -69,8 +71,36 @@ package struct RegistryKeyring {
     json?.object?.filter { $0.key.lowercased() == name.lowercased() && $0.value != .null }.last?.value
   }
 
+  /// Takes the content of a `config.json`.
+  package mutating func add(dockerConfig file: JSONValue?) {
+    for key in ["credsStore", "credHelpers"] {
+      guard let value = Self.field(key, of: file), value.string != "", value.object?.isEmpty != true else {
+        continue
+      }
+      problems.append("\(key) is not used; remove it, and run `docker login` again")
+    }
+    add(Self.field("auths", of: file))
+  }
+
+  private mutating func reject(_ address: String, because reason: String) {
+    // An address may have a password before its host.
+    let rest = address.split(separator: "@").last.map { String($0) } ?? ""
+    let host = Self.location(ofAddress: rest).text.prefix { !"/?#".contains($0) }
+    problems.append(
+      "the login for \(String(host.prefix(80)).debugDescription) \(reason); write it again with `docker login`"
+    )
+  }
+
   private mutating func add(_ logins: JSONValue?) {
+    if let logins, logins.object == nil {
+      problems.append("the logins are not a JSON object; write them again with `docker login`")
+    }
     for (address, login) in logins?.object?.sorted() ?? [] {
+      let fields = ["username", "password", "auth"].compactMap { Self.field($0, of: login) }
+      guard login.object != nil, fields.allSatisfy({ $0.string != nil }) else {
+        reject(address, because: "is not an object of strings")
+        continue
+      }
       var credential = RegistryCredential(
         username: Self.field("username", of: login)?.string ?? "",
         password: Self.field("password", of: login)?.string ?? "")
@@ -79,6 +109,7 @@ package struct RegistryKeyring {
         var encoded = auth.utf8.filter { $0 > 0x20 }
         while !encoded.count.isMultiple(of: 4) { encoded.append(UInt8(ascii: "=")) }
         guard let pair = Base64.decode(encoded), let colon = pair.firstIndex(of: UInt8(ascii: ":")) else {
+          reject(address, because: "has an auth that is not USER:PASSWORD in base64")
           continue
         }
         credential.username = String(decoding: pair[..<colon], as: UTF8.self)

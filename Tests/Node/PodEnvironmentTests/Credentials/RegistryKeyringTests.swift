@@ -38,6 +38,32 @@ struct RegistryKeyringTests {
     #expect(keyring.credentials(for: "r.example/app") == [RegistryCredential(username: "a", password: "b")])
   }
 
+  @Test(arguments: [
+    #"{"auth": "secret!"}"#, #"{"auth": "c2VjcmV0"}"#, #"{"auth": ["secret"]}"#, #""secret""#,
+  ])
+  func aMalformedLoginIsNamedByItsHostOnly(login: String) throws {
+    let keyring = try keyring(
+      #""https://me:secret@bad.example/v1/": \#(login), "r.example": {"auth": "YTpi"}"#)
+
+    let problems = keyring.problems
+
+    #expect(problems.count == 1 && problems[0].contains(#""bad.example""#))
+    #expect(!problems.contains { $0.contains("secret") || $0.contains("c2VjcmV0") })
+    #expect(keyring.credentials(for: "r.example/app").count == 1)
+  }
+
+  @Test(arguments: [
+    (#""credsStore": "pass""#, 1), (#""credHelpers": {"r.example": "pass"}"#, 1), (#""auths": []"#, 1),
+    (#""credsStore": "", "credHelpers": {}"#, 0),
+  ])
+  func whatIsNotUsedIsNamed(fields: String, count: Int) throws {
+    var keyring = RegistryKeyring()
+
+    keyring.add(try makeSecret([".dockerconfigjson": "{\(fields)}"], type: "kubernetes.io/dockerconfigjson"))
+
+    #expect(keyring.problems.count == count)
+  }
+
   @Test func theMostSpecificLoginComesFirstAndBrokenOnesAreSkipped() throws {
     let keyring = try keyring(
       #""r.example": {"username": "u", "password": "p"}, "r.example/a": {"auth": "YTpiOmM"}, "*.example": {"auth": "!"}"#
