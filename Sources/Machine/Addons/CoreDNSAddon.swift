@@ -79,7 +79,8 @@ package enum CoreDNSAddon {
     metadata:
       name: kube-dns
       namespace: kube-system
-      labels: {k8s-app: kube-dns}
+      labels: {k8s-app: kube-dns, kubernetes.io/cluster-service: "true", kubernetes.io/name: CoreDNS}
+      annotations: {prometheus.io/scrape: "true", prometheus.io/port: "9153"}
     spec:
       clusterIP: "\(address.text)"
       selector: {k8s-app: kube-dns}
