@@ -97,7 +97,7 @@ extension ContainerRuntime {
   private func credentials(of pod: Pod, image: String) async -> [PullCredential] {
     let ofNode = try? await Files.work { [settings, logger] in
       settings.nodeLogins.credentials(for: image) {
-        logger.warning("ignoring a file of registry logins: \($0)")
+        logger.warning("ignoring registry logins: \($0)")
       }
     }
     let own =

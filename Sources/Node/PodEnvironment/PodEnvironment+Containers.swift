@@ -93,7 +93,14 @@ extension PodEnvironment {
           "cannot read an image pull secret", metadata: ["pod": "\(pod.key)", "secret": "\(key)"])
         continue
       }
+      let known = keyring.problems.count
       keyring.add(secret)
+      // A tenant decides how many there are.
+      if let problem = keyring.problems.dropFirst(known).first {
+        logger.warning(
+          "ignoring a part of an image pull secret: \(problem)",
+          metadata: ["pod": "\(pod.key)", "secret": "\(key)"])
+      }
     }
     return keyring.credentials(for: image)
   }

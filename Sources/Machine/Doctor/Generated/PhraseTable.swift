@@ -407,10 +407,11 @@ let phraseTable = """
   if it is complete make
   ignored because there is data
   ignoring --force-new-cluster because this cluster was already forced or restored remove the flag
-  ignoring a file of registry logins
   ignoring a leader that lacks an entry that this member committed A member's data was probably put back
   ignoring a member in cluster.conf that is not part of the initial cluster Members cannot be
+  ignoring a part of an image pull secret
   ignoring a setting
+  ignoring registry logins
   ignoring the OpenAPI v2 document of an APIService
   iifname cni0
   in docs/operate/troubleshooting.md

@@ -24,7 +24,13 @@ package struct NodeLogins: Sendable {
           report("\(path) is not a JSON object; write it again with `docker login`")
           continue
         }
-        let keyring = RegistryKeyring(logins: path.hasSuffix(".json") ? file["auths"] ?? [:] : file)
+        var keyring = RegistryKeyring()
+        if path.hasSuffix(".json") {
+          keyring.add(dockerConfig: file)
+        } else {
+          keyring = RegistryKeyring(logins: file)
+        }
+        for problem in keyring.problems { report("\(path): \(problem)") }
         return keyring.credentials(for: image).map(PullCredential.init(ofNode:))
       } catch {
         report("\(error)")

@@ -22,4 +22,16 @@ struct NodeLoginsTests {
       NodeLogins(paths: [scratch.path + "/.dockercfg"]).credentials(for: "other.example/app") { _ in }.map(
         \.username) == ["old"])
   }
+
+  @Test func `what a file has in vain is reported, and its other logins count`() throws {
+    let logins = #"{"bad.example": {"auth": "secret!"}, "r.example": {"Username": "me"}}"#
+    let scratch = try Scratch(files: ["config.json": #"{"credsStore": "pass", "Auths": \#(logins)}"#])
+    let path = scratch.path + "/config.json"
+    var problems: [String] = []
+
+    let found = NodeLogins(paths: [path]).credentials(for: "r.example/app") { problems.append($0) }
+
+    #expect(found.map(\.username) == ["me"])
+    #expect(problems.count == 2 && problems.allSatisfy { $0.hasPrefix(path) && !$0.contains("secret") })
+  }
 }
