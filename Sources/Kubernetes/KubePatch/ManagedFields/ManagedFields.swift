@@ -35,6 +35,11 @@ package struct FieldManager: Sendable {
       && (operation == .apply || exactly(apiVersion, other.apiVersion))
   }
 
+  /// Equal for the managers that `isSame` takes for one.
+  fileprivate var key: [ExactText] {
+    [name, operation.rawValue, subresource, operation == .apply ? "" : apiVersion].map { ExactText($0) }
+  }
+
   /// As conflicts name it.
   fileprivate var shown: String {
     var text = goQuoted(name)
@@ -223,13 +228,17 @@ package enum ManagedFields {
     return FieldSet([metadata, member("apiVersion"), member("kind")])
   }()
 
+  /// Of several entries of one manager the last counts, as upstream. Flux relies on that to take an object over.
   private static func read(_ entries: [JSONValue]) -> [Entry] {
-    entries.compactMap { entry in
+    let all = entries.compactMap { entry in
       FieldManager(entry).map {
         Entry(
           manager: $0, fields: FieldSet(json: entry["fieldsV1"] ?? .null), time: entry["time"]?.string ?? "")
       }
     }
+    guard all.count > 1 else { return all }
+    var seen: Set<[ExactText]> = []
+    return all.reversed().filter { seen.insert($0.manager.key).inserted }.reversed()
   }
 
   /// The entries of the live object, with nothing new in them but the time of the manager's own; nil where more has
@@ -243,7 +252,8 @@ package enum ManagedFields {
     var result: [(manager: FieldManager, time: String, json: JSONValue)] = []
     for var entry in entries {
       guard let writer = FieldManager(entry), var time = entry["time"]?.string,
-        let fields = entry["fieldsV1"]?.object, !fields.isEmpty
+        let fields = entry["fieldsV1"]?.object, !fields.isEmpty,
+        !result.contains(where: { $0.manager.isSame(as: writer) })
       else { return nil }
       if !writer.isSame(as: manager) {
         if changed.meets(fields) { return nil }

@@ -197,4 +197,17 @@ struct ManagedFieldsTests {
     let names = (object.at("metadata", "managedFields")?.array ?? []).compactMap { $0["manager"]?.string }
     #expect(names.count == 10 && names.contains("ancient-changes") && names.contains("w12"))
   }
+
+  @Test("of two entries of one manager, sent or stored, the last is kept", arguments: [false, true])
+  func repeatedManager(isStored: Bool) throws {
+    let first = try apply(deployment("i", replicas: 1), to: nil, by: "m")
+    let last = try apply(deployment("i"), to: nil, by: "m")
+    let entries = [first, last].flatMap { $0.at("metadata", "managedFields")?.array ?? [] }
+    var sent = first
+    sent.set("metadata", "managedFields", to: .array(entries))
+
+    let written = update(sent, over: isStored ? sent : first, by: "other")
+
+    #expect(written.at("metadata", "managedFields") == last.at("metadata", "managedFields"))
+  }
 }
