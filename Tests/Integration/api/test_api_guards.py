@@ -90,3 +90,20 @@ def test_a_new_node_gets_the_address_of_a_ready_one_only_after_that_is_gone(kube
     api.barrier()
     assert api.send("PATCH", f"{nodes}/new/status", {"status": status}, headers=kubelet)["code"] == 200
     assert api.read(f"{nodes}/new")["status"]["addresses"] == addresses
+
+
+@pytest.mark.parametrize(
+    "method, path, body, code",
+    [
+        ("GET", "/api/v1/namespaces/default/namespaces/default", None, 404),
+        ("GET", "/api/v1/namespaces/default/namespaces/default/status", None, 404),
+        ("GET", "/api/v1/watch/namespaces/default/secrets/a?fieldSelector=metadata.name=b", None, 400),
+        ("GET", "/api/v1/watch/namespaces/default/secrets/a?fieldSelector=type=Opaque", None, 400),
+        ("POST", "/apis/authentication.k8s.io/v1/selfsubjectreviews", {"kind": "TokenReview"}, 400),
+        ("POST", "/apis/authentication.k8s.io/v1/selfsubjectreviews", {"apiVersion": "v1"}, 400),
+        ("DELETE", "/api/v1/namespaces/default/secrets/a", {"apiVersion": "v1", "kind": "Secret"}, 400),
+        ("DELETE", "/api/v1/nodes/none", {"apiVersion": "a/v2", "kind": "DeleteOptions"}, 404),
+    ],
+)
+def test_a_request_that_contradicts_its_path_is_refused(kube, method, path, body, code):
+    assert Client(kube.replicas[0]).send(method, path, body)["code"] == code

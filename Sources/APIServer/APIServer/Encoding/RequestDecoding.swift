@@ -121,6 +121,12 @@ extension APICall {
     if bytes.isEmpty { return nil }
     let media = try RequestDecoding.media(contentType: contentType, hasProtobuf: true)
     var (object, findings) = try RequestDecoding.parse(bytes, media, expected: kind)
+    // DeleteOptions belong to every group, and clients before Kubernetes 1.22 evict with policy/v1beta1.
+    let keepsVersion =
+      kind.kind == "DeleteOptions" || kind.kind == "Eviction" && object.apiVersion == "policy/v1beta1"
+    try BodyCheck.checkKind(
+      object, expected: keepsVersion ? GroupVersionKind(apiVersion: object.apiVersion, kind: kind.kind) : kind
+    )
     let warnings =
       media == .protobuf ? [] : try BodyCheck.read(&object, as: kind, options, parsed: findings)
     Defaulting.apply(&object, as: kind)

@@ -17,6 +17,8 @@ struct RequestInfo: Sendable, Equatable {
   var group = ""
   var version = ""
   var namespace = ""
+  /// Whether the resource follows `/namespaces/NAMESPACE`. A namespace's own path also sets `namespace`.
+  var isBelowNamespace = false
   var resource = ""
   var subresource = ""
   var name = ""
@@ -53,7 +55,8 @@ struct RequestInfo: Sendable, Equatable {
     if inside.take(unlessLast: "namespaces") {
       namespace = inside.takeDecoded()
       // Else it is about the namespace itself.
-      if !inside.isAtEnd, !inside.begins("status"), !inside.begins("finalize") { segments = inside }
+      isBelowNamespace = !inside.isAtEnd && !inside.begins("status") && !inside.begins("finalize")
+      if isBelowNamespace { segments = inside }
     }
     resource = segments.takeDecoded()
     name = segments.takeDecoded()

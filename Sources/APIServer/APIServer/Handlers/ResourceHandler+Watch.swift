@@ -35,6 +35,9 @@ extension ResourceHandler {
     cacheScope.includesPrevious = view?.isFiltered ?? false
     if !call.info.name.isEmpty {
       // The older form of the path names the object.
+      guard options.fields.isEverything || options.fields.required("metadata.name") == call.info.name else {
+        throw .badRequest("fieldSelector metadata.name doesn't match requested name")
+      }
       cacheScope.prefix = Array(scope.key(of: call.info.name).utf8)
       cacheScope.isSingleKey = true
     }

@@ -54,6 +54,15 @@ struct ContinueToken: Sendable, Equatable {
     guard let start = value["start"]?.string, !start.isEmpty else {
       throw .badRequest("continue key is not valid: encoded start key empty (version meta.k8s.io/v1)")
     }
+    guard Self.isClean(start) else { throw .badRequest("continue key is not valid: \(start)") }
     self.init(revision: revision, start: start)
+  }
+
+  /// Whether no part of a key is empty, `.` or `..`. It may begin with a slash.
+  private static func isClean(_ key: String) -> Bool {
+    let (slash, dot) = (UInt8(ascii: "/"), UInt8(ascii: "."))
+    let path = key.utf8.dropFirst(key.utf8.first == slash ? 1 : 0)
+    let parts = path.split(separator: slash, omittingEmptySubsequences: false)
+    return path.isEmpty || parts.allSatisfy { part in part.count > 2 || part.contains { $0 != dot } }
   }
 }

@@ -73,9 +73,8 @@ final class Router: Sendable {
   ) async throws(APIStatus) -> WebResponse {
     let info = call.info
     let served = handler.served
-    // A namespace is in itself alone: what was allowed in one must not reach another.
-    let isItself = served.name.resource == "namespaces" && info.name == info.namespace
-    guard served.isNamespaced || info.namespace.isEmpty || isItself else { throw .noSuchPath }
+    // What was allowed in a namespace must not reach what is outside it, such as another namespace.
+    guard served.isNamespaced || !info.isBelowNamespace else { throw .noSuchPath }
     if !info.subresource.isEmpty {
       return try await subresource(call, handler)
     }

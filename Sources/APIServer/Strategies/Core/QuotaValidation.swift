@@ -126,14 +126,12 @@ enum QuotaValidation {
     }
   }
 
-  /// Whether a scope says anything of a resource: those of pods speak of pods and what they use.
+  /// Whether a scope says anything of a resource: those of pods speak of pods, their CPU and their memory.
   private static func applies(_ scope: String, to resource: String) -> Bool {
     switch scope {
     case "Terminating", "NotTerminating", "NotBestEffort", "PriorityClass", "CrossNamespacePodAffinity":
-      let claims = ["persistentvolumeclaims", "requests.storage"]
-      return resource == "pods"
-        || (ResourceNames.isStandardForQuota(resource)
-          && !ResourceNames.isInteger(resource) && !claims.contains(resource))
+      return ["pods", "cpu", "memory", "requests.cpu", "requests.memory", "limits.cpu", "limits.memory"]
+        .contains(resource)
     case "BestEffort": return resource == "pods"
     case "VolumeAttributesClass": return ["persistentvolumeclaims", "requests.storage"].contains(resource)
     default: return true

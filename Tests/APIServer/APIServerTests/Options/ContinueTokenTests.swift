@@ -16,4 +16,14 @@ struct ContinueTokenTests {
   func refused(text: String) {
     #expect(throws: APIStatus.self) { try ContinueToken(text) }
   }
+
+  @Test(arguments: ["../b/", "a/../b", "./a", "a//b", "//a", "a/"])
+  func `a start that is no clean path is refused`(start: String) {
+    #expect(throws: APIStatus.self) { try ContinueToken(ContinueToken(revision: 1, start: start).text) }
+  }
+
+  @Test(arguments: ["/", "/a/b", "a/...", "a/..b"])
+  func `a start may begin with a slash, and have dots in its names`(start: String) throws {
+    #expect(try ContinueToken(ContinueToken(revision: 1, start: start).text).start == start)
+  }
 }
