@@ -95,4 +95,18 @@ struct EscalationTests {
     let verbless = PolicyRule(["apiGroups": names, "resources": names, "resourceNames": names])
     #expect(RuleCoverage(held: [], wanted: [verbless]).missing.isEmpty)
   }
+
+  @Test(arguments: ["apiGroups", "resources", "resourceNames"])
+  func `thousands of rules that are held one by one can be granted as one`(field: String) {
+    func rule(_ words: [String]) -> PolicyRule {
+      var json: JSONValue = ["verbs": ["get", "update", "delete"], "apiGroups": ["g"], "resources": ["r"]]
+      json[field] = .strings(words)
+      return PolicyRule(json)
+    }
+    let words = (0..<3000).map { "x\($0)" }
+
+    let coverage = RuleCoverage(held: words.map { rule([$0]) }, wanted: [rule(words + ["other"])])
+
+    #expect(!coverage.isCut && coverage.missing == [rule(["other"])])
+  }
 }

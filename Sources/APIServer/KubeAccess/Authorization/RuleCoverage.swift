@@ -2,65 +2,71 @@ internal import KubeObject
 
 /// Whether rules give everything that others give, and what they lack.
 struct RuleCoverage {
-  /// Single permissions are held against each word of the rules that are held, and a short text can name
-  /// billions of them: so many comparisons are made, not more. That is a fraction of a second.
-  private static let maxComparisons = 50_000_000
+  /// A short text can name billions of single permissions, so the check ends after this many look-ups of a word.
+  /// That is a fraction of a second.
+  private static let maxWork = 5_000_000
+  /// What it costs to consult the index, and to record a missing permission, in such look-ups.
+  private static let (indexWork, missingWork) = (20, 50)
 
-  private let maxPermissions: Int
-  private let held: [PolicyRule]
-  private var looked = 0
+  private var work = 0
   /// Single permissions on a resource, gathered by what they are on; others as they are.
   private var places: [PolicyRule: Int] = [:]
   private(set) var missing: [PolicyRule] = []
+
   /// Whether there was more to look at than is looked at.
-  private(set) var isCut = false
+  var isCut: Bool { work > Self.maxWork }
 
   init(held: [PolicyRule], wanted: [PolicyRule]) {
-    self.held = held
-    let words = held.reduce(0) {
-      $0 + $1.verbs.count + $1.groups.count + $1.resources.count + $1.names.count + $1.paths.count
-    }
-    maxPermissions = Self.maxComparisons / max(words, 500)
-    for rule in wanted where !held.contains(where: { Self.isWithin(rule, $0) }) {
-      lookAt(rule)
-      if isCut { return }
+    let open = wanted.filter { rule in !rule.verbs.isEmpty && !held.contains { Self.isWithin(rule, $0) } }
+    guard !open.isEmpty else { return }
+    let index = RuleIndex(held)
+    let pathRules = held.filter { !$0.paths.isEmpty }
+    for rule in open where !isCut {
+      checkResources(of: rule, index)
+      checkPaths(of: rule, pathRules)
     }
   }
 
-  private mutating func lookAt(_ rule: PolicyRule) {
-    // The work is counted by verbs, and is endless without them too.
-    guard !rule.verbs.isEmpty else { return }
+  private mutating func checkResources(of rule: PolicyRule, _ index: RuleIndex) {
     let names: [RuleWord?] = rule.names.isEmpty ? [nil] : rule.names.map { $0 }
+    let patterns = rule.resources.map(Self.patterns)
     for group in rule.groups {
-      for resource in rule.resources {
+      for (resource, patterns) in zip(rule.resources, patterns) {
         for name in names {
+          let found = index.verbs(group: group, resources: patterns, name: name)
+          work += Self.indexWork + found.examined
           for verb in rule.verbs {
+            work += found.verbs.count
+            guard !isCut else { return }
+            if found.verbs.contains(where: { $0.contains(verb) || $0.contains(.every) }) { continue }
             var permission = PolicyRule(verb: verb)
             permission.groups = [group]
             permission.resources = [resource]
             if let name { permission.names = [name] }
-            guard take(permission) else { return }
+            record(permission)
           }
         }
       }
     }
+  }
+
+  private mutating func checkPaths(of rule: PolicyRule, _ held: [PolicyRule]) {
+    guard !rule.paths.isEmpty else { return }
+    let words = held.reduce(0) { $0 + $1.verbs.count + $1.paths.count }
     for path in rule.paths {
       for verb in rule.verbs {
+        // Comparing two words takes about a tenth of a look-up.
+        work += Self.indexWork + words / 10
+        guard !isCut else { return }
         var permission = PolicyRule(verb: verb)
         permission.paths = [path]
-        guard take(permission) else { return }
+        if !held.contains(where: { Self.isWithin(permission, $0) }) { record(permission) }
       }
     }
   }
 
-  /// False when it was one too many.
-  private mutating func take(_ permission: PolicyRule) -> Bool {
-    looked += 1
-    guard looked <= maxPermissions else {
-      isCut = true
-      return false
-    }
-    guard !held.contains(where: { Self.isWithin(permission, $0) }) else { return true }
+  private mutating func record(_ permission: PolicyRule) {
+    work += Self.missingWork
     var place = permission
     place.verbs = []
     if permission.paths.isEmpty, let known = places[place] {
@@ -69,7 +75,6 @@ struct RuleCoverage {
       places[place] = missing.count
       missing.append(permission)
     }
-    return true
   }
 
   /// Whether one rule alone gives all that another gives.
@@ -83,11 +88,18 @@ struct RuleCoverage {
       && rule.paths.allSatisfy { path in held.paths.contains { PolicyRule.covers($0.text, path.text) } }
   }
 
-  /// `*/scale` stands for the subresource of each resource.
   private static func hasResource(_ held: PolicyRule, _ resource: RuleWord) -> Bool {
-    if held.resources.contains(resource) { return true }
-    guard let slash = resource.text.utf8.firstIndex(of: UInt8(ascii: "/")) else { return false }
-    return held.resources.contains(RuleWord("*" + resource.text[slash...]))
+    held.resources.contains(resource) || subresourcePattern(resource).map(held.resources.contains) == true
+  }
+
+  /// The words by which a rule gives a resource.
+  private static func patterns(of resource: RuleWord) -> [RuleWord] {
+    [resource, .every] + (subresourcePattern(resource).map { [$0] } ?? [])
+  }
+
+  /// `*/scale` stands for the subresource of each resource.
+  private static func subresourcePattern(_ resource: RuleWord) -> RuleWord? {
+    resource.text.utf8.firstIndex(of: UInt8(ascii: "/")).map { RuleWord("*" + resource.text[$0...]) }
   }
 }
 
