@@ -18,13 +18,6 @@ enum QuotaValidation {
   }
 
   static func warnings(_ quota: JSONValue) -> [String] {
-    let names = quota.object(at: "spec", "hard").keys.sorted()
-    let devices = names.filter { $0.hasSuffix(".deviceclass.resource.k8s.io/devices") }
-    return requestsAboveLimits(quota)
-      + devices.map { "spec.hard[\($0)]: quotas on device classes are not enforced" }
-  }
-
-  private static func requestsAboveLimits(_ quota: JSONValue) -> [String] {
     let hard = quota.value(at: "spec", "hard")
     return ["cpu", "memory", "storage", "ephemeral-storage"].compactMap { resource in
       let isBare = !hard.hasValue(at: "requests." + resource) && ["cpu", "memory"].contains(resource)
