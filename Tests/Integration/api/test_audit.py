@@ -138,6 +138,14 @@ def test_a_malformed_secret_is_not_quoted(kube, recorded):
     assert "hunter2" not in kube.log.read_text()
 
 
+def test_the_use_of_a_deprecated_resource_is_annotated(kube):
+    for resource in ("endpoints", "services"):
+        Client(kube.replicas[0]).send("GET", f"{SPACE}/{resource}/none", headers={"Audit-ID": resource})
+
+    assert events(kube.log, "endpoints")[-1]["annotations"]["k8s.io/deprecated"] == "true"
+    assert "k8s.io/deprecated" not in events(kube.log, "services")[-1]["annotations"]
+
+
 def test_aliases_do_not_inflate_an_event(kube):
     lines = ["a0: &a0 " + "x" * 1000, *(f"a{n + 1}: &a{n + 1} [{f'*a{n}, ' * 10}]" for n in range(4))]
     path, headers = f"{SPACE}/configmaps/c?fieldManager=m", {"Audit-ID": "aliases"}

@@ -59,8 +59,10 @@ final class Router: Sendable {
       if let known = handlers.current[info.resourceName] { known } else {
         try await newHandler(info.resourceName)
       }
+    let warning = handler.served.deprecationWarning
+    if warning != nil { RequestNotes.current?.annotate("k8s.io/deprecated", "true") }
     let response = try await respond(call, handler, allows)
-    return handler.served.deprecationWarning.map { Responses.warned(response, $0) } ?? response
+    return warning.map { Responses.warned(response, $0) } ?? response
   }
 
   private func newHandler(_ name: GroupVersionResource) async throws(APIStatus) -> ResourceHandler {

@@ -145,7 +145,10 @@ package final class Authenticator: Sendable {
     }
     if let token = Self.bearerToken(input.authorization) {
       do {
-        return try await identity(of: token, for: audiences, input.now).user
+        let found = try await identity(of: token, for: audiences, input.now)
+        for note in found.annotations { RequestNotes.current?.annotate(note.key, note.value) }
+        if let warning = found.warning { RequestNotes.current?.warn(warning) }
+        return found.user
       } catch .unreadable(let status) {
         throw status
       } catch {
@@ -205,10 +208,12 @@ package final class Authenticator: Sendable {
           if let source { try await source.identity(of: token, for: requested, now: now) } else {
             try await ownIdentity(of: token, for: requested, tokens.fixed, now)
           }
-        guard let found else { continue }
+        guard var found else { continue }
         let shared = requested.filter { (found.audiences ?? audiences).has($0) }
         guard !shared.isEmpty || audiences.isEmpty else { continue }
-        return TokenIdentity(user: found.user.asAuthenticated, audiences: shared, expires: found.expires)
+        found.user = found.user.asAuthenticated
+        found.audiences = shared
+        return found
       } catch {
         guard case .refused(let reason) = error else { throw error }
         refusals.append(reason)

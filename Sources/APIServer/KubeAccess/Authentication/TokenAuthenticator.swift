@@ -17,6 +17,9 @@ package struct TokenIdentity: Sendable {
   package var audiences: [String]?
   /// The time until which this result may be cached, in seconds since 1970.
   package var expires: Int64
+  /// For the audit event and the response of each request with this token, also while the result is cached.
+  var annotations: [RequestNotes.Annotation] = []
+  var warning: String?
 
   package init(user: UserInfo, audiences: [String]? = nil, expires: Int64 = .max) {
     self.user = user

@@ -84,14 +84,18 @@ package final class TokenIssuer: Sendable {
     _ lifetime: Int64
   ) throws(APIStatus) -> String {
     let start = JSONValue.number(JSONNumber(Int(now.seconds)))
+    let id = SecureRandom.uuid()
     let claims: JSONValue = [
       "aud": .strings(audiences), "exp": .number(JSONNumber(Int(now.adding(seconds: lifetime).seconds))),
-      "iat": start, "iss": .string(issuer), "jti": .string(SecureRandom.uuid()), "kubernetes.io": own,
+      "iat": start, "iss": .string(issuer), "jti": .string(id), "kubernetes.io": own,
       "nbf": start, "sub": .string(subject.userName),
     ]
     let (key, keyID) = signer.withLock { $0 }
     do {
-      return try JWT.sign(claims: claims.encoded(), key: key, keyID: keyID)
+      let token = try JWT.sign(claims: claims.encoded(), key: key, keyID: keyID)
+      // Each use of the token is logged with the same ID (KEP-4193).
+      RequestNotes.current?.annotate("authentication.kubernetes.io/issued-credential-id", "JTI=" + id)
+      return token
     } catch {
       throw .internalError("failed to generate token: \(error)")
     }
