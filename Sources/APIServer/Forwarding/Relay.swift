@@ -24,6 +24,8 @@ package struct Relay: Sendable {
     var outbound = outbound(request.method, target, headers)
     do {
       outbound.body = try await request.body.collect(upTo: maxBytes)
+    } catch is UploadBudget.Exceeded {
+      throw .tooManyRequests("Too many uploads are under way, please try again later.", retryAfter: 1)
     } catch WebError.bodyTooLarge {
       throw .requestEntityTooLarge("limit is \(maxBytes)")
     } catch {

@@ -14,7 +14,7 @@ struct BodyCollector {
   private let announcedBytes: Int
   private var earlierPieces: [[UInt8]] = []
   private var lastPiece: [UInt8] = []
-  private var count = 0
+  private(set) var count = 0
 
   init(limit: Int, contentLength: Int?) {
     self.limit = limit

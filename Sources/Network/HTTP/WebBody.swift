@@ -21,6 +21,8 @@ package final class WebBody: @unchecked Sendable {
   private var consumer: (@Sendable (ByteBuffer) -> Void)?
   /// Set while `collect` waits. The waiter is then resumed only at the end.
   private var collector: BodyCollector?
+  /// Who pays for the collector's bytes.
+  private var payer: (budget: UploadBudget, owner: Substring)?
   /// A client's body exists before its head, so it gets the length later.
   var contentLength: Int?
 
@@ -88,15 +90,27 @@ package final class WebBody: @unchecked Sendable {
   }
 
   private func endWait(_ result: Result<Void, any Error>) {
+    if isCharged, let payer { payer.budget.release(ObjectIdentifier(self), of: payer.owner) }
     let collected = collector.take()
     waiter.take()?.resume(with: result.map { collected?.bytes })
   }
 
   private func join(_ bytes: UnsafeRawBufferPointer) {
-    if collector?.append(bytes) == false { endWait(.failure(WebError.bodyTooLarge)) }
+    if collector?.append(bytes) == false { return endWait(.failure(WebError.bodyTooLarge)) }
+    guard isCharged, let payer, let loop, let count = collector?.count else { return }
+    payer.budget.charge(count, for: ObjectIdentifier(self), of: payer.owner) {
+      loop.execute { self.endWait(.failure(UploadBudget.Exceeded())) }
+    }
   }
 
+  private var isCharged: Bool { (collector?.count ?? 0) > BufferAccount.allowance }
+
   // MARK: For the reader
+
+  /// Makes a later `collect` count against `budget`. It may then throw `UploadBudget.Exceeded`.
+  package func charge(to budget: UploadBudget, as owner: Substring) {
+    loop?.run { self.payer = (budget, owner) }
+  }
 
   /// The next bytes, none after the end. Throws when the other side went away before it, or the task was
   /// cancelled.

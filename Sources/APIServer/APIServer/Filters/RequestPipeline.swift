@@ -34,6 +34,7 @@ final class RequestPipeline: Sendable {
   private let identity: RequestIdentity
   private let auditor: Auditor?
   private let flows: FlowFilter
+  private let uploads = UploadBudget(bytes: 512 << 20)
   private let fences: FenceFilter
   private let authorizer: any Authorizer
   private let router: Router
@@ -147,6 +148,7 @@ final class RequestPipeline: Sendable {
   ) async throws(APIStatus) -> WebResponse {
     let user = try await identify(request, info, &progress)
     if user.name != UserInfo.anonymous.name { request.trustConnection() }
+    request.body.charge(to: uploads, as: Self.tenant(of: user))
     var forwarded = request
     // An aggregated server logs the request under the same ID.
     if let id = progress.auditID { forwarded.headers["audit-id"] = id }
@@ -175,6 +177,14 @@ final class RequestPipeline: Sendable {
     // As in kube-apiserver, a request waits for a quarter of its timeout.
     let queueTimeout = Duration.nanoseconds(timeout.nanoseconds / 4)
     return try await routeWithSeats(call, attributes, timeout: queueTimeout, &progress)
+  }
+
+  /// The service accounts of a namespace count as one, since whoever has the namespace can create any number.
+  private static func tenant(of user: UserInfo) -> Substring {
+    guard user.name.utf8.starts(with: "system:serviceaccount:".utf8),
+      let colon = user.name.utf8.lastIndex(of: UInt8(ascii: ":"))
+    else { return user.name[...] }
+    return user.name[..<colon]
   }
 
   private func routeWithSeats(

@@ -41,7 +41,7 @@ final class APICall: Sendable {
   private static let maxBodyBytes = 3 * 1024 * 1024
 
   /// The whole body. Throws 413 for one that is too long, and 400 when the client went away in its middle.
-  /// It returns on a worker if decoding may take long.
+  /// Throws 429 if it is dropped to make room for others. It returns on a worker if decoding may take long.
   nonisolated(nonsending) func body() async throws(APIStatus) -> [UInt8] {
     let bytes = try await collectBody()
     try await RequestWork.offload(ifLarge: bytes.count)
@@ -59,6 +59,8 @@ final class APICall: Sendable {
       let bytes = try await request.body.collect(upTo: Self.maxBodyBytes)
       recordBody?(bytes)
       return bytes
+    } catch is UploadBudget.Exceeded {
+      throw .tooManyRequests("Too many uploads are under way, please try again later.", retryAfter: 1)
     } catch WebError.bodyTooLarge {
       throw .requestEntityTooLarge("limit is \(Self.maxBodyBytes)")
     } catch {
