@@ -53,6 +53,8 @@ def test_a_token_secret_authenticates_its_account_and_goes_with_it(server, api):
     review = Client(server, trusting(server)).send("POST", REVIEWS, {}, headers=headers)
     assert review["body"]["status"]["userInfo"]["username"] == "system:serviceaccount:default:robot"
     assert base64.b64decode(data["ca.crt"]) == (server.cluster.credentials / "ca.crt").read_bytes()
+    label = "kubernetes.io/legacy-token-last-used"
+    eventually(lambda: label in api.read(f"{DEFAULT}/secrets/robot")["metadata"].get("labels", {}))
 
     api.done("DELETE", f"{DEFAULT}/serviceaccounts/robot")
     eventually(lambda: not exists(api, f"{DEFAULT}/secrets/robot"), 90, "the Secret is deleted")

@@ -1,6 +1,7 @@
 internal import APICredentials
 package import ExternalAccess
 package import KubeAccess
+internal import KubeObject
 internal import KubeSchema
 internal import Logging
 internal import MetricTypes
@@ -25,11 +26,13 @@ final class AccessComponents: ServerExtension {
   private let authorization: AuthorizationController
   private let serverID: String
   private let gate: StartupGate
+  private let writer: SystemWriter
   private let informers: [ResourceInformer]
 
   init(_ context: ServerContext, _ credentials: ServerCredentials) throws {
     let options = context.options
     gate = context.gate
+    writer = context.writer
     informers = ClusterAuthorizer.resources.map(context.informer)
     serverID = context.serverAddress
     authorization = try AuthorizationController(
@@ -83,6 +86,7 @@ final class AccessComponents: ServerExtension {
     await withTaskGroup { [authorizer, gate] group in
       group.addTask { await self.authentication.run(updating: self.authenticator) }
       group.addTask { await self.authorization.run() }
+      group.addTask { await self.recordSecretUses() }
       for informer in informers {
         group.addTask {
           await informer.run(onlyPodGrants: informer.resource.resource == "pods") { namespace, name, object in
@@ -91,6 +95,16 @@ final class AccessComponents: ServerExtension {
             gate.markAuthorizationResourceSynced()
           }
         }
+      }
+    }
+  }
+
+  /// No request waits for these writes. After a failure, the token's next verification asks again.
+  private func recordSecretUses() async {
+    let secrets = GroupVersionResource(group: "", version: "v1", resource: "secrets")
+    for await use in authenticator.secretUses {
+      try? await writer.put(secrets, namespace: use.namespace, name: use.name) { secret in
+        secret.flatMap { use.recorded(in: $0) }
       }
     }
   }

@@ -96,6 +96,9 @@ package final class Authenticator: Sendable {
     self.anonymousPaths = anonymousPaths
   }
 
+  /// The uses that their Secrets do not show yet, for one reader. One that is lost comes again with the token.
+  package var secretUses: AsyncStream<TokenSecretUse> { serviceAccounts.secretUses.stream }
+
   /// Takes effect with the next request, on open connections too.
   package func reload(clientCAs: [Certificate]) {
     certificates.update { $0 = Certificates(clientCAs: clientCAs, proxyCAs: $0.proxyCAs, requestHeader) }

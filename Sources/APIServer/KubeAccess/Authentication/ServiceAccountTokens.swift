@@ -16,6 +16,7 @@ struct ServiceAccountTokens: Sendable {
   let audiences: [String]
   let keys: TokenKeys
   let reader: any ObjectReader
+  let secretUses = AsyncStream.makeStream(of: TokenSecretUse.self, bufferingPolicy: .bufferingNewest(256))
 
   /// nil for what isn't a token of one of our issuers.
   func identity(
@@ -37,7 +38,7 @@ struct ServiceAccountTokens: Sendable {
     }
     var identity =
       exactly(issuer, Self.legacyIssuer)
-      ? try await legacyIdentity(token, claims) : TokenIdentity(user: try await boundUser(claims, now))
+      ? try await legacyIdentity(token, claims, now) : TokenIdentity(user: try await boundUser(claims, now))
     identity.audiences = shared
     identity.expires = Self.seconds(claims["exp"]).map { $0 &+ Self.leeway } ?? .max
     let subject = claims.string(at: "sub")
@@ -154,7 +155,8 @@ extension ServiceAccountTokens {
   private static let claim = "kubernetes.io/serviceaccount/"
 
   /// Such a token lives as long as the secret that holds it.
-  private func legacyIdentity(_ token: String, _ claims: JSONValue) async throws(CredentialError)
+  private func legacyIdentity(_ token: String, _ claims: JSONValue, _ now: Timestamp)
+    async throws(CredentialError)
     -> TokenIdentity
   {
     var parts: [String] = []
@@ -185,6 +187,8 @@ extension ServiceAccountTokens {
     guard exactly(account.uid, parts[3]) else {
       throw .refused("ServiceAccount UID (\(account.uid)) does not match claim (\(parts[3]))")
     }
+    let use = TokenSecretUse(namespace: name.namespace, name: parts[1], uid: secret.uid, time: now)
+    if use.recorded(in: secret) != nil { secretUses.continuation.yield(use) }
     let label = "kubernetes.io/legacy-token-invalid-since"
     guard secret.string(at: "metadata", "labels", label).isEmpty else {
       RequestNotes.current?.annotate(
