@@ -73,7 +73,7 @@ enum CertificateStrategies {
     rules.separateStatus(generation: false)
     rules.validate = { object, errors, _ in
       let signer = object.string(at: "spec", "signerName")
-      CertificateValidation.check(signer: signer, FieldPath("spec").child("signerName"), &errors)
+      Checks.signerName(signer, FieldPath("spec").child("signerName"), &errors)
     }
     rules.validateUpdate = { new, old, errors, context in
       if context.subresource == "status" { return }
@@ -112,7 +112,7 @@ enum CertificateValidation {
         spec.child("signerName"), .string(signer), "the legacy signerName is not allowed via this API version"
       )
     } else {
-      check(signer: signer, spec.child("signerName"), &errors)
+      Checks.signerName(signer, spec.child("signerName"), &errors)
     }
     if let seconds = values.optionalInt64(at: "expirationSeconds"), seconds < 600 {
       errors.invalid(
@@ -121,57 +121,12 @@ enum CertificateValidation {
     }
   }
 
-  /// A signer: a domain and a path in it.
-  static func check(signer: String, _ path: FieldPath, _ errors: inout FieldErrors) {
-    if signer.isEmpty {
-      errors.required(path, "")
-      return
-    }
-    let parts = signer.split(separator: "/", omittingEmptySubsequences: false).map { String($0) }
-    guard parts.count == 2 else {
-      errors.invalid(
-        path, .string(signer),
-        "must be a fully qualified domain and path of the form 'example.com/signer-name'")
-      return
-    }
-    func checkLabels(of part: String, _ rule: (String) -> [String]) {
-      let labels = part.split(separator: ".", omittingEmptySubsequences: false).map(String.init)
-      guard let label = labels.first(where: { !rule($0).isEmpty }) else { return }
-      Checks.messages(
-        rule(label).map { "validating label \(goQuoted(label)): \($0)" }, of: part, path, &errors)
-    }
-    Checks.maxLength(parts[0], 253, path, &errors)
-    checkLabels(of: parts[0], NameRules.dnsLabel)
-    if !parts[0].utf8.contains(UInt8(ascii: ".")) {
-      errors.invalid(
-        path, .string(parts[0]), "should be a domain with at least two segments separated by dots")
-    }
-    checkLabels(of: parts[1], NameRules.dnsSubdomain)
-    if signer.utf8.count > 571 { errors.tooLong(path, .string(signer), 571) }
-  }
-
   static func checkBundleName(_ object: JSONValue, _ errors: inout FieldErrors) {
     let name = object.string(at: "metadata", "name")
     let signer = object.string(at: "spec", "signerName")
-    let path = FieldPath("metadata").child("name")
-    let prefix = signer.replacing("/", with: ":") + ":"
-    if signer.isEmpty {
-      if name.utf8.contains(UInt8(ascii: ":")) {
-        errors.invalid(
-          path, .string(name), "ClusterTrustBundle without signer name must not have \":\" in its name")
-      } else {
-        Checks.subdomain(name, path, &errors)
-      }
-    } else {
-      if !name.hasPrefix(prefix) {
-        errors.invalid(
-          path, .string(name),
-          "ClusterTrustBundle for signerName \(signer) must be named with prefix \(prefix)")
-      } else {
-        Checks.messages(NameRules.dnsSubdomain(String(name.dropFirst(prefix.count))), of: name, path, &errors)
-      }
-      check(signer: signer, FieldPath("spec").child("signerName"), &errors)
-    }
+    Checks.messages(
+      NameRules.trustBundle(name, signer: signer), of: name, FieldPath("metadata").child("name"), &errors)
+    if !signer.isEmpty { Checks.signerName(signer, FieldPath("spec").child("signerName"), &errors) }
   }
 
   static func checkAnchors(_ object: JSONValue, _ errors: inout FieldErrors) {
