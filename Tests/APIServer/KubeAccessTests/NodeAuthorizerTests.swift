@@ -60,6 +60,8 @@ struct NodeAuthorizerTests {
         "can only access node lease with the same name as the requesting node"
       ),
       ("delete services dev/a", ""),
+      ("watch certificates.k8s.io:clustertrustbundles /roots", nil),
+      ("update certificates.k8s.io:clustertrustbundles /roots", ""),
     ] as [(String, String?)])
   func table(_ asked: String, _ refusal: String?) {
     let decision = authorizer.decide(request(asked, by: Self.node))

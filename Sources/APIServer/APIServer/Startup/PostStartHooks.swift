@@ -101,7 +101,7 @@ struct PostStartHooks: Sendable {
   }
 
   private func writePolicy() async throws(APIStatus) {
-    var policy = BootstrapPolicy.objects + TernPolicy.controlPlane
+    var policy = BootstrapPolicy.objects + TernPolicy.controlPlane + TernPolicy.certificates
     if options.authorizesNodeComponents { policy += TernPolicy.nodeComponents }
     if options.servesResourceMetrics { policy += TernPolicy.resourceMetrics }
     try await SystemWriter.concurrently(policy) { (item) async throws(APIStatus) in

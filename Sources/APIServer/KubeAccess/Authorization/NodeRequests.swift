@@ -70,6 +70,11 @@ extension NodeAuthorizer {
     }
   }
 
+  /// Upstream has this as a rule of `system:node`, behind a gate.
+  func trustBundle(_ request: RequestAttributes) -> String? {
+    ["get", "list", "watch"].contains(request.verb) && request.subresource.isEmpty ? nil : ""
+  }
+
   func ownNode(_ request: RequestAttributes, _ node: String) -> String? {
     switch (request.subresource, request.verb) {
     case ("", "create"), ("", "update"), ("", "patch"), ("status", "update"), ("status", "patch"): return nil

@@ -59,6 +59,16 @@ package enum TernPolicy {
         """)
   }
 
+  /// Every cluster has these too. Upstream adds them with its gates for the beta kinds of `certificates.k8s.io`.
+  package static var certificates: Objects {
+    BootstrapPolicy.objects(
+      in: """
+        C\tsystem:cluster-trust-bundle-discovery
+        r\tget,list,watch\tcertificates.k8s.io\tclustertrustbundles
+        B\tsystem:cluster-trust-bundle-discovery\tsystem:cluster-trust-bundle-discovery\tG:system:serviceaccounts
+        """)
+  }
+
   /// Lets the proxy, the DNS server and the network agent of a node use the node's identity, and its machine follow
   /// the API servers and CAs in cluster-info.
   package static var nodeComponents: Objects {

@@ -9,7 +9,7 @@ enum BuiltInResources {
   static let catalog = ServedCatalog(
     builtIn: ServedCatalog.usual(Schema.shared.resources).map { ServedResource($0) }, custom: [])
 
-  static let policy = BootstrapPolicy.objects + TernPolicy.controlPlane
+  static let policy = BootstrapPolicy.objects + TernPolicy.controlPlane + TernPolicy.certificates
 
   /// The aggregated discovery documents of `/api` and `/apis`.
   static let discovery: [JSONValue] = ["/api", "/apis"].map { path in
