@@ -1,5 +1,7 @@
 """What pods on real nodes find in their volumes and variables, and the storage class local-path."""
 
+import subprocess
+
 import pytest
 
 from real_nodes import DEMO, wait_for
@@ -98,3 +100,40 @@ def test_a_claim_gets_a_directory_that_is_deleted_with_it(real_namespace):
         cluster.api("DELETE", f"/api/v1/namespaces/{cluster.namespace}/{resource}")
     wait_for(lambda: cluster.api("GET", f"/api/v1/persistentvolumes/{volume}")[0] == 404)
     assert volume not in cluster.output("ls", "/var/lib/tern/volumes", node=node)
+
+
+def make_authority(directory, name):
+    command = f"openssl req -x509 -newkey ed25519 -nodes -subj /CN={name} -keyout {name}.key"
+    command += " -addext basicConstraints=critical,CA:TRUE"
+    return subprocess.check_output(command.split(), cwd=directory, text=True)
+
+
+def projecting_pod(source):
+    return f"""
+apiVersion: v1
+kind: Pod
+metadata: {{name: web}}
+spec:
+  nodeName: node-1
+  containers: [{{name: main, {SERVE}, volumeMounts: [{{name: tls, mountPath: /tls}}]}}]
+  volumes: [{{name: tls, projected: {{sources: [{source}]}}}}]
+"""
+
+
+def test_a_running_pod_follows_the_trust_bundles_of_a_signer(real_namespace, tmp_path):
+    cluster = real_namespace
+    bundles = "/apis/certificates.k8s.io/v1beta1/clustertrustbundles"
+    name, signer = f"example.com:{cluster.namespace}:roots", f"example.com/{cluster.namespace}"
+    old, new = make_authority(tmp_path, "old"), make_authority(tmp_path, "new")
+    spec = {"signerName": signer, "trustBundle": old}
+    cluster.api("POST", bundles, {"metadata": {"name": name}, "spec": spec})
+    source = f"signerName: {signer}, labelSelector: {{}}, optional: true, path: ca.pem"
+    cluster.apply(projecting_pod(f"{{clusterTrustBundle: {{{source}}}}}"))
+    cluster.wait_ready("web")
+    assert shell(cluster, "web", "cat /tls/ca.pem") == old.split()
+
+    cluster.api("PATCH", f"{bundles}/{name}", {"spec": {"trustBundle": new}})
+    wait_for(lambda: shell(cluster, "web", "cat /tls/ca.pem") == new.split())
+
+    cluster.api("DELETE", f"{bundles}/{name}")
+    wait_for(lambda: shell(cluster, "web", "cat /tls/ca.pem") == [])

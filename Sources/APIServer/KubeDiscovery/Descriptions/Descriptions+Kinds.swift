@@ -46,8 +46,8 @@ extension Descriptions {
     batch Job: Runs pods until enough of them have succeeded, and retries those that fail.
     certificates CertificateSigningRequest: Asks a signer for an X.509 certificate, which appears in the
         status after approval.
-    certificates ClusterTrustBundle: Publishes CA certificates to the whole cluster. Tern's kubelet cannot
-        mount them in pods.
+    certificates ClusterTrustBundle: Publishes CA certificates to the whole cluster. Pods mount them
+        through a projected volume.
     certificates PodCertificateRequest: Asks a signer for a certificate that identifies one pod. Tern's
         kubelet makes no such requests.
     coordination Lease: A lock or heartbeat that its holder must keep renewing. Leader elections and kubelets

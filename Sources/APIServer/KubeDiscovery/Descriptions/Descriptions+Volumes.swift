@@ -35,7 +35,8 @@ extension Descriptions {
       downwardAPI: Facts about the pod, such as its labels, as read-only files.
       secret: A Secret's entries as read-only files in memory, which follow its changes.
     core VolumeProjection:
-      clusterTrustBundle podCertificate: Tern's kubelet does not start a pod with this source.
+      clusterTrustBundle: The CA certificates of ClusterTrustBundles as one file, which follows their changes.
+      podCertificate: Tern's kubelet does not start a pod with this source.
       serviceAccountToken: A token of the pod's ServiceAccount. The kubelet renews it, so read the file again
         from time to time.
     core ConfigMapVolumeSource SecretVolumeSource DownwardAPIVolumeSource ProjectedVolumeSource:

@@ -37,7 +37,7 @@ package struct DaemonSetCondition: View {
   package static var type: TypeID { TypeID(index: 121) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var type: String { get { storage.value(662, "type") } set { storage.put("type", newValue) } }
+  package var type: String { get { storage.value(663, "type") } set { storage.put("type", newValue) } }
   package var status: ConditionStatus { get { storage.value(594, "status") } set { storage.put("status", newValue) } }
   package var lastTransitionTime: Timestamp? { get { storage.optional(310, "lastTransitionTime") } set { storage.set("lastTransitionTime", newValue?.fieldJSON) } }
   package var reason: String { get { storage.value(477, "reason") } set { storage.putUnlessZero("reason", newValue) } }
@@ -51,7 +51,7 @@ package struct DaemonSetSpec: View {
   package init(storage: ViewStorage) { self.storage = storage }
   package var selector: LabelSelectorSpec? { get { storage.optional(558, "selector") } set { storage.set("selector", newValue?.fieldJSON) } }
   package var template: PodTemplateSpec { get { storage.value(638, "template") } set { storage.put("template", newValue) } }
-  package var updateStrategy: DaemonSetUpdateStrategy { get { storage.value(669, "updateStrategy") } set { storage.put("updateStrategy", newValue) } }
+  package var updateStrategy: DaemonSetUpdateStrategy { get { storage.value(670, "updateStrategy") } set { storage.put("updateStrategy", newValue) } }
   package var minReadySeconds: Int { get { storage.value(351, "minReadySeconds") } set { storage.putUnlessZero("minReadySeconds", newValue) } }
   package var revisionHistoryLimit: Int? { get { storage.optional(519, "revisionHistoryLimit") } set { storage.set("revisionHistoryLimit", newValue?.fieldJSON) } }
 }
@@ -66,7 +66,7 @@ package struct DaemonSetStatus: View {
   package var desiredNumberScheduled: Int { get { storage.value(144, "desiredNumberScheduled") } set { storage.put("desiredNumberScheduled", newValue) } }
   package var numberReady: Int { get { storage.value(390, "numberReady") } set { storage.put("numberReady", newValue) } }
   package var observedGeneration: Int { get { storage.value(393, "observedGeneration") } set { storage.putUnlessZero("observedGeneration", newValue) } }
-  package var updatedNumberScheduled: Int { get { storage.value(670, "updatedNumberScheduled") } set { storage.putUnlessZero("updatedNumberScheduled", newValue) } }
+  package var updatedNumberScheduled: Int { get { storage.value(671, "updatedNumberScheduled") } set { storage.putUnlessZero("updatedNumberScheduled", newValue) } }
   package var numberAvailable: Int { get { storage.value(388, "numberAvailable") } set { storage.putUnlessZero("numberAvailable", newValue) } }
   package var numberUnavailable: Int { get { storage.value(391, "numberUnavailable") } set { storage.putUnlessZero("numberUnavailable", newValue) } }
   package var collisionCount: Int? { get { storage.optional(86, "collisionCount") } set { storage.set("collisionCount", newValue?.fieldJSON) } }
@@ -78,7 +78,7 @@ package struct DaemonSetUpdateStrategy: View {
   package static var type: TypeID { TypeID(index: 125) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var type: String { get { storage.value(662, "type") } set { storage.putUnlessZero("type", newValue) } }
+  package var type: String { get { storage.value(663, "type") } set { storage.putUnlessZero("type", newValue) } }
   package var rollingUpdate: RollingUpdateDaemonSet? { get { storage.optional(522, "rollingUpdate") } set { storage.set("rollingUpdate", newValue?.fieldJSON) } }
 }
 
@@ -101,7 +101,7 @@ package struct DeploymentCondition: View {
   package static var type: TypeID { TypeID(index: 127) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var type: String { get { storage.value(662, "type") } set { storage.put("type", newValue) } }
+  package var type: String { get { storage.value(663, "type") } set { storage.put("type", newValue) } }
   package var status: ConditionStatus { get { storage.value(594, "status") } set { storage.put("status", newValue) } }
   package var lastUpdateTime: Timestamp? { get { storage.optional(311, "lastUpdateTime") } set { storage.set("lastUpdateTime", newValue?.fieldJSON) } }
   package var lastTransitionTime: Timestamp? { get { storage.optional(310, "lastTransitionTime") } set { storage.set("lastTransitionTime", newValue?.fieldJSON) } }
@@ -131,10 +131,10 @@ package struct DeploymentStatus: View {
   package init(storage: ViewStorage) { self.storage = storage }
   package var observedGeneration: Int { get { storage.value(393, "observedGeneration") } set { storage.putUnlessZero("observedGeneration", newValue) } }
   package var replicas: Int { get { storage.value(485, "replicas") } set { storage.putUnlessZero("replicas", newValue) } }
-  package var updatedReplicas: Int { get { storage.value(671, "updatedReplicas") } set { storage.putUnlessZero("updatedReplicas", newValue) } }
+  package var updatedReplicas: Int { get { storage.value(672, "updatedReplicas") } set { storage.putUnlessZero("updatedReplicas", newValue) } }
   package var readyReplicas: Int { get { storage.value(476, "readyReplicas") } set { storage.putUnlessZero("readyReplicas", newValue) } }
   package var availableReplicas: Int { get { storage.value(47, "availableReplicas") } set { storage.putUnlessZero("availableReplicas", newValue) } }
-  package var unavailableReplicas: Int { get { storage.value(664, "unavailableReplicas") } set { storage.putUnlessZero("unavailableReplicas", newValue) } }
+  package var unavailableReplicas: Int { get { storage.value(665, "unavailableReplicas") } set { storage.putUnlessZero("unavailableReplicas", newValue) } }
   package var terminatingReplicas: Int? { get { storage.optional(642, "terminatingReplicas") } set { storage.set("terminatingReplicas", newValue?.fieldJSON) } }
   package var conditions: [DeploymentCondition] { get { storage.value(95, "conditions") } set { storage.putUnlessZero("conditions", newValue) } }
   package var collisionCount: Int? { get { storage.optional(86, "collisionCount") } set { storage.set("collisionCount", newValue?.fieldJSON) } }
@@ -145,7 +145,7 @@ package struct DeploymentStrategy: View {
   package static var type: TypeID { TypeID(index: 131) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var type: String { get { storage.value(662, "type") } set { storage.putUnlessZero("type", newValue) } }
+  package var type: String { get { storage.value(663, "type") } set { storage.putUnlessZero("type", newValue) } }
   package var rollingUpdate: RollingUpdateDeployment? { get { storage.optional(522, "rollingUpdate") } set { storage.set("rollingUpdate", newValue?.fieldJSON) } }
 }
 
@@ -168,7 +168,7 @@ package struct ReplicaSetCondition: View {
   package static var type: TypeID { TypeID(index: 133) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var type: String { get { storage.value(662, "type") } set { storage.put("type", newValue) } }
+  package var type: String { get { storage.value(663, "type") } set { storage.put("type", newValue) } }
   package var status: ConditionStatus { get { storage.value(594, "status") } set { storage.put("status", newValue) } }
   package var lastTransitionTime: Timestamp? { get { storage.optional(310, "lastTransitionTime") } set { storage.set("lastTransitionTime", newValue?.fieldJSON) } }
   package var reason: String { get { storage.value(477, "reason") } set { storage.putUnlessZero("reason", newValue) } }
@@ -246,7 +246,7 @@ package struct StatefulSetCondition: View {
   package static var type: TypeID { TypeID(index: 141) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var type: String { get { storage.value(662, "type") } set { storage.put("type", newValue) } }
+  package var type: String { get { storage.value(663, "type") } set { storage.put("type", newValue) } }
   package var status: ConditionStatus { get { storage.value(594, "status") } set { storage.put("status", newValue) } }
   package var lastTransitionTime: Timestamp? { get { storage.optional(310, "lastTransitionTime") } set { storage.set("lastTransitionTime", newValue?.fieldJSON) } }
   package var reason: String { get { storage.value(477, "reason") } set { storage.putUnlessZero("reason", newValue) } }
@@ -266,8 +266,8 @@ package struct StatefulSetPersistentVolumeClaimRetentionPolicy: View {
   package static var type: TypeID { TypeID(index: 144) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var whenDeleted: String { get { storage.value(709, "whenDeleted") } set { storage.putUnlessZero("whenDeleted", newValue) } }
-  package var whenScaled: String { get { storage.value(710, "whenScaled") } set { storage.putUnlessZero("whenScaled", newValue) } }
+  package var whenDeleted: String { get { storage.value(710, "whenDeleted") } set { storage.putUnlessZero("whenDeleted", newValue) } }
+  package var whenScaled: String { get { storage.value(711, "whenScaled") } set { storage.putUnlessZero("whenScaled", newValue) } }
 }
 
 /// api.apps.v1.StatefulSetSpec
@@ -278,10 +278,10 @@ package struct StatefulSetSpec: View {
   package var replicas: Int? { get { storage.optional(485, "replicas") } set { storage.set("replicas", newValue?.fieldJSON) } }
   package var selector: LabelSelectorSpec? { get { storage.optional(558, "selector") } set { storage.set("selector", newValue?.fieldJSON) } }
   package var template: PodTemplateSpec { get { storage.value(638, "template") } set { storage.put("template", newValue) } }
-  package var volumeClaimTemplates: [PersistentVolumeClaim] { get { storage.value(692, "volumeClaimTemplates") } set { storage.putUnlessZero("volumeClaimTemplates", newValue) } }
+  package var volumeClaimTemplates: [PersistentVolumeClaim] { get { storage.value(693, "volumeClaimTemplates") } set { storage.putUnlessZero("volumeClaimTemplates", newValue) } }
   package var serviceName: String { get { storage.value(568, "serviceName") } set { storage.put("serviceName", newValue) } }
   package var podManagementPolicy: String { get { storage.value(434, "podManagementPolicy") } set { storage.putUnlessZero("podManagementPolicy", newValue) } }
-  package var updateStrategy: StatefulSetUpdateStrategy { get { storage.value(669, "updateStrategy") } set { storage.put("updateStrategy", newValue) } }
+  package var updateStrategy: StatefulSetUpdateStrategy { get { storage.value(670, "updateStrategy") } set { storage.put("updateStrategy", newValue) } }
   package var revisionHistoryLimit: Int? { get { storage.optional(519, "revisionHistoryLimit") } set { storage.set("revisionHistoryLimit", newValue?.fieldJSON) } }
   package var minReadySeconds: Int { get { storage.value(351, "minReadySeconds") } set { storage.putUnlessZero("minReadySeconds", newValue) } }
   package var persistentVolumeClaimRetentionPolicy: StatefulSetPersistentVolumeClaimRetentionPolicy? { get { storage.optional(418, "persistentVolumeClaimRetentionPolicy") } set { storage.set("persistentVolumeClaimRetentionPolicy", newValue?.fieldJSON) } }
@@ -297,9 +297,9 @@ package struct StatefulSetStatus: View {
   package var replicas: Int { get { storage.value(485, "replicas") } set { storage.put("replicas", newValue) } }
   package var readyReplicas: Int { get { storage.value(476, "readyReplicas") } set { storage.putUnlessZero("readyReplicas", newValue) } }
   package var currentReplicas: Int { get { storage.value(125, "currentReplicas") } set { storage.putUnlessZero("currentReplicas", newValue) } }
-  package var updatedReplicas: Int { get { storage.value(671, "updatedReplicas") } set { storage.putUnlessZero("updatedReplicas", newValue) } }
+  package var updatedReplicas: Int { get { storage.value(672, "updatedReplicas") } set { storage.putUnlessZero("updatedReplicas", newValue) } }
   package var currentRevision: String { get { storage.value(126, "currentRevision") } set { storage.putUnlessZero("currentRevision", newValue) } }
-  package var updateRevision: String { get { storage.value(668, "updateRevision") } set { storage.putUnlessZero("updateRevision", newValue) } }
+  package var updateRevision: String { get { storage.value(669, "updateRevision") } set { storage.putUnlessZero("updateRevision", newValue) } }
   package var collisionCount: Int? { get { storage.optional(86, "collisionCount") } set { storage.set("collisionCount", newValue?.fieldJSON) } }
   package var conditions: [StatefulSetCondition] { get { storage.value(95, "conditions") } set { storage.putUnlessZero("conditions", newValue) } }
   package var availableReplicas: Int { get { storage.value(47, "availableReplicas") } set { storage.put("availableReplicas", newValue) } }
@@ -310,6 +310,6 @@ package struct StatefulSetUpdateStrategy: View {
   package static var type: TypeID { TypeID(index: 147) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var type: String { get { storage.value(662, "type") } set { storage.putUnlessZero("type", newValue) } }
+  package var type: String { get { storage.value(663, "type") } set { storage.putUnlessZero("type", newValue) } }
   package var rollingUpdate: RollingUpdateStatefulSetStrategy? { get { storage.optional(522, "rollingUpdate") } set { storage.set("rollingUpdate", newValue?.fieldJSON) } }
 }

@@ -12,7 +12,7 @@ package struct BoundObjectReference: View {
   package var kind: String { get { storage.value(293, "kind") } set { storage.putUnlessZero("kind", newValue) } }
   package var apiVersion: String { get { storage.value(31, "apiVersion") } set { storage.putUnlessZero("apiVersion", newValue) } }
   package var name: String { get { storage.value(360, "name") } set { storage.putUnlessZero("name", newValue) } }
-  package var uid: String { get { storage.value(663, "uid") } set { storage.putUnlessZero("uid", newValue) } }
+  package var uid: String { get { storage.value(664, "uid") } set { storage.putUnlessZero("uid", newValue) } }
 }
 
 /// api.authentication.v1.TokenRequest
@@ -76,7 +76,7 @@ package struct TokenReviewStatus: View {
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
   package var authenticated: Bool { get { storage.value(45, "authenticated") } set { storage.putUnlessZero("authenticated", newValue) } }
-  package var user: UserInfo { get { storage.value(674, "user") } set { storage.put("user", newValue) } }
+  package var user: UserInfo { get { storage.value(675, "user") } set { storage.put("user", newValue) } }
   package var audiences: [String] { get { storage.value(44, "audiences") } set { storage.putUnlessZero("audiences", newValue) } }
   package var error: String { get { storage.value(178, "error") } set { storage.putUnlessZero("error", newValue) } }
 }
@@ -86,8 +86,8 @@ package struct UserInfo: View {
   package static var type: TypeID { TypeID(index: 213) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var username: String { get { storage.value(677, "username") } set { storage.putUnlessZero("username", newValue) } }
-  package var uid: String { get { storage.value(663, "uid") } set { storage.putUnlessZero("uid", newValue) } }
+  package var username: String { get { storage.value(678, "username") } set { storage.putUnlessZero("username", newValue) } }
+  package var uid: String { get { storage.value(664, "uid") } set { storage.putUnlessZero("uid", newValue) } }
   package var groups: [String] { get { storage.value(234, "groups") } set { storage.putUnlessZero("groups", newValue) } }
   package var extra: FieldMap<[String]> { get { storage.value(198, "extra") } set { storage.putUnlessZero("extra", newValue) } }
 }

@@ -27,7 +27,7 @@ package struct NonResourceAttributes: View {
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
   package var path: String { get { storage.value(411, "path") } set { storage.putUnlessZero("path", newValue) } }
-  package var verb: String { get { storage.value(683, "verb") } set { storage.putUnlessZero("verb", newValue) } }
+  package var verb: String { get { storage.value(684, "verb") } set { storage.putUnlessZero("verb", newValue) } }
 }
 
 /// api.authorization.v1.ResourceAttributes
@@ -36,9 +36,9 @@ package struct ResourceAttributes: View {
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
   package var namespace: String { get { storage.value(363, "namespace") } set { storage.putUnlessZero("namespace", newValue) } }
-  package var verb: String { get { storage.value(683, "verb") } set { storage.putUnlessZero("verb", newValue) } }
+  package var verb: String { get { storage.value(684, "verb") } set { storage.putUnlessZero("verb", newValue) } }
   package var group: String { get { storage.value(233, "group") } set { storage.putUnlessZero("group", newValue) } }
-  package var version: String { get { storage.value(685, "version") } set { storage.putUnlessZero("version", newValue) } }
+  package var version: String { get { storage.value(686, "version") } set { storage.putUnlessZero("version", newValue) } }
   package var resource: String { get { storage.value(501, "resource") } set { storage.putUnlessZero("resource", newValue) } }
   package var subresource: String { get { storage.value(614, "subresource") } set { storage.putUnlessZero("subresource", newValue) } }
   package var name: String { get { storage.value(360, "name") } set { storage.putUnlessZero("name", newValue) } }
@@ -67,10 +67,10 @@ package struct SubjectAccessReviewSpec: View {
   package init(storage: ViewStorage) { self.storage = storage }
   package var resourceAttributes: ResourceAttributes? { get { storage.optional(502, "resourceAttributes") } set { storage.set("resourceAttributes", newValue?.fieldJSON) } }
   package var nonResourceAttributes: NonResourceAttributes? { get { storage.optional(385, "nonResourceAttributes") } set { storage.set("nonResourceAttributes", newValue?.fieldJSON) } }
-  package var user: String { get { storage.value(674, "user") } set { storage.putUnlessZero("user", newValue) } }
+  package var user: String { get { storage.value(675, "user") } set { storage.putUnlessZero("user", newValue) } }
   package var groups: [String] { get { storage.value(234, "groups") } set { storage.putUnlessZero("groups", newValue) } }
   package var extra: FieldMap<[String]> { get { storage.value(198, "extra") } set { storage.putUnlessZero("extra", newValue) } }
-  package var uid: String { get { storage.value(663, "uid") } set { storage.putUnlessZero("uid", newValue) } }
+  package var uid: String { get { storage.value(664, "uid") } set { storage.putUnlessZero("uid", newValue) } }
 }
 
 /// api.authorization.v1.SubjectAccessReviewStatus

@@ -87,8 +87,8 @@ package struct HPAScalingPolicy: View {
   package static var type: TypeID { TypeID(index: 276) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var type: String { get { storage.value(662, "type") } set { storage.put("type", newValue) } }
-  package var value: Int { get { storage.value(680, "value") } set { storage.put("value", newValue) } }
+  package var type: String { get { storage.value(663, "type") } set { storage.put("type", newValue) } }
+  package var value: Int { get { storage.value(681, "value") } set { storage.put("value", newValue) } }
   package var periodSeconds: Int { get { storage.value(416, "periodSeconds") } set { storage.put("periodSeconds", newValue) } }
 }
 
@@ -131,7 +131,7 @@ package struct HorizontalPodAutoscalerCondition: View {
   package static var type: TypeID { TypeID(index: 280) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var type: String { get { storage.value(662, "type") } set { storage.put("type", newValue) } }
+  package var type: String { get { storage.value(663, "type") } set { storage.put("type", newValue) } }
   package var status: ConditionStatus { get { storage.value(594, "status") } set { storage.put("status", newValue) } }
   package var lastTransitionTime: Timestamp? { get { storage.optional(310, "lastTransitionTime") } set { storage.set("lastTransitionTime", newValue?.fieldJSON) } }
   package var reason: String { get { storage.value(477, "reason") } set { storage.putUnlessZero("reason", newValue) } }
@@ -177,7 +177,7 @@ package struct MetricSpec: View {
   package static var type: TypeID { TypeID(index: 285) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var type: String { get { storage.value(662, "type") } set { storage.put("type", newValue) } }
+  package var type: String { get { storage.value(663, "type") } set { storage.put("type", newValue) } }
   package var object: ObjectMetricSource? { get { storage.optional(392, "object") } set { storage.set("object", newValue?.fieldJSON) } }
   package var pods: PodsMetricSource? { get { storage.optional(437, "pods") } set { storage.set("pods", newValue?.fieldJSON) } }
   package var resource: ResourceMetricSource? { get { storage.optional(501, "resource") } set { storage.set("resource", newValue?.fieldJSON) } }
@@ -190,7 +190,7 @@ package struct MetricStatus: View {
   package static var type: TypeID { TypeID(index: 286) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var type: String { get { storage.value(662, "type") } set { storage.put("type", newValue) } }
+  package var type: String { get { storage.value(663, "type") } set { storage.put("type", newValue) } }
   package var object: ObjectMetricStatus? { get { storage.optional(392, "object") } set { storage.set("object", newValue?.fieldJSON) } }
   package var pods: PodsMetricStatus? { get { storage.optional(437, "pods") } set { storage.set("pods", newValue?.fieldJSON) } }
   package var resource: ResourceMetricStatus? { get { storage.optional(501, "resource") } set { storage.set("resource", newValue?.fieldJSON) } }
@@ -203,8 +203,8 @@ package struct MetricTarget: View {
   package static var type: TypeID { TypeID(index: 287) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var type: String { get { storage.value(662, "type") } set { storage.put("type", newValue) } }
-  package var value: Quantity? { get { storage.optional(680, "value") } set { storage.set("value", newValue?.fieldJSON) } }
+  package var type: String { get { storage.value(663, "type") } set { storage.put("type", newValue) } }
+  package var value: Quantity? { get { storage.optional(681, "value") } set { storage.set("value", newValue?.fieldJSON) } }
   package var averageValue: Quantity? { get { storage.optional(49, "averageValue") } set { storage.set("averageValue", newValue?.fieldJSON) } }
   package var averageUtilization: Int? { get { storage.optional(48, "averageUtilization") } set { storage.set("averageUtilization", newValue?.fieldJSON) } }
 }
@@ -214,7 +214,7 @@ package struct MetricValueStatus: View {
   package static var type: TypeID { TypeID(index: 288) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var value: Quantity? { get { storage.optional(680, "value") } set { storage.set("value", newValue?.fieldJSON) } }
+  package var value: Quantity? { get { storage.optional(681, "value") } set { storage.set("value", newValue?.fieldJSON) } }
   package var averageValue: Quantity? { get { storage.optional(49, "averageValue") } set { storage.set("averageValue", newValue?.fieldJSON) } }
   package var averageUtilization: Int? { get { storage.optional(48, "averageUtilization") } set { storage.set("averageUtilization", newValue?.fieldJSON) } }
 }

@@ -62,7 +62,7 @@ package struct JobCondition: View {
   package static var type: TypeID { TypeID(index: 300) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var type: String { get { storage.value(662, "type") } set { storage.put("type", newValue) } }
+  package var type: String { get { storage.value(663, "type") } set { storage.put("type", newValue) } }
   package var status: ConditionStatus { get { storage.value(594, "status") } set { storage.put("status", newValue) } }
   package var lastProbeTime: Timestamp? { get { storage.optional(304, "lastProbeTime") } set { storage.set("lastProbeTime", newValue?.fieldJSON) } }
   package var lastTransitionTime: Timestamp? { get { storage.optional(310, "lastTransitionTime") } set { storage.set("lastTransitionTime", newValue?.fieldJSON) } }
@@ -86,7 +86,7 @@ package struct JobSpec: View {
   package var selector: LabelSelectorSpec? { get { storage.optional(558, "selector") } set { storage.set("selector", newValue?.fieldJSON) } }
   package var manualSelector: Bool? { get { storage.optional(328, "manualSelector") } set { storage.set("manualSelector", newValue?.fieldJSON) } }
   package var template: PodTemplateSpec { get { storage.value(638, "template") } set { storage.put("template", newValue) } }
-  package var ttlSecondsAfterFinished: Int? { get { storage.optional(660, "ttlSecondsAfterFinished") } set { storage.set("ttlSecondsAfterFinished", newValue?.fieldJSON) } }
+  package var ttlSecondsAfterFinished: Int? { get { storage.optional(661, "ttlSecondsAfterFinished") } set { storage.set("ttlSecondsAfterFinished", newValue?.fieldJSON) } }
   package var completionMode: String? { get { storage.optional(89, "completionMode") } set { storage.set("completionMode", newValue?.fieldJSON) } }
   package var suspend: Bool? { get { storage.optional(624, "suspend") } set { storage.set("suspend", newValue?.fieldJSON) } }
   package var podReplacementPolicy: String? { get { storage.optional(435, "podReplacementPolicy") } set { storage.set("podReplacementPolicy", newValue?.fieldJSON) } }
@@ -107,7 +107,7 @@ package struct JobStatus: View {
   package var terminating: Int? { get { storage.optional(641, "terminating") } set { storage.set("terminating", newValue?.fieldJSON) } }
   package var completedIndexes: String { get { storage.value(88, "completedIndexes") } set { storage.putUnlessZero("completedIndexes", newValue) } }
   package var failedIndexes: String? { get { storage.optional(200, "failedIndexes") } set { storage.set("failedIndexes", newValue?.fieldJSON) } }
-  package var uncountedTerminatedPods: UncountedTerminatedPods? { get { storage.optional(665, "uncountedTerminatedPods") } set { storage.set("uncountedTerminatedPods", newValue?.fieldJSON) } }
+  package var uncountedTerminatedPods: UncountedTerminatedPods? { get { storage.optional(666, "uncountedTerminatedPods") } set { storage.set("uncountedTerminatedPods", newValue?.fieldJSON) } }
   package var ready: Int? { get { storage.optional(475, "ready") } set { storage.set("ready", newValue?.fieldJSON) } }
 }
 
@@ -135,7 +135,7 @@ package struct PodFailurePolicyOnExitCodesRequirement: View {
   package init(storage: ViewStorage) { self.storage = storage }
   package var containerName: String? { get { storage.optional(106, "containerName") } set { storage.set("containerName", newValue?.fieldJSON) } }
   package var `operator`: String { get { storage.value(398, "operator") } set { storage.put("operator", newValue) } }
-  package var values: [Int] { get { storage.value(682, "values") } set { storage.put("values", newValue) } }
+  package var values: [Int] { get { storage.value(683, "values") } set { storage.put("values", newValue) } }
 }
 
 /// api.batch.v1.PodFailurePolicyOnPodConditionsPattern
@@ -143,7 +143,7 @@ package struct PodFailurePolicyOnPodConditionsPattern: View {
   package static var type: TypeID { TypeID(index: 307) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var type: String { get { storage.value(662, "type") } set { storage.put("type", newValue) } }
+  package var type: String { get { storage.value(663, "type") } set { storage.put("type", newValue) } }
   package var status: ConditionStatus { get { storage.value(594, "status") } set { storage.put("status", newValue) } }
 }
 

@@ -9,7 +9,7 @@ package struct AWSElasticBlockStoreVolumeSource: View {
   package static var type: TypeID { TypeID(index: 349) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var volumeID: String { get { storage.value(695, "volumeID") } set { storage.put("volumeID", newValue) } }
+  package var volumeID: String { get { storage.value(696, "volumeID") } set { storage.put("volumeID", newValue) } }
   package var fsType: String { get { storage.value(221, "fsType") } set { storage.putUnlessZero("fsType", newValue) } }
   package var partition: Int { get { storage.value(410, "partition") } set { storage.putUnlessZero("partition", newValue) } }
   package var readOnly: Bool { get { storage.value(471, "readOnly") } set { storage.putUnlessZero("readOnly", newValue) } }
@@ -30,7 +30,7 @@ package struct AppArmorProfile: View {
   package static var type: TypeID { TypeID(index: 351) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var type: String { get { storage.value(662, "type") } set { storage.put("type", newValue) } }
+  package var type: String { get { storage.value(663, "type") } set { storage.put("type", newValue) } }
   package var localhostProfile: String? { get { storage.optional(324, "localhostProfile") } set { storage.set("localhostProfile", newValue?.fieldJSON) } }
 }
 
@@ -96,10 +96,10 @@ package struct CSIPersistentVolumeSource: View {
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
   package var driver: String { get { storage.value(161, "driver") } set { storage.put("driver", newValue) } }
-  package var volumeHandle: String { get { storage.value(694, "volumeHandle") } set { storage.put("volumeHandle", newValue) } }
+  package var volumeHandle: String { get { storage.value(695, "volumeHandle") } set { storage.put("volumeHandle", newValue) } }
   package var readOnly: Bool { get { storage.value(471, "readOnly") } set { storage.putUnlessZero("readOnly", newValue) } }
   package var fsType: String { get { storage.value(221, "fsType") } set { storage.putUnlessZero("fsType", newValue) } }
-  package var volumeAttributes: FieldMap<String> { get { storage.value(688, "volumeAttributes") } set { storage.putUnlessZero("volumeAttributes", newValue) } }
+  package var volumeAttributes: FieldMap<String> { get { storage.value(689, "volumeAttributes") } set { storage.putUnlessZero("volumeAttributes", newValue) } }
   package var controllerPublishSecretRef: SecretReference? { get { storage.optional(114, "controllerPublishSecretRef") } set { storage.set("controllerPublishSecretRef", newValue?.fieldJSON) } }
   package var nodeStageSecretRef: SecretReference? { get { storage.optional(381, "nodeStageSecretRef") } set { storage.set("nodeStageSecretRef", newValue?.fieldJSON) } }
   package var nodePublishSecretRef: SecretReference? { get { storage.optional(378, "nodePublishSecretRef") } set { storage.set("nodePublishSecretRef", newValue?.fieldJSON) } }
@@ -115,7 +115,7 @@ package struct CSIVolumeSource: View {
   package var driver: String { get { storage.value(161, "driver") } set { storage.put("driver", newValue) } }
   package var readOnly: Bool? { get { storage.optional(471, "readOnly") } set { storage.set("readOnly", newValue?.fieldJSON) } }
   package var fsType: String? { get { storage.optional(221, "fsType") } set { storage.set("fsType", newValue?.fieldJSON) } }
-  package var volumeAttributes: FieldMap<String> { get { storage.value(688, "volumeAttributes") } set { storage.putUnlessZero("volumeAttributes", newValue) } }
+  package var volumeAttributes: FieldMap<String> { get { storage.value(689, "volumeAttributes") } set { storage.putUnlessZero("volumeAttributes", newValue) } }
   package var nodePublishSecretRef: LocalObjectReference? { get { storage.optional(378, "nodePublishSecretRef") } set { storage.set("nodePublishSecretRef", newValue?.fieldJSON) } }
 }
 
@@ -135,7 +135,7 @@ package struct CephFSPersistentVolumeSource: View {
   package init(storage: ViewStorage) { self.storage = storage }
   package var monitors: [String] { get { storage.value(356, "monitors") } set { storage.put("monitors", newValue) } }
   package var path: String { get { storage.value(411, "path") } set { storage.putUnlessZero("path", newValue) } }
-  package var user: String { get { storage.value(674, "user") } set { storage.putUnlessZero("user", newValue) } }
+  package var user: String { get { storage.value(675, "user") } set { storage.putUnlessZero("user", newValue) } }
   package var secretFile: String { get { storage.value(550, "secretFile") } set { storage.putUnlessZero("secretFile", newValue) } }
   package var secretRef: SecretReference? { get { storage.optional(554, "secretRef") } set { storage.set("secretRef", newValue?.fieldJSON) } }
   package var readOnly: Bool { get { storage.value(471, "readOnly") } set { storage.putUnlessZero("readOnly", newValue) } }
@@ -148,7 +148,7 @@ package struct CephFSVolumeSource: View {
   package init(storage: ViewStorage) { self.storage = storage }
   package var monitors: [String] { get { storage.value(356, "monitors") } set { storage.put("monitors", newValue) } }
   package var path: String { get { storage.value(411, "path") } set { storage.putUnlessZero("path", newValue) } }
-  package var user: String { get { storage.value(674, "user") } set { storage.putUnlessZero("user", newValue) } }
+  package var user: String { get { storage.value(675, "user") } set { storage.putUnlessZero("user", newValue) } }
   package var secretFile: String { get { storage.value(550, "secretFile") } set { storage.putUnlessZero("secretFile", newValue) } }
   package var secretRef: LocalObjectReference? { get { storage.optional(554, "secretRef") } set { storage.set("secretRef", newValue?.fieldJSON) } }
   package var readOnly: Bool { get { storage.value(471, "readOnly") } set { storage.putUnlessZero("readOnly", newValue) } }
@@ -159,7 +159,7 @@ package struct CinderPersistentVolumeSource: View {
   package static var type: TypeID { TypeID(index: 363) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var volumeID: String { get { storage.value(695, "volumeID") } set { storage.put("volumeID", newValue) } }
+  package var volumeID: String { get { storage.value(696, "volumeID") } set { storage.put("volumeID", newValue) } }
   package var fsType: String { get { storage.value(221, "fsType") } set { storage.putUnlessZero("fsType", newValue) } }
   package var readOnly: Bool { get { storage.value(471, "readOnly") } set { storage.putUnlessZero("readOnly", newValue) } }
   package var secretRef: SecretReference? { get { storage.optional(554, "secretRef") } set { storage.set("secretRef", newValue?.fieldJSON) } }
@@ -170,7 +170,7 @@ package struct CinderVolumeSource: View {
   package static var type: TypeID { TypeID(index: 364) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var volumeID: String { get { storage.value(695, "volumeID") } set { storage.put("volumeID", newValue) } }
+  package var volumeID: String { get { storage.value(696, "volumeID") } set { storage.put("volumeID", newValue) } }
   package var fsType: String { get { storage.value(221, "fsType") } set { storage.putUnlessZero("fsType", newValue) } }
   package var readOnly: Bool { get { storage.value(471, "readOnly") } set { storage.putUnlessZero("readOnly", newValue) } }
   package var secretRef: LocalObjectReference? { get { storage.optional(554, "secretRef") } set { storage.set("secretRef", newValue?.fieldJSON) } }
@@ -237,7 +237,7 @@ package struct ConfigMapNodeConfigSource: View {
   package init(storage: ViewStorage) { self.storage = storage }
   package var namespace: String { get { storage.value(363, "namespace") } set { storage.put("namespace", newValue) } }
   package var name: String { get { storage.value(360, "name") } set { storage.put("name", newValue) } }
-  package var uid: String { get { storage.value(663, "uid") } set { storage.putUnlessZero("uid", newValue) } }
+  package var uid: String { get { storage.value(664, "uid") } set { storage.putUnlessZero("uid", newValue) } }
   package var resourceVersion: String { get { storage.value(512, "resourceVersion") } set { storage.putUnlessZero("resourceVersion", newValue) } }
   package var kubeletConfigKey: String { get { storage.value(295, "kubeletConfigKey") } set { storage.put("kubeletConfigKey", newValue) } }
 }
@@ -272,7 +272,7 @@ package struct Container: View {
   package var image: String { get { storage.value(259, "image") } set { storage.putUnlessZero("image", newValue) } }
   package var command: [String] { get { storage.value(87, "command") } set { storage.putUnlessZero("command", newValue) } }
   package var args: [String] { get { storage.value(35, "args") } set { storage.putUnlessZero("args", newValue) } }
-  package var workingDir: String { get { storage.value(713, "workingDir") } set { storage.putUnlessZero("workingDir", newValue) } }
+  package var workingDir: String { get { storage.value(714, "workingDir") } set { storage.putUnlessZero("workingDir", newValue) } }
   package var ports: [ContainerPort] { get { storage.value(443, "ports") } set { storage.putUnlessZero("ports", newValue) } }
   package var envFrom: [EnvFromSource] { get { storage.value(174, "envFrom") } set { storage.putUnlessZero("envFrom", newValue) } }
   package var env: [EnvVar] { get { storage.value(173, "env") } set { storage.putUnlessZero("env", newValue) } }
@@ -280,8 +280,8 @@ package struct Container: View {
   package var resizePolicy: [ContainerResizePolicy] { get { storage.value(500, "resizePolicy") } set { storage.putUnlessZero("resizePolicy", newValue) } }
   package var restartPolicy: RestartPolicy? { get { storage.optional(515, "restartPolicy") } set { storage.set("restartPolicy", newValue?.fieldJSON) } }
   package var restartPolicyRules: [ContainerRestartRule] { get { storage.value(516, "restartPolicyRules") } set { storage.putUnlessZero("restartPolicyRules", newValue) } }
-  package var volumeMounts: [VolumeMount] { get { storage.value(698, "volumeMounts") } set { storage.putUnlessZero("volumeMounts", newValue) } }
-  package var volumeDevices: [VolumeDevice] { get { storage.value(693, "volumeDevices") } set { storage.putUnlessZero("volumeDevices", newValue) } }
+  package var volumeMounts: [VolumeMount] { get { storage.value(699, "volumeMounts") } set { storage.putUnlessZero("volumeMounts", newValue) } }
+  package var volumeDevices: [VolumeDevice] { get { storage.value(694, "volumeDevices") } set { storage.putUnlessZero("volumeDevices", newValue) } }
   package var livenessProbe: Probe? { get { storage.optional(318, "livenessProbe") } set { storage.set("livenessProbe", newValue?.fieldJSON) } }
   package var readinessProbe: Probe? { get { storage.optional(474, "readinessProbe") } set { storage.set("readinessProbe", newValue?.fieldJSON) } }
   package var startupProbe: Probe? { get { storage.optional(592, "startupProbe") } set { storage.set("startupProbe", newValue?.fieldJSON) } }
@@ -292,7 +292,7 @@ package struct Container: View {
   package var securityContext: SecurityContext? { get { storage.optional(556, "securityContext") } set { storage.set("securityContext", newValue?.fieldJSON) } }
   package var stdin: Bool { get { storage.value(595, "stdin") } set { storage.putUnlessZero("stdin", newValue) } }
   package var stdinOnce: Bool { get { storage.value(596, "stdinOnce") } set { storage.putUnlessZero("stdinOnce", newValue) } }
-  package var tty: Bool { get { storage.value(661, "tty") } set { storage.putUnlessZero("tty", newValue) } }
+  package var tty: Bool { get { storage.value(662, "tty") } set { storage.putUnlessZero("tty", newValue) } }
 }
 
 /// api.core.v1.ContainerExtendedResourceRequest
@@ -350,7 +350,7 @@ package struct ContainerRestartRuleOnExitCodes: View {
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
   package var `operator`: String { get { storage.value(398, "operator") } set { storage.put("operator", newValue) } }
-  package var values: [Int] { get { storage.value(682, "values") } set { storage.putUnlessZero("values", newValue) } }
+  package var values: [Int] { get { storage.value(683, "values") } set { storage.putUnlessZero("values", newValue) } }
 }
 
 /// api.core.v1.ContainerState
@@ -358,7 +358,7 @@ package struct ContainerState: View {
   package static var type: TypeID { TypeID(index: 384) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var waiting: ContainerStateWaiting? { get { storage.optional(707, "waiting") } set { storage.set("waiting", newValue?.fieldJSON) } }
+  package var waiting: ContainerStateWaiting? { get { storage.optional(708, "waiting") } set { storage.set("waiting", newValue?.fieldJSON) } }
   package var running: ContainerStateRunning? { get { storage.optional(528, "running") } set { storage.set("running", newValue?.fieldJSON) } }
   package var terminated: ContainerStateTerminated? { get { storage.optional(640, "terminated") } set { storage.set("terminated", newValue?.fieldJSON) } }
 }
@@ -410,8 +410,8 @@ package struct ContainerStatus: View {
   package var started: Bool? { get { storage.optional(589, "started") } set { storage.set("started", newValue?.fieldJSON) } }
   package var allocatedResources: FieldMap<Quantity> { get { storage.value(17, "allocatedResources") } set { storage.putUnlessZero("allocatedResources", newValue) } }
   package var resources: ResourceRequirements? { get { storage.optional(513, "resources") } set { storage.set("resources", newValue?.fieldJSON) } }
-  package var volumeMounts: [VolumeMountStatus] { get { storage.value(698, "volumeMounts") } set { storage.putUnlessZero("volumeMounts", newValue) } }
-  package var user: ContainerUser? { get { storage.optional(674, "user") } set { storage.set("user", newValue?.fieldJSON) } }
+  package var volumeMounts: [VolumeMountStatus] { get { storage.value(699, "volumeMounts") } set { storage.putUnlessZero("volumeMounts", newValue) } }
+  package var user: ContainerUser? { get { storage.optional(675, "user") } set { storage.set("user", newValue?.fieldJSON) } }
   package var allocatedResourcesStatus: [ResourceStatus] { get { storage.value(18, "allocatedResourcesStatus") } set { storage.putUnlessZero("allocatedResourcesStatus", newValue) } }
   package var stopSignal: String? { get { storage.optional(598, "stopSignal") } set { storage.set("stopSignal", newValue?.fieldJSON) } }
 }
@@ -530,8 +530,8 @@ package struct EnvVar: View {
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
   package var name: String { get { storage.value(360, "name") } set { storage.put("name", newValue) } }
-  package var value: String { get { storage.value(680, "value") } set { storage.putUnlessZero("value", newValue) } }
-  package var valueFrom: EnvVarSource? { get { storage.optional(681, "valueFrom") } set { storage.set("valueFrom", newValue?.fieldJSON) } }
+  package var value: String { get { storage.value(681, "value") } set { storage.putUnlessZero("value", newValue) } }
+  package var valueFrom: EnvVarSource? { get { storage.optional(682, "valueFrom") } set { storage.set("valueFrom", newValue?.fieldJSON) } }
 }
 
 /// api.core.v1.EnvVarSource
@@ -555,7 +555,7 @@ package struct EphemeralContainer: View {
   package var image: String { get { storage.value(259, "image") } set { storage.putUnlessZero("image", newValue) } }
   package var command: [String] { get { storage.value(87, "command") } set { storage.putUnlessZero("command", newValue) } }
   package var args: [String] { get { storage.value(35, "args") } set { storage.putUnlessZero("args", newValue) } }
-  package var workingDir: String { get { storage.value(713, "workingDir") } set { storage.putUnlessZero("workingDir", newValue) } }
+  package var workingDir: String { get { storage.value(714, "workingDir") } set { storage.putUnlessZero("workingDir", newValue) } }
   package var ports: [ContainerPort] { get { storage.value(443, "ports") } set { storage.putUnlessZero("ports", newValue) } }
   package var envFrom: [EnvFromSource] { get { storage.value(174, "envFrom") } set { storage.putUnlessZero("envFrom", newValue) } }
   package var env: [EnvVar] { get { storage.value(173, "env") } set { storage.putUnlessZero("env", newValue) } }
@@ -563,8 +563,8 @@ package struct EphemeralContainer: View {
   package var resizePolicy: [ContainerResizePolicy] { get { storage.value(500, "resizePolicy") } set { storage.putUnlessZero("resizePolicy", newValue) } }
   package var restartPolicy: RestartPolicy? { get { storage.optional(515, "restartPolicy") } set { storage.set("restartPolicy", newValue?.fieldJSON) } }
   package var restartPolicyRules: [ContainerRestartRule] { get { storage.value(516, "restartPolicyRules") } set { storage.putUnlessZero("restartPolicyRules", newValue) } }
-  package var volumeMounts: [VolumeMount] { get { storage.value(698, "volumeMounts") } set { storage.putUnlessZero("volumeMounts", newValue) } }
-  package var volumeDevices: [VolumeDevice] { get { storage.value(693, "volumeDevices") } set { storage.putUnlessZero("volumeDevices", newValue) } }
+  package var volumeMounts: [VolumeMount] { get { storage.value(699, "volumeMounts") } set { storage.putUnlessZero("volumeMounts", newValue) } }
+  package var volumeDevices: [VolumeDevice] { get { storage.value(694, "volumeDevices") } set { storage.putUnlessZero("volumeDevices", newValue) } }
   package var livenessProbe: Probe? { get { storage.optional(318, "livenessProbe") } set { storage.set("livenessProbe", newValue?.fieldJSON) } }
   package var readinessProbe: Probe? { get { storage.optional(474, "readinessProbe") } set { storage.set("readinessProbe", newValue?.fieldJSON) } }
   package var startupProbe: Probe? { get { storage.optional(592, "startupProbe") } set { storage.set("startupProbe", newValue?.fieldJSON) } }
@@ -575,7 +575,7 @@ package struct EphemeralContainer: View {
   package var securityContext: SecurityContext? { get { storage.optional(556, "securityContext") } set { storage.set("securityContext", newValue?.fieldJSON) } }
   package var stdin: Bool { get { storage.value(595, "stdin") } set { storage.putUnlessZero("stdin", newValue) } }
   package var stdinOnce: Bool { get { storage.value(596, "stdinOnce") } set { storage.putUnlessZero("stdinOnce", newValue) } }
-  package var tty: Bool { get { storage.value(661, "tty") } set { storage.putUnlessZero("tty", newValue) } }
+  package var tty: Bool { get { storage.value(662, "tty") } set { storage.putUnlessZero("tty", newValue) } }
   package var targetContainerName: String { get { storage.value(631, "targetContainerName") } set { storage.putUnlessZero("targetContainerName", newValue) } }
 }
 
@@ -584,7 +584,7 @@ package struct EphemeralVolumeSource: View {
   package static var type: TypeID { TypeID(index: 405) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var volumeClaimTemplate: PersistentVolumeClaimTemplate? { get { storage.optional(691, "volumeClaimTemplate") } set { storage.set("volumeClaimTemplate", newValue?.fieldJSON) } }
+  package var volumeClaimTemplate: PersistentVolumeClaimTemplate? { get { storage.optional(692, "volumeClaimTemplate") } set { storage.set("volumeClaimTemplate", newValue?.fieldJSON) } }
 }
 
 /// api.core.v1.Event
@@ -604,7 +604,7 @@ package struct Event: ResourceView {
   package var firstTimestamp: Timestamp? { get { storage.optional(212, "firstTimestamp") } set { storage.set("firstTimestamp", newValue?.fieldJSON) } }
   package var lastTimestamp: Timestamp? { get { storage.optional(309, "lastTimestamp") } set { storage.set("lastTimestamp", newValue?.fieldJSON) } }
   package var count: Int { get { storage.value(115, "count") } set { storage.putUnlessZero("count", newValue) } }
-  package var type: String { get { storage.value(662, "type") } set { storage.putUnlessZero("type", newValue) } }
+  package var type: String { get { storage.value(663, "type") } set { storage.putUnlessZero("type", newValue) } }
   package var eventTime: Timestamp? { get { storage.optional(181, "eventTime") } set { storage.set("eventTime", newValue.map { .string($0.microText) }) } }
   package var series: EventSeries? { get { storage.optional(561, "series") } set { storage.set("series", newValue?.fieldJSON) } }
   package var action: String { get { storage.value(3, "action") } set { storage.putUnlessZero("action", newValue) } }
@@ -648,7 +648,7 @@ package struct FCVolumeSource: View {
   package var lun: Int? { get { storage.optional(325, "lun") } set { storage.set("lun", newValue?.fieldJSON) } }
   package var fsType: String { get { storage.value(221, "fsType") } set { storage.putUnlessZero("fsType", newValue) } }
   package var readOnly: Bool { get { storage.value(471, "readOnly") } set { storage.putUnlessZero("readOnly", newValue) } }
-  package var wwids: [String] { get { storage.value(714, "wwids") } set { storage.putUnlessZero("wwids", newValue) } }
+  package var wwids: [String] { get { storage.value(715, "wwids") } set { storage.putUnlessZero("wwids", newValue) } }
 }
 
 /// api.core.v1.FileKeySelector
@@ -656,7 +656,7 @@ package struct FileKeySelector: View {
   package static var type: TypeID { TypeID(index: 412) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var volumeName: String { get { storage.value(699, "volumeName") } set { storage.put("volumeName", newValue) } }
+  package var volumeName: String { get { storage.value(700, "volumeName") } set { storage.put("volumeName", newValue) } }
   package var path: String { get { storage.value(411, "path") } set { storage.put("path", newValue) } }
   package var key: String { get { storage.value(289, "key") } set { storage.put("key", newValue) } }
   package var optional: Bool? { get { storage.optional(399, "optional") } set { storage.set("optional", newValue?.fieldJSON) } }
@@ -764,7 +764,7 @@ package struct HTTPHeader: View {
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
   package var name: String { get { storage.value(360, "name") } set { storage.put("name", newValue) } }
-  package var value: String { get { storage.value(680, "value") } set { storage.put("value", newValue) } }
+  package var value: String { get { storage.value(681, "value") } set { storage.put("value", newValue) } }
 }
 
 /// api.core.v1.HostAlias
@@ -790,7 +790,7 @@ package struct HostPathVolumeSource: View {
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
   package var path: String { get { storage.value(411, "path") } set { storage.put("path", newValue) } }
-  package var type: String? { get { storage.optional(662, "type") } set { storage.set("type", newValue?.fieldJSON) } }
+  package var type: String? { get { storage.optional(663, "type") } set { storage.set("type", newValue?.fieldJSON) } }
 }
 
 /// api.core.v1.ISCSIPersistentVolumeSource
@@ -882,7 +882,7 @@ package struct LinuxContainerUser: View {
   package static var type: TypeID { TypeID(index: 437) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var uid: Int { get { storage.value(663, "uid") } set { storage.put("uid", newValue) } }
+  package var uid: Int { get { storage.value(664, "uid") } set { storage.put("uid", newValue) } }
   package var gid: Int { get { storage.value(227, "gid") } set { storage.put("gid", newValue) } }
   package var supplementalGroups: [Int] { get { storage.value(622, "supplementalGroups") } set { storage.putUnlessZero("supplementalGroups", newValue) } }
 }
@@ -961,7 +961,7 @@ package struct NamespaceCondition: View {
   package static var type: TypeID { TypeID(index: 446) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var type: String { get { storage.value(662, "type") } set { storage.put("type", newValue) } }
+  package var type: String { get { storage.value(663, "type") } set { storage.put("type", newValue) } }
   package var status: ConditionStatus { get { storage.value(594, "status") } set { storage.put("status", newValue) } }
   package var lastTransitionTime: Timestamp? { get { storage.optional(310, "lastTransitionTime") } set { storage.set("lastTransitionTime", newValue?.fieldJSON) } }
   package var reason: String { get { storage.value(477, "reason") } set { storage.putUnlessZero("reason", newValue) } }
@@ -1004,7 +1004,7 @@ package struct NodeAddress: View {
   package static var type: TypeID { TypeID(index: 451) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var type: String { get { storage.value(662, "type") } set { storage.put("type", newValue) } }
+  package var type: String { get { storage.value(663, "type") } set { storage.put("type", newValue) } }
   package var address: String { get { storage.value(7, "address") } set { storage.put("address", newValue) } }
 }
 
@@ -1032,7 +1032,7 @@ package struct NodeCondition: View {
   package static var type: TypeID { TypeID(index: 454) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var type: String { get { storage.value(662, "type") } set { storage.put("type", newValue) } }
+  package var type: String { get { storage.value(663, "type") } set { storage.put("type", newValue) } }
   package var status: ConditionStatus { get { storage.value(594, "status") } set { storage.put("status", newValue) } }
   package var lastHeartbeatTime: Timestamp? { get { storage.optional(300, "lastHeartbeatTime") } set { storage.set("lastHeartbeatTime", newValue?.fieldJSON) } }
   package var lastTransitionTime: Timestamp? { get { storage.optional(310, "lastTransitionTime") } set { storage.set("lastTransitionTime", newValue?.fieldJSON) } }
@@ -1090,7 +1090,7 @@ package struct NodeRuntimeHandlerFeatures: View {
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
   package var recursiveReadOnlyMounts: Bool? { get { storage.optional(480, "recursiveReadOnlyMounts") } set { storage.set("recursiveReadOnlyMounts", newValue?.fieldJSON) } }
-  package var userNamespaces: Bool? { get { storage.optional(676, "userNamespaces") } set { storage.set("userNamespaces", newValue?.fieldJSON) } }
+  package var userNamespaces: Bool? { get { storage.optional(677, "userNamespaces") } set { storage.set("userNamespaces", newValue?.fieldJSON) } }
 }
 
 /// api.core.v1.NodeSelector
@@ -1108,7 +1108,7 @@ package struct NodeSelectorRequirement: View {
   package init(storage: ViewStorage) { self.storage = storage }
   package var key: String { get { storage.value(289, "key") } set { storage.put("key", newValue) } }
   package var `operator`: String { get { storage.value(398, "operator") } set { storage.put("operator", newValue) } }
-  package var values: [String] { get { storage.value(682, "values") } set { storage.putUnlessZero("values", newValue) } }
+  package var values: [String] { get { storage.value(683, "values") } set { storage.putUnlessZero("values", newValue) } }
 }
 
 /// api.core.v1.NodeSelectorTerm
@@ -1128,7 +1128,7 @@ package struct NodeSpec: View {
   package var podCIDR: String { get { storage.value(426, "podCIDR") } set { storage.putUnlessZero("podCIDR", newValue) } }
   package var podCIDRs: [String] { get { storage.value(427, "podCIDRs") } set { storage.putUnlessZero("podCIDRs", newValue) } }
   package var providerID: String { get { storage.value(463, "providerID") } set { storage.putUnlessZero("providerID", newValue) } }
-  package var unschedulable: Bool { get { storage.value(667, "unschedulable") } set { storage.putUnlessZero("unschedulable", newValue) } }
+  package var unschedulable: Bool { get { storage.value(668, "unschedulable") } set { storage.putUnlessZero("unschedulable", newValue) } }
   package var taints: [Taint] { get { storage.value(629, "taints") } set { storage.putUnlessZero("taints", newValue) } }
   package var configSource: NodeConfigSource? { get { storage.optional(100, "configSource") } set { storage.set("configSource", newValue?.fieldJSON) } }
   package var externalID: String { get { storage.value(194, "externalID") } set { storage.putUnlessZero("externalID", newValue) } }
@@ -1147,8 +1147,8 @@ package struct NodeStatus: View {
   package var daemonEndpoints: NodeDaemonEndpoints { get { storage.value(128, "daemonEndpoints") } set { storage.put("daemonEndpoints", newValue) } }
   package var nodeInfo: NodeSystemInfo { get { storage.value(375, "nodeInfo") } set { storage.put("nodeInfo", newValue) } }
   package var images: [ContainerImage] { get { storage.value(264, "images") } set { storage.putUnlessZero("images", newValue) } }
-  package var volumesInUse: [String] { get { storage.value(705, "volumesInUse") } set { storage.putUnlessZero("volumesInUse", newValue) } }
-  package var volumesAttached: [AttachedVolume] { get { storage.value(704, "volumesAttached") } set { storage.putUnlessZero("volumesAttached", newValue) } }
+  package var volumesInUse: [String] { get { storage.value(706, "volumesInUse") } set { storage.putUnlessZero("volumesInUse", newValue) } }
+  package var volumesAttached: [AttachedVolume] { get { storage.value(705, "volumesAttached") } set { storage.putUnlessZero("volumesAttached", newValue) } }
   package var config: NodeConfigStatus? { get { storage.optional(96, "config") } set { storage.set("config", newValue?.fieldJSON) } }
   package var runtimeHandlers: [NodeRuntimeHandler] { get { storage.value(530, "runtimeHandlers") } set { storage.putUnlessZero("runtimeHandlers", newValue) } }
   package var features: NodeFeatures? { get { storage.optional(204, "features") } set { storage.set("features", newValue?.fieldJSON) } }
@@ -1198,7 +1198,7 @@ package struct ObjectReference: View {
   package var kind: String { get { storage.value(293, "kind") } set { storage.putUnlessZero("kind", newValue) } }
   package var namespace: String { get { storage.value(363, "namespace") } set { storage.putUnlessZero("namespace", newValue) } }
   package var name: String { get { storage.value(360, "name") } set { storage.putUnlessZero("name", newValue) } }
-  package var uid: String { get { storage.value(663, "uid") } set { storage.putUnlessZero("uid", newValue) } }
+  package var uid: String { get { storage.value(664, "uid") } set { storage.putUnlessZero("uid", newValue) } }
   package var apiVersion: String { get { storage.value(31, "apiVersion") } set { storage.putUnlessZero("apiVersion", newValue) } }
   package var resourceVersion: String { get { storage.value(512, "resourceVersion") } set { storage.putUnlessZero("resourceVersion", newValue) } }
   package var fieldPath: String { get { storage.value(205, "fieldPath") } set { storage.putUnlessZero("fieldPath", newValue) } }
@@ -1237,7 +1237,7 @@ package struct PersistentVolumeClaimCondition: View {
   package static var type: TypeID { TypeID(index: 474) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var type: String { get { storage.value(662, "type") } set { storage.put("type", newValue) } }
+  package var type: String { get { storage.value(663, "type") } set { storage.put("type", newValue) } }
   package var status: ConditionStatus { get { storage.value(594, "status") } set { storage.put("status", newValue) } }
   package var lastProbeTime: Timestamp? { get { storage.optional(304, "lastProbeTime") } set { storage.set("lastProbeTime", newValue?.fieldJSON) } }
   package var lastTransitionTime: Timestamp? { get { storage.optional(310, "lastTransitionTime") } set { storage.set("lastTransitionTime", newValue?.fieldJSON) } }
@@ -1253,12 +1253,12 @@ package struct PersistentVolumeClaimSpec: View {
   package var accessModes: [String] { get { storage.value(1, "accessModes") } set { storage.putUnlessZero("accessModes", newValue) } }
   package var selector: LabelSelectorSpec? { get { storage.optional(558, "selector") } set { storage.set("selector", newValue?.fieldJSON) } }
   package var resources: VolumeResourceRequirements { get { storage.value(513, "resources") } set { storage.put("resources", newValue) } }
-  package var volumeName: String { get { storage.value(699, "volumeName") } set { storage.putUnlessZero("volumeName", newValue) } }
+  package var volumeName: String { get { storage.value(700, "volumeName") } set { storage.putUnlessZero("volumeName", newValue) } }
   package var storageClassName: String? { get { storage.optional(600, "storageClassName") } set { storage.set("storageClassName", newValue?.fieldJSON) } }
-  package var volumeMode: String? { get { storage.optional(697, "volumeMode") } set { storage.set("volumeMode", newValue?.fieldJSON) } }
+  package var volumeMode: String? { get { storage.optional(698, "volumeMode") } set { storage.set("volumeMode", newValue?.fieldJSON) } }
   package var dataSource: TypedLocalObjectReference? { get { storage.optional(130, "dataSource") } set { storage.set("dataSource", newValue?.fieldJSON) } }
   package var dataSourceRef: TypedObjectReference? { get { storage.optional(131, "dataSourceRef") } set { storage.set("dataSourceRef", newValue?.fieldJSON) } }
-  package var volumeAttributesClassName: String? { get { storage.optional(689, "volumeAttributesClassName") } set { storage.set("volumeAttributesClassName", newValue?.fieldJSON) } }
+  package var volumeAttributesClassName: String? { get { storage.optional(690, "volumeAttributesClassName") } set { storage.set("volumeAttributesClassName", newValue?.fieldJSON) } }
 }
 
 /// api.core.v1.PersistentVolumeClaimStatus
@@ -1313,7 +1313,7 @@ package struct PersistentVolumeSpec: View {
   package var flocker: FlockerVolumeSource? { get { storage.optional(214, "flocker") } set { storage.set("flocker", newValue?.fieldJSON) } }
   package var flexVolume: FlexPersistentVolumeSource? { get { storage.optional(213, "flexVolume") } set { storage.set("flexVolume", newValue?.fieldJSON) } }
   package var azureFile: AzureFilePersistentVolumeSource? { get { storage.optional(52, "azureFile") } set { storage.set("azureFile", newValue?.fieldJSON) } }
-  package var vsphereVolume: VsphereVirtualDiskVolumeSource? { get { storage.optional(706, "vsphereVolume") } set { storage.set("vsphereVolume", newValue?.fieldJSON) } }
+  package var vsphereVolume: VsphereVirtualDiskVolumeSource? { get { storage.optional(707, "vsphereVolume") } set { storage.set("vsphereVolume", newValue?.fieldJSON) } }
   package var quobyte: QuobyteVolumeSource? { get { storage.optional(468, "quobyte") } set { storage.set("quobyte", newValue?.fieldJSON) } }
   package var azureDisk: AzureDiskVolumeSource? { get { storage.optional(51, "azureDisk") } set { storage.set("azureDisk", newValue?.fieldJSON) } }
   package var photonPersistentDisk: PhotonPersistentDiskVolumeSource? { get { storage.optional(422, "photonPersistentDisk") } set { storage.set("photonPersistentDisk", newValue?.fieldJSON) } }
@@ -1327,9 +1327,9 @@ package struct PersistentVolumeSpec: View {
   package var persistentVolumeReclaimPolicy: String { get { storage.value(420, "persistentVolumeReclaimPolicy") } set { storage.putUnlessZero("persistentVolumeReclaimPolicy", newValue) } }
   package var storageClassName: String { get { storage.value(600, "storageClassName") } set { storage.putUnlessZero("storageClassName", newValue) } }
   package var mountOptions: [String] { get { storage.value(357, "mountOptions") } set { storage.putUnlessZero("mountOptions", newValue) } }
-  package var volumeMode: String? { get { storage.optional(697, "volumeMode") } set { storage.set("volumeMode", newValue?.fieldJSON) } }
+  package var volumeMode: String? { get { storage.optional(698, "volumeMode") } set { storage.set("volumeMode", newValue?.fieldJSON) } }
   package var nodeAffinity: VolumeNodeAffinity? { get { storage.optional(368, "nodeAffinity") } set { storage.set("nodeAffinity", newValue?.fieldJSON) } }
-  package var volumeAttributesClassName: String? { get { storage.optional(689, "volumeAttributesClassName") } set { storage.set("volumeAttributesClassName", newValue?.fieldJSON) } }
+  package var volumeAttributesClassName: String? { get { storage.optional(690, "volumeAttributesClassName") } set { storage.set("volumeAttributesClassName", newValue?.fieldJSON) } }
 }
 
 /// api.core.v1.PersistentVolumeStatus
@@ -1408,7 +1408,7 @@ package struct PodCertificateProjection: View {
   package var credentialBundlePath: String { get { storage.value(119, "credentialBundlePath") } set { storage.putUnlessZero("credentialBundlePath", newValue) } }
   package var keyPath: String { get { storage.value(290, "keyPath") } set { storage.putUnlessZero("keyPath", newValue) } }
   package var certificateChainPath: String { get { storage.value(72, "certificateChainPath") } set { storage.putUnlessZero("certificateChainPath", newValue) } }
-  package var userAnnotations: FieldMap<String> { get { storage.value(675, "userAnnotations") } set { storage.putUnlessZero("userAnnotations", newValue) } }
+  package var userAnnotations: FieldMap<String> { get { storage.value(676, "userAnnotations") } set { storage.putUnlessZero("userAnnotations", newValue) } }
 }
 
 /// api.core.v1.PodCondition
@@ -1416,7 +1416,7 @@ package struct PodCondition: View {
   package static var type: TypeID { TypeID(index: 491) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var type: String { get { storage.value(662, "type") } set { storage.put("type", newValue) } }
+  package var type: String { get { storage.value(663, "type") } set { storage.put("type", newValue) } }
   package var observedGeneration: Int { get { storage.value(393, "observedGeneration") } set { storage.putUnlessZero("observedGeneration", newValue) } }
   package var status: ConditionStatus { get { storage.value(594, "status") } set { storage.put("status", newValue) } }
   package var lastProbeTime: Timestamp? { get { storage.optional(304, "lastProbeTime") } set { storage.set("lastProbeTime", newValue?.fieldJSON) } }
@@ -1441,7 +1441,7 @@ package struct PodDNSConfigOption: View {
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
   package var name: String { get { storage.value(360, "name") } set { storage.putUnlessZero("name", newValue) } }
-  package var value: String? { get { storage.optional(680, "value") } set { storage.set("value", newValue?.fieldJSON) } }
+  package var value: String? { get { storage.optional(681, "value") } set { storage.set("value", newValue?.fieldJSON) } }
 }
 
 /// api.core.v1.PodExtendedResourceClaimStatus
@@ -1518,7 +1518,7 @@ package struct PodSecurityContext: View {
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
   package var seLinuxOptions: SELinuxOptions? { get { storage.optional(545, "seLinuxOptions") } set { storage.set("seLinuxOptions", newValue?.fieldJSON) } }
-  package var windowsOptions: WindowsSecurityContextOptions? { get { storage.optional(712, "windowsOptions") } set { storage.set("windowsOptions", newValue?.fieldJSON) } }
+  package var windowsOptions: WindowsSecurityContextOptions? { get { storage.optional(713, "windowsOptions") } set { storage.set("windowsOptions", newValue?.fieldJSON) } }
   package var runAsUser: Int? { get { storage.optional(526, "runAsUser") } set { storage.set("runAsUser", newValue?.fieldJSON) } }
   package var runAsGroup: Int? { get { storage.optional(524, "runAsGroup") } set { storage.set("runAsGroup", newValue?.fieldJSON) } }
   package var runAsNonRoot: Bool? { get { storage.optional(525, "runAsNonRoot") } set { storage.set("runAsNonRoot", newValue?.fieldJSON) } }
@@ -1537,7 +1537,7 @@ package struct PodSpec: View {
   package static var type: TypeID { TypeID(index: 509) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var volumes: [Volume] { get { storage.value(703, "volumes") } set { storage.putUnlessZero("volumes", newValue) } }
+  package var volumes: [Volume] { get { storage.value(704, "volumes") } set { storage.putUnlessZero("volumes", newValue) } }
   package var initContainers: [Container] { get { storage.value(268, "initContainers") } set { storage.putUnlessZero("initContainers", newValue) } }
   package var containers: [Container] { get { storage.value(111, "containers") } set { storage.put("containers", newValue) } }
   package var ephemeralContainers: [EphemeralContainer] { get { storage.value(177, "ephemeralContainers") } set { storage.putUnlessZero("ephemeralContainers", newValue) } }
@@ -1633,7 +1633,7 @@ package struct PortworxVolumeSource: View {
   package static var type: TypeID { TypeID(index: 516) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var volumeID: String { get { storage.value(695, "volumeID") } set { storage.put("volumeID", newValue) } }
+  package var volumeID: String { get { storage.value(696, "volumeID") } set { storage.put("volumeID", newValue) } }
   package var fsType: String { get { storage.value(221, "fsType") } set { storage.putUnlessZero("fsType", newValue) } }
   package var readOnly: Bool { get { storage.value(471, "readOnly") } set { storage.putUnlessZero("readOnly", newValue) } }
 }
@@ -1643,7 +1643,7 @@ package struct PreferredSchedulingTerm: View {
   package static var type: TypeID { TypeID(index: 519) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var weight: Int { get { storage.value(708, "weight") } set { storage.put("weight", newValue) } }
+  package var weight: Int { get { storage.value(709, "weight") } set { storage.put("weight", newValue) } }
   package var preference: NodeSelectorTerm { get { storage.value(449, "preference") } set { storage.put("preference", newValue) } }
 }
 
@@ -1679,9 +1679,9 @@ package struct QuobyteVolumeSource: View {
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
   package var registry: String { get { storage.value(482, "registry") } set { storage.put("registry", newValue) } }
-  package var volume: String { get { storage.value(687, "volume") } set { storage.put("volume", newValue) } }
+  package var volume: String { get { storage.value(688, "volume") } set { storage.put("volume", newValue) } }
   package var readOnly: Bool { get { storage.value(471, "readOnly") } set { storage.putUnlessZero("readOnly", newValue) } }
-  package var user: String { get { storage.value(674, "user") } set { storage.putUnlessZero("user", newValue) } }
+  package var user: String { get { storage.value(675, "user") } set { storage.putUnlessZero("user", newValue) } }
   package var group: String { get { storage.value(233, "group") } set { storage.putUnlessZero("group", newValue) } }
   package var tenant: String { get { storage.value(639, "tenant") } set { storage.putUnlessZero("tenant", newValue) } }
 }
@@ -1695,7 +1695,7 @@ package struct RBDPersistentVolumeSource: View {
   package var image: String { get { storage.value(259, "image") } set { storage.put("image", newValue) } }
   package var fsType: String { get { storage.value(221, "fsType") } set { storage.putUnlessZero("fsType", newValue) } }
   package var pool: String { get { storage.value(440, "pool") } set { storage.putUnlessZero("pool", newValue) } }
-  package var user: String { get { storage.value(674, "user") } set { storage.putUnlessZero("user", newValue) } }
+  package var user: String { get { storage.value(675, "user") } set { storage.putUnlessZero("user", newValue) } }
   package var keyring: String { get { storage.value(292, "keyring") } set { storage.putUnlessZero("keyring", newValue) } }
   package var secretRef: SecretReference? { get { storage.optional(554, "secretRef") } set { storage.set("secretRef", newValue?.fieldJSON) } }
   package var readOnly: Bool { get { storage.value(471, "readOnly") } set { storage.putUnlessZero("readOnly", newValue) } }
@@ -1710,7 +1710,7 @@ package struct RBDVolumeSource: View {
   package var image: String { get { storage.value(259, "image") } set { storage.put("image", newValue) } }
   package var fsType: String { get { storage.value(221, "fsType") } set { storage.putUnlessZero("fsType", newValue) } }
   package var pool: String { get { storage.value(440, "pool") } set { storage.putUnlessZero("pool", newValue) } }
-  package var user: String { get { storage.value(674, "user") } set { storage.putUnlessZero("user", newValue) } }
+  package var user: String { get { storage.value(675, "user") } set { storage.putUnlessZero("user", newValue) } }
   package var keyring: String { get { storage.value(292, "keyring") } set { storage.putUnlessZero("keyring", newValue) } }
   package var secretRef: LocalObjectReference? { get { storage.optional(554, "secretRef") } set { storage.set("secretRef", newValue?.fieldJSON) } }
   package var readOnly: Bool { get { storage.value(471, "readOnly") } set { storage.putUnlessZero("readOnly", newValue) } }
@@ -1735,7 +1735,7 @@ package struct ReplicationControllerCondition: View {
   package static var type: TypeID { TypeID(index: 528) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var type: String { get { storage.value(662, "type") } set { storage.put("type", newValue) } }
+  package var type: String { get { storage.value(663, "type") } set { storage.put("type", newValue) } }
   package var status: ConditionStatus { get { storage.value(594, "status") } set { storage.put("status", newValue) } }
   package var lastTransitionTime: Timestamp? { get { storage.optional(310, "lastTransitionTime") } set { storage.set("lastTransitionTime", newValue?.fieldJSON) } }
   package var reason: String { get { storage.value(477, "reason") } set { storage.putUnlessZero("reason", newValue) } }
@@ -1825,7 +1825,7 @@ package struct ResourceQuotaStatus: View {
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
   package var hard: FieldMap<Quantity> { get { storage.value(236, "hard") } set { storage.putUnlessZero("hard", newValue) } }
-  package var used: FieldMap<Quantity> { get { storage.value(673, "used") } set { storage.putUnlessZero("used", newValue) } }
+  package var used: FieldMap<Quantity> { get { storage.value(674, "used") } set { storage.putUnlessZero("used", newValue) } }
 }
 
 /// api.core.v1.ResourceRequirements
@@ -1852,9 +1852,9 @@ package struct SELinuxOptions: View {
   package static var type: TypeID { TypeID(index: 541) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var user: String { get { storage.value(674, "user") } set { storage.putUnlessZero("user", newValue) } }
+  package var user: String { get { storage.value(675, "user") } set { storage.putUnlessZero("user", newValue) } }
   package var role: String { get { storage.value(520, "role") } set { storage.putUnlessZero("role", newValue) } }
-  package var type: String { get { storage.value(662, "type") } set { storage.putUnlessZero("type", newValue) } }
+  package var type: String { get { storage.value(663, "type") } set { storage.putUnlessZero("type", newValue) } }
   package var level: String { get { storage.value(314, "level") } set { storage.putUnlessZero("level", newValue) } }
 }
 
@@ -1870,7 +1870,7 @@ package struct ScaleIOPersistentVolumeSource: View {
   package var protectionDomain: String { get { storage.value(461, "protectionDomain") } set { storage.putUnlessZero("protectionDomain", newValue) } }
   package var storagePool: String { get { storage.value(604, "storagePool") } set { storage.putUnlessZero("storagePool", newValue) } }
   package var storageMode: String { get { storage.value(601, "storageMode") } set { storage.putUnlessZero("storageMode", newValue) } }
-  package var volumeName: String { get { storage.value(699, "volumeName") } set { storage.putUnlessZero("volumeName", newValue) } }
+  package var volumeName: String { get { storage.value(700, "volumeName") } set { storage.putUnlessZero("volumeName", newValue) } }
   package var fsType: String { get { storage.value(221, "fsType") } set { storage.putUnlessZero("fsType", newValue) } }
   package var readOnly: Bool { get { storage.value(471, "readOnly") } set { storage.putUnlessZero("readOnly", newValue) } }
 }
@@ -1887,7 +1887,7 @@ package struct ScaleIOVolumeSource: View {
   package var protectionDomain: String { get { storage.value(461, "protectionDomain") } set { storage.putUnlessZero("protectionDomain", newValue) } }
   package var storagePool: String { get { storage.value(604, "storagePool") } set { storage.putUnlessZero("storagePool", newValue) } }
   package var storageMode: String { get { storage.value(601, "storageMode") } set { storage.putUnlessZero("storageMode", newValue) } }
-  package var volumeName: String { get { storage.value(699, "volumeName") } set { storage.putUnlessZero("volumeName", newValue) } }
+  package var volumeName: String { get { storage.value(700, "volumeName") } set { storage.putUnlessZero("volumeName", newValue) } }
   package var fsType: String { get { storage.value(221, "fsType") } set { storage.putUnlessZero("fsType", newValue) } }
   package var readOnly: Bool { get { storage.value(471, "readOnly") } set { storage.putUnlessZero("readOnly", newValue) } }
 }
@@ -1907,7 +1907,7 @@ package struct ScopedResourceSelectorRequirement: View {
   package init(storage: ViewStorage) { self.storage = storage }
   package var scopeName: String { get { storage.value(540, "scopeName") } set { storage.put("scopeName", newValue) } }
   package var `operator`: String { get { storage.value(398, "operator") } set { storage.put("operator", newValue) } }
-  package var values: [String] { get { storage.value(682, "values") } set { storage.putUnlessZero("values", newValue) } }
+  package var values: [String] { get { storage.value(683, "values") } set { storage.putUnlessZero("values", newValue) } }
 }
 
 /// api.core.v1.SeccompProfile
@@ -1915,7 +1915,7 @@ package struct SeccompProfile: View {
   package static var type: TypeID { TypeID(index: 546) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var type: String { get { storage.value(662, "type") } set { storage.put("type", newValue) } }
+  package var type: String { get { storage.value(663, "type") } set { storage.put("type", newValue) } }
   package var localhostProfile: String? { get { storage.optional(324, "localhostProfile") } set { storage.set("localhostProfile", newValue?.fieldJSON) } }
 }
 
@@ -1932,7 +1932,7 @@ package struct Secret: ResourceView {
   package var immutable: Bool? { get { storage.optional(265, "immutable") } set { storage.set("immutable", newValue?.fieldJSON) } }
   package var data: FieldMap<Base64Data> { get { storage.value(129, "data") } set { storage.putUnlessZero("data", newValue) } }
   package var stringData: FieldMap<String> { get { storage.value(608, "stringData") } set { storage.putUnlessZero("stringData", newValue) } }
-  package var type: String { get { storage.value(662, "type") } set { storage.putUnlessZero("type", newValue) } }
+  package var type: String { get { storage.value(663, "type") } set { storage.putUnlessZero("type", newValue) } }
 }
 
 /// api.core.v1.SecretEnvSource
@@ -1992,7 +1992,7 @@ package struct SecurityContext: View {
   package var capabilities: Capabilities? { get { storage.optional(66, "capabilities") } set { storage.set("capabilities", newValue?.fieldJSON) } }
   package var privileged: Bool? { get { storage.optional(456, "privileged") } set { storage.set("privileged", newValue?.fieldJSON) } }
   package var seLinuxOptions: SELinuxOptions? { get { storage.optional(545, "seLinuxOptions") } set { storage.set("seLinuxOptions", newValue?.fieldJSON) } }
-  package var windowsOptions: WindowsSecurityContextOptions? { get { storage.optional(712, "windowsOptions") } set { storage.set("windowsOptions", newValue?.fieldJSON) } }
+  package var windowsOptions: WindowsSecurityContextOptions? { get { storage.optional(713, "windowsOptions") } set { storage.set("windowsOptions", newValue?.fieldJSON) } }
   package var runAsUser: Int? { get { storage.optional(526, "runAsUser") } set { storage.set("runAsUser", newValue?.fieldJSON) } }
   package var runAsGroup: Int? { get { storage.optional(524, "runAsGroup") } set { storage.set("runAsGroup", newValue?.fieldJSON) } }
   package var runAsNonRoot: Bool? { get { storage.optional(525, "runAsNonRoot") } set { storage.set("runAsNonRoot", newValue?.fieldJSON) } }
@@ -2064,7 +2064,7 @@ package struct ServiceSpec: View {
   package var selector: FieldMap<String> { get { storage.value(558, "selector") } set { storage.putUnlessZero("selector", newValue) } }
   package var clusterIP: String { get { storage.value(82, "clusterIP") } set { storage.putUnlessZero("clusterIP", newValue) } }
   package var clusterIPs: [String] { get { storage.value(83, "clusterIPs") } set { storage.putUnlessZero("clusterIPs", newValue) } }
-  package var type: String { get { storage.value(662, "type") } set { storage.putUnlessZero("type", newValue) } }
+  package var type: String { get { storage.value(663, "type") } set { storage.putUnlessZero("type", newValue) } }
   package var externalIPs: [String] { get { storage.value(195, "externalIPs") } set { storage.putUnlessZero("externalIPs", newValue) } }
   package var sessionAffinity: String { get { storage.value(570, "sessionAffinity") } set { storage.putUnlessZero("sessionAffinity", newValue) } }
   package var loadBalancerIP: String { get { storage.value(321, "loadBalancerIP") } set { storage.putUnlessZero("loadBalancerIP", newValue) } }
@@ -2112,8 +2112,8 @@ package struct StorageOSPersistentVolumeSource: View {
   package static var type: TypeID { TypeID(index: 567) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var volumeName: String { get { storage.value(699, "volumeName") } set { storage.putUnlessZero("volumeName", newValue) } }
-  package var volumeNamespace: String { get { storage.value(700, "volumeNamespace") } set { storage.putUnlessZero("volumeNamespace", newValue) } }
+  package var volumeName: String { get { storage.value(700, "volumeName") } set { storage.putUnlessZero("volumeName", newValue) } }
+  package var volumeNamespace: String { get { storage.value(701, "volumeNamespace") } set { storage.putUnlessZero("volumeNamespace", newValue) } }
   package var fsType: String { get { storage.value(221, "fsType") } set { storage.putUnlessZero("fsType", newValue) } }
   package var readOnly: Bool { get { storage.value(471, "readOnly") } set { storage.putUnlessZero("readOnly", newValue) } }
   package var secretRef: ObjectReference? { get { storage.optional(554, "secretRef") } set { storage.set("secretRef", newValue?.fieldJSON) } }
@@ -2124,8 +2124,8 @@ package struct StorageOSVolumeSource: View {
   package static var type: TypeID { TypeID(index: 568) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var volumeName: String { get { storage.value(699, "volumeName") } set { storage.putUnlessZero("volumeName", newValue) } }
-  package var volumeNamespace: String { get { storage.value(700, "volumeNamespace") } set { storage.putUnlessZero("volumeNamespace", newValue) } }
+  package var volumeName: String { get { storage.value(700, "volumeName") } set { storage.putUnlessZero("volumeName", newValue) } }
+  package var volumeNamespace: String { get { storage.value(701, "volumeNamespace") } set { storage.putUnlessZero("volumeNamespace", newValue) } }
   package var fsType: String { get { storage.value(221, "fsType") } set { storage.putUnlessZero("fsType", newValue) } }
   package var readOnly: Bool { get { storage.value(471, "readOnly") } set { storage.putUnlessZero("readOnly", newValue) } }
   package var secretRef: LocalObjectReference? { get { storage.optional(554, "secretRef") } set { storage.set("secretRef", newValue?.fieldJSON) } }
@@ -2137,7 +2137,7 @@ package struct Sysctl: View {
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
   package var name: String { get { storage.value(360, "name") } set { storage.put("name", newValue) } }
-  package var value: String { get { storage.value(680, "value") } set { storage.put("value", newValue) } }
+  package var value: String { get { storage.value(681, "value") } set { storage.put("value", newValue) } }
 }
 
 /// api.core.v1.TCPSocketAction
@@ -2155,7 +2155,7 @@ package struct Taint: View {
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
   package var key: String { get { storage.value(289, "key") } set { storage.put("key", newValue) } }
-  package var value: String { get { storage.value(680, "value") } set { storage.putUnlessZero("value", newValue) } }
+  package var value: String { get { storage.value(681, "value") } set { storage.putUnlessZero("value", newValue) } }
   package var effect: TaintEffect { get { storage.value(166, "effect") } set { storage.put("effect", newValue) } }
   package var timeAdded: Timestamp? { get { storage.optional(647, "timeAdded") } set { storage.set("timeAdded", newValue?.fieldJSON) } }
 }
@@ -2167,7 +2167,7 @@ package struct Toleration: View {
   package init(storage: ViewStorage) { self.storage = storage }
   package var key: String { get { storage.value(289, "key") } set { storage.putUnlessZero("key", newValue) } }
   package var `operator`: String { get { storage.value(398, "operator") } set { storage.putUnlessZero("operator", newValue) } }
-  package var value: String { get { storage.value(680, "value") } set { storage.putUnlessZero("value", newValue) } }
+  package var value: String { get { storage.value(681, "value") } set { storage.putUnlessZero("value", newValue) } }
   package var effect: TaintEffect { get { storage.value(166, "effect") } set { storage.putUnlessZero("effect", newValue) } }
   package var tolerationSeconds: Int? { get { storage.optional(654, "tolerationSeconds") } set { storage.set("tolerationSeconds", newValue?.fieldJSON) } }
 }
@@ -2178,7 +2178,7 @@ package struct TopologySelectorLabelRequirement: View {
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
   package var key: String { get { storage.value(289, "key") } set { storage.put("key", newValue) } }
-  package var values: [String] { get { storage.value(682, "values") } set { storage.put("values", newValue) } }
+  package var values: [String] { get { storage.value(683, "values") } set { storage.put("values", newValue) } }
 }
 
 /// api.core.v1.TopologySelectorTerm
@@ -2196,7 +2196,7 @@ package struct TopologySpreadConstraint: View {
   package init(storage: ViewStorage) { self.storage = storage }
   package var maxSkew: Int { get { storage.value(339, "maxSkew") } set { storage.put("maxSkew", newValue) } }
   package var topologyKey: String { get { storage.value(656, "topologyKey") } set { storage.put("topologyKey", newValue) } }
-  package var whenUnsatisfiable: String { get { storage.value(711, "whenUnsatisfiable") } set { storage.put("whenUnsatisfiable", newValue) } }
+  package var whenUnsatisfiable: String { get { storage.value(712, "whenUnsatisfiable") } set { storage.put("whenUnsatisfiable", newValue) } }
   package var labelSelector: LabelSelectorSpec? { get { storage.optional(298, "labelSelector") } set { storage.set("labelSelector", newValue?.fieldJSON) } }
   package var minDomains: Int? { get { storage.optional(350, "minDomains") } set { storage.set("minDomains", newValue?.fieldJSON) } }
   package var nodeAffinityPolicy: String? { get { storage.optional(369, "nodeAffinityPolicy") } set { storage.set("nodeAffinityPolicy", newValue?.fieldJSON) } }
@@ -2250,7 +2250,7 @@ package struct Volume: View {
   package var fc: FCVolumeSource? { get { storage.optional(203, "fc") } set { storage.set("fc", newValue?.fieldJSON) } }
   package var azureFile: AzureFileVolumeSource? { get { storage.optional(52, "azureFile") } set { storage.set("azureFile", newValue?.fieldJSON) } }
   package var configMap: ConfigMapVolumeSource? { get { storage.optional(97, "configMap") } set { storage.set("configMap", newValue?.fieldJSON) } }
-  package var vsphereVolume: VsphereVirtualDiskVolumeSource? { get { storage.optional(706, "vsphereVolume") } set { storage.set("vsphereVolume", newValue?.fieldJSON) } }
+  package var vsphereVolume: VsphereVirtualDiskVolumeSource? { get { storage.optional(707, "vsphereVolume") } set { storage.set("vsphereVolume", newValue?.fieldJSON) } }
   package var quobyte: QuobyteVolumeSource? { get { storage.optional(468, "quobyte") } set { storage.set("quobyte", newValue?.fieldJSON) } }
   package var azureDisk: AzureDiskVolumeSource? { get { storage.optional(51, "azureDisk") } set { storage.set("azureDisk", newValue?.fieldJSON) } }
   package var photonPersistentDisk: PhotonPersistentDiskVolumeSource? { get { storage.optional(422, "photonPersistentDisk") } set { storage.set("photonPersistentDisk", newValue?.fieldJSON) } }
@@ -2295,7 +2295,7 @@ package struct VolumeMountStatus: View {
   package var mountPath: String { get { storage.value(358, "mountPath") } set { storage.put("mountPath", newValue) } }
   package var readOnly: Bool { get { storage.value(471, "readOnly") } set { storage.putUnlessZero("readOnly", newValue) } }
   package var recursiveReadOnly: String? { get { storage.optional(479, "recursiveReadOnly") } set { storage.set("recursiveReadOnly", newValue?.fieldJSON) } }
-  package var volumeStatus: VolumeStatus? { get { storage.optional(702, "volumeStatus") } set { storage.set("volumeStatus", newValue?.fieldJSON) } }
+  package var volumeStatus: VolumeStatus? { get { storage.optional(703, "volumeStatus") } set { storage.set("volumeStatus", newValue?.fieldJSON) } }
 }
 
 /// api.core.v1.VolumeNodeAffinity
@@ -2341,7 +2341,7 @@ package struct VsphereVirtualDiskVolumeSource: View {
   package static var type: TypeID { TypeID(index: 587) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var volumePath: String { get { storage.value(701, "volumePath") } set { storage.put("volumePath", newValue) } }
+  package var volumePath: String { get { storage.value(702, "volumePath") } set { storage.put("volumePath", newValue) } }
   package var fsType: String { get { storage.value(221, "fsType") } set { storage.putUnlessZero("fsType", newValue) } }
   package var storagePolicyName: String { get { storage.value(603, "storagePolicyName") } set { storage.putUnlessZero("storagePolicyName", newValue) } }
   package var storagePolicyID: String { get { storage.value(602, "storagePolicyID") } set { storage.putUnlessZero("storagePolicyID", newValue) } }
@@ -2352,7 +2352,7 @@ package struct WeightedPodAffinityTerm: View {
   package static var type: TypeID { TypeID(index: 588) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var weight: Int { get { storage.value(708, "weight") } set { storage.put("weight", newValue) } }
+  package var weight: Int { get { storage.value(709, "weight") } set { storage.put("weight", newValue) } }
   package var podAffinityTerm: PodAffinityTerm { get { storage.value(424, "podAffinityTerm") } set { storage.put("podAffinityTerm", newValue) } }
 }
 

@@ -14,7 +14,7 @@ package struct Endpoint: View {
   package var targetRef: ObjectReference? { get { storage.optional(634, "targetRef") } set { storage.set("targetRef", newValue?.fieldJSON) } }
   package var deprecatedTopology: FieldMap<String> { get { storage.value(141, "deprecatedTopology") } set { storage.putUnlessZero("deprecatedTopology", newValue) } }
   package var nodeName: String? { get { storage.optional(376, "nodeName") } set { storage.set("nodeName", newValue?.fieldJSON) } }
-  package var zone: String? { get { storage.optional(715, "zone") } set { storage.set("zone", newValue?.fieldJSON) } }
+  package var zone: String? { get { storage.optional(716, "zone") } set { storage.set("zone", newValue?.fieldJSON) } }
   package var hints: EndpointHints? { get { storage.optional(240, "hints") } set { storage.set("hints", newValue?.fieldJSON) } }
 }
 

@@ -662,6 +662,7 @@ let fieldNameTable = """
   topologyKeys
   topologySpreadConstraints
   trafficDistribution
+  trustBundle
   ttlSecondsAfterFinished
   tty
   type

@@ -9,7 +9,7 @@ package struct Condition: View {
   package static var type: TypeID { TypeID(index: 1152) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var type: String { get { storage.value(662, "type") } set { storage.put("type", newValue) } }
+  package var type: String { get { storage.value(663, "type") } set { storage.put("type", newValue) } }
   package var status: ConditionStatus { get { storage.value(594, "status") } set { storage.put("status", newValue) } }
   package var observedGeneration: Int { get { storage.value(393, "observedGeneration") } set { storage.putUnlessZero("observedGeneration", newValue) } }
   package var lastTransitionTime: Timestamp? { get { storage.optional(310, "lastTransitionTime") } set { storage.set("lastTransitionTime", newValue?.fieldJSON) } }
@@ -39,7 +39,7 @@ package struct FieldSelectorRequirement: View {
   package init(storage: ViewStorage) { self.storage = storage }
   package var key: String { get { storage.value(289, "key") } set { storage.put("key", newValue) } }
   package var `operator`: String { get { storage.value(398, "operator") } set { storage.put("operator", newValue) } }
-  package var values: [String] { get { storage.value(682, "values") } set { storage.putUnlessZero("values", newValue) } }
+  package var values: [String] { get { storage.value(683, "values") } set { storage.putUnlessZero("values", newValue) } }
 }
 
 /// apimachinery.pkg.apis.meta.v1.GroupResource
@@ -67,7 +67,7 @@ package struct LabelSelectorRequirement: View {
   package init(storage: ViewStorage) { self.storage = storage }
   package var key: String { get { storage.value(289, "key") } set { storage.put("key", newValue) } }
   package var `operator`: String { get { storage.value(398, "operator") } set { storage.put("operator", newValue) } }
-  package var values: [String] { get { storage.value(682, "values") } set { storage.putUnlessZero("values", newValue) } }
+  package var values: [String] { get { storage.value(683, "values") } set { storage.putUnlessZero("values", newValue) } }
 }
 
 /// apimachinery.pkg.apis.meta.v1.ObjectMeta
@@ -79,7 +79,7 @@ package struct ObjectMeta: View {
   package var generateName: String { get { storage.value(225, "generateName") } set { storage.putUnlessZero("generateName", newValue) } }
   package var namespace: String { get { storage.value(363, "namespace") } set { storage.putUnlessZero("namespace", newValue) } }
   package var selfLink: String { get { storage.value(560, "selfLink") } set { storage.putUnlessZero("selfLink", newValue) } }
-  package var uid: String { get { storage.value(663, "uid") } set { storage.putUnlessZero("uid", newValue) } }
+  package var uid: String { get { storage.value(664, "uid") } set { storage.putUnlessZero("uid", newValue) } }
   package var resourceVersion: String { get { storage.value(512, "resourceVersion") } set { storage.putUnlessZero("resourceVersion", newValue) } }
   package var generation: Int { get { storage.value(226, "generation") } set { storage.putUnlessZero("generation", newValue) } }
   package var creationTimestamp: Timestamp? { get { storage.optional(118, "creationTimestamp") } set { storage.set("creationTimestamp", newValue?.fieldJSON) } }
@@ -99,7 +99,7 @@ package struct OwnerReference: View {
   package var apiVersion: String { get { storage.value(31, "apiVersion") } set { storage.put("apiVersion", newValue) } }
   package var kind: String { get { storage.value(293, "kind") } set { storage.put("kind", newValue) } }
   package var name: String { get { storage.value(360, "name") } set { storage.put("name", newValue) } }
-  package var uid: String { get { storage.value(663, "uid") } set { storage.put("uid", newValue) } }
+  package var uid: String { get { storage.value(664, "uid") } set { storage.put("uid", newValue) } }
   package var controller: Bool? { get { storage.optional(112, "controller") } set { storage.set("controller", newValue?.fieldJSON) } }
   package var blockOwnerDeletion: Bool? { get { storage.optional(60, "blockOwnerDeletion") } set { storage.set("blockOwnerDeletion", newValue?.fieldJSON) } }
 }
@@ -109,6 +109,6 @@ package struct Preconditions: View {
   package static var type: TypeID { TypeID(index: 1175) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var uid: String? { get { storage.optional(663, "uid") } set { storage.set("uid", newValue?.fieldJSON) } }
+  package var uid: String? { get { storage.optional(664, "uid") } set { storage.set("uid", newValue?.fieldJSON) } }
   package var resourceVersion: String? { get { storage.optional(512, "resourceVersion") } set { storage.set("resourceVersion", newValue?.fieldJSON) } }
 }

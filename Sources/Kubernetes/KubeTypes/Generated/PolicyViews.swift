@@ -38,7 +38,7 @@ package struct PodDisruptionBudgetSpec: View {
   package var minAvailable: IntOrString? { get { storage.optional(349, "minAvailable") } set { storage.set("minAvailable", newValue?.fieldJSON) } }
   package var selector: LabelSelectorSpec? { get { storage.optional(558, "selector") } set { storage.set("selector", newValue?.fieldJSON) } }
   package var maxUnavailable: IntOrString? { get { storage.optional(341, "maxUnavailable") } set { storage.set("maxUnavailable", newValue?.fieldJSON) } }
-  package var unhealthyPodEvictionPolicy: String? { get { storage.optional(666, "unhealthyPodEvictionPolicy") } set { storage.set("unhealthyPodEvictionPolicy", newValue?.fieldJSON) } }
+  package var unhealthyPodEvictionPolicy: String? { get { storage.optional(667, "unhealthyPodEvictionPolicy") } set { storage.set("unhealthyPodEvictionPolicy", newValue?.fieldJSON) } }
 }
 
 /// api.policy.v1.PodDisruptionBudgetStatus

@@ -44,7 +44,7 @@ package struct PolicyRule: View {
   package static var type: TypeID { TypeID(index: 841) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var verbs: [String] { get { storage.value(684, "verbs") } set { storage.put("verbs", newValue) } }
+  package var verbs: [String] { get { storage.value(685, "verbs") } set { storage.put("verbs", newValue) } }
   package var apiGroups: [String] { get { storage.value(30, "apiGroups") } set { storage.putUnlessZero("apiGroups", newValue) } }
   package var resources: [String] { get { storage.value(513, "resources") } set { storage.putUnlessZero("resources", newValue) } }
   package var resourceNames: [String] { get { storage.value(510, "resourceNames") } set { storage.putUnlessZero("resourceNames", newValue) } }

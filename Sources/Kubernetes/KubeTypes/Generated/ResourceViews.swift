@@ -42,8 +42,8 @@ package struct CapacityRequestPolicy: View {
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
   package var `default`: Quantity? { get { storage.optional(135, "default") } set { storage.set("default", newValue?.fieldJSON) } }
-  package var validValues: [Quantity] { get { storage.value(679, "validValues") } set { storage.putUnlessZero("validValues", newValue) } }
-  package var validRange: CapacityRequestPolicyRange? { get { storage.optional(678, "validRange") } set { storage.set("validRange", newValue?.fieldJSON) } }
+  package var validValues: [Quantity] { get { storage.value(680, "validValues") } set { storage.putUnlessZero("validValues", newValue) } }
+  package var validRange: CapacityRequestPolicyRange? { get { storage.optional(679, "validRange") } set { storage.set("validRange", newValue?.fieldJSON) } }
 }
 
 /// api.resource.v1.CapacityRequestPolicyRange
@@ -69,7 +69,7 @@ package struct DeviceCounter: View {
   package static var type: TypeID { TypeID(index: 878) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var value: Quantity? { get { storage.optional(680, "value") } set { storage.set("value", newValue?.fieldJSON) } }
+  package var value: Quantity? { get { storage.optional(681, "value") } set { storage.set("value", newValue?.fieldJSON) } }
 }
 
 /// api.resource.v1.CounterSet
@@ -128,11 +128,11 @@ package struct DeviceAttribute: View {
   package var int: Int? { get { storage.optional(272, "int") } set { storage.set("int", newValue?.fieldJSON) } }
   package var bool: Bool? { get { storage.optional(61, "bool") } set { storage.set("bool", newValue?.fieldJSON) } }
   package var string: String? { get { storage.optional(607, "string") } set { storage.set("string", newValue?.fieldJSON) } }
-  package var version: String? { get { storage.optional(685, "version") } set { storage.set("version", newValue?.fieldJSON) } }
+  package var version: String? { get { storage.optional(686, "version") } set { storage.set("version", newValue?.fieldJSON) } }
   package var ints: [Int] { get { storage.value(275, "ints") } set { storage.putUnlessZero("ints", newValue) } }
   package var bools: [Bool] { get { storage.value(62, "bools") } set { storage.putUnlessZero("bools", newValue) } }
   package var strings: [String] { get { storage.value(609, "strings") } set { storage.putUnlessZero("strings", newValue) } }
-  package var versions: [String] { get { storage.value(686, "versions") } set { storage.putUnlessZero("versions", newValue) } }
+  package var versions: [String] { get { storage.value(687, "versions") } set { storage.putUnlessZero("versions", newValue) } }
 }
 
 /// api.resource.v1.DeviceCapacity
@@ -140,7 +140,7 @@ package struct DeviceCapacity: View {
   package static var type: TypeID { TypeID(index: 884) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var value: Quantity? { get { storage.optional(680, "value") } set { storage.set("value", newValue?.fieldJSON) } }
+  package var value: Quantity? { get { storage.optional(681, "value") } set { storage.set("value", newValue?.fieldJSON) } }
   package var requestPolicy: CapacityRequestPolicy? { get { storage.optional(492, "requestPolicy") } set { storage.set("requestPolicy", newValue?.fieldJSON) } }
 }
 
@@ -268,7 +268,7 @@ package struct DeviceTaint: View {
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
   package var key: String { get { storage.value(289, "key") } set { storage.put("key", newValue) } }
-  package var value: String { get { storage.value(680, "value") } set { storage.putUnlessZero("value", newValue) } }
+  package var value: String { get { storage.value(681, "value") } set { storage.putUnlessZero("value", newValue) } }
   package var effect: String { get { storage.value(166, "effect") } set { storage.put("effect", newValue) } }
   package var timeAdded: Timestamp? { get { storage.optional(647, "timeAdded") } set { storage.set("timeAdded", newValue?.fieldJSON) } }
 }
@@ -280,7 +280,7 @@ package struct DeviceToleration: View {
   package init(storage: ViewStorage) { self.storage = storage }
   package var key: String { get { storage.value(289, "key") } set { storage.putUnlessZero("key", newValue) } }
   package var `operator`: String { get { storage.value(398, "operator") } set { storage.putUnlessZero("operator", newValue) } }
-  package var value: String { get { storage.value(680, "value") } set { storage.putUnlessZero("value", newValue) } }
+  package var value: String { get { storage.value(681, "value") } set { storage.putUnlessZero("value", newValue) } }
   package var effect: String { get { storage.value(166, "effect") } set { storage.putUnlessZero("effect", newValue) } }
   package var tolerationSeconds: Int? { get { storage.optional(654, "tolerationSeconds") } set { storage.set("tolerationSeconds", newValue?.fieldJSON) } }
 }
@@ -349,7 +349,7 @@ package struct ResourceClaimConsumerReference: View {
   package var apiGroup: String { get { storage.value(29, "apiGroup") } set { storage.putUnlessZero("apiGroup", newValue) } }
   package var resource: String { get { storage.value(501, "resource") } set { storage.put("resource", newValue) } }
   package var name: String { get { storage.value(360, "name") } set { storage.put("name", newValue) } }
-  package var uid: String { get { storage.value(663, "uid") } set { storage.put("uid", newValue) } }
+  package var uid: String { get { storage.value(664, "uid") } set { storage.put("uid", newValue) } }
 }
 
 /// api.resource.v1.ResourceClaimSpec

@@ -24,7 +24,7 @@ package struct CSIDriverSpec: View {
   package init(storage: ViewStorage) { self.storage = storage }
   package var attachRequired: Bool? { get { storage.optional(38, "attachRequired") } set { storage.set("attachRequired", newValue?.fieldJSON) } }
   package var podInfoOnMount: Bool? { get { storage.optional(433, "podInfoOnMount") } set { storage.set("podInfoOnMount", newValue?.fieldJSON) } }
-  package var volumeLifecycleModes: [String] { get { storage.value(696, "volumeLifecycleModes") } set { storage.putUnlessZero("volumeLifecycleModes", newValue) } }
+  package var volumeLifecycleModes: [String] { get { storage.value(697, "volumeLifecycleModes") } set { storage.putUnlessZero("volumeLifecycleModes", newValue) } }
   package var storageCapacity: Bool? { get { storage.optional(599, "storageCapacity") } set { storage.set("storageCapacity", newValue?.fieldJSON) } }
   package var fsGroupPolicy: String? { get { storage.optional(220, "fsGroupPolicy") } set { storage.set("fsGroupPolicy", newValue?.fieldJSON) } }
   package var tokenRequests: [CSITokenRequest] { get { storage.value(652, "tokenRequests") } set { storage.putUnlessZero("tokenRequests", newValue) } }
@@ -98,7 +98,7 @@ package struct StorageClass: ResourceView {
   package var reclaimPolicy: String? { get { storage.optional(478, "reclaimPolicy") } set { storage.set("reclaimPolicy", newValue?.fieldJSON) } }
   package var mountOptions: [String] { get { storage.value(357, "mountOptions") } set { storage.putUnlessZero("mountOptions", newValue) } }
   package var allowVolumeExpansion: Bool? { get { storage.optional(25, "allowVolumeExpansion") } set { storage.set("allowVolumeExpansion", newValue?.fieldJSON) } }
-  package var volumeBindingMode: String? { get { storage.optional(690, "volumeBindingMode") } set { storage.set("volumeBindingMode", newValue?.fieldJSON) } }
+  package var volumeBindingMode: String? { get { storage.optional(691, "volumeBindingMode") } set { storage.set("volumeBindingMode", newValue?.fieldJSON) } }
   package var allowedTopologies: [TopologySelectorTerm] { get { storage.value(27, "allowedTopologies") } set { storage.putUnlessZero("allowedTopologies", newValue) } }
 }
 

@@ -5,9 +5,13 @@ internal import KubeTypes
 extension Subscription {
   /// Selects one object.
   init<Object: ResourceView>(_ type: Object.Type, _ key: ObjectKey) {
-    var selector = "metadata.name="
-    for character in key.name { selector += "\\,=".contains(character) ? "\\\(character)" : "\(character)" }
-    self.init(Object.resource, namespace: key.namespace, fieldSelector: selector)
+    self.init(type, namespace: key.namespace, where: "metadata.name", is: key.name)
+  }
+
+  init<Object: ResourceView>(_ type: Object.Type, namespace: String, where field: String, is value: String) {
+    var selector = field + "="
+    for character in value { selector += "\\,=".contains(character) ? "\\\(character)" : "\(character)" }
+    self.init(Object.resource, namespace: namespace, fieldSelector: selector)
   }
 }
 
@@ -16,9 +20,11 @@ extension Pod {
   var subscriptions: [Subscription] {
     var configMaps: [String?] = []
     var secrets: [String?] = spec.imagePullSecrets.map(\.name)
+    var others: [Subscription?] = []
     for source in usedVolumes.compactMap(Projection.init).flatMap(\.sources) {
       configMaps.append(source.configMap?.name)
       secrets.append(source.secret?.name)
+      others.append(source.clusterTrustBundle?.subscription)
     }
     for container in containersOfAllKinds {
       for source in container.envFrom {
@@ -34,7 +40,7 @@ extension Pod {
       names.compactMap { $0 }.filter { !$0.isEmpty }.map { ObjectKey(namespace: namespace, name: $0) }
     }
     return keys(configMaps).map { Subscription(ConfigMap.self, $0) }
-      + keys(secrets).map { Subscription(Secret.self, $0) } + serviceSubscriptions
+      + keys(secrets).map { Subscription(Secret.self, $0) } + serviceSubscriptions + others.compactMap { $0 }
   }
 
   /// The API server's Service, and those of the pod's namespace unless the pod declines them.

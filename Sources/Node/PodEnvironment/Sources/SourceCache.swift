@@ -3,7 +3,7 @@ internal import KubeObject
 internal import KubeSchema
 internal import KubeTypes
 
-/// The ConfigMaps, Secrets and Services that the node's pods use, and the watches that keep them current.
+/// The ConfigMaps, Secrets, Services and other objects that the node's pods use, and the watches that keep them current.
 ///
 /// A node may read only the ConfigMaps and Secrets of its own pods, so each has its own watch. Services are watched in
 /// the namespaces that have a pod here. While a watch is broken, its objects stay as they were.
@@ -137,12 +137,18 @@ struct SourceCache: Sendable {
     return services
   }
 
-  private func objects(of subscription: Subscription, _ name: String) throws(PodEnvironmentError)
+  /// By name. `name` says in an error what could not be read.
+  func objects(of subscription: Subscription, _ name: String) throws(PodEnvironmentError)
     -> [String: PackedObject]
   {
     if let readerUID, let objects = entries[subscription]?.kept[readerUID] { return objects }
     if let objects = entries[subscription]?.objects { return objects }
-    let cause = entries[subscription]?.failure?.message ?? "the API server has not responded yet"
+    let failure = entries[subscription]?.failure
+    var cause = failure?.message ?? "the API server has not responded yet"
+    if failure?.code == 404 {
+      let resource = subscription.resource
+      cause = "the API server does not serve \(resource.groupResource) in version \(resource.version)"
+    }
     throw PodEnvironmentError("cannot read \(name): \(cause)", awaitsWatch: true)
   }
 }

@@ -62,7 +62,7 @@ struct Projection: Equatable, Sendable {
     return payload
   }
 
-  private struct File {
+  fileprivate struct File {
     var path: String
     var bytes: [UInt8]
     var mode: Int?
@@ -96,14 +96,13 @@ struct Projection: Equatable, Sendable {
       guard let token = inputs.tokens[TokenKey(source)] else {
         throw PodEnvironmentError("the service account token has not been issued")
       }
-      // A token is private as soon as it is known who reads it.
-      let user = pod.commonUser
-      let mode = user == nil && pod.fsGroup == nil ? nil : 0o600
-      return [File(path: source.path, bytes: Array(token.text.utf8), mode: mode, user: user)]
+      return [File(path: source.path, credential: Array(token.text.utf8), of: pod)]
     }
-    guard source.clusterTrustBundle == nil, source.podCertificate == nil else {
-      throw PodEnvironmentError(
-        "clusterTrustBundle and podCertificate sources are not supported on this node")
+    if let source = source.clusterTrustBundle {
+      return [File(path: source.path, credential: try source.anchors(in: inputs.objects), of: pod)]
+    }
+    guard source.podCertificate == nil else {
+      throw PodEnvironmentError("podCertificate sources are not supported on this node")
     }
     return []
   }
@@ -139,5 +138,14 @@ struct Projection: Equatable, Sendable {
       }
     }
     return files
+  }
+}
+
+extension Projection.File {
+  /// The file is private as soon as it is known who reads it.
+  init(path: String, credential: [UInt8], of pod: Pod) {
+    let user = pod.commonUser
+    self.init(
+      path: path, bytes: credential, mode: user == nil && pod.fsGroup == nil ? nil : 0o600, user: user)
   }
 }

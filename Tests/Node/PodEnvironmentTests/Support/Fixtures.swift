@@ -47,7 +47,11 @@ func failure(of body: () throws -> Any) -> String? {
 extension Subscription {
   func selects(_ object: any ResourceView) -> Bool {
     resource == type(of: object).resource && namespace == object.namespace
-      && ["", "metadata.name=\(object.name)"].contains(fieldSelector)
+      && ["", "metadata.name=\(object.name)", spec("signerName", of: object)].contains(fieldSelector)
+  }
+
+  private func spec(_ field: String, of object: any ResourceView) -> String {
+    "spec.\(field)=\(object.json.string(at: "spec", field))"
   }
 }
 
