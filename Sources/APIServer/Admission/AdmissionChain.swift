@@ -77,7 +77,7 @@ package struct AdmissionChain: AdmissionSteps {
     let fixed: [(any AdmissionPlugin)?] = [
       AdminAccess(reader: reader), ClaimStatusAuthorization(authorizer: authorizer),
       extensions.parameterAccess, UnenforcedPolicyWarning(reader: reader, nodes: extensions.nodes),
-      KubernetesServiceAccess(authorizer: authorizer),
+      KubernetesServiceAccess(authorizer: authorizer), PodCertificateSigning(signers: signers),
       ControlPlaneAddresses(reader: reader, endpoint: extensions.endpoint),
     ]
     let all = enabled(named) + fixed.compactMap { $0 }

@@ -88,6 +88,12 @@ package struct PublicKey: Sendable {
   package func verify(_ bytes: [UInt8], signature: [UInt8]) -> Bool {
     tern_key_verify(handle.pointer, 0, 0, bytes, bytes.count, signature, signature.count) == 1
   }
+
+  /// As KEP-4317's proof of possession: SHA-256 on every curve, PSS for RSA, and Ed25519 as it is.
+  package func verifyPossession(of bytes: [UInt8], signature: [UInt8]) -> Bool {
+    let (bits, pss): (Int32, Int32) = (kind == .ed25519 ? 0 : 256, kind == .rsa ? 1 : 0)
+    return tern_key_verify(handle.pointer, bits, pss, bytes, bytes.count, signature, signature.count) == 1
+  }
 }
 
 package struct PrivateKey: Sendable {

@@ -39,12 +39,12 @@ enum CertificateContents {
     return indices.isEmpty ? "at least one trust anchor must be provided" : nil
   }
 
-  private static func certificate(_ block: PEM.Block) -> Certificate? {
+  static func certificate(_ block: PEM.Block) -> Certificate? {
     isOneValue(block.der) ? try? Certificate(der: block.der) : nil
   }
 
   /// OpenSSL ignores bytes after the length of the outer value (X.690, 8.1.3), and Go refuses them.
-  private static func isOneValue(_ der: [UInt8]) -> Bool {
+  static func isOneValue(_ der: [UInt8]) -> Bool {
     guard der.count >= 2, der[1] <= 0x84 else { return false }
     if der[1] < 0x80 { return der.count == 2 + Int(der[1]) }
     let length = der.dropFirst(2).prefix(Int(der[1] - 0x80))

@@ -70,13 +70,15 @@ enum CertificateStrategies {
   }
 
   private static let podRequest = Strategy.made { rules in
-    rules.separateStatus(generation: false)
-    rules.validate = { object, errors, _ in
-      let signer = object.string(at: "spec", "signerName")
-      Checks.signerName(signer, FieldPath("spec").child("signerName"), &errors)
+    rules.separateStatus(generation: false, statusKeepsMetadata: true)
+    rules.allowsUnconditionalUpdate = false
+    rules.validate = { object, errors, _ in PodCertificateValidation.check(object.value(at: "spec"), &errors)
     }
     rules.validateUpdate = { new, old, errors, context in
-      if context.subresource == "status" { return }
+      if context.subresource == "status" {
+        return PodCertificateStatusValidation.check(
+          new.value(at: "status"), of: old, now: context.now, &errors)
+      }
       Checks.unchanged(new["spec"], old["spec"], FieldPath("spec"), &errors)
     }
   }

@@ -111,7 +111,7 @@ enum ClaimStatusValidation {
     }
   }
 
-  private static func checkCondition(_ condition: JSONValue, _ path: FieldPath, _ errors: inout FieldErrors) {
+  static func checkCondition(_ condition: JSONValue, _ path: FieldPath, _ errors: inout FieldErrors) {
     Checks.qualifiedName(condition.string(at: "type"), path.child("type"), &errors)
     Checks.oneOf(condition.string(at: "status"), ["False", "True", "Unknown"], path.child("status"), &errors)
     Checks.notNegative(condition.int64(at: "observedGeneration"), path.child("observedGeneration"), &errors)

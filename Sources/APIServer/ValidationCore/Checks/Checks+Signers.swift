@@ -29,6 +29,23 @@ extension Checks {
     checkLabels(of: parts[1], NameRules.dnsSubdomain)
     if signer.utf8.count > 571 { errors.tooLong(path, .string(signer), 571) }
   }
+
+  /// The bounds of a pod certificate's `maxExpirationSeconds`: an hour to 91 days, or to one for Kubernetes' signers.
+  package static func podCertificateSeconds(signer: String) -> ClosedRange<Int64> {
+    let domain = signer.prefix { $0 != "/" }
+    return 3600...(domain == "kubernetes.io" || domain.hasSuffix(".kubernetes.io") ? 86400 : 91 * 86400)
+  }
+
+  /// What a pod passes to its signer: annotations whose keys all have a domain.
+  package static func signerAnnotations(
+    _ annotations: [(key: String, value: String)], _ path: FieldPath, _ errors: inout FieldErrors
+  ) {
+    MetadataValidation.checkAnnotations(annotations, path, &errors)
+    for key in annotations.map({ $0.key.lowercased() })
+    where !key.contains("/") && NameRules.qualifiedName(key).isEmpty {
+      errors.invalid(path, .string(key), "must be a domain-prefixed key (such as \"acme.io/foo\")")
+    }
+  }
 }
 
 extension NameRules {

@@ -24,4 +24,15 @@ struct CertificateSourceTests {
   ) throws {
     #expect(try causes("clusterTrustBundle", "path: ca.pem, " + fields) == expected)
   }
+
+  @Test(
+    arguments: [
+      ("signerName: a.io/b, maxExpirationSeconds: 86401, userAnnotations: {a.io/k: v}", []),
+      ("signerName: b", ["signerName Invalid"]),
+      ("signerName: a.io/b, userAnnotations: {k: v}", ["userAnnotations Invalid"]),
+      ("signerName: kubernetes.io/b, maxExpirationSeconds: 86401", ["maxExpirationSeconds Invalid"]),
+    ] as [(String, [String])])
+  func `a pod asks only for a certificate that can be requested`(fields: String, expected: [String]) throws {
+    #expect(try causes("podCertificate", "keyType: ED25519, keyPath: key, " + fields) == expected)
+  }
 }
