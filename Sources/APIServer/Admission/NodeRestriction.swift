@@ -80,7 +80,8 @@ struct NodeRestriction: AdmissionPlugin {
         why = "can only access CSINode with the same name as the requesting node"
       }
     case Self.slices: why = sliceObstacle(object, request, node)
-    case Self.podCertificates: why = "PodCertificateRequest feature gate is disabled"
+    case Self.podCertificates:
+      why = try await NodePodCertificates(reader: reader, node: node).obstacle(object, request)
     default: return
     }
     if let why { throw request.forbidden(object, why) }

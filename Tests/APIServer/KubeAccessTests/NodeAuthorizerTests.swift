@@ -60,6 +60,15 @@ struct NodeAuthorizerTests {
         "can only access node lease with the same name as the requesting node"
       ),
       ("delete services dev/a", ""),
+      ("create certificates.k8s.io:podcertificaterequests dev/", nil),
+      (
+        "list certificates.k8s.io:podcertificaterequests dev/",
+        "can only list/watch podcertificaterequests with nodeName field selector"
+      ),
+      (
+        "update certificates.k8s.io:podcertificaterequests/status dev/a",
+        "nodes may not access the status subresource of PodCertificateRequests"
+      ),
       ("watch certificates.k8s.io:clustertrustbundles /roots", nil),
       ("update certificates.k8s.io:clustertrustbundles /roots", ""),
     ] as [(String, String?)])

@@ -80,6 +80,7 @@ package final class NodeAuthorizer: Authorizer {
     case ("storage.k8s.io", "csinodes"): why = csiNode(request, node)
     case ("resource.k8s.io", "resourceslices"): why = slice(request, node)
     case ("certificates.k8s.io", "clustertrustbundles"): why = trustBundle(request)
+    case ("certificates.k8s.io", "podcertificaterequests"): why = podCertificateRequest(request, node)
     case ("", "nodes"): why = ownNode(request, node)
     case ("", "pods"): why = pod(request, node)
     default: return .byRules

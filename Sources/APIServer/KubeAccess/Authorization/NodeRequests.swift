@@ -75,6 +75,20 @@ extension NodeAuthorizer {
     ["get", "list", "watch"].contains(request.verb) && request.subresource.isEmpty ? nil : ""
   }
 
+  /// Upstream also lets a node get its own by name. No kubelet does, and it would take a watch of all requests.
+  func podCertificateRequest(_ request: RequestAttributes, _ node: String) -> String? {
+    guard request.subresource.isEmpty else {
+      return "nodes may not access the status subresource of PodCertificateRequests"
+    }
+    switch request.verb {
+    case "create": return nil
+    case "list", "watch":
+      return selects(request, "spec.nodeName", node)
+        ? nil : "can only list/watch podcertificaterequests with nodeName field selector"
+    default: return "nodes may not \(request.verb) podcertificaterequests"
+    }
+  }
+
   func ownNode(_ request: RequestAttributes, _ node: String) -> String? {
     switch (request.subresource, request.verb) {
     case ("", "create"), ("", "update"), ("", "patch"), ("status", "update"), ("status", "patch"): return nil
