@@ -26,12 +26,10 @@ package struct ControllerSelection: Sendable {
   /// Upstream's controllers that Tern does not have. Command lines such as kubeadm's name some of them.
   private static let unsupportedNames = Set(
     [
-      "bootstrap-signer", "cloud-node-lifecycle",
-      "kube-apiserver-serving-clustertrustbundle-publisher", "legacy-serviceaccount-token-cleaner",
-      "node-route",
-      "podcertificaterequest-cleaner", "podgroup-protection", "resourcepoolstatusrequest",
-      "selinux-warning", "service-lb", "storageversion-garbage-collector",
-      "token-cleaner", "validatingadmissionpolicy-status",
+      "bootstrap-signer", "cloud-node-lifecycle", "kube-apiserver-serving-clustertrustbundle-publisher",
+      "legacy-serviceaccount-token-cleaner", "node-route", "podgroup-protection", "resourcepoolstatusrequest",
+      "selinux-warning", "service-lb", "storageversion-garbage-collector", "token-cleaner",
+      "validatingadmissionpolicy-status",
     ].map { $0 + "-controller" })
 
   private var includesAll = false

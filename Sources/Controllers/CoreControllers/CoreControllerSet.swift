@@ -38,7 +38,8 @@ package enum CoreControllerSet {
     "certificatesigningrequest-approving-controller", "certificatesigningrequest-cleaner-controller",
     "certificatesigningrequest-signing-controller", "clusterrole-aggregation-controller",
     "garbage-collector-controller", "kubelet-serving-approving-controller",
-    "namespace-controller", "root-ca-certificate-publisher-controller",
+    "namespace-controller", "podcertificaterequest-cleaner-controller",
+    "root-ca-certificate-publisher-controller",
     "serviceaccount-controller", "serviceaccount-token-controller", "storage-version-migrator-controller",
   ]
 
@@ -59,6 +60,7 @@ package enum CoreControllerSet {
     var controllers = builtIn(settings)
     controllers.append(CertificateApprover())
     controllers.append(CertificateCleaner())
+    controllers.append(PodCertificateCleaner())
     controllers.append(StorageVersionMigrator())
     if settings.approvesKubeletServingCertificates { controllers.append(KubeletServingApprover()) }
     if !settings.signers.isEmpty {

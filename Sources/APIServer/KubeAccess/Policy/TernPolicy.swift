@@ -66,6 +66,9 @@ package enum TernPolicy {
         C\tsystem:cluster-trust-bundle-discovery
         r\tget,list,watch\tcertificates.k8s.io\tclustertrustbundles
         B\tsystem:cluster-trust-bundle-discovery\tsystem:cluster-trust-bundle-discovery\tG:system:serviceaccounts
+        C\tsystem:controller:podcertificaterequestcleaner
+        r\tdelete,get,list,watch\tcertificates.k8s.io\tpodcertificaterequests
+        B\tsystem:controller:podcertificaterequestcleaner\tsystem:controller:podcertificaterequestcleaner\tS:kube-system/podcertificaterequestcleaner
         """)
   }
 

@@ -9,10 +9,10 @@ package struct BoundObjectReference: View {
   package static var type: TypeID { TypeID(index: 204) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var kind: String { get { storage.value(293, "kind") } set { storage.putUnlessZero("kind", newValue) } }
+  package var kind: String { get { storage.value(295, "kind") } set { storage.putUnlessZero("kind", newValue) } }
   package var apiVersion: String { get { storage.value(31, "apiVersion") } set { storage.putUnlessZero("apiVersion", newValue) } }
-  package var name: String { get { storage.value(360, "name") } set { storage.putUnlessZero("name", newValue) } }
-  package var uid: String { get { storage.value(664, "uid") } set { storage.putUnlessZero("uid", newValue) } }
+  package var name: String { get { storage.value(362, "name") } set { storage.putUnlessZero("name", newValue) } }
+  package var uid: String { get { storage.value(675, "uid") } set { storage.putUnlessZero("uid", newValue) } }
 }
 
 /// api.authentication.v1.TokenRequest
@@ -21,11 +21,11 @@ package struct TokenRequest: KindView {
   package static let groupVersionKind = GroupVersionKind(group: "authentication.k8s.io", version: "v1", kind: "TokenRequest")
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var kind: String { get { storage.value(293, "kind") } set { storage.putUnlessZero("kind", newValue) } }
+  package var kind: String { get { storage.value(295, "kind") } set { storage.putUnlessZero("kind", newValue) } }
   package var apiVersion: String { get { storage.value(31, "apiVersion") } set { storage.putUnlessZero("apiVersion", newValue) } }
-  package var metadata: ObjectMeta { get { storage.value(345, "metadata") } set { storage.put("metadata", newValue) } }
-  package var spec: TokenRequestSpec { get { storage.value(584, "spec") } set { storage.put("spec", newValue) } }
-  package var status: TokenRequestStatus { get { storage.value(594, "status") } set { storage.put("status", newValue) } }
+  package var metadata: ObjectMeta { get { storage.value(347, "metadata") } set { storage.put("metadata", newValue) } }
+  package var spec: TokenRequestSpec { get { storage.value(594, "spec") } set { storage.put("spec", newValue) } }
+  package var status: TokenRequestStatus { get { storage.value(604, "status") } set { storage.put("status", newValue) } }
 }
 
 /// api.authentication.v1.TokenRequestSpec
@@ -34,8 +34,8 @@ package struct TokenRequestSpec: View {
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
   package var audiences: [String] { get { storage.value(44, "audiences") } set { storage.putUnlessZero("audiences", newValue) } }
-  package var expirationSeconds: Int? { get { storage.optional(188, "expirationSeconds") } set { storage.set("expirationSeconds", newValue?.fieldJSON) } }
-  package var boundObjectRef: BoundObjectReference? { get { storage.optional(64, "boundObjectRef") } set { storage.set("boundObjectRef", newValue?.fieldJSON) } }
+  package var expirationSeconds: Int? { get { storage.optional(190, "expirationSeconds") } set { storage.set("expirationSeconds", newValue?.fieldJSON) } }
+  package var boundObjectRef: BoundObjectReference? { get { storage.optional(65, "boundObjectRef") } set { storage.set("boundObjectRef", newValue?.fieldJSON) } }
 }
 
 /// api.authentication.v1.TokenRequestStatus
@@ -43,8 +43,8 @@ package struct TokenRequestStatus: View {
   package static var type: TypeID { TypeID(index: 209) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var token: String { get { storage.value(651, "token") } set { storage.put("token", newValue) } }
-  package var expirationTimestamp: Timestamp? { get { storage.optional(189, "expirationTimestamp") } set { storage.set("expirationTimestamp", newValue?.fieldJSON) } }
+  package var token: String { get { storage.value(662, "token") } set { storage.put("token", newValue) } }
+  package var expirationTimestamp: Timestamp? { get { storage.optional(191, "expirationTimestamp") } set { storage.set("expirationTimestamp", newValue?.fieldJSON) } }
 }
 
 /// api.authentication.v1.TokenReview
@@ -54,11 +54,11 @@ package struct TokenReview: ResourceView {
   package static let resource = GroupVersionResource(group: "authentication.k8s.io", version: "v1", resource: "tokenreviews")
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var kind: String { get { storage.value(293, "kind") } set { storage.putUnlessZero("kind", newValue) } }
+  package var kind: String { get { storage.value(295, "kind") } set { storage.putUnlessZero("kind", newValue) } }
   package var apiVersion: String { get { storage.value(31, "apiVersion") } set { storage.putUnlessZero("apiVersion", newValue) } }
-  package var metadata: ObjectMeta { get { storage.value(345, "metadata") } set { storage.put("metadata", newValue) } }
-  package var spec: TokenReviewSpec { get { storage.value(584, "spec") } set { storage.put("spec", newValue) } }
-  package var status: TokenReviewStatus { get { storage.value(594, "status") } set { storage.put("status", newValue) } }
+  package var metadata: ObjectMeta { get { storage.value(347, "metadata") } set { storage.put("metadata", newValue) } }
+  package var spec: TokenReviewSpec { get { storage.value(594, "spec") } set { storage.put("spec", newValue) } }
+  package var status: TokenReviewStatus { get { storage.value(604, "status") } set { storage.put("status", newValue) } }
 }
 
 /// api.authentication.v1.TokenReviewSpec
@@ -66,7 +66,7 @@ package struct TokenReviewSpec: View {
   package static var type: TypeID { TypeID(index: 211) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var token: String { get { storage.value(651, "token") } set { storage.put("token", newValue) } }
+  package var token: String { get { storage.value(662, "token") } set { storage.put("token", newValue) } }
   package var audiences: [String] { get { storage.value(44, "audiences") } set { storage.putUnlessZero("audiences", newValue) } }
 }
 
@@ -76,9 +76,9 @@ package struct TokenReviewStatus: View {
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
   package var authenticated: Bool { get { storage.value(45, "authenticated") } set { storage.putUnlessZero("authenticated", newValue) } }
-  package var user: UserInfo { get { storage.value(675, "user") } set { storage.put("user", newValue) } }
+  package var user: UserInfo { get { storage.value(687, "user") } set { storage.put("user", newValue) } }
   package var audiences: [String] { get { storage.value(44, "audiences") } set { storage.putUnlessZero("audiences", newValue) } }
-  package var error: String { get { storage.value(178, "error") } set { storage.putUnlessZero("error", newValue) } }
+  package var error: String { get { storage.value(180, "error") } set { storage.putUnlessZero("error", newValue) } }
 }
 
 /// api.authentication.v1.UserInfo
@@ -86,8 +86,8 @@ package struct UserInfo: View {
   package static var type: TypeID { TypeID(index: 213) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var username: String { get { storage.value(678, "username") } set { storage.putUnlessZero("username", newValue) } }
-  package var uid: String { get { storage.value(664, "uid") } set { storage.putUnlessZero("uid", newValue) } }
-  package var groups: [String] { get { storage.value(234, "groups") } set { storage.putUnlessZero("groups", newValue) } }
-  package var extra: FieldMap<[String]> { get { storage.value(198, "extra") } set { storage.putUnlessZero("extra", newValue) } }
+  package var username: String { get { storage.value(690, "username") } set { storage.putUnlessZero("username", newValue) } }
+  package var uid: String { get { storage.value(675, "uid") } set { storage.putUnlessZero("uid", newValue) } }
+  package var groups: [String] { get { storage.value(236, "groups") } set { storage.putUnlessZero("groups", newValue) } }
+  package var extra: FieldMap<[String]> { get { storage.value(200, "extra") } set { storage.putUnlessZero("extra", newValue) } }
 }

@@ -57,6 +57,7 @@ let fieldNameTable = """
   azureFile
   backoffLimit
   backoffLimitPerIndex
+  beginRefreshAt
   behavior
   binaryData
   bindingConditions
@@ -74,6 +75,7 @@ let fieldNameTable = """
   cel
   cephfs
   certificate
+  certificateChain
   certificateChainPath
   chapAuthDiscovery
   chapAuthSession
@@ -386,9 +388,12 @@ let fieldNameTable = """
   nodeStageSecretRef
   nodeTaintsPolicy
   nodeTopology
+  nodeUID
   nominatedNodeName
   nonResourceAttributes
   nonResourceURLs
+  notAfter
+  notBefore
   notReadyAddresses
   numberAvailable
   numberMisscheduled
@@ -425,6 +430,7 @@ let fieldNameTable = """
   persistentVolumeReclaimPolicy
   phase
   photonPersistentDisk
+  pkixPublicKey
   podAffinity
   podAffinityTerm
   podAntiAffinity
@@ -437,8 +443,10 @@ let fieldNameTable = """
   podIPs
   podInfoOnMount
   podManagementPolicy
+  podName
   podReplacementPolicy
   podSelector
+  podUID
   pods
   policies
   policyTypes
@@ -462,6 +470,7 @@ let fieldNameTable = """
   procMount
   progressDeadlineSeconds
   projected
+  proofOfPossession
   propagationPolicy
   protectionDomain
   protocol
@@ -570,6 +579,7 @@ let fieldNameTable = """
   serviceAccountName
   serviceAccountToken
   serviceAccountTokenInSecrets
+  serviceAccountUID
   serviceName
   serving
   sessionAffinity
@@ -612,6 +622,7 @@ let fieldNameTable = """
   string
   stringData
   strings
+  stubPKCS10Request
   subPath
   subPathExpr
   subdomain
@@ -671,6 +682,7 @@ let fieldNameTable = """
   uncountedTerminatedPods
   unhealthyPodEvictionPolicy
   unschedulable
+  unverifiedUserAnnotations
   updateRevision
   updateStrategy
   updatedNumberScheduled

@@ -11,10 +11,10 @@ package struct CSIDriver: ResourceView {
   package static let resource = GroupVersionResource(group: "storage.k8s.io", version: "v1", resource: "csidrivers")
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var kind: String { get { storage.value(293, "kind") } set { storage.putUnlessZero("kind", newValue) } }
+  package var kind: String { get { storage.value(295, "kind") } set { storage.putUnlessZero("kind", newValue) } }
   package var apiVersion: String { get { storage.value(31, "apiVersion") } set { storage.putUnlessZero("apiVersion", newValue) } }
-  package var metadata: ObjectMeta { get { storage.value(345, "metadata") } set { storage.put("metadata", newValue) } }
-  package var spec: CSIDriverSpec { get { storage.value(584, "spec") } set { storage.put("spec", newValue) } }
+  package var metadata: ObjectMeta { get { storage.value(347, "metadata") } set { storage.put("metadata", newValue) } }
+  package var spec: CSIDriverSpec { get { storage.value(594, "spec") } set { storage.put("spec", newValue) } }
 }
 
 /// api.storage.v1.CSIDriverSpec
@@ -23,16 +23,16 @@ package struct CSIDriverSpec: View {
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
   package var attachRequired: Bool? { get { storage.optional(38, "attachRequired") } set { storage.set("attachRequired", newValue?.fieldJSON) } }
-  package var podInfoOnMount: Bool? { get { storage.optional(433, "podInfoOnMount") } set { storage.set("podInfoOnMount", newValue?.fieldJSON) } }
-  package var volumeLifecycleModes: [String] { get { storage.value(697, "volumeLifecycleModes") } set { storage.putUnlessZero("volumeLifecycleModes", newValue) } }
-  package var storageCapacity: Bool? { get { storage.optional(599, "storageCapacity") } set { storage.set("storageCapacity", newValue?.fieldJSON) } }
-  package var fsGroupPolicy: String? { get { storage.optional(220, "fsGroupPolicy") } set { storage.set("fsGroupPolicy", newValue?.fieldJSON) } }
-  package var tokenRequests: [CSITokenRequest] { get { storage.value(652, "tokenRequests") } set { storage.putUnlessZero("tokenRequests", newValue) } }
-  package var requiresRepublish: Bool? { get { storage.optional(497, "requiresRepublish") } set { storage.set("requiresRepublish", newValue?.fieldJSON) } }
-  package var seLinuxMount: Bool? { get { storage.optional(544, "seLinuxMount") } set { storage.set("seLinuxMount", newValue?.fieldJSON) } }
-  package var nodeAllocatableUpdatePeriodSeconds: Int? { get { storage.optional(372, "nodeAllocatableUpdatePeriodSeconds") } set { storage.set("nodeAllocatableUpdatePeriodSeconds", newValue?.fieldJSON) } }
-  package var serviceAccountTokenInSecrets: Bool? { get { storage.optional(567, "serviceAccountTokenInSecrets") } set { storage.set("serviceAccountTokenInSecrets", newValue?.fieldJSON) } }
-  package var preventPodSchedulingIfMissing: Bool? { get { storage.optional(453, "preventPodSchedulingIfMissing") } set { storage.set("preventPodSchedulingIfMissing", newValue?.fieldJSON) } }
+  package var podInfoOnMount: Bool? { get { storage.optional(439, "podInfoOnMount") } set { storage.set("podInfoOnMount", newValue?.fieldJSON) } }
+  package var volumeLifecycleModes: [String] { get { storage.value(709, "volumeLifecycleModes") } set { storage.putUnlessZero("volumeLifecycleModes", newValue) } }
+  package var storageCapacity: Bool? { get { storage.optional(609, "storageCapacity") } set { storage.set("storageCapacity", newValue?.fieldJSON) } }
+  package var fsGroupPolicy: String? { get { storage.optional(222, "fsGroupPolicy") } set { storage.set("fsGroupPolicy", newValue?.fieldJSON) } }
+  package var tokenRequests: [CSITokenRequest] { get { storage.value(663, "tokenRequests") } set { storage.putUnlessZero("tokenRequests", newValue) } }
+  package var requiresRepublish: Bool? { get { storage.optional(506, "requiresRepublish") } set { storage.set("requiresRepublish", newValue?.fieldJSON) } }
+  package var seLinuxMount: Bool? { get { storage.optional(553, "seLinuxMount") } set { storage.set("seLinuxMount", newValue?.fieldJSON) } }
+  package var nodeAllocatableUpdatePeriodSeconds: Int? { get { storage.optional(374, "nodeAllocatableUpdatePeriodSeconds") } set { storage.set("nodeAllocatableUpdatePeriodSeconds", newValue?.fieldJSON) } }
+  package var serviceAccountTokenInSecrets: Bool? { get { storage.optional(576, "serviceAccountTokenInSecrets") } set { storage.set("serviceAccountTokenInSecrets", newValue?.fieldJSON) } }
+  package var preventPodSchedulingIfMissing: Bool? { get { storage.optional(461, "preventPodSchedulingIfMissing") } set { storage.set("preventPodSchedulingIfMissing", newValue?.fieldJSON) } }
 }
 
 /// api.storage.v1.CSINode
@@ -42,10 +42,10 @@ package struct CSINode: ResourceView {
   package static let resource = GroupVersionResource(group: "storage.k8s.io", version: "v1", resource: "csinodes")
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var kind: String { get { storage.value(293, "kind") } set { storage.putUnlessZero("kind", newValue) } }
+  package var kind: String { get { storage.value(295, "kind") } set { storage.putUnlessZero("kind", newValue) } }
   package var apiVersion: String { get { storage.value(31, "apiVersion") } set { storage.putUnlessZero("apiVersion", newValue) } }
-  package var metadata: ObjectMeta { get { storage.value(345, "metadata") } set { storage.put("metadata", newValue) } }
-  package var spec: CSINodeSpec { get { storage.value(584, "spec") } set { storage.put("spec", newValue) } }
+  package var metadata: ObjectMeta { get { storage.value(347, "metadata") } set { storage.put("metadata", newValue) } }
+  package var spec: CSINodeSpec { get { storage.value(594, "spec") } set { storage.put("spec", newValue) } }
 }
 
 /// api.storage.v1.CSINodeDriver
@@ -53,9 +53,9 @@ package struct CSINodeDriver: View {
   package static var type: TypeID { TypeID(index: 1048) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var name: String { get { storage.value(360, "name") } set { storage.put("name", newValue) } }
-  package var nodeID: String { get { storage.value(374, "nodeID") } set { storage.put("nodeID", newValue) } }
-  package var topologyKeys: [String] { get { storage.value(657, "topologyKeys") } set { storage.putUnlessZero("topologyKeys", newValue) } }
+  package var name: String { get { storage.value(362, "name") } set { storage.put("name", newValue) } }
+  package var nodeID: String { get { storage.value(376, "nodeID") } set { storage.put("nodeID", newValue) } }
+  package var topologyKeys: [String] { get { storage.value(668, "topologyKeys") } set { storage.putUnlessZero("topologyKeys", newValue) } }
   package var allocatable: VolumeNodeResources? { get { storage.optional(14, "allocatable") } set { storage.set("allocatable", newValue?.fieldJSON) } }
 }
 
@@ -64,7 +64,7 @@ package struct CSINodeSpec: View {
   package static var type: TypeID { TypeID(index: 1050) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var drivers: [CSINodeDriver] { get { storage.value(163, "drivers") } set { storage.put("drivers", newValue) } }
+  package var drivers: [CSINodeDriver] { get { storage.value(165, "drivers") } set { storage.put("drivers", newValue) } }
 }
 
 /// api.storage.v1.CSIStorageCapacity
@@ -74,13 +74,13 @@ package struct CSIStorageCapacity: ResourceView {
   package static let resource = GroupVersionResource(group: "storage.k8s.io", version: "v1", resource: "csistoragecapacities")
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var kind: String { get { storage.value(293, "kind") } set { storage.putUnlessZero("kind", newValue) } }
+  package var kind: String { get { storage.value(295, "kind") } set { storage.putUnlessZero("kind", newValue) } }
   package var apiVersion: String { get { storage.value(31, "apiVersion") } set { storage.putUnlessZero("apiVersion", newValue) } }
-  package var metadata: ObjectMeta { get { storage.value(345, "metadata") } set { storage.put("metadata", newValue) } }
-  package var nodeTopology: LabelSelectorSpec? { get { storage.optional(383, "nodeTopology") } set { storage.set("nodeTopology", newValue?.fieldJSON) } }
-  package var storageClassName: String { get { storage.value(600, "storageClassName") } set { storage.put("storageClassName", newValue) } }
-  package var capacity: Quantity? { get { storage.optional(67, "capacity") } set { storage.set("capacity", newValue?.fieldJSON) } }
-  package var maximumVolumeSize: Quantity? { get { storage.optional(342, "maximumVolumeSize") } set { storage.set("maximumVolumeSize", newValue?.fieldJSON) } }
+  package var metadata: ObjectMeta { get { storage.value(347, "metadata") } set { storage.put("metadata", newValue) } }
+  package var nodeTopology: LabelSelectorSpec? { get { storage.optional(385, "nodeTopology") } set { storage.set("nodeTopology", newValue?.fieldJSON) } }
+  package var storageClassName: String { get { storage.value(610, "storageClassName") } set { storage.put("storageClassName", newValue) } }
+  package var capacity: Quantity? { get { storage.optional(68, "capacity") } set { storage.set("capacity", newValue?.fieldJSON) } }
+  package var maximumVolumeSize: Quantity? { get { storage.optional(344, "maximumVolumeSize") } set { storage.set("maximumVolumeSize", newValue?.fieldJSON) } }
 }
 
 /// api.storage.v1.StorageClass
@@ -90,15 +90,15 @@ package struct StorageClass: ResourceView {
   package static let resource = GroupVersionResource(group: "storage.k8s.io", version: "v1", resource: "storageclasses")
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var kind: String { get { storage.value(293, "kind") } set { storage.putUnlessZero("kind", newValue) } }
+  package var kind: String { get { storage.value(295, "kind") } set { storage.putUnlessZero("kind", newValue) } }
   package var apiVersion: String { get { storage.value(31, "apiVersion") } set { storage.putUnlessZero("apiVersion", newValue) } }
-  package var metadata: ObjectMeta { get { storage.value(345, "metadata") } set { storage.put("metadata", newValue) } }
-  package var provisioner: String { get { storage.value(464, "provisioner") } set { storage.put("provisioner", newValue) } }
-  package var parameters: FieldMap<String> { get { storage.value(408, "parameters") } set { storage.putUnlessZero("parameters", newValue) } }
-  package var reclaimPolicy: String? { get { storage.optional(478, "reclaimPolicy") } set { storage.set("reclaimPolicy", newValue?.fieldJSON) } }
-  package var mountOptions: [String] { get { storage.value(357, "mountOptions") } set { storage.putUnlessZero("mountOptions", newValue) } }
+  package var metadata: ObjectMeta { get { storage.value(347, "metadata") } set { storage.put("metadata", newValue) } }
+  package var provisioner: String { get { storage.value(473, "provisioner") } set { storage.put("provisioner", newValue) } }
+  package var parameters: FieldMap<String> { get { storage.value(413, "parameters") } set { storage.putUnlessZero("parameters", newValue) } }
+  package var reclaimPolicy: String? { get { storage.optional(487, "reclaimPolicy") } set { storage.set("reclaimPolicy", newValue?.fieldJSON) } }
+  package var mountOptions: [String] { get { storage.value(359, "mountOptions") } set { storage.putUnlessZero("mountOptions", newValue) } }
   package var allowVolumeExpansion: Bool? { get { storage.optional(25, "allowVolumeExpansion") } set { storage.set("allowVolumeExpansion", newValue?.fieldJSON) } }
-  package var volumeBindingMode: String? { get { storage.optional(691, "volumeBindingMode") } set { storage.set("volumeBindingMode", newValue?.fieldJSON) } }
+  package var volumeBindingMode: String? { get { storage.optional(703, "volumeBindingMode") } set { storage.set("volumeBindingMode", newValue?.fieldJSON) } }
   package var allowedTopologies: [TopologySelectorTerm] { get { storage.value(27, "allowedTopologies") } set { storage.putUnlessZero("allowedTopologies", newValue) } }
 }
 
@@ -108,7 +108,7 @@ package struct CSITokenRequest: View {
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
   package var audience: String { get { storage.value(43, "audience") } set { storage.put("audience", newValue) } }
-  package var expirationSeconds: Int? { get { storage.optional(188, "expirationSeconds") } set { storage.set("expirationSeconds", newValue?.fieldJSON) } }
+  package var expirationSeconds: Int? { get { storage.optional(190, "expirationSeconds") } set { storage.set("expirationSeconds", newValue?.fieldJSON) } }
 }
 
 /// api.storage.v1.VolumeAttachment
@@ -118,11 +118,11 @@ package struct VolumeAttachment: ResourceView {
   package static let resource = GroupVersionResource(group: "storage.k8s.io", version: "v1", resource: "volumeattachments")
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var kind: String { get { storage.value(293, "kind") } set { storage.putUnlessZero("kind", newValue) } }
+  package var kind: String { get { storage.value(295, "kind") } set { storage.putUnlessZero("kind", newValue) } }
   package var apiVersion: String { get { storage.value(31, "apiVersion") } set { storage.putUnlessZero("apiVersion", newValue) } }
-  package var metadata: ObjectMeta { get { storage.value(345, "metadata") } set { storage.put("metadata", newValue) } }
-  package var spec: VolumeAttachmentSpec { get { storage.value(584, "spec") } set { storage.put("spec", newValue) } }
-  package var status: VolumeAttachmentStatus { get { storage.value(594, "status") } set { storage.put("status", newValue) } }
+  package var metadata: ObjectMeta { get { storage.value(347, "metadata") } set { storage.put("metadata", newValue) } }
+  package var spec: VolumeAttachmentSpec { get { storage.value(594, "spec") } set { storage.put("spec", newValue) } }
+  package var status: VolumeAttachmentStatus { get { storage.value(604, "status") } set { storage.put("status", newValue) } }
 }
 
 /// api.storage.v1.VolumeAttachmentSource
@@ -130,8 +130,8 @@ package struct VolumeAttachmentSource: View {
   package static var type: TypeID { TypeID(index: 1058) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var persistentVolumeName: String? { get { storage.optional(419, "persistentVolumeName") } set { storage.set("persistentVolumeName", newValue?.fieldJSON) } }
-  package var inlineVolumeSpec: PersistentVolumeSpec? { get { storage.optional(271, "inlineVolumeSpec") } set { storage.set("inlineVolumeSpec", newValue?.fieldJSON) } }
+  package var persistentVolumeName: String? { get { storage.optional(424, "persistentVolumeName") } set { storage.set("persistentVolumeName", newValue?.fieldJSON) } }
+  package var inlineVolumeSpec: PersistentVolumeSpec? { get { storage.optional(273, "inlineVolumeSpec") } set { storage.set("inlineVolumeSpec", newValue?.fieldJSON) } }
 }
 
 /// api.storage.v1.VolumeAttachmentSpec
@@ -140,8 +140,8 @@ package struct VolumeAttachmentSpec: View {
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
   package var attacher: String { get { storage.value(40, "attacher") } set { storage.put("attacher", newValue) } }
-  package var source: VolumeAttachmentSource { get { storage.value(582, "source") } set { storage.put("source", newValue) } }
-  package var nodeName: String { get { storage.value(376, "nodeName") } set { storage.put("nodeName", newValue) } }
+  package var source: VolumeAttachmentSource { get { storage.value(592, "source") } set { storage.put("source", newValue) } }
+  package var nodeName: String { get { storage.value(378, "nodeName") } set { storage.put("nodeName", newValue) } }
 }
 
 /// api.storage.v1.VolumeAttachmentStatus
@@ -152,7 +152,7 @@ package struct VolumeAttachmentStatus: View {
   package var attached: Bool { get { storage.value(39, "attached") } set { storage.put("attached", newValue) } }
   package var attachmentMetadata: FieldMap<String> { get { storage.value(41, "attachmentMetadata") } set { storage.putUnlessZero("attachmentMetadata", newValue) } }
   package var attachError: VolumeError? { get { storage.optional(37, "attachError") } set { storage.set("attachError", newValue?.fieldJSON) } }
-  package var detachError: VolumeError? { get { storage.optional(146, "detachError") } set { storage.set("detachError", newValue?.fieldJSON) } }
+  package var detachError: VolumeError? { get { storage.optional(148, "detachError") } set { storage.set("detachError", newValue?.fieldJSON) } }
 }
 
 /// api.storage.v1.VolumeAttributesClass
@@ -162,11 +162,11 @@ package struct VolumeAttributesClass: ResourceView {
   package static let resource = GroupVersionResource(group: "storage.k8s.io", version: "v1", resource: "volumeattributesclasses")
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var kind: String { get { storage.value(293, "kind") } set { storage.putUnlessZero("kind", newValue) } }
+  package var kind: String { get { storage.value(295, "kind") } set { storage.putUnlessZero("kind", newValue) } }
   package var apiVersion: String { get { storage.value(31, "apiVersion") } set { storage.putUnlessZero("apiVersion", newValue) } }
-  package var metadata: ObjectMeta { get { storage.value(345, "metadata") } set { storage.put("metadata", newValue) } }
-  package var driverName: String { get { storage.value(162, "driverName") } set { storage.put("driverName", newValue) } }
-  package var parameters: FieldMap<String> { get { storage.value(408, "parameters") } set { storage.putUnlessZero("parameters", newValue) } }
+  package var metadata: ObjectMeta { get { storage.value(347, "metadata") } set { storage.put("metadata", newValue) } }
+  package var driverName: String { get { storage.value(164, "driverName") } set { storage.put("driverName", newValue) } }
+  package var parameters: FieldMap<String> { get { storage.value(413, "parameters") } set { storage.putUnlessZero("parameters", newValue) } }
 }
 
 /// api.storage.v1.VolumeError
@@ -174,9 +174,9 @@ package struct VolumeError: View {
   package static var type: TypeID { TypeID(index: 1063) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var time: Timestamp? { get { storage.optional(646, "time") } set { storage.set("time", newValue?.fieldJSON) } }
-  package var message: String { get { storage.value(344, "message") } set { storage.putUnlessZero("message", newValue) } }
-  package var errorCode: Int? { get { storage.optional(179, "errorCode") } set { storage.set("errorCode", newValue?.fieldJSON) } }
+  package var time: Timestamp? { get { storage.optional(657, "time") } set { storage.set("time", newValue?.fieldJSON) } }
+  package var message: String { get { storage.value(346, "message") } set { storage.putUnlessZero("message", newValue) } }
+  package var errorCode: Int? { get { storage.optional(181, "errorCode") } set { storage.set("errorCode", newValue?.fieldJSON) } }
 }
 
 /// api.storage.v1.VolumeNodeResources
@@ -184,5 +184,5 @@ package struct VolumeNodeResources: View {
   package static var type: TypeID { TypeID(index: 1064) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var count: Int? { get { storage.optional(115, "count") } set { storage.set("count", newValue?.fieldJSON) } }
+  package var count: Int? { get { storage.optional(117, "count") } set { storage.set("count", newValue?.fieldJSON) } }
 }
