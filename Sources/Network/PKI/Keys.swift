@@ -106,6 +106,15 @@ package struct PrivateKey: Sendable {
 
   package static func generateP256() throws(PKIError) -> PrivateKey { try PrivateKey(tern_key_p256()) }
   package static func generateRSA2048() throws(PKIError) -> PrivateKey { try PrivateKey(tern_key_rsa(2048)) }
+  package static func generateRSA(bits: UInt32) throws(PKIError) -> PrivateKey {
+    try PrivateKey(tern_key_rsa(bits))
+  }
+
+  /// Any 32 random bytes are a key (RFC 8032, 5.1.5). Before them stands their PKCS#8 header (RFC 8410, 7).
+  package static func generateEd25519() throws(PKIError) -> PrivateKey {
+    let header: [UInt8] = [0x30, 0x2e, 2, 1, 0, 0x30, 5, 6, 3, 0x2b, 0x65, 0x70, 4, 0x22, 4, 0x20]
+    return try PrivateKey(der: header + SecureRandom.bytes(32))
+  }
 
   /// PKCS#8, SEC 1 or PKCS#1.
   package init(der: [UInt8]) throws(PKIError) {

@@ -18,7 +18,7 @@ extension PodEnvironment {
 
   /// The kubelet may hear of a pod before the node authorizer does, or before the server that it asks. So a refusal is
   /// retried within milliseconds.
-  private func request<Value: Sendable>(
+  func request<Value: Sendable>(
     _ context: String, _ send: @Sendable () async throws(APIStatus) -> Value
   )
     async throws(PodEnvironmentError) -> Value
@@ -41,7 +41,7 @@ extension PodEnvironment {
   // MARK: Service account tokens
 
   /// No timer fires when the wall clock jumps, so it is read this often.
-  private static let clockCheckPeriod = Duration.seconds(20)
+  static let clockCheckPeriod = Duration.seconds(20)
 
   private func timeUntilRenewal(of key: TokenKey, _ uid: String) -> Duration {
     pods[uid]?.tokens[key]?.timeUntilRenewal(now: .now(), uptime: Clocks.uptime) ?? .zero

@@ -49,7 +49,10 @@ extension PodEnvironment {
     pods[uid]?.pod = pod
     let plans = all.filter { pods[uid]?.volumes[$0.name] == nil }
     guard !plans.isEmpty else { return }
-    defer { restartTokenRenewal(uid) }
+    defer {
+      restartTokenRenewal(uid)
+      startCertificateRenewal(uid)
+    }
     let existing = try await performFileWork { directory.existingVolumes(plans) }
     for case (let plan, let volume?) in zip(plans, existing) {
       record(volume, plan, uid)
@@ -118,6 +121,7 @@ extension PodEnvironment {
       return .nodePath(path)
     case .projected(let projection, let medium):
       try await issueTokens(projection.tokenKeys, pod)
+      try await requestCertificates(for: projection, of: pod)
       let payload = try await waitingForWatches { () throws(PodEnvironmentError) in
         try projection.payload(from: inputs(of: pod))
       }
@@ -128,7 +132,8 @@ extension PodEnvironment {
   private func inputs(of pod: Pod) -> Projection.Inputs {
     Projection.Inputs(
       downwardAPI: DownwardAPI(pod: pod, nodeIPs: settings.nodeIPs, allocatable: settings.allocatable),
-      objects: cache.view(ofPod: pod.uid), tokens: pods[pod.uid]?.tokens ?? [:])
+      objects: cache.view(ofPod: pod.uid), tokens: pods[pod.uid]?.tokens ?? [:],
+      certificates: pods[pod.uid]?.certificates ?? [:])
   }
 
   // MARK: Updating

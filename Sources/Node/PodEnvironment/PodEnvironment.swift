@@ -24,6 +24,8 @@ package actor PodEnvironment {
     var written: [String: Int] = [:]
     var tokens: [TokenKey: IssuedToken] = [:]
     var tokenRenewal: Task<Void, Never>?
+    var certificates: [PodCertificate.ID: PodCertificate] = [:]
+    var certificateRenewal: Task<Void, Never>?
     var isRefreshQueued = false
     /// Upstream's name for the kind of each volume that needs no manager.
     var plugins: [String: String] = [:]
@@ -117,6 +119,7 @@ package actor PodEnvironment {
   func forget(_ uid: String) {
     let tracked = pods.removeValue(forKey: uid)
     tracked?.tokenRenewal?.cancel()
+    tracked?.certificateRenewal?.cancel()
     for task in tracked?.adoptions ?? [] { task.cancel() }
     perform(cache.remove(podUID: uid))
   }
@@ -128,7 +131,9 @@ package actor PodEnvironment {
         watches[id] = source.watch(subscription) { [reports = reports.continuation] in reports.yield((id, $0))
         }
       case .stop(let id): watches.removeValue(forKey: id)?()
-      case .refresh(let uid): queueRefresh(uid)
+      case .refresh(let uid):
+        observeCertificates(uid)
+        queueRefresh(uid)
       }
     }
   }

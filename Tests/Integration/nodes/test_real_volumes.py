@@ -1,5 +1,7 @@
 """What pods on real nodes find in their volumes and variables, and the storage class local-path."""
 
+import base64
+import datetime
 import subprocess
 
 import pytest
@@ -137,3 +139,36 @@ def test_a_running_pod_follows_the_trust_bundles_of_a_signer(real_namespace, tmp
 
     cluster.api("DELETE", f"{bundles}/{name}")
     wait_for(lambda: shell(cluster, "web", "cat /tls/ca.pem") == [])
+
+
+def test_a_pod_starts_with_the_certificate_that_a_signer_issues(real_namespace, tmp_path):
+    def openssl(command, input):
+        return subprocess.check_output(["openssl", *command.split()], input=input, cwd=tmp_path)
+
+    cluster = real_namespace
+    requests = f"/apis/certificates.k8s.io/v1beta1/namespaces/{cluster.namespace}/podcertificaterequests"
+    (tmp_path / "ca.pem").write_text(make_authority(tmp_path, "ca"))
+    source = "signerName: example.com/pods, keyType: ED25519, keyPath: key, certificateChainPath: chain"
+    cluster.apply(projecting_pod(f"{{podCertificate: {{{source}}}}}"))
+    wait_for(lambda: cluster.get(requests)["items"])
+    [request] = cluster.get(requests)["items"]
+
+    stub = openssl("req -inform DER", base64.b64decode(request["spec"]["stubPKCS10Request"]))
+    chain = openssl("x509 -req -CA ca.pem -CAkey ca.key -set_serial 1 -subj /CN=web -days 1", stub)
+    dates = openssl("x509 -noout -dates -dateopt iso_8601", chain).decode().splitlines()
+    start, end = (line.split("=")[1].replace(" ", "T") for line in dates)
+    refresh = datetime.datetime.fromisoformat(start) + datetime.timedelta(hours=12)
+    status = {
+        "conditions": [{"type": "Issued", "status": "True", "reason": "Signed", "lastTransitionTime": start}],
+        "certificateChain": chain.decode(),
+        "notBefore": start,
+        "beginRefreshAt": refresh.isoformat(),
+        "notAfter": end,
+    }
+    code, body = cluster.api("PATCH", f"{requests}/{request['metadata']['name']}/status", {"status": status})
+    assert code == 200, body
+
+    cluster.wait_ready("web")
+    assert shell(cluster, "web", "cat /tls/chain") == chain.decode().split()
+    key = cluster.kubectl("exec", "web", "--", "cat", "/tls/key").encode()
+    assert openssl("pkey -pubout", key) == openssl("x509 -noout -pubkey", chain)

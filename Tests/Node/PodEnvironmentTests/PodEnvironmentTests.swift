@@ -2,6 +2,7 @@ import Glibc
 import KubeObject
 import KubeTypes
 import Logging
+import PKI
 import Synchronization
 import TestSupport
 import Testing
@@ -31,6 +32,40 @@ struct PodEnvironmentTests {
     try await body(environment)
     task.cancel()
     await task.value
+  }
+
+  @Test func aPodWaitsForItsCertificateAndALaterKubeletReplacesIt() async throws {
+    let pod = try makePod(
+      volume:
+        "projected: {sources: [{podCertificate: {signerName: a.io/b, keyType: ED25519, keyPath: key}}]}",
+      more: "nodeName: n1, serviceAccountName: app")
+    api.put(try Node(yaml: "{metadata: {name: n1, uid: n1-uid}}"))
+    api.put(try ServiceAccount(yaml: "{metadata: {name: app, namespace: shop, uid: s}}"))
+    func mountedKey() -> [UInt8]? {
+      scratch.text("pods/u1/volumes/kubernetes.io~projected/v/key").flatMap { try? PrivateKey(pem: $0.utf8) }?
+        .publicKey.der
+    }
+    /// Returns the public key of the request.
+    func issue(_ index: Int) async throws -> [UInt8] {
+      try await eventually { api.certificateRequests.count > index }
+      let request = api.certificateRequests[index]
+      api.put(try request.answered("Issued", renewal: 4_000_000_000))
+      return try CertificateRequest(der: request.spec.stubPKCS10Request.bytes).publicKey.der
+    }
+
+    try await running { environment in
+      let setUp = Task { try await environment.setUpVolumes(of: pod) }
+      let requested = try await issue(0)
+      try await setUp.value
+      #expect(mountedKey() == requested)
+    }
+    try await running { environment in
+      let old = mountedKey()
+      try await environment.setUpVolumes(of: pod)
+      #expect(mountedKey() == old)
+      let requested = try await issue(1)
+      try await eventually { mountedKey() == requested }
+    }
   }
 
   @Test func anOptionalConfigMapAppearsChangesAndDisappears() async throws {

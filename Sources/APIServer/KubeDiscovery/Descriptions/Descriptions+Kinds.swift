@@ -48,8 +48,8 @@ extension Descriptions {
         status after approval.
     certificates ClusterTrustBundle: Publishes CA certificates to the whole cluster. Pods mount them
         through a projected volume.
-    certificates PodCertificateRequest: Asks a signer for a certificate that identifies one pod. Tern's
-        kubelet makes no such requests.
+    certificates PodCertificateRequest: Asks a signer for a certificate that identifies one pod. Its
+        kubelet makes the request for a projected volume.
     coordination Lease: A lock or heartbeat that its holder must keep renewing. Leader elections and kubelets
         use it.
     coordination LeaseCandidate: Offers an instance for a coordinated leader election. Tern stores it, but

@@ -36,7 +36,7 @@ extension Descriptions {
       secret: A Secret's entries as read-only files in memory, which follow its changes.
     core VolumeProjection:
       clusterTrustBundle: The CA certificates of ClusterTrustBundles as one file, which follows their changes.
-      podCertificate: Tern's kubelet does not start a pod with this source.
+      podCertificate: A private key and a signer's certificate for it. The kubelet renews both.
       serviceAccountToken: A token of the pod's ServiceAccount. The kubelet renews it, so read the file again
         from time to time.
     core ConfigMapVolumeSource SecretVolumeSource DownwardAPIVolumeSource ProjectedVolumeSource:

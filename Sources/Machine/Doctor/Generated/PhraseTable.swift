@@ -155,6 +155,7 @@ let phraseTable = """
   a request for pod
   a rotation of the CAs is not finished
   a shutdown of the machine will not wait for pods
+  a signer has refused a pod's certificate
   a snapshot
   a value in this Secret's stringData is no string put it in quotes
   a volume has gone and is set up again
@@ -268,6 +269,7 @@ let phraseTable = """
   cannot remove an unused image
   cannot remove the address so it stays until it expires
   cannot remove unused images
+  cannot renew a pod's certificate will retry
   cannot renew a token will retry
   cannot renew the Lease and keeps trying
   cannot renew this master's certificates

@@ -12,6 +12,7 @@ protocol ObjectSource: Sendable {
     -> @Sendable () -> Void
   func get<Object: ResourceView>(_ type: Object.Type, _ key: ObjectKey) async throws(APIStatus) -> Object
   func createToken(_ request: TokenRequest, for account: ObjectKey) async throws(APIStatus) -> TokenRequest
+  func create(_ request: PodCertificateRequest) async throws(APIStatus) -> PodCertificateRequest
 }
 
 struct APIObjectSource: ObjectSource {
@@ -40,6 +41,11 @@ struct APIObjectSource: ObjectSource {
     let path = RequestText.path(
       ServiceAccount.resource, namespace: account.namespace, name: account.name, subresource: "token")
     return TokenRequest(try await send("POST", path, body: Array(request.json.text.utf8)))
+  }
+
+  func create(_ request: PodCertificateRequest) async throws(APIStatus) -> PodCertificateRequest {
+    let path = RequestText.path(PodCertificateRequest.resource, namespace: request.namespace)
+    return PodCertificateRequest(try await send("POST", path, body: Array(request.json.text.utf8)))
   }
 
   private func send(_ method: String, _ path: String, body: [UInt8] = []) async throws(APIStatus) -> JSONValue

@@ -25,6 +25,7 @@ extension Pod {
       configMaps.append(source.configMap?.name)
       secrets.append(source.secret?.name)
       others.append(source.clusterTrustBundle?.subscription)
+      if source.podCertificate != nil { others.append(certificateSubscription) }
     }
     for container in containersOfAllKinds {
       for source in container.envFrom {
@@ -41,6 +42,11 @@ extension Pod {
     }
     return keys(configMaps).map { Subscription(ConfigMap.self, $0) }
       + keys(secrets).map { Subscription(Secret.self, $0) } + serviceSubscriptions + others.compactMap { $0 }
+  }
+
+  /// The node's requests in the pod's namespace.
+  var certificateSubscription: Subscription {
+    Subscription(PodCertificateRequest.self, namespace: namespace, where: "spec.nodeName", is: spec.nodeName)
   }
 
   /// The API server's Service, and those of the pod's namespace unless the pod declines them.

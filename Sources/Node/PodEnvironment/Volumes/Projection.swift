@@ -16,6 +16,7 @@ struct Projection: Equatable, Sendable {
     var downwardAPI: DownwardAPI
     var objects: SourceCache
     var tokens: [TokenKey: IssuedToken]
+    var certificates: [PodCertificate.ID: PodCertificate] = [:]
   }
 
   /// Bounds what a pod can make the kubelet hold by naming one large key many times.
@@ -23,6 +24,7 @@ struct Projection: Equatable, Sendable {
 
   let kind: Kind
   let sources: [VolumeProjection]
+  private let volumeName: String
   private let defaultMode: Int
 
   init?(_ volume: Volume) {
@@ -43,17 +45,24 @@ struct Projection: Equatable, Sendable {
       return nil
     }
     sources = volume.projected?.sources ?? [source]
+    volumeName = volume.name
     defaultMode = mode ?? 0o644
   }
 
   var tokenKeys: [TokenKey] { sources.compactMap { $0.serviceAccountToken.map(TokenKey.init) } }
 
+  var certificates: [(id: PodCertificate.ID, source: PodCertificateProjection)] {
+    sources.enumerated().compactMap { index, source in
+      source.podCertificate.map { (PodCertificate.ID(volume: volumeName, index: index), $0) }
+    }
+  }
+
   func payload(from inputs: Inputs) throws(PodEnvironmentError) -> Payload {
     let pod = inputs.downwardAPI.pod
     var payload = Payload(group: pod.fsGroup)
     var size = 0
-    for source in sources {
-      for file in try files(of: source, inputs) {
+    for (index, source) in sources.enumerated() {
+      for file in try files(of: source, at: index, inputs) {
         size += file.bytes.count
         guard size <= Self.maxBytes else { throw Self.tooLarge }
         try payload.add(file.path, file.bytes, mode: file.mode ?? defaultMode, user: file.user)
@@ -71,7 +80,9 @@ struct Projection: Equatable, Sendable {
 
   private static let tooLarge = PodEnvironmentError("the files are larger than 16 MiB together")
 
-  private func files(of source: VolumeProjection, _ inputs: Inputs) throws(PodEnvironmentError) -> [File] {
+  private func files(of source: VolumeProjection, at index: Int, _ inputs: Inputs) throws(PodEnvironmentError)
+    -> [File]
+  {
     let pod = inputs.downwardAPI.pod
     if let source = source.configMap {
       let key = ObjectKey(namespace: pod.namespace, name: source.name)
@@ -101,8 +112,16 @@ struct Projection: Equatable, Sendable {
     if let source = source.clusterTrustBundle {
       return [File(path: source.path, credential: try source.anchors(in: inputs.objects), of: pod)]
     }
-    guard source.podCertificate == nil else {
-      throw PodEnvironmentError("podCertificate sources are not supported on this node")
+    if let source = source.podCertificate {
+      let id = PodCertificate.ID(volume: volumeName, index: index)
+      let issued = try inputs.certificates[id, default: PodCertificate()].current(signer: source.signerName)
+      let texts: [(path: String, text: String)] = [
+        (source.credentialBundlePath, issued.key + issued.chain), (source.keyPath, issued.key),
+        (source.certificateChainPath, issued.chain),
+      ]
+      return texts.filter { !$0.path.isEmpty }.map {
+        File(path: $0.path, credential: Array($0.text.utf8), of: pod)
+      }
     }
     return []
   }

@@ -54,6 +54,16 @@ final class FakeAPI: ObjectSource {
     return object
   }
 
+  var certificateRequests: [PodCertificateRequest] {
+    state.withLock { $0.objects.compactMap { $0 as? PodCertificateRequest } }
+  }
+
+  func create(_ request: PodCertificateRequest) -> PodCertificateRequest {
+    let created = request.with { $0.metadata.name = "req-\(certificateRequests.count)" }
+    put(created)
+    return created
+  }
+
   func createToken(_ request: TokenRequest, for account: ObjectKey) throws(APIStatus) -> TokenRequest {
     let result: Result<Int, APIStatus> = state.withLock { state in
       if state.isDown { return .failure(.serviceUnavailable("down")) }

@@ -47,7 +47,8 @@ func failure(of body: () throws -> Any) -> String? {
 extension Subscription {
   func selects(_ object: any ResourceView) -> Bool {
     resource == type(of: object).resource && namespace == object.namespace
-      && ["", "metadata.name=\(object.name)", spec("signerName", of: object)].contains(fieldSelector)
+      && ["", "metadata.name=\(object.name)", spec("signerName", of: object), spec("nodeName", of: object)]
+        .contains(fieldSelector)
   }
 
   private func spec(_ field: String, of object: any ResourceView) -> String {
