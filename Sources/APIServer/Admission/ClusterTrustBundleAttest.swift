@@ -1,3 +1,4 @@
+internal import KubeAccess
 internal import KubeObject
 internal import KubeSchema
 
@@ -11,6 +12,7 @@ struct ClusterTrustBundleAttest: AdmissionPlugin {
 
   func validate(_ object: JSONValue?, _ request: AdmissionRequest) async throws(APIStatus) {
     guard request.operation == .create || request.operation == .update, let object else { return }
+    if let old = request.old, EscalationCheck.sameButForCollection(object, old) { return }
     let signer = object.string(at: "spec", "signerName")
     guard !signer.isEmpty, await !signers.allows(request.user, "attest", signer) else { return }
     throw request.forbidden(object, "user not permitted to attest for signerName \(goQuoted(signer))")

@@ -33,7 +33,7 @@ package struct EscalationCheck: Sendable {
   }
 
   /// What the garbage collector changes may always be changed.
-  private static func sameButForCollection(_ new: JSONValue, _ old: JSONValue) -> Bool {
+  package static func sameButForCollection(_ new: JSONValue, _ old: JSONValue) -> Bool {
     var new = new
     for part in ["ownerReferences", "finalizers", "managedFields"] {
       new["metadata"]?[part] = old["metadata"]?[part]
