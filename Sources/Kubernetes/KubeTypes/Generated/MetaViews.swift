@@ -47,8 +47,8 @@ package struct GroupResourceSpec: View {
   package static var type: TypeID { TypeID(index: 1158) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var group: String { get { storage.value(233, "group") } set { storage.put("group", newValue) } }
-  package var resource: String { get { storage.value(501, "resource") } set { storage.put("resource", newValue) } }
+  package var group: String { get { storage.value(235, "group") } set { storage.put("group", newValue) } }
+  package var resource: String { get { storage.value(510, "resource") } set { storage.put("resource", newValue) } }
 }
 
 /// apimachinery.pkg.apis.meta.v1.LabelSelector
