@@ -62,8 +62,8 @@ int tern_equal(const void *left, const void *right, size_t length) {
   return CRYPTO_memcmp(left, right, length) == 0;
 }
 
-EVP_PKEY *tern_key_p256(void) {
-  EVP_PKEY *key = EVP_EC_gen("P-256");
+EVP_PKEY *tern_key_ec(const char *curve) {
+  EVP_PKEY *key = EVP_EC_gen(curve);
   ERR_clear_error();
   return key;
 }

@@ -104,7 +104,9 @@ package struct PrivateKey: Sendable {
     self.handle = handle
   }
 
-  package static func generateP256() throws(PKIError) -> PrivateKey { try PrivateKey(tern_key_p256()) }
+  package static func generateP256() throws(PKIError) -> PrivateKey { try PrivateKey(tern_key_ec("P-256")) }
+  package static func generateP384() throws(PKIError) -> PrivateKey { try PrivateKey(tern_key_ec("P-384")) }
+  package static func generateP521() throws(PKIError) -> PrivateKey { try PrivateKey(tern_key_ec("P-521")) }
   package static func generateRSA2048() throws(PKIError) -> PrivateKey { try PrivateKey(tern_key_rsa(2048)) }
   package static func generateRSA(bits: UInt32) throws(PKIError) -> PrivateKey {
     try PrivateKey(tern_key_rsa(bits))

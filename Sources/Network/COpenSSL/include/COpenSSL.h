@@ -39,7 +39,8 @@ int tern_equal(const void *left, const void *right, size_t length);
 enum { TERN_KEY_OTHER = 0, TERN_KEY_P256, TERN_KEY_P384, TERN_KEY_P521, TERN_KEY_RSA, TERN_KEY_ED25519 };
 /// The smallest RSA key that a certificate may have, as in Go.
 enum { TERN_MIN_RSA_BITS = 1024 };
-EVP_PKEY *tern_key_p256(void);
+/// `curve` is a name such as "P-256".
+EVP_PKEY *tern_key_ec(const char *curve);
 EVP_PKEY *tern_key_rsa(unsigned bits);
 /// PKCS#8, SEC 1 or PKCS#1.
 EVP_PKEY *tern_key_private_from_der(const void *der, size_t length);

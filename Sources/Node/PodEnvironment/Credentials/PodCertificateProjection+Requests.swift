@@ -10,6 +10,8 @@ extension PodCertificateProjection {
         switch keyType {
         case "ED25519": try .generateEd25519()
         case "ECDSAP256": try .generateP256()
+        case "ECDSAP384": try .generateP384()
+        case "ECDSAP521": try .generateP521()
         case "RSA3072": try .generateRSA(bits: 3072)
         case "RSA4096": try .generateRSA(bits: 4096)
         default: nil
@@ -24,7 +26,8 @@ extension PodCertificateProjection {
       throw PodEnvironmentError("cannot make a key of type \(keyType): \(error)")
     }
     throw PodEnvironmentError(
-      "keyType \(keyType) is not supported on this node. Use ED25519, ECDSAP256, RSA3072 or RSA4096")
+      "keyType \(keyType) is not supported on this node. Use ED25519, ECDSAP256, ECDSAP384, ECDSAP521, RSA3072 or RSA4096"
+    )
   }
 
   /// The pod owns the request, which so ends with it at the latest.

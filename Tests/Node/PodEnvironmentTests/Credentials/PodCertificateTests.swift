@@ -56,7 +56,11 @@ struct PodCertificateTests {
     #expect(certificate.needsRequest(now: now) == isDue)
   }
 
-  @Test(arguments: [("ED25519", .ed25519), ("ECDSAP256", .p256), ("RSA3072", .rsa)] as [(String, KeyKind)])
+  @Test(
+    arguments: [
+      ("ED25519", .ed25519), ("ECDSAP256", .p256), ("ECDSAP384", .p384), ("ECDSAP521", .p521),
+      ("RSA3072", .rsa),
+    ] as [(String, KeyKind)])
   func `the stub request proves the possession of the new key`(type: String, kind: KeyKind) throws {
     let made = try PodCertificateProjection.with { $0.keyType = type }.makeKey()
 
@@ -66,7 +70,7 @@ struct PodCertificateTests {
   }
 
   @Test func `a key type that the node cannot make is named`() {
-    let message = failure { try PodCertificateProjection.with { $0.keyType = "ECDSAP521" }.makeKey() }
-    #expect(message?.hasPrefix("keyType ECDSAP521 is not supported") == true)
+    let message = failure { try PodCertificateProjection.with { $0.keyType = "ED448" }.makeKey() }
+    #expect(message?.hasPrefix("keyType ED448 is not supported") == true)
   }
 }
