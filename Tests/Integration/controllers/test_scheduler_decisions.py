@@ -245,6 +245,8 @@ def test_both_schedulers_allocate_alike():
             }
             outcome = decide(plane, name, {}, spec)
             allocation = plane.api.read(f"{CLAIMS}/{name}")["status"].get("allocation")
+            if allocation:
+                allocation.pop("allocationTimestamp", None)
             plane.api.done("DELETE", f"{PODS}/{name}?gracePeriodSeconds=0")
             return outcome, json.loads(json.dumps(allocation).replace(driver, "DRIVER"))
 
