@@ -112,6 +112,24 @@ import Testing
     #expect(calls == ["prepare one", "unprepare one"])
   }
 
+  @Test func `a pod that ends before any status is written still gets its address shown`() throws {
+    node.cluster.intercept = { $0.subresource == "status" ? APIStatus.cancelled : nil }
+    try add()
+    try node.exit(code: 0)
+    let uid = try node.pod().uid
+    var state = try #require(node.machine.runtime.pods[uid]?.state)
+    let address = try #require(state.sandbox?.addresses.first)
+
+    state.sandbox?.addresses = []
+    node.machine.runtime.pods[uid]?.state = state
+    try node.deliver(.runtimeChanged(podUID: uid, state))
+    node.cluster.intercept = nil
+    try node.advance(30)
+
+    let status = try node.pod().status
+    #expect(status.phase == .succeeded && status.podIP == address.text)
+  }
+
   @Test func `a pod may not use a claim that is not reserved for it`() throws {
     try add(isReserved: false)
 
