@@ -103,7 +103,8 @@ struct StatsSummary {
       sample(at: $0.time, ["usageNanoCores": $0.nanocores, "usageCoreNanoSeconds": $0.usageNanoseconds])
     }
     if let memory, let bytes = memory.swapBytes {
-      let available = memory.swapLimitBytes.map { $0 - bytes }
+      // A limit can be lowered below the usage, and clients read an unsigned number.
+      let available = memory.swapLimitBytes.map { max(0, $0 - bytes) }
       stats["swap"] = sample(at: memory.time, ["swapAvailableBytes": available, "swapUsageBytes": bytes])
     }
     stats["memory"] = memory.map {

@@ -84,17 +84,18 @@ struct StatsTests {
   }
 
   @Test(
-    "given a container with a limit of swap, then the summary has what is left, and the metrics the limit")
-  func swapLimit() {
+    "given a container with a limit of swap, then the summary has what is left, and the metrics the limit",
+    arguments: [(30, 70), (130, 0)] as [(Int, Int64)])
+  func swapLimit(used: Int, available: Int64) {
     var usage = self.usage
     var memory = ResourceUsage.Memory(time: usage.time, workingSetBytes: 1)
-    (memory.swapBytes, memory.swapLimitBytes) = (30, 100)
+    (memory.swapBytes, memory.swapLimitBytes) = (used, 100)
     usage.pods[0].containers[0].memory = memory
 
     let pod = StatsSummary(usage: usage, nodeName: "n1").json.array(at: "pods").first
     let page = text(ResourceMetrics.page(of: usage))
 
-    #expect(pod?.array(at: "containers").first?.at("swap", "swapAvailableBytes")?.int64 == 70)
+    #expect(pod?.array(at: "containers").first?.at("swap", "swapAvailableBytes")?.int64 == available)
     #expect(
       page.contains(#"container_swap_limit_bytes{container="app",namespace="default",pod="web"} 100 60005"#))
   }
