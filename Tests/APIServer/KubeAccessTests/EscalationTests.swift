@@ -65,6 +65,25 @@ struct EscalationTests {
         + "privileges to use the aggregationRule")
   }
 
+  @Test func `whoever holds too much to be checked is not taken for an administrator`() async {
+    var rule = pods
+    rule["resourceNames"] = .strings((0..<20_000).map { "x\($0)" })
+    grant(rule)
+    for number in 0..<100 {
+      authorizer.put(
+        "clusterrolebindings",
+        Policy.binding("b\(number)", "ClusterRole/own", ["kind": "User", "name": "ann"]))
+    }
+    var gathering = Policy.role("r", [])
+    gathering["aggregationRule"] = ["clusterRoleSelectors": [["matchLabels": ["a": "b"]]]]
+
+    let ofRules = await refused("create", "clusterroles", Policy.role("r", [pods]))
+    let ofAggregation = await refused("create", "clusterroles", gathering)
+
+    #expect(ofRules.hasSuffix("too many permissions to check for escalation"))
+    #expect(ofAggregation.hasSuffix("privileges to use the aggregationRule"))
+  }
+
   @Test("a binding needs the rules of its role, or the verb bind")
   func bindings() async {
     let role = GroupResource(group: Policy.group, resource: "clusterroles")

@@ -54,7 +54,8 @@ package struct EscalationCheck: Sendable {
     }
     guard gathers, request.resource == "clusterroles" else { return }
     let held = authorizer.roles.rules(of: request.user, in: "").rules
-    guard RuleCoverage(held: held, wanted: PolicyRule.everything).missing.isEmpty else {
+    let coverage = RuleCoverage(held: held, wanted: PolicyRule.everything)
+    guard !coverage.isCut, coverage.missing.isEmpty else {
       throw .forbidden(resource, role.name, "must have cluster-admin privileges to use the aggregationRule")
     }
   }

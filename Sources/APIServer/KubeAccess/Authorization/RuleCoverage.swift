@@ -5,8 +5,8 @@ struct RuleCoverage {
   /// A short text can name billions of single permissions, so the check ends after this many look-ups of a word.
   /// That is a fraction of a second.
   private static let maxWork = 5_000_000
-  /// What it costs to consult the index, and to record a missing permission, in such look-ups.
-  private static let (indexWork, missingWork) = (20, 50)
+  /// What it costs to index a word, to consult the index, and to record a missing permission, in such look-ups.
+  private static let (wordWork, indexWork, missingWork) = (5, 20, 50)
 
   private var work = 0
   /// Single permissions on a resource, gathered by what they are on; others as they are.
@@ -19,6 +19,10 @@ struct RuleCoverage {
   init(held: [PolicyRule], wanted: [PolicyRule]) {
     let open = wanted.filter { rule in !rule.verbs.isEmpty && !held.contains { Self.isWithin(rule, $0) } }
     guard !open.isEmpty else { return }
+    // A role is held once for each binding, so the index could be far larger than what is stored.
+    let words = held.reduce(0) { $0 + $1.verbs.count + $1.groups.count + $1.resources.count + $1.names.count }
+    work = words * Self.wordWork
+    guard !isCut else { return }
     let index = RuleIndex(held)
     let pathRules = held.filter { !$0.paths.isEmpty }
     for rule in open where !isCut {
