@@ -97,7 +97,9 @@ package struct AdmissionChain: AdmissionSteps {
       (.validatingAdmissionWebhook, extensions.validatingWebhooks),
     ])
     escalation = RoleEscalation(rules: EscalationCheck(authorizer: authorizer, reader: reader))
-    quota = extensions.disabled.contains(.resourceQuota) ? nil : QuotaAdmission(reader: reader, store: quotas)
+    quota =
+      extensions.disabled.contains(.resourceQuota)
+      ? nil : QuotaAdmission(reader: reader, store: quotas, authorizer: authorizer)
   }
 
   package func equivalents(of served: ServedResource) -> [ServedResource] { extensions.equivalents(served) }

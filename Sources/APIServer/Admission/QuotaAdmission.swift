@@ -1,5 +1,6 @@
 internal import Catalog
 internal import KubeAccess
+internal import KubeHelpers
 internal import KubeObject
 internal import KubeSchema
 internal import KubeTypes
@@ -9,10 +10,15 @@ internal import Quotas
 ///
 /// The cache says which quotas there are, so a write that concerns none reads nothing from the store.
 struct QuotaAdmission: Sendable {
+  private static let resourceClaims = GroupResource(group: "resource.k8s.io", resource: "resourceclaims")
+  private static let deviceClasses = GroupResource(group: "resource.k8s.io", resource: "deviceclasses")
+
   private let reader: any ObjectReader
+  private let authorizer: any Authorizer
   private let ledger: QuotaLedger
 
-  init(reader: any ObjectReader, store: any QuotaStore) {
+  init(reader: any ObjectReader, store: any QuotaStore, authorizer: any Authorizer) {
+    self.authorizer = authorizer
     self.reader = reader
     ledger = QuotaLedger(reader: reader, store: store)
   }
@@ -21,9 +27,17 @@ struct QuotaAdmission: Sendable {
   func validate(_ object: JSONValue, _ request: AdmissionRequest) async throws(APIStatus) {
     let scope = request.scope
     let quotas = try await reader.objects(.quotas, namespace: scope.namespace).map { ResourceQuota($0) }
-    guard !quotas.isEmpty,
+    guard !quotas.isEmpty else { return }
+    var charging = ClaimCharging()
+    if scope.resource == Self.resourceClaims,
+      quotas.contains(where: { $0.status.hard.keys.contains(where: QuotaSource.limitsExtendedResource) })
+    {
+      charging = try await self.charging(of: ResourceClaim(object), request)
+    }
+    guard
       let charge = QuotaCharge(
-        of: scope.resource, new: object, old: request.old, mayExceed: scope.subresource == "status")
+        of: scope.resource, new: object, old: request.old, mayExceed: scope.subresource == "status",
+        charging: charging)
     else { return }
     let names = quotas.filter(charge.concerns).map(\.name)
     guard !names.isEmpty else { return }
@@ -31,6 +45,25 @@ struct QuotaAdmission: Sendable {
     if let refusal = try await ledger.post(entry, in: scope.namespace).get() {
       throw request.forbidden(object, refusal.message)
     }
+  }
+
+  /// Upstream believes any claim that names a pod as its owner. Here only a user who may allocate devices is believed,
+  /// because otherwise many claims that are created at once would all pass as the pod's only one.
+  private func charging(of claim: ResourceClaim, _ request: AdmissionRequest) async throws(APIStatus)
+    -> ClaimCharging
+  {
+    let classes = try await reader.objects(Self.deviceClasses, namespace: "")
+    var charging = ClaimCharging(classes: classes.map { DeviceClass($0) })
+    guard let name = claim.extendedOwner?.name else { return charging }
+    var question = request.attributes
+    (question.verb, question.subresource, question.namespace, question.name) = ("update", "binding", "", "")
+    guard case .allow = try await authorizer.authorize(question),
+      let pod = try await reader.object(
+        .pods, namespace: request.scope.namespace, name: name, isNewest: true),
+      Pod(pod).controls(claim), Pod(pod).spec.nodeName.isEmpty
+    else { return charging }
+    charging.pod = Pod(pod)
+    return charging
   }
 
   /// False for most updates, which then need not await `validate`.

@@ -21,7 +21,7 @@ package struct QuotaCharge: Sendable {
     let subject: Subject
     var usage = QuotaUsage()
 
-    init(_ object: JSONValue, of source: QuotaSource) {
+    init(_ object: JSONValue, of source: QuotaSource, _ charging: ClaimCharging) {
       switch source {
       case .pods:
         subject = .pod(Pod(object))
@@ -35,7 +35,7 @@ package struct QuotaCharge: Sendable {
         usage.add(Service(object))
       case .resourceClaims:
         subject = .other
-        usage.add(ResourceClaim(object))
+        usage.add(ResourceClaim(object), charging, at: Timestamp(seconds: .min))
       case .count:
         subject = .other
       }
@@ -57,11 +57,14 @@ package struct QuotaCharge: Sendable {
 
   /// Returns nil for a resource that quotas do not count.
   /// - Parameter mayExceed: Whether the write reports what has happened already, so that it cannot be refused.
-  package init?(of resource: GroupResource, new: JSONValue, old: JSONValue?, mayExceed: Bool = false) {
+  package init?(
+    of resource: GroupResource, new: JSONValue, old: JSONValue?, mayExceed: Bool = false,
+    charging: ClaimCharging = ClaimCharging()
+  ) {
     guard let source = QuotaSource("count/\(resource)") else { return nil }
     self.source = source
-    self.new = State(new, of: source)
-    self.old = old.map { State($0, of: source) }
+    self.new = State(new, of: source, charging)
+    self.old = old.map { State($0, of: source, charging) }
     self.mayExceed = mayExceed
   }
 
@@ -99,7 +102,9 @@ package struct QuotaCharge: Sendable {
 
   /// Returns the increase for each name that limits this kind of object, or nil if the quota has no say.
   private func demand(on quota: ResourceQuota) -> [(name: String, amount: Quantity)]? {
-    let names = quota.status.hard.keys.filter { QuotaSource($0) == source }
+    let names = quota.status.hard.keys.filter {
+      QuotaSource($0) == source || (source == .resourceClaims && !new.usage[$0].isZero)
+    }
     let scope = QuotaScope(quota.spec)
     guard !names.isEmpty, new.isIn(scope) else { return nil }
     if case .count = source { return old == nil ? names.map { ($0, Quantity(1)) } : nil }

@@ -41,6 +41,11 @@ package enum QuotaSource: Hashable, Sendable {
     }
   }
 
+  /// Whether the name limits an extended resource. Pods use those, and so do the claims for a DeviceClass's devices.
+  package static func limitsExtendedResource(_ name: String) -> Bool {
+    name.hasPrefix("requests.") && isExtended(name.dropFirst("requests.".count)) && QuotaSource(name) == .pods
+  }
+
   /// Whether a container's resource is one that only `requests.NAME` limits, such as `example.com/gpu`.
   static func isExtended(_ name: Substring) -> Bool {
     guard let slash = name.firstIndex(of: "/") else { return false }

@@ -58,15 +58,23 @@ package struct QuotaUsage: Equatable, Sendable {
   }
 
   /// A claim counts with the most devices of each class that it could get, whether it is allocated or not.
-  package mutating func add(_ claim: ResourceClaim) {
+  package mutating func add(_ claim: ResourceClaim, _ charging: ClaimCharging, at now: Timestamp) {
     add(1, to: QuotaSource.resourceClaimCount)
+    var extended = QuotaUsage()
     for request in claim.spec.devices.requests {
       let counts = request.alternatives.map { _, devices in
         (devices.deviceClassName, devices.allocationMode == "All" ? ResourceClaim.maxDevices : devices.count)
       }
       for (className, count) in Dictionary(counts, uniquingKeysWith: max) {
         add(count, to: className + QuotaSource.deviceClassSuffix)
+        extended.add(count, to: "requests." + ResourceClaim.classResourcePrefix + className)
+        if let resource = charging.resources[className] { extended.add(count, to: "requests." + resource) }
       }
+    }
+    var charged = QuotaUsage()
+    if let pod = charging.pod { charged.add(pod, at: now) }
+    for (name, amount) in extended.amounts where amount > charged[name] {
+      add(amount - charged[name], to: name)
     }
   }
 

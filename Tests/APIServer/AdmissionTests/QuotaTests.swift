@@ -47,6 +47,30 @@ struct QuotaAdmissionTests {
         """)
   }
 
+  @Test("a user's claim is charged, although it says that it is for a pod that has been charged")
+  func claimForPod() async throws {
+    let cluster = Cluster([
+      try quota(hard: "requests.x.io/gpu: '1'", used: "requests.x.io/gpu: '1'"),
+      (
+        resource("resource.k8s.io", "deviceclasses"),
+        ["metadata": ["name": "gpu"], "spec": ["extendedResourceName": "x.io/gpu"]]
+      ),
+    ])
+    var owner = try podWith("requests: {x.io/gpu: '1'}")
+    owner.set("metadata", "uid", to: "u")
+    cluster.objects.put(.pods, owner)
+    var claim = try teamObject(
+      "c", "spec: {devices: {requests: [{name: a, exactly: {deviceClassName: gpu, count: 1}}]}}")
+    claim.set("metadata", "annotations", to: ["resource.kubernetes.io/extended-resource-claim": "true"])
+    claim.set(
+      "metadata", "ownerReferences",
+      to: [["apiVersion": "v1", "kind": "Pod", "name": "web", "uid": "u", "controller": true]])
+
+    let refusal = await cluster.refusal(claim, resource("resource.k8s.io", "resourceclaims"))
+
+    #expect(refusal.contains("exceeded quota: q, requested: requests.x.io/gpu=1"))
+  }
+
   @Test("a pod must name what is limited, and the usage must be known")
   func preconditions() async throws {
     let cluster = Cluster([try quota(hard: "cpu: '1', limits.memory: 1Gi", used: "cpu: '0'")])

@@ -29,12 +29,19 @@ struct ResourceQuotaController: Reconciler {
     Self.watch(in: &watches) { (old: Pod, new) in
       old.isTerminal != new.isTerminal || old.isDeleting != new.isDeleting
         || old.metadata.generation != new.metadata.generation
+        || old.extendedResourceClaim != new.extendedResourceClaim
         || old.requests(.includingStatus) != new.requests(.includingStatus)
         || old.limits(.includingStatus) != new.limits(.includingStatus)
     }
     Self.watch(in: &watches) { (old: Service, new) in old.spec != new.spec }
     Self.watch(in: &watches) { (_: PersistentVolumeClaim, _) in true }
-    Self.watch(in: &watches) { (_: ResourceClaim, _) in false }
+    Self.watch(in: &watches) { (old: ResourceClaim, new) in
+      old.extendedOwner != new.extendedOwner
+    }
+    watches.watch(DeviceClass.self) { old, new, cache in
+      guard old?.spec.extendedResourceName != new?.spec.extendedResourceName else { return [] }
+      return cache.list(ResourceQuota.self).filter(Self.limitsExtendedResources).map(\.key)
+    }
   }
 
   mutating func observe(_ change: CacheChange, in context: ReconcileContext) -> [ObjectKey] {
@@ -62,7 +69,9 @@ struct ResourceQuotaController: Reconciler {
     }
     let scope = QuotaScope(quota.spec)
     let sources = quota.spec.hard.keys.map { (name: $0, source: QuotaSource($0)) }
-    let usage = usage(of: Set(sources.compactMap(\.source)), in: scope, for: key, context)
+    var needed = Set(sources.compactMap(\.source))
+    if Self.limitsExtendedResources(quota) { needed.insert(.resourceClaims) }
+    let usage = usage(of: needed, in: scope, for: key, context)
     let before = quota.status.used.dictionary
     var used = FieldMap<Quantity>()
     for (name, source) in sources {
@@ -113,7 +122,12 @@ struct ResourceQuotaController: Reconciler {
     for claim in claims where scope.contains(claim) { usage.add(claim) }
     for service in services { usage.add(service) }
     if sources.contains(.resourceClaims), scope.isUnrestricted {
-      for claim in cache.list(ResourceClaim.self, in: namespace) { usage.add(claim) }
+      var charging = ClaimCharging(classes: cache.list(DeviceClass.self))
+      for claim in cache.list(ResourceClaim.self, in: namespace) {
+        let pod = claim.extendedOwner.flatMap { cache.get(Pod.self, namespace: namespace, name: $0.name) }
+        charging.pod = pod.flatMap { ClaimCharging.isCovered(claim, by: $0) ? $0 : nil }
+        usage.add(claim, charging, at: context.now)
+      }
     }
     return usage
   }
@@ -147,6 +161,10 @@ struct ResourceQuotaController: Reconciler {
     }
     subscribed = available
     return plan
+  }
+
+  private static func limitsExtendedResources(_ quota: ResourceQuota) -> Bool {
+    quota.spec.hard.keys.contains(where: QuotaSource.limitsExtendedResource)
   }
 
   private static func counted(by quota: ResourceQuota) -> Set<GroupResource> {

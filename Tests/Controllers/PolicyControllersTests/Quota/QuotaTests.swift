@@ -1,5 +1,6 @@
 import ControllerRuntime
 import InMemoryCluster
+import KubeHelpers
 import KubeObject
 import KubeSchema
 import KubeTypes
@@ -49,6 +50,50 @@ struct QuotaTests {
     try cluster.settle()
 
     #expect(used == expected)
+  }
+
+  private func addGPUQuota() throws {
+    try cluster.apply(
+      "{apiVersion: resource.k8s.io/v1, kind: DeviceClass, metadata: {name: gpu}, spec: {extendedResourceName: x.io/gpu}}"
+    )
+    try add(
+      "ResourceQuota", "quota",
+      "spec: {hard: {requests.x.io/gpu: '2', requests.deviceclass.resource.kubernetes.io/gpu: '9'}}")
+  }
+
+  private func addClaim(_ name: String, count: Int, for pod: Pod? = nil) throws {
+    let owned = pod.map {
+      "annotations: {resource.kubernetes.io/extended-resource-claim: 'true'}, "
+        + "ownerReferences: [{apiVersion: v1, kind: Pod, name: \($0.name), uid: '\($0.uid)', controller: true}]"
+    }
+    try cluster.apply(
+      """
+      {apiVersion: resource.k8s.io/v1, kind: ResourceClaim, metadata: {name: \(name), \(owned ?? "")},
+        spec: {devices: {requests: [{name: a, exactly: {deviceClassName: gpu, count: \(count)}}]}}}
+      """)
+    try cluster.settle()
+  }
+
+  @Test func `claims and pods share the quota on a class's extended resource`() throws {
+    try addGPUQuota()
+
+    try addClaim("a", count: 1)
+    try addPod("a", resources: "limits: {x.io/gpu: 1}")
+
+    #expect(used == ["requests.x.io/gpu": "2", "requests.deviceclass.resource.kubernetes.io/gpu": "1"])
+    #expect(throws: (any Error).self) { try addClaim("b", count: 1) }
+  }
+
+  @Test func `a pod's charge covers the scheduler's claim for it, and no other`() throws {
+    try addGPUQuota()
+    try addPod("a", resources: "limits: {x.io/gpu: 2}")
+    let pod = try #require(cluster.get(Pod.self, "a"))
+
+    try addClaim(ResourceClaim.extendedKey(forPod: pod.key, uid: pod.uid).name, count: 2, for: pod)
+    #expect(used == ["requests.x.io/gpu": "2", "requests.deviceclass.resource.kubernetes.io/gpu": "2"])
+
+    try addClaim("other", count: 1, for: pod)
+    #expect(used["requests.x.io/gpu"] == "3")
   }
 
   @Test("pods use compute resources until they end")
