@@ -27,9 +27,10 @@ package struct DeviceRequest: Equatable, Sendable {
 
   /// In the order in which the containers start. The API makes requests of extended resources equal their limits.
   package static func all(of pod: Pod) -> [DeviceRequest] {
-    containers(of: pod).flatMap { container, isInitializer in
+    let claimed = pod.claimedResources
+    return containers(of: pod).flatMap { container, isInitializer in
       container.resources.limits.filter { $0.value.sign > 0 && NameRules.isExtendedResource($0.key) }
-        .sorted { $0.key < $1.key }
+        .filter { !claimed.contains($0.key) }.sorted { $0.key < $1.key }
         .map { resource, amount in
           DeviceRequest(
             container: container.name, resource: resource, count: Int(amount.value),

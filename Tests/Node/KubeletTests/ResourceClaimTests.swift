@@ -136,6 +136,33 @@ import Testing
     #expect(calls.isEmpty && created.isEmpty && hasWarned("is not allowed to use ResourceClaim gpu"))
   }
 
+  @Test func `a claim stands in for an extended resource whose device plugin has no healthy device`() throws {
+    let list = DeviceList(["old": .init(isHealthy: false)])
+    try node.deliver(.devices(.listed(resource: "x.io/gpu", list, hasPreferences: false)))
+    try node.cluster.apply(
+      """
+      apiVersion: v1
+      kind: Pod
+      metadata: {name: web}
+      spec:
+        automountServiceAccountToken: false
+        containers: [{name: main, image: app, imagePullPolicy: IfNotPresent, resources: {limits: {x.io/gpu: 1}}}]
+      status:
+        extendedResourceClaimStatus:
+          resourceClaimName: gpu
+          requestMappings: [{containerName: main, resourceName: x.io/gpu, requestName: b}]
+      """)
+    var claim = ResourceClaim()
+    (claim.metadata.namespace, claim.metadata.name, claim.metadata.uid) = ("default", "gpu", "one")
+    claim.status.allocation = .with { $0.devices.results = [.with { $0.driver = "x.io" }] }
+    node.machine.driver.claims["gpu"] = claim.reserved(for: try node.pod())
+
+    try node.cluster.bind("web", to: "node-1")
+    try node.advance(0)
+
+    #expect(try node.pod().isReady && created == [["x.io/gpu=b"]])
+  }
+
   @Test func `a pod waits for its driver, the checkpoint, and a call that succeeds`() throws {
     try node.deliver(.claims(.drivers([])))
     node.machine.driver.diskError = "the disk is full"

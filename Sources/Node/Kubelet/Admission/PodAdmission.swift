@@ -1,3 +1,4 @@
+internal import DeviceAllocation
 internal import KubeHelpers
 internal import KubeObject
 internal import KubeTypes
@@ -120,7 +121,10 @@ struct PodAdmission: Sendable {
   }
 
   private static func amounts(of pod: Pod) -> [Amount] {
-    let requests = pod.requests().filter { $0.value.sign > 0 }.sorted { $0.key < $1.key }
+    let claimed = pod.claimedResources
+    let requests = pod.requests().filter { $0.value.sign > 0 && !claimed.contains($0.key) }.sorted {
+      $0.key < $1.key
+    }
     // A full node must still delete volumes, and the scheduler has set no place aside for a helper. The provisioner
     // runs only a few at a time, and they take no pod address.
     let place = LocalPathPod.job(of: pod) == nil ? [Amount(resource: "pods", value: 1)] : []
