@@ -45,13 +45,13 @@ def wait_scheduled(cluster, pod, name):
 
 
 @contextlib.contextmanager
-def driver(cluster, name, version):
+def driver(cluster, name, version, **class_spec):
     """Runs a driver with one device, a class of its name, and the template `gpu`."""
     add(
         cluster,
         f"{GROUP}/deviceclasses",
         name,
-        {"selectors": [{"cel": {"expression": f"device.driver == '{name}'"}}]},
+        {"selectors": [{"cel": {"expression": f"device.driver == '{name}'"}}], **class_spec},
     )
     claim = {"devices": {"requests": [{"name": "gpu", "exactly": {"deviceClassName": name}}]}}
     add(cluster, f"{GROUP}/namespaces/{cluster.namespace}/resourceclaimtemplates", "gpu", {"spec": claim})
@@ -112,6 +112,29 @@ def test_pods_take_turns_with_a_device_within_a_quota(real_namespace):
         assert prepared(cluster, name) == [claim_of(cluster, "cdi")]
         delete_pod(cluster, "cdi")
         assert prepared(cluster, name) == []
+
+
+def test_a_class_stands_for_an_extended_resource(real_namespace):
+    cluster, name = real_namespace, "extended.example.com"
+    hard = {"requests.example.com/accelerator": "1"}
+    add(cluster, f"/api/v1/namespaces/{cluster.namespace}/resourcequotas", "devices", {"hard": hard})
+    wait_for(lambda: cluster.get("resourcequotas/devices").get("status", {}).get("used"))
+    with driver(cluster, name, "v1", extendedResourceName="example.com/accelerator"):
+        create(
+            cluster, "first", container(resources={"limits": {"example.com/accelerator": "1"}}), nodeName=None
+        )
+
+        wait_scheduled(cluster, "first", name)
+
+        claim = status(cluster, "first")["extendedResourceClaimStatus"]["resourceClaimName"]
+        wait_for(lambda: prepared(cluster, name) == [claim])
+        delete_pod(cluster, "first")
+        assert prepared(cluster, name) == []
+        wait_for(
+            lambda: (
+                not cluster.api("GET", f"{GROUP}/namespaces/{cluster.namespace}/resourceclaims")[1]["items"]
+            )
+        )
 
 
 @pytest.mark.slow

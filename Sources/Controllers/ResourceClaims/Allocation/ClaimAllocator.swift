@@ -18,7 +18,7 @@ package struct ClaimAllocator: Sendable {
   private static let maxRequests = 256
   private static let maxPicks = 512
 
-  private let claims: [ResourceClaim]
+  private var claims: [ResourceClaim] = []
   private let inventory: DeviceInventory
   /// The alternatives of each request of all claims.
   private var requests: [[DeviceDemand]] = []
@@ -33,9 +33,16 @@ package struct ClaimAllocator: Sendable {
   package init(_ claims: [ResourceClaim], from inventory: DeviceInventory, selectors: SelectorCache)
     throws(AllocationFailure)
   {
-    self.claims = claims
     self.inventory = inventory
     matcher = DeviceMatcher(selectors)
+    try setClaims(claims)
+  }
+
+  /// Later searches are for these claims, with what is left of the turn. After an error, set others before a search.
+  package mutating func setClaims(_ claims: [ResourceClaim]) throws(AllocationFailure) {
+    steps += requests.count
+    (self.claims, requests) = (claims, [])
+    matcher.forgetDemands()
     for (index, claim) in claims.enumerated() {
       var fewest = 0
       for request in claim.spec.devices.requests {

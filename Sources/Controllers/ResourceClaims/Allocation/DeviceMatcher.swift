@@ -38,6 +38,9 @@ struct DeviceMatcher: Sendable {
     return turn.isExceeded
   }
 
+  /// A new demand may get the address of one that is gone.
+  mutating func forgetDemands() { results = [:] }
+
   mutating func matches(_ device: PublishedDevice, _ demand: DeviceDemand) throws(AllocationFailure) -> Bool {
     guard !demand.selectors.isEmpty else { return true }
     let pair = Pair(demand: ObjectIdentifier(demand), device: ObjectIdentifier(device))

@@ -84,6 +84,7 @@ struct StatusReport: Equatable, Sendable {
   var reason = ""
   var message = ""
   var nominatedNode = ""
+  var extendedClaim: PodExtendedResourceClaimStatus?
 }
 
 /// Brings a pod's status to the latest report, with one write at a time and none that changes nothing.
@@ -112,7 +113,7 @@ struct StatusWriter: Sendable {
     let condition = status.condition(PodConditionType.scheduled).flatMap { $0.status == .false ? $0 : nil }
     let report = StatusReport(
       reason: condition?.reason ?? "", message: condition?.message ?? "",
-      nominatedNode: status.nominatedNodeName)
+      nominatedNode: status.nominatedNodeName, extendedClaim: status.extendedResourceClaimStatus)
     // Equal reports keep sharing the text of the message.
     observed = desired.flatMap { $0 == report ? $0 : nil } ?? report
     if case .outdated(let old) = progress, old != version { progress = .idle }
@@ -135,6 +136,9 @@ struct StatusWriter: Sendable {
     if report.nominatedNode != observed.nominatedNode {
       status["nominatedNodeName"] =
         report.nominatedNode.isEmpty ? JSONValue.null : .string(report.nominatedNode)
+    }
+    if report.extendedClaim != observed.extendedClaim {
+      status["extendedResourceClaimStatus"] = report.extendedClaim?.json ?? JSONValue.null
     }
     return ["metadata": ["resourceVersion": .string(version)], "status": status]
   }

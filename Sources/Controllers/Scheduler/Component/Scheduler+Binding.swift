@@ -27,7 +27,7 @@ extension Scheduler {
       setNomination(of: key, to: "")
       pending[key]?.status.desired = nil
       if !PlantedControllerBug.schedulerForgetsAssumedPod.isPlanted { place(pod.request.info, on: node) }
-      guard areReserved(claims, for: pod) else {
+      guard areReserved(claims, for: pod), claims.extendedStatus == pod.status.observed.extendedClaim else {
         return bindClaims(
           of: key, .init(node: node, claims: claims, hasVolumesToBind: !volumes.claims.isEmpty))
       }
@@ -40,6 +40,7 @@ extension Scheduler {
       } else {
         queue.park(key, priority: pod.priority, until: failure.remedies, backoffEnd: backoffEnd(after: 1))
       }
+      if cluster.devices.reservedExtendedClaim(of: pod.request.info) == nil { discardExtendedClaims(of: pod) }
     case .unschedulable(let failure):
       let isError = failure.kind == .error
       metrics.countAttempt(isError ? .error : .unschedulable, profile: pod.profile, taking: elapsed)
@@ -56,6 +57,7 @@ extension Scheduler {
         key, reason: isError ? "SchedulerError" : "Unschedulable", failure.message,
         nominatedNode: failure.nominatedNode)
       if let claim = failure.releasedClaim { beginClaimWrite(.updateStatus(claim), for: nil) }
+      discardExtendedClaims(of: pod)
       if failure.nominatedNode.isEmpty { unreserveClaims(of: pod) }
       if !failure.victims.isEmpty { preempt(failure.victims, on: failure.nominatedNode, for: pod) }
     }
@@ -68,6 +70,7 @@ extension Scheduler {
     metrics.countAttempt(.error, profile: pod.profile, taking: time.uptime - pod.lastAttempt)
     queue.add(key, priority: pod.priority, notBefore: backoffEnd(after: pod.attempts))
     report(key, reason: "SchedulerError", message, nominatedNode: "")
+    discardExtendedClaims(of: pod)
   }
 
   func backoffEnd(after failures: Int) -> Duration {

@@ -9,12 +9,14 @@ import ResourceClaims
 /// as soon as the watch shows another.
 struct ClaimWrite: Sendable {
   var request: APIRequest
-  /// What the write is for, or nil if it ends a reservation.
+  /// What the write is for, or nil if it ends a reservation or the claim.
   var plan: PlannedClaim?
   var id: RequestID?
   var failures = 0
   /// The outcome of an earlier request is unknown, so a refusal of a later one proves nothing.
   var isInDoubt = false
+
+  var isCreation: Bool { if case .create = request.verb { true } else { false } }
 }
 
 /// Gets the ResourceClaims of an assumed pod allocated and reserved before the pod is bound.
@@ -27,7 +29,9 @@ extension Scheduler {
   mutating func applyDevices(_ object: PackedObject?, key: ObjectKey, from feed: Feed) {
     switch feed {
     case .resourceClaims: return setResourceClaim(key, to: object.map(ResourceClaim.init))
-    case .deviceClasses: cluster.devices.inventory.classes[key.name] = object.map(DeviceClass.init)
+    case .deviceClasses:
+      // To a pod that lacks an extended resource, that is as if the nodes had changed.
+      if cluster.devices.setClass(key.name, to: object.map(DeviceClass.init)) { queue.wake(after: .node) }
     case .deviceTaintRules:
       guard cluster.devices.inventory.setRule(key.name, to: object.map(DeviceTaintRule.init)) else { return }
     case .resourceSlices:
@@ -52,7 +56,7 @@ extension Scheduler {
 
   private mutating func setResourceClaim(_ key: ObjectKey, to claim: ResourceClaim?) {
     let old = cluster.devices.inventory.claims[key]
-    cluster.devices.inventory.setClaim(key, to: claim)
+    cluster.devices.setClaim(key, to: claim)
     // An annotation or a driver's status helps no pod, and must not repeat the searches that have failed.
     let isSameClaim = old?.uid == claim?.uid && old?.controller?.uid == claim?.controller?.uid
     let (before, after) = (old?.status, claim?.status)
@@ -85,7 +89,12 @@ extension Scheduler {
     }
     var isDone = true
     for plan in wait.claims {
-      guard var claim = cluster.devices.inventory.claims[plan.key], claim.uid == plan.uid, !claim.isDeleting
+      if let extended = plan.extended, plan.isNew, cluster.devices.inventory.claims[plan.key] == nil {
+        isDone = false
+        beginClaimWrite(.create(extended.claim), for: plan)
+        continue
+      }
+      guard var claim = cluster.devices.inventory.claims[plan.key], plan.isFor(claim), !claim.isDeleting
       else {
         return abandonClaims(of: key, because: "claim \(plan.key) got deleted in the meantime")
       }
@@ -108,6 +117,13 @@ extension Scheduler {
       }
     }
     guard isDone else { return }
+    // The kubelet and the node's permissions go by the status that the pod has when it is bound.
+    guard wait.claims.extendedStatus == pod.status.observed.extendedClaim else {
+      var report = pod.status.latest
+      report.extendedClaim = wait.claims.extendedStatus
+      pending[key]?.status.desired = report
+      return writeStatus(key)
+    }
     guard !wait.hasVolumesToBind else {
       // Other pods may have taken the volumes by now, so a new attempt chooses them for the node that has the devices.
       forgetAssumption(key)
@@ -149,6 +165,21 @@ extension Scheduler {
     }
   }
 
+  /// Takes the next step in removing the claims that earlier attempts have made for the pod's extended resources: first
+  /// their devices are freed, and then they are deleted. The claim controller removes the finalizer.
+  mutating func discardExtendedClaims(of pod: PendingPod) {
+    guard !pod.request.extendedRequests.isEmpty, cluster.devices.isSynced else { return }
+    for var claim in cluster.devices.extendedClaims(of: pod.request.info) {
+      if claim.isReserved(for: pod.uid) {
+        claim.status.reservedFor.removeAll { $0.uid == pod.uid }
+        if claim.status.reservedFor.isEmpty { claim.status = ResourceClaimStatus() }
+        beginClaimWrite(.updateStatus(claim), for: nil)
+      } else if !claim.isDeleting {
+        beginClaimWrite(.delete(claim, ifUnchanged: true), for: nil)
+      }
+    }
+  }
+
   private static let preBindFailure = "running PreBind plugin \"DynamicResources\": "
 
   private mutating func abandonClaims(of key: ObjectKey, because problem: String) {
@@ -159,10 +190,11 @@ extension Scheduler {
 
   /// Does nothing while the claim has another write, whose end wakes the pods that wait.
   mutating func beginClaimWrite(_ request: APIRequest, for plan: PlannedClaim?) {
-    guard claimWrites[request.key] == nil else { return }
+    let key = plan?.key ?? request.key
+    guard claimWrites[key] == nil else { return }
     cluster.devices.assume(plan, sign: 1)
-    claimWrites[request.key] = ClaimWrite(request: request, plan: plan)
-    sendClaimWrite(request.key)
+    claimWrites[key] = ClaimWrite(request: request, plan: plan)
+    sendClaimWrite(key)
   }
 
   mutating func sendClaimWrite(_ key: ObjectKey) {
@@ -177,6 +209,14 @@ extension Scheduler {
     let problem: String
     var isRefused = true
     switch response {
+    case .success where write.isCreation:
+      // A watch that lists again never shows a claim that was deleted meanwhile.
+      claimResends[key] = time.uptime + .seconds(30)
+      return
+    case .failure(let failure) where write.isCreation:
+      // A new claim has no devices, so it does no harm if it appears after all.
+      problem = "cannot create claim \(key) for extended resources: \(failure.message)"
+      isRefused = !(failure.isAlreadyExists || failure.isUnreachable || failure.code == 429)
     case .success(let claim):
       guard claim.resourceVersion == write.request.body?.resourceVersion else { return }
       problem = "an admission webhook or policy has undone the change of claim \(key)"

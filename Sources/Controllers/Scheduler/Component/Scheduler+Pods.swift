@@ -103,6 +103,7 @@ extension Scheduler {
     if pending[key]?.assumedNode == nil { setNomination(of: key, to: pod.status.latest.nominatedNode) }
     guard role == .active else { return }
     if needsAttempt { queue.add(key, priority: pod.priority) }
+    if case .bindingClaims = pod.state { checkClaims(of: key) }
     writeStatus(key)
   }
 

@@ -14,7 +14,8 @@ extension Scheduler {
         profile: pod.profile)
     }
     pending[key]?.status.desired = StatusReport(
-      reason: reason, message: message, nominatedNode: nominatedNode)
+      reason: reason, message: message, nominatedNode: nominatedNode,
+      extendedClaim: pod.status.latest.extendedClaim)
     writeStatus(key)
   }
 

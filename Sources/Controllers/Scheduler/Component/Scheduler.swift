@@ -172,7 +172,8 @@ package struct Scheduler: Component {
       guard operations.count < Self.requestLimit, let key = queue.pop(at: time.uptime) else { return }
       // A search for devices can take long, so the host gets its turn after each.
       let isLast =
-        !cluster.devices.inventory.claims.isEmpty && pending[key]?.request.resourceClaims.isEmpty == false
+        !cluster.devices.inventory.classes.isEmpty
+        && pending[key].map { cluster.devices.concerns($0.request) } == true
       attempt(key)
       if isLast { return }
     }

@@ -74,7 +74,7 @@ struct SchedulingAlgorithm: Sendable {
     }
     return .place(
       node: cluster.nodes.names[slot], volumes: cycle.volumes?.plan(on: slot, in: cluster) ?? .init(),
-      claims: cycle.devices?.plan(on: slot) ?? [])
+      claims: cycle.devices?.plan(on: slot, in: cluster.nodes) ?? [])
   }
 
   /// The cycle takes the cached results, so that it can change them in place, until `endCycle`.
@@ -82,8 +82,12 @@ struct SchedulingAlgorithm: Sendable {
     for pod: PodRequest, deviceSearch: DeviceSearch = DeviceSearch(), in cluster: inout ClusterState
   ) throws(PodProblem) -> SchedulingCycle {
     let profile = profiles[pod.signature.value.profile]
+    let hasClasses = !pod.extendedRequests.isEmpty && profile.filters.contains(.dynamicResources)
+    let classResources = hasClasses ? cluster.devices.classes(for: pod).keys.sorted() : []
+    var known = results.removeValue(forKey: pod.signature)
+    if known?.evaluator.classResources != classResources { known = nil }
     let cached =
-      results.removeValue(forKey: pod.signature) ?? SignatureResults(pod.signature.value, profile: profile)
+      known.take() ?? SignatureResults(pod.signature.value, profile: profile, classResources: classResources)
     return try SchedulingCycle(
       pod, profile: profile, results: cached, selectors: selectors, deviceSearch: deviceSearch, in: &cluster)
   }
@@ -158,13 +162,15 @@ struct SchedulingAlgorithm: Sendable {
     diagnosis.add(.notNamed, nodes: cluster.nodes.count - rejected.count)
     var failure = Decision.Failure(
       message: diagnosis.summary(for: cycle.pod.info.footprint.value.requests), remedies: diagnosis.remedies)
+    if cycle.devices?.hasExtendedClaim == true { failure.remedies.insert(.devices) }
     if cycle.profile.releasesClaims, let claim = cycle.devices?.releasedClaim(forPod: cycle.pod.info.uid) {
       // Some node fits the pod but for this claim, so no pod is preempted before the next attempt.
       failure.releasedClaim = claim
       failure.message += " releasing ResourceClaim \(claim.name)"
       return failure
     }
-    guard cycle.profile.preempts else { return failure }
+    // The claim for extended resources is about to be deleted, and then the pod may fit without victims.
+    guard cycle.profile.preempts, cycle.devices?.hasExtendedClaim != true else { return failure }
 
     failure.triedPreemption = true
     let outcome = Preemption.run(&cycle, rejected, nominatedNode: nominatedNode, in: &cluster, using: &random)

@@ -31,7 +31,7 @@ struct SchedulingCycle: Sendable {
     }
     try Self.checkSize(of: pod)
     volumes = try PodVolumes(pod.info, filters: profile.filters, in: cluster.storage)
-    if !pod.resourceClaims.isEmpty, profile.filters.contains(.dynamicResources) {
+    if cluster.devices.concerns(pod), profile.filters.contains(.dynamicResources) {
       devices = try PodDevices(pod, in: cluster.devices, selectors: selectors, search: deviceSearch)
     }
     self.pod = pod

@@ -17,6 +17,10 @@ struct PodDevices: Sendable {
   /// An error on any node fails the attempt, so that a faulty selector does not go unnoticed.
   private(set) var problem: PodProblem?
   private var allocated: [AllocatedClaim] = []
+  private var unallocated: [ResourceClaim] = []
+  private var extended: ExtendedResources?
+  /// The requests of the claim for extended resources that the allocator has. Nil after it has refused them.
+  private var extendedRequests: [ClaimRequest]? = []
   /// Preemption filters a node many times, and its victims change nothing for devices.
   private(set) var search: DeviceSearch
   /// Whether a node was passed over, so that a later attempt may find what this one has not.
@@ -28,7 +32,6 @@ struct PodDevices: Sendable {
     throws(PodProblem)
   {
     self.search = search
-    var unallocated: [ResourceClaim] = []
     for claim in try Self.claims(of: pod, in: devices) {
       if let allocation = claim.status.allocation {
         guard claim.canBeReserved || claim.isReserved(for: pod.info.uid) else {
@@ -41,15 +44,28 @@ struct PodDevices: Sendable {
         unallocated.append(claim)
       }
     }
+    let classes = devices.classes(for: pod)
+    if !classes.isEmpty || !devices.extendedClaims(of: pod.info).isEmpty {
+      extended = try ExtendedResources(pod, classes: classes, in: devices)
+    }
     do { allocator = try ClaimAllocator(unallocated, from: devices.inventory, selectors: selectors) } catch {
       throw Self.problem(after: error)
         ?? PodProblem(message: "cannot allocate all claims", remedies: .devices)
     }
   }
 
+  /// Whether an earlier attempt's claim for extended resources limits the pod to some nodes.
+  var hasExtendedClaim: Bool { extended?.reserved != nil }
+
   mutating func filter(_ candidates: inout Candidates, in nodes: NodeTable) {
     candidates.filter { slot in
       guard let node = nodes.infos[slot] else { preconditionFailure("a candidate has no Node") }
+      if let reserved = extended?.reserved {
+        guard extended?.claim(on: node)?.isMet(by: reserved) == true,
+          let allocation = reserved.status.allocation,
+          node.matches(NodeMatcher(allocation.nodeSelector))
+        else { return .claimElsewhere }
+      }
       if search[slot] == nil, problem == nil, !allocator.isTurnOver { allocate(on: node, at: slot) }
       switch search[slot] {
       case nil:
@@ -74,6 +90,7 @@ struct PodDevices: Sendable {
 
   private mutating func allocate(on node: NodeInfo, at slot: NodeSlot) {
     do {
+      if extended != nil, !hasExtendedClaim { try setExtendedClaim(for: node) }
       let choice = try allocator.allocate(on: node.name) { node.labels[$0] }
       choices[slot] = choice
       search[slot] = .fits(score: choice.score)
@@ -81,6 +98,15 @@ struct PodDevices: Sendable {
       search[slot] = .rejected(Self.rejection(after: error))
       problem = problem ?? Self.problem(after: error)
     }
+  }
+
+  private mutating func setExtendedClaim(for node: NodeInfo) throws(AllocationFailure) {
+    let claim = extended?.claim(on: node)?.claim
+    let requests = claim?.spec.devices.requests ?? []
+    guard requests != extendedRequests else { return }
+    extendedRequests = nil
+    try allocator.setClaims(unallocated + (claim.map { [$0] } ?? []))
+    extendedRequests = requests
   }
 
   /// Prefers the nodes that meet earlier entries of prioritized lists.
@@ -93,12 +119,21 @@ struct PodDevices: Sendable {
   }
 
   /// Returns the plan for a node that is confirmed.
-  func plan(on slot: NodeSlot) -> [PlannedClaim] {
-    guard let choice = choices[slot] else { preconditionFailure("the chosen node has no devices") }
-    return allocated.map {
+  mutating func plan(on slot: NodeSlot, in nodes: NodeTable) -> [PlannedClaim] {
+    guard let choice = choices[slot], let node = nodes.infos[slot] else {
+      preconditionFailure("the chosen node has no devices")
+    }
+    var plan = allocated.map {
       PlannedClaim(key: $0.claim.key, uid: $0.claim.uid, allocation: $0.allocation, isNew: false)
     }
-      + choice.allocations.map { PlannedClaim(key: $0.key, uid: $0.uid, allocation: $1, isNew: true) }
+    plan += choice.allocations.map { PlannedClaim(key: $0.key, uid: $0.uid, allocation: $1, isNew: true) }
+    guard let wanted = extended?.claim(on: node) else { return plan }
+    if let claim = extended?.reserved, let allocation = claim.status.allocation {
+      plan.append(PlannedClaim(key: claim.key, uid: claim.uid, allocation: allocation, isNew: false))
+    }
+    // The allocator has it last too.
+    plan[plan.count - 1].extended = wanted
+    return plan
   }
 
   /// For a pod that fits nowhere: a claim that is in its way, without the pod's reservation. If that leaves no consumer,
@@ -112,7 +147,7 @@ struct PodDevices: Sendable {
     return nil
   }
 
-  private static let notYet = PodProblem(message: "", remedies: .devices, kind: .notYet)
+  static let notYet = PodProblem(message: "", remedies: .devices, kind: .notYet)
 
   /// Returns each of the pod's claims once.
   private static func claims(of pod: PodRequest, in devices: DeviceState) throws(PodProblem)

@@ -71,7 +71,8 @@ struct ObjectReader: Sendable {
       mayPreempt: spec.preemptionPolicy != "Never")
     return PodRequest(
       info: info, signature: signatures.shared(Interned(signature)),
-      constraints: constraints.shared(Interned(rest)), resourceClaims: pod.claimReferences)
+      constraints: constraints.shared(Interned(rest)), resourceClaims: pod.claimReferences,
+      extendedRequests: info.footprint.value.requests.scalars.isEmpty ? [] : ExtendedRequest.all(of: spec))
   }
 
   private static func tagged(_ image: String) -> String {

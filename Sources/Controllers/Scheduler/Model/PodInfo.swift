@@ -72,6 +72,7 @@ struct PodRequest: Equatable, Sendable {
   var signature: Interned<PodSignature>
   var constraints: Interned<PodConstraints>
   var resourceClaims: [ClaimReference]
+  var extendedRequests: [ExtendedRequest]
 }
 
 struct WorkloadKey: Hashable, Sendable {

@@ -19,6 +19,8 @@ struct NodeResult: Sendable {
 final class NodeEvaluator: Sendable {
   /// The only nodes that can fit, if the pod names them.
   let nodeNames: [String]?
+  /// The extended resources that DynamicResources decides about on a node that has none of them.
+  let classResources: [String]
 
   private let filters: PluginSet
   private let signature: PodSignature
@@ -29,8 +31,9 @@ final class NodeEvaluator: Sendable {
   private let checkedScalars: [(request: Resources.Scalar, lack: Rejection)]
   private let scorer: ResourceScorer
 
-  init(_ signature: PodSignature, profile: SchedulerProfile) {
+  init(_ signature: PodSignature, profile: SchedulerProfile, classResources: [String] = []) {
     self.signature = signature
+    self.classResources = classResources
     filters = profile.filters
     footprint = signature.footprint.value
     nodeNames = profile.filters.contains(.nodeAffinity) ? signature.nodes.nodeNames : nil
@@ -95,7 +98,9 @@ final class NodeEvaluator: Sendable {
       .ephemeralStorage)
     for (request, reason) in checkedScalars {
       let name = ResourceName.scalar(request.name)
-      check(request.amount, usage[name], node.allocatable[name], reason)
+      let allocatable = node.allocatable[name]
+      if allocatable == 0, classResources.contains(request.name) { continue }
+      check(request.amount, usage[name], allocatable, reason)
     }
     return lack
   }
@@ -106,8 +111,8 @@ struct SignatureResults: Sendable {
   let evaluator: NodeEvaluator
   private(set) var results: [NodeResult] = []
 
-  init(_ signature: PodSignature, profile: SchedulerProfile) {
-    evaluator = NodeEvaluator(signature, profile: profile)
+  init(_ signature: PodSignature, profile: SchedulerProfile, classResources: [String]) {
+    evaluator = NodeEvaluator(signature, profile: profile, classResources: classResources)
   }
 
   /// Keeps the nodes that fit, and brings the results of all given nodes up to date.
