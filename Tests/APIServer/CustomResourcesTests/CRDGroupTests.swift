@@ -28,6 +28,14 @@ import Testing
     }
   }
 
+  @Test func `a condition keeps the generation that a client has noted in it`() {
+    var conditions: [JSONValue] = [["type": "NamesAccepted", "status": "True", "observedGeneration": 2]]
+
+    CRDStatus.set("NamesAccepted", true, "NoConflicts", "", in: &conditions, Timestamp(seconds: 0))
+
+    #expect(conditions[0].int64(at: "observedGeneration") == 2)
+  }
+
   @Test mutating func `a new CRD makes no other one due`() {
     for number in 0..<100 {
       create("things\(number)", kind: "Thing\(number)")

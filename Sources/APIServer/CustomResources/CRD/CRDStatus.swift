@@ -102,10 +102,13 @@ package enum CRDStatus {
     let former = index.map { conditions[$0] }
     let moment =
       former?.string(at: "status") == status ? former?.optionalValue(at: "lastTransitionTime") : nil
-    let condition: JSONValue = [
+    var condition: JSONValue = [
       "type": .string(type), "status": .string(status), "lastTransitionTime": moment ?? .string(now.text),
       "reason": .string(reason), "message": .string(message),
     ]
+    if let generation = former?.optionalValue(at: "observedGeneration") {
+      condition["observedGeneration"] = generation
+    }
     if let index { conditions[index] = condition } else { conditions.append(condition) }
   }
 }
