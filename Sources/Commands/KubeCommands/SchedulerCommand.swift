@@ -2,6 +2,7 @@ import ArgumentParser
 import CommandSupport
 import ComponentSupport
 import Host
+import Logging
 import Scheduler
 
 struct SchedulerCommand: AsyncParsableCommand {
@@ -33,6 +34,10 @@ struct SchedulerCommand: AsyncParsableCommand {
     let process = try ComponentProcess(
       name: "kube-scheduler", connection: connection.completed(by: configuration.clientConnection),
       election: election.completed(by: configuration.leaderElection), serving: serving, defaultPort: 10259)
+    if !configuration.ignoredKeys.isEmpty {
+      process.logger.warning(
+        "--config: these fields have no effect: \(configuration.ignoredKeys.joined(separator: ", "))")
+    }
     let scheduler = Scheduler(configuration: configuration, seed: ComponentProcess.seed) {
       Clocks.uptime
     }

@@ -51,6 +51,9 @@ package struct KubeletProcess: Sendable {
       limitsSwap: MachineInfo.limitsSwap(cgroupMountPoint: configuration.runtime.cgroupMountPoint),
       topology: MachineInfo.topology())
     for warning in configuration.warnings { logger.warning("ignoring a setting: \(warning)") }
+    if getenv("WATCHDOG_USEC") != nil {
+      logger.warning("this kubelet does not notify systemd's watchdog; remove WatchdogSec from its unit")
+    }
     self.configuration = configuration
     self.readManifest = readManifest
     self.logger = logger

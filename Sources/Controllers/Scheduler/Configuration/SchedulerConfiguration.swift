@@ -21,6 +21,8 @@ package struct SchedulerConfiguration: Sendable {
 
   package private(set) var leaderElection = LeaderElection()
   package private(set) var clientConnection = ClientConnection()
+  /// The paths of the settings that have no effect.
+  package private(set) var ignoredKeys: [String] = []
   /// There is at least one, and their names differ.
   private(set) var profiles = [SchedulerProfile()]
   private(set) var initialBackoff = Duration.seconds(1)
@@ -31,12 +33,16 @@ package struct SchedulerConfiguration: Sendable {
   /// Reads the YAML or JSON of a configuration file.
   package init(parsing bytes: [UInt8]) throws(ConfigurationFieldError) {
     let root = try ConfigurationField(file: bytes)
-    // The last four tune what kube-scheduler has and this scheduler does not. They are accepted and have no effect.
     try root.allow([
       "apiVersion", "kind", "leaderElection", "clientConnection", "percentageOfNodesToScore",
       "podInitialBackoffSeconds", "podMaxBackoffSeconds", "profiles", "extenders", "parallelism",
       "enableProfiling", "enableContentionProfiling", "delayCacheUntilActive",
     ])
+    // These tune what kube-scheduler has and this scheduler does not.
+    for key in ["parallelism", "enableProfiling", "enableContentionProfiling", "delayCacheUntilActive"] {
+      let isOff = (try? root[key].bool()) == false
+      if root[key].isPresent && !isOff { ignoredKeys.append(key) }
+    }
     _ = try root["apiVersion"].required(root["apiVersion"].choice(["kubescheduler.config.k8s.io/v1"]))
     _ = try root["kind"].required(root["kind"].choice(["KubeSchedulerConfiguration"]))
     guard try root["extenders"].elements().isEmpty else {
@@ -92,6 +98,7 @@ package struct SchedulerConfiguration: Sendable {
         throw field["schedulerName"].failure("must not be empty or the name of another profile")
       }
       profiles.append(profile)
+      ignoredKeys += profile.ignoredKeys
     }
   }
 }

@@ -67,7 +67,11 @@ extension SchedulerProfile {
       if let seconds = try field["bindTimeoutSeconds"].integer(in: 0...Int(Int32.max)) {
         volumeBindTimeout = .seconds(seconds)
       }
-    case .dynamicResources: try allow("filterTimeout", "bindingTimeout")
+    case .dynamicResources:
+      try allow("filterTimeout", "bindingTimeout")
+      for key in ["filterTimeout", "bindingTimeout"] where field[key].isPresent {
+        ignoredKeys.append(field[key].path)
+      }
     default: try allow()
     }
   }

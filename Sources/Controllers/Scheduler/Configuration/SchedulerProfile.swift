@@ -34,6 +34,8 @@ struct SchedulerProfile: Sendable {
   var preempts = true
   /// Whether DynamicResources is among the post filters.
   var releasesClaims = true
+  /// The paths of the arguments that have no effect.
+  var ignoredKeys: [String] = []
 
   // NodeResourcesFit and NodeResourcesBalancedAllocation
   var strategy = ScoringStrategy.leastAllocated

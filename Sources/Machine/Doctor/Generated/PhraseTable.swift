@@ -754,6 +754,7 @@ let phraseTable = """
   there is no upstream server so only the cluster's names exist
   they differ
   this data directory is new and an earlier one may have voted rejoining with a new member ID
+  this kubelet does not notify systemd's watchdog remove WatchdogSec from its unit
   this machine is a clone and its original does not respond
   this machine lacks its address
   this machine's clock is

@@ -17,6 +17,17 @@ import Testing
     #expect(profile.preempts && profile.honorsGates && profile.filters.contains(.volumeZone))
   }
 
+  @Test func settingsWithoutEffectAreNamed() throws {
+    let settings = try configuration(
+      """
+      parallelism: 4
+      enableProfiling: false
+      profiles: [{pluginConfig: [{name: DynamicResources, args: {filterTimeout: 5s}}]}]
+      """)
+
+    #expect(settings.ignoredKeys == ["parallelism", "profiles[0].pluginConfig[0].args.filterTimeout"])
+  }
+
   @Test func anExtensionPointOverridesMultiPoint() throws {
     let settings = try configuration(
       """
