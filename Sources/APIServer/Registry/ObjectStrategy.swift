@@ -12,12 +12,14 @@ final class ObjectStrategy: Sendable {
   private let kind: GroupVersionKind
   private let custom: CustomVersion?
   private let builtIn: Strategy
+  private let unusedFields: UnusedFields
   private let hasStatus: Bool
 
   init(_ served: ServedResource) {
     kind = served.storedAs
     custom = served.custom
     builtIn = Strategy.of(served.storedAs)
+    unusedFields = UnusedFields(served.storedAs)
     hasStatus = served.subresource("status") != nil
   }
 
@@ -67,7 +69,8 @@ final class ObjectStrategy: Sendable {
   }
 
   func warnings(_ new: JSONValue, _ old: JSONValue?) -> [String] {
-    custom?.warnings(new, old) ?? builtIn.warnings(new, old)
+    if let custom { return custom.warnings(new, old) }
+    return builtIn.warnings(new, old) + unusedFields.warnings(new, old)
   }
 }
 

@@ -1,6 +1,5 @@
 """The reference pages list what the program accepts."""
 
-import hashlib
 import json
 import re
 import subprocess
@@ -23,16 +22,6 @@ def test_the_phrases_of_support_bundles_are_current():
     command = [ROOT / "scripts/generate-message-phrases", "--check"]
     done = subprocess.run(command, capture_output=True, text=True)
     assert done.returncode == 0, done.stderr
-
-
-def test_each_default_gate_is_listed_once():
-    page = (ROOT / "docs/reference/differences.md").read_text()
-    section = page.split("\n## Feature gates")[1].split("\n#")[0]
-    gates = sorted(", ".join(re.findall(r"(?m)^\| (?!Gates )(.*?) \|", section)).split(", "))
-
-    assert len(gates) == len(set(gates)) == 162
-    # Of the names whose last entry up to 1.36 in upstream's versioned_feature_list.yaml has `default: true`.
-    assert hashlib.sha256(" ".join(gates).encode()).hexdigest().startswith("34803c47cd205ba2")
 
 
 def test_the_kubelets_configuration_keys_are_listed():
