@@ -63,6 +63,7 @@ def test_custom_objects_move_to_the_new_storage_version_and_the_old_one_can_be_r
         assert has_condition(plane.api.read(f"{MIGRATIONS}/widgets"), "Succeeded")
         assert (stored_in(plane, "v1"), stored_in(plane, "v2")) == (0, 40)
         assert sorted(widget["size"] for widget in plane.items(WIDGETS)) == list(range(40))
+        assert {len(widget["metadata"]["managedFields"]) for widget in plane.items(WIDGETS)} == {1}
         plane.api.done("PATCH", DEFINITION, {"spec": {"versions": versions("v2")[1:]}})
         assert (
             plane.api.send("PATCH", f"{MIGRATIONS}/widgets/status", {"status": {"conditions": []}})["code"]

@@ -14,7 +14,7 @@ import Testing
   init() throws {
     cluster = try InMemoryCluster(controllers: [StorageVersionMigrator()])
     for name in ["a", "b", "c"] {
-      try cluster.apply("{apiVersion: v1, kind: Secret, metadata: {name: \(name)}}")
+      try cluster.apply("{apiVersion: v1, kind: Secret, metadata: {name: \(name)}, data: {key: eA==}}")
     }
   }
 
