@@ -1,3 +1,4 @@
+internal import Dispatch
 internal import Host
 internal import KubeClient
 internal import KubeObject
@@ -6,6 +7,10 @@ internal import Logging
 
 /// Carries out what `PodCertificate` decides.
 extension PodEnvironment {
+  /// An RSA key can take a second of CPU time, and tenants decide how many there are. So they are made one at a time.
+  /// A volume waits for each of its keys before it asks for the next, so pods take turns.
+  private static let rsaKeys = DispatchQueue(label: "rsa-keys")
+
   /// Makes the requests that are missing or due. The answers come through the watch.
   func requestCertificates(for projection: Projection, of pod: Pod) async throws(PodEnvironmentError) {
     let uid = pod.uid
@@ -35,7 +40,8 @@ extension PodEnvironment {
     let account = try await get(
       ServiceAccount.self, ObjectKey(namespace: pod.namespace, name: pod.spec.serviceAccountName))
     let node = try await get(Node.self, ObjectKey(namespace: "", name: settings.nodeName))
-    let key = try await performFileWork { () throws(PodEnvironmentError) in try wanted.makeKey() }
+    let queue = wanted.keyType.hasPrefix("RSA") ? Self.rsaKeys : nil
+    let key = try await performFileWork(on: queue) { () throws(PodEnvironmentError) in try wanted.makeKey() }
     let body = wanted.request(for: pod, account: account, node: node, stub: key.stub)
     let created = try await request("cannot create a PodCertificateRequest") {
       [source] () async throws(APIStatus) in
