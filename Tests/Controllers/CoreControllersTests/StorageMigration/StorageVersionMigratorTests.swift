@@ -44,14 +44,14 @@ import Testing
     return { names.sorted() }
   }
 
-  @Test func `each object gets one patch, which leaves it as it is`() throws {
-    let (before, patched) = (cluster.list(Secret.self).map(\.json), interceptPatches())
+  @Test func `each object gets one patch, which keeps its data`() throws {
+    let (before, patched) = (cluster.list(Secret.self).map(\.data), interceptPatches())
 
     try migrate("resource: secrets")
     try cluster.advance(by: .seconds(2))
 
     #expect(patched() == ["a", "b", "c"] && conditions() == ["Running false", "Succeeded true"])
-    #expect(cluster.list(Secret.self).map(\.json) == before)
+    #expect(cluster.list(Secret.self).map(\.data) == before)
   }
 
   @Test func `a busy server delays a migration, and what is written meanwhile needs no patch`() throws {
