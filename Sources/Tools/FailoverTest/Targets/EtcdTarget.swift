@@ -69,13 +69,17 @@ package final class EtcdTarget: TargetCluster, Sendable {
     }
   }
 
+  /// A second signal calls this while the command may be in it already, and then exits. So the lock is held to the
+  /// end: neither caller returns before the members are gone.
   package func remove() {
-    let started: [String: Int32] = processes.withLock { $0.take() } ?? [:]
-    for process in started.values where waitpid(process, nil, WNOHANG) == 0 {
-      kill(process, SIGKILL)
-      waitpid(process, nil, 0)
+    processes.withLock { processes in
+      let started: [String: Int32] = processes.take() ?? [:]
+      for process in started.values where waitpid(process, nil, WNOHANG) == 0 {
+        kill(process, SIGKILL)
+        waitpid(process, nil, 0)
+      }
+      try? FileManager.default.removeItem(atPath: directory)
     }
-    try? FileManager.default.removeItem(atPath: directory)
   }
 
   private static func find(_ name: String) -> String? {
