@@ -47,18 +47,20 @@ package final class Services: CallRouter {
   }
 
   package func handler(for call: any ServerCall) -> (any CallHandler)? {
-    handler(for: call, credentials: call.credentials)
+    handler(for: call, credentials: call.credentials, isInner: false)
   }
 
   /// Handles a call that the member makes on behalf of the caller of another, which may outlast its token.
   /// Credentials that were ignored while authentication was disabled count once it is enabled.
   func handler(for call: any ServerCall, as outer: Authorization) -> (any CallHandler)? {
     let credentials = outer.caller == .anonymous ? outer.credentials : .established(outer.caller)
-    return handler(for: call, credentials: credentials)
+    return handler(for: call, credentials: credentials, isInner: true)
   }
 
   /// Every call passes through here, whichever way it came.
-  private func handler(for call: any ServerCall, credentials: CallCredentials) -> (any CallHandler)? {
+  private func handler(
+    for call: any ServerCall, credentials: CallCredentials, isInner: Bool
+  ) -> (any CallHandler)? {
     let path = call.path
     let length = path.utf8.count
     guard length < routes.count, let index = routes[length].firstIndex(where: { $0.path == path }) else {
@@ -66,6 +68,10 @@ package final class Services: CallRouter {
     }
     let (route, counters) = (routes[length][index].route, routes[length][index].counters)
     counters.started.add()
+    if !isInner {
+      let version = call.headers.first("client-api-version")
+      context.metrics.clientCalls.count(version: version, isUnary: route.isUnary)
+    }
     // This comes first, because what is read of the member's state is valid only if it had caught up by then.
     let isEarly = !route.whileStarting && !context.member.hasCaughtUp
     if let refusal = route.refusal(by: context) { return RefusedCall(call, counters, refusal) }

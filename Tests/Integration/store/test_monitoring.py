@@ -207,6 +207,25 @@ def test_calls_and_their_bytes_are_counted(cluster):
     eventually(lambda: total(member, "etcd_network_peer_round_trip_time_seconds_sum") > 0)
 
 
+@pytest.mark.parametrize("sent, label", [("3.5", "3.5"), (None, "unknown"), ("3.x", "other"), ('"', "other")])
+def test_calls_are_counted_by_the_api_version_of_their_client(cluster, sent, label):
+    member = cluster.members[0]
+    metadata = [("client-api-version", sent)] if sent else []
+
+    def counted(kind):
+        return total(member, f'etcd_server_client_requests_total{{client_api_version="{label}",type="{kind}"}}')
+
+    with member.channel() as channel:
+        client = Client(channel)
+        before = counted("unary"), counted("stream")
+        client.calls["Range"](client.methods["Range"][1](key=b"a"), metadata=metadata, timeout=30)
+        path, request, _ = client.methods["LeaseKeepAlive"]
+        renew = channel.stream_stream(path, request.SerializeToString)
+        list(renew(iter([request(ID=1)]), metadata=metadata, timeout=30))
+
+    assert counted("unary") > before[0] and counted("stream") > before[1]
+
+
 def test_keys_leases_and_compactions_are_counted():
     expected = {
         "mvcc_keys_total": 2,

@@ -24,6 +24,7 @@ package final class ServerMetrics: Sendable {
   let healthSuccesses: Counter
   let healthFailures: Counter
   let traffic = ClientTraffic()
+  let clientCalls = ClientCalls()
   /// Filled while the service table is made; a scrape reads it.
   private let methods = Mutex<[MethodCounters]>([])
 
@@ -83,6 +84,9 @@ package final class ServerMetrics: Sendable {
     }
     registry.register("grpc_server_handling_seconds", "Latency of unary calls, by method.") {
       all().filter { $0.started.current > 0 && $0.kind == .unary }.map { ($0.labels, $0.durations) }
+    }
+    registry.register("etcd_server_client_requests_total", "Calls, by the client's API version.", .counter) {
+      [clientCalls] in clientCalls.series
     }
     registry.register("etcd_network_client_grpc_received_bytes_total", "Bytes from gRPC clients.", .counter) {
       [traffic] in "\(traffic.receivedBytes)"
