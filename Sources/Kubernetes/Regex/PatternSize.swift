@@ -36,10 +36,11 @@ struct PatternSize {
   var atoms: Int { min(total.atoms, Self.maxInstructions) }
   var optionals: Int { min(total.optionals, Self.ceiling) }
 
-  /// Whether Unicode classes make the program large, yet far smaller than the largest that RE2 can build.
-  var isWorthDeferring: Bool {
-    unicodeClasses > 0 && atoms <= 10_000 && (10_000...4_000_000).contains(total.instructions)
-  }
+  /// Whether Unicode classes, and nothing else, make the program large.
+  var isLargeByClasses: Bool { unicodeClasses > 0 && atoms <= 100_000 && total.instructions >= 10_000 }
+
+  /// Whether the program is far smaller than the largest that RE2 can build.
+  var surelyFits: Bool { total.instructions <= 4_000_000 }
 
   var compileWork: Int {
     250 + 25 * min(total.instructions, Self.maxInstructions) + 6000 * unicodeClasses + optionals * optionals

@@ -5,7 +5,10 @@ struct RE2Pattern {
   private(set) var bytes: [UInt8] = []
   /// Whether the pattern has `\B`, which RE2 also finds between the bytes of one character.
   private(set) var hasNonBoundary = false
-  private(set) var hasFlags = false
+  /// Where in `bytes` the classes and characters are that may tell one non-ASCII character from another.
+  private(set) var wideAtoms: [Range<Int>] = []
+  /// False if more than `wideAtoms` may do so, such as the folding of case.
+  private(set) var hasAllWideAtoms = true
   private(set) var size = PatternSize()
   private(set) var isBalanced = true
   private var rest: ArraySlice<UInt8>
@@ -28,7 +31,10 @@ struct RE2Pattern {
     while let byte = rest.first {
       switch Unicode.Scalar(byte) {
       case "\\": try escape()
-      case "[": characterClass()
+      case "[":
+        let start = bytes.count
+        characterClass()
+        noteAtom(from: start)
       case "(":
         if try openGroup() { depth += 1 }
         if depth > Self.maxDepth { throw RegexError("expression nests too deeply", text) }
@@ -42,8 +48,10 @@ struct RE2Pattern {
         copy(1)
       case "{": countedRepetition()
       default:
-        if !UTF8.isContinuation(byte) { size.addAtom(instructions: isAt(".") || byte >= 0x80 ? 8 : 1) }
-        copy(1)
+        let start = bytes.count
+        size.addAtom(instructions: isAt(".") || byte >= 0x80 ? 8 : 1)
+        copy(max((~byte).leadingZeroBitCount, 1))
+        noteAtom(from: start)
       }
     }
     if depth != 0 { isBalanced = false }
@@ -57,17 +65,28 @@ struct RE2Pattern {
     rest = rest.dropFirst(count)
   }
 
+  private mutating func noteAtom(from start: Int) {
+    let atom = bytes[start...]
+    let hasCode = zip(atom, atom.dropFirst()).contains {
+      $0 == UInt8(ascii: "\\") && "pPx234567".utf8.contains($1)
+    }
+    if hasCode || atom.contains(where: { $0 >= 0x80 }) { wideAtoms.append(atom.indices) }
+  }
+
   private mutating func escape() throws(RegexError) {
     if isAt(#"\C"#) { throw RegexError("invalid escape sequence", #"\C"#) }
     if isAt(#"\B"#) { hasNonBoundary = true }
     guard isAt(#"\Q"#) else {
+      let start = bytes.count
       let instructions = escapedAtom()
+      noteAtom(from: start)
       return size.addAtom(instructions: instructions)
     }
     // Stored CRDs may repeat an empty quotation, which RE2 would take for a repetition of nothing.
     if isAt(#"\Q\E"#) { bytes += "(?:)".utf8 }
     copy(2)
     while !rest.isEmpty, !isAt(#"\E"#) {
+      if rest.first ?? 0 >= 0x80 { hasAllWideAtoms = false }
       size.addAtom(instructions: 2)
       copy(1)
     }
@@ -83,6 +102,10 @@ struct RE2Pattern {
       let inner = rest.dropFirst(3).prefix { $0 != UInt8(ascii: "}") }
       (name, length) = (inner.drop { $0 == UInt8(ascii: "^") }, inner.count + 4)
       if inner.count > name.count + 1 || length > rest.count { name = [] }
+    } else if isAt(#"\x"#) {
+      length += rest.dropFirst(2).prefix(2).prefix { Self.isWordByte($0) }.count
+    } else if !isClass {
+      length = max(length, 1 + rest.dropFirst().prefix(3).prefix { $0 &- 48 < 8 }.count)
     }
     if isClass, isForSyntax, Self.largeClasses.contains(String(decoding: name, as: UTF8.self)) {
       bytes += #"\d"#.utf8
@@ -138,8 +161,9 @@ struct RE2Pattern {
     if isAt("(?<") || isAt("(?P<") {
       try namedGroup()
     } else if isAt("(?") {
-      if !isAt("(?:") { hasFlags = true }
-      copy(2 + rest.dropFirst(2).prefix { "imsU-".utf8.contains($0) }.count)
+      let flags = rest.dropFirst(2).prefix { "imsU-".utf8.contains($0) }
+      if flags.contains(UInt8(ascii: "i")) { hasAllWideAtoms = false }
+      copy(2 + flags.count)
       let isGroup = !isAt(")")
       copy(1)
       guard isGroup else { return false }

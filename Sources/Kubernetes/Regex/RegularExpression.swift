@@ -26,35 +26,27 @@ package final class RegularExpression: @unchecked Sendable {
   private let readsAhead: Bool
 
   /// Throws Go's error for a text that is not a regular expression.
-  package init(_ text: String, limit: Limit = .expression) throws(RegexError) {
+  /// - isLatin1: each byte of a text is a character.
+  package init(_ text: String, limit: Limit = .expression, isLatin1: Bool = false) throws(RegexError) {
     let pattern = try RE2Pattern(text, maxLength: limit.maxLength)
+    func compile(memory: Int) -> OpaquePointer {
+      isLatin1
+        ? tern_re2_new_latin1(pattern.bytes, pattern.bytes.count, Int64(memory))
+        : tern_re2_new(pattern.bytes, pattern.bytes.count, Int64(memory))
+    }
     var memory = Self.usualMemory
-    var compiled: OpaquePointer = tern_re2_new(pattern.bytes, pattern.bytes.count, Int64(memory))
+    var compiled = compile(memory: memory)
     while tern_re2_get_status(compiled) == tern_re2_too_large, memory < limit.rawValue {
       tern_re2_free(compiled)
       memory = min(memory * 4, limit.rawValue)
-      compiled = tern_re2_new(pattern.bytes, pattern.bytes.count, Int64(memory))
+      compiled = compile(memory: memory)
     }
     if let error = RegexError(of: compiled, pattern: text) {
       tern_re2_free(compiled)
       throw error
     }
     self.compiled = compiled
-    mayMatchInsideCharacter = pattern.hasNonBoundary
-    (atoms, readsAhead) = (pattern.size.atoms, pattern.size.readsAhead)
-  }
-
-  /// An expression that is right only for ASCII texts. Fails for a pattern that Latin-1 could give another meaning.
-  init?(forASCII pattern: RE2Pattern) {
-    guard !pattern.hasFlags, pattern.bytes.allSatisfy({ $0 < 0x80 }) else { return nil }
-    let compiled: OpaquePointer = tern_re2_new_latin1(
-      pattern.bytes, pattern.bytes.count, Int64(Self.usualMemory))
-    guard tern_re2_get_status(compiled) == tern_re2_ok else {
-      tern_re2_free(compiled)
-      return nil
-    }
-    self.compiled = compiled
-    mayMatchInsideCharacter = false
+    mayMatchInsideCharacter = pattern.hasNonBoundary && !isLatin1
     (atoms, readsAhead) = (pattern.size.atoms, pattern.size.readsAhead)
   }
 
@@ -87,10 +79,12 @@ package final class RegularExpression: @unchecked Sendable {
   /// Whether the text, or a part of it, matches.
   package func matches(_ text: String) -> Bool {
     var text = text
-    return text.withUTF8 { bytes in
-      if mayMatchInsideCharacter { return match(in: bytes, from: 0) != nil }
-      return tern_re2_matches(compiled, bytes.baseAddress, bytes.count)
-    }
+    return text.withUTF8 { matches(bytes: $0) }
+  }
+
+  func matches(bytes: UnsafeBufferPointer<UInt8>) -> Bool {
+    if mayMatchInsideCharacter { return match(in: bytes, from: 0) != nil }
+    return tern_re2_matches(compiled, bytes.baseAddress, bytes.count)
   }
 
   /// The leftmost match.

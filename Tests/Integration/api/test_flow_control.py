@@ -274,8 +274,8 @@ def test_a_large_object_is_handled_off_the_event_loops(kube, client):
 
 
 def test_patterns_are_compiled_off_the_event_loops(kube, client):
-    # Checking a default that is not ASCII takes the pattern's whole program.
-    text = {"type": "string", "pattern": r"^\p{L}{1,300}$", "default": "größe"}
+    # Checking a default that is not ASCII takes the whole program of a pattern that folds case.
+    text = {"type": "string", "pattern": r"(?i)^\p{L}{1,300}$", "default": "größe"}
     schema = {"type": "object", "properties": {"text": text}}
     spec = {
         "group": "example.com",
