@@ -98,7 +98,7 @@ struct ListOptions: Sendable {
     do {
       return try LabelSelector.parse(text)
     } catch {
-      throw .badRequest("unable to parse requirement: \(error.message)")
+      throw .badRequest(error.message)
     }
   }
 

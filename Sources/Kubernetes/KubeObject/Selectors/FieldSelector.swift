@@ -38,12 +38,13 @@ package struct FieldSelector: Sendable, Hashable {
   /// `a=b,c!=d`; a backslash stands before a comma, an equals sign or a backslash that belongs to a value.
   package static func parse(_ text: String) throws(SelectorError) -> FieldSelector {
     var requirements: [Requirement] = []
-    for term in terms(text) where !term.isEmpty {
+    for term in terms(text).sorted(by: { $0.lexicographicallyPrecedes($1) }) where !term.isEmpty {
       guard let requirement = try requirement(term) else {
         throw SelectorError(
           message: "invalid selector: '\(text)'; can't understand '\(String(decoding: term, as: UTF8.self))'")
       }
-      requirements.append(requirement)
+      // An operator alone asks for nothing.
+      if !requirement.path.isEmpty || !requirement.value.text.isEmpty { requirements.append(requirement) }
     }
     return FieldSelector(requirements: requirements)
   }
@@ -81,20 +82,19 @@ package struct FieldSelector: Sendable, Hashable {
   private static func unescaped(_ bytes: ArraySlice<UInt8>) throws(SelectorError) -> String {
     var result: [UInt8] = []
     var escapes = false
-    for byte in bytes {
+    for (at, byte) in zip(bytes.indices, bytes) {
       let isSpecial = [UInt8(ascii: "\\"), UInt8(ascii: ","), UInt8(ascii: "=")].contains(byte)
       if escapes {
         guard isSpecial else {
-          throw SelectorError(
-            message: "invalid field selector: invalid escape sequence: \\\(Character(Unicode.Scalar(byte)))")
+          let escaped = String(name(bytes[at...].prefix(4)).unicodeScalars.prefix(1))
+          throw SelectorError(message: "invalid field selector: invalid escape sequence: \\\(escaped)")
         }
         result.append(byte)
         escapes = false
       } else if byte == UInt8(ascii: "\\") {
         escapes = true
       } else if isSpecial {
-        throw SelectorError(
-          message: "invalid field selector: unescaped character in value: \(Character(Unicode.Scalar(byte)))")
+        throw SelectorError(message: "invalid field selector: unescaped character in value: \(byte)")
       } else {
         result.append(byte)
       }

@@ -143,6 +143,8 @@ private struct LabelSelectorParser {
     }
   }
 
+  private static let maxProblems = 100
+
   private var tokens: [Token] = []
   private var at = 0
 
@@ -181,8 +183,7 @@ private struct LabelSelectorParser {
       return start + 1
     default:
       var end = start
-      while end < bytes.count, bytes[end] > 0x20, !"()!=,<>".utf8.contains(bytes[end]) { end += 1 }
-      if end == start { end += 1 }
+      while end < bytes.count, !"()!=,<> \t\n\r".utf8.contains(bytes[end]) { end += 1 }
       tokens.append(.word(String(decoding: bytes[start..<end], as: UTF8.self)))
       return end
     }
@@ -201,7 +202,9 @@ private struct LabelSelectorParser {
       switch current {
       case .end: return requirements
       case .not, .word:
-        requirements.append(try requirement())
+        do { requirements.append(try requirement()) } catch {
+          throw SelectorError(message: "unable to parse requirement: \(error.message)")
+        }
         switch take() {
         case .end: return requirements
         case .comma:
@@ -229,7 +232,7 @@ private struct LabelSelectorParser {
       throw SelectorError(message: "found '\(first.literal)', expected: identifier")
     }
     let wrong = NameRules.qualifiedName(key)
-    if !wrong.isEmpty { throw invalid("key", key, wrong) }
+    if !wrong.isEmpty { throw SelectorError(message: invalid("<nil>", key, wrong)) }
     if isNegated { return LabelRequirement(key, .notExists) }
     switch current {
     case .end, .comma: return LabelRequirement(key, .exists)
@@ -251,16 +254,19 @@ private struct LabelSelectorParser {
         message: "found '\(other.literal)', expected: in, notin, =, ==, !=, gt, lt")
     }
     let values = comparison == .isIn || comparison == .notIn ? try list() : [try exact()]
-    if comparison == .greaterThan || comparison == .lessThan {
-      guard values.first.flatMap({ Int64($0) }) != nil else {
-        throw SelectorError(
-          message: "values[0]: Invalid value: \(goQuoted(values.first ?? "")): "
-            + "for 'Gt', 'Lt' operators, the value must be an integer")
-      }
+    var problems: [String] = []
+    if comparison == .greaterThan || comparison == .lessThan, Int64(values[0]) == nil {
+      problems.append(
+        invalid("values[0]", values[0], ["for 'Gt', 'Lt' operators, the value must be an integer"]))
     }
     for (index, value) in values.enumerated() {
       let wrong = NameRules.labelValue(value)
-      if !wrong.isEmpty { throw invalid("values[\(index)][\(key)]", value, wrong) }
+      if !wrong.isEmpty { problems.append(invalid("values[\(index)][\(key)]", value, wrong)) }
+      if problems.count == Self.maxProblems { break }
+    }
+    guard problems.isEmpty else {
+      let all = problems.joined(separator: ", ")
+      throw SelectorError(message: problems.count == 1 ? all : "[\(all)]")
     }
     return LabelRequirement(key, comparison, values)
   }
@@ -279,7 +285,7 @@ private struct LabelSelectorParser {
   /// The values of a set, each once and in order.
   private mutating func list() throws(SelectorError) -> [String] {
     let first = take()
-    guard first == .open else { throw SelectorError(message: "found '\(first.literal)', expected: '('") }
+    guard first == .open else { throw SelectorError(message: "found '\(first.literal)' expected: '('") }
     var values: [String] = []
     var hasValue = false
     while true {
@@ -297,13 +303,14 @@ private struct LabelSelectorParser {
           $0.utf8.lexicographicallyPrecedes($1.utf8)
         }
       case let other:
-        throw SelectorError(message: "found '\(other.literal)', expected: ',', ')' or identifier")
+        let expected =
+          hasValue ? "',' or ')'" : values.isEmpty ? "',', ')' or identifier" : "',', or identifier"
+        throw SelectorError(message: "found '\(other.literal)', expected: \(expected)")
       }
     }
   }
 
-  private func invalid(_ path: String, _ value: String, _ messages: [String]) -> SelectorError {
-    SelectorError(
-      message: "\(path): Invalid value: \(goQuoted(value)): " + messages.joined(separator: "; "))
+  private func invalid(_ path: String, _ value: String, _ messages: [String]) -> String {
+    "\(path): Invalid value: \(goQuoted(value)): " + messages.joined(separator: "; ")
   }
 }

@@ -21,10 +21,16 @@ struct SelectorTests {
     "what is no selector is refused with a reason",
     arguments: [
       ("app=", nil), ("=web", "found '=', expected: !, identifier, or 'end of string'"),
-      ("app web", "found 'web', expected: in, notin, =, ==, !=, gt, lt"),
-      ("app in web", "found 'web', expected: '('"), ("app,", "found '', expected: identifier after ','"),
+      ("app web", "unable to parse requirement: found 'web', expected: in, notin, =, ==, !=, gt, lt"),
+      ("app in web", "unable to parse requirement: found 'web' expected: '('"),
+      ("app,", "found '', expected: identifier after ','"),
       ("app=web)", "found ')', expected: ',' or 'end of string'"),
-      ("n>x", "values[0]: Invalid value: \"x\": for 'Gt', 'Lt' operators, the value must be an integer"),
+      ("app in (a,=", "unable to parse requirement: found '=', expected: ',', or identifier"),
+      (
+        "n>x",
+        "unable to parse requirement: values[0]: Invalid value: \"x\": "
+          + "for 'Gt', 'Lt' operators, the value must be an integer"
+      ),
     ] as [(String, String?)])
   func mistakes(_ text: String, _ message: String?) {
     do throws(SelectorError) {
