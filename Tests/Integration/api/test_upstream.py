@@ -609,7 +609,7 @@ def test_upstream_controllers_and_scheduler_make_pods_on_a_node():
             eventually(lambda: api.read(f"{DEPLOYMENTS}/deployments")["status"].get("availableReplicas"))
             eventually(lambda: api.read("/apis/batch/v1/namespaces/test/jobs/jobs")["status"].get("completionTime"))
             slices = "/apis/discovery.k8s.io/v1/namespaces/test/endpointslices"
-            eventually(lambda: sum(len(s.get("endpoints", [])) for s in api.read(slices)["items"]) == 3)
+            eventually(lambda: sum(len(s["endpoints"] or []) for s in api.read(slices)["items"]) == 3)
         # Controllers race with each other on any server; and Tern doesn't track the use of legacy tokens.
         races = r'the object has been modified|legacy-service-account-token-tracking|serviceaccount \\*"default\\*" not found'
         # The StatefulSet controller creates its pod again if it syncs before its cache has that pod.

@@ -114,7 +114,6 @@ TAINTS = [
 ACCEPTED = {
     # Differences that clients do not act on.
     "a refusal has the same code, reason and causes, in other words": [
-        *message("GET *labelSelector=*", "found '(', expected", "unable to parse requirement: found '('"),
         *message("GET */configmaps?*", "invalid continue token", "continue key is not valid"),
         *message("GET *resourceVersion=x*", "invalid resource version", 'Invalid value: "x"'),
         *message("GET *text/html*", "406: Not Acceptable", MEDIA_TYPES),
@@ -308,22 +307,14 @@ ACCEPTED = {
     ],
     "fields that Go writes as null or empty are left out, and no field manager owns them": [
         *on("GET *includeObject=None*", ".body.rows[*].object: real None, tern nothing"),
-        *omitted("clusterroles", "rules"),
-        *omitted("csinodes", "spec.drivers", "spec.drivers[*].topologyKeys"),
         *omitted("customresourcedefinitions", "status.conditions"),
         *omitted("deployments", "conditions[*].lastTransitionTime", "conditions[*].lastUpdateTime"),
-        *omitted("endpointslices", "endpoints", "ports"),
         *omitted("events", "eventTime", "firstTimestamp", "lastTimestamp"),
         *omitted("events", "deprecatedFirstTimestamp", "deprecatedLastTimestamp"),
-        *omitted("horizontalpodautoscalers", "status.currentMetrics"),
-        *omitted("jobs", "spec.podFailurePolicy.rules"),
-        *omitted("limitranges", "spec.limits"),
         *omitted("nodes", "conditions[*].lastTransitionTime", "conditions[*].lastHeartbeatTime"),
         *omitted("persistentvolumeclaims", "spec.dataSource.apiGroup", "spec.dataSourceRef.apiGroup"),
         *omitted("pods", "conditions[*].lastTransitionTime", "conditions[*].lastProbeTime"),
         *omitted("pods", "projected.sources", "state.running.startedAt"),
-        *omitted("resourceclaims", "spec.devices.requests"),
-        *omitted("roles", "rules"),
         *omitted("serviceaccounts/*/token", "spec.boundObjectRef"),
         *on("*/things*", ".body.metadata.continue: real '', tern nothing"),
         *on(
@@ -331,18 +322,9 @@ ACCEPTED = {
             ".body.status.acceptedNames: real {'plural': '', 'kind': ''}, tern nothing",
         ),
         *unowned("*", "f:lastTransitionTime", "f:lastProbeTime", "f:lastUpdateTime", "f:lastHeartbeatTime"),
-        *unowned("*/csinodes*", "f:topologyKeys"),
         *unowned("*/persistentvolumeclaims*", "f:dataSourceRef.f:apiGroup"),
         *unowned("*/pods* /spec/volumes/5/projected*", "f:projected.f:sources"),
-        *unowned("*/jobs* /spec/podFailurePolicy*", "f:podFailurePolicy..", "f:podFailurePolicy.f:rules"),
-        *unowned("*/endpointslices* /endpoints*", "f:endpoints"),
-        *unowned("*/endpointslices* /ports*", "f:ports"),
-        *unowned("*/clusterroles* /rules*", "f:rules"),
         *unowned("*{'resources': None, 'args': None}*", "f:args", "f:resources"),
-        *on("*/limitranges* /spec*", NO_MANAGERS),
-        *on("*/roles* /rules*", NO_MANAGERS),
-        *on("*/csinodes* /spec/drivers*", NO_MANAGERS),
-        *on("*/resourceclaims* /spec/devices/requests*", NO_MANAGERS),
     ],
     'kube-apiserver sees a change where Go spells the same value differently (1 and "1", null)': [
         *refusal(

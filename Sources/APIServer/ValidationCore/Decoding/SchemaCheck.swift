@@ -21,8 +21,8 @@ package enum SchemaCheck {
     }
   }
 
-  /// Drops from the object what its type doesn't know, and nulls. Throws 400 for a value of another type, in
-  /// the decoder's words.
+  /// Drops from the object what its type doesn't know, and the nulls that Go would not write. Throws 400 for
+  /// a value of another type, in the decoder's words.
   /// - isWhole: it is all of an object, not what someone applies of one, and is left as it would come back
   ///   from the store: without zeros and empty lists that stand for nothing, with what is always there. Else
   ///   `tty: false` would count as a change.
@@ -105,7 +105,10 @@ package struct SchemaReader {
         if !findings.isFull { findings.add("unknown field \"\(indexedPath)\"") }
         return false
       }
-      if case .null = child { return false }
+      if case .null = child {
+        if case .array = field.type { return field.isAlwaysWritten }
+        return false
+      }
       try self.value(&child, field.type)
       return !isWhole || !Self.standsForNothing(child, field)
     }
@@ -114,6 +117,7 @@ package struct SchemaReader {
       guard fields[field.name] == nil else { continue }
       var zero = GoTypes.zero(of: field.type)
       if case .object(let inner) = field.type { try object(&zero, inner) }
+      if case .array = field.type { zero = .null }
       fields[field.name] = zero
     }
     value = .object(fields)
@@ -121,15 +125,16 @@ package struct SchemaReader {
   }
 
   private static func standsForNothing(_ value: JSONValue, _ field: FieldInfo) -> Bool {
+    // An empty list of managers asks for them to be forgotten. An empty list of scaling policies is an error,
+    // while a missing one gets the default.
+    if case .array = field.type {
+      return value.array?.isEmpty == true && field.name != "managedFields" && field.name != "policies"
+    }
     if field.isPointer || field.isAlwaysWritten { return false }
     switch field.type {
     case .string, .bytes: return value.string?.isEmpty == true
     case .boolean: return value.bool == false
     case .int32, .int64: return value.int64 == 0
-    // An empty list of managers asks for them to be forgotten. An empty list of scaling policies is an error,
-    // while a missing one gets the default.
-    case .array:
-      return value.array?.isEmpty == true && field.name != "managedFields" && field.name != "policies"
     case .map: return value.object?.isEmpty == true
     default: return false
     }

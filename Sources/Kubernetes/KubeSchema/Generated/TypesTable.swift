@@ -1382,7 +1382,7 @@ let typesTable: StaticString = #"""
   lastScaleTime	2	t
   currentReplicas	3	i
   desiredReplicas	4	i	r	z	=0
-  currentMetrics	5	[@286	La
+  currentMetrics	5	[@286	z	La
   conditions	6	[@280	Lm:type	Pm	K:type
   T	api.autoscaling.v2.MetricIdentifier
   name	1	s	r	z	=""
@@ -1505,7 +1505,7 @@ let typesTable: StaticString = #"""
   metadata	1	@1169	z	={}
   spec	2	@302	z	={}
   T	api.batch.v1.PodFailurePolicy
-  rules	1	[@308	r	La
+  rules	1	[@308	r	z	La
   T	api.batch.v1.PodFailurePolicyOnExitCodesRequirement
   containerName	1	s	p
   operator	2	s	r	z	=""
@@ -1896,7 +1896,7 @@ let typesTable: StaticString = #"""
   resourceName	2	s	r	z	=""
   requestName	3	s	r	z	=""
   T	api.core.v1.ContainerImage
-  names	1	[s	La
+  names	1	[s	z	La
   sizeBytes	2	l
   T	api.core.v1.ContainerPort
   name	1	s
@@ -2187,7 +2187,7 @@ let typesTable: StaticString = #"""
   metadata	1	@1166	z	={}
   items	2	[@433	r
   T	api.core.v1.LimitRangeSpec
-  limits	1	[@434	r	La
+  limits	1	[@434	r	z	La
   T	api.core.v1.LinuxContainerUser
   uid	1	l	r	z	=0
   gid	2	l	r	z	=0
@@ -3059,8 +3059,8 @@ let typesTable: StaticString = #"""
   apiVersion	0	s
   metadata	1	@1169	z	={}
   addressType	4	s	r	z	=""
-  endpoints	2	[@590	La
-  ports	3	[@593	La
+  endpoints	2	[@590	z	La
+  ports	3	[@593	z	La
   T	api.discovery.v1.EndpointSliceList	discovery.k8s.io/v1/EndpointSliceList
   kind	0	s
   apiVersion	0	s
@@ -3093,8 +3093,8 @@ let typesTable: StaticString = #"""
   T	api.discovery.v1beta1.EndpointSlice
   metadata	1	@1169
   addressType	4	s
-  endpoints	2	[@598
-  ports	3	[@601
+  endpoints	2	[@598	z
+  ports	3	[@601	z
   T	api.discovery.v1beta1.EndpointSliceList
   metadata	1	@1166
   items	2	[@602
@@ -3419,7 +3419,7 @@ let typesTable: StaticString = #"""
   apiGroups	2	[s	r	Ls
   resources	3	[s	r	Ls
   clusterScope	4	b
-  namespaces	5	[s	Ls
+  namespaces	5	[s	z	Ls
   T	api.flowcontrol.v1.ServiceAccountSubject
   namespace	1	s	r	z	=""
   name	2	s	r	z	=""
@@ -3502,7 +3502,7 @@ let typesTable: StaticString = #"""
   apiGroups	2	[s
   resources	3	[s
   clusterScope	4	b
-  namespaces	5	[s
+  namespaces	5	[s	z
   T	api.flowcontrol.v1beta1.ServiceAccountSubject
   namespace	1	s
   name	2	s
@@ -3585,7 +3585,7 @@ let typesTable: StaticString = #"""
   apiGroups	2	[s
   resources	3	[s
   clusterScope	4	b
-  namespaces	5	[s
+  namespaces	5	[s	z
   T	api.flowcontrol.v1beta2.ServiceAccountSubject
   namespace	1	s
   name	2	s
@@ -3668,7 +3668,7 @@ let typesTable: StaticString = #"""
   apiGroups	2	[s
   resources	3	[s
   clusterScope	4	b
-  namespaces	5	[s
+  namespaces	5	[s	z
   T	api.flowcontrol.v1beta3.ServiceAccountSubject
   namespace	1	s
   name	2	s
@@ -4019,7 +4019,7 @@ let typesTable: StaticString = #"""
   kind	0	s
   apiVersion	0	s
   metadata	1	@1169	z	={}
-  rules	2	[@841	La
+  rules	2	[@841	z	La
   aggregationRule	3	@836
   T	api.rbac.v1.ClusterRoleBinding	rbac.authorization.k8s.io/v1/ClusterRoleBinding
   kind	0	s
@@ -4047,7 +4047,7 @@ let typesTable: StaticString = #"""
   kind	0	s
   apiVersion	0	s
   metadata	1	@1169	z	={}
-  rules	2	[@841	La
+  rules	2	[@841	z	La
   T	api.rbac.v1.RoleBinding	rbac.authorization.k8s.io/v1/RoleBinding
   kind	0	s
   apiVersion	0	s
@@ -4077,7 +4077,7 @@ let typesTable: StaticString = #"""
   clusterRoleSelectors	1	[@1163
   T	api.rbac.v1alpha1.ClusterRole
   metadata	1	@1169
-  rules	2	[@853
+  rules	2	[@853	z
   aggregationRule	3	@848
   T	api.rbac.v1alpha1.ClusterRoleBinding
   metadata	1	@1169
@@ -4097,7 +4097,7 @@ let typesTable: StaticString = #"""
   nonResourceURLs	6	[s
   T	api.rbac.v1alpha1.Role
   metadata	1	@1169
-  rules	2	[@853
+  rules	2	[@853	z
   T	api.rbac.v1alpha1.RoleBinding
   metadata	1	@1169
   subjects	2	[@859
@@ -4121,7 +4121,7 @@ let typesTable: StaticString = #"""
   clusterRoleSelectors	1	[@1163
   T	api.rbac.v1beta1.ClusterRole
   metadata	1	@1169
-  rules	2	[@865
+  rules	2	[@865	z
   aggregationRule	3	@860
   T	api.rbac.v1beta1.ClusterRoleBinding
   metadata	1	@1169
@@ -4141,7 +4141,7 @@ let typesTable: StaticString = #"""
   nonResourceURLs	5	[s
   T	api.rbac.v1beta1.Role
   metadata	1	@1169
-  rules	2	[@865
+  rules	2	[@865	z
   T	api.rbac.v1beta1.RoleBinding
   metadata	1	@1169
   subjects	2	[@871
@@ -4166,7 +4166,7 @@ let typesTable: StaticString = #"""
   pool	2	s	r	z	=""
   device	3	s	r	z	=""
   shareID	7	s	p
-  conditions	4	[@1152	Lm:type
+  conditions	4	[@1152	z	Lm:type
   data	5	a
   networkData	6	@901
   T	api.resource.v1.AllocationResult
@@ -4224,7 +4224,7 @@ let typesTable: StaticString = #"""
   value	1	q	r
   requestPolicy	2	@875
   T	api.resource.v1.DeviceClaim
-  requests	1	[@894	La
+  requests	1	[@894	z	La
   constraints	2	[@892	La
   config	3	[@886	La
   T	api.resource.v1.DeviceClaimConfiguration
@@ -4431,7 +4431,7 @@ let typesTable: StaticString = #"""
   pool	2	s	r	z	=""
   device	3	s	r	z	=""
   shareID	7	s	p
-  conditions	4	[@1152	Lm:type
+  conditions	4	[@1152	z	Lm:type
   data	5	a
   networkData	6	@958
   T	api.resource.v1beta1.AllocationResult
@@ -4491,7 +4491,7 @@ let typesTable: StaticString = #"""
   value	1	q	r
   requestPolicy	2	@933
   T	api.resource.v1beta1.DeviceClaim
-  requests	1	[@952	La
+  requests	1	[@952	z	La
   constraints	2	[@950	La
   config	3	[@944	La
   T	api.resource.v1beta1.DeviceClaimConfiguration
@@ -4637,7 +4637,7 @@ let typesTable: StaticString = #"""
   pool	2	s	r	z	=""
   device	3	s	r	z	=""
   shareID	7	s	p
-  conditions	4	[@1152	Lm:type
+  conditions	4	[@1152	z	Lm:type
   data	5	a
   networkData	6	@1007
   T	api.resource.v1beta2.AllocationResult
@@ -4695,7 +4695,7 @@ let typesTable: StaticString = #"""
   value	1	q	r
   requestPolicy	2	@976
   T	api.resource.v1beta2.DeviceClaim
-  requests	1	[@995	La
+  requests	1	[@995	z	La
   constraints	2	[@993	La
   config	3	[@987	La
   T	api.resource.v1beta2.DeviceClaimConfiguration
@@ -4979,7 +4979,7 @@ let typesTable: StaticString = #"""
   T	api.storage.v1.CSINodeDriver
   name	1	s	r	z	=""
   nodeID	2	s	r	z	=""
-  topologyKeys	3	[s	La
+  topologyKeys	3	[s	z	La
   allocatable	4	@1064
   T	api.storage.v1.CSINodeList	storage.k8s.io/v1/CSINodeList
   kind	0	s
@@ -4987,7 +4987,7 @@ let typesTable: StaticString = #"""
   metadata	1	@1166	z	={}
   items	2	[@1047	r
   T	api.storage.v1.CSINodeSpec
-  drivers	1	[@1048	r	Lm:name	Pm	K:name
+  drivers	1	[@1048	r	z	Lm:name	Pm	K:name
   T	api.storage.v1.CSIStorageCapacity	storage.k8s.io/v1/CSIStorageCapacity
   kind	0	s
   apiVersion	0	s
@@ -5123,13 +5123,13 @@ let typesTable: StaticString = #"""
   T	api.storage.v1beta1.CSINodeDriver
   name	1	s
   nodeID	2	s
-  topologyKeys	3	[s
+  topologyKeys	3	[s	z
   allocatable	4	@1095
   T	api.storage.v1beta1.CSINodeList
   metadata	1	@1166
   items	2	[@1078
   T	api.storage.v1beta1.CSINodeSpec
-  drivers	1	[@1079
+  drivers	1	[@1079	z
   T	api.storage.v1beta1.CSIStorageCapacity
   metadata	1	@1169
   nodeTopology	2	@1163
