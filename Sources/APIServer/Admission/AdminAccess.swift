@@ -6,13 +6,12 @@ internal import KubeSchema
 /// A claim may reach devices that others use only in a namespace that is labelled for it (KEP-5018). Upstream
 /// asks this where claims are stored. Their specs can't be changed, so it looks at creation and at allocation.
 struct AdminAccess: AdmissionPlugin {
-  private static let group = "resource.k8s.io"
   private static let label = "resource.kubernetes.io/admin-access"
 
   let reader: any ObjectReader
 
   var resources: [GroupResource]? {
-    ["resourceclaims", "resourceclaimtemplates"].map { GroupResource(group: Self.group, resource: $0) }
+    [.resourceClaims, GroupResource(group: "resource.k8s.io", resource: "resourceclaimtemplates")]
   }
 
   func validate(_ object: JSONValue?, _ request: AdmissionRequest) async throws(APIStatus) {

@@ -112,7 +112,7 @@ package struct AdmissionChain: AdmissionSteps {
     let isWrite = request.operation == .create || request.operation == .update
     let compiledIn = isWrite ? plugins[request.scope.resource] ?? general : []
     for plugin in compiledIn { try await plugin.mutate(&object, request) }
-    if mutators.contains(where: { $0.isActive }), !request.isServersOwn {
+    if mutators.contains(where: { $0.isActive }), request.isAdmittedDynamically {
       try await mutateDynamically(&object, request, reinvoking: compiledIn)
     }
     // It judges the final rules, but before they are validated, as upstream does.
@@ -140,7 +140,7 @@ package struct AdmissionChain: AdmissionSteps {
     if request.operation != .connect {
       for plugin in plugins[request.scope.resource] ?? general { try await plugin.validate(object, request) }
     }
-    for validator in validators where validator.isActive && !request.isServersOwn {
+    for validator in validators where validator.isActive && request.isAdmittedDynamically {
       try await validator.validate(object, request)
     }
     guard let object, QuotaAdmission.canIncreaseUsage(object, request) else { return }

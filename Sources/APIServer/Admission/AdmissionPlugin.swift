@@ -60,6 +60,8 @@ extension GroupResource {
   static let claims = core("persistentvolumeclaims")
   static let signingRequests = GroupResource(
     group: "certificates.k8s.io", resource: "certificatesigningrequests")
+  static let podCertificates = GroupResource(group: "certificates.k8s.io", resource: "podcertificaterequests")
+  static let resourceClaims = GroupResource(group: "resource.k8s.io", resource: "resourceclaims")
 
   static func core(_ resource: String) -> GroupResource { GroupResource(group: "", resource: resource) }
 }

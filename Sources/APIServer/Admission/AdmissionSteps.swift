@@ -18,16 +18,22 @@ package struct AdmissionRequest: Sendable {
   package var isDryRun: Bool
   /// nil for a creation.
   package var old: JSONValue?
-  /// False for a POST, whose body alone has the name: RBAC's `resourceNames` never allow one.
+  /// False for a POST, whose body alone has the name, and for the deletion of a collection. RBAC's `resourceNames`
+  /// never allow those.
   package var isNamedByPath: Bool
   /// Whether the request is a PATCH. Some permissions are checked with the request's own verb.
   package var isPatch = false
   /// Whether the API server makes this write for itself. The controllers in its process are ordinary clients.
   package var isServersOwn = false
+  /// Whether it deletes an object that is already terminating, and changes nothing.
+  package var isRepeatedDeletion = false
   /// The source of the request's `CreateOptions`, `UpdateOptions` or `DeleteOptions`.
   package var options: (any AdmissionOptions)?
   /// Without one, objects are passed on as they are.
   package var converter: (any AdmissionConverter)?
+
+  /// Whether webhooks and policies are asked.
+  var isAdmittedDynamically: Bool { !isServersOwn && !isRepeatedDeletion }
 
   /// Where warnings and audit annotations go. The server's own writes have none.
   package var notes: RequestNotes? { RequestNotes.current }

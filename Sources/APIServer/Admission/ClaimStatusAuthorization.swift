@@ -9,7 +9,7 @@ internal import ValidationCore
 struct ClaimStatusAuthorization: AdmissionPlugin {
   let authorizer: any Authorizer
 
-  var resources: [GroupResource]? { [GroupResource(group: "resource.k8s.io", resource: "resourceclaims")] }
+  var resources: [GroupResource]? { [.resourceClaims] }
 
   func validate(_ object: JSONValue?, _ request: AdmissionRequest) async throws(APIStatus) {
     guard request.scope.subresource == "status", let claim = object, let stored = request.old else { return }

@@ -11,8 +11,6 @@ struct NodeRestriction: AdmissionPlugin {
   private static let leases = GroupResource(group: "coordination.k8s.io", resource: "leases")
   private static let csiNodes = GroupResource(group: "storage.k8s.io", resource: "csinodes")
   private static let slices = GroupResource(group: "resource.k8s.io", resource: "resourceslices")
-  private static let podCertificates = GroupResource(
-    group: "certificates.k8s.io", resource: "podcertificaterequests")
 
   let reader: any ObjectReader
   let authorizer: any Authorizer
@@ -21,7 +19,7 @@ struct NodeRestriction: AdmissionPlugin {
   var resources: [GroupResource]? {
     [
       .pods, .nodes, .claims, .serviceAccounts, .signingRequests, Self.leases, Self.csiNodes, Self.slices,
-      Self.podCertificates,
+      .podCertificates,
     ]
   }
 
@@ -80,7 +78,7 @@ struct NodeRestriction: AdmissionPlugin {
         why = "can only access CSINode with the same name as the requesting node"
       }
     case Self.slices: why = sliceObstacle(object, request, node)
-    case Self.podCertificates:
+    case .podCertificates:
       why = try await NodePodCertificates(reader: reader, node: node).obstacle(object, request)
     default: return
     }

@@ -8,9 +8,7 @@ internal import ValidationCore
 struct PodCertificateSigning: AdmissionPlugin {
   let signers: SignerPermission
 
-  var resources: [GroupResource]? {
-    [GroupResource(group: "certificates.k8s.io", resource: "podcertificaterequests")]
-  }
+  var resources: [GroupResource]? { [.podCertificates] }
 
   func validate(_ object: JSONValue?, _ request: AdmissionRequest) async throws(APIStatus) {
     guard request.scope.subresource == "status", let old = request.old,

@@ -10,7 +10,6 @@ internal import Quotas
 ///
 /// The cache says which quotas there are, so a write that concerns none reads nothing from the store.
 struct QuotaAdmission: Sendable {
-  private static let resourceClaims = GroupResource(group: "resource.k8s.io", resource: "resourceclaims")
   private static let deviceClasses = GroupResource(group: "resource.k8s.io", resource: "deviceclasses")
 
   private let reader: any ObjectReader
@@ -29,7 +28,7 @@ struct QuotaAdmission: Sendable {
     let quotas = try await reader.objects(.quotas, namespace: scope.namespace).map { ResourceQuota($0) }
     guard !quotas.isEmpty else { return }
     var charging = ClaimCharging()
-    if scope.resource == Self.resourceClaims,
+    if scope.resource == .resourceClaims,
       quotas.contains(where: { $0.status.hard.keys.contains(where: QuotaSource.limitsExtendedResource) })
     {
       charging = try await self.charging(of: ResourceClaim(object), request)

@@ -22,9 +22,13 @@ package struct MutatingWebhooks: DynamicAdmission {
   ) async throws(APIStatus) {
     if WebhookCaller.isExempt(request) { return }
     var namespace = RequestNamespace(reader: caller.reader)
+    var previous: WebhookCaller.Invocation?
     for (index, webhook) in try await webhooks.current().enumerated() where reinvocation.allows(webhook.id) {
-      guard let invocation = try await caller.invocation(of: webhook, .mutating, object, request, &namespace)
+      guard
+        let invocation = try await caller.invocation(
+          of: webhook, .mutating, object, request, &namespace, after: previous)
       else { continue }
+      previous = invocation
       let audit = MutationAudit(webhook, round: reinvocation.round, index: index, notes: request.notes)
       var isChanged = false
       defer { audit.recordCall(isChanged: isChanged) }
@@ -37,7 +41,7 @@ package struct MutatingWebhooks: DynamicAdmission {
         let patched = try await Self.apply(patch, invocation, request)
         audit.recordPatch(patch)
         isChanged = patched != object
-        object = patched
+        (object, previous) = (patched, nil)
       case .allowed: break
       }
       reinvocation.record(webhook.id, ifNeeded: webhook.isReinvokedIfNeeded, changed: isChanged)

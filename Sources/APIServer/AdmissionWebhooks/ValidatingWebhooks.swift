@@ -22,7 +22,7 @@ package struct ValidatingWebhooks: DynamicAdmission {
     var invocations: [WebhookCaller.Invocation] = []
     for webhook in try await webhooks.current() {
       let invocation = try await caller.invocation(
-        of: webhook, .validating, object ?? .null, request, &namespace)
+        of: webhook, .validating, object ?? .null, request, &namespace, after: invocations.last)
       if let invocation { invocations.append(invocation) }
     }
     if invocations.isEmpty { return }

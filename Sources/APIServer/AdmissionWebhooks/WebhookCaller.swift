@@ -56,14 +56,20 @@ package struct WebhookCaller: Sendable {
   }
 
   /// Returns nil if the rules, the selectors or the match conditions exclude the request.
+  /// - previous: an invocation with the same object. It saves a conversion, which may call a webhook itself.
   func invocation(
     of webhook: Webhook, _ phase: WebhookPhase, _ object: JSONValue, _ request: AdmissionRequest,
-    _ namespace: inout RequestNamespace
+    _ namespace: inout RequestNamespace, after previous: Invocation?
   ) async throws(APIStatus) -> Invocation? {
     guard let version = try await webhook.resources.match(object, request, &namespace) else { return nil }
-    let invocation = Invocation(
-      webhook: webhook, version: version, object: try await request.convert(object, to: version),
-      old: try await request.convert(request.old ?? .null, to: version))
+    let invocation =
+      if let previous, previous.version.kind == version.kind {
+        Invocation(webhook: webhook, version: version, object: previous.object, old: previous.old)
+      } else {
+        Invocation(
+          webhook: webhook, version: version, object: try await request.convert(object, to: version),
+          old: try await request.convert(request.old ?? .null, to: version))
+      }
     if webhook.conditions.isEmpty { return invocation }
     let inputs = ExpressionInputs(
       object: object.isNull ? nil : invocation.object, oldObject: request.old == nil ? nil : invocation.old,

@@ -30,7 +30,11 @@ struct ConversionReview {
     let request: JSONValue = [
       "uid": .string(uid), "desiredAPIVersion": .string(desired), "objects": .array(objects),
     ]
-    return ["kind": "ConversionReview", "apiVersion": .string(apiVersion), "request": request]
+    // kube-apiserver sends an empty response, and a webhook may fill that in without checking for it.
+    let response: JSONValue = ["uid": "", "convertedObjects": .null, "result": ["metadata": [:]]]
+    return [
+      "kind": "ConversionReview", "apiVersion": .string(apiVersion), "request": request, "response": response,
+    ]
   }
 
   /// Returns the converted objects. Of their metadata, only labels and annotations are the webhook's.

@@ -11,10 +11,11 @@ internal import ValidationCore
 /// again with a period of 0, which only marks it again. The update that takes the finalizer away then removes the pod.
 ///
 /// Invariant: an object that is marked and stays has something to wait for. Otherwise nothing would ever remove it.
+/// Only a `markAndRemove` that is interrupted leaves one that has not, and the next deletion or update removes it.
 package enum DeletionPlan: Sendable {
   /// The object is removed from the store at once.
   case remove
-  /// The object is removed at once, and only the response shows it with a deletion timestamp.
+  /// The object is written with a deletion timestamp and then removed, so that watchers see it with one.
   case markAndRemove(JSONValue)
   /// The object is written with a deletion timestamp, and stays.
   case mark(JSONValue)
@@ -39,10 +40,14 @@ package enum DeletionPlan: Sendable {
   private static func decide(
     _ object: JSONValue, _ options: DeleteOptions, _ kind: GroupVersionKind, _ now: Timestamp
   ) -> DeletionPlan {
-    if kind.group.isEmpty, kind.kind == "Namespace" { return namespace(object, options, now) }
+    if kind.isNamespace { return namespace(object, options, now) }
     var object = object
     if kind.isCRD, object.at("metadata", "deletionTimestamp")?.string == nil {
+      // As for a namespace, the first deletion sets no grace period and does not count as a generation.
       object = CRDStatus.terminating(object, now: now)
+      object.set("metadata", "deletionTimestamp", to: .string(now.text))
+      set(self.finalizers(object, options, kind), in: &object)
+      return .mark(object)
     }
     let finalizers = self.finalizers(object, options, kind)
     let strategy = Strategy.of(kind)
@@ -61,13 +66,27 @@ package enum DeletionPlan: Sendable {
     return .mark(object)
   }
 
+  /// The options with what kube-apiserver fills in before admission sees a first deletion.
+  static func completed(_ options: DeleteOptions, for object: JSONValue, kind: GroupVersionKind)
+    -> DeleteOptions
+  {
+    var options = options
+    if kind.isCRD || kind.isNamespace { options.uid = object.uid }
+    if !object.hasValue(at: "metadata", "deletionTimestamp"),
+      let seconds = Strategy.of(kind).gracePeriodSeconds(object, options.gracePeriodSeconds)
+    {
+      options.gracePeriodSeconds = seconds
+    }
+    return options
+  }
+
   /// Whether a terminating object has no finalizer and no grace period left. The update that leads to this
   /// removes it.
   package static func isEmptied(_ object: JSONValue, kind: GroupVersionKind) -> Bool {
     guard object.at("metadata", "deletionTimestamp")?.string != nil,
       object.at("metadata", "finalizers")?.array?.isEmpty ?? true
     else { return false }
-    if kind.group.isEmpty, kind.kind == "Namespace" {
+    if kind.isNamespace {
       return object.at("spec", "finalizers")?.array?.isEmpty ?? true
     }
     return (object.at("metadata", "deletionGracePeriodSeconds")?.int64 ?? 0) == 0
@@ -194,4 +213,8 @@ package enum DeletionPlan: Sendable {
     (kind.group.isEmpty && kind.kind == "ReplicationController")
       || (kind.group == "batch" && kind.kind == "Job")
   }
+}
+
+extension GroupVersionKind {
+  fileprivate var isNamespace: Bool { group.isEmpty && kind == "Namespace" }
 }

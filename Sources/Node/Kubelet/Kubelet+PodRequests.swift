@@ -54,7 +54,8 @@ extension Kubelet.Entry {
     let pod = worker.pod
     // The terminal status comes first: the Job controller counts a pod by it.
     guard pod.isDeleting, pod.isTerminal, worker.isTornDown, !isDeleted,
-      pod.metadata.deletionGracePeriodSeconds != 0
+      // With neither a grace period nor a finalizer, its deletion was interrupted between its two writes.
+      pod.metadata.deletionGracePeriodSeconds != 0 || pod.metadata.finalizers.isEmpty
     else { return nil }
     return (.deletion, .delete(pod, gracePeriodSeconds: 0))
   }

@@ -355,11 +355,6 @@ ACCEPTED = {
             "*/customresourcedefinitions/*",
             ".body.metadata.managedFields.kube-apiserver Update status: real {*, tern nothing",
         ),
-        *on(
-            "DELETE */customresourcedefinitions/*",
-            ".body.metadata.generation: real 1, tern 2",
-            ".body.metadata.deletionGracePeriodSeconds: real nothing, tern 0",
-        ),
         *on("POST */token *", NO_MANAGERS),
         *on("POST *reviews *", NO_MANAGERS),
         *on(

@@ -51,7 +51,7 @@ package struct ProxiedRequest: Sendable {
       // A client must not have a later hop drop the user's headers, by naming them as hop-by-hop.
       headers.add(name, name == "connection" ? "Upgrade" : value)
     }
-    headers["x-forwarded-host"] = request.authority
+    headers["x-forwarded-host"] = backend.address
     headers["x-forwarded-proto"] = "https"
     headers["x-forwarded-uri"] = request.path
     return headers

@@ -45,7 +45,7 @@ package struct EscalationCheck: Sendable {
     _ role: JSONValue, _ old: JSONValue?, _ request: RequestAttributes
   ) async throws(APIStatus) {
     var escalation = request
-    escalation.verb = "escalate"
+    (escalation.verb, escalation.version) = ("escalate", "*")
     if case .allow = await authorizer.verdict(on: escalation).decision { return }
     let resource = GroupResource(group: request.group, resource: request.resource)
     try checkRules(PolicyRule.all(of: role), resource, role.name, request)

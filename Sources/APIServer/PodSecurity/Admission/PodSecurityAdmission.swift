@@ -29,18 +29,20 @@ package struct PodSecurityAdmission: AdmissionPlugin {
     guard let object else { return }
     let (resource, subresource) = (request.scope.served.name.resource, request.scope.subresource)
     let isPod = resource == Self.pods.resource
-    // No other subresource can change an image.
-    guard subresource.isEmpty || (isPod && subresource == "ephemeralcontainers") else { return }
+    guard subresource.isEmpty || (isPod && ["ephemeralcontainers", "resize"].contains(subresource)) else {
+      return
+    }
     if resource == Self.namespaces.resource { return try await validate(namespace: object, request) }
 
     let subject = PodSecurityMetrics.Subject(
-      isPod: isPod, isUpdate: request.old != nil, isEphemeral: !subresource.isEmpty)
+      isPod: isPod, isUpdate: request.old != nil, isEphemeral: subresource == "ephemeralcontainers")
     if let reason = configuration.exemption(of: request) { return exempt(reason, subject) }
-    if isPod, let old = request.old, Self.images(object) == Self.images(old) { return }
+    let keepsImages = isPod && request.old.map(Self.images) == Self.images(object)
     var namespace = RequestNamespace(reader: reader)
     let labels: JSONObject
     do { labels = try await namespace.object(request)?.labels ?? [:] } catch {
       guard isPod else { return Self.annotate("error", "failed to look up the namespace: \(error.message)") }
+      if keepsImages { return }
       throw error
     }
     let (policy, errors) = configuration.defaults.applying(labels)
@@ -48,7 +50,7 @@ package struct PodSecurityAdmission: AdmissionPlugin {
       if isPod { record(.enforce, SecurityProfile(), [], subject) }
       return
     }
-    guard let pod = isPod ? object : Self.template(of: object, resource) else { return }
+    guard !keepsImages, let pod = isPod ? object : Self.template(of: object, resource) else { return }
     if configuration.exemptsRuntimeClass(of: pod) { return exempt("runtimeClass", subject) }
     if !errors.isEmpty {
       Self.annotate("error", "Failed to parse policy: \(errors.map(\.message).joined(separator: ", "))")

@@ -169,6 +169,25 @@ extension Registry {
     }
     budget.set("status", "disruptionsAllowed", to: .number(JSONNumber(Int(allowed - 1))))
     budget.set("status", "disruptedPods", pod, to: .string(now.text))
+    if allowed == 1 { markExhausted(&budget, now) }
     return budget
+  }
+
+  private static func markExhausted(_ budget: inout JSONValue, _ now: Timestamp) {
+    var conditions = budget.array(at: "status", "conditions")
+    var condition: JSONValue = [
+      "type": "DisruptionAllowed", "status": "False", "lastTransitionTime": .string(now.text),
+      "reason": "InsufficientPods", "message": "",
+    ]
+    condition["observedGeneration"] = budget.at("status", "observedGeneration")
+    if let at = conditions.firstIndex(where: { $0.string(at: "type") == "DisruptionAllowed" }) {
+      if conditions[at].string(at: "status") == "False", let since = conditions[at]["lastTransitionTime"] {
+        condition["lastTransitionTime"] = since
+      }
+      conditions[at] = condition
+    } else {
+      conditions.append(condition)
+    }
+    budget.set("status", "conditions", to: .array(conditions))
   }
 }

@@ -29,6 +29,7 @@ extension Registry {
       guard let current else { throw scope.notFound() }
       var scale = try self.changedScale(of: current, scope, change)
       scale.setKind(ScaleConversion.kind)
+      try checkNamespace(&scale, scope)
       let old =
         if let custom = scope.served.custom?.scale(of: current) { custom } else {
           try self.scale(current, scope)

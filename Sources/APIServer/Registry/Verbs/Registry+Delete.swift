@@ -17,8 +17,10 @@ package struct DeletedObject: Sendable {
 
 extension Registry {
   /// - isAdmitted: admission has seen the request as an Eviction.
+  /// - isOfCollection: the request names no object.
   package func delete(
-    _ scope: ObjectScope, _ options: DeleteOptions, user: UserInfo, isAdmitted: Bool = false
+    _ scope: ObjectScope, _ options: DeleteOptions, user: UserInfo, isAdmitted: Bool = false,
+    isOfCollection: Bool = false
   ) async throws(APIStatus) -> DeletedObject {
     let key = scope.key
     guard var stored = try await storage.get(key) else { throw scope.notFound() }
@@ -31,12 +33,18 @@ extension Registry {
       } catch {
         return try await removeUnreadable(stored, scope, options, why: error)
       }
-      if !isAdmitted { try await admitDeletion(of: object, scope, options, user) }
       let plan: DeletionPlan
       do {
         plan = try DeletionPlan.make(object, options, kind: codec.storedAs, now: environment.now())
       } catch {
         throw scope.conflict(error.message)
+      }
+      if !isAdmitted {
+        var request = AdmissionRequest(
+          operation: .delete, scope: scope, user: user, isDryRun: options.isDryRun, old: object,
+          isNamedByPath: !isOfCollection)
+        if case .isGoing = plan { request.isRepeatedDeletion = true }
+        try await admit(deletion: request, DeletionPlan.completed(options, for: object, kind: codec.storedAs))
       }
       let step = try await carryOut(plan, object, stored, key, options)
       switch step {
@@ -52,13 +60,9 @@ extension Registry {
     }
   }
 
-  private func admitDeletion(
-    of object: JSONValue, _ scope: ObjectScope, _ options: DeleteOptions, _ user: UserInfo
-  ) async throws(APIStatus) {
-    var request = AdmissionRequest(
-      operation: .delete, scope: scope, user: user, isDryRun: options.isDryRun, old: object,
-      isNamedByPath: true)
-    request.isServersOwn = user == .server
+  private func admit(deletion: AdmissionRequest, _ options: DeleteOptions) async throws(APIStatus) {
+    var request = deletion
+    request.isServersOwn = request.user == .server
     request.options = options
     request.converter = self
     var nothing = JSONValue.null
@@ -86,9 +90,18 @@ extension Registry {
         return .done(DeletedObject(object: marked, isGone: false))
       case .conflict(let now): return .conflict(now)
       }
-    case .remove, .markAndRemove:
+    case .markAndRemove(var marked):
+      if options.isDryRun { return .done(DeletedObject(object: marked, isGone: true)) }
+      let bytes = try codec.encode(marked)
+      switch try await transact(bytes, at: key, over: stored.modRevision, fence: options.fence) {
+      case .done(let revision):
+        let last = try await remove(marked.uid, at: key, over: revision, fence: options.fence)
+        marked.set("metadata", "resourceVersion", to: .string(String(last)))
+        return .done(DeletedObject(object: marked, isGone: true))
+      case .conflict(let now): return .conflict(now)
+      }
+    case .remove:
       var last = object
-      if case .markAndRemove(let marked) = plan { last = marked }
       if options.isDryRun { return .done(DeletedObject(object: last, isGone: true)) }
       switch try await transact(nil, at: key, over: stored.modRevision, fence: options.fence) {
       case .done(let revision):
@@ -96,6 +109,22 @@ extension Registry {
         last.set("metadata", "resourceVersion", to: .string(String(revision)))
         return .done(DeletedObject(object: last, isGone: true))
       case .conflict(let now): return .conflict(now)
+      }
+    }
+  }
+
+  /// Removes an object that has just been marked, and returns the last revision that is known of it. It can gain no
+  /// finalizer or grace period, but another request may have removed it, and a new object may have its name.
+  private func remove(_ uid: String, at key: String, over marked: Int64, fence: WriteFence?)
+    async throws(APIStatus) -> Int64
+  {
+    var revision = marked
+    while true {
+      switch try await transact(nil, at: key, over: revision, fence: fence) {
+      case .done(let removed): return removed
+      case .conflict(let now):
+        guard let now, try codec.decode(now, key: key).uid == uid else { return revision }
+        revision = now.modRevision
       }
     }
   }
