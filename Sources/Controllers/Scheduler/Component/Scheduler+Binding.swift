@@ -36,7 +36,10 @@ extension Scheduler {
       pending[key]?.attempts -= 1
       pending[key]?.pausedSearch = failure.pausedSearch
       if failure.pausedSearch != nil {
-        queue.add(key, priority: pod.priority, notBefore: backoffEnd(after: 1))
+        // The back-off grows with the searches that have failed, and not with the size of the cluster.
+        queue.addPausedSearch(
+          key, priority: pod.priority, notBefore: backoffEnd(after: pod.attempts),
+          spacing: configuration.initialBackoff)
       } else {
         queue.park(key, priority: pod.priority, until: failure.remedies, backoffEnd: backoffEnd(after: 1))
       }

@@ -82,6 +82,8 @@ struct SchedulingQueue: Sendable {
   private var backoffs = Heap<BackoffEntry>()
   private var early = Heap<Turn>()
   private var unschedulable: [ClusterChanges: Set<ObjectKey>] = [:]
+  /// By namespace: when each paused search for devices goes on.
+  private var pausedSearches: [String: [ObjectKey: Duration]] = [:]
   private var nextTicket = 0
   private var nextEarlyAttempt = Duration.zero
 
@@ -107,6 +109,14 @@ struct SchedulingQueue: Sendable {
     move(newEntry(key, priority: priority, backoffEnd: end), to: .backingOff)
   }
 
+  /// Adds a pod whose search for devices has used up a turn. Such pods of one namespace return at least `spacing`
+  /// apart, so that their number does not raise the namespace's share of the scheduler's time.
+  mutating func addPausedSearch(_ key: ObjectKey, priority: Int, notBefore end: Duration, spacing: Duration) {
+    let end = pausedSearches[key.namespace]?.values.max().map { max(end, $0 + spacing) } ?? end
+    add(key, priority: priority, notBefore: end)
+    pausedSearches[key.namespace, default: [:]][key] = end
+  }
+
   mutating func park(_ key: ObjectKey, priority: Int, until changes: ClusterChanges, backoffEnd: Duration) {
     move(newEntry(key, priority: priority, backoffEnd: backoffEnd), to: .unschedulable(until: changes))
   }
@@ -118,6 +128,8 @@ struct SchedulingQueue: Sendable {
       if activeCount == 0 { active = ActivePods() }
     case .backingOff:
       backoffCount -= 1
+      pausedSearches[key.namespace]?[key] = nil
+      if pausedSearches[key.namespace]?.isEmpty == true { pausedSearches[key.namespace] = nil }
       if backoffCount == 0 { (backoffs, early) = (Heap(), Heap()) }
     case .unschedulable(let changes): unschedulable.remove(key, at: changes)
     case nil: break

@@ -47,6 +47,20 @@ import Testing
     #expect(try cluster.outcome("one").contains("25 node(s) took too much work"))
   }
 
+  @Test func `a search that has failed before pauses for longer`() throws {
+    _ = try claim()
+    try cluster.advance(by: .seconds(5))
+
+    try publish(groups: 10, on: "n1")
+    try cluster.settle()
+    for number in 1...25 { try cluster.publish("{name: only}", on: "n\(number)") }
+    try cluster.advance(by: .milliseconds(1500))
+
+    #expect(try cluster.outcome("one").contains("25 node(s) took too much work"))
+    try cluster.advance(by: .seconds(10))
+    #expect(try cluster.outcome("one").contains("25 cannot allocate all claims"))
+  }
+
   @Test func `a node that gets the devices during a pause is searched again`() throws {
     #expect(try claim() == "")
 

@@ -30,6 +30,23 @@ import Testing
     #expect(drain(&queue, at: .seconds(2)) == ["web"])
   }
 
+  @Test func thePausedSearchesOfANamespaceReturnOneAtATime() {
+    var queue = SchedulingQueue()
+    func pause(_ name: String, in namespace: String, notBefore end: Int) {
+      queue.addPausedSearch(
+        ObjectKey(namespace: namespace, name: name), priority: 0, notBefore: .seconds(end),
+        spacing: .seconds(1))
+    }
+    for name in ["a", "b", "c", "gone"] { pause(name, in: "busy", notBefore: 1) }
+    pause("other", in: "quiet", notBefore: 1)
+    queue.remove(ObjectKey(namespace: "busy", name: "gone"))
+
+    #expect(drain(&queue, at: .seconds(1)) == ["a", "other"])
+    pause("a", in: "busy", notBefore: 2)
+
+    #expect((2...4).map { drain(&queue, at: .seconds($0)) } == [["b"], ["c"], ["a"]])
+  }
+
   @Test func wokenPodsComeAfterNewOnesAndAtALimitedRate() {
     var queue = SchedulingQueue()
     for index in 0..<500 {
