@@ -3,6 +3,7 @@ import CommandSupport
 import ComponentSupport
 import Host
 import Logging
+import MachineIdentity
 import Scheduler
 
 struct SchedulerCommand: AsyncParsableCommand {
@@ -38,9 +39,9 @@ struct SchedulerCommand: AsyncParsableCommand {
       process.logger.warning(
         "--config: these fields have no effect: \(configuration.ignoredKeys.joined(separator: ", "))")
     }
-    let scheduler = Scheduler(configuration: configuration, seed: ComponentProcess.seed) {
-      Clocks.uptime
-    }
+    let scheduler = Scheduler(
+      configuration: configuration, seed: ComponentProcess.seed, hostName: MachineIdentity.hostName,
+      stopwatch: { Clocks.uptime })
     try await process.run(scheduler)
   }
 }

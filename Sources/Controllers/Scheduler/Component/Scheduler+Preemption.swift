@@ -37,14 +37,15 @@ extension Scheduler {
       let isLeaving = victim.isTerminating || victims[victim.key] == victim.uid
       victims[victim.key] = victim.uid
       place(victim, on: node)
-      if !isLeaving { mark(removal) }
+      if !isLeaving { mark(removal, generation: victim.generation) }
     }
   }
 
-  private mutating func mark(_ removal: VictimRemoval) {
+  private mutating func mark(_ removal: VictimRemoval, generation: Int) {
     let condition = PodCondition.with {
       $0.type = PodConditionType.disruptionTarget
       $0.status = .true
+      $0.observedGeneration = generation
       $0.reason = ObjectReader.preemptionReason
       $0.message =
         "\(configuration.profiles[removal.profile].name): preempting to accommodate a higher priority pod"
@@ -93,6 +94,7 @@ extension Scheduler {
     record(
       .normal, "Preempted", action: "Preempting",
       "Preempted by pod \(removal.preemptorUID) on node \(removal.node)",
-      about: removal.victim, uid: removal.victimUID, profile: removal.profile)
+      about: removal.victim, uid: removal.victimUID, profile: removal.profile,
+      related: .init(apiVersion: "v1", kind: "Pod", key: removal.preemptor, uid: removal.preemptorUID))
   }
 }

@@ -45,6 +45,7 @@ package struct Scheduler: Component {
 
   let configuration: SchedulerConfiguration
   let stopwatch: @Sendable () -> Duration
+  private let hostName: String
   var cluster = ClusterState()
   var reader = ObjectReader()
   var algorithm: SchedulingAlgorithm
@@ -73,13 +74,15 @@ package struct Scheduler: Component {
   private var outputs: [ComponentOutput] = []
 
   /// - Parameter seed: Decides between nodes with the same score.
+  /// - Parameter hostName: Tells the Events of this scheduler from those of other masters.
   /// - Parameter stopwatch: Times the algorithm for the metrics, since `time` stands still during an input. No
   ///   decision may depend on it.
   package init(
-    configuration: SchedulerConfiguration = SchedulerConfiguration(), seed: UInt64,
+    configuration: SchedulerConfiguration = SchedulerConfiguration(), seed: UInt64, hostName: String = "",
     stopwatch: @escaping @Sendable () -> Duration = { .zero }
   ) {
     self.stopwatch = stopwatch
+    self.hostName = hostName
     self.configuration = configuration
     algorithm = SchedulingAlgorithm(profiles: configuration.profiles, seed: seed)
     metrics = SchedulerMetrics(profiles: configuration.profiles.map(\.name))
@@ -234,12 +237,14 @@ package struct Scheduler: Component {
 
   mutating func record(
     _ type: EventType, _ reason: String, action: String, _ message: String, about key: ObjectKey, uid: String,
-    profile: Int
+    profile: Int, related: RecordedEvent.Subject? = nil
   ) {
     var event = RecordedEvent(
       RecordedEvent.Subject(apiVersion: "v1", kind: "Pod", key: key, uid: uid), type, reason: reason,
       message: message, source: configuration.profiles[profile].name)
     event.action = action
+    event.instance = "\(event.source)-\(hostName)"
+    event.related = related
     emit(.event(event))
   }
 }

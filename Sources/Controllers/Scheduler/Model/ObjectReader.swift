@@ -26,6 +26,7 @@ struct ObjectReader: Sendable {
     let visible = PodLabels(
       namespace: info.key.namespace, labels: Labels(metadata.labels), isTerminating: isTerminating)
     if info.labels.value != visible { info.labels = labels.shared(Interned(visible)) }
+    info.generation = metadata.generation
     info.startTime = status.startTime?.seconds ?? .max
     info.isPreempted =
       isTerminating

@@ -20,6 +20,7 @@ struct PodInfo: Equatable, Sendable {
   var startTime: Int64
   /// The pod is terminating because a scheduler preempted it.
   var isPreempted: Bool
+  var generation = 0
 
   var isTerminating: Bool { labels.value.isTerminating }
   var claimKeys: [ObjectKey] { claims.map { ObjectKey(namespace: key.namespace, name: $0.name) } }

@@ -57,6 +57,8 @@ struct EventCorrelator: Sendable {
   private static let maxSeries = 32
   private static let generationSize = 2048
   private static let maxMessageBytes = 16 << 10
+  /// The API server's limit for an Event with an `eventTime`.
+  private static let maxNoteBytes = 1024
 
   /// When `recent` is full it becomes `older`, so the origins that were quiet longest are forgotten.
   private var recent: [Origin: History] = [:]
@@ -83,7 +85,17 @@ struct EventCorrelator: Sendable {
     history.budget -= 1
     let series = history.series[index]
     let text = series.message ?? "(combined from similar events): " + message
-    return Write(event: Self.object(event, series, text), isRepeat: series.count > 1)
+    let object = Self.object(event, series, event.instance.isEmpty ? text : Self.note(text))
+    return Write(event: object, isRepeat: series.count > 1)
+  }
+
+  private static func note(_ message: String) -> String {
+    guard message.utf8.count > maxNoteBytes else { return message }
+    let ending = " ..."
+    var note = String(decoding: message.utf8.prefix(maxNoteBytes - ending.utf8.count), as: UTF8.self)
+    // A character that was cut has become a replacement character, which may be longer.
+    if note.utf8.count + ending.utf8.count > maxNoteBytes { note.unicodeScalars.removeLast() }
+    return note + ending
   }
 
   private mutating func seriesIndex(
@@ -121,14 +133,21 @@ struct EventCorrelator: Sendable {
       for (name, value) in pairs where !value.isEmpty { object.append(name, .string(value)) }
       return .object(object)
     }
-    let subject = event.subject
+    func reference(to subject: RecordedEvent.Subject) -> JSONValue {
+      fields([
+        "apiVersion": subject.apiVersion, "kind": subject.kind, "namespace": subject.key.namespace,
+        "name": subject.key.name, "uid": subject.uid, "resourceVersion": subject.resourceVersion,
+        "fieldPath": subject.fieldPath,
+      ])
+    }
     var object = fields([
       "apiVersion": "v1", "kind": "Event", "type": event.type.rawValue, "reason": event.reason,
       "message": message, "action": event.action, "firstTimestamp": series.firstAt.text,
       "lastTimestamp": series.lastAt.text, "reportingComponent": event.source,
-      "reportingInstance": event.host,
+      "reportingInstance": event.instance.isEmpty ? event.host : event.instance,
+      "eventTime": event.instance.isEmpty ? "" : series.firstAt.microText,
     ])
-    let namespace = subject.key.namespace
+    let namespace = event.subject.key.namespace
     var metadata = fields(["name": series.name, "namespace": namespace.isEmpty ? "default" : namespace])
     // As in client-go, a combined Event has none, since they describe only one of its events.
     if series.message != nil, !event.annotations.isEmpty {
@@ -137,11 +156,8 @@ struct EventCorrelator: Sendable {
       metadata["annotations"] = .object(annotations)
     }
     object["metadata"] = metadata
-    object["involvedObject"] = fields([
-      "apiVersion": subject.apiVersion, "kind": subject.kind, "namespace": namespace,
-      "name": subject.key.name,
-      "uid": subject.uid, "resourceVersion": subject.resourceVersion, "fieldPath": subject.fieldPath,
-    ])
+    object["involvedObject"] = reference(to: event.subject)
+    if let related = event.related { object["related"] = reference(to: related) }
     object["source"] = fields(["component": event.source, "host": event.host])
     object["count"] = .integer(Int64(series.count))
     return object

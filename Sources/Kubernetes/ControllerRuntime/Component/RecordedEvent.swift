@@ -44,6 +44,11 @@ package struct RecordedEvent: Sendable {
   package var host = ""
   /// For example `Binding`.
   package var action = ""
+  /// The reporting process, such as `default-scheduler-HOST`. With it and `action`, the Event has all that
+  /// events.k8s.io requires.
+  package var instance = ""
+  /// A second object, such as the pod that preempts the subject.
+  package var related: Subject?
   /// Those of the Event, for programs that read it.
   package var annotations: [String: String] = [:]
 

@@ -33,6 +33,18 @@ import Testing
     #expect(write?.event.at("metadata", "annotations") == ["a": "1", "b": ""])
   }
 
+  @Test(arguments: ["x", "€"])
+  func `the message of an Event with an eventTime is cut to what the API server accepts`(letter: String) {
+    var (correlator, long) = (EventCorrelator(), event("a" + String(repeating: letter, count: 2000)))
+    long.instance = "test-host"
+
+    let written = correlator.write(long, at: now)?.event
+
+    let message = written?.string(at: "message") ?? ""
+    #expect(written?.string(at: "eventTime") == now.microText)
+    #expect(message.hasSuffix(letter + " ...") && (1020...1024).contains(message.utf8.count))
+  }
+
   @Test func `from the tenth on similar events are combined`() {
     var correlator = EventCorrelator()
 
