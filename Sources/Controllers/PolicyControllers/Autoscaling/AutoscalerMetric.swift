@@ -50,6 +50,18 @@ enum AutoscalerMetric {
     }
   }
 
+  /// What the summary of a round's failures puts before this metric's error.
+  var failurePrefix: String {
+    switch self {
+    case .object(let source) where source.target.type == "AverageValue":
+      "failed to get \(source.metric.name) object metric: "
+    case .external(let source) where source.target.averageValue != nil:
+      "failed to get \(source.metric.name) external metric: "
+    case .external(let source): "failed to get external metric \(source.metric.name): "
+    case .resource, .pods, .object, .unknown: ""
+    }
+  }
+
   func request(in namespace: String, selector: LabelSelector, served: ServedResources) throws(PolicyError)
     -> APIRequest
   {
@@ -89,9 +101,9 @@ enum AutoscalerMetric {
       return try Self.propose(source, items.get(or: "unable to get metric \(source.metric.name)"), calculator)
     case .object(let source):
       let object = source.describedObject
-      let place = "\(object.kind) on \(namespace) \(object.name)"
+      let place = "on \(object.kind) \(namespace)/\(object.name)"
       return try Self.propose(
-        source, items.get(or: "unable to get metric \(source.metric.name): \(place)"), calculator)
+        source, items.get(or: "unable to get metric \(source.metric.name) \(place)"), calculator)
     case .external(let source):
       let name = "\(namespace)/\(source.metric.name)/\(source.metric.selector.text)"
       return try Self.propose(source, items.get(or: "unable to get external metric \(name)"), calculator)
@@ -152,10 +164,6 @@ enum AutoscalerMetric {
   private static func propose(
     _ source: ObjectMetricSource, _ items: [JSONValue], _ calculator: ReplicaCalculator
   ) throws(PolicyError) -> Proposal {
-    guard items.count == 1 else {
-      throw MetricsAPI.custom.failure(
-        "the custom metrics API server returned \(items.count) results when we asked for exactly one")
-    }
     let isShared = source.target.type == "AverageValue"
     let (replicas, current) = try propose(
       MetricsAPI.custom.total(of: items), source.target, isShared, calculator)
@@ -164,7 +172,11 @@ enum AutoscalerMetric {
     status.object = ObjectMetricStatus.with {
       ($0.metric, $0.describedObject, $0.current) = (source.metric, source.describedObject, current)
     }
-    let description = "\(source.describedObject.kind) metric \(source.metric.name)"
+    // Upstream's message takes a shared metric of an object for an external one.
+    let description =
+      isShared
+      ? "external metric \(source.metric.name)(\(source.metric.selector.text))"
+      : "\(source.describedObject.kind) metric \(source.metric.name)"
     return Proposal(replicas: replicas, description: description, status: status)
   }
 

@@ -73,7 +73,7 @@ struct AutoscalerRound {
     warn(
       "FailedComputeMetricsReplicas",
       "invalid metrics (\(failures.count) invalid out of \(metrics.count)), first error is: failed to get "
-        + "\(metric.failure.subject) metric value: \(error)")
+        + "\(metric.failure.subject) metric value: \(metric.failurePrefix)\(error)")
     return nil
   }
 }

@@ -53,8 +53,9 @@ enum MetricsAPI: String {
   static func externalMetric(_ metric: MetricIdentifier, in namespace: String) throws(PolicyError)
     -> APIRequest
   {
+    // client-go sends every resource in lower case, so adapters know their metrics by that spelling.
     let resource = GroupVersionResource(
-      group: "external.metrics.k8s.io", version: "v1beta1", resource: metric.name)
+      group: "external.metrics.k8s.io", version: "v1beta1", resource: metric.name.lowercased())
     return .list(resource, namespace: namespace, ListOptions(labelSelector: try selector(of: metric)))
   }
 
@@ -78,7 +79,7 @@ enum MetricsAPI: String {
 
   // MARK: Responses
 
-  /// Returns at least one item.
+  /// Returns at least one item, and for the metric of a single object exactly one.
   func items(of response: APIResponse, to request: APIRequest) throws(PolicyError) -> [JSONValue] {
     switch response {
     case .failure(let status):
@@ -90,6 +91,10 @@ enum MetricsAPI: String {
         "the server could not find the requested resource (get \(request.resource.groupResource))")
     case .success(let list):
       let items = list.array(at: "items")
+      if self == .custom, request.parameters["labelSelector"] == nil, items.count != 1 {
+        throw failure(
+          "the custom metrics API server returned \(items.count) results when we asked for exactly one")
+      }
       guard !items.isEmpty else { throw PolicyError("no metrics returned from \(rawValue) metrics API") }
       return items
     }

@@ -199,6 +199,14 @@ struct DisruptionController: Reconciler {
 }
 
 extension LabelSelectorSpec? {
-  /// The selector as a query has it, for messages.
-  var text: String { self == nil ? "nil" : (try? LabelSelector(self))?.text ?? "invalid" }
+  /// The selector as Go prints it, which is how upstream's conditions and Events have it.
+  var text: String {
+    guard let self else { return "nil" }
+    let labels = self.matchLabels.dictionary.sorted(by: <).map { "\($0.key): \($0.value)," }
+    let expressions = self.matchExpressions.map {
+      "LabelSelectorRequirement{Key:\($0.key),Operator:\($0.operator),Values:[\($0.values.joined(separator: " "))],},"
+    }
+    return "&LabelSelector{MatchLabels:map[string]string{\(labels.joined())},"
+      + "MatchExpressions:[]LabelSelectorRequirement{\(expressions.joined())},}"
+  }
 }
