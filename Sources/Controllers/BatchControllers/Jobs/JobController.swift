@@ -122,6 +122,7 @@ struct JobController: Reconciler {
         onFailure: FailureEvent(job, reason: "FailedDelete", prefix: "Error deleting: "))
     }
     plan.send(all: deletions, despiteFailures: true)
+    release(decision.releasedLast, in: &plan)
     plan.send(
       all: decision.created.map { APIRequest.create($0) },
       onSuccess: SuccessEvent(job, reason: "SuccessfulCreate") { "Created pod: \($0.name)" },

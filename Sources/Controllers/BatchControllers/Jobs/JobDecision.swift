@@ -10,6 +10,8 @@ struct JobDecision {
   /// The pods that lose their finalizer after the status is written.
   private(set) var released: [Pod] = []
   private(set) var deleted: [Pod] = []
+  /// The deleted pods that keep their finalizer until they are terminating.
+  private(set) var releasedLast: [Pod] = []
   private(set) var created: [Pod] = []
   private(set) var limit: PodCreationLimit?
   /// The times at which the decision changes by itself.
@@ -27,6 +29,9 @@ struct JobDecision {
     (status, released) = (accounting.status, accounting.released)
     if let outcome {
       deleted = progress.active.prefix(JobAccounting.batchSize).map(\.pod)
+      let stopped = Set(deleted.map(\.uid))
+      releasedLast = released.filter { stopped.contains($0.uid) }
+      released.removeAll { stopped.contains($0.uid) }
       if accounting.isSettled, progress.active.isEmpty, progress.terminating.isEmpty {
         finish(job, with: outcome, now: now)
       }

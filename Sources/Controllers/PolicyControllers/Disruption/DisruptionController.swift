@@ -18,6 +18,8 @@ struct DisruptionController: Reconciler {
   let name = "disruption-controller"
   let eventSource = "controllermanager"
   private var served = ServedResources()
+  /// The UIDs of the budgets that have been warned of their unmanaged pods, which need not show in the status.
+  private var warned: [ObjectKey: String] = [:]
 
   func register(_ watches: inout Watches) {
     watches.reconcile(PodDisruptionBudget.self)
@@ -31,7 +33,10 @@ struct DisruptionController: Reconciler {
   mutating func reconcile(_ key: ObjectKey, in context: ReconcileContext) -> ReconcilePlan<Step> {
     if let podKey = key.podKey { return check(podKey, in: context) }
     var plan = ReconcilePlan<Step>()
-    guard let budget = context.cache.get(PodDisruptionBudget.self, key) else { return plan }
+    guard let budget = context.cache.get(PodDisruptionBudget.self, key) else {
+      warned[key] = nil
+      return plan
+    }
     let selector: LabelSelector
     do { selector = try LabelSelector(budget.spec.selector) } catch {
       return failSafe(
@@ -81,17 +86,16 @@ struct DisruptionController: Reconciler {
     }
   }
 
-  /// Events are recorded only with a change of the status, so that a budget at rest causes no writes.
-  private func update(
+  /// Events are recorded only with a change, so that a budget at rest causes no writes.
+  private mutating func update(
     _ budget: PodDisruptionBudget, pods: [Pod], scales: OwnerScales?, now: Timestamp
   ) throws(PolicyError) -> ReconcilePlan<Step> {
     var plan = ReconcilePlan<Step>()
     let evaluation = try BudgetEvaluation(budget, pods: pods, scale: scales?.total, now: now)
     if let timeout = evaluation.nextTimeout { plan.requeue(after: timeout.elapsed(since: now)) }
-    guard evaluation.status != budget.status else { return plan }
-    plan.send(.updateStatus(budget.with { $0.status = evaluation.status }))
-    if pods.isEmpty { plan.event(budget, .normal, reason: "NoPods", message: "No matching pods found") }
-    if scales?.hasUnmanagedPods == true {
+    if scales?.hasUnmanagedPods != true {
+      warned[budget.key] = nil
+    } else if warned.updateValue(budget.uid, forKey: budget.key) != budget.uid {
       plan.event(
         budget, .warning, reason: "UnmanagedPods",
         message: """
@@ -101,6 +105,9 @@ struct DisruptionController: Reconciler {
           integer value.
           """)
     }
+    guard evaluation.status != budget.status else { return plan }
+    plan.send(.updateStatus(budget.with { $0.status = evaluation.status }))
+    if pods.isEmpty { plan.event(budget, .normal, reason: "NoPods", message: "No matching pods found") }
     for pod in evaluation.notDeleted {
       plan.event(
         pod, .warning, reason: "NotDeleted",

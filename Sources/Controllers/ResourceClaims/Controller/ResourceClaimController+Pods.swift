@@ -51,7 +51,8 @@ extension ResourceClaimController {
       } else {
         plan.event(
           pod, .warning, reason: Self.failureReason,
-          message: prefix + "resource claim template \"\(templateName)\" not found")
+          message: prefix + "resource claim template \"\(templateName)\": "
+            + "resourceclaimtemplate.resource.k8s.io \"\(templateName)\" not found")
       }
     }
     guard !statuses.isEmpty else { return plan }
