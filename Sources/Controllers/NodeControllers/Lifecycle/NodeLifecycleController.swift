@@ -5,7 +5,7 @@ internal import KubeObject
 internal import KubeTypes
 internal import NodeLiveness
 
-/// Marks silent nodes as unreachable, mirrors conditions as taints, and takes the pods of unhealthy nodes out of
+/// Marks silent nodes as unreachable, mirrors conditions as taints, and takes the pods of silent nodes out of
 /// their Services. `TaintEvictionController` does the evicting.
 ///
 /// A key is a node, a pod, or `monitorKey`, which drives the `HeartbeatMonitor`.
@@ -84,9 +84,14 @@ struct NodeLifecycleController: Reconciler {
       if let old { removedNodes.append(RecordedEvent.Subject(old)) }
       return [Self.monitorKey]
     }
-    let wasUnhealthy = records[name]?.readiness.isUnhealthy ?? false
+    let before = records[name]?.readiness
     let readiness = note(new, in: context)
-    let pods = readiness.isUnhealthy && !wasUnhealthy ? context.cache.pods(onNode: name).map(\.key) : []
+    // Pods go on serving while their kubelet reports a fault, such as a runtime that is away.
+    let arePodsInDoubt =
+      readiness == .unreachable
+      ? before != .unreachable
+      : readiness == .notReady && (before == nil || (new.isShuttingDown && old?.isShuttingDown != true))
+    let pods = arePodsInDoubt ? context.cache.pods(onNode: name).map(\.key) : []
     return monitorKeys(for: name) + [change.key] + pods
   }
 

@@ -29,6 +29,9 @@ extension Node {
     return "\(region ?? "")/\(zone ?? "")"
   }
 
+  /// Its pods are about to stop. Their objects stay, so nothing else takes them out of their Services beforehand.
+  var isShuttingDown: Bool { readyCondition?.message.hasSuffix("node is shutting down") == true }
+
   /// Returns the node with the conditions that its kubelet reports set to Unknown.
   func withUnknownConditions(at now: Timestamp) -> Node {
     var conditions = status.conditions

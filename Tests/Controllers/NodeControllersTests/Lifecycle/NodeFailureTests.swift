@@ -84,6 +84,26 @@ struct NodeFailureTests {
     #expect(fleet.cluster.get(Node.self, "new")?.readyCondition?.reason == "NodeStatusNeverUpdated")
   }
 
+  @Test func podsStayReadyUntilANodeThatReportsAFaultFallsSilent() throws {
+    let fleet = try NodeFleet(nodes: 3)
+    try fleet.post("Ready", "False", on: "n1")
+    try fleet.advance(0.1)
+    #expect(fleet.cluster.get(Pod.self, "p1")?.isReady == true)
+
+    fleet.silent = ["n1"]
+    try fleet.advance(5)
+    #expect(fleet.cluster.get(Pod.self, "p1")?.isReady == false)
+  }
+
+  @Test func thePodsOfANodeThatShutsDownAreMarked() throws {
+    let fleet = try NodeFleet(nodes: 3)
+    try fleet.cluster.patch(
+      Node.self, "n1", subresource: "status",
+      "status: {conditions: [{type: Ready, status: 'False', message: node is shutting down}]}")
+    try fleet.advance(0.1)
+    #expect(fleet.cluster.get(Pod.self, "p1")?.isReady == false)
+  }
+
   @Test func aPodThatArrivesOnADeadNodeIsMarkedToo() throws {
     let fleet = try NodeFleet(nodes: 3)
     fleet.silent = ["n1"]
