@@ -17,6 +17,7 @@ import pytest
 
 from cluster import free_ports, tern_binary
 from control_plane import ControlPlane
+from isolation import HAS_NAMESPACE
 from polling import eventually
 
 pytestmark = pytest.mark.tern
@@ -198,16 +199,17 @@ def test_a_lost_datagram_is_sent_again(plane, tmp_path):
 
 
 @contextlib.contextmanager
-def name_server(address):
+def name_server(address, at=("127.0.0.1", 0)):
     """Gives every name the attribute `address`, and is silent while that is None."""
 
     def respond(request, client, server):
         (asked, listener), address = request, server.address
         if address:
             record = struct.pack("!3HIH", 0xC00C, 1, 1, 300, 4) + socket.inet_aton(address)
-            listener.sendto(asked[:2] + struct.pack("!5H", 0x8180, 1, 1, 0, 0) + asked[12:] + record, client)
+            header, question = struct.pack("!5H", 0x8180, 1, 1, 0, 0), asked[12 : asked.index(0, 12) + 5]
+            listener.sendto(asked[:2] + header + question + record, client)
 
-    with socketserver.UDPServer(("127.0.0.1", 0), respond) as server:
+    with socketserver.UDPServer(at, respond) as server:
         server.address, server.endpoint = address, f"127.0.0.1:{server.server_address[1]}"
         threading.Thread(target=server.serve_forever, args=[0.05]).start()
         try:
@@ -278,3 +280,66 @@ def test_stub_domains_and_hosts_outlast_a_mistake_and_a_restart(plane, tmp_path)
     eventually(lambda: "hosts: line 1" in str(plane.items(f"{system}/events")), 90, plane.logs)
     plane.api.done("DELETE", f"{system}/configmaps/kube-dns")
     eventually(lambda: address_of("nas.test", port) is None, 90, plane.logs)
+
+
+def test_a_stub_domains_server_with_an_outside_name_is_found_once_that_resolves(
+    plane, tmp_path, pytestconfig
+):
+    if not pytestconfig.stash.get(HAS_NAMESPACE, False):
+        pytest.skip("needs port 53 in a network namespace")
+    port, configs = free_ports(1)[0], "/api/v1/namespaces/kube-system/configmaps"
+    data = {"stubDomains": json.dumps({"corp.test": ["ns.example.test"]})}
+    plane.api.done("POST", configs, {"metadata": {"name": "kube-dns"}, "data": data})
+    with name_server(None) as upstream, name_server("192.0.2.1", at=("127.0.0.7", 53)):
+        server = start(plane, "dns", tmp_path, *dns_flags(port), f"--upstream={upstream.endpoint}")
+        eventually(lambda: resolves(port) and "no response from" in server.log.read_text(), 90, plane.logs)
+        assert address_of("a.corp.test", port) is None
+
+        upstream.address = "127.0.0.7"
+
+        eventually(lambda: address_of("a.corp.test", port) == "192.0.2.1", 90, plane.logs)
+    plane.api.done("DELETE", f"{configs}/kube-dns")
+
+
+def send_framed(connection, message):
+    connection.sendall(struct.pack("!H", len(message)) + message)
+
+
+def receive_framed(connection):
+    with connection.makefile("rb") as stream:
+        return stream.read(int.from_bytes(stream.read(2), "big"))
+
+
+def test_a_connection_to_an_upstream_server_is_reused_and_replaced_when_it_breaks(plane, tmp_path):
+    def accept():
+        connection = stack.enter_context(upstream.accept()[0])
+        connection.settimeout(30)
+        return connection
+
+    def answer(connection):
+        asked = receive_framed(connection)
+        send_framed(connection, asked[:2] + b"\x81\x80" + asked[4:])
+        return receive_framed(client)[2:]
+
+    port = free_ports(1)[0]
+    with contextlib.ExitStack() as stack:
+        upstream = stack.enter_context(socket.create_server(("127.0.0.1", 0)))
+        upstream.settimeout(30)
+        start(plane, "dns", tmp_path, *dns_flags(port), f"--upstream=127.0.0.1:{upstream.getsockname()[1]}")
+        eventually(lambda: resolves(port), 90, plane.logs)
+        client = stack.enter_context(socket.create_connection(("127.0.0.1", port), 30))
+        send_framed(client, query("a.test"))
+        first = accept()
+        assert answer(first) == b"\x81\x80" + query("a.test")[4:]
+
+        send_framed(client, query("b.test"))
+        assert answer(first) == b"\x81\x80" + query("b.test")[4:]
+
+        send_framed(client, query("c.test"))
+        assert receive_framed(first)
+        first.close()
+        second = accept()
+        assert answer(second) == b"\x81\x80" + query("c.test")[4:]
+
+        send_framed(second, b"unasked")
+        assert second.recv(1) == b""

@@ -420,6 +420,22 @@ import Testing
     #expect(servers(for: "a.corp.test.") == ["10.0.0.1", "10.0.0.2", "10.96.0.5", "10.0.0.9"])
   }
 
+  @Test mutating func `a server with an outside name is looked up, and keeps its address on a failure`()
+    throws
+  {
+    let name = try #require(DomainName("ns.example"))
+    #expect(try configure(#"stubDomains: '{"corp.test": ["ns.example", "10.0.0.1"]}'"#).isEmpty)
+    #expect(servers(for: "a.corp.test.") == ["10.0.0.1"])
+
+    let begun = [0, 1].map { server.beginLookups(at: .seconds($0)) }
+    server.finishLookup(of: name, with: IPAddress("192.0.2.7"), at: .seconds(1))
+    let repeated = [30, 31].map { server.beginLookups(at: .seconds($0)) }
+    server.finishLookup(of: name, with: nil, at: .seconds(31))
+
+    #expect(begun == [[name], []] && repeated == [[], [name]])
+    #expect(servers(for: "a.corp.test.") == ["192.0.2.7", "10.0.0.1"])
+  }
+
   @Test(arguments: [
     ("corp.test.", true, "192.0.2.53"), ("lab.corp.test.", true, "10.0.0.1"),
     ("a.lab.corp.test.", true, "10.0.0.2"), ("corp.test.", false, "10.0.0.1"),
@@ -436,7 +452,7 @@ import Testing
 
   @Test mutating func `a bad item is reported, and costs only itself`() throws {
     let data = [
-      #"stubDomains: '{"*": ["10.0.0.1"], "corp.test": ["?", 7, "10.0.0.2"], "lab.test": ["ns.example"]}'"#,
+      #"stubDomains: '{"*": ["10.0.0.1"], "corp.test": ["?", 7, "10.0.0.2"], "lab.test": ["10.0.0.256"]}'"#,
       #"upstreamNameservers: '["?", "10.0.1.1", "10.0.1.2", "10.0.1.3", "10.0.1.4"]'"#,
       #"hosts: "nonsense\nfe80::1%lo0 *.test nas""#, "federations: 'a=b'",
     ]

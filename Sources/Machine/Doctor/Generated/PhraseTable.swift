@@ -230,6 +230,7 @@ let phraseTable = """
   cannot delete stale conntrack entries so some clients may get no response
   cannot fetch an issuer's keys
   cannot find out which Services nft refuses and will try again
+  cannot find the address of
   cannot import
   cannot import the images of
   cannot initialize node
@@ -383,6 +384,7 @@ let phraseTable = """
   has Traefik
   has an address see the ConfigMap
   has an invalid command line or configuration see its message above If the cause is in
+  has as a server
   has capacity requests but this scheduler lacks DRAConsumableCapacity
   has expired
   has failed
@@ -811,6 +813,7 @@ let phraseTable = """
   which is not in the cluster
   which lacks the security fixes of
   which tern
+  which the ConfigMap
   will not be allocated
   with binding
   with tern member remove

@@ -8,6 +8,8 @@ struct DNSConfiguration: Sendable {
     case address(UpstreamServer)
     /// A name in the cluster's domain, or of a host entry.
     case name(DomainName)
+    /// Any other name. The upstream servers have its address.
+    case outside(DomainName)
   }
 
   static let key = ObjectKey(namespace: "kube-system", name: "kube-dns")
@@ -131,13 +133,12 @@ struct DNSConfiguration: Sendable {
     for word in words(in: list, at: place) {
       if let server = UpstreamServer(word) {
         servers.append(.address(server))
-      } else if let name = Self.name(word),
-        name.words(under: clusterDomain) != nil || addressesByName[name] != nil
-      {
-        servers.append(.name(name))
+      } else if let name = Self.name(word), name.words.last?.allSatisfy(\.isNumber) == false {
+        // A name that ends in a number is a mistyped address (RFC 1123, section 2.1).
+        let isOwn = name.words(under: clusterDomain) != nil || addressesByName[name] != nil
+        servers.append(isOwn ? .name(name) : .outside(name))
       } else {
-        problems.append(
-          "\(place): \(Self.quoted(word)) is not an IP address, a Service's full name or a name in hosts")
+        problems.append("\(place): \(Self.quoted(word)) is neither an IP address nor a host name")
       }
     }
     return servers

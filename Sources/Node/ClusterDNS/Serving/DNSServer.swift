@@ -97,6 +97,7 @@ package final class DNSServer: @unchecked Sendable {
         seconds += 1
       }
       await followConfiguration()
+      lookUpStubServers()
       do { try await listen(on: addresses) } catch {
         // A saved address may no longer be the machine's.
         if isSynced { throw error }
@@ -142,6 +143,20 @@ package final class DNSServer: @unchecked Sendable {
     let saved = file?.read()
     link.send { server, _ in
       server.restoreConfiguration(from: saved)
+      return []
+    }
+  }
+
+  private func lookUpStubServers() {
+    link.send { [link, forwarder] server, _ in
+      for name in server.beginLookups(at: forwarder.uptime) {
+        forwarder.lookUp(name, at: server.upstreams) { address in
+          link.send { server, _ in
+            server.finishLookup(of: name, with: address, at: forwarder.uptime)
+            return []
+          }
+        }
+      }
       return []
     }
   }

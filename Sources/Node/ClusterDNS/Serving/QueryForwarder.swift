@@ -6,7 +6,7 @@ internal import NIOPosix
 
 /// Answers from the cache, or else asks the upstream servers in the order that `UpstreamHealth` gives.
 ///
-/// Each attempt has a socket and an ID of its own, both random, which makes a response hard to forge (RFC 5452).
+/// Each attempt over UDP has a socket and an ID of its own, both random, which makes a response hard to forge (RFC 5452).
 /// `@unchecked Sendable`: the state belongs to the loop.
 final class QueryForwarder: @unchecked Sendable {
   /// Stub resolvers wait five seconds, in which a third server is still asked.
@@ -23,6 +23,7 @@ final class QueryForwarder: @unchecked Sendable {
   private(set) var cache: UpstreamCache
   private let loop: any EventLoop
   private let logger: Logger
+  private let idle = IdleConnections()
   private var inFlight = ForwardingLimit()
   private var health = UpstreamHealth()
   private var nextWarning = NIODeadline.distantPast
@@ -33,7 +34,7 @@ final class QueryForwarder: @unchecked Sendable {
     self.logger = logger
   }
 
-  private var uptime: Duration { .nanoseconds(loop.now.uptimeNanoseconds) }
+  var uptime: Duration { .nanoseconds(loop.now.uptimeNanoseconds) }
 
   func forward(_ query: ForwardedQuery, for client: IPAddress, respond: @escaping @Sendable ([UInt8]) -> Void)
   {
@@ -52,6 +53,25 @@ final class QueryForwarder: @unchecked Sendable {
     attempt(query, at: order, until: loop.now + Self.totalTimeout, fallback: nil) {
       self.inFlight.release(for: client, in: query.domain)
       respond($0)
+    }
+  }
+
+  /// Finds an address for this server's own use: the first of IPv4, or else of IPv6.
+  func lookUp(
+    _ name: DomainName, at servers: [UpstreamServer], types: ArraySlice<RecordType> = [.a, .aaaa],
+    finish: @escaping @Sendable (IPAddress?) -> Void
+  ) {
+    guard let type = types.first else {
+      warn("cannot find the address of \(name), which the ConfigMap \(DNSConfiguration.key) has as a server")
+      return finish(nil)
+    }
+    let message = DNSMessage(
+      flags: .recursionDesired, questions: [.init(name: name, type: type)], edns: .init())
+    let query = ForwardedQuery(message, over: .udp, for: name, after: [], to: servers)
+    attempt(query, at: health.order(of: servers)[...], until: loop.now + Self.totalTimeout, fallback: nil) {
+      let answers = (try? DNSMessage(decoding: $0))?.answers ?? []
+      for case .address(let address) in answers.map(\.content) { return finish(address) }
+      self.lookUp(name, at: servers, types: types.dropFirst(), finish: finish)
     }
   }
 
@@ -91,33 +111,53 @@ final class QueryForwarder: @unchecked Sendable {
     }
   }
 
-  private func exchange(_ query: ForwardedQuery, with server: UpstreamServer, timeout: TimeAmount)
-    -> EventLoopFuture<
-      Exchange.Response
-    >
-  {
+  private func exchange(
+    _ query: ForwardedQuery, with server: UpstreamServer, timeout: TimeAmount, mayReuse: Bool = true
+  ) -> EventLoopFuture<Exchange.Response> {
     let promise = loop.makePromise(of: Exchange.Response.self)
-    let maximumTTL = cache.clientTTL
-    let initializer: @Sendable (any Channel) -> EventLoopFuture<Void> = { channel in
-      promise.futureResult.whenComplete { _ in channel.close(promise: nil) }
+    let (maximumTTL, deadline) = (cache.clientTTL, loop.now + timeout)
+    let begin: @Sendable (any Channel) -> EventLoopFuture<Void> = { [idle] channel in
+      let exchange = NIOLoopBound(
+        Exchange(query, maximumTTL: maximumTTL, promise: promise), eventLoop: channel.eventLoop)
+      promise.futureResult.whenComplete { result in
+        guard case .success = result, query.transport == .tcp, !exchange.value.hasUnreadBytes else {
+          return channel.close(promise: nil)
+        }
+        channel.pipeline.syncOperations.removeHandler(exchange.value, promise: nil)
+        idle.keep(channel, to: server)
+      }
       return channel.eventLoop.makeCompletedFuture {
-        try channel.pipeline.syncOperations.addHandler(
-          Exchange(query, maximumTTL: maximumTTL, promise: promise))
+        try channel.pipeline.syncOperations.addHandler(exchange.value, position: .first)
       }
     }
-    let connection = loop.makeCompletedFuture {
-      try Self.socketAddress(of: server)
+    let timer = loop.scheduleTask(in: timeout) { promise.fail(ChannelError.connectTimeout(timeout)) }
+    let result = promise.futureResult.always { _ in timer.cancel() }
+    guard query.transport == .tcp, mayReuse, let channel = idle.take(to: server) else {
+      connect(to: server, over: query.transport, begin).cascadeFailure(to: promise)
+      return result
     }
-    .flatMap { [loop] address in
-      query.transport == .tcp
-        ? ClientBootstrap(group: loop).channelInitializer(initializer).connect(to: address)
-        : DatagramBootstrap(group: loop).channelInitializer(initializer).connect(to: address)
+    begin(channel).cascadeFailure(to: promise)
+    // A server may close an idle connection while a query is on its way, which is no sign that it is down.
+    return result.flatMapError { [self] error in
+      guard loop.now < deadline else { return loop.makeFailedFuture(error) }
+      return exchange(query, with: server, timeout: deadline - loop.now, mayReuse: false)
     }
-    connection.cascadeFailure(to: promise)
-    let timer = loop.scheduleTask(in: timeout) {
-      promise.fail(ChannelError.connectTimeout(timeout))
+  }
+
+  private func connect(
+    to server: UpstreamServer, over transport: Transport,
+    _ begin: @escaping @Sendable (any Channel) -> EventLoopFuture<Void>
+  ) -> EventLoopFuture<any Channel> {
+    loop.makeCompletedFuture { try Self.socketAddress(of: server) }.flatMap { [loop] address in
+      guard transport == .tcp else {
+        return DatagramBootstrap(group: loop).channelInitializer(begin).connect(to: address)
+      }
+      return ClientBootstrap(group: loop)
+        .channelInitializer { channel in
+          channel.pipeline.addHandler(IdleConnections.Guard()).flatMap { begin(channel) }
+        }
+        .connect(to: address)
     }
-    return promise.futureResult.always { _ in timer.cancel() }
   }
 
   /// An interface can come and go, so its name is looked up each time.
@@ -142,7 +182,7 @@ final class QueryForwarder: @unchecked Sendable {
 }
 
 /// One query and its response, on a connected socket.
-private final class Exchange: ChannelInboundHandler {
+private final class Exchange: ChannelInboundHandler, RemovableChannelHandler {
   typealias InboundIn = ByteBuffer
   /// `bytes` are for the client, and `received` is what the server has sent. Both have the TTLs cut.
   typealias Response = (bytes: [UInt8], isFailure: Bool, received: [UInt8])
@@ -160,6 +200,12 @@ private final class Exchange: ChannelInboundHandler {
     self.maximumTTL = maximumTTL
     self.query = query
     self.promise = promise
+  }
+
+  var hasUnreadBytes: Bool { received.readableBytes > 0 }
+
+  func handlerAdded(context: ChannelHandlerContext) {
+    if context.channel.isActive { channelActive(context: context) }
   }
 
   func channelActive(context: ChannelHandlerContext) {

@@ -59,6 +59,7 @@ package struct NameServer: HostedComponent {
   private var listening: [IPAddress] = []
   private var servesUnsynced = false
   private var isTickDue = false
+  private var outsideServers = OutsideServers()
   /// As it was last read, with its mistakes.
   private var lastConfigMap: ConfigMap?
   /// Whether the ConfigMap has been forbidden since the start, or a key of it useless, so that the saved one should
@@ -108,7 +109,18 @@ package struct NameServer: HostedComponent {
     return [.log(.info, "forwarding other names to \(upstreams.map(\.description).joined(separator: ", "))")]
   }
 
-  private var upstreams: [UpstreamServer] {
+  /// The names of stub domains' servers to look up now at `upstreams`. Each needs a call of `finishLookup`.
+  mutating func beginLookups(at uptime: Duration) -> [DomainName] {
+    var names: Set<DomainName> = []
+    for case .outside(let name) in zone.configuration.allStubServers { names.insert(name) }
+    return outsideServers.beginLookups(among: names, at: uptime)
+  }
+
+  mutating func finishLookup(of name: DomainName, with address: IPAddress?, at uptime: Duration) {
+    outsideServers.finishLookup(of: name, with: address, at: uptime)
+  }
+
+  var upstreams: [UpstreamServer] {
     settings.hasOwnUpstreams || zone.configuration.upstreams.isEmpty
       ? settings.upstreams : zone.configuration.upstreams
   }
@@ -186,6 +198,7 @@ package struct NameServer: HostedComponent {
   private func locate(_ server: DNSConfiguration.StubServer) -> UpstreamServer? {
     switch server {
     case .address(let server): return server
+    case .outside(let name): return outsideServers.address(of: name).map(UpstreamServer.init(address:))
     case .name(let name):
       guard case .found(let contents) = zone.lookup(name, for: .init(type: .any, limit: 1, offset: 0)) else {
         return nil
