@@ -40,7 +40,10 @@ extension DeviceManager {
       case .wait(let reason): waits[request.resource] = .some(reason)
       case .fail(let message): fail(request, of: uid, message)
       case .pin(let cpus): pin(cpus, for: request, of: uid)
-      case .reject(let rejection): reject(uid, rejection)
+      case .reject(let rejection):
+        counts.pinningRequests += 1
+        counts.pinningErrors += 1
+        reject(uid, rejection)
       }
     }
     guard let claim = claims[uid], claim.phase == .starting else { return }
@@ -169,6 +172,7 @@ extension DeviceManager {
   mutating func complete(_ request: DeviceRequest, of uid: String) {
     guard let index = claims[uid]?.pending.firstIndex(of: request) else { return }
     claims[uid]?.pending.remove(at: index)
+    if request.isForCPUs { counts.pinningRequests += 1 }
   }
 
   /// A pod that started before the resource had a plugin keeps the containers that it has.
@@ -181,12 +185,14 @@ extension DeviceManager {
     }
     claims[uid]?.phase = .leaving
     claims[uid]?.pending = []
+    if topologyPolicy != nil { counts.admissionErrors += 1 }
     outputs.append(.podFailed(uid: uid, message))
   }
 
   mutating func reject(_ uid: String, _ rejection: PodRejection) {
     claims[uid]?.phase = .leaving
     claims[uid]?.pending = []
+    if topologyPolicy != nil { counts.admissionErrors += 1 }
     outputs.append(.podRejected(uid: uid, rejection))
   }
 

@@ -106,6 +106,7 @@ package struct DeviceManager: Sendable {
   var saveError: String?
   var recovery = Recovery()
   package internal(set) var hasSeenNode = false
+  package internal(set) var counts = PlacementCounts()
 
   package init(cpuPolicy: CPUPolicy? = nil, topologyPolicy: TopologyPolicy? = nil) {
     self.cpuPolicy = cpuPolicy
@@ -149,6 +150,7 @@ package struct DeviceManager: Sendable {
   /// Takes a pod that has been admitted. Unless it `isRunning`, it has to wait for `mayStart`.
   package mutating func add(podUID uid: String, name: String, requests: [DeviceRequest], isRunning: Bool) {
     var claim = claims[uid] ?? Claim(phase: .recorded)
+    if claim.phase == .recorded { counts.admissionRequests += 1 }
     let wasUnknown = recovery.unknownPods.removeValue(forKey: uid) != nil
     // A pod can be resized while the CPU policy is off, and then no longer qualify for its recorded CPUs.
     let pinned = Set(requests.filter(\.isForCPUs).map(\.container))

@@ -100,6 +100,7 @@ package struct KubeletComponent: HostedComponent {
     text.family(failures, .counter, "Operations on pods and containers that failed, probes included.")
     text.sample(failures, "", Double(runtimeErrors))
     series.write(into: &text)
+    kubelet.devices.writeMetrics(into: &text)
   }
 
   private mutating func send(_ task: KubeletTask, at time: ComponentTime) -> [ComponentOutput] {

@@ -7,6 +7,7 @@ import random
 
 import pytest
 
+from metric_series import parse_series
 from real_nodes import KUBERNETES_BIN, UPSTREAM_NODE, RealCluster, wait_for
 from real_pods import container, create, main
 
@@ -74,6 +75,13 @@ def agreed_cpus(cluster, name):
     return ours[0]
 
 
+def cpu_series(cluster, node):
+    series = parse_series(cluster.get(f"/api/v1/nodes/{node}/proxy/metrics"))
+    names = ["pinning_requests_total", "pinning_errors_total", "allocation_per_numa"]
+    names += ["shared_pool_size_millicores", "exclusive_cpu_allocation_count"]
+    return {name: sum(value for _, value in series(f"kubelet_cpu_manager_{name}")) for name in names}
+
+
 @needs_all_cpus
 def test_a_guaranteed_pod_takes_a_cpu_out_of_the_shared_pool(tmp_path):
     with static_kubelets(tmp_path, {}, with_upstream=False) as cluster:
@@ -85,6 +93,10 @@ def test_a_guaranteed_pod_takes_a_cpu_out_of_the_shared_pool(tmp_path):
         own = kernel_view(cluster, "pinned", "node-1")[0]
         assert own.isdigit() and decision(cluster, "pinned", "node-1") == {"main": own}
         wait_for(lambda: kernel_view(cluster, "shared", "node-1")[0] not in (everything, own))
+        counted = cpu_series(cluster, "node-1")
+        assert counted["pinning_requests_total"] == counted["exclusive_cpu_allocation_count"] == 1
+        assert counted["allocation_per_numa"] == 1 and counted["pinning_errors_total"] == 0
+        assert counted["shared_pool_size_millicores"] == (os.cpu_count() - 2) * 1000
 
 
 @pytest.mark.slow
@@ -107,6 +119,7 @@ def test_the_kernel_shows_the_same_cpu_sets_quotas_and_huge_page_mounts(tmp_path
         own = agreed_cpus(cluster, "pinned")
         assert own.isdigit()
         wait_for(lambda: agreed_cpus(cluster, "shared") != everything)
+        assert cpu_series(cluster, "node-1") == cpu_series(cluster, "node-2")
 
         recorded = cluster.output("cat", STATE, node="node-1")
         cluster.output("sh", "-c", f"echo corrupt >{STATE}", node="node-1")

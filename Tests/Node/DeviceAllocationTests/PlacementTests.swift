@@ -68,6 +68,19 @@ import Testing
     #expect(shared == "1-15")
   }
 
+  @Test mutating func `requests, refusals and exclusive CPUs are counted`() {
+    start([.wholeCores], mode: .restricted)
+
+    node.add("a", [request(2, in: "init"), request(2)])
+    node.add("odd", [request(3)])
+    node.add("shared", [])
+
+    let counts = node.manager.counts
+    #expect(counts.pinningRequests == 3 && counts.pinningErrors == 1)
+    #expect(counts.admissionRequests == 3 && counts.admissionErrors == 1)
+    #expect(node.manager.exclusiveCPUCounts == [0: 2, 1: 0] && node.manager.freeCPUCount == 13)
+  }
+
   @Test(arguments: [nil, TopologyPolicy.Mode.restricted])
   mutating func `a pod waits for the CPUs of one that is ending`(mode: TopologyPolicy.Mode?) {
     start(mode: mode)
