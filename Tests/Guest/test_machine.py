@@ -86,6 +86,11 @@ def check_limits(guest, pod):
         assert part["memory"]["workingSetBytes"] > 0 and part["cpu"]["usageCoreNanoSeconds"] > 0
 
 
+def check_oom_scores(guest):
+    for name in ("kube-apiserver", "kube-scheduler", "kube-controller-manager"):
+        assert guest.run(f"cat /proc/$(pgrep -of ^{name})/oom_score_adj").strip() == "-997"
+
+
 def restart_service(guest, pod):
     guest.run("systemctl restart tern tern-shutdown")
 
@@ -146,6 +151,7 @@ def test_a_machine_from_installation_to_purge(image, deb, tmp_path):
         # CRI-O's default is the systemd driver.
         pod = deploy(guest, "web") if image == "crio" else change_driver(guest)
         check_limits(guest, pod)
+        check_oom_scores(guest)
         restart_service(guest, pod)
         lose_power(guest, reboot(guest, pod))
         remove(guest, image)

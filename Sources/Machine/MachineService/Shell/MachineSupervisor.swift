@@ -150,7 +150,8 @@ struct MachineSupervisor: Supervisor {
     guard role != .node, let user else { return options }
     options.user = (user.user, user.group)
     options.keepsNetworkCapabilities = role == .balance
-    options.oomScoreAdjustment = role == .master ? -900 : 0
+    // The score of kubeadm's static pods. With a higher one, a server would be killed before a Guaranteed pod.
+    options.oomScoreAdjustment = -997
     options.workingDirectory = plan.layout.stateDirectory
     return options
   }
