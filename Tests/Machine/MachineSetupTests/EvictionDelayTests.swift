@@ -64,6 +64,20 @@ import Testing
     #expect(try request.flags(after: flags) == flags)
   }
 
+  @Test func `the extension is turned off without the former default coming back`() throws {
+    var request = SettingsRequest()
+    request.evictionDelay = EvictionDelay(.seconds(30))
+    request.addedFlags = [
+      try #require(SettingsRequest.Flag("controller-manager:--extend-former-tolerations=false"))
+    ]
+
+    let flags = try request.flags(after: former()).inEffect
+
+    #expect(flags[.apiserver] == [])
+    #expect(
+      flags[.controllerManager] == ["--lost-node-eviction-delay=30s", "--extend-former-tolerations=false"])
+  }
+
   @Test func `tolerations of 30 s that the owner sets are in effect`() throws {
     var request = SettingsRequest()
     request.addedFlags = words(30).compactMap { SettingsRequest.Flag("apiserver:" + $0) }
