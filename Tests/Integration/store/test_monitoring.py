@@ -213,7 +213,9 @@ def test_calls_are_counted_by_the_api_version_of_their_client(cluster, sent, lab
     metadata = [("client-api-version", sent)] if sent else []
 
     def counted(kind):
-        return total(member, f'etcd_server_client_requests_total{{client_api_version="{label}",type="{kind}"}}')
+        return total(
+            member, f'etcd_server_client_requests_total{{client_api_version="{label}",type="{kind}"}}'
+        )
 
     with member.channel() as channel:
         client = Client(channel)
