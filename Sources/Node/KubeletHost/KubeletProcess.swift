@@ -157,6 +157,7 @@ package struct KubeletProcess: Sendable {
       deliver: deliver)
     let backend = NodeBackend(link: link, runtime: runtime, document: configuration.document) { text in
       credentials.writeMetrics(into: &text)
+      await environment.writeMetrics(into: &text)
       await devices.writeMetrics(into: &text)
       await podResources.writeMetrics(into: &text)
     }
@@ -183,6 +184,9 @@ package struct KubeletProcess: Sendable {
         await podResources.run(on: deviceLoop, logger: logger)
       }
       tasks.addTask(executorPreference: globalConcurrentExecutor) { await forwardReports(of: volumes, link) }
+      tasks.addTask(executorPreference: globalConcurrentExecutor) {
+        for await event in environment.events { link.send { _, _ in [.event(event)] } }
+      }
       tasks.addTask(executorPreference: globalConcurrentExecutor) {
         await watchManifests(environment, deliver)
       }

@@ -1,3 +1,4 @@
+internal import ControllerRuntime
 internal import Dispatch
 internal import Host
 internal import KubeClient
@@ -11,6 +12,23 @@ extension PodEnvironment {
   /// A volume waits for each of its keys before it asks for the next, so pods take turns.
   private static let rsaKeys = DispatchQueue(label: "rsa-keys")
 
+  /// Runs the work that makes a key of that type, when its turn has come.
+  static func inTurn<Key: Sendable>(
+    keyType: String, _ work: @escaping @Sendable () throws(PodEnvironmentError) -> Key
+  ) async throws(PodEnvironmentError) -> Key {
+    try await performFileWork(on: keyType.hasPrefix("RSA") ? rsaKeys : nil, work)
+  }
+
+  /// The number of `podCertificate` sources, by their signer and then by their state.
+  package func certificateStates() -> [String: [String: Int]] {
+    var counts: [String: [String: Int]] = [:]
+    let now = Timestamp.now().seconds
+    for certificate in pods.values.flatMap(\.certificates.values) {
+      counts[certificate.signer, default: [:]][certificate.state(now: now), default: 0] += 1
+    }
+    return counts
+  }
+
   /// Makes the requests that are missing or due. The answers come through the watch.
   func requestCertificates(for projection: Projection, of pod: Pod) async throws(PodEnvironmentError) {
     let uid = pod.uid
@@ -20,6 +38,7 @@ extension PodEnvironment {
         tracked.certificates[id, default: PodCertificate()].needsRequest(now: Timestamp.now().seconds)
       else { continue }
       pods[uid]?.certificates[id, default: PodCertificate()].request = .sending
+      pods[uid]?.certificates[id]?.signer = wanted.signerName
       do throws(PodEnvironmentError) {
         let pending = try await sendRequest(for: wanted, of: pod)
         pods[uid]?.certificates[id]?.request = .pending(pending)
@@ -40,8 +59,9 @@ extension PodEnvironment {
     let account = try await get(
       ServiceAccount.self, ObjectKey(namespace: pod.namespace, name: pod.spec.serviceAccountName))
     let node = try await get(Node.self, ObjectKey(namespace: "", name: settings.nodeName))
-    let queue = wanted.keyType.hasPrefix("RSA") ? Self.rsaKeys : nil
-    let key = try await performFileWork(on: queue) { () throws(PodEnvironmentError) in try wanted.makeKey() }
+    let key = try await Self.inTurn(keyType: wanted.keyType) { () throws(PodEnvironmentError) in
+      try wanted.makeKey()
+    }
     let body = wanted.request(for: pod, account: account, node: node, stub: key.stub)
     let created = try await request("cannot create a PodCertificateRequest") {
       [source] () async throws(APIStatus) in
@@ -63,8 +83,16 @@ extension PodEnvironment {
       }
       logger.warning(
         "a signer has refused a pod's certificate",
-        metadata: ["pod": "\(tracked.pod.key)", "volume": "\(id.volume)", "error": "\(refusal)"])
+        metadata: ["pod": "\(tracked.pod.key)", "volume": "\(id.volume)", "error": "\(refusal.message)"])
+      record(refusal, about: tracked.pod)
     }
+  }
+
+  private func record(_ warning: PodCertificate.Warning, about pod: Pod) {
+    var event = RecordedEvent(
+      pod, .warning, reason: warning.reason, message: warning.message, source: "kubelet")
+    event.host = settings.nodeName
+    recorded.continuation.yield(event)
   }
 
   func startCertificateRenewal(_ uid: String) {
@@ -78,6 +106,10 @@ extension PodEnvironment {
   private func renewCertificates(_ uid: String) async {
     var failing: Set<String> = []
     while !Task.isCancelled, let tracked = pods[uid] {
+      for id in tracked.certificates.keys {
+        let warnings = pods[uid]?.certificates[id]?.takeWarnings(now: Timestamp.now().seconds)
+        for warning in warnings ?? [] { record(warning, about: tracked.pod) }
+      }
       for (name, projection) in tracked.projections {
         do {
           try await requestCertificates(for: projection, of: tracked.pod)

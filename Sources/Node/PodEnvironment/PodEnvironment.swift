@@ -1,4 +1,4 @@
-internal import ControllerRuntime
+package import ControllerRuntime
 package import KubeClient
 internal import KubeObject
 internal import KubeTypes
@@ -41,6 +41,10 @@ package actor PodEnvironment {
 
   private typealias Report = (id: SubscriptionID, updates: [WatchUpdate])
 
+  /// What no call's result can tell, because it happens between calls. For one consumer.
+  package nonisolated var events: AsyncStream<RecordedEvent> { recorded.stream }
+
+  let recorded = AsyncStream<RecordedEvent>.makeStream(bufferingPolicy: .bufferingNewest(1000))
   let settings: Settings
   let source: any ObjectSource
   /// Nil if nothing can be mounted that needs it.

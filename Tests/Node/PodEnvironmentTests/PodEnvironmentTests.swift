@@ -1,3 +1,4 @@
+import ControllerRuntime
 import Glibc
 import KubeObject
 import KubeTypes
@@ -65,6 +66,29 @@ struct PodEnvironmentTests {
       #expect(mountedKey() == old)
       let requested = try await issue(1)
       try await eventually { mountedKey() == requested }
+    }
+  }
+
+  @Test(.timeLimit(.minutes(1)), arguments: ["Issued", "Denied"])
+  func aCertificateThatIsStaleOrRefusedMakesAnEvent(outcome: String) async throws {
+    let pod = try makePod(
+      volume:
+        "projected: {sources: [{podCertificate: {signerName: a.io/b, keyType: ED25519, keyPath: key}}]}",
+      more: "nodeName: n1, serviceAccountName: app")
+    api.put(try Node(yaml: "{metadata: {name: n1, uid: n1-uid}}"))
+    api.put(try ServiceAccount(yaml: "{metadata: {name: app, namespace: shop, uid: s}}"))
+
+    try await running { environment in
+      let setUp = Task { try await environment.setUpVolumes(of: pod) }
+      try await eventually { !api.certificateRequests.isEmpty }
+      api.put(try api.certificateRequests[0].answered(outcome, renewal: 1000))
+      _ = await setUp.result
+
+      let event = await environment.events.first { _ in true }
+      #expect(event?.reason == (outcome == "Issued" ? "CertificateOverdueForRefresh" : "Denied"))
+      #expect(event?.subject.uid == "u1" && event?.host == "n1")
+      #expect(
+        await environment.certificateStates() == ["a.io/b": [outcome == "Issued" ? "expired" : "denied": 1]])
     }
   }
 

@@ -1,6 +1,10 @@
+import Dispatch
+import Glibc
 import KubeObject
 import KubeTypes
 import PKI
+import Synchronization
+import TestSupport
 import Testing
 
 @testable import PodEnvironment
@@ -12,7 +16,21 @@ extension PodCertificateRequest {
       yaml: "{conditions: [{type: \(outcome), status: 'True', reason: Policy}]}")
     request.status.certificateChain = "a comment\n" + PEM.encode("CERTIFICATE", [1])
     request.status.beginRefreshAt = Timestamp(seconds: renewal)
+    request.status.notAfter = Timestamp(seconds: renewal + 1000)
     return request
+  }
+}
+
+/// Stands in for the making of keys, which lasts until `release` is signalled once.
+private final class KeyMakers: Sendable {
+  let count = Mutex((now: 0, most: 0))
+  let release = DispatchSemaphore(value: 0)
+
+  func work() {
+    count.withLock { $0 = ($0.now + 1, max($0.most, $0.now + 1)) }
+    release.wait()
+    release.signal()
+    count.withLock { $0.now -= 1 }
   }
 }
 
@@ -48,6 +66,36 @@ struct PodCertificateTests {
 
     #expect(message?.contains(#"reason="Policy""#) == true)
     #expect(!certificate.needsRequest(now: 1_000_000))
+    #expect(certificate.state(now: 0) == outcome.lowercased())
+  }
+
+  @Test mutating func `a renewal without an answer is reported once as overdue and once as expired`() throws {
+    #expect(certificate.state(now: 0) == "not_yet_issued")
+    try ask(key: "first", "Issued")
+    try ask(key: "second", nil)
+    let times: [Int64] = [1605, 1606, 2000, 2001, 3000]
+
+    let reasons = times.map { certificate.takeWarnings(now: $0).map(\.reason) }
+
+    #expect(reasons == [[], ["CertificateOverdueForRefresh"], [], ["CertificateExpired"], []])
+    let states = times.map(certificate.state)
+    #expect(states == ["fresh", "overdue_for_refresh", "overdue_for_refresh", "expired", "expired"])
+  }
+
+  @Test func `RSA keys are made one at a time, and other keys do not wait for them`() async throws {
+    let makers = KeyMakers()
+
+    try await withThrowingTaskGroup(of: Void.self) { group in
+      defer { makers.release.signal() }
+      for type in ["RSA3072", "RSA4096", "RSA3072"] {
+        group.addTask { try await PodEnvironment.inTurn(keyType: type) { makers.work() } }
+      }
+      try await eventually { makers.count.withLock { $0.now > 0 } }
+      // It takes long enough for the other RSA keys to begin, if they could.
+      _ = try await PodEnvironment.inTurn(keyType: "ED25519") { usleep(100_000) }
+    }
+
+    #expect(makers.count.withLock { $0.most } == 1)
   }
 
   @Test(arguments: [(605, false), (606, true)] as [(Int64, Bool)])
