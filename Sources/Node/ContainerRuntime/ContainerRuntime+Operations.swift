@@ -65,10 +65,12 @@ extension ContainerRuntime {
       }
     case .pullImage(let container):
       let translation = try await translation(ofRunning: pod)
+      let inputs = try await environment.sandboxInputs(of: pod)
+      let attempt = Int(records[pod.uid]?.sandboxes.last?.metadata.attempt ?? 0)
       let sandbox = try await translations.run(for: pod.uid) {
-        try translation.sandbox(attempt: 0, inputs: SandboxInputs())
+        try translation.sandbox(attempt: attempt, inputs: inputs)
       }
-      result.image = try await images.pull(
+      (result.image, result.pullTime) = try await images.pull(
         container.image, credentials: await credentials(of: pod, image: container.image),
         sandbox: sandbox)
     case .createContainer(let container, let sandboxID, let attempt, let imageID):

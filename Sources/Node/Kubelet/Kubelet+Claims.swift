@@ -4,14 +4,16 @@ internal import KubeHelpers
 internal import KubeTypes
 
 extension Kubelet {
-  /// Tells the claim manager of an admitted pod, as soon as the runtime has said whether it runs already.
+  /// Tells the claim manager of an admitted pod, as soon as the runtime has said whether it runs already. One that
+  /// does not waits for its volumes first, as upstream, so that no device is prepared for a pod that cannot start.
   mutating func requestClaims(for entry: Entry) {
     guard preparesClaims(of: entry), entry.worker.startTime != nil, let runtime = entry.worker.runtime else {
       return
     }
     let (pod, isReserved) = (entry.worker.pod, !entry.worker.isRemoved && !entry.worker.pod.isTerminal)
-    guard !entry.worker.hasEnded else { return }
-    claims.update(pod, isRunning: runtime.sandbox?.isReady == true, isReserved: isReserved)
+    let isRunning = runtime.sandbox?.isReady == true
+    guard !entry.worker.hasEnded, isRunning || entry.worker.volumes.areSetUp else { return }
+    claims.update(pod, isRunning: isRunning, isReserved: isReserved)
   }
 
   /// Lets go of the claims of a pod that has ended, once its sandbox is stopped. A network driver takes its interface
@@ -64,7 +66,8 @@ extension Kubelet {
       case .podWarned(let uid, let operation, let problem):
         let reason =
           operation == .prepare ? "FailedPrepareDynamicResources" : "FailedUnprepareDynamicResources"
-        let message = "Failed to \(operation) dynamic resources: \(problem)"
+        let cause = operation == .prepare ? "prepare dynamic resources: \(problem)" : problem
+        let message = "Failed to \(operation) dynamic resources: \(cause)"
         if entries[uid]?.worker.isRemoved ?? true {
           effects.logs.append((.warning, "deleted pod \(uid): \(message)"))
         }

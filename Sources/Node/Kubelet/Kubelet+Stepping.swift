@@ -109,7 +109,8 @@ extension Kubelet {
     return PodWorker.StartConditions(
       mayStart: entry.references.isComplete && entry.predecessors.isEmpty && runtime?.runtimeProblem == nil
         && shutdown == nil && devices.mayStart(podUID: entry.worker.pod.uid)
-        && (entry.isStatic || bootGate.mayStart(entry.worker.pod)) && !awaitsClaims(entry),
+        && (entry.isStatic || bootGate.mayStart(entry.worker.pod)),
+      awaitsClaims: awaitsClaims(entry),
       networkProblem: runtime?.networkProblem, podCIDRs: podCIDRs,
       staleAddresses: registration.staleAddresses,
       runtimeHandler: entry.references.runtimeHandler)

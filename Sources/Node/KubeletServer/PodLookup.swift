@@ -28,9 +28,10 @@ extension Pod {
       .first { $0.name == name }
   }
 
-  /// Returns the runtime's ID of a running container.
+  /// Returns the runtime's ID of a running container, even if its postStart hook has yet to return.
   func runningContainerID(named name: String) throws(RequestFailure) -> String {
-    guard let status = anyContainerStatus(named: name), status.state.running != nil else {
+    guard let status = anyContainerStatus(named: name), status.state.running != nil || status.awaitsPostStart
+    else {
       throw RequestFailure(500, "container not found (\(goQuoted(name)))")
     }
     return Self.runtimeID(status.containerID)
@@ -67,5 +68,13 @@ extension Pod {
   private static func runtimeID(_ id: String) -> String {
     guard let colon = id.firstIndex(of: ":"), id[colon...].hasPrefix("://") else { return id }
     return String(id[colon...].dropFirst(3))
+  }
+}
+
+extension ContainerStatus {
+  /// The first instance gets its ID in the status when it starts.
+  fileprivate var awaitsPostStart: Bool {
+    restartCount == 0 && !containerID.isEmpty
+      && ["ContainerCreating", "PodInitializing"].contains(state.waiting?.reason)
   }
 }

@@ -38,9 +38,12 @@ evictionHard: {memory.available: 10Mi, nodefs.available: 10Mi}
 nodeLeaseDurationSeconds: 8
 nodeStatusUpdateFrequency: 2s
 END
-"$KUBERNETES_BIN/kubelet" --config kubelet.yaml --kubeconfig kubelet.conf --node-ip "$address" \
-  --node-labels tern.dev/dns-port=1053 >>/var/log/kubelet.log 2>&1 &
-echo $! >/run/tern/kubelet.pid
+while :; do
+  "$KUBERNETES_BIN/kubelet" --config kubelet.yaml --kubeconfig kubelet.conf --node-ip "$address" \
+    --node-labels tern.dev/dns-port=1053 >>/var/log/kubelet.log 2>&1 &
+  echo $! >/run/tern/kubelet.pid
+  wait $! || sleep 1
+done &
 "$KUBERNETES_BIN/kube-proxy" --kubeconfig kubelet.conf --proxy-mode nftables --cluster-cidr "$pods" \
   --oom-score-adj 0 --conntrack-max-per-core 0 --conntrack-tcp-timeout-established 0 \
   --conntrack-tcp-timeout-close-wait 0 >>/var/log/kube-proxy.log 2>&1 &

@@ -12,7 +12,7 @@ import subprocess
 import sys
 import time
 from collections import defaultdict
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
@@ -153,9 +153,9 @@ class Driver:
             ),
         }
 
-    def serve(self) -> None:
+    def serve(self, interceptors: Sequence[grpc.ServerInterceptor] = ()) -> None:
         handlers = {name: handler(method) for name, method in self.methods().items()}
-        server = grpc.server(ThreadPoolExecutor(16))
+        server = grpc.server(ThreadPoolExecutor(16), interceptors=interceptors)
         for service in ("pluginregistration.Registration", "csi.v1.Node"):
             server.add_generic_rpc_handlers([grpc.method_handlers_generic_handler(service, handlers)])
         socket = ROOT / "plugins_registry" / f"{self.name}.sock"

@@ -11,7 +11,7 @@ import sys
 import threading
 import time
 from collections import defaultdict
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
@@ -48,7 +48,8 @@ def call(socket: Path, method: str, request: bytes) -> bytes:
 class DevicePlugin:
     """It prefers the highest IDs, and notes each PreStartContainer in a directory that its containers get."""
 
-    def __init__(self, resource: str) -> None:
+    def __init__(self, resource: str, interceptors: Sequence[grpc.ServerInterceptor] = ()) -> None:
+        self.interceptors = interceptors
         self.resource = resource
         self.name = resource.split("/")[1]
         self.directory = Path("/run/devices", self.name)
@@ -104,7 +105,7 @@ class DevicePlugin:
         registration = {"GetInfo": unary(lambda *_: info), "NotifyRegistrationStatus": unary(lambda *_: b"")}
         services = {"v1beta1.DevicePlugin": plugin, "pluginregistration.Registration": registration}
         handlers = [grpc.method_handlers_generic_handler(*service) for service in services.items()]
-        server = grpc.server(ThreadPoolExecutor(4), handlers)
+        server = grpc.server(ThreadPoolExecutor(4), handlers, self.interceptors)
         server.add_insecure_port(f"unix:{socket}")
         server.start()
         return server

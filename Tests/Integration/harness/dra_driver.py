@@ -2,11 +2,13 @@
 
 dra_driver.py NAME VERSION   Each claim gets the device `a`, and has a file in /run/NAME while it is prepared.
                              A claim whose name contains `cdi` also sets the variable CLAIM through CDI.
+                             One whose name contains `broken` cannot be prepared.
 dra_driver.py                Prints the devices of claims that the pod resources API shows.
 """
 
 import json
 import sys
+from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
@@ -24,6 +26,9 @@ class Driver:
     def prepare(self, request: bytes, _: object) -> bytes:
         response = b""
         for uid, name in claims(request):
+            if "broken" in name:
+                response += field(1, field(1, uid) + field(2, field(2, "as the test asked")))
+                continue
             (self.directory / name).touch()
             device = field(1, "gpu") + field(2, "node-1") + field(3, "a")
             if "cdi" in name:
@@ -43,7 +48,7 @@ class Driver:
         Path(f"/run/cdi/{claim}.json").write_text(json.dumps(specification))
         return f"{self.name}/gpu={claim}"
 
-    def serve(self, version: str) -> None:
+    def serve(self, version: str, interceptors: Sequence[grpc.ServerInterceptor] = ()) -> None:
         unary = grpc.unary_unary_rpc_method_handler
         info = field(1, "DRAPlugin") + field(2, self.name) + field(4, f"{version}.DRAPlugin")
         services = {
@@ -57,7 +62,7 @@ class Driver:
             },
         }
         handlers = [grpc.method_handlers_generic_handler(*service) for service in services.items()]
-        server = grpc.server(ThreadPoolExecutor(2), handlers)
+        server = grpc.server(ThreadPoolExecutor(2), handlers, interceptors)
         server.add_insecure_port(f"unix:{ROOT}/plugins_registry/{self.name}.sock")
         server.start()
         sys.stdin.read()

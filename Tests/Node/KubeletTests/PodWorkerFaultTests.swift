@@ -59,6 +59,17 @@ struct PodWorkerFaultTests {
 
   // MARK: - Stops
 
+  @Test("given a pod past its deadline, then it is unready while its container stops")
+  func unreadyAtDeadline() throws {
+    var pod = try SteppedPod("activeDeadlineSeconds: 5, " + plain)
+    pod.run()
+
+    pod.advance(seconds: 5)
+
+    #expect(pod.calls == ["stopContainer main"] && pod.status.phase == .running)
+    #expect(pod.status.condition(PodConditionType.ready)?.reason == "PodFailed")
+  }
+
   @Test("given a start in flight, when the pod is deleted, then its sidecar stops after that container")
   func sidecarOutlivesSlowStart() throws {
     var pod = try SteppedPod("initContainers: [{name: proxy, image: app, restartPolicy: Always}], " + plain)

@@ -182,7 +182,8 @@ struct RealPodTests {
     let state = node.machine.runtime.perform(start, now: node.cluster.now).state
     try node.deliver(.runtimeChanged(podUID: start.podUID, state))
 
-    #expect(try node.main().state.running != nil && !node.pod().isReady)
+    #expect(
+      try node.main().state.waiting?.reason == "ContainerCreating" && node.pod().status.phase == .pending)
   }
 
   @Test("given an old instance that cannot be removed, then the container is restarted all the same")

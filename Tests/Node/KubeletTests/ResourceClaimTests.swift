@@ -130,6 +130,17 @@ import Testing
     #expect(status.phase == .succeeded && status.podIP == address.text)
   }
 
+  @Test func `a claim is prepared only after its pod's volumes are set up`() throws {
+    node.machine.runtime.errors["setUpVolumes"] = ("the disk is away", nil)
+    try add()
+    #expect(calls.isEmpty)
+
+    node.machine.runtime.errors = [:]
+    try node.advance(5)
+
+    #expect(try node.pod().isReady && calls == ["prepare one"])
+  }
+
   @Test func `a pod may not use a claim that is not reserved for it`() throws {
     try add(isReserved: false)
 

@@ -90,7 +90,10 @@ extension PodTranslation {
     options.network = spec.hostNetwork ? .node : .pod
     options.ipc = spec.hostIPC ? .node : .pod
     options.pid = spec.hostPID ? .node : spec.shareProcessNamespace == true ? .pod : .container
-    guard spec.hostUsers == false else { return options }
+    guard spec.hostUsers == false else {
+      if !settings.disabledGates.contains(.userNamespaces) { options.users.mode = .node }
+      return options
+    }
     guard hostIDs != nil else {
       throw RuntimeFailure("the record of the pod's user namespace is gone; delete the pod")
     }

@@ -47,7 +47,7 @@ struct PodTranslation: Sendable {
     config.dnsConfig.options = inputs.dnsOptions
     config.portMappings = portMappings
     config.labels = pod.labels.dictionary.merging(identity) { _, own in own }
-    config.annotations = pod.annotations.dictionary
+    config.annotations = pod.runtimeAnnotations
     config.linux.cgroupParent = cgroup
     config.linux.securityContext = try sandboxSecurityContext()
     for sysctl in pod.spec.securityContext?.sysctls ?? [] {
@@ -139,10 +139,10 @@ struct PodTranslation: Sendable {
     return annotations
   }
 
+  /// Runtimes forward only those with a host port, and none for a pod on the host's network.
   private var portMappings: [CRISandboxConfig.PortMapping] {
-    guard !pod.spec.hostNetwork else { return [] }
     let lasting = PodContainer.all(of: pod).filter { $0.role == .regular || $0.role == .sidecar }
-    return lasting.flatMap(\.spec.ports).filter { $0.hostPort > 0 }.map { port in
+    return lasting.flatMap(\.spec.ports).map { port in
       var mapping = CRISandboxConfig.PortMapping()
       mapping.transport = port.protocol == "UDP" ? .udp : port.protocol == "SCTP" ? .sctp : .tcp
       mapping.containerPort = Int32(clamping: port.containerPort)

@@ -87,26 +87,26 @@ actor ImageManager {
 
   /// Tries the credentials in their order. Without any, the pull is anonymous.
   func pull(_ name: String, credentials: [PullCredential], sandbox: CRISandboxConfig) async throws
-    -> RuntimeImage
+    -> (image: RuntimeImage, timeAfterQueue: Duration)
   {
     try await awaitImport(of: name)
     // Such an image was imported, and no registry has it. Without a tag, its pull policy is Always by default.
     if name.hasPrefix("localhost/"), let imported = try await find(name, credentials: { credentials }) {
-      return imported
+      return (imported, .zero)
     }
     var request = CRIPullImageRequest()
     request.image.image = try Self.reference(name)
-    request.image.userSpecifiedImage = name
     request.sandboxConfig = sandbox
     let attempts: [PullCredential?] = credentials.isEmpty ? [nil] : credentials
     var problems: [String] = []
     for credential in attempts {
       do {
-        let image = try await pulls.run(image: name, namespace: sandbox.metadata.namespace) { [request] in
-          try await self.pull(request, with: credential)
+        let pulled = try await pulls.run(image: name, namespace: sandbox.metadata.namespace) { [request] in
+          let start = ContinuousClock.now
+          return (try await self.pull(request, with: credential), ContinuousClock.now - start)
         }
         Task { _ = try? await list() }
-        return image
+        return pulled
       } catch {
         let problem = RuntimeFailure(error).description
         if !problems.contains(problem) { problems.append(problem) }

@@ -97,6 +97,8 @@ struct ContainerWorker: Sendable {
   var current: ContainerInstance? { history.current }
   var previous: ContainerInstance? { history.previous }
   var isRunning: Bool { current?.isRunning ?? false }
+  /// As upstream, a new container is still being created until its postStart hook has returned.
+  var isShownAsRunning: Bool { isRunning && !(run.awaitsPostStart && current?.attempt == 0) }
   var isReset: Bool { run.isReset }
 
   /// Its exit calls for a restart of all containers (KEP-5532), which has yet to begin.

@@ -60,9 +60,11 @@ struct ImageFetch: Sendable {
         .warning, "Failed", "Failed to pull image \"\(image)\": \(error)", about: container)
     }
     imageID = result.image?.id ?? image
-    let milliseconds = Int((actions.time.uptime - callTime) / .milliseconds(1))
+    let total = actions.time.uptime - callTime
+    func text(_ time: Duration) -> String { GoDuration.text(Int64(time / .milliseconds(1)) * 1_000_000) }
     let message =
-      "Successfully pulled image \"\(image)\" in \(milliseconds)ms. Image size: \(result.image?.sizeBytes ?? 0) bytes."
+      "Successfully pulled image \"\(image)\" in \(text(result.pullTime ?? total)) (\(text(total)) including waiting). "
+      + "Image size: \(result.image?.sizeBytes ?? 0) bytes."
     actions.event(.normal, "Pulled", message, about: container)
   }
 
@@ -79,8 +81,8 @@ struct ImageFetch: Sendable {
       fail(reason.rawValue, event: "InspectFailed", "Failed to inspect image \"\(image)\": \(error)")
     } else if let found = result.image {
       imageID = found.id
-      actions.event(
-        .normal, "Pulled", "Container image \"\(image)\" already present on machine", about: container)
+      let message = "Container image \"\(image)\" already present on machine and can be accessed by the pod"
+      actions.event(.normal, "Pulled", message, about: container)
     } else if spec.imagePullPolicy == "Never" {
       let message = "Container image \"\(image)\" is not present with pull policy of Never"
       fail("ErrImageNeverPull", event: "ErrImageNeverPull", message)

@@ -99,6 +99,8 @@ package struct RuntimeResult: Sendable {
   package var output: String?
   /// What `findImage` has found or `pullImage` has pulled.
   package var image: RuntimeImage?
+  /// How long a pull took once it had its turn. Nil if the runtime has no queue.
+  package var pullTime: Duration?
   /// The pod after the call. While the runtime cannot be reached, it is the last state that was known.
   package var state: PodRuntimeState
 

@@ -82,4 +82,11 @@ extension Pod {
 
   /// A critical pod is never evicted, is admitted under pressure, and preempts others.
   var isCritical: Bool { spec.priority ?? 0 >= 2_000_000_000 || StaticPod.isStatic(uid: uid) }
+
+  /// Those for the runtime, where CNI plugins and agents read whether the pod is static. A pod cannot claim to be.
+  package var runtimeAnnotations: [String: String] {
+    var all = annotations.dictionary
+    if !StaticPod.isStatic(uid: uid) { all[StaticPod.sourceAnnotation] = "api" }
+    return all
+  }
 }

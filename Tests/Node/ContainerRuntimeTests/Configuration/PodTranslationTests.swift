@@ -66,7 +66,10 @@ import Testing
     #expect(config.labels["app"] == "web" && config.labels["io.kubernetes.pod.uid"] == "u1")
     #expect(config.logDirectory == "/var/log/pods/default_web_u1")
     #expect(config.linux.cgroupParent == "/kubepods/besteffort/podu1")
-    #expect(config.portMappings.map(\.hostPort) == [5353] && config.portMappings[0].transport == .udp)
+    #expect(config.portMappings.map(\.hostPort) == [0, 5353] && config.portMappings[1].transport == .udp)
+    // The pod says `file`, and is not static.
+    #expect(config.annotations["kubernetes.io/config.source"] == "api")
+    #expect(config.linux.securityContext.namespaceOptions.users.mode == .node)
     #expect(config.linux.sysctls == ["net.ipv4.conf.eth0/1.rp_filter": "1"])
     #expect(config.linux.securityContext.privileged && !config.linux.securityContext.hasRunAsGroup)
   }

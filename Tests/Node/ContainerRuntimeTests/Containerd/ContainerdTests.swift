@@ -161,9 +161,9 @@ struct ContainerdTests {
       let refusal = await #expect(throws: RuntimeFailure.self) {
         try await images.pull(TestNode.privateImage, credentials: [wrong], sandbox: CRISandboxConfig())
       }
-      let pulled = try await images.pull(
+      let (pulled, _) = try await images.pull(
         TestNode.privateImage, credentials: [wrong, right], sandbox: CRISandboxConfig())
-      let imported = try await images.pull(
+      let (imported, _) = try await images.pull(
         "localhost/tern-demo", credentials: [], sandbox: CRISandboxConfig())
 
       #expect(refusal?.reason == .errImagePull)
