@@ -67,7 +67,7 @@ struct PodWorkerFaultTests {
     pod.advance(seconds: 5)
 
     #expect(pod.calls == ["stopContainer main"] && pod.status.phase == .running)
-    #expect(pod.status.condition(PodConditionType.ready)?.reason == "PodFailed")
+    #expect(pod.status.conditions.first { $0.type == "Ready" }?.reason == "PodFailed")
   }
 
   @Test("given a start in flight, when the pod is deleted, then its sidecar stops after that container")
