@@ -75,13 +75,17 @@ struct StaticPodTests {
     #expect(node.cluster.get(Pod.self, "web-node-1") == nil && node.machine.runtime.pods.isEmpty)
   }
 
-  @Test("given a manifest that refers to a Secret, then it is ignored")
-  func reference() throws {
-    let manifest = try Self.manifest(spec: "volumes: [{name: v, secret: {secretName: s}}]")
+  @Test(
+    "given a manifest that refers to an API object, then it is ignored",
+    arguments: [
+      "volumes: [{name: v, secret: {secretName: s}}]", "resourceClaims: [{name: c, resourceClaimName: gpu}]",
+    ])
+  func reference(spec: String) throws {
+    let manifest = try Self.manifest(spec: spec)
 
     let node = try RealNode { $1.manifests = [manifest] }
 
-    #expect(node.takeCalls() == [])
+    #expect(node.takeCalls() == [] && node.cluster.get(Pod.self, "web-node-1") == nil)
   }
 
   @Test("given a full node, then a static pod preempts as little as it needs")

@@ -32,6 +32,7 @@ enum StaticPod {
     let spec = pod.spec
     if !spec.serviceAccountName.isEmpty { return "a service account" }
     if !spec.imagePullSecrets.isEmpty { return "an image pull secret" }
+    if !spec.resourceClaims.isEmpty { return "a resource claim" }
     let volume = spec.volumes.first { volume in
       volume.configMap != nil || volume.secret != nil || volume.persistentVolumeClaim != nil
         || volume.ephemeral != nil || volume.projected?.sources.contains { $0.downwardAPI == nil } == true
