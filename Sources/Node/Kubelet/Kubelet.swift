@@ -162,6 +162,7 @@ package struct Kubelet: Sendable {
 
   package var name: String { registration.description.name }
   package var isRegistered: Bool { registration.node != nil }
+  package var servingAddresses: [IPAddress] { registration.servingAddresses }
   package var podCIDRs: [CIDR] { registration.podCIDRs }
   package var podCount: Int { entries.count }
 

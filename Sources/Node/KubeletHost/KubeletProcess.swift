@@ -80,6 +80,11 @@ package struct KubeletProcess: Sendable {
     self.node = node
   }
 
+  /// Whether the serving certificate is for the addresses that a cloud gives to the Node.
+  private var followsCloud: Bool {
+    node.usesExternalCloudProvider && configuration.credentials.serving == .requested
+  }
+
   /// Runs until the task is cancelled. Throws only if it cannot start.
   package func run() async throws {
     // Clients of the HTTPS API must not take the descriptors that pods' files need.
@@ -99,7 +104,7 @@ package struct KubeletProcess: Sendable {
     // Streams and certificates have a thread of their own, so that `kubectl cp` delays no Lease.
     let serving = MultiThreadedEventLoopGroup(numberOfThreads: 1)
     var settings = configuration.credentials
-    settings.addresses = node.addresses
+    settings.addresses = followsCloud ? [] : node.addresses
     let credentials = try NodeCredentials(settings, group: serving, logger: logger)
     let host = ComponentHost(.init(name: "kubelet", config: credentials.clientConfig()), logger: logger)
     logger.info("starting the node \(node.name) at \(node.addresses.map(\.text).joined(separator: ", "))")
@@ -172,7 +177,10 @@ package struct KubeletProcess: Sendable {
     }
     let health = try await serveHealth(of: backend, on: serving)
     await withDiscardingTaskGroup { tasks in
-      tasks.addTask { await credentials.run() }
+      let listed: @Sendable () async -> [IPAddress] = {
+        await link.read { component, _ in component.kubelet.servingAddresses }
+      }
+      tasks.addTask { await credentials.run(addresses: followsCloud ? listed : nil) }
       // A child task would otherwise run on the thread of the Lease, even inside an actor.
       tasks.addTask(executorPreference: globalConcurrentExecutor) { await environment.run() }
       tasks.addTask(executorPreference: globalConcurrentExecutor) { await runtime.run() }

@@ -104,11 +104,12 @@ package struct NodeCredentials: Sendable {
     }
   }
 
-  /// Keeps both certificates valid until the task is cancelled.
-  package func run() async {
+  /// Keeps both certificates valid until the task is cancelled. Where a cloud decides on the Node's addresses,
+  /// `addresses` returns those that a requested certificate needs now, or none while they are unknown.
+  package func run(addresses: (@Sendable () async -> [IPAddress])? = nil) async {
     await withDiscardingTaskGroup { tasks in
       tasks.addTask { await keepClientCertificate() }
-      tasks.addTask { await keepServingCertificate() }
+      tasks.addTask { await keepServingCertificate(addresses) }
       tasks.addTask { await followClientCAs() }
     }
   }
@@ -151,7 +152,7 @@ package struct NodeCredentials: Sendable {
     }
   }
 
-  private func keepServingCertificate() async {
+  private func keepServingCertificate(_ addresses: (@Sendable () async -> [IPAddress])?) async {
     var served = initialServingPair.leaf.der
     func serve(_ pair: KeyPair) throws {
       guard pair.leaf.der != served else { return }
@@ -161,8 +162,13 @@ package struct NodeCredentials: Sendable {
     }
     await repeating("get a serving certificate") {
       let now = Timestamp.now().seconds
+      var settings = settings
       try serve(settings.servingPair(now: now))
       guard settings.serving == .requested else { return Self.checkPeriod }
+      if let addresses {
+        settings.addresses = await addresses()
+        if settings.addresses.isEmpty { return 1 }
+      }
       if let leaf = settings.requestedPair(now: now)?.leaf, now < Self.rule.renewalTime(of: leaf) {
         return Self.rule.renewalTime(of: leaf) - now
       }

@@ -5,7 +5,7 @@ import socket
 
 import pytest
 
-from machine_cluster import MachineCluster
+from machine_cluster import MachineCluster, address_of
 from namespace_hosts import network_of
 from polling import eventually
 
@@ -61,6 +61,11 @@ def take_the_providers_names(cluster):
     cluster.kubectl(f"{AS_PROVIDER} create -f -", LEASE % "master-1_uuid")
 
 
+def served_names(cluster):
+    file = "/var/lib/tern-node/kubelet-server-current.pem"
+    return cluster.hosts.run(["node-1"], f"openssl x509 -noout -ext subjectAltName -in {file}")
+
+
 def listen_on_the_providers_port(cluster):
     with network_of(cluster.hosts.processes["master-1"]):
         return socket.create_server(("10.0.0.11", 10258))
@@ -111,6 +116,33 @@ def test_the_provider_gets_its_names_port_nodes_and_services():
 
         cluster.kubectl("delete clusterrolebinding tern:cloud-controller-manager")
         eventually(lambda: "may not give addresses" in doctor(cluster), 60, "the doctor's error")
+
+
+@pytest.mark.slow
+def test_a_nodes_certificate_follows_the_internal_address_that_the_cloud_lists():
+    def health():
+        return cluster.kubectl("get --raw /api/v1/nodes/node-1/proxy/healthz")
+
+    def certificates():
+        return {csr["metadata"]["name"] for csr in cluster.get("csr")["items"]}
+
+    with MachineCluster(nodes=1, init_flags="--cloud-provider=external", floating=False) as cluster:
+        take_the_providers_names(cluster)
+        cluster.kubectl(f"{AS_PROVIDER} taint node master-1 node-1 {TAINT}-")
+        eventually(health, 90, ignoring=(AssertionError,), interval=0.5)
+        cluster.hosts.run(["node-1"], "ip address add 10.0.0.121/24 dev eth0")
+        listed = {"ExternalIP": address_of("node-1"), "InternalIP": "10.0.0.121", "Hostname": "node-1"}
+        addresses = [{"type": kind, "address": address} for kind, address in listed.items()]
+
+        patch_status(cluster, "node node-1", {"addresses": addresses})
+
+        eventually(lambda: "10.0.0.121" in served_names(cluster), 90, interval=0.5)
+        eventually(health, 90, ignoring=(AssertionError,), interval=0.5)
+        issued = certificates()
+        cluster.hosts.run(["node-1"], "systemctl restart tern")
+        eventually(health, 90, ignoring=(AssertionError,), interval=0.5)
+        assert certificates() == issued
+        assert not [error for error in cluster.errors("node-1") if "10.0.0.121" in str(error)]
 
 
 @pytest.mark.slow

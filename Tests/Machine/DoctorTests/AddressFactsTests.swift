@@ -25,10 +25,13 @@ import Testing
     #expect(facts.findings.map(\.command) == [nil] && facts.findings[0].remedy.contains("tern reset"))
   }
 
-  @Test mutating func `a machine is told to move to the address that its cloud lists as internal`() {
+  @Test mutating func `only a master is told to move to the address that its cloud lists as internal`() {
     facts.configuration.arguments[.node] = ["--cloud-provider=external"]
     facts.local = [Self.old, Self.new]
     facts.registered = [Self.new]
+    #expect(facts.findings.isEmpty)
+
+    facts.configuration.kind = .master
 
     #expect(facts.findings.first?.remedy.hasSuffix("tern move --node-ip 10.0.0.51") == true)
   }

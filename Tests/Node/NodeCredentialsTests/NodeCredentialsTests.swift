@@ -109,6 +109,25 @@ import Testing
     }
   }
 
+  @Test func `a requested certificate follows the addresses that a cloud lists`() async throws {
+    try await signer.withServer { config in
+      var config = config
+      config.identity = try signer.issue("system:node:a").identity
+      try write(config, to: settings.kubeconfig)
+      (settings.serving, settings.addresses) = (.requested, [])
+      let credentials = try NodeCredentials(settings, group: threads, logger: logger)
+      let listed = [try #require(IPAddress("10.0.0.6"))]
+
+      let task = Task { await credentials.run(addresses: { listed }) }
+      defer { task.cancel() }
+      try await eventually { settings.requestedPair(now: Timestamp.now().seconds) != nil }
+      task.cancel()
+      await task.value
+
+      #expect(try settings.servingPair(now: Timestamp.now().seconds).leaf.matches(ip: "10.0.0.6"))
+    }
+  }
+
   @Test func `a self-signed certificate is kept until it is due`() throws {
     let first = try settings.servingPair(now: 1_800_000_000).leaf
 

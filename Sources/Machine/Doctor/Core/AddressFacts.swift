@@ -45,10 +45,12 @@ struct AddressFacts: Sendable {
     }
     guard let registered, !registered.isEmpty, !registered.contains(configuration.address) else { return [] }
     let problem = "its Node has \(registered.map(\.text).listed), and not \(configuration.address.text)"
-    // The cloud decides which address is internal, and the kubelet's certificate has only the configured one.
+    // The cloud decides which address is internal. The certificate that a master issues to its own kubelet has only
+    // the configured one.
     if configuration.arguments[.node, default: []].contains(ExternalCloud.flag),
       let chosen = registered.first(where: { local.contains($0) })
     {
+      guard configuration.kind == .master else { return [] }
       return [
         Finding(
           .error, check, problem,

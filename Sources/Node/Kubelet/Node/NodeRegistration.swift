@@ -42,6 +42,14 @@ struct NodeRegistration: Sendable {
     self.description = description
   }
 
+  /// What the serving certificate needs if a cloud owns the Node's addresses: the one that the API server dials, and
+  /// the kubelet's own. Upstream asks for all, but a single one that nodes share would keep the approver from acting.
+  var servingAddresses: [IPAddress] {
+    guard let node, let dialed = node.hostAddresses.first else { return [] }
+    let listed = node.ipAddresses
+    return [dialed] + description.addresses.filter { $0 != dialed && listed.contains($0) }
+  }
+
   /// The Node as it is registered.
   func newNode(at time: ComponentTime) -> Node {
     description.node.with { $0.status = status(of: $0, volumesInUse: [], at: time) }
