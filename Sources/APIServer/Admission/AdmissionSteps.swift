@@ -18,8 +18,7 @@ package struct AdmissionRequest: Sendable {
   package var isDryRun: Bool
   /// nil for a creation.
   package var old: JSONValue?
-  /// False for a POST, whose body alone has the name, and for the deletion of a collection. RBAC's `resourceNames`
-  /// never allow those.
+  /// False for a POST, whose body alone has the name: RBAC's `resourceNames` never allow one.
   package var isNamedByPath: Bool
   /// Whether the request is a PATCH. Some permissions are checked with the request's own verb.
   package var isPatch = false

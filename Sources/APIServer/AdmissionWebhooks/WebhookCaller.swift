@@ -62,14 +62,13 @@ package struct WebhookCaller: Sendable {
     _ namespace: inout RequestNamespace, after previous: Invocation?
   ) async throws(APIStatus) -> Invocation? {
     guard let version = try await webhook.resources.match(object, request, &namespace) else { return nil }
-    let invocation =
-      if let previous, previous.version.kind == version.kind {
-        Invocation(webhook: webhook, version: version, object: previous.object, old: previous.old)
-      } else {
-        Invocation(
-          webhook: webhook, version: version, object: try await request.convert(object, to: version),
-          old: try await request.convert(request.old ?? .null, to: version))
-      }
+    // What already has the version is not converted.
+    let known = previous?.version.kind == version.kind ? previous : nil
+    let old = try await request.convert(known?.old ?? request.old ?? .null, to: version)
+    let invocation = Invocation(
+      webhook: webhook, version: version,
+      object: try await request.convert(known?.object ?? object, to: version),
+      old: old)
     if webhook.conditions.isEmpty { return invocation }
     let inputs = ExpressionInputs(
       object: object.isNull ? nil : invocation.object, oldObject: request.old == nil ? nil : invocation.old,

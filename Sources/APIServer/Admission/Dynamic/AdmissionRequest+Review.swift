@@ -12,9 +12,8 @@ extension AdmissionRequest {
     var review: JSONValue = ["kind": Self.json(version.kind), "resource": Self.json(version.resource)]
     review["requestKind"] = Self.json(self.version.kind)
     review["requestResource"] = Self.json(scope.served.name)
-    let name = operation == .delete && !isNamedByPath ? "" : scope.name
     let texts: [(String, String)] = [
-      ("subResource", scope.subresource), ("requestSubResource", scope.subresource), ("name", name),
+      ("subResource", scope.subresource), ("requestSubResource", scope.subresource), ("name", scope.name),
       ("namespace", namespace), ("operation", operation.rawValue),
     ]
     for (field, text) in texts where !text.isEmpty { review[field] = .string(text) }

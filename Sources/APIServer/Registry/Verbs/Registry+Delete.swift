@@ -17,10 +17,8 @@ package struct DeletedObject: Sendable {
 
 extension Registry {
   /// - isAdmitted: admission has seen the request as an Eviction.
-  /// - isOfCollection: the request names no object.
   package func delete(
-    _ scope: ObjectScope, _ options: DeleteOptions, user: UserInfo, isAdmitted: Bool = false,
-    isOfCollection: Bool = false
+    _ scope: ObjectScope, _ options: DeleteOptions, user: UserInfo, isAdmitted: Bool = false
   ) async throws(APIStatus) -> DeletedObject {
     let key = scope.key
     guard var stored = try await storage.get(key) else { throw scope.notFound() }
@@ -42,7 +40,7 @@ extension Registry {
       if !isAdmitted {
         var request = AdmissionRequest(
           operation: .delete, scope: scope, user: user, isDryRun: options.isDryRun, old: object,
-          isNamedByPath: !isOfCollection)
+          isNamedByPath: true)
         if case .isGoing = plan { request.isRepeatedDeletion = true }
         try await admit(deletion: request, DeletionPlan.completed(options, for: object, kind: codec.storedAs))
       }
