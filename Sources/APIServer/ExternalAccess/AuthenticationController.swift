@@ -75,7 +75,7 @@ package final class AuthenticationController: Sendable {
   package func writeMetrics(into text: inout MetricText, serverID: String) {
     let server = serverLabel(serverID)
     jwt.withLock { $0 }.writeMetrics(into: &text, server: server)
-    file?.writeMetrics(into: &text, server: server)
+    file?.writeMetrics(into: &text, serverID: serverID)
   }
 
   private var keys: [IssuerKeys] { jwt.withLock { $0.issuers.map(\.keys) } }

@@ -54,7 +54,7 @@ package final class AuthorizationController: Sendable {
   package func writeMetrics(into text: inout MetricText, serverID: String) {
     authorizer.writeMetrics(into: &text)
     metrics.write(into: &text)
-    file?.writeMetrics(into: &text, server: serverLabel(serverID))
+    file?.writeMetrics(into: &text, serverID: serverID)
   }
 
   private func apply(_ configuration: AuthorizationConfiguration) throws(Failure) {

@@ -1,5 +1,6 @@
 """Encryption at rest, with a real kube-apiserver on the same keys of the same store."""
 
+import hashlib
 import re
 import signal
 import subprocess
@@ -80,9 +81,21 @@ def test_keys_are_rotated_without_a_restart_and_a_missing_key_hides_nothing(tmp_
         before = api.read(secret)
         assert api.done("PUT", secret, before) == before
 
+        in_use = hashlib.sha256(file.read_bytes()).hexdigest()
         file.write_text("resources: [")
         eventually(lambda: "so the previous one stays in use" in server.log_tail())
         assert api.read(secret) == before
+
+        # Each server's metrics tell which file it uses, and how its reloads went.
+        metrics = api.read("/metrics", accept="text/plain").decode()
+        series = r'apiserver_encryption_config_controller_(\w+){apiserver_id_hash="sha256:\w+",(.*)}'
+        assert set(re.findall(series, metrics)) == {
+            ("last_config_info", f'hash="sha256:{in_use}"'),
+            ("automatic_reloads_total", 'status="success"'),
+            ("automatic_reloads_total", 'status="failure"'),
+            ("automatic_reload_last_timestamp_seconds", 'status="success"'),
+            ("automatic_reload_last_timestamp_seconds", 'status="failure"'),
+        }
 
         # An object under a lost key ends watches, and nothing outdated is served until it is deleted.
         revision = api.read(f"{CORE}/secrets")["metadata"]["resourceVersion"]

@@ -1,9 +1,9 @@
 internal import APICredentials
 internal import Encryption
+internal import ExternalAccess
 internal import Host
 internal import Logging
 internal import MetricTypes
-internal import Synchronization
 internal import TLS
 
 /// How objects are encrypted in the store.
@@ -16,20 +16,30 @@ package struct EncryptionOptions: Sendable {
 /// Loads the encryption configuration into the store's wrapper, reloads it when its file changes, and follows
 /// the health of its KMS plugins.
 final class EncryptionComponents: ServerExtension {
+  private struct Version: Sendable {
+    let configuration: EncryptionConfiguration
+    let bytes: [UInt8]
+  }
+
   private let context: ServerContext
-  private let file: WatchedFiles<EncryptionConfiguration>
+  private let serverID: String
+  private let file: WatchedFiles<Version>
   private let kms: KMSProviders
-  private let reloads = Mutex((successes: 0, failures: 0))
+  private let reloads: ReloadMetrics
 
   init(_ context: ServerContext) throws {
     self.context = context
     let path = context.options.encryption.configurationFile
     file = try WatchedFiles([path]) { contents in
-      try CredentialsError.parsing(path) { try contents[path].map(EncryptionConfiguration.init) ?? .init() }
+      let configuration = try CredentialsError.parsing(path) {
+        try contents[path].map(EncryptionConfiguration.init) ?? .init()
+      }
+      return Version(configuration: configuration, bytes: contents[path] ?? [])
     }
-    let lease = IdentityLease(identity: context.serverAddress, host: "", run: "")
-    kms = KMSProviders(group: context.group, serverID: lease.name)
-    kms.apply(file.value, to: context.stores.map(\.objects))
+    reloads = ReloadMetrics(of: "encryption", content: file.value.bytes)
+    serverID = IdentityLease(identity: context.serverAddress, host: "", run: "").name
+    kms = KMSProviders(group: context.group, serverID: serverID)
+    kms.apply(file.value.configuration, to: context.stores.map(\.objects))
     if mayUseKMS {
       context.health.add(HealthChecks.Check("kms-providers", .readiness) { [kms] in kms.failure })
     }
@@ -61,7 +71,7 @@ final class EncryptionComponents: ServerExtension {
   /// A file that adds a KMS provider waits until that is healthy, since writes would fail until then.
   private func followFile() async {
     var file = file
-    var waiting: (configuration: EncryptionConfiguration, isLogged: Bool)?
+    var waiting: (version: Version, isLogged: Bool)?
     while await Task.nextRound(of: .seconds(1)) {
       do {
         _ = try file.poll { waiting = ($0, false) }
@@ -69,8 +79,8 @@ final class EncryptionComponents: ServerExtension {
         waiting = nil
         reportFailedReload("\(error)")
       }
-      if let (configuration, isLogged) = waiting {
-        if let failure = await kms.prepare(configuration) {
+      if let (version, isLogged) = waiting {
+        if let failure = await kms.prepare(version.configuration) {
           if !isLogged, !Task.isCancelled {
             reportFailedReload(failure + ". The file takes effect once the provider is healthy")
           }
@@ -78,8 +88,8 @@ final class EncryptionComponents: ServerExtension {
           continue
         }
         waiting = nil
-        kms.apply(configuration, to: context.stores.map(\.objects))
-        reloads.withLock { $0.successes += 1 }
+        kms.apply(version.configuration, to: context.stores.map(\.objects))
+        reloads.recordSuccess(content: version.bytes)
         context.logger.notice("reloaded the encryption configuration")
       }
       await kms.close(all: false)
@@ -87,18 +97,14 @@ final class EncryptionComponents: ServerExtension {
   }
 
   private func reportFailedReload(_ reason: String) {
-    reloads.withLock { $0.failures += 1 }
+    reloads.recordFailure()
     context.logger.error(
       "cannot reload the encryption configuration, so the previous one stays in use: \(reason)")
   }
 
   func writeMetrics(into text: inout MetricText) {
     kms.writeMetrics(into: &text)
-    guard context.options.encryption.reloadsAutomatically else { return }
-    let name = "apiserver_encryption_config_controller_automatic_reloads_total"
-    let (successes, failures) = reloads.withLock { $0 }
-    text.family(name, .counter, "Reloads of the encryption configuration, by status.")
-    text.sample(name, "status=\"success\"", Double(successes))
-    text.sample(name, "status=\"failure\"", Double(failures))
+    guard !context.options.encryption.configurationFile.isEmpty else { return }
+    reloads.write(into: &text, serverID: serverID)
   }
 }
