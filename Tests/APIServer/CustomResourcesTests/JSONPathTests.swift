@@ -6,7 +6,7 @@ import Testing
 /// The expectations follow client-go's `util/jsonpath`.
 @Suite struct JSONPathTests {
   private static let object = #"""
-    {"labels":{"a.b/c":"dotted","a":{"b/c":"nested"}},"n":[1,2,3,4],"none":null,
+    {"labels":{"a.b/c":"dotted","a":{"b/c":"nested"}},"n":[1,2,3,4],"none":null,"ll":[[1],[],[2]],
      "l":[{"t":"x","v":1,"in":{"k.k":"())("}},{"t":"y\"","v":2,"on":true}],"f":[1.5,2.5]}
     """#
 
@@ -19,6 +19,7 @@ import Testing
     (#".l[?(@.in.k\.k == "())(")].v"#, "[1]"), (#".l[?(@.in['k\.k'])].v"#, "[1]"),
     (".l[?(@..on==true)].v", "[2]"), ("...v", "[1,2]"),
     (".n[0]}/{.n[1]", "[1]"), (".none", "[null]"), (".none[0]", "[]"),
+    (".l[?(@.t[0])].v", "[1,2]"), (".ll[*][*]", "[1]"),
   ]
 
   private func values(_ text: String) throws -> String {
@@ -42,6 +43,7 @@ import Testing
 
   @Test(arguments: [
     #".labels["a"]"#, ".n[1", ".n[+1]", ".n[?(@]", "....n", "..*", ".n,.f", ".n +1.2.3", #".n\"#,
+    ".n[?(@.a==)]",
   ])
   func `what client-go cannot read is no path`(text: String) {
     #expect(JSONPath(text) == nil)

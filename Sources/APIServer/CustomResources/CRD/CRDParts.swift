@@ -119,19 +119,25 @@ struct CRDParts {
 
   /// The type of what `.spec.color` leads to; lists can't be gone into.
   private static func type(at text: String, in schema: JSONValue) -> Result<String, Problem> {
-    if text.utf8.contains(where: { $0 == UInt8(ascii: "[") || $0 == UInt8(ascii: "]") }) {
-      return .failure(Problem(text: "array notation is not allowed"))
-    }
-    guard text.hasPrefix(".") else {
-      let first = text.split(separator: ".").first ?? ""
-      return .failure(Problem(text: "expected [ or . but got: \(first)"))
+    var rest = Array(text.utf8)[...]
+    /// A dot, a bracket, a quoted string, or the text up to the next dot or bracket.
+    func token() -> String? {
+      guard let first = rest.first else { return nil }
+      var length = max(rest.prefix { !".[]".utf8.contains($0) }.count, 1)
+      if first == UInt8(ascii: "'") {
+        let inner = zip(rest, rest.dropFirst()).prefix { $1 != first || $0 == UInt8(ascii: "\\") }
+        length = inner.count + 2
+      }
+      defer { rest = rest.dropFirst(length) }
+      return String(decoding: rest.prefix(length), as: UTF8.self)
     }
     var schema = schema
-    for name in text.dropFirst().split(separator: ".", omittingEmptySubsequences: false) {
-      if name.isEmpty { return .failure(Problem(text: "unexpected end of JSON path")) }
+    while let separator = token() {
+      if separator == "[" { return .failure(Problem(text: "array notation is not allowed")) }
+      guard separator == "." else { return .failure(Problem(text: "expected [ or . but got: \(separator)")) }
+      guard let name = token() else { return .failure(Problem(text: "unexpected end of JSON path")) }
       guard
-        let next = schema.object(at: "properties")[String(name)]
-          ?? schema.optionalValue(at: "additionalProperties")
+        let next = schema.object(at: "properties")[name] ?? schema.optionalValue(at: "additionalProperties")
       else {
         return .failure(Problem(text: "does not refer to a valid field"))
       }

@@ -16,11 +16,14 @@ struct JSONPath: Sendable {
     /// The value and everything below it, as far as they are not empty.
     case below
     case either([JSONPath])
-    /// The elements for which the comparison holds; without one, those where the query leads somewhere.
+    /// The elements for which the comparison holds; without one, those where the query leads somewhere or,
+    /// as upstream, does not fit.
     case matching(JSONPath, Comparison?)
     case constant(JSONValue)
     /// A bare word, which can be read but not followed.
     case word
+
+    var isRange: Bool { if case .elements = self { true } else { false } }
   }
 
   struct Comparison: Sendable {
@@ -47,8 +50,15 @@ struct JSONPath: Sendable {
       }
       if case .either(let queries) = step {
         guard queries.allSatisfy({ add($0.follow(values)) }) else { return nil }
+      } else if case .constant(let text) = step, text.string != nil {
+        next = [text]
       } else {
-        guard values.allSatisfy({ add(Self.follow(step, $0)) }) else { return nil }
+        for value in values {
+          let found = Self.follow(step, value)
+          guard add(found) else { return nil }
+          // As upstream, an empty range ends the step for the lists after it, too.
+          if step.isRange, value.array != nil, found?.isEmpty == true { break }
+        }
       }
       values = next
     }
@@ -91,7 +101,7 @@ struct JSONPath: Sendable {
   private static func filter(_ items: [JSONValue], _ query: JSONPath, _ comparison: Comparison?)
     -> [JSONValue]?
   {
-    guard let comparison else { return items.filter { !query.values(in: $0).isEmpty } }
+    guard let comparison else { return items.filter { query.follow([$0])?.isEmpty != true } }
     var kept: [JSONValue] = []
     for item in items {
       guard let lefts = query.follow([item]), lefts.count <= 1 else { return nil }

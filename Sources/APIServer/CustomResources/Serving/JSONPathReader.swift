@@ -149,6 +149,8 @@ private struct JSONPathReader {
     let left = text.prefix { !$0.isSign }
     let sign = text.dropFirst(left.count).prefix { $0.isSign }
     let right = text.dropFirst(left.count + sign.count)
+    // Upstream takes the last of several signs for the right side, which it then cannot read.
+    if !left.isEmpty, right.isEmpty, sign.count > 1 { return nil }
     if left.isEmpty || right.isEmpty { return inner(text).map { .matching($0, nil) } }
     guard let query = inner(left), let other = inner(right) else { return nil }
     return .matching(query, JSONPath.Comparison(sign: sign.string, right: other))
