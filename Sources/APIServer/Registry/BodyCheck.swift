@@ -13,20 +13,19 @@ package enum BodyCheck {
   /// unknown field.
   package static func read(
     _ object: inout JSONValue, served: ServedResource, _ options: WriteOptions,
-    parsed: ParseFindings = ParseFindings(), isWhole: Bool = true
+    parsed: ParseFindings = ParseFindings()
   ) throws(APIStatus) -> [String] {
     guard let version = served.custom else {
-      return try read(&object, as: served.kind, options, parsed: parsed, isWhole: isWhole)
+      return try read(&object, as: served.kind, options, parsed: parsed)
     }
     return try warnings(parsed, unknown: try version.prune(&object), served.kind, options)
   }
 
   /// The same for a built-in kind, which need not be a resource's.
   package static func read(
-    _ object: inout JSONValue, as kind: GroupVersionKind, _ options: WriteOptions, parsed: ParseFindings,
-    isWhole: Bool = true
+    _ object: inout JSONValue, as kind: GroupVersionKind, _ options: WriteOptions, parsed: ParseFindings
   ) throws(APIStatus) -> [String] {
-    var unknown = try SchemaCheck.read(&object, as: kind, isWhole: isWhole).messages
+    var unknown = try SchemaCheck.read(&object, as: kind, isWhole: true).messages
     if parsed.sortsUnknownFields { unknown.sort { ExactText($0) < ExactText($1) } }
     return try warnings(parsed, unknown: unknown, kind, options)
   }

@@ -42,6 +42,7 @@ final class ObjectStrategy: Sendable {
     let fields = custom == nil ? builtIn.resetFields(fields, subresource) : fields
     return switch subresource {
     case "" where hasStatus: fields.without(["status"])
+    case "status" where custom != nil: fields.without(["metadata", "spec"])
     case "status", "approval": fields.without(["spec"])
     default: fields
     }

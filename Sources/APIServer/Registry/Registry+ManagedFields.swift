@@ -35,7 +35,7 @@ extension Registry {
     if live == nil, served === codec.served, call.scope.subresource.isEmpty {
       createdFields.record(creationOf: &after, by: manager(call, .update), now: now) { update(&$0, nil) }
     } else {
-      update(&after, nil)
+      update(&after, builtInVersions(served, managing: [live, new]))
     }
     if served.kind == served.workingKind { return after }
     var result = new
@@ -66,8 +66,51 @@ extension Registry {
         throw error.status
       }
     }
-    guard let conversions = ManagerConversions(served, live: live) else { return try apply(nil) }
-    return try await conversions.run(apply)
+    if let conversions = ManagerConversions(served, live: live) { return try await conversions.run(apply) }
+    guard let custom = served.custom, let before else {
+      return try apply(builtInVersions(served, managing: [live]))
+    }
+    try Self.checkManagersVersions(of: before, custom)
+    let result = try apply(nil)
+    try Self.checkManagersVersions(of: result, managedAs: before, custom)
+    return result
+  }
+
+  /// As in Kubernetes, an apply fails unless the object fits the schema of each version in which a manager's fields
+  /// are recorded. Without a webhook, converting changes only its `apiVersion`.
+  private static func checkManagersVersions(
+    of object: JSONValue, managedAs live: JSONValue? = nil, _ custom: CustomVersion
+  ) throws(APIStatus) {
+    let entries = (live ?? object).array(at: "metadata", "managedFields")
+    let versions = Set(entries.filter { $0.apiVersion != object.apiVersion }.map(CustomVersion.version))
+    for version in versions.sorted() {
+      guard let schema = custom.mergeSchema(ofVersion: version),
+        let failure = ApplyTypeCheck.failure(in: object, schema, allowsDuplicates: true)
+      else { continue }
+      throw .internalError(
+        "failed to convert the object to version \(version): \(failure). "
+          + "Change the apiVersion of the entries in metadata.managedFields that have that version")
+    }
+  }
+
+  /// Nil unless the kind is built in, and one of the objects has a manager of another version.
+  private func builtInVersions(_ served: ServedResource, managing objects: [JSONValue?]) -> OtherVersions? {
+    let own = served.kind.apiVersion
+    let hasOthers = objects.contains { object in
+      object?.at("metadata", "managedFields")?.array?.contains { $0.apiVersion != own } == true
+    }
+    guard served.custom == nil, hasOthers else { return nil }
+    func kind(_ apiVersion: String) -> GroupVersionKind {
+      .init(apiVersion: apiVersion, kind: served.kind.kind)
+    }
+    return OtherVersions { [self] object, apiVersion in
+      guard let type = Schema.shared.type(of: kind(apiVersion)),
+        let converted = try? versioned(stored(object, from: kind(object.apiVersion)), as: kind(apiVersion))
+      else { return nil }
+      return (converted, TypedSchema(type))
+    } exists: {
+      Schema.shared.type(of: kind($0)) != nil
+    }
   }
 
   private func manager(_ call: WriteCall, _ operation: FieldManager.Operation) -> FieldManager {

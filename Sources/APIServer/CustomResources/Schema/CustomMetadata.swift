@@ -13,11 +13,12 @@ enum CustomMetadata {
   private static let type = Schema.shared.type(named: "io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta")
   private static let unknownField = "unknown field \""
 
-  /// Drops what the type doesn't know, whose paths within the metadata come back, and nulls.
+  /// Drops what the type doesn't know, whose paths within the metadata come back, nulls and empty values.
   static func read(_ metadata: inout JSONValue) throws(Fault) -> [String] {
     if metadata.isNull { metadata = [:] }
     guard let type else { return [] }
     var reader = SchemaReader()
+    reader.isWhole = true
     do throws(SchemaMismatch) {
       try reader.object(&metadata, type)
     } catch {

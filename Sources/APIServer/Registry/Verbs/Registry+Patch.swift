@@ -4,6 +4,7 @@ internal import KubeAccess
 package import KubeObject
 internal import KubePatch
 internal import KubeSchema
+internal import ValidationCore
 
 /// A change of parts of an object, as its media type says.
 package struct PatchBody: Sendable {
@@ -118,15 +119,12 @@ extension Registry {
     if call.options.fieldValidation == .strict, let error = patch.findings.yamlError {
       throw .badRequest("error strict decoding YAML: error converting YAML to JSON: \(error)")
     }
+    // Only the result is pruned: the manager owns what it applied, even where that is not stored.
     if let custom = served.custom {
-      // Only the result is pruned: the manager owns what it applied, even where that is not stored.
       var pruned = intent
       _ = try custom.prune(&pruned)
-      intent["metadata"] = pruned["metadata"]
     } else {
-      var strict = call.options
-      strict.fieldValidation = .strict
-      _ = try BodyCheck.read(&intent, served: served, strict, isWhole: false)
+      try SchemaCheck.read(applied: &intent, as: served.kind)
     }
     return intent
   }

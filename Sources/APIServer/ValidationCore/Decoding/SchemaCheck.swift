@@ -23,7 +23,7 @@ package enum SchemaCheck {
 
   /// Drops from the object what its type doesn't know, and the nulls that Go would not write. Throws 400 for
   /// a value of another type, in the decoder's words.
-  /// - isWhole: it is all of an object, not what someone applies of one, and is left as it would come back
+  /// - isWhole: it is left as it would come back
   ///   from the store: without zeros and empty lists that stand for nothing, with what is always there. Else
   ///   `tty: false` would count as a change.
   package static func read(
@@ -31,6 +31,19 @@ package enum SchemaCheck {
   ) throws(APIStatus) -> Findings {
     var reader = SchemaReader()
     reader.isWhole = isWhole
+    return try read(&object, as: kind, with: &reader)
+  }
+
+  /// The same for an applied configuration, which keeps its nulls: its manager owns those fields, and unsets them.
+  package static func read(applied object: inout JSONValue, as kind: GroupVersionKind) throws(APIStatus) {
+    var reader = SchemaReader()
+    reader.keepsNulls = true
+    _ = try read(&object, as: kind, with: &reader)
+  }
+
+  private static func read(
+    _ object: inout JSONValue, as kind: GroupVersionKind, with reader: inout SchemaReader
+  ) throws(APIStatus) -> Findings {
     guard let type = Schema.shared.type(of: kind) else { return reader.findings }
     do {
       try reader.object(&object, type)
@@ -59,7 +72,8 @@ package struct SchemaReader {
   }
 
   package var findings = SchemaCheck.Findings()
-  var isWhole = false
+  package var isWhole = false
+  var keepsNulls = false
   private var path: [Step] = []
   /// The struct that is being read.
   private var owner: TypeInfo?
@@ -106,8 +120,8 @@ package struct SchemaReader {
         return false
       }
       if case .null = child {
-        if case .array = field.type { return field.isAlwaysWritten }
-        return false
+        if case .array = field.type, field.isAlwaysWritten { return true }
+        return keepsNulls
       }
       try self.value(&child, field.type)
       return !isWhole || !Self.standsForNothing(child, field)
@@ -184,6 +198,7 @@ package struct SchemaReader {
     value = .null
     try fields.edit { (key, child) throws(SchemaMismatch) -> Bool in
       if case .string = element, case .string = child { return true }
+      if keepsNulls, case .null = child { return true }
       path.append(.key(key))
       defer { path.removeLast() }
       if case .null = child { child = GoTypes.zero(of: element) }

@@ -5,12 +5,17 @@ package import KubeObject
 package struct ApplyTypeCheck {
   private static let maxErrors = 100
 
+  private let allowsDuplicates: Bool
   private var path: [PathElement] = []
   private var errors: [String] = []
 
+  private init(allowsDuplicates: Bool) { self.allowsDuplicates = allowsDuplicates }
+
   /// Returns what is wrong, such as `.spec.size: field not declared in schema`, or nil.
-  package static func failure(in configuration: JSONValue, _ schema: any MergeSchema) -> String? {
-    var check = ApplyTypeCheck()
+  package static func failure(
+    in configuration: JSONValue, _ schema: any MergeSchema, allowsDuplicates: Bool = false
+  ) -> String? {
+    var check = ApplyTypeCheck(allowsDuplicates: allowsDuplicates)
     check.visit(configuration, schema)
     return check.errors.count > 1
       ? (["errors:"] + check.errors).joined(separator: "\n  ") : check.errors.first
@@ -51,7 +56,9 @@ package struct ApplyTypeCheck {
         case .set: .value(item)
         case .leaf, .object: .index(index)
         }
-      if !seen.insert(step).inserted { fail("duplicate entries for key \(shortened(step.shown))") }
+      if !allowsDuplicates, !seen.insert(step).inserted {
+        fail("duplicate entries for key \(shortened(step.shown))")
+      }
       path.append(step)
       visit(item, element)
       path.removeLast()

@@ -28,19 +28,37 @@ private struct Level {
     let form = schema.form
     let (hadParts, hasParts) = (form.describes(old), form.describes(new))
     guard hadParts || hasParts else { return !old.isMissing && !new.isMissing && old != new }
+    if old?.isHollow == true, new?.isHollow == true { return old != new }
     if case .object = form {
       let (before, after) = (old?.object ?? JSONObject(), new?.object ?? JSONObject())
       compareFields(before, after, schema, ignoring: ignored, inMetadata: ignoredMetadata)
     } else {
       let before = FieldWalk.children(of: old, schema, form)
       let after = FieldWalk.children(of: new, schema, form)
-      for (step, child) in after.entries { record(step, before[step], child, schema.element) }
-      for (step, child) in before.entries where after[step] == nil {
-        record(step, child, nil, schema.element)
+      for (step, _) in after.entries { compareElements(step, before, after, schema) }
+      for (step, _) in before.entries where after[step].isMissing {
+        compareElements(step, before, after, schema)
       }
     }
     // Where the schema allows both, a scalar can replace an object, or the reverse.
     return !old.isMissing && !new.isMissing && hadParts != hasParts
+  }
+
+  /// Elements that share their keys are one field without parts.
+  private mutating func compareElements(
+    _ step: PathElement, _ before: FieldChildren, _ after: FieldChildren, _ schema: any MergeSchema
+  ) {
+    let whole = FieldSet.Node(step: step, isMember: true)
+    switch (before.repeated[step], after.repeated[step]) {
+    case (nil, nil): record(step, before[step], after[step], schema.element)
+    case (.some(let old), .some(let new)): if old != new { modified.append(whole) }
+    case (.some, nil):
+      if let new = after[step] { record(step, nil, new, schema.element) }
+      removed.append(whole)
+    case (nil, .some):
+      if let old = before[step] { record(step, old, nil, schema.element) }
+      added.append(whole)
+    }
   }
 
   /// Most of an object is as it was, and passed over.
@@ -96,6 +114,18 @@ extension JSONValue? {
   fileprivate var isMissing: Bool { if case .none = self { true } else { false } }
 }
 
+extension JSONValue {
+  /// Null, or an object or a list with nothing in it.
+  var isHollow: Bool {
+    switch self {
+    case .null: true
+    case .object(let members): members.isEmpty
+    case .array(let items): items.isEmpty
+    default: false
+    }
+  }
+}
+
 extension MergeForm {
   /// Whether the value has this form, and so has parts that are owned separately.
   fileprivate func describes(_ value: JSONValue?) -> Bool {
@@ -110,14 +140,15 @@ extension MergeForm {
 /// The parts of a value, by the steps that lead to them.
 struct FieldChildren {
   private(set) var entries: [(step: PathElement, value: JSONValue)] = []
-  private(set) var repeated: PathElement?
+  /// All values of the steps that stand more than once.
+  private(set) var repeated: [PathElement: [JSONValue]] = [:]
   /// Empty while there are so few entries that looking at each is faster.
   private var index: [PathElement: Int] = [:]
 
   mutating func add(_ step: PathElement, _ value: JSONValue) {
     // A key that stands twice is one field for those who own it; the first counts.
-    guard position(of: step) == nil else {
-      repeated = step
+    if let first = position(of: step) {
+      repeated[step, default: [entries[first].value]].append(value)
       return
     }
     entries.append((step, value))
@@ -170,8 +201,10 @@ enum FieldWalk {
   }
 
   private static func fields(of value: JSONValue, _ schema: any MergeSchema, _ form: MergeForm) -> FieldSet {
-    FieldSet(
-      children(of: value, schema, form).entries.compactMap { step, child in
+    let children = children(of: value, schema, form)
+    return FieldSet(
+      children.entries.compactMap { step, child in
+        if children.repeated[step] != nil { return FieldSet.Node(step: step, isMember: true) }
         let inner = self.schema(of: step, schema)
         let form = self.form(of: child, inner)
         if case .leaf = form { return FieldSet.Node(step: step, isMember: true) }

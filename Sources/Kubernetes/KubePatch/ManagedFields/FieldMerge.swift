@@ -17,21 +17,9 @@ package enum FieldMerge {
       return .object(members)
     case (.set, .array, .array), (.list, .array, .array): return list(live, intent, schema, form)
     // A null names no member or element, so it removes none that others own.
-    case (.object, .null, .object), (.set, .null, .array), (.list, .null, .array): return live
+    case (.object, .null, .object), (.set, .null, .array), (.list, .null, .array):
+      return live.isHollow ? intent : live
     default: return intent
-    }
-  }
-
-  /// Sets the objects and lists to null that the intent has as null, and in which nothing is left.
-  static func restoreNulls(of intent: JSONValue, in result: inout JSONValue) {
-    switch (intent, result) {
-    case (.null, .object(let members)) where members.isEmpty: result = .null
-    case (.null, .array(let items)) where items.isEmpty: result = .null
-    case (.object(let changes), .object):
-      for (name, change) in changes where (change.isNull || change.object != nil) && result[name] != nil {
-        result.update(name) { restoreNulls(of: change, in: &$0) }
-      }
-    default: break
     }
   }
 
@@ -50,7 +38,9 @@ package enum FieldMerge {
     items.reserveCapacity(old.count + new.count)
     func take(_ entry: (step: PathElement, value: JSONValue)) {
       taken.insert(entry.step)
-      items.append(there[entry.step].map { merged($0, entry.value, schema.element) } ?? entry.value)
+      // Elements that share their keys are replaced.
+      let single = there.repeated[entry.step] == nil ? there[entry.step] : .none
+      items.append(single.map { merged($0, entry.value, schema.element) } ?? entry.value)
       if nextShared < shared.count, shared[nextShared] == entry.step { nextShared += 1 }
     }
     var (left, right) = (0, 0)
@@ -64,11 +54,14 @@ package enum FieldMerge {
         }
         // One that comes later in the intent's order, or that was taken, has no place here.
         let isLater = nextShared < shared.count && shared[nextShared] != step
-        if taken.contains(step) || (right < new.count && isLater) {
+        if right < new.count, new[right].step == step {
+          left += 1
+        } else if right < new.count, isLater {
           left += 1
           continue
+        } else if taken.contains(step) {
+          left += 1
         }
-        if right < new.count, new[right].step == step { left += 1 }
       }
       if right < new.count {
         take(new[right])
@@ -83,31 +76,46 @@ package enum FieldMerge {
     return .value(item)
   }
 
-  /// Without the fields in `gone`. A struct goes with the last field that anyone has `kept` in it, and takes
-  /// its defaults along; an element of a list goes whatever others wrote into it.
+  /// Without the fields that a manager applied `last` and nobody has now, as structured-merge-diff finds them. A
+  /// struct goes with the last field that anyone has in it, and takes its defaults along. An element of a list goes
+  /// whatever others wrote into it.
+  /// - owned: what the managers of each version have, first that of `last`.
   static func pruned(
-    _ value: JSONValue, _ schema: any MergeSchema, gone: FieldSet, kept: FieldSet
+    _ value: JSONValue, _ schema: any MergeSchema, last: FieldSet, owned: [FieldSet]
   ) -> JSONValue {
+    func fields(of value: JSONValue) -> FieldSet { FieldWalk.fields(of: value, schema).withStructs(schema) }
+    let (all, last) = (fields(of: value), last.withStructs(schema))
+    var rest = removing(last, from: value, schema)
+    for set in owned {
+      let lost = all.difference(fields(of: rest)).difference(set.withStructs(schema))
+      rest = removing(lost, from: value, schema)
+    }
+    return removing(all.difference(fields(of: rest)).intersection(last), from: value, schema)
+  }
+
+  /// An object or a list of which nothing is left becomes null.
+  private static func removing(_ gone: FieldSet, from value: JSONValue, _ schema: any MergeSchema)
+    -> JSONValue
+  {
+    if gone.isEmpty { return value }
     let form = FieldWalk.form(of: value, schema)
     switch (form, value) {
     case (.object, .object(var members)):
       for name in members.keys {
         let step = PathElement.field(name)
         guard gone.touches(step), let there = members[name] else { continue }
-        let goes = !kept.touches(step) && (schema.names(name) || gone.contains(step))
         let inner = schema.field(name) ?? FreeSchema()
-        members[name] = goes ? nil : pruned(there, inner, gone: gone[step], kept: kept[step])
+        members[name] = gone.contains(step) ? .none : .some(removing(gone[step], from: there, inner))
       }
-      return .object(members)
+      return members.isEmpty ? .null : .object(members)
     case (.set, .array(let items)), (.list, .array(let items)):
-      return .array(
-        items.compactMap { item in
-          let step = step(item, form)
-          if gone.contains(step) { return nil }
-          return gone.touches(step) ? pruned(item, schema.element, gone: gone[step], kept: kept[step]) : item
-        })
+      var rest: [JSONValue] = []
+      for item in items {
+        let step = step(item, form)
+        if !gone.contains(step) { rest.append(removing(gone[step], from: item, schema.element)) }
+      }
+      return rest.isEmpty ? .null : .array(rest)
     default: return value
     }
   }
-
 }

@@ -105,6 +105,30 @@ package struct FieldSet: Sendable, Equatable {
     return result
   }
 
+  /// With the fields of structs that are on the way to its own.
+  func withStructs(_ schema: any MergeSchema) -> FieldSet {
+    var result = self
+    for (index, node) in nodes.enumerated() where !node.below.isEmpty {
+      if node.step.fieldName.map(schema.names) == true { result.nodes[index].isMember = true }
+      result.nodes[index].below = node.below.withStructs(FieldWalk.schema(of: node.step, schema))
+    }
+    return result
+  }
+
+  /// Who has a part of a list or an object that has since become atomic has all of it.
+  func reconciled(with schema: any MergeSchema) -> FieldSet {
+    var result = self
+    for (index, node) in nodes.enumerated() where !node.below.isEmpty {
+      let inner = FieldWalk.schema(of: node.step, schema)
+      if case .leaf = inner.form, inner.valueKind == .list || inner.valueKind == .object {
+        result.nodes[index] = Node(step: node.step, isMember: true)
+      } else {
+        result.nodes[index].below = node.below.reconciled(with: inner)
+      }
+    }
+    return result
+  }
+
   /// Each path, in order.
   package var paths: [[PathElement]] {
     nodes.flatMap { node -> [[PathElement]] in

@@ -99,7 +99,7 @@ package enum ManagedFields {
     // empty entry wants it forgotten. Subresources have no say.
     var sent = manager.subresource.isEmpty ? new.at("metadata", "managedFields")?.array : nil
     if sent?.count == 1, sent?.first?.object?.isEmpty == true { sent = [] }
-    if sent?.contains(where: { FieldManager($0) == nil }) == true { sent = nil }
+    if sent?.contains(where: { !isWellFormed($0) }) == true { sent = nil }
     let known = live?.at("metadata", "managedFields")?.array
     // What was forgotten stays so until someone applies: a part of the truth would hide conflicts.
     if live != nil, (sent ?? known ?? []).isEmpty { return new.remove("metadata", "managedFields") }
@@ -112,7 +112,7 @@ package enum ManagedFields {
     {
       return new.set("metadata", "managedFields", to: .array(renewed))
     }
-    var entries = read(sent ?? known ?? [])
+    var entries = read(sent ?? known ?? [], for: manager, schema, versions)
     var converted: [String: FieldComparison] = [:]
     if let versions, let live {
       converted = versions.comparisons(live, new, in: entries.map(\.manager.apiVersion))
@@ -147,29 +147,37 @@ package enum ManagedFields {
     intent.remove("metadata", "managedFields")
     var before = live ?? intent.bare
     let hadEntries = before.at("metadata", "managedFields")?.array?.isEmpty == false
-    var entries = read(before.at("metadata", "managedFields")?.array ?? [])
+    var entries = read(before.at("metadata", "managedFields")?.array ?? [], for: manager, schema, versions)
     before.remove("metadata", "managedFields")
     if live != nil, !hadEntries {
       let all = FieldComparison(empty(), before, schema).added
-      let first = FieldManager(name: beforeFirst, operation: .update, apiVersion: manager.apiVersion)
+      let first = FieldManager(
+        name: beforeFirst, operation: .update, apiVersion: manager.apiVersion,
+        subresource: manager.subresource)
       entries.append(Entry(manager: first, fields: isReset(stripped(all)), time: now.text))
     }
-    let named = FieldWalk.fields(of: intent, schema)
-    let own = isReset(stripped(named))
+    let named = isReset(FieldWalk.fields(of: intent, schema))
+    let own = stripped(named)
     let place = entries.firstIndex { $0.manager.isSame(as: manager) }
     let last = place.map { entries[$0].fields } ?? FieldSet()
     let others = entries.indices.filter { $0 != place }
     var result = FieldMerge.merged(before, intent, schema)
-    // Converting is slow, and needless for a manager that drops nothing.
-    let mayDrop = place.map { entries[$0].manager.apiVersion != manager.apiVersion } == true
-    let translator = versions.flatMap { mayDrop || !last.difference(named).isEmpty ? $0 : nil }
-    func fields(_ entry: Entry) -> FieldSet {
-      translator?.translated(entry.fields, from: entry.manager.apiVersion, in: before, schema) ?? entry.fields
+    // Pruning and converting are slow, and needless for a manager that drops nothing.
+    if let place, entries[place].manager.apiVersion != manager.apiVersion || !last.difference(named).isEmpty {
+      func fields(_ entry: Entry) -> FieldSet {
+        versions?.translated(entry.fields, from: entry.manager.apiVersion, in: before, schema) ?? entry.fields
+      }
+      var owned = [manager.apiVersion: named.union(nobodys)]
+      for at in others {
+        let version = entries[at].manager.apiVersion
+        owned[version] = fields(entries[at]).union(owned[version] ?? FieldSet())
+      }
+      let first = owned.removeValue(forKey: entries[place].manager.apiVersion)
+      // A client can name any number of versions, and each set costs a walk over the object.
+      let rest = owned.values.reduce(FieldSet()) { $0.union($1) }
+      let sets = [first ?? FieldSet(), rest].filter { !$0.isEmpty }
+      result = FieldMerge.pruned(result, schema, last: fields(entries[place]), owned: sets)
     }
-    let kept = others.reduce(named.union(nobodys)) { $0.union(fields(entries[$1])) }
-    let gone = place.map { fields(entries[$0]).difference(kept) } ?? FieldSet()
-    result = FieldMerge.pruned(result, schema, gone: gone, kept: kept)
-    FieldMerge.restoreNulls(of: intent, in: &result)
     let comparison = FieldComparison(before, result, schema)
     let changed = isReset(comparison.modified.union(comparison.added))
     let inherited = changed.isEmpty ? FieldSet() : LastApplied.fields(of: before, for: manager, schema)
@@ -182,7 +190,8 @@ package enum ManagedFields {
       conflicts += both.difference(inherited).paths.map {
         (entries[at].manager.shown, $0.map(\.shown).joined())
       }
-      entries[at].fields = entries[at].fields.difference(both).difference((other ?? comparison).removed)
+      entries[at].fields = entries[at].fields.difference(both).difference(
+        isReset((other ?? comparison).removed))
     }
     if !conflicts.isEmpty, !force { throw ApplyConflict(conflicts: conflicts) }
     let isSame = last == own && changed.isEmpty && comparison.removed.isEmpty
@@ -228,13 +237,22 @@ package enum ManagedFields {
     return FieldSet([metadata, member("apiVersion"), member("kind")])
   }()
 
+  private static func isWellFormed(_ entry: JSONValue) -> Bool {
+    FieldManager(entry)?.apiVersion.isEmpty == false && entry["fieldsType"] == "FieldsV1"
+  }
+
   /// Of several entries of one manager the last counts, as upstream. Flux relies on that to take an object over.
-  private static func read(_ entries: [JSONValue]) -> [Entry] {
-    let all = entries.compactMap { entry in
-      FieldManager(entry).map {
-        Entry(
-          manager: $0, fields: FieldSet(json: entry["fieldsV1"] ?? .null), time: entry["time"]?.string ?? "")
+  /// - schema: of the version of `writer`.
+  private static func read(
+    _ entries: [JSONValue], for writer: FieldManager, _ schema: any MergeSchema, _ versions: OtherVersions?
+  ) -> [Entry] {
+    let all: [Entry] = entries.compactMap { entry in
+      guard let manager = FieldManager(entry), versions?.exists(manager.apiVersion) != false else {
+        return nil
       }
+      var fields = FieldSet(json: entry["fieldsV1"] ?? .null)
+      if manager.apiVersion == writer.apiVersion { fields = fields.reconciled(with: schema) }
+      return Entry(manager: manager, fields: fields, time: entry["time"]?.string ?? "")
     }
     guard all.count > 1 else { return all }
     var seen: Set<[ExactText]> = []

@@ -6,9 +6,17 @@ package struct OtherVersions {
   package typealias Converted = (object: JSONValue, schema: any MergeSchema)
 
   private let convert: (JSONValue, _ apiVersion: String) -> Converted?
+  let exists: (_ apiVersion: String) -> Bool
 
   /// - convert: returns nil if it can't convert. Paths are then taken to be the same in both versions.
-  package init(convert: @escaping (JSONValue, _ apiVersion: String) -> Converted?) { self.convert = convert }
+  /// - exists: the managers of a version that does not are forgotten.
+  package init(
+    convert: @escaping (JSONValue, _ apiVersion: String) -> Converted?,
+    exists: @escaping (_ apiVersion: String) -> Bool = { _ in true }
+  ) {
+    self.convert = convert
+    self.exists = exists
+  }
 
   /// Returns how `old` and `new` differ in each of `versions` but the one that they are in.
   func comparisons(_ old: JSONValue, _ new: JSONValue, in versions: [String]) -> [String: FieldComparison] {
@@ -30,7 +38,7 @@ package struct OtherVersions {
       return fields
     }
     let rest = FieldWalk.fields(of: other, otherSchema).difference(fields)
-    let reduced = FieldMerge.pruned(other, otherSchema, gone: fields, kept: rest)
+    let reduced = FieldMerge.pruned(other, otherSchema, last: fields, owned: [rest])
     guard let without = convert(reduced, object.apiVersion) else { return fields }
     let comparison = FieldComparison(without.object, object, schema)
     return comparison.added.union(comparison.modified)

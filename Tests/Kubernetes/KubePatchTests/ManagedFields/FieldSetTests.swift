@@ -51,7 +51,7 @@ struct FieldSetTests {
     (#"{"a":1}"#, #"{"a":{"b":1}}"#, "+.a.b ~.a"),
     (#"{"a":{"b":1}}"#, #"{"a":[1]}"#, "~.a -.a.b"),
     (#"{"a":{"b":1}}"#, #"{"a":null}"#, "-.a.b"),
-    (#"{"a":null,"b":null}"#, #"{"a":1,"b":{}}"#, "~.a"),
+    (#"{"a":null,"b":null}"#, #"{"a":1,"b":{}}"#, "~.a ~.b"),
     (#"{"a":{"b":{}}}"#, #"{"c":null}"#, "+.c -.a -.a.b"),
     (#"{"metadata":{"uid":1}}"#, #"{"metadata":{"a":{"uid":1}}}"#, "+.metadata.a +.metadata.a.uid"),
     (#"{"a":{"metadata":{"uid":1}}}"#, #"{"a":{"metadata":{}},"uid":1}"#, "+.uid -.a.metadata.uid"),
