@@ -95,13 +95,11 @@ extension Registry {
       } catch {
         throw scope.conflict(error.message)
       }
-      var conditions = pod.at("status", "conditions")?.array ?? []
-      conditions.removeAll { $0["type"]?.string == "DisruptionTarget" }
-      conditions.append([
+      let condition: JSONValue = [
         "type": "DisruptionTarget", "status": "True", "lastTransitionTime": .string(now),
         "reason": "EvictionByEvictionAPI", "message": "Eviction API: evicting",
-      ])
-      pod.set("status", "conditions", to: .array(conditions))
+      ]
+      Self.set(condition, in: &pod)
       return pod
     }
     // The client's version was right; the mark has made a new one.
@@ -174,20 +172,25 @@ extension Registry {
   }
 
   private static func markExhausted(_ budget: inout JSONValue, _ now: Timestamp) {
-    var conditions = budget.array(at: "status", "conditions")
     var condition: JSONValue = [
       "type": "DisruptionAllowed", "status": "False", "lastTransitionTime": .string(now.text),
       "reason": "InsufficientPods", "message": "",
     ]
     condition["observedGeneration"] = budget.at("status", "observedGeneration")
-    if let at = conditions.firstIndex(where: { $0.string(at: "type") == "DisruptionAllowed" }) {
-      if conditions[at].string(at: "status") == "False", let since = conditions[at]["lastTransitionTime"] {
+    set(condition, in: &budget)
+  }
+
+  /// A condition keeps its place, and its transition time unless its status changes.
+  private static func set(_ condition: JSONValue, in object: inout JSONValue) {
+    var (condition, conditions) = (condition, object.array(at: "status", "conditions"))
+    if let at = conditions.firstIndex(where: { $0["type"] == condition["type"] }) {
+      if conditions[at]["status"] == condition["status"], let since = conditions[at]["lastTransitionTime"] {
         condition["lastTransitionTime"] = since
       }
       conditions[at] = condition
     } else {
       conditions.append(condition)
     }
-    budget.set("status", "conditions", to: .array(conditions))
+    object.set("status", "conditions", to: .array(conditions))
   }
 }
