@@ -156,6 +156,40 @@ def test_a_full_level_rejects_only_its_own_requests(kube, client):
     assert re.search(terminations, client.read("/metrics").decode())
 
 
+def test_a_stalled_upload_loses_its_seat_at_its_timeout(kube, client):
+    configure(kube, client, "stalled", REJECT, ["stalled"])
+    with contextlib.closing(
+        begin(kube, "stalled", "POST", f"{MAPS}?timeout=1s", {"Content-Length": "10"})
+    ) as upload:
+        assert upload.getresponse().status == 504
+        eventually(lambda: get(kube, "stalled").status == 200)
+
+
+@pytest.mark.slow
+def test_an_upload_that_is_dropped_to_make_room_gets_429_and_loses_its_seat(kube, client):
+    configure(kube, client, "hoarder", REJECT, ["hoarder"])
+    size, budget = 3 << 20, 512 << 20
+
+    def stall(uploads, group):
+        headers = {"Content-Length": str(size), "Impersonate-Group": group}
+        upload = uploads.enter_context(contextlib.closing(begin(kube, "hoarder", "POST", MAPS, headers)))
+        upload.send(bytes(size - 1))
+        return upload
+
+    with contextlib.ExitStack() as uploads:
+        oldest = stall(uploads, "testers")
+        eventually(lambda: metric(client, "current_executing_requests", "hoarder") == 1)
+        assert get(kube, "hoarder").status == 429
+        # These are the same user's, but exempt from flow control.
+        for _ in range(budget // size + 8):
+            stall(uploads, "system:masters")
+
+        response = oldest.getresponse()
+        assert (response.status, response.headers["Retry-After"]) == (429, "1")
+        assert "Too many uploads" in json.load(response)["message"]
+        eventually(lambda: get(kube, "hoarder").status == 200)
+
+
 def test_queued_requests_run_time_out_or_leave(kube, client):
     queue = {"type": "Queue", "queuing": {"queues": 1, "handSize": 1, "queueLengthLimit": 1}}
     configure(kube, client, "queued", queue, ["queued"])
