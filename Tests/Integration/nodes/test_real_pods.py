@@ -141,3 +141,18 @@ def test_a_pod_that_fills_its_volume_is_evicted(real_namespace):
 
     wait_for(lambda: status(cluster, "web").get("reason") == "Evicted", timeout=120)
     assert "exceeds the limit" in status(cluster, "web")["message"]
+
+
+def test_a_pod_is_pending_until_its_post_start_hook_returns_and_can_be_entered_meanwhile(real_namespace):
+    cluster = real_namespace
+    hook = {"exec": {"command": ["sh", "-c", "until [ -e /go ]; do sleep 0.2; done"]}}
+    create(cluster, "hooked", container(lifecycle={"postStart": hook}))
+    wait_for(lambda: main(cluster, "hooked").get("containerID"))
+    assert (status(cluster, "hooked")["phase"], waiting(cluster, "hooked")) == (
+        "Pending",
+        "ContainerCreating",
+    )
+
+    cluster.kubectl("exec", "hooked", "--", "touch", "/go")
+
+    cluster.wait_ready("hooked")

@@ -172,3 +172,21 @@ def test_a_pod_starts_with_the_certificate_that_a_signer_issues(real_namespace, 
     assert shell(cluster, "web", "cat /tls/chain") == chain.decode().split()
     key = cluster.kubectl("exec", "web", "--", "cat", "/tls/key").encode()
     assert openssl("pkey -pubout", key) == openssl("x509 -noout -pubkey", chain)
+
+
+def test_a_denied_certificate_shows_in_an_event_and_a_metric(real_namespace):
+    cluster = real_namespace
+    requests = f"/apis/certificates.k8s.io/v1beta1/namespaces/{cluster.namespace}/podcertificaterequests"
+    source = "signerName: example.com/strict, keyType: ED25519, credentialBundlePath: all"
+    cluster.apply(projecting_pod(f"{{podCertificate: {{{source}}}}}"))
+    [request] = wait_for(lambda: cluster.get(requests)["items"])
+    denial = {"type": "Denied", "status": "True", "reason": "Policy"}
+    status = {"conditions": [{**denial, "lastTransitionTime": request["metadata"]["creationTimestamp"]}]}
+
+    code, body = cluster.api("PATCH", f"{requests}/{request['metadata']['name']}/status", {"status": status})
+
+    assert code == 200, body
+    [event] = wait_for(lambda: cluster.get("events?fieldSelector=reason=Denied")["items"])
+    assert event["involvedObject"]["name"] == "web" and 'reason="Policy"' in event["message"]
+    page = cluster.get(f"/api/v1/nodes/{request['spec']['nodeName']}/proxy/metrics")
+    assert 'kubelet_podcertificate_states{signer_name="example.com/strict",state="denied"} 1\n' in page
