@@ -41,6 +41,12 @@ package final class CRIClient: Sendable {
     try await runtime("RuntimeConfig", CRIEmpty())
   }
 
+  package func updateRuntimeConfig(podCIDRs: [String]) async throws(GRPCStatus) {
+    var request = CRIUpdateRuntimeConfigRequest()
+    request.runtimeConfig.networkConfig.podCidr = podCIDRs.joined(separator: ",")
+    let _: CRIEmpty = try await runtime("UpdateRuntimeConfig", request)
+  }
+
   /// Reports the ID of each container or sandbox whose main process exits, until the stream ends. This is
   /// containerd's own service: another runtime ends it at once, as unimplemented.
   package func watchExits(_ receive: @escaping @Sendable (String) -> Void) async -> GRPCStatus {

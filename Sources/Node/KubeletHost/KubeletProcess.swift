@@ -157,8 +157,10 @@ package struct KubeletProcess: Sendable {
     // Pods decide how many probes there are and how much they return, so those stay off the thread of the Lease.
     let runtimeLoop = MultiThreadedEventLoopGroup(numberOfThreads: 1).next()
     for loop in [runtimeLoop, deviceLoop, sources, serving] { loop.joinHeartbeat() }
+    var settings = runtimeSettings
+    settings.podCIDRs = { await link.read { component, _ in component.kubelet.podCIDRs } }
     let runtime = ContainerRuntime(
-      runtimeSettings, environment: environment, devicePlugins: devices, on: runtimeLoop, logger: logger,
+      settings, environment: environment, devicePlugins: devices, on: runtimeLoop, logger: logger,
       deliver: deliver)
     let backend = NodeBackend(link: link, runtime: runtime, document: configuration.document) { text in
       credentials.writeMetrics(into: &text)

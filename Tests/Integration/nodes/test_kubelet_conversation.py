@@ -14,6 +14,7 @@ import pytest
 import pod_scenarios
 from accepted_differences import on
 from conversations import assert_same_conversation
+from polling import eventually
 from real_nodes import KUBERNETES_BIN, is_ready
 from recorded_nodes import recorded_nodes
 
@@ -31,19 +32,13 @@ ACCEPTED_CALLS = {
         "*.config.annotations.tern.dev/image: real nothing, tern '*'",
     ),
     "The time at which one process first saw the pod is chance, and Tern does not keep it": on(
-        "pod-*", "*config.annotations.kubernetes.io/config.seen: real '*', tern nothing"
+        "pod-*", "*.annotations.kubernetes.io/config.seen: real '*', tern nothing"
     ),
     "The termination log is named after the attempt, where upstream draws a name": on(
         "pod-*", "*./dev/termination-log.host_path: real '*/containers/*', tern '*/containers/*'"
     ),
     "A subPath of a ConfigMap is a copy (docs/reference/volumes.md)": on(
         "pod-succeeds", "*.mounts./a.host_path: real '*/volume-subpaths/*', tern '*/subpath-copies/*'"
-    ),
-    "A pull has the pod's annotations only in its sandbox's configuration": on(
-        "pod-pulls", "*.PullImage.image.annotations: real {*}, tern nothing"
-    ),
-    "Pod CIDRs go into the CNI configuration, and not to the runtime": on(
-        "runtime", ": real [{'UpdateRuntimeConfig': *}], tern nothing"
     ),
 }
 ACCEPTED_EVENTS = {
@@ -77,13 +72,19 @@ ACCEPTED_STATES = {
 }
 
 
+def wait_for_pod_cidrs(node, since):
+    eventually(lambda: any(call["method"] == "UpdateRuntimeConfig" for call in node.calls()[since:]), 60)
+
+
 @pytest.fixture(scope="module")
 def recordings():
     """Upstream's and Tern's."""
 
     def record(node):
         with node.serving():
+            wait_for_pod_cidrs(node, since=0)
             pod_scenarios.play(node)
+            wait_for_pod_cidrs(node, since=node.restart_index)
             calls = node.calls()
         return {
             "calls": calls,

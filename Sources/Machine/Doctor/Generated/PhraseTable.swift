@@ -740,6 +740,7 @@ let phraseTable = """
   the role
   the runtime cannot stack the layers of images
   the runtime has no event stream listing its containers each second
+  the runtime has refused the node's pod CIDRs
   the runtime ignores a container's CDI devices use containerd 2 or 1.7 with enable_cdi
   the shutdown goes on although volumes are still in use
   the store

@@ -298,6 +298,60 @@ package nonisolated struct CRIStatusRequest: Sendable {
   package init() {}
 }
 
+package nonisolated struct CRIUpdateRuntimeConfigRequest: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var runtimeConfig: CRIUpdateRuntimeConfigRequest.Config {
+    get {_runtimeConfig ?? CRIUpdateRuntimeConfigRequest.Config()}
+    set {_runtimeConfig = newValue}
+  }
+  /// Returns true if `runtimeConfig` has been explicitly set.
+  package var hasRuntimeConfig: Bool {self._runtimeConfig != nil}
+  /// Clears the value of `runtimeConfig`. Subsequent reads from it will return its default value.
+  package mutating func clearRuntimeConfig() {self._runtimeConfig = nil}
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package nonisolated struct Network: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    package var podCidr: String = String()
+
+    package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    package init() {}
+  }
+
+  package nonisolated struct Config: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    package var networkConfig: CRIUpdateRuntimeConfigRequest.Network {
+      get {_networkConfig ?? CRIUpdateRuntimeConfigRequest.Network()}
+      set {_networkConfig = newValue}
+    }
+    /// Returns true if `networkConfig` has been explicitly set.
+    package var hasNetworkConfig: Bool {self._networkConfig != nil}
+    /// Clears the value of `networkConfig`. Subsequent reads from it will return its default value.
+    package mutating func clearNetworkConfig() {self._networkConfig = nil}
+
+    package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    package init() {}
+
+    fileprivate var _networkConfig: CRIUpdateRuntimeConfigRequest.Network? = nil
+  }
+
+  package init() {}
+
+  fileprivate var _runtimeConfig: CRIUpdateRuntimeConfigRequest.Config? = nil
+}
+
 package nonisolated struct CRIRuntimeConfigResponse: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
@@ -1079,6 +1133,8 @@ package nonisolated struct CRIImageSpec: Sendable {
   // methods supported on all messages.
 
   package var image: String = String()
+
+  package var annotations: Dictionary<String,String> = [:]
 
   package var userSpecifiedImage: String = String()
 
@@ -2824,6 +2880,104 @@ nonisolated extension CRIStatusRequest: SwiftProtobuf.Message, SwiftProtobuf._Me
   }
 }
 
+nonisolated extension CRIUpdateRuntimeConfigRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".UpdateRuntimeConfigRequest"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}runtime_config\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularMessageField(value: &self._runtimeConfig) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    try { if let v = self._runtimeConfig {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+    } }()
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: CRIUpdateRuntimeConfigRequest, rhs: CRIUpdateRuntimeConfigRequest) -> Bool {
+    if lhs._runtimeConfig != rhs._runtimeConfig {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension CRIUpdateRuntimeConfigRequest.Network: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = CRIUpdateRuntimeConfigRequest.protoMessageName + ".Network"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}pod_cidr\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularStringField(value: &self.podCidr) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.podCidr.isEmpty {
+      try visitor.visitSingularStringField(value: self.podCidr, fieldNumber: 1)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: CRIUpdateRuntimeConfigRequest.Network, rhs: CRIUpdateRuntimeConfigRequest.Network) -> Bool {
+    if lhs.podCidr != rhs.podCidr {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension CRIUpdateRuntimeConfigRequest.Config: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = CRIUpdateRuntimeConfigRequest.protoMessageName + ".Config"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}network_config\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularMessageField(value: &self._networkConfig) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    try { if let v = self._networkConfig {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+    } }()
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: CRIUpdateRuntimeConfigRequest.Config, rhs: CRIUpdateRuntimeConfigRequest.Config) -> Bool {
+    if lhs._networkConfig != rhs._networkConfig {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
 nonisolated extension CRIRuntimeConfigResponse: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".RuntimeConfigResponse"
   package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}linux\0")
@@ -4045,7 +4199,7 @@ nonisolated extension CRIContainerMetadata: SwiftProtobuf.Message, SwiftProtobuf
 
 nonisolated extension CRIImageSpec: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ImageSpec"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}image\0\u{4}\u{11}user_specified_image\0\u{3}runtime_handler\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}image\0\u{1}annotations\0\u{4}\u{10}user_specified_image\0\u{3}runtime_handler\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -4054,6 +4208,7 @@ nonisolated extension CRIImageSpec: SwiftProtobuf.Message, SwiftProtobuf._Messag
       // enabled. https://github.com/apple/swift-protobuf/issues/1034
       switch fieldNumber {
       case 1: try { try decoder.decodeSingularStringField(value: &self.image) }()
+      case 2: try { try decoder.decodeMapField(fieldType: SwiftProtobuf._ProtobufMap<SwiftProtobuf.ProtobufString,SwiftProtobuf.ProtobufString>.self, value: &self.annotations) }()
       case 18: try { try decoder.decodeSingularStringField(value: &self.userSpecifiedImage) }()
       case 19: try { try decoder.decodeSingularStringField(value: &self.runtimeHandler) }()
       default: break
@@ -4064,6 +4219,9 @@ nonisolated extension CRIImageSpec: SwiftProtobuf.Message, SwiftProtobuf._Messag
   package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
     if !self.image.isEmpty {
       try visitor.visitSingularStringField(value: self.image, fieldNumber: 1)
+    }
+    if !self.annotations.isEmpty {
+      try visitor.visitMapField(fieldType: SwiftProtobuf._ProtobufMap<SwiftProtobuf.ProtobufString,SwiftProtobuf.ProtobufString>.self, value: self.annotations, fieldNumber: 2)
     }
     if !self.userSpecifiedImage.isEmpty {
       try visitor.visitSingularStringField(value: self.userSpecifiedImage, fieldNumber: 18)
@@ -4076,6 +4234,7 @@ nonisolated extension CRIImageSpec: SwiftProtobuf.Message, SwiftProtobuf._Messag
 
   package static func ==(lhs: CRIImageSpec, rhs: CRIImageSpec) -> Bool {
     if lhs.image != rhs.image {return false}
+    if lhs.annotations != rhs.annotations {return false}
     if lhs.userSpecifiedImage != rhs.userSpecifiedImage {return false}
     if lhs.runtimeHandler != rhs.runtimeHandler {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}

@@ -96,6 +96,7 @@ actor ImageManager {
     }
     var request = CRIPullImageRequest()
     request.image.image = try Self.reference(name)
+    request.image.annotations = sandbox.annotations
     request.sandboxConfig = sandbox
     let attempts: [PullCredential?] = credentials.isEmpty ? [nil] : credentials
     var problems: [String] = []

@@ -28,6 +28,7 @@ final class RuntimeMetrics: Sendable {
   /// By method of CRI.
   private static let labels = [
     "Version": "version", "Status": "status", "RuntimeConfig": "runtime_config",
+    "UpdateRuntimeConfig": "update_runtime_config",
     "RunPodSandbox": "run_podsandbox", "StopPodSandbox": "stop_podsandbox",
     "RemovePodSandbox": "remove_podsandbox",
     "PodSandboxStatus": "podsandbox_status", "ListPodSandbox": "list_podsandbox",
