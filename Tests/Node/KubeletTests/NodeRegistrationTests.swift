@@ -24,6 +24,23 @@ struct NodeRegistrationTests {
     #expect(try node.node().status.nodeInfo.containerRuntimeVersion == "scripted://2")
   }
 
+  @Test func `each change of readiness that the kubelet reports makes one Event`() throws {
+    let node = try RealNode()
+    node.machine.status.networkProblem = "no plugin"
+    try node.deliver(.runtimeStatus(node.machine.status))
+    try node.restart()
+    #expect(node.machine.events.map(\.message) == ["Node node-1 status is now: NodeNotReady"])
+
+    node.machine.status.networkProblem = nil
+    try node.deliver(.runtimeStatus(node.machine.status))
+    #expect(node.reasons == ["NodeNotReady", "NodeReady"])
+
+    try node.cluster.patch(
+      Node.self, "node-1", subresource: "status", "status: {conditions: [{type: Ready, status: Unknown}]}")
+    try node.advance(1)
+    #expect(node.reasons == ["NodeNotReady", "NodeReady", "NodeReady"])
+  }
+
   @Test func `a machine that replaces another is ready at once, and gets its address when that is free`()
     throws
   {

@@ -115,7 +115,7 @@ struct NodeLifecycleController: Reconciler {
     var record = records[node.name] ?? firstRecord(of: node, readiness, in: context)
     let isHeartbeat = record.readiness != readiness || record.statusHeartbeat != condition?.lastHeartbeatTime
     if record.readiness != readiness {
-      record.owesNotReadyEvent = record.readiness == .ready && readiness.isUnhealthy
+      record.owesNotReadyEvent = record.readiness == .ready && readiness == .unreachable
       record.isAdmitted = record.isAdmitted && readiness.isUnhealthy
       record.readiness = readiness
       record.readinessSince = context.uptime

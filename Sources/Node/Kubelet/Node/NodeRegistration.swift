@@ -72,6 +72,19 @@ struct NodeRegistration: Sendable {
       (.warning, "the API no longer has the Node, as after a restore, so it is registered again"))
   }
 
+  /// Precedes `observe`. It is the stored Node that counts, so a write that is repeated makes one Event.
+  func readinessEvent(for new: Node) -> RecordedEvent? {
+    // Unknown is what the node lifecycle controller writes and announces.
+    guard let old = node?.readyCondition?.status, let status = new.readyCondition?.status, status != old,
+      status != .unknown
+    else { return nil }
+    let reason = status == .true ? "NodeReady" : "NodeNotReady"
+    var event = RecordedEvent(
+      new, .normal, reason: reason, message: "Node \(new.name) status is now: \(reason)", source: "kubelet")
+    event.host = new.name
+    return event
+  }
+
   mutating func observe(_ new: Node?, _ effects: inout KubeletEffects) {
     if new == nil, node != nil {
       effects.logs.append((.warning, "the Node has been deleted; restart this process to register it again"))

@@ -89,6 +89,7 @@ struct NodeFailureTests {
     try fleet.post("Ready", "False", on: "n1")
     try fleet.advance(0.1)
     #expect(fleet.cluster.get(Pod.self, "p1")?.isReady == true)
+    #expect(!fleet.cluster.takeEvents().contains { $0.reason == "NodeNotReady" })
 
     fleet.silent = ["n1"]
     try fleet.advance(5)
