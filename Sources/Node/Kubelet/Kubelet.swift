@@ -256,9 +256,7 @@ package struct Kubelet: Sendable {
 
   private mutating func observe(_ node: Node?, at time: ComponentTime, _ effects: inout KubeletEffects) {
     let (formerUID, formerlyStale) = (registration.node?.uid, registration.staleAddresses)
-    if settings.recordsNormalEvents, let event = node.flatMap(registration.readinessEvent) {
-      effects.events.append(event)
-    }
+    if settings.recordsNormalEvents, let node { effects.events += registration.statusEvents(for: node) }
     registration.observe(node, &effects)
     let formerGate = bootGate
     if let node { bootGate.observe(node) }

@@ -72,7 +72,7 @@ extension Pod {
 }
 
 extension ContainerStatus {
-  /// The first instance gets its ID in the status when it starts.
+  /// The first instance gets its ID in the status when it is created. The runtime refuses one that has not started.
   fileprivate var awaitsPostStart: Bool {
     restartCount == 0 && !containerID.isEmpty
       && ["ContainerCreating", "PodInitializing"].contains(state.waiting?.reason)

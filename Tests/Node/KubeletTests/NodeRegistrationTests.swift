@@ -41,6 +41,18 @@ struct NodeRegistrationTests {
     #expect(node.reasons == ["NodeNotReady", "NodeReady", "NodeReady"])
   }
 
+  @Test func `a cordon and the end of a pressure each make an Event`() throws {
+    let node = try RealNode()
+
+    try node.cluster.patch(Node.self, "node-1", "spec: {unschedulable: true}")
+    try node.cluster.patch(
+      Node.self, "node-1", subresource: "status",
+      "status: {conditions: [{type: DiskPressure, status: Unknown, reason: NodeStatusUnknown}]}")
+    try node.advance(1)
+
+    #expect(node.reasons.prefix(2) == ["NodeNotSchedulable", "NodeHasNoDiskPressure"])
+  }
+
   @Test func `a machine that replaces another is ready at once, and gets its address when that is free`()
     throws
   {

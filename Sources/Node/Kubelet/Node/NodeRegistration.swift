@@ -73,16 +73,25 @@ struct NodeRegistration: Sendable {
   }
 
   /// Precedes `observe`. It is the stored Node that counts, so a write that is repeated makes one Event.
-  func readinessEvent(for new: Node) -> RecordedEvent? {
-    // Unknown is what the node lifecycle controller writes and announces.
-    guard let old = node?.readyCondition?.status, let status = new.readyCondition?.status, status != old,
-      status != .unknown
-    else { return nil }
-    let reason = status == .true ? "NodeReady" : "NodeNotReady"
-    var event = RecordedEvent(
-      new, .normal, reason: reason, message: "Node \(new.name) status is now: \(reason)", source: "kubelet")
-    event.host = new.name
-    return event
+  func statusEvents(for new: Node) -> [RecordedEvent] {
+    guard let old = node else { return [] }
+    // KubeletHasDiskPressure is announced as NodeHasDiskPressure. Other reasons are those of other writers.
+    let writer = "Kubelet"
+    var reasons = new.status.conditions.compactMap { condition in
+      let former = old.status.conditions.first { $0.type == condition.type }
+      let isOwnChange =
+        former != nil && former?.status != condition.status && condition.reason.hasPrefix(writer)
+      return isOwnChange ? "Node" + condition.reason.dropFirst(writer.count) : nil
+    }
+    if old.spec.unschedulable != new.spec.unschedulable {
+      reasons.append(new.spec.unschedulable ? "NodeNotSchedulable" : "NodeSchedulable")
+    }
+    return reasons.map { reason in
+      var event = RecordedEvent(
+        new, .normal, reason: reason, message: "Node \(new.name) status is now: \(reason)", source: "kubelet")
+      event.host = new.name
+      return event
+    }
   }
 
   mutating func observe(_ new: Node?, _ effects: inout KubeletEffects) {
