@@ -164,19 +164,25 @@ package enum ManagedFields {
     var result = FieldMerge.merged(before, intent, schema)
     // Pruning and converting are slow, and needless for a manager that drops nothing.
     if let place, entries[place].manager.apiVersion != manager.apiVersion || !last.difference(named).isEmpty {
-      func fields(_ entry: Entry) -> FieldSet {
-        versions?.translated(entry.fields, from: entry.manager.apiVersion, in: before, schema) ?? entry.fields
+      func translated(_ fields: FieldSet, from version: String) -> FieldSet {
+        versions?.translated(fields, from: version, in: before, schema) ?? fields
       }
-      var owned = [manager.apiVersion: named.union(nobodys)]
+      // Each version is converted once, however many managers it has.
+      var owned: [String: FieldSet] = [:]
       for at in others {
         let version = entries[at].manager.apiVersion
-        owned[version] = fields(entries[at]).union(owned[version] ?? FieldSet())
+        owned[version] = entries[at].fields.union(owned[version] ?? FieldSet())
       }
+      for (version, fields) in owned.sorted(by: { $0.key < $1.key }) {
+        owned[version] = translated(fields, from: version)
+      }
+      owned[manager.apiVersion] = named.union(nobodys).union(owned[manager.apiVersion] ?? FieldSet())
       let first = owned.removeValue(forKey: entries[place].manager.apiVersion)
       // A client can name any number of versions, and each set costs a walk over the object.
       let rest = owned.values.reduce(FieldSet()) { $0.union($1) }
       let sets = [first ?? FieldSet(), rest].filter { !$0.isEmpty }
-      result = FieldMerge.pruned(result, schema, last: fields(entries[place]), owned: sets)
+      let applied = translated(last, from: entries[place].manager.apiVersion)
+      result = FieldMerge.pruned(result, schema, last: applied, owned: sets)
     }
     let comparison = FieldComparison(before, result, schema)
     let changed = isReset(comparison.modified.union(comparison.added))

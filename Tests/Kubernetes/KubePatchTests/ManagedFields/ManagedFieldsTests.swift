@@ -198,6 +198,33 @@ struct ManagedFieldsTests {
     #expect(names.count == 10 && names.contains("ancient-changes") && names.contains("w12"))
   }
 
+  @Test("an apply that drops a field converts no more for many managers of another version than for one")
+  func conversionsByVersion() throws {
+    func conversions(managers: Int) throws -> Int {
+      var live = try apply(deployment("i", replicas: 1), to: nil, by: "m")
+      let others: [JSONValue] = (0..<managers).map {
+        [
+          "manager": .string("o\($0)"), "operation": "Apply", "apiVersion": "apps/v2",
+          "fieldsV1": ["f:spec": ["f:replicas": [:]]],
+        ]
+      }
+      live.set("metadata", "managedFields", to: .array(live.array(at: "metadata", "managedFields") + others))
+      var count = 0
+      let versions = OtherVersions { object, _ in
+        count += 1
+        return (object, TypedSchema(type))
+      }
+      let result = try ManagedFields.apply(
+        live: live, intent: deployment("i"),
+        manager: FieldManager(name: "m", operation: .apply, apiVersion: "apps/v1"), schema: TypedSchema(type),
+        empty: .empty(type), force: false, now: late, versions: versions, isReset: { $0 })
+      #expect(result.at("spec", "replicas")?.int64 == 1)
+      return count
+    }
+
+    #expect(try conversions(managers: 50) == conversions(managers: 1))
+  }
+
   @Test("of two entries of one manager, sent or stored, the last is kept", arguments: [false, true])
   func repeatedManager(isStored: Bool) throws {
     let first = try apply(deployment("i", replicas: 1), to: nil, by: "m")
