@@ -138,9 +138,12 @@ package enum DeletionPlan: Sendable {
     }
     let (shift, overflows) = asked.subtractingReportingOverflow(left)
     guard !overflows else { return .pending }
-    object.set("metadata", "deletionTimestamp", to: .string(end.adding(seconds: shift).text))
-    object.set("metadata", "deletionGracePeriodSeconds", to: .number(JSONNumber(Int(asked))))
-    return .period(asked)
+    // The end never moves into the past. A deletion that is still graceful keeps a second, for its kubelet to end it.
+    let shortened = end.adding(seconds: shift)
+    let period = shortened < now ? min(asked, 1) : asked
+    object.set("metadata", "deletionTimestamp", to: .string(max(shortened, now).text))
+    object.set("metadata", "deletionGracePeriodSeconds", to: .number(JSONNumber(Int(period))))
+    return .period(period)
   }
 
   /// A namespace stays until its contents are gone, which `spec.finalizers` stands for.

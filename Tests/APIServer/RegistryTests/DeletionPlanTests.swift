@@ -61,6 +61,26 @@ struct DeletionPlanTests {
     }
   }
 
+  @Test func `a shorter grace period does not end in the past`() throws {
+    let object: JSONValue = [
+      "metadata": [
+        "name": "a", "deletionTimestamp": .string(now.adding(seconds: 10).text),
+        "deletionGracePeriodSeconds": 30,
+      ],
+      "spec": ["nodeName": "n"], "status": ["phase": "Running"],
+    ]
+    var options = DeleteOptions()
+    options.gracePeriodSeconds = 5
+
+    guard case .mark(let marked) = try DeletionPlan.make(object, options, kind: pod, now: now) else {
+      Issue.record("it did not stay")
+      return
+    }
+
+    #expect(marked.at("metadata", "deletionTimestamp")?.string == now.text)
+    #expect(marked.at("metadata", "deletionGracePeriodSeconds")?.int64 == 1)
+  }
+
   @Test("A second request without a wish keeps the first one's")
   func foreground() throws {
     let job = GroupVersionKind(group: "batch", version: "v1", kind: "Job")
