@@ -20,16 +20,16 @@ extension Registry {
   }
 
   /// Admits an object that is never stored itself, such as a Binding, a review or the options of a connection.
-  /// - check: validates the object between the two phases.
+  /// - check: completes and validates the object between the two phases.
   package func admit(
     _ object: inout JSONValue, _ call: WriteCall, isConnect: Bool = false,
-    check: (JSONValue) throws(APIStatus) -> Void = { _ in }
+    check: (inout JSONValue) throws(APIStatus) -> Void = { _ in }
   ) async throws(APIStatus) {
     var request = admissionRequest(call, old: nil)
     if isConnect { (request.operation, request.options) = (.connect, nil) }
     object.setKind(request.version.kind)
     try await environment.admission.mutate(&object, request)
-    try check(object)
+    try check(&object)
     try await environment.admission.validate(object, request)
   }
 

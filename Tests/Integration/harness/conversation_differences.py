@@ -137,14 +137,4 @@ ACCEPTED = {
     "a path is passed on as it was sent, where Go escapes an asterisk": on(
         "proxy escaped", ".proxy[0].*: real '*/flunders/%2A/a%7Cb/', tern '*/flunders/*/a%7Cb/'"
     ),
-    # Not mended yet.
-    "the audit log has the body of a subresource as it was sent, without its kind and defaults": each(
-        ["pod bind", "scale update", "token"], ".audit[1].requestObject.*: real *, tern nothing"
-    ),
-    "the audit log has the responses of aggregated servers": on(
-        "proxy *", ".audit[1].responseObject: real nothing, tern {*"
-    ),
-    "admission sees a TokenRequest without the name and namespace of its path": absent(
-        "token", ".request.object.metadata.name", ".request.object.metadata.namespace"
-    ),
 }

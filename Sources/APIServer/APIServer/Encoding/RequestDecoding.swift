@@ -119,8 +119,17 @@ extension APICall {
   func body(as kind: GroupVersionKind, _ options: WriteOptions) async throws(APIStatus) -> RequestBody? {
     let bytes = try await body()
     if bytes.isEmpty { return nil }
-    let media = try RequestDecoding.media(contentType: contentType, hasProtobuf: true)
-    var (object, findings) = try RequestDecoding.parse(bytes, media, expected: kind)
+    return try RequestDecoding.object(bytes, contentType: contentType, as: kind, options)
+  }
+}
+
+extension RequestDecoding {
+  /// Decodes a kind that is never stored, such as options or the body of a subresource.
+  static func object(
+    _ bytes: [UInt8], contentType: String?, as kind: GroupVersionKind, _ options: WriteOptions
+  ) throws(APIStatus) -> RequestBody {
+    let media = try media(contentType: contentType, hasProtobuf: true)
+    var (object, findings) = try parse(bytes, media, expected: kind)
     // DeleteOptions belong to every group, and clients before Kubernetes 1.22 evict with policy/v1beta1.
     let keepsVersion =
       kind.kind == "DeleteOptions" || kind.kind == "Eviction" && object.apiVersion == "policy/v1beta1"

@@ -86,10 +86,12 @@ final class RequestPipeline: Sendable {
       if info.isJoin, case .full(200, let headers, _) = response {
         // The cluster's keys stay out of the audit log at every level.
         _ = await trail.finish(
-          .full(status: 200, headers: headers, body: []), isLongRunning: false, isSent: true)
+          .full(status: 200, headers: headers, body: []), isLongRunning: false, isSent: true,
+          isOwnResource: false)
       } else if progress.isAuthenticated {
         response = await trail.finish(
-          response, isLongRunning: info.isLongRunning, isSent: request.method != "HEAD")
+          response, isLongRunning: info.isLongRunning, isSent: request.method != "HEAD",
+          isOwnResource: info.isResource && router.handlers.current[info.resourceName] != nil)
       } else {
         await trail.refuse(with: response)
       }
@@ -248,14 +250,22 @@ final class RequestPipeline: Sendable {
   private func bodyRecorder(_ trail: AuditTrail, _ request: WebRequest, _ info: RequestInfo)
     -> APICall.BodyRecorder
   {
-    guard info.verb == "create" || info.verb == "update",
-      info.subresource.isEmpty || info.subresource == "status",
+    guard info.verb == "create" || info.verb == "update", !info.isLongRunning,
       let served = router.handlers.current[info.resourceName]?.served
     else { return { trail.record(body: $0, decoder: nil) } }
     let contentType = request.headers["content-type"]
+    let kind = served.subresource(info.subresource)?.kind ?? served.kind
     return { body in
-      trail.record(body: body) {
-        try? RequestDecoding.object($0, contentType: contentType, served: served, WriteOptions()).object
+      trail.record(body: body) { bytes in
+        guard kind != served.kind else {
+          return try? RequestDecoding.object(bytes, contentType: contentType, served: served, WriteOptions())
+            .object
+        }
+        var object = try? RequestDecoding.object(bytes, contentType: contentType, as: kind, WriteOptions())
+          .object
+        if object?.apiVersion == "" { object?["apiVersion"] = .string(kind.apiVersion) }
+        object?["kind"] = .string(kind.kind)
+        return object
       }
     }
   }

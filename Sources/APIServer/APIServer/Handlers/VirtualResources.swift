@@ -60,12 +60,14 @@ struct VirtualResources: Sendable {
     object["apiVersion"] = .string(kind.apiVersion)
     object["kind"] = .string(kind.kind)
     if object["metadata"] == nil { object["metadata"] = [:] }
-    let isLocal = kind.kind == "LocalSubjectAccessReview"
-    if isLocal { try object.place(in: call.info.namespace) }
+    let isToken = kind.kind == "TokenRequest"
+    let isNamespaced = isToken || kind.kind == "LocalSubjectAccessReview"
+    if isNamespaced { try object.place(in: call.info.namespace) }
     try await handler.registry.admit(&object, handler.writeCall(call, options, call.info.subresource)) {
       object throws(APIStatus) in
+      if isToken, object.name.isEmpty { object.set("metadata", "name", to: .string(call.info.name)) }
       let errors = Validation.create(
-        object, isNamespaced: isLocal, StrategyContext(now: SystemClock.now(), kind: kind))
+        object, isNamespaced: isNamespaced, StrategyContext(now: SystemClock.now(), kind: kind))
       guard errors.isEmpty else { throw .invalid(kind: kind.groupKind, name: object.name, errors: errors) }
     }
     return RequestBody(object: object, warnings: body?.warnings ?? [])

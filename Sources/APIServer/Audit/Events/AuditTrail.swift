@@ -48,7 +48,10 @@ package final class AuditTrail: Sendable {
 
   /// Sends the remaining events: now for a complete response, and at its end for a stream or a tunnel.
   /// - isSent: False if the body will not be produced, as for HEAD.
-  package func finish(_ response: WebResponse, isLongRunning: Bool, isSent: Bool) async -> WebResponse {
+  /// - isOwnResource: False for what is relayed from an aggregated server, whose own policy decides what is logged.
+  package func finish(_ response: WebResponse, isLongRunning: Bool, isSent: Bool, isOwnResource: Bool) async
+    -> WebResponse
+  {
     switch response {
     case .full(let status, let headers, let body):
       record(status, AuditBody(bytes: body, isGzip: headers["content-encoding"] == "gzip"))
@@ -57,7 +60,8 @@ package final class AuditTrail: Sendable {
     if isLongRunning { await send(.responseStarted) }
     switch response {
     case .stream(let status, let headers, let produce) where isSent:
-      let keepsBody = !isLongRunning && event.withLock { $0.verdict.level == .requestResponse }
+      let keepsBody =
+        isOwnResource && !isLongRunning && event.withLock { $0.verdict.level == .requestResponse }
       return .stream(status: status, headers: headers) { out in
         try await self.complete {
           guard keepsBody else { return try await produce(out) }
