@@ -24,6 +24,8 @@ enum CustomMetadata {
     } catch {
       throw Fault(message: error.message)
     }
+    // Unlike in a built-in kind, an empty list does not ask for the managers to be forgotten.
+    if metadata["managedFields"]?.array?.isEmpty == true { metadata["managedFields"] = nil }
     return reader.findings.messages.map { String($0.dropFirst(unknownField.count).dropLast()) }
   }
 

@@ -150,7 +150,8 @@ package enum ManagedFields {
     var entries = read(before.at("metadata", "managedFields")?.array ?? [], for: manager, schema, versions)
     before.remove("metadata", "managedFields")
     if live != nil, !hadEntries {
-      let all = FieldComparison(empty(), before, schema).added
+      let written = FieldComparison(empty(), before, schema)
+      let all = written.added.union(written.modified)
       let first = FieldManager(
         name: beforeFirst, operation: .update, apiVersion: manager.apiVersion,
         subresource: manager.subresource)
