@@ -324,7 +324,15 @@ ACCEPTED = {
         *unowned("*", "f:lastTransitionTime", "f:lastProbeTime", "f:lastUpdateTime", "f:lastHeartbeatTime"),
         *unowned("*/persistentvolumeclaims*", "f:dataSourceRef.f:apiGroup"),
         *unowned("*/pods* /spec/volumes/5/projected*", "f:projected.f:sources"),
-        *unowned("*{'resources': None, 'args': None}*", "f:args", "f:resources"),
+    ],
+    "an empty list is stored as null, so Tern sees no change for an update to own": [
+        *unowned("POST */endpointslices* /endpoints*", "f:endpoints"),
+        *unowned("POST */endpointslices* /ports*", "f:ports"),
+        *unowned("POST */clusterroles* /rules*", "f:rules"),
+        *on("POST */limitranges* /spec/limits*", NO_MANAGERS),
+        *on("POST */roles* /rules*", NO_MANAGERS),
+        *on("POST */csinodes* /spec/drivers*", NO_MANAGERS),
+        *on("POST */resourceclaims* /spec/devices/requests*", NO_MANAGERS),
     ],
     'kube-apiserver sees a change where Go spells the same value differently (1 and "1", null)': [
         *refusal(
@@ -341,14 +349,9 @@ ACCEPTED = {
             ".body.metadata.managedFields.tester Update : real nothing, tern {*",
         ),
     ],
-    "managedFields records all times, who scaled, and the fields of duplicate list elements": [
+    "managedFields records all times, and who scaled": [
         *on("PATCH *", ".body.metadata.managedFields.* Apply *.time: real nothing, tern '*Z'"),
         *on("GET *", "*.metadata.managedFields.tester Update scale: real nothing, tern {*"),
-        *on("* add /*/- *", ".body.metadata.managedFields.tester *.k:{*}.*: real nothing, tern {}"),
-        *on(
-            "PATCH */nodes/full/status?* add /status/conditions/- *",
-            ".body.metadata.managedFields.tester Update status.fieldsV1.f:status: real {*}, tern nothing",
-        ),
     ],
     "the server's own writes, reviews and tokens have other metadata": [
         *on(
@@ -407,6 +410,11 @@ ACCEPTED = {
         "*/serviceaccounts* /secrets/0*", ".body.metadata.managedFields: real nothing, tern {*"
     ),
     "the kube-apiserver under test is 1.34, and Tern follows 1.36": [
+        *on(
+            "*/things*",
+            "*.tester Update status.fieldsV1.f:metadata: real {'f:labels'*, tern nothing",
+            "*.tester Update status: real {*'fieldsV1': {'f:metadata'*, tern nothing",
+        ),
         *on(
             "GET */serviceaccounts/full?includeObject=None *",
             ".body.columnDefinitions: real [*, tern [*",
