@@ -103,7 +103,7 @@ def test_the_controllers_show_what_upstreams_do(runs):
 
 def test_the_autoscaler_asks_and_reports_as_upstreams_does(runs):
     accepted = {
-        "1.36 names the object in another order": [
+        "up to 1.36, this message has its arguments in the wrong places, and Tern has that of 1.37": [
             Pattern(
                 "*object-*",
                 "*: real '*unable to get metric *: * on *', tern '*unable to get metric * on */*'",
