@@ -2,6 +2,7 @@
 
 import concurrent.futures
 import contextlib
+import hashlib
 import json
 import subprocess
 import time
@@ -431,6 +432,11 @@ def test_files_are_reloaded_unless_they_are_bad(world):
     eventually(lambda: reloads("failure") == 2, 60)
     assert state() == ("new:ann", 403)
     assert f"{world.directory}/authorization: authorizers[0].webhook.timeout" in world.tern.log_tail()
+    (lease,) = Client(world.tern).read(
+        "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases?labelSelector=apiserver.kubernetes.io/identity"
+    )["items"]
+    server_id = hashlib.sha256(lease["metadata"]["name"].encode()).hexdigest()
+    assert f'reloads_total{{apiserver_id_hash="sha256:{server_id}"' in world.metrics()
     assert (
         'apiserver_authorization_decisions_total{decision="denied",name="first",type="Webhook"}'
         in world.metrics()

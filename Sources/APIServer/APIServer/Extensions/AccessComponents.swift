@@ -34,7 +34,7 @@ final class AccessComponents: ServerExtension {
     gate = context.gate
     writer = context.writer
     informers = ClusterAuthorizer.resources.map(context.informer)
-    serverID = context.serverAddress
+    serverID = context.serverID
     authorization = try AuthorizationController(
       options.access.authorization, clients: context.webhooks, logger: context.logger)
     authorizer = authorization.authorizer

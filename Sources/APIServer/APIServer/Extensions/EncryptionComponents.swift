@@ -22,7 +22,6 @@ final class EncryptionComponents: ServerExtension {
   }
 
   private let context: ServerContext
-  private let serverID: String
   private let file: WatchedFiles<Version>
   private let kms: KMSProviders
   private let reloads: ReloadMetrics
@@ -37,8 +36,7 @@ final class EncryptionComponents: ServerExtension {
       return Version(configuration: configuration, bytes: contents[path] ?? [])
     }
     reloads = ReloadMetrics(of: "encryption", content: file.value.bytes)
-    serverID = IdentityLease(identity: context.serverAddress, host: "", run: "").name
-    kms = KMSProviders(group: context.group, serverID: serverID)
+    kms = KMSProviders(group: context.group, serverID: context.serverID)
     kms.apply(file.value.configuration, to: context.stores.map(\.objects))
     if mayUseKMS {
       context.health.add(HealthChecks.Check("kms-providers", .readiness) { [kms] in kms.failure })
@@ -105,6 +103,6 @@ final class EncryptionComponents: ServerExtension {
   func writeMetrics(into text: inout MetricText) {
     kms.writeMetrics(into: &text)
     guard !context.options.encryption.configurationFile.isEmpty else { return }
-    reloads.write(into: &text, serverID: serverID)
+    reloads.write(into: &text, serverID: context.serverID)
   }
 }

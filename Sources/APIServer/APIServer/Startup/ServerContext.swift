@@ -45,6 +45,9 @@ final class ServerContext: Sendable {
   var writer: SystemWriter { SystemWriter(handlers: handlers) }
   var serverAddress: String { "\(options.advertisedAddress):\(options.port)" }
 
+  /// The name of the server's Lease. Its hash is the label `apiserver_id_hash` of metrics.
+  var serverID: String { IdentityLease(identity: serverAddress, host: "", run: "").name }
+
   /// Call this before the server listens: `/readyz` fails until the informer has synced.
   func informer(_ resource: GroupResource) -> ResourceInformer {
     informerProgress.expect(resource)
