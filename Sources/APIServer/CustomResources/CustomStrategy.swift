@@ -16,7 +16,10 @@ extension CustomVersion {
   /// - subresource: empty for the resource itself.
   package func prepareForUpdate(_ new: inout JSONValue, _ old: JSONValue, subresource: String) {
     if subresource == "status" {
-      let status = new["status"]
+      var status = new["status"]
+      // Only an apply brings a null that the schema forbids this far. It changes nothing if there is no status.
+      let forbidsNull = schema.root.properties[ExactText("status")]?.isNullable == false
+      if status?.isNull == true, !old.hasValue(at: "status"), forbidsNull { status = .none }
       let managedFields = new.at("metadata", "managedFields")
       new = old
       new["status"] = status

@@ -3,6 +3,7 @@ internal import CustomResources
 internal import KubeObject
 internal import KubePatch
 internal import KubeSchema
+internal import ValidationCore
 
 /// Who wrote which field (`metadata.managedFields`, KEP-555). Kept in the client's version of the object;
 /// what is stored carries it as it is.
@@ -104,9 +105,14 @@ extension Registry {
       .init(apiVersion: apiVersion, kind: served.kind.kind)
     }
     return OtherVersions { [self] object, apiVersion in
-      guard let type = Schema.shared.type(of: kind(apiVersion)),
-        let converted = try? versioned(stored(object, from: kind(object.apiVersion)), as: kind(apiVersion))
+      let (source, target) = (kind(object.apiVersion), kind(apiVersion))
+      // What is applied or pruned can have nulls and empty members, which Go's types cannot hold.
+      var decoded = object
+      guard let type = Schema.shared.type(of: target),
+        (try? SchemaCheck.read(&decoded, as: source, isWhole: true)) != nil
       else { return nil }
+      if source == target { return (decoded, TypedSchema(type)) }
+      guard let converted = try? versioned(stored(decoded, from: source), as: target) else { return nil }
       return (converted, TypedSchema(type))
     } exists: {
       Schema.shared.type(of: kind($0)) != nil

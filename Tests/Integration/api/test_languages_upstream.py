@@ -95,13 +95,23 @@ def unequal_cells(clients, columns):
     return [row for row in zip(columns, real, tern, strict=True) if row[1] != row[2]]
 
 
+# A column and the two servers' cells. Go's reflection takes a string for a list of bytes.
+BYTE_OF_A_STRING = ((".spec. 'x'.*", "string"), ["120"], [None])
+
+
 @seeds(2, 60)
 def test_printer_columns_have_the_same_cells(clients, seeds):
     for seed in seeds:
         rng = random.Random(seed)
         columns = [(languages.json_path(rng), rng.choice(languages.COLUMN_TYPES)) for _ in range(50)]
 
-        assert unequal_cells(clients, columns) == [], seed
+        unequal = unequal_cells(clients, columns)
+
+        assert [row for row in unequal if row != BYTE_OF_A_STRING] == [], seed
+
+
+def test_a_wildcard_finds_the_bytes_of_a_string_only_on_kube_apiserver(clients):
+    assert unequal_cells(clients, [BYTE_OF_A_STRING[0]]) == [BYTE_OF_A_STRING]
 
 
 def test_corners_of_printer_columns_have_the_same_cells(clients):
@@ -124,8 +134,18 @@ def difference(clients, resource, writes):
     return sequences.first_difference(*clients, resource, new_name(), writes)
 
 
+def places(lines):
+    """Where the answers differ, whatever the write, the indices and the values."""
+    return {re.sub(r"^write \d+: |\[\d+\]", "", line.partition(": real ")[0]) for line in lines}
+
+
 def shrunk(clients, resource, writes):
-    while less := next((it for it in sequences.smaller(writes) if difference(clients, resource, it)), None):
+    original = places(difference(clients, resource, writes))
+
+    def differs_alike(less):
+        return original & places(difference(clients, resource, less))
+
+    while less := next(filter(differs_alike, sequences.smaller(writes)), None):
         writes = less
     return "\n".join(map(str, [*writes, *difference(clients, resource, writes)]))
 
@@ -153,9 +173,20 @@ def deployment(*variables, **spec):
     return {"spec": {"selector": {"matchLabels": labels}, "template": template, **spec}}
 
 
+def ports(*pairs):
+    body = deployment()
+    listed = [{"containerPort": port, "protocol": protocol} for port, protocol in pairs]
+    body["spec"]["template"]["spec"]["containers"][0]["ports"] = listed
+    return body
+
+
 def autoscaler(**spec):
     target = {"apiVersion": "apps/v1", "kind": "Any", "name": "a"}
     return {"spec": {"scaleTargetRef": target, "maxReplicas": 2, **spec}}
+
+
+def labelled(value):
+    return autoscaler() | {"metadata": {"labels": {"a": value}}}
 
 
 DATA, RBAC, APPS = {"data": {"a": "x"}}, "rbac.authorization.k8s.io/v1", "apps/v1"
@@ -219,6 +250,58 @@ FOUND = {
             write("apply", "bob", autoscaler(metrics=[]), "autoscaling/v2"),
         ],
     ),
+    "what pruning empties is gone if the applier changes its version": (
+        "horizontalpodautoscalers",
+        [
+            write("put", "ann", labelled("x"), "autoscaling/v2"),
+            write("force", "bob", labelled("y"), "autoscaling/v1"),
+            write("apply", "bob", autoscaler(), "autoscaling/v2"),
+        ],
+    ),
+    "what pruning empties is gone if another manager has another version": (
+        "horizontalpodautoscalers",
+        [
+            write("put", "ann", labelled("x"), "autoscaling/v1"),
+            write("apply", "cy", autoscaler(), "autoscaling/v2"),
+            write("force", "bob", labelled("y"), "autoscaling/v1"),
+            write("apply", "bob", autoscaler(), "autoscaling/v1"),
+        ],
+    ),
+    "a null label is an empty one for the managers of another version": (
+        "horizontalpodautoscalers",
+        [
+            write("put", "ann", labelled(""), "autoscaling/v1"),
+            write("force", "bob", labelled(None), "autoscaling/v2"),
+        ],
+    ),
+    "a null in place of an applied value is pruned if another manager has another version": (
+        "horizontalpodautoscalers",
+        [
+            write("put", "ann", autoscaler(minReplicas=2), "autoscaling/v1"),
+            write("apply", "cy", autoscaler(), "autoscaling/v2"),
+            write("apply", "bob", autoscaler(minReplicas=2), "autoscaling/v1"),
+            write("apply", "bob", autoscaler(minReplicas=None), "autoscaling/v1"),
+        ],
+    ),
+    "a strategic patch brings elements together that share a key": (
+        "deployments",
+        [
+            write("put", "ann", ports((81, "TCP"), (80, "TCP"), (81, "UDP")), APPS),
+            write("strategic", "bob", ports((80, "UDP")), APPS),
+        ],
+    ),
+    "a null may be applied to a missing status": (
+        "widgets",
+        [
+            write("apply", "ann", {"spec": {"text": "x"}}, V1),
+            write("apply", "bob", {"status": None}, V1, "status"),
+        ],
+    ),
+    "a missing selector matches no labels": ("deployments", [write("put", "ann", {}, APPS)]),
+    "an empty owner reference is refused": (
+        "widgets",
+        [write("put", "ann", {"metadata": {"ownerReferences": [{}]}}, V1)],
+    ),
 }
 
 
@@ -278,6 +361,34 @@ def test_a_dropped_target_of_an_autoscaler_stays_only_on_kube_apiserver(clients)
     assert difference(clients, "horizontalpodautoscalers", writes) == [
         "write 1: .body.spec.metrics[0].resource.target.averageUtilization: real 5, tern 80"
     ]
+
+
+def test_an_omitted_status_loses_its_managers_of_other_versions_only_on_kube_apiserver(clients):
+    # The status stays. kube-apiserver knows that only for the managers of the version that is written.
+    writes = [
+        write("put", "ann", {"spec": {"text": "x"}}, V1),
+        write("merge", "bob", {"status": {"replicas": 1}}, V2, "status"),
+        write("put", "ann", {"spec": {"text": "y"}}, V1),
+    ]
+
+    (line,) = difference(clients, "widgets", writes)
+
+    assert line.startswith(f"write 2: .body.managers.bob Update {V2} status: real nothing, tern ")
+
+
+def test_a_first_apply_to_the_status_gives_the_metadata_a_manager_only_on_kube_apiserver(clients):
+    # The kube-apiserver under test is 1.34. Later ones know that this write discards the metadata.
+    name = new_name()
+    writes = [
+        write("put", "ann", {"metadata": {"labels": {"a": "x"}}}, V1),
+        write("reset", "ann", {}, V1),
+        write("apply", "bob", {"status": {"replicas": 1}}, V1, "status"),
+    ]
+
+    real, tern = ([sequences.perform(api, "widgets", name, it) for it in writes][-1] for api in clients)
+
+    assert list(real["body"]["managers"].pop(f"before-first-apply Update {V1} status")) == ["f:metadata"]
+    assert tern == real
 
 
 def test_an_update_with_empty_rules_changes_nothing(clients):

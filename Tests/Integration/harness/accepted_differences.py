@@ -138,7 +138,6 @@ ACCEPTED = {
         *message("PATCH *", "'unexpected end of JSON", "error decoding patch: unexpected end of JSON"),
         *reworded("certificatesigningrequests", "spec.request", '"": PEM block', "OBJECT: PEM block"),
         *reworded("configmaps", "fieldValidation", 'values: "", "Ignore"', 'values: "Ignore"'),
-        *reworded("configmaps", "metadata.ownerReferences.*", ": must not be empty", "must not be empty"),
         *reworded("endpoints", "*.ip", "valid IP address'", "valid IP address, (e.g."),
         *reworded("events", "message", '"": field is immutable', "OBJECT: field is immutable"),
         *reworded("ingressclasses", "spec.parameters.*", "'Required value'", "is required"),
@@ -220,11 +219,10 @@ ACCEPTED = {
                 SPREAD.format(1),
             ],
         ),
-        *causes("daemonsets", real=[LABELS], tern=[LABELS, "spec.selector Required"]),
+        *causes("daemonsets", tern=[LABELS, "spec.selector Required"]),
         *causes(
             "deployments",
             real=[
-                LABELS,
                 "spec.selector Invalid",
                 "spec.strategy NotSupported",
                 "spec.strategy.rollingUpdate.maxUnavailable Invalid",
@@ -233,13 +231,12 @@ ACCEPTED = {
         ),
         *causes(
             "replicasets",
-            real=[LABELS, "spec.selector Invalid"],
+            real=["spec.selector Invalid"],
             tern=[LABELS],
         ),
         *causes(
             "statefulsets",
             real=[
-                LABELS,
                 "spec.selector Invalid",
                 "spec.podManagementPolicy Invalid",
             ],

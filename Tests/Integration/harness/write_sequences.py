@@ -259,6 +259,8 @@ class Write:
     version: str
     subresource: str
     body: JSON
+    # Whether a "put" sends the status back as it is, if there are managers of other versions.
+    keeps_status: bool = False
 
 
 def sequence(resource: str, seed: int, length: int = 10) -> list[Write]:
@@ -293,7 +295,9 @@ def sequence(resource: str, seed: int, length: int = 10) -> list[Write]:
         if resource == "widgets" and verb == "gone version":
             # See the test of a removed version there.
             verb = "drop"
-        writes.append(Write(verb, rng.choice(MANAGERS), version, subresource, body))
+        # See the test of an omitted status there.
+        keeps_status = resource == "widgets" and verb == "put" and not subresource
+        writes.append(Write(verb, rng.choice(MANAGERS), version, subresource, body, keeps_status))
     return writes
 
 
@@ -313,6 +317,9 @@ def perform(api: Client, resource: str, name: str, write: Write) -> JSON:
         answer = api.send("POST", collection + query, body)
     elif write.verb == "put":
         body["metadata"]["resourceVersion"] = live["body"]["metadata"]["resourceVersion"]
+        entries = live["body"]["metadata"].get("managedFields", [])
+        if write.keeps_status and any(entry["apiVersion"] != write.version for entry in entries):
+            body |= {name: part for name, part in live["body"].items() if name == "status"}
         answer = api.send("PUT", target, body)
     elif write.verb in EDITS:
         entries = sorted(live["body"]["metadata"].get("managedFields", []), key=identity)
@@ -358,6 +365,10 @@ def first_difference(real: Client, tern: Client, resource: str, name: str, write
         }:
             # kube-apiserver loses track of other owners of the replicas. See "replicas that nobody owns" in
             # test_languages_upstream.py. It also splits an updater's entry in two, of which it keeps one.
+            continue
+        is_apply_to_status = write.subresource == "status" and write.verb in ("apply", "force")
+        if resource == "widgets" and is_apply_to_status and not managers:
+            # See the test of a first apply to the status there.
             continue
         answers = [perform(api, resource, name, write) for api in (real, tern)]
         if lines := list(differences(*comparable(*answers))):

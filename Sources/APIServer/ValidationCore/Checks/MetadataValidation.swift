@@ -107,7 +107,7 @@ package enum MetadataValidation {
         errors.invalid(path.child("apiVersion"), .string(apiVersion), "version must not be empty")
       }
       for field in ["kind", "name", "uid"] where owner.string(at: field).isEmpty {
-        errors.invalid(path.child(field), "", "\(field) must not be empty")
+        errors.invalid(path.child(field), "", "must not be empty")
       }
       if apiVersion == "v1" && owner.string(at: "kind") == "Event" {
         errors.invalid(path, owner, "/v1, Kind=Event is disallowed from being an owner")

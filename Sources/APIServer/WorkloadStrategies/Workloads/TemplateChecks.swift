@@ -9,7 +9,7 @@ enum TemplateChecks {
   ) {
     guard let selector = spec.optionalValue(at: "selector") else {
       errors.required(path.child("selector"), "")
-      return
+      return mismatch(spec, path, &errors)
     }
     Checks.labelSelector(selector, path.child("selector"), &errors)
     if selector.isEmpty(at: "matchLabels"), selector.isEmpty(at: "matchExpressions") {
@@ -23,11 +23,14 @@ enum TemplateChecks {
   ) {
     let labels = spec.object(at: "template", "metadata", "labels")
     guard let parsed = try? LabelSelector(selector) else { return }
-    if !parsed.matches({ labels[$0]?.string }) {
-      errors.invalid(
-        path.child("template", "metadata", "labels"), .object(labels),
-        "`selector` does not match template `labels`")
-    }
+    if !parsed.matches({ labels[$0]?.string }) { mismatch(spec, path, &errors) }
+  }
+
+  private static func mismatch(_ spec: JSONValue, _ path: FieldPath, _ errors: inout FieldErrors) {
+    errors.invalid(
+      path.child("template", "metadata", "labels"),
+      .object(spec.object(at: "template", "metadata", "labels")),
+      "`selector` does not match template `labels`")
   }
 
   /// The template of a workload whose pods run until they are stopped.

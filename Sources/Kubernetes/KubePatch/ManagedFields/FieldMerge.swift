@@ -80,8 +80,10 @@ package enum FieldMerge {
   /// struct goes with the last field that anyone has in it, and takes its defaults along. An element of a list goes
   /// whatever others wrote into it.
   /// - owned: what the managers of each version have, first that of `last`.
+  /// - surviving: what is left of the pruned value after conversions. Fields of `last` that it lacks go, too.
   static func pruned(
-    _ value: JSONValue, _ schema: any MergeSchema, last: FieldSet, owned: [FieldSet]
+    _ value: JSONValue, _ schema: any MergeSchema, last: FieldSet, owned: [FieldSet],
+    surviving: (JSONValue) -> JSONValue = { $0 }
   ) -> JSONValue {
     func fields(of value: JSONValue) -> FieldSet { FieldWalk.fields(of: value, schema).withStructs(schema) }
     let (all, last) = (fields(of: value), last.withStructs(schema))
@@ -90,7 +92,7 @@ package enum FieldMerge {
       let lost = all.difference(fields(of: rest)).difference(set.withStructs(schema))
       rest = removing(lost, from: value, schema)
     }
-    return removing(all.difference(fields(of: rest)).intersection(last), from: value, schema)
+    return removing(all.difference(fields(of: surviving(rest))).intersection(last), from: value, schema)
   }
 
   /// An object or a list of which nothing is left becomes null.

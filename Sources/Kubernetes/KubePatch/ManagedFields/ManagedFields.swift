@@ -163,8 +163,12 @@ package enum ManagedFields {
     let last = place.map { entries[$0].fields } ?? FieldSet()
     let others = entries.indices.filter { $0 != place }
     var result = FieldMerge.merged(before, intent, schema)
+    // Kubernetes prunes in the version of each manager, and the conversion of a built-in kind drops nulls.
+    let dropsNulls = schema is TypedSchema && entries.contains { $0.manager.apiVersion != manager.apiVersion }
     // Pruning and converting are slow, and needless for a manager that drops nothing.
-    if let place, entries[place].manager.apiVersion != manager.apiVersion || !last.difference(named).isEmpty {
+    if let place,
+      dropsNulls || entries[place].manager.apiVersion != manager.apiVersion || !last.difference(named).isEmpty
+    {
       func translated(_ fields: FieldSet, from version: String) -> FieldSet {
         versions?.translated(fields, from: version, in: before, schema) ?? fields
       }
@@ -183,7 +187,10 @@ package enum ManagedFields {
       let rest = owned.values.reduce(FieldSet()) { $0.union($1) }
       let sets = [first ?? FieldSet(), rest].filter { !$0.isEmpty }
       let applied = translated(last, from: entries[place].manager.apiVersion)
-      result = FieldMerge.pruned(result, schema, last: applied, owned: sets)
+      result = FieldMerge.pruned(result, schema, last: applied, owned: sets) { pruned in
+        guard dropsNulls, let decoded = versions?.convert(pruned, manager.apiVersion) else { return pruned }
+        return decoded.object
+      }
     }
     let comparison = FieldComparison(before, result, schema)
     let changed = isReset(comparison.modified.union(comparison.added))

@@ -5,7 +5,7 @@ package import KubeObject
 package struct OtherVersions {
   package typealias Converted = (object: JSONValue, schema: any MergeSchema)
 
-  private let convert: (JSONValue, _ apiVersion: String) -> Converted?
+  let convert: (JSONValue, _ apiVersion: String) -> Converted?
   let exists: (_ apiVersion: String) -> Bool
 
   /// - convert: returns nil if it can't convert. Paths are then taken to be the same in both versions.

@@ -220,14 +220,16 @@ private struct StrategicMerger {
     let named = items.indices.filter { ranks[$0] != nil }.sorted {
       (ranks[$0] ?? 0, $0) < (ranks[$1] ?? 0, $1)
     }
-    var others = items.indices.filter { ranks[$0] == nil }[...]
+    // Elements that share a key all have the place of the first.
     var places: [ExactText: Int] = [:]
     let known = Set(before.map(name))
-    for (index, name) in names.enumerated() where known.contains(name) { places[name] = index }
+    for (index, name) in names.enumerated().reversed() where known.contains(name) { places[name] = index }
+    let stood = names.indices.map { places[names[$0]] ?? $0 }
+    var others = items.indices.filter { ranks[$0] == nil }.sorted { (stood[$0], $0) < (stood[$1], $1) }[...]
     var result: [Int] = []
     for index in named {
       let place = places[names[index]] ?? 0
-      while let other = others.first, other < place { result.append(others.removeFirst()) }
+      while let other = others.first, stood[other] < place { result.append(others.removeFirst()) }
       result.append(index)
     }
     return (result + others).map { items[$0] }

@@ -55,7 +55,9 @@ struct WorkloadStrategyTests {
   @Test("a selector must be there, select something, and fit the template; later it stays")
   func selectors() throws {
     let trial = try trial("apps", "Deployment")
-    #expect(try trial.create(#"{"spec":{"template":\#(template)}}"#) == ["spec.selector: Required value"])
+    let missing = try trial.create(#"{"spec":{"template":\#(template)}}"#)
+    #expect(missing.count == 2 && missing.contains("spec.selector: Required value"))
+    #expect(missing.contains { $0.hasSuffix("`selector` does not match template `labels`") })
     #expect(
       try trial.create(spec.replacing(#""matchLabels":{"a":"b"}"#, with: "")) == [
         "spec.selector: Invalid value: {}: empty selector is invalid for deployment"
