@@ -68,7 +68,9 @@ struct VirtualResources: Sendable {
       if isToken, object.name.isEmpty { object.set("metadata", "name", to: .string(call.info.name)) }
       let errors = Validation.create(
         object, isNamespaced: isNamespaced, StrategyContext(now: SystemClock.now(), kind: kind))
-      guard errors.isEmpty else { throw .invalid(kind: kind.groupKind, name: object.name, errors: errors) }
+      guard errors.isEmpty else {
+        throw .invalid(kind: kind.groupKind, name: isToken ? "" : object.name, errors: errors)
+      }
     }
     return RequestBody(object: object, warnings: body?.warnings ?? [])
   }
