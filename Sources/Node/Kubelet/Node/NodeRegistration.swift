@@ -77,7 +77,7 @@ struct NodeRegistration: Sendable {
     guard let old = node else { return [] }
     // KubeletHasDiskPressure is announced as NodeHasDiskPressure. Other reasons are those of other writers.
     let writer = "Kubelet"
-    var reasons = new.status.conditions.compactMap { condition in
+    var reasons = new.status.conditions.filter { $0.status != .unknown }.compactMap { condition in
       let former = old.status.conditions.first { $0.type == condition.type }
       let isOwnChange =
         former != nil && former?.status != condition.status && condition.reason.hasPrefix(writer)
