@@ -19,7 +19,7 @@ import ValidationCore
       {"generation": -1} | metadata.generation: Invalid
       {"labels": {"Example.com/a": "any text"}} | prefix part | a valid label must
       {"finalizers": ["orphan", "foregroundDeletion"]} | cannot be both set
-      {"ownerReferences": [{"apiVersion": "a/", "kind": "K", "name": "n"}]} | version must not | uid must not
+      {"ownerReferences": [{"apiVersion": "a/", "kind": "K", "name": "n"}]} | version must not | uid: Invalid value: "": must not
       {"ownerReferences": [{"apiVersion": "v1", "kind": "Event", "name": "n", "uid": "u"}]} | disallowed
       {"managedFields": [{"operation": "Patch"}]} | metadata.managedFields[0].operation: Invalid
       """
