@@ -183,17 +183,19 @@ extension DeviceManager {
       claims[uid]?.pending.removeAll { $0.resource == request.resource }
       return warn(uid, message)
     }
-    claims[uid]?.phase = .leaving
-    claims[uid]?.pending = []
-    if topologyPolicy != nil { counts.admissionErrors += 1 }
+    refuseAdmission(of: uid)
     outputs.append(.podFailed(uid: uid, message))
   }
 
   mutating func reject(_ uid: String, _ rejection: PodRejection) {
+    refuseAdmission(of: uid)
+    outputs.append(.podRejected(uid: uid, rejection))
+  }
+
+  private mutating func refuseAdmission(of uid: String) {
     claims[uid]?.phase = .leaving
     claims[uid]?.pending = []
     if topologyPolicy != nil { counts.admissionErrors += 1 }
-    outputs.append(.podRejected(uid: uid, rejection))
   }
 
   mutating func warn(_ uid: String, _ reason: String?) {
