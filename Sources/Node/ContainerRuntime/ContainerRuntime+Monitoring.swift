@@ -116,27 +116,14 @@ extension ContainerRuntime {
   /// While something is not ready, as when a new node waits for its network configuration, it is asked for often.
   private func followStatus() async throws {
     var delay = Duration.zero
-    var reportedCIDRs: [CIDR] = []
+    reportedPodCIDRs = []
+    defer { reportedPodCIDRs = nil }
+    try await reportPodCIDRs()
     while true {
-      let podCIDRs = await settings.podCIDRs()
-      if !podCIDRs.isEmpty, exchange(&reportedCIDRs, with: podCIDRs) != podCIDRs {
-        try await report(podCIDRs: podCIDRs)
-      }
       let isReady = status?.runtimeProblem == nil && status?.networkProblem == nil
       delay = isReady ? .seconds(10) : min(delay + .milliseconds(20), .seconds(1))
       try await Task.sleep(for: delay)
       publish(runtime.status(try await client.status()))
-    }
-  }
-
-  /// containerd writes its CNI configuration from them, if it has a `conf_template`. Throws only if the runtime is
-  /// gone, since other runtimes need not know the call.
-  private func report(podCIDRs: [CIDR]) async throws {
-    do {
-      try await client.updateRuntimeConfig(podCIDRs: podCIDRs.map(\.text))
-    } catch {
-      guard error.code != .unavailable else { throw error }
-      logger.warning("the runtime has refused the node's pod CIDRs", metadata: ["error": "\(error.message)"])
     }
   }
 

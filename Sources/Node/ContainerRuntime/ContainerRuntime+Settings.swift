@@ -17,8 +17,6 @@ extension ContainerRuntime {
     package var nodeIPs: [IPAddress] = []
     /// Returns why other machines cannot reach the node's pods, whatever the runtime says of its network.
     package var linkProblem: @Sendable () -> String? = { nil }
-    /// Returns the Node's pod CIDRs, or none while they are unknown.
-    package var podCIDRs: @Sendable () async -> [CIDR] = { [] }
     /// The CPU and memory of all pods together: the capacity less what is reserved. The eviction threshold is not
     /// taken off, so that eviction comes before the kernel's OOM killer.
     package var allocatable: [String: Quantity] = [:]

@@ -82,6 +82,10 @@ package actor ContainerRuntime {
   var appliedCPUs: [String: String] = [:]
   /// Yields when those two may differ.
   nonisolated let cpuChanges = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
+  /// The Node's, or none while they are unknown.
+  var podCIDRs: [CIDR] = []
+  /// Those that the runtime has been told since it was connected. Nil while it is not.
+  var reportedPodCIDRs: [CIDR]?
   private(set) var records: [String: PodRecord] = [:]
   /// The state that the kubelet has of each pod. One that is missing is empty.
   private var delivered: [String: PodRuntimeState] = [:]

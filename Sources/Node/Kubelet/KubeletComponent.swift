@@ -1,7 +1,7 @@
 package import ControllerRuntime
 internal import DequeModule
 package import DeviceAllocation
-internal import KubeObject
+package import KubeObject
 internal import KubeTypes
 package import MetricTypes
 internal import Timing
@@ -11,6 +11,7 @@ package struct KubeletComponent: HostedComponent {
   package enum Effect: Sendable {
     case call(RuntimeCall)
     case reclaimImages
+    case podCIDRs([CIDR])
     case unmount(podUID: String)
     case devices(DeviceManager.Effect)
     case claims(ClaimManager.Effect)
@@ -67,6 +68,7 @@ package struct KubeletComponent: HostedComponent {
     }
     var decided = KubeletEffects()
     kubelet.handle(input, at: time, &decided)
+    if let ranges = decided.podCIDRs { effects.append(.podCIDRs(ranges)) }
     effects += decided.calls.map { .call($0) } + (decided.reclaimImages ? [.reclaimImages] : [])
     effects += decided.devices.map { .devices($0) }
     effects += decided.claims.map { .claims($0) }

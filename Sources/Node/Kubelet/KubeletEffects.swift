@@ -27,6 +27,8 @@ package struct KubeletEffects: Sendable {
   package var events: [RecordedEvent] = []
   /// The disk is short of space, so all images that no container uses are to be removed.
   package var reclaimImages = false
+  /// The Node's pod CIDRs if they have changed, which the runtime is to be told.
+  package var podCIDRs: [CIDR]?
   /// The UIDs of stopped pods whose claims and `csi` and `nfs` volumes are to be unmounted. `.unmounted` follows.
   package var unmounts: [String] = []
   package var logs: [(level: LogLevel, message: String)] = []

@@ -157,10 +157,8 @@ package struct KubeletProcess: Sendable {
     // Pods decide how many probes there are and how much they return, so those stay off the thread of the Lease.
     let runtimeLoop = MultiThreadedEventLoopGroup(numberOfThreads: 1).next()
     for loop in [runtimeLoop, deviceLoop, sources, serving] { loop.joinHeartbeat() }
-    var settings = runtimeSettings
-    settings.podCIDRs = { await link.read { component, _ in component.kubelet.podCIDRs } }
     let runtime = ContainerRuntime(
-      settings, environment: environment, devicePlugins: devices, on: runtimeLoop, logger: logger,
+      runtimeSettings, environment: environment, devicePlugins: devices, on: runtimeLoop, logger: logger,
       deliver: deliver)
     let backend = NodeBackend(link: link, runtime: runtime, document: configuration.document) { text in
       credentials.writeMetrics(into: &text)
@@ -205,6 +203,7 @@ package struct KubeletProcess: Sendable {
         switch effect {
         case .call(let call): runtime.submit(call)
         case .reclaimImages: runtime.reclaimImages()
+        case .podCIDRs(let ranges): await runtime.assign(podCIDRs: ranges)
         case .devices(let effect):
           // A pod starts only when its checkpoint is saved, so by then the runtime knows its CPUs.
           if case .save(let checkpoint) = effect, let cpus = checkpoint.cpus { await runtime.assign(cpus) }

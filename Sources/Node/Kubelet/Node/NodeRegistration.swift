@@ -101,7 +101,8 @@ struct NodeRegistration: Sendable {
     (node, hasObservedNode, staleAddresses) = (new, true, new?.stalePodAddresses ?? [])
     if let spec = new?.spec {
       wasRegistered = true
-      podCIDRs = (spec.podCIDRs.isEmpty ? [spec.podCIDR] : spec.podCIDRs).compactMap { CIDR($0) }
+      let ranges = (spec.podCIDRs.isEmpty ? [spec.podCIDR] : spec.podCIDRs).compactMap { CIDR($0) }
+      if exchange(&podCIDRs, with: ranges) != ranges { effects.podCIDRs = ranges }
     }
     gate.objectChanged(&effects)
   }
