@@ -23,19 +23,28 @@ struct VirtualResources: Sendable {
       let pods = GroupResource(group: "", resource: "pods")
       guard let podHandler = handlers.current.handler(pods) else { throw .noSuchPath }
       return try await podHandler.bind(call, name: "", addressed: handler)
-    case "serviceaccounts":
-      let kind = GroupVersionKind(group: "authentication.k8s.io", version: "v1", kind: "TokenRequest")
-      let request = try await posted(call, kind, handler)
-      let token = try await issuer.response(
-        request.object, namespace: call.info.namespace, name: call.info.name, now: SystemClock.now())
-      return try reply(token, call, request.warnings)
+    case "serviceaccounts": return try await token(call, handler)
     default:
       if handler.served.name.group == "authorization.k8s.io", let status = gate.insteadOfDenial {
         throw status
       }
-      let request = try await posted(call, handler.served.kind, handler)
+      let kind = handler.served.kind
+      let isNamespaced = kind.kind == "LocalSubjectAccessReview"
+      let request = try await posted(call, kind, isNamespaced: isNamespaced, handler)
       return try reply(try await review(request.object, by: call.user), call, request.warnings)
     }
+  }
+
+  private func token(_ call: APICall, _ handler: ResourceHandler) async throws(APIStatus) -> WebResponse {
+    let kind = GroupVersionKind(group: "authentication.k8s.io", version: "v1", kind: "TokenRequest")
+    let request = try await posted(call, kind, isNamespaced: true, handler) { object in
+      if object.name.isEmpty { object.set("metadata", "name", to: .string(call.info.name)) }
+      // kube-apiserver refuses an invalid one without a name.
+      return ""
+    }
+    let token = try await issuer.response(
+      request.object, namespace: call.info.namespace, name: call.info.name, now: SystemClock.now())
+    return try reply(token, call, request.warnings)
   }
 
   private func review(_ review: JSONValue, by user: UserInfo) async throws(APIStatus) -> JSONValue {
@@ -50,9 +59,12 @@ struct VirtualResources: Sendable {
   }
 
   /// The object that was sent, checked by the rules of its kind, and admitted.
-  private func posted(_ call: APICall, _ kind: GroupVersionKind, _ handler: ResourceHandler)
-    async throws(APIStatus) -> RequestBody
-  {
+  ///
+  /// - naming: May give it a name after mutating admission. Returns the name with which a refusal refers to it.
+  private func posted(
+    _ call: APICall, _ kind: GroupVersionKind, isNamespaced: Bool, _ handler: ResourceHandler,
+    naming: (inout JSONValue) -> String = { $0.name }
+  ) async throws(APIStatus) -> RequestBody {
     guard call.info.verb == "create" else { throw .methodNotAllowed }
     let options = try WriteOptions(call.query, for: .create)
     let body = try await call.body(as: kind, options)
@@ -60,17 +72,13 @@ struct VirtualResources: Sendable {
     object["apiVersion"] = .string(kind.apiVersion)
     object["kind"] = .string(kind.kind)
     if object["metadata"] == nil { object["metadata"] = [:] }
-    let isToken = kind.kind == "TokenRequest"
-    let isNamespaced = isToken || kind.kind == "LocalSubjectAccessReview"
     if isNamespaced { try object.place(in: call.info.namespace) }
     try await handler.registry.admit(&object, handler.writeCall(call, options, call.info.subresource)) {
       object throws(APIStatus) in
-      if isToken, object.name.isEmpty { object.set("metadata", "name", to: .string(call.info.name)) }
+      let name = naming(&object)
       let errors = Validation.create(
         object, isNamespaced: isNamespaced, StrategyContext(now: SystemClock.now(), kind: kind))
-      guard errors.isEmpty else {
-        throw .invalid(kind: kind.groupKind, name: isToken ? "" : object.name, errors: errors)
-      }
+      guard errors.isEmpty else { throw .invalid(kind: kind.groupKind, name: name, errors: errors) }
     }
     return RequestBody(object: object, warnings: body?.warnings ?? [])
   }
