@@ -51,7 +51,8 @@ let optimized: Set<String> = [
   "SelfFencing",
   // The API server beside kube-apiserver.
   "APIServer", "Admission", "AdmissionExpressions", "AdmissionPolicies", "AdmissionWebhooks", "Aggregation",
-  "Audit", "CEL", "CELCost", "Catalog", "ComponentMetrics", "ConversionWebhooks", "Conversions",
+  "Audit", "CEL", "CELCost", "Catalog", "ComponentMetrics", "ConfigurationMetrics", "ConversionWebhooks",
+  "Conversions",
   "CustomResources", "Encryption", "ExternalAccess", "FlowControl", "Forwarding", "KubeAccess", "KubeCEL",
   "KubeDiscovery", "KubeObject", "KubePatch", "KubeSchema", "KubeStorage", "LeaseFencing", "PodSecurity",
   "Printers", "Quotas", "Regex", "Registry", "ResourceMetrics", "ServiceAllocation", "Sharding", "Strategies",
@@ -218,11 +219,12 @@ let moduleTable = """
     Aggregation*: Forwarding KubeDiscovery WebhookClient
     Audit*: SystemPackage WebhookClient
     Catalog: CustomResources
+    ConfigurationMetrics: Host MetricTypes PKI
     ConversionWebhooks: Registry WebhookClient
     Conversions*: ValidationCore
     CustomResources*: Printers ValidationRules
     Encryption*: CCiphers ComponentConfig KubeStorage MetricTypes ProtobufRPC Sharding
-    ExternalAccess*: KubeCEL WebhookClient
+    ExternalAccess*: ConfigurationMetrics KubeCEL WebhookClient
     FloatingAddress*: AddressAnnouncement ConnectionReset EtcdClient LoadBalancer
     FlowControl: ComponentMetrics HTTP KubeAccess NIOConcurrencyHelpers
     Forwarding*: RemoteCommand

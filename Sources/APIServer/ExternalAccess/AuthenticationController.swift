@@ -1,4 +1,5 @@
 package import ComponentConfig
+internal import ConfigurationMetrics
 internal import Host
 package import KubeAccess
 package import Logging

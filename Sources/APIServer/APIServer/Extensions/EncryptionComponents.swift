@@ -1,6 +1,6 @@
 internal import APICredentials
+internal import ConfigurationMetrics
 internal import Encryption
-internal import ExternalAccess
 internal import Host
 internal import Logging
 internal import MetricTypes

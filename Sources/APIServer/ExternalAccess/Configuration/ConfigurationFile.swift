@@ -1,4 +1,5 @@
 internal import ComponentConfig
+internal import ConfigurationMetrics
 internal import Logging
 internal import MetricTypes
 internal import TLS

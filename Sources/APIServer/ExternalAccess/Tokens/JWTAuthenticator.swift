@@ -1,3 +1,4 @@
+internal import ConfigurationMetrics
 internal import Host
 internal import KubeAccess
 internal import KubeObject
