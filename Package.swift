@@ -227,7 +227,7 @@ let moduleTable = """
     ExternalAccess*: ConfigurationMetrics KubeCEL WebhookClient
     FloatingAddress*: AddressAnnouncement ConnectionReset EtcdClient LoadBalancer
     FlowControl: ComponentMetrics HTTP KubeAccess NIOConcurrencyHelpers
-    Forwarding*: RemoteCommand
+    Forwarding*: HostNetworking RemoteCommand
     KubeAccess: BootstrapTokens MetricTypes Sharding Timing
     KubeDiscovery*: Catalog PKI
     KubeStorage*: EtcdClient
@@ -282,7 +282,7 @@ let moduleTable = """
     ResourceClaims: ControllerRuntime KubeCEL
     Scheduler: ComponentMetrics ResourceClaims
     StorageControllers: ControllerRuntime HostNetworking
-    WorkloadControllers: ControllerRuntime
+    WorkloadControllers: ControllerRuntime HostNetworking
   Sources/Kubernetes/
     AddressAnnouncement: KubeObject RawPackets
     BootstrapTokens*: KubeObject PKI
@@ -314,7 +314,7 @@ let moduleTable = """
     Addons*: KubePatch MachineState
     Doctor*: AddressAnnouncement MachineService
     Images*: Host KubeObject PKI Programs
-    JoinTokens: KubeAccess MasterJoin NodeSupervisor
+    JoinTokens: KubeAccess MachineUpgrade NodeSupervisor
     MachineBackup*: Archive Encryption MachineMembership Supervision
     MachineCertificates*: APICredentials CCiphers MachineState NodeSupervisor StoreCertificates
     MachineMaintenance*: ContainerRuntime KubeProxy MachineSetup NetworkPolicies NodeNetwork

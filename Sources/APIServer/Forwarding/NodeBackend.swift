@@ -1,4 +1,6 @@
+internal import HostNetworking
 package import KubeObject
+internal import KubeTypes
 
 extension Backend {
   /// The kubelet of a node, as the node's status tells. Throws 500 where it tells no address of a kind that
@@ -10,6 +12,9 @@ extension Backend {
       throw .badRequest(
         "node \(node.name) is simulated: no container runs there, so its pods have no logs, and nothing can "
           + "be executed in them or forwarded to them")
+    }
+    guard !Node(node).isArbiter else {
+      throw .badRequest("node \(node.name) is an arbiter, which runs no pods and has no kubelet API")
     }
     let told = node.at("status", "daemonEndpoints", "kubeletEndpoint", "Port")?.int ?? 0
     let isVerified = trust == .kubelet && options.kubeletCAs != nil

@@ -16,7 +16,7 @@ import Reporting
 struct TokenCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "token",
-    abstract: "Create, list and delete the tokens with which machines join as nodes or masters.",
+    abstract: "Create, list and delete the tokens with which machines join as nodes, masters or arbiters.",
     discussion: """
       The API servers need --enable-bootstrap-token-auth, and the kubeconfig the rights of an administrator. \
       On a master that `tern init` or `tern join` has set up, `sudo tern token` needs no flags. Whoever has a node's \
@@ -96,6 +96,9 @@ struct TokenCommand: AsyncParsableCommand {
       help: "Create a token with which one machine joins as a master, and gets the cluster's private keys.")
     var master = false
 
+    @Flag(help: "Print the command with which one machine joins as an arbiter, and gets the store's keys.")
+    var arbiter = false
+
     @Option(
       help: ArgumentHelp(
         "With --master, how many masters can join with the command. Defaults to 1.", valueName: "n"))
@@ -103,7 +106,7 @@ struct TokenCommand: AsyncParsableCommand {
 
     @Option(
       help: ArgumentHelp(
-        "Time after which the token expires. Defaults to 24h, and with --master to 2h. For a node's token, 0 means never.",
+        "Time after which the token expires. Defaults to 24h, and with --master or --arbiter to 2h. For a node's token, 0 means never.",
         valueName: "duration"))
     var ttl: DurationArgument?
 
@@ -123,12 +126,13 @@ struct TokenCommand: AsyncParsableCommand {
     @OptionGroup var options: Options
 
     func validate() throws {
-      guard master else {
-        if count != nil {
-          throw ValidationError("--count needs --master. Any number of nodes can share one token.")
-        }
-        return
+      guard !(master && arbiter) else { throw ValidationError("give either --master or --arbiter") }
+      guard master || count == nil else {
+        throw ValidationError(
+          "--count needs --master. "
+            + (arbiter ? "A cluster has one arbiter." : "Any number of nodes can share one token."))
       }
+      guard master || arbiter else { return }
       guard (1...MasterTokens.maxCount).contains(count ?? 1) else {
         throw ValidationError("--count: expected 1 to \(MasterTokens.maxCount)")
       }
@@ -141,17 +145,19 @@ struct TokenCommand: AsyncParsableCommand {
       try JoinFlags.check(ranges: clusterCidr)
       let settings = try options.master().map { try ClusterSettings.load($0.layout) }
       let servers = given ?? settings?.apiServers
-      let ttl = ttl ?? (master ? 7200 : 86_400)
+      let ttl = ttl ?? (master || arbiter ? 7200 : 86_400)
       let expiration = Timestamp.now().adding(seconds: Int64(ttl.wholeSeconds))
       var invitation =
         if master {
           try await inviteMasters(servers, until: expiration)
+        } else if arbiter {
+          try await inviteArbiter(servers, until: expiration)
         } else {
           try await inviteNodes(
             servers, until: ttl.duration > .zero ? expiration : nil,
             pods: clusterCidr ?? settings?.podNetworks.commaSeparated, mode: settings?.chosenNetworkMode)
         }
-      if settings?.hasExternalCloudProvider == true { invitation.append(flag: ExternalCloud.flag) }
+      if settings?.hasExternalCloudProvider == true, !arbiter { invitation.append(flag: ExternalCloud.flag) }
       try options.output.print(
         invitation, text: options.isOnMachine ? invitation.joinCommand : invitation.command)
     }
@@ -170,6 +176,18 @@ struct TokenCommand: AsyncParsableCommand {
             "warning: the API server does not accept the token. Start it with --enable-bootstrap-token-auth.")
         }
         return invitation
+      }
+    }
+
+    private func inviteArbiter(_ servers: [ServerAddress]?, until expiration: Timestamp) async throws
+      -> JoinTokens.Invitation
+    {
+      try await options.withClient { client, config in
+        let tokens = MasterTokens(client: client, config: config)
+        try await tokens.checkAreAccepted()
+        try await tokens.checkMastersHaveOneVersion()
+        return try await tokens.inviteArbiter(
+          expiration: expiration, description: description, servers: servers)
       }
     }
 

@@ -74,7 +74,7 @@ struct AddonCommand: AsyncParsableCommand {
       let (machine, record) = (try master(), try await record(named: name))
       let file = "\(machine.layout.addonDirectory)/\(name)"
       guard try SmallFile.readIfPresent(file) == nil else { throw CommandFailure("delete \(file) instead") }
-      let other = try ClusterSettings.load(machine.layout).masters.map(\.name).first {
+      let other = try ClusterSettings.load(machine.layout).controlPlane.map(\.name).first {
         $0 != machine.configuration.name && record.sources[$0] != nil
       }
       if let other, !force {

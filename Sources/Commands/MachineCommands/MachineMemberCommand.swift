@@ -26,7 +26,8 @@ struct MachineMemberCommand: AsyncParsableCommand {
       let logger = Logger(
         label: "tern.member", name: "member", LogConfiguration(level: .error, format: .text))
       try await arguments.run { administration, nameOrID in
-        let machine = try Machine.load(.master, logger: logger)
+        // Only a machine with a member has come this far. An arbiter can do it too.
+        let machine = try Machine.load(logger: logger)
         let masters = try await machine.withStore { try await SettingsStore($0).read() }?.masters ?? []
         return try await administration.remove(nameOrID, orMasterAmong: masters.map(\.name)) { name in
           try await MasterMembership.remove(name, from: machine)

@@ -23,6 +23,8 @@ struct RecoverCommand: AsyncParsableCommand {
 
       An old master that returns stops its service as soon as it reaches this one. Reset it, and join it again.
 
+      On an arbiter it changes nothing, and only saves the data as a snapshot for --snapshot on a master.
+
       \(DurationArgument.help)
       """)
 
@@ -66,6 +68,10 @@ struct RecoverCommand: AsyncParsableCommand {
   func run() async throws {
     let logger = Logger(
       label: "tern.recover", name: "recover", LogConfiguration(level: .error, format: .text))
+    if snapshot == nil, case let found = try Machine.load(logger: logger), found.isArbiter {
+      let report = try await ArbiterExport(on: found).run(isDryRun: dryRun)
+      return try output.print(report, text: report.text)
+    }
     let machine = try Machine.load(.master, logger: logger)
     guard let snapshot else { return try await recover(machine, to: nil) }
     try await PastState.with(access.source(snapshot, on: machine), on: machine) { past in

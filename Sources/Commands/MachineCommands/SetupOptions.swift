@@ -67,6 +67,17 @@ struct SetupOptions: ParsableArguments {
     }
   }
 
+  /// The first given flag that only a machine with pods can honor.
+  var flagForPods: String? {
+    let given: KeyValuePairs = [
+      "--node-external-ip": nodeExternalIP != nil,
+      "--container-runtime-endpoint": containerRuntimeEndpoint != nil,
+      "--node-labels": !nodeLabels.isEmpty, "--node-taints": !nodeTaints.isEmpty,
+      "--cloud-provider": cloudProvider != nil, "--provider-id": providerID != nil,
+    ]
+    return given.first(where: \.value)?.key
+  }
+
   static func address(_ text: String) throws -> IPAddress {
     guard let address = IPAddress(text), address.isGlobalUnicast else {
       throw ValidationError("expected an IP address that other machines can reach")

@@ -10,13 +10,13 @@ package enum ConfigurationCheck {
     on machine: Machine, mistake: String?, check: (MachineConfiguration.Role, [String]) -> String?
   ) -> [Finding] {
     let (layout, configuration) = (machine.layout, machine.configuration)
-    let settings = machine.isMaster ? try? ClusterSettings.load(layout) : nil
+    let settings = machine.hasMember ? try? ClusterSettings.load(layout) : nil
     var mistakes = [mistake].compactMap(\.self) + OwnerFiles.mistakes(on: machine, settings: settings)
     func flags(of role: MachineConfiguration.Role) -> [String] {
       GeneratedConfiguration.flags(of: role, configuration, settings: settings, layout: layout)
         + (configuration.arguments[role] ?? [])
     }
-    for role in MachineConfiguration.Role.allCases where settings != nil || !machine.isMaster {
+    for role in MachineConfiguration.Role.allCases where settings != nil || !machine.hasMember {
       guard let own = configuration.arguments[role], let problem = check(role, flags(of: role)) else {
         continue
       }
@@ -35,7 +35,7 @@ package enum ConfigurationCheck {
       $0.prefix { $0 != "=" } == "--encryption-provider-config"
     }?.hasSuffix(
       layout.encryptionFile)
-    return (findings + (usesOwnFile == true ? encryption(layout.encryptionFile) : []))
+    return (findings + (usesOwnFile == true && machine.isMaster ? encryption(layout.encryptionFile) : []))
       .orPassed("configuration", "the files in /etc/tern have no mistake")
   }
 

@@ -10,7 +10,7 @@ package enum Examination {
   package static func run(_ machine: Machine) async -> [Finding] {
     var findings: [Finding] = []
     var settings: ClusterSettings?
-    do { settings = machine.isMaster ? try ClusterSettings.load(machine.layout) : nil } catch {
+    do { settings = machine.hasMember ? try ClusterSettings.load(machine.layout) : nil } catch {
       let remedy = "If `tern init` or `tern join` was interrupted, run it again."
       findings.append(Finding(.error, "service", "\(error)", remedy: remedy))
     }
@@ -67,7 +67,7 @@ package enum Examination {
     if settings?.masters.count == 1 { paths.ownEndpoint = settings?.endpoint?.host }
     addresses.registered = nodes.nodes.first { $0.name == configuration.name }?.addresses
     addresses.hasLostMasters =
-      !machine.isMaster && nodes.failure != nil && !servers.isEmpty
+      !machine.hasMember && nodes.failure != nil && !servers.isEmpty
       && !paths.peers.contains { $0.ports.contains { $0.connection == .accepted } }
     var findings = addresses.findings
     findings += await system.findings + network + paths.findings

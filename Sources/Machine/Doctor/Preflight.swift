@@ -12,7 +12,7 @@ package enum Preflight {
     var cluster = ClusterOutline(settings)
     async let system = SystemObserver.observe(configuration, layout: layout)
     var peers = await PeerObserver.observe(Peer.all(of: configuration, cluster: cluster, servers: servers))
-    if configuration.kind == .master, settings == nil {
+    if configuration.kind.hasMember, settings == nil {
       // A new master gets the settings only for its token. Of its servers, those that respond to pings are masters.
       cluster.masters = peers.filter { $0.ports.contains(where: \.respondsToPings) }.compactMap { peer in
         IPAddress(peer.host).map { ClusterSettings.Master(name: peer.name, address: $0) }

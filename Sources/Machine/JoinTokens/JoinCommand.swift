@@ -16,6 +16,9 @@ package struct JoinCommand: Sendable {
   /// As many masters as there are tokens can run the same command.
   package func master(tokens: [String]) -> String { "sudo tern join --master " + arguments(tokens) }
 
+  /// The first token gets the keys of the store, and the second the certificate of the arbiter's Node.
+  package func arbiter(tokens: [String]) -> String { "sudo tern join --arbiter " + arguments(tokens) }
+
   /// For a machine that runs the separate units.
   func nodeProcess(token: String) -> String { "tern node --join " + arguments([token]) }
 

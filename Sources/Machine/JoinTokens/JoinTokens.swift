@@ -46,7 +46,7 @@ package struct JoinTokens: Sendable {
   /// A token without its secret.
   package struct Listing: Encodable, Sendable {
     package enum Kind: String, Encodable, Sendable {
-      case node, master
+      case node, master, arbiter
     }
 
     package let id: String
@@ -74,15 +74,19 @@ package struct JoinTokens: Sendable {
     networkMode: NetworkMode? = nil
   ) async throws -> Invitation {
     let command = try await prepare(servers: servers, clusterCIDR: clusterCIDR, networkMode: networkMode)
+    let token = try await createNodeToken(expiration: expiration, description: description)
+    return Invitation(
+      [token], command, expiration, command: command.nodeProcess(token: token),
+      joinCommand: command.node(token: token))
+  }
+
+  func createNodeToken(expiration: Timestamp?, description: String) async throws -> String {
     var secret = BootstrapTokenSecret(token: .random())
     secret.expiration = expiration
     secret.description = description
     secret.extraGroups = [TernPolicy.joiningGroup]
     while try await !create(secret.secret, .secrets) { secret.token = .random() }
-    let token = secret.token.text
-    return Invitation(
-      [token], command, expiration, command: command.nodeProcess(token: token),
-      joinCommand: command.node(token: token))
+    return secret.token.text
   }
 
   /// Creates what a joining machine of either kind needs besides its token.
@@ -135,7 +139,8 @@ package struct JoinTokens: Sendable {
     }
       + masters.map {
         Listing(
-          id: $0.id, kind: .master, expires: $0.expiration.text, expired: $0.isExpired(at: now),
+          id: $0.id, kind: $0.isForArbiter ? .arbiter : .master, expires: $0.expiration.text,
+          expired: $0.isExpired(at: now),
           usedBy: $0.usedBy.isEmpty ? nil : $0.usedBy, groups: [], description: $0.description)
       }
   }

@@ -16,7 +16,8 @@ package enum MasterAdmission {
   /// Uses up one of the tokens, and returns the cluster's settings and keys. With the same `claim`, of 16 to 256
   /// random bytes, it can be called again until that token expires, so store the claim before the first call.
   package static func request(
-    servers: [ServerAddress], pins: [String], tokens: [String], name: String, claim: [UInt8]
+    servers: [ServerAddress], pins: [String], tokens: [String], name: String, claim: [UInt8],
+    asArbiter: Bool = false
   ) async throws -> (settings: JSONValue, keys: JSONValue) {
     let parsed = tokens.compactMap { BootstrapToken($0) }
     guard parsed.count == tokens.count else {
@@ -25,8 +26,11 @@ package enum MasterAdmission {
           + "`tern token create --master`.")
     }
     do {
-      let response = try await send(
-        .master(tokens: parsed, name: name, claim: claim), to: servers, pins: pins, timeout: .seconds(15))
+      let request: JoinRequest =
+        asArbiter
+        ? .arbiter(token: parsed[0], name: name, claim: claim)
+        : .master(tokens: parsed, name: name, claim: claim)
+      let response = try await send(request, to: servers, pins: pins, timeout: .seconds(15))
       guard let settings = response["settings"], let keys = response["keys"] else {
         throw CommandFailure("the API server's response has no settings or keys. Check the address.")
       }

@@ -40,7 +40,7 @@ package enum Exclusion {
   /// Calls `stop` when this machine must stop its roles.
   package static func watch(_ machine: Machine, stop: @Sendable () -> Void) async {
     await withTaskGroup(of: MembershipState.self) { group in
-      for interval in intervals.prefix(machine.isMaster ? 2 : 1) {
+      for interval in intervals.prefix(machine.hasMember ? 2 : 1) {
         group.addTask {
           var membership = MembershipState.member
           // The slow survey stays independent of any old connection.
@@ -100,7 +100,7 @@ package enum Exclusion {
   ) async
     -> (membership: MembershipState, rehearsals: Set<Int>)
   {
-    guard machine.isMaster else { return (await machine.isClone() ? .clone : .member, []) }
+    guard machine.hasMember else { return (await machine.isClone() ? .clone : .member, []) }
     let layout = machine.layout
     guard let settings = try? ServiceUser.find().accessingFiles({ try ClusterSettings.load(layout) }) else {
       return (.member, [])

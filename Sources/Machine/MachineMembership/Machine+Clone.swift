@@ -34,7 +34,7 @@ extension Machine {
   /// finds nobody there, or someone with another name. So does a clone whose original is off.
   private func originalResponds() async -> Bool {
     async let hasKubelet = kubeletResponds(of: asMaster, timeout: Self.timeout)
-    let found = isMaster ? await member(at: configuration.address, timeout: Self.timeout) : nil
-    return await hasKubelet || found?.master == asMaster
+    let found = hasMember ? await member(at: configuration.address, timeout: Self.timeout) : nil
+    return await hasKubelet || found?.master.name == configuration.name
   }
 }

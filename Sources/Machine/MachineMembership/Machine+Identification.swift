@@ -37,11 +37,11 @@ extension Machine {
     return await hasClusterCertificate(kubelet, for: machine.name, path: "/healthz", timeout: timeout)
   }
 
-  /// Nil if the API server serves this master's administrator.
+  /// Nil if the API server serves this master's administrator, or this arbiter's node.
   func failure(ofReading path: String, at server: ServerAddress, timeout: Duration) async -> String? {
     do {
       // `kubeconfig` needs the settings, which a master that is being adopted does not have yet.
-      var config = try KubeConfig.load(path: layout.adminKubeconfig)
+      var config = try KubeConfig.load(path: isArbiter ? layout.nodeKubeconfig : layout.adminKubeconfig)
       (config.servers, config.usesEnvironmentProxy, config.proxyURL) = ([server], false, nil)
       (config.token, config.origin) = (nil, nil)
       try await config.withClient(timeout: timeout) {

@@ -13,6 +13,13 @@ extension Machine {
   package func deleteNode(
     _ name: String, ifAt address: IPAddress? = nil, through masters: [ClusterSettings.Master]
   ) async {
+    // An arbiter has only a node's rights. `tern reset` reports its own Node.
+    guard !isArbiter else {
+      if name != configuration.name {
+        StandardError.print("warning: run `kubectl delete node \(name)` on a master")
+      }
+      return
+    }
     let path = RequestText.path(.nodes, namespace: "", name: name)
     // A later attempt must not delete the Node of a successor.
     var firstUID: String?

@@ -54,7 +54,7 @@ extension MasterSurvey {
   private mutating func askOtherChannels(from machine: Machine, timeout: Duration) async throws {
     let hidden = probes.filter { !$0.responds && $0.master.name != own.name }.map(\.master)
     guard !hidden.isEmpty, quorumWitness == nil else { return }
-    let servers = hidden.map(\.apiServer) + [settings.endpoint].compactMap(\.self)
+    let servers = hidden.apiServers + [settings.endpoint].compactMap(\.self)
     async let serving = Self.firstWithQuorum(of: servers, from: machine, timeout: timeout)
     otherSigns = await withTaskGroup(of: (String, String?).self) { group in
       for master in hidden {
@@ -82,7 +82,9 @@ extension MasterSurvey {
   {
     await withTaskGroup(of: ServerAddress?.self) { group in
       // A GET without a resource version is linearizable.
-      let path = "/api/v1/namespaces/kube-system"
+      let path =
+        machine.isArbiter
+        ? "/api/v1/namespaces/default/services/kubernetes" : "/api/v1/namespaces/kube-system"
       for server in servers {
         group.addTask {
           await machine.failure(ofReading: path, at: server, timeout: timeout) == nil ? server : nil

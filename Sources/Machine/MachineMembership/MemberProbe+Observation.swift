@@ -33,7 +33,7 @@ extension MemberProbe {
     timeout: Duration = usualTimeout, clients kept: ProbeClients? = nil
   ) async throws -> MemberProbe {
     async let problem =
-      scope == .apiServer
+      scope == .apiServer && !master.isArbiter
       ? machine.failure(ofReading: "/readyz", at: master.apiServer, timeout: timeout) : nil
     let clients = kept ?? ProbeClients()
     var probe = try await clients.run(on: master, from: machine, timeout: timeout) { client in
@@ -74,7 +74,8 @@ extension MemberProbe {
       guard scope >= .store, let address = member.address, !masters.map(\.address).contains(address) else {
         return nil
       }
-      return ClusterSettings.Master(name: member.label, address: address)
+      let isArbiter = probes.contains { $0.content?.settings.arbiter?.name == member.name }
+      return ClusterSettings.Master(name: member.label, address: address, isArbiter: isArbiter)
     }
     return try await probes + ask(Set(others))
   }
@@ -129,11 +130,12 @@ extension MemberProbe {
 extension MembershipView {
   /// Needs no quorum. `settings` say whom to ask, and are by default this master's copy.
   package static func observe(
-    from machine: Machine, settings: ClusterSettings? = nil, _ scope: MemberProbe.Scope = .apiServer
+    from machine: Machine, settings: ClusterSettings? = nil, _ scope: MemberProbe.Scope = .apiServer,
+    timeout: Duration = MemberProbe.usualTimeout
   ) async throws -> MembershipView {
     let copy = try settings ?? ClusterSettings.load(machine.layout)
     let probes = try await MemberProbe.takeAll(
-      copy.masters, from: machine, scope, timeout: MemberProbe.usualTimeout)
+      copy.masters, from: machine, scope, timeout: timeout)
     return MembershipView(probes, copy: copy)
   }
 

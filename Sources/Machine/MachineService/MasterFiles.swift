@@ -76,7 +76,7 @@ package enum MasterFiles {
 
   private static func apiServers(of settings: ClusterSettings) -> [UInt8] {
     var seen: Set<String> = []
-    let lines = settings.masters.map { $0.address.text(port: MachineLayout.apiServerPort) + "\n" }
+    let lines = settings.controlPlane.map { $0.address.text(port: MachineLayout.apiServerPort) + "\n" }
     return Array(lines.filter { seen.insert($0).inserted }.joined().utf8)
   }
 

@@ -30,6 +30,8 @@ package struct MachineSetup: Sendable {
     case create(SettingsChoice)
     case restore(SettingsChoice, file: String, passphrase: String?, isTrial: Bool)
     case joinMaster(Invitation, replacing: String?)
+    /// The invitation has the arbiter's token, and then a node's.
+    case joinArbiter(Invitation, replacing: String?)
     case joinNode(Invitation)
   }
 
@@ -88,13 +90,18 @@ package struct MachineSetup: Sendable {
   }
 
   private func plan(_ goal: Goal, _ found: SetupFacts) throws -> (SetupPlan, ClusterBackup?) {
+    func joining(
+      _ operation: SetupRecord.Operation, _ kind: MachineConfiguration.Kind, _ invitation: Invitation
+    )
+      throws -> SetupPlan
+    {
+      let configuration = try configuration(kind, found, toward: invitation.servers.map(\.host))
+      return SetupPlan(operation: operation, configuration: configuration, pins: invitation.pins)
+    }
     switch goal {
-    case .joinMaster(let invitation, _), .joinNode(let invitation):
-      let isMaster = if case .joinMaster = goal { true } else { false }
-      let configuration = try configuration(
-        isMaster ? .master : .node, found, toward: invitation.servers.map(\.host))
-      let operation: SetupRecord.Operation = isMaster ? .joinMaster : .joinNode
-      return (SetupPlan(operation: operation, configuration: configuration, pins: invitation.pins), nil)
+    case .joinMaster(let invitation, _): return (try joining(.joinMaster, .master, invitation), nil)
+    case .joinArbiter(let invitation, _): return (try joining(.joinArbiter, .arbiter, invitation), nil)
+    case .joinNode(let invitation): return (try joining(.joinNode, .node, invitation), nil)
     case .create(let choice):
       // Members' IDs follow from the name, so no two clusters may share it.
       let name = "tern-" + String(UInt32.random(in: 0x1000_0000 ... .max), radix: 16)

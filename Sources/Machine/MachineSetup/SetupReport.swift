@@ -1,8 +1,10 @@
+internal import MachineState
+
 /// What `tern init` or `tern join` has done.
 package struct SetupReport: Encodable, Sendable {
   var name: String
   var address: String
-  /// `master` or `node`.
+  /// `master`, `arbiter` or `node`.
   var kind: String
   var isDryRun: Bool
   var steps: [String]
@@ -38,11 +40,15 @@ package struct SetupReport: Encodable, Sendable {
     return paragraphs.joined(separator: "\n\n")
   }
 
-  static func note(onMasters names: [String]) -> String {
-    let list = "The masters are \(names.joined(separator: ", "))."
-    return switch names.count {
+  static func note(on masters: [ClusterSettings.Master]) -> String {
+    let names = masters.filter { !$0.isArbiter }.map(\.name).joined(separator: ", ")
+    let arbiter = masters.first(where: \.isArbiter).map { ", and the arbiter is \($0.name)" } ?? ""
+    let list = "The masters are \(names)\(arbiter)."
+    return switch masters.count {
     case 1: "It is the only master."
-    case 2: list + " Two masters tolerate no failure: if either stops, so does the API. Join a third."
+    case 2:
+      list + " Two masters tolerate no failure: if either stops, so does the API. Join a third"
+        + (arbiter.isEmpty ? ", or an arbiter with `tern token create --arbiter`." : ".")
     case let count: list + " The cluster tolerates the failure of \((count - 1) / 2)."
     }
   }

@@ -6,15 +6,20 @@ package import KubeObject
 
 /// What all masters of a cluster share, apart from keys. The store has it as JSON, and each master a copy.
 package struct ClusterSettings: Sendable, Equatable {
+  /// A machine with a member of the store.
   package struct Master: Sendable, Hashable {
     package var name: String
     package var address: IPAddress
+    /// It runs nothing but the member.
+    package var isArbiter: Bool
 
-    package init(name: String, address: IPAddress) {
+    package init(name: String, address: IPAddress, isArbiter: Bool = false) {
       self.name = name
       self.address = address
+      self.isArbiter = isArbiter
     }
 
+    /// Nothing listens there on an arbiter.
     package var apiServer: ServerAddress {
       ServerAddress(host: address.text, port: MachineLayout.apiServerPort)
     }
@@ -29,11 +34,12 @@ package struct ClusterSettings: Sendable, Equatable {
 
   /// The `cluster` of the store's configuration.
   package var name: String
-  /// In the order in which they have joined. Never empty.
+  /// In the order in which they have joined, the arbiter among them. Never empty.
   package var masters: [Master] { didSet { limitDrains() } }
   /// By name, the masters that are to stop `DrainState.stoppedRoles`, or have done so.
   ///
-  /// Invariant: they are fewer than a quorum, so while the store works, a master that serves the API is up.
+  /// Invariant: they are fewer than a quorum. So while a store without an arbiter works, a master that serves the API
+  /// is up.
   package private(set) var drains: [String: DrainState] = [:]
   /// The address that moves among the masters.
   package var floatingAddress: IPAddress?
@@ -99,7 +105,11 @@ package struct ClusterSettings: Sendable, Equatable {
   }
 
   /// What a client that takes several servers is given.
-  package var apiServers: [ServerAddress] { [endpoint].compactMap(\.self) + masters.map(\.apiServer) }
+  package var apiServers: [ServerAddress] { [endpoint].compactMap(\.self) + masters.apiServers }
+
+  /// The masters that run the control plane.
+  package var controlPlane: [Master] { masters.filter { !$0.isArbiter } }
+  package var arbiter: Master? { masters.first(where: \.isArbiter) }
 
   /// Returns all masters, beginning with the one of that name.
   package func masters(preferring name: String) -> [Master] {
@@ -108,8 +118,15 @@ package struct ClusterSettings: Sendable, Equatable {
 
   /// Returns the settings in which the master of that name, if they list it, has that address.
   package func moving(_ master: Master) -> ClusterSettings {
+    var moved = master
+    moved.isArbiter = arbiter?.name == master.name
+    return correcting(moved)
+  }
+
+  /// Returns the settings in which the entry of that name, if they have one, is what the machine says of itself.
+  package func correcting(_ own: Master) -> ClusterSettings {
     var settings = self
-    settings.masters = masters.map { $0.name == master.name ? master : $0 }
+    settings.masters = masters.map { $0.name == own.name ? own : $0 }
     return settings
   }
 
@@ -154,6 +171,11 @@ package struct ClusterSettings: Sendable, Equatable {
           name: try $0["name"].machineName(), address: try $0["address"].required($0["address"].ipAddress()))
       })
     guard !settings.masters.isEmpty else { throw root["masters"].failure("is required") }
+    let arbiter = try root["arbiter"].string()
+    for index in settings.masters.indices {
+      settings.masters[index].isArbiter = settings.masters[index].name == arbiter
+    }
+    guard !settings.controlPlane.isEmpty else { throw root["arbiter"].failure("cannot be the only master") }
     settings.floatingAddress = try root["floatingAddress"].ipAddress()
     settings.externalEndpoint = try root["externalEndpoint"].parsed("a URL") { ServerAddress(url: $0) }
     settings.podNetwork = try root["podNetwork"].required(root["podNetwork"].cidr())
@@ -200,6 +222,8 @@ package struct ClusterSettings: Sendable, Equatable {
     }
     return [
       ("name", .string(name)), ("masters", .array(masters)),
+      // An earlier release keeps a field of this level that it does not know, but would drop one of a master.
+      ("arbiter", arbiter.map { .string($0.name) }),
       ("floatingAddress", floatingAddress.map { .string($0.text) }),
       ("externalEndpoint", externalEndpoint.map { .string($0.description) }),
       ("podNetwork", .string(podNetwork.text)), ("serviceNetwork", .string(serviceNetwork.text)),
@@ -226,4 +250,8 @@ package struct ClusterSettings: Sendable, Equatable {
   private static func list(_ texts: [String]) -> JSONValue? {
     texts.isEmpty ? nil : .array(texts.map(JSONValue.string))
   }
+}
+
+extension [ClusterSettings.Master] {
+  package var apiServers: [ServerAddress] { filter { !$0.isArbiter }.map(\.apiServer) }
 }

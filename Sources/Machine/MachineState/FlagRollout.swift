@@ -80,7 +80,7 @@ extension ClusterSettings {
   /// Gives the next master its turn unless one has it, as is needed after the removal of a master.
   package mutating func advanceRollout() {
     guard var next = rollout else { return }
-    let names = masters.map(\.name)
+    let names = controlPlane.map(\.name)
     next.states = next.states.filter { names.contains($0.key) }
     if next.turn == nil {
       if next.failure != nil {

@@ -34,16 +34,21 @@ package struct Machine: Sendable {
         """, status: .configuration)
     }
     if let kind, configuration.kind != kind {
-      throw CommandFailure("this machine is a \(configuration.kind). Run the command on a \(kind).")
+      let article = configuration.kind == .arbiter ? "an" : "a"
+      throw CommandFailure("this machine is \(article) \(configuration.kind). Run the command on a \(kind).")
     }
     return Machine(layout: layout, configuration: configuration, logger: logger)
   }
 
+  /// Whether it runs the control plane, and has an administrator's credentials.
   package var isMaster: Bool { configuration.kind == .master }
+  package var isArbiter: Bool { configuration.kind == .arbiter }
+  /// Whether it is a master or an arbiter, which both have a copy of the settings and the store's credentials.
+  package var hasMember: Bool { configuration.kind.hasMember }
 
-  /// How the cluster's settings list this machine, if it is a master.
+  /// How the cluster's settings list this machine, if it has a member.
   package var asMaster: ClusterSettings.Master {
-    ClusterSettings.Master(name: configuration.name, address: configuration.address)
+    ClusterSettings.Master(name: configuration.name, address: configuration.address, isArbiter: isArbiter)
   }
 
   /// The members on these masters, with this master's client certificate.
@@ -57,7 +62,7 @@ package struct Machine: Sendable {
       }, tls: try ClientTLS(.init(files: files), logger: logger))
   }
 
-  /// Only on a master. The client knows these masters, or else those of the master's copy of the settings.
+  /// Only with `hasMember`. The client knows these masters, or else those of the master's copy of the settings.
   package func withStore<Value>(
     on masters: [ClusterSettings.Master]? = nil, _ body: (EtcdClient) async throws -> Value
   ) async throws -> Value {
@@ -73,11 +78,11 @@ package struct Machine: Sendable {
     }
   }
 
-  /// An administrator's on a master, with all API servers. On a node, the node's own.
+  /// An administrator's on a master, with all API servers. Elsewhere, the node's own.
   package func kubeconfig() throws -> KubeConfig {
     guard isMaster else { return try KubeConfig.load(path: layout.nodeKubeconfig) }
     var config = try KubeConfig.load(path: layout.adminKubeconfig)
-    config.servers = try ClusterSettings.load(layout).masters(preferring: configuration.name).map(\.apiServer)
+    config.servers = try ClusterSettings.load(layout).masters(preferring: configuration.name).apiServers
     (config.usesEnvironmentProxy, config.proxyURL) = (false, nil)
     // The user tern can edit the file, and must not make root send it another as a token.
     config.token = nil
@@ -89,7 +94,7 @@ package struct Machine: Sendable {
     on masters: [ClusterSettings.Master]? = nil, _ body: (KubeClient) async throws -> Value
   ) async throws -> Value {
     var config = try kubeconfig()
-    if let masters { config.servers = masters.map(\.apiServer) }
+    if let servers = masters?.apiServers, !servers.isEmpty { config.servers = servers }
     // The services of all nodes would add so many pings that the servers would slow those of the components.
     return try await config.withClient(monitorsServers: isMaster, body)
   }

@@ -6,6 +6,20 @@ package import KubeObject
 package struct MachineConfiguration: Sendable, Equatable {
   package enum Kind: String, Sendable, CaseIterable {
     case master, node
+    /// A voter of the store that runs no API server and no pods.
+    case arbiter
+
+    /// Whether it runs a member of the store.
+    package var hasMember: Bool { self != .node }
+
+    /// The roles that such a machine may run.
+    package var roles: [Role] {
+      switch self {
+      case .master: Role.allCases
+      case .arbiter: [.master]
+      case .node: [.node]
+      }
+    }
   }
 
   /// A process that the machine's service supervises. The raw value is its subcommand.
@@ -63,7 +77,7 @@ package struct MachineConfiguration: Sendable, Equatable {
       throw file["secondaryAddress"].failure("must be of the other family than address")
     }
     machine.runtimeEndpoint = try file["runtimeEndpoint"].string()
-    let roles = machine.kind == .master ? Role.allCases : [.node]
+    let roles = machine.kind.roles
     try file["arguments"].allow(roles.map(\.rawValue))
     for role in roles where file["arguments"][role.rawValue].isPresent {
       machine.arguments[role] = try file["arguments"][role.rawValue].strings()

@@ -5,7 +5,7 @@ internal import MasterJoin
 
 /// The secret files that all masters of a cluster have in common. With them a master issues its own certificates.
 ///
-/// Invariant: `files` has only the paths of `required` and `optional`, so keys from another machine or from a backup
+/// Invariant: `files` has only the paths of `required` and `optional`, and an arbiter's key. So keys from another machine or from a backup
 /// can be written without looking at their names.
 package struct SharedKeys: Sendable, Equatable {
   /// Relative to `MachineLayout.stateDirectory`.
@@ -34,10 +34,15 @@ package struct SharedKeys: Sendable, Equatable {
   }
 
   /// Paths that this release does not know are left out.
-  package init(json: JSONValue) throws {
-    for path in Self.required + Self.optional {
+  package init(json: JSONValue, forArbiter: Bool = false) throws {
+    var (required, optional) = (Self.required, Self.optional)
+    if forArbiter {
+      required = required.filter(SharedFiles.belongsToStore) + [SharedFiles.arbiterKey]
+      optional = optional.filter(SharedFiles.belongsToStore)
+    }
+    for path in required + optional {
       files[path] = json[path]?.string.flatMap { Base64.decode($0.utf8) }
-      guard files[path] != nil || (json[path] == nil && !Self.required.contains(path)) else {
+      guard files[path] != nil || (json[path] == nil && !required.contains(path)) else {
         throw CommandFailure("\(path) is missing from the cluster's keys, or is not in base64")
       }
     }

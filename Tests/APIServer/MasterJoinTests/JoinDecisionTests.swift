@@ -42,6 +42,22 @@ import Testing
     #expect(MasterTokenSecret(secret: written)?.usedBy == "m2")
   }
 
+  @Test func `an arbiter's token admits an arbiter and nothing else, also after its use`() throws {
+    let secret = MasterTokenSecret(token: first, expiration: expiration, isForArbiter: true).secret
+    let request = JoinRequest.arbiter(token: first, name: "m2", claim: Array(repeating: 1, count: 16))
+    let now = Timestamp(seconds: 999)
+
+    let used = try #require(JoinDecision(JoinRequest(request.encoded()), secrets: [secret], now: now).write)
+
+    for stored in [secret, used] {
+      #expect(join([first], [stored]).cause.contains("is for an arbiter, not for a master"))
+      #expect(ask(first, [stored]).cause.contains("is for an arbiter, not for a node"))
+      // Earlier releases know only this key, so the token matches nothing there.
+      #expect(stored["data"]?["token-sha256"] == nil)
+    }
+    #expect(JoinDecision(request, secrets: [master(first)], now: now).cause.contains("not for an arbiter"))
+  }
+
   @Test func `another claim gets the next token, and then none`() throws {
     let used = try #require(join([first], [master(first)]).write)
 

@@ -18,14 +18,17 @@ CRASH = f"pkill -STOP {PROCESSES} || true; pkill -KILL {PROCESSES} || true; syst
 
 
 class Accidents:
-    """Invariant: one master at least has its data, and is not out of reach."""
+    """Invariant: one master at least has its data, and is not out of reach.
+
+    An arbiter meets the same accidents, but does not count for that. Its data alone needs a backup's keys.
+    """
 
     def __init__(self, cluster: MachineCluster, seed: int) -> None:
         self.cluster, self.hosts, self.random = cluster, cluster.hosts, random.Random(seed)
         self.free_addresses = (f"10.0.0.{number}" for number in range(40, 250))
         # By the name of a ConfigMap, the masters whose disks are known to have it.
         self.writes: dict[str, set[str]] = {}
-        self.holders = set(cluster.masters)
+        self.holders = set(cluster.masters + cluster.arbiters)
         # The masters that the operator takes for lost for good, and those of them that will return.
         self.lost, self.absent = set[str](), list[str]()
         self.absence = contextlib.ExitStack()
@@ -43,7 +46,7 @@ class Accidents:
 
     @property
     def present(self) -> list[str]:
-        return sorted(set(self.cluster.masters) - self.lost)
+        return sorted(set(self.cluster.masters + self.cluster.arbiters) - self.lost)
 
     def strike(self, kind: int) -> None:
         """Accidents of all kinds in turn. One or two more follow before the operator notices."""
@@ -56,7 +59,8 @@ class Accidents:
 
     def write(self, masters: Sequence[str]) -> None:
         name = f"write-{len(self.writes)}"
-        self.cluster.kubectl(f"-s {self.server(masters[0])} create configmap {name}", on=masters[0])
+        writer = next(host for host in masters if host in self.cluster.masters)
+        self.cluster.kubectl(f"-s {self.server(writer)} create configmap {name}", on=writer)
         for host in masters:
             script = f"grep -rlF configmaps/default/{name} /var/lib/tern/{host} || true"
             eventually(lambda h=host, s=script: self.hosts.run([h], s), 60, f"{host} has it", interval=0.5)
@@ -73,6 +77,10 @@ class Accidents:
 
     def lose_disks(self) -> list[str]:
         victims = self.some(sorted(self.holders), at_most=len(self.holders) - 1)
+        masters = sorted(self.holders.intersection(self.cluster.masters))
+        if set(victims).issuperset(masters):
+            print("  but not on", masters[0])
+            victims.remove(masters[0])
         for holders in (self.holders, *self.writes.values()):
             holders.difference_update(victims)
         return victims
@@ -114,7 +122,9 @@ class Accidents:
     def corrupt_files(self) -> None:
         for host in self.some(self.present):
             harms = [": >", "echo '{garbage' >", "rm "]
-            lines = [self.random.choice(harms) + file for file in self.random.sample(DERIVED_FILES, 3)]
+            is_master = host in self.cluster.masters
+            files = [file for file in DERIVED_FILES if is_master or not file.startswith("kubernetes/")]
+            lines = [self.random.choice(harms) + file for file in self.random.sample(files, 3)]
             print("  " + "; ".join(lines))
             self.hosts.run([host], "\n".join([CRASH, "cd /var/lib/tern", *lines]))
 

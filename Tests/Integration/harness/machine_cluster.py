@@ -6,8 +6,9 @@
         cluster.destroy("master-3")
         cluster.add_master("master-4")
 
-`master-N` has the address 10.0.0.1N, and `node-N` 10.0.0.2N. The API is at `API_ADDRESS`, unless `floating`
-is false. Every machine is a ready node when the block begins. With `masters=0` there is no machine yet.
+`master-N` has the address 10.0.0.1N, `node-N` 10.0.0.2N, and `arbiter-N` 10.0.0.3N.
+The API is at `API_ADDRESS`, unless `floating` is false.
+Every machine is a ready node when the block begins. With `masters=0` there is no machine yet.
 A host's /var/log/tern.log has the log of its tern.service. Tests need the marker `real_nodes`.
 """
 
@@ -26,26 +27,35 @@ ETCDCTL = (
     "ETCDCTL_API=3 etcdctl --endpoints https://10.0.0.11:2379 --cacert /var/lib/tern/certs/ca.crt"
     " --cert /var/lib/tern/certs/client.crt --key /var/lib/tern/certs/client.key"
 )
+FIRST_ADDRESSES = {"master": 10, "arbiter": 30}
 
 
 def address_of(name: str) -> str:
     kind, number = name.split("-")
-    return f"10.0.0.{(10 if kind == 'master' else 20) + int(number)}"
+    return f"10.0.0.{FIRST_ADDRESSES.get(kind, 20) + int(number)}"
 
 
 class MachineCluster:
-    def __init__(self, masters: int = 1, nodes: int = 0, init_flags: str = "", floating: bool = True) -> None:
+    def __init__(
+        self,
+        masters: int = 1,
+        nodes: int = 0,
+        init_flags: str = "",
+        floating: bool = True,
+        arbiter: bool = False,
+    ) -> None:
+        self.arbiters = ["arbiter-1"] if arbiter else []
         self.masters = [f"master-{number + 1}" for number in range(masters)]
         self.nodes = [f"node-{number + 1}" for number in range(nodes)]
         self.init_flags = f"--address {API_ADDRESS[0]} {init_flags}" if floating else init_flags
-        self.hosts = Hosts({name: address_of(name) for name in self.masters + self.nodes})
+        self.hosts = Hosts({name: address_of(name) for name in self.masters + self.arbiters + self.nodes})
         # What `tern init --output json` has printed.
         self.report: dict[str, Any] = {}
 
     def __enter__(self) -> Self:
         with contextlib.ExitStack() as stack:
             stack.enter_context(self.hosts)
-            self.hosts.run(self.masters + self.nodes, INSTALL)
+            self.hosts.run(self.masters + self.arbiters + self.nodes, INSTALL)
             if self.masters:
                 self.build()
             self.stack = stack.pop_all()
@@ -61,6 +71,8 @@ class MachineCluster:
         self.hosts.run(self.masters[1:3], self.report["joinMaster"]["command"], timeout=900)
         for name in self.masters[3:]:
             self.hosts.run([name], self.join_command(master=True), timeout=900)
+        for name in self.arbiters:
+            self.add_arbiter(name)
         self.hosts.run(self.nodes, self.report["joinNode"]["command"], timeout=900)
 
     def add_host(self, name: str, address: str | None = None) -> None:
@@ -78,6 +90,9 @@ class MachineCluster:
         """Creates the machine unless it exists. Returns the output of `tern join`."""
         return self.join(name, address, f"{self.join_command(master=True)} {flags}", self.masters)
 
+    def add_arbiter(self, name: str, address: str | None = None, flags: str = "") -> str:
+        return self.join(name, address, f"{self.join_command(flags='--arbiter')} {flags}", self.arbiters)
+
     def add_node(self, name: str, address: str | None = None, flags: str = "") -> str:
         return self.join(name, address, f"{self.join_command()} {flags}", self.nodes)
 
@@ -92,7 +107,7 @@ class MachineCluster:
     def destroy(self, name: str) -> None:
         """The machine is lost for good, and the cluster is not told."""
         self.hosts.destroy(name)
-        for group in (self.masters, self.nodes):
+        for group in (self.masters, self.arbiters, self.nodes):
             if name in group:
                 group.remove(name)
 

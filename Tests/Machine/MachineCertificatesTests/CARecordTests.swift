@@ -31,6 +31,28 @@ import Testing
     return records
   }
 
+  @Test func `an arbiter's copy has the store's CA at each step of a rotation, and no other key`() throws {
+    for record in try rotation() {
+      let copy = try CARecord.parse(record.arbitersCopy.encoded())
+
+      #expect(copy.generation == record.generation && copy.rotation == nil)
+      #expect(try copy.files.issuer(of: .store).key.pem == record.files.issuer(of: .store).key.pem)
+      #expect(copy.files.contents.keys.sorted() == ["certs/ca.crl", "certs/ca.crt", "certs/ca.key"])
+    }
+  }
+
+  @Test func `an arbiter follows its copy, unless that is older than its keys`() throws {
+    let copy = try rotation()[0].arbitersCopy
+    func step(applied: Int64, inherited: Int64) -> CASharingStep {
+      CASharingStep(
+        arbitersCopy: copy, local: record.arbitersCopy.files, applied: applied, inherited: inherited)
+    }
+
+    #expect(step(applied: 0, inherited: 2) == .apply(copy) && step(applied: 1, inherited: 1) == .apply(copy))
+    #expect(step(applied: 2, inherited: 1) == .confirm(2))
+    #expect(step(applied: 0, inherited: 3) == .wait && step(applied: 3, inherited: 1) == .wait)
+  }
+
   private func verifies(_ chain: [Certificate], _ bundle: [Certificate], as usage: Certificate.Usage) -> Bool
   {
     let result = chain[0].verify(

@@ -88,6 +88,41 @@ private func outnumber(_ running: Set<Int>, among voters: Set<Int>) -> Bool {
     }
   }
 
+  @Test(arguments: 2...5)
+  func `an arbiter counts as a voter, and never as the one that serves the API`(count: Int) {
+    for cluster in Cluster.all(of: count) where cluster.states[0] != .unlisted {
+      let ordinary = cluster.view()
+      var view = ordinary
+      view.settings.masters[0].isArbiter = true
+
+      for name in masters.prefix(count).map(\.name) {
+        let servers = ordinary.successors(of: name).filter { $0.name != "a" }
+        #expect(view.successors(of: name) == servers, "\(name) of \(cluster)")
+        #expect(view.mayStop(name) == (ordinary.mayStop(name) && !servers.isEmpty), "\(name) of \(cluster)")
+      }
+    }
+  }
+
+  @Test func `the last master cannot be removed from beside an arbiter`() {
+    var view = Cluster(states: [.up, .up]).view()
+
+    view.settings.masters[1].isArbiter = true
+
+    #expect(view.objection(toRemoving: "a")?.hasPrefix("only the arbiter would be left") == true)
+    #expect(view.objection(toRemoving: "b") == nil)
+  }
+
+  @Test func `an arbiter hands over to a master that works, and to a drained one only for want of another`() {
+    func heir(_ states: Cluster.State...) -> String? {
+      var view = Cluster(states: states + [.up]).view()
+      view.settings.masters[2].isArbiter = true
+      return view.heirOfArbiter?.name
+    }
+
+    #expect(heir(.down, .up) == "b" && heir(.drained, .up) == "b")
+    #expect(heir(.drained, .down) == "a" && heir(.down, .down) == nil)
+  }
+
   @Test func `a dead voter counts although the settings lack it`() {
     var view = Cluster(states: [.up, .up, .up, .down]).view()
 

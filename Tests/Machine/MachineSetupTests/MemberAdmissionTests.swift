@@ -43,6 +43,42 @@ extension MemberAdmission.Step {
 @Suite struct MemberAdmissionTests {
   private var joining = MemberAdmission(own: master(9))
 
+  @Test mutating func `an arbiter joins only two masters or more that have none`() {
+    joining.own.isArbiter = true
+    var taken = view(member(1), member(2), member(3, down: 60))
+    taken.settings.masters[2].isArbiter = true
+
+    #expect(joining.nextStep(in: view(member(1))).summary == "refuse")
+    #expect(joining.nextStep(in: view(member(1), member(2))) == .addLearner)
+    #expect(joining.nextStep(in: taken).summary == "refuse")
+    joining.replaced = "master-3"
+    #expect(joining.nextStep(in: taken).summary == "remove master-3")
+    // Nothing is removed for a join that would then be refused.
+    joining.replaced = "master-2"
+    taken.members[1].downFor = .seconds(60)
+    #expect(joining.nextStep(in: taken).summary == "refuse")
+  }
+
+  @Test mutating func `a master replaces a running arbiter only once it votes`() {
+    func withArbiter(_ view: MembershipView) -> MembershipView {
+      var view = view
+      view.settings.masters[2].isArbiter = true
+      return view
+    }
+    let learner = member(9, isLearner: true)
+    joining.replaced = "master-3"
+    #expect(joining.nextStep(in: withArbiter(view(member(1), member(2), member(3)))) == .addLearner)
+
+    joining.memberID = learner.id
+
+    #expect(
+      joining.nextStep(in: withArbiter(view(member(1), member(2), member(3), learner))) == .promote(learner))
+    #expect(
+      joining.nextStep(in: withArbiter(view(member(1), member(2), member(3), member(9))))
+        == .retire("master-3"))
+    #expect(joining.nextStep(in: view(member(1), member(2), member(9))) == .done)
+  }
+
   @Test mutating func `a master is added, promoted and entered in the settings`() {
     var learner = member(9, down: 0, isLearner: true)
     learner.name = ""

@@ -62,20 +62,21 @@ final class MasterJoinHandler: Sendable {
       throw APIStatus(code: 403, reason: JoinRequest.refusalReason, message: cause)
     case .admitMaster(let name, let tokenID, let write):
       // A server that cannot read its files must not use the token up.
-      let response = try readFiles()
+      let isArbiter = if case .arbiter = request { true } else { false }
+      let response = try readFiles(forArbiter: isArbiter)
       if let write { try await context.writer.update(Self.secrets, write) }
       RequestNotes.current?.annotate("tern.dev/master-name", name)
       RequestNotes.current?.annotate("tern.dev/master-token-id", tokenID)
       context.logger.notice(
-        "sent the cluster's keys to a new master",
+        isArbiter ? "sent the store's keys to a new arbiter" : "sent the cluster's keys to a new master",
         metadata: ["name": "\(name)", "token": "\(tokenID)", "remote": "\(remote)"])
       return response
     }
   }
 
-  private func readFiles() throws(APIStatus) -> JSONValue {
+  private func readFiles(forArbiter: Bool) throws(APIStatus) -> JSONValue {
     do {
-      return try SharedFiles.response(from: directory)
+      return try SharedFiles.response(from: directory, forArbiter: forArbiter)
     } catch {
       context.logger.error("cannot admit a master", metadata: ["error": "\(error)"])
       throw .internalError("the master \(context.serverAddress) cannot share its keys: \(error)")

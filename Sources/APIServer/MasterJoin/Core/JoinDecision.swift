@@ -24,6 +24,8 @@ package enum JoinDecision: Sendable, Equatable {
     switch request {
     case .master(let tokens, let name, let claim):
       self = Self.decide(tokens.map { ($0.id, Self.match($0, in: secrets)) }, name, claim, now)
+    case .arbiter(let token, let name, let claim):
+      self = Self.decide([(token.id, Self.match(token, in: secrets))], name, claim, now, isArbiter: true)
     case .node(let token):
       let cause = Self.cause(ofNodeToken: Self.match(token, in: secrets), now)
       let remedy = "Run `sudo tern token create` on a master to get the command that joins a node."
@@ -48,14 +50,18 @@ package enum JoinDecision: Sendable, Equatable {
     "is not known to the cluster: it is mistyped, was deleted, or expired more than a day ago"
 
   private static func decide(
-    _ matches: [(id: String, match: Match)], _ name: String, _ claim: [UInt8], _ now: Timestamp
+    _ matches: [(id: String, match: Match)], _ name: String, _ claim: [UInt8], _ now: Timestamp,
+    isArbiter: Bool = false
   ) -> JoinDecision {
+    let (role, flag) = isArbiter ? ("an arbiter", "--arbiter") : ("a master", "--master")
     var usable: [(token: MasterTokenSecret, stored: JSONValue)] = []
     var causes: [String] = []
     for (id, match) in matches {
       switch match {
       case .unknown: causes.append("token \(id) \(unknown)")
-      case .node: causes.append("token \(id) is for a node, not for a master")
+      case .node: causes.append("token \(id) is for a node, not for \(role)")
+      case .master(let token, _) where token.isForArbiter != isArbiter:
+        causes.append("token \(id) is for \(isArbiter ? "a master" : "an arbiter"), not for \(role)")
       case .master(let token, _) where token.isUsed && !token.isUsed(by: claim):
         causes.append("token \(id) was already used by \(token.usedBy), and works only once")
       case .master(let token, _) where token.isExpired(at: now):
@@ -65,7 +71,7 @@ package enum JoinDecision: Sendable, Equatable {
     }
     // A machine that asks again keeps its token, and leaves the others to the next masters.
     guard let (token, stored) = usable.first(where: \.token.isUsed) ?? usable.first else {
-      let remedy = "Run `sudo tern token create --master` on a master to get a new command."
+      let remedy = "Run `sudo tern token create \(flag)` on a master to get a new command."
       return .refuse(causes.joined(separator: "; ") + ". " + remedy)
     }
     let isMarked = token.isUsed && token.usedBy == name
@@ -77,6 +83,8 @@ package enum JoinDecision: Sendable, Equatable {
   private static func cause(ofNodeToken match: Match, _ now: Timestamp) -> String? {
     switch match {
     case .unknown: unknown
+    case .master(let token, _) where token.isForArbiter:
+      "is for an arbiter, not for a node: it works only with `tern join --arbiter`"
     case .master: "is for a master, not for a node: it works only with `tern join --master`"
     case .node(let token) where token.isExpired(at: now): "expired at \(token.expiration?.text ?? "")"
     case .node: nil

@@ -7,6 +7,8 @@ package enum JoinRequest: Sendable, Equatable {
   /// Asks for the cluster's settings and keys. The claim is a random value that the machine keeps until it has
   /// joined, and by which the server recognizes it when it asks again.
   case master(tokens: [BootstrapToken], name: String, claim: [UInt8])
+  /// As `master`, for the keys of the store alone.
+  case arbiter(token: BootstrapToken, name: String, claim: [UInt8])
   /// Asks only whether a node could join with the token, and why not.
   case node(token: BootstrapToken)
 
@@ -27,7 +29,7 @@ package enum JoinRequest: Sendable, Equatable {
     }
     switch json.string(at: "role") {
     case "node" where tokens.count == 1: self = .node(token: tokens[0])
-    case "master":
+    case let role where role == "master" || (role == "arbiter" && tokens.count == 1):
       let name = json.string(at: "name")
       guard (1...253).contains(name.utf8.count),
         name.utf8.allSatisfy("abcdefghijklmnopqrstuvwxyz0123456789.-".utf8.contains)
@@ -35,20 +37,26 @@ package enum JoinRequest: Sendable, Equatable {
       guard let claim = Base64.decode(json.string(at: "claim").utf8), (16...256).contains(claim.count) else {
         throw .badRequest("the claim must be 16 to 256 random bytes in base64")
       }
-      self = .master(tokens: tokens, name: name, claim: claim)
-    default: throw .badRequest("the role must be master, or node with one token")
+      self =
+        role == "master"
+        ? .master(tokens: tokens, name: name, claim: claim)
+        : .arbiter(token: tokens[0], name: name, claim: claim)
+    default: throw .badRequest("the role must be master, or arbiter or node with one token")
     }
   }
 
   package func encoded() -> [UInt8] {
+    func member(_ role: String, _ tokens: [BootstrapToken], _ name: String, _ claim: [UInt8]) -> JSONValue {
+      [
+        "role": .string(role), "tokens": .array(tokens.map { .string($0.text) }), "name": .string(name),
+        "claim": .string(Base64.encode(claim)),
+      ]
+    }
     let body: JSONValue =
       switch self {
       case .node(let token): ["role": "node", "tokens": [.string(token.text)]]
-      case .master(let tokens, let name, let claim):
-        [
-          "role": "master", "tokens": .array(tokens.map { .string($0.text) }), "name": .string(name),
-          "claim": .string(Base64.encode(claim)),
-        ]
+      case .master(let tokens, let name, let claim): member("master", tokens, name, claim)
+      case .arbiter(let token, let name, let claim): member("arbiter", [token], name, claim)
       }
     return body.encoded()
   }

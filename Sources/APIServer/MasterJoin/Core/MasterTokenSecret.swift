@@ -12,17 +12,24 @@ package struct MasterTokenSecret: Sendable, Equatable {
   package static let secretType = "tern.dev/master-token-v1"
   /// For how long an expired token stays, so that its holder can be told why it is refused.
   package static let retentionSeconds: Int64 = 86_400
+  /// A key of its own, so that an earlier release does not take an arbiter's token for a master's.
+  private static let arbiterHashKey = "arbiter-token-sha256"
 
   package let id: String
   package let expiration: Timestamp
   package let description: String
+  /// It admits an arbiter and no master, and so never gives away the keys of Kubernetes.
+  package let isForArbiter: Bool
   private let tokenHash: String
   /// Empty until the token is used.
   private var claimHash = ""
   /// The name of the machine that has used it.
   package private(set) var usedBy = ""
 
-  package init(token: BootstrapToken, expiration: Timestamp, description: String = "") {
+  package init(
+    token: BootstrapToken, expiration: Timestamp, description: String = "", isForArbiter: Bool = false
+  ) {
+    self.isForArbiter = isForArbiter
     id = token.id
     tokenHash = Self.digest(Array(token.text.utf8))
     self.expiration = expiration
@@ -41,7 +48,8 @@ package struct MasterTokenSecret: Sendable, Equatable {
     // A time that is missing or cannot be read counts as past.
     expiration = Timestamp(rfc3339: field("expiration")) ?? Timestamp(seconds: 0)
     description = field("description")
-    tokenHash = field("token-sha256")
+    isForArbiter = !field(Self.arbiterHashKey).isEmpty
+    tokenHash = field(isForArbiter ? Self.arbiterHashKey : "token-sha256")
     claimHash = field("claim-sha256")
     usedBy = field("used-by")
   }
@@ -72,7 +80,8 @@ package struct MasterTokenSecret: Sendable, Equatable {
 
   private func writing(into secret: JSONValue) -> JSONValue {
     let fields: [(key: String, value: String)] = [
-      ("token-id", id), ("token-sha256", tokenHash), ("expiration", expiration.text),
+      ("token-id", id), (isForArbiter ? Self.arbiterHashKey : "token-sha256", tokenHash),
+      ("expiration", expiration.text),
       ("description", description), ("claim-sha256", claimHash), ("used-by", usedBy),
     ]
     var secret = secret

@@ -1,3 +1,4 @@
+internal import HostNetworking
 internal import KubeHelpers
 internal import KubeTypes
 
@@ -33,6 +34,8 @@ struct DaemonTemplate {
   }
 
   func fit(on node: Node) -> Fit {
+    // Many DaemonSets tolerate every taint. A pod that can never start would stall their rollouts.
+    guard !node.isArbiter else { return .remove }
     guard nodeName.isEmpty || nodeName == node.name, nodes.matches(node) else { return .remove }
     let effects = node.spec.taints.filter { !taints.tolerates($0) }.map(\.effect)
     return effects.contains(.noExecute) ? .remove : effects.contains(.noSchedule) ? .keep : .run

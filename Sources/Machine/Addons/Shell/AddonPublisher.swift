@@ -71,7 +71,7 @@ package struct AddonPublisher: Sendable {
       master: machine.configuration.name, files: files, known: state.known,
       isQuiet: unchangedScans >= Self.quietScans, subfolders: folder?.subfolders ?? [],
       lostMounts: mounts.subtracting(folder?.mounts ?? []))
-    let masters = try ClusterSettings.load(machine.layout).masters.map(\.name)
+    let masters = try ClusterSettings.load(machine.layout).controlPlane.map(\.name)
     try await machine.withAPI { client in
       var client = client
       client.timeout = KubeClient.defaultTimeout

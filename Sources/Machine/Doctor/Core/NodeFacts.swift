@@ -1,6 +1,7 @@
 internal import Host
 internal import HostNetworking
 internal import KubeObject
+internal import KubeTypes
 internal import MachineState
 internal import MachineUpgrade
 
@@ -19,6 +20,7 @@ struct NodeFacts: Sendable {
     var podRanges: [CIDR] = []
     var vxlanPort = Overlay.port
     var drain: DrainState?
+    var isArbiter = false
     var isSilent = false
     /// Whether it has a fencing promise for its present boot.
     var hasPromise = false
@@ -120,7 +122,9 @@ struct NodeFacts: Sendable {
             "Such a node gets no ordinary pods. Install your cloud's controller manager, or read its log."))
     }
     // The cloud's manager and the kubelet of such a node keep overwriting each other's addresses.
-    let unmanaged = nodes.filter { !$0.usesExternalCloud && !$0.hasProviderID && !$0.isUninitialized }
+    let unmanaged = nodes.filter {
+      !$0.isArbiter && !$0.usesExternalCloud && !$0.hasProviderID && !$0.isUninitialized
+    }
     if !unmanaged.isEmpty, nodes.contains(where: \.usesExternalCloud) {
       findings.append(
         Finding(
@@ -187,10 +191,11 @@ extension NodeFacts.Node {
     }
     usesExternalCloud = node.labels[ExternalCloud.label] != nil
     hasProviderID = !node.string(at: "spec", "providerID").isEmpty
+    isArbiter = KubeTypes.Node(node).isArbiter
     isSilent = node.labels[NodeSilence.label] != nil
     let promise = node.string(at: "metadata", "annotations", FencingKey.promise).split(separator: " ")
     hasPromise = promise.count > 1 && String(promise[1]) == node.string(at: "status", "nodeInfo", "bootID")
-    podRanges = node.strings(at: "spec", "podCIDRs").compactMap { CIDR($0) }
+    podRanges = isArbiter ? [] : node.strings(at: "spec", "podCIDRs").compactMap { CIDR($0) }
     vxlanPort = Overlay.port(reported: node.annotations[NodeNetworkKey.vxlanPort]?.string)
     let port = node["status"]?["daemonEndpoints"]?["kubeletEndpoint"]?["Port"]?.int
     if let port, (1...65535).contains(port) { kubeletPort = port }

@@ -46,14 +46,14 @@ struct Peer: Sendable {
     nodes: [NodeFacts.Node] = []
   ) -> [Peer] {
     let api = MachineLayout.apiServerPort
-    var ports = [Port(number: api, hasPings: true)]
-    if machine.kind == .master {
-      ports += [
-        Port(number: MachineLayout.storeClientPort, hasPings: true),
-        Port(number: MachineLayout.storePeerPort),
-      ]
+    let store = [
+      Port(number: MachineLayout.storeClientPort, hasPings: true), Port(number: MachineLayout.storePeerPort),
+    ]
+    var peers = cluster.masters.map { master in
+      let ports =
+        (master.isArbiter ? [] : [Port(number: api, hasPings: true)]) + (machine.kind.hasMember ? store : [])
+      return Peer(name: master.name, host: master.address.text, ports: ports)
     }
-    var peers = cluster.masters.map { Peer(name: $0.name, host: $0.address.text, ports: ports) }
     for server in servers where !peers.contains(where: { $0.host == server.host }) {
       let node = nodes.first { $0.address?.text == server.host }
       // A node's kubeconfig may name a master that has left, and whose address is now someone else's.
@@ -67,7 +67,7 @@ struct Peer: Sendable {
     }
     for node in nodes.prefix(maxNodes) {
       guard let address = node.address, address.isGlobalUnicast else { continue }
-      let kubelet = machine.kind == .master ? [Port(number: node.kubeletPort)] : []
+      let kubelet = machine.kind == .master && !node.isArbiter ? [Port(number: node.kubeletPort)] : []
       if let index = peers.firstIndex(where: { $0.host == address.text }) {
         peers[index].ports += kubelet
       } else {

@@ -73,7 +73,8 @@ struct QuorumFacts {
       }
     return Finding(
       .error, Self.check, "no response from \(name)" + effect,
-      remedy: start + " If it is gone for good, replace it with `tern join --master`, or remove it:\n"
+      remedy: start
+        + " If it is gone for good, replace it with `tern join \(flag(for: member))`, or remove it:\n"
         + "tern member remove NAME", ifLost: recovery?.removal(of: name))
   }
 
@@ -88,6 +89,10 @@ struct QuorumFacts {
       : cause.advice + " Run `tern doctor` there, which checks its disk, paths and certificates."
     return Finding(
       .error, Self.check, "\(member.label) is not ready: \(cause.summary)" + links + effect, remedy: remedy)
+  }
+
+  private func flag(for member: MembershipView.Member) -> String {
+    member.name == view.settings.arbiter?.name ? "--arbiter" : "--master"
   }
 
   /// Two followers need their link only when the leader fails.
@@ -115,14 +120,17 @@ struct QuorumFacts {
     return learners + [
       Finding(
         .warning, Self.check, "\(tolerance), like one master less",
-        remedy: "Add one with `tern join --master`.")
+        remedy: "Add one with `tern join --master`"
+          + (view.settings.arbiter == nil ? ", or a small machine with `tern join --arbiter`." : "."))
     ]
   }
 
   private var tolerance: String {
-    let count = view.voters.count
-    return "\(count) \(count == 1 ? "master tolerates" : "masters tolerate") "
-      + Self.failures(count - view.quorum)
+    let count = view.voters.count { $0.name != view.settings.arbiter?.name }
+    let subject =
+      "\(count) \(count == 1 ? "master" : "masters")" + (count < view.voters.count ? " and an arbiter" : "")
+    return "\(subject) \(view.voters.count == 1 ? "tolerates" : "tolerate") "
+      + Self.failures(view.voters.count - view.quorum)
   }
 
   private static func failures(_ count: Int) -> String {

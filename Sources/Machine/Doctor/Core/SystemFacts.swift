@@ -12,6 +12,8 @@ struct SystemFacts: Sendable {
 
   /// From `NodeRequirements`. Each is a problem, a colon and its remedy.
   var unmetRequirements: [String] = []
+  /// False on an arbiter, which needs no runtime, cgroups or modules.
+  var runsPods = true
   var hasSwap = false
   var cgroupControllers: Set<String> = []
   /// Neither loaded, built in nor installed.
@@ -30,7 +32,7 @@ struct SystemFacts: Sendable {
   private static let leastStoreBytes: Int64 = 256 << 20
   private static let comfortableBytes: Int64 = 2 << 30
 
-  var findings: [Finding] { runtime + cgroups + kernel + swap + space + latency }
+  var findings: [Finding] { (runsPods ? runtime + cgroups + kernel : []) + swap + space + latency }
 
   private var runtime: [Finding] {
     unmetRequirements.map { text in

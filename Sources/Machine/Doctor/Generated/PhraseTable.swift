@@ -58,7 +58,7 @@ let phraseTable = """
   If another Node has that address run tern move there or delete that Node if its machine is gone
   If date is wrong now synchronize it
   If it is a clone run tern reset If no other machine has its name
-  If it is gone for good replace it with tern join --master or remove it
+  If it is gone for good replace it with tern join
   If it is right a master renews it within a minute and a node has to run tern join again
   If it is right see
   If it still runs as behind a firewall stop tern.service on all its masters now
@@ -178,6 +178,7 @@ let phraseTable = """
   an aggregated server cannot verify who makes a request set --proxy-client-cert-file
   an fdatasync takes
   an update of the rules of NetworkPolicies has not ended after
+  and an arbiter
   and every write to the API waits for one
   and has another UUID or machine ID
   and is kept
@@ -380,6 +381,8 @@ let phraseTable = """
   full backup verified
   go on from
   going back to the earlier shared flags
+  hand the store's leadership to a master
+  handed the store's leadership to
   hangs so it is killed and started again
   has Traefik
   has an address see the ConfigMap
@@ -481,6 +484,7 @@ let phraseTable = """
   journalctl -u tern --grep snapshot
   journalctl -u tern -n 100
   keep Services and host ports away from Tern's ports
+  keep the arbiter's Node
   keeping the present API servers
   keeping the previous client CAs
   keeps answering
@@ -499,9 +503,7 @@ let phraseTable = """
   loading the rules of NetworkPolicies
   looks to
   lost connection to peer
-  master tolerates
   masters and otherwise choose an unused address
-  masters tolerate
   may be out of file descriptors or a firewall may block port 2379
   members If their data is corrupt too undo the common cause such as a new version of Tern or a
   mend that and restart the kubelet
@@ -552,9 +554,11 @@ let phraseTable = """
   on port
   oomScoreAdj cannot set the kubelet's score to
   opened data directory
+  or a small machine with tern join --arbiter
   or add what it needs
   or give --network-mode external if another program provides the pod network
   or raise the quota then run etcdctl alarm disarm
+  or remove it
   overlap no route
   overlaps that of another node or Services
   overlaps the Service network
@@ -614,6 +618,7 @@ let phraseTable = """
   scheduling pods
   see its message above It has its earlier ones until you correct that and run systemctl restart tern
   sent the cluster's keys to a new master
+  sent the store's keys to a new arbiter
   serving DNS on
   serving a new certificate
   serving health and metrics on

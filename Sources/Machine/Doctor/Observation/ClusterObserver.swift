@@ -22,7 +22,7 @@ struct ClusterObserver {
 
   func service() async -> ServiceFacts {
     let roles = settings.map { settings in
-      MachineConfiguration.Role.allCases.filter { $0 != .balance || settings.floatingAddress != nil }
+      machine.configuration.kind.roles.filter { $0 != .balance || settings.floatingAddress != nil }
     }
     var facts = ServiceFacts(now: .now(), isActive: try? await MachineUnit.isActive())
     for role in (roles ?? [.node]).map(\.rawValue) {
@@ -93,7 +93,7 @@ struct ClusterObserver {
   /// A node has no copy of the settings, but can learn the two ranges.
   func outline() async -> ClusterOutline {
     var outline = ClusterOutline(settings)
-    guard !machine.isMaster else { return outline }
+    guard !machine.hasMember else { return outline }
     var plan = NodePlan()
     try? NodeState(directory: machine.layout.nodeDirectory).complete(&plan)
     outline.podNetwork = plan.clusterCIDR?.split(separator: ",").first.flatMap { CIDR(String($0)) }
@@ -142,6 +142,8 @@ struct ClusterObserver {
         return nil
       }
     }
+    // An arbiter has no key for the archive or the record of the CAs.
+    guard machine.isMaster else { return facts }
     let backup: StoreFacts.Backup? = await read("backup") {
       try await machine.withStore { try await LastBackup.read(from: $0) }.map {
         StoreFacts.Backup.made($0.time)

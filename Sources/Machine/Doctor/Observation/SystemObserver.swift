@@ -14,17 +14,20 @@ enum SystemObserver {
   private static let syncTimeout = Duration.seconds(1)
 
   static func observe(_ configuration: MachineConfiguration, layout: MachineLayout) async -> SystemFacts {
-    let isMaster = configuration.kind == .master
+    let (hasMember, runsPods) = (configuration.kind.hasMember, configuration.kind != .arbiter)
     let store = existingAncestor(of: layout.stateDirectory)
     let pods = existingAncestor(of: layout.root + "/var/lib/kubelet")
-    async let unmet = unmetRequirements(of: configuration)
+    async let unmet = runsPods ? unmetRequirements(of: configuration) : []
     async let disks = Blocking.run(within: .seconds(2)) {
-      [isMaster ? disk(at: store, holdsStore: true) : nil, disk(at: pods, holdsStore: false)].compactMap(
-        \.self)
+      [
+        hasMember ? disk(at: store, holdsStore: true) : nil,
+        runsPods ? disk(at: pods, holdsStore: false) : nil,
+      ].compactMap(\.self)
     }
     var facts = SystemFacts()
+    facts.runsPods = runsPods
     let probe =
-      isMaster
+      hasMember
       ? await Blocking.run(within: syncTimeout) { probeWrites(in: store) } ?? .synced(syncTimeout) : nil
     if case .synced(let time)? = probe { facts.syncTime = time }
     facts.hasSwap = text("/proc/swaps").split(separator: "\n").count > 1

@@ -28,8 +28,10 @@ package struct CertificateChange: Sendable {
     let changesStore = !(extraHosts + users + revoking).isEmpty
     guard machine.isMaster else {
       guard !changesStore, rotating.isEmpty else {
-        throw CommandFailure("this machine is a node. Run the command on a master.")
+        throw CommandFailure(
+          "this machine is \(machine.isArbiter ? "an arbiter" : "a node"). Run the command on a master.")
       }
+      if renews, machine.isArbiter { _ = try await issue(CASharing(machine: machine, user: .find())) }
       let late = CommandFailure("the certificates were not issued in time. See `kubectl get csr`.")
       if renews {
         try await withTimeout(timeout, throwing: late) {

@@ -2,6 +2,7 @@ internal import BootstrapTokens
 internal import Bytes
 internal import Host
 internal import KubeObject
+internal import MasterJoin
 internal import PKI
 
 /// The cluster's CAs as the store has them, and how far their rotation has come.
@@ -39,6 +40,13 @@ struct CARecord: Sendable, Equatable {
   var generation: Int64
   var files: CAFiles
   var rotation: Rotation?
+
+  /// Only the files of the store. It has no `rotation`, which holds the next keys of all CAs.
+  var arbitersCopy: CARecord {
+    CARecord(
+      generation: generation,
+      files: CAFiles(contents: files.contents.filter { SharedFiles.belongsToStore($0.key) }))
+  }
 
   /// `crossCertificate` is the new Kubernetes CA as certified by the old one.
   func beginningRotation(to next: [ClusterCA: CertificateAuthority], crossCertificate: Certificate?)

@@ -37,6 +37,18 @@ enum CASharingStep: Equatable {
     }
   }
 
+  /// An arbiter only follows. A copy that is older than its keys was made for an earlier arbiter.
+  init(arbitersCopy stored: CARecord?, local: CAFiles, applied: Int64, inherited: Int64) {
+    guard let record = stored, record.generation >= max(applied, inherited) else {
+      self = .wait
+      return
+    }
+    let isComplete = record.files.contents.keys.allSatisfy {
+      !CAFiles.paths.contains($0) || local.contents[$0] != nil
+    }
+    self = record.generation == applied && isComplete ? .confirm(applied) : .apply(record)
+  }
+
   /// A backup may combine a snapshot from one step of a rotation with keys from a later one. The nodes may then trust
   /// only the new CAs, so the record must catch up. Returns nil unless `local` is past the record's step.
   private static func step(after record: CARecord, reachedBy local: CAFiles) -> CARecord? {

@@ -14,6 +14,7 @@ extension MachineCertificates {
   package static func follow(
     _ settings: ClusterSettings, after old: ClusterSettings, on machine: Machine, as user: ServiceUser
   ) throws -> [String] {
+    guard !machine.isArbiter else { return try ensure(machine, settings: settings, as: user) }
     let former = old.masters.first { $0.name == machine.configuration.name } ?? machine.asMaster
     let (oldServer, server) = (
       old.endpoint ?? former.apiServer, settings.endpoint ?? machine.asMaster.apiServer

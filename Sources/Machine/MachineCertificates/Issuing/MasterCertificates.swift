@@ -59,6 +59,7 @@ struct MasterCertificates {
 
   /// Returns warnings. Call it within `locked`.
   func ensure() throws -> [String] {
+    guard !machine.isArbiter else { return try user.accessingFiles(ensureArbiter) }
     var credentials = ClusterCredentials(directory: layout.credentials, lifetime: lifetime)
     credentials.renewsAll = storeOptions.renewsAll
     let hasJoined = NodeState(directory: layout.nodeDirectory).hasJoined
@@ -74,6 +75,17 @@ struct MasterCertificates {
     }
     try ensureNode(ca, bundle: bundle)
     return Set(warnings).sorted()
+  }
+
+  /// Its node's certificate comes from the cluster, as on any node.
+  private func ensureArbiter() throws -> [String] {
+    let ca = layout.storeCertificates + "/ca.crt"
+    guard access(ca, F_OK) == 0 else {
+      throw CommandFailure(
+        "\(ca) is missing, and a new one would not fit the cluster. Copy it from a master.",
+        status: .configuration)
+    }
+    return try ensureStore()
   }
 
   /// An adopted master may get the CA's key only later. Until then its certificates stay as they are.
@@ -136,7 +148,7 @@ struct MasterCertificates {
     // cluster-info has the same masters, except after a recovery or a restore. It then still names the old ones, and
     // would lead the kubelet of a trial restore into the original cluster.
     let others = settings.masters.filter { $0.name != own.name }
-    try state.store(plan, servers: ([own] + others).map(\.apiServer))
+    try state.store(plan, servers: ([own] + others).apiServers)
   }
 
   /// The address of the Service `kubernetes`.

@@ -32,12 +32,18 @@ package struct MachineCertificate: Sendable {
       (node.caFile, .ca), (node.certificateFile, .certificate), (node.servingFile, .certificate),
       (node.kubeconfigFile, .kubeconfig),
     ]
-    guard machine.kind == .master else {
-      return nodeFiles.flatMap { read($0, $1, rule: .after70To90Percent) }
+    // An arbiter serves no kubelet API.
+    func requested() -> [MachineCertificate] {
+      nodeFiles.filter { machine.kind != .arbiter || $0.0 != node.servingFile }
+        .flatMap { read($0, $1, rule: .after70To90Percent) }
     }
+    guard machine.kind.hasMember else { return requested() }
     let (store, api) = (layout.storeCertificates + "/", ClusterCredentials(directory: layout.credentials))
     var files: [(String, Kind)] = [(store + "ca.crt", .ca)]
     files += [machine.name, machine.name + "-peer", "client"].map { (store + $0 + ".crt", .certificate) }
+    guard machine.kind == .master else {
+      return files.flatMap { read($0, $1, rule: .afterTwoThirds) } + requested()
+    }
     files += [
       (api.caFile, .ca), (api.serverFile, .certificate), (api.kubeletClientFile, .certificate),
       (api.kubeconfigFile, .kubeconfig),

@@ -7,11 +7,11 @@ package import MachineState
 ///
 /// A master issues its own certificates, and needs no other machine for that. On a node, the kubelet requests them.
 package enum CertificateRenewal {
-  /// Runs on a master, until the task is cancelled.
+  /// Runs on a master or an arbiter, until the task is cancelled.
   package static func run(_ machine: Machine) async {
     await withDiscardingTaskGroup { group in
       group.addTask { await renew(machine) }
-      group.addTask { await renewUserKubeconfig(machine) }
+      if machine.isMaster { group.addTask { await renewUserKubeconfig(machine) } }
       group.addTask { await share(machine) }
     }
   }

@@ -2,6 +2,7 @@ internal import EtcdClient
 internal import Host
 internal import Logging
 internal import MachineState
+internal import MasterJoin
 
 /// Exchanges a master's CAs and revocations with the other masters, through the store.
 struct CASharing: Sendable {
@@ -14,11 +15,12 @@ struct CASharing: Sendable {
     let (masters, key) = try user.accessingFiles {
       (
         try ClusterSettings.load(layout).masters(preferring: name),
-        try SmallFile.read(layout.stateDirectory + "/cluster.key")
+        try SmallFile.read(
+          layout.stateDirectory + "/" + (machine.isArbiter ? SharedFiles.arbiterKey : "cluster.key"))
       )
     }
     return try await machine.withStore(on: masters) {
-      try await body(CAStore(client: $0, clusterKey: key))
+      try await body(CAStore(client: $0, clusterKey: key, isArbitersCopy: machine.isArbiter))
     }
   }
 
@@ -31,7 +33,11 @@ struct CASharing: Sendable {
         try MasterCertificates.readCAs(machine.layout)
       }
       let (stored, revision) = try await store.read()
-      switch CASharingStep(stored: stored, local: local, applied: applied, inherited: inherited) {
+      let step =
+        machine.isArbiter
+        ? CASharingStep(arbitersCopy: stored, local: local, applied: applied, inherited: inherited)
+        : CASharingStep(stored: stored, local: local, applied: applied, inherited: inherited)
+      switch step {
       case .publish(let record):
         try await store.write(record, replacing: revision)
       case .apply(let record):
@@ -41,11 +47,16 @@ struct CASharing: Sendable {
           metadata: ["generation": "\(record.generation)", "rotation": "\(record.rotation?.name ?? "none")"])
       case .confirm(let generation):
         try await store.confirm(generation, master: machine.configuration.name)
+        if let stored, try servesArbiter() { try await store.copyForArbiter(stored) }
         return stored.map { ($0, revision) }
       case .wait: return nil
       }
     }
     throw CommandFailure("the store's record of the CAs keeps changing")
+  }
+
+  private func servesArbiter() throws -> Bool {
+    try machine.isMaster && user.accessingFiles { try ClusterSettings.load(machine.layout) }.arbiter != nil
   }
 
   /// As `synchronize`, for a command that needs the record.
@@ -65,7 +76,7 @@ struct CASharing: Sendable {
     var late: [String] = []
     for master in settings.masters where try await !store.hasConfirmed(record.generation, master: master.name)
     {
-      late.append("master \(master.name)")
+      late.append("\(master.isArbiter ? "arbiter" : "master") \(master.name)")
     }
     return late
   }

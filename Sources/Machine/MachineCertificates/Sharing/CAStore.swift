@@ -4,11 +4,13 @@ internal import EtcdClient
 internal import FoundationEssentials
 internal import Host
 internal import MachineState
+internal import MasterJoin
 internal import PKI
 
 /// The `CARecord` in the store, and the generation that each master has confirmed.
 ///
 /// The record is sealed with cluster.key, which only the masters' disks have, so a snapshot reveals no key.
+/// An arbiter must not learn Kubernetes' keys, so it reads a copy with only the store's CA, which has a key of its own.
 struct CAStore: Sendable {
   private static let key = Data(SharedKeys.caRecordKey.utf8)
   /// It stands before the nonce and the ciphertext, and AES-GCM authenticates it.
@@ -16,17 +18,29 @@ struct CAStore: Sendable {
 
   let client: EtcdClient
   let clusterKey: [UInt8]
+  var isArbitersCopy = false
+
+  private var key: Data { isArbitersCopy ? Self.key + Data("/arbiter".utf8) : Self.key }
+
+  /// Brings the arbiter's copy up to this record. A master that lags never takes it back.
+  func copyForArbiter(_ record: CARecord) async throws {
+    let copy = CAStore(
+      client: client, clusterKey: SharedFiles.arbiterKey(from: clusterKey), isArbitersCopy: true)
+    let (present, revision) = try await copy.read()
+    guard present?.generation ?? 0 < record.generation else { return }
+    try await copy.write(record.arbitersCopy, replacing: revision)
+  }
 
   /// The revision is 0 if there is no record.
   func read() async throws -> (record: CARecord?, revision: Int64) {
-    guard let stored = try await client.get(Self.key) else { return (nil, 0) }
+    guard let stored = try await client.get(key) else { return (nil, 0) }
     return (try Self.unseal(Array(stored.value), clusterKey: clusterKey), stored.modRevision)
   }
 
   /// Does nothing if the record has changed since `revision`, so read it again afterwards.
   func write(_ record: CARecord, replacing revision: Int64) async throws {
     let sealed = try Self.seal(record, clusterKey: clusterKey)
-    _ = try await client.put(Self.key, Data(sealed), ifUnchangedSince: revision)
+    _ = try await client.put(key, Data(sealed), ifUnchangedSince: revision)
   }
 
   func hasConfirmed(_ generation: Int64, master: String) async throws -> Bool {

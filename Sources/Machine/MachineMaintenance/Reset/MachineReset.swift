@@ -88,7 +88,8 @@ package struct MachineReset: Sendable {
     case .saveData(let file, let isRequired):
       if try await saveData(to: file, isRequired: isRequired) {
         remains.append(
-          "\(file), a backup with the cluster's keys, not encrypted. Delete it unless you need it.")
+          "\(file), \(observer.machine?.isArbiter == true ? "a snapshot of the store" : "a backup with the cluster's keys")"
+            + ", not encrypted. Delete it unless you need it.")
       }
     case .retireNode(let name):
       if !(await retireNode(name)) { remains.append(ResetPlan.remainingNode(name)) }
@@ -136,6 +137,7 @@ package struct MachineReset: Sendable {
   private func saveData(to file: String, isRequired: Bool) async throws -> Bool {
     guard let machine = observer.machine else { preconditionFailure("a master has a configuration") }
     do {
+      if machine.isArbiter { return try await ArbiterExport(on: machine).save(to: file) != nil }
       return try await BackupCreation(on: machine, as: .find(), passphrase: nil).runFromDisk(to: file) != nil
     } catch {
       guard !isRequired else { throw CommandFailure("\(error)\nWith --force, the reset goes on without it.") }

@@ -80,7 +80,7 @@ package struct MembershipView: Sendable {
     isConfirmed ? masters.map(\.name).filter { !members.map(\.name).contains($0) } : []
   }
 
-  /// Nil if the master is a voter, is not drained, and its member and its API server work.
+  /// Nil if the master is a voter, is not drained, and its member and, unless it is an arbiter, its API server work.
   package func problem(of name: String) -> String? {
     guard !drained.contains(name) else { return "it is drained until `tern undrain \(name)`" }
     guard let voter = voters.first(where: { $0.name == name }) else { return "it is no voter of the store" }
@@ -89,14 +89,26 @@ package struct MembershipView: Sendable {
 
   // MARK: - Stopping a master
 
-  /// The masters that can take over its work.
+  /// The masters that can take over its work. An arbiter is none, since it has only a vote.
   package func successors(of name: String) -> [ClusterSettings.Master] {
+    working(besides: name).filter { !$0.isArbiter }
+  }
+
+  private func working(besides name: String) -> [ClusterSettings.Master] {
     masters.filter { $0.name != name && problem(of: $0.name) == nil }
+  }
+
+  /// The ready voter to which an arbiter that leads hands over. It is slow, and no API server is beside it.
+  package var heirOfArbiter: Member? {
+    let ready = voters.filter { voter in
+      voter.isReady && voter.responds && settings.controlPlane.contains { $0.name == voter.name }
+    }
+    return ready.first { !drained.contains($0.name) } ?? ready.first
   }
 
   /// Whether the store and the API go on while this master is off, for however long.
   package func mayStop(_ name: String) -> Bool {
-    let isSafe = Set(successors(of: name).map(\.name)).count >= quorum
+    let isSafe = Set(working(besides: name).map(\.name)).count >= quorum && !successors(of: name).isEmpty
     assert(!isSafe || hasQuorum(without: name), "the quorum needs a master that may stop")
     return isSafe
   }
@@ -106,7 +118,7 @@ package struct MembershipView: Sendable {
     guard voters.map(\.name) != [name] else {
       return "it is the only master, so the API is down while it is off"
     }
-    let missing = voters.filter { $0.label != name && !successors(of: name).map(\.name).contains($0.label) }
+    let missing = voters.filter { $0.label != name && !working(besides: name).map(\.name).contains($0.label) }
     // A drained master would not count even if it were ready.
     let isAbsent = { (member: Member) in member.cause == nil || drained.contains(member.label) }
     let absent = missing.filter(isAbsent).map(\.label).joined(separator: ", ")
@@ -127,8 +139,12 @@ package struct MembershipView: Sendable {
   /// A removal does not need the other masters' API servers, because it may be part of their repair.
   func mayRemove(_ name: String) -> Bool {
     let rest = voters.filter { $0.name != name }
-    return isConfirmed && canCommit(removalOf: name)
+    return isConfirmed && canCommit(removalOf: name) && !leavesOnlyArbiter(name)
       && rest.count { $0.isReady && !drained.contains($0.name) } >= Self.majority(of: rest.count)
+  }
+
+  private func leavesOnlyArbiter(_ name: String) -> Bool {
+    settings.arbiter != nil && settings.controlPlane.map(\.name) == [name]
   }
 
   /// The member that goes need not apply its removal. So it counts while it is only behind, and its log stores entries.
@@ -144,6 +160,7 @@ package struct MembershipView: Sendable {
     guard !mayRemove(name) else { return nil }
     let rest = voters.filter { $0.name != name }
     guard !rest.isEmpty else { return "it is the only master" }
+    guard !leavesOnlyArbiter(name) else { return "only the arbiter would be left. Remove that first" }
     if let other = rest.first(where: { drained.contains($0.name) })?.name {
       return "the other masters would have no quorum while \(other) is off. Run `tern undrain \(other)` first"
     }

@@ -83,7 +83,7 @@ package enum MasterMembership {
       try await SettingsStore(store).update { present in
         var settings = try present ?? ClusterSettings.load(machine.layout)
         settings.masters = change(settings.masters)
-        guard !settings.masters.isEmpty else { throw CommandFailure("the cluster would have no master") }
+        guard !settings.controlPlane.isEmpty else { throw CommandFailure("the cluster would have no master") }
         return settings
       }
     }

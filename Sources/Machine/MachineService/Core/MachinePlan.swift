@@ -38,6 +38,7 @@ struct MachinePlan: Sendable {
 
   var roles: [Role] {
     guard let settings else { return [.node] }
+    guard configuration.kind != .arbiter else { return configuration.kind.roles }
     return Role.allCases.filter { $0 != .balance || !settings.servedAddresses.isEmpty }
   }
 
@@ -53,7 +54,7 @@ struct MachinePlan: Sendable {
 
   func runs(_ process: RoleProcess) -> Bool {
     guard !stoppedRoles.contains(process.role) else { return false }
-    return process.role == .balance ? address(of: process) != nil : roles.contains(process.role)
+    return roles.contains(process.role) && (process.role != .balance || address(of: process) != nil)
   }
 
   /// The processes that must stop, start or restart when this plan follows `old`.

@@ -1,3 +1,4 @@
+internal import HostNetworking
 internal import KubeObject
 internal import KubeTypes
 internal import MachineState
@@ -8,7 +9,7 @@ enum MasterNodeRules {
   /// the settings may not list it yet, but it has the taint.
   static func firstWorker(among unlabelled: [Node], _ settings: ClusterSettings) -> String? {
     unlabelled.first { node in
-      !settings.masters.contains { $0.name == node.name }
+      !node.isArbiter && !settings.masters.contains { $0.name == node.name }
         && !node.spec.taints.contains { $0.key == MachinePlan.controlPlaneKey }
     }?.name
   }

@@ -43,7 +43,7 @@ struct ReservedPorts: Equatable, Sendable {
     ]
     reserve(storePorts, on: settings.masters.map(\.address) + [configuration.address])
     reserve([MachineLayout.floatingPort], on: settings.servedAddresses)
-    if !settings.servedAddresses.isEmpty { electors = Set(settings.masters.map(\.address)) }
+    if !settings.servedAddresses.isEmpty { electors = Set(settings.controlPlane.map(\.address)) }
   }
 
   private mutating func reserve(_ ports: [Int], on addresses: [IPAddress]) {

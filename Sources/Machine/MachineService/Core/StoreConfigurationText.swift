@@ -54,6 +54,7 @@ struct StoreConfigurationText {
       "peer": .string(master.address.text(port: MachineLayout.storePeerPort)),
       "metrics": .string(master.address.text(port: MachineLayout.storeMetricsPort)),
     ]
+    if settings.arbiter != nil, !master.isArbiter { member["priority"] = .integer(1) }
     // It must stay last: after a downgrade, an earlier release looks for it at the end of a line.
     if !bootstraps { member["initial-cluster-state"] = .string("existing") }
     return .table(member)

@@ -60,6 +60,7 @@ struct DerivedFiles: Sendable {
   /// Returns whether one is now missing. The owner may have edited it, so the text is kept beside it.
   @discardableResult
   func setCorruptKubeconfigsAside() -> Bool {
+    guard machine.isMaster else { return false }
     let paths =
       [layout.adminKubeconfig] + ClusterCredentials.components.map { "\(layout.credentials)/\($0.name).conf" }
     let corrupt = paths.filter { path in

@@ -14,7 +14,8 @@ internal import ScrapeTargets
 /// Makes a master's files, its roles, its Node and cluster-info follow the settings in the store. At rest it only
 /// holds watches.
 ///
-/// It asks only this master's member and API server, so a master that is cut off publishes nothing stale.
+/// It asks only this master's member and API server, so a master that is cut off publishes nothing stale. An
+/// arbiter publishes nothing at all.
 struct MasterUpkeep: Sendable {
   /// More masters than this do not join at once, so a list of that many more Nodes has a worker, if there is one.
   private static let maxJoining = 8
@@ -40,8 +41,8 @@ struct MasterUpkeep: Sendable {
           known = settings
           // This master's own member has served the read at this address, so the master has moved. Only the first
           // settings count, or two machines of one name would overwrite each other for ever.
-          if settings.moving(own) != settings, !hasClaimedAddress {
-            try await SettingsStore(client).update { ($0 ?? settings).moving(own) }
+          if settings.correcting(own) != settings, !hasClaimedAddress {
+            try await SettingsStore(client).update { ($0 ?? settings).correcting(own) }
             hasClaimedAddress = true
             machine.logger.notice(
               "the cluster's settings now have this master's new address \(own.address.text)")
@@ -56,8 +57,9 @@ struct MasterUpkeep: Sendable {
           let handover = ServerHandover(machine: machine, inbox: inbox, store: client)
           plan = try await apply(settings, after: plan, handover: handover)
           publishing?.cancel()
-          if !plan.isDrained { publishing = Task { await publish(settings) } }
+          if !plan.isDrained, machine.isMaster { publishing = Task { await publish(settings) } }
           try await handover.confirm(in: settings)
+          guard machine.isMaster else { continue }
           try await FlagTrial(machine: machine, inbox: inbox).takeTurn(
             in: settings, plan: plan, store: client)
         }

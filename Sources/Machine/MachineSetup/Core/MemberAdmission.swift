@@ -21,8 +21,11 @@ internal import MachineState
 ///     d is a voter                      enter d into the settings
 ///     the settings list d               done
 ///
+/// A master that replaces a running arbiter joins first, and retires the arbiter last. So the store goes from three
+/// voters over four to three, and tolerates a failure throughout.
+///
 /// Invariants, which `nextStep` asserts:
-/// - A voter is removed only when it has been down for `timeUntilDead`.
+/// - A voter is removed only when it has been down for `timeUntilDead`. Only an arbiter is retired while it is up.
 /// - A machine that has a member adds, takes and removes none.
 /// - The join is done only when this machine is a voter and in the settings.
 struct MemberAdmission: Sendable {
@@ -37,6 +40,8 @@ struct MemberAdmission: Sendable {
     case enter(ClusterSettings.Master)
     /// Takes a master that is no longer a member out of the settings, and deletes its Node.
     case forget(String)
+    /// Takes the arbiter out of the cluster, as `tern member remove` does.
+    case retire(String)
     case wait(String)
     case refuse(String)
     case done
@@ -67,6 +72,7 @@ struct MemberAdmission: Sendable {
     case .done:
       precondition(view.voters.contains { memberID.map($0.has) == true }, "a master is a voter")
       precondition(view.masters.contains { $0.name == own.name }, "a master is in the settings")
+    case .retire(let name): precondition(view.settings.arbiter?.name == name, "only an arbiter is retired")
     case .discardData, .enter, .forget, .wait, .refuse: break
     }
     return step
@@ -77,13 +83,15 @@ struct MemberAdmission: Sendable {
     if let memberID {
       guard let member = view.members.first(where: { $0.has(memberID) }) else { return .discardData }
       if member.isLearner { return .promote(member) }
-      return view.masters.contains { $0.name == own.name } ? .done : .enter(own)
+      guard view.masters.contains(where: { $0.name == own.name }) else { return .enter(own) }
+      return replacedArbiter(in: view).map { .retire($0) } ?? .done
     }
+    if let reason = objectionToArbiter(view) { return .refuse(reason) }
     if let added = view.members.first(where: { $0.name.isEmpty && $0.address == own.address }) {
       return .take(added.id)
     }
     let predecessors = view.members.filter {
-      $0.name == own.name || $0.name == replaced || $0.address == own.address
+      isInOwnPlace($0.name, $0.address) && !($0.isUp && $0.name == replacedArbiter(in: view))
     }
     if let live = predecessors.first(where: \.isUp) {
       guard live.knownFor >= Self.timeUntilAlive else {
@@ -102,10 +110,38 @@ struct MemberAdmission: Sendable {
     return additionStep(view)
   }
 
+  private func isInOwnPlace(_ name: String, _ address: IPAddress?) -> Bool {
+    name == own.name || name == replaced || address == own.address
+  }
+
+  /// The arbiter that `--replace` names, if it can run beside this master.
+  private func replacedArbiter(in view: MembershipView) -> String? {
+    guard !own.isArbiter, let arbiter = view.settings.arbiter, arbiter.name == replaced,
+      arbiter.name != own.name, arbiter.address != own.address
+    else { return nil }
+    return arbiter.name
+  }
+
+  /// With one arbiter and two masters or more, every quorum has a master that can serve the API.
+  private func objectionToArbiter(_ view: MembershipView) -> String? {
+    guard own.isArbiter else { return nil }
+    let staying = view.masters.filter { !isInOwnPlace($0.name, $0.address) }
+    if let other = staying.first(where: \.isArbiter) {
+      return "the cluster has the arbiter \(other.name), and takes only one. If that is gone for good, add "
+        + "--replace \(other.name). Otherwise undo this join with `tern reset`."
+    }
+    guard staying.count < 2 else { return nil }
+    return
+      "an arbiter needs two masters. Beside one, the loss of either machine would stop the cluster. Join "
+      + "a second master, and run this command again."
+  }
+
   /// The settings follow the voters.
   private func settingsStep(_ view: MembershipView) -> Step? {
     for voter in view.voters
     where !voter.name.isEmpty && !view.masters.contains(where: { $0.name == voter.name }) {
+      // Only an arbiter knows that it is one. If another machine enters it, its service corrects that.
+      if voter.name == own.name, voter.address == own.address { return .enter(own) }
       if let address = voter.address { return .enter(.init(name: voter.name, address: address)) }
     }
     return view.leftovers.first.map { .forget($0) }

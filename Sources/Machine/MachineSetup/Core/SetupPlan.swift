@@ -102,6 +102,9 @@ struct SetupPlan: Sendable {
       [first, files, [.restoreStore], start, [.updateNodes, .deleteOldMasters, .createTokens], last]
         .flatMap(\.self)
     case .joinMaster: [first, [.requestKeys], files, SetupStep.admission, [.awaitAPI], last].flatMap(\.self)
+    case .joinArbiter:
+      // The node's token can be used again, so it comes first, and a mistake does not use up the other.
+      [first, [.requestCertificate, .requestKeys], files, SetupStep.admission, [.awaitNode]].flatMap(\.self)
     case .joinNode: first + [.requestCertificate, .writeConfiguration, .startService, .awaitNode]
     }
   }
@@ -122,7 +125,10 @@ struct SetupPlan: Sendable {
       throw CommandFailure("\(present) of a cluster with another CA. \(remedy)")
     }
     // A node joins again to learn other servers, or after its certificate has expired.
-    return operation == .joinNode
-      ? [.requestCertificate, .restartService, .awaitNode] : [.startService, .confirmMembership]
+    return switch operation {
+    case .joinNode: [.requestCertificate, .restartService, .awaitNode]
+    case .joinArbiter: [.requestCertificate, .restartService, .confirmMembership, .awaitNode]
+    default: [.startService, .confirmMembership]
+    }
   }
 }

@@ -5,18 +5,19 @@ internal import KubeObject
 /// interrupted setup from a cluster. It holds no token.
 struct SetupRecord: Sendable, Equatable {
   enum Operation: String, Sendable {
-    case create, restore, joinMaster, joinNode
+    case create, restore, joinMaster, joinArbiter, joinNode
 
     var command: String {
       switch self {
       case .create: "tern init"
       case .restore: "tern init --restore"
       case .joinMaster: "tern join --master"
+      case .joinArbiter: "tern join --arbiter"
       case .joinNode: "tern join"
       }
     }
 
-    var isJoin: Bool { self == .joinMaster || self == .joinNode }
+    var isJoin: Bool { self != .create && self != .restore }
   }
 
   var operation: Operation

@@ -71,7 +71,7 @@ package struct MachineMove: Sendable {
       StandardError.print(
         "Moving to \(machine.configuration.addresses.map(\.text).joined(separator: " and "))")
     }
-    if machine.isMaster {
+    if machine.hasMember {
       try await moveMaster(machine, hasMoved: hasMoved, &report)
     } else {
       try await moveNode(machine, hasMoved: hasMoved)
@@ -84,7 +84,7 @@ package struct MachineMove: Sendable {
 
   private func chooseAddresses(_ machine: Machine) async throws -> MachineConfiguration {
     let present = machine.configuration
-    let settings = machine.isMaster ? try ClusterSettings.load(layout) : nil
+    let settings = machine.hasMember ? try ClusterSettings.load(layout) : nil
     let known = try settings?.apiServers ?? machine.kubeconfig().servers
     let local = OwnerFiles.localAddresses()
     let routed = (masters.map(\.text) + known.map(\.host)).map(MachineIdentity.address(toward:))

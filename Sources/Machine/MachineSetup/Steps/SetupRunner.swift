@@ -50,10 +50,11 @@ struct SetupRunner {
     self.backup = backup
     self.report = report
     keys = backup?.isTrial == true ? nil : backup?.keys
-    user = machine.isMaster ? try ServiceUser.find() : .current
+    user = machine.hasMember ? try ServiceUser.find() : .current
     switch goal {
     case .create, .restore: break
-    case .joinMaster(let given, let name): (invitation, replaced) = (given, name)
+    case .joinMaster(let given, let name), .joinArbiter(let given, let name):
+      (invitation, replaced) = (given, name)
     case .joinNode(let given): invitation = given
     }
   }
@@ -65,8 +66,9 @@ struct SetupRunner {
     case .requestKeys:
       let response = try await MasterAdmission.request(
         servers: invitation.servers, pins: invitation.pins, tokens: invitation.tokens,
-        name: machine.configuration.name, claim: record.claim)
-      (settings, keys) = (try .parse(response.settings.encoded()), try SharedKeys(json: response.keys))
+        name: machine.configuration.name, claim: record.claim, asArbiter: machine.isArbiter)
+      settings = try .parse(response.settings.encoded())
+      keys = try SharedKeys(json: response.keys, forArbiter: machine.isArbiter)
     case .requestCertificate: try await requestCertificate()
     case .writeConfiguration: try writeConfiguration()
     case .issueCertificates:
@@ -155,7 +157,7 @@ struct SetupRunner {
 
   private mutating func describe(masters: [ClusterSettings.Master]) {
     report.masters = masters.map(\.name)
-    report.notes.append(SetupReport.note(onMasters: masters.map(\.name)))
+    report.notes.append(SetupReport.note(on: masters))
   }
 
   private mutating func checkMachine() async throws {
@@ -220,6 +222,7 @@ struct SetupRunner {
   /// A machine that joins learns only with its credentials that the cluster has two families.
   private func completedConfiguration() throws -> MachineConfiguration {
     var configuration = machine.configuration
+    guard !machine.isArbiter else { return configuration }
     var node = NodePlan()
     if !machine.isMaster { try NodeState(directory: layout.nodeDirectory).complete(&node) }
     let pods = machine.isMaster ? try knownSettings().podNetworks.commaSeparated : node.clusterCIDR ?? ""
@@ -236,15 +239,15 @@ struct SetupRunner {
   private func writeConfiguration() throws {
     let configuration = try completedConfiguration()
     try OwnerFiles.forgetCopies(layout)
-    if machine.isMaster {
+    if machine.hasMember {
       let settings = try knownSettings()
-      warnOfMissingFiles(namedBy: settings.flags)
+      if machine.isMaster { warnOfMissingFiles(namedBy: settings.flags) }
       // The tarball does not create it, and a disk that was mounted there belongs to root.
       try Self.makeDirectory(layout.stateDirectory, mode: 0o700, owner: user)
       try user.accessingFiles { try keys?.write(to: layout) }
-      if record.operation == .joinMaster {
+      if record.operation.isJoin {
         // An earlier attempt may have had another name.
-        try DurableFile.remove(layout.nodeDirectory + "/node.json")
+        if machine.isMaster { try DurableFile.remove(layout.nodeDirectory + "/node.json") }
         // The member's own files must wait until the store has added it.
         try user.accessingFiles {
           try SmallFile.replace(layout.settingsFile, with: settings.encoded(), mode: 0o600)
@@ -293,13 +296,19 @@ struct SetupRunner {
   private func requestCertificate() async throws {
     var plan = NodePlan()
     (plan.nodeName, plan.nodeIP) = (machine.configuration.name, machine.configuration.address.text)
-    let (servers, pins, token) = (invitation.servers, invitation.pins, invitation.tokens[0])
+    let (servers, pins, token) = (
+      invitation.servers, invitation.pins, invitation.tokens[machine.isArbiter ? 1 : 0]
+    )
     let state = NodeState(directory: layout.nodeDirectory)
     do {
       try await ClusterJoin(servers: servers, pins: pins, state: state, logger: machine.logger)
         .run(token: BootstrapToken(token), plan: plan, timeout: .seconds(120))
     } catch {
-      let cause = await MasterAdmission.explainNodeToken(token, servers: servers, pins: pins)
+      var cause = await MasterAdmission.explainNodeToken(token, servers: servers, pins: pins)
+      if machine.isArbiter {
+        cause = cause?.replacing("tern token create`", with: "tern token create --arbiter`")
+          .replacing("that joins a node", with: "that joins an arbiter")
+      }
       throw CommandFailure(cause ?? error.description.replacing("--hostname-override", with: "--name"))
     }
     // If this fails, the service does it later.

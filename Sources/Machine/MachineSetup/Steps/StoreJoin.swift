@@ -126,6 +126,9 @@ struct StoreJoin {
         $0.contains { $0.name == master.name } ? $0 : $0 + [master]
       }
     case .forget(let name): try await MasterMembership.forget(name, through: masters, from: machine)
+    case .retire(let name):
+      try await MasterMembership.remove(name, from: machine)
+      say("Removed the arbiter \(name). Run `tern reset` there")
     case .wait(let what):
       say("Waiting for \(what)")
       return "waiting for \(what)"

@@ -60,6 +60,8 @@ package struct StatusReport: Codable, Sendable {
   var accessDenied: Bool?
   var leader: String?
   var members: [Member]
+  /// The name of the member that has no API server beside it. Absent if there is none, or it is not known.
+  package var arbiter: String?
   /// The endpoints at which a process responds that is no member. Absent if there are none.
   var nonMembers: [String]?
   /// Absent where their keys are not on this machine, so that they can't be asked.
@@ -112,7 +114,8 @@ package struct StatusReport: Codable, Sendable {
       let numbers = [member.term, member.appliedIndex, member.lag].map { $0.map(String.init) ?? "-" }
       table.add(
         [
-          member.name.isEmpty ? "-" : member.name, member.endpoint ?? "-", member.role, member.version ?? "-",
+          member.name.isEmpty ? "-" : member.name, member.endpoint ?? "-",
+          member.role + (member.name == arbiter ? " (arbiter)" : ""), member.version ?? "-",
           member.dbSize.map(Text.bytes) ?? "-",
         ] + numbers)
     }

@@ -45,8 +45,10 @@ package enum ClusterStatus {
   package static func report(ofMaster layout: MachineLayout, store: StoreAccess, timeout: TimeAmount)
     async throws -> StatusReport
   {
-    let masters = try ClusterSettings.load(layout).masters
+    let settings = try ClusterSettings.load(layout)
+    let masters = settings.controlPlane
     var report = StatusReport(await ClusterSurvey.take(store, timeout: timeout))
+    report.arbiter = settings.arbiter?.name
     guard let probe = probe(ClusterCredentials(directory: layout.credentials), timeout: timeout) else {
       return report
     }

@@ -44,6 +44,16 @@ struct DaemonSetControllerTests {
     #expect(cluster.occupiedNodes == ["node-1"] && cluster.takeWrites().isEmpty)
   }
 
+  @Test func leavesOutAnArbiterWhateverItTolerates() throws {
+    let cluster = try running(podSpec: "tolerations: [{operator: Exists}]", nodes: 1)
+
+    try cluster.addNode("arbiter", labels: ["tern.dev/arbiter": "true"])
+    try cluster.settle()
+
+    #expect(cluster.occupiedNodes == ["node-0"])
+    #expect(try cluster.web(DaemonSet.self).status.desiredNumberScheduled == 1)
+  }
+
   @Test func onlyAnUntoleratedNoExecuteTaintRemovesAPod() throws {
     let cluster = try running(nodes: 3)
 

@@ -41,6 +41,8 @@ struct ResetFacts: Sendable {
   var runtime = Runtime.notInstalled
   /// Tern's units that are active or enabled.
   var units: [String] = []
+  /// It has a node's credentials, but has never run pods.
+  var isArbiter = false
   var floatingAddress: IPAddress?
   /// The one that `init` or `join` has written for the user, if it is unchanged.
   var kubeconfig: String?
@@ -62,7 +64,9 @@ struct ResetFacts: Sendable {
 
   /// The kubelet's directories, cgroups and containers are the same as those of upstream's, so they count as Tern's
   /// only beside one of these, which a join that was refused does not leave. A reset removes the kubeconfig last.
-  var hasRunNode: Bool { [paths.joinFile, layout.nodeKubeconfig, paths.networkFile].contains(where: has) }
+  var hasRunNode: Bool {
+    !isArbiter && [paths.joinFile, layout.nodeKubeconfig, paths.networkFile].contains(where: has)
+  }
 }
 
 /// The places that a reset looks at, beside those of `MachineLayout`.

@@ -57,14 +57,16 @@ struct ResetObserver: Sendable {
     .split(separator: "\n").compactMap { $0.split(separator: " ").dropFirst().first.map(String.init) }
     let settings = try? ServiceUser.find().accessingFiles { try ClusterSettings.load(layout) }
     facts.foreignEntries = layout.foreignEntries(member: machine?.configuration.name)
-    facts.floatingAddress = settings?.floatingAddress
+    facts.isArbiter = machine?.isArbiter == true
+    facts.floatingAddress = facts.isArbiter ? nil : settings?.floatingAddress
     facts.kubeconfig = UserKubeconfig.installed(from: layout)?.path
     facts.units = await units()
     facts.membership = await membership(settings, hasSettingsFile: facts.has(layout.settingsFile))
     let hasData = machine.map { members.contains($0.configuration.name) } ?? false
     facts.hasStrandedData = hasData && !facts.has(layout.settingsFile)
     if hasData, mayHaveLastCopy(facts.membership) {
-      facts.backupFile = "\(layout.stateDirectory)/before-reset-\(CurrentTime.forFileName()).backup"
+      facts.backupFile =
+        "\(layout.stateDirectory)/before-reset-\(CurrentTime.forFileName()).\(facts.isArbiter ? "db" : "backup")"
     }
     if facts.hasRunNode {
       facts.runtime = await runtime()
@@ -109,7 +111,7 @@ struct ResetObserver: Sendable {
 
   private func membership(_ settings: ClusterSettings?, hasSettingsFile: Bool) async -> ResetFacts.Membership
   {
-    if let machine, machine.isMaster {
+    if let machine, machine.hasMember {
       if let settings { return await membership(of: machine, settings) }
       return hasSettingsFile ? .unmanagedMaster(member: machine.configuration.name) : .outside
     }
