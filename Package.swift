@@ -339,6 +339,7 @@ let moduleTable = """
     Sockets: Host NIOCore NIOPosix
     TLS: Certificates NIOCore NIOPosix
   Sources/Node/
+    ArbiterNode: ContainerRuntime NodeCredentials NodeNetwork
     CRI: ProtobufRPC
     CSI: ProtobufRPC
     ClusterDNS*: ComponentHost

@@ -41,7 +41,7 @@ struct FirewallFacts: Sendable {
     }
     guard !missing.isEmpty else { return nil }
     var remedy = "Unless other rules allow them, open them."
-    if configuration.kind == .master {
+    if configuration.kind.hasMember {
       remedy +=
         " Before another master joins, also allow TCP ports 2379 and 2380 and UDP port 2379 from its address."
     }
@@ -58,7 +58,7 @@ struct FirewallFacts: Sendable {
     let problem = "the chain \(chain.name) of the table \(chain.table) drops packets by default"
     switch chain.hook {
     // The node adds its own rules to those of iptables.
-    case "forward" where !isIptables:
+    case "forward" where !isIptables && configuration.kind != .arbiter:
       let rules = ["iifname cni0", "oifname cni0", "ct status dnat"].map {
         "nft insert rule \(chain.table) \(chain.name) \($0) accept"
       }

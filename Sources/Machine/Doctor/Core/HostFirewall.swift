@@ -38,11 +38,13 @@ struct PortOpening: Sendable, Equatable {
       let peers = (cluster.networkMode == .vxlan ? links.map(\.text) : []) + distant.map(\.text)
       openings += peers.map { opening($0, "udp", cluster.vxlanPort) }
     }
-    guard machine.kind == .master else { return openings }
+    guard machine.kind.hasMember else { return openings }
     let (api, client) = (MachineLayout.apiServerPort, MachineLayout.storeClientPort)
     let floating = MachineLayout.floatingPort
     openings += [opening(nil, "tcp", api, floating), opening(link.text, "udp", api, floating)]
     openings += callers.map { opening($0, "udp", api, floating) }
+    // An arbiter runs only a member.
+    if machine.kind == .arbiter { openings = [] }
     for master in cluster.masters where master.name != machine.name {
       let address = master.address.text
       openings += [

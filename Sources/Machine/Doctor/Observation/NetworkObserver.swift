@@ -94,7 +94,7 @@ enum NetworkObserver {
     var ports: [MachineConfiguration.Role: [Int]] = [
       .node: [NodePort.dns, NodePort.kubelet, NodePort.proxyHealth]
     ]
-    if configuration.kind == .master {
+    if configuration.kind.hasMember {
       ports[.master] = [
         MachineLayout.storeClientPort, MachineLayout.storePeerPort, MachineLayout.storeMetricsPort,
       ]
@@ -104,7 +104,7 @@ enum NetworkObserver {
         [10257], [cluster.cloudManagerPort.rawValue], [10259]
       )
     }
-    var listeners = ports.flatMap { role, numbers in
+    var listeners = ports.filter { configuration.kind.roles.contains($0.key) }.flatMap { role, numbers in
       numbers.map { NetworkFacts.Listener(port: $0, role: role) }
     }
     .filter { ListeningPorts.isInUse(host: configuration.address.text, port: $0.port) }

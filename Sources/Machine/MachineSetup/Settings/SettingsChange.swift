@@ -115,7 +115,7 @@ package struct SettingsChange: Sendable {
   private func awaitCertificates(with hosts: [String], _ settings: ClusterSettings) async throws {
     guard !hosts.isEmpty else { return }
     StandardError.print("Waiting for the API servers' certificates")
-    for master in settings.masters {
+    for master in settings.controlPlane {
       guard await responds(master) else {
         StandardError.print(
           "  warning: \(master.name) does not respond, so its certificate is unchecked. It follows when it returns."

@@ -9,6 +9,7 @@ internal import Primitives
 struct ClusterView: Equatable, Sendable {
   struct Member: Equatable, Sendable {
     var uid: String
+    var isArbiter: Bool
     var createdAt: Int64
     var addresses: [IPAddress]
     var podRanges: [CIDR]
@@ -21,8 +22,10 @@ struct ClusterView: Equatable, Sendable {
       uid = node.uid
       createdAt = node.metadata.creationTimestamp?.seconds ?? 0
       addresses = node.ipAddresses
-      podRanges = node.podRanges.map(\.canonical)
-      nextHops = [node.nextHop(for: .v4), node.nextHop(for: .v6)].compactMap { $0 }
+      isArbiter = node.isArbiter
+      // An arbiter is given ranges like any Node, and never uses them.
+      podRanges = isArbiter ? [] : node.podRanges.map(\.canonical)
+      nextHops = node.nextHops
       configuredRanges = node.annotations[NodeNetworkKey.configuredRanges]
       report = node.networkReport
       staleAddresses = node.annotations[NodeNetworkKey.staleAddresses]
@@ -42,6 +45,9 @@ struct ClusterView: Equatable, Sendable {
   var services: [ObjectKey: [HeldAddress]] = [:]
   /// Only this node's pods that have host ports.
   var pods: [ObjectKey: [PortMapping]] = [:]
+
+  /// No route leads to an arbiter, so it is pinged at its own addresses.
+  var arbiterAddresses: [String: [IPAddress]] { nodes.filter(\.value.isArbiter).mapValues(\.nextHops) }
 
   static func addresses(of service: Service, heldBy node: String) -> [HeldAddress]? {
     guard service.spec.type == "LoadBalancer", service.addressHolder == node else { return nil }

@@ -148,10 +148,7 @@ package struct NodeNetworkAgent: HostedComponent {
     -> [ComponentOutput]
   {
     switch Requester.origin(of: id) {
-    case (.neighbors, let id):
-      return Requester.neighbors.tag(neighbors.handle(.response(id, response), at: time))
-    case (.witness, let id):
-      return Requester.witness.tag(witness.receive(response, to: id, at: time.uptime))
+    case (.neighbors, _), (.witness, _): return receiveAsObserver(response, to: id, at: time)
     case (.agent, _):
       isReporting = false
       guard case .failure(let status) = response else { return [] }
@@ -180,7 +177,9 @@ package struct NodeNetworkAgent: HostedComponent {
   package mutating func finished(_ outcome: Outcome, at time: ComponentTime) -> [ComponentOutput] {
     guard let pass = inProgress.take() else { preconditionFailure("no pass is in progress") }
     notBefore = time.uptime + Self.minimumInterval
-    if let addresses = outcome.pingAddresses { neighbors.setAddresses(addresses) }
+    if let addresses = outcome.pingAddresses {
+      neighbors.setAddresses(addresses.merging(view.arbiterAddresses) { $1 })
+    }
     if outcome.problems.isEmpty {
       backoff = .zero
     } else {
@@ -300,7 +299,7 @@ package struct NodeNetworkAgent: HostedComponent {
   }
 
   /// Returns whether the table has changed.
-  private static func apply<Key, Value: Equatable>(
+  static func apply<Key, Value: Equatable>(
     _ update: WatchUpdate, to table: inout [Key: Value], entry: (PackedObject) -> (Key, Value?)
   ) -> Bool {
     switch update {

@@ -9,13 +9,13 @@ internal import SelfFencing
 /// Sends the pings of the agent's `NeighborWatch` and listens for its `FencingWitness`, until the agent stops.
 ///
 /// `@unchecked Sendable`: the state belongs to the loop of `link`.
-final class NeighborPinger: @unchecked Sendable {
-  private let link: ComponentLink<NodeNetworkAgent>
+final class NeighborPinger<Agent: NeighborObserver>: @unchecked Sendable {
+  private let link: ComponentLink<Agent>
   private var probes: [KernelProbe] = []
   private var listener = WitnessListener()
   private var hasWarned = false
 
-  init(_ link: ComponentLink<NodeNetworkAgent>) { self.link = link }
+  init(_ link: ComponentLink<Agent>) { self.link = link }
 
   func tick() {
     link.send { [self] agent, time in
