@@ -312,15 +312,15 @@ let moduleTable = """
     TimeZones: Host KubeObject
   Sources/Machine/
     Addons*: KubePatch MachineState
-    Doctor*: AddressAnnouncement MachineService
+    Doctor*: MachineService
     Images*: Host KubeObject PKI Programs
     JoinTokens: KubeAccess MachineUpgrade NodeSupervisor
     MachineBackup*: Archive Encryption MachineMembership Supervision
     MachineCertificates*: APICredentials CCiphers MachineState NodeSupervisor StoreCertificates
-    MachineMaintenance*: ContainerRuntime KubeProxy MachineSetup NetworkPolicies NodeNetwork
+    MachineMaintenance*: KubeProxy MachineSetup NetworkPolicies
     MachineMembership*: MachineState MemberTable StoreAdministration StoreConfiguration
-    MachineService*: Addons MachineBackup MachineCertificates MachineUpgrade NFTables RoleArguments
-      ScrapeTargets
+    MachineService*: Addons ArbiterNode MachineBackup MachineCertificates MachineUpgrade NFTables
+      RoleArguments ScrapeTargets
     MachineSetup*: CloudController Doctor JoinTokens
     MachineState: CFileUser EtcdClient HostNetworking MasterJoin Netlink Programs
     MachineUpgrade*: MachineMembership Snapshots

@@ -1,5 +1,6 @@
-"""Three masters of `tern init` and a node, for sicknesses.py. One cluster serves many trials.
+"""Three masters of `tern init`, or two and an arbiter, and a node, for sicknesses.py.
 
+One cluster serves many trials.
 Its clients write and watch through the API's address. While a master is sick, the pod of an application is
 replaced, and its Service on the node has to follow.
 """
@@ -117,7 +118,7 @@ class Master(Host):
 
 class Machines(MachineCluster):
     def build(self) -> None:
-        self.members = [Master(self.hosts, name) for name in self.masters]
+        self.members = [Master(self.hosts, name) for name in self.masters + self.arbiters]
         super().build()
 
 
@@ -145,7 +146,12 @@ class MasterTestbed(ObservedTestbed):
         return next((host for host in self.hosts if found and host.address == found[1]), None)
 
     def choose(self, role: str) -> Host:
-        """The master whose API server the node's proxy watches. It is given the role."""
+        """The master whose API server the node's proxy watches. It is given the role.
+
+        The role "arbiter" stands for that machine, which follows by itself.
+        """
+        if role == "arbiter":
+            return self.hosts[-1]
         if not self.server_of_proxy():
             # After a sickness it may use the API's address, which hides the server. A new proxy does not.
             self.machines.hosts.run([NODE], "kill $(cat /run/tern/proxy.pid)")
@@ -155,12 +161,14 @@ class MasterTestbed(ObservedTestbed):
 
     def rejoin(self, host: Host) -> None:
         healthy = self.others(host)[0]
-        invitation = healthy.run(f"tern token create --master --kubeconfig {ADMIN_KUBECONFIG} -o json")
+        kind = "arbiter" if host.name in self.machines.arbiters else "master"
+        invitation = healthy.run(f"tern token create --{kind} --kubeconfig {ADMIN_KUBECONFIG} -o json")
         host.run(f"tern reset --yes --force --delete-snapshots; {json.loads(invitation)['joinCommand']}")
 
     def start_clients(self, stack: contextlib.ExitStack) -> Clients:
         """Waits until nothing is left of the last sickness."""
-        servers = [API(host.address, 6443, self.api.context) for host in self.hosts]
+        masters = [host for host in self.hosts if host.name in self.machines.masters]
+        servers = [API(host.address, 6443, self.api.context) for host in masters]
 
         def are_ready() -> bool:
             return all(server.call("GET", "/readyz")[0] == http.HTTPStatus.OK for server in servers)
@@ -202,8 +210,8 @@ class MasterTestbed(ObservedTestbed):
 
 
 @contextlib.contextmanager
-def started() -> Iterator[MasterTestbed]:
+def started(has_arbiter: bool = False) -> Iterator[MasterTestbed]:
     """The caller runs on the machines' switch."""
-    with Machines(masters=3, nodes=1, init_flags="--pods-on-masters never") as machines:
+    with Machines(2 if has_arbiter else 3, 1, "--pods-on-masters never", arbiter=has_arbiter) as machines:
         with network_of(machines.hosts.switch.pid):
             yield MasterTestbed(machines)

@@ -6,14 +6,13 @@ environment names the program's file.
 
 import argparse
 import contextlib
-import re
 import sys
 import time
 from collections.abc import Callable
 
+from host_limits import has_oom_kills, limit
 from machine_cluster import MachineCluster
 from machine_clusters import processes_of
-from namespace_hosts import cgroup_file
 from process_usage import cpu_seconds, mebibytes
 
 MASTER, NODE = "master-1", "node-1"
@@ -23,18 +22,6 @@ umask 077
 openssl rand -base64 24 >passphrase
 tern backup save cluster.backup --passphrase-file passphrase
 """
-
-
-def limit(host: str, millicores: int, memory: int) -> None:
-    # The quota is in microseconds of each 100 ms.
-    cgroup_file(host, "cpu.max", "cpu.cfs_quota_us").write_text(str(millicores * 100))
-    cgroup_file(host, "memory.max", "memory.limit_in_bytes").write_text(f"{memory}M")
-
-
-def has_oom_kills(host: str) -> bool:
-    """cgroup v1 counts a kill only in the victim's own cgroup."""
-    top = cgroup_file(host, "memory.events", "memory.oom_control")
-    return any(re.search(r"oom_kill [1-9]", file.read_text()) for file in top.parent.rglob(top.name))
 
 
 def by_process(cluster: MachineCluster, host: str, measure: Callable[[int], float]) -> dict[int, float]:
@@ -50,16 +37,24 @@ def start_pods(cluster: MachineCluster, count: int) -> None:
     cluster.kubectl("rollout status deployment/web --timeout=3m")
 
 
-def print_usage_at_rest(cluster: MachineCluster) -> None:
-    before = {host: by_process(cluster, host, cpu_seconds) for host in (MASTER, NODE)}
+def usage_at_rest(cluster: MachineCluster, hosts: list[str]) -> dict[str, tuple[float, float]]:
+    """By host, its millicores and its MiB of anonymous memory."""
+    before = {host: by_process(cluster, host, cpu_seconds) for host in hosts}
     time.sleep(REST_SECONDS)
-    print("\n| At rest | Pods | Millicores | Anonymous memory (MiB) |\n|---|--:|--:|--:|")
-    after = {host: by_process(cluster, host, cpu_seconds) for host in before}
-    for host in before:
+    after = {host: by_process(cluster, host, cpu_seconds) for host in hosts}
+    usage = {}
+    for host in hosts:
         used = sum(seconds - before[host].get(process, 0) for process, seconds in after[host].items())
         memory = sum(by_process(cluster, host, lambda each: mebibytes(each).get("RssAnon", 0)).values())
+        usage[host] = used / REST_SECONDS * 1000, memory
+    return usage
+
+
+def print_usage_at_rest(cluster: MachineCluster) -> None:
+    print("\n| At rest | Pods | Millicores | Anonymous memory (MiB) |\n|---|--:|--:|--:|")
+    for host, (millicores, memory) in usage_at_rest(cluster, [MASTER, NODE]).items():
         pods = len(cluster.get(f"pods --field-selector spec.nodeName={host}")["items"])
-        print(f"| {host} | {pods} | {used / REST_SECONDS * 1000:.0f} | {memory:.0f} |")
+        print(f"| {host} | {pods} | {millicores:.0f} | {memory:.0f} |")
 
 
 def main() -> None:

@@ -24,7 +24,7 @@ package enum MachineProcess {
     Signals.ignoreBrokenPipes()
     let lock = try DirectoryLock(machine.layout.runDirectory)
     defer { withExtendedLifetime(lock) {} }
-    let user = machine.isMaster ? try ServiceUser.find() : nil
+    let user = machine.hasMember ? try ServiceUser.find() : nil
     OwnerFiles.forgetRejections(of: Role.allCases, layout: machine.layout)
     DerivedFiles(machine: machine, user: user).restoreCopies()
     let plan = MachinePlan(machine, settings: try user.map { try prepareMaster(machine, as: $0) })
@@ -53,7 +53,11 @@ package enum MachineProcess {
     _ archiver: ArchiverProcess, version: String
   ) async {
     await withDiscardingTaskGroup { group in
-      group.addTask { await PortReservation.run(machine) }
+      if machine.isArbiter {
+        group.addTask { await ArbiterUpkeep(machine: machine).run() }
+      } else {
+        group.addTask { await PortReservation.run(machine) }
+      }
       group.addTask { await ClusterInfoWatch(machine: machine).run() }
       group.addTask { await UpgradeAgent.run(machine, version: version) { inbox.send(.replace) } }
       group.addTask { await DerivedFiles(machine: machine, user: user).keep(inbox) }
@@ -61,14 +65,16 @@ package enum MachineProcess {
       group.addTask { await Exclusion.watch(machine) { inbox.send(.replace) } }
       guard let user else { return }
       group.addTask { await CertificateRenewal.run(machine) }
-      group.addTask {
-        await RetryLoop.run("follow the schedule of backups", logger: machine.logger) {
-          try await BackupSchedule(on: machine, as: user).supervise(archiver)
+      if machine.isMaster {
+        group.addTask {
+          await RetryLoop.run("follow the schedule of backups", logger: machine.logger) {
+            try await BackupSchedule(on: machine, as: user).supervise(archiver)
+          }
         }
+        group.addTask { await AddonUpkeep.publish(machine) }
+        group.addTask { await AddonUpkeep.apply(machine) }
+        group.addTask { await FormerLeaseCleanup.run(machine, version: version) }
       }
-      group.addTask { await AddonUpkeep.publish(machine) }
-      group.addTask { await AddonUpkeep.apply(machine) }
-      group.addTask { await FormerLeaseCleanup.run(machine, version: version) }
       await MasterUpkeep(machine: machine, user: user, inbox: inbox).run(from: plan)
     }
   }
@@ -77,7 +83,7 @@ package enum MachineProcess {
   private static func prepareMaster(_ machine: Machine, as user: ServiceUser) throws -> ClusterSettings {
     let stored = try user.accessingFiles { try ClusterSettings.load(machine.layout) }
     // The machine knows its own address best. `MasterUpkeep` tells the cluster.
-    let settings = stored.moving(machine.asMaster)
+    let settings = stored.correcting(machine.asMaster)
     makeLogDirectory(machine, for: user)
     do {
       try MasterFiles.write(settings, for: machine, as: user) { previous in previous ?? false }

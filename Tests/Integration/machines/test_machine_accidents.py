@@ -1,5 +1,6 @@
-"""Three masters meet random accidents, and the operator does only what `tern doctor --output json` advises.
+"""Three masters, or two and an arbiter, meet random accidents.
 
+The operator does only what `tern doctor --output json` advises.
 The cluster must end healthy, with every write that a surviving disk held. All that the operator adds is to
 know which machines are lost for good or are clones, and to join masters until there are three again.
 ACCIDENT_SEEDS lists other seeds. A seed repeats the accidents, but not their timing.
@@ -21,7 +22,7 @@ pytestmark = [pytest.mark.real_nodes, pytest.mark.slow, pytest.mark.timeout(1800
 # 7: all move, and two lose their data. 12: a clone's original is down. 23: an old majority returns.
 # 53: it returns after the survivor has moved.
 SEEDS = [int(seed) for seed in (os.environ.get("ACCIDENT_SEEDS") or "7 12 23 53").split()]
-MASTERS = ["master-1", "master-2", "master-3"]
+SHAPES = {"masters": ["master-1", "master-2", "master-3"], "arbiter": ["master-1", "master-2", "arbiter-1"]}
 
 
 class Operator:
@@ -54,7 +55,8 @@ class Operator:
             # It may refuse, since the cluster goes on changing, but must not crash.
             assert process.returncode < 128
         if not self.hosts.path(host, "/etc/tern/machine.yaml").exists():
-            (self.accidents.clones if host == "clone" else self.cluster.masters).remove(host)
+            groups = self.accidents.clones, self.cluster.masters, self.cluster.arbiters
+            next(group for group in groups if host in group).remove(host)
             self.accidents.lost.add(host)
         return errors
 
@@ -65,20 +67,22 @@ class Operator:
             return finding["ifLost"]["command"]
         return finding.get("command")
 
-    def replace_masters(self):
-        for host in sorted(set(MASTERS) - set(self.cluster.masters)):
+    def replace_masters(self, wanted):
+        for host in [each for each in wanted if each not in self.cluster.masters + self.cluster.arbiters]:
             self.log(host, "joins")
-            self.cluster.add_master(host)
+            (self.cluster.add_arbiter if host.startswith("arbiter") else self.cluster.add_master)(host)
             self.accidents.lost.remove(host)
             self.cure()
 
 
 @pytest.mark.parametrize("seed", SEEDS)
-def test_the_doctors_advice_leads_back_to_a_healthy_cluster_with_its_data(seed):
-    with MachineCluster(masters=3) as cluster:
+@pytest.mark.parametrize("shape", SHAPES)
+def test_the_doctors_advice_leads_back_to_a_healthy_cluster_with_its_data(shape, seed):
+    machines, has_arbiter = SHAPES[shape], shape == "arbiter"
+    with MachineCluster(masters=2 if has_arbiter else 3, arbiter=has_arbiter) as cluster:
         accidents = Accidents(cluster, seed)
         operator = Operator(accidents, seed)
-        accidents.write(MASTERS)
+        accidents.write(machines)
 
         with accidents.absence:
             accidents.strike(seed)
@@ -87,13 +91,13 @@ def test_the_doctors_advice_leads_back_to_a_healthy_cluster_with_its_data(seed):
                 accidents.write(accidents.present)
                 accidents.end_absence()
                 operator.cure()
-        operator.replace_masters()
+        operator.replace_masters(machines)
 
-        accidents.write(MASTERS)
+        accidents.write(machines)
         kept = {f"configmap/{name}" for name, holders in accidents.writes.items() if holders}
-        for host in MASTERS:
+        for host in cluster.masters:
             names = cluster.kubectl(f"-s {accidents.server(host)} get configmaps --output name", on=host)
             assert kept <= set(names.split()), host
-        assert cluster.ready_nodes() == MASTERS
+        assert cluster.ready_nodes() == sorted(machines)
         cluster.kubectl("create deployment web --image=localhost/tern-demo")
         cluster.kubectl("rollout status deployment/web --timeout=3m")

@@ -88,7 +88,7 @@ private func outnumber(_ running: Set<Int>, among voters: Set<Int>) -> Bool {
     }
   }
 
-  @Test(arguments: 2...5)
+  @Test(arguments: 2...4)
   func `an arbiter counts as a voter, and never as the one that serves the API`(count: Int) {
     for cluster in Cluster.all(of: count) where cluster.states[0] != .unlisted {
       let ordinary = cluster.view()

@@ -1,0 +1,46 @@
+internal import ArbiterNode
+internal import EtcdAPI
+internal import EtcdClient
+internal import Logging
+internal import MachineMembership
+internal import MachineState
+internal import StoreAdministration
+
+/// What an arbiter's service does beside running the member. It shares the service's process, which saves memory.
+struct ArbiterUpkeep: Sendable {
+  private static let interval = Duration.seconds(1)
+
+  let machine: Machine
+
+  /// Runs until the task is cancelled.
+  func run() async {
+    let node = ArbiterNode(
+      name: machine.configuration.name, addresses: machine.configuration.addresses,
+      kubeconfig: machine.layout.nodeKubeconfig, directory: machine.layout.nodeDirectory,
+      logger: machine.logger)
+    await withDiscardingTaskGroup { group in
+      group.addTask {
+        await RetryLoop.run("keep the arbiter's Node", logger: machine.logger) { try await node.run() }
+      }
+      await RetryLoop.run(
+        "hand the store's leadership to a master", logger: machine.logger, declineLeadership)
+    }
+  }
+
+  /// Its low priority loses it most elections, but it must win one if it alone has the newest log. Raft would then
+  /// leave it the leader, so it transfers that as soon as a master can have it.
+  private func declineLeadership() async throws {
+    try await machine.withStore(on: [machine.asMaster]) { own in
+      while true {
+        try await Task.sleep(for: Self.interval)
+        let status = try await own.status()
+        guard status.leader == status.header.memberID else { continue }
+        // A master that is silent must not delay this for long. One that is slow gets the next attempt.
+        let view = try await MembershipView.observe(from: machine, .store, timeout: Self.interval * 2)
+        guard let heir = view.heirOfArbiter else { continue }
+        try await own.moveLeader(to: heir.id)
+        machine.logger.notice("handed the store's leadership to \(heir.name)")
+      }
+    }
+  }
+}

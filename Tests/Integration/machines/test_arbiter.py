@@ -1,0 +1,199 @@
+"""Two masters and an arbiter, by the procedures of docs/operate/arbiter.md as they are written."""
+
+import json
+import re
+from pathlib import Path
+
+import pytest
+
+from cluster import tern_binary
+from machine_cluster import ETCDCTL, MachineCluster
+from polling import eventually
+from procedures import scripts
+from released_binaries import install, next_release
+from steady_requests import steady_requests
+
+pytestmark = [pytest.mark.real_nodes, pytest.mark.timeout(1500)]
+
+PAGE, ARBITER = "arbiter.md", "arbiter-1"
+TOLERANCE = "2 masters and an arbiter tolerate 1 failure"
+EVERYWHERE = """
+apiVersion: apps/v1
+kind: DaemonSet
+metadata: {name: everywhere}
+spec:
+  selector: {matchLabels: {app: everywhere}}
+  template:
+    metadata: {labels: {app: everywhere}}
+    spec:
+      tolerations: [{operator: Exists}]
+      containers: [{name: app, image: localhost/tern-demo}]
+"""
+SECRET = "get secret kept --template '{{.data.word | base64decode}}'"
+
+
+def status(cluster, host="master-1"):
+    return json.loads(cluster.hosts.standard_output(host, "tern status --output json"))
+
+
+def member_id(cluster, name):
+    return next(member["id"] for member in status(cluster)["members"] if member["name"] == name)
+
+
+def leader(cluster):
+    report = status(cluster)
+    return next(member for member in report["members"] if member["id"] == report["leader"])
+
+
+def private_keys(cluster, host, folders):
+    files = [file for folder in folders for file in cluster.hosts.path(host, folder).rglob("*.key")]
+    return {file.read_bytes() for file in files}
+
+
+def assert_lacks_the_keys_of_kubernetes(cluster):
+    secret = private_keys(cluster, "master-1", ["/var/lib/tern/kubernetes"])
+    secret |= {
+        cluster.hosts.path("master-1", f"/var/lib/tern/{name}").read_bytes()
+        for name in ("cluster.key", "encryption.yaml")
+    }
+    assert len(secret) >= 5
+    for folder in "/var/lib/tern", "/var/lib/tern-node", "/etc/tern":
+        for file in filter(Path.is_file, cluster.hosts.path(ARBITER, folder).rglob("*")):
+            content = file.read_bytes()
+            assert not any(each in content for each in secret), file
+
+
+def test_two_masters_and_an_arbiter_outlive_either_kind_of_machine():
+    with MachineCluster(masters=2) as cluster:
+        hosts = cluster.hosts
+        cluster.add_host(ARBITER)
+        command = re.search(
+            r"sudo tern join --arbiter.*", hosts.run(["master-1"], *scripts(PAGE, "Joining"))
+        )[0]
+        assert "is for an arbiter, not for a master" in cluster.refusal(
+            ARBITER, command.replace("--arbiter", "--master")
+        )
+
+        joined = hosts.run([ARBITER], command, timeout=600)
+
+        assert "and the arbiter is arbiter-1. The cluster tolerates the failure of 1." in joined
+        assert_lacks_the_keys_of_kubernetes(cluster)
+        eventually(lambda: status(cluster).get("arbiter") == ARBITER, 30, "the master's settings follow")
+        checked = hosts.run(["master-1"], *scripts(PAGE, "Checking"))
+        assert "(arbiter)" in checked and TOLERANCE in checked and re.search(r"arbiter-1 +Ready", checked)
+        assert TOLERANCE in hosts.run([ARBITER], "tern status && tern doctor")
+
+        cluster.kubectl("apply --filename -", EVERYWHERE)
+        cluster.kubectl(
+            f"""run pinned --image=localhost/tern-demo --overrides='{{"spec": {{"nodeName": "{ARBITER}"}}}}'"""
+        )
+        cluster.kubectl("rollout status daemonset/everywhere --timeout=2m")
+        assert cluster.get("daemonset everywhere")["status"]["numberReady"] == 2
+        cluster.kubectl("wait pod/pinned --for=jsonpath={.status.reason}=OutOfpods --timeout=1m")
+
+        move = (
+            f"{ETCDCTL} --endpoints {leader(cluster)['endpoint']} move-leader {member_id(cluster, ARBITER)}"
+        )
+        hosts.run(["master-1"], move.replace("--endpoints https://10.0.0.11:2379", ""))
+        log = hosts.path(ARBITER, "/var/log/tern.log")
+        eventually(lambda: "handed the store's leadership to master" in log.read_text(), 60)
+
+        def silence(name):
+            node = cluster.kubectl(f"--server https://10.0.0.11:6443 get node {name} --output json")
+            return json.loads(node)["metadata"]["labels"].get("tern.dev/silent")
+
+        for lost in "master-2", ARBITER:
+            with hosts.paused(lost):
+                # Without a second witness, it would get no such label.
+                eventually(lambda name=lost: silence(name) == "lost", 40, ignoring=(AssertionError,))
+                cluster.kubectl(f"--server https://10.0.0.11:6443 create configmap without-{lost}")
+            eventually(lambda name=lost: silence(name) is None, 90, ignoring=(AssertionError,))
+
+
+@pytest.mark.slow
+def test_an_arbiter_is_refused_where_it_cannot_work():
+    with MachineCluster(masters=1) as cluster:
+        cluster.add_host(ARBITER)
+        command = cluster.join_command(flags="--arbiter")
+        as_arbiter = cluster.report["joinMaster"]["command"].replace("--master", "--arbiter")
+        assert "tern token create --arbiter" in cluster.refusal(ARBITER, as_arbiter)
+        assert "leave --node-labels out" in cluster.refusal(ARBITER, f"{command} --node-labels a=b")
+        assert "an arbiter needs two masters" in cluster.refusal(ARBITER, command)
+
+        cluster.add_master("master-2")
+        cluster.hosts.run([ARBITER], command, timeout=600)
+        cluster.add_host("arbiter-2")
+
+        second = cluster.refusal("arbiter-2", cluster.join_command(flags="--arbiter"))
+        assert "has the arbiter arbiter-1, and takes only one" in second
+        for refused in "drain", "upgrade", "backup save file", "certs rotate all", "settings":
+            assert "on a master" in cluster.refusal(ARBITER, f"tern {refused}")
+        cluster.hosts.run(["master-1"], "tern member remove master-2")
+        assert "only the arbiter would be left" in cluster.refusal("master-1", "tern member remove master-1")
+        assert "kubectl delete node arbiter-1" in cluster.hosts.run([ARBITER], "tern reset --yes")
+        assert [member["name"] for member in status(cluster)["members"]] == ["master-1"]
+
+
+@pytest.mark.slow
+def test_drains_an_upgrade_a_rotation_and_a_replacement_fail_no_request(tmp_path):
+    with MachineCluster(masters=2, arbiter=True) as cluster:
+        hosts = cluster.hosts
+        store_ca = hosts.path(ARBITER, "/var/lib/tern/certs/ca.key").read_bytes()
+        with steady_requests(hosts, ["master-1", "master-2"]):
+            for drained, other in (ARBITER, "master-2"), ("master-2", ARBITER):
+                hosts.run(["master-1"], f"tern drain {drained}")
+                assert "no quorum while it is off" in cluster.refusal("master-1", f"tern drain {other}")
+                hosts.run(["master-1"], f"tern undrain {drained}")
+
+            hosts.run(["master-1"], "tern settings --eviction-delay 2m", timeout=600)
+            install(hosts, [*cluster.masters, ARBITER], next_release(Path(tern_binary()), tmp_path))
+            report = json.loads(hosts.standard_output("master-1", "tern upgrade --output json"))
+            assert {each["name"]: each["state"] for each in report["machines"]}[ARBITER] == "restarted"
+
+            hosts.run(["master-1"], "tern certs rotate all", timeout=900)
+            assert hosts.path(ARBITER, "/var/lib/tern/certs/ca.key").read_bytes() != store_ca
+            assert_lacks_the_keys_of_kubernetes(cluster)
+            assert cluster.errors(ARBITER) == []
+
+            cluster.add_host("master-3")
+            invitation = hosts.run(["master-1"], *scripts(PAGE, "Replacing it with a master"))
+            command = re.search(r"sudo tern join --master.*", invitation)[0]
+            joined = hosts.run(["master-3"], f"{command} --replace {ARBITER}", timeout=600)
+
+        assert "The masters are master-1, master-2, master-3." in joined
+        assert cluster.ready_nodes() == ["master-1", "master-2", "master-3"]
+        eventually(
+            lambda: [each["check"] for each in cluster.errors(ARBITER)] == ["membership"], 60, interval=2
+        )
+        hosts.run([ARBITER], "tern reset --yes")
+        assert "3 masters tolerate 1 failure" in hosts.run(["master-1"], "tern doctor")
+
+
+@pytest.mark.slow
+def test_the_arbiters_data_outlives_both_masters():
+    with MachineCluster(masters=2, arbiter=True) as cluster:
+        hosts, home = cluster.hosts, lambda host: cluster.hosts.directory / host / "home"
+        hosts.run(["master-1"], "tern backup save old.backup")
+        backup = (home("master-1") / "old.backup").read_bytes()
+        with hosts.paused("master-2"):
+            cluster.kubectl(
+                "--server https://10.0.0.11:6443 create secret generic kept --from-literal word=late"
+            )
+            cluster.destroy("master-1")
+        cluster.destroy("master-2")
+        on_arbiter, on_master = scripts(PAGE, "If only the arbiter has the data")
+
+        saved = re.search(r"only saved: (\S+),", hosts.run([ARBITER], on_arbiter))[1]
+        cluster.add_host("master-3")
+        (home("master-3") / "old.backup").write_bytes(backup)
+        (home("master-3") / "arbiter.db").write_bytes(hosts.path(ARBITER, saved).read_bytes())
+        hosts.run(["master-3"], "tern backup restore old.backup", timeout=900)
+        hosts.run(["master-3"], on_master, timeout=900)
+
+        cluster.masters.append("master-3")
+        assert cluster.kubectl(SECRET) == "late"
+        cluster.kubectl(f"delete node master-1 master-2 {ARBITER}")
+        hosts.run([ARBITER], "tern reset --yes --force")
+        cluster.add_master("master-4")
+        cluster.add_arbiter(ARBITER)
+        assert TOLERANCE in hosts.run(["master-3"], "tern doctor")
